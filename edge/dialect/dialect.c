@@ -12,3 +12,8 @@ const struct edge_dialect *edge_dialect_find(const char *path)
         d++;
     return *d;
 }
+
+bool edge_dialect_reaches(const struct edge_dialect *dialect, const struct edge_route *route)
+{
+    return edge_provider_speaks(route->provider, dialect->upstream_path);
+}

@@ -154,6 +154,8 @@ EDGE_DIALECTS(EDGE_DIALECT_DECLARE)
 extern const struct edge_dialect *const edge_dialects[]; /* all of them; ends with NULL */
 /* The API that the path belongs to; NULL: none. */
 const struct edge_dialect *edge_dialect_find(const char *path);
+/* Whether a call of this API can go to the route's provider. */
+bool edge_dialect_reaches(const struct edge_dialect *dialect, const struct edge_route *route);
 
 /* Parses and reads a body; `call` is zero but for its dialect. False: error is set. The call is to
  * be closed in either case. */

@@ -14,11 +14,21 @@ static bool find_route(struct edge_request *r, struct edge_error *error)
     return false;
 }
 
+static bool check_dialect(struct edge_request *r, struct edge_error *error)
+{
+    char names[EDGE_DIALECT_NAMES];
+    if (edge_dialect_reaches(r->call.dialect, r->route))
+        return true;
+    struct proto_text t = proto_text_over(names, sizeof names);
+    edge_provider_name_dialects(&t, r->route->provider->dialects);
+    return edge_error_of_request(error, "model", "dialect_not_served",
+                                 "The model '%s' is not served at %s. Its APIs are: %s.",
+                                 r->call.model, r->call.dialect->path, names);
+}
+
 static const struct edge_stage stages[] = {
-    {.head = edge_key_read},
-    {.head = edge_attribution_read},
-    {.head = edge_idempotency_read},
-    {.body = find_route},
+    {.head = edge_key_read}, {.head = edge_attribution_read}, {.head = edge_idempotency_read},
+    {.body = find_route},    {.body = check_dialect},
 };
 enum { STAGES = sizeof stages / sizeof *stages };
 

@@ -135,6 +135,68 @@ static int read_credential(struct base_conf *conf, const char *section, struct e
     return rc;
 }
 
+/* ---- the APIs ---- */
+
+static const char *const dialect_names[] = {
+    "chat", "completions", "embeddings", "messages", "responses", "images", "audio", "moderations"};
+enum { DIALECTS = sizeof dialect_names / sizeof *dialect_names };
+
+/* 0: no API has that name. */
+static uint32_t dialect_bit(const char *name, size_t n)
+{
+    for (unsigned i = 0; i < DIALECTS; i++)
+        if (strncmp(dialect_names[i], name, n) == 0 && dialect_names[i][n] == '\0')
+            return 1u << i;
+    return 0;
+}
+
+bool edge_provider_speaks(const struct edge_provider *p, const char *upstream_path)
+{
+    const char *name = upstream_path + 1;
+    return p->dialects == 0 || (p->dialects & dialect_bit(name, strcspn(name, "/"))) != 0;
+}
+
+void edge_provider_name_dialects(struct proto_text *t, uint32_t dialects)
+{
+    const char *comma = "";
+    for (unsigned i = 0; i < DIALECTS; i++) {
+        if ((dialects >> i & 1) == 0)
+            continue;
+        proto_text_put(t, comma);
+        proto_text_put(t, dialect_names[i]);
+        comma = ", ";
+    }
+}
+
+static const char *dialects_of_host(const char *url)
+{
+    if (strstr(url, "://api.anthropic.com") != NULL)
+        return "messages";
+    if (strstr(url, "://api.openai.com") != NULL)
+        return "chat completions embeddings responses images audio moderations";
+    return "";
+}
+
+static int read_dialects(struct base_conf *conf, const char *section, struct edge_provider *p,
+                         char *error)
+{
+    const char *list = base_conf_get(conf, section, "dialects");
+    if (list == NULL)
+        list = dialects_of_host(p->server.base_url);
+    for (size_t n; (n = strcspn(list, " ,")) > 0; list += n + strspn(list + n, " ,")) {
+        const uint32_t bit = dialect_bit(list, n);
+        if (bit == 0)
+            break;
+        p->dialects |= bit;
+    }
+    if (*list == '\0')
+        return 0;
+    char names[EDGE_DIALECT_NAMES];
+    struct proto_text t = proto_text_over(names, sizeof names);
+    edge_provider_name_dialects(&t, UINT32_MAX);
+    return base_conf_fail(conf, section, "dialects", error, "expected some of: %s", names);
+}
+
 /* ---- the other keys ---- */
 
 static int read_url(struct base_conf *conf, const char *section, char **base_url, char *error)
@@ -249,6 +311,8 @@ int edge_provider_read(struct edge_provider *p, struct base_conf *conf, const ch
         rc = base_conf_bool(conf, section, "http2", &server->http2, error);
     if (rc == 0)
         rc = base_conf_bool(conf, section, "bills_all", &p->bills_all, error);
+    if (rc == 0)
+        rc = read_dialects(conf, section, p, error);
     if (rc == 0)
         rc = read_timeouts(conf, section, server, error);
     if (rc == 0)

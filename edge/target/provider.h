@@ -6,12 +6,14 @@
 
 #include "edge/fetch/fetch.h"
 #include "proto/base/conf.h"
+#include "proto/text.h"
 #include "proto/types.h"
 
 enum {
     EDGE_API_KEY_MAX = 4096,
     EDGE_KEY_PART_MIN = 16, /* a shorter key is no secret, such as "EMPTY" */
     EDGE_KEY_PART_MAX = 32,
+    EDGE_DIALECT_NAMES = 128, /* bytes for the names of all APIs */
 };
 
 struct edge_provider {
@@ -19,10 +21,11 @@ struct edge_provider {
     struct fetch_server server;
     struct proto_str key_part; /* of server.credential: what edge_provider_key_in looks for */
     char *cost_header;         /* lower case; the answer's field with the provider's own cost */
-    bool trust_cost;           /* charge that cost */
-    bool bills_all;            /* bills a whole answer even if its caller leaves before the end */
-    bool max_tokens_field;     /* `max_tokens` bounds the output, else `max_completion_tokens` */
-    bool priority_tier;        /* bills its priority tier, also if a request does not name it */
+    uint32_t dialects; /* the APIs that it speaks, a bit for each; 0: not known, so all are tried */
+    bool trust_cost;   /* charge that cost */
+    bool bills_all;    /* bills a whole answer even if its caller leaves before the end */
+    bool max_tokens_field; /* `max_tokens` bounds the output, else `max_completion_tokens` */
+    bool priority_tier;    /* bills its priority tier, also if a request does not name it */
 };
 
 /* Reads the section into *p, which is zero before. 0 or a negative errno with "FILE:LINE: cause" in
@@ -32,6 +35,12 @@ __attribute__((warn_unused_result)) int edge_provider_read(struct edge_provider 
                                                            const char *section, const char *name,
                                                            char error[BASE_CONF_ERROR]);
 void edge_provider_close(struct edge_provider *p); /* wipes the API key */
+
+/* Whether it serves a path behind its base_url. The path's first part names the API:
+ * "/messages/count_tokens" belongs to `messages`. */
+bool edge_provider_speaks(const struct edge_provider *p, const char *upstream_path);
+/* Writes the names of these APIs: "chat, responses". */
+void edge_provider_name_dialects(struct proto_text *t, uint32_t dialects);
 
 /* Whether the bytes contain the API key that this provider is shown, so that no client may read
  * them. The end of the key is looked for, up to the last character that JSON, HTML or a URL may
