@@ -132,7 +132,26 @@ static void read_caller(struct mock_ask *ask, yyjson_val *root)
 }
 
 static const char *const INPUTS[MOCK_ENDPOINTS] = {"messages", "prompt", "input", "messages",
-                                                   "messages", "input",  "input"};
+                                                   "messages", "input",  "input", "input",
+                                                   "prompt",   "input",  "input"};
+
+static void moderate(struct mock_ask *ask, yyjson_val *input)
+{
+    memset(ask->flagged, 0, sizeof ask->flagged);
+    for (uint32_t i = 0; i < ask->inputs; i++) {
+        yyjson_val *item = yyjson_is_arr(input) ? yyjson_arr_get(input, i) : input;
+        const char *text =
+            yyjson_get_str(yyjson_is_obj(item) ? yyjson_obj_get(item, "text") : item);
+        if (text == NULL)
+            continue;
+        if (strstr(text, "mock_flag") != NULL)
+            ask->flagged[i / 8] |= (uint8_t)(1u << i % 8);
+        if (strstr(text, "mock_fail") != NULL)
+            ask->status = 500;
+        if (strstr(text, "mock_hang") != NULL)
+            ask->hang = true;
+    }
+}
 
 /* Results of tools in the request. */
 static size_t count_results(yyjson_val *input)
@@ -189,14 +208,16 @@ static int read_root(struct mock_ask *ask, const struct mock_options *options, y
         *message = "the model's name is too long";
         return 400;
     }
-    ask->stream = yyjson_get_bool(yyjson_obj_get(root, "stream"));
+    ask->stream =
+        mock_shapes[ask->endpoint].events && yyjson_get_bool(yyjson_obj_get(root, "stream"));
     yyjson_val *stream_options = yyjson_obj_get(root, "stream_options");
     ask->include_usage = yyjson_get_bool(yyjson_obj_get(stream_options, "include_usage"));
     ask->base64 = yyjson_equals_str(yyjson_obj_get(root, "encoding_format"), "base64");
     ask->inputs = yyjson_is_arr(input) ? (uint32_t)yyjson_arr_size(input) : 1;
     ask->n = (uint32_t)field(root, "n", CHOICES_MAX, 1);
     ask->n = ask->n ? ask->n : 1;
-    if (ask->endpoint == MOCK_EMBEDDINGS && ask->inputs > INPUTS_MAX) {
+    if ((ask->endpoint == MOCK_EMBEDDINGS || ask->endpoint == MOCK_MODERATIONS) &&
+        ask->inputs > INPUTS_MAX) {
         *message = "too many inputs";
         return 400;
     }
@@ -212,6 +233,8 @@ static int read_root(struct mock_ask *ask, const struct mock_options *options, y
     ask->limited = tokens >= max_tokens;
     ask->tokens = (uint32_t)(tokens < max_tokens ? tokens : max_tokens);
     read_caller(ask, root);
+    if (ask->endpoint == MOCK_MODERATIONS)
+        moderate(ask, input);
     if ((options->generate || ask->generation.pace) && ask->n == 1 && mock_writes(ask->endpoint))
         mock_generation_draw(ask, options->seed, (uint32_t)tokens, (uint32_t)max_tokens);
     count_cost(ask, options);

@@ -35,7 +35,7 @@ void mock_bill_write(const struct mock_worker *worker, const struct mock_answer 
     const struct mock_ask *ask = answer->ask;
     const struct mock_options *o = worker->options;
     struct base_buf line;
-    if (file < 0 || ask->endpoint == MOCK_COUNT_TOKENS || ask->endpoint == MOCK_INPUT_TOKENS)
+    if (file < 0 || mock_is_free(ask->endpoint))
         return;
     uint64_t cost = input_cost(ask, (uint64_t)o->price_in_nanos) +
                     output * (uint64_t)o->price_out_nanos + ask->searches * SEARCH_NANOS;

@@ -30,6 +30,9 @@
  *   mock_stamp=1         each word of a chat stream is @N@, where N is the time of CLOCK_MONOTONIC
  *                        at which it was sent; so a load generator on this machine sees its delay
  *
+ * /v1/moderations flags each text that contains "mock_flag". With "mock_fail" it answers 500, and
+ * with "mock_hang" never.
+ *
  * With --tool NAME=INPUT the answer to a request that offers the tool NAME calls it, unless the
  * request has --tool-calls results of tools. So an agent takes so many turns with a tool, and then
  * ends.
@@ -65,7 +68,7 @@ enum {
     SCRIPT_NAME_MAX = 256,
     SCRIPT_BYTES_MAX = 16 << 20,
     CHOICES_MAX = 128,
-    INPUTS_MAX = 2048, /* of one embeddings call */
+    INPUTS_MAX = 2048, /* of one call for embeddings or moderations */
     TOKENS_MAX = 1000000,
     WORKERS_MAX = 64,
     MODELS_MAX = 64,
@@ -81,6 +84,10 @@ enum mock_endpoint {
     MOCK_COUNT_TOKENS, /* of messages */
     MOCK_RESPONSES,
     MOCK_INPUT_TOKENS, /* of responses */
+    MOCK_COMPACT,
+    MOCK_IMAGES,
+    MOCK_SPEECH,
+    MOCK_MODERATIONS,
     MOCK_ENDPOINTS
 };
 
@@ -153,13 +160,19 @@ struct mock_ask {
     uint64_t latency_ms;
     uint64_t interval_ms;
     char script[SCRIPT_NAME_MAX];
+    uint8_t flagged[INPUTS_MAX / 8]; /* moderations only: a bit for each input */
 };
+
+static inline bool mock_is_free(enum mock_endpoint endpoint)
+{
+    return endpoint == MOCK_COUNT_TOKENS || endpoint == MOCK_INPUT_TOKENS ||
+           endpoint == MOCK_MODERATIONS;
+}
 
 /* Whether answers have output. */
 static inline bool mock_writes(enum mock_endpoint endpoint)
 {
-    return endpoint != MOCK_EMBEDDINGS && endpoint != MOCK_COUNT_TOKENS &&
-           endpoint != MOCK_INPUT_TOKENS;
+    return endpoint != MOCK_EMBEDDINGS && endpoint != MOCK_SPEECH && !mock_is_free(endpoint);
 }
 
 static inline uint64_t mock_output(const struct mock_ask *ask)
@@ -240,9 +253,15 @@ int mock_messages_error(struct base_buf *out, int status, const char *message);
 /* ---- responses.c: OpenAI's responses ---- */
 int mock_responses_answer(struct base_buf *out, const struct mock_answer *answer);
 int mock_responses_count(struct base_buf *out, const struct mock_answer *answer);
+int mock_responses_compact(struct base_buf *out, const struct mock_answer *answer);
 uint64_t mock_responses_events(const struct mock_ask *ask);
 int mock_responses_event(struct base_buf *out, const struct mock_answer *answer, uint64_t event);
 int mock_responses_chunk(struct base_buf *out, struct mock_answer *answer, uint32_t tokens);
+
+/* ---- media.c ---- */
+int mock_images_answer(struct base_buf *out, const struct mock_answer *answer);
+int mock_speech_answer(struct base_buf *out, const struct mock_answer *answer);
+int mock_moderations_answer(struct base_buf *out, const struct mock_answer *answer);
 
 /* ---- openai.c: the older APIs of OpenAI ---- */
 int mock_openai_answer(struct base_buf *out, const struct mock_answer *answer);

@@ -76,7 +76,8 @@ void mock_answer_whole(struct mock_worker *worker, struct http_request *req, str
         mock_reply_error(req, 500, "no memory");
     } else {
         size_t n = mock_answer_headers(worker, &answer, headers, money);
-        headers[n++] = (struct http_header){"Content-Type", "application/json"};
+        headers[n++] = (struct http_header){
+            "Content-Type", ask->endpoint == MOCK_SPEECH ? "audio/pcm" : "application/json"};
         mock_count_completed(ask);
         mock_bill_write(worker, &answer, mock_output(ask), "whole");
         http_reply(req, 200, headers, n, base_buf_at(&json), base_buf_len(&json));

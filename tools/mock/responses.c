@@ -184,3 +184,15 @@ int mock_responses_chunk(struct base_buf *out, struct mock_answer *answer, uint3
         rv = mock_generation_text(&answer->ask->generation, out, tokens);
     return rv ? rv : mock_printf(out, "\"}\n\n");
 }
+
+int mock_responses_compact(struct base_buf *out, const struct mock_answer *answer)
+{
+    int rv = mock_printf(out,
+                         "{\"id\":\"%s\",\"object\":\"response.compaction\",\"created_at\":%lld,"
+                         "\"output\":[{\"type\":\"compaction\",\"id\":\"cmp_%s\","
+                         "\"encrypted_content\":\"c3VtbWFyeQ==\"}],",
+                         answer->id, (long long)answer->created, answer->id);
+    if (rv == 0)
+        rv = add_usage(out, answer->ask);
+    return rv ? rv : mock_printf(out, "}");
+}

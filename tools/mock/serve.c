@@ -39,12 +39,38 @@ static void serve_call(struct mock_worker *worker, struct http_request *req,
     if (status) {
         mock_count(&mock_stats.failed, 1);
         mock_reply_failure(req, endpoint, status, message);
-    } else if ((ask.stream && mock_shapes[endpoint].events) || ask.script[0] || ask.latency_ms ||
-               ask.hang || ask.cut_after == 0 || ask.generation.pace) {
+    } else if (ask.stream || ask.script[0] || ask.latency_ms || ask.hang || ask.cut_after == 0 ||
+               ask.generation.pace) {
         mock_call_new(worker, req, &ask);
     } else {
         mock_answer_whole(worker, req, &ask);
     }
+}
+
+/* GET or DELETE. The mock keeps nothing: every id of the form that it makes has a response. */
+static void serve_stored(struct mock_worker *worker, struct http_request *req, const char *id)
+{
+    struct mock_ask ask = {
+        .endpoint = MOCK_RESPONSES, .model = "\"mock\"", .n = 1, .tokens = worker->options->tokens};
+    struct mock_answer answer;
+    struct base_buf json;
+    base_buf_init(&json, 0);
+    mock_answer_init(&answer, worker, &ask);
+    const bool known = strlen(id) == strlen(answer.id);
+    if (known)
+        memcpy(answer.id, id, strlen(id) + 1);
+    if (worker->options->keep_last)
+        mock_last_keep(req);
+    if (!is_authorized(worker, req))
+        mock_reply_error(req, 401, "Incorrect API key provided");
+    else if (!known)
+        mock_reply_error(req, 404, "no such response");
+    else if (http_request_method(req) == HTTP_METHOD_DELETE)
+        mock_reply_json(
+            req, 200, &json,
+            mock_printf(&json, "{\"id\":\"%s\",\"object\":\"response\",\"deleted\":true}", id));
+    else
+        mock_reply_json(req, 200, &json, mock_responses_answer(&json, &answer));
 }
 
 static void serve_info(struct mock_worker *worker, struct http_request *req, const char *path)
@@ -67,6 +93,7 @@ static void serve_info(struct mock_worker *worker, struct http_request *req, con
 
 void mock_on_request(void *context, struct http_request *req)
 {
+    static const char STORED[] = "/v1/responses/";
     struct mock_worker *worker = context;
     const char *path = http_request_path(req);
     for (int i = 0; i < MOCK_ENDPOINTS; i++) {
@@ -78,7 +105,9 @@ void mock_on_request(void *context, struct http_request *req)
             mock_reply_error(req, 405, "use POST");
         return;
     }
-    if (http_request_method(req) == HTTP_METHOD_GET)
+    if (strncmp(path, STORED, sizeof STORED - 1) == 0)
+        serve_stored(worker, req, path + sizeof STORED - 1);
+    else if (http_request_method(req) == HTTP_METHOD_GET)
         serve_info(worker, req, path);
     else
         mock_reply_error(req, 404, "unknown path");

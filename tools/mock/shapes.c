@@ -19,4 +19,12 @@ const struct mock_shape mock_shapes[MOCK_ENDPOINTS] = {
                         mock_responses_event, mock_responses_chunk, mock_openai_error},
     [MOCK_INPUT_TOKENS] = {"/v1/responses/input_tokens", "resp", .answer = mock_responses_count,
                            .error = mock_openai_error},
+    [MOCK_COMPACT] = {"/v1/responses/compact", "resp", .answer = mock_responses_compact,
+                      .error = mock_openai_error},
+    [MOCK_IMAGES] = {"/v1/images/generations", "img", .answer = mock_images_answer,
+                     .error = mock_openai_error},
+    [MOCK_SPEECH] = {"/v1/audio/speech", "speech", .answer = mock_speech_answer,
+                     .error = mock_openai_error},
+    [MOCK_MODERATIONS] = {"/v1/moderations", "modr", .answer = mock_moderations_answer,
+                          .error = mock_openai_error},
 };
