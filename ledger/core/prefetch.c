@@ -8,6 +8,7 @@ enum {
     KEY_BYTES = 40,
     VALUE_BYTES = 160, /* with the header */
     HOLD_BYTES = 200,  /* more, of holds under three budgets and three limits */
+    ORG_BYTES = sizeof(struct core_record) + offsetof(struct core_org, name) - VALUE_BYTES,
 };
 
 /* ---- a record on its way ----
@@ -73,6 +74,14 @@ static void want_org(struct core_machine *m, struct plan *p)
     struct core_key k;
     core_key_org(&k, &p->org_id);
     want(m, &p->org, &k);
+}
+
+/* Its limit and its counts stand far behind its accounts. */
+static void fetch_org(struct core_machine *m, struct plan *p)
+{
+    fetch(m, &p->org);
+    if (p->org.r)
+        core_fetch_lines((const uint8_t *)p->org.r + VALUE_BYTES, ORG_BYTES);
 }
 
 static void want_key(struct core_machine *m, struct plan *p, uint32_t number)
@@ -166,7 +175,7 @@ static bool begin(struct core_machine *m, struct plan *p, const struct proto_com
 static void fetch_first(struct core_machine *m, struct plan *p)
 {
     fetch(m, &p->cred);
-    fetch(m, &p->org);
+    fetch_org(m, p);
     fetch(m, &p->hold);
     if (p->hold.r)
         core_fetch_lines((const uint8_t *)p->hold.r + VALUE_BYTES, HOLD_BYTES);
@@ -196,7 +205,7 @@ static void want_second(struct core_machine *m, struct plan *p)
 static void fetch_second(struct core_machine *m, struct plan *p)
 {
     if (p->reserves) {
-        fetch(m, &p->org);
+        fetch_org(m, p);
         fetch(m, &p->key);
         fetch_all(m, p->index, 2);
     } else {

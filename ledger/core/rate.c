@@ -2,6 +2,7 @@
 #include "ledger/core/rate.h"
 
 #include "ledger/core/name.h"
+#include "ledger/core/steps.h"
 
 #include <errno.h>
 
@@ -44,16 +45,6 @@ static struct core_rate_place place_of(struct core_machine *m, const struct prot
     return at.rate && core_rate_dead(at.rate, m->at.clock_us) ? (struct core_rate_place){0} : at;
 }
 
-/* The seconds before the newest one. NULL: none of them counts. */
-static struct core_rate_steps *steps_of(struct core_machine *m, const struct proto_uuid *org,
-                                        const struct core_rate_ref *ref)
-{
-    struct core_key k;
-    core_key_org_bytes(&k, CORE_TABLE_steps, org, ref, sizeof *ref);
-    struct core_rate_steps *s = core_get(m, &k);
-    return s && core_rate_is_old(s->last, m->at.clock_us) ? NULL : s;
-}
-
 /* ---- counting ---- */
 static int64_t second_of(int64_t clock_us)
 {
@@ -64,17 +55,6 @@ static int64_t second_of(int64_t clock_us)
 static int64_t oldest(int64_t second)
 {
     return second - CORE_RATE_STEPS;
-}
-
-static unsigned slot(int64_t second)
-{
-    return (unsigned)((second + CORE_RATE_STEPS) % CORE_RATE_STEPS); /* not below 0 near 1970 */
-}
-
-static struct core_rate_step step_at(const struct core_rate_steps *s, int64_t second)
-{
-    bool there = s && second <= s->last && second > oldest(s->last);
-    return there ? s->in[slot(second)] : (struct core_rate_step){0};
 }
 
 static struct core_rate_use use_of(struct core_machine *m, const struct proto_uuid *org,
@@ -88,11 +68,11 @@ static struct core_rate_use use_of(struct core_machine *m, const struct proto_uu
         return use;
     if (r->step < oldest(now))
         return (struct core_rate_use){.open = r->open};
-    const struct core_rate_steps *steps = steps_of(m, org, ref);
-    if (!steps)
-        return (struct core_rate_use){r->new_tokens, r->new_calls, r->open};
+    struct core_steps steps = core_steps_of(m, org, ref);
     for (int64_t second = oldest(r->step); second < oldest(now); second++) {
-        const struct core_rate_step step = step_at(steps, second);
+        if (use.tokens == r->new_tokens && use.calls == r->new_calls)
+            break; /* the other steps are empty */
+        const struct core_rate_step step = core_steps_read(&steps, second);
         use.tokens -= step.tokens;
         use.calls -= step.calls;
     }
@@ -105,23 +85,6 @@ struct core_rate_use core_rate_used(struct core_machine *m, const struct proto_u
     return use_of(m, org_id, ref, place_of(m, org_id, org, ref).rate);
 }
 
-/* Writes what the newest second has counted behind those before it. */
-static void keep(struct core_machine *m, const struct proto_uuid *org,
-                 const struct core_rate_ref *ref, const struct core_rate *r)
-{
-    struct core_rate_steps *s = steps_of(m, org, ref);
-    if (!s) {
-        struct core_key k;
-        core_key_org_bytes(&k, CORE_TABLE_steps, org, ref, sizeof *ref);
-        s = core_put(m, &k, sizeof *s);
-        s->last = r->step;
-    }
-    while (s->last < r->step)
-        s->in[slot(++s->last)] = (struct core_rate_step){0};
-    s->in[slot(r->step)] = (struct core_rate_step){r->new_tokens, r->new_calls};
-    core_touch(m, s);
-}
-
 /* Makes the present second the newest one. */
 static void advance(struct core_machine *m, const struct proto_uuid *org,
                     const struct core_rate_ref *ref, struct core_rate *r)
@@ -131,7 +94,7 @@ static void advance(struct core_machine *m, const struct proto_uuid *org,
         return;
     const struct core_rate_use use = use_of(m, org, ref, r);
     if (r->step >= oldest(now) && (r->new_tokens != 0 || r->new_calls != 0))
-        keep(m, org, ref, r);
+        core_steps_add(m, org, ref, r->step, (struct core_rate_step){r->new_tokens, r->new_calls});
     *r =
         (struct core_rate){.step = now, .tokens = use.tokens, .calls = use.calls, .open = use.open};
 }
@@ -274,10 +237,10 @@ struct refusal {
 static int64_t wait_for(struct core_machine *m, const struct proto_uuid *org,
                         const struct core_rate_match *match, bool tokens, int64_t excess)
 {
-    const struct core_rate_steps *steps = steps_of(m, org, &match->ref);
+    struct core_steps steps = core_steps_of(m, org, &match->ref);
     int64_t second = oldest(second_of(m->at.clock_us));
     for (; second < match->at.rate->step; second++) {
-        const struct core_rate_step step = step_at(steps, second);
+        const struct core_rate_step step = core_steps_read(&steps, second);
         excess -= tokens ? step.tokens : step.calls;
         if (excess <= 0)
             break;
@@ -415,18 +378,13 @@ void core_rate_answer(const struct core_rate_matches *matches, struct proto_rese
     }
 }
 
-static void miss(struct core_machine *m)
-{
-    core_fail(m, -EIO, "an open hold's rate is missing: the state is damaged");
-}
-
 /* A rate of an open hold, in the present second. NULL: the machine has failed. */
 static struct core_rate *rate_of(struct core_machine *m, const struct proto_uuid *org_id,
                                  struct core_org *org, const struct core_rate_ref *ref)
 {
     const struct core_rate_place at = place_of(m, org_id, org, ref);
     if (!at.rate) {
-        miss(m);
+        core_fail(m, -EIO, "an open hold's rate is missing: the state is damaged");
         return NULL;
     }
     advance(m, org_id, ref, at.rate);
@@ -455,14 +413,8 @@ void core_rate_extend(struct core_machine *m, const struct proto_uuid *org_id, s
 static void take_back(struct core_machine *m, const struct proto_uuid *org,
                       const struct core_hold_rate *counted, struct core_rate *r, int64_t tokens)
 {
-    struct core_rate_steps *steps = steps_of(m, org, &counted->ref);
-    if (!steps) {
-        miss(m);
-        return;
-    }
-    steps->in[slot(counted->last_s)].tokens -= tokens;
+    core_steps_add(m, org, &counted->ref, counted->last_s, (struct core_rate_step){-tokens, 0});
     r->tokens -= tokens;
-    core_touch(m, steps);
 }
 
 static void correct(struct core_machine *m, const struct proto_uuid *org,

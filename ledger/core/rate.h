@@ -7,8 +7,8 @@
  * 61 steps count at once. With 60 of them, 69 calls could pass a limit of 60.
  *
  * The limit of an org, team or key and its rate stand in that record, which each call needs anyway.
- * The rate counts the newest second apart. The seconds before it are in a record of 60 steps. It is
- * read and written when a new second begins, so a busy caller does so once a second.
+ * The rate counts the newest second apart. The seconds before it are in other records (steps.h). They
+ * are read and written when a new second begins, so a busy caller does so once a second.
  *
  * At most one limit of each scope applies to a call. A customer's own one takes the place of that
  * of `*`. For all calls of an org the operator can set a limit, too; the lower one counts.

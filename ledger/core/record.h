@@ -46,7 +46,7 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   limit         org, exact or `*`, customer         rpm, tpm, calls at once (rate.h)
  *   limit_number  org, number                         -> whom that limit is for
  *   rate          org, limit or budget, instance      what it has counted lately
- *   steps         org, whose, instance                the same, second by second
+ *   steps         turn, org, whose, instance          the same, second by second (steps.h)
  *   name          org, first half of its SHA-256      a name under `*` budgets (name.h)
  *   rules         org                                 what edges decide by (rules.h)
  *   service       number                              an edge that does more than serve calls
@@ -79,7 +79,7 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(22, rate, org, brief)                                                                        \
     X(23, name, org, lasting)                                                                      \
     X(24, rules, org, lasting)                                                                     \
-    X(25, steps, org, brief)                                                                       \
+    X(25, steps, other, lasting)                                                                   \
     X(30, service, other, lasting)                                                                 \
     X(31, channel, org, lasting)                                                                   \
     X(32, alert, org, brief)                                                                       \
@@ -236,9 +236,8 @@ struct core_limit {
     uint8_t pad[3];
 };
 
-/* What counts now. The seconds before `step` are in a record of their own, which so changes once a
- * second at most (rate.h). */
-enum { CORE_RATE_STEPS = 60 };
+/* What counts now. The seconds before `step` are in records of their own (steps.h). */
+enum { CORE_RATE_STEPS = 60, CORE_STEPS_IN_RECORD = 8 };
 struct core_rate {
     int64_t step;               /* the newest second */
     int64_t tokens, new_tokens; /* in all; in that second */
@@ -414,14 +413,14 @@ struct core_limit_subject {
     char selector[PROTO_NAME_MAX];
 };
 
-/* What a rate has counted in each second before the newest one that it knows: rate.h says why. */
+/* What a rate has counted in a second, and in some seconds in a row. */
 struct __attribute__((packed, aligned(4))) core_rate_step {
     int64_t tokens;
     uint32_t calls;
 };
 struct core_rate_steps {
     int64_t last; /* the newest of these, in seconds. The others are those before it */
-    struct core_rate_step in[CORE_RATE_STEPS];
+    struct core_rate_step in[CORE_STEPS_IN_RECORD];
 };
 
 /* Names a rate. Its bytes are also the end of the keys of its records. */
@@ -590,7 +589,7 @@ _Static_assert(sizeof(struct core_limit) == 20, "limit record");
 _Static_assert(sizeof(struct core_limit_subject) == 136, "limit's subject record");
 _Static_assert(sizeof(struct core_limited) == 64, "a limit and its rate: a line of the cache");
 _Static_assert(sizeof(struct core_rate) == 40, "rate record");
-_Static_assert(sizeof(struct core_rate_steps) == 728, "steps record");
+_Static_assert(sizeof(struct core_rate_steps) == 104, "steps record");
 _Static_assert(sizeof(struct core_hold_rate) == 36, "a hold's rate");
 _Static_assert(sizeof(struct core_hold) == 120, "hold record");
 _Static_assert(sizeof(struct core_closed) == 160, "closed record");

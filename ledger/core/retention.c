@@ -40,8 +40,8 @@ bool core_record_dead(const void *key, size_t klen, const void *value, size_t vl
         return vlen == sizeof v.name && v.name.keep_until_us < clock_us;
     case CORE_TABLE_rate:
         return vlen == sizeof v.rate && core_rate_dead(&v.rate, clock_us);
-    case CORE_TABLE_steps:
-        return vlen == sizeof v.steps && core_rate_is_old(v.steps.last, clock_us);
+    case CORE_TABLE_steps: /* an idle rate takes them off its sum up to a minute late */
+        return vlen == sizeof v.steps && core_rate_is_old(v.steps.last + CORE_RATE_STEPS, clock_us);
     case CORE_TABLE_alert:
         return vlen == sizeof v.alert && v.alert.keep_until_us < clock_us;
     default:
