@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * usage: holdfast-solo DIR The ledger for the tests of holdfastctl: the real state machine behind
- * the real client port, without Raft and without a disk. DIR was made by `holdfastctl init --nodes
- * 1`. It prints "ready" and ends when its standard input ends. Commands are applied on the net
- * thread.
+ * usage: holdfast-solo DIR [OPTIONS OF AN EDGE]
+ * A ledger for tests: the real state machine behind the real client port, without Raft and without
+ * a disk. DIR was made by `holdfastctl init --nodes 1`. Commands are applied on the net thread, and
+ * written with their results to DIR/commands.jsonl before they are answered.
+ *
+ * It prints "ready" and ends when its standard input ends. With further options it waits for SIGUSR1
+ * instead, runs an edge in the same process, and ends with that edge.
  */
 #include "ledger/core/core.h"
 #include "ledger/node/reply.h"
@@ -12,6 +15,7 @@
 #include "proto/client/cluster_conf.h"
 
 #include <pthread.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -21,6 +25,7 @@ struct solo {
     struct core_machine *machine;
     struct cluster_conf cluster;
     uint64_t index;
+    FILE *log;
     uint8_t entry[PROTO_REQUEST_MAX], answer[PROTO_ANSWER_MAX];
 };
 
@@ -59,6 +64,26 @@ static void genesis(struct solo *s)
     CHECK(core_machine_initialised(s->machine));
 }
 
+/* One line, as holdfast-replay --log has it. */
+static void log_command(struct solo *s, const void *bytes, size_t n, const struct core_outcome *out,
+                        unsigned i)
+{
+    static char line[8 * PROTO_COMMAND_MAX];
+    struct proto_text t = proto_text_over(line, sizeof line);
+    struct proto_command command;
+    struct proto_result result;
+    const char *error;
+    CHECK(proto_command_get(bytes, n, &command, &error));
+    CHECK(proto_result_get(out->results + out->items[i].offset, out->items[i].length, &result,
+                           &error));
+    proto_text_put(&t, "{\"command\":");
+    proto_command_print(&t, &command);
+    proto_text_put(&t, ",\"result\":");
+    proto_result_print(&t, &result);
+    proto_text_put(&t, "}\n");
+    CHECK(fwrite(line, 1, t.n, s->log) == t.n && fflush(s->log) == 0);
+}
+
 static void commands(struct solo *s, struct request *r, const struct proto_reply_head *head)
 {
     struct core_outcome out;
@@ -70,9 +95,11 @@ static void commands(struct solo *s, struct request *r, const struct proto_reply
     }
     entry_apply(s, &entry, &out);
     core_machine_position(s->machine, &at);
-    for (unsigned i = 0; i < r->n; i++)
+    for (unsigned i = 0; i < r->n; i++) {
+        log_command(s, r->commands[i].p, r->commands[i].n, &out, i);
         CHECK(request_command_answer(&r->commands[i], at.index, i, &at.chain,
                                      out.results + out.items[i].offset, out.items[i].length) == 0);
+    }
     client_port_answer(r, reply_frame_commands(r, head));
 }
 
@@ -125,15 +152,52 @@ static void path_of(char out[512], const char *dir, const char *name)
     snprintf(out, 512, "%s/%s", dir, name);
 }
 
-int main(int argc, char **argv)
+/* The linker gives these names to the edge's main and to ours. */
+int __real_main(int argc, char **argv);
+int __wrap_main(int argc, char **argv);
+
+/* The net thread must not take the signals that the edge waits for. */
+static void block_signals(void)
+{
+    sigset_t set;
+    sigemptyset(&set);
+    sigaddset(&set, SIGUSR1);
+    sigaddset(&set, SIGTERM);
+    pthread_sigmask(SIG_BLOCK, &set, NULL);
+}
+
+static int run_edge(int argc, char **argv)
+{
+    sigset_t go;
+    int number;
+    sigemptyset(&go);
+    sigaddset(&go, SIGUSR1);
+    CHECK(sigwait(&go, &number) == 0);
+    return __real_main(argc, argv);
+}
+
+static int wait_for_end_of_input(void)
+{
+    for (char c; read(STDIN_FILENO, &c, 1) > 0;)
+        continue;
+    return 0;
+}
+
+int __wrap_main(int argc, char **argv)
 {
     static struct solo s = {.lock = PTHREAD_MUTEX_INITIALIZER};
-    char conf[512], ca[512], cert[512], why[BASE_CONF_ERROR];
+    char conf[512], ca[512], cert[512], log[512], why[BASE_CONF_ERROR];
     struct client_port *port;
+    const bool with_edge = argc > 2;
+    if (argc < 2)
+        return 2;
+    if (with_edge)
+        block_signals();
     struct net_thread *thread = net_thread_start("net");
     CHECK(thread != NULL);
-    if (argc != 2)
-        return 2;
+    path_of(log, argv[1], "commands.jsonl");
+    s.log = fopen(log, "w");
+    CHECK(s.log != NULL);
     path_of(conf, argv[1], "cluster.conf");
     path_of(ca, argv[1], "certs/client-ca.crt");
     path_of(cert, argv[1], "certs/node-1-client.pem");
@@ -156,10 +220,10 @@ int main(int argc, char **argv)
     }
     puts("ready");
     fflush(stdout);
-    for (char c; read(STDIN_FILENO, &c, 1) > 0;)
-        continue;
+    int exit_status = with_edge ? run_edge(argc - 1, argv + 1) : wait_for_end_of_input();
     net_thread_stop(thread);
     client_port_free(port);
     core_machine_free(s.machine);
-    return 0;
+    CHECK(fclose(s.log) == 0);
+    return exit_status;
 }

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+// The files of tests/cases against the shipped programs: three nodes, and an edge with TLS.
+import test from 'node:test';
+import { Provider } from '../cases/lib/provider.mjs';
+import { EDGE_ENV, runFiles } from '../cases/lib/run.mjs';
+import { Cluster } from './lib/cluster.mjs';
+import { readLog } from './lib/tenant.mjs';
+
+test('the cases against a cluster', async (t) => {
+    const provider = await Provider.start(t);
+    const cluster = Cluster.make(t, { nodes: 3, edges: 1, providerUrl: `${provider.url}/v1` });
+    await cluster.init();
+    await Promise.all([1, 2, 3].map((n) => cluster.startNode(n)));
+    await cluster.leader();
+    await runFiles(t, {
+        dir: cluster.dir,
+        ctl: (...args) => cluster.ctl(...args),
+        // Of any two nodes, one has all that was answered.
+        async commands() {
+            const [a, b] = await Promise.all([1, 2].map(async (n) => (await readLog(cluster, n)).commands));
+            return a.length > b.length ? a : b;
+        },
+        async open(prepare) {
+            await prepare();
+            await cluster.startEdge(1, { env: EDGE_ENV });
+            return { url: cluster.edgeUrl(1), program: cluster.edges.get(1) };
+        },
+    }, provider);
+});
