@@ -19,7 +19,8 @@ struct base_conf {
     char *path;
     struct entry *entries;
     unsigned n, cap;
-    int failed; /* while loading: a negative code */
+    int failed;                 /* while loading: a negative code */
+    char section[INI_MAX_LINE]; /* while loading: the one that is being read */
 };
 
 static int no_memory(char error[BASE_CONF_ERROR])
@@ -36,10 +37,10 @@ static struct entry *find(const struct base_conf *c, const char *section, const 
     return NULL;
 }
 
-/* inih calls this for every key, without its line number: next_line adds that. */
-static int on_key(void *user, const char *section, const char *name, const char *value)
+/* 0: it failed. next_line adds the line's number. */
+static int add_entry(struct base_conf *c, const char *name, const char *value)
 {
-    struct base_conf *c = user;
+    const char *section = c->section;
     if (find(c, section, name)) {
         c->failed = -EINVAL;
         return 0;
@@ -62,6 +63,25 @@ static int on_key(void *user, const char *section, const char *name, const char 
         return 0;
     }
     return 1;
+}
+
+static int on_key(void *user, const char *section, const char *name, const char *value)
+{
+    (void)section; /* see note_section */
+    return add_entry(user, name, value);
+}
+
+/* inih cuts a section's name at 49 bytes, and does not report a section without keys. So the name is
+ * read here. An entry with an empty key stands for the section's first line. */
+static void note_section(struct base_conf *c, const char *line)
+{
+    if (strncmp(line, "\xef\xbb\xbf", 3) == 0) /* a byte-order mark */
+        line += 3;
+    if (*line != '[')
+        return;
+    snprintf(c->section, sizeof c->section, "%.*s", (int)strcspn(line + 1, "]"), line + 1);
+    if (!find(c, c->section, "") && add_entry(c, "", ""))
+        c->entries[c->n - 1].known = true;
 }
 
 /* Where inih gets its lines from. */
@@ -102,6 +122,7 @@ static char *next_line(char *out, int n, void *stream)
     if (!whole) /* an empty comment: newer versions of inih would look for the long one's end */
         return strcpy(out, ";\n");
     memmove(out, out + indent, len - indent + 1);
+    note_section(s->c, out);
     return out;
 }
 
