@@ -18,7 +18,8 @@ add_library(holdfast_edge STATIC
     mirror/keys.c mirror/price_table.c mirror/prices.c mirror/refusals.c mirror/rules.c
     serve/door.c serve/health.c serve/identity.c serve/model_facts.c serve/models.c serve/paths.c serve/reply.c
     stage/attribution.c stage/idempotency.c stage/key.c stage/stage.c
-    target/provider.c target/targets.c)
+    exchange/plan.c exchange/retry.c stage/conversation.c stage/model.c
+    target/breaker.c target/provider.c target/targets.c)
 target_link_libraries(holdfast_edge PUBLIC holdfast_http holdfast_client holdfast_metrics holdfast_proto holdfast_vault hf::curl
                                            hf::yyjson hf::uv)
 

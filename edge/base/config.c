@@ -29,6 +29,8 @@ static int read_prefix(struct base_conf *conf, struct edge_field_names *f, char 
     } fields[] = {{"request-cost", f->cost},
                   {"receipt", f->receipt},
                   {"hold", f->hold},
+                  {"model", f->model},
+                  {"tries", f->tries},
                   {"settlement", f->settlement},
                   {"downgraded-from", f->downgraded_from},
                   {"user", f->user},

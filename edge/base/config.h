@@ -24,6 +24,8 @@ struct edge_field_names {
     char cost[EDGE_FIELD_NAME]; /* "x-holdfast-request-cost" */
     char receipt[EDGE_FIELD_NAME];
     char hold[EDGE_FIELD_NAME];
+    char model[EDGE_FIELD_NAME];
+    char tries[EDGE_FIELD_NAME];
     char settlement[EDGE_FIELD_NAME];
     char downgraded_from[EDGE_FIELD_NAME];
     /* of requests */

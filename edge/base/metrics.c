@@ -11,8 +11,8 @@ struct edge_metrics *edge_metrics_new(const struct edge_targets *targets)
         return NULL;
     m->targets = targets;
     m->providers = calloc(targets->n_providers + 1, sizeof *m->providers);
-    m->overruns = calloc(targets->n_routes + 1, sizeof *m->overruns);
-    if (m->providers == NULL || m->overruns == NULL) {
+    m->routes = calloc(targets->n_routes + 1, sizeof *m->routes);
+    if (m->providers == NULL || m->routes == NULL) {
         edge_metrics_free(m);
         return NULL;
     }
@@ -24,7 +24,7 @@ void edge_metrics_free(struct edge_metrics *m)
     if (m == NULL)
         return;
     free(m->providers);
-    free(m->overruns);
+    free(m->routes);
     free(m);
 }
 
@@ -82,5 +82,11 @@ void edge_metrics_first_byte(struct edge_metrics *m, const struct edge_provider 
 
 void edge_metrics_overrun(struct edge_metrics *m, const struct edge_route *route)
 {
-    edge_metrics_add(&m->overruns[route - m->targets->routes], 1);
+    edge_metrics_add(&m->routes[route - m->targets->routes].overruns, 1);
+}
+
+void edge_metrics_target(struct edge_metrics *m, const struct edge_route *route,
+                         enum edge_target_event event)
+{
+    edge_metrics_add(&m->routes[route - m->targets->routes].events[event], 1);
 }

@@ -42,6 +42,17 @@ enum edge_call_end {
     EDGE_CALL_ENDS,
 };
 
+enum edge_target_event {
+    EDGE_TARGET_TRIED,
+    EDGE_TARGET_FAILED,
+    EDGE_TARGET_TOOK_OVER, /* a call that another target has failed */
+    EDGE_TARGET_EVENTS,
+};
+
+struct edge_route_metrics {
+    _Atomic uint64_t overruns, events[EDGE_TARGET_EVENTS];
+};
+
 struct edge_error_count {
     const char *type, *code; /* static text */
     _Atomic uint64_t n;
@@ -74,7 +85,7 @@ struct edge_metrics {
     struct edge_gauges gauges;
     const struct edge_targets *targets;
     struct edge_provider_metrics *providers; /* in the order of targets->providers */
-    _Atomic uint64_t *overruns;              /* in the order of targets->routes */
+    struct edge_route_metrics *routes;       /* in the order of targets->routes */
 };
 
 /* NULL: no memory. targets must outlive the metrics. */
@@ -91,6 +102,8 @@ void edge_metrics_call(struct edge_metrics *m, const struct edge_provider *provi
                        enum edge_call_end how, uint64_t us);
 void edge_metrics_first_byte(struct edge_metrics *m, const struct edge_provider *provider,
                              uint64_t us);
+void edge_metrics_target(struct edge_metrics *m, const struct edge_route *route,
+                         enum edge_target_event event);
 void edge_metrics_overrun(struct edge_metrics *m, const struct edge_route *route);
 static inline void edge_metrics_add(_Atomic uint64_t *counter, uint64_t n)
 {

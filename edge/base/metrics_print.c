@@ -148,10 +148,42 @@ static void put_overruns(const struct page *p)
 {
     static const char name[] = "holdfast_edge_overruns_total";
     metrics_family(p->t, name, METRICS_COUNTER, "Calls that cost more than was held, by route.");
+    int64_t sum = 0; /* over the targets of a model */
     for (unsigned r = 0; r < p->config->targets.n_routes; r++) {
         const struct metrics_label labels[] = {{"route", p->config->targets.routes[r].model},
                                                {NULL, NULL}};
-        metrics_sample(p->t, name, labels, SUM(p, overruns[r]));
+        sum += SUM(p, routes[r].overruns);
+        if (p->config->targets.routes[r].next != NULL)
+            continue;
+        metrics_sample(p->t, name, labels, sum);
+        sum = 0;
+    }
+}
+
+static void put_targets(const struct page *p)
+{
+    static const char calls[] = "holdfast_edge_target_calls_total",
+                      up[] = "holdfast_edge_target_up";
+    static const char *const events[EDGE_TARGET_EVENTS] = {
+        [EDGE_TARGET_TRIED] = "tried",
+        [EDGE_TARGET_FAILED] = "failed",
+        [EDGE_TARGET_TOOK_OVER] = "took_over",
+    };
+    const struct edge_route *routes = p->config->targets.routes;
+    metrics_family(p->t, calls, METRICS_COUNTER, "Calls to a model at a provider.");
+    for (unsigned r = 0; r < p->config->targets.n_routes; r++)
+        for (unsigned e = 0; e < EDGE_TARGET_EVENTS; e++) {
+            const struct metrics_label labels[] = {{"route", routes[r].model},
+                                                   {"provider", routes[r].provider->name},
+                                                   {"event", events[e]},
+                                                   {NULL, NULL}};
+            metrics_sample(p->t, calls, labels, SUM(p, routes[r].events[e]));
+        }
+    metrics_family(p->t, up, METRICS_GAUGE, "0 while the target's circuit breaker is open.");
+    for (unsigned r = 0; r < p->config->targets.n_routes; r++) {
+        const struct metrics_label labels[] = {
+            {"route", routes[r].model}, {"provider", routes[r].provider->name}, {NULL, NULL}};
+        metrics_sample(p->t, up, labels, !edge_breaker_is_open(routes[r].breaker));
     }
 }
 
@@ -278,6 +310,7 @@ void edge_metrics_print(struct metrics_text *t, const struct edge_config *config
                   "From sending a settlement or release to the ledger's decision.",
                   offsetof(struct edge_metrics, settle));
     put_providers(&p);
+    put_targets(&p);
     put_certificates(&p);
     metrics_process(t, "edge", version);
 }

@@ -16,7 +16,7 @@ struct head {
     struct http_header field[FIELDS_MAX];
     size_t n;
     char cost[PROTO_MONEY_TEXT_MAX], receipt[RECEIPT_BYTES], hold[PROTO_UUID_TEXT]; /* "": none */
-    char retry_after[16];
+    char retry_after[16], tries[2];
     struct exchange_limit_fields limits;
     const char *settlement; /* why there is no cost; NULL: there is one */
 };
@@ -30,14 +30,15 @@ static void add(struct head *h, const char *name, const char *value)
 
 static void write_charge(const struct edge_exchange *x, struct head *h)
 {
+    const int64_t charged_nanos = x->plan.charged_nanos + x->charged_nanos;
     if (x->pending)
         h->settlement = "pending";
     else if (x->decided && x->code != PROTO_OK)
         h->settlement = proto_code_type(x->code);
-    else if (x->charged_nanos == 0)
+    else if (charged_nanos == 0)
         snprintf(h->cost, sizeof h->cost, "0");
     else
-        proto_money_print(x->charged_nanos, h->cost);
+        proto_money_print(charged_nanos, h->cost);
     if (x->decided && x->code == PROTO_OK) {
         struct proto_text t = proto_text_over(h->receipt, sizeof h->receipt);
         proto_text_uint(&t, x->index);
@@ -58,6 +59,10 @@ static void add_charge(const struct edge_exchange *x, struct head *h)
     add(h, names->hold, h->hold);
     add(h, names->settlement, h->settlement);
     add(h, names->downgraded_from, x->downgraded_from);
+    if (x->plan.tries > 0)
+        h->tries[0] = (char)('0' + x->plan.tries);
+    add(h, names->model, x->plan.ran);
+    add(h, names->tries, h->tries);
 }
 
 static void add_limits(const struct edge_exchange *x, struct head *h)

@@ -40,18 +40,6 @@ static void note(const struct edge_exchange *x, struct exchange_option *o)
 
 /* ---- before the reserve ---- */
 
-static bool speaks(const struct edge_exchange *x, const struct edge_provider *asked)
-{
-    switch (x->request.call.dialect->swap) {
-    case EDGE_SWAP_ANY:
-        return true;
-    case EDGE_SWAP_PROVIDER:
-        return x->request.route->provider == asked;
-    default:
-        return false;
-    }
-}
-
 /* By what the input usually is, and a third more: a provider refuses what is too long. */
 static bool has_room(const struct edge_exchange *x)
 {
@@ -75,10 +63,9 @@ static void find_cheaper(struct edge_exchange *x)
     const struct edge_route *route = r->route;
     const struct edge_call call = r->call;
     for (uint32_t i = 0; i < rules->n && x->options != NULL; i++) {
-        r->route = edge_targets_route(&x->ctx->config->targets, rules->model[i]);
+        r->route = exchange_target(x, rules->model[i], call.model);
         memcpy(r->call.model, rules->model[i], sizeof r->call.model);
-        if (r->route != NULL && strcmp(call.model, rules->model[i]) != 0 &&
-            speaks(x, route->provider) && exchange_bound(x) &&
+        if (r->route != NULL && strcmp(call.model, rules->model[i]) != 0 && exchange_bound(x) &&
             (x->flags & ~(uint32_t)PROTO_RESERVE_GROWS) == 0 && has_room(x))
             note(x, &x->options[x->n_options++]);
         r->call = call;
@@ -137,7 +124,7 @@ enum exchange_state exchange_estimate(struct edge_exchange *x)
     }
     find_cheaper(x);
     if (!exchange_bound(x))
-        return EX_DONE;
+        return exchange_has_other_target(x) ? EX_PLAN : EX_DONE;
     keep_cheaper(x);
     edge_call_close(&x->request.call); /* until the ledger answers, the body's bytes are enough */
     return EX_RESERVE;

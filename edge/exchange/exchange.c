@@ -2,11 +2,14 @@
  * The driver of an exchange. run() alone changes the state and frees the exchange. What a state
  * does is a step in a file of its own (exchange_state.h).
  *
- *   START -> ADMIT -> ESTIMATE -> RESERVE -> FORWARD -> RELAY -> SETTLE --> DONE
- *                        ^           |          |         |                  ^
- *                        '- REPRICE -'          '---------'----> RELEASE ----'
+ *                      .----------------- the next target ----------------.
+ *                      v                                                  |
+ *   START -> ADMIT -> PLAN -> ESTIMATE -> RESERVE -> FORWARD -> RELAY -> SETTLE or -> DONE
+ *                                ^           |          |                RELEASE
+ *                                '- REPRICE -'          '-----------------^
  *
  *   ADMIT      checks the request: the stages (edge/stage)
+ *   PLAN       chooses a target; again if it fails, or if ESTIMATE or RESERVE refuse it
  *   ESTIMATE   finds what the call can cost at most
  *   RESERVE    waits for the ledger to hold that amount
  *   REPRICE    waits for newer prices, at most once, or for newer rules of the org
@@ -36,14 +39,15 @@
 
 static const uint16_t moves[EX_STATES] = {
     [EX_START] = TO(EX_ADMIT),
-    [EX_ADMIT] = TO(EX_ESTIMATE) | TO(EX_DONE),
-    [EX_ESTIMATE] = TO(EX_RESERVE) | TO(EX_DONE),
-    [EX_RESERVE] = TO(EX_REPRICE) | TO(EX_FORWARD) | TO(EX_RELEASE) | TO(EX_DONE),
+    [EX_ADMIT] = TO(EX_PLAN) | TO(EX_DONE),
+    [EX_PLAN] = TO(EX_ESTIMATE) | TO(EX_DONE),
+    [EX_ESTIMATE] = TO(EX_RESERVE) | TO(EX_PLAN) | TO(EX_DONE),
+    [EX_RESERVE] = TO(EX_PLAN) | TO(EX_REPRICE) | TO(EX_FORWARD) | TO(EX_RELEASE) | TO(EX_DONE),
     [EX_REPRICE] = TO(EX_ESTIMATE) | TO(EX_DONE),
     [EX_FORWARD] = TO(EX_RELAY) | TO(EX_SETTLE) | TO(EX_RELEASE),
     [EX_RELAY] = TO(EX_SETTLE) | TO(EX_RELEASE),
-    [EX_SETTLE] = TO(EX_DONE),
-    [EX_RELEASE] = TO(EX_DONE),
+    [EX_SETTLE] = TO(EX_PLAN) | TO(EX_DONE),
+    [EX_RELEASE] = TO(EX_PLAN) | TO(EX_DONE),
     [EX_DONE] = 0,
 };
 
@@ -94,10 +98,14 @@ static enum edge_call_end call_end(const struct edge_exchange *x)
     }
 }
 
-static void end_call(struct edge_exchange *x)
+static void end_call(struct edge_exchange *x, bool charged)
 {
     if (x->fetch == NULL)
         return;
+    exchange_try_ends(x, charged);
+    if (x->finish != FINISH_ERROR)
+        exchange_open_stream(x);
+    x->head_due_ms = 0;
     edge_metrics_call(x->ctx->metrics, x->request.route->provider, call_end(x),
                       exchange_now_us() - x->asked_us);
     fetch_free(x->fetch);
@@ -113,9 +121,10 @@ static void move(struct edge_exchange *x, enum exchange_state next)
     bool holds = next == EX_FORWARD || next == EX_RELAY || next == EX_SETTLE || next == EX_RELEASE;
     CHECK((moves[x->state] & TO(next)) != 0);
     CHECK(!holds || x->held);
-    CHECK(next != EX_DONE || !x->held); /* a settlement has taken the hold over */
+    CHECK((next != EX_DONE && next != EX_PLAN) ||
+          !x->held); /* a settlement has taken the hold over */
     if (next != EX_RELAY)
-        end_call(x);
+        end_call(x, next == EX_SETTLE);
     x->state = next;
     x->until_ms = 0;
 }
@@ -125,7 +134,9 @@ static enum exchange_state enter(struct edge_exchange *x)
 {
     switch (x->state) {
     case EX_ADMIT:
-        return edge_request_check(&x->request, &x->error) ? EX_ESTIMATE : EX_DONE;
+        return edge_request_check(&x->request, &x->error) ? EX_PLAN : EX_DONE;
+    case EX_PLAN:
+        return exchange_plan(x);
     case EX_ESTIMATE:
         return exchange_estimate(x);
     case EX_RESERVE:
@@ -141,6 +152,7 @@ static enum exchange_state enter(struct edge_exchange *x)
     case EX_RELEASE:
         return exchange_release(x, on_settled);
     default: /* EX_DONE */
+        exchange_recall_failure(x);
         exchange_answer(x);
         return EX_DONE;
     }
@@ -173,6 +185,7 @@ static void free_exchange(struct edge_exchange *x)
     edge_prices_unwait(x->ctx->prices, &x->waiter);
     edge_rules_unwait(&x->rules_waiter);
     free(x->options);
+    free(x->plan.failure);
     TAILQ_REMOVE(&x->ctx->exchanges, x, entry);
     x->ctx->n_exchanges--;
     edge_call_close(&x->request.call);
@@ -259,6 +272,7 @@ void edge_exchange_cut_all(struct edge_context *ctx)
     struct edge_exchange *x, *next;
     for (x = TAILQ_FIRST(&ctx->exchanges); x != NULL; x = next) {
         next = TAILQ_NEXT(x, entry);
+        x->plan.ended = true;
         if (x->state == EX_FORWARD || x->state == EX_RELAY) {
             edge_error_set(&x->error, 503, "server_error", "shutting_down",
                            "The gateway is shutting down.");

@@ -21,6 +21,7 @@
 enum exchange_state {
     EX_START,
     EX_ADMIT,
+    EX_PLAN,
     EX_ESTIMATE,
     EX_RESERVE,
     EX_REPRICE,
@@ -47,6 +48,27 @@ enum exchange_finish {
     FINISH_BROKEN, /* the stream gets its closing comment, then the connection is cut */
 };
 
+/* How a try has failed. The provider's own answer stays in the exchange. */
+struct exchange_failure {
+    struct proto_uuid hold;
+    enum exchange_finish finish;
+    struct edge_error error;
+};
+
+enum { EXCHANGE_PASSED_MAX = 32 }; /* the target after so many is the last one */
+
+/* The call's way over its targets. */
+struct exchange_plan {
+    bool begun, ended;                    /* a target was chosen; no further one is */
+    uint64_t passed[EXCHANGE_PASSED_MAX]; /* those that failed, or could not take the call */
+    unsigned n_passed;
+    unsigned tries, judged;       /* calls to providers; those that a breaker was told of */
+    char ran[PROTO_NAME_MAX + 1]; /* the model of the last try */
+    struct exchange_failure
+        *failure;          /* of the last try, until the next one has a hold; else NULL */
+    int64_t charged_nanos; /* for earlier tries */
+};
+
 struct exchange_extend;
 struct exchange_option;
 
@@ -61,6 +83,7 @@ struct edge_exchange {
     uint64_t asked_us; /* when the ledger, or the provider, was last asked; exchange_now_us */
     uint64_t until_ms; /* edge_exchange_sweep ends the state's wait then; 0: it does not */
     struct edge_error error;
+    struct exchange_plan plan;
     /* the hold */
     struct base_buf forwarded; /* the edited body; empty: the client's own bytes are forwarded */
     int64_t max_output;
@@ -101,7 +124,7 @@ struct edge_exchange {
     uint64_t barred_index;
     struct edge_note *note; /* of that hold; NULL: none, or the settlement has it */
     uint64_t noted_ms;      /* when its cost was noted; 0: it was not */
-    /* the provider */
+    /* the provider; exchange_forget_failure clears these for the next try */
     struct fetch_call *fetch; /* NULL: no call is under way */
     enum relay_mode mode;
     int status;
@@ -109,7 +132,8 @@ struct edge_exchange {
     bool left;                /* we have ended the call; the provider may go on */
     bool whole;               /* the provider's answer is complete, and so is its report of usage */
     uint64_t linger_until_ms; /* 0: until the provider's answer ends */
-    bool lingers;             /* the call goes on without its client */
+    uint64_t head_due_ms; /* a stream waits in `answer` until then at most; 0: it does not wait */
+    bool lingers;         /* the call goes on without its client */
     struct edge_output output;
     struct edge_meter meter;
     struct edge_sse sse;
@@ -140,6 +164,28 @@ static inline struct edge_profile *exchange_profile(const struct edge_exchange *
     bool priced = (x->flags & PROTO_RESERVE_UNPRICED) == 0;
     return edge_profiles_find(&x->ctx->profiles[route], priced ? x->price_model : "");
 }
+
+/* plan.c */
+/* Chooses x->request.route and its model. When it runs again, it passes on to the next target. */
+enum exchange_state exchange_plan(struct edge_exchange *x);
+/* Whether EX_PLAN may be entered again. */
+bool exchange_has_other_target(const struct edge_exchange *x);
+/* The best target of a budget's cheaper model, which runs instead of another one. NULL: none. */
+const struct edge_route *exchange_target(const struct edge_exchange *x, const char *model,
+                                         const char *instead_of);
+
+/* retry.c */
+void exchange_try_begins(struct edge_exchange *x);
+/* Whether another target could get the call if this one failed now. */
+bool exchange_may_retry(const struct edge_exchange *x);
+/* The provider has missed a deadline. True: stop the call, for the next target will get it. */
+bool exchange_try_is_late(struct edge_exchange *x);
+/* Before x->fetch is freed. Sets x->plan.failure if the next target is to get the call. */
+void exchange_try_ends(struct edge_exchange *x, bool charged);
+/* What follows EX_SETTLE and EX_RELEASE. */
+enum exchange_state exchange_hold_ended(const struct edge_exchange *x);
+void exchange_forget_failure(struct edge_exchange *x); /* the next try has its hold */
+void exchange_recall_failure(struct edge_exchange *x); /* it got none: the failure is the answer */
 
 /* estimate.c */
 /* What a call to x->request.call.model costs at most on x->request.route, and the body that keeps to
@@ -210,6 +256,8 @@ enum exchange_state exchange_forwarded(struct edge_exchange *x);
 /* relay.c */
 enum exchange_state exchange_relay(struct edge_exchange *x);
 enum exchange_state exchange_relayed(struct edge_exchange *x);
+/* If a stream waits, sends the client its head and its events so far. */
+void exchange_open_stream(struct edge_exchange *x);
 /* Ends EX_FORWARD or EX_RELAY early: the hold is settled or released by what is known so far. */
 enum exchange_state exchange_stop(struct edge_exchange *x);
 

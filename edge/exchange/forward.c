@@ -47,6 +47,7 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
         r.body = base_buf_at(&x->forwarded);
         r.body_len = base_buf_len(&x->forwarded);
     }
+    exchange_try_begins(x);
     x->asked_us = exchange_now_us();
     edge_output_begin(&x->output, exchange_profile(x), uv_now(x->ctx->loop));
     x->output.others = call->choices - 1;

@@ -92,7 +92,7 @@ static enum exchange_state late(struct edge_exchange *x)
 {
     edge_error_set(&x->error, 504, "provider_error", "provider_timeout",
                    "The provider did not answer in time (%s).", x->fetch->why);
-    return dismiss(x);
+    return exchange_try_is_late(x) ? exchange_stop(x) : dismiss(x);
 }
 
 /* The key was revoked, or its organisation paused. A provider bills a whole answer anyway. */
@@ -105,6 +105,8 @@ static enum exchange_state bar(struct edge_exchange *x)
 
 enum exchange_state exchange_watch(struct edge_exchange *x)
 {
+    if (uv_now(x->ctx->loop) >= x->head_due_ms)
+        exchange_open_stream(x);
     if (!x->lingers && x->barred != PROTO_OK && !x->meter.done)
         return bar(x);
     if (!x->lingers && x->fetch->timed_out)

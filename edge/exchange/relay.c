@@ -2,6 +2,9 @@
  * The provider's answer on its way to the client, from its head to its end. A stream is passed on
  * as it comes, and paused while its client is slow. A whole answer is kept until the hold is
  * settled.
+ *
+ * A stream may begin well and then report an error. So while another target could take the call, the
+ * client gets nothing until the stream shows text or usage.
  */
 #include "edge/exchange/exchange_state.h"
 
@@ -16,12 +19,28 @@
 enum {
     FIELDS_MAX = 8,       /* of a dialect's stream_fields */
     DONE_GRACE_MS = 1000, /* from a stream's last event to the end of the provider's answer */
+    WAIT_MS = 5000,       /* a stream that has shown nothing is passed on after this time, */
+    WAIT_BYTES = 1 << 20, /* or after so many bytes */
 };
+
+/* Moves x->out to the events that wait. False: the stream must not wait any longer. */
+static bool keep_waiting(struct edge_exchange *x)
+{
+    const size_t n = base_buf_len(&x->out);
+    if (x->meter.text_bytes > 0 || x->meter.usage.seen ||
+        base_buf_len(&x->answer) + n > WAIT_BYTES ||
+        (n > 0 && base_buf_add(&x->answer, base_buf_at(&x->out), n) < 0))
+        return false;
+    base_buf_clear(&x->out);
+    return true;
+}
 
 /* Passes x->out on to the client. Returns how many bytes are queued for it. */
 static size_t pass_out(struct edge_exchange *x)
 {
     size_t queued = 0;
+    if (x->head_due_ms != 0 && !keep_waiting(x))
+        exchange_open_stream(x);
     if (x->request.http != NULL && base_buf_len(&x->out) > 0)
         queued = http_write(x->request.http, base_buf_at(&x->out), base_buf_len(&x->out));
     base_buf_clear(&x->out);
@@ -243,13 +262,16 @@ static void begin_stream(struct edge_exchange *x)
     snprintf(trailer, sizeof trailer, "%s, %s", names->cost, names->receipt);
     proto_uuid_print(&x->hold, hold);
     struct exchange_limit_fields limits;
-    struct http_header headers[FIELDS_MAX + 4 + EXCHANGE_LIMIT_FIELDS] = {
+    struct http_header headers[FIELDS_MAX + 6 + EXCHANGE_LIMIT_FIELDS] = {
         {"content-type", exchange_field(x, "content-type")}, {"cache-control", "no-cache"}};
     size_t n = 2;
     const char *const *name = x->request.call.dialect->stream_fields;
     for (; *name != NULL && n < 2 + FIELDS_MAX; name++)
         headers[n++] = (struct http_header){*name, exchange_field(x, *name)};
     headers[n++] = (struct http_header){names->hold, hold};
+    const char tries[] = {(char)('0' + x->plan.tries), '\0'};
+    headers[n++] = (struct http_header){names->model, x->plan.ran};
+    headers[n++] = (struct http_header){names->tries, tries};
     if (x->downgraded_from[0] != '\0')
         headers[n++] = (struct http_header){names->downgraded_from, x->downgraded_from};
     exchange_limit_fields(x, &limits);
@@ -257,6 +279,18 @@ static void begin_stream(struct edge_exchange *x)
         headers[n++] = (struct http_header){limits.e[i].name, limits.e[i].value};
     x->began = true;
     http_begin(x->request.http, x->status, headers, n, HTTP_LENGTH_UNKNOWN, trailer);
+}
+
+void exchange_open_stream(struct edge_exchange *x)
+{
+    const bool waits = x->head_due_ms != 0;
+    x->head_due_ms = 0;
+    if (!waits || x->request.http == NULL)
+        return;
+    begin_stream(x);
+    if (base_buf_len(&x->answer) > 0)
+        http_write(x->request.http, base_buf_at(&x->answer), base_buf_len(&x->answer));
+    base_buf_clear(&x->answer);
 }
 
 static void copy_field(const struct edge_exchange *x, const char *name, char *out, size_t cap)
@@ -280,8 +314,9 @@ enum exchange_state exchange_relay(struct edge_exchange *x)
     } else if (type != NULL && strncasecmp(type, "text/event-stream", 17) == 0) {
         x->mode = RELAY_STREAM;
         edge_sse_init(&x->sse, on_event, x);
-        if (x->request.http != NULL)
-            begin_stream(x);
+        x->head_due_ms = uv_now(x->ctx->loop) + WAIT_MS;
+        if (!exchange_may_retry(x))
+            exchange_open_stream(x);
     } else {
         x->mode = RELAY_ANSWER;
     }

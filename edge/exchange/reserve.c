@@ -15,7 +15,7 @@ enum {
 enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_reserved)
 {
     struct proto_command c = {.head.kind = PROTO_CMD_reserve};
-    if (exchange_refused_lately(x))
+    if (x->plan.failure == NULL && exchange_refused_lately(x))
         return EX_DONE;
     ledger_new_id(&x->hold);
     base_random(x->token.b, sizeof x->token.b);
@@ -40,6 +40,8 @@ enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_re
         .session = proto_str_of(x->request.session),
         .idempotency = x->request.idempotency,
     };
+    if (x->plan.failure != NULL) /* limits count the call once */
+        c.body.reserve.replaces = x->plan.failure->hold;
     exchange_name_models(x, &c.body.reserve);
     exchange_note_hold(x);
     if (ledger_client_submit(x->ctx->ledger, &c, (unsigned)x->ctx->config->reserve_timeout_ms,
@@ -115,6 +117,13 @@ static bool note_stale_rules(struct edge_exchange *x, const struct proto_result 
     return true;
 }
 
+/* Another target may have another row in the catalogue. */
+static bool is_about_target(unsigned code)
+{
+    return code == PROTO_MODEL_NOT_ALLOWED || code == PROTO_MODEL_UNPRICED ||
+           code == PROTO_UNBOUNDED_REQUEST;
+}
+
 static enum exchange_state refused(struct edge_exchange *x, const struct ledger_answer *a)
 {
     unsigned code = a->result->code;
@@ -124,6 +133,8 @@ static enum exchange_state refused(struct edge_exchange *x, const struct ledger_
         return EX_DONE;
     if (note_stale_rules(x, a->result))
         return EX_REPRICE;
+    if (is_about_target(code) && exchange_has_other_target(x))
+        return EX_PLAN;
     /* Our copy of the prices may be out of date. */
     if ((code != PROTO_STALE_CONFIG && !unpriced) || x->repriced)
         return EX_DONE;
@@ -148,6 +159,7 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     const struct proto_reserved *r = &a->result->body.reserved;
     edge_keys_accepted(x->ctx->keys, &x->request.cred, uv_now(x->ctx->loop));
     http_request_vouch(x->request.http);
+    exchange_forget_failure(x);
     x->held = true;
     x->permit_ms = uv_now(x->ctx->loop);
     x->org = r->org;

@@ -22,7 +22,7 @@ static enum exchange_state done(struct edge_exchange *x)
     else
         metrics_histogram_add(&m->settle, exchange_now_us() - x->asked_us);
     edge_metrics_add(&m->charged_nanos, (uint64_t)x->charged_nanos);
-    return EX_DONE;
+    return exchange_hold_ended(x);
 }
 
 static enum exchange_state start(struct edge_exchange *x, struct edge_settlement_request *r,

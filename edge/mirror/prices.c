@@ -215,6 +215,17 @@ const struct edge_price *edge_prices_of(const struct edge_prices *p, const struc
     return price != NULL ? price : edge_prices_find(p, model);
 }
 
+int64_t edge_price_blended(const struct edge_price *price)
+{
+    if (price == NULL)
+        return INT64_MAX;
+    const int64_t input =
+        proto_price_of(price->points, price->n_points, PROTO_CLASS_standard, PROTO_UNIT_input, 0);
+    const int64_t output =
+        proto_price_of(price->points, price->n_points, PROTO_CLASS_standard, PROTO_UNIT_output, 0);
+    return input / 5 * 4 + output / 5; /* a missing price is -1, which gives 0 */
+}
+
 const struct edge_price *edge_prices_at(const struct edge_prices *p, uint32_t i)
 {
     return p->active != NULL && i < p->active->n ? &p->active->price[i] : NULL;

@@ -51,6 +51,8 @@ const struct edge_price *edge_prices_find(const struct edge_prices *prices, cons
  * PROVIDER/MODEL, else of the model's own name. NULL: it has no price. */
 const struct edge_price *edge_prices_of(const struct edge_prices *prices,
                                         const struct edge_route *route, const char *model);
+/* Compares models: the price of four parts of input and one of output. NULL gives INT64_MAX. */
+int64_t edge_price_blended(const struct edge_price *price);
 /* The i-th price of the catalogue; NULL after the last. */
 const struct edge_price *edge_prices_at(const struct edge_prices *prices, uint32_t i);
 uint32_t edge_prices_version(const struct edge_prices *prices); /* 0: no catalogue */

@@ -61,27 +61,59 @@ static bool allows(const struct proto_identity *who, const char *model)
     return who->models.n == 0;
 }
 
+/* What a name stands for, while all targets are up. */
+struct offer {
+    const struct edge_route *route; /* NULL: nothing that the key may use */
+    const struct edge_price *price;
+};
+
 /* The ledger compares the key's models with the name of the price row, if there is one. */
-static bool may_use(const struct listing *l, const struct proto_identity *who,
-                    const struct edge_route *route, const char *model)
+static struct offer offer_of_model(const struct listing *l, const struct proto_identity *who,
+                                   const char *model)
 {
-    const struct edge_price *price = edge_prices_of(l->ctx->prices, route, model);
-    return allows(who, price != NULL ? price->model : model);
+    struct offer o = {.route = edge_targets_route(&l->ctx->config->targets, model)};
+    for (; o.route != NULL; o.route = o.route->next) {
+        o.price = edge_prices_of(l->ctx->prices, o.route, model);
+        if (allows(who, o.price != NULL ? o.price->model : model))
+            break;
+    }
+    return o;
+}
+
+static struct offer offer_of(const struct listing *l, const struct proto_identity *who,
+                             const char *name)
+{
+    const struct edge_alias *alias = edge_targets_alias(&l->ctx->config->targets, name);
+    struct offer best = {0};
+    if (alias == NULL)
+        return offer_of_model(l, who, name);
+    for (unsigned i = 0; i < alias->n_models; i++) {
+        const struct offer o = offer_of_model(l, who, alias->models[i]);
+        const bool cheaper = edge_price_blended(o.price) < edge_price_blended(best.price);
+        if (o.route != NULL && (best.route == NULL || (alias->by_cost && cheaper)))
+            best = o;
+    }
+    return best;
+}
+
+static bool has_section(const struct edge_targets *targets, const char *name)
+{
+    return edge_targets_route(targets, name) != targets->any_route ||
+           edge_targets_alias(targets, name) != NULL;
 }
 
 static void answer_one(const struct listing *l, const struct proto_identity *who)
 {
-    const struct edge_targets *targets = &l->ctx->config->targets;
-    const struct edge_route *route = edge_targets_route(targets, l->id);
-    bool known = route != NULL &&
-                 (route != targets->any_route || edge_prices_find(l->ctx->prices, l->id) != NULL);
-    if (!known || !may_use(l, who, route, l->id)) {
+    const struct offer o = offer_of(l, who, l->id);
+    const bool known = has_section(&l->ctx->config->targets, l->id) ||
+                       edge_prices_find(l->ctx->prices, l->id) != NULL;
+    if (!known || o.route == NULL) {
         refuse_model(l->ctx, l->req, l->id);
         return;
     }
     char body[EDGE_MODEL_BYTES];
     struct proto_text t = proto_text_over(body, sizeof body);
-    l->put(&t, l->id, route, edge_prices_of(l->ctx->prices, route, l->id));
+    l->put(&t, l->id, o.route, o.price);
     edge_reply_json(l->ctx, l->req, 200, t.base, t.n);
 }
 
@@ -96,12 +128,15 @@ static void add(struct list *list, const char *text, size_t n)
         list->failed = true;
 }
 
-static void add_model(struct list *list, const struct listing *l, const char *model,
-                      const struct edge_route *route)
+static void add_model(struct list *list, const struct listing *l, const struct proto_identity *who,
+                      const char *name)
 {
+    const struct offer o = offer_of(l, who, name);
+    if (o.route == NULL)
+        return;
     char text[EDGE_MODEL_BYTES];
     struct proto_text t = proto_text_over(text, sizeof text);
-    l->put(&t, model, route, edge_prices_of(l->ctx->prices, route, model));
+    l->put(&t, name, o.route, o.price);
     proto_text_put(&t, ",");
     add(list, t.base, t.n);
 }
@@ -113,12 +148,14 @@ static void add_models(struct list *list, const struct listing *l, const struct 
     const struct edge_price *price;
     for (unsigned i = 0; i < targets->n_routes; i++) {
         const struct edge_route *route = &targets->routes[i];
-        if (route != any && may_use(l, who, route, route->model))
-            add_model(list, l, route->model, route);
+        if (route->next == NULL && strcmp(route->model, "*") != 0) /* once for each model */
+            add_model(list, l, who, route->model);
     }
+    for (unsigned i = 0; i < targets->n_aliases; i++)
+        add_model(list, l, who, targets->aliases[i].name);
     for (uint32_t i = 0; any != NULL && (price = edge_prices_at(l->ctx->prices, i)) != NULL; i++)
-        if (edge_targets_route(targets, price->model) == any && may_use(l, who, any, price->model))
-            add_model(list, l, price->model, any);
+        if (!has_section(targets, price->model))
+            add_model(list, l, who, price->model);
 }
 
 static void answer_list(const struct listing *l, const struct proto_identity *who)

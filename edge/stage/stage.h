@@ -23,9 +23,20 @@ struct edge_request {
     uint32_t ip_len;
     struct proto_hash idempotency; /* of the Idempotency-Key; all zero: none was sent */
     /* what is called, from the body */
-    struct edge_call call; /* its dialect is known from the start */
-    const struct edge_route *route;
+    struct edge_call call;          /* its dialect is known from the start */
+    char asked[PROTO_NAME_MAX + 1]; /* the model that the client named; call.model is what runs */
+    const struct edge_alias *alias; /* of that name; NULL: none */
+    uint64_t conversation;          /* the same for all its turns; see edge_route_lot */
+    const struct edge_route *route; /* the target; the exchange chooses it */
 };
+
+/* The i-th model that the client's name stands for; NULL after the last. */
+static inline const char *edge_request_model(const struct edge_request *r, unsigned i)
+{
+    if (r->alias == NULL)
+        return i == 0 ? r->asked : NULL;
+    return i < r->alias->n_models ? r->alias->models[i] : NULL;
+}
 
 /* Both may be NULL, and return false when they refuse; error is then set. */
 struct edge_stage {
@@ -46,5 +57,8 @@ bool edge_key_parse(const char *key, struct edge_request *r, struct edge_error *
 /* The header fields that attribute the call, and the client's address. */
 bool edge_attribution_read(struct edge_request *r, struct edge_error *error);
 bool edge_idempotency_read(struct edge_request *r, struct edge_error *error);
+/* Refuses a model that has no target for the call's API. */
+bool edge_model_find(struct edge_request *r, struct edge_error *error);
+bool edge_conversation_read(struct edge_request *r, struct edge_error *error);
 
 #endif

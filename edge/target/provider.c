@@ -312,6 +312,8 @@ int edge_provider_read(struct edge_provider *p, struct base_conf *conf, const ch
     if (rc == 0)
         rc = base_conf_bool(conf, section, "bills_all", &p->bills_all, error);
     if (rc == 0)
+        rc = base_conf_bool(conf, section, "retry_unknown", &p->retry_unknown, error);
+    if (rc == 0)
         rc = read_dialects(conf, section, p, error);
     if (rc == 0)
         rc = read_timeouts(conf, section, server, error);

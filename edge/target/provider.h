@@ -24,6 +24,7 @@ struct edge_provider {
     uint32_t dialects; /* the APIs that it speaks, a bit for each; 0: not known, so all are tried */
     bool trust_cost;   /* charge that cost */
     bool bills_all;    /* bills a whole answer even if its caller leaves before the end */
+    bool retry_unknown; /* a call that it may bill and has not answered goes to the next target */
     bool max_tokens_field; /* `max_tokens` bounds the output, else `max_completion_tokens` */
     bool priority_tier;    /* bills its priority tier, also if a request does not name it */
 };

@@ -33,44 +33,51 @@ static int read_name(struct base_conf *conf, const char *section, const char *ke
     return 0;
 }
 
-static int read_route_provider(struct base_conf *conf, const char *section, struct edge_targets *t,
-                               struct edge_route *route, char *error)
+/* name: of the provider; NULL: the section has a key that names it. */
+static int read_route_provider(struct base_conf *conf, const char *section, const char *name,
+                               struct edge_targets *t, struct edge_route *route, char *error)
 {
-    const char *name;
-    int rc = base_conf_need(conf, section, "provider", &name, error);
+    const char *key = name == NULL ? "provider" : "";
+    int rc = name == NULL ? base_conf_need(conf, section, key, &name, error) : 0;
     if (rc < 0)
         return rc;
     for (unsigned i = 0; i < t->n_providers; i++)
         if (strcmp(t->providers[i].name, name) == 0)
             route->provider = &t->providers[i];
     if (route->provider == NULL)
-        return base_conf_fail(conf, section, "provider", error, "no [provider %s]", name);
+        return base_conf_fail(conf, section, key, error, "no [provider %s]", name);
+    for (const struct edge_route *other = t->routes; other < route; other++)
+        if (other->provider == route->provider && strcmp(other->model, route->model) == 0)
+            return base_conf_fail(conf, section, key, error, "%s has a target at %s already",
+                                  route->model, name);
     route->max_tokens_field = route->provider->max_tokens_field;
     return edge_provider_output_field(conf, section, &route->max_tokens_field, error);
 }
 
-static int read_route(struct base_conf *conf, const char *section, const char *model,
-                      struct edge_targets *t, char *error)
+static int read_route(struct base_conf *conf, const char *section, struct proto_str model,
+                      const char *provider, struct edge_targets *t, char *error)
 {
     if (t->n_routes == EDGE_ROUTES_MAX)
         return base_conf_fail(conf, section, "", error, "more than %d routes", EDGE_ROUTES_MAX);
     struct edge_route *route = &t->routes[t->n_routes++];
-    if (*model == '\0' || snprintf(route->model, sizeof route->model, "%s", model) > PROTO_NAME_MAX)
+    if (model.n == 0 || model.n > PROTO_NAME_MAX)
         return base_conf_fail(conf, section, "", error, "expected a model of 1 to %d bytes",
                               PROTO_NAME_MAX);
-    int rc = read_route_provider(conf, section, t, route, error);
+    memcpy(route->model, model.p, model.n);
+    const struct base_conf_number numbers[] = {
+        {"max_output", &route->max_output, 0, 1, 10000000},
+        {"input_overhead_tokens", &route->input_overhead_tokens, 0, 0, 10000000},
+        {"image_tokens", &route->image_tokens, EDGE_IMAGE_TOKENS, 0, 10000000},
+        {"priority", &route->priority, 1, 1, 1000},
+        {"weight", &route->weight, 1, 1, EDGE_WEIGHT_MAX},
+    };
+    int rc = read_route_provider(conf, section, provider, t, route, error);
     if (rc == 0)
         rc = read_name(conf, section, "upstream_model", route->upstream_model, error);
     if (rc == 0)
         rc = read_name(conf, section, "price_model", route->price_model, error);
     if (rc == 0)
-        rc = base_conf_int(conf, section, "max_output", 1, 10000000, &route->max_output, error);
-    if (rc == 0)
-        rc = base_conf_int(conf, section, "input_overhead_tokens", 0, 10000000,
-                           &route->input_overhead_tokens, error);
-    route->image_tokens = EDGE_IMAGE_TOKENS;
-    if (rc == 0)
-        rc = base_conf_int(conf, section, "image_tokens", 0, 10000000, &route->image_tokens, error);
+        rc = base_conf_ints(conf, section, numbers, sizeof numbers / sizeof *numbers, error);
     route->unpriced_hold_nanos = PROTO_NANOS_PER_DOLLAR;
     const char *hold = base_conf_get(conf, section, "unpriced_hold");
     if (rc == 0 && hold != NULL &&
@@ -80,9 +87,39 @@ static int read_route(struct base_conf *conf, const char *section, const char *m
     return rc;
 }
 
+/* names: "MODEL PROVIDER". */
+static int read_target(struct base_conf *conf, const char *section, const char *names,
+                       struct edge_targets *t, char *error)
+{
+    const struct proto_str model = {names, (uint32_t)strcspn(names, " ")};
+    const char *provider = names + model.n + strspn(names + model.n, " ");
+    if (*provider == '\0')
+        return base_conf_fail(conf, section, "", error, "expected [target MODEL PROVIDER]");
+    return read_route(conf, section, model, provider, t, error);
+}
+
 static int compare_routes(const void *a, const void *b)
 {
-    return strcmp(((const struct edge_route *)a)->model, ((const struct edge_route *)b)->model);
+    const struct edge_route *x = a, *y = b;
+    int order = strcmp(x->model, y->model);
+    if (order == 0)
+        order = (int)(x->priority - y->priority);
+    return order != 0 ? order : (int)(x->provider - y->provider);
+}
+
+static void link_routes(struct edge_targets *t)
+{
+    qsort(t->routes, t->n_routes, sizeof *t->routes, compare_routes);
+    for (unsigned i = 0; i < t->n_routes; i++) {
+        struct edge_route *route = &t->routes[i];
+        t->breakers[i] = EDGE_BREAKER_CLOSED;
+        route->breaker = &t->breakers[i];
+        if (i + 1 < t->n_routes && strcmp(route->model, route[1].model) == 0) {
+            route->next = route + 1;
+            t->weighs |= route->priority == route->next->priority;
+        }
+    }
+    t->any_route = edge_targets_route(t, "*");
 }
 
 static int read_routes(struct base_conf *conf, struct edge_targets *t, char *error)
@@ -91,29 +128,87 @@ static int read_routes(struct base_conf *conf, struct edge_targets *t, char *err
     int rc = 0;
     for (unsigned i = 0; rc == 0 && (section = base_conf_section(conf, i)) != NULL; i++) {
         const char *model = base_conf_name(section, "route");
+        const char *target = base_conf_name(section, "target");
         if (model != NULL)
-            rc = read_route(conf, section, model, t, error);
+            rc = read_route(conf, section, proto_str_of(model), NULL, t, error);
+        else if (target != NULL)
+            rc = read_target(conf, section, target, t, error);
     }
     if (rc == 0 && t->n_routes == 0) {
         snprintf(error, BASE_CONF_ERROR, "%s: no [route MODEL] section", base_conf_path(conf));
         rc = -EINVAL;
     }
-    qsort(t->routes, t->n_routes, sizeof *t->routes, compare_routes);
-    for (unsigned i = 0; i < t->n_routes; i++)
-        if (strcmp(t->routes[i].model, "*") == 0)
-            t->any_route = &t->routes[i];
+    if (rc == 0)
+        link_routes(t);
     return rc;
 }
+
+/* ---- aliases ---- */
+
+static int read_models(struct base_conf *conf, const char *section, const struct edge_targets *t,
+                       struct edge_alias *alias, char *error)
+{
+    const char *list;
+    int rc = base_conf_need(conf, section, "models", &list, error);
+    if (rc < 0)
+        return rc;
+    do {
+        const size_t n = strcspn(list, " ,");
+        if (n == 0 || n > PROTO_NAME_MAX || alias->n_models == EDGE_ALIAS_MODELS)
+            return base_conf_fail(conf, section, "models", error,
+                                  "expected 1 to %d names of models", EDGE_ALIAS_MODELS);
+        const char *model = memcpy(alias->models[alias->n_models++], list, n);
+        if (edge_targets_route(t, model) == NULL)
+            return base_conf_fail(conf, section, "models", error, "no [route %s]", model);
+        list += n + strspn(list + n, " ,");
+    } while (*list != '\0');
+    return 0;
+}
+
+static int read_alias(struct base_conf *conf, const char *section, const char *name,
+                      struct edge_targets *t, char *error)
+{
+    if (t->n_aliases == EDGE_ALIASES_MAX)
+        return base_conf_fail(conf, section, "", error, "more than %d aliases", EDGE_ALIASES_MAX);
+    struct edge_alias *alias = &t->aliases[t->n_aliases++];
+    if (*name == '\0' || snprintf(alias->name, sizeof alias->name, "%s", name) > PROTO_NAME_MAX)
+        return base_conf_fail(conf, section, "", error, "expected a name of 1 to %d bytes",
+                              PROTO_NAME_MAX);
+    if (edge_targets_route(t, name) != t->any_route)
+        return base_conf_fail(conf, section, "", error, "there is a [route %s], too", name);
+    const char *by = base_conf_get(conf, section, "by");
+    alias->by_cost = by != NULL && strcmp(by, "cost") == 0;
+    if (by != NULL && !alias->by_cost && strcmp(by, "order") != 0)
+        return base_conf_fail(conf, section, "by", error, "expected cost or order");
+    return read_models(conf, section, t, alias, error);
+}
+
+static int read_aliases(struct base_conf *conf, struct edge_targets *t, char *error)
+{
+    const char *section;
+    int rc = 0;
+    for (unsigned i = 0; rc == 0 && (section = base_conf_section(conf, i)) != NULL; i++) {
+        const char *name = base_conf_name(section, "alias");
+        if (name != NULL)
+            rc = read_alias(conf, section, name, t, error);
+    }
+    return rc;
+}
+
+/* ---- all of them ---- */
 
 int edge_targets_read(struct edge_targets *t, struct base_conf *conf, char error[BASE_CONF_ERROR])
 {
     t->routes = calloc(EDGE_ROUTES_MAX, sizeof *t->routes);
-    if (t->routes == NULL) {
+    t->breakers = calloc(EDGE_ROUTES_MAX, sizeof *t->breakers);
+    if (t->routes == NULL || t->breakers == NULL) {
         snprintf(error, BASE_CONF_ERROR, "%s: out of memory", base_conf_path(conf));
         return -ENOMEM;
     }
     int rc = read_providers(conf, t, error);
-    return rc == 0 ? read_routes(conf, t, error) : rc;
+    if (rc == 0)
+        rc = read_routes(conf, t, error);
+    return rc == 0 ? read_aliases(conf, t, error) : rc;
 }
 
 void edge_targets_close(struct edge_targets *t)
@@ -121,6 +216,7 @@ void edge_targets_close(struct edge_targets *t)
     for (unsigned i = 0; i < t->n_providers; i++)
         edge_provider_close(&t->providers[i]);
     free(t->routes);
+    free(t->breakers);
 }
 
 static int by_model(const void *model, const void *route)
@@ -132,5 +228,39 @@ const struct edge_route *edge_targets_route(const struct edge_targets *t, const 
 {
     const struct edge_route *route =
         bsearch(model, t->routes, t->n_routes, sizeof *t->routes, by_model);
-    return route != NULL ? route : t->any_route;
+    if (route == NULL)
+        return t->any_route;
+    while (route > t->routes && route[-1].next == route)
+        route--;
+    return route;
+}
+
+const struct edge_alias *edge_targets_alias(const struct edge_targets *t, const char *name)
+{
+    for (unsigned i = 0; i < t->n_aliases; i++)
+        if (strcmp(t->aliases[i].name, name) == 0)
+            return &t->aliases[i];
+    return NULL;
+}
+
+/* One step of SplitMix64. */
+static uint64_t mix(uint64_t z)
+{
+    z += UINT64_C(0x9e3779b97f4a7c15);
+    z = (z ^ z >> 30) * UINT64_C(0xbf58476d1ce4e5b9);
+    z = (z ^ z >> 27) * UINT64_C(0x94d049bb133111eb);
+    return z ^ z >> 31;
+}
+
+/* The best of `weight` draws. */
+uint64_t edge_route_lot(const struct edge_route *route, uint64_t conversation)
+{
+    uint64_t draw = conversation, best = 0;
+    for (const char *p = route->provider->name; *p != '\0'; p++)
+        draw = mix(draw ^ (uint8_t)*p);
+    for (int64_t i = 0; i < route->weight; i++) {
+        draw = mix(draw);
+        best = draw > best ? draw : best;
+    }
+    return best;
 }

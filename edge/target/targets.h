@@ -1,20 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Which provider serves which model: the [provider NAME] and [route MODEL] sections of the edge's
- * configuration. The main thread reads them at start; after that they are read-only and shared by
- * all workers.
+ * Which providers serve which model: the sections [provider], [route], [target] and [alias] of the
+ * edge's configuration. The main thread reads them at start. All workers share them, and change
+ * nothing but the breakers.
  */
 #ifndef HOLDFAST_EDGE_TARGET_TARGETS_H
 #define HOLDFAST_EDGE_TARGET_TARGETS_H
 
+#include "edge/target/breaker.h"
 #include "edge/target/provider.h"
 
 enum {
     EDGE_PROVIDERS_MAX = 64,
-    EDGE_ROUTES_MAX = 1024,
+    EDGE_ROUTES_MAX = 1024, /* [route] and [target] together */
+    EDGE_ALIASES_MAX = 64,
+    EDGE_ALIAS_MODELS = 8,
+    EDGE_WEIGHT_MAX = 100,
     EDGE_IMAGE_TOKENS = 16384, /* a route's image_tokens, if its section does not say */
 };
 
-/* [route MODEL]. MODEL `*` serves every model that has no route of its own. */
+/* A target: one model at one provider. It is a [route MODEL] or a [target MODEL PROVIDER].
+ * MODEL `*` serves every model that has no route of its own. */
 struct edge_route {
     char model[PROTO_NAME_MAX + 1];
     const struct edge_provider *provider;
@@ -23,25 +28,47 @@ struct edge_route {
     int64_t max_output;                   /* 0: default_max_output */
     int64_t unpriced_hold_nanos;          /* held if the catalogue has no price */
     int64_t input_overhead_tokens;        /* the provider adds so many to every prompt */
-    int64_t image_tokens;  /* the most that it counts for an image whose size is not known */
-    bool max_tokens_field; /* as in struct edge_provider */
+    int64_t image_tokens;     /* the most that it counts for an image whose size is not known */
+    bool max_tokens_field;    /* as in struct edge_provider */
+    int64_t priority, weight; /* the lowest priority is tried first; equal ones share by weight */
+    const struct edge_route *next; /* target of the same model, by priority; NULL: none */
+    struct edge_breaker *breaker;
+};
+
+/* [alias NAME]: a name that stands for several models. Each of them has a route. */
+struct edge_alias {
+    char name[PROTO_NAME_MAX + 1];
+    char models[EDGE_ALIAS_MODELS][PROTO_NAME_MAX + 1];
+    unsigned n_models;
+    bool by_cost; /* the cheapest is tried first; else the first */
 };
 
 struct edge_targets {
     struct edge_provider providers[EDGE_PROVIDERS_MAX];
     unsigned n_providers;
-    struct edge_route *routes; /* room for EDGE_ROUTES_MAX; sorted by model */
+    struct edge_route *routes; /* room for EDGE_ROUTES_MAX; sorted by model and priority */
     unsigned n_routes;
     const struct edge_route *any_route; /* [route *]; NULL: none */
+    struct edge_breaker *breakers;      /* in the order of routes */
+    bool weighs;                        /* some model has two targets of the same priority */
+    struct edge_alias aliases[EDGE_ALIASES_MAX];
+    unsigned n_aliases;
 };
 
-/* Reads all providers and routes into *t, which is zero before. 0 or a negative errno with
+/* Reads these sections into *t, which is zero before. 0 or a negative errno with
  * "FILE:LINE: cause" in error; *t must be closed in either case. */
 __attribute__((warn_unused_result)) int
 edge_targets_read(struct edge_targets *t, struct base_conf *conf, char error[BASE_CONF_ERROR]);
 void edge_targets_close(struct edge_targets *t); /* wipes the API keys */
 
-/* The model's own route, else [route *], else NULL. */
+/* The model's first target, else that of `*`, else NULL. */
 const struct edge_route *edge_targets_route(const struct edge_targets *t, const char *model);
+/* NULL: there is none of that name. */
+const struct edge_alias *edge_targets_alias(const struct edge_targets *t, const char *name);
+
+/* A target's lot for a conversation: of those with the same priority, the highest lot wins. The
+ * chance to win is in proportion to the weight. All edges draw the same lots. If a target is added or
+ * left out, no conversation moves between the others (rendezvous hashing). */
+uint64_t edge_route_lot(const struct edge_route *route, uint64_t conversation);
 
 #endif

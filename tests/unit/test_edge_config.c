@@ -193,6 +193,16 @@ static void F29_mistakes_are_named(void **state)
         {LEDGER PROVIDER ROUTE "[edge]\nlinger_cost = little\n", "linger_cost"},
         {LEDGER PROVIDER ROUTE "max_output_field = tokens\n", "max_output_field"},
         {"[ledger]\ncluster = none.conf\nca = a\ncert = b\n" PROVIDER ROUTE, "none.conf"},
+        {LEDGER PROVIDER "dialects = chat talk\n" ROUTE, "expected some of: chat, completions"},
+        {LEDGER PROVIDER ROUTE "weight = 0\n", "[route m] weight"},
+        {LEDGER PROVIDER ROUTE "[target m]\n", "expected [target MODEL PROVIDER]"},
+        {LEDGER PROVIDER ROUTE "[target m p]\n", "m has a target at p already"},
+        {LEDGER PROVIDER "[target meta-llama/Llama-4-Maverick-17B-128E-Instruct-FP8 q]\n",
+         "no [provider q]"},
+        {LEDGER PROVIDER ROUTE "[alias a]\nmodels = m n\n", "no [route n]"},
+        {LEDGER PROVIDER ROUTE "[alias a]\nmodels = m m m m m m m m m\n", "1 to 8 names"},
+        {LEDGER PROVIDER ROUTE "[alias a]\nmodels = m\nby = luck\n", "cost or order"},
+        {LEDGER PROVIDER ROUTE "[alias m]\nmodels = m\n", "there is a [route m], too"},
         {"no section\n", "edge.conf:1"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {

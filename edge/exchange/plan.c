@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Which target gets the call next (F29). Of those that suit it and have not had it, the best is
+ * taken. These decide, in this order:
+ *
+ *   1. of an alias: the model has room for the call
+ *   2. the target's breaker does not pause
+ *   3. of an alias: the cheaper model, or the earlier one
+ *   4. the lower priority
+ *   5. the higher lot for the conversation
+ */
+#include "edge/exchange/exchange_state.h"
+
+#include "proto/base/bytes.h"
+#include "proto/hash.h"
+
+/* ---- targets that have had the call ---- */
+
+/* The targets of `*` serve many models, so the model is a part of it. */
+static uint64_t mark_of(const struct edge_route *route, const char *model)
+{
+    struct proto_hash hash;
+    proto_sha256_of(model, strlen(model), &hash);
+    return base_get_le(hash.b, sizeof(uint64_t)) ^ (uintptr_t)route;
+}
+
+static bool is_passed(const struct edge_exchange *x, const struct edge_route *route,
+                      const char *model)
+{
+    const uint64_t mark = x->plan.n_passed > 0 ? mark_of(route, model) : 0;
+    for (unsigned i = 0; i < x->plan.n_passed; i++)
+        if (x->plan.passed[i] == mark)
+            return true;
+    return false;
+}
+
+/* ---- of one model ---- */
+
+static bool suits(const struct edge_exchange *x, const struct edge_route *route, const char *model)
+{
+    return edge_dialect_reaches(x->request.call.dialect, route) && !is_passed(x, route, model);
+}
+
+static bool pauses(const struct edge_exchange *x, const struct edge_route *route)
+{
+    return edge_breaker_pauses(route->breaker, uv_now(x->ctx->loop));
+}
+
+static bool is_better_target(const struct edge_exchange *x, const struct edge_route *a,
+                             const struct edge_route *b)
+{
+    if (pauses(x, a) != pauses(x, b))
+        return pauses(x, b);
+    if (a->priority != b->priority)
+        return a->priority < b->priority;
+    return edge_route_lot(a, x->request.conversation) > edge_route_lot(b, x->request.conversation);
+}
+
+static bool serves(const struct edge_exchange *x, const struct edge_provider *provider,
+                   const char *model)
+{
+    const struct edge_route *route = edge_targets_route(&x->ctx->config->targets, model);
+    while (route != NULL && route->provider != provider)
+        route = route->next;
+    return route != NULL;
+}
+
+/* instead_of: see exchange_target; NULL: the client has asked for this model. but: is left out. */
+static const struct edge_route *best_target(const struct edge_exchange *x, const char *model,
+                                            const char *instead_of, const struct edge_route *but)
+{
+    const bool anywhere = instead_of == NULL || x->request.call.dialect->swap == EDGE_SWAP_ANY;
+    const struct edge_route *best = NULL;
+    const struct edge_route *route = edge_targets_route(&x->ctx->config->targets, model);
+    for (; route != NULL; route = route->next)
+        if (route != but && suits(x, route, model) &&
+            (anywhere || serves(x, route->provider, instead_of)) &&
+            (best == NULL || is_better_target(x, route, best)))
+            best = route;
+    return best;
+}
+
+const struct edge_route *exchange_target(const struct edge_exchange *x, const char *model,
+                                         const char *instead_of)
+{
+    return best_target(x, model, instead_of, NULL);
+}
+
+/* ---- of an alias ---- */
+
+struct choice {
+    const char *model;
+    const struct edge_route *route; /* NULL: there is none */
+    bool too_small;
+    int64_t price;
+};
+
+/* A token usually has four bytes. Three are assumed, because a provider refuses what is too long. */
+static bool is_too_small(const struct edge_call *call, const struct edge_price *p)
+{
+    const int64_t input =
+        ((int64_t)call->body_len + call->parts.tokens) / 3 + call->parts.sized_tokens;
+    return p != NULL && ((p->max_input > 0 && input > (int64_t)p->max_input) ||
+                         (p->max_output > 0 && call->max_output > (int64_t)p->max_output));
+}
+
+static bool is_better_model(const struct edge_exchange *x, const struct choice *a,
+                            const struct choice *b)
+{
+    if (a->too_small != b->too_small)
+        return b->too_small;
+    if (pauses(x, a->route) != pauses(x, b->route))
+        return pauses(x, b->route);
+    return a->price < b->price;
+}
+
+/* other: the target that has the call now is left out. */
+static struct choice choose(const struct edge_exchange *x, bool other)
+{
+    const struct edge_request *r = &x->request;
+    struct choice best = {0}, c = {0};
+    for (unsigned i = 0; (c.model = edge_request_model(r, i)) != NULL; i++) {
+        const bool runs = other && strcmp(c.model, r->call.model) == 0;
+        c.route = best_target(x, c.model, NULL, runs ? r->route : NULL);
+        if (c.route == NULL)
+            continue;
+        if (r->alias != NULL) {
+            const struct edge_price *price = edge_prices_of(x->ctx->prices, c.route, c.model);
+            c.too_small = is_too_small(&r->call, price);
+            c.price = r->alias->by_cost ? edge_price_blended(price) : 0;
+        }
+        if (c.too_small && x->plan.tries > 0)
+            continue; /* its refusal would hide the provider's failure */
+        if (best.route == NULL || is_better_model(x, &c, &best))
+            best = c;
+    }
+    return best;
+}
+
+/* ---- the step ---- */
+
+bool exchange_has_other_target(const struct edge_exchange *x)
+{
+    const struct edge_request *r = &x->request;
+    if (x->client_gone || x->plan.ended || x->plan.n_passed == EXCHANGE_PASSED_MAX)
+        return false;
+    if (x->held && x->downgraded_from[0] != '\0') /* the budget does not want the dearer model */
+        return best_target(x, r->call.model, x->downgraded_from, r->route) != NULL;
+    return choose(x, true).route != NULL;
+}
+
+enum exchange_state exchange_plan(struct edge_exchange *x)
+{
+    struct edge_request *r = &x->request;
+    if (x->plan.begun)
+        x->plan.passed[x->plan.n_passed++] = mark_of(r->route, r->call.model);
+    x->plan.begun = true;
+    const struct choice c = choose(x, false);
+    if (c.route == NULL)
+        return EX_DONE; /* with the error of the last target; edge_model_find has seen a first one */
+    r->route = c.route;
+    memcpy(r->call.model, c.model, sizeof r->call.model);
+    x->cover = (struct edge_cover){0};
+    x->error = (struct edge_error){0};
+    return EX_ESTIMATE;
+}

@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The end of a try: whether the target has failed, and whether the next one gets the call (F29). It
+ * does only if the client has seen nothing, and nothing can have been billed (but see retry_unknown).
+ *
+ * Each try has its own hold, by its own prices. The next one is reserved after the ledger has ended
+ * the last one, so a call never has two. If that reserve is refused, the client gets the failure of
+ * the last try.
+ */
+#include "edge/exchange/exchange_state.h"
+
+#include "proto/base/log.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+enum {
+    TRIES_MAX = 3,
+    RETRY_MS = 30000, /* a target that refuses the call so long after its start is the last one */
+};
+
+enum verdict {
+    VERDICT_NONE, /* it says nothing of the target: the request was wrong, or we stopped the call */
+    VERDICT_GOOD,
+    VERDICT_NOT_HERE, /* 404. Clients can cause it, so the breaker does not count it */
+    VERDICT_FAILED,
+    VERDICT_UNKNOWN, /* the target has failed, and may bill the call */
+};
+
+/* An error that comes with status 200 shows only by its code whose fault it is. */
+static bool blames_request(struct base_buf *answer)
+{
+    static const char *const codes[] = {"\"invalid_request_error\"", "\"invalid_prompt\"",
+                                        "\"context_length_exceeded\""};
+    const size_t n = base_buf_len(answer);
+    for (size_t i = 0; n > 0 && i < sizeof codes / sizeof *codes; i++)
+        if (memmem(base_buf_at(answer), n, codes[i], strlen(codes[i])) != NULL)
+            return true;
+    return false;
+}
+
+static enum verdict verdict_of_status(struct edge_exchange *x)
+{
+    const int s = x->status;
+    if (s == 402 || s == 408 || s == 429 || s >= 500 || exchange_blames_gateway(x))
+        return VERDICT_FAILED;
+    return s == 404 ? VERDICT_NOT_HERE : VERDICT_NONE;
+}
+
+static enum verdict verdict_of(struct edge_exchange *x)
+{
+    const struct fetch_call *up = x->fetch;
+    if (up->end == FETCH_NOT_SENT)
+        return VERDICT_FAILED;
+    if (x->state == EX_RELAY && x->mode == RELAY_ERROR)
+        return verdict_of_status(x);
+    if (x->meter.failed)
+        return x->began || blames_request(&x->answer) ? VERDICT_NONE : VERDICT_FAILED;
+    if (x->meter.done || up->end == FETCH_COMPLETE)
+        return VERDICT_GOOD;
+    return up->timed_out || up->end == FETCH_UNKNOWN ? VERDICT_UNKNOWN : VERDICT_NONE;
+}
+
+static void log_target(const struct edge_route *route, enum base_log_level level, const char *event)
+{
+    base_log(level, event, BASE_S("route", route->model), BASE_S("provider", route->provider->name),
+             NULL);
+}
+
+/* Once for each try. */
+static void tell_breaker(struct edge_exchange *x, enum verdict verdict)
+{
+    const struct edge_route *route = x->request.route;
+    if (x->plan.judged == x->plan.tries)
+        return;
+    x->plan.judged = x->plan.tries;
+    if (verdict == VERDICT_GOOD && edge_breaker_succeeded(route->breaker, x->output.sent_ms))
+        log_target(route, BASE_LOG_INFO, "target_up");
+    if (verdict != VERDICT_FAILED && verdict != VERDICT_UNKNOWN)
+        return;
+    const uint64_t wait_s = strtoull(x->retry_after, NULL, 10);
+    edge_metrics_target(x->ctx->metrics, route, EDGE_TARGET_FAILED);
+    if (edge_breaker_failed(route->breaker, x->output.sent_ms, uv_now(x->ctx->loop),
+                            MIN(wait_s, UINT32_MAX) * 1000))
+        log_target(route, BASE_LOG_WARN, "target_down");
+}
+
+bool exchange_may_retry(const struct edge_exchange *x)
+{
+    return !x->began && x->plan.tries < TRIES_MAX && exchange_has_other_target(x);
+}
+
+/* An Idempotency-Key promises that one call is billed at most. */
+static bool may_pay_twice(const struct edge_exchange *x)
+{
+    return x->request.route->provider->retry_unknown && proto_hash_none(&x->request.idempotency);
+}
+
+static bool wants_retry(const struct edge_exchange *x, enum verdict verdict, bool charged)
+{
+    if (verdict == VERDICT_NONE || verdict == VERDICT_GOOD)
+        return false;
+    if (charged)
+        return verdict == VERDICT_UNKNOWN && may_pay_twice(x);
+    return uv_now(x->ctx->loop) - x->started_ms < RETRY_MS;
+}
+
+void exchange_try_begins(struct edge_exchange *x)
+{
+    const struct edge_route *route = x->request.route;
+    x->plan.tries++;
+    memcpy(x->plan.ran, x->request.call.model, sizeof x->plan.ran);
+    edge_metrics_target(x->ctx->metrics, route, EDGE_TARGET_TRIED);
+    if (x->plan.tries > 1)
+        edge_metrics_target(x->ctx->metrics, route, EDGE_TARGET_TOOK_OVER);
+    edge_breaker_sent(route->breaker, uv_now(x->ctx->loop));
+}
+
+bool exchange_try_is_late(struct edge_exchange *x)
+{
+    const enum verdict verdict = verdict_of(x);
+    tell_breaker(x, verdict);
+    return wants_retry(x, verdict, true) && exchange_may_retry(x);
+}
+
+void exchange_try_ends(struct edge_exchange *x, bool charged)
+{
+    const enum verdict verdict = verdict_of(x);
+    tell_breaker(x, verdict);
+    if (!wants_retry(x, verdict, charged) || !exchange_may_retry(x))
+        return;
+    struct exchange_failure *f = x->plan.failure = malloc(sizeof *f);
+    if (f == NULL)
+        return;
+    /* The events of a stream that has not begun are in x->answer. */
+    const bool relayed = x->finish == FINISH_ANSWER || x->finish == FINISH_STREAM;
+    *f = (struct exchange_failure){x->hold, relayed ? FINISH_ANSWER : FINISH_ERROR, x->error};
+    x->finish = FINISH_ERROR;
+}
+
+enum exchange_state exchange_hold_ended(const struct edge_exchange *x)
+{
+    const bool again = x->plan.failure != NULL && !x->client_gone && !x->plan.ended;
+    return again && x->decided && x->code == PROTO_OK ? EX_PLAN : EX_DONE;
+}
+
+void exchange_forget_failure(struct edge_exchange *x)
+{
+    if (x->plan.failure == NULL)
+        return;
+    free(x->plan.failure);
+    x->plan.failure = NULL;
+    x->plan.charged_nanos += x->charged_nanos;
+    /* the hold */
+    x->charged_nanos = x->held_area = 0;
+    x->held_ms = x->noted_ms = x->extend_at_ms = 0;
+    x->decided = x->extend_failed = x->extend_refused = false;
+    x->downgraded_from[0] = '\0';
+    /* the provider's answer */
+    x->status = 0;
+    x->mode = RELAY_ANSWER;
+    x->left = x->whole = false;
+    x->meter = (struct edge_meter){0};
+    x->content_type[0] = x->request_id[0] = x->retry_after[0] = '\0';
+    edge_sse_close(&x->sse);
+    x->sse = (struct edge_sse){0};
+    base_buf_clear(&x->answer);
+}
+
+void exchange_recall_failure(struct edge_exchange *x)
+{
+    const struct exchange_failure *f = x->plan.failure;
+    if (f == NULL)
+        return;
+    x->hold = f->hold;
+    x->finish = f->finish;
+    x->error = f->error;
+}

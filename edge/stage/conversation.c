@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Which conversation a call belongs to. Each target has its own prompt cache, so all turns should go
+ * to the same target (F29).
+ */
+#include "edge/stage/stage.h"
+
+#include "proto/base/bytes.h"
+#include "proto/base/random.h"
+#include "proto/hash.h"
+
+/* False: the text is empty. */
+static bool add(struct proto_sha256 *h, struct proto_str text)
+{
+    if (text.n > 0)
+        proto_sha256_add(h, text.p, text.n);
+    return text.n > 0;
+}
+
+/* Only its texts count: clients move `cache_control`, and turn a string into a list of parts. */
+static bool add_content(struct proto_sha256 *h, yyjson_val *content)
+{
+    size_t i, max;
+    yyjson_val *part;
+    bool any = add(h, edge_json_str(content));
+    yyjson_arr_foreach(content, i, max, part)
+    {
+        any |= add(h, edge_json_str(yyjson_obj_get(part, "text")));
+    }
+    return any;
+}
+
+/* The user's first text. A system prompt is the same for many conversations. */
+static bool add_opening(struct proto_sha256 *h, const struct edge_call *call)
+{
+    size_t i, max;
+    yyjson_val *turn, *turns = yyjson_obj_get(call->root, call->dialect->turns);
+    yyjson_arr_foreach(turns, i, max, turn)
+    {
+        if (yyjson_equals_str(yyjson_obj_get(turn, "role"), "user") &&
+            add_content(h, yyjson_obj_get(turn, "content")))
+            return true;
+    }
+    return add(h, edge_json_str(turns));
+}
+
+bool edge_conversation_read(struct edge_request *r, struct edge_error *error)
+{
+    struct proto_sha256 h;
+    struct proto_hash hash;
+    (void)error;
+    if (!r->config->targets.weighs)
+        return true;
+    proto_sha256_init(&h);
+    proto_sha256_add(&h, r->cred.b, sizeof r->cred.b);
+    if (add(&h, edge_json_str(yyjson_obj_get(r->call.root, "prompt_cache_key"))) ||
+        add(&h, proto_str_of(r->session)) || add_opening(&h, &r->call))
+        proto_sha256_out(&h, &hash);
+    else
+        base_random(hash.b, sizeof r->conversation);
+    r->conversation = base_get_le(hash.b, sizeof r->conversation);
+    return true;
+}

@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A target's circuit breaker: calls avoid a target that keeps failing. All workers of a process
+ * share it. While no call fails, they only read it.
+ *
+ *   closed --- too many failures --> open --- the pause is over --> one call tries it
+ *     ^                               ^--------- it fails: twice the pause ----|
+ *     '-------------------------------------------- it succeeds ---------------'
+ *
+ * Times are of the monotonic clock.
+ */
+#ifndef HOLDFAST_EDGE_TARGET_BREAKER_H
+#define HOLDFAST_EDGE_TARGET_BREAKER_H
+
+#include <pthread.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+enum {
+    EDGE_BREAKER_IN_A_ROW = 5,  /* failures open it, */
+    EDGE_BREAKER_FAILURES = 10, /* or so many */
+    EDGE_BREAKER_CALLS = 20,    /* of the last so many calls */
+    EDGE_BREAKER_PAUSE_MS = 5000,
+    EDGE_BREAKER_PAUSE_MAX_MS = 60000,
+};
+
+struct edge_breaker {
+    pthread_mutex_t lock;      /* for all writes */
+    _Atomic uint32_t failures; /* a bit for each of the last calls; the newest is the lowest */
+    _Atomic uint64_t until_ms; /* the end of the pause; 0: closed */
+    uint64_t opened_ms, pause_ms;
+    bool probing; /* a call was let through after the pause */
+};
+
+#define EDGE_BREAKER_CLOSED ((struct edge_breaker){.lock = PTHREAD_MUTEX_INITIALIZER})
+
+static inline bool edge_breaker_is_open(const struct edge_breaker *b)
+{
+    return b->until_ms != 0;
+}
+
+/* Whether a call should go to another target. */
+static inline bool edge_breaker_pauses(const struct edge_breaker *b, uint64_t now_ms)
+{
+    return now_ms < b->until_ms;
+}
+
+/* A call leaves for the target. If it is the first one after a pause, another pause begins. */
+void edge_breaker_sent(struct edge_breaker *b, uint64_t now_ms);
+/* How a call ended. Both return whether that has closed or opened the breaker. A call that was sent
+ * before the breaker last opened does not count. wait_ms: the provider's Retry-After; 0: none. */
+bool edge_breaker_succeeded(struct edge_breaker *b, uint64_t sent_ms);
+bool edge_breaker_failed(struct edge_breaker *b, uint64_t sent_ms, uint64_t now_ms,
+                         uint64_t wait_ms);
+
+#endif
