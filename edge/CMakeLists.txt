@@ -23,6 +23,9 @@ add_library(holdfast_edge STATIC
 target_link_libraries(holdfast_edge PUBLIC holdfast_http holdfast_client holdfast_metrics holdfast_proto holdfast_vault hf::curl
                                            hf::yyjson hf::uv)
 
+add_subdirectory(web)
+target_link_libraries(holdfast_edge PUBLIC holdfast_web)
+
 add_executable(holdfast-edge main.c)
 target_compile_definitions(holdfast-edge PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")
 target_link_libraries(holdfast-edge PRIVATE holdfast_args holdfast_edge)

@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/web/files.h"
+
+#include "edge/web/embedded.h"
+#include "proto/http/request.h"
+#include "proto/http/response.h"
+
+#include <string.h>
+
+/* With Trusted Types and no policy for them, the browser refuses to turn any string into HTML. */
+static const char policy[] =
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
+    "form-action 'none'; frame-ancestors 'none'; base-uri 'none'; "
+    "require-trusted-types-for 'script'; trusted-types 'none'";
+
+static const struct edge_web_file *find(const char *path)
+{
+    if (strcmp(path, "/") == 0)
+        path = "/web/index.html";
+    for (const struct edge_web_file *file = edge_web_files; file->path != NULL; file++)
+        if (strcmp(file->path, path) == 0)
+            return file;
+    return NULL;
+}
+
+bool edge_web_file_reply(struct http_request *req)
+{
+    const enum http_method method = http_request_method(req);
+    const struct edge_web_file *file = find(http_request_path(req));
+    if (file == NULL || (method != HTTP_METHOD_GET && method != HTTP_METHOD_HEAD))
+        return false;
+
+    const struct http_header headers[] = {
+        {"content-type", file->type},
+        {"etag", file->etag},
+        {"cache-control", "no-cache"}, /* the browser asks each time, so an upgrade shows at once */
+        {"content-security-policy", policy},
+        {"cross-origin-opener-policy", "same-origin"},
+        {"cross-origin-resource-policy", "same-origin"},
+        {"referrer-policy", "no-referrer"},
+        {"x-content-type-options", "nosniff"},
+    };
+    const char *cached = http_request_header(req, "if-none-match");
+    const int status = cached != NULL && strstr(cached, file->etag) != NULL ? 304 : 200;
+    http_reply(req, status, headers, sizeof headers / sizeof *headers, file->bytes, file->len);
+    return true;
+}
