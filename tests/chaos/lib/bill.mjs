@@ -6,13 +6,14 @@ import { FLAG, dollars } from '../../e2e/lib/tenant.mjs';
 import { logOf, transfersOf } from './log.mjs';
 
 const ENDS = { settle: 'reported', release: 'released', hold_end: 'ended by hand' };
+const byCustomer = (customer) => customer;
 
 /**
  * What a node's log says of each call that got a hold, by its customer: {hold, held, charged, end}. held:
  * still held; charged: cost, less what was given back; end: 'reported', 'estimated', 'released', 'ended
- * by hand', or 'unconfirmed': nobody has said how the call ended.
+ * by hand', or 'unconfirmed': nobody has said how the call ended. keyOf(customer, model) tells a call's tries apart.
  */
-export async function readCalls(cluster, n) {
+export async function readCalls(cluster, n, keyOf = byCustomer) {
     const calls = new Map();
     const byHold = new Map();
     for await (const { command, result } of logOf(cluster, n)) {
@@ -21,10 +22,11 @@ export async function readCalls(cluster, n) {
         }
         if (command.command === 'reserve') {
             const call = { hold: command.head.id, held: 0, charged: 0, end: 'unconfirmed' };
-            calls.set(command.body.customer, call);
+            calls.set(keyOf(command.body.customer, command.body.candidates[0].model), call);
             byHold.set(call.hold, call);
         } else if (command.command in ENDS) {
             byHold.get(command.body.hold).end = result.flags & FLAG.estimated ? 'estimated' : ENDS[command.command];
+            byHold.get(command.body.hold).overrun = (result.flags & FLAG.overrun) !== 0;
         }
     }
     for await (const { ref, from, to, amount_nanos: amount } of transfersOf(cluster, n)) {
@@ -39,12 +41,13 @@ export async function readCalls(cluster, n) {
 
 /** The mock's bill by customer, in nano-dollars; a call that was made twice is summed. prices: model -> [of an
  * input token, of an output token]; without them the mock's own count. */
-export function readBill(file, prices) {
+export function readBill(file, prices, keyOf = byCustomer) {
     const bill = new Map();
     for (const text of readFileSync(file, 'utf8').trim().split('\n')) {
         const { caller, model, input, output, cost_nanos: own } = JSON.parse(text);
         const cost = prices ? input * prices[model][0] + output * prices[model][1] : own;
-        bill.set(caller, (bill.get(caller) ?? 0) + cost);
+        const key = keyOf(caller, model);
+        bill.set(key, (bill.get(key) ?? 0) + cost);
     }
     return bill;
 }
