@@ -71,13 +71,15 @@
       "the call needs more tokens than a limit allows in a minute")                                \
     X(50, OUTBOX_LEASED, 409, "outbox_leased", "another courier delivers the alerts")              \
     X(51, OUTBOX_STOPPED, 409, "outbox_stopped",                                                   \
-      "the cluster was restored: alerts wait until an operator says `outbox resume`")
+      "the cluster was restored: alerts wait until an operator says `outbox resume`")              \
+    X(52, GUARDRAIL_UNKNOWN, 404, "guardrail_unknown", "no such guardrail")                        \
+    X(53, GUARDRAIL_BOUND, 409, "guardrail_bound", "the guardrail is still bound to somebody")
 
 enum proto_code {
 #define X(number, name, http, type, text) PROTO_##name = number,
     PROTO_CODES(X)
 #undef X
-        PROTO_CODE_COUNT = 52
+        PROTO_CODE_COUNT = 54
 };
 
 /* Static text; "?" for an unknown number. */

@@ -14,6 +14,7 @@
 
 #include "proto/alert.h"
 #include "proto/fields.h"
+#include "proto/guardrail.h"
 #include "proto/units.h"
 
 enum {
@@ -236,6 +237,50 @@ PROTO_DECLARE(limit_put)
     F(STR, selector, PROTO_NAME_MAX)                                                               \
     F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(limit_delete)
+/* A guardrail (guardrail.h). The fields from pii to attachments: enum proto_action.
+ * pii_kinds, where: sets of enum proto_pii and proto_place. restore: enum proto_restore.
+ * bare_phones: digits in the shape of a phone number count as one, whatever stands around them.
+ * moderator: its name at the edges; empty: their first one. word_list: see proto_words_next.
+ * always: the guardrail of a team or key does not replace this one.
+ * guardrail_put makes the guardrail of that name, or changes the fields that are `given`. */
+#define PROTO_GUARDRAIL_FIELDS(F)                                                                  \
+    F(STR, name, PROTO_NAME_MAX)                                                                   \
+    F(U8, pii, 0)                                                                                  \
+    F(U8, secrets, 0)                                                                              \
+    F(U8, injection, 0)                                                                            \
+    F(U8, words, 0)                                                                                \
+    F(U8, patterns, 0)                                                                             \
+    F(U8, moderation, 0)                                                                           \
+    F(U8, attachments, 0)                                                                          \
+    F(U32, pii_kinds, 0)                                                                           \
+    F(BOOL, bare_phones, 0)                                                                        \
+    F(U32, where, 0)                                                                               \
+    F(U8, restore, 0)                                                                              \
+    F(BOOL, always, 0)                                                                             \
+    F(STR, moderator, PROTO_NAME_MAX)                                                              \
+    F(BIN, word_list, PROTO_WORDS_MAX)
+#define PROTO_FIELDS_guardrail_put(F) PROTO_GUARDRAIL_FIELDS(F) F(U32, given, 0)
+PROTO_DECLARE(guardrail_put)
+#define PROTO_FIELDS_guardrail_delete(F)                                                           \
+    F(STR, name, PROTO_NAME_MAX)                                                                   \
+    F(STR, reason, PROTO_REASON_MAX)
+PROTO_DECLARE(guardrail_delete)
+/* Sets the guardrail of the org, a team or a key; an empty name: none. selector: empty. */
+#define PROTO_FIELDS_guardrail_bind(F)                                                             \
+    F(U8, scope, 0)                                                                                \
+    F(U32, subject, 0)                                                                             \
+    F(STR, selector, PROTO_NAME_MAX)                                                               \
+    F(STR, name, PROTO_NAME_MAX)                                                                   \
+    F(STR, reason, PROTO_REASON_MAX)
+PROTO_DECLARE(guardrail_bind)
+/* The same for the system prompt that edges add to calls. text: see proto_lines_clean. */
+#define PROTO_FIELDS_prompt_put(F)                                                                 \
+    F(U8, scope, 0)                                                                                \
+    F(U32, subject, 0)                                                                             \
+    F(STR, selector, PROTO_NAME_MAX)                                                               \
+    F(BIN, text, PROTO_PROMPT_MAX)                                                                 \
+    F(STR, reason, PROTO_REASON_MAX)
+PROTO_DECLARE(prompt_put)
 /* version: the active one + 1. rows: `count` encoded proto_price messages. first: the number of the
  * first of them; rows are numbered from 1 without gaps. last: activate the version. */
 #define PROTO_FIELDS_price_import(F)                                                               \
@@ -247,6 +292,7 @@ PROTO_DECLARE(limit_delete)
     F(BIN, rows, PROTO_ROWS_MAX)
 PROTO_DECLARE(price_import)
 
+#define PROTO_RULES_ASK UINT32_MAX
 enum proto_reserve_flag {
     PROTO_RESERVE_UNPRICED = 1,  /* the model has no price: the amount is the caller's guess */
     PROTO_RESERVE_UNBOUNDED = 2, /* the prices give no upper bound for a part of the call */
@@ -261,8 +307,8 @@ enum proto_reserve_flag {
  *     only if an auto_downgrade budget names it (ledger/core/reserve.c). Each amount is an upper
  *     bound of the provider's cost; the ledger adds the org's platform fee.
  * price_version: of the prices that gave these amounts.
- * rules_version: of the names of cheaper models that the caller knows (PROTO_QUERY_rules); 0: it
- *     knows none. Another one than the org's is refused with STALE_CONFIG.
+ * rules_version: of the org's rules that the caller knows (PROTO_QUERY_rules); 0: it knows none.
+ *     Another one than the org's is refused with STALE_CONFIG. No org has PROTO_RULES_ASK.
  * ttl_us: the hold expires this long after the command's time stamp.
  * tokens: of input and output that the call is likely to need, for limits on tokens a minute.
  * most_tokens: that it can need at most, for limits that are strict.
@@ -438,6 +484,10 @@ PROTO_DECLARE(outbox_resume)
     X(42, limit_put, 0)                                                                            \
     X(43, limit_delete, 0)                                                                         \
     X(44, budget_raise, 0)                                                                         \
+    X(45, guardrail_put, 0)                                                                        \
+    X(46, guardrail_delete, 0)                                                                     \
+    X(47, guardrail_bind, 0)                                                                       \
+    X(48, prompt_put, 0)                                                                           \
     X(50, price_import, 0)                                                                         \
     X(60, reserve, 1)                                                                              \
     X(61, settle, 1)                                                                               \

@@ -46,15 +46,18 @@ PROTO_DECLARE(query_head)
                                  whose holds are wanted; 0: of all */  \
     X(10, limits, limit_row)     /* of head.org */                                                 \
     X(11, budget, budget_row)    /* number `of`, and what `name` has spent of it */                \
-    X(12, rules, rules_row)      /* one row: what edges decide by for head.org */                  \
+    X(12, rules, rules_row)      /* one row: what edges decide by for the asking key */            \
     X(13, services, service_row) /* for the operator */                                            \
     X(14, channels, channel_row) /* of head.org */                                                 \
     X(15, alerts, alert_row) /* of head.org, the latest first; after: number of the last one */    \
     X(16, outbox, item_row)  /* items that are due, of all orgs; for a service. One page */        \
-    X(17, items, item_row)   /* all items of head.org, waiting or dead */
+    X(17, items, item_row)   /* all items of head.org, waiting or dead */                          \
+    X(18, guardrails, guardrail_row) /* of head.org; only the one called `name`, if given */       \
+    X(19, bindings, binding_row)     /* who in head.org has a guardrail */                         \
+    X(20, prompts, binding_row)      /* who in head.org has a prompt */
 
 #define X(number, name, row) PROTO_QUERY_##name = number,
-enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 17 };
+enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 20 };
 #undef X
 
 /* operator: then org, team and key are none. models: that the key may use; empty: all. */
@@ -160,11 +163,29 @@ PROTO_DECLARE(key_row)
     F(BIN, alerts, PROTO_ALERTS_MAX)
 PROTO_DECLARE(budget_row)
 
+/* bound: to how many of the org, its teams and its keys. */
+#define PROTO_FIELDS_guardrail_row(F) PROTO_GUARDRAIL_FIELDS(F) F(U32, bound, 0)
+PROTO_DECLARE(guardrail_row)
+enum { PROTO_MAX_guardrail_row = PROTO_GUARD_LEVELS };
+
+/* name: of the team or key. text: the prompt; only in the query `prompts`. */
+#define PROTO_FIELDS_binding_row(F)                                                                \
+    F(U8, scope, 0)                                                                                \
+    F(U32, subject, 0)                                                                             \
+    F(STR, name, PROTO_NAME_MAX)                                                                   \
+    F(STR, guardrail, PROTO_NAME_MAX)                                                              \
+    F(BIN, text, PROTO_PROMPT_MAX)
+PROTO_DECLARE(binding_row)
+
 /* version: a reserve names it as rules_version. downgrades: the models that the org's
- * auto_downgrade budgets name. */
+ * auto_downgrade budgets name. binding: under this version, all keys of the org with this number
+ * have this row. guardrails: those in force. prompt: those of org, team and key, joined. */
 #define PROTO_FIELDS_rules_row(F)                                                                  \
     F(U32, version, 0)                                                                             \
-    F(LIST, downgrades, allowed)
+    F(LIST, downgrades, allowed)                                                                   \
+    F(U32, binding, 0)                                                                             \
+    F(LIST, guardrails, guardrail_row)                                                             \
+    F(BIN, prompt, PROTO_ANSWER_MAX)
 PROTO_DECLARE(rules_row)
 
 /* name: of the team or key, or the selector. calls, tokens: in the last minute. open: calls that run

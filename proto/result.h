@@ -130,7 +130,8 @@ PROTO_DECLARE(balances)
 #define PROTO_FIELDS_versions(F)                                                                   \
     F(UUID, org, 0)                                                                                \
     F(U32, prices, 0)                                                                              \
-    F(U32, rules, 0)
+    F(U32, rules, 0)                                                                               \
+    F(U32, binding, 0) /* of the key, as in rules_row */
 PROTO_DECLARE(versions)
 /* LIMIT_EXCEEDS_PARENT: the parent budget and its limit. */
 #define PROTO_FIELDS_parent(F)                                                                     \

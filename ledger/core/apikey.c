@@ -3,6 +3,7 @@
  * its text. A revoked key stays as a tombstone, and a secret that a key ever had is never given to
  * another key.
  */
+#include "ledger/core/binding.h"
 #include "ledger/core/handler.h"
 
 static bool public_is_valid(struct proto_str s)
@@ -220,6 +221,7 @@ static void revoke_run(struct core_machine *m, struct core_command *x)
         team->keys--;
         core_touch(m, team);
     }
+    core_binding_delete(m, x, PROTO_SCOPE_key, number);
     proto_text_put(&x->after, "revoked");
     core_answer(x, PROTO_OK);
 }

@@ -46,8 +46,10 @@ int core_machine_new(struct core_machine **out, const struct core_config *config
     m->leaves = calloc(PROTO_BATCH_COMMANDS + 1, sizeof *m->leaves);
     m->results = malloc((size_t)PROTO_BATCH_COMMANDS * PROTO_RESULT_MAX);
     m->rows = malloc(PROTO_ANSWER_MAX);
-    if (rv == 0 &&
-        (!m->commands || !m->command || !m->items || !m->leaves || !m->results || !m->rows))
+    m->long_row = malloc(PROTO_ANSWER_MAX);
+    m->texts = malloc(PROTO_ANSWER_MAX);
+    if (rv == 0 && (!m->commands || !m->command || !m->items || !m->leaves || !m->results ||
+                    !m->rows || !m->long_row || !m->texts))
         rv = -ENOMEM;
     m->observer = config->observer;
     if (rv == 0 && at && at->index > 0) {
@@ -82,6 +84,8 @@ void core_machine_free(struct core_machine *m)
     free(m->leaves);
     free(m->results);
     free(m->rows);
+    free(m->long_row);
+    free(m->texts);
     free(m);
 }
 

@@ -34,5 +34,9 @@ bool core_page_add(struct page *p, const struct proto_writer *row);
 
 /* The rows of services, channels, alerts, and of the outbox. */
 void core_page_alerts(struct page *p);
+/* page_rules.c: each adds one row, or none. false: the page is full. */
+bool core_page_guardrail(struct page *p, uint32_t number);
+bool core_page_binding(struct page *p, uint32_t number);
+bool core_page_rules(struct page *p);
 
 #endif

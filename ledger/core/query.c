@@ -187,14 +187,10 @@ static bool budget_row(struct page *p, uint32_t number)
     return budget_row_of(p, number, core_str("", 0));
 }
 
-static bool rules_row(struct page *p)
+static uint32_t last_binding(struct page *p)
 {
-    const struct core_rules *s = core_rules_get(p->m, &p->q->org);
-    struct proto_rules_row v = {.version = p->org->rules_version};
-    for (uint32_t i = 0; s && i < CORE_DOWNGRADES_MAX; i++)
-        if (s->uses[i] != 0)
-            v.downgrades.e[v.downgrades.n++].model = core_str(s->model[i], s->model_n[i]);
-    RETURN_ROW(p, rules_row, &v)
+    const struct core_rules *rules = core_rules_get(p->m, &p->q->org);
+    return rules ? rules->bindings : 0;
 }
 
 static bool limit_row(struct page *p, uint32_t number)
@@ -351,7 +347,16 @@ static void read_rows(struct page *p)
             p->code = PROTO_BUDGET_UNKNOWN;
         break;
     case PROTO_QUERY_rules:
-        (void)rules_row(p);
+        (void)core_page_rules(p);
+        break;
+    case PROTO_QUERY_guardrails:
+        list(p, CORE_GUARDRAILS_MAX, core_page_guardrail);
+        if (p->n == 0 && p->q->name.n > 0)
+            p->code = PROTO_GUARDRAIL_UNKNOWN;
+        break;
+    case PROTO_QUERY_bindings:
+    case PROTO_QUERY_prompts:
+        list(p, last_binding(p), core_page_binding);
         break;
     case PROTO_QUERY_limits:
         list(p, p->org->limits, limit_row);

@@ -180,6 +180,14 @@ bool core_record_fits(unsigned table, const void *value, size_t vlen)
         return vlen == sizeof(struct core_budget);
     case CORE_TABLE_rules:
         return vlen == sizeof(struct core_rules);
+    case CORE_TABLE_guardrail:
+        return vlen == sizeof(struct core_guardrail);
+    case CORE_TABLE_binding:
+        return vlen == sizeof(struct core_binding);
+    case CORE_TABLE_binding_index:
+        return vlen == sizeof(uint32_t);
+    case CORE_TABLE_piece:
+        return vlen == CORE_PIECE_BYTES;
     case CORE_TABLE_budget_index:
         return budget_index_fits(value, vlen);
     case CORE_TABLE_limit_index:

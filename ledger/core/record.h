@@ -49,6 +49,10 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   steps         turn, org, whose, instance          the same, second by second (steps.h)
  *   name          org, first half of its SHA-256      a name under `*` budgets (name.h)
  *   rules         org                                 what edges decide by (rules.h)
+ *   guardrail     org, number                         checks on prompts and answers (guardrail.h)
+ *   binding       org, number                         somebody's guardrail and prompt (binding.h)
+ *   binding_index org, scope, subject                 -> number
+ *   piece         org, table, number, part            of a word list or prompt (long_text.h)
  *   service       number                              an edge that does more than serve calls
  *   channel       org, number                         where the org's alerts go
  *   alert         org, number                         what people are told: kept for 90 days
@@ -80,6 +84,10 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(23, name, org, lasting)                                                                      \
     X(24, rules, org, lasting)                                                                     \
     X(25, steps, other, lasting)                                                                   \
+    X(26, guardrail, org, lasting)                                                                 \
+    X(27, binding, org, lasting)                                                                   \
+    X(28, binding_index, org, lasting)                                                             \
+    X(29, piece, org, lasting)                                                                     \
     X(30, service, other, lasting)                                                                 \
     X(31, channel, org, lasting)                                                                   \
     X(32, alert, org, brief)                                                                       \
@@ -124,9 +132,11 @@ enum {
     CORE_FEE_PPM_MAX = 1000000,
     CORE_ADDRESS_MAX = 127, /* bytes of a node's address */
     CORE_SERVICES_MAX = 1000,
-    CORE_CHANNELS_MAX = 20, /* of an org */
-    CORE_ALERTS_MAX = 1000, /* of an org on one day (UTC); further ones are left out */
-    CORE_ITEMS_MAX = 20000, /* of an org, waiting or dead. Further alerts are listed, not sent */
+    CORE_GUARDRAILS_MAX = 64,  /* of an org */
+    CORE_BINDINGS_MAX = 10000, /* of an org */
+    CORE_CHANNELS_MAX = 20,    /* of an org */
+    CORE_ALERTS_MAX = 1000,    /* of an org on one day (UTC); further ones are left out */
+    CORE_ITEMS_MAX = 20000,    /* of an org, waiting or dead. Further alerts are listed, not sent */
 };
 /* An extend moves a hold's deadline at most to this long after its reserve. */
 #define CORE_HOLD_LIFE_US INT64_C(604800000000)
@@ -353,10 +363,34 @@ struct core_budget {
 /* The models that auto_downgrade budgets of the org name, and how many budgets name each; 0: the
  * place is free. */
 struct core_rules {
+    uint32_t bindings, live_bindings; /* the last number given out; how many there are */
     uint32_t uses[CORE_DOWNGRADES_MAX];
     uint8_t model_n[CORE_DOWNGRADES_MAX];
     uint8_t pad[1];
     char model[CORE_DOWNGRADES_MAX][PROTO_NAME_MAX];
+};
+
+enum { CORE_PIECE_BYTES = 1024 };
+struct core_long_text {
+    uint32_t n;
+    uint8_t hash[4];
+};
+
+/* The fields of proto_guardrail_row. */
+struct core_guardrail {
+    struct core_long_text words;
+    uint32_t bound, pii_kinds, where;
+    uint8_t action[PROTO_DETECTOR_COUNT];
+    uint8_t bare_phones, restore, always, name_n, moderator_n;
+    char name[PROTO_NAME_MAX];
+    char moderator[PROTO_NAME_MAX];
+};
+
+struct core_binding {
+    struct core_long_text prompt;
+    uint32_t number, subject, guardrail; /* guardrail 0: none */
+    uint8_t scope;
+    uint8_t pad[3];
 };
 
 struct core_budget_index {
@@ -579,7 +613,9 @@ _Static_assert(sizeof(struct core_cred) == 24, "cred record");
 _Static_assert(sizeof(struct core_team) == 208, "team record");
 _Static_assert(sizeof(struct core_apikey) == 408, "key record");
 _Static_assert(sizeof(struct core_budget) == 456, "budget record");
-_Static_assert(sizeof(struct core_rules) == 400, "rules record");
+_Static_assert(sizeof(struct core_rules) == 408, "rules record");
+_Static_assert(sizeof(struct core_guardrail) == 288, "guardrail record");
+_Static_assert(sizeof(struct core_binding) == 24, "binding record");
 _Static_assert(sizeof(struct core_budget_index) == 36, "budget index record");
 _Static_assert(sizeof(struct core_limit_index) == 56, "limit index record");
 _Static_assert(sizeof(struct core_counter) == 80, "counter record");

@@ -2,6 +2,7 @@
  * reserve: admits one call and holds its money (F1, F3, F12, F23, F51).
  */
 #include "ledger/core/account.h"
+#include "ledger/core/binding.h"
 #include "ledger/core/budget_check.h"
 #include "ledger/core/catalogue.h"
 #include "ledger/core/hold.h"
@@ -103,9 +104,11 @@ static enum proto_code check_model(const struct core_command *x, const struct ad
 
 static enum proto_code refuse_stale(struct core_machine *m, struct core_command *x)
 {
+    uint32_t bindings[PROTO_GUARD_LEVELS];
     *x->r = (struct proto_result){.code = PROTO_STALE_CONFIG, .shape = PROTO_SHAPE_versions};
     x->r->body.versions =
-        (struct proto_versions){x->org_id, m->group.price_version, x->org->rules_version};
+        (struct proto_versions){x->org_id, m->group.price_version, x->org->rules_version,
+                                core_bindings_of(m, &x->org_id, x->who.key, bindings)};
     x->unrecorded = true; /* the same command may come again after an update of the edge's copy */
     return PROTO_STALE_CONFIG;
 }

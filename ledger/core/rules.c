@@ -13,6 +13,25 @@ const struct core_rules *core_rules_get(struct core_machine *m, const struct pro
     return get(m, org);
 }
 
+struct core_rules *core_rules_touch(struct core_machine *m, struct core_command *x)
+{
+    struct core_rules *r = get(m, &x->org_id);
+    if (!r) {
+        struct core_key k;
+        core_key_org_bytes(&k, CORE_TABLE_rules, &x->org_id, "", 0);
+        r = core_put(m, &k, sizeof *r);
+    }
+    core_touch(m, r);
+    return r;
+}
+
+/* After the highest version comes 1: 0 and PROTO_RULES_ASK have meanings of their own. */
+void core_rules_raise(struct core_machine *m, struct core_command *x)
+{
+    x->org->rules_version = x->org->rules_version % (PROTO_RULES_ASK - 1) + 1;
+    core_touch(m, x->org);
+}
+
 /* The place of the model; CORE_DOWNGRADES_MAX: it has none. An empty name: a free place. */
 static uint32_t place_of(const struct core_rules *r, struct proto_str model)
 {
@@ -65,15 +84,9 @@ void core_rules_change(struct core_machine *m, struct core_command *x, struct pr
 {
     if (proto_str_eq(from, to))
         return;
-    struct core_rules *r = get(m, &x->org_id);
-    if (!r) {
-        struct core_key k;
-        core_key_org_bytes(&k, CORE_TABLE_rules, &x->org_id, "", 0);
-        r = core_put(m, &k, sizeof *r);
-    }
+    struct core_rules *r = core_rules_touch(m, x);
     bool changed = from.n > 0 && forget(r, from);
     changed |= to.n > 0 && note(r, to);
-    core_touch(m, r);
-    x->org->rules_version += changed;
-    core_touch(m, x->org);
+    if (changed)
+        core_rules_raise(m, x);
 }

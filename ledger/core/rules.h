@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What edges decide by for an org: the cheaper models that its auto_downgrade budgets name (F16).
- * Edges have a copy, and send these models as candidates.
+ * What edges decide by for an org: the cheaper models that its auto_downgrade budgets name (F16),
+ * its guardrails and its prompts (binding.h). Edges have a copy, and send the models as candidates.
  *
- * core_org.rules_version is raised when that set of names changes, and by nothing else: amounts,
+ * core_org.rules_version is raised when any of these changes, and by nothing else: amounts,
  * modes and limits are checked here. A reserve names the version of its edge's copy, and another
  * one than the org's is refused. So no edge, however slow, serves by rules that are gone.
  */
@@ -11,8 +11,11 @@
 
 #include "ledger/core/handler.h"
 
-/* NULL: the org has never had such a budget. */
+/* NULL: the org has never had such a budget, or a binding. */
 const struct core_rules *core_rules_get(struct core_machine *m, const struct proto_uuid *org);
+/* The same, to be changed. It is made if it is not there. */
+struct core_rules *core_rules_touch(struct core_machine *m, struct core_command *x);
+void core_rules_raise(struct core_machine *m, struct core_command *x); /* the version */
 /* A budget names `to` in place of `from`; an empty text: no model. False: the org's budgets name
  * CORE_DOWNGRADES_MAX other ones already. */
 bool core_rules_have_room(struct core_machine *m, const struct proto_uuid *org,

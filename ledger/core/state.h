@@ -35,6 +35,7 @@ struct core_machine {
     struct proto_hash *leaves;
     uint8_t *results;
     uint8_t *rows;
+    uint8_t *long_row, *texts; /* one row of it, and the texts of that row (page_rules.c) */
 };
 
 /* Notes a final failure. Only the first one counts. */

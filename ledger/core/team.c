@@ -2,6 +2,7 @@
  * Teams: their names, and how many live keys they have. A team's budgets are deleted with it. They
  * would apply to nothing, and keep the org from setting a smaller limit. So is its limit on calls.
  */
+#include "ledger/core/binding.h"
 #include "ledger/core/budget_write.h"
 #include "ledger/core/limit.h"
 
@@ -58,6 +59,7 @@ static void delete_run(struct core_machine *m, struct core_command *x)
     core_touch(m, x->org);
     print_team(&x->before, number, core_str(t->name, t->name_n));
     core_limit_delete_team(m, x, number);
+    core_binding_delete(m, x, PROTO_SCOPE_team, number);
     uint32_t budgets = core_budget_delete_team(m, x, number);
     proto_text_put(&x->after, budgets > 0 ? "deleted, budgets=" : "deleted");
     if (budgets > 0)

@@ -39,6 +39,7 @@ enum {
     X(NUMBER, "NUMBER")       /* 12 */                                                             \
     X(SIGNED, "NUMBER")       /* -12 */                                                            \
     X(TEXT, "TEXT")           /* "text" */                                                         \
+    X(LINES, "TEXT")          /* a text that may have tabs and line ends */                        \
     X(SWITCH, "yes|no")       /* true */                                                           \
     X(FLAG, NULL)             /* true; an option without a value */                                \
     X(MONEY, "DOLLARS")       /* "12.50", in answers also NAME_nanos; no limit: null */            \
@@ -46,6 +47,7 @@ enum {
     X(UUID, "UUID")           /* "018f3c2e-...", or null */                                        \
     X(MODELS, "A,B")          /* ["a", "b"]; []: all, which is * on a command line */              \
     X(NAMED, NULL)            /* the word that .name_of has for the number; null for 0 */          \
+    X(SET, "A,B")             /* ["a", "b"]: such words, each for the bit of its number */         \
     X(NUMBERS, NULL)          /* [50, 80]; only in answers, as HEX and IP */                       \
     X(HEX, NULL)              /* "01ff" */                                                         \
     X(IP, NULL)               /* "127.0.0.1" */                                                    \
@@ -83,7 +85,7 @@ struct admin_field {
                            A SIGNED needs both */
     uint32_t unit;      /* a NUMBER's member holds so many times the value; 0: the value itself */
     uint32_t plus;      /* so many amounts behind the member are added to a MONEY in answers */
-    const char *(*name_of)(unsigned number); /* of NAMED */
+    const char *(*name_of)(unsigned number); /* of NAMED and SET */
 };
 
 /* The size of a member of this type; no other type compiles. */
@@ -91,6 +93,8 @@ struct admin_field {
     _Generic((m), uint8_t : 1, uint16_t : 2, uint32_t : 4, uint64_t : 8, int64_t : 8)
 #define ADMIN_FIT_SIGNED(m) _Generic((m), int64_t : sizeof(m))
 #define ADMIN_FIT_TEXT(m) _Generic((m), struct proto_str : sizeof(m))
+#define ADMIN_FIT_LINES(m) ADMIN_FIT_TEXT(m)
+#define ADMIN_FIT_SET(m) _Generic((m), uint32_t : sizeof(m))
 #define ADMIN_FIT_SWITCH(m) _Generic((m), bool : sizeof(m))
 #define ADMIN_FIT_FLAG(m) ADMIN_FIT_SWITCH(m)
 #define ADMIN_FIT_MONEY(m) _Generic((m), int64_t : sizeof(m))

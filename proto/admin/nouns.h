@@ -17,6 +17,8 @@
     X(adjust)                                                                                      \
     X(budget)                                                                                      \
     X(limit)                                                                                       \
+    X(guardrail)                                                                                   \
+    X(prompt)                                                                                      \
     X(hold)                                                                                        \
     X(alert)                                                                                       \
     X(channel)                                                                                     \

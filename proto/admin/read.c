@@ -22,6 +22,8 @@
 SAME_LAYOUT(budget_put);
 SAME_LAYOUT(limit_put);
 SAME_LAYOUT(limit_delete);
+SAME_LAYOUT(guardrail_bind);
+SAME_LAYOUT(prompt_put);
 
 __attribute__((format(printf, 2, 3))) static bool expect(struct admin_reader *r, const char *format,
                                                          ...)
@@ -94,6 +96,23 @@ static bool read_word(struct admin_reader *r, const struct admin_field *f, struc
     return expect_word(r, f->words);
 }
 
+static bool read_set(struct admin_reader *r, const struct admin_field *f, yyjson_mut_val *v,
+                     uint32_t *to)
+{
+    size_t i, max;
+    yyjson_mut_val *word;
+    *to = 0;
+    yyjson_mut_arr_foreach(v, i, max, word)
+    {
+        const char *text = yyjson_mut_get_str(word);
+        uint8_t number = 0;
+        if (!read_word(r, f, proto_str_of(text ? text : ""), &number))
+            return false;
+        *to |= 1u << number;
+    }
+    return *to != 0 || expect(r, "a list with some of %s", f->words);
+}
+
 static bool read_signed(struct admin_reader *r, const struct admin_field *f, yyjson_mut_val *v,
                         int64_t *to)
 {
@@ -108,7 +127,8 @@ static bool read_text(struct admin_reader *r, const struct admin_field *f, yyjso
 {
     const int64_t most = f->max > 0 ? f->max : PROTO_NAME_MAX, least = f->must ? 1 : f->min;
     *to = s;
-    if (!yyjson_mut_is_str(v) || s.n < least || s.n > most || !proto_utf8_clean(s))
+    if (!yyjson_mut_is_str(v) || s.n < least || s.n > most ||
+        !(f->kind == ADMIN_LINES ? proto_lines_clean(s) : proto_utf8_clean(s)))
         return expect(r, "%s%" PRId64 " bytes of UTF-8 without control characters",
                       least > 0 ? "1 to " : "at most ", most);
     return true;
@@ -200,7 +220,10 @@ bool admin_read_value(struct admin_reader *r, const struct admin_field *f, yyjso
         return read_number(r, f, v, to);
     case ADMIN_SIGNED:
         return read_signed(r, f, v, to);
+    case ADMIN_SET:
+        return read_set(r, f, v, to);
     case ADMIN_TEXT:
+    case ADMIN_LINES:
         return read_text(r, f, v, s, to);
     case ADMIN_SWITCH:
     case ADMIN_FLAG:
@@ -300,7 +323,7 @@ const char *admin_value_name(const struct admin_field *f)
 #define X(kind, value) [ADMIN_##kind] = value,
     static const char *const names[] = {ADMIN_KINDS(X)};
 #undef X
-    return f->words ? f->words : names[f->kind];
+    return f->words && f->kind != ADMIN_SET ? f->words : names[f->kind];
 }
 
 /* "a,b,c"; "*": an empty list */
@@ -326,7 +349,7 @@ yyjson_mut_val *admin_value(yyjson_mut_doc *doc, const struct admin_field *f, co
     uint64_t n = 0;
     if (f->kind == ADMIN_SWITCH && strcmp(text, "no") == 0)
         return yyjson_mut_bool(doc, false);
-    if (f->kind == ADMIN_MODELS)
+    if (f->kind == ADMIN_MODELS || f->kind == ADMIN_SET)
         return list_value(doc, text);
     if ((f->kind != ADMIN_NUMBER && f->kind != ADMIN_SIGNED) || digits == 0 ||
         digits > (minus ? 18 : 19) || number[digits])

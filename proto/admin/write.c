@@ -91,7 +91,13 @@ void admin_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_fie
     case ADMIN_SIGNED:
         v = yyjson_mut_sint(doc, *(const int64_t *)at);
         break;
+    case ADMIN_SET:
+        v = yyjson_mut_arr(doc);
+        for (uint64_t set = number_of(f, at); set != 0; set &= set - 1)
+            yyjson_mut_arr_add_str(doc, v, f->name_of((unsigned)__builtin_ctzll(set)));
+        break;
     case ADMIN_TEXT:
+    case ADMIN_LINES:
         v = text_value(doc, *s);
         break;
     case ADMIN_SWITCH:

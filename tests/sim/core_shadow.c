@@ -241,20 +241,42 @@ static uint32_t unconfirmed_holds(void)
     return n;
 }
 
-static void compare_totals(void)
+/* A reader of the first row of the answer; of nothing, if there is none. */
+static struct proto_reader ask(struct proto_query_head head)
 {
     uint8_t query[256];
     static uint8_t answer[PROTO_ANSWER_MAX];
-    struct proto_query q = {.head = {.kind = PROTO_QUERY_totals}};
     struct proto_writer qw = proto_writer_over(query, sizeof query);
     struct proto_writer aw = proto_writer_over(answer, sizeof answer);
     struct proto_answer a;
-    struct proto_str row;
+    struct proto_str row = {"", 0};
+    if (!proto_query_put(&qw, &(struct proto_query){head}) ||
+        core_machine_query(w.rig.plain, query, qw.n, &aw) ||
+        !proto_answer_get(answer, aw.n, &a, NULL) || (a.n > 0 && !proto_answer_row(&a, &row)))
+        shadow_fail("query %u cannot be answered", head.kind);
+    return proto_reader_over(row.p, row.n);
+}
+
+static void compare_rules(void)
+{
+    for (const struct shadow_cred *c = w.shadow.cred; c < w.shadow.cred + w.shadow.creds; c++) {
+        const struct shadow_org *o = &w.shadow.org[c->org];
+        struct proto_rules_row row;
+        if (c->org >= SHADOW_ORGS || c->stale || o->key[c->key].revoked ||
+            o->key[c->key].expires_us)
+            continue;
+        struct proto_reader r = ask((struct proto_query_head){
+            .kind = PROTO_QUERY_rules, .org = shadow_org_id(c->org), .cred = c->hash});
+        if (!proto_rules_row_get(&r, &row) || !shadow_has_rules(o, c->key, &row))
+            shadow_fail("index %llu: key %u has other rules", (unsigned long long)w.shadow.index,
+                        c->key);
+    }
+}
+
+static void compare_totals(void)
+{
     struct proto_totals_row t;
-    if (!proto_query_put(&qw, &q) || core_machine_query(w.rig.plain, query, qw.n, &aw) ||
-        !proto_answer_get(answer, aw.n, &a, NULL) || !proto_answer_row(&a, &row))
-        shadow_fail("the totals cannot be read");
-    struct proto_reader r = proto_reader_over(row.p, row.n);
+    struct proto_reader r = ask((struct proto_query_head){.kind = PROTO_QUERY_totals});
     if (!proto_totals_row_get(&r, &t))
         shadow_fail("the totals cannot be decoded");
     if (t.settled != w.shadow.settled || t.refused != w.shadow.refused ||
@@ -290,6 +312,8 @@ static void entry(void)
     compare_alerts();
     if (w.shadow.index % 64 == 0)
         compare_counters();
+    if (w.shadow.index % 32 == 0)
+        compare_rules();
     if (w.shadow.index % 16 == 0)
         compare_totals();
     w.n = 0;

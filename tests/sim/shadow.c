@@ -157,6 +157,7 @@ static void key_change(struct shadow *s, unsigned org, const struct proto_comman
         shadow_code(r, PROTO_KEY_REVOKED);
     } else if (!rotate) {
         o->key[n].revoked = true;
+        o->key[n].binding = (struct shadow_binding){0};
         shadow_code(r, PROTO_OK);
     } else if (find_cred(s, &c->body.key_rotate.secret)) {
         shadow_code(r, PROTO_KEY_EXISTS);
@@ -349,6 +350,12 @@ static void run(struct shadow *s, unsigned org, const struct shadow_cred *who,
         break;
     case PROTO_CMD_budget_delete:
         shadow_budget_delete(s, org, c->body.budget_delete.budget, r);
+        break;
+    case PROTO_CMD_guardrail_put:
+    case PROTO_CMD_guardrail_delete:
+    case PROTO_CMD_guardrail_bind:
+    case PROTO_CMD_prompt_put:
+        shadow_code(r, shadow_guardrails(&s->org[org], c));
         break;
     case PROTO_CMD_limit_put:
     case PROTO_CMD_limit_delete:

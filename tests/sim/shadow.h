@@ -50,7 +50,18 @@ struct shadow_name {
     char s[PROTO_NAME_MAX + 1];
 };
 
+struct shadow_guardrail {
+    bool there, always;
+    uint32_t pii, words;
+};
+
+struct shadow_binding {
+    uint32_t number, prompt;
+    char guardrail;
+};
+
 struct shadow_key {
+    struct shadow_binding binding;
     uint32_t team;
     bool revoked, only_a; /* only_a: it may use "model-a" only */
     int64_t expires_us, spent;
@@ -210,6 +221,9 @@ struct shadow_org {
     bool poor; /* the balance is below that, and people know */
     struct shadow_channel channel[SHADOW_CHANNELS];
     uint32_t channels;
+    struct shadow_guardrail guardrail[3];
+    struct shadow_binding binding, team_binding[SHADOW_TEAMS];
+    uint32_t bindings;
 };
 
 struct shadow_cred {
@@ -356,6 +370,11 @@ void shadow_rates_end(const struct shadow *s, struct shadow_hold *h, const struc
 /* limit_put, limit_delete. */
 void shadow_limit(struct shadow *s, unsigned org, const struct proto_command *c,
                   struct proto_result *r);
+
+/* ---- shadow_guardrails.c ---- */
+unsigned shadow_guardrails(struct shadow_org *o, const struct proto_command *c); /* its code */
+uint32_t shadow_binding(const struct shadow_org *o, uint32_t key);
+bool shadow_has_rules(const struct shadow_org *o, uint32_t key, const struct proto_rules_row *row);
 
 /* ---- shadow_names.c ---- */
 int64_t shadow_today(const struct shadow *s, unsigned org); /* its start, by the org's calendar */

@@ -613,6 +613,8 @@ void make_one(void)
         make_raise(org);
     else if (n < 95)
         make_outbox(org);
+    else if (n < 97)
+        make_guardrail(org);
     else
         make_again();
 }

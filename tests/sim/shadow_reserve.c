@@ -85,8 +85,8 @@ static unsigned check_models(struct shadow *s, unsigned org, uint32_t key,
         c->price_version != s->version && (s->version == 0 || c->price_version != s->version - 1);
     if (c->candidates.e[0].model.n > 0 && (old_prices || c->rules_version != o->rules_version)) {
         *r = (struct proto_result){.code = PROTO_STALE_CONFIG, .shape = PROTO_SHAPE_versions};
-        r->body.versions =
-            (struct proto_versions){shadow_org_id(org), s->version, o->rules_version};
+        r->body.versions = (struct proto_versions){shadow_org_id(org), s->version, o->rules_version,
+                                                   shadow_binding(o, key)};
         return PROTO_STALE_CONFIG;
     }
     for (uint32_t i = 0; i < c->candidates.n; i++) {

@@ -51,4 +51,7 @@ void make_send(const struct proto_command *c);
 /* ---- shadow_make_outbox.c ---- */
 void make_outbox(unsigned org);
 
+/* ---- shadow_make_guardrails.c ---- */
+void make_guardrail(unsigned org);
+
 #endif

@@ -18,6 +18,16 @@ static void out_balances(struct ctl *c, const struct proto_uuid *org)
         admin_write(c->doc, c->out, f, &now);
 }
 
+static void out_guardrail(struct ctl *c, const struct proto_command *cmd)
+{
+    const struct proto_query_head guardrail = {
+        .kind = PROTO_QUERY_guardrails, .org = cmd->head.org, .name = cmd->body.guardrail_put.name};
+    if (ctl_show(c, &guardrail) == CTL_OK &&
+        yyjson_mut_get_uint(yyjson_mut_obj_get(c->out, "bound")) == 0)
+        out_text(c, c->out, "next",
+                 "it checks nothing until it is bound: holdfastctl guardrail bind");
+}
+
 static void done(struct ctl *c, const struct proto_command *cmd, const struct proto_result *r)
 {
     const unsigned kind = cmd->head.kind;
@@ -30,6 +40,8 @@ static void done(struct ctl *c, const struct proto_command *cmd, const struct pr
             .kind = PROTO_QUERY_budget, .org = cmd->head.org, .of = b->budget, .name = b->name};
         (void)ctl_show(c, &budget);
     }
+    if (kind == PROTO_CMD_guardrail_put)
+        out_guardrail(c, cmd);
     if (kind == PROTO_CMD_channel_test)
         out_text(c, c->out, "next", "if nothing arrives: holdfastctl outbox list");
     if (kind == PROTO_CMD_org_create)
@@ -55,6 +67,9 @@ static void refused(struct ctl *c, const struct proto_command *cmd, unsigned cod
     if (cmd->head.kind == PROTO_CMD_limit_put && code == PROTO_MALFORMED)
         (void)ctl_fail(c, CTL_REFUSED, proto_code_name(code),
                        "nothing would be limited: 'limit delete' deletes the limit");
+    if (cmd->head.kind == PROTO_CMD_guardrail_put && code == PROTO_MALFORMED)
+        (void)ctl_fail(c, CTL_REFUSED, proto_code_name(code),
+                       "--word-list: a word or phrase has more than %d bytes", PROTO_NAME_MAX);
     if (cmd->head.kind == PROTO_CMD_budget_raise)
         raise_refused(c, cmd, code);
     if (cmd->head.kind == PROTO_CMD_hold_end && code == PROTO_ADJUST_EXCEEDS_CHARGE)

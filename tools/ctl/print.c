@@ -18,6 +18,8 @@ static void cell_text(yyjson_mut_val *v, char cell[CELL_MAX])
     cell[0] = '\0';
     if (yyjson_mut_is_str(v)) {
         snprintf(cell, CELL_MAX, "%s", yyjson_mut_get_str(v));
+        for (char *p = cell; (p = strpbrk(p, "\t\r\n")) != NULL;)
+            *p = ' ';
     } else if (yyjson_mut_is_bool(v)) {
         snprintf(cell, CELL_MAX, "%s", yyjson_mut_get_bool(v) ? "yes" : "no");
     } else if (yyjson_mut_is_uint(v)) {

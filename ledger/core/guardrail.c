@@ -1,0 +1,170 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/core/guardrail.h"
+
+#include "ledger/core/long_text.h"
+#include "ledger/core/rules.h"
+
+#define X(number, name) | 1u << (number)
+enum { ALL_PLACES = 0 PROTO_PLACES(X), ALL_PII = 0 PROTO_PIIS(X) };
+#undef X
+
+#define X(name) PROTO_ACTION_off,
+static const struct core_guardrail preset = {
+    .action = {PROTO_DETECTORS(X)},
+    .pii_kinds = ALL_PII & ~(1u << PROTO_PII_url),
+    .where = 1u << PROTO_PLACE_user | 1u << PROTO_PLACE_tool_result | 1u << PROTO_PLACE_output,
+    .restore = PROTO_RESTORE_all};
+#undef X
+
+uint32_t core_guardrail_find(struct core_machine *m, const struct proto_uuid *org,
+                             struct proto_str name)
+{
+    for (uint32_t i = 1; i <= CORE_GUARDRAILS_MAX; i++) {
+        const struct core_guardrail *g = core_get_numbered(m, CORE_TABLE_guardrail, org, i);
+        if (g ? proto_str_eq(core_str(g->name, g->name_n), name) : name.n == 0)
+            return i;
+    }
+    return 0;
+}
+
+static void print_set(struct proto_text *t, const char *before, uint32_t set,
+                      const char *(*name_of)(unsigned))
+{
+    for (; set != 0; set &= set - 1, before = ",") {
+        proto_text_put(t, before);
+        proto_text_put(t, name_of((unsigned)__builtin_ctz(set)));
+    }
+}
+
+/* Leaves out what is preset: the audit trail has little room. */
+static void print(struct proto_text *t, const struct core_guardrail *g)
+{
+    proto_text_json(t, core_str(g->name, g->name_n));
+    proto_text_put(t, g->always ? " always" : "");
+    for (unsigned i = 0; i < PROTO_DETECTOR_COUNT; i++) {
+        if (g->action[i] == PROTO_ACTION_off)
+            continue;
+        proto_text_put(t, " ");
+        proto_text_put(t, proto_detector_name(i));
+        proto_text_put(t, "=");
+        proto_text_put(t, proto_action_name(g->action[i]));
+    }
+    if (g->words.n > 0) {
+        proto_text_put(t, " word_list=");
+        core_long_text_print(t, &g->words);
+    }
+    if (g->where != preset.where)
+        print_set(t, " where=", g->where, proto_place_name);
+    if (g->pii_kinds != preset.pii_kinds)
+        print_set(t, " pii_kinds=", g->pii_kinds, proto_pii_name);
+    if (g->restore != preset.restore)
+        print_set(t, " restore=", 1u << g->restore, proto_restore_name);
+    proto_text_put(t, g->bare_phones ? " bare_phones" : "");
+    proto_text_put(t, g->moderator_n > 0 ? " moderator=" : "");
+    proto_text_raw(t, g->moderator, g->moderator_n);
+}
+
+static void put_words(struct core_machine *m, struct core_command *x, uint32_t number,
+                      struct core_guardrail *g, struct proto_str words)
+{
+    const struct core_text_owner owner = {&x->org_id, CORE_TABLE_guardrail, number};
+    core_long_text_put(m, owner, &g->words, words);
+}
+
+/* ---- put ---- */
+PROTO_DEFINE_MERGE(guardrail_put)
+
+static struct core_guardrail merged(const struct core_guardrail *g,
+                                    const struct proto_guardrail_put *v)
+{
+    struct proto_guardrail_put now = {CORE_GUARDRAIL_FIELDS};
+    proto_guardrail_put_merge(&now, v);
+#define X(name) now.name,
+    struct core_guardrail next = {.words = g->words,
+                                  .bound = g->bound,
+                                  .action = {PROTO_DETECTORS(X)},
+                                  .pii_kinds = now.pii_kinds,
+                                  .bare_phones = now.bare_phones,
+                                  .where = now.where,
+                                  .restore = now.restore,
+                                  .always = now.always,
+                                  .name_n = (uint8_t)v->name.n,
+                                  .moderator_n = (uint8_t)now.moderator.n};
+#undef X
+    memcpy(next.name, v->name.p, v->name.n);
+    memcpy(next.moderator, now.moderator.p, now.moderator.n);
+    return next;
+}
+
+static bool words_are_valid(struct proto_str list)
+{
+    bool valid = proto_lines_clean(list);
+    while (valid && list.n > 0)
+        valid = proto_words_next(&list).n <= PROTO_NAME_MAX;
+    return valid;
+}
+
+static bool is_subset(uint32_t set, uint32_t all)
+{
+    return set != 0 && (set & ~all) == 0;
+}
+
+static enum proto_code put_check(const struct proto_command *c)
+{
+    const struct proto_guardrail_put *v = &c->body.guardrail_put;
+    const struct core_guardrail g = merged(&preset, v);
+    for (unsigned i = 0; i < PROTO_DETECTOR_COUNT; i++)
+        if (g.action[i] < PROTO_ACTION_off || g.action[i] > PROTO_ACTION_block)
+            return PROTO_MALFORMED;
+    if (v->injection == PROTO_ACTION_redact || v->moderation == PROTO_ACTION_redact ||
+        v->attachments == PROTO_ACTION_redact)
+        return PROTO_MALFORMED; /* they find no bytes that could be replaced */
+    return core_valid_if(v->name.n > 0 && words_are_valid(v->word_list) &&
+                         is_subset(g.where, ALL_PLACES) && is_subset(g.pii_kinds, ALL_PII) &&
+                         g.restore >= PROTO_RESTORE_all && g.restore <= PROTO_RESTORE_none);
+}
+
+static void put_run(struct core_machine *m, struct core_command *x)
+{
+    const struct proto_guardrail_put *v = &x->c->body.guardrail_put;
+    uint32_t number = core_guardrail_find(m, &x->org_id, v->name);
+    if (number == 0 && (number = core_guardrail_find(m, &x->org_id, core_str("", 0))) == 0) {
+        core_answer(x, PROTO_QUOTA_EXCEEDED);
+        return;
+    }
+    struct core_key k;
+    core_key_org_number(&k, CORE_TABLE_guardrail, &x->org_id, number);
+    const struct core_guardrail *old = core_get(m, &k);
+    struct core_guardrail g = merged(old ? old : &preset, v);
+    if (old)
+        print(&x->before, old);
+    if (proto_is_given(v->given, offsetof(struct proto_guardrail_put_nth, word_list)))
+        put_words(m, x, number, &g, v->word_list);
+    memcpy(core_put(m, &k, sizeof g), &g, sizeof g);
+    if (g.bound > 0)
+        core_rules_raise(m, x);
+    print(&x->after, &g);
+    core_answer(x, PROTO_OK);
+}
+
+const struct core_handler core_handle_guardrail_put = {.check = put_check, .run = put_run};
+
+/* ---- delete ---- */
+static void delete_run(struct core_machine *m, struct core_command *x)
+{
+    const struct proto_guardrail_delete *v = &x->c->body.guardrail_delete;
+    const uint32_t number = core_guardrail_find(m, &x->org_id, v->name);
+    struct core_guardrail *g = core_get_numbered(m, CORE_TABLE_guardrail, &x->org_id, number);
+    x->reason = v->reason;
+    if (!g || g->bound > 0) {
+        core_answer(x, g ? PROTO_GUARDRAIL_BOUND : PROTO_GUARDRAIL_UNKNOWN);
+        return;
+    }
+    print(&x->before, g);
+    put_words(m, x, number, g, core_str("", 0));
+    core_drop(m, g);
+    proto_text_put(&x->after, "deleted");
+    core_answer(x, PROTO_OK);
+}
+
+const struct core_handler core_handle_guardrail_delete = {.run = delete_run};

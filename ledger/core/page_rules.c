@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The rows of guardrails, bindings and prompts, and the rules of a key. They contain long texts, so
+ * they are made in the machine's working memory.
+ */
+#include "ledger/core/binding.h"
+#include "ledger/core/guardrail.h"
+#include "ledger/core/long_text.h"
+#include "ledger/core/name.h"
+#include "ledger/core/page.h"
+#include "ledger/core/rules.h"
+
+_Static_assert(PROTO_GUARD_LEVELS *(PROTO_WORDS_MAX + PROTO_PROMPT_MAX + CORE_ROW_MAX) <
+                   PROTO_ANSWER_MAX,
+               "the rules of a key fit one answer");
+
+#define RETURN_LONG_ROW(p, message, row)                                                           \
+    {                                                                                              \
+        struct proto_writer w = proto_writer_over((p)->m->long_row, PROTO_ANSWER_MAX);             \
+        proto_##message##_put(&w, row);                                                            \
+        return core_page_add(p, &w);                                                               \
+    }
+
+static const struct core_guardrail *guardrail(struct page *p, uint32_t number)
+{
+    return core_get_numbered(p->m, CORE_TABLE_guardrail, &p->q->org, number);
+}
+
+static const struct core_binding *binding(struct page *p, uint32_t number)
+{
+    return core_get_numbered(p->m, CORE_TABLE_binding, &p->q->org, number);
+}
+
+static struct proto_guardrail_row row_of(struct page *p, uint32_t number,
+                                         const struct core_guardrail *g, struct proto_writer *texts)
+{
+    const struct core_text_owner owner = {&p->q->org, CORE_TABLE_guardrail, number};
+    return (struct proto_guardrail_row){.bound = g->bound,
+                                        .word_list =
+                                            core_long_text_get(p->m, owner, &g->words, texts),
+                                        CORE_GUARDRAIL_FIELDS};
+}
+
+static struct proto_str prompt_of(struct page *p, const struct core_binding *b,
+                                  struct proto_writer *texts)
+{
+    const struct core_text_owner owner = {&p->q->org, CORE_TABLE_binding, b->number};
+    return core_long_text_get(p->m, owner, &b->prompt, texts);
+}
+
+bool core_page_guardrail(struct page *p, uint32_t number)
+{
+    struct proto_writer texts = proto_writer_over(p->m->texts, PROTO_ANSWER_MAX);
+    const struct core_guardrail *g = guardrail(p, number);
+    if (!g || (p->q->name.n > 0 && !proto_str_eq(p->q->name, core_str(g->name, g->name_n))))
+        return true;
+    const struct proto_guardrail_row v = row_of(p, number, g, &texts);
+    RETURN_LONG_ROW(p, guardrail_row, &v)
+}
+
+bool core_page_binding(struct page *p, uint32_t number)
+{
+    struct proto_writer texts = proto_writer_over(p->m->texts, PROTO_ANSWER_MAX);
+    const struct core_binding *b = binding(p, number);
+    const bool prompts = p->q->kind == PROTO_QUERY_prompts;
+    if (!b || (prompts ? b->prompt.n : b->guardrail) == 0)
+        return true;
+    const struct core_guardrail *g = guardrail(p, b->guardrail);
+    const struct proto_str none = core_str("", 0);
+    const struct proto_binding_row v = {
+        .scope = b->scope,
+        .subject = b->subject,
+        .name = core_name_of(p->m, &p->q->org, b->scope, b->subject, none),
+        .guardrail = g ? core_str(g->name, g->name_n) : none,
+        .text = prompts ? prompt_of(p, b, &texts) : none};
+    RETURN_LONG_ROW(p, binding_row, &v)
+}
+
+/* The narrowest guardrail counts, and the wider ones that are marked `always`. */
+static void add_guardrails(struct page *p, const uint32_t *bindings, struct proto_rules_row *v,
+                           struct proto_writer *texts)
+{
+    for (unsigned i = PROTO_GUARD_LEVELS; i-- > 0;) {
+        const struct core_binding *b = binding(p, bindings[i]);
+        const struct core_guardrail *g = b ? guardrail(p, b->guardrail) : NULL;
+        if (g && (v->guardrails.n == 0 || g->always))
+            v->guardrails.e[v->guardrails.n++] = row_of(p, b->guardrail, g, texts);
+    }
+}
+
+bool core_page_rules(struct page *p)
+{
+    struct proto_writer texts = proto_writer_over(p->m->texts, PROTO_ANSWER_MAX);
+    const struct core_rules *s = core_rules_get(p->m, &p->q->org);
+    uint32_t bindings[PROTO_GUARD_LEVELS];
+    struct proto_rules_row v = {.version = p->org->rules_version,
+                                .binding =
+                                    core_bindings_of(p->m, &p->q->org, p->who.key, bindings)};
+    for (uint32_t i = 0; s && i < CORE_DOWNGRADES_MAX; i++)
+        if (s->uses[i] != 0)
+            v.downgrades.e[v.downgrades.n++].model = core_str(s->model[i], s->model_n[i]);
+    for (unsigned i = 0; i < PROTO_GUARD_LEVELS; i++) {
+        const struct core_binding *b = binding(p, bindings[i]);
+        if (!b || b->prompt.n == 0)
+            continue;
+        if (texts.n > 0)
+            proto_put_raw(&texts, "\n\n", 2);
+        (void)prompt_of(p, b, &texts);
+    }
+    v.prompt = core_str((const char *)texts.base, texts.n);
+    add_guardrails(p, bindings, &v, &texts);
+    RETURN_LONG_ROW(p, rules_row, &v)
+}

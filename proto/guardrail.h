@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The words of guardrails (F25). The log holds the numbers: never reuse one.
+ */
+#ifndef HOLDFAST_PROTO_GUARDRAIL_H
+#define HOLDFAST_PROTO_GUARDRAIL_H
+
+#include "proto/types.h"
+
+enum {
+    PROTO_WORDS_MAX = 48 * 1024,  /* bytes of a guardrail's word list */
+    PROTO_PROMPT_MAX = 16 * 1024, /* bytes of the prompt of an org, team or key */
+    PROTO_GUARD_LEVELS = 3,       /* org, team, key */
+};
+
+/* What a guardrail can look for. Each has an action, in a field of this name. */
+#define PROTO_DETECTORS(X)                                                                         \
+    X(pii) X(secrets) X(injection) X(words) X(patterns) X(moderation) X(attachments)
+
+/* X(number, name), the mildest first. */
+#define PROTO_ACTIONS(X) X(1, off) X(2, flag) X(3, redact) X(4, block)
+/* Where placeholders in an answer become their values again. text: not in arguments of tools. */
+#define PROTO_RESTORES(X) X(1, all) X(2, text) X(3, none)
+/* Members of sets. A set has the bit 1 << number for each. */
+#define PROTO_PLACES(X) X(1, user) X(2, tool_result) X(3, output) X(4, system) X(5, tools)
+#define PROTO_PIIS(X) X(1, email) X(2, phone) X(3, card) X(4, ssn) X(5, iban) X(6, ip) X(7, url)
+
+#define X(name) PROTO_DETECTOR_##name,
+enum proto_detector { PROTO_DETECTORS(X) PROTO_DETECTOR_COUNT };
+#undef X
+#define X(number, name) PROTO_ACTION_##name = number,
+enum proto_action { PROTO_ACTIONS(X) };
+#undef X
+#define X(number, name) PROTO_RESTORE_##name = number,
+enum proto_restore { PROTO_RESTORES(X) };
+#undef X
+#define X(number, name) PROTO_PLACE_##name = number,
+enum proto_place { PROTO_PLACES(X) PROTO_PLACE_LAST = 5 };
+#undef X
+#define X(number, name) PROTO_PII_##name = number,
+enum proto_pii { PROTO_PIIS(X) PROTO_PII_LAST = 7 };
+#undef X
+
+/* Static text; "?" for an unknown number. */
+const char *proto_detector_name(unsigned detector);
+const char *proto_action_name(unsigned action);
+const char *proto_restore_name(unsigned restore);
+const char *proto_place_name(unsigned place);
+const char *proto_pii_name(unsigned pii);
+
+/* UTF-8 whose only control characters are tabs and line ends. */
+bool proto_lines_clean(struct proto_str s);
+/* Takes the next word or phrase from a word list. Commas and line ends part them; blanks around
+ * them do not count. Empty: there are no more. */
+struct proto_str proto_words_next(struct proto_str *list);
+
+#endif

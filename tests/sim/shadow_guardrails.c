@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The shadow of guardrails, bindings and prompts. Guardrails are called "a", "b" and "c" here. A text
+ * is known by its length.
+ */
+#include "shadow.h"
+
+static struct shadow_binding *binding_of(struct shadow_org *o, unsigned scope, uint32_t subject)
+{
+    if (scope == PROTO_SCOPE_team)
+        return subject <= o->teams ? &o->team_binding[subject] : NULL;
+    if (scope == PROTO_SCOPE_key)
+        return subject <= o->keys ? &o->key[subject].binding : NULL;
+    return &o->binding;
+}
+
+static bool is_bound(const struct shadow_org *o, char name)
+{
+    bool bound = o->binding.guardrail == name;
+    for (uint32_t i = 1; i <= o->teams; i++)
+        bound |= o->team_binding[i].guardrail == name;
+    for (uint32_t i = 1; i <= o->keys; i++)
+        bound |= o->key[i].binding.guardrail == name;
+    return bound;
+}
+
+#define GIVES(member) (v->given >> offsetof(struct proto_guardrail_put_nth, member) & 1)
+
+static unsigned put(struct shadow_org *o, const struct proto_guardrail_put *v)
+{
+    struct shadow_guardrail *g = &o->guardrail[*v->name.p - 'a'];
+    if (!g->there)
+        *g = (struct shadow_guardrail){.there = true, .pii = PROTO_ACTION_off};
+    g->pii = GIVES(pii) ? v->pii : g->pii;
+    g->always = GIVES(always) ? v->always : g->always;
+    g->words = GIVES(word_list) ? v->word_list.n : g->words;
+    o->rules_version += is_bound(o, *v->name.p);
+    return PROTO_OK;
+}
+
+static unsigned forget(struct shadow_org *o, char name)
+{
+    if (!o->guardrail[name - 'a'].there)
+        return PROTO_GUARDRAIL_UNKNOWN;
+    if (is_bound(o, name))
+        return PROTO_GUARDRAIL_BOUND;
+    o->guardrail[name - 'a'].there = false;
+    return PROTO_OK;
+}
+
+/* prompt_put has its text where guardrail_bind has the name. */
+static unsigned change(struct shadow_org *o, const struct proto_guardrail_bind *v, bool prompt)
+{
+    struct shadow_binding *b = binding_of(o, v->scope, v->subject);
+    if (!prompt && v->name.n > 0 && !o->guardrail[*v->name.p - 'a'].there)
+        return PROTO_GUARDRAIL_UNKNOWN;
+    if (v->name.n == 0 && (!b || (prompt ? b->prompt == 0 : b->guardrail == 0)))
+        return PROTO_NOT_FOUND;
+    if (!b)
+        return v->scope == PROTO_SCOPE_team ? PROTO_TEAM_UNKNOWN : PROTO_KEY_UNKNOWN;
+    if (prompt)
+        b->prompt = v->name.n;
+    else
+        b->guardrail = v->name.n > 0 ? *v->name.p : 0;
+    b->number = !b->prompt && !b->guardrail ? 0 : b->number ? b->number : ++o->bindings;
+    o->rules_version++;
+    return PROTO_OK;
+}
+
+unsigned shadow_guardrails(struct shadow_org *o, const struct proto_command *c)
+{
+    if (c->head.kind == PROTO_CMD_guardrail_put)
+        return put(o, &c->body.guardrail_put);
+    if (c->head.kind == PROTO_CMD_guardrail_delete)
+        return forget(o, *c->body.guardrail_delete.name.p);
+    return change(o, &c->body.guardrail_bind, c->head.kind == PROTO_CMD_prompt_put);
+}
+
+uint32_t shadow_binding(const struct shadow_org *o, uint32_t key)
+{
+    const uint32_t own = o->key[key].binding.number,
+                   teams = o->team_binding[o->key[key].team].number;
+    return own ? own : teams ? teams : o->binding.number;
+}
+
+bool shadow_has_rules(const struct shadow_org *o, uint32_t key, const struct proto_rules_row *row)
+{
+    const struct shadow_binding all[] = {o->key[key].binding, o->team_binding[o->key[key].team],
+                                         o->binding};
+    uint32_t n = 0, prompt = 0;
+    for (const struct shadow_binding *b = all; b < all + 3; b++) {
+        prompt += b->prompt + (prompt && b->prompt ? 2 : 0);
+        const struct shadow_guardrail *g = b->guardrail ? &o->guardrail[b->guardrail - 'a'] : NULL;
+        if (!g || (n > 0 && !g->always))
+            continue;
+        const struct proto_guardrail_row *told = &row->guardrails.e[n++];
+        if (n > row->guardrails.n || *told->name.p != b->guardrail || told->pii != g->pii ||
+            told->word_list.n != g->words)
+            return false;
+    }
+    return n == row->guardrails.n && prompt == row->prompt.n && row->version == o->rules_version &&
+           row->binding == shadow_binding(o, key);
+}
