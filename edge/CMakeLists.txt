@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+add_subdirectory(scan)
 
 # One request's life and the calls to providers: everything of the edge but its main.
 add_library(holdfast_edge STATIC
@@ -21,11 +22,11 @@ add_library(holdfast_edge STATIC
     exchange/plan.c exchange/retry.c stage/conversation.c stage/model.c
     target/breaker.c target/provider.c target/targets.c)
 target_link_libraries(holdfast_edge PUBLIC holdfast_http holdfast_client holdfast_metrics holdfast_proto holdfast_vault hf::curl
-                                           hf::yyjson hf::uv)
+                                           holdfast_scan hf::yyjson hf::uv)
 
 add_subdirectory(web)
 target_link_libraries(holdfast_edge PUBLIC holdfast_web)
 
-add_executable(holdfast-edge main.c)
+add_executable(holdfast-edge cmd_scan.c main.c)
 target_compile_definitions(holdfast-edge PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")
 target_link_libraries(holdfast-edge PRIVATE holdfast_args holdfast_edge)

@@ -5,6 +5,7 @@
  * revoked keys again.
  */
 #include "edge/base/metrics.h"
+#include "edge/cmd_scan.h"
 #include "edge/courier/courier.h"
 #include "edge/journal/journal.h"
 #include "edge/mirror/refusals.h"
@@ -337,6 +338,7 @@ static const struct args_program program = {
                    "it is forwarded.",
         .run = run,
         .options = options,
+        .commands = (const struct args_command *const[]){&edge_cmd_scan, NULL},
         .notes = "It prints 'ready address=URL' when it listens. At SIGTERM it accepts no new "
                  "calls, finishes and settles the open ones, and exits. A second SIGTERM "
                  "ends it at once.",

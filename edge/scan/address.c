@@ -1,0 +1,175 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Finds e-mail addresses, URLs and IPv6 addresses. Each is read outwards from an '@', '.' or ':'.
+ */
+#include "edge/scan/pii.h"
+
+#include <arpa/inet.h>
+
+enum { LOCAL_PART_MAX = 128, HOST_MAX = 255, SCHEME_MAX = 24 };
+
+/* Letters of two bytes count, as Cyrillic. Chinese does not: no space separates it from an address. */
+static bool is_label_byte(struct scan_text text, uint32_t at)
+{
+    const uint8_t c = scan_at(text, at);
+    const uint8_t lead = scan_is_continuation(c) ? scan_at(text, at - 1) : c;
+    return scan_is_alnum(c) || c == '-' || (lead >= 0xc3 && lead < 0xe0);
+}
+
+/* Goes back from `end` over at most `most` letters, digits and `signs`. */
+static uint32_t name_start(struct scan_text text, uint32_t end, uint32_t most, const char *signs)
+{
+    uint32_t at = end;
+    while (end - at < most &&
+           (is_label_byte(text, at - 1) || scan_is_one_of(scan_at(text, at - 1), signs)))
+        at--;
+    /* The tail of an escape is no part of the name. Redacting it would break the escape. */
+    if (scan_at(text, at - 1) == '\\')
+        at += scan_has(text, at, "u00") ? 5 : scan_is_one_of(text.bytes[at], "nrt");
+    else if (scan_at(text, at - 1) == '%' && scan_is_digit(text.bytes[at]))
+        at += 2;
+    while (at < end && scan_is_one_of(text.bytes[at], ".'-+"))
+        at++;
+    return at < end ? at : end;
+}
+
+struct host {
+    uint32_t top, end; /* of the last label that can be a top-level domain; 0: there is none */
+    uint32_t labels;   /* up to that one */
+    uint32_t read;     /* the end of all labels */
+};
+
+static struct host read_host(struct scan_text text, uint32_t at)
+{
+    struct host host = {.read = at};
+    for (uint32_t labels = 1; is_label_byte(text, at); labels++) {
+        const uint32_t label = at;
+        while (is_label_byte(text, at))
+            at++;
+        uint32_t letters = label;
+        while (letters < at && text.bytes[letters] >= 'A')
+            letters++;
+        if (labels > 1 && letters - label >= 2)
+            host = (struct host){label, scan_has(text, label, "xn--") ? at : letters, labels, 0};
+        host.read = at;
+        if (scan_at(text, at++) != '.')
+            break;
+    }
+    return host;
+}
+
+/* Returns the end of the host. */
+static uint32_t find_email(struct scan_report *report, struct scan_text text, uint32_t sign)
+{
+    const uint32_t start = name_start(text, sign, LOCAL_PART_MAX, "._+'");
+    const struct host host = read_host(text, sign + 1);
+    if (start < sign && host.end &&
+        !scan_is_listed(text, host.top, host.end,
+                        " png jpg jpeg gif svg webp js ts css json service "))
+        scan_report_range(report, EDGE_SCAN_EMAIL, start, host.end);
+    return host.read;
+}
+
+/* A URL ends before a bracket that it did not open, and before the punctuation of its sentence. */
+static uint32_t url_end(struct scan_text text, uint32_t at)
+{
+    uint32_t end = at;
+    for (int depth = 0; at < text.size; at++) {
+        const uint8_t c = text.bytes[at];
+        if (!scan_is_alnum(c)) {
+            depth += scan_is_one_of(c, "([{") - scan_is_one_of(c, ")]}");
+            if (c <= ' ' || c >= 0xe0 || depth < 0 || scan_is_one_of(c, "\"'`<>\\|"))
+                break;
+            if (scan_is_one_of(c, ".,;:!?*([{"))
+                continue;
+        }
+        end = at + 1;
+    }
+    return end;
+}
+
+/* This and the next function return the end of what they have read. */
+static uint32_t find_url(struct scan_report *report, struct scan_text text, uint32_t colon)
+{
+    const uint32_t start = name_start(text, colon, SCHEME_MAX, "+"), host = colon + 3;
+    if (start == colon || !(is_label_byte(text, host) || scan_is_one_of(scan_at(text, host), "[:")))
+        return host;
+    const uint32_t end = url_end(text, host);
+    scan_report_range(report, EDGE_SCAN_URL, start, end);
+    return end;
+}
+
+/* Without a scheme, a host looks like a file or a member in code. So only some domains count. */
+static uint32_t find_bare_url(struct scan_report *report, struct scan_text text, uint32_t dot)
+{
+    static const char domains[] = " com org net edu gov mil biz io ai co eu uk de fr nl ch se dk "
+                                  "fi cz hu ru ua jp cn kr tw br mx ca au nz za tv xyz ";
+    const uint32_t start = name_start(text, dot, HOST_MAX, "");
+    const struct host host = read_host(text, start);
+    if (!host.end || host.end != host.read || scan_is_one_of(scan_at(text, host.end), "(_@"))
+        return host.read;
+    if (!(scan_has(text, start, "www.") && host.labels > 2) &&
+        !(host.end - host.top <= 3 && scan_is_lower(text.bytes[host.top]) &&
+          scan_is_listed(text, host.top, host.end, domains)))
+        return host.read;
+    const uint32_t end =
+        scan_is_one_of(scan_at(text, host.end), "/:?") ? url_end(text, host.end) : host.end;
+    scan_report_range(report, EDGE_SCAN_URL, start, end);
+    return end;
+}
+
+static bool is_ipv6_byte(uint8_t c)
+{
+    return scan_is_hex(c) || c == ':' || c == '.';
+}
+
+/* `colon` is the first one of the address, or that of a label before it. Returns the end of the run. */
+static uint32_t find_ipv6(struct scan_report *report, struct scan_text text, uint32_t colon)
+{
+    char copy[INET6_ADDRSTRLEN] = "";
+    struct in6_addr address;
+    const uint32_t run_end = scan_skip(text, colon, is_ipv6_byte);
+    uint32_t start = colon, end = run_end;
+    while (colon - start < 4 && scan_is_hex(scan_at(text, start - 1)))
+        start--;
+    if (scan_is_alnum(scan_at(text, start - 1)) ||
+        (start == colon && scan_at(text, colon + 1) != ':'))
+        start = colon + 1;
+    while (text.bytes[end - 1] == '.')
+        end--;
+    end -= text.bytes[end - 1] == ':' && scan_at(text, end - 2) != ':';
+    if (end < start + 3 || end - start >= sizeof copy || scan_is_alnum(scan_at(text, end)))
+        return run_end;
+    memcpy(copy, text.bytes + start, end - start);
+    /* a[1::2] in Python and Face::add in C++ have the shape of addresses. */
+    const bool slice = scan_at(text, start - 1) == '[' && scan_is_alnum(scan_at(text, start - 2));
+    const bool likely =
+        end - start > 10 || (!slice && (strcspn(copy, ":") == 4 || strcmp(copy, "::1") == 0));
+    if (likely && strpbrk(copy, "0123456789") && inet_pton(AF_INET6, copy, &address) == 1)
+        scan_report_range(report, EDGE_SCAN_IP, start, end);
+    return run_end;
+}
+
+static uint32_t signs(scan_block block)
+{
+    return SCAN_BITS((block == '@') | (block == '.') | (block == ':'));
+}
+
+void scan_addresses(struct scan_report *report, struct scan_text text)
+{
+    uint32_t url_done = 0, email_done = 0, ip_done = 0;
+    for (uint32_t at = 0; !report->error && (at = scan_find(text, at, signs)) < text.size; at++) {
+        if (scan_at(text, at + 1) <= ' ')
+            continue;
+        if (text.bytes[at] == '@') {
+            email_done = find_email(report, text, at);
+        } else if (text.bytes[at] == '.') {
+            if (at >= url_done && at >= email_done)
+                url_done = find_bare_url(report, text, at);
+        } else if (scan_has(text, at, "://")) {
+            if (at >= url_done)
+                url_done = find_url(report, text, at);
+        } else if (at >= ip_done) {
+            ip_done = find_ipv6(report, text, at);
+        }
+    }
+}

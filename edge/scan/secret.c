@@ -1,0 +1,227 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The detector of secrets: see secret.h. Vectorscan gets only the fixed marks, because it compiles
+ * those in milliseconds and whole expressions in seconds. An expression is compiled when its mark is
+ * first seen. PCRE2 runs without its JIT, so the edge needs no memory that is writable and executable.
+ */
+#include "edge/scan/secret.h"
+
+#include "edge/scan/secret_value.h"
+#include "proto/base/check.h"
+
+#define PCRE2_CODE_UNIT_WIDTH 8
+#include <errno.h>
+#include <hs/hs.h>
+#include <pcre2.h>
+#include <pthread.h>
+#include <stdlib.h>
+
+enum {
+    MARKS_MAX = 640,
+    ID_BASE = 256,    /* the id of a mark is its format's index * ID_BASE + its length */
+    REACH = 1 << 16,  /* bytes after a mark that an expression sees */
+    BEFORE_MAX = 100, /* bytes of a secret before its infix */
+    JUDGED_MAX = 256, /* bytes of a value that decide whether it is real */
+    MATCH_WORK = 200,
+    VENDOR_ODDNESS = 18,
+};
+
+struct scan_secrets {
+    const hs_database_t *marks;
+    hs_scratch_t *scratch;
+    pcre2_match_data *match;
+    pcre2_code *expressions[SCAN_FORMATS_MAX];
+};
+
+static bool is_announced(const struct scan_format *format)
+{
+    return format->sort >= SCAN_RANDOM;
+}
+
+static hs_database_t *compile_marks(void)
+{
+    const char *marks[MARKS_MAX];
+    size_t lengths[MARKS_MAX];
+    unsigned flags[MARKS_MAX], ids[MARKS_MAX], count = 0;
+    hs_database_t *database = NULL;
+    hs_compile_error_t *why = NULL;
+    for (unsigned i = 0; i < scan_format_count; i++) {
+        for (const char *mark = scan_formats[i].marks; *mark; mark += *mark == '|', count++) {
+            CHECK(count < MARKS_MAX);
+            marks[count] = mark;
+            lengths[count] = strcspn(mark, "|");
+            flags[count] = is_announced(&scan_formats[i]) ? HS_FLAG_CASELESS : 0;
+            ids[count] = i * ID_BASE + (unsigned)lengths[count];
+            mark += lengths[count];
+        }
+    }
+    if (hs_compile_lit_multi(marks, flags, ids, lengths, count, HS_MODE_BLOCK, NULL, &database,
+                             &why) != HS_SUCCESS)
+        hs_free_compile_error(why);
+    return database;
+}
+
+/* All threads share one database. It lives as long as the process. */
+static const hs_database_t *shared_marks(void)
+{
+    static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+    static hs_database_t *shared;
+    pthread_mutex_lock(&lock);
+    if (!shared)
+        shared = compile_marks();
+    const hs_database_t *marks = shared;
+    pthread_mutex_unlock(&lock);
+    return marks;
+}
+
+struct scan_secrets *scan_secrets_new(void)
+{
+    struct scan_secrets *secrets = calloc(1, sizeof *secrets);
+    if (!secrets)
+        return NULL;
+    secrets->marks = shared_marks();
+    secrets->match = pcre2_match_data_create(2, NULL);
+    if (secrets->marks && secrets->match &&
+        hs_alloc_scratch(secrets->marks, &secrets->scratch) == HS_SUCCESS)
+        return secrets;
+    scan_secrets_free(secrets);
+    return NULL;
+}
+
+void scan_secrets_free(struct scan_secrets *secrets)
+{
+    if (!secrets)
+        return;
+    for (size_t i = 0; i < scan_format_count; i++)
+        pcre2_code_free(secrets->expressions[i]);
+    pcre2_match_data_free(secrets->match);
+    hs_free_scratch(secrets->scratch);
+    free(secrets);
+}
+
+struct search {
+    struct scan_report *report;
+    struct scan_secrets *secrets;
+    struct scan_text text;
+    uint32_t token_end; /* of the characters of tokens after the last mark */
+};
+
+static bool is_token_byte(uint8_t c)
+{
+    return scan_is_alnum(c) || scan_is_one_of(c, "_-+/=.~%");
+}
+
+/* Returns the ranges of the match and of group 1, or NULL. */
+static const size_t *match_rest(struct search *s, unsigned format, uint32_t at)
+{
+    pcre2_code **expression = &s->secrets->expressions[format];
+    int code;
+    size_t offset;
+    if (!*expression)
+        *expression = pcre2_compile((PCRE2_SPTR)scan_formats[format].rest, PCRE2_ZERO_TERMINATED,
+                                    PCRE2_ANCHORED | PCRE2_NO_START_OPTIMIZE, &code, &offset, NULL);
+    const uint32_t size = s->text.size - at < REACH ? s->text.size : at + REACH;
+    code = *expression
+               ? pcre2_match(*expression, s->text.bytes, size, at, 0, s->secrets->match, NULL)
+               : PCRE2_ERROR_NOMEMORY;
+    if (code < 0 && code != PCRE2_ERROR_NOMATCH)
+        s->report->error = code == PCRE2_ERROR_NOMEMORY ? -ENOMEM : -E2BIG;
+    return code < 0 ? NULL : pcre2_get_ovector_pointer(s->secrets->match);
+}
+
+/* Whether the name around a mark says that its value is not secret, as "public_key" and "key_id" do. */
+static bool names_no_secret(struct scan_text text, uint32_t mark, uint32_t mark_end)
+{
+    static const char *const before[] = {
+        "public",    "pub",  "primary", "foreign", "cache", "idempotency",
+        "partition", "sort", "row",     "page",    "next",  "continuation",
+        "csrf",      "mon",  "hot",     "site",    "gpg",   "object"};
+    static const char *const after[] = {"id",  "uuid",        "name",    "file",  "path",    "dir",
+                                        "url", "uri",         "type",    "len",   "size",    "hash",
+                                        "sha", "fingerprint", "version", "alias", "address", "alg"};
+    mark -= scan_is_one_of(scan_at(text, mark - 1), "_- ");
+    mark_end += scan_is_one_of(scan_at(text, mark_end), "_-.");
+    for (size_t i = 0; i < SCAN_COUNT(before); i++)
+        if (scan_has(text, mark - (uint32_t)strlen(before[i]), before[i]))
+            return true;
+    for (size_t i = 0; i < SCAN_COUNT(after); i++)
+        if (scan_has(text, mark_end, after[i]))
+            return true;
+    return false;
+}
+
+static bool is_real(enum scan_format_sort sort, struct scan_text text, uint32_t start, uint32_t end)
+{
+    const struct scan_text value = {text.bytes + start,
+                                    end - start < JUDGED_MAX ? end - start : JUDGED_MAX};
+    switch (sort) {
+    case SCAN_BLOCK:
+        return true;
+    case SCAN_PREFIX:
+    case SCAN_INFIX:
+        return !scan_is_alnum(scan_at(text, end)) && scan_oddness(value) >= VENDOR_ODDNESS &&
+               !scan_is_placeholder(value);
+    case SCAN_RANDOM:
+        return scan_looks_random(value) && !scan_is_placeholder(value);
+    case SCAN_PASSWORD:
+        return scan_looks_like_password(value, scan_is_one_of(scan_at(text, start - 1), "\"'`")) &&
+               !scan_is_placeholder(value);
+    case SCAN_LOGIN:
+        break;
+    }
+    return !scan_is_placeholder(value);
+}
+
+static uint32_t infix_start(struct scan_text text, uint32_t mark)
+{
+    uint32_t start = mark;
+    while (mark - start < BEFORE_MAX && is_token_byte(scan_at(text, start - 1)) &&
+           text.bytes[start - 1] != '=')
+        start--;
+    return start;
+}
+
+static void judge(struct search *s, const struct scan_format *format, uint32_t mark,
+                  const size_t *ranges)
+{
+    const size_t *value = is_announced(format) ? ranges + 2 : ranges;
+    uint32_t start = format->sort == SCAN_INFIX ? infix_start(s->text, mark) : (uint32_t)value[0];
+    uint32_t end = (uint32_t)value[1];
+    end -= format->sort == SCAN_PASSWORD && s->text.bytes[end - 1] == '.' &&
+           scan_at(s->text, end) <= ' ';
+    if (!is_real(format->sort, s->text, start, end) ||
+        (!format->name && names_no_secret(s->text, mark, (uint32_t)ranges[0])))
+        return;
+    if (format->sort == SCAN_PREFIX || format->sort == SCAN_BLOCK)
+        start = mark;
+    scan_report_add(
+        s->report, (struct edge_scan_finding){
+                       .kind = EDGE_SCAN_SECRET, .start = start, .end = end, .name = format->name});
+}
+
+static int on_mark(unsigned id, unsigned long long from, unsigned long long to, unsigned flags,
+                   void *context)
+{
+    struct search *s = context;
+    const struct scan_format *format = &scan_formats[id / ID_BASE];
+    const uint32_t rest = (uint32_t)to, mark = rest - id % ID_BASE;
+    (void)from, (void)flags;
+    if (format->sort == SCAN_PREFIX && scan_is_alnum(scan_at(s->text, mark - 1)))
+        return 0;
+    if (s->token_end <= rest)
+        s->token_end = scan_skip(s->text, rest, is_token_byte);
+    const size_t *ranges = match_rest(s, id / ID_BASE, rest);
+    if (ranges)
+        judge(s, format, mark, ranges);
+    const uint32_t read = (ranges ? (uint32_t)ranges[1] : s->token_end) - rest;
+    return !scan_report_work(s->report, MATCH_WORK + (read < REACH ? read : REACH));
+}
+
+void scan_secrets(struct scan_report *report, struct scan_secrets *secrets, struct scan_text text)
+{
+    struct search search = {report, secrets, text, 0};
+    if (text.size > 0 &&
+        hs_scan(secrets->marks, (const char *)text.bytes, text.size, 0, secrets->scratch, on_mark,
+                &search) != HS_SUCCESS &&
+        !report->error)
+        report->error = -ENOMEM;
+}

@@ -1,0 +1,130 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The values of secrets: see secret_value.h.
+ */
+#include "edge/scan/secret_value.h"
+
+#include <math.h>
+
+enum { RANDOM_ODDNESS = 33, PLACEHOLDER_MAX = 80 };
+
+/* Shannon's entropy, in bits for each character. */
+static float entropy(struct scan_text value)
+{
+    uint32_t counts[256] = {0};
+    float sum = 0;
+    for (uint32_t i = 0; i < value.size; i++)
+        counts[value.bytes[i]]++;
+    for (uint32_t i = 0; i < value.size; i++)
+        sum += log2f((float)value.size / (float)counts[value.bytes[i]]);
+    return sum / (float)value.size;
+}
+
+static bool contains(struct scan_text value, const char *const *words)
+{
+    for (; *words; words++)
+        for (uint32_t at = 0; at < value.size; at++)
+            if (scan_has(value, at, *words))
+                return true;
+    return false;
+}
+
+bool scan_is_placeholder(struct scan_text value)
+{
+    static const char *const marks[] = {
+        "xxxxxx",      "***",      "...", "your_", "your-", "_here", "-here", "redacted",
+        "placeholder", "changeme", "${",  "{{",    "#{",    "$(",    "%(",    NULL};
+    uint32_t repeats = 0;
+    for (uint32_t i = 1; i < value.size; i++)
+        repeats += value.bytes[i] == value.bytes[i - 1];
+    const bool variable =
+        scan_is_one_of(value.bytes[0], "$%") && scan_oddness(value) < RANDOM_ODDNESS;
+    return 2 * repeats > value.size || variable || scan_is_one_of(value.bytes[0], "<{[") ||
+           (value.size <= PLACEHOLDER_MAX && contains(value, marks)) ||
+           scan_is_listed(value, 0, value.size,
+                          " password passwd pass pwd secret token mypassword yourpassword example "
+                          "string bar port x-oauth-basic ");
+}
+
+/* 0: usual in words and names; 2: unusual; 1: between. */
+static uint32_t pair_oddness(uint8_t a, uint8_t b)
+{
+    static const char *const followers[26] = {"bcdfgiklmnprstuvwxy",
+                                              "aeijloruy",
+                                              "acehikloprtu",
+                                              "abdeiorsuy",
+                                              "acdefgilmnpqrstvwxy",
+                                              "aefilortuy",
+                                              "aehilnorsu",
+                                              "aeimotu",
+                                              "abcdefglmnoprstvxz",
+                                              "aeosu",
+                                              "aeis",
+                                              "adegilostuy",
+                                              "abeilmopsu",
+                                              "acdefgiklnopstuvy",
+                                              "abcdfgiklmnoprstuvwx",
+                                              "aehiloprstu",
+                                              "lu",
+                                              "acdegiklmnorstuvy",
+                                              "acehiklopstuwy",
+                                              "acehiloprstuy",
+                                              "abcefilmnprst",
+                                              "aeio",
+                                              "aehinors",
+                                              "aeipt",
+                                              "mnopst",
+                                              "ae"};
+    if (!scan_is_alnum(a) || !scan_is_alnum(b))
+        return 0;
+    if (scan_is_digit(a) || scan_is_digit(b))
+        return scan_is_digit(a) == scan_is_digit(b) ? 1 : 2;
+    if (scan_is_lower(a) && scan_is_upper(b))
+        return 1;
+    return scan_is_one_of(scan_lower(b), followers[scan_lower(a) - 'a']) ? 0 : 2;
+}
+
+uint32_t scan_oddness(struct scan_text value)
+{
+    uint32_t sum = 0;
+    for (uint32_t i = 1; i < value.size; i++)
+        sum += pair_oddness(value.bytes[i - 1], value.bytes[i]);
+    return value.size > 1 ? 50 * sum / (value.size - 1) : 0;
+}
+
+struct census {
+    uint32_t letters, digits, joints, signs; /* joints join the parts of a name or a path */
+};
+
+static struct census census_of(struct scan_text value)
+{
+    struct census census = {0};
+    for (uint32_t i = 0; i < value.size; i++) {
+        const uint8_t c = value.bytes[i];
+        census.letters += scan_is_letter(c);
+        census.digits += scan_is_digit(c);
+        census.joints += scan_is_one_of(c, "_-./:");
+        census.signs += i > 0 && scan_is_one_of(c, "!@#$%^&*");
+    }
+    return census;
+}
+
+bool scan_looks_random(struct scan_text value)
+{
+    const struct census census = census_of(value);
+    const uint32_t oddness_min = RANDOM_ODDNESS + (census.digits == 0 || value.size < 20 ? 10 : 0);
+    return census.letters > 2 && 6 * census.joints < value.size &&
+           scan_oddness(value) >= oddness_min && entropy(value) >= 3;
+}
+
+bool scan_looks_like_password(struct scan_text value, bool quoted)
+{
+    static const char *const code[] = {"utf8", "utf-8", "sha1",  "sha2", "sha5", "base64",
+                                       "int8", "int32", "int64", "://",  NULL};
+    const struct census census = census_of(value);
+    if (census.letters < 2 || contains(value, code))
+        return false;
+    if (census.digits + census.signs == 0)
+        return quoted && scan_looks_random(value);
+    return census.joints == 0 ||
+           (census.digits > 0 && (quoted || census.signs > 0 || census.digits > 2));
+}

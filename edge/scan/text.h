@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A text, and classes of its ASCII characters. They do not depend on the locale.
+ */
+#ifndef HOLDFAST_EDGE_SCAN_TEXT_H
+#define HOLDFAST_EDGE_SCAN_TEXT_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <string.h>
+
+#define SCAN_COUNT(array) (sizeof(array) / sizeof *(array))
+
+struct scan_text {
+    const uint8_t *bytes;
+    uint32_t size;
+};
+
+/* The byte at `at`, or 0 outside the text. `at - 1` wraps at the start, so that is outside, too. */
+static inline uint8_t scan_at(struct scan_text text, uint32_t at)
+{
+    return at < text.size ? text.bytes[at] : 0;
+}
+
+static inline bool scan_is_digit(uint8_t c)
+{
+    return (uint8_t)(c - '0') < 10;
+}
+static inline bool scan_is_upper(uint8_t c)
+{
+    return (uint8_t)(c - 'A') < 26;
+}
+static inline bool scan_is_lower(uint8_t c)
+{
+    return (uint8_t)(c - 'a') < 26;
+}
+static inline bool scan_is_letter(uint8_t c)
+{
+    return scan_is_lower(c | 0x20);
+}
+static inline bool scan_is_alnum(uint8_t c)
+{
+    return scan_is_letter(c) | scan_is_digit(c);
+}
+static inline bool scan_is_hex(uint8_t c)
+{
+    return scan_is_digit(c) | ((uint8_t)((c | 0x20) - 'a') < 6);
+}
+static inline bool scan_is_continuation(uint8_t c)
+{
+    return (c & 0xc0) == 0x80;
+}
+static inline bool scan_is_one_of(uint8_t c, const char *set)
+{
+    for (; *set; set++)
+        if ((uint8_t)*set == c)
+            return true;
+    return false;
+}
+static inline uint8_t scan_lower(uint8_t c)
+{
+    return scan_is_upper(c) ? c | 0x20 : c;
+}
+
+/* Whether `word` (in lower case) stands at `at`, in any case. */
+static inline bool scan_has(struct scan_text text, uint32_t at, const char *word)
+{
+    for (; *word; word++, at++)
+        if (scan_lower(scan_at(text, at)) != (uint8_t)*word)
+            return false;
+    return true;
+}
+
+/* The end of the run of bytes from `at` on that are in a class. */
+static inline uint32_t scan_skip(struct scan_text text, uint32_t at, bool (*is)(uint8_t))
+{
+    while (at < text.size && is(text.bytes[at]))
+        at++;
+    return at;
+}
+
+/* Whether the bytes [start, end) are, in any case, a word of `list`. A list looks like " a bc d ". */
+static inline bool scan_is_listed(struct scan_text text, uint32_t start, uint32_t end,
+                                  const char *list)
+{
+    char word[24] = " ";
+    if (end - start > sizeof word - 3)
+        return false;
+    for (uint32_t i = start; i < end; i++)
+        word[1 + i - start] = (char)scan_lower(text.bytes[i]);
+    word[1 + end - start] = ' ';
+    return strstr(list, word) != NULL;
+}
+
+/* Sixteen bytes that are compared at once. Bytes past the end of the text are 0. */
+typedef uint8_t scan_block __attribute__((vector_size(16)));
+_Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "blocks and hashes are little-endian");
+
+static inline scan_block scan_block_at(struct scan_text text, uint32_t at)
+{
+    scan_block block = {0};
+    if (at + sizeof block <= text.size)
+        memcpy(&block, text.bytes + at, sizeof block);
+    else if (at < text.size)
+        memcpy(&block, text.bytes + at, text.size - at);
+    return block;
+}
+
+/* The result of a comparison of blocks, as one bit for each byte. Bit 0 is the first byte. */
+#define SCAN_BITS(comparison) scan_block_bits((scan_block)(comparison))
+static inline uint32_t scan_block_bits(scan_block block)
+{
+#ifdef __SSE2__
+    return (uint32_t)__builtin_ia32_pmovmskb128((char __attribute__((vector_size(16))))block);
+#else
+    uint32_t bits = 0;
+    for (unsigned i = 0; i < sizeof block; i++)
+        bits |= (block[i] & 1u) << i;
+    return bits;
+#endif
+}
+#define SCAN_DIGITS(block) ((block) - '0' < 10)
+#define SCAN_LETTERS(block) (((block) | 0x20) - 'a' < 26)
+
+/* The first byte from `at` on whose bit `select` sets, or the end of the text. */
+static inline uint32_t scan_find(struct scan_text text, uint32_t at, uint32_t (*select)(scan_block))
+{
+    for (; at < text.size; at += (uint32_t)sizeof(scan_block)) {
+        const uint32_t bits = select(scan_block_at(text, at));
+        if (bits)
+            return at + (uint32_t)__builtin_ctz(bits);
+    }
+    return text.size;
+}
+
+#endif

@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Tokens: see token.h. ASCII is cut 64 bytes at a time, with no branch for each byte.
+ */
+#include "edge/scan/token.h"
+
+enum { STRIDE = 64 };
+
+/* Whether the character at `at` forms a token with its like. Folded text is valid UTF-8. */
+static bool joins(struct scan_text text, uint32_t at)
+{
+    const uint8_t c = scan_at(text, at);
+    const bool thai = c == 0xe0 && scan_at(text, at + 1) >= 0xb8;
+    return scan_is_alnum(c) || (c >= 0xc3 && c < 0xe2 && !thai);
+}
+
+static uint32_t token_end(struct scan_text text, uint32_t at)
+{
+    const bool run = joins(text, at);
+    do
+        at = scan_skip(text, at + 1, scan_is_continuation);
+    while (run && joins(text, at));
+    return at;
+}
+
+/* Cuts the tokens that end within a stride, before any byte that is not ASCII. Returns their number. */
+static uint32_t cut_ascii(struct scan_text text, uint32_t at, struct scan_token *tokens)
+{
+    uint64_t alnum = 0, visible = 0, stops = 1ull << (STRIDE - 1);
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < STRIDE; i += (uint32_t)sizeof(scan_block)) {
+        const scan_block block = scan_block_at(text, at + i);
+        alnum |= (uint64_t)SCAN_BITS(SCAN_LETTERS(block) | SCAN_DIGITS(block) | (block >= 0x80))
+                 << i;
+        visible |= (uint64_t)SCAN_BITS(block > ' ') << i;
+        stops |= (uint64_t)SCAN_BITS(block >= 0x80) << i;
+    }
+    uint64_t firsts = visible & ~(alnum & alnum << 1);
+    uint64_t lasts = visible & ~(alnum & alnum >> 1) & ((stops & -stops) - 1);
+    for (; lasts; firsts &= firsts - 1, lasts &= lasts - 1)
+        tokens[count++] = (struct scan_token){at + (uint32_t)__builtin_ctzll(firsts),
+                                              at + (uint32_t)__builtin_ctzll(lasts) + 1};
+    return count;
+}
+
+static bool is_space(uint8_t c)
+{
+    return c <= ' ';
+}
+
+uint32_t scan_tokens(struct scan_text text, uint32_t *at, struct scan_token tokens[SCAN_TOKENS_MAX])
+{
+    uint32_t count = 0;
+    while (count + STRIDE <= SCAN_TOKENS_MAX &&
+           (*at = scan_skip(text, *at, is_space)) < text.size) {
+        const uint32_t cut = text.bytes[*at] < 0x80 ? cut_ascii(text, *at, tokens + count) : 0;
+        count += cut;
+        if (cut == 0)
+            tokens[count++] = (struct scan_token){*at, token_end(text, *at)};
+        *at = tokens[count - 1].end;
+    }
+    return count;
+}
