@@ -297,7 +297,9 @@ enum proto_reserve_flag {
     PROTO_RESERVE_UNPRICED = 1,  /* the model has no price: the amount is the caller's guess */
     PROTO_RESERVE_UNBOUNDED = 2, /* the prices give no upper bound for a part of the call */
     PROTO_RESERVE_GROWS = 4,     /* the hold will be extended while the call runs */
-    PROTO_RESERVE_FLAGS = 7,     /* all of them */
+    PROTO_RESERVE_FREE = 8,      /* providers bill nothing: the call needs no price, and no model */
+    PROTO_RESERVE_OPTION = 16,   /* each candidate is MODEL@OPTION; keys and budgets go by MODEL */
+    PROTO_RESERVE_FLAGS = 31,    /* all of them */
 };
 /* Holds money for one call. The hold's id is the id of this command.
  * token: a random secret of the caller. It authorises settle, release and extend.

@@ -28,9 +28,21 @@ struct admission {
 };
 
 /* A direct client names no model: its amount is all that is known. */
-static bool names_model(const struct proto_reserve *c)
+static bool is_direct(const struct proto_reserve *c)
 {
-    return c->candidates.e[0].model.n > 0;
+    return c->candidates.e[0].model.n == 0 && !(c->flags & PROTO_RESERVE_FREE);
+}
+
+/* The candidate as keys and budgets know it: without the option that chooses its price. */
+static struct proto_candidate plain(const struct proto_reserve *c, uint32_t i)
+{
+    struct proto_candidate v = c->candidates.e[i];
+    uint32_t n = (c->flags & PROTO_RESERVE_OPTION) ? v.model.n : 0;
+    while (n > 1 && v.model.p[n - 1] != '@')
+        n--;
+    if (n > 1)
+        v.model.n = n - 1;
+    return v;
 }
 
 static enum proto_code reserve_check(const struct proto_command *c)
@@ -42,7 +54,8 @@ static enum proto_code reserve_check(const struct proto_command *c)
     for (uint32_t i = 0; i < v->candidates.n; i++) {
         if (v->candidates.e[i].model.n == 0 && v->candidates.n > 1)
             return PROTO_MALFORMED;
-        if (v->candidates.e[i].amount < 0)
+        if (v->candidates.e[i].amount < 0 ||
+            (v->candidates.e[i].amount > 0 && (v->flags & PROTO_RESERVE_FREE)))
             return PROTO_AMOUNT_INVALID;
     }
     return PROTO_OK;
@@ -78,11 +91,14 @@ static bool answer_again(struct core_machine *m, struct core_command *x)
 }
 
 /* ---- the checks, in their order ---- */
-static bool model_allowed(const struct core_apikey *key, struct proto_str model)
+static bool model_allowed(const struct core_apikey *key, const struct proto_reserve *c, uint32_t i)
 {
     const uint8_t *p = key->allowed, *end = p + key->models_bytes;
     if (key->models == 0)
         return true;
+    const struct proto_str model = plain(c, i).model;
+    if (model.n == 0)
+        return !is_direct(c);
     for (; p < end; p += 1 + p[0])
         if (end - p > p[0] && proto_str_eq(core_str((const char *)p + 1, p[0]), model))
             return true;
@@ -93,9 +109,9 @@ static enum proto_code check_model(const struct core_command *x, const struct ad
                                    uint32_t i)
 {
     const struct proto_reserve *c = &x->c->body.reserve;
-    if (!model_allowed(a->key, c->candidates.e[i].model))
+    if (!model_allowed(a->key, c, i))
         return PROTO_MODEL_NOT_ALLOWED;
-    if (a->row[i] == 0 && !x->org->allow_unpriced)
+    if (a->row[i] == 0 && !x->org->allow_unpriced && !(c->flags & PROTO_RESERVE_FREE))
         return PROTO_MODEL_UNPRICED;
     if ((c->flags & PROTO_RESERVE_UNBOUNDED) && !x->org->allow_unbounded)
         return PROTO_UNBOUNDED_REQUEST;
@@ -127,15 +143,16 @@ static enum proto_code check_candidates(struct core_machine *m, struct core_comm
 {
     const struct proto_reserve *c = &x->c->body.reserve;
     uint32_t active = m->group.price_version;
-    if (!model_allowed(a->key, c->candidates.e[0].model))
+    if (!model_allowed(a->key, c, 0))
         return PROTO_MODEL_NOT_ALLOWED;
-    if (names_model(c) &&
+    if (!is_direct(c) &&
         (c->rules_version != x->org->rules_version ||
          (c->price_version != active && (active == 0 || c->price_version != active - 1))))
         return refuse_stale(m, x);
     for (uint32_t i = 0; i < c->candidates.n; i++) {
-        a->row[i] = names_model(c) ? core_price_row(m, c->price_version, c->candidates.e[i].model)
-                                   : CORE_ROW_TOLD;
+        a->row[i] = c->candidates.e[i].model.n > 0
+                        ? core_price_row(m, c->price_version, c->candidates.e[i].model)
+                        : CORE_ROW_TOLD;
         enum proto_code code = check_model(x, a, i);
         if (code == PROTO_OK && !core_with_fee(x->org, c->candidates.e[i].amount, &a->amount[i]))
             code = PROTO_AMOUNT_OVERFLOW;
@@ -160,8 +177,9 @@ static enum proto_code try(struct core_machine *m, struct core_command *x, struc
                            uint32_t i)
 {
     const struct proto_reserve *c = &x->c->body.reserve;
+    const struct proto_candidate model = plain(c, i);
     a->chosen = i;
-    core_budget_match_model(m, &a->subject, &c->candidates.e[i], &a->budgets);
+    core_budget_match_model(m, &a->subject, &model, &a->budgets);
     if (a->budgets.overflow)
         return PROTO_QUOTA_EXCEEDED;
     enum proto_code code = core_budget_check(m, &a->budgets, &x->org_id, a->amount[i], x->r);
@@ -172,10 +190,10 @@ static enum proto_code try(struct core_machine *m, struct core_command *x, struc
     return code == PROTO_OK ? core_credit_check(x, a->amount[i]) : code;
 }
 
-static bool names(const struct core_budget *b, const struct proto_candidate *c)
+static bool names(const struct core_budget *b, struct proto_candidate c)
 {
     const struct proto_str model = core_str(b->downgrade, b->downgrade_n);
-    return proto_str_eq(model, c->model) || proto_str_eq(model, c->alias);
+    return proto_str_eq(model, c.model) || proto_str_eq(model, c.alias);
 }
 
 /* Marks the cheaper candidates that may run instead. *a has the budgets of the model asked for. */
@@ -188,7 +206,7 @@ static uint32_t find_cheaper(const struct proto_reserve *c, const struct admissi
             !(refused || core_budget_above_soft(match, a->amount[0])))
             continue;
         for (uint32_t i = 1; i < c->candidates.n; i++)
-            if (a->usable[i] && names(match->budget, &c->candidates.e[i]))
+            if (a->usable[i] && names(match->budget, plain(c, i)))
                 marks |= 1u << i;
     }
     return marks;
@@ -210,7 +228,8 @@ static enum proto_code choose(struct core_machine *m, struct core_command *x, st
     if (code == PROTO_OK)
         return try(m, x, a, 0);
     *x->r = refusal;
-    core_budget_match_model(m, &a->subject, &c->candidates.e[0], &a->budgets);
+    const struct proto_candidate asked = plain(c, 0);
+    core_budget_match_model(m, &a->subject, &asked, &a->budgets);
     return code;
 }
 

@@ -448,6 +448,8 @@ static unsigned check_values(const struct proto_command *c)
     case PROTO_CMD_reserve:
         if (c->body.reserve.ttl_us <= 0 || c->body.reserve.ttl_us > DAY)
             return PROTO_MALFORMED;
+        if ((c->body.reserve.flags & PROTO_RESERVE_FREE) && c->body.reserve.candidates.e[0].amount)
+            return PROTO_AMOUNT_INVALID;
         return c->body.reserve.candidates.e[0].amount >= 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
     case PROTO_CMD_budget_put:
         return c->body.budget_put.given || (c->body.budget_put.mode == PROTO_MODE_auto_downgrade) ==

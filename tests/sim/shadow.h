@@ -35,7 +35,7 @@ enum {
     SHADOW_REFERENCES = 16,
     SHADOW_CREDS = 200,
     SHADOW_VERSIONS = 400,
-    SHADOW_MODELS = 3, /* "model-a", "model-b", "model-c" */
+    SHADOW_MODELS = 4, /* "model-a", "model-b", "model-c", "model-a@fast" */
     SHADOW_LINES = 16,
     SHADOW_NAMES = 40, /* under `*` budgets, of an org */
     SHADOW_RATES = 4 + SHADOW_LINES,
@@ -318,6 +318,8 @@ unsigned shadow_key_state(const struct shadow *s, unsigned org, uint32_t key, bo
 
 /* ---- shadow_reserve.c ---- */
 uint32_t shadow_model(struct proto_str name); /* from 1; 0: unknown */
+/* The candidate as keys and budgets know it. */
+struct proto_candidate shadow_plain(const struct proto_reserve *c, uint32_t i);
 void shadow_reserve(struct shadow *s, unsigned org, const struct shadow_cred *who,
                     const struct proto_command *c, const struct proto_hash *digest,
                     struct proto_result *r);

@@ -129,7 +129,8 @@ static struct proto_str pick(const char *const *names, unsigned n)
     return proto_str_of(names[rnd(n)]);
 }
 
-static const char *const models[] = {"model-a", "model-a", "model-b", "model-c", "model-x"};
+static const char *const models[] = {"model-a", "model-a",      "model-b",
+                                     "model-c", "model-a@fast", "model-x"};
 static const char *const customers[] = {"", "ann", "bob", "cy", "*"};
 static const char *const envs[] = {"", "", "prod", "dev"};
 static const char *const aliases[] = {"", "", "fast", "fast", "model-a", "*"};
@@ -203,7 +204,7 @@ static void make_reserve(unsigned org)
     v->rules_version = w.shadow.org[org].rules_version - one_in(30);
     v->candidates.n = 1 + (uint32_t)(one_in(2) ? rnd(4) : 0);
     for (uint32_t i = 0; i < v->candidates.n; i++) {
-        v->candidates.e[i] = (struct proto_candidate){.model = pick(models, 5), .amount = amount()};
+        v->candidates.e[i] = (struct proto_candidate){.model = pick(models, 6), .amount = amount()};
         if (i > 0 && v->candidates.e[i].amount < 0)
             v->candidates.e[i].amount = 0;
         v->candidates.e[i].alias = pick(aliases, 6);
@@ -211,6 +212,11 @@ static void make_reserve(unsigned org)
     if (one_in(8)) { /* a direct client */
         v->candidates.n = 1;
         v->candidates.e[0].model = proto_str_of("");
+    }
+    v->flags |= one_in(2) ? PROTO_RESERVE_OPTION : 0;
+    if (v->candidates.n == 1 && one_in(20)) {
+        v->flags |= PROTO_RESERVE_FREE;
+        v->candidates.e[0].amount = one_in(10);
     }
     send(&c);
 }
@@ -489,7 +495,7 @@ void make_key(unsigned org)
 static void make_prices(void)
 {
     uint8_t rows[PROTO_PRICE_MAX];
-    struct proto_price p = {.model = pick(models + 1, 3), .max_input = 1000, .max_output = 1000};
+    struct proto_price p = {.model = pick(models + 1, 4), .max_input = 1000, .max_output = 1000};
     struct proto_writer writer = proto_writer_over(rows, sizeof rows);
     p.points.n = 2;
     p.points.e[0] = (struct proto_point){.unit = PROTO_UNIT_input,

@@ -5,10 +5,20 @@
 
 uint32_t shadow_model(struct proto_str name)
 {
+    if (proto_str_eq(name, proto_str_of("model-a@fast")))
+        return SHADOW_MODELS;
     return name.n == 7 && memcmp(name.p, "model-", 6) == 0 && name.p[6] >= 'a' &&
-                   name.p[6] < 'a' + SHADOW_MODELS
+                   name.p[6] < 'a' + SHADOW_MODELS - 1
                ? (uint32_t)(name.p[6] - 'a' + 1)
                : 0;
+}
+
+struct proto_candidate shadow_plain(const struct proto_reserve *c, uint32_t i)
+{
+    struct proto_candidate v = c->candidates.e[i];
+    if ((c->flags & PROTO_RESERVE_OPTION) && shadow_model(v.model) == SHADOW_MODELS)
+        v.model = proto_str_of("model-a");
+    return v;
 }
 
 static uint32_t priced(const struct shadow *s, uint32_t version, struct proto_str model)
@@ -78,12 +88,13 @@ static unsigned check_models(struct shadow *s, unsigned org, uint32_t key,
                              struct proto_result *r)
 {
     const struct shadow_org *o = &s->org[org];
-    bool only_a = o->key[key].only_a;
-    if (only_a && shadow_model(c->candidates.e[0].model) != 1)
+    bool free = (c->flags & PROTO_RESERVE_FREE) != 0, named = c->candidates.e[0].model.n > 0;
+    bool only_a = o->key[key].only_a && (named || !free);
+    if (only_a && shadow_model(shadow_plain(c, 0).model) != 1)
         return PROTO_MODEL_NOT_ALLOWED;
     bool old_prices =
         c->price_version != s->version && (s->version == 0 || c->price_version != s->version - 1);
-    if (c->candidates.e[0].model.n > 0 && (old_prices || c->rules_version != o->rules_version)) {
+    if ((named || free) && (old_prices || c->rules_version != o->rules_version)) {
         *r = (struct proto_result){.code = PROTO_STALE_CONFIG, .shape = PROTO_SHAPE_versions};
         r->body.versions = (struct proto_versions){shadow_org_id(org), s->version, o->rules_version,
                                                    shadow_binding(o, key)};
@@ -93,9 +104,9 @@ static unsigned check_models(struct shadow *s, unsigned org, uint32_t key,
         struct proto_str model = c->candidates.e[i].model;
         unsigned code = PROTO_OK;
         ch->model[i] = priced(s, c->price_version, model);
-        if (only_a && shadow_model(model) != 1)
+        if (only_a && shadow_model(shadow_plain(c, i).model) != 1)
             code = PROTO_MODEL_NOT_ALLOWED;
-        else if (!ch->model[i] && !o->allow_unpriced)
+        else if (!ch->model[i] && !o->allow_unpriced && !free)
             code = PROTO_MODEL_UNPRICED;
         else if (c->flags & PROTO_RESERVE_UNBOUNDED)
             code = PROTO_UNBOUNDED_REQUEST;
@@ -135,8 +146,8 @@ static unsigned choose(struct shadow *s, unsigned org, uint32_t key, const struc
     unsigned asked = consider(s, org, key, c, 0, ch, r);
     int64_t amount = (int64_t)shadow_with_fee(&s->org[org], c->candidates.e[0].amount);
     for (uint32_t i = 1; i < c->candidates.n && asked != PROTO_QUOTA_EXCEEDED; i++) {
-        if (!ch->usable[i] ||
-            !shadow_may_replace(ch->line, ch->n, &c->candidates.e[i], amount, asked != PROTO_OK))
+        const struct proto_candidate by = shadow_plain(c, i);
+        if (!ch->usable[i] || !shadow_may_replace(ch->line, ch->n, &by, amount, asked != PROTO_OK))
             continue;
         other = *ch;
         if (consider(s, org, key, c, i, &other, &unused) != PROTO_OK)

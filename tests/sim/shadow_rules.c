@@ -197,7 +197,8 @@ bool shadow_collect(struct shadow *s, unsigned org, uint32_t key, const struct p
     for (uint32_t i = 1; i <= o->budgets; i++) {
         const struct shadow_budget *b = &o->budget[i];
         struct proto_str name;
-        if (!b->live || !falls(o, b, key, c, &c->candidates.e[candidate], &name))
+        const struct proto_candidate model = shadow_plain(c, candidate);
+        if (!b->live || !falls(o, b, key, c, &model, &name))
             continue;
         if (*n == SHADOW_LINES)
             return false;
