@@ -128,8 +128,6 @@ void edge_call_fit(struct edge_call *call, const struct edge_route *route, const
 
 /* ---- the prices ---- */
 
-#define PRICE_UNITS INT64_C(1000000000) /* that a price is for */
-
 /* Whether a price can apply to a call of at most that input. */
 static bool applies(const struct edge_call *call, const struct proto_point *p, int64_t input)
 {
@@ -150,6 +148,17 @@ static bool applies(const struct edge_call *call, const struct proto_point *p, i
     }
 }
 
+/* Adds the cost of n units that are not tokens. False: the sum is too large. */
+static bool add_units(const struct proto_point *points, uint32_t n_points, unsigned unit, int64_t n,
+                      int64_t *nanos)
+{
+    int64_t cost;
+    const int64_t price =
+        n > 0 ? proto_price_of(points, n_points, PROTO_CLASS_standard, unit, 0) : 0;
+    return price <= 0 || (!__builtin_mul_overflow((price - 1) / EDGE_PRICE_UNITS + 1, n, &cost) &&
+                          !__builtin_add_overflow(*nanos, cost, nanos));
+}
+
 int edge_call_bound(const struct edge_call *call, int64_t input, int64_t max_output,
                     const struct proto_point *points, uint32_t n_points, int64_t *nanos)
 {
@@ -162,12 +171,10 @@ int edge_call_bound(const struct edge_call *call, int64_t input, int64_t max_out
     for (uint32_t i = 0; i < n_points && n < PROTO_MAX_point; i++)
         if (applies(call, &points[i], input))
             can[n++] = points[i];
-    int64_t search =
-        proto_price_of(points, n_points, PROTO_CLASS_standard, PROTO_UNIT_web_search, 0);
     if (proto_price_bound(can, n, input, output, nanos) < 0 ||
-        (search > 0 &&
-         (__builtin_mul_overflow(search / PRICE_UNITS + 1, call->parts.searches, &search) ||
-          __builtin_add_overflow(*nanos, search, nanos))))
+        !add_units(points, n_points, PROTO_UNIT_web_search, call->parts.searches, nanos) ||
+        (call->by_piece &&
+         !add_units(points, n_points, call->dialect->media->piece, call->pieces, nanos)))
         return -ERANGE;
     return 0;
 }

@@ -27,6 +27,58 @@ static bool parse(struct edge_call *call, struct edge_error *error)
     return edge_body_object(call, call->root, NULL, EDGE_JSON_MEMBERS_MAX, error);
 }
 
+static bool read_model(struct edge_call *call, struct edge_error *error)
+{
+    yyjson_val *model = yyjson_obj_get(call->root, "model");
+    const char *otherwise = call->dialect->default_model;
+    if (model == NULL && otherwise != NULL) {
+        memcpy(call->model, otherwise, strlen(otherwise) + 1);
+        return true;
+    }
+    if (!yyjson_is_str(model) || yyjson_get_len(model) == 0)
+        return edge_error_of_request(error, "model", "missing_required_parameter",
+                                     "You must provide a model: 'model' is a string.");
+    return edge_body_name(model, "model", call->model, error);
+}
+
+static bool read_option(struct edge_call *call, const char *name, struct edge_error *error)
+{
+    static const char *const usual[] = {"standard", "global", NULL};
+    yyjson_val *value = yyjson_obj_get(call->root, name);
+    const struct proto_str word = edge_json_str(value);
+    const size_t n = strlen(call->option);
+    if (edge_json_among(value, usual))
+        return true;
+    if (word.n == 0 || n + 1 + word.n >= sizeof call->option ||
+        strspn(word.p, "abcdefghijklmnopqrstuvwxyz-_") != word.n)
+        return edge_error_of_request(error, name, "invalid_value",
+                                     "'%s' must be a short word in lower case.", name);
+    struct proto_text t = proto_text_over(call->option + n, sizeof call->option - n);
+    proto_text_put(&t, n > 0 ? "+" : "");
+    proto_text_put(&t, word.p);
+    return true;
+}
+
+/* Those that the dialect does not read itself. */
+static bool read_members(struct edge_call *call, struct edge_error *error)
+{
+    call->option[0] = '\0';
+    for (const struct edge_cost_member *m = call->dialect->cost_members; m->name != NULL; m++) {
+        if (m->kind == EDGE_COST_FREE || m->kind == EDGE_COST_READ ||
+            !edge_json_given(yyjson_obj_get(call->root, m->name)))
+            continue;
+        if (m->kind == EDGE_COST_REFUSED)
+            return edge_body_own(call->root, m->name, error);
+        if (m->kind == EDGE_COST_WINDOW)
+            edge_parts_window(&call->parts, m->name);
+        else if (m->kind == EDGE_COST_UNBOUNDED)
+            call->parts.unbounded = m->name;
+        else if (!read_option(call, m->name, error))
+            return false;
+    }
+    return true;
+}
+
 bool edge_call_read(struct edge_call *call, const char *body, size_t n, struct edge_error *error)
 {
     call->body = body;
@@ -38,22 +90,7 @@ bool edge_call_read(struct edge_call *call, const char *body, size_t n, struct e
     if (!parse(call, error))
         return false;
     call->parts.longer = edge_compat_growth(body, n);
-    yyjson_val *model = yyjson_obj_get(call->root, "model");
-    if (!yyjson_is_str(model) || yyjson_get_len(model) == 0)
-        return edge_error_of_request(error, "model", "missing_required_parameter",
-                                     "You must provide a model: 'model' is a string.");
-    for (const struct edge_cost_member *m = call->dialect->cost_members; m->name != NULL; m++) {
-        if (m->kind == EDGE_COST_FREE || m->kind == EDGE_COST_READ ||
-            !edge_json_given(yyjson_obj_get(call->root, m->name)))
-            continue;
-        if (m->kind == EDGE_COST_REFUSED)
-            return edge_body_own(call->root, m->name, error);
-        if (m->kind == EDGE_COST_WINDOW)
-            edge_parts_window(&call->parts, m->name);
-        else
-            call->parts.unbounded = m->name;
-    }
-    return edge_body_name(model, "model", call->model, error) && call->dialect->read(call, error);
+    return read_model(call, error) && read_members(call, error) && call->dialect->read(call, error);
 }
 
 void edge_call_close(struct edge_call *call)
@@ -84,7 +121,16 @@ static void edit_model(const struct edge_call *call, const struct edge_route *ro
         return;
     struct proto_text t = proto_text_over(text, sizeof text);
     proto_text_json(&t, proto_str_of(name));
-    edge_edits_put(edits, members->value[edge_member_of(call->root, "model")], text);
+    const int member = edge_member_of(call->root, "model");
+    if (member >= 0) {
+        edge_edits_put(edits, members->value[member], text);
+        return;
+    }
+    const struct edge_span first = {members->open, members->open};
+    edge_edits_put(edits, first, "\"model\":");
+    edge_edits_put(edits, first, text);
+    if (members->n > 0)
+        edge_edits_put(edits, first, ",");
 }
 
 bool edge_call_edit(const struct edge_call *call, const struct edge_route *route,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The APIs that an edge serves: chat completions, completions, embeddings, messages, responses, and
- * the counting of tokens for the last two. A dialect is the table of one API. It says where its
+ * The APIs that an edge serves: chat completions, completions, embeddings, messages, responses,
+ * images, speech and moderations. A dialect is the table of one API. It says where its
  * requests come from and go to, how they are read, bounded and edited, what their answers cost, and
  * how an error looks. The exchange knows an API by its dialect alone.
  *
@@ -42,9 +42,14 @@ struct edge_parts {
 };
 
 #define EDGE_DIALECTS(X)                                                                           \
-    X(chat) X(completions) X(embeddings) X(messages) X(count_tokens) X(responses) X(input_tokens)
+    X(chat)                                                                                        \
+    X(completions)                                                                                 \
+    X(embeddings) X(messages) X(count_tokens) X(responses) X(input_tokens) X(compact) X(images)    \
+        X(speech) X(moderations)
 
 enum {
+    EDGE_PRICE_UNITS = 1000000000, /* that a price is for */
+    EDGE_OPTION_BYTES = 32,
     EDGE_CUT_BYTES = EDGE_ERROR_BODY + 6 * PROTO_NAME_MAX + 512,
     EDGE_STORED_TAIL = 33, /* of the id of a stored response: edge/exchange/stored.c */
 };
@@ -73,6 +78,10 @@ struct edge_call {
     uint8_t class;      /* enum proto_class: the service tier asked for */
     bool asks_priority; /* ... is the priority tier, or one that is not known */
     struct edge_parts parts;
+    /* What is asked for that has a price of its own, as "fast" or "fast+us"; "": nothing. */
+    char option[EDGE_OPTION_BYTES];
+    int64_t pieces; /* images to make, or characters to speak */
+    bool by_piece;  /* they are charged, not their tokens: edge_media_fit */
     /* set by edge_call_fit */
     bool priority;         /* the provider may bill the priority tier */
     bool hour_cache;       /* text may be cached for an hour */
@@ -86,6 +95,7 @@ struct edge_cost_member {
     enum {
         EDGE_COST_FREE,      /* nothing beyond the bytes that it has */
         EDGE_COST_READ,      /* the dialect reads it */
+        EDGE_COST_OPTION,    /* its value chooses a row of prices: MODEL@VALUE */
         EDGE_COST_WINDOW,    /* it adds text that only the model's context window bounds */
         EDGE_COST_UNBOUNDED, /* the provider may bill what nothing bounds */
         /* It is refused: it moves the bill to another account, or refers to something that the
@@ -101,6 +111,12 @@ struct edge_cut {
     const struct edge_error *error;
 };
 
+/* An output that is not text. A model has a price for its pieces, or for their tokens. */
+struct edge_media {
+    uint8_t piece, token; /* enum proto_unit */
+    int64_t (*tokens)(const struct edge_call *call, const struct edge_route *route); /* at most */
+};
+
 struct edge_dialect {
     const char *path;          /* at the edge: "/v1/chat/completions" */
     const char *upstream_path; /* at the provider, behind its base_url */
@@ -110,6 +126,8 @@ struct edge_dialect {
     const char *turns;
     /* Providers bill nothing. A call holds and costs $0, and counts as a call where calls are limited. */
     bool free;
+    const char *default_model;      /* NULL: a request must name one */
+    const struct edge_media *media; /* NULL: the output is text */
 
     /* Which models can take the place of the one that a call names, if a budget asks for a cheaper
      * one (F16). */
@@ -182,6 +200,10 @@ int64_t edge_call_hosted_input(const struct edge_call *call, int64_t input, int6
  * before edge_call_bound, and may be called again for another model. */
 void edge_call_fit(struct edge_call *call, const struct edge_route *route, const char *name,
                    uint32_t window, int64_t max_output);
+/* Bounds the output of a dialect with media, for a model with these prices. False: none of them is
+ * for such output. */
+bool edge_media_fit(struct edge_call *call, const struct edge_route *route,
+                    const struct proto_point *points, uint32_t n_points);
 /* An upper bound of what the call costs with so many tokens of input, by the prices that can apply
  * to it. 0 or -ERANGE. */
 __attribute__((warn_unused_result)) int edge_call_bound(const struct edge_call *call, int64_t input,

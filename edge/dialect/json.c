@@ -71,6 +71,13 @@ struct proto_str edge_json_str(yyjson_val *value)
                               (uint32_t)yyjson_get_len(value) * (uint32_t)yyjson_is_str(value)};
 }
 
+bool edge_json_among(yyjson_val *value, const char *const *texts)
+{
+    while (*texts != NULL && !yyjson_equals_str(value, *texts))
+        texts++;
+    return *texts != NULL;
+}
+
 bool edge_json_begins(yyjson_val *value, const char *const *beginnings)
 {
     struct proto_str s = edge_json_str(value);

@@ -32,6 +32,8 @@ bool edge_json_count(yyjson_val *value, int64_t *out);
 bool edge_json_number_up(yyjson_val *value, int64_t *out);
 /* The bytes of a string; an empty view for any other value. */
 struct proto_str edge_json_str(yyjson_val *value);
+/* A string that is one of these; NULL ends the list. */
+bool edge_json_among(yyjson_val *value, const char *const *texts);
 /* A string that begins with one of these; NULL ends the list. */
 bool edge_json_begins(yyjson_val *value, const char *const *beginnings);
 

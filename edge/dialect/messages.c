@@ -21,8 +21,8 @@ static const struct edge_cost_member members[] = {
     {"service_tier", EDGE_COST_READ},
     {"context_management", EDGE_COST_READ},
     {"compaction", EDGE_COST_READ},
-    {"speed", EDGE_COST_READ},
-    {"inference_geo", EDGE_COST_READ},
+    {"speed", EDGE_COST_OPTION},
+    {"inference_geo", EDGE_COST_OPTION},
     {"cache_control", EDGE_COST_FREE}, /* its price is that of "1h", wherever that stands */
     {"diagnostics", EDGE_COST_FREE},
     {"fallback_credit_token", EDGE_COST_FREE}, /* makes a call cheaper */
@@ -227,17 +227,6 @@ static bool read_customer(struct edge_call *call, struct edge_error *error)
     return edge_body_customer(call, user, "metadata.user_id", error);
 }
 
-/* A dearer price of the same model, which no catalogue has. */
-static void read_prices(struct edge_call *call)
-{
-    yyjson_val *speed = yyjson_obj_get(call->root, "speed");
-    yyjson_val *geo = yyjson_obj_get(call->root, "inference_geo");
-    if (edge_json_given(speed) && !yyjson_equals_str(speed, "standard"))
-        call->parts.unbounded = "speed";
-    if (edge_json_given(geo) && !yyjson_equals_str(geo, "global"))
-        call->parts.unbounded = "inference_geo";
-}
-
 /* The provider may summarize the conversation, which is one more call of the model. */
 static bool read_compaction(struct edge_call *call, struct edge_error *error)
 {
@@ -272,7 +261,6 @@ static bool read_messages(struct edge_call *call, struct edge_error *error)
         !read_tools(call, error) ||
         !edge_body_number(call, "max_tokens", 0, EDGE_OUTPUT_MAX, &call->max_output, error))
         return false;
-    read_prices(call);
     /* 0 fills the cache and writes nothing. */
     call->bounds_output = !edge_json_given(max_tokens) || call->max_output > 0;
     call->bounds_round = true;

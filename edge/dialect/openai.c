@@ -65,14 +65,14 @@ const struct edge_cost_member edge_openai_cost_members[] = {
     {"top_p", EDGE_COST_FREE},
     {"verbosity", EDGE_COST_FREE},
     /* text that the provider keeps or adds */
-    {"previous_response_id", EDGE_COST_WINDOW},
-    {"conversation", EDGE_COST_WINDOW},
-    {"cached_content", EDGE_COST_WINDOW},
+    {"previous_response_id", EDGE_COST_REFUSED},
+    {"conversation", EDGE_COST_REFUSED},
+    {"cached_content", EDGE_COST_REFUSED},
     {"chat_template", EDGE_COST_WINDOW},
     EDGE_GATEWAY_MEMBERS,
     /* a dearer price of the same model: Anthropic's fast mode, and a region */
-    {"speed", EDGE_COST_UNBOUNDED},
-    {"inference_geo", EDGE_COST_UNBOUNDED},
+    {"speed", EDGE_COST_OPTION},
+    {"inference_geo", EDGE_COST_OPTION},
     {NULL, EDGE_COST_READ},
 };
 

@@ -12,6 +12,12 @@
     .stream_fields = edge_openai_stream_fields, .cost_members = edge_openai_cost_members,          \
     .event = edge_openai_event, .answer = edge_openai_answer, .error = edge_openai_error
 
+/* The same for images and speech, which have cost members of their own. */
+#define EDGE_OPENAI_MEDIA                                                                          \
+    .request_id = "x-request-id", .request_fields = edge_openai_request_fields,                    \
+    .stream_fields = edge_openai_stream_fields, .event = edge_media_event,                         \
+    .answer = edge_media_answer, .error = edge_openai_error
+
 extern const char *const edge_openai_request_fields[], *const edge_openai_stream_fields[];
 extern const struct edge_cost_member edge_openai_cost_members[];
 
@@ -19,6 +25,10 @@ bool edge_openai_event(const struct edge_call *call, struct edge_meter *meter, c
                        size_t n);
 void edge_openai_answer(const struct edge_call *call, struct edge_meter *meter, const char *body,
                         size_t n);
+bool edge_media_event(const struct edge_call *call, struct edge_meter *meter, const char *data,
+                      size_t n);
+void edge_media_answer(const struct edge_call *call, struct edge_meter *meter, const char *body,
+                       size_t n);
 /* An event with `choice`, which gives the finish_reason "length", and [DONE]. */
 size_t edge_openai_cut(const struct edge_call *call, const char *object, const char *choice,
                        const struct edge_cut *cut, char *out, size_t cap);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * POST /v1/responses, OpenAI's newer API, and /v1/responses/input_tokens.
+ * POST /v1/responses, OpenAI's newer API, with /compact and /input_tokens below it.
  */
 #include "edge/dialect/openai.h"
 
@@ -275,6 +275,14 @@ static bool read_responses(struct edge_call *call, struct edge_error *error)
     return true;
 }
 
+/* One call of the model that writes a summary. It runs no tools, and takes no bound. */
+static bool read_compact(struct edge_call *call, struct edge_error *error)
+{
+    call->extra_output = EDGE_SUMMARY_TOKENS;
+    call->parts.tokens += EDGE_TOOLS_OVERHEAD_TOKENS; /* the provider's own instructions */
+    return read_reasoning(call, error) && read_refs(call, error) && read_input(call, error);
+}
+
 /* The provider knows the response by its id without our tail. */
 static void edit_previous(const struct edge_call *call, const struct edge_route *route,
                           int64_t max_output, const struct edge_members *found,
@@ -462,6 +470,20 @@ const struct edge_dialect edge_dialect_input_tokens = {
     .stream_fields = edge_openai_stream_fields,
     .cost_members = members,
     .read = read_refs,
+    .edit = edit_previous,
+    .event = event_responses,
+    .answer = answer_responses,
+    .error = edge_openai_error,
+};
+
+const struct edge_dialect edge_dialect_compact = {
+    .path = "/v1/responses/compact",
+    .upstream_path = "/responses/compact",
+    .request_id = "x-request-id",
+    .request_fields = edge_openai_request_fields,
+    .stream_fields = edge_openai_stream_fields,
+    .cost_members = members,
+    .read = read_compact,
     .edit = edit_previous,
     .event = event_responses,
     .answer = answer_responses,

@@ -65,7 +65,7 @@ bool edge_usage_cost(struct proto_str text, int64_t *cost_nanos)
 
 uint8_t edge_usage_class(yyjson_val *service_tier)
 {
-    if (yyjson_equals_str(service_tier, "priority"))
+    if (yyjson_equals_str(service_tier, "priority") || yyjson_equals_str(service_tier, "fast"))
         return PROTO_CLASS_priority;
     if (yyjson_equals_str(service_tier, "flex"))
         return PROTO_CLASS_flex;
@@ -132,8 +132,16 @@ static void read_tokens(struct edge_usage *u, yyjson_val *object)
         u->cache_apart = !yyjson_is_obj(places[INPUT]);
 }
 
-/* Anthropic lists each call of a model; the totals leave these out. An advisor is a dearer model, but
- * its tokens get the price of the one that was asked for: a hold has one model. */
+static void add_call(struct edge_usage_beside *sum, const struct edge_usage *one)
+{
+    sum->prompt += one->prompt;
+    sum->completion += one->completion;
+    sum->cached += one->cached;
+    sum->cache_write += one->cache_write;
+    sum->cache_write_1h += one->cache_write_1h;
+}
+
+/* Anthropic lists each call of a model; the totals leave these out. */
 static void read_beside(struct edge_usage *u, yyjson_val *iterations)
 {
     static const char *const types[] = {"compaction", "advisor_message", NULL};
@@ -141,18 +149,20 @@ static void read_beside(struct edge_usage *u, yyjson_val *iterations)
     yyjson_val *item;
     if (!yyjson_is_arr(iterations))
         return;
-    memset(&u->beside, 0, sizeof u->beside);
+    u->beside = u->advice = (struct edge_usage_beside){0};
     yyjson_arr_foreach(iterations, i, max, item)
     {
         struct edge_usage one = {0};
         if (!edge_json_begins(yyjson_obj_get(item, "type"), types))
             continue;
         read_tokens(&one, item);
-        u->beside.prompt += one.prompt;
-        u->beside.completion += one.completion;
-        u->beside.cached += one.cached;
-        u->beside.cache_write += one.cache_write;
-        u->beside.cache_write_1h += one.cache_write_1h;
+        add_call(&u->beside, &one);
+        const struct proto_str model = edge_json_str(yyjson_obj_get(item, "model"));
+        if (yyjson_equals_str(yyjson_obj_get(item, "type"), "advisor_message") && model.n > 0 &&
+            model.n < sizeof u->advisor) {
+            memcpy(u->advisor, model.p, model.n + 1);
+            add_call(&u->advice, &one);
+        }
     }
 }
 
@@ -194,6 +204,16 @@ static int64_t input_of(const struct edge_usage *u)
     return apart ? u->prompt + cache : u->prompt;
 }
 
+void edge_usage_add_beside(const struct edge_usage_beside *beside, struct proto_units *units)
+{
+    int64_t *n = units->n;
+    n[PROTO_UNIT_input] += beside->prompt;
+    n[PROTO_UNIT_output] += beside->completion;
+    n[PROTO_UNIT_cache_read] += beside->cached;
+    n[PROTO_UNIT_cache_write] += rest_of(beside->cache_write, beside->cache_write_1h);
+    n[PROTO_UNIT_cache_write_1h] += beside->cache_write_1h;
+}
+
 void edge_usage_units(const struct edge_usage *u, struct proto_units *units)
 {
     int64_t input = input_of(u);
@@ -220,11 +240,7 @@ void edge_usage_units(const struct edge_usage *u, struct proto_units *units)
     n[PROTO_UNIT_image_output] = u->image_output;
     n[PROTO_UNIT_reasoning] = u->reasoning;
     n[PROTO_UNIT_output] = rest_of(output, u->audio_output + u->image_output + u->reasoning);
-    n[PROTO_UNIT_input] += u->beside.prompt;
-    n[PROTO_UNIT_output] += u->beside.completion;
-    n[PROTO_UNIT_cache_read] += u->beside.cached;
-    n[PROTO_UNIT_cache_write] += rest_of(u->beside.cache_write, u->beside.cache_write_1h);
-    n[PROTO_UNIT_cache_write_1h] += u->beside.cache_write_1h;
+    edge_usage_add_beside(&u->beside, units);
     n[PROTO_UNIT_web_search] = u->searches;
     n[PROTO_UNIT_request] = 1;
 }

@@ -18,6 +18,10 @@ enum { EDGE_TOKENS_MAX = 1000000000 }; /* of one kind in one call; a higher numb
  * for others. */
 #define EDGE_COST_MAX_NANOS (100000 * INT64_C(1000000000))
 
+struct edge_usage_beside {
+    int64_t prompt, completion, cached, cache_write, cache_write_1h;
+};
+
 /* The reports of one call, merged: a later report replaces the fields that it names, also by zero.
  * The numbers are as reported; edge_usage_units makes them disjoint. */
 struct edge_usage {
@@ -32,9 +36,9 @@ struct edge_usage {
     int64_t searches, fetches;          /* made by the provider */
     /* Calls of a model beside the answer: they summarized the conversation, or gave advice. They are
      * not part of the numbers above. */
-    struct {
-        int64_t prompt, completion, cached, cache_write, cache_write_1h;
-    } beside;
+    struct edge_usage_beside beside;
+    struct edge_usage_beside advice;  /* part of beside */
+    char advisor[PROTO_NAME_MAX + 1]; /* the model that gave it; "": none is named */
     bool has_cost;
     int64_t cost_nanos; /* as the provider reports it, rounded up */
     uint8_t class;      /* enum proto_class: the service tier that was billed */
@@ -47,6 +51,7 @@ struct edge_meter {
     int64_t text_bytes;  /* of generated text */
     int64_t plain_bytes; /* part of it: ASCII letters and blanks, of which a token has several */
     int64_t words;       /* blanks in it that do not follow a blank: each begins a token */
+    int64_t pieces;      /* images in the answer; 0: it does not list them */
     bool opens;          /* the report is that of an answer's beginning; another one follows */
     bool done;           /* the event that ends the stream has come */
     bool failed;         /* the body says that the provider failed, whatever the status is */
@@ -66,6 +71,7 @@ void edge_usage_tier(struct edge_usage *usage, yyjson_val *object);
  * EDGE_COST_MAX_NANOS. */
 bool edge_usage_cost(struct proto_str text, int64_t *cost_nanos);
 void edge_usage_units(const struct edge_usage *usage, struct proto_units *units);
+void edge_usage_add_beside(const struct edge_usage_beside *beside, struct proto_units *units);
 void edge_usage_list(const struct proto_units *units, struct proto_settle *settle);
 
 /* Counts generated text. */

@@ -140,6 +140,7 @@ static struct proto_candidate candidate(const char *price_model, const char *mod
 
 void exchange_name_models(const struct edge_exchange *x, struct proto_reserve *r)
 {
+    r->flags |= x->by_option ? PROTO_RESERVE_OPTION : 0;
     r->candidates.n = 1 + x->n_options;
     r->candidates.e[0] = candidate(x->price_model, x->request.call.model, x->amount_nanos);
     for (unsigned i = 0; i < x->n_options; i++) {

@@ -66,7 +66,7 @@ static bool find_amount(struct edge_exchange *x, const struct edge_price *price)
     x->flags = call->unbounded != NULL ? PROTO_RESERVE_UNBOUNDED : 0;
     x->dearest = (struct edge_dearest){PROTO_UNIT_input, PROTO_UNIT_output};
     if (call->dialect->free) {
-        x->flags = 0;
+        x->flags = PROTO_RESERVE_FREE;
         x->amount_nanos = 0;
         return true;
     }
@@ -92,13 +92,14 @@ bool exchange_bound(struct edge_exchange *x)
     struct edge_context *ctx = x->ctx;
     struct edge_call *call = &x->request.call;
     const struct edge_route *route = x->request.route;
-    const struct edge_price *price = edge_prices_of(ctx->prices, route, call->model);
+    const struct edge_price *price;
+    if (!edge_call_reopen(call, &x->error) || !exchange_find_price(x, &price))
+        return false;
     x->max_output =
         edge_call_max_output(call, route, ctx->config, price != NULL ? price->max_output : 0);
     edge_call_fit(call, route, price != NULL ? price->model : NULL,
                   price != NULL ? price->max_input : 0, x->max_output);
     base_buf_clear(&x->forwarded);
-    return edge_call_reopen(call, &x->error) &&
-           edge_call_edit(call, route, x->max_output, &x->forwarded, &x->error) &&
+    return edge_call_edit(call, route, x->max_output, &x->forwarded, &x->error) &&
            find_amount(x, price);
 }

@@ -94,6 +94,7 @@ struct edge_exchange {
     struct edge_billed_call billed;
     struct edge_cover cover;
     char price_model[PROTO_NAME_MAX + 1];
+    bool by_option; /* that row is MODEL@OPTION */
     int64_t amount_nanos;
     int64_t held_nanos;          /* what the ledger holds now */
     uint64_t held_ms, amount_ms; /* since when it holds anything, and since when so much */
@@ -186,6 +187,12 @@ void exchange_try_ends(struct edge_exchange *x, bool charged);
 enum exchange_state exchange_hold_ended(const struct edge_exchange *x);
 void exchange_forget_failure(struct edge_exchange *x); /* the next try has its hold */
 void exchange_recall_failure(struct edge_exchange *x); /* it got none: the failure is the answer */
+/* price.c */
+/* The prices of x->request.call on its route; NULL: the model has none. False: it has some, but not
+ * for what is asked; x->error is set. */
+bool exchange_find_price(struct edge_exchange *x, const struct edge_price **price);
+/* Adds what the advice of a dearer model has cost. */
+void exchange_add_advice(const struct edge_exchange *x, unsigned class, struct proto_units *units);
 
 /* estimate.c */
 /* What a call to x->request.call.model costs at most on x->request.route, and the body that keeps to

@@ -64,8 +64,8 @@ static int64_t estimate_output(const struct edge_exchange *x)
     int64_t tokens =
         edge_profile_tokens_at_most(x->output.profile, meter->text_bytes, meter->plain_bytes);
     tokens = tokens > least ? tokens : least;
-    if (!call->bounds_output)
-        return tokens;
+    if (!call->bounds_output) /* a summary, an image or speech: its bytes do not tell its tokens */
+        return call->extra_output > 0 ? call->extra_output : tokens;
     if (__builtin_add_overflow(x->cover.tokens, call->extra_output, &covered))
         covered = x->cover.tokens;
     if (x->whole) {
@@ -92,6 +92,16 @@ static int64_t output_of(const struct proto_units *u)
            u->n[PROTO_UNIT_image_output];
 }
 
+/* The price of an image or a character includes the output. */
+static void fill_pieces(const struct edge_exchange *x, struct proto_settle *s)
+{
+    const struct edge_call *call = &x->request.call;
+    struct proto_units units = {
+        .n = {[PROTO_UNIT_input] = x->meter.usage.prompt, [PROTO_UNIT_request] = 1}};
+    units.n[call->dialect->media->piece] = x->meter.pieces > 0 ? x->meter.pieces : call->pieces;
+    edge_usage_list(&units, s);
+}
+
 /* Nobody knows of which kind the estimated tokens are, so they are charged as the dearest. */
 static void fill_units(const struct edge_exchange *x, struct proto_settle *s)
 {
@@ -107,6 +117,7 @@ static void fill_units(const struct edge_exchange *x, struct proto_settle *s)
     int64_t more = exact ? 0 : estimate_output(x) - output_of(&units);
     if (more > 0)
         units.n[x->dearest.output] += more;
+    exchange_add_advice(x, s->class, &units);
     edge_usage_list(&units, s);
 }
 
@@ -173,11 +184,11 @@ enum edge_hold_event exchange_cost(const struct edge_exchange *x, struct proto_s
         event = EDGE_HOLD_SETTLED_PROVIDER;
         s->source = PROTO_COST_PROVIDER;
         s->cost = usage->cost_nanos;
-    } else if (x->whole && usage->seen) {
+    } else if (x->whole && (usage->seen || x->request.call.by_piece)) {
         event = EDGE_HOLD_SETTLED_USAGE;
         s->source = PROTO_COST_USAGE;
     }
-    fill_units(x, s);
+    (x->request.call.by_piece ? fill_pieces : fill_units)(x, s);
     return event;
 }
 

@@ -44,18 +44,62 @@ static bool method_is_allowed(struct edge_context *ctx, struct http_request *req
     return false;
 }
 
+/* Why a path of the providers' APIs is not served; NULL: it is not one of them. */
+static const char *why_not_served(const char *path)
+{
+    static const char SHARED[] =
+        "it concerns the provider's account, which all organisations share";
+    static const char UNBOUNDED[] = "the gateway cannot bound its cost";
+    static const struct {
+        const char *path, *why;
+    } others[] = {
+        {"/v1/assistants", SHARED},
+        {"/v1/batches", SHARED},
+        {"/v1/chat/completions", SHARED},
+        {"/v1/containers", SHARED},
+        {"/v1/conversations", SHARED},
+        {"/v1/evals", SHARED},
+        {"/v1/files", SHARED},
+        {"/v1/fine_tuning", SHARED},
+        {"/v1/messages/batches", SHARED},
+        {"/v1/organization", SHARED},
+        {"/v1/organizations", SHARED},
+        {"/v1/responses", SHARED},
+        {"/v1/skills", SHARED},
+        {"/v1/threads", SHARED},
+        {"/v1/uploads", SHARED},
+        {"/v1/vector_stores", SHARED},
+        {"/v1/audio", UNBOUNDED},
+        {"/v1/images", UNBOUNDED},
+        {"/v1/realtime", UNBOUNDED},
+        {"/v1/videos", UNBOUNDED},
+    };
+    for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
+        const size_t n = strlen(others[i].path);
+        if (strncmp(path, others[i].path, n) == 0 &&
+            (path[n] == '\0' || (path[n] == '/' && path[n + 1] != '\0')))
+            return others[i].why;
+    }
+    return NULL;
+}
+
 static void refuse_path(struct edge_context *ctx, struct http_request *req, const char *path)
 {
-    char served[256];
+    char served[EDGE_ERROR_MESSAGE];
     struct edge_error error;
     struct proto_text t = proto_text_over(served, sizeof served);
+    const char *why = why_not_served(path);
     for (const struct edge_dialect *const *d = edge_dialects; *d != NULL; d++) {
         proto_text_put(&t, d == edge_dialects ? "" : d[1] != NULL ? ", " : " and ");
         proto_text_put(&t, (*d)->path);
     }
-    edge_error_set(&error, 404, "invalid_request_error", "unknown_url",
-                   "Unknown request URL: %s %.256s. Served are POST %s, and GET /v1/models.",
-                   http_request_method_name(req), path, served);
+    if (why != NULL)
+        edge_error_set(&error, 404, "invalid_request_error", "not_served",
+                       "%.256s is not served: %s.", path, why);
+    else
+        edge_error_set(&error, 404, "invalid_request_error", "unknown_url",
+                       "Unknown request URL: %s %.256s. Served are POST %s, and GET /v1/models.",
+                       http_request_method_name(req), path, served);
     edge_reply_error(ctx, req, &error, NULL);
 }
 

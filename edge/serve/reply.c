@@ -28,6 +28,8 @@ void edge_reply_error(struct edge_context *ctx, struct http_request *req,
         {"retry-after", error->retry_after_s > 0 ? retry_after : NULL},
         {"www-authenticate", error->status == 401 ? "Bearer" : NULL},
     };
+    if (dialect == NULL && http_request_header(req, "anthropic-version") != NULL)
+        dialect = &edge_dialect_messages;
     snprintf(retry_after, sizeof retry_after, "%u", error->retry_after_s);
     edge_metrics_answer(ctx->metrics, error->status, error->type, error->code);
     size_t n = (dialect != NULL ? dialect->error : edge_openai_error)(error, body, sizeof body);

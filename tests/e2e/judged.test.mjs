@@ -12,7 +12,10 @@ const types = {
         ['openai/resources/chat/completions/completions.d.ts', 'ChatCompletionCreateParamsBase'],
         ['openai/resources/completions.d.ts', 'CompletionCreateParamsBase'],
         ['openai/resources/embeddings.d.ts', 'EmbeddingCreateParams'],
+        ['openai/resources/moderations.d.ts', 'ModerationCreateParams'],
     ],
+    'images.c': [['openai/resources/images.d.ts', 'ImageGenerateParamsBase']],
+    'speech.c': [['openai/resources/audio/speech.d.ts', 'SpeechCreateParams']],
     'messages.c': [
         ['@anthropic-ai/sdk/resources/messages/messages.d.ts', 'MessageCreateParamsBase'],
         ['@anthropic-ai/sdk/resources/messages/messages.d.ts', 'MessageCountTokensParams'],
@@ -22,6 +25,8 @@ const types = {
     'responses.c': [
         ['openai/resources/responses/responses.d.ts', 'ResponseCreateParamsBase'],
         ['openai/resources/responses/input-tokens.d.ts', 'InputTokenCountParams'],
+        ['openai/resources/responses/responses.d.ts', 'ResponseCompactParams'],
+        ['openai/resources/beta/responses/responses.d.ts', 'ResponseCompactParams'],
         ['openai/resources/beta/responses/responses.d.ts', 'ResponseCreateParamsBase'],
     ],
 };

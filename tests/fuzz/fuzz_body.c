@@ -60,6 +60,8 @@ static void request(const struct edge_dialect *dialect, const uint8_t *p, size_t
         else if (base_buf_len(&out) > 0)
             forwarded(&call, &route, max_output, &out);
         prefixes(&call);
+        if (dialect->media != NULL)
+            FUZZ_HOLDS(edge_media_fit(&call, &route, points, 2) && call.extra_output >= 0);
         edge_call_fit(&call, &route, "m", renamed ? 1000 : 0, 10);
         FUZZ_HOLDS((int64_t)n + call.input_tokens >= 0);
         if (edge_call_bound(&call, (int64_t)n + call.input_tokens, max_output, points, 2, &nanos) ==
@@ -72,7 +74,7 @@ static void request(const struct edge_dialect *dialect, const uint8_t *p, size_t
 
 static void answer(const struct edge_dialect *dialect, const uint8_t *p, size_t n, bool event)
 {
-    const struct edge_call call = {.stream = event, .stores = true};
+    const struct edge_call call = {.dialect = dialect, .stream = event, .stores = true};
     struct edge_meter meter = {0};
     struct proto_units units;
     if (event)
@@ -91,9 +93,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
     if (n == 0)
         return 0;
-    /* The first three, or, with 0x10, the four of newer APIs. */
+    /* The first three, or, with 0x10, the eight of newer APIs. */
     const struct edge_dialect *dialect =
-        edge_dialects[data[0] & 0x10 ? 3 + (data[0] & 0xf) % 4 : data[0] % 3];
+        edge_dialects[data[0] & 0x10 ? 3 + (data[0] & 0xf) % 8 : data[0] % 3];
     uint8_t *exact = fuzz_copy(data + 1, n - 1);
     if (data[0] & 0x40)
         answer(dialect, exact, n - 1, data[0] & 0x20);

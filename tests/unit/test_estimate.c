@@ -365,12 +365,8 @@ static void F54_calls_without_a_bound_are_known(void **state)
         {"\"messages\":[{}],\"web_search_options\":null", false},
         {"\"messages\":[{}],\"provider\":{\"only\":[\"dearer\"]}", true},
         {"\"messages\":[{}],\"providerOptions\":{\"gateway\":{\"only\":[\"dearer\"]}}", true},
-        {"\"messages\":[{}],\"speed\":\"fast\"", true},
-        {"\"messages\":[{}],\"inference_geo\":\"us\"", true},
-        {"\"messages\":[{}],\"previous_response_id\":\"r\"", true},
         {"\"messages\":[{}],\"response_format\":{\"type\":\"json_object\"}", false},
         {"\"messages\":[{\"content\":{\"type\":\"image_url\",\"image_url\":{}}}]", false},
-        {"\"messages\":[{}],\"cached_content\":\"c\"", true},
         {"\"messages\":[{}],\"modalities\":[\"text\",\"audio\"]", false},
         {"\"messages\":[{}],\"modalities\":[\"text\",\"image\"]", true},
     };
@@ -395,8 +391,9 @@ static void F54_another_model_has_no_bound_in_any_api(void **state)
         for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
             char body[256];
             struct edge_call call = {.dialect = *api};
-            snprintf(body, sizeof body, "{\"model\":\"m\",\"messages\":[{}],\"input\":\"i\",%s}",
-                     others[i]);
+            snprintf(body, sizeof body,
+                     "{\"model\":\"m\",\"messages\":[{}],\"input\":\"i\",\"prompt\":%s,%s}",
+                     *api == &edge_dialect_images ? "\"p\"" : "null", others[i]);
             assert_true(edge_call_read(&call, body, strlen(body), &error));
             edge_call_fit(&call, &route, "m", 1000000, 10);
             assert_non_null(call.unbounded);

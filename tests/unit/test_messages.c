@@ -117,8 +117,6 @@ static void F64_what_has_no_bound_is_named(void **state)
             "{\"type\":\"tool_addition\",\"tool\":{\"type\":\"tool_definition\",\"definition\":{"
             "\"type\":\"web_search_20250305\"}}}"),
         "\"fallbacks\":\"default\"",
-        "\"speed\":\"fast\"",
-        "\"inference_geo\":\"us\"",
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         char body[512];

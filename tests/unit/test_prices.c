@@ -105,7 +105,10 @@ static void F30_every_key_of_the_litellm_map_imports_or_says_why(void **state)
         if ((prices_find(&p, prices_str(key)) != NULL) == (reason != NULL))
             fail_msg("%s: %s", yyjson_get_str(key), reason ? reason : "neither row nor reason");
     }
-    assert_int_equal(p.n_rows + p.n_skips, p.entries);
+    assert_int_equal(point_of(&p, "claude-opus-4-6@fast+us", 0, PROTO_UNIT_input, 0),
+                     INT64_C(33000000000000));
+    assert_int_equal(point_of(&p, "azure/dall-e-3@hd+1024x1792", 0, PROTO_UNIT_image, 0),
+                     point_of(&p, "azure/hd/1024-x-1792/dall-e-3", 0, PROTO_UNIT_image, 0));
     assert_int_equal(point_of(&p, "gpt-4o", PROTO_CLASS_standard, PROTO_UNIT_input, 0),
                      INT64_C(2500000000000));
     assert_int_equal(point_of(&p, "gpt-5", PROTO_CLASS_flex, PROTO_UNIT_cache_read, 0),

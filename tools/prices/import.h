@@ -55,6 +55,13 @@ struct prices_key {
 /* false: Holdfast does not meter that unit, or the key is not a price. */
 bool prices_litellm_key(struct proto_str key, struct prices_key *out);
 
+/* ---- litellm_options.c ---- */
+/* Adds the rows MODEL@OPTION that follow from an entry and its row. name ends with a NUL. */
+__attribute__((warn_unused_result)) int prices_litellm_options(struct prices *p,
+                                                               struct proto_str name,
+                                                               yyjson_val *entry,
+                                                               const struct prices_row *row);
+
 /* ---- match.c ---- */
 /* Whether a rule of the genai catalogue matches, as {"or": [...]} or {"equals": "..."}. Upper and
  * lower case are equal. An unknown rule matches nothing. */

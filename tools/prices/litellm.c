@@ -161,7 +161,7 @@ static const char *unusable(const struct proto_price *price, struct proto_str na
 
 static int entry_import(struct prices *p, struct proto_str name, yyjson_val *entry, uint32_t from)
 {
-    struct prices_row row = {.from = from};
+    struct prices_row row = {.from = from, .rank = 1};
     struct proto_str mode = {"", 0};
     yyjson_val *mode_val = yyjson_obj_get(entry, "mode");
     if (yyjson_is_str(mode_val))
@@ -186,7 +186,8 @@ static int entry_import(struct prices *p, struct proto_str name, yyjson_val *ent
     if (row.price.max_output ==
         0) /* an older key: the limit of the output, or the higher one of the input */
         row.price.max_output = prices_tokens(yyjson_obj_get(entry, "max_tokens"));
-    return prices_add(p, name, &row);
+    int rv = prices_add(p, name, &row);
+    return rv ? rv : prices_litellm_options(p, name, entry, &row);
 }
 
 int prices_import_litellm(struct prices *p, yyjson_val *root)

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * What images and speech have in common: how they are priced, and what their answers report.
+ */
+#include "edge/dialect/openai.h"
+
+bool edge_media_fit(struct edge_call *call, const struct edge_route *route,
+                    const struct proto_point *points, uint32_t n)
+{
+    const struct edge_media *media = call->dialect->media;
+    const bool by_token = proto_price_of(points, n, PROTO_CLASS_standard, media->token, 0) > 0;
+    call->by_piece = proto_price_of(points, n, PROTO_CLASS_standard, media->piece, 0) >= 0;
+    call->extra_output = call->by_piece ? 0 : media->tokens(call, route);
+    return call->by_piece || by_token;
+}
+
+/* Output tokens are those of the image or the sound, unless the report says otherwise. */
+static void meter_usage(const struct edge_call *call, struct edge_usage *u, yyjson_val *report)
+{
+    const bool images = call->dialect->media->token == PROTO_UNIT_image_output;
+    if (edge_usage_read(u, report) && u->image_output + u->audio_output == 0)
+        *(images ? &u->image_output : &u->audio_output) = u->completion;
+}
+
+/* Meters an event or an answer, which may be sound and not JSON. True: it ends a stream. */
+static bool meter_json(const struct edge_call *call, struct edge_meter *meter, const char *text,
+                       size_t n)
+{
+    static const char *const last[] = {"image_generation.completed", "speech.audio.done", NULL};
+    const char *why;
+    size_t at;
+    yyjson_doc *doc = edge_json_read(text, n, &why, &at);
+    yyjson_val *root = yyjson_doc_get_root(doc);
+    meter_usage(call, &meter->usage, yyjson_obj_get(root, "usage"));
+    if (call->dialect->media->piece == PROTO_UNIT_image)
+        meter->pieces += (int64_t)yyjson_arr_size(yyjson_obj_get(root, "data"));
+    if (meter->pieces > 0 || yyjson_obj_get(root, "b64_json") != NULL ||
+        yyjson_obj_get(root, "audio") != NULL)
+        meter->generated = true;
+    if (edge_json_given(yyjson_obj_get(root, "error")))
+        meter->failed = true;
+    const bool ends = edge_json_among(yyjson_obj_get(root, "type"), last);
+    yyjson_doc_free(doc);
+    return ends;
+}
+
+bool edge_media_event(const struct edge_call *call, struct edge_meter *meter, const char *data,
+                      size_t n)
+{
+    meter->done |= meter_json(call, meter, data, n);
+    return false;
+}
+
+void edge_media_answer(const struct edge_call *call, struct edge_meter *meter, const char *body,
+                       size_t n)
+{
+    (void)meter_json(call, meter, body, n);
+}
