@@ -15,6 +15,7 @@ add_library(holdfast_edge STATIC
     exchange/linger.c exchange/note.c exchange/output.c exchange/permit.c exchange/profile.c exchange/relay.c exchange/reserve.c
     exchange/settle.c exchange/settlement.c exchange/stored.c exchange/withhold.c
     dialect/images.c dialect/media.c dialect/moderations.c dialect/speech.c exchange/price.c
+    exchange/translate.c translate/answer.c translate/draft.c translate/request.c translate/turns.c translate/writer.c
     fetch/call.c fetch/fetch.c fetch/mail.c fetch/sockets.c
     journal/file.c journal/journal.c journal/leftover.c
     mirror/keys.c mirror/price_table.c mirror/prices.c mirror/refusals.c mirror/rules.c

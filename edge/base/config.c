@@ -21,6 +21,20 @@ static bool prefix_is_valid(const char *prefix)
     return true;
 }
 
+/* A key that names a field of requests, in place of the one with the prefix. */
+static int read_field(struct base_conf *conf, const char *key, char out[EDGE_FIELD_NAME],
+                      char *error)
+{
+    const char *name = base_conf_get(conf, "edge", key);
+    if (name == NULL)
+        return 0;
+    if (!prefix_is_valid(name))
+        return base_conf_fail(conf, "edge", key, error,
+                              "expected 1 to %d characters a-z, 0-9 and '-'", EDGE_PREFIX_MAX);
+    memcpy(out, name, strlen(name) + 1);
+    return 0;
+}
+
 static int read_prefix(struct base_conf *conf, struct edge_field_names *f, char *error)
 {
     const struct {
@@ -31,6 +45,7 @@ static int read_prefix(struct base_conf *conf, struct edge_field_names *f, char 
                   {"hold", f->hold},
                   {"model", f->model},
                   {"tries", f->tries},
+                  {"max-output", f->max_output},
                   {"settlement", f->settlement},
                   {"downgraded-from", f->downgraded_from},
                   {"user", f->user},
@@ -44,7 +59,10 @@ static int read_prefix(struct base_conf *conf, struct edge_field_names *f, char 
                               "expected 1 to %d characters a-z, 0-9 and '-'", EDGE_PREFIX_MAX);
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++)
         snprintf(fields[i].out, EDGE_FIELD_NAME, "%s-%s", prefix, fields[i].name);
-    return 0;
+    int rc = read_field(conf, "user_header", f->user, error);
+    if (rc == 0)
+        rc = read_field(conf, "agent_header", f->agent, error);
+    return rc == 0 ? read_field(conf, "env_header", f->env, error) : rc;
 }
 
 /* The header fields that name a session, separated by blanks. */

@@ -25,6 +25,7 @@ struct edge_field_names {
     char receipt[EDGE_FIELD_NAME];
     char hold[EDGE_FIELD_NAME];
     char model[EDGE_FIELD_NAME];
+    char max_output[EDGE_FIELD_NAME];
     char tries[EDGE_FIELD_NAME];
     char settlement[EDGE_FIELD_NAME];
     char downgraded_from[EDGE_FIELD_NAME];

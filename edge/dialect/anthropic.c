@@ -6,7 +6,7 @@
 
 const char *const edge_anthropic_request_fields[] = {
     "accept", "anthropic-version", "anthropic-beta", "x-claude-code-session-id", NULL};
-const char *const edge_anthropic_stream_fields[] = {"request-id", NULL};
+const char *const edge_anthropic_stream_fields[] = {NULL};
 
 /* The last report has only the sum of what was written to the cache. What it adds counts as kept
  * for an hour if the request asks for that anywhere. */

@@ -13,7 +13,17 @@ const struct edge_dialect *edge_dialect_find(const char *path)
     return *d;
 }
 
+const struct edge_dialect *edge_dialect_upstream(const struct edge_dialect *dialect,
+                                                 const struct edge_route *route)
+{
+    if (dialect->translation == NULL ||
+        edge_provider_speaks(route->provider, dialect->upstream_path))
+        return dialect;
+    return dialect->translation;
+}
+
 bool edge_dialect_reaches(const struct edge_dialect *dialect, const struct edge_route *route)
 {
-    return edge_provider_speaks(route->provider, dialect->upstream_path);
+    return edge_provider_speaks(route->provider,
+                                edge_dialect_upstream(dialect, route)->upstream_path);
 }

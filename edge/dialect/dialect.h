@@ -44,8 +44,9 @@ struct edge_parts {
 #define EDGE_DIALECTS(X)                                                                           \
     X(chat)                                                                                        \
     X(completions)                                                                                 \
-    X(embeddings) X(messages) X(count_tokens) X(responses) X(input_tokens) X(compact) X(images)    \
-        X(speech) X(moderations)
+    X(embeddings)                                                                                  \
+    X(messages) X(count_tokens) X(responses) X(input_tokens) X(compact) X(images) X(speech)        \
+        X(moderations)
 
 enum {
     EDGE_PRICE_UNITS = 1000000000, /* that a price is for */
@@ -72,7 +73,7 @@ struct edge_call {
     /* max_output is that of one call of the model, and there is one more after each call of a tool
      * that the provider runs. edge_call_fit counts them as extra_output. */
     bool bounds_round;
-    /* The stored response that the call goes on from, as its id was told to the client; "": none */
+    /* The stored response that the call refers to, as its id was told to the client; "": none */
     char previous[PROTO_NAME_MAX + 1];
     bool stores;        /* the provider keeps the answer, so that later calls can go on from it */
     uint8_t class;      /* enum proto_class: the service tier asked for */
@@ -126,6 +127,8 @@ struct edge_dialect {
     const char *turns;
     /* Providers bill nothing. A call holds and costs $0, and counts as a call where calls are limited. */
     bool free;
+    /* For providers that do not speak this API: edge/translate. NULL: there is none. */
+    const struct edge_dialect *translation;
     const char *default_model;      /* NULL: a request must name one */
     const struct edge_media *media; /* NULL: the output is text */
 
@@ -139,7 +142,7 @@ struct edge_dialect {
 
     /* Lists; each ends with NULL. */
     const char *const *request_fields; /* header fields that pass from the client to the provider */
-    const char *const *stream_fields;  /* those that pass back with the head of a stream */
+    const char *const *stream_fields;  /* those that pass back to a stream, beside request_id */
     const struct edge_cost_member *cost_members;
 
     /* Fills the call from call->root. False: the request is refused, and error is set. */
@@ -168,10 +171,15 @@ struct edge_dialect {
 
 #define EDGE_DIALECT_DECLARE(name) extern const struct edge_dialect edge_dialect_##name;
 EDGE_DIALECTS(EDGE_DIALECT_DECLARE)
+/* GET and DELETE of a stored response, whose id follows the path. It is not in the list. */
+EDGE_DIALECT_DECLARE(stored)
 
 extern const struct edge_dialect *const edge_dialects[]; /* all of them; ends with NULL */
 /* The API that the path belongs to; NULL: none. */
 const struct edge_dialect *edge_dialect_find(const char *path);
+/* The API in which the route's provider gets such a call: the same, or its translation. */
+const struct edge_dialect *edge_dialect_upstream(const struct edge_dialect *dialect,
+                                                 const struct edge_route *route);
 /* Whether a call of this API can go to the route's provider. */
 bool edge_dialect_reaches(const struct edge_dialect *dialect, const struct edge_route *route);
 

@@ -3,8 +3,9 @@
 
 #include <stdio.h>
 
-const char *const edge_openai_request_fields[] = {"accept", "openai-beta", NULL};
-const char *const edge_openai_stream_fields[] = {"x-request-id", "openai-processing-ms", NULL};
+const char *const edge_openai_request_fields[] = {"accept", "openai-beta", "session_id",
+                                                  "session-id", NULL};
+const char *const edge_openai_stream_fields[] = {"openai-processing-ms", NULL};
 
 /* Every member of the official SDK's request types is here; a test compares them. */
 const struct edge_cost_member edge_openai_cost_members[] = {

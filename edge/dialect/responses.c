@@ -442,50 +442,48 @@ static size_t cut_responses(const struct edge_call *call, const struct edge_cut 
     return t.full ? 0 : t.n;
 }
 
+static bool read_stored(struct edge_call *call, struct edge_error *error)
+{
+    (void)error;
+    call->stores = true;
+    return true;
+}
+
+#define RESPONSES                                                                                  \
+    .request_id = "x-request-id", .request_fields = edge_openai_request_fields,                    \
+    .stream_fields = edge_openai_stream_fields, .cost_members = members, .event = event_responses, \
+    .answer = answer_responses, .cut = cut_responses, .cut_tells_errors = true,                    \
+    .error = edge_openai_error
+
 const struct edge_dialect edge_dialect_responses = {
+    RESPONSES,
     .path = "/v1/responses",
     .upstream_path = "/responses",
     .turns = "input",
     .swap = EDGE_SWAP_PROVIDER,
-    .request_id = "x-request-id",
-    .request_fields = edge_openai_request_fields,
-    .stream_fields = edge_openai_stream_fields,
-    .cost_members = members,
     .read = read_responses,
     .edit = edit_responses,
-    .event = event_responses,
-    .answer = answer_responses,
-    .cut = cut_responses,
-    .cut_tells_errors = true,
-    .error = edge_openai_error,
 };
 
 /* What a request would have as input. */
 const struct edge_dialect edge_dialect_input_tokens = {
+    RESPONSES,
     .path = "/v1/responses/input_tokens",
     .upstream_path = "/responses/input_tokens",
-    .request_id = "x-request-id",
     .free = true,
-    .request_fields = edge_openai_request_fields,
-    .stream_fields = edge_openai_stream_fields,
-    .cost_members = members,
     .read = read_refs,
     .edit = edit_previous,
-    .event = event_responses,
-    .answer = answer_responses,
-    .error = edge_openai_error,
 };
 
 const struct edge_dialect edge_dialect_compact = {
+    RESPONSES,
     .path = "/v1/responses/compact",
     .upstream_path = "/responses/compact",
-    .request_id = "x-request-id",
-    .request_fields = edge_openai_request_fields,
-    .stream_fields = edge_openai_stream_fields,
-    .cost_members = members,
     .read = read_compact,
     .edit = edit_previous,
-    .event = event_responses,
-    .answer = answer_responses,
-    .error = edge_openai_error,
+};
+
+const struct edge_dialect edge_dialect_stored = {
+    RESPONSES,    .path = "/v1/responses/", .upstream_path = "/responses/", .default_model = "",
+    .free = true, .read = read_stored,
 };

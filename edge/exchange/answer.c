@@ -16,7 +16,7 @@ struct head {
     struct http_header field[FIELDS_MAX];
     size_t n;
     char cost[PROTO_MONEY_TEXT_MAX], receipt[RECEIPT_BYTES], hold[PROTO_UUID_TEXT]; /* "": none */
-    char retry_after[16], tries[2];
+    char retry_after[16], tries[2], max_output[EXCHANGE_NUMBER_TEXT];
     struct exchange_limit_fields limits;
     const char *settlement; /* why there is no cost; NULL: there is one */
 };
@@ -63,6 +63,7 @@ static void add_charge(const struct edge_exchange *x, struct head *h)
         h->tries[0] = (char)('0' + x->plan.tries);
     add(h, names->model, x->plan.ran);
     add(h, names->tries, h->tries);
+    add(h, names->max_output, exchange_own_bound(x, h->max_output));
 }
 
 static void add_limits(const struct edge_exchange *x, struct head *h)

@@ -171,9 +171,7 @@ bool exchange_take_model(struct edge_exchange *x, unsigned chosen)
     x->cover = o->cover;
     x->flags = o->flags | (x->flags & PROTO_RESERVE_GROWS);
     memcpy(x->price_model, o->price_model, sizeof x->price_model);
-    base_buf_clear(&x->forwarded);
-    bool ok = edge_call_reopen(call, &x->error) &&
-              edge_call_edit(call, o->route, x->max_output, &x->forwarded, &x->error);
+    bool ok = edge_call_reopen(call, &x->error) && exchange_write_body(x);
     edge_call_close(call);
     return ok;
 }

@@ -87,6 +87,15 @@ static bool find_amount(struct edge_exchange *x, const struct edge_price *price)
     return false;
 }
 
+const char *exchange_own_bound(const struct edge_exchange *x, char out[EXCHANGE_NUMBER_TEXT])
+{
+    if (x->max_output == 0 || x->request.call.max_output > 0)
+        return NULL;
+    struct proto_text t = proto_text_over(out, EXCHANGE_NUMBER_TEXT);
+    proto_text_int(&t, x->max_output);
+    return out;
+}
+
 bool exchange_bound(struct edge_exchange *x)
 {
     struct edge_context *ctx = x->ctx;
@@ -99,7 +108,5 @@ bool exchange_bound(struct edge_exchange *x)
         edge_call_max_output(call, route, ctx->config, price != NULL ? price->max_output : 0);
     edge_call_fit(call, route, price != NULL ? price->model : NULL,
                   price != NULL ? price->max_input : 0, x->max_output);
-    base_buf_clear(&x->forwarded);
-    return edge_call_edit(call, route, x->max_output, &x->forwarded, &x->error) &&
-           find_amount(x, price);
+    return exchange_write_body(x) && find_amount(x, price);
 }

@@ -110,6 +110,8 @@ static void end_call(struct edge_exchange *x, bool charged)
                       exchange_now_us() - x->asked_us);
     fetch_free(x->fetch);
     x->fetch = NULL;
+    edge_translator_free(x->translator);
+    x->translator = NULL;
     exchange_forget_extend(x);
     if (x->lingers)
         x->ctx->n_lingering--;

@@ -14,6 +14,7 @@
 #include "edge/exchange/exchange.h"
 #include "edge/exchange/output.h"
 #include "edge/stage/stage.h"
+#include "edge/translate/translate.h"
 
 #define EDGE_ANSWER_MAX ((size_t)64 << 20)      /* a buffered answer; a longer one is an error */
 #define EDGE_ERROR_ANSWER_MAX ((size_t)1 << 20) /* a provider's error body */
@@ -126,7 +127,9 @@ struct edge_exchange {
     struct edge_note *note; /* of that hold; NULL: none, or the settlement has it */
     uint64_t noted_ms;      /* when its cost was noted; 0: it was not */
     /* the provider; exchange_forget_failure clears these for the next try */
-    struct fetch_call *fetch; /* NULL: no call is under way */
+    struct fetch_call *fetch;            /* NULL: no call is under way */
+    const struct edge_dialect *upstream; /* the API in which it gets the call */
+    struct edge_translator *translator;  /* NULL: no stream is being translated */
     enum relay_mode mode;
     int status;
     bool began;               /* the client has the head of a stream */
@@ -199,6 +202,10 @@ void exchange_add_advice(const struct edge_exchange *x, unsigned class, struct p
  * it. False: x->error is set. */
 bool exchange_bound(struct edge_exchange *x);
 
+/* The output bound that the edge has set, for a header field. NULL: it has set none. */
+enum { EXCHANGE_NUMBER_TEXT = 24 };
+const char *exchange_own_bound(const struct edge_exchange *x, char out[EXCHANGE_NUMBER_TEXT]);
+
 /* candidates.c */
 enum exchange_state exchange_estimate(struct edge_exchange *x);
 void exchange_name_models(const struct edge_exchange *x, struct proto_reserve *r);
@@ -269,12 +276,26 @@ void exchange_open_stream(struct edge_exchange *x);
 enum exchange_state exchange_stop(struct edge_exchange *x);
 
 /* stored.c: responses that the provider keeps */
+/* Whether the call refers to none, or to one of that route's provider. */
+bool exchange_finds_previous(const struct edge_exchange *x, const struct edge_route *route);
+/* Sets x->error: that response is not found. Returns EX_DONE. */
+enum exchange_state exchange_miss_previous(struct edge_exchange *x);
+/* EX_PLAN of a GET or DELETE, and then its path at the provider. */
+enum exchange_state exchange_plan_stored(struct edge_exchange *x);
+const char *exchange_stored_path(const struct edge_exchange *x, char out[FETCH_URL_MAX]);
 /* Whether the call goes on from none, or from one of its own organisation. The ledger has named that
  * organisation. False: x->error is set. */
 bool exchange_owns_previous(struct edge_exchange *x);
 /* Add to a response's id whose it is. data: of the event that is being judged. */
 void exchange_sign_event(struct edge_exchange *x, const char *data);
 void exchange_sign_answer(struct edge_exchange *x);
+
+/* translate.c */
+/* Sets x->upstream and x->forwarded for x->request.route. False: x->error is set. */
+bool exchange_write_body(struct edge_exchange *x);
+/* Bring x->fetch->in, or x->answer, into the client's API. False: that is not possible. */
+bool exchange_translate_events(struct edge_exchange *x);
+bool exchange_translate_answer(struct edge_exchange *x);
 
 /* withhold.c */
 /* The value of a field of the provider's answer; NULL: there is none, or it contains the key that

@@ -9,32 +9,34 @@
 
 #include <stdio.h>
 
-enum { FIELDS_MAX = 8, FIELD_BYTES_MAX = 1024, PATH_BYTES = 256 };
+enum { FIELDS_MAX = 8, FIELD_BYTES_MAX = 1024 };
 
 /* The path at the provider, with the client's query if that may pass. */
-static const char *path_of(const struct edge_exchange *x, char *out, size_t cap)
+static const char *path_of(const struct edge_exchange *x, char out[FETCH_URL_MAX])
 {
-    const struct edge_dialect *dialect = x->request.call.dialect;
+    const struct edge_dialect *dialect = x->upstream;
     const char *query = http_request_query(x->request.http);
+    if (dialect == &edge_dialect_stored)
+        return exchange_stored_path(x, out);
     if (dialect->query == NULL || strcmp(query, dialect->query) != 0)
         return dialect->upstream_path;
-    snprintf(out, cap, "%s?%s", dialect->upstream_path, query);
+    snprintf(out, FETCH_URL_MAX, "%s?%s", dialect->upstream_path, query);
     return out;
 }
 
 enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on_progress)
 {
-    char path[PATH_BYTES];
+    char path[FETCH_URL_MAX];
     const struct edge_call *call = &x->request.call;
     struct fetch_request r = {.server = &x->request.route->provider->server,
-                              .path = path_of(x, path, sizeof path),
+                              .path = path_of(x, path),
                               .body = call->body,
                               .body_len = call->body_len,
                               .fields = {"Content-Type: application/json"},
                               .on_sending = call->dialect->free ? NULL : exchange_note_sent};
     char lines[FIELDS_MAX][FIELD_BYTES_MAX];
     size_t n = 0;
-    for (const char *const *name = call->dialect->request_fields; *name != NULL && n < FIELDS_MAX;
+    for (const char *const *name = x->upstream->request_fields; *name != NULL && n < FIELDS_MAX;
          name++) {
         const char *value = http_request_header(x->request.http, *name);
         if (value == NULL || strlen(value) > FIELD_BYTES_MAX - 64)
@@ -43,7 +45,13 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
         r.fields[1 + n] = lines[n];
         n++;
     }
-    if (base_buf_len(&x->forwarded) > 0) {
+    if (x->upstream != call->dialect &&
+        http_request_header(x->request.http, "anthropic-version") == NULL)
+        r.fields[1 + n] = EDGE_TRANSLATE_VERSION;
+    if (call->dialect == &edge_dialect_stored) {
+        r.method = http_request_method_name(x->request.http);
+        r.body_len = 0;
+    } else if (base_buf_len(&x->forwarded) > 0) {
         r.body = base_buf_at(&x->forwarded);
         r.body_len = base_buf_len(&x->forwarded);
     }

@@ -37,7 +37,8 @@ static bool is_passed(const struct edge_exchange *x, const struct edge_route *ro
 
 static bool suits(const struct edge_exchange *x, const struct edge_route *route, const char *model)
 {
-    return edge_dialect_reaches(x->request.call.dialect, route) && !is_passed(x, route, model);
+    return edge_dialect_reaches(x->request.call.dialect, route) &&
+           exchange_finds_previous(x, route) && !is_passed(x, route, model);
 }
 
 static bool pauses(const struct edge_exchange *x, const struct edge_route *route)
@@ -151,12 +152,16 @@ bool exchange_has_other_target(const struct edge_exchange *x)
 enum exchange_state exchange_plan(struct edge_exchange *x)
 {
     struct edge_request *r = &x->request;
+    if (r->call.dialect == &edge_dialect_stored)
+        return exchange_plan_stored(x);
     if (x->plan.begun)
         x->plan.passed[x->plan.n_passed++] = mark_of(r->route, r->call.model);
     x->plan.begun = true;
     const struct choice c = choose(x, false);
+    if (c.route == NULL && x->plan.n_passed == 0) /* edge_model_find has checked all else */
+        return exchange_miss_previous(x);
     if (c.route == NULL)
-        return EX_DONE; /* with the error of the last target; edge_model_find has seen a first one */
+        return EX_DONE; /* with the error of the last target */
     r->route = c.route;
     memcpy(r->call.model, c.model, sizeof r->call.model);
     x->cover = (struct edge_cover){0};

@@ -35,7 +35,9 @@ static bool refuse(struct edge_exchange *x, const char *what)
 bool exchange_find_price(struct edge_exchange *x, const struct edge_price **price)
 {
     struct edge_call *call = &x->request.call;
-    const struct edge_price *plain = edge_prices_of(x->ctx->prices, x->request.route, call->model);
+    const struct edge_price *plain =
+        call->model[0] != '\0' ? edge_prices_of(x->ctx->prices, x->request.route, call->model)
+                               : NULL;
     *price = plain;
     x->by_option = call->by_piece = false;
     if (plain == NULL || call->dialect->free)

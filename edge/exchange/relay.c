@@ -116,8 +116,7 @@ static void fail(struct edge_exchange *x, const char *code, const char *message)
 {
     edge_error_set(&x->error, 502, "provider_error", code, "%s", message);
     base_log_seldom(BASE_LOG_WARN, code, x->request.route->provider->name,
-                    BASE_I("status", x->status),
-                    BASE_S("path", x->request.call.dialect->upstream_path), NULL);
+                    BASE_I("status", x->status), BASE_S("path", x->upstream->upstream_path), NULL);
 }
 
 /* Ends an answer that contains the gateway's own key. */
@@ -158,7 +157,7 @@ static bool error_costs(struct edge_exchange *x)
 {
     struct edge_meter m = {0};
     size_t n = base_buf_len(&x->answer);
-    x->request.call.dialect->answer(&x->request.call, &m, n > 0 ? base_buf_at(&x->answer) : "", n);
+    x->upstream->answer(&x->request.call, &m, n > 0 ? base_buf_at(&x->answer) : "", n);
     if (!m.usage.seen && m.usage.cost_nanos == 0 && !m.generated && !(m.failed && m.text_bytes > 0))
         return false;
     x->meter = m;
@@ -171,6 +170,7 @@ static enum exchange_state end_error(struct edge_exchange *x, bool complete)
     bool costs = complete && error_costs(x);
     x->whole = complete && !(shows_nothing(x) && x->meter.generated);
     x->finish = FINISH_ERROR;
+    (void)exchange_translate_answer(x);         /* a proxy's error page passes as it is */
     if (complete && exchange_blames_gateway(x)) /* the client cannot mend it */
         fail(x, "provider_misconfigured", "The provider did not accept the gateway's call.");
     else if (complete && !withhold(x, &x->answer))
@@ -186,11 +186,13 @@ static enum exchange_state end_answer(struct edge_exchange *x)
     if (x->mode == RELAY_ERROR)
         return end_error(x, complete);
     size_t n = base_buf_len(&x->answer);
-    x->request.call.dialect->answer(&x->request.call, &x->meter,
-                                    n > 0 ? base_buf_at(&x->answer) : "", n);
+    x->upstream->answer(&x->request.call, &x->meter, n > 0 ? base_buf_at(&x->answer) : "", n);
     read_cost_field(x);
     exchange_sign_answer(x);
-    bool shown = complete && !withhold(x, &x->answer);
+    const bool readable = complete && exchange_translate_answer(x);
+    if (complete && !readable)
+        fail(x, "provider_answer_broken", "The provider's answer cannot be translated.");
+    bool shown = readable && !withhold(x, &x->answer);
     return settle(x, complete, shown ? FINISH_ANSWER : FINISH_ERROR);
 }
 
@@ -230,6 +232,10 @@ static enum exchange_state keep_answer(struct edge_exchange *x)
 enum exchange_state exchange_relayed(struct edge_exchange *x)
 {
     enum exchange_state next = EX_RELAY;
+    if (x->mode == RELAY_STREAM && !exchange_translate_events(x)) {
+        fail(x, "provider_stream_broken", "The provider's stream cannot be translated.");
+        return exchange_stop(x);
+    }
     if (base_buf_len(&x->fetch->in) > 0)
         next = x->mode == RELAY_STREAM ? pass_events(x) : keep_answer(x);
     exchange_note_cost(x);
@@ -245,7 +251,8 @@ static bool on_event(void *arg, const char *data, size_t n)
     struct edge_exchange *x = arg;
     bool was_done = x->meter.done;
     const struct edge_call *call = &x->request.call;
-    bool hidden = call->dialect->event(call, &x->meter, data, n);
+    bool hidden = (x->translator != NULL ? edge_translated_event
+                                         : call->dialect->event)(call, &x->meter, data, n);
     exchange_sign_event(x, data);
     uint64_t now_ms = uv_now(x->ctx->loop);
     x->output.words = x->meter.words;
@@ -262,7 +269,7 @@ static void begin_stream(struct edge_exchange *x)
     snprintf(trailer, sizeof trailer, "%s, %s", names->cost, names->receipt);
     proto_uuid_print(&x->hold, hold);
     struct exchange_limit_fields limits;
-    struct http_header headers[FIELDS_MAX + 6 + EXCHANGE_LIMIT_FIELDS] = {
+    struct http_header headers[FIELDS_MAX + 8 + EXCHANGE_LIMIT_FIELDS] = {
         {"content-type", exchange_field(x, "content-type")}, {"cache-control", "no-cache"}};
     size_t n = 2;
     const char *const *name = x->request.call.dialect->stream_fields;
@@ -272,6 +279,10 @@ static void begin_stream(struct edge_exchange *x)
     const char tries[] = {(char)('0' + x->plan.tries), '\0'};
     headers[n++] = (struct http_header){names->model, x->plan.ran};
     headers[n++] = (struct http_header){names->tries, tries};
+    if (x->request_id[0] != '\0')
+        headers[n++] = (struct http_header){x->request.call.dialect->request_id, x->request_id};
+    char max_output[EXCHANGE_NUMBER_TEXT];
+    headers[n++] = (struct http_header){names->max_output, exchange_own_bound(x, max_output)};
     if (x->downgraded_from[0] != '\0')
         headers[n++] = (struct http_header){names->downgraded_from, x->downgraded_from};
     exchange_limit_fields(x, &limits);
@@ -307,7 +318,7 @@ enum exchange_state exchange_relay(struct edge_exchange *x)
     edge_metrics_first_byte(x->ctx->metrics, x->request.route->provider,
                             exchange_now_us() - x->asked_us);
     copy_field(x, "content-type", x->content_type, sizeof x->content_type);
-    copy_field(x, x->request.call.dialect->request_id, x->request_id, sizeof x->request_id);
+    copy_field(x, x->upstream->request_id, x->request_id, sizeof x->request_id);
     copy_field(x, "retry-after", x->retry_after, sizeof x->retry_after);
     if (x->status >= 300) {
         x->mode = RELAY_ERROR;

@@ -271,16 +271,20 @@ static curl_socket_t open_allowed(void *arg, curlsocktype purpose, struct curl_s
     return CURL_SOCKET_BAD;
 }
 
-static void set_post(struct fetch_call *call, const struct fetch_request *r)
+static void set_http(struct fetch_call *call, const struct fetch_request *r)
 {
     CURL *e = call->easy;
     curl_easy_setopt(e, CURLOPT_PROTOCOLS_STR, "http,https");
     /* Asks for plain text. If the server encodes the answer anyway, libcurl decodes it: the edge
      * must read the usage in it. */
     curl_easy_setopt(e, CURLOPT_ACCEPT_ENCODING, "identity");
-    curl_easy_setopt(e, CURLOPT_POST, 1L);
-    curl_easy_setopt(e, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)r->body_len);
-    curl_easy_setopt(e, CURLOPT_POSTFIELDS, r->body);
+    if (r->method != NULL) {
+        curl_easy_setopt(e, CURLOPT_CUSTOMREQUEST, r->method);
+    } else {
+        curl_easy_setopt(e, CURLOPT_POST, 1L);
+        curl_easy_setopt(e, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)r->body_len);
+        curl_easy_setopt(e, CURLOPT_POSTFIELDS, r->body);
+    }
     curl_easy_setopt(e, CURLOPT_PREREQFUNCTION, on_request);
     curl_easy_setopt(e, CURLOPT_PREREQDATA, call);
     curl_easy_setopt(e, CURLOPT_HEADERFUNCTION, on_head_line);
@@ -307,6 +311,6 @@ int fetch_call_prepare(struct fetch_call *call, const struct fetch_request *r)
     if (rc == 0 && r->mail != NULL)
         rc = fetch_mail_prepare(call, r->mail);
     else
-        set_post(call, r);
+        set_http(call, r);
     return rc == 0 ? set_fields(call, r) : rc;
 }

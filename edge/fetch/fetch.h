@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Outbound HTTP and mail: POST requests, and messages to an SMTP relay, by libcurl's multi interface
+ * Outbound HTTP and mail: requests, and messages to an SMTP relay, by libcurl's multi interface
  * on a uv_loop. One struct fetcher per loop; everything runs on that loop's thread. It knows nothing
  * of models, providers or money.
  *
@@ -79,8 +79,9 @@ struct fetch_mail {
 
 struct fetch_request {
     const struct fetch_server *server;
-    const char *path; /* behind base_url */
-    const void *body; /* must live as long as the call, or until fetch_body_sent */
+    const char *method; /* of a request without a body: "GET", "DELETE". NULL: POST */
+    const char *path;   /* behind base_url */
+    const void *body;   /* must live as long as the call, or until fetch_body_sent */
     size_t body_len;
     const char *fields[FETCH_FIELDS_MAX]; /* "Name: value"; copied; NULL ends the list */
     /* Called before the first byte leaves, and again if the connection turned out to be dead before

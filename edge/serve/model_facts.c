@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/serve/model_facts.h"
 
+#include "edge/dialect/dialect.h"
+
 #include <stdio.h>
 
 static void put_name(struct proto_text *t, const char *before, const char *name)
@@ -44,6 +46,8 @@ static void put_facts(struct proto_text *t, const struct edge_price *price)
                   {PROTO_UNIT_output, "output_cost_per_token"},
                   {PROTO_UNIT_cache_read, "cache_read_input_token_cost"},
                   {PROTO_UNIT_cache_write, "cache_creation_input_token_cost"},
+                  {PROTO_UNIT_image, "output_cost_per_image"},
+                  {PROTO_UNIT_character, "input_cost_per_character"},
                   {PROTO_UNIT_request, "input_cost_per_request"}};
     put_limit(t, ",\"max_input_tokens\":", price != NULL ? price->max_input : 0);
     put_limit(t, ",\"max_output_tokens\":", price != NULL ? price->max_output : 0);
@@ -56,6 +60,29 @@ static void put_facts(struct proto_text *t, const struct edge_price *price)
     }
 }
 
+/* The APIs for conversations that reach one of the model's targets. Nothing, if that is not known. */
+static void put_dialects(struct proto_text *t, const struct edge_route *first)
+{
+    static const struct {
+        const struct edge_dialect *dialect;
+        const char *name;
+    } apis[] = {{&edge_dialect_chat, "chat"},
+                {&edge_dialect_messages, "messages"},
+                {&edge_dialect_responses, "responses"}};
+    unsigned n = 0;
+    if (first->provider->dialects == 0)
+        return;
+    proto_text_put(t, ",\"dialects\":[");
+    for (size_t i = 0; i < sizeof apis / sizeof *apis; i++) {
+        const struct edge_route *route = first;
+        while (route != NULL && !edge_dialect_reaches(apis[i].dialect, route))
+            route = route->next;
+        if (route != NULL)
+            put_name(t, n++ > 0 ? "," : "", apis[i].name);
+    }
+    proto_text_put(t, "]");
+}
+
 void edge_model_put(struct proto_text *t, const char *model, const struct edge_route *route,
                     const struct edge_price *price)
 {
@@ -64,6 +91,7 @@ void edge_model_put(struct proto_text *t, const char *model, const struct edge_r
     put_name(
         t, ",\"type\":\"model\",\"created_at\":\"1970-01-01T00:00:00Z\",\"display_name\":", model);
     put_facts(t, price);
+    put_dialects(t, route);
     proto_text_put(t, "}");
 }
 

@@ -141,6 +141,14 @@ static void add_model(struct list *list, const struct listing *l, const struct p
     add(list, t.base, t.n);
 }
 
+/* A row MODEL@OPTION is no model. In Vertex's names a date or "default" follows the '@'. */
+static bool is_option(const char *row)
+{
+    const char *at = strrchr(row, '@');
+    return at != NULL &&
+           (strcmp(at, "@fast") == 0 || strcmp(at, "@us") == 0 || strchr(at, '+') != NULL);
+}
+
 static void add_models(struct list *list, const struct listing *l, const struct proto_identity *who)
 {
     const struct edge_targets *targets = &l->ctx->config->targets;
@@ -154,7 +162,7 @@ static void add_models(struct list *list, const struct listing *l, const struct 
     for (unsigned i = 0; i < targets->n_aliases; i++)
         add_model(list, l, who, targets->aliases[i].name);
     for (uint32_t i = 0; any != NULL && (price = edge_prices_at(l->ctx->prices, i)) != NULL; i++)
-        if (!has_section(targets, price->model))
+        if (!has_section(targets, price->model) && !is_option(price->model))
             add_model(list, l, who, price->model);
 }
 

@@ -108,6 +108,12 @@ static bool path_fits(const char *path, const char *entry, size_t len)
     return strncmp(path, entry, len) == 0 && (path[len] != '\0') == (entry[len - 1] == '/');
 }
 
+static bool names_stored(const char *path)
+{
+    const size_t len = strlen(edge_dialect_stored.path);
+    return path_fits(path, edge_dialect_stored.path, len) && strchr(path + len, '/') == NULL;
+}
+
 void edge_paths_admit(struct edge_context *ctx, struct http_request *req)
 {
     const char *path = http_request_path(req);
@@ -126,6 +132,11 @@ void edge_paths_serve(struct edge_context *ctx, struct http_request *req)
     if (dialect != NULL) {
         if (method_is_allowed(ctx, req, "POST"))
             edge_exchange_start(ctx, req, dialect);
+        return;
+    }
+    if (names_stored(path)) {
+        if (method_is_allowed(ctx, req, "GET, DELETE"))
+            edge_exchange_start(ctx, req, &edge_dialect_stored);
         return;
     }
     for (size_t i = 0; i < sizeof paths / sizeof *paths; i++) {

@@ -3,9 +3,21 @@
 
 #include "proto/http/request.h"
 
+#include <strings.h>
+
+static bool check_encoding(struct edge_request *r, struct edge_error *error)
+{
+    const char *encoding = http_request_header(r->http, "content-encoding");
+    if (encoding == NULL || strcasecmp(encoding, "identity") == 0)
+        return true;
+    edge_error_set(error, 415, "invalid_request_error", "unsupported_encoding",
+                   "The body must not be compressed: send it without Content-Encoding.");
+    return false;
+}
+
 static const struct edge_stage stages[] = {
-    {.head = edge_key_read},   {.head = edge_attribution_read},  {.head = edge_idempotency_read},
-    {.body = edge_model_find}, {.body = edge_conversation_read},
+    {.head = edge_key_read},  {.head = edge_attribution_read}, {.head = edge_idempotency_read},
+    {.head = check_encoding}, {.body = edge_model_find},       {.body = edge_conversation_read},
 };
 enum { STAGES = sizeof stages / sizeof *stages };
 
@@ -15,6 +27,8 @@ bool edge_request_check(struct edge_request *r, struct edge_error *error)
     for (size_t i = 0; i < STAGES; i++)
         if (stages[i].head != NULL && !stages[i].head(r, error))
             return false;
+    if (r->call.dialect == &edge_dialect_stored) /* it has neither a body nor a model */
+        return edge_call_read(&r->call, "{}", 2, error);
     const char *body = http_request_body(r->http, &n);
     if (!edge_call_read(&r->call, body, n, error))
         return false;

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Private to this folder: a request while it is translated. A refusal does not stop the work. The
+ * first one is kept, and the text is thrown away at the end.
+ */
+#ifndef HOLDFAST_EDGE_TRANSLATE_DRAFT_H
+#define HOLDFAST_EDGE_TRANSLATE_DRAFT_H
+
+#include "edge/dialect/error.h"
+#include "edge/translate/writer.h"
+
+#define DRAFT_NAMES(...) ((const char *const[]){__VA_ARGS__, NULL})
+
+struct draft {
+    struct edge_writer w;
+    struct edge_error *error;
+    bool refused;
+    const char *list; /* the member of the request whose item is translated; NULL: none */
+    size_t item;
+};
+
+/* `place` and `name` together are the member's path below the item, or below the request. */
+void draft_refuse(struct draft *d, const char *place, const char *name);
+/* Refuses the object's other members, unless they are null or an empty array. */
+void draft_allow(struct draft *d, yyjson_val *object, const char *place, const char *const *names);
+/* A member that must be an array if it is given. */
+yyjson_val *draft_array(struct draft *d, yyjson_val *object, const char *name);
+
+/* turns.c: writes `system` and `messages`. */
+void draft_turns(struct draft *d, yyjson_val *messages);
+
+#endif

@@ -1,0 +1,191 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The members of a chat request as those of Anthropic's messages. The conversation is in turns.c.
+ */
+#include "edge/translate/draft.h"
+#include "edge/translate/translate.h"
+
+/* They have the same name and meaning. The last five are Anthropic's own. */
+static const char *const same[] = {"stream", "temperature",   "top_p",
+                                   "top_k",  "thinking",      "cache_control",
+                                   "speed",  "inference_geo", NULL};
+/* The functions below translate them, or they are for the edge. */
+static const char *const known[] = {"model",
+                                    "messages",
+                                    "max_tokens",
+                                    "max_completion_tokens",
+                                    "stop",
+                                    "tools",
+                                    "tool_choice",
+                                    "parallel_tool_calls",
+                                    "reasoning_effort",
+                                    "response_format",
+                                    "service_tier",
+                                    "user",
+                                    "safety_identifier",
+                                    "metadata",
+                                    "prompt_cache_key",
+                                    "stream_options",
+                                    NULL};
+
+/* Many clients send these with the value that asks for nothing. */
+static bool is_neutral(yyjson_val *name, yyjson_val *value)
+{
+    int64_t n;
+    if (edge_json_among(name, DRAFT_NAMES("frequency_penalty", "presence_penalty", "top_logprobs")))
+        return edge_json_number_up(value, &n) && n == 0;
+    if (edge_json_among(name, DRAFT_NAMES("logprobs", "store")))
+        return yyjson_is_false(value);
+    if (yyjson_equals_str(name, "n"))
+        return edge_json_count(value, &n) && n == 1;
+    if (yyjson_equals_str(name, "modalities"))
+        return yyjson_arr_size(value) == 1 &&
+               yyjson_equals_str(yyjson_arr_get_first(value), "text");
+    return yyjson_equals_str(name, "logit_bias") && yyjson_obj_size(value) == 0;
+}
+
+static void put_same(struct draft *d, yyjson_val *root)
+{
+    size_t i, max;
+    yyjson_val *name, *value;
+    yyjson_obj_foreach(root, i, max, name, value)
+    {
+        if (edge_json_among(name, same))
+            edge_write_member(&d->w, yyjson_get_str(name), value);
+        else if (edge_json_given(value) && !edge_json_among(name, known) &&
+                 !is_neutral(name, value))
+            draft_refuse(d, "", yyjson_get_str(name));
+    }
+}
+
+/* ---- tools ---- */
+
+static void put_tool(struct draft *d, yyjson_val *tool)
+{
+    yyjson_val *function = yyjson_obj_get(tool, "function");
+    yyjson_val *schema = yyjson_obj_get(function, "parameters");
+    if (!yyjson_equals_str(yyjson_obj_get(tool, "type"), "function"))
+        draft_refuse(d, "", "type");
+    draft_allow(d, tool, "", DRAFT_NAMES("type", "function", "cache_control"));
+    draft_allow(d, function, "function.",
+                DRAFT_NAMES("name", "description", "parameters", "strict"));
+    edge_write(&d->w, ",{'name':%v", yyjson_obj_get(function, "name"));
+    edge_write_copy(&d->w, function, "description");
+    if (yyjson_get_len(schema) > 0)
+        edge_write(&d->w, ",'input_schema':%v", schema);
+    else
+        edge_write(&d->w, ",'input_schema':{'type':'object'}");
+    if (yyjson_is_true(yyjson_obj_get(function, "strict")))
+        edge_write(&d->w, ",'strict':true");
+    edge_write_copy(&d->w, tool, "cache_control");
+    edge_write(&d->w, "}");
+}
+
+static void put_choice(struct draft *d, yyjson_val *choice, bool one_call)
+{
+    const bool none = yyjson_equals_str(choice, "none");
+    edge_write(&d->w, ",'tool_choice':{'type':");
+    if (!edge_json_given(choice) || yyjson_equals_str(choice, "auto"))
+        edge_write(&d->w, "'auto'");
+    else if (none)
+        edge_write(&d->w, "'none'");
+    else if (yyjson_equals_str(choice, "required"))
+        edge_write(&d->w, "'any'");
+    else if (yyjson_equals_str(yyjson_obj_get(choice, "type"), "function"))
+        edge_write(&d->w, "'tool','name':%v",
+                   yyjson_obj_get(yyjson_obj_get(choice, "function"), "name"));
+    else
+        draft_refuse(d, "", "tool_choice");
+    edge_write(&d->w, one_call && !none ? ",'disable_parallel_tool_use':true}" : "}");
+}
+
+static void put_tools(struct draft *d, yyjson_val *root)
+{
+    size_t max;
+    yyjson_val *tool;
+    yyjson_val *tools = draft_array(d, root, "tools");
+    yyjson_val *choice = yyjson_obj_get(root, "tool_choice");
+    const bool one_call = yyjson_is_false(yyjson_obj_get(root, "parallel_tool_calls"));
+    if (yyjson_arr_size(tools) == 0) {
+        if (edge_json_given(choice) && !edge_json_among(choice, DRAFT_NAMES("auto", "none")))
+            draft_refuse(d, "", "tool_choice");
+        return;
+    }
+    edge_write(&d->w, ",'tools':[");
+    d->list = "tools";
+    yyjson_arr_foreach(tools, d->item, max, tool) put_tool(d, tool);
+    d->list = NULL;
+    edge_write(&d->w, "]");
+    if (edge_json_given(choice) || one_call)
+        put_choice(d, choice, one_call);
+}
+
+/* ---- settings ---- */
+
+/* NULL: the answer is plain text. */
+static yyjson_val *schema_of(struct draft *d, yyjson_val *format)
+{
+    yyjson_val *type = yyjson_obj_get(format, "type");
+    yyjson_val *named = yyjson_obj_get(format, "json_schema");
+    yyjson_val *schema = yyjson_obj_get(named, "schema");
+    if (!edge_json_given(format) || yyjson_equals_str(type, "text"))
+        return NULL;
+    if (!yyjson_equals_str(type, "json_schema") || !yyjson_is_obj(schema))
+        draft_refuse(d, "", "response_format");
+    draft_allow(d, named, "response_format.json_schema.", DRAFT_NAMES("name", "schema", "strict"));
+    return schema;
+}
+
+static void put_output(struct draft *d, yyjson_val *root)
+{
+    yyjson_val *effort = yyjson_obj_get(root, "reasoning_effort");
+    yyjson_val *schema = schema_of(d, yyjson_obj_get(root, "response_format"));
+    const bool has_effort =
+        edge_json_among(effort, DRAFT_NAMES("low", "medium", "high", "xhigh", "max"));
+    if (yyjson_equals_str(effort, "none") && !edge_json_given(yyjson_obj_get(root, "thinking")))
+        edge_write(&d->w, ",'thinking':{'type':'disabled'}");
+    else if (edge_json_given(effort) && !has_effort)
+        draft_refuse(d, "", "reasoning_effort");
+    if (!has_effort && schema == NULL)
+        return;
+    edge_write(&d->w, ",'output_config':{");
+    if (has_effort)
+        edge_write(&d->w, "'effort':%v", effort);
+    if (schema != NULL)
+        edge_write(&d->w, ",'format':{'type':'json_schema','schema':%v}", schema);
+    edge_write(&d->w, "}");
+}
+
+static void put_settings(struct draft *d, yyjson_val *root)
+{
+    yyjson_val *stop = yyjson_obj_get(root, "stop");
+    yyjson_val *tier = yyjson_obj_get(root, "service_tier");
+    yyjson_val *user = yyjson_obj_get(root, "safety_identifier");
+    if (edge_json_given(stop))
+        edge_write(&d->w, yyjson_is_str(stop) ? ",'stop_sequences':[%v]" : ",'stop_sequences':%v",
+                   stop);
+    if (yyjson_equals_str(tier, "default"))
+        edge_write(&d->w, ",'service_tier':'standard_only'");
+    else if (edge_json_given(tier) && !yyjson_equals_str(tier, "auto"))
+        draft_refuse(d, "", "service_tier");
+    if (edge_json_str(user).n == 0)
+        user = yyjson_obj_get(root, "user");
+    if (edge_json_str(user).n > 0)
+        edge_write(&d->w, ",'metadata':{'user_id':%v}", user);
+}
+
+bool edge_translate_request(const struct edge_call *call, const struct edge_route *route,
+                            int64_t max_output, struct base_buf *out, struct edge_error *error)
+{
+    struct draft d = {.w = {.out = out}, .error = error};
+    const char *model = route->upstream_model[0] != '\0' ? route->upstream_model : call->model;
+    edge_write(&d.w, "{'model':%s,'max_tokens':%d", proto_str_of(model), max_output);
+    put_same(&d, call->root);
+    put_settings(&d, call->root);
+    put_output(&d, call->root);
+    put_tools(&d, call->root);
+    draft_turns(&d, yyjson_obj_get(call->root, "messages"));
+    edge_write(&d.w, "}");
+    if (d.w.failed)
+        edge_error_set(error, 503, "server_error", "overloaded", "Out of memory.");
+    return !d.refused && !d.w.failed;
+}

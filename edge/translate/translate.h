@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Chat completions for a provider that speaks only Anthropic's messages. A request is translated
+ * last, and an answer first. So the rest of the edge sees chat completions. Only the cost is read
+ * from the provider's own bytes.
+ *
+ * Nothing that could change the answer is dropped or approximated: such a request is refused, and
+ * the error names the member. Pure.
+ */
+#ifndef HOLDFAST_EDGE_TRANSLATE_TRANSLATE_H
+#define HOLDFAST_EDGE_TRANSLATE_TRANSLATE_H
+
+#include "edge/dialect/dialect.h"
+
+/* The request field that names the version of the API which is written and read here. */
+#define EDGE_TRANSLATE_VERSION "anthropic-version: 2023-06-01"
+
+enum { EDGE_THINKING_MAX = 2 << 20 }; /* bytes of thinking in a stream; with more it fails */
+
+/* As edge_call_edit, but `out` always gets a body. False: error is set. */
+bool edge_translate_request(const struct edge_call *call, const struct edge_route *route,
+                            int64_t max_output, struct base_buf *out, struct edge_error *error);
+
+/* Replaces a whole answer, or an error, by its translation. usage: what it has reported. False: it
+ * is neither of them, or memory ran out; it then stays as it is. */
+bool edge_translate_answer(struct base_buf *answer, const struct edge_usage *usage,
+                           int64_t created_s);
+
+/* ---- streams ---- */
+
+struct edge_translator;
+
+/* The provider's events are metered in *meter, but for `done` and `failed`. Call and meter must
+ * outlive the translator. NULL: no memory. */
+struct edge_translator *edge_translator_new(const struct edge_call *call, struct edge_meter *meter,
+                                            int64_t created_s);
+void edge_translator_free(struct edge_translator *t);
+/* Replaces the provider's next bytes, which may be cut anywhere, by whole events for the client.
+ * last: no more will come. False: the stream cannot go on; the bytes are gone. */
+bool edge_translator_feed(struct edge_translator *t, struct base_buf *bytes, bool last);
+/* Takes the place of the dialect's `event` for those events: it sets `done` and `failed`. */
+bool edge_translated_event(const struct edge_call *call, struct edge_meter *meter, const char *data,
+                           size_t n);
+
+#endif
