@@ -63,7 +63,6 @@ static void add_charge(const struct edge_exchange *x, struct head *h)
         h->tries[0] = (char)('0' + x->plan.tries);
     add(h, names->model, x->plan.ran);
     add(h, names->tries, h->tries);
-    add(h, names->max_output, exchange_own_bound(x, h->max_output));
 }
 
 static void add_limits(const struct edge_exchange *x, struct head *h)
@@ -95,6 +94,8 @@ static void answer_whole(struct edge_exchange *x, struct head *h)
     add(h, "content-type", x->content_type);
     add(h, x->request.call.dialect->request_id, x->request_id);
     add(h, "retry-after", x->retry_after);
+    if (x->mode != RELAY_ERROR)
+        add(h, x->ctx->config->fields.max_output, exchange_own_bound(x, h->max_output));
     add_charge(x, h);
     add_limits(x, h);
     http_reply(x->request.http, x->status, h->field, h->n, n > 0 ? base_buf_at(&x->answer) : "", n);

@@ -41,7 +41,7 @@ appendFileSync(join(cluster.dir, 'edge-1.conf'), [
     'provider = slow', 'price_model = flat', '',
 ].join('\n'));
 await cluster.startAll();
-await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.001' }) });
+await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.001', output_cost_per_image: '0.04' }) });
 const tenant = await Tenant.create(cluster, 'acme', { deposit: '10' });
 const key = await tenant.key('k');
 
@@ -154,11 +154,13 @@ test('F27_answers_are_as_documented', async () => {
     for (const [path, body] of [
         ['/v1/messages', { messages }], ['/v1/messages/count_tokens', { messages }],
         ['/v1/responses', { input: 'hi' }], ['/v1/responses/input_tokens', { input: 'hi' }],
+        ['/v1/responses/compact', { input: 'hi' }], ['/v1/images/generations', { prompt: 'hi' }],
     ]) {
         await expect(200, undefined, path, 'post', call('POST', path, { body: { model: 'flat', ...body } }));
         await expect(400, undefined, path, 'post', call('POST', path, { body: { ...body } }));
         await expect(401, undefined, path, 'post', call('POST', path, { apiKey: 'sk-other', body: { model: 'flat', ...body } }));
     }
+    await expect(200, undefined, '/v1/moderations', 'post', call('POST', '/v1/moderations', { body: { input: 'hi' } }));
     await expect(200, undefined, '/v1/models', 'get', call('GET', '/v1/models'));
     await expect(200, undefined, '/v1/models/{id}', 'get', call('GET', '/v1/models/flat'));
     await expect(200, undefined, '/v1/model/info', 'get', call('GET', '/v1/model/info'));
@@ -186,6 +188,9 @@ test('F17_errors_of_requests_are_as_documented', async () => {
     await refused(403, 'model_not_allowed', chat('flat'), { apiKey: narrow.api_key });
     await expect(404, 'model_not_found', '/v1/models/{id}', 'get', call('GET', '/v1/models/nothing'));
     await expect(404, 'unknown_url', chats, 'post', call('POST', '/v1/nothing'));
+    await expect(404, 'not_served', chats, 'post', call('POST', '/v1/files'));
+    await expect(404, 'response_not_found', '/v1/responses/{id}', 'get', call('GET', '/v1/responses/resp_1'));
+    await refused(415, 'unsupported_encoding', chat('flat'), { fields: ['Content-Encoding: gzip'] });
     await expect(405, 'method_not_allowed', chats, 'post', call('GET', chats));
     await expect(426, 'websocket_not_served', '/v1/responses', 'post', call('GET', '/v1/responses',
         { fields: ['Upgrade: websocket', 'Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ=='] }));
@@ -241,7 +246,7 @@ test('F27_every_error_in_the_source_is_in_the_document', () => {
         .filter((name) => name.endsWith('.c')).map((name) => readFileSync(name, 'utf8')).join('\n');
     const responses = Object.values(document.paths).flatMap((path) => Object.values(path))
         .flatMap((operation) => Object.entries(operation.responses))
-        .map(([status, response]) => [status, ours(resolve(response).content['application/json'].schema)]);
+        .map(([status, response]) => [status, ours(resolve(response).content['application/json']?.schema)]);
     const found = [...source.matchAll(/edge_error_set\([^,]+,\s*(\d{3}),\s*"(\w+)",\s*"(\w+)"/g)];
     assert.ok(found.length >= 12, `only ${found.length} found`);
     for (const [, status, type, code] of found) {
