@@ -87,15 +87,6 @@ static bool find_amount(struct edge_exchange *x, const struct edge_price *price)
     return false;
 }
 
-const char *exchange_own_bound(const struct edge_exchange *x, char out[EXCHANGE_NUMBER_TEXT])
-{
-    if (x->max_output == 0 || x->request.call.max_output > 0)
-        return NULL;
-    struct proto_text t = proto_text_over(out, EXCHANGE_NUMBER_TEXT);
-    proto_text_int(&t, x->max_output);
-    return out;
-}
-
 bool exchange_bound(struct edge_exchange *x)
 {
     struct edge_context *ctx = x->ctx;

@@ -202,10 +202,6 @@ void exchange_add_advice(const struct edge_exchange *x, unsigned class, struct p
  * it. False: x->error is set. */
 bool exchange_bound(struct edge_exchange *x);
 
-/* The output bound that the edge has set, for a header field. NULL: it has set none. */
-enum { EXCHANGE_NUMBER_TEXT = 24 };
-const char *exchange_own_bound(const struct edge_exchange *x, char out[EXCHANGE_NUMBER_TEXT]);
-
 /* candidates.c */
 enum exchange_state exchange_estimate(struct edge_exchange *x);
 void exchange_name_models(const struct edge_exchange *x, struct proto_reserve *r);
@@ -236,6 +232,9 @@ struct exchange_limit_fields {
     } e[EXCHANGE_LIMIT_FIELDS];
 };
 void exchange_limit_fields(const struct edge_exchange *x, struct exchange_limit_fields *f);
+/* The output bound that the edge has set, for a header field. NULL: it has set none. */
+enum { EXCHANGE_NUMBER_TEXT = 24 };
+const char *exchange_own_bound(const struct edge_exchange *x, char out[EXCHANGE_NUMBER_TEXT]);
 
 /* held.c */
 /* The ledger holds so much from now on. */

@@ -134,3 +134,12 @@ void exchange_limit_fields(const struct edge_exchange *x, struct exchange_limit_
         add_rate(f, &r, x->error.retry_after_s);
     }
 }
+
+const char *exchange_own_bound(const struct edge_exchange *x, char out[EXCHANGE_NUMBER_TEXT])
+{
+    if (x->max_output == 0 || x->request.call.max_output > 0)
+        return NULL;
+    struct proto_text t = proto_text_over(out, EXCHANGE_NUMBER_TEXT);
+    proto_text_int(&t, x->max_output);
+    return out;
+}

@@ -66,11 +66,17 @@ static void log_target(const struct edge_route *route, enum base_log_level level
              NULL);
 }
 
+/* A GET or DELETE of a stored response borrows a route, and says nothing of that route's model. */
+static bool tests_target(const struct edge_exchange *x)
+{
+    return x->request.call.dialect != &edge_dialect_stored;
+}
+
 /* Once for each try. */
 static void tell_breaker(struct edge_exchange *x, enum verdict verdict)
 {
     const struct edge_route *route = x->request.route;
-    if (x->plan.judged == x->plan.tries)
+    if (x->plan.judged == x->plan.tries || !tests_target(x))
         return;
     x->plan.judged = x->plan.tries;
     if (verdict == VERDICT_GOOD && edge_breaker_succeeded(route->breaker, x->output.sent_ms))
@@ -109,6 +115,8 @@ void exchange_try_begins(struct edge_exchange *x)
     const struct edge_route *route = x->request.route;
     x->plan.tries++;
     memcpy(x->plan.ran, x->request.call.model, sizeof x->plan.ran);
+    if (!tests_target(x))
+        return;
     edge_metrics_target(x->ctx->metrics, route, EDGE_TARGET_TRIED);
     if (x->plan.tries > 1)
         edge_metrics_target(x->ctx->metrics, route, EDGE_TARGET_TOOK_OVER);

@@ -321,7 +321,7 @@ static void translate_event(struct edge_translator *t, yyjson_val *event)
 static bool on_event(void *arg, const char *data, size_t n)
 {
     struct edge_translator *t = arg;
-    if (t->ended)
+    if (t->ended || n == 0)
         return true;
     edge_dialect_messages.event(t->call, t->meter, data, n);
     t->meter->done = t->meter->failed = false; /* until edge_translated_event sees that end */

@@ -2,7 +2,7 @@
 // Every member of the official clients' request types has been judged: the edge's lists say what it
 // does to the cost of a call. A new member of an API fails this test before it costs money unseen.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { root } from './lib/place.mjs';
@@ -41,6 +41,9 @@ function membersOf(file, name) {
 const HEADERS = new Set(['betas', 'user_profile_id', 'workspace_id']); // the client sends these as header fields
 
 test('F64_every_member_of_a_request_is_judged', () => {
+    const lists = readdirSync(join(root, 'edge/dialect'))
+        .filter((file) => /struct edge_cost_member \w+\[\] =/.test(readFileSync(join(root, 'edge/dialect', file), 'utf8')));
+    assert.deepEqual(lists.sort(), Object.keys(types).sort());
     for (const [list, interfaces] of Object.entries(types)) {
         const source = [list, 'body.h'].map((file) => readFileSync(join(root, 'edge/dialect', file), 'utf8')).join('');
         const judged = new Set([...source.matchAll(/\{"(\w+)", EDGE_COST_\w+\}/g)].map((match) => match[1]));
