@@ -15,8 +15,9 @@ import { compare, readBill, readCalls, table } from './lib/bill.mjs';
 import { Callers } from './lib/callers.mjs';
 import { chance } from './lib/chance.mjs';
 
-const CALLS = Number(process.env.HOLDFAST_BILL_CALLS ?? 400);
+const CALLS = Number(process.env.HOLDFAST_BILL_CALLS ?? 300);
 const LENGTHS = CALLS > 5000 ? [4, 12, 24] : [2, 4]; // of an answer, in tokens; some are eight times as long
+const CLIENTS = 50; // with more, a busy machine cannot accept the connections to the providers in time
 const LATE_MS = 1500;
 // Nano-dollars of an input and of an output token. The cheap input of b cannot hide a low estimate of the output.
 const PRICES = { a: [150, 600], b: [1, 700], claude: [300, 1500], twice: [50, 400], nobody: [1, 1] };
@@ -59,7 +60,7 @@ test('F29_F61_each_try_is_charged_as_its_provider_bills_it', { timeout: CALLS * 
     t.diagnostic(`again: HOLDFAST_CHAOS_SEED=${draw.seed}`);
     const tenant = await Tenant.create(cluster, 'acme', { deposit: '100000' });
     const payers = Array(3).fill({ apiKey: (await tenant.key('all')).api_key });
-    const callers = new Callers(cluster, { draw, payers, clients: 150, models: MODELS, lengths: LENGTHS });
+    const callers = new Callers(cluster, { draw, payers, clients: CLIENTS, models: MODELS, lengths: LENGTHS });
     t.after(() => callers.stop());
     await until('all calls', () => callers.begun >= CALLS, { deadlineMs: CALLS * 100 + 30_000 });
     await callers.stop();

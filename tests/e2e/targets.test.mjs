@@ -27,6 +27,7 @@ const unused = Array.from({ length: 30 }, (_, i) => `m${i}`); // models whose br
 const MODELS = {
     ...Object.fromEntries(unused.map((model) => [model, ['a', 'b']])),
     four: ['a', 'b', 'c', 'd'], away: ['nobody', 'b'], risky: ['twice', 'b'], mixed: ['azure', 'claude', 'b'], narrow: ['azure'],
+    translated: ['a', 'claude', 'b'],
 };
 const sections = [
     ...examples,
@@ -44,7 +45,7 @@ await cluster.startAll();
 await importPrices(cluster, {
     cheap: priced({ input_cost_per_request: '0.01' }),
     dear: priced({ input_cost_per_request: '0.05' }),
-    'gpt-5': priced({ input_cost_per_token: '2e-6', output_cost_per_token: '8e-6' }),
+    'gpt-5': priced({ input_cost_per_token: '2e-6', output_cost_per_token: '8e-6', max_input_tokens: 400_000 }),
     'gpt-5-mini': priced({ input_cost_per_token: '1e-6', output_cost_per_token: '9e-6', max_input_tokens: 1000 }),
 });
 const tenant = await Tenant.create(cluster, 'acme', { deposit: '100' });
@@ -163,6 +164,27 @@ test('F29_a_target_gets_only_the_apis_that_it_speaks', async () => {
     assert.equal(status, 400);
     assert.match(text, /dialect_not_served/);
     assert.match(text, /Its APIs are: chat, responses\./);
+});
+
+test('F29_a_chat_call_fails_over_to_a_translated_target_and_back', async () => {
+    for (const stream of [false, true]) {
+        const there = await call('translated', { a: acts.error() }, { body: { stream } });
+        const back = await call('translated', { a: acts.status(503), claude: acts.error() }, { body: { stream } });
+        assert.deepEqual([there.story, back.story], ['200 a,claude $0.05', '200 a,claude,b $0.05']);
+        for (const { text } of [there, back]) {
+            assert.match(text, /"object":"chat\.completion/);
+            assert.doesNotMatch(text, /error|message_start/);
+        }
+    }
+    assert.equal(await story('translated', { a: acts.status(503) }, { body: { n: 2 } }), '200 a,b $0.05', 'n cannot be translated');
+});
+
+test('F29_a_stored_response_is_continued_only_where_it_is', async () => {
+    const api = 'responses';
+    const first = await call('gpt-5', { openai: acts.status(503), 'openai-2': acts.status(503) }, { api });
+    const body = { previous_response_id: JSON.parse(first.text).id };
+    assert.match(await story('gpt-5', {}, { api, body, edge: 2 }), /^200 azure /);
+    assert.equal(await story('gpt-5', { azure: acts.status(503) }, { api, body }), '503 azure $0');
 });
 
 test('F29_aliases', async () => {
