@@ -21,6 +21,8 @@ void draft_allow(struct draft *d, yyjson_val *object, const char *place, const c
 {
     size_t i, max;
     yyjson_val *name, *value;
+    if (object == NULL)
+        return;
     yyjson_obj_foreach(object, i, max, name, value)
     {
         const bool empty =
