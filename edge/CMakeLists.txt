@@ -17,6 +17,9 @@ add_library(holdfast_edge STATIC
     dialect/images.c dialect/media.c dialect/moderations.c dialect/speech.c exchange/price.c
     exchange/translate.c translate/answer.c translate/draft.c translate/request.c translate/turns.c translate/writer.c
     fetch/call.c fetch/fetch.c fetch/mail.c fetch/sockets.c
+    base/guard_config.c exchange/guard.c exchange/moderate.c
+    guard/document.c guard/guard.c guard/marks.c guard/moderator.c guard/placeholders.c guard/policy.c
+    guard/prompt.c guard/stream.c guard/texts.c
     journal/file.c journal/journal.c journal/leftover.c
     mirror/keys.c mirror/price_table.c mirror/prices.c mirror/refusals.c mirror/rules.c
     serve/door.c serve/health.c serve/identity.c serve/model_facts.c serve/models.c serve/paths.c serve/reply.c

@@ -210,7 +210,10 @@ static int open_services(struct edge_worker *w, char *error)
     rc = fetch_new(&ctx->fetcher, &w->loop, w->config->connections);
     if (rc == 0)
         rc = edge_prices_new(&ctx->prices, &w->loop, ctx->ledger);
-    if (rc == 0 && (ctx->rules = edge_rules_new(ctx->ledger)) == NULL)
+    if (rc == 0 && (ctx->rules = edge_rules_new(ctx->ledger, &ctx->config->guard)) == NULL)
+        rc = -ENOMEM;
+    if (rc == 0 &&
+        ((ctx->scanner = edge_scanner_new()) == NULL || (ctx->cleared = edge_keys_new()) == NULL))
         rc = -ENOMEM;
     if (rc == 0)
         rc = edge_settlements_new(&ctx->settlements, &w->loop, ctx->ledger);
@@ -289,6 +292,8 @@ void edge_worker_free(struct edge_worker *w)
     uv_loop_close(&w->loop);
     edge_keys_free(w->ctx.keys);
     edge_rules_free(w->ctx.rules);
+    edge_scanner_free(w->ctx.scanner);
+    edge_keys_free(w->ctx.cleared);
     free(w->ctx.profiles);
     edge_billed_free(w->ctx.billed);
     free(w);

@@ -43,6 +43,7 @@ static int read_prefix(struct base_conf *conf, struct edge_field_names *f, char 
     } fields[] = {{"request-cost", f->cost},
                   {"receipt", f->receipt},
                   {"hold", f->hold},
+                  {"guardrail", f->guardrail},
                   {"model", f->model},
                   {"tries", f->tries},
                   {"max-output", f->max_output},
@@ -182,6 +183,8 @@ static int read_all(struct base_conf *conf, struct edge_config *c, char *error)
     if (rc == 0)
         rc = edge_targets_read(&c->targets, conf, error);
     if (rc == 0)
+        rc = edge_guard_config_read(&c->guard, conf, error);
+    if (rc == 0)
         rc = courier_config_read(&c->courier, conf, error);
     if (rc == 0)
         rc = base_conf_done(conf, error);
@@ -215,6 +218,7 @@ void edge_config_free(struct edge_config *c)
     if (c == NULL)
         return;
     edge_targets_close(&c->targets);
+    edge_guard_config_close(&c->guard);
     courier_config_close(&c->courier);
     free(c->state_dir);
     free(c->tls_cert);

@@ -5,6 +5,7 @@
 #ifndef HOLDFAST_EDGE_BASE_CONFIG_H
 #define HOLDFAST_EDGE_BASE_CONFIG_H
 
+#include "edge/base/guard_config.h"
 #include "edge/courier/config.h"
 #include "edge/target/targets.h"
 #include "proto/client/cluster_conf.h"
@@ -28,6 +29,7 @@ struct edge_field_names {
     char max_output[EDGE_FIELD_NAME];
     char tries[EDGE_FIELD_NAME];
     char settlement[EDGE_FIELD_NAME];
+    char guardrail[EDGE_FIELD_NAME];
     char downgraded_from[EDGE_FIELD_NAME];
     /* of requests */
     char user[EDGE_FIELD_NAME];
@@ -64,6 +66,7 @@ struct edge_config {
     int64_t reserve_timeout_ms;
     /* [provider], [route] */
     struct edge_targets targets;
+    struct edge_guard_config guard;
     struct courier_config courier;
 };
 

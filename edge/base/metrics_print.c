@@ -100,6 +100,19 @@ static void put_ceilings(const struct page *p)
     }
 }
 
+static void put_findings(const struct page *p)
+{
+    static const char name[] = "holdfast_edge_guardrail_calls_total";
+    metrics_family(p->t, name, METRICS_COUNTER, "Calls in which a guardrail has found something.");
+    for (unsigned d = 0; d < PROTO_DETECTOR_COUNT; d++) {
+        for (unsigned a = PROTO_ACTION_flag; a <= PROTO_ACTION_block; a++) {
+            const struct metrics_label labels[] = {
+                {"rule", proto_detector_name(d)}, {"action", proto_action_name(a)}, {NULL, NULL}};
+            metrics_sample(p->t, name, labels, SUM(p, findings[d][a]));
+        }
+    }
+}
+
 static void put_holds(const struct page *p)
 {
     static const char name[] = "holdfast_edge_holds_total";
@@ -296,6 +309,7 @@ void edge_metrics_print(struct metrics_text *t, const struct edge_config *config
     put_statuses(&p);
     put_errors(&p);
     put_ceilings(&p);
+    put_findings(&p);
     put_holds(&p);
     put_unnoted(&p);
     put_overruns(&p);

@@ -88,6 +88,13 @@ size_t edge_anthropic_cut(const struct edge_call *call, const struct edge_cut *c
     struct proto_text t = proto_text_over(out, cap);
     size_t n = edge_anthropic_error(cut->error, body, sizeof body - 1);
     (void)call;
+    if (cut->error->ceiling == EDGE_CEILING_guardrail && cut->error->status == 400) {
+        proto_text_put(&t, "event: message_delta\ndata: {\"type\":\"message_delta\",\"delta\":{"
+                           "\"stop_reason\":\"refusal\",\"stop_sequence\":null},"
+                           "\"usage\":{\"output_tokens\":0}}\n\n"
+                           "event: message_stop\ndata: {\"type\":\"message_stop\"}\n\n");
+        return t.full ? 0 : t.n;
+    }
     body[n] = '\0';
     proto_text_put(&t, "event: error\ndata: ");
     proto_text_put(&t, body);

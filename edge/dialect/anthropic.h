@@ -21,7 +21,7 @@ bool edge_anthropic_event(const struct edge_call *call, struct edge_meter *meter
 void edge_anthropic_answer(const struct edge_call *call, struct edge_meter *meter, const char *body,
                            size_t n);
 /* An `error` event. Agents repeat a call whose stream ends in any other unusual way, up to five
- * times, and each is billed. */
+ * times, and each is billed. What a guardrail blocks ends as a refusal. */
 size_t edge_anthropic_cut(const struct edge_call *call, const struct edge_cut *cut, char *out,
                           size_t cap);
 

@@ -176,9 +176,14 @@ static void edit_chat(const struct edge_call *call, const struct edge_route *rou
 static size_t cut_chat(const struct edge_call *call, const struct edge_cut *cut, char *out,
                        size_t cap)
 {
+    /* A guardrail may have kept back the event with the role. */
+    const char *filtered =
+        "{\"index\":0,\"delta\":{\"role\":\"assistant\"},\"finish_reason\":\"content_filter\"}";
     return edge_openai_cut(call, "chat.completion.chunk",
-                           "{\"index\":0,\"delta\":{},\"finish_reason\":\"length\"}", cut, out,
-                           cap);
+                           cut->error->ceiling == EDGE_CEILING_guardrail
+                               ? filtered
+                               : "{\"index\":0,\"delta\":{},\"finish_reason\":\"length\"}",
+                           cut, out, cap);
 }
 
 const struct edge_dialect edge_dialect_chat = {

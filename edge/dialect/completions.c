@@ -39,8 +39,10 @@ static size_t cut_completions(const struct edge_call *call, const struct edge_cu
 {
     return edge_openai_cut(
         call, "text_completion",
-        "{\"index\":0,\"text\":\"\",\"logprobs\":null,\"finish_reason\":\"length\"}", cut, out,
-        cap);
+        cut->error->ceiling == EDGE_CEILING_guardrail
+            ? "{\"index\":0,\"text\":\"\",\"logprobs\":null,\"finish_reason\":\"content_filter\"}"
+            : "{\"index\":0,\"text\":\"\",\"logprobs\":null,\"finish_reason\":\"length\"}",
+        cut, out, cap);
 }
 
 const struct edge_dialect edge_dialect_completions = {

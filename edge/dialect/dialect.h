@@ -45,8 +45,8 @@ struct edge_parts {
     X(chat)                                                                                        \
     X(completions)                                                                                 \
     X(embeddings)                                                                                  \
-    X(messages) X(count_tokens) X(responses) X(input_tokens) X(compact) X(images) X(speech)        \
-        X(moderations)
+    X(messages)                                                                                    \
+    X(count_tokens) X(responses) X(input_tokens) X(compact) X(images) X(speech) X(moderations)
 
 enum {
     EDGE_PRICE_UNITS = 1000000000, /* that a price is for */
@@ -158,7 +158,7 @@ struct edge_dialect {
     /* Meters a whole answer. */
     void (*answer)(const struct edge_call *call, struct edge_meter *meter, const char *body,
                    size_t n);
-    /* Writes the events that end a stream for want of money, and returns their length; 0: they do
+    /* Writes the events that end a stream early (edge_cut), and returns their length; 0: they do
      * not fit. EDGE_CUT_BYTES are enough. NULL: the API has no streams. */
     size_t (*cut)(const struct edge_call *call, const struct edge_cut *cut, char *out, size_t cap);
     /* They tell any error. So they end a stream that broke off, too; without them the client's

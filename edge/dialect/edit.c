@@ -73,7 +73,13 @@ int edge_edits_apply(struct edge_edits *edits, const char *text, size_t n)
     int rc = edits->rc;
     if (rc == 0 && edits->n > 0)
         rc = add_edited(edits, text, n);
+    edge_edits_close(edits);
+    return rc;
+}
+
+void edge_edits_close(struct edge_edits *edits)
+{
     if (edits->list != edits->few)
         free(edits->list);
-    return rc;
+    edits->list = edits->few;
 }

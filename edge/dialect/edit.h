@@ -28,5 +28,7 @@ void edge_edits_put(struct edge_edits *edits, struct edge_span span, const char 
  * case. 0 or -ENOMEM. */
 __attribute__((warn_unused_result)) int edge_edits_apply(struct edge_edits *edits, const char *text,
                                                          size_t n);
+/* Ends the list, unless it has ended. */
+void edge_edits_close(struct edge_edits *edits);
 
 #endif

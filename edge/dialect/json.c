@@ -89,6 +89,29 @@ bool edge_json_begins(yyjson_val *value, const char *const *beginnings)
     return false;
 }
 
+int edge_json_escape(struct base_buf *out, struct proto_str s)
+{
+    static const char letters[] = {
+        ['"'] = '"', ['\\'] = '\\', ['\n'] = 'n', ['\r'] = 'r', ['\t'] = 't'};
+    uint32_t plain = 0;
+    for (uint32_t i = 0; i < s.n; i++) {
+        const unsigned char c = (unsigned char)s.p[i];
+        if (c >= ' ' && c != '"' && c != '\\')
+            continue;
+        const char escape[] = {'\\',
+                               letters[c] ? letters[c] : 'u',
+                               '0',
+                               '0',
+                               c < 16 ? '0' : '1',
+                               "0123456789abcdef"[c % 16]};
+        int rc = base_buf_add(out, s.p + plain, i - plain);
+        if (rc < 0 || (rc = base_buf_add(out, escape, letters[c] ? 2 : sizeof escape)) < 0)
+            return rc;
+        plain = i + 1;
+    }
+    return base_buf_add(out, s.p + plain, s.n - plain);
+}
+
 /* ---- places ---- */
 
 static size_t skip_blanks(const char *text, size_t n, size_t i)
@@ -189,6 +212,14 @@ struct edge_span edge_item_next(const char *text, size_t n, size_t at)
     size_t i = skip_blanks(text, n, at);
     i = skip_blanks(text, n, i + 1); /* past '[' or ',' */
     return (struct edge_span){i, skip_value(text, n, i)};
+}
+
+struct edge_span edge_string_next(const char *text, size_t n, size_t at)
+{
+    const char *quote = memchr(text + at, '"', n - at);
+    CHECK(quote != NULL);
+    at = (size_t)(quote - text);
+    return (struct edge_span){at, skip_string(text, n, at)};
 }
 
 int edge_member_of(yyjson_val *object, const char *key)

@@ -37,6 +37,14 @@ bool edge_json_among(yyjson_val *value, const char *const *texts);
 /* A string that begins with one of these; NULL ends the list. */
 bool edge_json_begins(yyjson_val *value, const char *const *beginnings);
 
+/* Adds UTF-8 as it stands between the quotes of a string. 0, or an error of base_buf_add. */
+__attribute__((warn_unused_result)) int edge_json_escape(struct base_buf *out, struct proto_str s);
+/* A view of what the buffer holds. */
+static inline struct proto_str edge_buf_str(struct base_buf *b)
+{
+    return (struct proto_str){b->base != NULL ? b->base + b->off : "", (uint32_t)base_buf_len(b)};
+}
+
 /* The bytes [at, end) of a text. */
 struct edge_span {
     size_t at, end;
@@ -55,6 +63,8 @@ bool edge_members_find(const char *text, size_t n, size_t object, struct edge_me
 /* The place of an array's next item: the first one, if `at` is the place of the array, else the one
  * behind the item that ends there. There must be one. */
 struct edge_span edge_item_next(const char *text, size_t n, size_t at);
+/* The place of the next string, with its quotes. There must be one, and `at` must not be in one. */
+struct edge_span edge_string_next(const char *text, size_t n, size_t at);
 /* The index of a member in that order; -1: there is none of that name. */
 int edge_member_of(yyjson_val *object, const char *key);
 /* The name of the first member whose name another one had before; an empty view: all names differ.

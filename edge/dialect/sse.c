@@ -73,6 +73,19 @@ void edge_sse_insert(struct edge_sse *s, size_t at, const char *text)
     s->insert_at = s->data_at + at;
 }
 
+int edge_sse_copy(struct edge_sse *s, struct base_buf *out, size_t *data_at)
+{
+    const char *event = base_buf_at(&s->held), *data = base_buf_at(&s->joined);
+    const size_t n = base_buf_len(&s->held);
+    int rc = base_buf_add(out, event, s->data_lines == 1 ? n : s->data_at);
+    *data_at = s->data_at;
+    if (s->data_lines == 1) /* the LF of a last CRLF has not come yet */
+        return rc == 0 && event[n - 1] == '\r' ? base_buf_add(out, "\n", 1) : rc;
+    for (size_t i = 0; rc == 0 && i < base_buf_len(&s->joined); i++)
+        rc = base_buf_add(out, data[i] == '\n' ? " " : data + i, 1);
+    return rc == 0 ? base_buf_add(out, "\n\n", 2) : rc;
+}
+
 /* The event is complete, and not hidden. */
 static int pass_event(const struct edge_sse *s, const char *event, size_t n, struct base_buf *out)
 {

@@ -39,6 +39,10 @@ struct edge_sse {
 /* For the judge: adds text to the event's data, at that place of it. The text must stay until the
  * judge's caller is done. Data of several lines stay as they are. */
 void edge_sse_insert(struct edge_sse *s, size_t at, const char *text);
+/* For the judge: copies the event to `out`, which is empty, with its data at *data_at. Lines of data
+ * are joined by blanks. 0 or -ENOMEM. */
+__attribute__((warn_unused_result)) int edge_sse_copy(struct edge_sse *s, struct base_buf *out,
+                                                      size_t *data_at);
 
 void edge_sse_init(struct edge_sse *s, edge_sse_judge *judge, void *arg);
 void edge_sse_close(struct edge_sse *s);

@@ -9,7 +9,7 @@
 
 #include <stdio.h>
 
-enum { RECEIPT_BYTES = 128, FIELDS_MAX = 24 };
+enum { RECEIPT_BYTES = 128, FIELDS_MAX = 32 };
 
 /* The header fields of an answer, and the texts that they point to. */
 struct head {
@@ -58,6 +58,7 @@ static void add_charge(const struct edge_exchange *x, struct head *h)
     add(h, names->receipt, h->receipt);
     add(h, names->hold, h->hold);
     add(h, names->settlement, h->settlement);
+    add(h, names->guardrail, exchange_guard_field(x));
     add(h, names->downgraded_from, x->downgraded_from);
     if (x->plan.tries > 0)
         h->tries[0] = (char)('0' + x->plan.tries);

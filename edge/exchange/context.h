@@ -30,6 +30,9 @@ struct edge_context {
     struct edge_keys *keys;
     struct edge_refusals *refusals;
     struct edge_rules *rules;
+    struct edge_scanner *scanner;
+    struct edge_keys
+        *cleared; /* not keys: hashes of the texts that moderators have cleared lately */
     struct edge_settlements *settlements;
     struct edge_journal_part *journal; /* NULL: nothing is noted */
     TAILQ_HEAD(edge_exchange_list, edge_exchange) exchanges;

@@ -10,9 +10,10 @@
  *
  *   ADMIT      checks the request: the stages (edge/stage)
  *   PLAN       chooses a target; again if it fails, or if ESTIMATE or RESERVE refuse it
- *   ESTIMATE   finds what the call can cost at most
+ *   ESTIMATE   applies the guardrails, and finds what the call can cost at most
  *   RESERVE    waits for the ledger to hold that amount
  *   REPRICE    waits for newer prices, at most once, or for newer rules of the org
+ *   MODERATE   between RESERVE and FORWARD, if there are guardrails: waits for their moderators
  *   FORWARD    waits for the head of the provider's answer
  *   RELAY      passes the answer on, waits for its end
  *   SETTLE     waits for the ledger to charge the hold
@@ -21,7 +22,7 @@
  *
  * ADMIT, ESTIMATE, RESERVE and REPRICE go to DONE when the call is refused: nothing is held then. A
  * reserve without an answer may have made a hold, so a release is left behind that ends it
- * (exchange_release_unsure). From FORWARD on there is a hold, and only SETTLE and RELEASE lead to
+ * (exchange_release_unsure). From MODERATE on there is a hold, and only SETTLE and RELEASE lead to
  * DONE, whatever the client does meanwhile: SETTLE where the provider may have worked, RELEASE
  * where it has not, or says that it failed. (RESERVE goes to RELEASE if the client has left
  * meanwhile, and FORWARD to SETTLE if the answer never came.)
@@ -42,8 +43,10 @@ static const uint16_t moves[EX_STATES] = {
     [EX_ADMIT] = TO(EX_PLAN) | TO(EX_DONE),
     [EX_PLAN] = TO(EX_ESTIMATE) | TO(EX_DONE),
     [EX_ESTIMATE] = TO(EX_RESERVE) | TO(EX_PLAN) | TO(EX_DONE),
-    [EX_RESERVE] = TO(EX_PLAN) | TO(EX_REPRICE) | TO(EX_FORWARD) | TO(EX_RELEASE) | TO(EX_DONE),
+    [EX_RESERVE] = TO(EX_PLAN) | TO(EX_REPRICE) | TO(EX_MODERATE) | TO(EX_FORWARD) |
+                   TO(EX_RELEASE) | TO(EX_DONE),
     [EX_REPRICE] = TO(EX_ESTIMATE) | TO(EX_DONE),
+    [EX_MODERATE] = TO(EX_FORWARD) | TO(EX_RELEASE),
     [EX_FORWARD] = TO(EX_RELAY) | TO(EX_SETTLE) | TO(EX_RELEASE),
     [EX_RELAY] = TO(EX_SETTLE) | TO(EX_RELEASE),
     [EX_SETTLE] = TO(EX_PLAN) | TO(EX_DONE),
@@ -65,6 +68,13 @@ static void on_news(void *arg, bool ok)
 {
     struct edge_exchange *x = arg;
     run(x, exchange_repriced(x, ok));
+}
+
+static void on_moderator(void *arg, struct fetch_call *call)
+{
+    struct edge_exchange *x = arg;
+    (void)call; /* that of x->question */
+    run(x, exchange_moderated(x, on_moderator));
 }
 
 static void on_progress(void *arg, struct fetch_call *call)
@@ -120,13 +130,15 @@ static void end_call(struct edge_exchange *x, bool charged)
 
 static void move(struct edge_exchange *x, enum exchange_state next)
 {
-    bool holds = next == EX_FORWARD || next == EX_RELAY || next == EX_SETTLE || next == EX_RELEASE;
+    bool holds = next >= EX_MODERATE && next <= EX_RELEASE;
     CHECK((moves[x->state] & TO(next)) != 0);
     CHECK(!holds || x->held);
     CHECK((next != EX_DONE && next != EX_PLAN) ||
           !x->held); /* a settlement has taken the hold over */
     if (next != EX_RELAY)
         end_call(x, next == EX_SETTLE);
+    if (x->state == EX_MODERATE)
+        exchange_forget_question(x);
     x->state = next;
     x->until_ms = 0;
 }
@@ -140,11 +152,13 @@ static enum exchange_state enter(struct edge_exchange *x)
     case EX_PLAN:
         return exchange_plan(x);
     case EX_ESTIMATE:
-        return exchange_estimate(x);
+        return exchange_guard(x) ? exchange_estimate(x) : EX_DONE;
     case EX_RESERVE:
         return exchange_reserve(x, on_reserved);
     case EX_REPRICE:
         return exchange_reprice(x, on_news);
+    case EX_MODERATE:
+        return exchange_moderate(x, on_moderator);
     case EX_FORWARD:
         return exchange_forward(x, on_progress);
     case EX_RELAY:
@@ -175,6 +189,7 @@ static void log_request(const struct edge_exchange *x)
              BASE_S("key", x->request.public_part), BASE_S("org", org), BASE_S("hold", hold),
              BASE_I("charged_nanos", x->charged_nanos), BASE_I("index", x->index),
              BASE_I("client_gone", x->client_gone), BASE_S("error", x->error.code),
+             BASE_S("guardrail", exchange_guard_field(x)),
              BASE_I("ms", uv_now(x->ctx->loop) - x->started_ms), NULL);
 }
 
@@ -186,6 +201,7 @@ static void free_exchange(struct edge_exchange *x)
     metrics_histogram_add(&x->ctx->metrics->request, (uv_now(x->ctx->loop) - x->started_ms) * 1000);
     edge_prices_unwait(x->ctx->prices, &x->waiter);
     edge_rules_unwait(&x->rules_waiter);
+    exchange_guard_close(x);
     free(x->options);
     free(x->plan.failure);
     TAILQ_REMOVE(&x->ctx->exchanges, x, entry);
@@ -275,10 +291,10 @@ void edge_exchange_cut_all(struct edge_context *ctx)
     for (x = TAILQ_FIRST(&ctx->exchanges); x != NULL; x = next) {
         next = TAILQ_NEXT(x, entry);
         x->plan.ended = true;
-        if (x->state == EX_FORWARD || x->state == EX_RELAY) {
+        if (x->state == EX_FORWARD || x->state == EX_RELAY || x->state == EX_MODERATE) {
             edge_error_set(&x->error, 503, "server_error", "shutting_down",
                            "The gateway is shutting down.");
-            run(x, exchange_stop(x));
+            run(x, x->state == EX_MODERATE ? EX_RELEASE : exchange_stop(x));
         } else if (x->state == EX_REPRICE) {
             edge_error_of_ledger(&x->error, LEDGER_UNAVAILABLE);
             run(x, EX_DONE);

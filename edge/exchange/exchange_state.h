@@ -13,6 +13,7 @@
 #include "edge/exchange/cover.h"
 #include "edge/exchange/exchange.h"
 #include "edge/exchange/output.h"
+#include "edge/guard/stream.h"
 #include "edge/stage/stage.h"
 #include "edge/translate/translate.h"
 
@@ -26,6 +27,7 @@ enum exchange_state {
     EX_ESTIMATE,
     EX_RESERVE,
     EX_REPRICE,
+    EX_MODERATE,
     EX_FORWARD,
     EX_RELAY,
     EX_SETTLE,
@@ -45,7 +47,7 @@ enum exchange_finish {
     FINISH_ERROR,  /* with x->error */
     FINISH_ANSWER, /* with the provider's status and the buffered body */
     FINISH_STREAM, /* the stream gets its closing comment and a proper end */
-    FINISH_CUT,    /* the same, and before that the events that end it for want of money */
+    FINISH_CUT,    /* the same, and before that the events that end it early */
     FINISH_BROKEN, /* the stream gets its closing comment, then the connection is cut */
 };
 
@@ -73,6 +75,15 @@ struct exchange_plan {
 struct exchange_extend;
 struct exchange_option;
 
+struct exchange_guard {
+    struct edge_guard is;
+    struct proto_str original;        /* the client's body */
+    struct base_buf body;             /* what the guard has made of it; empty: the same */
+    unsigned moderated;               /* guardrails whose moderators were asked */
+    struct edge_guard_stream *stream; /* NULL: no event has come */
+    char summary[EDGE_GUARD_SUMMARY];
+};
+
 struct edge_exchange {
     TAILQ_ENTRY(edge_exchange) entry;
     struct edge_context *ctx;
@@ -85,6 +96,8 @@ struct edge_exchange {
     uint64_t until_ms; /* edge_exchange_sweep ends the state's wait then; 0: it does not */
     struct edge_error error;
     struct exchange_plan plan;
+    struct exchange_guard *guard;       /* NULL: the key has no guardrail and no prompt */
+    struct exchange_question *question; /* to a moderator; NULL: none */
     /* the hold */
     struct base_buf forwarded; /* the edited body; empty: the client's own bytes are forwarded */
     int64_t max_output;
@@ -108,8 +121,8 @@ struct edge_exchange {
     unsigned n_options;
     char downgraded_from[PROTO_NAME_MAX + 1]; /* the model that the client named; "": it runs */
     uint32_t rules_version;                   /* by which they were found */
-    struct proto_uuid stale_org;              /* whose rules have another version; none: nobody's */
-    uint64_t stale_until_ms;                  /* the reserve is tried again until then */
+    struct proto_versions stale; /* that the ledger has instead; no org: ours are good */
+    uint64_t stale_until_ms;     /* the reserve is tried again until then */
     struct edge_rules_waiter rules_waiter;
     struct {
         uint32_t n;
@@ -196,6 +209,24 @@ void exchange_recall_failure(struct edge_exchange *x); /* it got none: the failu
 bool exchange_find_price(struct edge_exchange *x, const struct edge_price **price);
 /* Adds what the advice of a dearer model has cost. */
 void exchange_add_advice(const struct edge_exchange *x, unsigned class, struct proto_units *units);
+
+/* guard.c */
+/* Checks the request, unless that was done by the same rules. False: x->error is set. If the guard
+ * refuses the call it returns true: the ledger has to confirm the rules first. */
+bool exchange_guard(struct edge_exchange *x);
+bool exchange_guard_refuses(const struct edge_exchange *x);
+void exchange_guard_try(struct edge_exchange *x); /* an answer begins */
+/* Makes of x->out what the client may have now. last: the stream has no more text. */
+void exchange_guard_events(struct edge_exchange *x, bool last);
+bool exchange_guard_answer(struct edge_exchange *x); /* x->answer. False: refused */
+/* What was found so far, for a header field. NULL: nothing. */
+const char *exchange_guard_field(const struct edge_exchange *x);
+void exchange_guard_close(struct edge_exchange *x);
+
+/* moderate.c */
+enum exchange_state exchange_moderate(struct edge_exchange *x, fetch_progress *on_reply);
+enum exchange_state exchange_moderated(struct edge_exchange *x, fetch_progress *on_reply);
+void exchange_forget_question(struct edge_exchange *x);
 
 /* estimate.c */
 /* What a call to x->request.call.model costs at most on x->request.route, and the body that keeps to

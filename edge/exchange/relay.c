@@ -36,9 +36,10 @@ static bool keep_waiting(struct edge_exchange *x)
 }
 
 /* Passes x->out on to the client. Returns how many bytes are queued for it. */
-static size_t pass_out(struct edge_exchange *x)
+static size_t pass_out(struct edge_exchange *x, bool last)
 {
     size_t queued = 0;
+    exchange_guard_events(x, last);
     if (x->head_due_ms != 0 && !keep_waiting(x))
         exchange_open_stream(x);
     if (x->request.http != NULL && base_buf_len(&x->out) > 0)
@@ -62,6 +63,12 @@ static enum exchange_state settle(struct edge_exchange *x, bool whole, enum exch
     /* Output that was generated and is not shown is estimated as if the answer had broken off. */
     x->whole = whole && !x->meter.opens && !(shows_nothing(x) && x->meter.generated);
     x->finish = finish;
+    if (exchange_guard_refuses(x)) { /* what was generated is charged all the same */
+        x->error = x->guard->is.error;
+        x->finish = !x->began                              ? FINISH_ERROR
+                    : x->request.call.dialect->cut != NULL ? FINISH_CUT
+                                                           : FINISH_BROKEN;
+    }
     return shows_nothing(x) && !x->meter.generated ? EX_RELEASE : EX_SETTLE;
 }
 
@@ -140,8 +147,8 @@ static enum exchange_state end_stream(struct edge_exchange *x)
             rc = base_buf_add(&x->out, "\n\n", 2); /* our closing comment must not join it */
         if (rc < 0 || withhold(x, &x->out))
             complete = false;
-        else if (cut)
-            pass_out(x);
+        else
+            pass_out(x, true);
         base_buf_clear(&x->out);
     } else {
         fail(x, "provider_stream_broken", "The provider's stream broke off.");
@@ -192,7 +199,7 @@ static enum exchange_state end_answer(struct edge_exchange *x)
     const bool readable = complete && exchange_translate_answer(x);
     if (complete && !readable)
         fail(x, "provider_answer_broken", "The provider's answer cannot be translated.");
-    bool shown = readable && !withhold(x, &x->answer);
+    bool shown = readable && !withhold(x, &x->answer) && exchange_guard_answer(x);
     return settle(x, complete, shown ? FINISH_ANSWER : FINISH_ERROR);
 }
 
@@ -209,11 +216,11 @@ static enum exchange_state pass_events(struct edge_exchange *x)
         x->finish = FINISH_BROKEN;
         return next;
     }
-    if (pass_out(x) >= HTTP_HIGH_WATER) {
+    if (pass_out(x, x->meter.done) >= HTTP_HIGH_WATER) {
         fetch_pause(x->fetch, true); /* until edge_exchange_writable */
         x->output.behind = true;
     }
-    return EX_RELAY;
+    return exchange_guard_refuses(x) ? exchange_stop(x) : EX_RELAY;
 }
 
 static enum exchange_state keep_answer(struct edge_exchange *x)
@@ -269,13 +276,14 @@ static void begin_stream(struct edge_exchange *x)
     snprintf(trailer, sizeof trailer, "%s, %s", names->cost, names->receipt);
     proto_uuid_print(&x->hold, hold);
     struct exchange_limit_fields limits;
-    struct http_header headers[FIELDS_MAX + 8 + EXCHANGE_LIMIT_FIELDS] = {
+    struct http_header headers[FIELDS_MAX + 9 + EXCHANGE_LIMIT_FIELDS] = {
         {"content-type", exchange_field(x, "content-type")}, {"cache-control", "no-cache"}};
     size_t n = 2;
     const char *const *name = x->request.call.dialect->stream_fields;
     for (; *name != NULL && n < 2 + FIELDS_MAX; name++)
         headers[n++] = (struct http_header){*name, exchange_field(x, *name)};
     headers[n++] = (struct http_header){names->hold, hold};
+    headers[n++] = (struct http_header){names->guardrail, exchange_guard_field(x)};
     const char tries[] = {(char)('0' + x->plan.tries), '\0'};
     headers[n++] = (struct http_header){names->model, x->plan.ran};
     headers[n++] = (struct http_header){names->tries, tries};
@@ -325,6 +333,7 @@ enum exchange_state exchange_relay(struct edge_exchange *x)
     } else if (type != NULL && strncasecmp(type, "text/event-stream", 17) == 0) {
         x->mode = RELAY_STREAM;
         edge_sse_init(&x->sse, on_event, x);
+        exchange_guard_try(x);
         x->head_due_ms = uv_now(x->ctx->loop) + WAIT_MS;
         if (!exchange_may_retry(x))
             exchange_open_stream(x);

@@ -28,7 +28,7 @@ enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_re
     c.body.reserve = (struct proto_reserve){
         .token = x->token,
         .price_version = x->price_version,
-        .rules_version = x->rules_version,
+        .rules_version = exchange_guard_refuses(x) ? PROTO_RULES_ASK : x->rules_version,
         .ttl_us = ttl_ms * 1000,
         .flags = x->flags,
         .tokens = exchange_likely_tokens(x),
@@ -113,7 +113,7 @@ static bool note_stale_rules(struct edge_exchange *x, const struct proto_result 
         x->stale_until_ms = now_ms + STALE_MS;
     if (now_ms >= x->stale_until_ms)
         return false;
-    x->stale_org = r->body.versions.org;
+    x->stale = r->body.versions;
     return true;
 }
 
@@ -133,6 +133,10 @@ static enum exchange_state refused(struct edge_exchange *x, const struct ledger_
         return EX_DONE;
     if (note_stale_rules(x, a->result))
         return EX_REPRICE;
+    if (code == PROTO_STALE_CONFIG && exchange_guard_refuses(x)) {
+        x->error = x->guard->is.error;
+        return EX_DONE;
+    }
     if (is_about_target(code) && exchange_has_other_target(x))
         return EX_PLAN;
     /* Our copy of the prices may be out of date. */
@@ -174,7 +178,7 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
         edge_prices_refresh(x->ctx->prices);
     if (x->client_gone)
         exchange_blame_client(x);
-    return x->client_gone || !ready ? EX_RELEASE : EX_FORWARD;
+    return x->client_gone || !ready ? EX_RELEASE : x->guard != NULL ? EX_MODERATE : EX_FORWARD;
 }
 
 /* ---- newer prices or rules ---- */
@@ -182,7 +186,7 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
 /* x->error holds the refusal, which the client gets if there are none. */
 enum exchange_state exchange_reprice(struct edge_exchange *x, void (*on_news)(void *arg, bool ok))
 {
-    if (proto_uuid_none(&x->stale_org)) {
+    if (proto_uuid_none(&x->stale.org)) {
         x->waiter.call = on_news;
         x->waiter.arg = x;
         edge_prices_wait(x->ctx->prices, &x->waiter);
@@ -190,16 +194,15 @@ enum exchange_state exchange_reprice(struct edge_exchange *x, void (*on_news)(vo
     }
     x->rules_waiter.call = on_news;
     x->rules_waiter.arg = x;
-    return edge_rules_wait(x->ctx->rules, &x->request.cred, &x->stale_org, x->rules_version,
-                           &x->rules_waiter)
+    return edge_rules_wait(x->ctx->rules, &x->request.cred, &x->stale, &x->rules_waiter)
                ? EX_REPRICE
                : exchange_repriced(x, true);
 }
 
 enum exchange_state exchange_repriced(struct edge_exchange *x, bool ok)
 {
-    const bool rules = !proto_uuid_none(&x->stale_org);
-    x->stale_org = (struct proto_uuid){{0}};
+    const bool rules = !proto_uuid_none(&x->stale.org);
+    x->stale.org = (struct proto_uuid){{0}};
     if (!ok || (!rules && edge_prices_version(x->ctx->prices) == x->price_version))
         return EX_DONE;
     memset(&x->error, 0, sizeof x->error);

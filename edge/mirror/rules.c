@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Two tables of four places a set: from a key to its org, and from an org to its rules. Hashes and
+ * Two tables of four places a set: from a key to its owner, and from an owner to the rules. Hashes and
  * UUIDs are random enough to choose the set.
  */
 #include "edge/mirror/rules.h"
@@ -9,38 +9,50 @@
 
 enum { WAYS = 4 };
 
-struct key {
-    uint64_t used;               /* 0: free */
-    struct proto_uuid cred, org; /* cred: the first half of the hash */
+/* Whose rules they are. */
+struct owner {
+    struct proto_uuid org;
+    uint32_t binding;
 };
 
-struct org {
+struct key {
+    uint64_t used;          /* 0: free */
+    struct proto_uuid cred; /* the first half of the hash */
+    struct owner owner;
+    uint32_t version; /* under which it has that owner */
+};
+
+struct copy {
     uint64_t used;
-    struct proto_uuid id;
+    struct owner owner;
     struct edge_rule_set rules;
 };
 
 struct edge_rules {
     struct ledger_client *link;
+    const struct edge_guard_config *config;
     uint64_t turn; /* counts uses */
     TAILQ_HEAD(, edge_rules_read) reads;
     struct key keys[EDGE_RULES_KEYS / WAYS][WAYS];
-    struct org orgs[EDGE_RULES_ORGS / WAYS][WAYS];
+    struct copy copies[EDGE_RULES_SETS / WAYS][WAYS];
 };
 
 /* One question to the ledger, and who waits for its answer. */
 struct edge_rules_read {
     TAILQ_ENTRY(edge_rules_read) entry;
     struct edge_rules *rules;
-    struct proto_uuid org;
+    struct proto_uuid cred; /* of the key that asks */
+    struct owner owner;
     TAILQ_HEAD(, edge_rules_waiter) waiters;
 };
 
-struct edge_rules *edge_rules_new(struct ledger_client *link)
+struct edge_rules *edge_rules_new(struct ledger_client *link,
+                                  const struct edge_guard_config *config)
 {
     struct edge_rules *r = calloc(1, sizeof *r);
     if (r != NULL) {
         r->link = link;
+        r->config = config;
         TAILQ_INIT(&r->reads);
     }
     return r;
@@ -48,6 +60,8 @@ struct edge_rules *edge_rules_new(struct ledger_client *link)
 
 void edge_rules_free(struct edge_rules *r)
 {
+    for (unsigned i = 0; r != NULL && i < EDGE_RULES_SETS; i++)
+        edge_policy_release(r->copies[i / WAYS][i % WAYS].rules.policy);
     free(r);
 }
 
@@ -67,6 +81,11 @@ static struct proto_uuid half_of(const struct proto_hash *cred)
     return half;
 }
 
+static bool is_same(const struct owner *a, const struct owner *b)
+{
+    return proto_uuid_eq(&a->org, &b->org) && a->binding == b->binding;
+}
+
 /* Both return the place of the id, or the one that it can take: that has another id, or none. */
 static struct key *key_place(struct edge_rules *r, const struct proto_uuid *cred)
 {
@@ -80,11 +99,12 @@ static struct key *key_place(struct edge_rules *r, const struct proto_uuid *cred
     return oldest;
 }
 
-static struct org *org_place(struct edge_rules *r, const struct proto_uuid *id)
+static struct copy *copy_place(struct edge_rules *r, const struct owner *owner)
 {
-    struct org *set = r->orgs[number_of(id) % (EDGE_RULES_ORGS / WAYS)], *oldest = set;
-    for (struct org *o = set; o < set + WAYS; o++) {
-        if (o->used != 0 && proto_uuid_eq(&o->id, id))
+    const uint32_t number = number_of(&owner->org) + owner->binding;
+    struct copy *set = r->copies[number % (EDGE_RULES_SETS / WAYS)], *oldest = set;
+    for (struct copy *o = set; o < set + WAYS; o++) {
+        if (o->used != 0 && is_same(&o->owner, owner))
             return o;
         if (o->used < oldest->used)
             oldest = o;
@@ -99,8 +119,8 @@ const struct edge_rule_set *edge_rules_of(struct edge_rules *r, const struct pro
     struct key *k = key_place(r, &half);
     if (k->used == 0 || !proto_uuid_eq(&k->cred, &half))
         return &none;
-    struct org *o = org_place(r, &k->org);
-    if (o->used == 0 || !proto_uuid_eq(&o->id, &k->org))
+    struct copy *o = copy_place(r, &k->owner);
+    if (o->used == 0 || !is_same(&o->owner, &k->owner) || o->rules.version != k->version)
         return &none;
     k->used = o->used = ++r->turn;
     return &o->rules;
@@ -108,8 +128,10 @@ const struct edge_rule_set *edge_rules_of(struct edge_rules *r, const struct pro
 
 /* ---- reading ---- */
 
-static void take(struct edge_rules *r, const struct proto_uuid *org, struct proto_answer *answer)
+static void take(const struct edge_rules_read *read, struct proto_answer *answer)
 {
+    struct edge_rules *r = read->rules;
+    struct edge_policy *policy = NULL;
     struct proto_str bytes;
     struct proto_rules_row row;
     if (answer->code != PROTO_OK || !proto_answer_row(answer, &bytes))
@@ -117,8 +139,13 @@ static void take(struct edge_rules *r, const struct proto_uuid *org, struct prot
     struct proto_reader reader = proto_reader_over(bytes.p, bytes.n);
     if (!proto_rules_row_get(&reader, &row))
         return;
-    struct org *o = org_place(r, org);
-    *o = (struct org){.used = ++r->turn, .id = *org, .rules.version = row.version};
+    if (row.binding != 0 && (policy = edge_policy_new(&row, r->config)) == NULL)
+        return;
+    const struct owner owner = {read->owner.org, row.binding};
+    struct copy *o = copy_place(r, &owner);
+    edge_policy_release(o->rules.policy);
+    *o = (struct copy){++r->turn, owner, {.version = row.version, .policy = policy}};
+    *key_place(r, &read->cred) = (struct key){r->turn, read->cred, owner, row.version};
     for (uint32_t i = 0; i < row.downgrades.n && i < EDGE_RULES_MODELS; i++) {
         const struct proto_str model = row.downgrades.e[i].model;
         memcpy(o->rules.model[o->rules.n++], model.p, model.n);
@@ -131,7 +158,7 @@ static void on_answer(void *arg, const struct ledger_answer *a)
     struct edge_rules_waiter *w;
     const bool ok = a->outcome == LEDGER_ANSWERED && a->answer != NULL;
     if (ok)
-        take(read->rules, &read->org, a->answer);
+        take(read, a->answer);
     TAILQ_REMOVE(&read->rules->reads, read, entry);
     while ((w = TAILQ_FIRST(&read->waiters)) != NULL) {
         edge_rules_unwait(w);
@@ -141,20 +168,21 @@ static void on_answer(void *arg, const struct ledger_answer *a)
 }
 
 static struct edge_rules_read *ask(struct edge_rules *r, const struct proto_hash *cred,
-                                   const struct proto_uuid *org)
+                                   const struct owner *owner)
 {
     struct edge_rules_read *read;
     TAILQ_FOREACH(read, &r->reads, entry)
-    if (proto_uuid_eq(&read->org, org))
+    if (is_same(&read->owner, owner))
         return read;
     read = calloc(1, sizeof *read);
     if (read == NULL)
         return NULL;
     read->rules = r;
-    read->org = *org;
+    read->cred = half_of(cred);
+    read->owner = *owner;
     TAILQ_INIT(&read->waiters);
     const struct proto_query query = {
-        .head = {.kind = PROTO_QUERY_rules, .org = *org, .cred = *cred}};
+        .head = {.kind = PROTO_QUERY_rules, .org = owner->org, .cred = *cred}};
     if (ledger_client_query(r->link, &query, false, EDGE_RULES_QUERY_MS, on_answer, read) < 0) {
         free(read);
         return NULL;
@@ -164,13 +192,14 @@ static struct edge_rules_read *ask(struct edge_rules *r, const struct proto_hash
 }
 
 bool edge_rules_wait(struct edge_rules *r, const struct proto_hash *cred,
-                     const struct proto_uuid *org, uint32_t version, struct edge_rules_waiter *w)
+                     const struct proto_versions *now, struct edge_rules_waiter *w)
 {
     const struct proto_uuid half = half_of(cred);
-    *key_place(r, &half) = (struct key){.used = ++r->turn, .cred = half, .org = *org};
-    if (edge_rules_of(r, cred)->version != version)
+    const struct owner owner = {now->org, now->binding};
+    *key_place(r, &half) = (struct key){++r->turn, half, owner, now->rules};
+    if (edge_rules_of(r, cred)->version == now->rules)
         return false;
-    w->read = ask(r, cred, org);
+    w->read = ask(r, cred, &owner);
     if (w->read != NULL)
         TAILQ_INSERT_TAIL(&w->read->waiters, w, entry);
     return w->read != NULL;

@@ -1,22 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A worker's copy of what edges decide by for an org: the cheaper models that its budgets name
- * (F16). Most orgs have no such budgets: nothing is known of them, and their version is 0.
+ * A worker's copy of what edges decide by for a key: the cheaper models that its org's budgets name
+ * (F16), its guardrails and its prompts (F25). Of an org that has none of these nothing is known, and
+ * its version is 0.
  *
- * A reserve names the version of the copy. The ledger refuses an outdated one, and the worker reads
- * the rules again: once for all calls of the org that wait. On the worker's loop thread.
+ * A reserve names the version of the copy. The ledger refuses an outdated one, and tells the key's
+ * binding. Keys with the same binding share one set of rules, which the worker reads once for all calls
+ * that wait. A key's binding is known for one version only. On the worker's loop thread.
  *
- * Bounds: EDGE_RULES_ORGS, EDGE_RULES_KEYS. What was used longest ago makes room, and is read again
+ * Bounds: EDGE_RULES_SETS, EDGE_RULES_KEYS. What was used longest ago makes room, and is read again
  * when it is needed.
  */
 #ifndef HOLDFAST_EDGE_MIRROR_RULES_H
 #define HOLDFAST_EDGE_MIRROR_RULES_H
 
+#include "edge/guard/policy.h"
 #include "proto/client/client.h"
 
 #include <sys/queue.h>
 
 enum {
-    EDGE_RULES_ORGS = 1024,
+    EDGE_RULES_SETS = 1024,
     EDGE_RULES_KEYS = 16384,
     EDGE_RULES_MODELS = PROTO_MAX_candidate - 1,
     EDGE_RULES_QUERY_MS = 2000,
@@ -24,6 +27,7 @@ enum {
 
 struct edge_rule_set {
     uint32_t version;
+    struct edge_policy *policy; /* NULL: there is no guardrail and no prompt */
     uint32_t n;
     char model[EDGE_RULES_MODELS][PROTO_NAME_MAX + 1];
 };
@@ -38,16 +42,18 @@ struct edge_rules_waiter {
 
 struct edge_rules;
 
-struct edge_rules *edge_rules_new(struct ledger_client *link); /* NULL: no memory */
+/* NULL: no memory. */
+struct edge_rules *edge_rules_new(struct ledger_client *link,
+                                  const struct edge_guard_config *config);
 /* Only after ledger_client_free and after all waiters have left. */
 void edge_rules_free(struct edge_rules *r);
 
-/* Of the org of this key. Never NULL; valid until the current callback of the loop returns. */
+/* Of this key. Never NULL; valid until the current callback of the loop returns. */
 const struct edge_rule_set *edge_rules_of(struct edge_rules *r, const struct proto_hash *cred);
-/* The ledger has refused `version` for this key, which belongs to that org. Waits for the org's
- * rules. False: the copy has another version by now, or there is no memory to wait. */
+/* The ledger has told these versions for this key. Waits for such rules. False: the copy has them by
+ * now, or there is no memory to wait. */
 bool edge_rules_wait(struct edge_rules *r, const struct proto_hash *cred,
-                     const struct proto_uuid *org, uint32_t version, struct edge_rules_waiter *w);
+                     const struct proto_versions *now, struct edge_rules_waiter *w);
 void edge_rules_unwait(struct edge_rules_waiter *w);
 
 #endif

@@ -8,7 +8,7 @@ add_test(NAME cli.programs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/programs.sh
                                    $<TARGET_FILE:holdfast-hold>)
 set_tests_properties(cli.programs PROPERTIES TIMEOUT 60)
 
-add_executable(holdfast-solo solo.c ${CMAKE_SOURCE_DIR}/edge/main.c)
+add_executable(holdfast-solo solo.c ${CMAKE_SOURCE_DIR}/edge/cmd_scan.c ${CMAKE_SOURCE_DIR}/edge/main.c)
 target_compile_definitions(holdfast-solo PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")
 target_link_options(holdfast-solo PRIVATE -Wl,--wrap=main)
 target_link_libraries(holdfast-solo PRIVATE holdfast_args holdfast_core holdfast_edge holdfast_ports)

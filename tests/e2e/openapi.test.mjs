@@ -184,6 +184,12 @@ test('F17_errors_of_requests_are_as_documented', async () => {
     const gone = await tenant.key('gone');
     await tenant.ctl('key', 'revoke', '--key', String(gone.key));
     await refused(401, 'key_revoked', chat('flat'), { apiKey: gone.api_key });
+    const guarded = await tenant.key('guarded');
+    await tenant.ctl('guardrail', 'put', '--name', 'g', '--pii', 'block');
+    await tenant.ctl('guardrail', 'bind', '--name', 'g', '--scope', 'key', '--subject', 'guarded');
+    await refused(400, 'guardrail_blocked', chat('flat', { user: 'a@b.org' }), { apiKey: guarded.api_key });
+    await tenant.ctl('guardrail', 'put', '--name', 'g', '--patterns', 'block');
+    await refused(503, 'guardrail_unavailable', chat('flat'), { apiKey: guarded.api_key });
     const narrow = await tenant.key('narrow', '--models', 'other');
     await refused(403, 'model_not_allowed', chat('flat'), { apiKey: narrow.api_key });
     await expect(404, 'model_not_found', '/v1/models/{id}', 'get', call('GET', '/v1/models/nothing'));

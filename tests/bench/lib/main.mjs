@@ -8,6 +8,7 @@ import { options } from './options.mjs';
 import { heading, markdown, of, plain } from './table.mjs';
 import cycles from '../scenarios/cycles.mjs';
 import failover from '../scenarios/failover.mjs';
+import guardrails from '../scenarios/guardrails.mjs';
 import http from '../scenarios/http.mjs';
 import keys from '../scenarios/keys.mjs';
 import limits from '../scenarios/limits.mjs';
@@ -17,7 +18,7 @@ import slow from '../scenarios/slow.mjs';
 import soak from '../scenarios/soak.mjs';
 import streams from '../scenarios/streams.mjs';
 
-const scenarios = [cycles, limits, lone, offered, slow, keys, http, streams, failover, soak];
+const scenarios = [cycles, limits, lone, offered, slow, keys, http, guardrails, streams, failover, soak];
 const given = options(scenarios.map((one) => one.name));
 const folder = join(root, 'build/bench', given.quick ? 'quick' : ''); // quick figures never replace real ones
 const say = (text) => console.error(`[${String(Math.round(performance.now() / 1000)).padStart(4)} s] ${text}`);

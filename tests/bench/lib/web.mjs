@@ -18,14 +18,18 @@ export class Web {
         await importPrices(web.cluster, {
             [MODEL]: priced({ input_cost_per_token: '0.00000015', output_cost_per_token: '0.0000006' }),
         });
-        const tenant = await Tenant.create(web.cluster, 'bench', { deposit: '1000000' });
+        web.key = (await web.org('bench')).key;
+        return web;
+    }
+
+    async org(name) {
+        const tenant = await Tenant.create(this.cluster, name, { deposit: '1000000' });
         const { team } = await tenant.ctl('team', 'create', '--name', 'bench');
         const key = await tenant.key('bench', '--team', String(team));
         for (const [scope, subject] of [['org', null], ['team', team], ['key', key.key]]) {
             await tenant.budget(scope, subject, '1000000', '--window', 'monthly');
         }
-        web.key = key.api_key;
-        return web;
+        return { tenant, key: key.api_key };
     }
 
     get mockUrl() {
@@ -49,9 +53,9 @@ export class Web {
     }
 
     /** How to call holdfast-bench: {command, args, env}. */
-    load(mode, url, more) {
+    load(mode, url, more, key = this.key) {
         const ca = url.startsWith('https:') ? ['--ca', join(this.cluster.dir, 'certs/web-ca.crt')] : [];
         return { command: program('holdfast-bench'), args: [mode, '--url', url, '--model', MODEL, '--json', ...ca, ...more],
-            env: { HOLDFAST_API_KEY: this.key } };
+            env: { HOLDFAST_API_KEY: key } };
     }
 }

@@ -9,15 +9,15 @@ import { figure, median } from '../lib/table.mjs';
 import { Web } from '../lib/web.mjs';
 
 const DIRECT = 'the mock, directly';
-const EDGE = 'Holdfast edge';
+export const EDGE = 'Holdfast edge';
 const rowName = (target, connections) => `${target}, ${connections} connection${connections > 1 ? 's' : ''}`;
 
-async function measure(ctx, web, target, connections) {
+export async function measure(ctx, web, target, connections) {
     const own = target.program.pid;
     const meanwhile = watch({ ...web.pids(), ...(target.name === EDGE || target.name === DIRECT ? {} : { peer: own }) });
     const { command, args, env } = web.load('http', target.url, ['--clients', String(connections),
         '--seconds', String(ctx.seconds), '--warmup', String(ctx.warmup),
-        ...(target.headers ?? []).flatMap((one) => ['--header', one])]);
+        ...(target.headers ?? []).flatMap((one) => ['--header', one]), ...target.more ?? []], target.key);
     const { json } = await run(command, args, { env, deadlineMs: (ctx.seconds + ctx.warmup + 60) * 1000 });
     const { cpu, others } = meanwhile.end(json.cpu_seconds);
     const us = (seconds) => seconds * 1e6 / json.begun;

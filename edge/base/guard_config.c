@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/base/guard_config.h"
+
+#include <errno.h>
+#include <stdio.h>
+
+static void read_text(struct base_conf *conf, const char *section, const char *key, char *out)
+{
+    const char *text = base_conf_get(conf, section, key);
+    snprintf(out, EDGE_MODERATOR_TEXT, "%s", text != NULL ? text : ""); /* lines are shorter */
+}
+
+static int read_moderator(struct edge_guard_config *c, struct base_conf *conf, const char *section,
+                          const char *name, char *error)
+{
+    if (c->n_moderators == EDGE_MODERATORS_MAX)
+        return base_conf_fail(conf, section, "", error, "more than %d moderators",
+                              EDGE_MODERATORS_MAX);
+    struct edge_moderator *m = &c->moderators[c->n_moderators++];
+    const char *kind = base_conf_get(conf, section, "kind");
+    m->chat = kind != NULL && strcmp(kind, "chat") == 0;
+    if (kind != NULL && !m->chat && strcmp(kind, "moderations") != 0)
+        return base_conf_fail(conf, section, "kind", error, "expected moderations or chat");
+    read_text(conf, section, "model", m->model);
+    if (m->chat)
+        read_text(conf, section, "instructions", m->instructions);
+    int rc = edge_provider_read(&m->provider, conf, section, name, error);
+    int64_t *timeout_ms = &m->provider.server.request_timeout_ms;
+    *timeout_ms = 2000;
+    /* Three moderators in a row must fit the margin by which a hold outlives its call. */
+    return rc < 0 ? rc : base_conf_int(conf, section, "timeout_ms", 1, 8000, timeout_ms, error);
+}
+
+static int read_patterns(struct edge_guard_config *c, struct base_conf *conf, char *error)
+{
+    struct edge_scan_pattern patterns[EDGE_PATTERNS_MAX];
+    char why[EDGE_SCAN_ERROR_MAX];
+    const char *section;
+    size_t n = 0;
+    for (unsigned i = 0; (section = base_conf_section(conf, i)) != NULL; i++) {
+        const char *name = base_conf_name(section, "pattern");
+        if (name == NULL)
+            continue;
+        if (n == EDGE_PATTERNS_MAX)
+            return base_conf_fail(conf, section, "", error, "more than %d patterns",
+                                  EDGE_PATTERNS_MAX);
+        patterns[n].name = name;
+        if (base_conf_need(conf, section, "expression", &patterns[n++].expression, error) < 0)
+            return -EINVAL;
+    }
+    if (n == 0 || (c->patterns = edge_scan_patterns_new(patterns, n, why)) != NULL)
+        return 0;
+    snprintf(error, BASE_CONF_ERROR, "%s: %s", base_conf_path(conf), why);
+    return -EINVAL;
+}
+
+int edge_guard_config_read(struct edge_guard_config *c, struct base_conf *conf,
+                           char error[BASE_CONF_ERROR])
+{
+    const char *section, *name;
+    int rc = read_patterns(c, conf, error);
+    for (unsigned i = 0; rc == 0 && (section = base_conf_section(conf, i)) != NULL; i++)
+        if ((name = base_conf_name(section, "moderator")) != NULL)
+            rc = read_moderator(c, conf, section, name, error);
+    return rc;
+}
+
+void edge_guard_config_close(struct edge_guard_config *c)
+{
+    for (unsigned i = 0; i < c->n_moderators; i++)
+        edge_provider_close(&c->moderators[i].provider);
+    edge_scan_list_free(c->patterns);
+}
+
+const struct edge_moderator *edge_moderator_find(const struct edge_guard_config *c,
+                                                 struct proto_str name)
+{
+    for (unsigned i = 0; i < c->n_moderators; i++)
+        if (name.n == 0 || proto_str_eq(name, proto_str_of(c->moderators[i].provider.name)))
+            return &c->moderators[i];
+    return NULL;
+}

@@ -1,0 +1,197 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/guard/document.h"
+
+#include "edge/guard/marks.h"
+#include "edge/guard/prompt.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+struct job {
+    struct edge_guard *g;
+    const struct edge_texts *texts;
+    struct edge_marks marks;
+    struct base_buf joined;  /* the parts of one message */
+    struct base_buf written; /* the texts that have changed */
+    size_t *at;              /* for each text: 1 + its place in `written`, or 0. NULL: all 0 */
+};
+
+static void write_part(struct job *j, const struct edge_text *whole, const struct edge_text *part,
+                       size_t at)
+{
+    const size_t before = base_buf_len(&j->written);
+    if (!edge_marks_write(&j->marks, j->g, whole, (struct edge_span){at, at + part->text.n},
+                          &j->written))
+        return;
+    if (j->at == NULL)
+        j->at = calloc(j->texts->n, sizeof *j->at);
+    if (j->at == NULL)
+        edge_guard_check(j->g, -ENOMEM);
+    else
+        j->at[part - j->texts->e] = 1 + before;
+}
+
+/* A provider may join the parts of a message with or without a gap. So both are scanned. */
+static void check_parts(struct job *j, const struct edge_text *parts, size_t n)
+{
+    struct edge_text whole = *parts;
+    base_buf_clear(&j->joined);
+    for (size_t i = 0; n > 1 && i < n; i++) {
+        if (!edge_guard_check(j->g, base_buf_add(&j->joined, parts[i].text.p, parts[i].text.n)))
+            return;
+        whole.text = edge_buf_str(&j->joined);
+    }
+    j->marks.n = j->marks.written = 0;
+    for (size_t i = 0, at = 0; i < n; at += parts[i++].text.n) {
+        const struct edge_span part = {at, at + parts[i].text.n};
+        edge_marks_scan(&j->marks, j->g, &whole, part, part);
+    }
+    if (n > 1)
+        edge_marks_scan_rest(&j->marks, j->g, &whole);
+    if (whole.place == PROTO_PLACE_output)
+        edge_marks_restore(&j->marks, j->g, &whole, (struct edge_span){0, whole.text.n}, false);
+    else
+        edge_placeholders_avoid(&j->g->placeholders, whole.text);
+    edge_marks_sort(&j->marks);
+    for (size_t i = 0, at = 0; i < n; at += parts[i++].text.n)
+        write_part(j, &whole, &parts[i], at);
+}
+
+static bool is_moderated(const struct edge_policy *p)
+{
+    for (unsigned i = 0; i < p->n; i++)
+        if (p->rails[i].action[PROTO_DETECTOR_moderation] == PROTO_ACTION_block)
+            return true;
+    return false;
+}
+
+static void check_unreadable(struct edge_guard *g, const struct edge_text *t)
+{
+    if (t->place == PROTO_PLACE_output)
+        return;
+    if ((t->traits & EDGE_TEXT_ATTACHMENT) != 0)
+        edge_guard_note(g, edge_policy_judge(g->policy, t->place, NULL),
+                        "an image, audio or a file", t);
+    else if (edge_policy_stops(g->policy, t->place) || is_moderated(g->policy))
+        edge_guard_fail(g, 400, "its input is a list of token numbers. Send text");
+}
+
+static bool continues(const struct edge_text *t, const struct edge_text *next)
+{
+    return t->parts != NULL && t->parts == next->parts && t->place == next->place &&
+           t->text.n > 0 && next->text.n > 0;
+}
+
+/* System prompt and tools come first, wherever they stand. So their placeholders keep their numbers
+ * while the conversation grows. */
+static bool comes_first(const struct edge_text *t)
+{
+    return t->place == PROTO_PLACE_tools ||
+           (t->place == PROTO_PLACE_system && (t->item < 0 || strcmp(t->top, "system") == 0));
+}
+
+static void check_all(struct job *j, bool first)
+{
+    for (size_t i = 0, n; i < j->texts->n && edge_guard_ok(j->g); i += n) {
+        const struct edge_text *t = &j->texts->e[i];
+        for (n = 1; i + n < j->texts->n && continues(t, t + n);)
+            n++;
+        if (comes_first(t) != first)
+            continue;
+        if (t->text.n > 0)
+            check_parts(j, t, n);
+        else
+            check_unreadable(j->g, t);
+    }
+}
+
+void edge_guard_texts(struct edge_guard *g, struct proto_str json, const struct edge_texts *texts,
+                      struct edge_edits *edits)
+{
+    struct job j = {.g = g, .texts = texts};
+    struct edge_text_cursor cursor = {.json = json};
+    check_all(&j, true);
+    check_all(&j, false);
+    for (size_t i = 0; j.at != NULL && i < texts->n; i++)
+        if (j.at[i] != 0)
+            edge_edits_put(edits, edge_text_span(&cursor, &texts->e[i]),
+                           base_buf_at(&j.written) + j.at[i] - 1);
+    free(j.at);
+    free(j.marks.e);
+    base_buf_close(&j.joined);
+    base_buf_close(&j.written);
+}
+
+/* ---- requests ---- */
+
+/* The provider has kept earlier turns, whose placeholders we do not know any more. New ones get other
+ * numbers, so that an old one is not restored to a new value. */
+static void avoid_earlier_turns(struct edge_guard *g, const char *previous)
+{
+    struct proto_hash hash;
+    proto_sha256_of(previous, strlen(previous), &hash);
+    for (unsigned kind = 0; kind < EDGE_SCAN_KIND_COUNT; kind++)
+        g->placeholders.last[kind] = 1000000 + (uint32_t)base_get_be(hash.b, 4) % 8000000;
+}
+
+/* Such an answer tells its text once more, token by token. */
+static bool asks_for_logprobs(yyjson_val *root)
+{
+    size_t i, n;
+    yyjson_val *value = yyjson_obj_get(root, "logprobs"),
+               *include = yyjson_obj_get(root, "include");
+    bool asks = edge_json_given(value) && !yyjson_is_false(value);
+    yyjson_arr_foreach(include, i, n, value)
+    {
+        asks |= yyjson_equals_str(value, "message.output_text.logprobs");
+    }
+    return asks;
+}
+
+bool edge_guard_request(struct edge_guard *g, const struct edge_call *call, struct base_buf *out)
+{
+    struct edge_texts texts = {0};
+    struct edge_edits edits;
+    if (call->previous[0] != '\0')
+        avoid_earlier_turns(g, call->previous);
+    if ((g->policy->at[PROTO_PLACE_output].actions >> PROTO_ACTION_redact & 1) != 0 &&
+        asks_for_logprobs(call->root))
+        edge_guard_fail(g, 400, "logprobs would show what is redacted in the answer");
+    edge_edits_init(&edits, out);
+    if (base_buf_len(&g->policy->prompt) > 0 &&
+        !edge_prompt_add(call, base_buf_at(&g->policy->prompt), &edits))
+        edge_guard_fail(g, 400, "its system prompt is neither a text nor a list");
+    if (g->policy->n > 0 &&
+        edge_guard_check(g, edge_texts_find(&texts, call->root, false) ? 0 : -ENOMEM))
+        edge_guard_texts(g, (struct proto_str){call->body, (uint32_t)call->body_len}, &texts,
+                         &edits);
+    free(texts.e);
+    return edge_guard_check(g, edge_edits_apply(&edits, call->body, call->body_len));
+}
+
+/* ---- answers ---- */
+
+yyjson_doc *edge_guard_read(struct edge_guard *g, struct proto_str json, struct edge_texts *texts)
+{
+    const char *why;
+    size_t at;
+    yyjson_doc *doc = edge_json_read(json.p, json.n, &why, &at);
+    if (edge_texts_find(texts, yyjson_doc_get_root(doc), true))
+        return doc;
+    texts->n = 0;
+    if (json.n > 0 && edge_policy_stops(g->policy, PROTO_PLACE_output))
+        edge_guard_fail(g, 502, "the provider's answer cannot be read");
+    return doc;
+}
+
+bool edge_guard_answer(struct edge_guard *g, struct proto_str body, struct base_buf *out)
+{
+    struct edge_texts texts = {0};
+    struct edge_edits edits;
+    yyjson_doc *doc = edge_guard_read(g, body, &texts);
+    edge_edits_init(&edits, out);
+    edge_guard_texts(g, body, &texts, &edits);
+    free(texts.e);
+    yyjson_doc_free(doc);
+    return edge_guard_check(g, edge_edits_apply(&edits, body.p, body.n));
+}

@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/guard/policy.h"
+
+#include "edge/dialect/json.h"
+
+#include <stdlib.h>
+
+static const enum edge_scan_kind pii_kinds[PROTO_PII_LAST + 1] = {
+    [PROTO_PII_email] = EDGE_SCAN_EMAIL, [PROTO_PII_phone] = EDGE_SCAN_PHONE,
+    [PROTO_PII_card] = EDGE_SCAN_CARD,   [PROTO_PII_ssn] = EDGE_SCAN_SSN,
+    [PROTO_PII_iban] = EDGE_SCAN_IBAN,   [PROTO_PII_ip] = EDGE_SCAN_IP,
+    [PROTO_PII_url] = EDGE_SCAN_URL};
+
+static enum proto_detector detector_of(enum edge_scan_kind kind)
+{
+    switch (kind) {
+    case EDGE_SCAN_SECRET:
+        return PROTO_DETECTOR_secrets;
+    case EDGE_SCAN_INJECTION:
+        return PROTO_DETECTOR_injection;
+    case EDGE_SCAN_WORD:
+        return PROTO_DETECTOR_words;
+    case EDGE_SCAN_PATTERN:
+        return PROTO_DETECTOR_patterns;
+    default:
+        return PROTO_DETECTOR_pii;
+    }
+}
+
+enum proto_action edge_guardrail_action(const struct edge_guardrail *rail,
+                                        enum proto_detector detector, enum proto_place place)
+{
+    const uint32_t request = ~(1u << PROTO_PLACE_output);
+    uint32_t where = rail->where;
+    /* A restored value comes back in the next turn, and the client may put it anywhere. */
+    if (rail->action[detector] == PROTO_ACTION_redact && (where & request) != 0)
+        where |= request;
+    if (detector == PROTO_DETECTOR_injection) /* a system prompt is meant to give orders */
+        where &= request & ~(1u << PROTO_PLACE_system);
+    return where >> place & 1 ? rail->action[detector] : PROTO_ACTION_off;
+}
+
+static bool looks_for(const struct edge_guardrail *rail, const struct edge_scan_query *query,
+                      const struct edge_scan_finding *f)
+{
+    if (f->kind == EDGE_SCAN_WORD)
+        return query->lists[f->list] == rail->words;
+    return (rail->kinds & EDGE_SCAN_BIT(f->kind)) != 0 && (!f->strict || rail->bare_phones);
+}
+
+struct edge_verdict edge_policy_judge(const struct edge_policy *p, enum proto_place place,
+                                      const struct edge_scan_finding *f)
+{
+    struct edge_verdict v = {.action = PROTO_ACTION_off,
+                             .detector =
+                                 f != NULL ? detector_of(f->kind) : PROTO_DETECTOR_attachments};
+    for (const struct edge_guardrail *rail = p->rails; rail < p->rails + p->n; rail++) {
+        const enum proto_action action = edge_guardrail_action(rail, v.detector, place);
+        if (action > v.action && (f == NULL || looks_for(rail, &p->at[place].query, f)))
+            v = (struct edge_verdict){action, v.detector, rail};
+    }
+    return v;
+}
+
+/* ---- making one ---- */
+
+/* NULL: no memory. */
+static struct edge_scan_list *compile_words(struct proto_str list)
+{
+    char why[EDGE_SCAN_ERROR_MAX], *copy = malloc(list.n + 1), *at = copy;
+    const char **words = calloc(list.n / 2 + 1, sizeof *words);
+    struct edge_scan_list *compiled = NULL;
+    if (copy != NULL && words != NULL) {
+        size_t n = 0;
+        for (struct proto_str word; (word = proto_words_next(&list)).n > 0; at += word.n + 1) {
+            words[n++] = memcpy(at, word.p, word.n);
+            at[word.n] = '\0';
+        }
+        compiled = edge_scan_words_new(words, n, why);
+    }
+    free(words);
+    free(copy);
+    return compiled;
+}
+
+static void add_list(struct edge_policy_place *at, const struct edge_scan_list *list)
+{
+    for (size_t i = 0; i < at->query.list_count; i++)
+        if (at->lists[i] == list)
+            return;
+    at->query.lists = at->lists;
+    if (list != NULL)
+        at->lists[at->query.list_count++] = list;
+}
+
+static void add_to_place(struct edge_policy *p, enum proto_place place,
+                         const struct edge_guardrail *rail, const struct edge_scan_list *patterns)
+{
+    struct edge_policy_place *at = &p->at[place];
+    for (enum edge_scan_kind kind = 0; kind < EDGE_SCAN_KIND_COUNT; kind++) {
+        const enum proto_action action = edge_guardrail_action(rail, detector_of(kind), place);
+        if (action == PROTO_ACTION_off || (rail->kinds & EDGE_SCAN_BIT(kind)) == 0)
+            continue;
+        at->actions |= 1u << action;
+        at->query.kinds |= EDGE_SCAN_BIT(kind);
+        at->query.strict |= rail->bare_phones;
+        if (kind == EDGE_SCAN_WORD || kind == EDGE_SCAN_PATTERN)
+            add_list(at, kind == EDGE_SCAN_WORD ? rail->words : patterns);
+    }
+}
+
+static bool add_rail(struct edge_policy *p, const struct proto_guardrail_row *row,
+                     const struct edge_guard_config *config)
+{
+    struct edge_guardrail *rail = &p->rails[p->n++];
+#define X(name) row->name,
+    *rail = (struct edge_guardrail){.action = {PROTO_DETECTORS(X)},
+                                    .where = row->where,
+                                    .kinds = UINT32_MAX,
+                                    .bare_phones = row->bare_phones,
+                                    .moderator = edge_moderator_find(config, row->moderator)};
+#undef X
+    memcpy(rail->name, row->name.p, row->name.n);
+    for (unsigned i = 0; i < PROTO_DETECTOR_COUNT; i++)
+        if (rail->action[i] < PROTO_ACTION_off || rail->action[i] > PROTO_ACTION_block)
+            rail->action[i] = PROTO_ACTION_block; /* of a newer ledger */
+    for (unsigned pii = 1; pii <= PROTO_PII_LAST; pii++)
+        if ((row->pii_kinds >> pii & 1) == 0)
+            rail->kinds &= ~EDGE_SCAN_BIT(pii_kinds[pii]);
+    if (row->words != PROTO_ACTION_off && (rail->words = compile_words(row->word_list)) == NULL)
+        return false;
+    if (row->moderation != PROTO_ACTION_off && rail->moderator == NULL)
+        p->missing = "its moderator is not in the gateway's configuration";
+    if (row->patterns != PROTO_ACTION_off && config->patterns == NULL)
+        p->missing = "there is no pattern in the gateway's configuration";
+    if (row->restore > p->restore)
+        p->restore = row->restore;
+    for (enum proto_place place = 1; place <= PROTO_PLACE_LAST; place++)
+        add_to_place(p, place, rail, config->patterns);
+    return true;
+}
+
+struct edge_policy *edge_policy_new(const struct proto_rules_row *rules,
+                                    const struct edge_guard_config *config)
+{
+    struct edge_policy *p = calloc(1, sizeof *p);
+    if (p == NULL)
+        return NULL;
+    p->references = 1;
+    bool ok = rules->prompt.n == 0 || (edge_json_escape(&p->prompt, rules->prompt) == 0 &&
+                                       base_buf_add(&p->prompt, "", 1) == 0);
+    for (uint32_t i = 0; ok && i < rules->guardrails.n; i++)
+        ok = add_rail(p, &rules->guardrails.e[i], config);
+    if (ok)
+        return p;
+    edge_policy_release(p);
+    return NULL;
+}
+
+void edge_policy_release(struct edge_policy *p)
+{
+    if (p == NULL || --p->references > 0)
+        return;
+    for (unsigned i = 0; i < p->n; i++)
+        edge_scan_list_free(p->rails[i].words);
+    base_buf_close(&p->prompt);
+    free(p);
+}

@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/guard/prompt.h"
+
+struct api {
+    const char *path;   /* how its upstream paths begin */
+    const char *member; /* that has the system prompt */
+    const char *item;   /* if that may be a list: how our item begins */
+    bool last;          /* ... and it comes last. Claude Code's first block must stay first */
+};
+
+static const struct api apis[] = {
+    {"/chat/", "messages", "{\"role\":\"system\",\"content\":\"", false},
+    {"/messages", "system", "{\"type\":\"text\",\"text\":\"", true},
+    {"/responses", "instructions", NULL, false},
+};
+
+static void insert(struct edge_edits *edits, size_t at, const char *const *texts)
+{
+    for (; *texts != NULL; texts++)
+        edge_edits_put(edits, (struct edge_span){at, at}, *texts);
+}
+#define INSERT(at, ...) insert(edits, at, (const char *const[]){__VA_ARGS__, NULL})
+
+static bool add_to(const struct api *api, yyjson_val *value, struct edge_span span,
+                   const char *prompt, struct edge_edits *edits)
+{
+    const char *comma = yyjson_arr_size(value) > 0 ? "," : "";
+    if (yyjson_is_str(value)) {
+        INSERT(span.at + 1, prompt, "\\n\\n");
+    } else if (yyjson_is_null(value)) {
+        INSERT(span.at, "\"", prompt);
+        edge_edits_put(edits, span, "\"");
+    } else if (!yyjson_is_arr(value) || api->item == NULL) {
+        return false;
+    } else if (api->last) {
+        INSERT(span.end - 1, comma, api->item, prompt, "\"}");
+    } else {
+        INSERT(span.at + 1, api->item, prompt, "\"}", comma);
+    }
+    return true;
+}
+
+bool edge_prompt_add(const struct edge_call *call, const char *prompt, struct edge_edits *edits)
+{
+    struct edge_members members;
+    const struct api *api = apis, *end = apis + sizeof apis / sizeof *apis;
+    while (api < end && strncmp(call->dialect->upstream_path, api->path, strlen(api->path)) != 0)
+        api++;
+    if (api == end || yyjson_obj_size(call->root) == 0)
+        return true;
+    if (!edge_members_find(call->body, call->body_len, 0, &members))
+        return false;
+    const int nth = edge_member_of(call->root, api->member);
+    if (nth >= 0)
+        return add_to(api, yyjson_obj_get(call->root, api->member), members.value[nth], prompt,
+                      edits);
+    INSERT(members.open, "\"", api->member, "\":\"", prompt, "\",");
+    return true;
+}

@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The texts of a request, an answer or an event, in any API. Every string is a text, unless it is
+ * known to be something else: an id, a signature, signed thinking, the data of an attachment. So a
+ * member that an API gets tomorrow is checked today. Pure.
+ */
+#ifndef HOLDFAST_EDGE_GUARD_TEXTS_H
+#define HOLDFAST_EDGE_GUARD_TEXTS_H
+
+#include "edge/dialect/json.h"
+#include "proto/guardrail.h"
+
+enum edge_text_trait {
+    EDGE_TEXT_MODELS = 1 << 0,     /* the model wrote it */
+    EDGE_TEXT_TOOL = 1 << 1,       /* it is an argument of a tool */
+    EDGE_TEXT_JSON = 1 << 2,       /* the string contains JSON */
+    EDGE_TEXT_LABEL = 1 << 3,      /* it names the caller to the provider; no model reads it */
+    EDGE_TEXT_DELTA = 1 << 4,      /* in a stream, it is a piece of a longer text */
+    EDGE_TEXT_ATTACHMENT = 1 << 5, /* no text: it stands for an image, audio or a file */
+    EDGE_TEXT_TOKENS = 1 << 6,     /* no text: it stands for a list of token numbers */
+    EDGE_TEXT_END = 1 << 7,        /* no text: in a stream, the texts of index[0] end here */
+};
+
+struct edge_text {
+    struct proto_str text; /* decoded; a view of the parsed document */
+    uint32_t nth;          /* among all strings of the document, names of members included */
+    uint32_t traits;
+    enum proto_place place;
+    int32_t item;       /* in the list that `top` is; -1: that is no list */
+    const char *top;    /* the member of the document that contains it */
+    const char *member; /* its own name */
+    const void
+        *parts; /* not NULL: the model reads it as one with its neighbours that have the same */
+    int64_t index[2]; /* in an answer: which choice or block, and which tool call or part of it */
+};
+
+struct edge_texts {
+    struct edge_text *e; /* in the order of the document; the caller frees it */
+    size_t n, room;
+};
+
+/* *out is zero before. False: no memory, or the document is nested too deep. */
+bool edge_texts_find(struct edge_texts *out, yyjson_val *root, bool answer);
+
+/* Finds strings in the bytes of the document. */
+struct edge_text_cursor {
+    struct proto_str json;
+    size_t at;
+    uint32_t nth;
+};
+/* The place of a text, without its quotes. Texts must be asked for in their order. */
+struct edge_span edge_text_span(struct edge_text_cursor *c, const struct edge_text *t);
+
+#endif
