@@ -73,13 +73,22 @@
     X(51, OUTBOX_STOPPED, 409, "outbox_stopped",                                                   \
       "the cluster was restored: alerts wait until an operator says `outbox resume`")              \
     X(52, GUARDRAIL_UNKNOWN, 404, "guardrail_unknown", "no such guardrail")                        \
-    X(53, GUARDRAIL_BOUND, 409, "guardrail_bound", "the guardrail is still bound to somebody")
+    X(53, GUARDRAIL_BOUND, 409, "guardrail_bound", "the guardrail is still bound to somebody")     \
+    X(54, USAGE_OFF, 501, "usage_off",                                                             \
+      "the node that leads keeps no usage: see [report] in its configuration, and its log")        \
+    X(55, USAGE_BUSY, 503, "usage_busy", "the usage store did not answer in time: ask again")      \
+    X(56, USAGE_TOO_WIDE, 400, "usage_too_wide",                                                   \
+      "too much to add up: ask for a shorter time, longer steps, fewer dimensions, or the top "    \
+      "few")                                                                                       \
+    X(57, USAGE_INCOMPLETE, 409, "usage_incomplete",                                               \
+      "the node lacks a part of that time (see `gaps`), or its single calls: `partial` gives the " \
+      "rest")
 
 enum proto_code {
 #define X(number, name, http, type, text) PROTO_##name = number,
     PROTO_CODES(X)
 #undef X
-        PROTO_CODE_COUNT = 54
+        PROTO_CODE_COUNT = 58
 };
 
 /* Static text; "?" for an unknown number. */

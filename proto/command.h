@@ -344,6 +344,13 @@ enum proto_cost_source {
                                 that */
     PROTO_COST_ESTIMATE = 2, /* the units, which the edge has estimated */
 };
+/* How the provider answered; only for reports. status: of HTTP; 400 or more: the call failed.
+ * took_ms, first_ms: until the answer's end, and until its first byte. 0 or empty: not known. */
+#define PROTO_ENDING(F)                                                                            \
+    F(U16, status, 0)                                                                              \
+    F(U32, took_ms, 0)                                                                             \
+    F(U32, first_ms, 0)                                                                            \
+    F(STR, provider, PROTO_NAME_MAX)
 /* head.org: the hold's org. class: enum proto_class. */
 #define PROTO_FIELDS_settle(F)                                                                     \
     F(UUID, hold, 0)                                                                               \
@@ -351,13 +358,31 @@ enum proto_cost_source {
     F(U8, source, 0)                                                                               \
     F(I64, cost, 0)                                                                                \
     F(U8, class, 0)                                                                                \
-    F(LIST, units, usage)
+    F(LIST, units, usage)                                                                          \
+    PROTO_ENDING(F)
 PROTO_DECLARE(settle)
 #define PROTO_FIELDS_release(F)                                                                    \
     F(UUID, hold, 0)                                                                               \
     F(SECRET, token, 0)                                                                            \
-    F(U8, reason, 0)
+    F(U8, reason, 0)                                                                               \
+    PROTO_ENDING(F)
 PROTO_DECLARE(release)
+/* Calls of the key in head.cred that were refused without an entry in the log; only for reports.
+ * status: of HTTP. reason: the error's code. code: enum proto_code, if it is one of the ledger's.
+ * blocked: by a guardrail. The names are those of a reserve. */
+#define PROTO_FIELDS_tally(F)                                                                      \
+    F(U32, calls, 0)                                                                               \
+    F(U16, status, 0)                                                                              \
+    F(U16, code, 0)                                                                                \
+    F(BOOL, blocked, 0)                                                                            \
+    F(STR, reason, PROTO_NAME_MAX)                                                                 \
+    F(STR, model, PROTO_NAME_MAX)                                                                  \
+    F(STR, customer, PROTO_NAME_MAX)                                                               \
+    F(STR, user, PROTO_NAME_MAX)                                                                   \
+    F(STR, agent, PROTO_NAME_MAX)                                                                  \
+    F(STR, env, PROTO_NAME_MAX)                                                                    \
+    F(STR, session, PROTO_NAME_MAX)
+PROTO_DECLARE(tally)
 /* amount: added to the hold; 0: only its deadline changes. ttl_us: the hold's deadline is at least
  * this long after this command's time stamp. whole: the hold covers all that the call can cost now,
  * and will not be extended again. tokens: as in the reserve, by what is known now. */
@@ -496,6 +521,7 @@ PROTO_DECLARE(outbox_resume)
     X(62, release, 1)                                                                              \
     X(63, extend, 1)                                                                               \
     X(64, hold_end, 0)                                                                             \
+    X(65, tally, 1)                                                                                \
     X(70, feature_level, 0)                                                                        \
     X(71, cluster_transfer, 0)                                                                     \
     X(72, cluster_add, 0)                                                                          \

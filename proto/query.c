@@ -22,13 +22,17 @@ PROTO_DEFINE(item_row)
 bool proto_query_put(struct proto_writer *w, const struct proto_query *q)
 {
     proto_query_head_put(w, &q->head);
+    if (proto_query_about_usage(q->head.kind))
+        proto_usage_query_put(w, &q->usage);
     return !w->full;
 }
 
 bool proto_query_get(const void *p, size_t n, struct proto_query *q, const char **error)
 {
     struct proto_reader r = proto_reader_over(p, n);
-    bool ok = proto_query_head_get(&r, &q->head) && proto_get_end(&r);
+    bool ok = proto_query_head_get(&r, &q->head) &&
+              (!proto_query_about_usage(q->head.kind) || proto_usage_query_get(&r, &q->usage)) &&
+              proto_get_end(&r);
     if (!ok && error)
         *error = r.error;
     return ok;
@@ -44,7 +48,7 @@ bool proto_query_seal(uint8_t *p, size_t n, const char **error)
     return proto_query_put(&w, &q) && w.n == n;
 }
 
-bool proto_answer_put(struct proto_writer *w, uint16_t code, uint32_t next, uint32_t n,
+bool proto_answer_put(struct proto_writer *w, uint16_t code, uint64_t next, uint32_t n,
                       const void *rows, size_t rows_n)
 {
     proto_put_array(w, 3);
@@ -60,10 +64,10 @@ bool proto_answer_get(const void *p, size_t n, struct proto_answer *a, const cha
     uint64_t code = 0, next = 0;
     a->r = proto_reader_over(p, n);
     bool ok = proto_get_array_of(&a->r, 3) && proto_get_uint(&a->r, &code, UINT16_MAX) &&
-              proto_get_uint(&a->r, &next, UINT32_MAX) &&
+              proto_get_uint(&a->r, &next, UINT64_MAX) &&
               proto_get_array(&a->r, &a->n, PROTO_ANSWER_ROWS);
     a->code = (uint16_t)code;
-    a->next = (uint32_t)next;
+    a->next = next;
     if (!ok && error)
         *error = a->r.error;
     return ok;

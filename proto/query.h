@@ -16,9 +16,10 @@
 
 #include "proto/command.h"
 #include "proto/price.h"
+#include "proto/usage.h"
 
 enum {
-    PROTO_QUERY_MAX = 1024,        /* bytes of one encoded query */
+    PROTO_QUERY_MAX = 2048,        /* bytes of one encoded query */
     PROTO_ANSWER_MAX = 256 * 1024, /* bytes of one encoded answer */
     PROTO_ANSWER_ROWS = 256,       /* rows of one page */
 };
@@ -27,7 +28,7 @@ enum {
     F(U8, kind, 0)                                                                                 \
     F(UUID, org, 0)                                                                                \
     F(SECRET, cred, 0)                                                                             \
-    F(U32, after, 0)                                                                               \
+    F(U64, after, 0)                                                                               \
     F(U32, of, 0)                                                                                  \
     F(STR, name, PROTO_NAME_MAX)
 PROTO_DECLARE(query_head)
@@ -54,10 +55,15 @@ PROTO_DECLARE(query_head)
     X(17, items, item_row)   /* all items of head.org, waiting or dead */                          \
     X(18, guardrails, guardrail_row) /* of head.org; only the one called `name`, if given */       \
     X(19, bindings, binding_row)     /* who in head.org has a guardrail */                         \
-    X(20, prompts, binding_row)      /* who in head.org has a prompt */
+    X(20, prompts, binding_row)      /* who in head.org has a prompt */                            \
+    X(40, usage, usage_row)          /* sums. From here on they have a body: usage.h */            \
+    X(41, calls, call_row)           /* the latest first; after: an id */                          \
+    X(42, facts, call_row)           /* the oldest first */                                        \
+    X(43, live, live_row)            /* one row */                                                 \
+    X(44, gaps, gap_row)             /* one page */
 
 #define X(number, name, row) PROTO_QUERY_##name = number,
-enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 20 };
+enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 44 };
 #undef X
 
 /* operator: then org, team and key are none. models: that the key may use; empty: all. */
@@ -309,7 +315,12 @@ PROTO_DECLARE(hold_row)
 
 struct proto_query {
     struct proto_query_head head;
+    struct proto_usage_query usage; /* if it is about usage; on the wire it follows the head */
 };
+static inline bool proto_query_about_usage(unsigned kind)
+{
+    return kind >= PROTO_QUERY_usage && kind <= PROTO_QUERY_gaps;
+}
 bool proto_query_put(struct proto_writer *w, const struct proto_query *q);
 bool proto_query_get(const void *p, size_t n, struct proto_query *q, const char **error);
 bool proto_query_seal(uint8_t *p, size_t n, const char **error);
@@ -317,12 +328,12 @@ bool proto_query_seal(uint8_t *p, size_t n, const char **error);
 /* An answer that is being read. */
 struct proto_answer {
     uint16_t code; /* enum proto_code */
-    uint32_t next;
+    uint64_t next;
     uint32_t n; /* rows */
     struct proto_reader r;
 };
 /* rows: n rows, each encoded as a bin; rows_n bytes in all. */
-bool proto_answer_put(struct proto_writer *w, uint16_t code, uint32_t next, uint32_t n,
+bool proto_answer_put(struct proto_writer *w, uint16_t code, uint64_t next, uint32_t n,
                       const void *rows, size_t rows_n);
 bool proto_answer_get(const void *p, size_t n, struct proto_answer *a, const char **error);
 bool proto_answer_row(struct proto_answer *a, struct proto_str *row);

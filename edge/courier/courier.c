@@ -72,7 +72,7 @@ static int submit(struct courier *c, struct proto_command *command, ledger_done 
     return ledger_client_submit(c->ledger, command, LEDGER_MS, false, done, arg);
 }
 
-static int query(struct courier *c, unsigned kind, const struct proto_uuid *org, uint32_t after,
+static int query(struct courier *c, unsigned kind, const struct proto_uuid *org, uint64_t after,
                  ledger_done *done, void *arg)
 {
     struct proto_query q = {

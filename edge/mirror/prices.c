@@ -119,7 +119,7 @@ static void take_totals(struct edge_prices *p, struct proto_answer *answer)
 static void take_page(struct edge_prices *p, struct proto_answer *answer)
 {
     struct proto_str bytes;
-    uint32_t next = answer->next;
+    uint32_t next = (uint32_t)answer->next;
     while (proto_answer_row(answer, &bytes)) {
         struct proto_price row;
         struct proto_reader r = proto_reader_over(bytes.p, bytes.n);

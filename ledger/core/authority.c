@@ -44,7 +44,7 @@ bool core_authority_may(const struct core_authority *who, unsigned kind)
     case CORE_ROLE_OPERATOR:
         return kind != PROTO_CMD_reserve; /* a hold needs a key, whose budgets apply */
     case CORE_ROLE_KEY:
-        return kind == PROTO_CMD_reserve || kind == PROTO_CMD_extend;
+        return kind == PROTO_CMD_reserve || kind == PROTO_CMD_extend || kind == PROTO_CMD_tally;
     case CORE_ROLE_SERVICE:
         return (who->rights & PROTO_SERVICE_MAIL) &&
                (kind == PROTO_CMD_outbox_lease || kind == PROTO_CMD_outbox_report);

@@ -3,6 +3,7 @@
 
 #include "ledger/core/account.h"
 #include "ledger/core/budget_check.h"
+#include "ledger/core/call.h"
 #include "ledger/core/overrun.h"
 #include "ledger/core/rate.h"
 #include "proto/money.h"
@@ -127,6 +128,35 @@ static void count_for_key(const struct payment *p, int64_t spent)
     core_touch(p->m, key);
 }
 
+static void tell(const struct payment *p)
+{
+    const struct core_charge *ch = p->ch;
+    const struct core_hold *h = p->h;
+    struct core_call call = {.event = PROTO_EVENT_SETTLED,
+                             .org = p->org_id,
+                             .hold = p->id,
+                             .command = ch->command,
+                             .team = h->team,
+                             .key = h->key,
+                             .reserve_index = h->index,
+                             .reserve_ordinal = h->ordinal,
+                             .flags = ch->flags,
+                             .cost = ch->cost,
+                             .fee = ch->paid_fee,
+                             .written_off = ch->cost - ch->paid_cost};
+    if (!ch->command)
+        call.event = PROTO_EVENT_ASSUMED;
+    else if (h->state > CORE_HOLD_UNCONFIRMED)
+        call.event = PROTO_EVENT_CORRECTED;
+    else if (ch->command->head.kind == PROTO_CMD_release)
+        call.event = PROTO_EVENT_RELEASED;
+    if (h->state == CORE_HOLD_ASSUMED) {
+        call.cost -= h->assumed_cost;
+        call.fee -= core_hold_amount(h) - h->assumed_cost;
+    }
+    core_call_tell(p->m, p->org, &call);
+}
+
 void core_charge_pay(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                      struct core_hold *h, const struct proto_uuid *id, struct core_charge *ch)
 {
@@ -148,6 +178,7 @@ void core_charge_pay(struct core_machine *m, const struct proto_uuid *org_id, st
     if (h->state == CORE_HOLD_OPEN)
         core_rate_end(m, org_id, org, h, ch->tokens);
     core_hold_end(m, org_id, org, h);
+    tell(&p);
 }
 
 struct core_closed *core_charge_close(struct core_machine *m, struct core_command *x,
@@ -156,6 +187,7 @@ struct core_closed *core_charge_close(struct core_machine *m, struct core_comman
 {
     if (h->state != CORE_HOLD_OPEN)
         ch->flags |= PROTO_FLAG_LATE;
+    ch->command = x->c;
     core_charge_pay(m, &x->org_id, x->org, h, id, ch);
     x->org->settled++;
     m->group.settled++;

@@ -12,7 +12,8 @@
 #include "ledger/core/hold.h"
 
 struct core_charge {
-    int64_t cost, fee; /* owed */
+    const struct proto_command *command; /* that ends the hold; NULL: time does */
+    int64_t cost, fee;                   /* owed */
     int64_t paid_cost, paid_fee;
     int64_t paid_promo; /* the part of these two that came from promo */
     int64_t released;

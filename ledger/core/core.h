@@ -87,10 +87,30 @@ struct core_transfer {
     int64_t time_us;
 };
 
+/* An event in the life of a call. Every transfer to or from the accounts usage and fees is part of
+ * exactly one. A command that is sent again makes none. */
+struct core_call {
+    enum proto_event event;
+    uint64_t index;
+    int64_t time_us;
+    const struct proto_uuid *org, *hold; /* hold NULL: a tally has none */
+    const struct proto_command *command; /* NULL: time has passed */
+    uint32_t team, key;
+    uint64_t reserve_index; /* with the ordinal: where its reserve is in the log */
+    uint32_t reserve_ordinal;
+    uint64_t settle_index;          /* of one that is adjusted */
+    int8_t utc_offset;              /* of the org */
+    uint8_t flags;                  /* PROTO_FLAG_... */
+    uint16_t code, status;          /* of a refusal; status: of HTTP */
+    struct proto_str model, env;    /* of one that is opened or refused */
+    int64_t cost, fee, written_off; /* what the event adds to them; may be negative */
+};
+
 /* Sees what happens while an entry is applied: for reports and for the replay tool. */
 struct core_observer {
     void *ctx;
     void (*on_transfer)(void *ctx, const struct core_transfer *t);
+    void (*on_call)(void *ctx, const struct core_call *call);
     /* Each command with its result, in order. `command` is NULL if it cannot be decoded. */
     void (*on_result)(void *ctx, uint64_t index, uint32_t ordinal, int64_t time_us,
                       const struct proto_command *command, const struct proto_result *result);
@@ -197,6 +217,11 @@ __attribute__((warn_unused_result)) int core_machine_trial(struct core_machine *
  * most; a refusal is a code in it. 0, or a final negative code. */
 __attribute__((warn_unused_result)) int
 core_machine_query(struct core_machine *m, const void *query, size_t n, struct proto_writer *w);
+
+/* The name of a team or the label of a key (scope: enum proto_scope); empty: it has none. Valid until
+ * the next entry, trial or query. */
+struct proto_str core_machine_name(struct core_machine *m, const struct proto_uuid *org,
+                                   unsigned scope, uint32_t number);
 
 /* ---- checkpoints ----
  * changes: visits every record that changed since the last call; value NULL: it was deleted. The

@@ -3,6 +3,7 @@
  * four have the same fields.
  */
 #include "ledger/core/account.h"
+#include "ledger/core/call.h"
 #include "ledger/core/dedup.h"
 #include "ledger/core/hold.h"
 
@@ -182,6 +183,15 @@ static void adjust_run(struct core_machine *m, struct core_command *x)
     give_back(m, x, hold);
     *(c->from_fees ? &hold->adjusted_fees : &hold->adjusted_usage) += c->amount;
     core_touch(m, hold);
+    struct core_call call = {.event = PROTO_EVENT_ADJUSTED,
+                             .org = &x->org_id,
+                             .hold = &c->hold,
+                             .command = x->c,
+                             .team = hold->team,
+                             .key = hold->key,
+                             .settle_index = hold->settle_index};
+    *(c->from_fees ? &call.fee : &call.cost) = -c->amount;
+    core_call_tell(m, x->org, &call);
     finish(x, c->amount);
 }
 

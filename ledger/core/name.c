@@ -89,3 +89,9 @@ void core_name_leave(struct core_machine *m, const struct proto_uuid *org_id,
     if (n->counters == 0)
         core_drop(m, n);
 }
+
+struct proto_str core_machine_name(struct core_machine *m, const struct proto_uuid *org,
+                                   unsigned scope, uint32_t number)
+{
+    return core_name_of(m, org, scope, number, core_str("", 0));
+}

@@ -15,8 +15,9 @@ struct page {
     struct core_authority who;
     struct core_org *org; /* NULL: the query names none */
     struct proto_writer rows;
-    uint32_t n;    /* rows so far */
-    uint32_t next; /* the next page goes on after this number; 0: there is none */
+    uint32_t after; /* of the query */
+    uint32_t n;     /* rows so far */
+    uint32_t next;  /* the next page goes on after this number; 0: there is none */
     enum proto_code code;
 };
 

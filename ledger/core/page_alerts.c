@@ -21,7 +21,7 @@ static bool service_row(struct page *p, uint32_t number)
 
 static void services(struct page *p)
 {
-    for (uint32_t i = p->q->after; i < p->m->group.services && p->m->failed == 0; i++) {
+    for (uint32_t i = p->after; i < p->m->group.services && p->m->failed == 0; i++) {
         if (!service_row(p, i + 1)) {
             p->next = i;
             return;
@@ -78,7 +78,7 @@ static bool alert_row(struct page *p, uint32_t number, const struct core_alert *
 /* The latest first. The oldest ones are forgotten, so the first gap is the end. */
 static void alerts(struct page *p)
 {
-    uint32_t after = p->q->after, number = p->org->alerts;
+    uint32_t after = p->after, number = p->org->alerts;
     if (after != 0 && after <= number)
         number = after - 1;
     for (; number > 0; number--) {
@@ -94,7 +94,8 @@ static void alerts(struct page *p)
 
 static bool item_row(struct page *p, const struct core_outbox_ref *i)
 {
-    const struct core_outbox_item *item = core_get_numbered(p->m, CORE_TABLE_item, &i->org, i->number);
+    const struct core_outbox_item *item =
+        core_get_numbered(p->m, CORE_TABLE_item, &i->org, i->number);
     const struct core_org *org = core_org_get(p->m, &i->org);
     const struct core_alert *a = item ? core_alert_get(p->m, &i->org, item->alert) : NULL;
     const struct core_channel *c =
@@ -130,7 +131,7 @@ static void items(struct page *p)
     struct core_outbox_ref list[PROTO_ANSWER_ROWS];
     const bool due = p->q->kind == PROTO_QUERY_outbox;
     uint32_t n = due ? core_outbox_due(p->m, list, PROTO_ANSWER_ROWS)
-                     : core_outbox_list(p->m, &p->q->org, p->q->after, list, PROTO_ANSWER_ROWS);
+                     : core_outbox_list(p->m, &p->q->org, p->after, list, PROTO_ANSWER_ROWS);
     uint32_t i = 0;
     while (i < n && p->m->failed == 0 && item_row(p, &list[i]))
         i++;

@@ -19,7 +19,7 @@
  * true where a number has no row. */
 static void list(struct page *p, uint32_t last, bool (*row)(struct page *p, uint32_t number))
 {
-    for (uint32_t i = p->q->after; i < last && p->m->failed == 0; i++) {
+    for (uint32_t i = p->after; i < last && p->m->failed == 0; i++) {
         if (!row(p, i + 1)) {
             p->next = i;
             return;
@@ -281,7 +281,7 @@ static bool hold_row(struct page *p, const struct proto_uuid *id, const struct c
 static void list_holds(struct page *p)
 {
     const struct core_open_hold *list[PROTO_ANSWER_ROWS];
-    uint32_t n = core_hold_list(p->m, &p->q->org, p->q->after, list, PROTO_ANSWER_ROWS);
+    uint32_t n = core_hold_list(p->m, &p->q->org, p->after, list, PROTO_ANSWER_ROWS);
     for (uint32_t i = 0; i < n && p->m->failed == 0; i++) {
         const struct core_hold *h = core_hold_get(p->m, &p->q->org, &list[i]->id);
         if (!h || !hold_row(p, &list[i]->id, h))
@@ -322,6 +322,9 @@ static enum proto_code may_read(struct page *p)
 static void read_rows(struct page *p)
 {
     const struct core_group *g = &p->m->group;
+    if (proto_query_about_usage(p->q->kind))
+        return; /* the host has these rows; the machine only says who may read them */
+    p->after = p->q->after < UINT32_MAX ? (uint32_t)p->q->after : UINT32_MAX;
     switch (p->q->kind) {
     case PROTO_QUERY_whoami:
         (void)whoami_row(p);

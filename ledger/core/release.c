@@ -72,7 +72,8 @@ static void answer_closed(struct core_command *x, const struct core_closed *c,
 static void release_hold(struct core_machine *m, struct core_command *x, struct core_hold *h)
 {
     const struct proto_uuid *id = &x->c->body.release.hold;
-    struct core_charge nothing = {.flags = h->state == CORE_HOLD_OPEN ? 0 : PROTO_FLAG_LATE};
+    struct core_charge nothing = {.command = x->c,
+                                  .flags = h->state == CORE_HOLD_OPEN ? 0 : PROTO_FLAG_LATE};
     core_charge_pay(m, &x->org_id, x->org, h, id, &nothing);
     struct core_closed *c = core_hold_close(m, &x->org_id, h, id, CORE_CLOSED_RELEASED);
     c->released = nothing.released;

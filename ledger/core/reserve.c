@@ -4,6 +4,7 @@
 #include "ledger/core/account.h"
 #include "ledger/core/binding.h"
 #include "ledger/core/budget_check.h"
+#include "ledger/core/call.h"
 #include "ledger/core/catalogue.h"
 #include "ledger/core/hold.h"
 #include "ledger/core/idempotency.h"
@@ -276,6 +277,35 @@ static enum proto_code decide(struct core_machine *m, struct core_command *x, st
 }
 
 /* ---- the effect ---- */
+static void tell_opened(struct core_machine *m, const struct core_command *x,
+                        const struct admission *a)
+{
+    struct core_call call = {.event = PROTO_EVENT_OPENED,
+                             .org = &x->org_id,
+                             .hold = &x->c->head.id,
+                             .command = x->c,
+                             .team = a->subject.team,
+                             .key = a->subject.key,
+                             .reserve_index = m->at.index,
+                             .reserve_ordinal = x->ordinal,
+                             .model = x->c->body.reserve.candidates.e[a->chosen].model,
+                             .env = a->subject.env};
+    core_call_tell(m, x->org, &call);
+}
+
+static void tell_refused(struct core_machine *m, const struct core_command *x)
+{
+    const struct proto_reserve *c = &x->c->body.reserve;
+    struct core_call call = {.hold = &x->c->head.id,
+                             .code = x->r->code,
+                             .status = (uint16_t)proto_code_http(x->r->code),
+                             .model = c->candidates.e[0].model,
+                             .env = c->env};
+    if (x->r->shape == PROTO_SHAPE_refused)
+        call.status = x->r->body.refused.status;
+    core_call_refused(m, x, &call);
+}
+
 static void admit(struct core_machine *m, struct core_command *x, struct admission *a)
 {
     const struct proto_reserve *c = &x->c->body.reserve;
@@ -328,6 +358,7 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
         x->r->flags |= PROTO_FLAG_REPLACES;
     }
     core_idempotency_note(m, x);
+    tell_opened(m, x, a);
 }
 
 static void refuse(struct core_machine *m, struct core_command *x, const struct admission *a,
@@ -350,6 +381,7 @@ static void refuse(struct core_machine *m, struct core_command *x, const struct 
     c->ordinal = x->ordinal;
     c->keep_until_us = core_on_clock(m, proto_uuid_time_ms(id) * 1000) + CORE_HOT_HORIZON_US;
     c->code = (uint16_t)code;
+    tell_refused(m, x);
 }
 
 static void reserve_run(struct core_machine *m, struct core_command *x)

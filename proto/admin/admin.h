@@ -27,7 +27,7 @@
 enum {
     ADMIN_EXPECTED_MAX = 160,
     ADMIN_FIELDS_MAX = 24,    /* of an operation */
-    ADMIN_NOUNS_MAX = 32,     /* in the table */
+    ADMIN_NOUNS_MAX = 48,     /* in the table */
     ADMIN_OPERATIONS_MAX = 8, /* of a noun */
 };
 
@@ -44,6 +44,7 @@ enum {
     X(FLAG, NULL)             /* true; an option without a value */                                \
     X(MONEY, "DOLLARS")       /* "12.50", in answers also NAME_nanos; no limit: null */            \
     X(TIME, "WHEN")           /* RFC 3339, or null; requests also: "30d", "never" */               \
+    X(PAST, "WHEN")           /* only in requests: RFC 3339, a date, or "7d" ago */                \
     X(UUID, "UUID")           /* "018f3c2e-...", or null */                                        \
     X(MODELS, "A,B")          /* ["a", "b"]; []: all, which is * on a command line */              \
     X(NAMED, NULL)            /* the word that .name_of has for the number; null for 0 */          \
@@ -85,6 +86,7 @@ struct admin_field {
                            A SIGNED needs both */
     uint32_t unit;      /* a NUMBER's member holds so many times the value; 0: the value itself */
     uint32_t plus;      /* so many amounts behind the member are added to a MONEY in answers */
+    unsigned column;    /* of a row of usage: it is there if the query asks for this PROTO_BY() */
     const char *(*name_of)(unsigned number); /* of NAMED and SET */
 };
 
@@ -99,6 +101,7 @@ struct admin_field {
 #define ADMIN_FIT_FLAG(m) ADMIN_FIT_SWITCH(m)
 #define ADMIN_FIT_MONEY(m) _Generic((m), int64_t : sizeof(m))
 #define ADMIN_FIT_TIME(m) ADMIN_FIT_MONEY(m)
+#define ADMIN_FIT_PAST(m) ADMIN_FIT_MONEY(m)
 #define ADMIN_FIT_MODELS(m) _Generic((m).e, struct proto_allowed * : 0)
 #define ADMIN_FIT_UUID(m) _Generic((m), struct proto_uuid : sizeof(m))
 #define ADMIN_FIT_NAMED(m) _Generic((m), uint8_t : sizeof(m))
@@ -215,5 +218,13 @@ const struct admin_field *admin_answer(unsigned shape);
 /* Adds a member of the message to a JSON object. Texts are copied. */
 void admin_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_field *f,
                  const void *message);
+/* Whether the rows of this query have the member. */
+static inline bool admin_shown(const struct admin_field *f, const struct proto_query *q)
+{
+    return q->head.kind != PROTO_QUERY_usage || (f->column & ~proto_usage_columns(&q->usage)) == 0;
+}
+/* Adds all members of a row. */
+void admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_operation *op,
+                     const struct proto_query *q, const union admin_row *row);
 
 #endif

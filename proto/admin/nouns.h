@@ -20,6 +20,11 @@
     X(guardrail)                                                                                   \
     X(prompt)                                                                                      \
     X(hold)                                                                                        \
+    X(usage)                                                                                       \
+    X(calls)                                                                                       \
+    X(facts)                                                                                       \
+    X(live)                                                                                        \
+    X(gaps)                                                                                        \
     X(alert)                                                                                       \
     X(channel)                                                                                     \
     X(service)                                                                                     \

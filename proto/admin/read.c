@@ -162,6 +162,20 @@ static bool read_time(struct admin_reader *r, struct proto_str s, int64_t *to)
            expect(r, "a time to come, as 30d, 12h, 2027-01-31 or 2027-01-31T10:00:00Z, or never");
 }
 
+/* A date, a time, or how long ago it is. */
+static bool read_past(struct admin_reader *r, struct proto_str s, int64_t *to)
+{
+    char text[40] = "";
+    double ms;
+    if (s.n < sizeof text)
+        memcpy(text, s.n ? s.p : "", s.n);
+    if (args_span_parse(text, "", &ms) && ms < 1e14)
+        *to = base_wall_us() - (int64_t)(ms * 1000);
+    else if (!args_date_parse(text, to))
+        *to = -1;
+    return *to >= 0 || expect(r, "a time, as 7d or 90m (ago), 2027-01-31 or 2027-01-31T10:00:00Z");
+}
+
 static bool read_models(struct admin_reader *r, yyjson_mut_val *v, uint32_t *n)
 {
     struct proto_allowed *e = admin_models(n);
@@ -248,6 +262,8 @@ bool admin_read_value(struct admin_reader *r, const struct admin_field *f, yyjso
         return read_subject(r, f, v, s, body);
     case ADMIN_TIME:
         return read_time(r, s, to);
+    case ADMIN_PAST:
+        return read_past(r, s, to);
     case ADMIN_MODELS:
         return read_models(r, v, to);
     case ADMIN_NUMBERS:

@@ -117,6 +117,7 @@ void admin_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_fie
         v = models_value(doc, at);
         break;
     case ADMIN_TIME:
+    case ADMIN_PAST:
         v = time_value(doc, *(const int64_t *)at);
         break;
     case ADMIN_UUID:
@@ -147,6 +148,14 @@ void admin_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_fie
         return;
     }
     add(doc, to, f->name, v);
+}
+
+void admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_operation *op,
+                     const struct proto_query *q, const union admin_row *row)
+{
+    for (const struct admin_field *f = op->row; f->name; f++)
+        if (admin_shown(f, q))
+            admin_write(doc, to, f, row);
 }
 
 const struct admin_field *admin_answer(unsigned shape)

@@ -150,7 +150,8 @@ static int made(struct twin *t, struct fuzz_source *s)
         fill_command(s, &c);
         const uint8_t how = fuzz_byte(s);
         if (how < 0xc0) { /* an id that is not too old, and may have been used before */
-            const bool key = c.head.kind == PROTO_CMD_reserve || c.head.kind == PROTO_CMD_extend;
+            const bool key = c.head.kind == PROTO_CMD_reserve || c.head.kind == PROTO_CMD_extend ||
+                             c.head.kind == PROTO_CMD_tally;
             c.head.id = fill_uuid(t->clock_us / 1000, how % 32);
             c.head.cred = fill_secret(key ? KEY : OPERATOR);
             c.head.org = key || c.head.kind == PROTO_CMD_price_import

@@ -50,7 +50,7 @@ static void on_prices(void *arg, const struct ledger_answer *a)
     struct proto_str row;
     if (!answered(s, a))
         return;
-    s->next = a->answer->next;
+    s->next = (uint32_t)a->answer->next;
     for (uint32_t i = 0; i < a->answer->n && proto_answer_row(a->answer, &row); i++) {
         struct proto_reader r = proto_reader_over(row.p, row.n);
         if (proto_price_get(&r, &price) && proto_str_eq(price.model, proto_str_of(s->model)))

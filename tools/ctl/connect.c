@@ -5,6 +5,7 @@
  */
 #include "tools/ctl/nodes.h"
 
+#include "proto/base/clock.h"
 #include "proto/base/file.h"
 #include "proto/key.h"
 
@@ -141,7 +142,7 @@ struct waiting {
     struct ctl_reply *reply;
     /* of a query */
     uint16_t code;
-    uint32_t next;
+    uint64_t next;
     ctl_row *fn;
     void *ctx;
     bool enough;
@@ -302,12 +303,13 @@ int ctl_query(struct ctl *c, unsigned kind, const struct proto_uuid *org, uint32
     struct proto_query_head head = {.kind = (uint8_t)kind, .after = after};
     if (org)
         head.org = *org;
-    return ctl_ask(c, &head, stale, fn, ctx);
+    return ctl_ask(c, &(struct proto_query){.head = head}, stale, fn, ctx);
 }
 
-int ctl_ask(struct ctl *c, const struct proto_query_head *head, bool stale, ctl_row *fn, void *ctx)
+int ctl_ask(struct ctl *c, const struct proto_query *query, bool stale, ctl_row *fn, void *ctx)
 {
-    struct proto_query q = {.head = *head};
+    struct proto_query q = *query;
+    uint64_t until_ms = base_mono_ms() + c->timeout_ms; /* for each page */
     q.head.cred = c->cred;
     for (;;) {
         struct waiting w = {.c = c, .fn = fn, .ctx = ctx, .outcome = LEDGER_UNAVAILABLE};
@@ -315,12 +317,17 @@ int ctl_ask(struct ctl *c, const struct proto_query_head *head, bool stale, ctl_
                         &w, false);
         if (rv)
             return rv;
+        if (w.code == PROTO_USAGE_BUSY && base_mono_ms() < until_ms) {
+            (void)ledger_client_wait(c->client, &(bool){false}, 100);
+            continue;
+        }
         if (w.code != PROTO_OK)
             return refusal(c, w.code);
         if (w.enough || w.next == 0)
             return CTL_OK;
-        if (w.next <= q.head.after)
+        if (w.next == q.head.after)
             return ctl_fail(c, CTL_UNAVAILABLE, "protocol", "the node repeats a page");
         q.head.after = w.next;
+        until_ms = base_mono_ms() + c->timeout_ms;
     }
 }

@@ -12,7 +12,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_CTL_H
 #define HOLDFAST_TOOLS_CTL_CTL_H
 
-#include "proto/admin/admin.h"
+#include "proto/admin/export.h"
 #include "proto/args/args.h"
 #include "proto/client/cluster_conf.h"
 #include "proto/key.h"
@@ -42,6 +42,7 @@ typedef int ctl_row(struct ctl *c, struct proto_str row, void *ctx);
 struct ctl {
     /* of the command line */
     bool json;
+    enum admin_format format; /* not 0: rows are printed as they come, and nothing else is */
     const char *config, *token_file;
     unsigned timeout_ms;
     struct proto_uuid command_id; /* of --id; none: a new one for each command */
@@ -86,7 +87,7 @@ int ctl_command(struct ctl *c, struct proto_command *command, struct ctl_reply *
 int ctl_query(struct ctl *c, unsigned kind, const struct proto_uuid *org, uint32_t after,
               bool stale, ctl_row *fn, void *ctx);
 /* The same for a query about one record. */
-int ctl_ask(struct ctl *c, const struct proto_query_head *head, bool stale, ctl_row *fn, void *ctx);
+int ctl_ask(struct ctl *c, const struct proto_query *query, bool stale, ctl_row *fn, void *ctx);
 
 /* ---- resolve.c ---- from names to ids. All open the connection. */
 /* Of --org, or else $HOLDFAST_ORG. */
@@ -160,7 +161,7 @@ void ctl_operations(const struct args_command **commands);
 
 /* ---- rows.c: the rows of a query as proto/admin describes them ---- */
 /* limit: at most so many; 0: all. */
-int ctl_rows(struct ctl *c, const struct admin_operation *op, const struct proto_query_head *query,
+int ctl_rows(struct ctl *c, const struct admin_operation *op, const struct proto_query *query,
              int64_t limit);
 /* The row that a query has for one record. */
 int ctl_show(struct ctl *c, const struct proto_query_head *query);

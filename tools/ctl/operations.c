@@ -16,7 +16,7 @@ struct verb {
     struct args_command command; /* the first member: struct args points to it */
     const struct admin_noun *noun;
     const struct admin_operation *op;
-    struct args_option options[ADMIN_FIELDS_MAX + 4]; /* with --org, --group, --limit, the end */
+    struct args_option options[ADMIN_FIELDS_MAX + 8]; /* with those of make_verb, and the end */
     char names[ADMIN_FIELDS_MAX][OPTION_NAME_MAX];
     char example[EXAMPLE_MAX];
 };
@@ -123,16 +123,29 @@ static int change(struct ctl *c, const struct args *a, const struct verb *verb)
     return rv;
 }
 
+static int read_format(struct ctl *c, const struct args *a)
+{
+    const bool csv = args_given(a, "csv"), raw = args_given(a, "raw-csv"),
+               lines = args_given(a, "ndjson");
+    if (csv + raw + lines + c->json > 1)
+        return ctl_fail(c, CTL_USAGE, "usage",
+                        "--csv, --raw-csv, --ndjson and --json exclude each other");
+    c->format = csv ? ADMIN_CSV : raw ? ADMIN_RAW_CSV : lines ? ADMIN_NDJSON : 0;
+    return CTL_OK;
+}
+
 static int ask(struct ctl *c, const struct args *a, const struct verb *verb)
 {
     const struct admin_operation *op = verb->op;
-    struct proto_query_head head = {.kind = op->query};
-    int rv = read_request(c, a, verb, &head.org, &head);
+    struct proto_query query = {.head.kind = op->query};
+    int rv = op->rows ? read_format(c, a) : CTL_OK;
+    if (rv == CTL_OK)
+        rv = read_request(c, a, verb, &query.head.org, &query);
     if (rv != CTL_OK)
         return rv;
-    rv = ctl_rows(c, op, &head, op->rows ? args_number(a, "limit") : 0);
+    rv = ctl_rows(c, op, &query, op->rows ? args_number(a, "limit") : 0);
     if (rv == CTL_OK)
-        ctl_notice_rows(c, &head);
+        ctl_notice_rows(c, &query.head);
     return rv;
 }
 
@@ -186,8 +199,11 @@ static void make_verb(struct verb *v, const struct admin_noun *noun,
         "uuid", "UUID", .help = "its identity (default: a new UUIDv7)", ARGS_UUID};
     static const struct args_option group = {
         "group", .help = "what belongs to no organisation: price imports, cluster changes"};
-    static const struct args_option limit = {"limit", "N", .help = "at most so many rows",
-                                             ARGS_NUMBER(1, INT64_MAX)};
+    static const struct args_option of_lists[] = {
+        {"limit", "N", .help = "at most so many rows", ARGS_NUMBER(1, INT64_MAX)},
+        {"csv", .help = "print CSV for spreadsheets: no text in it is a formula"},
+        {"raw-csv", .help = "print CSV for databases: every text as it is"},
+        {"ndjson", .help = "print a line of JSON for each row"}};
     unsigned n = 0;
     *v = (struct verb){.noun = noun, .op = op};
     struct args_option *o = v->options;
@@ -195,8 +211,8 @@ static void make_verb(struct verb *v, const struct admin_noun *noun,
         *o++ = op->org == ADMIN_ORG_NEW ? uuid : org;
     if (op->org == ADMIN_ORG_OR_GROUP)
         *o++ = group;
-    if (op->rows)
-        *o++ = limit;
+    for (unsigned i = 0; op->rows && i < sizeof of_lists / sizeof *of_lists; i++)
+        *o++ = of_lists[i];
     for (const struct admin_field *f = op->fields; f && f->name; f++, n++) {
         CHECK(n < ADMIN_FIELDS_MAX);
         name_option(f->name, v->names[n]);

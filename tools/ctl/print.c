@@ -176,7 +176,7 @@ int ctl_print(struct ctl *c, int status)
         if (!text || puts(text) < 0)
             status = status ? status : CTL_USAGE;
         free(text);
-    } else if (!failed) {
+    } else if (!failed && !c->format) {
         print_people(c);
     }
     if (fflush(stdout) != 0 && status == CTL_OK)

@@ -121,17 +121,14 @@ export function request(cluster, kind, items = []) {
 
 // --- messages: their fields and kinds stand in the headers of proto/ ---
 
-const headers = ['command.h', 'query.h'].map((name) => readFileSync(join(root, 'proto', name), 'utf8')).join('');
+const headers = ['command.h', 'query.h', 'usage.h'].map((name) => readFileSync(join(root, 'proto', name), 'utf8')).join('');
 
 /** The lines of the macro `name`: the text in the brackets of each F(...) or X(...). */
 function rows(name) {
     const list = new RegExp(`^#define ${name}\\([FX]\\)((?:.*\\\\\n)*.*)`, 'm').exec(headers);
     assert.ok(list, `no ${name} in proto/`);
-    const same = /PROTO_FIELDS_\w+(?=\(F\)$)/.exec(list[1]);
-    if (same) {
-        return rows(same[0]);
-    }
-    return [...list[1].matchAll(/\b[FX]\(([^)]*)\)/g)].map((row) => row[1].split(/,\s*/));
+    return [...list[1].matchAll(/\b[FX]\(([^)]*)\)|(PROTO_\w+)\(F\)/g)]
+        .flatMap(([, row, macro]) => (macro ? rows(macro) : [row.split(/,\s*/)]));
 }
 
 const numbered = (macro) => Object.fromEntries(rows(macro).map(([number, name]) => [name, Number(number)]));
@@ -157,7 +154,11 @@ export function command(name, body = {}, head = {}) {
     return encode([message('command_head', { kind: COMMANDS[name], id: uuid7(), ...head }), message(name, body)]);
 }
 
-export const query = (name, head = {}) => encode(message('query_head', { kind: QUERIES[name], ...head }));
+export function query(name, head = {}, body = {}) {
+    const aboutUsage = QUERIES[name] >= QUERIES.usage && QUERIES[name] <= QUERIES.gaps;
+    return Buffer.concat([encode(message('query_head', { kind: QUERIES[name], ...head })),
+        aboutUsage ? encode(message('usage_query', body)) : NONE]);
+}
 
 // --- connections ---
 

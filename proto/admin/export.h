@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The rows of a query as lines of CSV (RFC 4180) or of JSON, for lists of any length.
+ *
+ * In CSV, money is one column of exact decimal dollars, and a list is its JSON. A spreadsheet runs a
+ * cell that begins with = + - or @ as a formula, and anybody with a key can name a customer. So
+ * such a text gets a ' before it, except in ADMIN_RAW_CSV, which is for databases.
+ */
+#ifndef HOLDFAST_PROTO_ADMIN_EXPORT_H
+#define HOLDFAST_PROTO_ADMIN_EXPORT_H
+
+#include "proto/admin/admin.h"
+#include "proto/base/buf.h"
+
+enum admin_format { ADMIN_CSV = 1, ADMIN_RAW_CSV, ADMIN_NDJSON };
+
+struct admin_export {
+    enum admin_format format;
+    const struct admin_operation *op;
+    const struct proto_query *query;
+};
+
+/* Each adds its line to `out`; NDJSON has no head. False: no room, or the row is damaged. */
+bool admin_export_head(const struct admin_export *e, struct base_buf *out);
+bool admin_export_row(const struct admin_export *e, struct proto_str row, struct base_buf *out);
+
+#endif

@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/admin/nouns.h"
+
+/* A member of the query's body. */
+#define ASK(json, member, is, ...)                                                                 \
+    {                                                                                              \
+        .name = (json), .at = offsetof(struct proto_query, usage.member),                          \
+        .size = ADMIN_FIT_##is(((struct proto_query *)0)->usage.member), .kind = ADMIN_##is,       \
+        .help = __VA_ARGS__                                                                        \
+    }
+#define ONLY(name) ASK(#name, name, TEXT, "only calls of this " #name, .min = 1),
+#define FILTERS                                                                                    \
+    ASK("since", since_us, PAST, "from this time on: 7d or 90m ago, a date, or a time"),           \
+        ASK("until", until_us, PAST, "before this time"),                                          \
+        ASK("team", team, TEAM, "only calls of this team"),                                        \
+        ASK("key", key, KEY, "only calls of this key"),                                            \
+        PROTO_USAGE_NAMES(ONLY)                                                                    \
+            ASK("partial", partial, FLAG, "answer also if the node lacks a part of that time")
+#define DIMENSIONS                                                                                 \
+    .words = "team|key|customer|user|agent|session|env|model|provider",                            \
+    .name_of = proto_dimension_name
+
+/* ---- sums ---- */
+static const struct admin_field usage_fields[] = {
+    ASK("by", by, NAMED, "a row for each of these", DIMENSIONS),
+    ASK("and", also_by, NAMED, "and for each of these", DIMENSIONS),
+    ASK("step", step, NAMED, "and for each such span of time", .words = "minute|hour|day",
+        .name_of = proto_step_name),
+    ASK("top", top, NUMBER, "so many that spent most; the rest is added up as 'other'", .min = 1,
+        .max = 10000),
+    FILTERS,
+    {0}};
+
+#define BY(name) ADMIN(usage_row, #name, name, TEXT, NULL, .column = PROTO_BY(name)),
+static const struct admin_field usage_row[] = {
+    ADMIN(usage_row, "time", time_us, TIME, NULL, .column = PROTO_BY(time)),
+    ADMIN(usage_row, "team", team_name, TEXT, NULL, .column = PROTO_BY(team)),
+    ADMIN(usage_row, "team_number", team, NUMBER, NULL, .column = PROTO_BY(team), .detail = true),
+    ADMIN(usage_row, "key", key_label, TEXT, NULL, .column = PROTO_BY(key)),
+    ADMIN(usage_row, "key_number", key, NUMBER, NULL, .column = PROTO_BY(key), .detail = true),
+    PROTO_USAGE_NAMES(BY) /* customer to provider */
+    ADMIN(usage_row, "other", other, SWITCH, NULL, .column = PROTO_BY(other)),
+    ADMIN_COLUMN(usage_row, spent, MONEY),
+    ADMIN_DETAIL(usage_row, cost, MONEY),
+    ADMIN_DETAIL(usage_row, fee, MONEY),
+    ADMIN_DETAIL(usage_row, written_off, MONEY),
+    ADMIN_COLUMN(usage_row, calls, NUMBER),
+    ADMIN_COLUMN(usage_row, errors, NUMBER),
+    ADMIN_COLUMN(usage_row, refused, NUMBER),
+    ADMIN_COLUMN(usage_row, input_tokens, NUMBER),
+    ADMIN_DETAIL(usage_row, cached_tokens, NUMBER),
+    ADMIN_COLUMN(usage_row, output_tokens, NUMBER),
+    ADMIN_DETAIL(usage_row, mean_ms, NUMBER),
+    ADMIN_COLUMN(usage_row, p50_ms, NUMBER),
+    ADMIN_COLUMN(usage_row, p95_ms, NUMBER),
+    ADMIN_DETAIL(usage_row, p99_ms, NUMBER),
+    ADMIN_DETAIL(usage_row, first_byte_ms, NUMBER),
+    {0}};
+
+static const struct admin_operation usage[] = {
+    {.summary = "Adds up spend, calls, tokens and latency: by team, key, customer, model and more.",
+     .query = PROTO_QUERY_usage,
+     .fields = usage_fields,
+     .row = usage_row,
+     .rows = "usage",
+     .notes = "A call counts at the time when it ends. --since and --until are widened to whole "
+              "minutes, hours or days: see docs/usage.md.",
+     .example = "--by customer --since 7d --csv"},
+    {0}};
+const struct admin_noun admin_usage = {"usage", NULL, usage};
+
+/* ---- single calls ---- */
+static const struct admin_field call_fields[] = {
+    FILTERS,
+    ASK("event", event, NAMED, "only such events",
+        .words = "settled|released|refused|assumed|corrected|adjusted",
+        .name_of = proto_event_name),
+    ASK("failed", failed, FLAG, "only errors and refusals"),
+    ADMIN(query_head, "after", after, NUMBER, "go on after the row with this id"),
+    {0}};
+
+static const struct admin_field call_row[] = {
+    ADMIN_DETAIL(call_row, id, NUMBER),
+    ADMIN(call_row, "time", time_us, TIME, NULL),
+    ADMIN_DETAIL(call_row, org, UUID),
+    ADMIN_DETAIL(call_row, hold, UUID),
+    ADMIN(call_row, "event", event, NAMED, NULL, .name_of = proto_event_name),
+    ADMIN_COLUMN(call_row, status, NUMBER),
+    ADMIN_COLUMN(call_row, reason, TEXT),
+    ADMIN(call_row, "team", team_name, TEXT, NULL, .detail = true),
+    ADMIN(call_row, "team_number", team, NUMBER, NULL, .detail = true),
+    ADMIN(call_row, "key", key_label, TEXT, NULL),
+    ADMIN(call_row, "key_number", key, NUMBER, NULL, .detail = true),
+    ADMIN_COLUMN(call_row, customer, TEXT),
+    ADMIN_DETAIL(call_row, user, TEXT),
+    ADMIN_DETAIL(call_row, agent, TEXT),
+    ADMIN_DETAIL(call_row, session, TEXT),
+    ADMIN_DETAIL(call_row, env, TEXT),
+    ADMIN_COLUMN(call_row, model, TEXT),
+    ADMIN_DETAIL(call_row, provider, TEXT),
+    ADMIN_COLUMN(call_row, spent, MONEY),
+    ADMIN_DETAIL(call_row, cost, MONEY),
+    ADMIN_DETAIL(call_row, fee, MONEY),
+    ADMIN_DETAIL(call_row, written_off, MONEY),
+    ADMIN_DETAIL(call_row, calls, NUMBER),
+    ADMIN_DETAIL(call_row, errors, NUMBER),
+    ADMIN_DETAIL(call_row, refused, NUMBER),
+    ADMIN_COLUMN(call_row, input_tokens, NUMBER),
+    ADMIN_DETAIL(call_row, cached_tokens, NUMBER),
+    ADMIN_COLUMN(call_row, output_tokens, NUMBER),
+    ADMIN_COLUMN(call_row, took_ms, NUMBER),
+    ADMIN_DETAIL(call_row, first_byte_ms, NUMBER),
+    ADMIN_DETAIL(call_row, estimated, SWITCH),
+    ADMIN_DETAIL(call_row, late, SWITCH),
+    {0}};
+
+static const struct admin_operation calls[] = {{.summary = "Lists single calls, the latest first.",
+                                                .query = PROTO_QUERY_calls,
+                                                .fields = call_fields,
+                                                .row = call_row,
+                                                .rows = "calls",
+                                                .example = "--failed --limit 20"},
+                                               {0}};
+const struct admin_noun admin_calls = {"calls", NULL, calls};
+
+static const struct admin_operation facts[] = {
+    {.summary = "Lists single calls, the oldest first, to load them into a database.",
+     .query = PROTO_QUERY_facts,
+     .fields = call_fields,
+     .row = call_row,
+     .rows = "facts",
+     .notes = "A row's id and figures never change, and ids rise. Give the highest id that you "
+              "have as --after.",
+     .example = "--after 0 --ndjson"},
+    {0}};
+const struct admin_noun admin_facts = {"facts", NULL, facts};
+
+/* ---- the last minute, and what is missing ---- */
+static const struct admin_field live_row[] = {ADMIN_COLUMN(live_row, opened, NUMBER),
+                                              ADMIN_COLUMN(live_row, settled, NUMBER),
+                                              ADMIN_COLUMN(live_row, released, NUMBER),
+                                              ADMIN_COLUMN(live_row, refused_402, NUMBER),
+                                              ADMIN_COLUMN(live_row, refused_429, NUMBER),
+                                              ADMIN_COLUMN(live_row, refused_other, NUMBER),
+                                              ADMIN_COLUMN(live_row, blocked, NUMBER),
+                                              ADMIN_COLUMN(live_row, negative_attempts, NUMBER),
+                                              ADMIN_COLUMN(live_row, spent, MONEY),
+                                              ADMIN_COLUMN(live_row, drift, MONEY),
+                                              {0}};
+static const struct admin_operation live[] = {
+    {.summary = "Counts the holds and refusals of the last 60 seconds.",
+     .query = PROTO_QUERY_live,
+     .row = live_row},
+    {0}};
+const struct admin_noun admin_live = {"live", NULL, live};
+
+static const struct admin_field gap_row[] = {ADMIN(gap_row, "since", since_us, TIME, NULL),
+                                             ADMIN(gap_row, "until", until_us, TIME, NULL),
+                                             {0}};
+static const struct admin_operation gaps[] = {
+    {.summary = "Lists the times whose usage the leading node lacks.",
+     .query = PROTO_QUERY_gaps,
+     .row = gap_row,
+     .rows = "gaps",
+     .notes = "Balances and budgets have no gaps. 'holdfast-replay --usage' rebuilds usage from "
+              "the log."},
+    {0}};
+const struct admin_noun admin_gaps = {"gaps", NULL, gaps};

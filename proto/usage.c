@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/usage.h"
+
+PROTO_DEFINE(usage_query)
+PROTO_DEFINE(usage_row)
+PROTO_DEFINE(call_row)
+PROTO_DEFINE(live_row)
+PROTO_DEFINE(gap_row)
+
+#define NAME_OF(names, i) (names)[(i) < sizeof(names) / sizeof *(names) ? (i) : 0]
+
+const char *proto_dimension_name(unsigned dimension)
+{
+#define X(name) #name,
+    static const char *const names[] = {"?", "team", "key", PROTO_USAGE_NAMES(X)};
+#undef X
+    return NAME_OF(names, dimension);
+}
+
+const char *proto_step_name(unsigned step)
+{
+    static const char *const names[] = {"?", "minute", "hour", "day"};
+    return NAME_OF(names, step);
+}
+
+const char *proto_event_name(unsigned event)
+{
+    static const char *const names[] = {"?",       "settled",   "released", "refused",
+                                        "assumed", "corrected", "adjusted"};
+    return NAME_OF(names, event);
+}
+
+static unsigned column_of(unsigned dimension)
+{
+    if (dimension == PROTO_BY_key)
+        return PROTO_BY(team) | PROTO_BY(key);
+    return dimension > 0 && dimension < PROTO_BY_time ? 1u << dimension : 0;
+}
+
+unsigned proto_usage_columns(const struct proto_usage_query *q)
+{
+    return column_of(q->by) | column_of(q->also_by) | (q->step ? PROTO_BY(time) : 0) |
+           (q->top ? PROTO_BY(other) : 0);
+}

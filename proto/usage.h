@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Usage (F40): who spent what. The body of the queries about it, and the rows of their answers.
+ * The state machine says who may ask. The answers come from ledger/usage.
+ */
+#ifndef HOLDFAST_PROTO_USAGE_H
+#define HOLDFAST_PROTO_USAGE_H
+
+#include "proto/fields.h"
+
+/* What usage is told by, beside team and key. */
+#define PROTO_USAGE_NAMES(X) X(customer) X(user) X(agent) X(session) X(env) X(model) X(provider)
+
+enum proto_dimension {
+    PROTO_BY_team = 1,
+    PROTO_BY_key,
+#define X(name) PROTO_BY_##name,
+    PROTO_USAGE_NAMES(X)
+#undef X
+        PROTO_BY_time, /* this one and the next are columns of an answer, but no values of `by` */
+    PROTO_BY_other,
+};
+#define PROTO_BY(name) (1u << PROTO_BY_##name)
+
+enum proto_step { PROTO_STEP_MINUTE = 1, PROTO_STEP_HOUR, PROTO_STEP_DAY };
+
+/* What happens to a call. */
+enum proto_event {
+    PROTO_EVENT_SETTLED = 1,
+    PROTO_EVENT_RELEASED,
+    PROTO_EVENT_REFUSED,
+    PROTO_EVENT_ASSUMED,   /* nobody said how it ended, so the ledger has decided */
+    PROTO_EVENT_CORRECTED, /* after that, somebody has said it */
+    PROTO_EVENT_ADJUSTED,
+    PROTO_EVENT_OPENED, /* never in an answer */
+};
+
+/* "?" for an unknown number. */
+const char *proto_dimension_name(unsigned dimension);
+const char *proto_step_name(unsigned step);
+const char *proto_event_name(unsigned event);
+
+#define PROTO_USAGE_WHO(F)                                                                         \
+    F(U32, team, 0)                                                                                \
+    F(U32, key, 0)                                                                                 \
+    F(STR, customer, PROTO_NAME_MAX)                                                               \
+    F(STR, user, PROTO_NAME_MAX)                                                                   \
+    F(STR, agent, PROTO_NAME_MAX)                                                                  \
+    F(STR, session, PROTO_NAME_MAX)                                                                \
+    F(STR, env, PROTO_NAME_MAX)                                                                    \
+    F(STR, model, PROTO_NAME_MAX)                                                                  \
+    F(STR, provider, PROTO_NAME_MAX)
+
+/* team to provider, event: only such calls; 0 or empty: all. failed: only errors and refusals.
+ * since_us, until_us: from this time on, and before that one; 0: no bound.
+ * by, also_by: a row for each value of these dimensions. step: and for each such span of time.
+ * top: so many values get their own rows, those that spent most; 0: all.
+ * partial: answer also if the node lacks a part of that time. */
+#define PROTO_FIELDS_usage_query(F)                                                                \
+    PROTO_USAGE_WHO(F)                                                                             \
+    F(I64, since_us, 0)                                                                            \
+    F(I64, until_us, 0)                                                                            \
+    F(U8, by, 0)                                                                                   \
+    F(U8, also_by, 0)                                                                              \
+    F(U8, step, 0)                                                                                 \
+    F(U32, top, 0)                                                                                 \
+    F(U8, event, 0)                                                                                \
+    F(BOOL, failed, 0)                                                                             \
+    F(BOOL, partial, 0)
+PROTO_DECLARE(usage_query)
+/* The PROTO_BY() of each column that tells the rows of its answer apart. */
+unsigned proto_usage_columns(const struct proto_usage_query *q);
+
+/* cost, fee, written_off: what came into the org's accounts usage and fees, and what the operator
+ * bore of the cost. spent: what the org paid. input_tokens: with the cached ones. */
+#define PROTO_USAGE_FIGURES(F)                                                                     \
+    F(I64, time_us, 0)                                                                             \
+    PROTO_USAGE_WHO(F)                                                                             \
+    F(STR, team_name, PROTO_NAME_MAX)                                                              \
+    F(STR, key_label, PROTO_NAME_MAX)                                                              \
+    F(I64, spent, 0)                                                                               \
+    F(I64, cost, 0)                                                                                \
+    F(I64, fee, 0)                                                                                 \
+    F(I64, written_off, 0)                                                                         \
+    F(I64, calls, 0)                                                                               \
+    F(I64, errors, 0)                                                                              \
+    F(I64, refused, 0)                                                                             \
+    F(I64, input_tokens, 0)                                                                        \
+    F(I64, cached_tokens, 0)                                                                       \
+    F(I64, output_tokens, 0)                                                                       \
+    F(I64, first_byte_ms, 0)
+
+/* other: the sum of all that is not among the `top`. */
+#define PROTO_FIELDS_usage_row(F)                                                                  \
+    PROTO_USAGE_FIGURES(F)                                                                         \
+    F(I64, mean_ms, 0)                                                                             \
+    F(I64, p50_ms, 0)                                                                              \
+    F(I64, p95_ms, 0)                                                                              \
+    F(I64, p99_ms, 0)                                                                              \
+    F(BOOL, other, 0)
+PROTO_DECLARE(usage_row)
+
+/* One event of a call. id: the same on every node; it rises with the log. */
+#define PROTO_FIELDS_call_row(F)                                                                   \
+    PROTO_USAGE_FIGURES(F)                                                                         \
+    F(U64, id, 0)                                                                                  \
+    F(UUID, org, 0)                                                                                \
+    F(UUID, hold, 0)                                                                               \
+    F(U8, event, 0)                                                                                \
+    F(U16, status, 0)                                                                              \
+    F(STR, reason, PROTO_NAME_MAX)                                                                 \
+    F(U32, took_ms, 0)                                                                             \
+    F(BOOL, estimated, 0)                                                                          \
+    F(BOOL, late, 0)
+PROTO_DECLARE(call_row)
+
+/* The last 60 seconds. negative_attempts: refused because the balance was too small. */
+#define PROTO_FIELDS_live_row(F)                                                                   \
+    F(I64, opened, 0)                                                                              \
+    F(I64, settled, 0)                                                                             \
+    F(I64, released, 0)                                                                            \
+    F(I64, refused_402, 0)                                                                         \
+    F(I64, refused_429, 0)                                                                         \
+    F(I64, refused_other, 0)                                                                       \
+    F(I64, blocked, 0)                                                                             \
+    F(I64, negative_attempts, 0)                                                                   \
+    F(I64, spent, 0)                                                                               \
+    F(I64, drift, 0)
+PROTO_DECLARE(live_row)
+
+/* A time whose usage the node lacks. since_us 0: from the beginning. */
+#define PROTO_FIELDS_gap_row(F)                                                                    \
+    F(I64, since_us, 0)                                                                            \
+    F(I64, until_us, 0)
+PROTO_DECLARE(gap_row)
+
+#endif
