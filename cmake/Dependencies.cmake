@@ -43,6 +43,7 @@ hf_library(zstd zstd.h zstd)
 hf_library(vectorscan hs/hs.h hs)
 hf_library(pcre2 pcre2.h pcre2-8)
 hf_library(utf8proc utf8proc.h utf8proc)
+hf_library(sqlite sqlite3.h sqlite3)
 hf_library(nng nng/nng.h nng)
 hf_library(mbedtls mbedtls/x509_crt.h mbedtls mbedx509 mbedcrypto)
 # msgpack-c is header-only for packing; its library's name differs between Debian 12 and 13.

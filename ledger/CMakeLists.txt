@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-# From the bottom up: store and core, raft, report, node, copy, server, main. tests/lint/includes.sh
+# From the bottom up: store and core, raft, report, usage, node, copy, server, main. tests/lint/includes.sh
 # holds this order.
 add_subdirectory(core)
 add_subdirectory(store)
 add_subdirectory(raft)
+add_subdirectory(usage)
 
 # The deterministic node: events in, effects out. The simulator links the same library.
 add_library(holdfast_node STATIC
@@ -11,7 +12,7 @@ add_library(holdfast_node STATIC
     node/disk_space.c node/divergence.c node/exit.c node/crowd.c node/handover.c node/intake.c
     node/lanes.c node/members.c node/node.c node/progress.c node/propose.c node/quarantine.c
     node/reads.c node/reply.c node/request.c node/round.c node/status.c node/trim.c node/view.c
-    report/counters.c report/drift.c)
+    report/counters.c report/drift.c report/live.c)
 target_compile_definitions(holdfast_node PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")
 target_link_libraries(holdfast_node PUBLIC holdfast_client holdfast_core holdfast_raft holdfast_store)
 
@@ -29,7 +30,7 @@ target_link_libraries(holdfast_ports PUBLIC holdfast_node)
 
 add_executable(holdfast-ledger
     cli.c copy/seed_client.c main.c server/directory.c server/effects.c server/loop.c
-    server/metrics.c server/seed_port.c server/server.c server/threads.c)
+    server/metrics.c server/seed_port.c server/server.c server/threads.c server/usage.c)
 target_compile_definitions(holdfast-ledger PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")
 target_link_libraries(holdfast-ledger PRIVATE holdfast_args holdfast_copy holdfast_ports
-                                              holdfast_metrics)
+                                              holdfast_metrics holdfast_usage)

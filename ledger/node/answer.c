@@ -43,6 +43,19 @@ void node_answer_commands(void *ctx, struct request *r, enum proto_reply_status 
                 status == PROTO_REPLY_done ? reply_frame_commands(r, &head) : reply_frame(&head));
 }
 
+/* The machine's answer to a query about usage has no rows: it only allows it. */
+static bool pass_to_usage(struct node *n, struct request *r, size_t answer_n)
+{
+    struct proto_query q;
+    struct proto_answer a;
+    if (!n->io.usage_query || !proto_query_get(r->query.p, r->query.n, &q, NULL) ||
+        !proto_query_about_usage(q.head.kind) || !proto_answer_get(n->answer, answer_n, &a, NULL) ||
+        a.code != PROTO_OK)
+        return false;
+    n->io.usage_query(n->io.ctx, r, &q);
+    return true;
+}
+
 void node_answer_query(struct node *n, struct request *r)
 {
     struct proto_writer w = proto_writer_over(n->answer, PROTO_ANSWER_MAX);
@@ -53,6 +66,8 @@ void node_answer_query(struct node *n, struct request *r)
         node_reply(n, r, PROTO_REPLY_unavailable, "the node is stopping");
         return;
     }
+    if (pass_to_usage(n, r, w.n))
+        return;
     const struct proto_reply_head head = node_reply_head(n, PROTO_REPLY_done, "");
     n->io.reply(n->io.ctx, r, reply_frame_query(&head, n->answer, w.n));
 }

@@ -134,6 +134,18 @@ static int read_retention(struct base_conf *f, struct node_config *c, char error
     return 0;
 }
 
+static int read_report(struct base_conf *f, struct node_config *c, char error[BASE_CONF_ERROR])
+{
+    const char *usage = base_conf_get(f, "report", "usage");
+    c->usage = !usage || strcmp(usage, "on") == 0;
+    if (!c->usage && strcmp(usage, "off") != 0)
+        return base_conf_fail(f, "report", "usage", error, "expected on or off");
+    int rv = read_number(f, "report", "calls_mb", 0, 1 << 24, 2048, &c->calls_mb, error);
+    if (rv != 0)
+        return rv;
+    return read_number(f, "report", "backlog_mb", 1, 1 << 24, 2048, &c->backlog_mb, error);
+}
+
 int node_config_load(struct node_config *out, const char *path, char error[BASE_CONF_ERROR])
 {
     struct base_conf *f;
@@ -148,6 +160,8 @@ int node_config_load(struct node_config *out, const char *path, char error[BASE_
         rv = read_limits(f, out, error);
     if (rv == 0)
         rv = read_retention(f, out, error);
+    if (rv == 0)
+        rv = read_report(f, out, error);
     if (rv == 0)
         rv = base_conf_done(f, error);
     base_conf_free(f);

@@ -22,6 +22,9 @@
  *             keep_mb, keep_hours = 0    a sealed segment is deleted when the log is larger, or the
  *                                        segment is older; 0: no such rule
  *             trim_unarchived = false    delete segments without an archive
+ *   [report]  usage = on                 keep who spent what (ledger/usage)
+ *             calls_mb = 2048            of single calls; the oldest are deleted
+ *             backlog_mb = 2048          of facts that wait for the store; more are dropped
  */
 #ifndef HOLDFAST_LEDGER_NODE_CONFIG_H
 #define HOLDFAST_LEDGER_NODE_CONFIG_H
@@ -51,6 +54,8 @@ struct node_config {
     bool trim_unarchived;
     uint64_t disk_free_bytes;
     unsigned disk_free_percent;
+    bool usage;
+    int64_t calls_mb, backlog_mb;
 };
 
 /* Closed even after a failure. */

@@ -11,6 +11,7 @@
 #ifndef HOLDFAST_LEDGER_NODE_IO_H
 #define HOLDFAST_LEDGER_NODE_IO_H
 
+#include "ledger/core/core.h"
 #include "ledger/node/request.h"
 #include "ledger/store/state_store.h"
 
@@ -51,6 +52,10 @@ struct node_io {
     /* Marks the data directory: no process may serve it before an operator has acted. Durable when
      * it returns 0. May be NULL. */
     int (*mark)(void *ctx, const char *text, struct store_why *why);
+    /* As core_observer.on_call. May be NULL. */
+    void (*call)(void *ctx, const struct core_call *call);
+    /* Answers a query about usage that the machine has allowed, now or later. May be NULL. */
+    void (*usage_query)(void *ctx, struct request *r, const struct proto_query *q);
 };
 
 #endif

@@ -126,6 +126,13 @@ static void on_transfer(void *ctx, const struct core_transfer *t)
     drift_on_transfer(&n->drift, t);
 }
 
+static void on_call(void *ctx, const struct core_call *call)
+{
+    struct node *n = ctx;
+    if (n->io.call)
+        n->io.call(n->io.ctx, call);
+}
+
 /* A wrong price, a provider that adds to the prompt, or an edge that lies. */
 static void log_capped(const struct proto_command *c, const struct proto_result *r)
 {
@@ -207,6 +214,7 @@ static int open_machine(struct node *n, const struct state_meta *meta)
     const struct core_config config = {.backing = {.ctx = n->io.ctx, .get = n->io.get},
                                        .observer = {.ctx = n,
                                                     .on_transfer = on_transfer,
+                                                    .on_call = on_call,
                                                     .on_result = on_result,
                                                     .on_mismatch = on_mismatch},
                                        .cache_records = n->config->cache_records};

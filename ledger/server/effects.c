@@ -56,6 +56,7 @@ static int write_checkpoint(void *ctx, const struct state_changes *changes,
                             const struct state_meta *meta)
 {
     struct server *s = ctx;
+    server_usage_applied(s);
     int rv = checkpoint_thread_write(s->checkpointer, changes, meta);
     CHECK(rv != -EBUSY); /* one at a time: the node knows when it is done */
     return rv;
@@ -132,5 +133,7 @@ struct node_io server_io(struct server *s)
                             .trim = trim,
                             .random = random_bytes,
                             .disk_space = disk_space,
-                            .mark = mark};
+                            .mark = mark,
+                            .call = server_usage_call,
+                            .usage_query = server_usage_query};
 }

@@ -60,6 +60,9 @@ void server_loop(struct server *s)
         if (!n->failed)
             node_timers(n, server_now());
         node_propose(n);
+        server_usage_applied(s);
+        if (s->usage)
+            usage_keeper_collect(s->usage, n->view.now.mono_ms);
         if (!n->failed)
             server_metrics_publish(s->metrics, n, server_now().mono_ms);
     }
@@ -79,6 +82,8 @@ void server_finish(struct server *s)
 {
     s->ended = true;
     node_drop_requests(&s->node, PROTO_REPLY_unavailable);
+    if (s->usage)
+        usage_keeper_collect(s->usage, UINT64_MAX);
     wait_for_checkpoint(s);
     if (!s->node.failed)
         node_start_checkpoint(&s->node);

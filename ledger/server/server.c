@@ -221,6 +221,7 @@ static void close_all(struct server *s)
     client_port_free(s->port);
     peers_free(s->peers);
     node_close(&s->node);
+    live_close(&s->live);
     server_close_directory(s);
     log_page_close(&s->page);
 }

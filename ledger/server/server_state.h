@@ -4,6 +4,7 @@
  *   directory.c   the data directory
  *   threads.c     the threads that write the log, checkpoints and the archive
  *   seed_port.c   questions of nodes that are being seeded
+ *   usage.c       reports of who spent what
  *   loop.c        the loop thread: events, timers, the end
  *   effects.c     what the deciding part asks for: disk, sockets, random bytes
  * All of it runs on the loop thread, but for the callbacks that post to the mailbox.
@@ -13,6 +14,7 @@
 
 #include "ledger/copy/seed_server.h"
 #include "ledger/node/node.h"
+#include "ledger/report/live.h"
 #include "ledger/server/client_port.h"
 #include "ledger/server/mailbox.h"
 #include "ledger/server/metrics.h"
@@ -21,6 +23,7 @@
 #include "ledger/store/checkpoint_thread.h"
 #include "ledger/store/data_dir.h"
 #include "ledger/store/log_thread.h"
+#include "ledger/usage/keeper.h"
 
 struct server {
     struct node node;
@@ -36,6 +39,8 @@ struct server {
     struct checkpoint_thread *checkpointer;
     struct archive_thread *archiver; /* NULL: nothing to archive or trim */
     struct seed_server *seeds;
+    struct usage_keeper *usage; /* NULL: off */
+    struct live live;
     /* Sockets. */
     unsigned conns_max, handshakes_max; /* of clients; of each port */
     struct net_revoked *revoked;        /* NULL: not configured */
@@ -66,6 +71,14 @@ void server_close_threads(struct server *s);
 __attribute__((warn_unused_result)) int server_open_seeds(struct server *s);
 /* As peers_config.on_request. */
 void server_on_seed_request(void *ctx, struct net_frame *request);
+
+/* usage.c */
+void server_open_usage(struct server *s);
+/* As node_io.call and node_io.usage_query. */
+void server_usage_call(void *ctx, const struct core_call *call);
+void server_usage_query(void *ctx, struct request *r, const struct proto_query *q);
+/* Hands the facts of all applied entries on. Never while one is being applied. */
+void server_usage_applied(struct server *s);
 
 /* effects.c */
 struct node_io server_io(struct server *s);

@@ -15,6 +15,13 @@ static void on_persisted(void *ctx, uint64_t first, uint64_t last)
                        &(struct mailbox_event){.kind = MAILBOX_PERSISTED, .a = first, .b = last});
 }
 
+static void on_checkpoint_begins(void *ctx)
+{
+    struct server *s = ctx;
+    if (s->usage)
+        usage_keeper_save(s->usage);
+}
+
 static void on_checkpoint_done(void *ctx, uint64_t index, uint64_t nanos)
 {
     struct server *s = ctx;
@@ -83,8 +90,12 @@ int server_open_threads(struct server *s)
 {
     const struct log_thread_calls log = {
         .ctx = s, .on_persisted = on_persisted, .on_fatal = on_fatal, .on_trimmed = on_trimmed};
-    const struct checkpoint_thread_calls checkpoints = {
-        .ctx = s, .on_done = on_checkpoint_done, .on_fatal = on_fatal, .sweep = &checkpoint_sweep};
+    const struct checkpoint_thread_calls checkpoints = {.ctx = s,
+                                                        .on_begin = on_checkpoint_begins,
+                                                        .on_done = on_checkpoint_done,
+                                                        .on_fatal = on_fatal,
+                                                        .sweep = &checkpoint_sweep};
+    server_open_usage(s);
     if (log_thread_start(&s->log, s->dir.log, &log) != 0 ||
         checkpoint_thread_start(&s->checkpointer, s->dir.state, &checkpoints) != 0 ||
         open_archiver(s) != 0)
@@ -100,4 +111,5 @@ void server_close_threads(struct server *s)
         log_thread_stop(s->log);
     if (s->checkpointer)
         checkpoint_thread_stop(s->checkpointer);
+    usage_keeper_stop(s->usage);
 }

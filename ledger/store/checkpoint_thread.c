@@ -38,6 +38,8 @@ static void run(void *arg)
     const struct state_changes *c;
     while ((c = next(t)) != NULL) {
         struct store_why why;
+        if (t->calls.on_begin)
+            t->calls.on_begin(t->calls.ctx);
         uint64_t before = base_mono_ns();
         int rv =
             state_store_checkpoint(t->store, c, &t->meta, t->calls.sweep ? &t->sweep : NULL, &why);

@@ -18,6 +18,7 @@ struct checkpoint_thread_calls {
     void (*on_done)(void *ctx, uint64_t applied_index, uint64_t nanos);
     void (*on_fatal)(void *ctx, const char *why);
     const struct state_sweep_rules *sweep; /* NULL: dead records are not deleted */
+    void (*on_begin)(void *ctx);           /* on the thread, before each checkpoint; may be NULL */
 };
 
 __attribute__((warn_unused_result)) int

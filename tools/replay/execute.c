@@ -19,6 +19,13 @@ static void on_transfer(void *ctx, const struct core_transfer *t)
         dump_transfer(t, o->json, !o->has_org, !r->tail);
 }
 
+static void on_call(void *ctx, const struct core_call *call)
+{
+    struct replay *r = ctx;
+    if (r->usage.store)
+        usage_note(&r->usage.notes, call);
+}
+
 static void on_result(void *ctx, uint64_t index, uint32_t ordinal, int64_t time_us,
                       const struct proto_command *command, const struct proto_result *result)
 {
@@ -57,8 +64,11 @@ static void on_mismatch(void *ctx, uint64_t index, const struct proto_hash *ours
 
 struct core_observer replay_observer(struct replay *r)
 {
-    return (struct core_observer){
-        .ctx = r, .on_transfer = on_transfer, .on_result = on_result, .on_mismatch = on_mismatch};
+    return (struct core_observer){.ctx = r,
+                                  .on_transfer = on_transfer,
+                                  .on_call = on_call,
+                                  .on_result = on_result,
+                                  .on_mismatch = on_mismatch};
 }
 
 /* ---- the chain ---- */

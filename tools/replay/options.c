@@ -74,6 +74,7 @@ const struct args_option replay_options_table[] = {
     {"at", "TIME", .help = "the balances at that time, as 2026-11-22T10:00:00Z", ARGS_DATE},
     {"transactions", .help = "print every transfer, one a line"},
     {"rates", .help = "count the calls of each minute again, and compare them with their limits"},
+    {"usage", "DIR", .help = "make a usage store there; a node has its own in DATA/usage"},
     {"log", .help = "print every entry, command and result as JSON lines"},
     {"expect-head", "INDEX:HASH",
      .help =
@@ -91,6 +92,7 @@ void replay_options_read(struct replay_options *o, const struct args *a)
 {
     *o = (struct replay_options){.dir = args_text(a, "data"),
                                  .archive = args_text(a, "archive"),
+                                 .usage = args_text(a, "usage"),
                                  .memory_mib = (uint64_t)args_number(a, "memory"),
                                  .json = a->json,
                                  .transactions = args_given(a, "transactions"),

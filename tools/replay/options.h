@@ -10,6 +10,7 @@
 struct replay_options {
     const char *dir;
     const char *archive; /* NULL: the log is whole */
+    const char *usage;   /* NULL: no usage store is made */
     uint64_t memory_mib;
     bool json, transactions, rates, log, progress, allow_empty, copy;
     bool has_org;

@@ -18,6 +18,7 @@
 #include "tools/replay/options.h"
 #include "tools/replay/rates.h"
 #include "tools/replay/source.h"
+#include "tools/replay/usage.h"
 #include "tools/replay/verdict.h"
 
 enum replay_phase { REPLAY_OPENING, REPLAY_EXECUTING, REPLAY_COMPARING, REPLAY_TAIL, REPLAY_DONE };
@@ -60,7 +61,8 @@ struct replay {
     struct state_store *scratch; /* the machine's store; NULL: its records fit into memory */
     size_t changed_records;      /* so many changed ones are written to the scratch */
     struct replay_books books;
-    struct replay_rates rates;     /* only with --rates */
+    struct replay_rates rates; /* only with --rates */
+    struct replay_usage usage;
     struct replay_leaders leaders; /* those that named another chain */
     const struct log_entry *entry; /* the one that is being executed */
     bool tail;                     /* past the index of the node's state */

@@ -44,7 +44,8 @@ static bool execute_page(struct replay *r)
             (void)replay_fail(&r->verdict, REPLAY_UNUSABLE, 0, "no memory");
             return false;
         }
-        if (!replay_execute(r, e))
+        if (!replay_execute(r, e) ||
+            !replay_usage_write(&r->usage, r->machine.core, false, &r->verdict))
             return false;
     }
     return true;
@@ -132,7 +133,7 @@ static bool compare_state(struct replay *r)
             r->facts.confirmed = meta.applied_index;
     }
     state_reader_close(&view);
-    return ok;
+    return ok && replay_usage_write(&r->usage, r->machine.core, true, &r->verdict);
 }
 
 /* ---- to the end of the log ---- */
@@ -214,7 +215,8 @@ static bool begin(struct replay *r)
     if (source_open(&r->source, r->o, &r->verdict) != 0 || !find_beginning(r, &first))
         return false;
     if (first <= 1)
-        return open_machine(r);
+        return open_machine(r) &&
+               (!r->o->usage || replay_usage_open(&r->usage, r->o->usage, &r->verdict));
     (void)replay_fail(&r->verdict, REPLAY_UNUSABLE, 0,
                       "the %s begins at entry %" PRIu64
                       ": earlier entries were trimmed, or the node was seeded; --archive DIR says "
@@ -254,6 +256,7 @@ void replay_close(struct replay *r)
     disk_machine_close(&r->machine);
     state_store_close(r->scratch);
     replay_books_close(&r->books);
+    replay_usage_close(&r->usage);
     replay_rates_close(&r->rates);
     term_runs_close(&r->tail_terms);
     source_close(&r->source);

@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Connects the node to the usage store and to the live figures. Nothing that fails here ends the
+ * node: money does not depend on reports. Loop thread.
+ */
+#include "ledger/server/server_state.h"
+
+#include "ledger/node/answer.h"
+#include "ledger/node/reply.h"
+#include "ledger/store/files.h"
+#include "proto/base/log.h"
+#include "proto/budget.h"
+
+#include <sys/statvfs.h>
+
+enum { DISK_MARGIN = 128 << 20 }; /* usage stops growing so much sooner than the ledger */
+
+static struct usage_mark applied(const struct server *s)
+{
+    struct core_position at;
+    core_machine_position(s->node.machine, &at);
+    return (struct usage_mark){at.index, core_machine_time(s->node.machine)};
+}
+
+/* ---- answers ---- */
+
+/* Teams and keys have the names that they have now. False: it is no row. */
+static bool put_labelled(struct core_machine *m, const struct proto_query_head *q,
+                         struct proto_str bytes, struct proto_writer *w)
+{
+    struct proto_reader r = proto_reader_over(bytes.p, bytes.n);
+    struct proto_usage_row sum;
+    struct proto_call_row call;
+    if (q->kind == PROTO_QUERY_live || q->kind == PROTO_QUERY_gaps) {
+        proto_put_raw(w, bytes.p, bytes.n);
+    } else if (q->kind == PROTO_QUERY_usage && proto_usage_row_get(&r, &sum)) {
+        sum.team_name = core_machine_name(m, &q->org, PROTO_SCOPE_team, sum.team);
+        sum.key_label = core_machine_name(m, &q->org, PROTO_SCOPE_key, sum.key);
+        proto_usage_row_put(w, &sum);
+    } else if (q->kind != PROTO_QUERY_usage && proto_call_row_get(&r, &call)) {
+        call.team_name = core_machine_name(m, &q->org, PROTO_SCOPE_team, call.team);
+        call.key_label = core_machine_name(m, &q->org, PROTO_SCOPE_key, call.key);
+        proto_call_row_put(w, &call);
+    }
+    return w->n > 0;
+}
+
+static bool put_page(struct core_machine *m, const struct proto_query_head *q,
+                     const struct usage_page *page, struct proto_writer *w)
+{
+    struct proto_reader rows = proto_reader_over(page->n ? page->rows.base : "", page->rows.end);
+    (void)proto_answer_put(w, PROTO_OK, page->next, page->n, "", 0);
+    for (uint32_t i = 0; i < page->n; i++) {
+        uint8_t bytes[USAGE_ROW_MAX];
+        struct proto_writer labelled = proto_writer_over(bytes, sizeof bytes);
+        struct proto_str row;
+        if (!proto_get_bin(&rows, &row, USAGE_ROW_MAX) || !put_labelled(m, q, row, &labelled))
+            return false;
+        proto_put_bin(w, bytes, labelled.n);
+    }
+    return !w->full;
+}
+
+static void on_page(void *ctx, void *request, const struct proto_query *q,
+                    const struct usage_page *page)
+{
+    struct node *n = &((struct server *)ctx)->node;
+    struct proto_writer w = proto_writer_over(n->answer, PROTO_ANSWER_MAX);
+    enum proto_code code = n->failed ? PROTO_USAGE_BUSY : page->code;
+    if (code == PROTO_OK && !put_page(n->machine, &q->head, page, &w))
+        code = PROTO_NOT_FOUND; /* `after` was made up */
+    if (code != PROTO_OK) {
+        w = proto_writer_over(n->answer, PROTO_ANSWER_MAX);
+        (void)proto_answer_put(&w, (uint16_t)code, 0, 0, "", 0);
+    }
+    const struct proto_reply_head head = node_reply_head(n, PROTO_REPLY_done, "");
+    client_port_answer(request, reply_frame_query(&head, n->answer, w.n));
+}
+
+static void answer_live(struct server *s, struct request *r, const struct proto_query *q)
+{
+    uint8_t bytes[USAGE_ROW_MAX];
+    struct proto_writer w = proto_writer_over(bytes, sizeof bytes);
+    struct proto_live_row row = live_read(&s->live, &q->head.org, server_now().wall_us);
+    struct usage_page page = {.n = 1};
+    row.drift = s->node.drift.figure + core_machine_drift(s->node.machine);
+    proto_live_row_put(&w, &row);
+    if (!usage_add_row(&page.rows, &w))
+        page.code = PROTO_USAGE_BUSY;
+    on_page(s, r, q, &page);
+    base_buf_close(&page.rows);
+}
+
+void server_usage_query(void *ctx, struct request *r, const struct proto_query *q)
+{
+    struct server *s = ctx;
+    server_usage_applied(s);
+    if (q->head.kind == PROTO_QUERY_live)
+        answer_live(s, r, q);
+    else if (!s->usage)
+        on_page(s, r, q, &(struct usage_page){.code = PROTO_USAGE_OFF});
+    else if (!usage_keeper_ask(s->usage, r->query, r, server_now().mono_ms))
+        on_page(s, r, q, &(struct usage_page){.code = PROTO_USAGE_BUSY});
+}
+
+/* ---- facts ---- */
+
+void server_usage_call(void *ctx, const struct core_call *call)
+{
+    struct server *s = ctx;
+    live_count(&s->live, call);
+    if (s->usage)
+        usage_keeper_note(s->usage, call);
+}
+
+/* A machine that has failed may have applied half of an entry. */
+void server_usage_applied(struct server *s)
+{
+    if (s->usage && !s->node.failed)
+        usage_keeper_applied(s->usage, applied(s));
+}
+
+/* ---- life ---- */
+
+static void wake(void *ctx)
+{
+    struct server *s = ctx;
+    net_thread_wake(s->net);
+}
+
+static uint64_t disk_to_leave(const struct node_config *c)
+{
+    struct statvfs v = {0};
+    (void)statvfs(c->data, &v);
+    const uint64_t share = (uint64_t)v.f_blocks * v.f_frsize / 100 * c->disk_free_percent;
+    return (share > c->disk_free_bytes ? share : c->disk_free_bytes) + DISK_MARGIN;
+}
+
+void server_open_usage(struct server *s)
+{
+    const struct node_config *c = s->node.config;
+    char dir[PATH_MAX];
+    struct store_why why;
+    const struct usage_keeper_config config = {
+        .spool = {files_path(c->data, "usage", dir), c->backlog_mb << 20, disk_to_leave(c)},
+        .calls_bytes = c->calls_mb << 20,
+        .at = applied(s),
+        .ctx = s,
+        .wake = wake,
+        .on_page = on_page};
+    if (c->usage && (s->usage = usage_keeper_start(&config, &why)) == NULL)
+        base_log(BASE_LOG_ERROR, "the usage store cannot be opened: this node keeps no usage",
+                 BASE_S("cause", why.text), NULL);
+}

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/usage/blocks.h"
+
+enum { LEVEL = -1, ROW_BYTES = 128 /* of a row and its index, about */ };
+
+struct block {
+    struct base_buf facts;
+    uint64_t first_id, last_id;
+    int64_t since_us, until_us; /* of its earliest and latest fact; time can be set back */
+};
+
+void usage_blocks_init(struct usage_blocks *b, struct usage_db *db, int64_t keep_bytes)
+{
+    b->db = db;
+    b->keep_bytes = keep_bytes;
+    b->packer = ZSTD_createCCtx();
+    b->unpacker = ZSTD_createDCtx();
+    usage_table_init(&b->waiting, sizeof(struct block));
+    if (!b->packer || !b->unpacker)
+        usage_db_fail(db, "out of memory");
+}
+
+static void forget_waiting(struct usage_blocks *b)
+{
+    for (uint32_t i = 0; i < b->waiting.n; i++)
+        base_buf_close(&((struct block *)usage_table_value(&b->waiting, i))->facts);
+    usage_table_close(&b->waiting);
+}
+
+void usage_blocks_close(struct usage_blocks *b)
+{
+    forget_waiting(b);
+    ZSTD_freeCCtx(b->packer);
+    ZSTD_freeDCtx(b->unpacker);
+}
+
+/* ---- writing ---- */
+
+static void write_block(struct usage_blocks *b, struct block *k)
+{
+    if (!k || k->facts.end == 0)
+        return;
+    const struct usage_fact *first = (const void *)k->facts.base;
+    const size_t n = b->keep_bytes == 0 ? 0
+                                        : ZSTD_compressCCtx(b->packer, b->buffer, sizeof b->buffer,
+                                                            first, k->facts.end, LEVEL);
+    if (ZSTD_isError(n))
+        usage_db_fail(b->db, ZSTD_getErrorName(n));
+    USAGE_RUN(b->db, "INSERT INTO blocks VALUES (NULL, ?, ?, ?, ?, ?, ?)", USAGE_ORG(&first->org),
+              USAGE_INT(k->first_id), USAGE_INT(k->last_id), USAGE_INT(k->since_us),
+              USAGE_INT(k->until_us), USAGE_BYTES(b->buffer, n));
+    b->bytes += (int64_t)n + ROW_BYTES;
+    base_buf_clear(&k->facts);
+}
+
+void usage_blocks_add(struct usage_blocks *b, const struct usage_fact *f)
+{
+    struct block *k = usage_table_put(&b->waiting, &f->org, sizeof f->org);
+    if (!k || base_buf_add(&k->facts, f, f->size) != 0) {
+        usage_db_fail(b->db, "out of memory");
+        return;
+    }
+    if (k->facts.end == f->size)
+        *k = (struct block){.facts = k->facts, .first_id = f->id, .since_us = f->time_us};
+    k->last_id = f->id;
+    k->since_us = f->time_us < k->since_us ? f->time_us : k->since_us;
+    k->until_us = f->time_us > k->until_us ? f->time_us : k->until_us;
+    if (k->facts.end > USAGE_BLOCK_BYTES - USAGE_FACT_MAX)
+        write_block(b, k);
+}
+
+static void trim(struct usage_blocks *b)
+{
+    int64_t last = 0;
+    sqlite3_stmt *rows =
+        USAGE_SQL(b->db, "SELECT block, length(facts) FROM blocks ORDER BY block", {0});
+    while (b->bytes > b->keep_bytes && usage_db_row(b->db, rows)) {
+        last = sqlite3_column_int64(rows, 0);
+        b->bytes -= sqlite3_column_int64(rows, 1) + ROW_BYTES;
+    }
+    sqlite3_reset(rows);
+    USAGE_RUN(b->db,
+              "REPLACE INTO trimmed SELECT org, last_id, until FROM blocks WHERE block <= ? ORDER "
+              "BY block",
+              USAGE_INT(last));
+    USAGE_RUN(b->db, "DELETE FROM blocks WHERE block <= ?", USAGE_INT(last));
+}
+
+void usage_blocks_write(struct usage_blocks *b)
+{
+    for (uint32_t i = 0; i < b->waiting.n; i++)
+        write_block(b, usage_table_value(&b->waiting, i));
+    forget_waiting(b);
+    if (b->bytes > b->keep_bytes)
+        trim(b);
+}
+
+/* ---- reading ---- */
+
+static bool walk_block(struct usage_blocks *b, const struct usage_walk *w, struct proto_str packed)
+{
+    const struct usage_fact *all[USAGE_BLOCK_BYTES / sizeof(struct usage_fact)], *f;
+    const size_t size =
+        ZSTD_decompressDCtx(b->unpacker, b->buffer, USAGE_BLOCK_BYTES, packed.p, packed.n);
+    struct proto_str facts = {b->buffer, ZSTD_isError(size) ? 0 : (uint32_t)size};
+    unsigned n = 0;
+    while ((f = usage_fact_next(&facts)) != NULL)
+        if (f->time_us >= w->since_us && f->time_us < w->until_us &&
+            (w->after == 0 || (w->backwards ? f->id < w->after : f->id > w->after)))
+            all[n++] = f;
+    if (ZSTD_isError(size) || facts.n > 0)
+        usage_db_fail(b->db, "a block of calls is damaged");
+    for (unsigned i = 0; i < n; i++)
+        if (!w->on_fact(w->ctx, all[w->backwards ? n - 1 - i : i]))
+            return false;
+    return true;
+}
+
+void usage_blocks_walk(struct usage_blocks *b, const struct usage_walk *w)
+{
+#define BLOCKS "SELECT facts FROM blocks WHERE org = ? AND until >= ? AND since < ? AND "
+    const struct usage_value values[] = {
+        USAGE_ORG(w->org), USAGE_INT(w->since_us), USAGE_INT(w->until_us),
+        USAGE_INT(w->backwards && w->after == 0 ? INT64_MAX : w->after)};
+    write_block(b, usage_table_get(&b->waiting, w->org, sizeof *w->org));
+    sqlite3_stmt *rows = usage_db_bind(b->db,
+                                       w->backwards ? BLOCKS "first_id < ? ORDER BY last_id DESC"
+                                                    : BLOCKS "last_id > ? ORDER BY last_id",
+                                       values);
+    while (usage_db_row(b->db, rows) && walk_block(b, w, usage_db_bytes(rows, 0)))
+        continue;
+    sqlite3_reset(rows);
+}
+
+bool usage_blocks_lack(struct usage_blocks *b, const struct usage_walk *w)
+{
+    return usage_db_number(
+        b->db,
+        USAGE_SQL(b->db, "SELECT 1 FROM trimmed WHERE org = ? AND last_id > ? AND until >= ?",
+                  USAGE_ORG(w->org), USAGE_INT(w->after), USAGE_INT(w->since_us)));
+}

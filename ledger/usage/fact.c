@@ -1,0 +1,223 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/usage/fact.h"
+
+_Static_assert(sizeof(struct usage_fact) + USAGE_WHO_MAX + 1 + PROTO_NAME_MAX <= USAGE_FACT_MAX,
+               "the longest fact");
+
+static const struct proto_str none;
+
+static uint8_t *put_name(uint8_t *p, struct proto_str name)
+{
+    *p++ = (uint8_t)name.n;
+    return name.n > 0 ? mempcpy(p, name.p, name.n) : p;
+}
+
+static const uint8_t *skip_names(const uint8_t *p, unsigned n)
+{
+    for (; n > 0; n--)
+        p += 1 + *p;
+    return p;
+}
+
+static struct proto_str name_at(const uint8_t *p)
+{
+    return (struct proto_str){(const char *)p + 1, *p};
+}
+
+/* p: behind the model. */
+static void finish(struct usage_fact *f, uint8_t *p, struct proto_str provider,
+                   struct proto_str reason)
+{
+    p = put_name(put_name(p, provider), reason);
+    memset(p, 0, 8);
+    f->size = (uint16_t)((p - (uint8_t *)f + 7) & ~7);
+}
+
+/* ---- from what the machine tells ---- */
+
+static void add_tokens(uint32_t *to, int64_t n)
+{
+    *to = n < UINT32_MAX - *to ? *to + (uint32_t)n : UINT32_MAX;
+}
+
+static void count_tokens(struct usage_fact *f, const struct proto_settle *s)
+{
+#define X(number, name, fallback, is_input) is_input,
+    static const bool input[] = {PROTO_UNITS(X)};
+#undef X
+    for (const struct proto_usage *u = s->units.e; u < s->units.e + s->units.n; u++) {
+        if (u->unit < PROTO_UNIT_request)
+            add_tokens(input[u->unit] ? &f->input : &f->output, u->n);
+        if (u->unit == PROTO_UNIT_cache_read || u->unit == PROTO_UNIT_audio_cache_read)
+            add_tokens(&f->cached, u->n);
+    }
+}
+
+/* A call that is opened or refused. */
+static void make_beginning(struct usage_fact *f, const struct core_call *call)
+{
+    const struct proto_reserve *r = &call->command->body.reserve;
+    const struct proto_tally *t = &call->command->body.tally;
+    const bool tally = call->command->head.kind == PROTO_CMD_tally;
+    struct proto_str reason = none;
+    uint8_t *p = put_name(f->names, tally ? t->customer : r->customer);
+    p = put_name(p, tally ? t->user : r->user);
+    p = put_name(p, tally ? t->agent : r->agent);
+    p = put_name(p, tally ? t->session : r->session);
+    p = put_name(put_name(p, call->env), call->model);
+    if (call->event == PROTO_EVENT_REFUSED) {
+        f->refused = tally ? t->calls : 1;
+        reason =
+            tally && t->code == PROTO_OK ? t->reason : proto_str_of(proto_code_name(call->code));
+    }
+    finish(f, p, none, reason);
+    for (uint8_t *c = p + 2; c < p + 2 + reason.n; c++) /* the ledger's codes are in capitals */
+        if (*c >= 'A' && *c <= 'Z')
+            *c += 'a' - 'A';
+}
+
+static void make_end(struct usage_fact *f, const struct core_call *call)
+{
+    const unsigned kind = call->command ? call->command->head.kind : 0;
+    struct proto_str provider = none;
+    if (kind == PROTO_CMD_settle) {
+        const struct proto_settle *s = &call->command->body.settle;
+        f->status = s->status;
+        f->took_ms = s->took_ms;
+        f->first_ms = s->first_ms;
+        provider = s->provider;
+        count_tokens(f, s);
+    } else if (kind == PROTO_CMD_release) {
+        const struct proto_release *r = &call->command->body.release;
+        f->status = r->status;
+        f->took_ms = r->took_ms;
+        f->first_ms = r->first_ms;
+        provider = r->provider;
+    }
+    const bool was_made = kind != PROTO_CMD_release || f->status != 0;
+    const bool was_counted = f->event == PROTO_EVENT_CORRECTED || f->event == PROTO_EVENT_ADJUSTED;
+    f->calls = (int8_t)(was_made - was_counted);
+    if (f->event == PROTO_EVENT_ADJUSTED)
+        f->link = call->settle_index;
+    memset(f->names, 0, USAGE_NAMES - 1);
+    finish(f, f->names + USAGE_NAMES - 1, provider, none);
+}
+
+void usage_note(struct usage_notes *notes, const struct core_call *call)
+{
+    const uint64_t first_id = call->index << USAGE_ID_BITS;
+    if (base_buf_reserve(&notes->facts, USAGE_FACT_MAX) != 0) {
+        notes->lost = true;
+        return;
+    }
+    struct usage_fact *to = (void *)(notes->facts.base + notes->facts.end);
+    notes->last_id = notes->last_id < first_id ? first_id : notes->last_id + 1;
+    *to = (struct usage_fact){.status = call->status,
+                              .event = (uint8_t)call->event,
+                              .flags = call->flags,
+                              .utc_offset = call->utc_offset,
+                              .id = notes->last_id,
+                              .link = call->reserve_index << USAGE_ID_BITS | call->reserve_ordinal,
+                              .time_us = call->time_us,
+                              .org = *call->org,
+                              .cost = call->cost,
+                              .fee = call->fee,
+                              .written_off = call->written_off,
+                              .team = call->team,
+                              .key = call->key};
+    if (call->hold)
+        to->hold = *call->hold;
+    if (call->event == PROTO_EVENT_OPENED || call->event == PROTO_EVENT_REFUSED)
+        make_beginning(to, call);
+    else
+        make_end(to, call);
+    notes->facts.end += to->size;
+}
+
+/* ---- facts that are there ---- */
+
+/* A correction keeps the provider of what it corrects, even none: so both are in the same sums. */
+void usage_fact_join(struct usage_fact *to, const struct usage_fact *end,
+                     const struct usage_fact *earlier)
+{
+    const uint8_t *provider = skip_names(earlier->names, USAGE_NAMES - 1);
+    *to = *end;
+    uint8_t *p = mempcpy(to->names, earlier->names, (size_t)(provider - earlier->names));
+    if (end->event != PROTO_EVENT_ADJUSTED && end->event != PROTO_EVENT_CORRECTED)
+        provider = skip_names(end->names, USAGE_NAMES - 1);
+    finish(to, p, name_at(provider), none);
+}
+
+const struct usage_fact *usage_fact_next(struct proto_str *facts)
+{
+    const struct usage_fact *f = (const void *)facts->p;
+    if (facts->n <= sizeof *f || f->size > facts->n || f->size > USAGE_FACT_MAX || f->size % 8)
+        return NULL;
+    size_t at = 0;
+    for (unsigned i = 0; i <= USAGE_NAMES; i++, at += 1u + f->names[at])
+        if (sizeof *f + at >= f->size || f->names[at] > PROTO_NAME_MAX)
+            return NULL;
+    if (sizeof *f + at > f->size)
+        return NULL;
+    facts->p += f->size;
+    facts->n -= f->size;
+    return f;
+}
+
+struct proto_str usage_fact_who(const struct usage_fact *f)
+{
+    const char *p = (const char *)f + offsetof(struct usage_fact, team);
+    return (struct proto_str){p, (uint32_t)((const char *)skip_names(f->names, USAGE_NAMES) - p)};
+}
+
+struct proto_str usage_fact_reason(const struct usage_fact *f)
+{
+    return name_at(skip_names(f->names, USAGE_NAMES));
+}
+
+/* ---- who ---- */
+
+uint32_t usage_who_pack(const struct usage_who *who, unsigned columns, uint8_t to[USAGE_WHO_MAX])
+{
+    const uint32_t numbers[] = {columns & PROTO_BY(team) ? who->team : 0,
+                                columns & PROTO_BY(key) ? who->key : 0};
+    uint8_t *p = mempcpy(to, numbers, sizeof numbers);
+    for (unsigned i = 0; i < USAGE_NAMES; i++)
+        p = put_name(p, columns & PROTO_BY(customer) << i ? who->name[i] : none);
+    return (uint32_t)(p - to);
+}
+
+void usage_who_unpack(struct usage_who *who, struct proto_str packed)
+{
+    const uint8_t *p = (const uint8_t *)packed.p;
+    uint32_t numbers[2] = {0}, at = sizeof numbers;
+    if (packed.n >= at)
+        memcpy(numbers, p, at);
+    who->team = numbers[0];
+    who->key = numbers[1];
+    for (unsigned i = 0; i < USAGE_NAMES; i++) {
+        const bool sound = at < packed.n && p[at] < packed.n - at && p[at] <= PROTO_NAME_MAX;
+        who->name[i] = sound ? name_at(p + at) : none;
+        at += 1 + who->name[i].n;
+    }
+}
+
+unsigned usage_who_wanted(struct usage_who *wanted, const struct proto_usage_query *q)
+{
+#define X(name) q->name,
+    *wanted = (struct usage_who){q->team, q->key, {PROTO_USAGE_NAMES(X)}};
+#undef X
+    unsigned given = (q->team ? PROTO_BY(team) : 0) | (q->key ? PROTO_BY(key) : 0);
+    for (unsigned i = 0; i < USAGE_NAMES; i++)
+        given |= wanted->name[i].n > 0 ? PROTO_BY(customer) << i : 0;
+    return given;
+}
+
+bool usage_who_matches(const struct usage_who *who, const struct usage_who *wanted)
+{
+    for (unsigned i = 0; i < USAGE_NAMES; i++)
+        if (wanted->name[i].n > 0 && !proto_str_eq(who->name[i], wanted->name[i]))
+            return false;
+    return (!wanted->team || who->team == wanted->team) &&
+           (!wanted->key || who->key == wanted->key);
+}

@@ -1,0 +1,204 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/usage/keeper.h"
+
+#include "ledger/store/thread.h"
+#include "proto/base/clock.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { NICE = 5 }; /* requests go first */
+
+struct job {
+    void *asker; /* NULL: it has its answer. Only for the loop */
+    uint64_t index, until_ms;
+    struct proto_query query;
+    uint8_t bytes[PROTO_QUERY_MAX];
+    struct usage_page page;
+};
+
+struct usage_keeper {
+    struct usage_keeper_config config;
+    char dir[PATH_MAX];
+    struct usage_spool spool;
+    struct thread thread;
+    /* A ring. Those from `done` up to `asked` belong to the thread. */
+    struct job jobs[USAGE_QUERIES_MAX];
+    _Atomic uint64_t asked, done, gaps;
+    bool called; /* to drain the spool; guarded by the thread's mutex */
+    /* of the loop */
+    uint64_t collected, applied, drain_ms;
+    struct usage_notes notes;
+    /* of the thread */
+    struct usage_store *store;
+    struct usage_reports reports;
+};
+
+/* ---- the thread ---- */
+
+static bool drain(struct usage_keeper *k)
+{
+    usage_spool_write(&k->spool);
+    const bool more = usage_spool_drain(&k->spool, k->store);
+    k->gaps = k->store->gaps;
+    return more;
+}
+
+static void answer(struct usage_keeper *k, struct job *j)
+{
+    while (k->store->at.index < j->index && base_mono_ms() < j->until_ms && drain(k))
+        continue;
+    if (k->store->at.index < j->index || base_mono_ms() >= j->until_ms)
+        j->page.code = PROTO_USAGE_BUSY;
+    else
+        usage_page_read(&j->page, k->store, &k->reports, &j->query);
+}
+
+/* False: the thread ends. *due: the spool is to be drained. */
+static bool wait_for_work(struct usage_keeper *k, bool *due)
+{
+    thread_lock(&k->thread);
+    while (!*due && !k->called && k->done == k->asked && !k->thread.stopping)
+        thread_wait(&k->thread);
+    const bool go_on = !k->thread.stopping;
+    *due |= k->called;
+    k->called = false;
+    thread_unlock(&k->thread);
+    return go_on;
+}
+
+static void run(void *arg)
+{
+    struct usage_keeper *k = arg;
+    for (bool due = false; wait_for_work(k, &due);) {
+        due = due && drain(k);
+        if (k->done < k->asked) {
+            answer(k, &k->jobs[k->done % USAGE_QUERIES_MAX]);
+            k->done++;
+            k->config.wake(k->config.ctx);
+        }
+    }
+}
+
+/* ---- the loop ---- */
+
+static void wake(struct usage_keeper *k, bool to_drain)
+{
+    thread_lock(&k->thread);
+    k->called |= to_drain;
+    thread_wake(&k->thread);
+    thread_unlock(&k->thread);
+}
+
+void usage_keeper_note(struct usage_keeper *k, const struct core_call *call)
+{
+    usage_note(&k->notes, call);
+}
+
+void usage_keeper_applied(struct usage_keeper *k, struct usage_mark at)
+{
+    if (at.index > k->applied && usage_spool_hand(&k->spool, &k->notes, at) >= USAGE_BATCH_BYTES)
+        wake(k, true);
+    k->applied = at.index;
+}
+
+void usage_keeper_save(struct usage_keeper *k)
+{
+    usage_spool_write(&k->spool);
+}
+
+static unsigned waiting_of(const struct usage_keeper *k, const struct proto_uuid *org)
+{
+    unsigned n = 0;
+    for (uint64_t i = k->collected; i < k->asked; i++)
+        n += proto_uuid_eq(&k->jobs[i % USAGE_QUERIES_MAX].query.head.org, org);
+    return n;
+}
+
+bool usage_keeper_ask(struct usage_keeper *k, struct proto_str query, void *asker, uint64_t now_ms)
+{
+    struct job *j = &k->jobs[k->asked % USAGE_QUERIES_MAX];
+    if (k->asked - k->collected == USAGE_QUERIES_MAX || query.n > sizeof j->bytes)
+        return false;
+    *j = (struct job){.asker = asker, .index = k->applied, .until_ms = now_ms + USAGE_WAIT_MS};
+    if (!proto_query_get(memcpy(j->bytes, query.p, query.n), query.n, &j->query, NULL) ||
+        waiting_of(k, &j->query.head.org) == USAGE_QUERIES_MAX / 2)
+        return false;
+    k->asked++;
+    wake(k, false);
+    return true;
+}
+
+static void complete(struct usage_keeper *k, struct job *j, const struct usage_page *page)
+{
+    void *asker = j->asker;
+    j->asker = NULL;
+    if (asker)
+        k->config.on_page(k->config.ctx, asker, &j->query, page);
+}
+
+void usage_keeper_collect(struct usage_keeper *k, uint64_t now_ms)
+{
+    for (; k->collected < k->done; k->collected++) {
+        struct job *j = &k->jobs[k->collected % USAGE_QUERIES_MAX];
+        complete(k, j, &j->page);
+        base_buf_close(&j->page.rows);
+    }
+    for (uint64_t i = k->collected; i < k->asked; i++) {
+        struct job *j = &k->jobs[i % USAGE_QUERIES_MAX];
+        if (now_ms >= j->until_ms)
+            complete(k, j, &(struct usage_page){.code = PROTO_USAGE_BUSY});
+    }
+    if (now_ms - k->drain_ms >= USAGE_DRAIN_MS) {
+        k->drain_ms = now_ms;
+        wake(k, true);
+    }
+}
+
+struct usage_health usage_keeper_health(const struct usage_keeper *k)
+{
+    return (struct usage_health){(uint64_t)k->spool.bytes, k->gaps};
+}
+
+/* ---- life ---- */
+
+static void free_keeper(struct usage_keeper *k)
+{
+    for (; k->collected < k->done; k->collected++)
+        base_buf_close(&k->jobs[k->collected % USAGE_QUERIES_MAX].page.rows);
+    base_buf_close(&k->notes.facts);
+    usage_reports_close(&k->reports);
+    usage_spool_close(&k->spool);
+    usage_store_free(k->store);
+    free(k);
+}
+
+struct usage_keeper *usage_keeper_start(const struct usage_keeper_config *config,
+                                        struct store_why *why)
+{
+    struct usage_keeper *k = calloc(1, sizeof *k);
+    (void)store_why_set(why, -ENOMEM, "its thread cannot be started");
+    if (!k)
+        return NULL;
+    (void)snprintf(k->dir, sizeof k->dir, "%s", config->spool.dir);
+    k->config = *config;
+    k->config.spool.dir = k->dir;
+    k->applied = config->at.index;
+    k->notes.facts.limit = USAGE_SPOOL_MEMORY;
+    k->store = usage_store_new(k->dir, config->calls_bytes, why);
+    usage_spool_init(&k->spool, &k->config.spool, config->at);
+    if (k->store && thread_start(&k->thread, "usage", NICE, run, k) == 0)
+        return k;
+    free_keeper(k);
+    return NULL;
+}
+
+void usage_keeper_stop(struct usage_keeper *k)
+{
+    if (!k)
+        return;
+    thread_stop(&k->thread);
+    free_keeper(k);
+}

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The thread that owns the usage store. It drains the spool every USAGE_DRAIN_MS, and before a query
+ * that needs it. So an answer has every call that had ended when the query came.
+ *
+ * All functions are for the loop thread, but usage_keeper_save. None of them waits for the store.
+ *
+ * Completion: usage_keeper_collect calls on_page once for each query that was accepted. After
+ * USAGE_WAIT_MS the answer is USAGE_BUSY: clients take a node that is silent for longer for dead.
+ */
+#ifndef HOLDFAST_LEDGER_USAGE_KEEPER_H
+#define HOLDFAST_LEDGER_USAGE_KEEPER_H
+
+#include "ledger/usage/page.h"
+#include "ledger/usage/spool.h"
+
+enum {
+    USAGE_DRAIN_MS = 5000,
+    USAGE_WAIT_MS = 1500,
+    USAGE_QUERIES_MAX = 32, /* that wait; half of them may be of one org */
+};
+
+struct usage_keeper_config {
+    struct usage_spool_config spool; /* its dir is copied */
+    int64_t calls_bytes;
+    struct usage_mark at; /* where the state stands */
+    void *ctx;
+    void (*wake)(void *ctx); /* on the keeper's thread: there is something to collect */
+    void (*on_page)(void *ctx, void *asker, const struct proto_query *q,
+                    const struct usage_page *page);
+};
+
+struct usage_keeper;
+
+/* NULL: see why. */
+struct usage_keeper *usage_keeper_start(const struct usage_keeper_config *config,
+                                        struct store_why *why);
+void usage_keeper_stop(struct usage_keeper *k);
+
+/* As struct core_observer.on_call. */
+void usage_keeper_note(struct usage_keeper *k, const struct core_call *call);
+/* Every call of the entries up to `at` was noted. */
+void usage_keeper_applied(struct usage_keeper *k, struct usage_mark at);
+/* Makes those durable. Call it before a checkpoint is written; any thread. */
+void usage_keeper_save(struct usage_keeper *k);
+
+/* query: encoded; it is copied. False: too many wait. */
+bool usage_keeper_ask(struct usage_keeper *k, struct proto_str query, void *asker, uint64_t now_ms);
+/* now_ms UINT64_MAX: ends all queries. */
+void usage_keeper_collect(struct usage_keeper *k, uint64_t now_ms);
+
+struct usage_health {
+    uint64_t backlog_bytes, gaps;
+};
+struct usage_health usage_keeper_health(const struct usage_keeper *k);
+
+#endif

@@ -1,0 +1,216 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/usage/page.h"
+
+#include "proto/base/log.h"
+#include "proto/base/random.h"
+
+static bool is_full(const struct usage_page *p)
+{
+    return p->code != PROTO_OK || p->n == PROTO_ANSWER_ROWS || p->rows.end >= USAGE_PAGE_BYTES;
+}
+
+static void add(struct usage_page *p, const struct proto_writer *row)
+{
+    if (usage_add_row(&p->rows, row))
+        p->n++;
+    else
+        p->code = PROTO_USAGE_BUSY;
+}
+
+/* ---- sums ---- */
+
+static void forget(struct usage_kept *k)
+{
+    base_buf_close(&k->rows);
+    *k = (struct usage_kept){.rows.limit = USAGE_REPORT_BYTES};
+}
+
+void usage_reports_close(struct usage_reports *reports)
+{
+    for (unsigned i = 0; i < USAGE_REPORTS_KEPT; i++)
+        forget(&reports->kept[i]);
+}
+
+/* The name is random, so that another node does not take it for one of its own. With a place in the
+ * rows it stays below 2^53, for JavaScript. */
+static struct usage_kept *new_report(struct usage_reports *all, const struct proto_uuid *org)
+{
+    struct usage_kept *k = all->kept;
+    for (unsigned i = 1; i < USAGE_REPORTS_KEPT; i++)
+        if (all->kept[i].used < k->used)
+            k = &all->kept[i];
+    forget(k);
+    base_random(&k->name, sizeof k->name);
+    k->name = (k->name >> 11) / USAGE_REPORT_BYTES * USAGE_REPORT_BYTES;
+    k->org = *org;
+    return k;
+}
+
+static struct usage_kept *find_report(struct usage_reports *all, const struct proto_query_head *q)
+{
+    for (struct usage_kept *k = all->kept; k < all->kept + USAGE_REPORTS_KEPT; k++)
+        if (proto_uuid_eq(&k->org, &q->org) && q->after - k->name < k->rows.end)
+            return k;
+    return NULL;
+}
+
+/* Returns where the next page begins. */
+static size_t copy_rows(struct usage_page *p, const struct base_buf *rows, size_t at)
+{
+    while (at < rows->end && !is_full(p)) {
+        struct proto_reader r = proto_reader_over(rows->base + at, rows->end - at);
+        struct proto_str row;
+        if (!proto_get_bin(&r, &row, USAGE_ROW_MAX)) {
+            p->code = PROTO_NOT_FOUND;
+            break;
+        }
+        add(p, &(struct proto_writer){.base = (void *)row.p, .n = row.n});
+        at = (size_t)(row.p + row.n - rows->base);
+    }
+    return at;
+}
+
+static void read_sums(struct usage_page *p, struct usage_store *s, struct usage_reports *all,
+                      const struct proto_query *q)
+{
+    struct usage_kept *k =
+        q->head.after ? find_report(all, &q->head) : new_report(all, &q->head.org);
+    if (!k) {
+        p->code = PROTO_NOT_FOUND;
+        return;
+    }
+    if (q->head.after == 0)
+        p->code = usage_report(&s->rollup, q, &k->rows);
+    const size_t next = copy_rows(p, &k->rows, q->head.after % USAGE_REPORT_BYTES);
+    p->next = p->code == PROTO_OK && next < k->rows.end ? k->name + next : 0;
+    k->used = p->next ? ++all->uses : 0;
+}
+
+/* ---- single calls ---- */
+
+struct listing {
+    struct usage_page *page;
+    const struct proto_usage_query *q;
+    struct usage_who wanted;
+    uint32_t seen;
+};
+
+static void add_call(struct usage_page *p, const struct usage_fact *f, const struct usage_who *who)
+{
+    uint8_t bytes[USAGE_ROW_MAX];
+    struct proto_writer w = proto_writer_over(bytes, sizeof bytes);
+#define X(name) .name = USAGE_NAME(who, name),
+    const struct proto_call_row row = {.id = f->id,
+                                       .time_us = f->time_us,
+                                       .org = f->org,
+                                       .hold = f->hold,
+                                       .event = f->event,
+                                       .status = f->status,
+                                       .reason = usage_fact_reason(f),
+                                       .spent = f->cost - f->written_off + f->fee,
+                                       .cost = f->cost,
+                                       .fee = f->fee,
+                                       .written_off = f->written_off,
+                                       .calls = f->calls,
+                                       .errors = usage_fact_is_error(f),
+                                       .refused = f->refused,
+                                       .input_tokens = f->input,
+                                       .cached_tokens = f->cached,
+                                       .output_tokens = f->output,
+                                       .took_ms = f->took_ms,
+                                       .first_byte_ms = f->first_ms,
+                                       .estimated = f->flags & PROTO_FLAG_ESTIMATED,
+                                       .late = f->flags & PROTO_FLAG_LATE,
+                                       .team = f->team,
+                                       .key = f->key,
+                                       PROTO_USAGE_NAMES(X)};
+#undef X
+    proto_call_row_put(&w, &row);
+    add(p, &w);
+}
+
+static bool on_fact(void *ctx, const struct usage_fact *f)
+{
+    struct listing *l = ctx;
+    struct usage_who who;
+    usage_who_unpack(&who, usage_fact_who(f));
+    if ((!l->q->event || f->event == l->q->event) && (!l->q->failed || f->status >= 400) &&
+        usage_who_matches(&who, &l->wanted))
+        add_call(l->page, f, &who);
+    if (is_full(l->page) || ++l->seen == USAGE_PAGE_FACTS)
+        l->page->next = f->id;
+    return l->page->next == 0;
+}
+
+static void read_calls(struct usage_page *p, struct usage_store *s, const struct proto_query *q)
+{
+    struct listing l = {.page = p, .q = &q->usage};
+    const struct usage_walk walk = {.org = &q->head.org,
+                                    .backwards = q->head.kind == PROTO_QUERY_calls,
+                                    .after = q->head.after,
+                                    .since_us = q->usage.since_us,
+                                    .until_us = q->usage.until_us,
+                                    .ctx = &l,
+                                    .on_fact = on_fact};
+    (void)usage_who_wanted(&l.wanted, l.q);
+    if (!walk.backwards && !l.q->partial && usage_blocks_lack(&s->blocks, &walk))
+        p->code = PROTO_USAGE_INCOMPLETE;
+    else
+        usage_blocks_walk(&s->blocks, &walk);
+}
+
+/* ---- gaps ---- */
+
+static void read_gaps(struct usage_page *p, struct usage_db *db)
+{
+    sqlite3_stmt *rows = USAGE_SQL(db, "SELECT since, until FROM gaps ORDER BY rowid DESC", {0});
+    while (!is_full(p) && usage_db_row(db, rows)) {
+        uint8_t bytes[USAGE_ROW_MAX];
+        struct proto_writer w = proto_writer_over(bytes, sizeof bytes);
+        const struct proto_gap_row row = {sqlite3_column_int64(rows, 0),
+                                          sqlite3_column_int64(rows, 1)};
+        proto_gap_row_put(&w, &row);
+        add(p, &w);
+    }
+}
+
+static bool meets_gap(struct usage_db *db, const struct proto_query *q)
+{
+    const uint64_t after = q->head.kind == PROTO_QUERY_facts ? q->head.after >> USAGE_ID_BITS : 0;
+    return usage_db_number(
+        db,
+        USAGE_SQL(db, "SELECT 1 FROM gaps WHERE until >= ? AND since < ? AND last_entry >= ?",
+                  USAGE_INT(q->usage.since_us), USAGE_INT(q->usage.until_us), USAGE_INT(after)));
+}
+
+/* ---- any of them ---- */
+
+static bool is_valid(const struct proto_query *q)
+{
+    const struct proto_usage_query *u = &q->usage;
+    return u->since_us >= 0 && u->since_us <= u->until_us && u->until_us <= USAGE_NEVER_US &&
+           u->by < PROTO_BY_time && u->also_by < PROTO_BY_time && u->step <= PROTO_STEP_DAY &&
+           q->head.after <= INT64_MAX;
+}
+
+void usage_page_read(struct usage_page *p, struct usage_store *s, struct usage_reports *reports,
+                     const struct proto_query *query)
+{
+    struct proto_query q = *query;
+    if (q.usage.until_us == 0)
+        q.usage.until_us = USAGE_NEVER_US;
+    if (!is_valid(&q))
+        p->code = PROTO_MALFORMED;
+    else if (q.head.kind == PROTO_QUERY_gaps)
+        read_gaps(p, &s->db);
+    else if (!q.usage.partial && meets_gap(&s->db, &q))
+        p->code = PROTO_USAGE_INCOMPLETE;
+    else if (q.head.kind == PROTO_QUERY_usage)
+        read_sums(p, s, reports, &q);
+    else
+        read_calls(p, s, &q);
+    if (!usage_db_end(&s->db)) {
+        base_log_seldom(BASE_LOG_ERROR, "usage cannot be read", s->db.why.text, NULL);
+        p->code = PROTO_USAGE_BUSY;
+    }
+}

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Answers the queries usage, calls, facts and gaps from the store, a page at a time. The machine has
+ * said before that the caller may read head.org. Rows have no team_name and key_label yet.
+ *
+ * A report of several pages is made once and kept, so all its pages show the same moment. The
+ * USAGE_REPORTS_KEPT that were read last are kept; a page of another one is NOT_FOUND.
+ */
+#ifndef HOLDFAST_LEDGER_USAGE_PAGE_H
+#define HOLDFAST_LEDGER_USAGE_PAGE_H
+
+#include "ledger/usage/report.h"
+#include "ledger/usage/store.h"
+
+enum {
+    USAGE_REPORTS_KEPT = 8,
+    USAGE_REPORT_BYTES = 32 << 20,           /* of all rows of one */
+    USAGE_PAGE_BYTES = PROTO_ANSWER_MAX / 2, /* the rest is for the labels */
+    USAGE_PAGE_FACTS = 1000000, /* a page ends when it has looked at so many, even if it is empty */
+};
+
+struct usage_page {
+    enum proto_code code;
+    uint32_t n;
+    uint64_t next;
+    struct base_buf rows; /* each as a bin */
+};
+
+struct usage_reports {
+    struct usage_kept {
+        struct proto_uuid org;
+        uint64_t name, used; /* a page's `after` is the name + where it begins */
+        struct base_buf rows;
+    } kept[USAGE_REPORTS_KEPT];
+    uint64_t uses;
+};
+void usage_reports_close(struct usage_reports *reports);
+
+/* page: all zero. The caller closes its rows. */
+void usage_page_read(struct usage_page *page, struct usage_store *store,
+                     struct usage_reports *reports, const struct proto_query *query);
+
+#endif

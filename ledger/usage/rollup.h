@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Sums of facts by minute, hour and day, so that no report reads single calls.
+ *
+ * A *cut* is a set of dimensions. Every fact is added to one row of each cut and step. A report
+ * reads the smallest cut that has its dimensions; the last cut has all of them. It reads whole days
+ * where it can, and hours and minutes at the ends. Minutes and hours are deleted when they are old.
+ *
+ * A *book* is an org with one offset from UTC: its days begin then. Rows can only be reached through
+ * their book, so a report never sees another org's (F36).
+ *
+ * Anybody with a key can make names up. So a cut has at most USAGE_DAY_ROWS rows for a book and
+ * day. In further ones every name is USAGE_FOLDED; team and key stay.
+ */
+#ifndef HOLDFAST_LEDGER_USAGE_ROLLUP_H
+#define HOLDFAST_LEDGER_USAGE_ROLLUP_H
+
+#include "ledger/usage/db.h"
+#include "ledger/usage/sum.h"
+#include "ledger/usage/table.h"
+
+enum {
+    USAGE_DAY_ROWS = 100000,
+    USAGE_WAITING_MAX = 16384, /* sums in memory; then they are written */
+};
+#define USAGE_FOLDED "(too many names)"
+#define USAGE_HOUR_US INT64_C(3600000000)
+#define USAGE_DAY_US (24 * USAGE_HOUR_US)
+#define USAGE_MINUTES_KEPT_US (6 * USAGE_HOUR_US)
+#define USAGE_HOURS_KEPT_US (60 * USAGE_DAY_US)
+#define USAGE_NEVER_US (INT64_MAX / 2)
+
+struct usage_rollup {
+    struct usage_db *db;
+    struct usage_table waiting;
+    int64_t aged_us; /* the whole hour from which ages are counted; it never goes back */
+};
+
+void usage_rollup_init(struct usage_rollup *r, struct usage_db *db);
+void usage_rollup_close(struct usage_rollup *r);
+void usage_rollup_add(struct usage_rollup *r, const struct usage_fact *f);
+void usage_rollup_write(struct usage_rollup *r);
+/* Deletes what is too old. False: that was done for this hour already. */
+bool usage_rollup_age(struct usage_rollup *r, int64_t now_us);
+
+struct usage_reading {
+    const struct proto_uuid *org;
+    unsigned columns;           /* the PROTO_BY() that are needed */
+    unsigned step;              /* enum proto_step; 0: all times are told as 0 */
+    int64_t since_us, until_us; /* 0 to USAGE_NEVER_US; widened to the steps that are kept */
+    void *ctx;
+    /* Both are packed. False: enough. */
+    bool (*on_row)(void *ctx, int64_t time_us, struct proto_str who, struct proto_str sum);
+};
+void usage_rollup_read(struct usage_rollup *r, const struct usage_reading *reading);
+
+#endif

@@ -1,0 +1,229 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/usage/store.h"
+
+#include "ledger/store/files.h"
+#include "proto/base/log.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+/* ---- calls that have not ended ----
+ * Most end in the transaction that opened them. Only the others are written. */
+
+struct place {
+    uint64_t link; /* they come in this order */
+    uint32_t at;   /* in `opened` */
+    bool ended;
+};
+
+static void note_opened(struct usage_store *s, const struct usage_fact *f)
+{
+    const struct place p = {.link = f->link, .at = (uint32_t)s->opened.end};
+    if (base_buf_add(&s->opened, f, f->size) != 0 || base_buf_add(&s->places, &p, sizeof p) != 0)
+        usage_db_fail(&s->db, "out of memory");
+}
+
+static struct place *find_place(const struct usage_store *s, uint64_t link)
+{
+    struct place *p = (void *)s->places.base;
+    size_t n = s->places.end / sizeof *p;
+    for (; n > 1; n -= n / 2)
+        p += p[n / 2].link <= link ? n / 2 : 0;
+    return n == 1 && p->link == link ? p : NULL;
+}
+
+static void write_opened(struct usage_store *s)
+{
+    const struct place *p = (const void *)s->places.base;
+    for (size_t i = 0; i < s->places.end / sizeof *p; i++) {
+        const struct usage_fact *f = (const void *)(s->opened.base + p[i].at);
+        if (!p[i].ended)
+            USAGE_RUN(&s->db, "REPLACE INTO opened VALUES (?, ?, ?)", USAGE_INT(f->link),
+                      USAGE_INT(f->time_us), USAGE_BYTES(f, f->size));
+    }
+    base_buf_clear(&s->opened);
+    base_buf_clear(&s->places);
+}
+
+/* NULL: it was opened in a gap. room: USAGE_FACT_MAX bytes for it. */
+static const struct usage_fact *take_opened(struct usage_store *s, const struct usage_fact *end,
+                                            char *room)
+{
+    const bool ended = end->event != PROTO_EVENT_ASSUMED; /* else a correction may follow */
+    struct place *p = find_place(s, end->link);
+    if (p) {
+        p->ended = ended;
+        return (const void *)(s->opened.base + p->at);
+    }
+    sqlite3_stmt *row =
+        USAGE_SQL(&s->db, "SELECT fact FROM opened WHERE place = ?", USAGE_INT(end->link));
+    if (!usage_db_row(&s->db, row))
+        return NULL;
+    struct proto_str fact = usage_db_bytes(row, 0);
+    if (fact.n == 0 || fact.n > USAGE_FACT_MAX)
+        return NULL;
+    fact.p = memcpy(room, fact.p, fact.n);
+    sqlite3_reset(row);
+    if (ended)
+        USAGE_RUN(&s->db, "DELETE FROM opened WHERE place = ?", USAGE_INT(end->link));
+    return usage_fact_next(&fact);
+}
+
+/* ---- the call that an adjustment is about ---- */
+
+struct search {
+    const struct usage_fact *adjusted, *found;
+};
+
+static bool on_candidate(void *ctx, const struct usage_fact *f)
+{
+    struct search *x = ctx;
+    if (proto_uuid_eq(&f->hold, &x->adjusted->hold))
+        x->found = f;
+    return !x->found && f->id >> USAGE_ID_BITS == x->adjusted->link;
+}
+
+/* Valid until the blocks are used again. NULL: it is not kept any more. */
+static const struct usage_fact *find_settled(struct usage_store *s, const struct usage_fact *f)
+{
+    struct search x = {.adjusted = f};
+    const struct usage_walk walk = {.org = &f->org,
+                                    .after = (f->link << USAGE_ID_BITS) - 1,
+                                    .until_us = USAGE_NEVER_US,
+                                    .ctx = &x,
+                                    .on_fact = on_candidate};
+    usage_blocks_walk(&s->blocks, &walk);
+    return x.found;
+}
+
+/* ---- transactions ---- */
+
+static void take_fact(struct usage_store *s, const struct usage_fact *f)
+{
+    union {
+        struct usage_fact fact;
+        char bytes[USAGE_FACT_MAX];
+    } joined, room;
+    const struct usage_fact *earlier = NULL;
+    if (f->event == PROTO_EVENT_OPENED) {
+        note_opened(s, f);
+        return;
+    }
+    if (f->event == PROTO_EVENT_ADJUSTED)
+        earlier = find_settled(s, f);
+    else if (f->event != PROTO_EVENT_REFUSED)
+        earlier = take_opened(s, f, room.bytes);
+    if (earlier) {
+        usage_fact_join(&joined.fact, f, earlier);
+        f = &joined.fact;
+    }
+    usage_rollup_add(&s->rollup, f);
+    usage_blocks_add(&s->blocks, f);
+}
+
+static void note_gap(struct usage_store *s, const struct usage_mark *until)
+{
+    USAGE_RUN(&s->db, "UPDATE gaps SET until = max(until, ?), last_entry = ? WHERE last_entry = ?",
+              USAGE_INT(until->time_us), USAGE_INT(until->index), USAGE_INT(s->at.index));
+    if (sqlite3_changes(s->db.sqlite) > 0) /* the last one goes on */
+        return;
+    USAGE_RUN(&s->db, "INSERT INTO gaps VALUES (min(?1, ?2), max(?1, ?2), ?3)",
+              USAGE_INT(s->at.time_us), USAGE_INT(until->time_us), USAGE_INT(until->index));
+    s->gaps++;
+    base_log(BASE_LOG_WARN, "usage has a gap: holdfast-replay --usage rebuilds it",
+             BASE_I("first", s->at.index + 1), BASE_I("last", until->index), NULL);
+}
+
+void usage_store_take(struct usage_store *s, const struct usage_span *span, struct proto_str facts)
+{
+    const struct usage_fact *f;
+    if (s->db.failed || span->last.index <= s->at.index)
+        return;
+    if (span->after.index > s->at.index)
+        note_gap(s, &span->after);
+    while ((f = usage_fact_next(&facts)) != NULL)
+        if (f->id >> USAGE_ID_BITS > s->at.index)
+            take_fact(s, f);
+    s->at = span->last;
+}
+
+static void read_position(struct usage_store *s)
+{
+    sqlite3_stmt *row = USAGE_SQL(
+        &s->db, "SELECT entry, time, aged, block_bytes, (SELECT count(*) FROM gaps) FROM position",
+        {0});
+    while (usage_db_row(&s->db, row)) {
+        s->at.index = (uint64_t)sqlite3_column_int64(row, 0);
+        s->at.time_us = sqlite3_column_int64(row, 1);
+        s->rollup.aged_us = sqlite3_column_int64(row, 2);
+        s->blocks.bytes = sqlite3_column_int64(row, 3);
+        s->gaps = (uint64_t)sqlite3_column_int64(row, 4);
+    }
+}
+
+void usage_store_begin(struct usage_store *s, int64_t now_us)
+{
+    USAGE_RUN(&s->db, "BEGIN IMMEDIATE", {0});
+    read_position(s);
+    if (usage_rollup_age(&s->rollup, now_us))
+        USAGE_RUN(&s->db, "DELETE FROM opened WHERE time < ?",
+                  USAGE_INT(s->at.time_us - USAGE_OPEN_KEPT_US));
+}
+
+bool usage_store_commit(struct usage_store *s)
+{
+    write_opened(s);
+    usage_rollup_write(&s->rollup);
+    usage_blocks_write(&s->blocks);
+    USAGE_RUN(&s->db, "UPDATE position SET entry = ?, time = ?, aged = ?, block_bytes = ?",
+              USAGE_INT(s->at.index), USAGE_INT(s->at.time_us), USAGE_INT(s->rollup.aged_us),
+              USAGE_INT(s->blocks.bytes));
+    if (usage_db_end(&s->db))
+        return true;
+    s->at.index = 0; /* if the position cannot be read either */
+    read_position(s);
+    (void)usage_db_end(&s->db);
+    return false;
+}
+
+/* ---- life ---- */
+
+struct usage_store *usage_store_new(const char *dir, int64_t calls_bytes, struct store_why *why)
+{
+    char path[PATH_MAX];
+    if (access(dir, F_OK) != 0 && files_make_dir(dir, why) != 0)
+        return NULL;
+    struct usage_store *s = calloc(1, sizeof *s);
+    const int lock = s ? files_lock(dir, "LOCK", O_CREAT) : -ENOMEM;
+    if (lock < 0) {
+        (void)store_why_set(why, lock, "%s: %s", dir,
+                            lock == -EBUSY ? "another process uses it" : strerror(-lock));
+        free(s);
+        return NULL;
+    }
+    s->lock = lock;
+    usage_db_open(&s->db, files_path(dir, "usage.sqlite", path));
+    usage_rollup_init(&s->rollup, &s->db);
+    usage_blocks_init(&s->blocks, &s->db, calls_bytes);
+    read_position(s);
+    if (usage_db_end(&s->db))
+        return s;
+    (void)store_why_set(why, -EIO, "%s: %s", path, s->db.why.text);
+    usage_store_free(s);
+    return NULL;
+}
+
+void usage_store_free(struct usage_store *s)
+{
+    if (!s)
+        return;
+    base_buf_close(&s->opened);
+    base_buf_close(&s->places);
+    usage_blocks_close(&s->blocks);
+    usage_rollup_close(&s->rollup);
+    usage_db_close(&s->db);
+    (void)close(s->lock);
+    free(s);
+}

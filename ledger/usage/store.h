@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The usage store (F40): DIR/usage.sqlite. It takes facts in the order of the log, and keeps them
+ * single (blocks.h) and added up (rollup.h). One thread.
+ *
+ * Each transaction notes up to which entry the log was read. Facts that come again are left out, so
+ * each counts once. Entries that never came are noted as a gap.
+ *
+ *   usage_store_begin, then usage_store_take for each span, then usage_store_commit
+ */
+#ifndef HOLDFAST_LEDGER_USAGE_STORE_H
+#define HOLDFAST_LEDGER_USAGE_STORE_H
+
+#include "ledger/usage/blocks.h"
+#include "ledger/usage/rollup.h"
+
+enum { USAGE_BATCH_BYTES = 16 << 20 }; /* callers commit when they have given so many facts */
+#define USAGE_OPEN_KEPT_US (30 * USAGE_DAY_US) /* a call that ends later has no names */
+
+/* An entry of the log. */
+struct usage_mark {
+    uint64_t index;
+    int64_t time_us;
+};
+
+/* The entries after one, up to another. */
+struct usage_span {
+    struct usage_mark after, last;
+};
+
+struct usage_store {
+    struct usage_db db;
+    struct usage_rollup rollup;
+    struct usage_blocks blocks;
+    struct usage_mark at;
+    uint64_t gaps;
+    struct base_buf opened, places; /* the calls that this transaction has opened; their index */
+    int lock;
+};
+
+/* Makes DIR if it is not there. One process at a time. NULL: see why. */
+struct usage_store *usage_store_new(const char *dir, int64_t calls_bytes, struct store_why *why);
+void usage_store_free(struct usage_store *s);
+
+void usage_store_begin(struct usage_store *s, int64_t now_us);
+/* facts: all of that span; aligned to 8. */
+void usage_store_take(struct usage_store *s, const struct usage_span *span, struct proto_str facts);
+/* False: nothing was taken, and s->db.why has the cause. */
+__attribute__((warn_unused_result)) bool usage_store_commit(struct usage_store *s);
+
+#endif
