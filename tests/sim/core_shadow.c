@@ -250,7 +250,7 @@ static struct proto_reader ask(struct proto_query_head head)
     struct proto_writer aw = proto_writer_over(answer, sizeof answer);
     struct proto_answer a;
     struct proto_str row = {"", 0};
-    if (!proto_query_put(&qw, &(struct proto_query){head}) ||
+    if (!proto_query_put(&qw, &(struct proto_query){.head = head}) ||
         core_machine_query(w.rig.plain, query, qw.n, &aw) ||
         !proto_answer_get(answer, aw.n, &a, NULL) || (a.n > 0 && !proto_answer_row(&a, &row)))
         shadow_fail("query %u cannot be answered", head.kind);
