@@ -192,6 +192,10 @@ static void walk_object(struct walk *w, yyjson_val *object, struct edge_text *t)
     add_sign(w, t);
     yyjson_obj_foreach(object, i, n, name, value)
     {
+        if (named && !yyjson_is_str(value) && !yyjson_is_ctn(value)) {
+            w->strings++; /* the name of a number, or the like */
+            continue;
+        }
         struct edge_text in = *t;
         in.member = yyjson_get_str(name);
         in.top = t->top != NULL ? t->top : in.member;
