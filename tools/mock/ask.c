@@ -172,6 +172,16 @@ static size_t count_results(yyjson_val *input)
     return n;
 }
 
+static void write_tool_input(struct mock_ask *ask, const char *input, size_t turn)
+{
+    const char *mark = strstr(input, "{n}");
+    if (mark)
+        (void)snprintf(ask->tool_input, sizeof ask->tool_input, "%.*s%zu%s", (int)(mark - input),
+                       input, turn, mark + 3);
+    else
+        (void)snprintf(ask->tool_input, sizeof ask->tool_input, "%s", input);
+}
+
 static void choose_tool(struct mock_ask *ask, const struct mock_options *options, yyjson_val *root,
                         yyjson_val *input)
 {
@@ -182,11 +192,37 @@ static void choose_tool(struct mock_ask *ask, const struct mock_options *options
         return;
     yyjson_arr_foreach(tools, i, max, tool)
     {
-        if (yyjson_equals_str(yyjson_obj_get(tool, "name"), options->tool)) {
+        yyjson_val *named = ask->endpoint == MOCK_CHAT ? yyjson_obj_get(tool, "function") : tool;
+        if (yyjson_equals_str(yyjson_obj_get(named, "name"), options->tool)) {
             ask->tool = options->tool;
-            ask->tool_input = options->tool_input;
+            write_tool_input(ask, options->tool_input, count_results(input) + 1);
         }
     }
+}
+
+static uint64_t json_bytes(yyjson_val *v)
+{
+    size_t n = 0;
+    if (v)
+        free(yyjson_val_write(v, 0, &n));
+    return n;
+}
+
+static void use_cache(struct mock_ask *ask, yyjson_val *messages)
+{
+    size_t i, max;
+    yyjson_val *message;
+    uint64_t fresh = (uint64_t)ask->prompt_tokens * BYTES_PER_TOKEN;
+    yyjson_arr_foreach(messages, i, max, message)
+    {
+        if (yyjson_equals_str(yyjson_obj_get(message, "role"), "assistant"))
+            fresh = 0;
+        fresh += text_bytes(message);
+    }
+    fresh /= BYTES_PER_TOKEN;
+    ask->written_tokens = fresh < ask->prompt_tokens ? (uint32_t)fresh : ask->prompt_tokens;
+    ask->written_1h_tokens = 0;
+    ask->cached_tokens = ask->prompt_tokens - ask->written_tokens;
 }
 
 static int read_root(struct mock_ask *ask, const struct mock_options *options, yyjson_val *root,
@@ -222,7 +258,8 @@ static int read_root(struct mock_ask *ask, const struct mock_options *options, y
         return 400;
     }
     uint64_t bytes = text_bytes(input) + text_bytes(yyjson_obj_get(root, "system")) +
-                     text_bytes(yyjson_obj_get(root, "instructions"));
+                     text_bytes(yyjson_obj_get(root, "instructions")) +
+                     json_bytes(yyjson_obj_get(root, "tools"));
     choose_tool(ask, options, root, input);
     ask->prompt_tokens = (uint32_t)((bytes + BYTES_PER_TOKEN - 1) / BYTES_PER_TOKEN);
     uint64_t tokens = options->tokens;
@@ -230,6 +267,8 @@ static int read_root(struct mock_ask *ask, const struct mock_options *options, y
     max_tokens = field(root, "max_completion_tokens", TOKENS_MAX, max_tokens);
     max_tokens = field(root, "max_output_tokens", TOKENS_MAX, max_tokens);
     read_overrides(ask, options, yyjson_obj_get(root, "metadata"), &tokens, &max_tokens);
+    if (options->cache && ask->endpoint == MOCK_MESSAGES)
+        use_cache(ask, input);
     ask->limited = tokens >= max_tokens;
     ask->tokens = (uint32_t)(tokens < max_tokens ? tokens : max_tokens);
     read_caller(ask, root);

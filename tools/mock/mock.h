@@ -4,7 +4,8 @@
  * itself:
  *
  *   prompt_tokens      a token for every 4 bytes of all message content (of the prompt or the input
- *                      for /v1/completions and /v1/embeddings), decoded from JSON, rounded up
+ *                      for /v1/completions and /v1/embeddings), decoded from JSON, and of the JSON of
+ *                      the tools; rounded up
  *   completion_tokens  n * min(--tokens, max_completion_tokens or max_tokens); a token is a word
  *   cost               metadata.mock_cost, else --cost-nanos, else the tokens at --price-in-nanos
  *                      and --price-out-nanos; sent only with --cost-header
@@ -35,7 +36,10 @@
  *
  * With --tool NAME=INPUT the answer to a request that offers the tool NAME calls it, unless the
  * request has --tool-calls results of tools. So an agent takes so many turns with a tool, and then
- * ends.
+ * ends. The first {n} in INPUT becomes the number of the turn: agents stop at equal calls.
+ *
+ * With --cache a call to /v1/messages reads from a prompt cache all that stands before the last
+ * message of the assistant, and writes the rest to it.
  *
  * With --generate the mock takes its time as a provider does, so that tests can end a call in its
  * midst. For each call it draws the length of the answer and a pace of 5 to 300 tokens a second. A
@@ -65,6 +69,7 @@
 enum {
     MODEL_BYTES_MAX = 512,  /* of a model's name as a JSON string */
     CALLER_BYTES_MAX = 512, /* likewise */
+    TOOL_INPUT_MAX = 1000,
     SCRIPT_NAME_MAX = 256,
     SCRIPT_BYTES_MAX = 16 << 20,
     CHOICES_MAX = 128,
@@ -111,6 +116,7 @@ struct mock_options {
     unsigned workers;
     bool keep_last;
     bool generate;
+    bool cache;
     uint64_t seed;
     const char *bill;
     char *tool; /* its name; NULL: none is called */
@@ -149,7 +155,6 @@ struct mock_ask {
     uint32_t written_1h_tokens;
     uint32_t searches;
     const char *tool; /* that the answer calls; NULL: none */
-    const char *tool_input;
     uint32_t inputs;
     uint32_t piece;
     uint32_t sequence; /* of the next event, where events have numbers */
@@ -160,6 +165,7 @@ struct mock_ask {
     uint64_t latency_ms;
     uint64_t interval_ms;
     char script[SCRIPT_NAME_MAX];
+    char tool_input[TOOL_INPUT_MAX]; /* only set with `tool` */
     uint8_t flagged[INPUTS_MAX / 8]; /* moderations only: a bit for each input */
 };
 

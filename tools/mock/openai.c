@@ -11,7 +11,7 @@
 
 static const char *finish_reason(const struct mock_ask *ask)
 {
-    return ask->limited ? "length" : "stop";
+    return ask->tool ? "tool_calls" : ask->limited ? "length" : "stop";
 }
 
 static int add_usage(struct base_buf *out, const struct mock_ask *ask)
@@ -31,8 +31,20 @@ static int add_usage(struct base_buf *out, const struct mock_ask *ask)
                        ask->generation.hidden);
 }
 
-static int add_choice(struct base_buf *out, struct mock_ask *ask, uint32_t index)
+static int add_tool(struct base_buf *out, const struct mock_answer *answer)
 {
+    char input[2048];
+    struct proto_text t = proto_text_over(input, sizeof input);
+    proto_text_json(&t, proto_str_of(answer->ask->tool_input));
+    return mock_printf(out,
+                       "\"tool_calls\":[{\"index\":0,\"id\":\"call_%s\",\"type\":\"function\","
+                       "\"function\":{\"name\":\"%s\",\"arguments\":%s}}]",
+                       answer->id, answer->ask->tool, t.full ? "\"{}\"" : input);
+}
+
+static int add_choice(struct base_buf *out, const struct mock_answer *answer, uint32_t index)
+{
+    struct mock_ask *ask = answer->ask;
     bool chat = ask->endpoint == MOCK_CHAT;
     int rv = mock_printf(out,
                          chat ? "%s{\"index\":%u,\"message\":{\"role\":\"assistant\",\"content\":\""
@@ -41,10 +53,14 @@ static int add_choice(struct base_buf *out, struct mock_ask *ask, uint32_t index
     if (rv == 0)
         rv = mock_write_text(out, ask);
     if (rv == 0)
+        rv = mock_printf(out, ask->tool ? "\"," : "\"");
+    if (rv == 0 && ask->tool)
+        rv = add_tool(out, answer);
+    if (rv == 0)
         rv = mock_printf(out,
-                         chat ? "\",\"refusal\":null,\"annotations\":[]},\"logprobs\":null,"
+                         chat ? ",\"refusal\":null,\"annotations\":[]},\"logprobs\":null,"
                                 "\"finish_reason\":\"%s\"}"
-                              : "\",\"logprobs\":null,\"finish_reason\":\"%s\"}",
+                              : ",\"logprobs\":null,\"finish_reason\":\"%s\"}",
                          finish_reason(ask));
     return rv;
 }
@@ -59,7 +75,7 @@ static int shape_choices(struct base_buf *out, const struct mock_answer *answer)
                     answer->id, ask->endpoint == MOCK_CHAT ? "chat.completion" : "text_completion",
                     (long long)answer->created, ask->model);
     for (uint32_t i = 0; rv == 0 && i < ask->n; i++)
-        rv = add_choice(out, ask, i);
+        rv = add_choice(out, answer, i);
     if (rv == 0)
         rv = mock_printf(out, ask->no_usage ? "]" : "],");
     if (rv == 0 && !ask->no_usage)
@@ -131,8 +147,17 @@ static int add_stamp(struct base_buf *out, uint32_t index)
                        index, (unsigned long long)base_mono_ns());
 }
 
-static int add_delta(struct base_buf *out, const struct mock_ask *ask, uint64_t event)
+static int add_tool_delta(struct base_buf *out, const struct mock_answer *answer, uint32_t index)
 {
+    int rv = mock_printf(out, "{\"index\":%u,\"delta\":{", index);
+    if (rv == 0)
+        rv = add_tool(out, answer);
+    return rv ? rv : mock_printf(out, "},\"logprobs\":null,\"finish_reason\":\"tool_calls\"}");
+}
+
+static int add_delta(struct base_buf *out, const struct mock_answer *answer, uint64_t event)
+{
+    const struct mock_ask *ask = answer->ask;
     uint32_t index = (uint32_t)(event % ask->n);
     uint64_t position = event / ask->n; /* 0: role, 1..tokens: words, then the end */
     bool chat = ask->endpoint == MOCK_CHAT;
@@ -144,6 +169,8 @@ static int add_delta(struct base_buf *out, const struct mock_ask *ask, uint64_t 
                                : "{\"index\":%u,\"text\":\"\",\"logprobs\":null,"
                                  "\"finish_reason\":null}",
                            index);
+    if (position > ask->tokens && ask->tool)
+        return add_tool_delta(out, answer, index);
     if (position > ask->tokens)
         return mock_printf(out,
                            chat ? "{\"index\":%u,\"delta\":{},\"logprobs\":null,"
@@ -197,7 +224,7 @@ int mock_openai_event(struct base_buf *out, const struct mock_answer *answer, ui
         return mock_printf(out, "data: [DONE]\n\n");
     int rv = add_head(out, answer);
     if (rv == 0 && event < deltas)
-        rv = add_delta(out, ask, event);
+        rv = add_delta(out, answer, event);
     if (rv == 0)
         rv = mock_printf(out, "]");
     if (rv == 0 && ask->include_usage && !ask->no_usage) {

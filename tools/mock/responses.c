@@ -147,6 +147,8 @@ static int add_end(struct base_buf *out, const struct mock_answer *answer)
     const struct mock_ask *ask = answer->ask;
     int rv = add_item(out, answer, "response.output_item.done", 0, add_text_item);
     if (rv == 0 && ask->tool)
+        rv = add_item(out, answer, "response.output_item.added", 1, add_tool);
+    if (rv == 0 && ask->tool)
         rv = add_item(out, answer, "response.output_item.done", 1, add_tool);
     if (rv == 0)
         rv = begin(out, answer, ask->limited ? "response.incomplete" : "response.completed");
