@@ -11,8 +11,7 @@
     .query = "beta=true", .request_id = "request-id",                                              \
     .request_fields = edge_anthropic_request_fields,                                               \
     .stream_fields = edge_anthropic_stream_fields, .event = edge_anthropic_event,                  \
-    .answer = edge_anthropic_answer, .cut = edge_anthropic_cut, .cut_tells_errors = true,          \
-    .error = edge_anthropic_error
+    .answer = edge_anthropic_answer, .cut = edge_anthropic_cut, .error = edge_anthropic_error
 
 extern const char *const edge_anthropic_request_fields[], *const edge_anthropic_stream_fields[];
 

@@ -51,7 +51,7 @@ struct edge_parts {
 enum {
     EDGE_PRICE_UNITS = 1000000000, /* that a price is for */
     EDGE_OPTION_BYTES = 32,
-    EDGE_CUT_BYTES = EDGE_ERROR_BODY + 6 * PROTO_NAME_MAX + 512,
+    EDGE_CUT_BYTES = 3 * EDGE_ERROR_BODY + 6 * PROTO_NAME_MAX + 512,
     EDGE_STORED_TAIL = 33, /* of the id of a stored response: edge/exchange/stored.c */
 };
 
@@ -110,6 +110,7 @@ struct edge_cut {
     const char *id; /* of the hold */
     int64_t created_s;
     const struct edge_error *error;
+    bool broken; /* the provider's stream broke off */
 };
 
 /* An output that is not text. A model has a price for its pieces, or for their tokens. */
@@ -161,9 +162,6 @@ struct edge_dialect {
     /* Writes the events that end a stream early (edge_cut), and returns their length; 0: they do
      * not fit. EDGE_CUT_BYTES are enough. NULL: the API has no streams. */
     size_t (*cut)(const struct edge_call *call, const struct edge_cut *cut, char *out, size_t cap);
-    /* They tell any error. So they end a stream that broke off, too; without them the client's
-     * connection is cut. */
-    bool cut_tells_errors;
     /* Writes an error's body, at most cap bytes, and returns its length; 0: it does not fit.
      * EDGE_ERROR_BODY bytes are enough for every error. */
     size_t (*error)(const struct edge_error *error, char *out, size_t cap);

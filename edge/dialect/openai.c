@@ -209,10 +209,25 @@ void edge_openai_answer(const struct edge_call *call, struct edge_meter *meter, 
     yyjson_doc_free(meter_json(meter, body, n));
 }
 
+/* Without [DONE], which tells some clients that the answer is whole. */
+static size_t write_error_event(const struct edge_error *error, char *out, size_t cap)
+{
+    char body[EDGE_ERROR_BODY];
+    struct proto_text t = proto_text_over(out, cap);
+    if (edge_openai_error(error, body, sizeof body) == 0)
+        return 0;
+    proto_text_put(&t, "data: ");
+    proto_text_put(&t, body);
+    proto_text_put(&t, "\n\n");
+    return t.full ? 0 : t.n;
+}
+
 size_t edge_openai_cut(const struct edge_call *call, const char *object, const char *choice,
                        const struct edge_cut *cut, char *out, size_t cap)
 {
     struct proto_text t = proto_text_over(out, cap);
+    if (cut->broken)
+        return write_error_event(cut->error, out, cap);
     proto_text_put(&t, "data: {\"id\":");
     proto_text_json(&t, proto_str_of(cut->id));
     proto_text_put(&t, ",\"object\":");

@@ -133,7 +133,8 @@ static bool read_item(struct edge_call *call, yyjson_val *item, struct edge_erro
     if (is_reference(item))
         return edge_error_of_request(error, "input", "not_served",
                                      "An 'item_reference' is not served: send the item itself, "
-                                     "with its 'type', or its 'role' and 'content'.");
+                                     "with its 'type', or its 'role' and 'content'. "
+                                     "The Vercel AI SDK does so with the option 'store: false'.");
     read_kind(&call->parts, item);
     return edge_body_object(call, item, "input", EDGE_PART_MEMBERS_MAX, error) &&
            read_content(call, yyjson_obj_get(item, "content"), error) &&
@@ -422,10 +423,33 @@ static const char *code_of(const struct edge_error *error)
     return error->status == 402 || error->status == 429 ? "insufficient_quota" : "invalid_prompt";
 }
 
+static void put_reason(struct proto_text *t, const struct edge_error *error)
+{
+    proto_text_put(t, "\"code\":\"");
+    proto_text_put(t, code_of(error));
+    proto_text_put(t, "\",\"message\":");
+    proto_text_json(t, proto_str_of(error->message));
+}
+
+/* Codex reads only response.failed. LangChain ignores that event, and would return the short answer
+ * as a whole one. The API's types have the reason at the top of an error event, but its SDKs throw
+ * only at a member `error`. */
+static void put_error_event(struct proto_text *t, const struct edge_error *error)
+{
+    proto_text_put(t,
+                   "event: error\ndata: {\"type\":\"error\",\"sequence_number\":0,\"param\":null,");
+    put_reason(t, error);
+    proto_text_put(t, ",\"error\":{");
+    put_reason(t, error);
+    edge_error_put_text(t, "type", error->type);
+    proto_text_put(t, "}}\n\n");
+}
+
 static size_t cut_responses(const struct edge_call *call, const struct edge_cut *cut, char *out,
                             size_t cap)
 {
     struct proto_text t = proto_text_over(out, cap);
+    put_error_event(&t, cut->error);
     proto_text_put(&t, "event: response.failed\ndata: {\"type\":\"response.failed\","
                        "\"sequence_number\":0,\"response\":{\"id\":\"resp_");
     proto_text_put(&t, cut->id);
@@ -434,10 +458,8 @@ static size_t cut_responses(const struct edge_call *call, const struct edge_cut 
     proto_text_put(&t, ",\"model\":");
     proto_text_json(&t, proto_str_of(call->model));
     proto_text_put(&t, ",\"status\":\"failed\",\"output\":[],\"usage\":null,"
-                       "\"incomplete_details\":null,\"error\":{\"code\":\"");
-    proto_text_put(&t, code_of(cut->error));
-    proto_text_put(&t, "\",\"message\":");
-    proto_text_json(&t, proto_str_of(cut->error->message));
+                       "\"incomplete_details\":null,\"error\":{");
+    put_reason(&t, cut->error);
     proto_text_put(&t, "}}}\n\n");
     return t.full ? 0 : t.n;
 }
@@ -452,8 +474,7 @@ static bool read_stored(struct edge_call *call, struct edge_error *error)
 #define RESPONSES                                                                                  \
     .request_id = "x-request-id", .request_fields = edge_openai_request_fields,                    \
     .stream_fields = edge_openai_stream_fields, .cost_members = members, .event = event_responses, \
-    .answer = answer_responses, .cut = cut_responses, .cut_tells_errors = true,                    \
-    .error = edge_openai_error
+    .answer = answer_responses, .cut = cut_responses, .error = edge_openai_error
 
 const struct edge_dialect edge_dialect_responses = {
     RESPONSES,

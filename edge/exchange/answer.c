@@ -108,7 +108,10 @@ static void write_cut(const struct edge_exchange *x)
     char id[PROTO_UUID_TEXT], out[EDGE_CUT_BYTES], line[EDGE_ERROR_MESSAGE * 6 + 64];
     const struct edge_call *call = &x->request.call;
     proto_uuid_print(&x->hold, id);
-    const struct edge_cut cut = {id, base_wall_us() / 1000000, &x->error};
+    const struct edge_cut cut = {.id = id,
+                                 .created_s = base_wall_us() / 1000000,
+                                 .error = &x->error,
+                                 .broken = x->finish == FINISH_BROKEN};
     size_t n = call->dialect->cut(call, &cut, out, sizeof out);
     http_write(x->request.http, out, n);
     struct proto_text t = proto_text_over(line, sizeof line);
@@ -124,9 +127,10 @@ static void write_cut(const struct edge_exchange *x)
  * ignore, and in trailers. */
 static void end_stream(struct edge_exchange *x, struct head *h)
 {
-    if (x->finish == FINISH_BROKEN && x->request.call.dialect->cut_tells_errors && !x->sse.passing)
-        x->finish = FINISH_CUT;
-    if (x->finish == FINISH_CUT)
+    /* Agents repeat a call whose connection was cut. But no event can follow half an event. */
+    bool early = x->finish == FINISH_BROKEN || x->finish == FINISH_CUT;
+    bool aborts = early && (x->request.call.dialect->cut == NULL || x->sse.passing);
+    if (early && !aborts)
         write_cut(x);
     const struct edge_field_names *names = &x->ctx->config->fields;
     char line[512];
@@ -136,7 +140,7 @@ static void end_stream(struct edge_exchange *x, struct head *h)
             : snprintf(line, sizeof line, ": holdfast settlement=%s hold=%s\n\n", h->settlement,
                        h->hold);
     http_write(x->request.http, line, (size_t)n);
-    if (x->finish == FINISH_BROKEN) {
+    if (aborts) {
         http_abort(x->request.http);
         return;
     }

@@ -43,7 +43,7 @@ test('F62_a_killed_edge_ends_its_holds_at_the_next_start', { timeout: 240_000 },
         const body = chat('m', { text: 'x'.repeat(1 + draw.below(4000)), max_tokens: 2000, stream, user: customer });
         try {
             const answer = await post(cluster.edgeUrl(1), key.api_key, body, { agent });
-            if (answer.status === 200 && !answer.broken) {
+            if (answer.status === 200 && !answer.broken && !answer.body.includes(': holdfast ended=provider_')) {
                 whole.add(customer);
             }
         } catch {

@@ -119,12 +119,7 @@ test('F64_what_the_provider_keeps_for_its_account_is_not_served', async () => {
 });
 
 test('F28_a_stream_that_breaks_off_ends_as_the_api_says', async () => {
-    let last;
-    for await (const event of await openai.responses.create(ask({ mock_cut_after: '6' }, { stream: true }))) {
-        last = event;
-    }
-    assert.equal(last.type, 'response.failed');
-    assert.deepEqual(last.response.error, { code: 'invalid_prompt', message: "The provider's stream broke off." });
+    await assert.rejects(openai.responses.stream(ask({ mock_cut_after: '6' })).finalResponse(), /broke off/);
     const raw = await post(cluster.edgeUrl(1), api_key, ask({ mock_cut_after: '6' }, { stream: true }), { path: '/v1/responses' });
     assert.equal(raw.broken, false);
     assert.match(raw.body.toString(), /\nevent: response\.failed\ndata: \{.*\}\n\n: holdfast ended=provider_stream_broken /);

@@ -257,13 +257,13 @@ static void F28_broken_stream_ends_broken(void **state)
     (void)state;
     struct reply r = rig_chat(&rig, "{\"model\":\"tiny\"," HELLO ",\"stream\":true,"
                                     "\"metadata\":{\"mock_cut_after\":\"4\"}}");
-    assert_true(r.broken);
+    assert_true(reply_has(&r, ": holdfast ended=provider_"));
     assert_true(reply_has(&r, ": holdfast cost="));
     assert_int_equal(test_ledger_last_settle().source, PROTO_COST_ESTIMATE);
     reply_free(&r);
     r = rig_chat(&rig, "{\"model\":\"tiny\"," HELLO ",\"stream\":true,"
                        "\"metadata\":{\"mock_hang_after\":\"2\"}}");
-    assert_true(r.broken);
+    assert_true(reply_has(&r, ": holdfast ended=provider_"));
     reply_free(&r);
     rig_drain(&rig); /* ends the waiting for the rest */
     assert_int_equal(test_ledger_org().held, 0);

@@ -202,7 +202,7 @@ static void F28_F60_a_guess_stays_within_the_bound_that_was_held(void **state)
                 "Content-Length: 100000000\r\n\r\n",
                 event, sizeof event - 1, cases[i].repeat, false);
         struct reply r = ask(cases[i].rest);
-        assert_true(r.broken);
+        assert_true(reply_has(&r, ": holdfast ended=provider_"));
         reply_free(&r);
         rig_wait_settled();
         assert_int_equal(test_ledger_last_settle().source, PROTO_COST_ESTIMATE);
@@ -238,7 +238,7 @@ static void F28_an_early_report_does_not_hide_what_followed(void **state)
         "data: {\"choices\":[{\"delta\":{\"content\":\"0123456789012345678901234567890123"
         "456789\"}}]}\n\n");
     struct reply r = ask(",\"max_tokens\":70,\"stream\":true");
-    assert_true(r.broken);
+    assert_true(reply_has(&r, ": holdfast ended=provider_"));
     reply_free(&r);
     rig_wait_settled();
     assert_int_equal(rig_settled_units(PROTO_UNIT_input), 3);
@@ -254,7 +254,7 @@ static void F28_a_report_of_zeros_does_not_make_the_input_free(void **state)
                  "data: {\"choices\":[],\"usage\":{\"prompt_tokens\":0,\"completion_tokens\":0,"
                  "\"total_tokens\":0}}\n\n");
     struct reply r = ask(",\"max_tokens\":70,\"stream\":true");
-    assert_true(r.broken);
+    assert_true(reply_has(&r, ": holdfast ended=provider_"));
     reply_free(&r);
     rig_wait_settled();
     assert_true(rig_settled_units(PROTO_UNIT_input) > (int64_t)strlen(HELLO));
@@ -507,7 +507,7 @@ static void F32_no_client_reads_the_providers_key(void **state)
             assert_int_equal(r.status, 502);
             assert_true(reply_has(&r, cases[i].code));
         } else if (cases[i].stream) {
-            assert_true(r.broken);
+            assert_true(reply_has(&r, ": holdfast ended=provider_"));
         } else {
             assert_int_equal(r.status, 400);
         }

@@ -38,7 +38,7 @@ export class Load {
             const answer = await post(url, apiKey, chat(model, { stream: turn % 4 >= 2 }), { agent: this.agent });
             const comment = answer.status === 200 ? closingComment(answer.body.toString()) : null;
             record.status = answer.status;
-            record.broken = answer.broken;
+            record.broken = answer.broken || answer.body.includes(': holdfast ended=provider_');
             record.hold = answer.headers['x-holdfast-hold'];
             record.receipt = answer.headers['x-holdfast-receipt'] ?? comment?.receipt;
             const cost = answer.headers['x-holdfast-request-cost'] ?? comment?.cost;
