@@ -10,7 +10,7 @@ import { Program, run } from './lib/process.mjs';
 import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
-const documents = ['README.md', ...readdirSync(join(root, 'docs'))
+const documents = ['README.md', ...readdirSync(join(root, 'docs'), { recursive: true })
     .filter((name) => name.endsWith('.md')).map((name) => join('docs', name))];
 const text = (name) => readFileSync(join(root, name), 'utf8');
 
