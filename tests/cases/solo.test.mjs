@@ -20,7 +20,7 @@ await call(programs.init({ dir, size: { nodes: 1, edges: 1 }, providerUrl: `${pr
 const rig = {
     dir,
     ctl: (...args) => call(programs.ctl({ dir }, args)),
-    commands: () => readFileSync(join(dir, 'commands.jsonl'), 'utf8').split('\n').slice(0, -1).map((line) => JSON.parse(line)),
+    commands: (from) => readFileSync(join(dir, 'commands.jsonl'), 'utf8').split('\n').slice(from, -1).map((line) => JSON.parse(line)),
     async open(prepare) {
         const edge = programs.edge({ dir }, 1);
         const solo = new Program(program('holdfast-solo'), [dir, ...edge.args], { env: EDGE_ENV, log: join(dir, 'edge-1.log') });

@@ -4,7 +4,6 @@ import test from 'node:test';
 import { Provider } from '../cases/lib/provider.mjs';
 import { EDGE_ENV, runFiles } from '../cases/lib/run.mjs';
 import { Cluster } from './lib/cluster.mjs';
-import { readLog } from './lib/tenant.mjs';
 
 test('the cases against a cluster', async (t) => {
     const provider = await Provider.start(t);
@@ -12,13 +11,16 @@ test('the cases against a cluster', async (t) => {
     await cluster.init();
     await Promise.all([1, 2, 3].map((n) => cluster.startNode(n)));
     await cluster.leader();
+    const logOf = async (n, from) => (await cluster.replay(n, '--log')).stdout.split('\n')
+        .filter((line) => line.startsWith('{"index":')).slice(from).map((line) => JSON.parse(line));
     await runFiles(t, {
         dir: cluster.dir,
         ctl: (...args) => cluster.ctl(...args),
         // Of any two nodes, one has all that was answered.
-        async commands() {
-            const [a, b] = await Promise.all([1, 2].map(async (n) => (await readLog(cluster, n)).commands));
-            return a.length > b.length ? a : b;
+        async commands(from, index) {
+            const first = await logOf(1, from);
+            const second = first.at(-1)?.index >= index ? [] : await logOf(2, from);
+            return first.length > second.length ? first : second;
         },
         async open(prepare) {
             await prepare();

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// The official client, unmodified, against three ledger nodes and two edges over TLS.
+// The official client, unmodified, against three ledger nodes and two edges over TLS. What one edge
+// does with a single call stands in tests/cases.
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
-import { APIError, APIUserAbortError, AuthenticationError, BadRequestError, RateLimitError } from 'openai';
+import Anthropic from '@anthropic-ai/sdk';
+import { APIError, APIUserAbortError, AuthenticationError, RateLimitError } from 'openai';
 import { Cluster } from './lib/cluster.mjs';
 import { until } from './lib/wait.mjs';
 import {
-    FLAG, SOURCE, Tenant, chat, closingComment, dollars, importPrices, mockStats, nanos, nodesAgree, post,
-    priced, readLog, settlements,
+    Tenant, chat, closingComment, dollars, importPrices, mockStats, nanos, nodesAgree, post, priced,
 } from './lib/tenant.mjs';
 
 // The mock answers with 16 tokens at most, and counts one prompt token for "hi".
@@ -59,33 +60,6 @@ test('F27_F10_an_answer_with_its_cost_and_a_receipt_that_stands_in_the_log', asy
     }
 });
 
-test('F28_streams_with_the_usage_chunk_only_where_it_was_asked_for', async () => {
-    const openai = cluster.openai(1, main.api_key);
-    for (const wanted of [false, true]) {
-        const { result, spent } = await spentBy(acme, async () => {
-            const stream = await openai.chat.completions.create(chat('tokens', {
-                stream: true,
-                max_tokens: 5,
-                ...(wanted ? { stream_options: { include_usage: true } } : {}),
-            }));
-            const chunks = [];
-            for await (const chunk of stream) {
-                chunks.push(chunk);
-            }
-            return chunks;
-        });
-        assert.equal(spent, cost(1, 5));
-        const usage = result.filter((chunk) => chunk.choices.length === 0);
-        assert.equal(usage.length, wanted ? 1 : 0);
-        if (wanted) {
-            assert.equal(usage[0].usage.completion_tokens, 5);
-        }
-        const text = result.flatMap((chunk) => chunk.choices).map((one) => one.delta.content ?? '').join('');
-        assert.equal(text.split(' ').length, 5);
-        assert.equal(result.flatMap((chunk) => chunk.choices).at(-1).finish_reason, 'length');
-    }
-});
-
 test('F10_a_stream_tells_its_cost_in_a_comment_and_in_trailers', async () => {
     const answer = await post(cluster.edgeUrl(2), main.api_key, chat('tokens', { stream: true }),
         { headers: { te: 'trailers' } });
@@ -99,32 +73,6 @@ test('F10_a_stream_tells_its_cost_in_a_comment_and_in_trailers', async () => {
     assert.equal(answer.trailers['x-holdfast-receipt'], told.receipt);
     const proof = await cluster.replay(await cluster.leader(), '--verify-receipt', told.receipt);
     assert.equal(proof.status, 0, proof.stderr);
-});
-
-test('F28_F1_a_client_that_leaves_mid_stream_stops_the_provider_and_pays_an_estimate', async () => {
-    const openai = cluster.openai(1, main.api_key);
-    const { aborted } = await mockStats(cluster);
-    const controller = new AbortController();
-    const { data: stream, response } = await openai.chat.completions.create(
-        chat('tokens', { stream: true, max_tokens: 10_000, metadata: { mock_tokens: '10000', mock_hang_after: '6' } }),
-        { signal: controller.signal }).withResponse();
-    const hold = response.headers.get('x-holdfast-hold');
-    let seen = 0;
-    for await (const chunk of stream) {
-        seen += chunk.choices.length;
-        if (seen === 6) { // the role, and five words
-            controller.abort();
-        }
-    }
-    await until('the provider call to be stopped', async () => (await mockStats(cluster)).aborted === aborted + 1);
-    await acme.quiet();
-
-    await nodesAgree(cluster);
-    const { command, result } = settlements(await readLog(cluster, 1)).get(hold);
-    assert.equal(command.body.source, SOURCE.estimate);
-    assert.equal(result.flags & FLAG.estimated, FLAG.estimated);
-    assert.ok(result.body.cost > 0 && result.body.cost < cost(1000, 1000), `cost ${result.body.cost}`);
-    assert.ok(result.body.released > 0);
 });
 
 test('F28_a_client_that_leaves_before_the_answer_still_pays_for_what_it_asked', async () => {
@@ -212,23 +160,6 @@ test('F52_a_budget_full_of_open_holds_says_in_flight', async () => {
     await acme.quiet();
 });
 
-test('F2_F3_F55_no_credit_is_402_and_reading_goes_on', async () => {
-    const poor = await Tenant.create(cluster, 'poor', { deposit: '0.0015' });
-    const key = await poor.key('k');
-    const openai = cluster.openai(2, key.api_key, { maxRetries: 0 });
-    await openai.chat.completions.create(chat('flat'));
-    await assert.rejects(openai.chat.completions.create(chat('flat')), (error) => {
-        assert.deepEqual([error.status, error.code], [402, 'insufficient_credit']);
-        assert.equal(error.error.needed_nanos, 1_000_000);
-        assert.doesNotMatch(JSON.stringify(error.error), /0\.0005|500000\b/); // the balance
-        return true;
-    });
-    assert.ok((await openai.models.list()).data.length >= 2);
-    assert.equal((await openai.models.retrieve('flat')).id, 'flat');
-    const { available_nanos, usage_nanos } = await poor.show();
-    assert.deepEqual([available_nanos, usage_nanos], [500_000, 1_000_000]);
-});
-
 test('F21_a_paused_org_is_refused_on_every_edge_at_once', async () => {
     const org = await Tenant.create(cluster, 'paused', { deposit: '1' });
     const key = await org.key('k');
@@ -285,126 +216,11 @@ test('F38_F62_what_a_revoked_key_holds_can_be_taken_back_at_once', async () => {
     await assert.rejects(call, APIUserAbortError);
 });
 
-test('F54_an_unpriced_model_is_refused_unless_the_org_allows_it', async () => {
-    const openai = cluster.openai(1, main.api_key, { maxRetries: 0 });
-    const { received } = await mockStats(cluster);
-    await assert.rejects(openai.chat.completions.create(chat('nobody-priced-this')), (error) => {
-        assert.ok(error instanceof BadRequestError);
-        assert.deepEqual([error.status, error.code], [400, 'model_unpriced']);
-        return true;
-    });
-    assert.equal((await mockStats(cluster)).received, received);
-    await acme.ctl('org', 'set', '--allow-unpriced', 'yes');
-    const { response } = await openai.chat.completions.create(chat('nobody-priced-this')).withResponse();
-    assert.equal(response.status, 200);
-    await acme.ctl('org', 'set', '--allow-unpriced', 'no');
-    await assert.rejects(openai.chat.completions.create(chat('nobody-priced-this')), BadRequestError);
-});
-
-test('F1_a_provider_error_costs_nothing_and_holds_nothing', async () => {
-    const openai = cluster.openai(1, main.api_key, { maxRetries: 0 });
-    for (const status of [500, 429, 400, 404]) {
-        const { spent } = await spentBy(acme, () => assert.rejects(
-            openai.chat.completions.create(chat('tokens', { metadata: { mock_status: String(status) } })), (error) => {
-                assert.equal(error.status, status);
-                assert.equal(error.headers.get('x-holdfast-request-cost'), '0');
-                return true;
-            }));
-        assert.equal(spent, 0);
+test('F27_F30_both_sdks_list_the_models', async () => {
+    for (const client of [cluster.openai(1, main.api_key), new Anthropic({ baseURL: cluster.edgeUrl(1), apiKey: main.api_key })]) {
+        assert.equal((await client.models.list()).data.find(({ id }) => id === 'tokens').input_cost_per_token, 0.000001);
+        assert.equal((await client.models.retrieve('flat')).id, 'flat');
     }
-    // The provider's word on the gateway's own key is not the client's business.
-    await assert.rejects(openai.chat.completions.create(chat('tokens', { metadata: { mock_status: '401' } })),
-        (error) => error.status === 502);
-    await acme.quiet();
-});
-
-test('F28_a_stream_that_breaks_off_is_settled_by_estimate', async () => {
-    const { result, spent } = await spentBy(acme, () => post(cluster.edgeUrl(1), main.api_key,
-        chat('tokens', { stream: true, metadata: { mock_cut_after: '6' } })));
-    assert.equal(result.status, 200);
-    assert.equal(result.broken, false);
-    const text = result.body.toString();
-    assert.equal(text.includes('[DONE]'), false);
-    assert.equal(nanos(closingComment(text).cost), spent);
-    assert.ok(spent > 0);
-    await nodesAgree(cluster);
-    const { command } = settlements(await readLog(cluster, 2)).get(result.headers['x-holdfast-hold']);
-    assert.equal(command.body.source, SOURCE.estimate);
-
-    // The official client sees an error, not a short answer.
-    const stream = await cluster.openai(2, main.api_key, { maxRetries: 0 }).chat.completions.create(
-        chat('tokens', { stream: true, metadata: { mock_cut_after: '6' } }));
-    await assert.rejects(async () => {
-        for await (const _ of stream);
-    });
-    // A whole answer that breaks off is an error too, and is paid by estimate.
-    const cut = await spentBy(acme, () => post(cluster.edgeUrl(1), main.api_key,
-        chat('tokens', { metadata: { mock_cut_after: '0' } })));
-    assert.equal(cut.result.status, 502);
-    assert.ok(cut.spent > 0);
-});
-
-test('F8_usage_left_out_is_estimated_and_never_free', async () => {
-    const { result, spent } = await spentBy(acme, () => cluster.openai(1, main.api_key).chat.completions.create(
-        chat('tokens', { metadata: { mock_no_usage: '1' } })).withResponse());
-    assert.ok(spent > 0);
-    assert.equal(nanos(result.response.headers.get('x-holdfast-request-cost')), spent);
-});
-
-test('F8_the_providers_own_number_counts_where_it_is_trusted', async (t) => {
-    const trusting = await Cluster.start(t, {
-        nodes: 1,
-        edges: 1,
-        initArgs: ['--trust-cost'],
-        mockArgs: ['--cost-header', 'X-Nemo-Response-Cost'],
-    });
-    await importPrices(trusting, { tokens: priced({ input_cost_per_token: '0.000001', output_cost_per_token: '0.000002' }) });
-    const tenant = await Tenant.create(trusting, 'trusting', { deposit: '1' });
-    const { api_key } = await tenant.key('k');
-    const costOf = async (own) => {
-        const { response } = await trusting.openai(1, api_key).chat.completions.create(
-            chat('tokens', { metadata: { mock_cost: own } })).withResponse();
-        return response.headers.get('x-holdfast-request-cost');
-    };
-    assert.notEqual(await costOf('0.5'), '0.5'); // the organisation does not allow it yet
-    const { usage_nanos: before } = await tenant.quiet();
-    await tenant.ctl('org', 'set', '--allow-provider-cost', 'yes');
-    for (const own of ['0.000012345', '0.000000001']) {
-        assert.equal(await costOf(own), own);
-    }
-    const streamed = await post(trusting.edgeUrl(1), api_key,
-        chat('tokens', { stream: true, metadata: { mock_cost: '0.000007' } }));
-    assert.equal(closingComment(streamed.body.toString()).cost, '0.000007');
-    assert.equal((await tenant.quiet()).usage_nanos, before + 12_345 + 1 + 7_000);
-});
-
-test('F22_who_a_call_is_for_stands_in_the_log', async () => {
-    const { response } = await cluster.openai(1, main.api_key).chat.completions.create(
-        chat('flat', { user: 'end-user', metadata: { customer_id: 'cust-7' } }), {
-            headers: { 'x-holdfast-user': 'ada', 'x-holdfast-agent': 'support-bot', 'x-holdfast-env': 'prod' },
-        }).withResponse();
-    const second = await cluster.openai(2, main.api_key).chat.completions.create(
-        chat('flat', { user: 'end-user' })).withResponse();
-    await nodesAgree(cluster);
-    const { commands } = await readLog(cluster, 3);
-    const reserve = (answer) => commands.find((line) => line.command.command === 'reserve'
-        && line.command.head.id === answer.headers.get('x-holdfast-hold')).command.body;
-    const { customer, user, agent, env } = reserve(response);
-    assert.deepEqual({ customer, user, agent, env },
-        { customer: 'cust-7', user: 'ada', agent: 'support-bot', env: 'prod' });
-    assert.equal(reserve(second.response).customer, 'end-user');
-
-    // And a budget by that name holds: one counter for each customer (F15).
-    await acme.budget('customer', '*', '0.002', '--label', 'each customer');
-    const call = (customer_id) => cluster.openai(1, main.api_key, { maxRetries: 0 })
-        .chat.completions.create(chat('flat', { metadata: { customer_id } }));
-    await call('eve');
-    await call('eve');
-    await assert.rejects(call('eve'), (error) => {
-        assert.deepEqual([error.status, error.error.scope, error.error.instance], [402, 'customer', 'eve']);
-        return true;
-    });
-    await call('mallory');
 });
 
 test('F4_F5_the_books_agree_on_all_three_nodes_after_all_that', async () => {

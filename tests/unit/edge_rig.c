@@ -58,7 +58,7 @@ static void start_mock(struct rig *rig)
         if (freopen("/dev/null", "w", stdout) == NULL)
             _exit(126);
         execl(HOLDFAST_MOCK, HOLDFAST_MOCK, "--port-file", port_file, "--keep-last", "--script-dir",
-              scripts, "--cost-header", "x-nemo-response-cost", (char *)NULL);
+              scripts, (char *)NULL);
         _exit(127);
     }
     for (uint64_t until = base_mono_ms() + RIG_WAIT_MS; base_mono_ms() < until; breathe()) {
@@ -86,19 +86,12 @@ static void write_config(struct rig *rig, const char *extra)
              "[ledger]\ncluster = cluster.conf\nca = ca.crt\ncert = edge.pem\n"
              "[provider mock]\nbase_url = http://127.0.0.1:%u/v1\nidle_timeout_ms = 1500\n"
              "first_byte_timeout_ms = 3000\n"
-             "[provider trusted]\nbase_url = http://127.0.0.1:%u/v1\ntrust_cost = true\n"
              "[provider dead]\nbase_url = http://127.0.0.1:%u/v1\n"
              "[provider greedy]\nbase_url = http://127.0.0.1:%u/v1\nbills_all = true\n"
              "[route tiny]\nprovider = mock\n"
              "[route greedy]\nprovider = greedy\nprice_model = tiny\n"
-             "[route renamed]\nprovider = mock\nupstream_model = real-name\nprice_model = tiny\n"
-             "max_output_field = max_tokens\n"
-             "[route trusted]\nprovider = trusted\nprice_model = tiny\n"
-             "[route dead]\nprovider = dead\nprice_model = tiny\n"
-             "[route long]\nprovider = mock\nprice_model = tiny\ninput_overhead_tokens = 1000\n"
-             "[route unpriced]\nprovider = mock\nunpriced_hold = 0.5\n",
-             extra != NULL ? extra : "", rig->mock_port, rig->mock_port, rig->dead_port,
-             rig->mock_port);
+             "[route dead]\nprovider = dead\nprice_model = tiny\n",
+             extra != NULL ? extra : "", rig->mock_port, rig->dead_port, rig->mock_port);
     write_file(rig, "edge.conf", text);
 }
 

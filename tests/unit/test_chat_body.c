@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Requests of chat completions: what is read, what is refused, and what of the body is edited.
+ * Requests of chat completions: malformed and hostile JSON. Good ones are in tests/cases/chat.case.
  */
 #include "edge/dialect/dialect.h"
 
@@ -15,7 +15,6 @@
 
 #define MESSAGES "\"messages\":[{\"role\":\"user\",\"content\":\"hi\"}]"
 
-static const struct edge_route plain = {.model = "m"};
 static const struct edge_route renamed = {
     .model = "m", .upstream_model = "real \"one\"", .max_tokens_field = true};
 
@@ -40,94 +39,10 @@ static void assert_forwarded(const char *body, const struct edge_route *route, c
     base_buf_init(&out, 0);
     assert_true(read_body(&call, body));
     assert_true(edge_call_edit(&call, route, 100, &out, &error));
-    if (expected == NULL) {
-        assert_int_equal(base_buf_len(&out), 0);
-    } else {
-        assert_int_equal(base_buf_add(&out, "", 1), 0);
-        assert_string_equal(base_buf_at(&out), expected);
-    }
-    edge_call_close(&call);
-    base_buf_close(&out);
-}
-
-static void F27_nothing_to_change_changes_nothing(void **state)
-{
-    (void)state;
-    assert_forwarded("{\"model\":\"m\"," MESSAGES ",\"max_completion_tokens\":5}", &plain, NULL);
-    assert_forwarded(" { \"model\" : \"m\" ," MESSAGES ",\"max_completion_tokens\":5,"
-                     "\"stream\":true,\"stream_options\":{\"include_usage\":true}}\n",
-                     &plain, NULL);
-}
-
-static void F27_edits_are_minimal(void **state)
-{
-    (void)state;
-    assert_forwarded("{\"model\":\"m\"," MESSAGES ",\"temperature\":0.10000000000000000001}",
-                     &plain,
-                     "{\"max_completion_tokens\":100,\"model\":\"m\"," MESSAGES
-                     ",\"temperature\":0.10000000000000000001}");
-    assert_forwarded("{ \"seed\": 12345678901234567890 , \"model\" : \"m\" , " MESSAGES " }",
-                     &renamed,
-                     "{\"max_tokens\":100, \"seed\": 12345678901234567890 , \"model\" : "
-                     "\"real \\\"one\\\"\" , " MESSAGES " }");
-    assert_forwarded("{\"mod\\u0065l\":\"m\"," MESSAGES ",\"max_tokens\":1}", &renamed,
-                     "{\"mod\\u0065l\":\"real \\\"one\\\"\"," MESSAGES ",\"max_tokens\":1}");
-    assert_forwarded("{\"model\":\"m\"," MESSAGES ",\"max_completion_tokens\": null ,\"n\":2}",
-                     &plain,
-                     "{\"model\":\"m\"," MESSAGES ",\"max_completion_tokens\": 100 ,\"n\":2}");
-}
-
-static void F1_the_providers_own_field_bounds_the_output(void **state)
-{
-    (void)state;
-    struct edge_call call;
-    const char *body = "{\"model\":\"m\"," MESSAGES ",\"max_completion_tokens\":7,\"Top\":1}";
-    static const struct edge_route older = {.model = "m", .max_tokens_field = true};
-    struct base_buf out;
-    base_buf_init(&out, 0);
-    assert_true(read_body(&call, body));
-    assert_true(edge_call_edit(&call, &older, 7, &out, &error));
     assert_int_equal(base_buf_add(&out, "", 1), 0);
-    assert_string_equal(base_buf_at(&out), "{\"max_tokens\":7,\"model\":\"m\"," MESSAGES
-                                           ",\"max_completion_tokens\":7,\"Top\":1}");
+    assert_string_equal(base_buf_at(&out), expected);
     edge_call_close(&call);
     base_buf_close(&out);
-    assert_forwarded("{\"model\":\"m\"," MESSAGES ",\"max_tokens\":7}", &older, NULL);
-    /* the older field does not bound the thinking at every provider */
-    assert_forwarded("{\"model\":\"m\",\"max_to\\u006bens\" : 100," MESSAGES "}", &plain,
-                     "{\"model\":\"m\",\"max_completion_tokens\" : 100," MESSAGES "}");
-    assert_forwarded(
-        "{\"max_completion_tokens\":null,\"model\":\"m\",\"max_tokens\":100," MESSAGES "}", &plain,
-        "{\"max_completion_tokens\":100,\"model\":\"m\",\"max_tokens\":null," MESSAGES "}");
-}
-
-static void F28_usage_is_asked_for(void **state)
-{
-    (void)state;
-    const char *head = "{\"model\":\"m\"," MESSAGES ",\"max_completion_tokens\":1,\"stream\":true";
-    const struct {
-        const char *options, *expected;
-    } cases[] = {
-        {",\"stream_options\":null", ",\"stream_options\":{\"include_usage\":true}"},
-        {",\"stream_options\":{}", ",\"stream_options\":{\"include_usage\":true}"},
-        {",\"stream_options\": { \"x\":1}",
-         ",\"stream_options\": {\"include_usage\":true, \"x\":1}"},
-        {",\"stream_options\":{\"x\":[{}],\"include_usage\": false}",
-         ",\"stream_options\":{\"x\":[{}],\"include_usage\": true}"},
-    };
-    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        char body[512], expected[512];
-        snprintf(body, sizeof body, "%s%s}", head, cases[i].options);
-        snprintf(expected, sizeof expected, "%s%s}", head, cases[i].expected);
-        assert_forwarded(body, &plain, expected);
-    }
-    assert_forwarded(
-        "{\"stream\":true,\"model\":\"m\"," MESSAGES ",\"max_completion_tokens\":1}", &plain,
-        "{\"stream_options\":{\"include_usage\":true},\"stream\":true,\"model\":\"m\"," MESSAGES
-        ",\"max_completion_tokens\":1}");
-    assert_forwarded("{\"model\":\"m\"," MESSAGES ",\"max_completion_tokens\":1,\"stream\":false,"
-                     "\"stream_options\":null}",
-                     &plain, NULL);
 }
 
 static void F27_bad_bodies_are_400(void **state)
@@ -276,29 +191,6 @@ static void F27_escapes_do_not_end_a_string(void **state)
     }
 }
 
-static void F22_customer_of_the_request(void **state)
-{
-    (void)state;
-    const struct {
-        const char *rest, *customer;
-    } cases[] = {
-        {"\"user\":\"u\"", "u"},
-        {"\"user\":\"u\",\"metadata\":{\"customer_id\":\"\\u00e9\"}", "\xc3\xa9"},
-        {"\"user\":\"u\",\"metadata\":{\"customer_id\":\"\"}", "u"},
-        {"\"user\":\"u\",\"metadata\":{\"customer_id\":null}", "u"},
-        {"\"user\":\"\",\"metadata\":{\"customer_id\":\"c\"}", "c"},
-        {"\"user\":null,\"metadata\":null", ""},
-    };
-    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        struct edge_call call;
-        char body[256];
-        snprintf(body, sizeof body, "{\"model\":\"m\"," MESSAGES ",%s}", cases[i].rest);
-        assert_true(read_body(&call, body));
-        assert_string_equal(call.customer, cases[i].customer);
-        edge_call_close(&call);
-    }
-}
-
 /* Every "x" becomes its number, the last one first; an "a" is inserted before the second. */
 static void F27_a_text_takes_any_number_of_edits(void **state)
 {
@@ -396,15 +288,10 @@ static void F27_JSONTestSuite(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(F27_nothing_to_change_changes_nothing),
-        cmocka_unit_test(F27_edits_are_minimal),
-        cmocka_unit_test(F1_the_providers_own_field_bounds_the_output),
-        cmocka_unit_test(F28_usage_is_asked_for),
         cmocka_unit_test(F63_the_number_of_values_is_bounded),
         cmocka_unit_test(F27_escapes_do_not_end_a_string),
         cmocka_unit_test(F27_bad_bodies_are_400),
         cmocka_unit_test(F27_depth_and_width_are_bounded),
-        cmocka_unit_test(F22_customer_of_the_request),
         cmocka_unit_test(F27_a_text_takes_any_number_of_edits),
         cmocka_unit_test(F27_an_edit_without_memory_is_an_error),
         cmocka_unit_test(F27_JSONTestSuite),

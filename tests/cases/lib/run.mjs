@@ -2,7 +2,8 @@
 // Runs case files on a rig: a ledger and an edge, made by `holdfastctl init` in rig.dir.
 //   rig.ctl(...args)     what holdfastctl says
 //   rig.open(prepare)    has a ledger, calls prepare(), starts the edge; returns {url, program}
-//   rig.commands()       every {command, result} that the ledger has answered
+//   rig.commands(from, index)   each {command, result} that the ledger has answered, without the first
+//                        `from`. index: of the last one in the log, or NaN if that is not known
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import * as http from 'node:http';
@@ -70,7 +71,7 @@ export class Run {
         const edge = await this.rig.open(() => this.#importPrices(steps('prices')));
         t.after(async () => assert.equal((await edge.program.end()).code, 0, edge.program.story(80)));
         this.url = edge.url;
-        this.#seen = (await this.rig.commands()).length;
+        this.#seen = (await this.rig.commands(0, NaN)).length;
         await until('the edge to be ready', async () => (await ask(this.url, { rest: 'GET /readyz', lines: [] })).first === '200');
     }
 
@@ -107,17 +108,18 @@ export class Run {
     }
 
     /** The edge's commands since the last call, once each hold has ended. */
-    #commands() {
+    #commands({ headers, body }) {
+        const index = parseInt(headers['x-holdfast-receipt'] ?? /(?: receipt=|"ledger_index":)(\d+)/.exec(body)?.[1], 10);
         return until('every hold to end', async () => {
-            const all = await this.rig.commands();
-            const lines = all.slice(this.#seen).filter(({ command, result }) => /^(reserve|extend|settle|release)$/.test(command.command)
+            const all = await this.rig.commands(this.#seen, index);
+            const lines = all.filter(({ command, result }) => /^(reserve|extend|settle|release)$/.test(command.command)
                 && !(result.flags & FLAG.duplicate) && result.code !== 'STALE_CONFIG');
             const done = (kind) => lines.filter(({ command, result }) => kind.test(command.command) && result.code === 'OK');
             const ended = done(/settle|release/).map(({ command }) => command.body.hold);
             if (!done(/reserve/).every(({ command }) => ended.includes(command.head.id))) {
                 return false;
             }
-            this.#seen = all.length;
+            this.#seen += all.length;
             return lines;
         }, { everyMs: 5 });
     }
@@ -128,7 +130,7 @@ export class Run {
         const asking = ask(this.url, filled(request, names), names.KEY);
         this.provider.prepare(answers, asking);
         const answer = await within(`the answer to ${request.where}`, asking);
-        const commands = await this.#commands();
+        const commands = await this.#commands(answer);
         await within('the edge to close its calls', Promise.all(this.provider.sending));
         const { requests } = this.provider;
         if (requests.length !== answers.length) {
