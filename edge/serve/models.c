@@ -15,6 +15,7 @@ typedef void entry(struct proto_text *t, const char *model, const struct edge_ro
                    const struct edge_price *price);
 
 struct listing {
+    struct proto_query query;
     struct edge_context *ctx;
     struct http_request *req;
     entry *put;
@@ -198,6 +199,17 @@ static void on_identity(void *arg, const struct ledger_answer *a)
     free(l);
 }
 
+/* Any node may answer, so the list needs no leader. But that node may not know a new key yet. */
+static void on_any_nodes_answer(void *arg, const struct ledger_answer *a)
+{
+    struct listing *l = arg;
+    bool unknown = a->outcome == LEDGER_ANSWERED && a->answer != NULL &&
+                   a->answer->code == PROTO_UNAUTHENTICATED;
+    if (!unknown || ledger_client_query(l->ctx->ledger, &l->query, false, EDGE_MODELS_WAIT_MS,
+                                        on_identity, l) < 0)
+        on_identity(l, a);
+}
+
 /* id: still percent-encoded; NULL: the list. */
 static void serve(struct edge_context *ctx, struct http_request *req, const char *id, entry *put)
 {
@@ -219,8 +231,9 @@ static void serve(struct edge_context *ctx, struct http_request *req, const char
     }
     *l = (struct listing){.ctx = ctx, .req = req, .put = put, .one = id != NULL};
     memcpy(l->id, model, sizeof model);
-    struct proto_query query = {.head = {.kind = PROTO_QUERY_whoami, .cred = request.cred}};
-    if (ledger_client_query(ctx->ledger, &query, true, EDGE_MODELS_WAIT_MS, on_identity, l) < 0) {
+    l->query = (struct proto_query){.head = {.kind = PROTO_QUERY_whoami, .cred = request.cred}};
+    if (ledger_client_query(ctx->ledger, &l->query, true, EDGE_MODELS_WAIT_MS, on_any_nodes_answer,
+                            l) < 0) {
         edge_error_of_ledger(&error, LEDGER_UNAVAILABLE);
         edge_reply_error(ctx, req, &error, NULL);
         free(l);
