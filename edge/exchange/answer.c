@@ -129,7 +129,8 @@ static void end_stream(struct edge_exchange *x, struct head *h)
 {
     /* Agents repeat a call whose connection was cut. But no event can follow half an event. */
     bool early = x->finish == FINISH_BROKEN || x->finish == FINISH_CUT;
-    bool aborts = early && (x->request.call.dialect->cut == NULL || x->sse.passing);
+    bool aborts =
+        early && (x->request.call.dialect->cut == NULL || x->sse.passing || x->error.status == 0);
     if (early && !aborts)
         write_cut(x);
     const struct edge_field_names *names = &x->ctx->config->fields;

@@ -48,7 +48,7 @@ enum exchange_finish {
     FINISH_ANSWER, /* with the provider's status and the buffered body */
     FINISH_STREAM, /* the stream gets its closing comment and a proper end */
     FINISH_CUT,    /* the same, and before that the events that end it early */
-    FINISH_BROKEN, /* the stream gets its closing comment, then the connection is cut */
+    FINISH_BROKEN, /* the same with an error event; if none can be sent, the connection is cut */
 };
 
 /* How a try has failed. The provider's own answer stays in the exchange. */

@@ -40,7 +40,8 @@ printf '{"m": {"litellm_provider": "x", "input_cost_per_token": 1e-06}}' >"$plac
 ctl 0 '"rows": 1' price import "$place/map.json" --dry-run --json
 
 dir=$place/cluster
-ctl 0 '"cluster"' init --out "$dir" --ports auto --json
+ctl 0 '"cluster"' init --out "$dir" --ports auto --trust-cost --json
+grep -qx 'trust_cost = true' "$dir/edge-1.conf" || fail 'init ignored --trust-cost'
 ctl 0 'node-2-client.pem' certs show "$dir/certs"
 ctl 0 '"days_left": 82' certs show "$dir/certs" --json
 ctl 2 'No such file' certs show "$dir/none"
