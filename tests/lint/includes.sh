@@ -12,7 +12,7 @@ declare -A stack=(
     [tools]='tools/certs tools/hold tools/prices tools/ctl tools/bench tools/mock tools/replay'
     [tests]='tests'
 )
-declare -A uses=([proto]='' [ledger]='proto' [edge]='edge/scan edge/web proto' [tools]='proto' [tests]='proto ledger edge tools')
+declare -A uses=([proto]='' [ledger]='proto' [edge]='proto' [tools]='proto' [tests]='proto ledger edge tools')
 # Beyond that: holdfast-replay executes a node's log again.
 declare -A also=([tools/replay]='ledger/core ledger/store ledger/usage ledger/copy')
 
