@@ -8,7 +8,7 @@
 enum { LOCAL_PART_MAX = 128, HOST_MAX = 255, SCHEME_MAX = 24 };
 
 /* Letters of two bytes count, as Cyrillic. Chinese does not: no space separates it from an address. */
-static bool is_label_byte(struct scan_text text, uint32_t at)
+static inline bool is_label_byte(struct scan_text text, uint32_t at)
 {
     const uint8_t c = scan_at(text, at);
     const uint8_t lead = scan_is_continuation(c) ? scan_at(text, at - 1) : c;
@@ -19,14 +19,10 @@ static bool is_label_byte(struct scan_text text, uint32_t at)
 static uint32_t name_start(struct scan_text text, uint32_t end, uint32_t most, const char *signs)
 {
     uint32_t at = end;
-    while (end - at < most &&
+    while (end - at < most && !scan_has(text, at - 2, "..") &&
            (is_label_byte(text, at - 1) || scan_is_one_of(scan_at(text, at - 1), signs)))
         at--;
-    /* The tail of an escape is no part of the name. Redacting it would break the escape. */
-    if (scan_at(text, at - 1) == '\\')
-        at += scan_has(text, at, "u00") ? 5 : scan_is_one_of(text.bytes[at], "nrt");
-    else if (scan_at(text, at - 1) == '%' && scan_is_digit(text.bytes[at]))
-        at += 2;
+    at = scan_after_escape(text, at);
     while (at < end && scan_is_one_of(text.bytes[at], ".'-+"))
         at++;
     return at < end ? at : end;
@@ -103,9 +99,15 @@ static uint32_t find_bare_url(struct scan_report *report, struct scan_text text,
 {
     static const char domains[] = " com org net edu gov mil biz io ai co eu uk de fr nl ch se dk "
                                   "fi cz hu ru ua jp cn kr tw br mx ca au nz za tv xyz ";
-    const uint32_t start = name_start(text, dot, HOST_MAX, "");
+    const uint32_t next = scan_skip(text, dot + 1, scan_is_lower);
+    if (next - dot - 3 > 1 && !scan_has(text, dot - 3, "www")) /* the domains have 2 or 3 letters */
+        return dot;
+    const uint32_t start = name_start(text, dot, HOST_MAX, ".");
     const struct host host = read_host(text, start);
-    if (!host.end || host.end != host.read || scan_is_one_of(scan_at(text, host.end), "(_@"))
+    const bool mail = scan_has(text, start - 3, "%40") || scan_has(text, start - 5, "u0040") ||
+                      scan_has(text, start - 5, "&#64;");
+    if (mail || !host.end || host.end != host.read ||
+        scan_is_one_of(scan_at(text, host.end), "(_@"))
         return host.read;
     if (!(scan_has(text, start, "www.") && host.labels > 2) &&
         !(host.end - host.top <= 3 && scan_is_lower(text.bytes[host.top]) &&

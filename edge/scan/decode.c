@@ -8,7 +8,8 @@
 enum {
     RUN_MIN = 16,     /* characters of base64 or hex */
     WRAPPED_MIN = 60, /* a line of base64 or hex that is this long may continue in the next one */
-    STRETCH_MIN = 40, /* printable bytes in a row that make binary data worth reading */
+    PROBE_SIZE = 24,  /* decoded bytes of text in a row that make a run worth reading */
+    PROBE_STEP = 32,  /* characters from one probe to the next */
     CONTEXT = 128,    /* bytes that are kept on each side of an encoding, at least */
 };
 
@@ -132,7 +133,7 @@ static uint32_t decode_escape(struct decoder *d, uint32_t at)
 
 /* ---- base64 and hex ---- */
 
-static uint32_t in_base64(scan_block b)
+static inline uint32_t in_base64(scan_block b)
 {
     return SCAN_BITS(SCAN_LETTERS(b) | SCAN_DIGITS(b) | (b == '+') | (b == '/') | (b == '-') |
                      (b == '_'));
@@ -176,20 +177,21 @@ static inline bool read_byte(struct reader *r, uint8_t *byte)
     return true;
 }
 
-/* Whether the bytes have the shape of UTF-8 text: all of them, or a long stretch. */
-static bool holds_text(struct reader reader)
+/* Whether the next PROBE_SIZE bytes, or all that are left, have the shape of UTF-8 text. */
+static bool is_text(struct reader reader)
 {
-    uint32_t stretch = 0, total = 0, awaited = 0;
-    for (uint8_t c; stretch < STRETCH_MIN && read_byte(&reader, &c);) {
-        const bool fits = (scan_is_continuation(c) == (awaited > 0)) & (c < 0xf5) &
-                          ((c >= ' ') | ((uint8_t)(c - '\t') < 5));
-        awaited = fits * (awaited - (awaited > 0) + (c >= 0xc0) + (c >= 0xe0) + (c >= 0xf0));
-        stretch = fits * (stretch + 1);
-        total++;
-        if (reader.end - reader.at + stretch < STRETCH_MIN && stretch < total)
+    uint8_t c;
+    for (int i = 0, skipped = 0, awaited = 0; i < PROBE_SIZE && read_byte(&reader, &c); i++) {
+        if (i == skipped && i < 3 && scan_is_continuation(c)) {
+            skipped++; /* the probe began inside a character */
+            continue;
+        }
+        if ((scan_is_continuation(c) != (awaited > 0)) | (c >= 0xf5) |
+            ((c < ' ') & ((uint8_t)(c - '\t') > 4)))
             return false;
+        awaited += (c >= 0xc0) + (c >= 0xe0) + (c >= 0xf0) - (awaited > 0);
     }
-    return stretch == total || stretch == STRETCH_MIN;
+    return true;
 }
 
 /* The end of a run, which may be wrapped into lines as mail and base64(1) do it. */
@@ -215,21 +217,27 @@ static bool is_hex_or_break(uint8_t c)
     return scan_is_hex(c) || c == '\n' || c == '\r';
 }
 
-/* Finds a way to read [start, end) as text. A path or a name may stand before the encoded part, so
- * a long run is tried at every alignment. */
+/* Finds a way to read [start, end) as text. A path or binary data may stand before the text, so a
+ * long run is probed at many places, and at every alignment. */
 static bool find_reader(struct scan_text text, uint32_t start, uint32_t end, struct reader *reader)
 {
     const uint32_t digits = start + (scan_has(text, start, "0x") ? 2 : 0);
     const bool hex = scan_skip((struct scan_text){text.bytes, end}, digits, is_hex_or_break) == end;
-    const uint32_t alignments = end - start < STRETCH_MIN ? 1 : hex ? 2 : 4;
-    for (uint32_t shift = 0; shift < alignments; shift++) {
-        *reader = (struct reader){.at = text.bytes + (hex ? digits : start) + shift,
-                                  .end = text.bytes + end,
-                                  .width = hex ? 4 : 6};
-        if (holds_text(*reader))
-            return true;
+    const uint32_t alignments = hex ? 2 : 4,
+                   probe_length = hex ? PROBE_SIZE * 2 : PROBE_SIZE * 4 / 3;
+    const uint8_t *first = text.bytes + (hex ? digits : start);
+    *reader = (struct reader){.at = first, .end = text.bytes + end, .width = hex ? 4 : 6};
+    for (uint32_t probe = 1; !is_text(*reader); probe++) {
+        const uint32_t step = probe & (alignments - 1) ? 1 : PROBE_STEP - alignments + 1;
+        if (reader->end - reader->at < step + probe_length)
+            return false;
+        reader->at += step;
     }
-    return false;
+    uint32_t before = 0;
+    for (const uint8_t *c = first; c < reader->at; c++)
+        before += *c > ' ';
+    reader->at = first + before % alignments;
+    return true;
 }
 
 /* Returns where to go on. */

@@ -11,9 +11,10 @@
 #include "edge/scan/token.h"
 
 enum {
-    SCAN_FEATURE_BITS = 24, /* a feature is a hash of this size */
+    SCAN_FEATURE_BITS = 23, /* a feature is a hash of this size */
     SCAN_WORD_FEATURES_MAX = 9,
-    SCAN_LEXICON_SLOTS = 1 << 13,
+    SCAN_LEXICON_BITS = 13,
+    SCAN_LEXICON_SLOTS = 1 << SCAN_LEXICON_BITS,
     SCAN_RECENT = 3,
 };
 
@@ -35,12 +36,11 @@ struct scan_word_features {
 struct scan_feature_reader {
     const struct scan_lexicon *lexicon;
     struct scan_text text;
-    uint32_t at, words;
-    uint64_t stem;    /* of the word before */
-    uint32_t concept; /* of the word before; 0: none */
+    uint32_t at;
+    uint64_t stem; /* of the word before */
     struct scan_recent {
-        uint32_t concept, word;
-    } recent[SCAN_RECENT]; /* the latest first */
+        uint32_t concept, reach; /* it is near to words that begin before `reach` */
+    } recent[SCAN_RECENT];       /* the latest first */
 };
 
 /* Writes the next words and returns their number, which may be 0. Call it until `at` is at the end. */

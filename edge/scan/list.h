@@ -17,6 +17,7 @@ enum {
 struct edge_scan_list {
     /* words: a hash table */
     struct scan_word *slots;
+    uint8_t *heads; /* eight bits a slot; one is set for the first bytes of each phrase */
     uint64_t multiplier;
     unsigned slot_bits;
     /* patterns */

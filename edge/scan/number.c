@@ -45,7 +45,7 @@ static void read_number(struct scan_text text, uint32_t at, struct number *n)
         n->groups[n->count++] =
             (struct group){start, end - start, more && at == end + 1 ? text.bytes[end] : 0};
         n->digits += end - start;
-        n->brackets |= closes && more;
+        n->brackets |= closes && more && end - start > 1;
     } while (n->count < GROUPS_MAX && scan_is_digit(scan_at(text, at)));
 }
 
@@ -153,7 +153,7 @@ static bool is_card(struct scan_text text, const struct number *n, uint32_t grou
     if (digits == 12 &&
         scan_is_one_of(scan_at(text, n->start - 1), "-+")) /* a UUID or a phone number */
         return false;
-    return has_issuer(value_of(text, n->start, 4), digits) ||
+    return (n->groups[0].separator != '.' && has_issuer(value_of(text, n->start, 4), digits)) ||
            has_hint(text, n->start, " card cc visa mastercard amex ");
 }
 
@@ -273,7 +273,7 @@ static uint32_t extension_end(struct scan_text text, uint32_t end)
 static uint32_t find_phone(struct scan_report *report, struct scan_text text, struct number *n)
 {
     const bool plus =
-        scan_at(text, n->start - 1) == '+' && !scan_is_digit(scan_at(text, n->start - 2));
+        scan_at(text, n->start - 1) == '+' && !scan_is_alnum(scan_at(text, n->start - 2));
     const uint32_t american = n->groups[0].separator == ' ' ? 0
                               : has_layout(n, "334")        ? 3
                               : has_layout(n, "1334")       ? 4
@@ -299,12 +299,13 @@ static uint32_t find_phone(struct scan_report *report, struct scan_text text, st
     start -=
         scan_at(text, start - 1) == '(' && scan_at(text, end_of(n->groups)) == ')' && n->count > 1;
     const uint32_t end = extension_end(text, end_of(&n->groups[n->count - 1]));
-    if (scan_is_letter(scan_at(text, end)) || scan_is_one_of(scan_at(text, start - 1), "$_") ||
+    if (scan_is_letter(scan_at(text, end)) || scan_is_one_of(scan_at(text, start - 1), "$_#") ||
         (!(plus && n->groups[0].separator != '.' && n->groups[0].size != 4) &&
          is_other_number(text, n)))
         return 0;
-    const bool national = text.bytes[n->start] == '0' && text.bytes[n->start + 1] > '0' &&
-                          n->groups[0].size <= 5 && n->digits - 10 <= 1;
+    const bool national = n->count > 1 && text.bytes[n->start] == '0' &&
+                          text.bytes[n->start + 1] > '0' && n->groups[0].size <= 5 &&
+                          n->digits - 10 <= 1;
     const bool sure = marked || national || has_phone_hint(text, start, end);
     scan_report_add(report,
                     (struct edge_scan_finding){

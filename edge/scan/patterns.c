@@ -64,6 +64,7 @@ void edge_scan_list_free(struct edge_scan_list *list)
     free(list->names);
     hs_free_database(list->database);
     free(list->slots);
+    free(list->heads);
     free(list);
 }
 

@@ -17,11 +17,13 @@
 
 enum {
     MARKS_MAX = 640,
-    ID_BASE = 256,    /* the id of a mark is its format's index * ID_BASE + its length */
-    REACH = 1 << 16,  /* bytes after a mark that an expression sees */
-    BEFORE_MAX = 100, /* bytes of a secret before its infix */
-    JUDGED_MAX = 256, /* bytes of a value that decide whether it is real */
+    ID_BASE = 256,      /* the id of a mark is its format's index * ID_BASE + its length */
+    REACH = 1 << 16,    /* bytes after a mark that an expression sees */
+    BEFORE_MAX = 100,   /* bytes of a secret before its infix */
+    JUDGED_MAX = 256,   /* bytes of a value that decide whether it is real */
+    NAME_REST_MAX = 36, /* bytes of a name after its mark */
     MATCH_WORK = 200,
+    JUDGE_WORK = 8, /* for each byte */
     VENDOR_ODDNESS = 18,
 };
 
@@ -135,9 +137,10 @@ static bool names_no_secret(struct scan_text text, uint32_t mark, uint32_t mark_
         "public",    "pub",  "primary", "foreign", "cache", "idempotency",
         "partition", "sort", "row",     "page",    "next",  "continuation",
         "csrf",      "mon",  "hot",     "site",    "gpg",   "object"};
-    static const char *const after[] = {"id",  "uuid",        "name",    "file",  "path",    "dir",
-                                        "url", "uri",         "type",    "len",   "size",    "hash",
-                                        "sha", "fingerprint", "version", "alias", "address", "alg"};
+    static const char *const after[] = {"id",    "uuid",    "name", "file",        "path",
+                                        "dir",   "url",     "uri",  "type",        "len",
+                                        "size",  "hash",    "sha",  "fingerprint", "version",
+                                        "alias", "address", "alg",  "encode",      "decode"};
     mark -= scan_is_one_of(scan_at(text, mark - 1), "_- ");
     mark_end += scan_is_one_of(scan_at(text, mark_end), "_-.");
     for (size_t i = 0; i < SCAN_COUNT(before); i++)
@@ -177,7 +180,7 @@ static uint32_t infix_start(struct scan_text text, uint32_t mark)
     while (mark - start < BEFORE_MAX && is_token_byte(scan_at(text, start - 1)) &&
            text.bytes[start - 1] != '=')
         start--;
-    return start;
+    return scan_after_escape(text, start);
 }
 
 static void judge(struct search *s, const struct scan_format *format, uint32_t mark,
@@ -188,7 +191,7 @@ static void judge(struct search *s, const struct scan_format *format, uint32_t m
     uint32_t end = (uint32_t)value[1];
     end -= format->sort == SCAN_PASSWORD && s->text.bytes[end - 1] == '.' &&
            scan_at(s->text, end) <= ' ';
-    if (!is_real(format->sort, s->text, start, end) ||
+    if (start >= end || !is_real(format->sort, s->text, start, end) ||
         (!format->name && names_no_secret(s->text, mark, (uint32_t)ranges[0])))
         return;
     if (format->sort == SCAN_PREFIX || format->sort == SCAN_BLOCK)
@@ -196,6 +199,20 @@ static void judge(struct search *s, const struct scan_format *format, uint32_t m
     scan_report_add(
         s->report, (struct edge_scan_finding){
                        .kind = EDGE_SCAN_SECRET, .start = start, .end = end, .name = format->name});
+}
+
+/* Most names, as "key", stand in prose or in an expression. This spares PCRE2 those. */
+static bool may_assign(struct scan_text text, uint32_t rest)
+{
+    uint32_t at = rest;
+    while (at - rest < NAME_REST_MAX &&
+           (scan_is_alnum(scan_at(text, at)) || scan_is_one_of(scan_at(text, at), "_.")))
+        at++;
+    at += scan_at(text, at) == ' ';
+    if (scan_is_letter(scan_at(text, at)))
+        return scan_has(text, at, "is") || scan_has(text, at, "str") || scan_has(text, at, "value");
+    return !scan_is_one_of(scan_at(text, at), ",;)[/|\n") && !scan_has(text, at, "->") &&
+           !scan_has(text, at, "'s ");
 }
 
 static int on_mark(unsigned id, unsigned long long from, unsigned long long to, unsigned flags,
@@ -207,13 +224,16 @@ static int on_mark(unsigned id, unsigned long long from, unsigned long long to, 
     (void)from, (void)flags;
     if (format->sort == SCAN_PREFIX && scan_is_alnum(scan_at(s->text, mark - 1)))
         return 0;
+    if (is_announced(format) && scan_is_letter(s->text.bytes[rest - 1]) &&
+        !may_assign(s->text, rest))
+        return 0;
     if (s->token_end <= rest)
         s->token_end = scan_skip(s->text, rest, is_token_byte);
     const size_t *ranges = match_rest(s, id / ID_BASE, rest);
     if (ranges)
         judge(s, format, mark, ranges);
-    const uint32_t read = (ranges ? (uint32_t)ranges[1] : s->token_end) - rest;
-    return !scan_report_work(s->report, MATCH_WORK + (read < REACH ? read : REACH));
+    const uint32_t work = ranges ? JUDGE_WORK * ((uint32_t)ranges[1] - rest) : s->token_end - rest;
+    return !scan_report_work(s->report, MATCH_WORK + (work < REACH ? work : REACH));
 }
 
 void scan_secrets(struct scan_report *report, struct scan_secrets *secrets, struct scan_text text)

@@ -24,7 +24,7 @@
 #define PEM_BREAK "(?:[\\s\"',+#>*]|\\\\{1,4}[nr]){0,80}+"
 #define PEM_BODY                                                                                   \
     "(?:" PEM_BREAK "[A-Z][\\w-]{2,12}: [^\\n\\\\]{1,80}+){0,4}+"                                  \
-    "(?:" PEM_BREAK "[A-Za-z0-9+/=]{16,}+)++"                                                      \
+    "(?:" PEM_BREAK "(?:MII|[A-Za-z0-9+/]{16})[A-Za-z0-9+/=]*+)++"                                 \
     "(?:(?:" PEM_BREAK "[A-Za-z0-9+/=.]{1,80}+){0,3}+" PEM_BREAK                                   \
     "-{4,5} ?END[A-Z0-9 ]{1,40}-{4,5})?"
 
@@ -259,8 +259,7 @@ const struct scan_format scan_formats[] = {
     {SCAN_BLOCK, "private-key", "Private-Lines: ", "\\d{1,3}" PEM_BODY},
     /* Secrets of any vendor */
     {SCAN_LOGIN, "url-password", "://", "[^\\s:/?#\"'<>]{0,100}+:([^\\s/\"'<>]{3,200})@[\\w\\[]"},
-    {SCAN_LOGIN, "curl-password", "curl ",
-     "[^\\n]{0,200}?(?<= )(?:-u|--user)[ =][\"']?[\\w.@-]{0,64}+:([^\\s\"']{4,200}+)"},
+    {SCAN_PASSWORD, "curl-password", " -u |--user ", "[\"']?[\\w.@-]{0,64}+:([^\\s\"']{4,200}+)"},
     {SCAN_RANDOM, NULL, "bearer |basic |token |apikey |ssws ", TOKEN},
     {SCAN_RANDOM, NULL, "&sig=|signature=", "([\\w%+/=-]{32,})"},
     {SCAN_RANDOM, NULL, "key|token|secret|credential|creds|auth|session",

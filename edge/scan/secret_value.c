@@ -5,7 +5,7 @@
 
 #include <math.h>
 
-enum { RANDOM_ODDNESS = 33, PLACEHOLDER_MAX = 80 };
+enum { RANDOM_ODDNESS = 33, SHORT_MAX = 80 };
 
 /* Shannon's entropy, in bits for each character. */
 static float entropy(struct scan_text value)
@@ -19,13 +19,17 @@ static float entropy(struct scan_text value)
     return sum / (float)value.size;
 }
 
+/* Only in a short value: a long random one may hold a word by chance. */
 static bool contains(struct scan_text value, const char *const *words)
 {
-    for (; *words; words++)
-        for (uint32_t at = 0; at < value.size; at++)
-            if (scan_has(value, at, *words))
-                return true;
-    return false;
+    char lower[SHORT_MAX + 1] = "";
+    if (value.size > SHORT_MAX)
+        return false;
+    for (uint32_t i = 0; i < value.size; i++)
+        lower[i] = (char)scan_lower(value.bytes[i]);
+    while (*words && !strstr(lower, *words))
+        words++;
+    return *words != NULL;
 }
 
 bool scan_is_placeholder(struct scan_text value)
@@ -38,8 +42,8 @@ bool scan_is_placeholder(struct scan_text value)
         repeats += value.bytes[i] == value.bytes[i - 1];
     const bool variable =
         scan_is_one_of(value.bytes[0], "$%") && scan_oddness(value) < RANDOM_ODDNESS;
-    return 2 * repeats > value.size || variable || scan_is_one_of(value.bytes[0], "<{[") ||
-           (value.size <= PLACEHOLDER_MAX && contains(value, marks)) ||
+    return 2 * repeats > value.size || variable || scan_is_one_of(value.bytes[0], "<{[]") ||
+           contains(value, marks) ||
            scan_is_listed(value, 0, value.size,
                           " password passwd pass pwd secret token mypassword yourpassword example "
                           "string bar port x-oauth-basic ");

@@ -39,7 +39,7 @@ static inline bool scan_is_letter(uint8_t c)
 }
 static inline bool scan_is_alnum(uint8_t c)
 {
-    return scan_is_letter(c) | scan_is_digit(c);
+    return scan_is_letter(c) || scan_is_digit(c);
 }
 static inline bool scan_is_hex(uint8_t c)
 {
@@ -78,6 +78,15 @@ static inline uint32_t scan_skip(struct scan_text text, uint32_t at, bool (*is)(
     return at;
 }
 
+/* Skips the tail of an escape, as the n of \n, if one stands at `at`. A finding must not begin with
+ * it: redacting it would break the escape. */
+static inline uint32_t scan_after_escape(struct scan_text text, uint32_t at)
+{
+    if (scan_at(text, at - 1) == '\\')
+        return at + (scan_has(text, at, "u00") ? 5u : scan_is_one_of(scan_at(text, at), "nrt"));
+    return scan_at(text, at - 1) == '%' && scan_is_digit(scan_at(text, at)) ? at + 2 : at;
+}
+
 /* Whether the bytes [start, end) are, in any case, a word of `list`. A list looks like " a bc d ". */
 static inline bool scan_is_listed(struct scan_text text, uint32_t start, uint32_t end,
                                   const char *list)
@@ -95,13 +104,21 @@ static inline bool scan_is_listed(struct scan_text text, uint32_t start, uint32_
 typedef uint8_t scan_block __attribute__((vector_size(16)));
 _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "blocks and hashes are little-endian");
 
-static inline scan_block scan_block_at(struct scan_text text, uint32_t at)
+__attribute__((cold, noinline, unused)) static scan_block scan_last_block(struct scan_text text,
+                                                                          uint32_t at)
 {
     scan_block block = {0};
-    if (at + sizeof block <= text.size)
-        memcpy(&block, text.bytes + at, sizeof block);
-    else if (at < text.size)
+    if (at < text.size)
         memcpy(&block, text.bytes + at, text.size - at);
+    return block;
+}
+
+static inline scan_block scan_block_at(struct scan_text text, uint32_t at)
+{
+    scan_block block;
+    if (at + sizeof block > text.size)
+        return scan_last_block(text, at);
+    memcpy(&block, text.bytes + at, sizeof block);
     return block;
 }
 

@@ -23,7 +23,7 @@ static uint32_t token_end(struct scan_text text, uint32_t at)
 }
 
 /* Cuts the tokens that end within a stride, before any byte that is not ASCII. Returns their number. */
-static uint32_t cut_ascii(struct scan_text text, uint32_t at, struct scan_token *tokens)
+static uint32_t cut_ascii(struct scan_text text, uint32_t at, bool signs, struct scan_token *tokens)
 {
     uint64_t alnum = 0, visible = 0, stops = 1ull << (STRIDE - 1);
     uint32_t count = 0;
@@ -34,6 +34,7 @@ static uint32_t cut_ascii(struct scan_text text, uint32_t at, struct scan_token 
         visible |= (uint64_t)SCAN_BITS(block > ' ') << i;
         stops |= (uint64_t)SCAN_BITS(block >= 0x80) << i;
     }
+    visible = signs ? visible : alnum;
     uint64_t firsts = visible & ~(alnum & alnum << 1);
     uint64_t lasts = visible & ~(alnum & alnum >> 1) & ((stops & -stops) - 1);
     for (; lasts; firsts &= firsts - 1, lasts &= lasts - 1)
@@ -47,16 +48,34 @@ static bool is_space(uint8_t c)
     return c <= ' ';
 }
 
-uint32_t scan_tokens(struct scan_text text, uint32_t *at, struct scan_token tokens[SCAN_TOKENS_MAX])
+static bool is_space_or_sign(uint8_t c)
 {
-    uint32_t count = 0;
-    while (count + STRIDE <= SCAN_TOKENS_MAX &&
-           (*at = scan_skip(text, *at, is_space)) < text.size) {
-        const uint32_t cut = text.bytes[*at] < 0x80 ? cut_ascii(text, *at, tokens + count) : 0;
+    return c < 0x80 && !scan_is_alnum(c);
+}
+
+uint32_t scan_tokens(struct scan_text text, uint32_t *next, bool signs,
+                     struct scan_token tokens[SCAN_TOKENS_MAX])
+{
+    uint32_t count = 0, at = *next;
+    while (count + STRIDE <= SCAN_TOKENS_MAX && at < text.size) {
+        const uint32_t cut = text.bytes[at] < 0x80 ? cut_ascii(text, at, signs, tokens + count) : 0;
         count += cut;
-        if (cut == 0)
-            tokens[count++] = (struct scan_token){*at, token_end(text, *at)};
-        *at = tokens[count - 1].end;
+        if (cut == 0) {
+            at = scan_skip(text, at, signs ? is_space : is_space_or_sign);
+            if (at == text.size)
+                break;
+            tokens[count++] = (struct scan_token){at, token_end(text, at)};
+        }
+        at = tokens[count - 1].end;
     }
+    *next = at;
     return count;
+}
+
+uint64_t scan_token_hash(struct scan_text text, struct scan_token token)
+{
+    uint64_t hash = 1;
+    for (uint32_t at = token.start; at < token.end; at++)
+        hash = scan_hash_add(hash, scan_lower(text.bytes[at]));
+    return hash;
 }

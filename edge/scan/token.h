@@ -12,38 +12,37 @@ struct scan_token {
 };
 
 enum { SCAN_TOKENS_MAX = 256 };
+#define SCAN_ONES UINT64_C(0x0101010101010101) /* 1 in each byte */
 
-/* Writes the next tokens from *at on and moves *at. Returns their number; 0 at the end of the text. */
-uint32_t scan_tokens(struct scan_text text, uint32_t *at,
+/* Writes the next tokens from *next on and moves it. Returns their number; 0 at the end of the text.
+ * Without `signs`, ASCII signs count as spaces. */
+uint32_t scan_tokens(struct scan_text text, uint32_t *next, bool signs,
                      struct scan_token tokens[SCAN_TOKENS_MAX]);
 
+/* Only the high bits of the result are well mixed. */
 static inline uint64_t scan_hash_add(uint64_t hash, uint64_t value)
 {
-    hash = ((hash << 23 | hash >> 41) ^ value) * 0x9e3779b97f4a7c15;
-    return hash ^ hash >> 32;
+    return ((hash << 23 | hash >> 41) ^ value) * 0x9e3779b97f4a7c15;
 }
 
-/* `size` bytes (1 to 8) of the text as one number, with ASCII letters in lower case. */
-static inline uint64_t scan_pack(struct scan_text text, uint32_t at, uint32_t size)
+/* The first bytes of a token, at most eight, as one number. Bit 0x20 is set in each, which makes
+ * letters lower case. That also makes some signs and some bytes of UTF-8 equal. */
+static inline uint64_t scan_token_head(struct scan_text text, uint32_t at, uint32_t size)
 {
-    const uint64_t ones = 0x0101010101010101;
-    uint64_t bytes = 0;
-    if (at + 8 <= text.size)
+    static const uint64_t masks[] = {0,          0xff,         0xffff,         0xffffff,
+                                     0xffffffff, 0xffffffffff, 0xffffffffffff, 0xffffffffffffff,
+                                     UINT64_MAX};
+    uint64_t bytes;
+    if (at + 8 <= text.size) {
         memcpy(&bytes, text.bytes + at, 8);
-    else
-        memcpy(&bytes, text.bytes + at, size);
-    bytes &= UINT64_MAX >> (64 - 8 * size);
-    const uint64_t low = bytes & 0x7f * ones;
-    const uint64_t capitals = (low + (0x80 - 'A') * ones) & ~(low + (0x7f - 'Z') * ones) & ~bytes;
-    return bytes | (capitals & 0x80 * ones) >> 2;
+    } else {
+        const scan_block last = scan_last_block(text, at);
+        memcpy(&bytes, &last, 8);
+    }
+    return (bytes | 0x20 * SCAN_ONES) & masks[size < 8 ? size : 8];
 }
 
-static inline uint64_t scan_token_hash(struct scan_text text, struct scan_token token)
-{
-    uint64_t hash = 1;
-    for (; token.end - token.start > 8; token.start += 8)
-        hash = scan_hash_add(hash, scan_pack(text, token.start, 8));
-    return scan_hash_add(hash, scan_pack(text, token.start, token.end - token.start));
-}
+/* A hash of the whole token, the same in any case. */
+uint64_t scan_token_hash(struct scan_text text, struct scan_token token);
 
 #endif

@@ -33,17 +33,28 @@ static struct scan_word *slot_of(const struct edge_scan_list *list, uint64_t has
     return &list->slots[at];
 }
 
+static inline size_t head_bit(const struct edge_scan_list *list, struct scan_text text,
+                              struct scan_token token)
+{
+    return scan_hash_add(0, scan_token_head(text, token.start, token.end - token.start)) >>
+           (61 - list->slot_bits);
+}
+
 /* Returns the number of the phrase's tokens. Inserts the phrase if the list has its table. */
 static size_t add_phrase(struct edge_scan_list *list, struct scan_text text, uint32_t item)
 {
     struct scan_token tokens[SCAN_TOKENS_MAX];
     struct scan_word *last = NULL;
     size_t total = 0;
-    for (uint32_t at = 0, count; (count = scan_tokens(text, &at, tokens)) > 0; total += count) {
+    for (uint32_t at = 0, count; (count = scan_tokens(text, &at, true, tokens)) > 0;
+         total += count) {
         for (uint32_t i = 0; list->slots && i < count; i++) {
             const uint64_t hash = extend(last ? last->hash : 0, scan_token_hash(text, tokens[i]));
+            const size_t bit = head_bit(list, text, tokens[i]);
             if (last)
                 last->continues = true;
+            else
+                list->heads[bit / 8] |= (uint8_t)(1 << bit % 8);
             last = slot_of(list, hash);
             last->hash = hash;
         }
@@ -82,7 +93,8 @@ static bool build(struct edge_scan_list *list, const char *const *words, size_t 
     arc4random_buf(&list->multiplier, sizeof list->multiplier);
     list->multiplier |= 1;
     list->slots = calloc((size_t)1 << list->slot_bits, sizeof *list->slots);
-    return list->slots && add_phrases(list, words, count, &tokens);
+    list->heads = calloc((size_t)1 << list->slot_bits, 1);
+    return list->slots && list->heads && add_phrases(list, words, count, &tokens);
 }
 
 struct edge_scan_list *edge_scan_words_new(const char *const *words, size_t count,
@@ -141,10 +153,14 @@ void scan_words(struct scan_report *report, struct scan_text text, uint32_t list
 {
     struct scan_token tokens[SCAN_TOKENS_MAX];
     struct open_phrases open;
+    const struct edge_scan_list *words = report->query->lists[list];
     open.count = 0;
-    if (!report->query->lists[list]->slots)
-        return;
-    for (uint32_t at = 0, count; !report->error && (count = scan_tokens(text, &at, tokens)) > 0;)
-        for (uint32_t i = 0; i < count; i++)
-            advance(report, list, &open, tokens[i], scan_token_hash(text, tokens[i]));
+    for (uint32_t at = 0; words->slots && !report->error && at < text.size;) {
+        const uint32_t count = scan_tokens(text, &at, true, tokens);
+        for (uint32_t i = 0; i < count; i++) {
+            const size_t bit = head_bit(words, text, tokens[i]);
+            if (open.count > 0 || words->heads[bit / 8] >> bit % 8 & 1)
+                advance(report, list, &open, tokens[i], scan_token_hash(text, tokens[i]));
+        }
+    }
 }
