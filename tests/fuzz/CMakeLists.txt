@@ -36,6 +36,7 @@ hf_fuzz(body holdfast_edge)
 hf_fuzz(letter holdfast_edge)
 hf_fuzz(prices holdfast_prices holdfast_edge)
 hf_fuzz(net holdfast_net)
+hf_fuzz(scan holdfast_scan)
 hf_fuzz(data holdfast_copy holdfast_net)
 hf_fuzz(seed holdfast_copy)
 
