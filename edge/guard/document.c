@@ -41,7 +41,7 @@ static void check_parts(struct job *j, const struct edge_text *parts, size_t n)
             return;
         whole.text = edge_buf_str(&j->joined);
     }
-    j->marks.n = j->marks.written = 0;
+    j->marks = (struct edge_marks){.e = j->marks.e, .room = j->marks.room};
     for (size_t i = 0, at = 0; i < n; at += parts[i++].text.n) {
         const struct edge_span part = {at, at + parts[i].text.n};
         edge_marks_scan(&j->marks, j->g, &whole, part, part);

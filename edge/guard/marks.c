@@ -186,7 +186,17 @@ static void hash(const struct edge_guard *g, enum edge_scan_kind kind, struct pr
     edge_placeholder_write(kind, tail, name);
 }
 
-static int write_placeholder(struct edge_guard *g, const struct edge_text *t,
+/* Whether the text is JSON, and has a number at this place. Its placeholder needs quotes. */
+static bool is_number(struct edge_marks *m, const struct edge_text *t, size_t at)
+{
+    if ((t->traits & EDGE_TEXT_JSON) == 0)
+        return false;
+    for (; m->read < at; m->read += t->text.p[m->read] == '\\' ? 2 : 1)
+        m->quoted ^= t->text.p[m->read] == '"';
+    return !m->quoted;
+}
+
+static int write_placeholder(struct edge_marks *m, struct edge_guard *g, const struct edge_text *t,
                              const struct edge_mark *mark, struct base_buf *out)
 {
     char name[EDGE_PLACEHOLDER_BYTES];
@@ -198,7 +208,10 @@ static int write_placeholder(struct edge_guard *g, const struct edge_text *t,
         hash(g, mark->kind, value, name);
     else
         rc = take_out(g, t, mark->kind, value, name);
-    return rc < 0 ? rc : base_buf_add(out, name, strlen(name));
+    const size_t quote = is_number(m, t, mark->at) ? 2 : 0;
+    if (rc == 0 && (rc = base_buf_add(out, "\\\"", quote)) == 0)
+        rc = base_buf_add(out, name, strlen(name));
+    return rc < 0 ? rc : base_buf_add(out, "\\\"", quote);
 }
 
 static int write_value(struct edge_guard *g, const struct edge_text *t, struct proto_str value,
@@ -225,7 +238,7 @@ bool edge_marks_write(struct edge_marks *m, struct edge_guard *g, const struct e
         const struct edge_mark *mark = &m->e[m->written];
         if (mark->at >= at && (rc = edge_json_escape(out, slice(t->text, at, mark->at))) == 0)
             rc = mark->value.n > 0 ? write_value(g, t, mark->value, out)
-                                   : write_placeholder(g, t, mark, out);
+                                   : write_placeholder(m, g, t, mark, out);
         at = mark->end > at ? mark->end : at;
         if (at > piece.end)
             break; /* it takes the start of the next piece, too */

@@ -20,6 +20,8 @@ struct edge_marks {
     struct edge_mark *e;
     size_t n, room;
     size_t written; /* so many lie before the next piece */
+    size_t read;    /* of a text that is JSON: quotes are counted up to here, */
+    bool quoted;    /* ... and this place is inside a string */
 };
 
 /* Scans the bytes `read` of t->text, and acts on the findings that end in the bytes `judge`. One that

@@ -72,12 +72,11 @@ static const struct rule by_member[] = {
     {0}};
 
 static const struct rule by_role[] = {
-    IS("assistant", SPOKEN | EDGE_TEXT_MODELS),
-    RULE("tool", .traits = SPOKEN, .place = PROTO_PLACE_tool_result),
-    RULE("function", .traits = SPOKEN, .place = PROTO_PLACE_tool_result),
-    RULE("system", .traits = SPOKEN, .place = PROTO_PLACE_system),
-    RULE("developer", .traits = SPOKEN, .place = PROTO_PLACE_system),
-    IS("user", SPOKEN),
+    IS("assistant", EDGE_TEXT_MODELS),
+    RULE("tool", .place = PROTO_PLACE_tool_result),
+    RULE("function", .place = PROTO_PLACE_tool_result),
+    RULE("system", .place = PROTO_PLACE_system),
+    RULE("developer", .place = PROTO_PLACE_system),
     {0}};
 
 #define ATTACHMENT(text) RULE(text, .unless = ATTACHED, .traits = ATTACHED | EDGE_TEXT_ATTACHMENT)
@@ -165,12 +164,16 @@ static void read_indexes(yyjson_val *object, struct edge_text *t)
 
 static void read_object(yyjson_val *object, struct edge_text *t)
 {
-    if ((t->traits & ANSWER) != 0)
+    yyjson_val *role;
+    if ((t->traits & ANSWER) != 0) {
         read_indexes(object, t);
-    else if (t->item < 0) /* only items of lists are messages or their parts */
-        return;
-    else if ((t->traits & SPOKEN) == 0)
-        apply_first(by_role, edge_json_str(yyjson_obj_get(object, "role")), t);
+    } else if (t->item < 0) {
+        return; /* only items of lists are messages or their parts */
+    } else if ((t->traits & SPOKEN) == 0 && (role = yyjson_obj_get(object, "role")) != NULL) {
+        t->traits |= SPOKEN;
+        apply_first(by_role, edge_json_str(role), t);
+        return; /* a provider may ignore the type of a message */
+    }
     const struct proto_str type = edge_json_str(yyjson_obj_get(object, "type"));
     if (type.n == 0 || proto_str_eq(type, proto_str_of("text")))
         return;

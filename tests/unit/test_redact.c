@@ -67,6 +67,8 @@ static void F25_output_is_redacted_at_every_cut(void **state)
     expect_at_every_cut(&g, rig_shapes,
                         "Pay 4111 1111 1111 1111 for blue herons. " LONG "A blue heron",
                         "Pay <CARD> for blue herons. " LONG "A <WORD>");
+    expect_at_every_cut(&g, &rig_shapes[RIG_TEXT_SHAPES], "{\"\\\"a@b.org\":4111111111111111}",
+                        "{\"\\\"<EMAIL>\":\"<CARD>\"}");
     expect_at_every_cut(&g, rig_shapes, "Use\n" KEY "\nnow.", "Use\n<SECRET>\nnow.");
     rig_close(&g);
 }
