@@ -143,6 +143,8 @@ void exchange_try_ends(struct edge_exchange *x, bool charged)
     const bool relayed = x->finish == FINISH_ANSWER || x->finish == FINISH_STREAM;
     *f = (struct exchange_failure){x->hold, relayed ? FINISH_ANSWER : FINISH_ERROR, x->error};
     x->finish = FINISH_ERROR;
+    x->repriced = false; /* the next reserve may wait for newer prices and rules, too */
+    x->stale_until_ms = 0;
 }
 
 enum exchange_state exchange_hold_ended(const struct edge_exchange *x)

@@ -206,6 +206,22 @@ test('F29_aliases', async () => {
     await assert.rejects(modelsOf(none).retrieve('auto/best'), { status: 404 });
 });
 
+test('F29_F25_every_try_is_redacted', async () => {
+    const guarded = await Tenant.create(cluster, 'guarded', { deposit: '1' });
+    await guarded.ctl('guardrail', 'put', '--name', 'private', '--pii', 'redact');
+    await guarded.ctl('guardrail', 'bind', '--name', 'private', '--scope', 'org');
+    const sent = [];
+    const openai = (got) => {
+        sent.push(`${got.body.model}: ${got.body.messages[0].content}`);
+        (sent.length === 1 ? acts.error() : acts.answer())(got);
+    };
+    const body = { stream: true, messages: [{ role: 'user', content: 'Write to ada@lovelace.org' }] };
+    const { text } = await call('auto/cost-optimized', { openai, 'openai-2': openai }, { key: await guarded.key('k'), body });
+    assert.deepEqual(sent, ['gpt-5-mini: Write to <EMAIL_1>', 'gpt-5: Write to <EMAIL_1>']);
+    assert.match(text, /\[DONE\]/);
+    assert.doesNotMatch(text, /failed/);
+});
+
 test('F29_what_takes_five_seconds', { concurrency: true }, (t) => Promise.all([
     t.test('all workers leave a failing target out, and try it again later', async () => {
         const model = unused.pop();
