@@ -81,9 +81,10 @@ const clients = {
         return [one.content[0].text, one.content[1]?.input.text, one.stop_reason];
     },
     async responses(input) {
-        const events = await Array.fromAsync(await cluster.openai(1, ann).responses.create({ model: 'tiny', input, stream: true }));
-        const { output, error } = events.at(-1).response;
-        return [events.map((one) => one.delta ?? '').join(''), JSON.parse(output[0]?.arguments ?? '{}').text, error?.code];
+        const stream = await cluster.openai(1, ann).responses.create({ model: 'tiny', input, stream: true });
+        const events = [];
+        const code = await Array.fromAsync(stream, (one) => events.push(one)).then(() => null, (error) => error.code);
+        return [events.map((one) => one.delta ?? '').join(''), JSON.parse(events.at(-1)?.response.output[0].arguments ?? '{}').text, code];
     },
 };
 
