@@ -3,6 +3,7 @@ add_subdirectory(scan)
 
 # One request's life and the calls to providers: everything of the edge but its main.
 add_library(holdfast_edge STATIC
+    admin/call.c admin/input.c admin/operation.c admin/port.c admin/session.c base/sender.c base/web_config.c
     base/config.c base/metrics.c base/metrics_print.c recovery.c worker.c
     courier/address.c courier/config.c courier/courier.c courier/letter.c courier/mail.c courier/parcel.c
     courier/slack.c courier/teams.c courier/webhook.c
@@ -26,7 +27,7 @@ add_library(holdfast_edge STATIC
     stage/attribution.c stage/idempotency.c stage/key.c stage/stage.c
     exchange/plan.c exchange/retry.c stage/conversation.c stage/model.c
     target/breaker.c target/provider.c target/targets.c)
-target_link_libraries(holdfast_edge PUBLIC holdfast_http holdfast_client holdfast_metrics holdfast_proto holdfast_vault hf::curl
+target_link_libraries(holdfast_edge PUBLIC holdfast_admin holdfast_http holdfast_client holdfast_metrics holdfast_proto holdfast_vault hf::curl
                                            holdfast_scan hf::yyjson hf::uv)
 
 add_subdirectory(web)

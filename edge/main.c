@@ -4,6 +4,7 @@
  * first SIGTERM or SIGINT drains the workers, a second one ends them at once; SIGHUP reads the
  * revoked keys again.
  */
+#include "edge/admin/port.h"
 #include "edge/base/metrics.h"
 #include "edge/cmd_scan.h"
 #include "edge/courier/courier.h"
@@ -63,7 +64,8 @@ static int fail(const char *error)
 static void share_descriptors(struct edge_config *config, unsigned workers)
 {
     enum { OWN = 64, OF_WORKER = 96 /* its loop, the ledger, clients that are told it is full */ };
-    const size_t own = OWN + (size_t)workers * OF_WORKER;
+    const size_t web = config->web.host[0] != '\0' ? EDGE_ADMIN_CONNECTIONS + OWN : 0;
+    const size_t own = OWN + web + (size_t)workers * OF_WORKER;
     const size_t files = base_descriptors_raise(own + (size_t)workers * 2 * EDGE_CONNECTIONS_MAX);
     const size_t free = files > own ? (files - own) / 2 / workers : 0;
     if (free >= EDGE_CONNECTIONS_MAX)
@@ -109,7 +111,7 @@ static int open_workers(struct edge *edge, char error[BASE_CONF_ERROR])
         port = edge_worker_port(edge->workers[i]); /* the same for all */
         edge->n_workers++;
     }
-    return 0;
+    return config->web.host[0] != '\0' ? edge_worker_serve_web(edge->workers[0], error) : 0;
 }
 
 static void write_metrics(void *arg, struct metrics_text *t)

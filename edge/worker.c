@@ -10,6 +10,7 @@
  */
 #include "edge/worker.h"
 
+#include "edge/admin/port.h"
 #include "edge/exchange/exchange.h"
 #include "edge/serve/paths.h"
 #include "proto/base/check.h"
@@ -33,6 +34,7 @@ struct edge_worker {
     struct http_server *server; /* NULL from SETTLE on */
     uint16_t port;
     struct edge_context ctx;
+    struct edge_admin admin;
     uv_async_t stop;
     uv_timer_t tick;
     atomic_uint stops; /* calls of edge_worker_drain */
@@ -108,7 +110,8 @@ static void advance(struct edge_worker *w)
 {
     uint64_t now_ms = uv_now(&w->loop);
     bool over = now_ms >= w->phase_until_ms || atomic_load(&w->stops) > 1;
-    if (w->phase == PHASE_DRAIN && (w->drained || over)) {
+    if (w->phase == PHASE_DRAIN && ((w->drained && edge_admin_is_idle(&w->admin)) || over)) {
+        edge_admin_close(&w->admin);
         http_server_close(w->server, NULL, NULL); /* cuts the clients that are left */
         w->server = NULL;
         edge_exchange_cut_all(&w->ctx);
@@ -166,6 +169,7 @@ static void on_stop(uv_async_t *async)
         return; /* the next tick sees the new value of `stops` */
     enter(w, PHASE_DRAIN, w->config->drain_timeout_ms);
     http_server_drain(w->server, on_drained, w);
+    edge_admin_drain(&w->admin);
 }
 
 void edge_worker_drain(struct edge_worker *w)
@@ -268,6 +272,12 @@ uint16_t edge_worker_port(const struct edge_worker *w)
 void edge_worker_use_journal(struct edge_worker *w, struct edge_journal_part *part)
 {
     w->ctx.journal = part;
+}
+
+int edge_worker_serve_web(struct edge_worker *w, char error[BASE_CONF_ERROR])
+{
+    w->admin = (struct edge_admin){.config = w->config, .ledger = w->ctx.ledger};
+    return edge_admin_open(&w->admin, &w->loop, error);
 }
 
 static void run(void *arg)

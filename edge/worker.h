@@ -26,6 +26,9 @@ edge_worker_new(struct edge_worker **out, const struct edge_config *config, stru
 uint16_t edge_worker_port(const struct edge_worker *w);
 /* Notes its holds there from now on. Call it before edge_worker_start. */
 void edge_worker_use_journal(struct edge_worker *w, struct edge_journal_part *part);
+/* Listens on the port of [web], too. Call it for one worker, before edge_worker_start. */
+__attribute__((warn_unused_result)) int edge_worker_serve_web(struct edge_worker *w,
+                                                              char error[BASE_CONF_ERROR]);
 /* Starts the thread. */
 __attribute__((warn_unused_result)) int edge_worker_start(struct edge_worker *w);
 /* Shuts down: accepts no connections, finishes and settles the requests under way, ends. A second

@@ -82,13 +82,15 @@
       "few")                                                                                       \
     X(57, USAGE_INCOMPLETE, 409, "usage_incomplete",                                               \
       "the node lacks a part of that time (see `gaps`), or its single calls: `partial` gives the " \
-      "rest")
+      "rest")                                                                                      \
+    X(58, CUSTOMER_BLOCKED, 403, "customer_blocked", "the customer is blocked")                    \
+    X(59, ORG_NOT_OPEN, 403, "permission_error", "the session has not opened this organisation")
 
 enum proto_code {
 #define X(number, name, http, type, text) PROTO_##name = number,
     PROTO_CODES(X)
 #undef X
-        PROTO_CODE_COUNT = 58
+        PROTO_CODE_COUNT = 60
 };
 
 /* Static text; "?" for an unknown number. */

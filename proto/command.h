@@ -15,6 +15,7 @@
 #include "proto/alert.h"
 #include "proto/fields.h"
 #include "proto/guardrail.h"
+#include "proto/role.h"
 #include "proto/units.h"
 
 enum {
@@ -123,7 +124,9 @@ PROTO_DECLARE(team_create)
 #define PROTO_FIELDS_team_delete(F) F(U32, team, 0)
 PROTO_DECLARE(team_delete)
 /* public: the part of `sk-hf-<public>-<secret>` that may be logged. secret: SHA-256 of the whole
- * text. expires_us: 0: never. models: that the key may use; empty: all. */
+ * text. expires_us: 0: never. models: that the key may use; empty: all.
+ * window, budget: the key gets a budget of mode hard_block with this limit; window 0: none. Both are
+ * made, or neither. */
 #define PROTO_FIELDS_key_create(F)                                                                 \
     F(U32, team, 0)                                                                                \
     F(STR, public, PROTO_PUBLIC_MAX)                                                               \
@@ -131,7 +134,9 @@ PROTO_DECLARE(team_delete)
     F(STR, label, PROTO_NAME_MAX)                                                                  \
     F(STR, env, PROTO_NAME_MAX)                                                                    \
     F(I64, expires_us, 0)                                                                          \
-    F(LIST, models, allowed)
+    F(LIST, models, allowed)                                                                       \
+    F(U8, window, 0)                                                                               \
+    F(I64, budget, 0)
 PROTO_DECLARE(key_create)
 #define PROTO_FIELDS_key_revoke(F)                                                                 \
     F(U32, key, 0)                                                                                 \
@@ -146,13 +151,22 @@ PROTO_DECLARE(key_revoke)
     F(LIST, models, allowed)                                                                       \
     F(U32, given, 0)
 PROTO_DECLARE(key_set)
-/* The key keeps its number and gets a new public part and secret. The old secret is refused at
- * once. */
+/* The key keeps its number and gets a new public part and secret. The old secret works for
+ * overlap_s more. Still older ones are refused at once. */
+enum { PROTO_OVERLAP_MAX_S = 30 * 86400 };
 #define PROTO_FIELDS_key_rotate(F)                                                                 \
     F(U32, key, 0)                                                                                 \
     F(STR, public, PROTO_PUBLIC_MAX)                                                               \
-    F(SECRET, secret, 0)
+    F(SECRET, secret, 0)                                                                           \
+    F(U32, overlap_s, 0)
 PROTO_DECLARE(key_rotate)
+/* A reserve that names a blocked customer is refused. */
+#define PROTO_FIELDS_customer_block(F)                                                             \
+    F(STR, name, PROTO_NAME_MAX)                                                                   \
+    F(STR, reason, PROTO_REASON_MAX)
+PROTO_DECLARE(customer_block)
+#define PROTO_FIELDS_customer_unblock(F) PROTO_FIELDS_customer_block(F)
+PROTO_DECLARE(customer_unblock)
 /* reference: an external id, such as a payment event's. Each can be used once. Empty: none. */
 #define PROTO_FIELDS_deposit(F)                                                                    \
     F(I64, amount, 0)                                                                              \
@@ -487,6 +501,37 @@ PROTO_DECLARE(outbox_retry)
 #define PROTO_FIELDS_outbox_resume(F) F(UUID, cluster, 0)
 PROTO_DECLARE(outbox_resume)
 
+/* ---- admin tokens, and the sessions of browsers (ledger/core/login.h) ---- */
+/* role: admin or viewer. public, secret, expires_us: as in key_create. */
+#define PROTO_FIELDS_token_create(F)                                                               \
+    F(STR, public, PROTO_PUBLIC_MAX)                                                               \
+    F(SECRET, secret, 0)                                                                           \
+    F(STR, label, PROTO_NAME_MAX)                                                                  \
+    F(U8, role, 0)                                                                                 \
+    F(I64, expires_us, 0)
+PROTO_DECLARE(token_create)
+#define PROTO_FIELDS_token_revoke(F)                                                               \
+    F(U32, token, 0)                                                                               \
+    F(STR, reason, PROTO_REASON_MAX)
+PROTO_DECLARE(token_revoke)
+/* A secret that can start one session within ttl_s. role: admin or viewer of head.org; without an
+ * org: operator. */
+enum { PROTO_LINK_MAX_S = 86400 };
+#define PROTO_FIELDS_link_make(F)                                                                  \
+    F(SECRET, secret, 0)                                                                           \
+    F(U8, role, 0)                                                                                 \
+    F(U32, ttl_s, 0)
+PROTO_DECLARE(link_make)
+/* Sent with a link or an admin token. secret: of the new session. */
+#define PROTO_FIELDS_session_start(F) F(SECRET, secret, 0)
+PROTO_DECLARE(session_start)
+/* Sent with the session. */
+#define PROTO_FIELDS_session_end(F) F(STR, reason, PROTO_REASON_MAX)
+PROTO_DECLARE(session_end)
+/* An operator's session reads an org only after this command, which the org's audit trail shows. */
+#define PROTO_FIELDS_org_open(F) F(STR, reason, PROTO_REASON_MAX)
+PROTO_DECLARE(org_open)
+
 /* X(kind, name, hot). hot: sent for every call, or every few seconds. These commands get no audit record, and their ids
  * are remembered for a shorter time. */
 #define PROTO_COMMANDS(X)                                                                          \
@@ -501,6 +546,8 @@ PROTO_DECLARE(outbox_resume)
     X(21, key_revoke, 0)                                                                           \
     X(22, key_rotate, 0)                                                                           \
     X(23, key_set, 0)                                                                              \
+    X(24, customer_block, 0)                                                                       \
+    X(25, customer_unblock, 0)                                                                     \
     X(30, deposit, 0)                                                                              \
     X(31, grant, 0)                                                                                \
     X(32, refund, 0)                                                                               \
@@ -537,13 +584,19 @@ PROTO_DECLARE(outbox_resume)
     X(86, outbox_lease, 1)                                                                         \
     X(87, outbox_report, 1)                                                                        \
     X(88, outbox_retry, 0)                                                                         \
-    X(89, outbox_resume, 0)
+    X(89, outbox_resume, 0)                                                                        \
+    X(90, token_create, 0)                                                                         \
+    X(91, token_revoke, 0)                                                                         \
+    X(92, link_make, 0)                                                                            \
+    X(93, session_start, 0)                                                                        \
+    X(94, session_end, 0)                                                                          \
+    X(95, org_open, 0)
 
 enum proto_command_kind {
 #define X(number, name, hot) PROTO_CMD_##name = number,
     PROTO_COMMANDS(X)
 #undef X
-        PROTO_CMD_MAX = 90
+        PROTO_CMD_MAX = 96
 };
 
 struct proto_command {

@@ -43,6 +43,20 @@ void proto_service_make(const uint8_t random_secret[32], char out[PROTO_OPERATOR
     base64url(random_secret, 32, out + 6);
 }
 
+void proto_admin_make(const uint8_t random_public[8], const uint8_t random_secret[32],
+                      char out[PROTO_KEY_TEXT_LEN + 1])
+{
+    proto_key_make(random_public, random_secret, out);
+    out[0] = 'a';
+    out[1] = 'd';
+}
+
+void proto_web_make(const uint8_t random_secret[32], char out[PROTO_OPERATOR_TEXT_LEN + 1])
+{
+    memcpy(out, "wb-hf-", 6);
+    base64url(random_secret, 32, out + 6);
+}
+
 bool proto_key_public(struct proto_str key, struct proto_str *public_part)
 {
     if (key.n != PROTO_KEY_TEXT_LEN || memcmp(key.p, "sk-hf-", 6) != 0 || key.p[18] != '-')

@@ -3,7 +3,7 @@
  * answer is [code, next, [row, ...]]; each row is a bin that holds the message named in
  * PROTO_QUERIES.
  *
- * A query reads one org (head.org) or none. The operator may read any org, a key only its own.
+ * A query reads one org (head.org) or none. role.h says who may read what.
  * Prices and totals need no credential.
  *
  * of, name: which record the query is about, if it is about one.
@@ -41,7 +41,7 @@ PROTO_DECLARE(query_head)
     X(4, keys, key_row)       /* of head.org */                                                    \
     X(5, budgets, budget_row) /* of head.org, with the current counter */                          \
     X(6, prices, price)       /* of the active version; after: row number */                       \
-    X(7, audit, audit_row)    /* of head.org; none: of the cluster, for the operator */            \
+    X(7, audit, audit_row)    /* of head.org; none: of the cluster. of 1: the latest first */      \
     X(8, totals, totals_row)  /* one row: versions and counts */                                   \
     X(9, holds, hold_row) /* of head.org, which the operator may end; one page. after: the key  \
                                  whose holds are wanted; 0: of all */  \
@@ -56,6 +56,8 @@ PROTO_DECLARE(query_head)
     X(18, guardrails, guardrail_row) /* of head.org; only the one called `name`, if given */       \
     X(19, bindings, binding_row)     /* who in head.org has a guardrail */                         \
     X(20, prompts, binding_row)      /* who in head.org has a prompt */                            \
+    X(21, tokens, token_row)         /* admin tokens of head.org */                                \
+    X(22, customers, customer_row)   /* of head.org that are blocked */                            \
     X(40, usage, usage_row)          /* sums. From here on they have a body: usage.h */            \
     X(41, calls, call_row)           /* the latest first; after: an id */                          \
     X(42, facts, call_row)           /* the oldest first */                                        \
@@ -66,7 +68,8 @@ PROTO_DECLARE(query_head)
 enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 44 };
 #undef X
 
-/* operator: then org, team and key are none. models: that the key may use; empty: all. */
+/* operator: then org, team and key are none. models: that the key may use; empty: all.
+ * label: of the key or admin token. expires_us: of the credential; 0: never. */
 #define PROTO_FIELDS_identity(F)                                                                   \
     F(BOOL, operator, 0)                                                                           \
     F(UUID, org, 0)                                                                                \
@@ -75,7 +78,9 @@ enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 44 };
     F(U32, key, 0)                                                                                 \
     F(STR, label, PROTO_NAME_MAX)                                                                  \
     F(BOOL, paused, 0)                                                                             \
-    F(LIST, models, allowed)
+    F(LIST, models, allowed)                                                                       \
+    F(U8, role, 0)                                                                                 \
+    F(I64, expires_us, 0)
 PROTO_DECLARE(identity)
 
 /* number: its place in the list of orgs. settled, refused: numbers of calls. overrun_today: what
@@ -124,7 +129,8 @@ PROTO_DECLARE(org_row)
     F(I64, created_us, 0)
 PROTO_DECLARE(team_row)
 
-/* spent: all that its calls were charged; adjustments are not taken off. */
+/* spent: all that its calls were charged; adjustments are not taken off. overlap_us: until then
+ * its former secret works, too; 0: it does not. */
 #define PROTO_FIELDS_key_row(F)                                                                    \
     F(U32, key, 0)                                                                                 \
     F(U32, team, 0)                                                                                \
@@ -136,8 +142,24 @@ PROTO_DECLARE(team_row)
     F(I64, created_us, 0)                                                                          \
     F(LIST, models, allowed)                                                                       \
     F(I64, spent, 0)                                                                               \
-    F(STR, team_name, PROTO_NAME_MAX)
+    F(STR, team_name, PROTO_NAME_MAX)                                                              \
+    F(I64, overlap_us, 0)
 PROTO_DECLARE(key_row)
+
+#define PROTO_FIELDS_token_row(F)                                                                  \
+    F(U32, token, 0)                                                                               \
+    F(STR, public, PROTO_PUBLIC_MAX)                                                               \
+    F(STR, label, PROTO_NAME_MAX)                                                                  \
+    F(U8, role, 0)                                                                                 \
+    F(BOOL, revoked, 0)                                                                            \
+    F(I64, expires_us, 0)                                                                          \
+    F(I64, created_us, 0)
+PROTO_DECLARE(token_row)
+
+#define PROTO_FIELDS_customer_row(F)                                                               \
+    F(STR, name, PROTO_NAME_MAX)                                                                   \
+    F(I64, since_us, 0)
+PROTO_DECLARE(customer_row)
 
 /* spent, held: in the current window; 0 for a budget with selector `*`, which has many counters. Only
  * query `budget` tells that of one name. raised: the limits of this window are higher by that much.
@@ -273,7 +295,7 @@ PROTO_DECLARE(alert_row)
 PROTO_DECLARE(item_row)
 
 /* An administrative command. actor: the first 8 bytes of the credential's hash, as the log holds
- * it. before, after: the changed record, as text. */
+ * it. before, after: the changed record, as text. who: the label of the admin token that it came from. */
 #define PROTO_FIELDS_audit_row(F)                                                                  \
     F(U32, number, 0)                                                                              \
     F(U64, index, 0)                                                                               \
@@ -284,7 +306,8 @@ PROTO_DECLARE(item_row)
     F(BIN, ip, PROTO_IP_MAX)                                                                       \
     F(STR, before, PROTO_REASON_MAX)                                                               \
     F(STR, after, PROTO_REASON_MAX)                                                                \
-    F(STR, reason, PROTO_REASON_MAX)
+    F(STR, reason, PROTO_REASON_MAX)                                                               \
+    F(STR, who, PROTO_NAME_MAX)
 PROTO_DECLARE(audit_row)
 
 /* The whole state machine. */

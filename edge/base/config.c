@@ -95,6 +95,11 @@ static int read_addresses(struct base_conf *conf, struct edge_config *c, char *e
     c->connections = EDGE_CONNECTIONS_MAX;
     snprintf(c->host, sizeof c->host, "127.0.0.1");
     c->port = 8443;
+    const char *proxies = base_conf_get(conf, "edge", "trusted_proxies");
+    if (proxies != NULL && !address_list_read(&c->trusted_proxies, proxies))
+        return base_conf_fail(conf, "edge", "trusted_proxies", error,
+                              "expected at most %d addresses or ranges, as 10.0.0.0/8",
+                              ADDRESS_RANGES_MAX);
     int rc = 0;
     if (base_conf_get(conf, "edge", "listen") != NULL)
         rc = base_conf_address(conf, "edge", "listen", c->host, sizeof c->host, &c->port, error);
@@ -187,6 +192,8 @@ static int read_all(struct base_conf *conf, struct edge_config *c, char *error)
     if (rc == 0)
         rc = courier_config_read(&c->courier, conf, error);
     if (rc == 0)
+        rc = edge_web_config_read(&c->web, conf, c->trusted_proxies.n > 0, error);
+    if (rc == 0)
         rc = base_conf_done(conf, error);
     return rc;
 }
@@ -220,6 +227,7 @@ void edge_config_free(struct edge_config *c)
     edge_targets_close(&c->targets);
     edge_guard_config_close(&c->guard);
     courier_config_close(&c->courier);
+    edge_web_config_close(&c->web);
     free(c->state_dir);
     free(c->tls_cert);
     free(c->tls_key);

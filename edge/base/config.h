@@ -6,6 +6,7 @@
 #define HOLDFAST_EDGE_BASE_CONFIG_H
 
 #include "edge/base/guard_config.h"
+#include "edge/base/web_config.h"
 #include "edge/courier/config.h"
 #include "edge/target/targets.h"
 #include "proto/client/cluster_conf.h"
@@ -53,6 +54,7 @@ struct edge_config {
     unsigned connections;      /* of clients, for each worker; set by main */
     bool share_port;           /* another process may listen on the same port */
     char *state_dir;           /* of the journal; NULL: nothing is noted */
+    struct address_list trusted_proxies; /* whose X-Forwarded-For counts */
     bool debug_log;
     bool nm_budget_errors;  /* edge_error_as_nm */
     char metrics_host[256]; /* "": no metrics are served */
@@ -68,6 +70,7 @@ struct edge_config {
     struct edge_targets targets;
     struct edge_guard_config guard;
     struct courier_config courier;
+    struct edge_web_config web;
 };
 
 /* 0 or a negative errno with "FILE:LINE: cause" in error; *out is written on success only. */

@@ -79,7 +79,7 @@ bool address_list_read(struct address_list *l, const char *text)
     return true;
 }
 
-static bool lists(const struct address_list *l, const uint8_t a[16])
+bool address_list_has(const struct address_list *l, const uint8_t a[16])
 {
     for (unsigned i = 0; i < l->n; i++)
         if (contains(&l->range[i], a))
@@ -90,7 +90,7 @@ static bool lists(const struct address_list *l, const uint8_t a[16])
 bool address_is_listed(const struct address_list *l, const struct sockaddr *address)
 {
     uint8_t a[16];
-    return bytes_of(address, a) && lists(l, a);
+    return bytes_of(address, a) && address_list_has(l, a);
 }
 
 bool address_is_public(const struct sockaddr *address)
@@ -100,5 +100,5 @@ bool address_is_public(const struct sockaddr *address)
     struct address_list special;
     uint8_t a[16];
     return bytes_of(address, a) && (contains(&v4, a) || contains(&global, a)) &&
-           address_list_read(&special, not_public) && !lists(&special, a);
+           address_list_read(&special, not_public) && !address_list_has(&special, a);
 }

@@ -25,6 +25,8 @@ struct address_list {
 /* Reads "127.0.0.1, 10.1.0.0/16, fd00::/8". false: it is no such list, or too long. */
 bool address_list_read(struct address_list *l, const char *text);
 bool address_is_listed(const struct address_list *l, const struct sockaddr *address);
+/* The same for the 16 bytes of an address, as in a range. */
+bool address_list_has(const struct address_list *l, const uint8_t a[16]);
 bool address_is_public(const struct sockaddr *address);
 
 #endif

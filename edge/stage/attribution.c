@@ -4,23 +4,8 @@
  */
 #include "edge/stage/stage.h"
 
+#include "edge/base/sender.h"
 #include "proto/http/request.h"
-
-#include <arpa/inet.h>
-
-static void read_ip(struct edge_request *r)
-{
-    const char *peer = http_request_peer(r->http);
-    static const uint8_t mapped[12] = {[10] = 0xff, [11] = 0xff}; /* an IPv4 address in IPv6 */
-    uint8_t six[16];
-    if (inet_pton(AF_INET, peer, r->ip) == 1) {
-        r->ip_len = 4;
-    } else if (inet_pton(AF_INET6, peer, six) == 1) {
-        bool is_four = memcmp(six, mapped, sizeof mapped) == 0;
-        r->ip_len = is_four ? 4 : 16;
-        memcpy(r->ip, is_four ? six + 12 : six, r->ip_len);
-    }
-}
 
 static bool read_field(const struct edge_request *r, const char *name, char out[PROTO_NAME_MAX + 1],
                        struct edge_error *error)
@@ -49,7 +34,7 @@ static bool read_session(struct edge_request *r, struct edge_error *error)
 bool edge_attribution_read(struct edge_request *r, struct edge_error *error)
 {
     const struct edge_field_names *f = &r->config->fields;
-    read_ip(r);
+    r->ip_len = edge_sender(r->http, &r->config->trusted_proxies, r->ip);
     return read_field(r, f->user, r->user, error) && read_field(r, f->agent, r->agent, error) &&
            read_field(r, f->env, r->env, error) && read_session(r, error);
 }

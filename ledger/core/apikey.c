@@ -4,7 +4,7 @@
  * another key.
  */
 #include "ledger/core/binding.h"
-#include "ledger/core/handler.h"
+#include "ledger/core/budget_write.h"
 
 static bool public_is_valid(struct proto_str s)
 {
@@ -121,7 +121,10 @@ static bool settings_are_valid(int64_t expires_us, uint32_t n, const struct prot
 static enum proto_code create_check(const struct proto_command *c)
 {
     const struct proto_key_create *k = &c->body.key_create;
-    return core_valid_if(public_is_valid(k->public) && !proto_hash_none(&k->secret) &&
+    if (k->budget < 0 || k->budget == PROTO_NO_LIMIT)
+        return PROTO_AMOUNT_INVALID;
+    return core_valid_if(k->window <= PROTO_WINDOW_LAST && (k->window != 0 || k->budget == 0) &&
+                         public_is_valid(k->public) && !proto_hash_none(&k->secret) &&
                          settings_are_valid(k->expires_us, k->models.n, k->models.e));
 }
 
@@ -144,6 +147,8 @@ static void create_run(struct core_machine *m, struct core_command *x)
         core_answer(x, PROTO_QUOTA_EXCEEDED);
         return;
     }
+    if (c->window != 0 && !core_budget_of_key_fits(m, x))
+        return;
     uint32_t number = ++x->org->keys;
     x->org->live_keys++;
     core_touch(m, x->org);
@@ -159,6 +164,8 @@ static void create_run(struct core_machine *m, struct core_command *x)
     set_secret(&head, &c->secret, c->public);
     store_key(m, x, &head, &settings);
     index_key(m, x, number, &c->secret, c->public);
+    if (c->window != 0)
+        core_budget_of_key_make(m, x, number);
     core_answer_created(x, number);
 }
 
@@ -231,7 +238,8 @@ const struct core_handler core_handle_key_revoke = {.run = revoke_run};
 static enum proto_code rotate_check(const struct proto_command *c)
 {
     const struct proto_key_rotate *k = &c->body.key_rotate;
-    return core_valid_if(public_is_valid(k->public) && !proto_hash_none(&k->secret));
+    return core_valid_if(public_is_valid(k->public) && !proto_hash_none(&k->secret) &&
+                         k->overlap_s <= PROTO_OVERLAP_MAX_S);
 }
 
 static void rotate_run(struct core_machine *m, struct core_command *x)
@@ -248,14 +256,20 @@ static void rotate_run(struct core_machine *m, struct core_command *x)
     struct core_key k;
     core_key_bytes(&k, CORE_TABLE_cred, key->cred.b, sizeof key->cred.b);
     struct core_cred *old = core_get(m, &k);
+    key->rotations++;
+    key->overlap_us = c->overlap_s > 0 ? core_now_us(m) + c->overlap_s * INT64_C(1000000) : 0;
     if (old) {
-        old->stale = 1;
+        old->stale = key->rotations;
         core_touch(m, old);
     }
     set_secret(key, &c->secret, c->public);
     core_touch(m, key);
     index_key(m, x, c->key, &c->secret, c->public);
     print_key(&x->after, c->key, key);
+    if (key->overlap_us > 0) {
+        proto_text_put(&x->after, " overlap_ends=");
+        proto_text_time(&x->after, key->overlap_us);
+    }
     core_answer_created(x, c->key);
 }
 

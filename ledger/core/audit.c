@@ -29,6 +29,7 @@ void core_audit_write(struct core_machine *m, struct core_command *x)
     a->reason_n = (uint16_t)reason;
     a->kind = head->kind;
     a->role = (uint8_t)x->who.role;
+    a->token = x->who.login ? x->who.login->token : 0;
     a->ip_n = (uint8_t)head->ip.n;
     memcpy(a->actor, head->cred.b, sizeof a->actor);
     if (head->ip.n > 0)

@@ -7,25 +7,19 @@
 
 #include "ledger/core/state.h"
 
-enum core_role {
-    CORE_ROLE_NONE,
-    CORE_ROLE_OPERATOR,
-    CORE_ROLE_KEY,
-    CORE_ROLE_SERVICE,
-};
-
 struct core_authority {
-    enum core_role role;
-    struct proto_uuid org; /* of a key */
+    enum proto_role role;
+    struct proto_uuid org; /* the only one that it may name; none: any */
     uint32_t key;
-    uint32_t rights; /* of a service */
-    bool stale;      /* the secret was replaced by a rotation */
+    uint32_t stale;           /* as in struct core_cred */
+    struct core_login *login; /* NULL: it is none (login.h) */
 };
 
 struct core_authority core_authority_of(struct core_machine *m, const struct proto_hash *cred);
 /* Whether the sealed secret belongs to somebody. */
 bool core_secret_taken(struct core_machine *m, const struct proto_hash *secret);
-bool core_authority_may(const struct core_authority *who, unsigned command_kind);
+bool core_authority_may(const struct core_machine *m, const struct core_authority *who,
+                        const struct proto_command *c);
 bool core_authority_may_read(const struct core_authority *who, unsigned query_kind);
 /* The record of a key that may be used now; else NULL, and *code says why. */
 struct core_apikey *core_authority_key(struct core_machine *m, const struct core_authority *who,

@@ -284,6 +284,17 @@ static void print_budget(struct proto_text *t, const struct core_budget *b)
     }
 }
 
+static bool is_full(const struct core_org *org)
+{
+    return org->live_budgets >= CORE_BUDGETS_MAX || org->budgets == UINT32_MAX;
+}
+
+static void answer_conflict(struct core_command *x, const struct core_budget *conflict)
+{
+    *x->r = (struct proto_result){.code = PROTO_LIMIT_EXCEEDS_PARENT, .shape = PROTO_SHAPE_parent};
+    x->r->body.parent = (struct proto_parent){conflict->number, conflict->limit};
+}
+
 /* old: the budget that b replaces; NULL: b is new. *overridden: b contradicts a parent or child,
  * and the command says to write it all the same. */
 static enum proto_code decide(struct core_machine *m, struct core_command *x,
@@ -294,7 +305,7 @@ static enum proto_code decide(struct core_machine *m, struct core_command *x,
     enum proto_code code = core_budget_scope_check(m, &x->org_id, b->scope, b->subject);
     if (code != PROTO_OK)
         return code;
-    if (!old && (x->org->live_budgets >= CORE_BUDGETS_MAX || x->org->budgets == UINT32_MAX))
+    if (!old && is_full(x->org))
         return PROTO_QUOTA_EXCEEDED;
     if (!same) {
         const struct core_budget_index *index = index_get(m, &x->org_id, b);
@@ -309,8 +320,7 @@ static enum proto_code decide(struct core_machine *m, struct core_command *x,
     *overridden = conflict && x->c->body.budget_put.override;
     if (!conflict || *overridden)
         return PROTO_OK;
-    *x->r = (struct proto_result){.code = PROTO_LIMIT_EXCEEDS_PARENT, .shape = PROTO_SHAPE_parent};
-    x->r->body.parent = (struct proto_parent){conflict->number, conflict->limit};
+    answer_conflict(x, conflict);
     return PROTO_LIMIT_EXCEEDS_PARENT;
 }
 
@@ -405,6 +415,48 @@ static void put_run(struct core_machine *m, struct core_command *x)
 }
 
 const struct core_handler core_handle_budget_put = {.check = put_check, .run = put_run};
+
+/* ---- with a new key ---- */
+static struct core_budget of_key(const struct core_command *x, uint32_t key)
+{
+    const struct proto_key_create *c = &x->c->body.key_create;
+    struct core_budget b = {.number = x->org->budgets + 1,
+                            .generation = 1,
+                            .scope = PROTO_SCOPE_key,
+                            .subject = key,
+                            .window = c->window,
+                            .limit = c->budget,
+                            .mode = PROTO_MODE_hard_block,
+                            .status = 402,
+                            .alerts = {50, 80, 100},
+                            .alerts_n = 3,
+                            .label_n = (uint8_t)c->label.n};
+    memcpy(b.label, c->label.p, c->label.n);
+    return b;
+}
+
+bool core_budget_of_key_fits(struct core_machine *m, struct core_command *x)
+{
+    const struct core_budget b = of_key(x, 0);
+    const struct core_budget *conflict =
+        lower_number(lower_parent(m, x, &b, PROTO_SCOPE_org, 0),
+                     lower_parent(m, x, &b, PROTO_SCOPE_team, x->c->body.key_create.team));
+    if (is_full(x->org))
+        core_answer(x, PROTO_QUOTA_EXCEEDED);
+    else if (conflict)
+        answer_conflict(x, conflict);
+    else
+        return true;
+    return false;
+}
+
+void core_budget_of_key_make(struct core_machine *m, struct core_command *x, uint32_t key)
+{
+    struct core_budget b = of_key(x, key);
+    store(m, x, NULL, &b);
+    proto_text_put(&x->after, " ");
+    print_budget(&x->after, &b);
+}
 
 /* ---- delete ---- */
 static void delete_budget(struct core_machine *m, struct core_command *x, struct core_budget *b)

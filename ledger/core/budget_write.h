@@ -10,6 +10,9 @@
 /* Whether the team or key exists; other scopes have no such subject. */
 enum proto_code core_budget_scope_check(struct core_machine *m, const struct proto_uuid *org,
                                         uint8_t scope, uint32_t subject);
+/* The budget of the key_create in x. _fits comes before the key is made; false: x is answered. */
+bool core_budget_of_key_fits(struct core_machine *m, struct core_command *x);
+void core_budget_of_key_make(struct core_machine *m, struct core_command *x, uint32_t key);
 /* Deletes the budgets of a team that is being deleted. Returns how many there were. */
 uint32_t core_budget_delete_team(struct core_machine *m, struct core_command *x, uint32_t team);
 

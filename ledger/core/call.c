@@ -28,7 +28,7 @@ static void tally_run(struct core_machine *m, struct core_command *x)
     struct core_call call = {
         .code = v->code, .status = v->status, .model = v->model, .env = v->env};
     enum proto_code code = PROTO_OK;
-    if (x->who.role != CORE_ROLE_KEY)
+    if (x->who.role != PROTO_ROLE_key)
         code = PROTO_FORBIDDEN;
     else if (core_authority_key(m, &x->who, &code) && !core_trial_ends(x))
         core_call_refused(m, x, &call);

@@ -21,11 +21,17 @@ static bool answer_extended(struct core_machine *m, struct core_command *x)
     return true;
 }
 
-bool core_dedup_find(struct core_machine *m, struct core_command *x)
+/* All sessions of a token share its ids. So a retry after a new sign-in does not run again. */
+static void command_key(struct core_key *k, const struct core_command *x)
 {
     const struct proto_command_head *head = &x->c->head;
+    core_key_command(k, &x->org_id, x->who.login ? &x->who.login->root : &head->cred, &head->id);
+}
+
+bool core_dedup_find(struct core_machine *m, struct core_command *x)
+{
     struct core_key k;
-    core_key_command(&k, &x->org_id, &head->cred, &head->id);
+    command_key(&k, x);
     const struct core_done *d = core_get(m, &k);
     if (!d || d->keep_until_us < m->at.clock_us)
         return false;
@@ -51,7 +57,7 @@ void core_dedup_record(struct core_machine *m, struct core_command *x)
     const struct proto_command_head *head = &x->c->head;
     int64_t horizon = proto_command_hot(head->kind) ? CORE_HOT_HORIZON_US : CORE_ADMIN_HORIZON_US;
     struct core_key k;
-    core_key_command(&k, &x->org_id, &head->cred, &head->id);
+    command_key(&k, x);
     struct core_done *d = core_put(m, &k, sizeof *d);
     d->digest = x->digest;
     d->index = m->at.index;

@@ -43,7 +43,7 @@ static enum proto_code find_org(struct core_machine *m, struct core_command *x)
 {
     const struct proto_uuid *named = &x->c->head.org;
     x->org_id = *named;
-    if (x->who.role == CORE_ROLE_KEY) {
+    if (!proto_uuid_none(&x->who.org)) {
         if (!proto_uuid_none(named) && !proto_uuid_eq(named, &x->who.org))
             return PROTO_FORBIDDEN;
         x->org_id = x->who.org;
@@ -53,6 +53,10 @@ static enum proto_code find_org(struct core_machine *m, struct core_command *x)
         return proto_uuid_none(named) ? PROTO_OK : PROTO_MALFORMED;
     case CORE_ORG_MADE:
         return PROTO_OK;
+    case CORE_ORG_MAYBE:
+        if (proto_uuid_none(&x->org_id))
+            return PROTO_OK;
+        break;
     case CORE_ORG_NAMED:
         break;
     }
@@ -63,9 +67,9 @@ static enum proto_code find_org(struct core_machine *m, struct core_command *x)
 static enum proto_code find_sender(struct core_machine *m, struct core_command *x)
 {
     x->who = core_authority_of(m, &x->c->head.cred);
-    if (x->who.role == CORE_ROLE_NONE)
+    if (x->who.role == PROTO_ROLE_none)
         return PROTO_UNAUTHENTICATED;
-    if (!core_authority_may(&x->who, x->c->head.kind))
+    if (!core_authority_may(m, &x->who, x->c))
         return PROTO_FORBIDDEN;
     return find_org(m, x);
 }

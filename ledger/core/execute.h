@@ -4,8 +4,9 @@
  *   genesis comes first of all; before it: NOT_INITIALISED
  *   values -> time of the id -> who sent it -> what he may do -> org -> sent before?
  *
- * and then to its handler. A reserve goes on with: paused -> key -> model -> prices -> quota ->
- * budgets -> limits on calls and tokens -> credit. The first check that fails decides the result.
+ * and then to its handler. A reserve goes on with: paused -> key -> customer -> model -> prices ->
+ * quota -> budgets -> limits on calls and tokens -> credit. The first check that fails
+ * decides the result.
  */
 #ifndef HOLDFAST_LEDGER_CORE_EXECUTE_H
 #define HOLDFAST_LEDGER_CORE_EXECUTE_H

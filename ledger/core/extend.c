@@ -22,9 +22,9 @@ static enum proto_code check_keys(struct core_machine *m, const struct core_comm
                                   const struct core_hold *h)
 {
     enum proto_code code = PROTO_OK;
-    if (x->who.role == CORE_ROLE_KEY && !core_authority_key(m, &x->who, &code))
+    if (x->who.role == PROTO_ROLE_key && !core_authority_key(m, &x->who, &code))
         return code;
-    struct core_authority holder = {.role = CORE_ROLE_KEY, .org = x->org_id, .key = h->key};
+    struct core_authority holder = {.role = PROTO_ROLE_key, .org = x->org_id, .key = h->key};
     (void)core_authority_key(m, &holder, &code);
     return code;
 }

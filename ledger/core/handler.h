@@ -31,6 +31,7 @@ struct core_command {
 
 enum core_org_use {
     CORE_ORG_NAMED, /* the command names an org, which must exist, or its key belongs to one */
+    CORE_ORG_MAYBE, /* the same, or it is about the whole group */
     CORE_ORG_MADE,  /* the command names the org that it makes */
     CORE_ORG_NONE,  /* the command is about the whole group and must name no org */
 };

@@ -16,7 +16,7 @@ static int64_t least(int64_t a, int64_t b)
 static int64_t room_of(struct core_machine *m, const struct proto_uuid *org_id,
                        const struct core_org *org, const struct core_hold *h)
 {
-    struct core_authority holder = {.role = CORE_ROLE_KEY, .org = *org_id, .key = h->key};
+    struct core_authority holder = {.role = PROTO_ROLE_key, .org = *org_id, .key = h->key};
     struct core_budget_matches budgets;
     enum proto_code code;
     if (org->paused || !core_authority_key(m, &holder, &code))

@@ -7,6 +7,7 @@
 #include "ledger/core/catalogue.h"
 #include "ledger/core/hold_list.h"
 #include "ledger/core/limit.h"
+#include "ledger/core/login.h"
 #include "ledger/core/name.h"
 #include "ledger/core/overrun.h"
 #include "ledger/core/page.h"
@@ -27,25 +28,55 @@ static void list(struct page *p, uint32_t last, bool (*row)(struct page *p, uint
     }
 }
 
+/* The same from `last` down. */
+static void list_back(struct page *p, uint32_t last, bool (*row)(struct page *p, uint32_t number))
+{
+    if (p->q->after != 0 && p->q->after <= last)
+        last = p->q->after - 1;
+    for (uint32_t i = last; i > 0 && p->m->failed == 0; i--) {
+        if (!row(p, i)) {
+            p->next = i + 1;
+            return;
+        }
+    }
+}
+
 /* ---- rows ---- */
+static void login_identity(struct page *p, struct proto_identity *v)
+{
+    const struct core_login *login = p->who.login;
+    const struct core_token *t =
+        core_get_numbered(p->m, CORE_TABLE_token, &login->org, login->token);
+    int64_t end_us = core_time_of_day(p->m, login->until_us);
+    if (t && t->expires_us != 0 && t->expires_us < end_us)
+        end_us = t->expires_us;
+    if (t)
+        v->label = core_str(t->label, t->label_n);
+    v->expires_us = end_us == INT64_MAX ? 0 : end_us;
+}
+
 static bool whoami_row(struct page *p)
 {
-    struct proto_identity v = {.operator= p->who.role == CORE_ROLE_OPERATOR };
+    struct proto_identity v = {.operator= p->who.role == PROTO_ROLE_operator,
+                               .role = (uint8_t)p->who.role,
+                               .org = p->who.org};
+    const struct core_org *org = core_org_get(p->m, &p->who.org);
     v.org_name = v.label = core_str("", 0);
-    if (p->who.role == CORE_ROLE_KEY) {
-        const struct core_org *org = core_org_get(p->m, &p->who.org);
+    if (p->who.login)
+        login_identity(p, &v);
+    if (p->who.role == PROTO_ROLE_key) {
         const struct core_apikey *key = core_authority_key(p->m, &p->who, &p->code);
-        if (!org)
-            return false;
-        v.org = p->who.org;
         if (!key) /* revoked or expired: with the org the edge can still end the key's holds */
             RETURN_ROW(p, identity, &v)
-        v.org_name = core_str(org->name, org->name_n);
         v.team = key->team;
         v.key = p->who.key;
         v.label = core_str(key->label, key->label_n);
-        v.paused = org->paused;
+        v.expires_us = key->expires_us;
         core_authority_models(key, &v.models.n, v.models.e);
+    }
+    if (org) {
+        v.org_name = core_str(org->name, org->name_n);
+        v.paused = org->paused;
     }
     RETURN_ROW(p, identity, &v)
 }
@@ -136,7 +167,33 @@ static bool key_row(struct page *p, uint32_t number)
                               .spent = key->spent,
                               .team_name = name_of(p, PROTO_SCOPE_team, key->team)};
     core_authority_models(key, &v.models.n, v.models.e);
+    if (!key->revoked && core_now_us(p->m) < key->overlap_us)
+        v.overlap_us = key->overlap_us;
     RETURN_ROW(p, key_row, &v)
+}
+
+static bool token_row(struct page *p, uint32_t number)
+{
+    const struct core_token *t = core_get_numbered(p->m, CORE_TABLE_token, &p->q->org, number);
+    if (!t)
+        return true;
+    struct proto_token_row v = {.token = number,
+                                .public = core_str(t->public, t->public_n),
+                                .label = core_str(t->label, t->label_n),
+                                .role = t->role,
+                                .revoked = t->revoked,
+                                .expires_us = t->expires_us,
+                                .created_us = t->created_us};
+    RETURN_ROW(p, token_row, &v)
+}
+
+static bool customer_row(struct page *p, uint32_t number)
+{
+    const struct core_blocked *b = core_get_numbered(p->m, CORE_TABLE_blocked, &p->q->org, number);
+    if (!b)
+        return true;
+    struct proto_customer_row v = {.name = core_str(b->name, b->name_n), .since_us = b->since_us};
+    RETURN_ROW(p, customer_row, &v)
 }
 
 /* name: whose counter is shown, if the budget has one for each. */
@@ -145,6 +202,8 @@ static bool budget_row_of(struct page *p, uint32_t number, struct proto_str name
     struct core_budget *b = core_get_numbered(p->m, CORE_TABLE_budget, &p->q->org, number);
     struct core_budget_match found;
     if (!b)
+        return true;
+    if (p->who.role == PROTO_ROLE_key && (b->scope != PROTO_SCOPE_key || b->subject != p->who.key))
         return true;
     core_budget_find(p->m, &p->q->org, p->org, b, name, &found);
     const bool counts = !b->wildcard || name.n > 0;
@@ -235,7 +294,9 @@ static bool audit_row(struct page *p, uint32_t number)
     const struct core_audit *a = core_get_numbered(p->m, CORE_TABLE_audit, &p->q->org, number);
     if (!a)
         return true;
+    const struct core_token *t = core_get_numbered(p->m, CORE_TABLE_token, &p->q->org, a->token);
     struct proto_audit_row v = {.number = number,
+                                .who = t ? core_str(t->label, t->label_n) : core_str("", 0),
                                 .index = a->index,
                                 .time_us = a->time_us,
                                 .kind = a->kind,
@@ -303,20 +364,24 @@ static enum proto_code may_read(struct page *p)
     if (q->kind == PROTO_QUERY_prices || q->kind == PROTO_QUERY_totals)
         return PROTO_OK; /* for everybody */
     p->who = core_authority_of(p->m, &q->cred);
-    if (p->who.role == CORE_ROLE_NONE)
+    if (p->who.role == PROTO_ROLE_none)
         return PROTO_UNAUTHENTICATED;
-    if (q->kind == PROTO_QUERY_whoami)
-        return PROTO_OK; /* whoami_row checks whether the key may still be used */
-    if (p->who.role == CORE_ROLE_KEY && !core_authority_key(p->m, &p->who, &code))
-        return code;
     if (!core_authority_may_read(&p->who, q->kind))
         return PROTO_FORBIDDEN;
-    if (p->who.role == CORE_ROLE_KEY && !proto_uuid_eq(&q->org, &p->who.org))
+    if (q->kind == PROTO_QUERY_whoami)
+        return PROTO_OK; /* whoami_row checks whether the key may still be used */
+    if (p->who.role == PROTO_ROLE_key && !core_authority_key(p->m, &p->who, &code))
+        return code;
+    if (!proto_uuid_none(&p->who.org) && !proto_uuid_eq(&q->org, &p->who.org))
         return PROTO_FORBIDDEN;
     if (proto_uuid_none(&q->org))
         return needs_org(q->kind) ? PROTO_ORG_UNKNOWN : PROTO_OK;
     p->org = core_org_get(p->m, &q->org);
-    return p->org ? PROTO_OK : PROTO_ORG_UNKNOWN;
+    if (!p->org)
+        return PROTO_ORG_UNKNOWN;
+    const bool must_open = p->who.role == PROTO_ROLE_operator && p->who.login;
+    return must_open && !core_login_has_opened(p->who.login, p->org) ? PROTO_ORG_NOT_OPEN
+                                                                     : PROTO_OK;
 }
 
 static void read_rows(struct page *p)
@@ -339,7 +404,16 @@ static void read_rows(struct page *p)
         list(p, p->org->teams, team_row);
         break;
     case PROTO_QUERY_keys:
-        list(p, p->org->keys, key_row);
+        if (p->who.role == PROTO_ROLE_key)
+            (void)key_row(p, p->who.key);
+        else
+            list(p, p->org->keys, key_row);
+        break;
+    case PROTO_QUERY_tokens:
+        list(p, p->org->tokens, token_row);
+        break;
+    case PROTO_QUERY_customers:
+        list(p, p->org->blocked, customer_row);
         break;
     case PROTO_QUERY_budgets:
         list(p, p->org->budgets, budget_row);
@@ -368,7 +442,7 @@ static void read_rows(struct page *p)
         list(p, g->price_rows, price_row);
         break;
     case PROTO_QUERY_audit:
-        list(p, p->org ? p->org->audits : g->audits, audit_row);
+        (p->q->of ? list_back : list)(p, p->org ? p->org->audits : g->audits, audit_row);
         break;
     case PROTO_QUERY_totals:
         (void)totals_row(p);

@@ -215,12 +215,19 @@ bool core_record_fits(unsigned table, const void *value, size_t vlen)
         return vlen == sizeof(struct core_reference);
     case CORE_TABLE_price:
         return price_fits(value, vlen);
+    case CORE_TABLE_blocked_name:
     case CORE_TABLE_price_model:
         return vlen == sizeof(uint32_t);
     case CORE_TABLE_audit:
         return audit_fits(value, vlen);
     case CORE_TABLE_idempotency:
         return vlen == sizeof(struct core_idempotency);
+    case CORE_TABLE_token:
+        return vlen == sizeof(struct core_token);
+    case CORE_TABLE_login:
+        return vlen == sizeof(struct core_login);
+    case CORE_TABLE_blocked:
+        return vlen == sizeof(struct core_blocked);
     case CORE_TABLE_service:
         return vlen == sizeof(struct core_service);
     case CORE_TABLE_channel:

@@ -57,6 +57,10 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   channel       org, number                         where the org's alerts go
  *   alert         org, number                         what people are told: kept for 90 days
  *   item          org, number                         an alert on its way to a channel (outbox.h)
+ *   token         org, number                        an admin token
+ *   login         sealed credential                  of an admin token, link or session (login.h)
+ *   blocked       org, number                        a blocked customer (customer.h)
+ *   blocked_name  org, name -> number
  *   closed        hold id, org                        settled or released: kept for days */
 #define CORE_TABLES(X)                                                                             \
     X(1, group, other, lasting)                                                                    \
@@ -92,6 +96,10 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(31, channel, org, lasting)                                                                   \
     X(32, alert, org, brief)                                                                       \
     X(33, item, org, brief)                                                                        \
+    X(34, token, org, lasting)                                                                     \
+    X(35, login, other, lasting)                                                                   \
+    X(36, blocked, org, lasting)                                                                   \
+    X(37, blocked_name, org, lasting)                                                              \
     X(60, closed, hold, brief)
 
 #define X(number, name, key, life) CORE_TABLE_##name = number,
@@ -132,6 +140,10 @@ enum {
     CORE_FEE_PPM_MAX = 1000000,
     CORE_ADDRESS_MAX = 127, /* bytes of a node's address */
     CORE_SERVICES_MAX = 1000,
+    CORE_TOKENS_MAX = 1000,  /* of an org; revoked ones do not count */
+    CORE_SESSIONS_MAX = 200, /* that one admin token starts on one day (UTC) */
+    CORE_OPENED_MAX = 16, /* orgs that an operator's session has open; the oldest one makes room */
+    CORE_BLOCKED_MAX = 100000, /* customers of an org */
     CORE_GUARDRAILS_MAX = 64,  /* of an org */
     CORE_BINDINGS_MAX = 10000, /* of an org */
     CORE_CHANNELS_MAX = 20,    /* of an org */
@@ -288,6 +300,7 @@ struct core_org {
     uint32_t live_teams, live_keys, live_budgets;
     uint32_t limits, live_limits; /* on calls and tokens: the last number given out; how many */
     uint32_t open_holds;
+    uint32_t blocked;       /* customers */
     uint32_t rules_version; /* of the record `rules` */
     uint32_t fee_ppm;
     uint32_t new_names;                              /* under `*` budgets, on names_day_us */
@@ -296,6 +309,7 @@ struct core_org {
     uint32_t alerts, alerts_today;           /* the last number given out; written on alerts_day */
     uint32_t alerts_day;                     /* counted from 1970 */
     uint32_t items;                          /* in the outbox */
+    uint32_t tokens, live_tokens;            /* admin tokens: the last number given out; how many */
     uint32_t max_rpm, max_tpm, max_parallel; /* the operator's; 0: none */
     uint16_t
         budgets_in_scope[PROTO_SCOPE_LAST + 1]; /* live ones; a scope with 0 is not looked up */
@@ -307,14 +321,14 @@ struct core_org {
     uint8_t name_n;
     uint8_t low_told;  /* the balance is low, and people know */
     int8_t utc_offset; /* hours */
-    uint8_t pad[3];
+    uint8_t pad[7];
     char name[PROTO_NAME_MAX];
 };
 
 struct core_cred {
     struct proto_uuid org;
     uint32_t key;
-    uint32_t stale; /* 1: replaced by a rotation. It is refused, and still known as this key's */
+    uint32_t stale; /* which rotation of the key has replaced it, from 1; 0: none */
 };
 
 struct core_team {
@@ -336,6 +350,9 @@ struct core_apikey {
     uint8_t revoked, public_n, label_n, env_n;
     uint16_t models, models_bytes;
     uint32_t scarce_holds; /* its open holds that are `scarce` */
+    int64_t overlap_us;    /* until then the secret that the last rotation replaced works, too */
+    uint32_t rotations;
+    uint8_t pad[4];
     char public[PROTO_PUBLIC_MAX];
     char label[PROTO_NAME_MAX];
     char env[PROTO_NAME_MAX];
@@ -555,6 +572,38 @@ struct core_service {
     char name[PROTO_NAME_MAX];
 };
 
+struct core_token {
+    int64_t created_us, expires_us;
+    uint32_t sessions, sessions_day; /* started on this day, counted from 1970 */
+    uint8_t role, revoked, public_n, label_n;
+    uint8_t pad[4];
+    char public[PROTO_PUBLIC_MAX];
+    char label[PROTO_NAME_MAX];
+};
+
+enum core_login_kind {
+    CORE_LOGIN_TOKEN = 1,
+    CORE_LOGIN_LINK,
+    CORE_LOGIN_USED_LINK,
+    CORE_LOGIN_SESSION
+};
+struct core_login {
+    struct proto_uuid org;     /* none: the role is operator */
+    struct proto_hash root;    /* the admin token or operator token that it comes from */
+    int64_t made_us, until_us; /* on the clock */
+    uint32_t token;            /* number of that admin token; 0: it comes from the operator's */
+    uint32_t opened[CORE_OPENED_MAX]; /* numbers of orgs, the latest first */
+    uint8_t kind, role;
+    uint8_t pad[2];
+};
+
+struct core_blocked {
+    int64_t since_us;
+    uint8_t name_n;
+    uint8_t pad[7];
+    char name[PROTO_NAME_MAX];
+};
+
 struct core_channel {
     struct core_short_hash code; /* that confirms the address; none: it needs none */
     int64_t created_us;
@@ -601,17 +650,18 @@ struct core_audit {
     int64_t time_us;
     uint16_t before_n, after_n, reason_n;
     uint8_t kind, role, ip_n;
-    uint8_t pad[7];
+    uint8_t pad[3];
+    uint32_t token; /* the admin token that it came from; 0: none */
     uint8_t actor[8];
     uint8_t ip[PROTO_IP_MAX];
     char text[];
 };
 
 _Static_assert(sizeof(struct core_group) == 384, "group record");
-_Static_assert(sizeof(struct core_org) == 536, "org record");
+_Static_assert(sizeof(struct core_org) == 552, "org record");
 _Static_assert(sizeof(struct core_cred) == 24, "cred record");
 _Static_assert(sizeof(struct core_team) == 208, "team record");
-_Static_assert(sizeof(struct core_apikey) == 408, "key record");
+_Static_assert(sizeof(struct core_apikey) == 424, "key record");
 _Static_assert(sizeof(struct core_budget) == 456, "budget record");
 _Static_assert(sizeof(struct core_rules) == 408, "rules record");
 _Static_assert(sizeof(struct core_guardrail) == 288, "guardrail record");
@@ -634,6 +684,9 @@ _Static_assert(sizeof(struct core_idempotency) == 24, "idempotency record");
 _Static_assert(sizeof(struct core_price) == 144, "price record");
 _Static_assert(sizeof(struct core_audit) == 56, "audit record");
 _Static_assert(sizeof(struct core_service) == 176, "service record");
+_Static_assert(sizeof(struct core_token) == 176, "token record");
+_Static_assert(sizeof(struct core_login) == 136, "login record");
+_Static_assert(sizeof(struct core_blocked) == 144, "blocked record");
 _Static_assert(sizeof(struct core_channel) == 1320, "channel record");
 _Static_assert(sizeof(struct core_alert) == 312, "alert record");
 _Static_assert(sizeof(struct core_outbox_item) == 152, "item record");

@@ -17,7 +17,7 @@ static bool may_cancel(struct core_machine *m, const struct core_command *x)
 {
     const struct core_org *org = x->org;
     struct core_authority who = core_authority_of(m, &x->c->head.cred);
-    return who.role == CORE_ROLE_KEY && proto_uuid_eq(&who.org, &x->org_id) &&
+    return who.role == PROTO_ROLE_key && proto_uuid_eq(&who.org, &x->org_id) &&
            (org->cancelled < CORE_CANCELLED_MAX || m->at.clock_us >= org->cancelled_until_us);
 }
 

@@ -6,6 +6,7 @@
 #include "ledger/core/budget_check.h"
 #include "ledger/core/call.h"
 #include "ledger/core/catalogue.h"
+#include "ledger/core/customer.h"
 #include "ledger/core/hold.h"
 #include "ledger/core/idempotency.h"
 #include "ledger/core/rate.h"
@@ -251,6 +252,8 @@ static enum proto_code decide(struct core_machine *m, struct core_command *x, st
     a->key = core_authority_key(m, &x->who, &code);
     if (!a->key)
         return code;
+    if (x->org->blocked > 0 && c->customer.n > 0 && core_blocked_number(m, &x->org_id, c->customer))
+        return PROTO_CUSTOMER_BLOCKED;
     code = check_candidates(m, x, a);
     if (code != PROTO_OK)
         return code;

@@ -19,6 +19,7 @@ bool core_record_dead(const void *key, size_t klen, const void *value, size_t vl
         struct core_rate_steps steps;
         struct core_idempotency idempotency;
         struct core_alert alert;
+        struct core_login login;
     } v;
     if (klen == 0)
         return false;
@@ -44,6 +45,8 @@ bool core_record_dead(const void *key, size_t klen, const void *value, size_t vl
         return vlen == sizeof v.steps && core_rate_is_old(v.steps.last + CORE_RATE_STEPS, clock_us);
     case CORE_TABLE_alert:
         return vlen == sizeof v.alert && v.alert.keep_until_us < clock_us;
+    case CORE_TABLE_login:
+        return vlen == sizeof v.login && v.login.until_us < clock_us;
     default:
         return false;
     }
@@ -66,6 +69,7 @@ static const struct {
     {CORE_TABLE_steps, 0},
     {CORE_TABLE_name, 0},
     {CORE_TABLE_alert, 0},
+    {CORE_TABLE_login, 0},
     {CORE_TABLE_closed, CORE_LATE_WINDOW_US - CORE_ID_AHEAD_MAX_US},
 };
 

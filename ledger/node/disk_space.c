@@ -78,6 +78,12 @@ bool disk_space_grows(unsigned kind)
     case PROTO_CMD_org_resume:
     case PROTO_CMD_key_revoke:
     case PROTO_CMD_key_rotate:
+    case PROTO_CMD_customer_block:
+    case PROTO_CMD_token_revoke:
+    case PROTO_CMD_link_make: /* the kill switch is in the dashboard, too */
+    case PROTO_CMD_session_start:
+    case PROTO_CMD_session_end:
+    case PROTO_CMD_org_open:
     case PROTO_CMD_operator_rotate:
     case PROTO_CMD_team_delete:
     case PROTO_CMD_budget_delete:

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The table of admin operations: what an administrator can ask of the ledger, with the JSON members
- * of each request and each answer. The commands of holdfastctl are made from it. It knows no socket
- * and no command line.
+ * of each request and each answer. The commands of holdfastctl, an edge's /admin/v1 and their docs
+ * are made from it. It knows no socket and no command line.
  *
  * How to add an operation, as `limit put`:
  *  1. Its message is a row of PROTO_COMMANDS (command.h) or of PROTO_QUERIES (query.h).
@@ -13,6 +13,8 @@
  *     NUMBER is one of ADMIN_KINDS below. A kind that does not fit the member does not compile.
  *     Rules follow the help: .must, .preset, .words, .min, .max.
  *  3. Add a row to the operations at the end of that file.
+ *  4. If others than the operator may use it, say so in proto/role.c. Add its line to
+ *     tests/e2e/admin.test.mjs, and print the docs again as that test says.
  * Now `holdfastctl limit put --rpm 5` works, with help, checks, --json and names for numbers. What
  * only people need (a notice, a check before) goes into tools/ctl/notice.c.
  */
@@ -21,6 +23,7 @@
 
 #include "proto/key.h"
 #include "proto/query.h"
+#include "proto/result.h"
 
 #include <yyjson.h>
 
@@ -45,18 +48,20 @@ enum {
     X(MONEY, "DOLLARS")       /* "12.50", in answers also NAME_nanos; no limit: null */            \
     X(TIME, "WHEN")           /* RFC 3339, or null; requests also: "30d", "never" */               \
     X(PAST, "WHEN")           /* only in requests: RFC 3339, a date, or "7d" ago */                \
+    X(SPAN, "TIME")           /* "90s", "24h", "7d"; the member has seconds */                     \
     X(UUID, "UUID")           /* "018f3c2e-...", or null */                                        \
     X(MODELS, "A,B")          /* ["a", "b"]; []: all, which is * on a command line */              \
     X(NAMED, NULL)            /* the word that .name_of has for the number; null for 0 */          \
     X(SET, "A,B")             /* ["a", "b"]: such words, each for the bit of its number */         \
-    X(NUMBERS, NULL)          /* [50, 80]; only in answers, as HEX and IP */                       \
-    X(HEX, NULL)              /* "01ff" */                                                         \
+    X(NUMBERS, "PERCENT,...") /* [50, 80]: rising percentages */                                   \
+    X(HEX, NULL)              /* "01ff"; only in answers, as IP */                                 \
     X(IP, NULL)               /* "127.0.0.1" */                                                    \
     X(SECRET, "TEXT")         /* "text", of which the ledger gets the hash */                      \
     X(TEAM, "NAME|NUMBER")    /* 2 or "research" */                                                \
     X(KEY, "KEY")             /* 3, "notebook" or "a1b2c3d4e5f6" */                                \
     X(CHANNEL, "NAME|NUMBER") /* 2 or "finance" */                                                 \
     X(BUDGET, "NAME|NUMBER")  /* 4 or "each customer" */                                           \
+    X(TOKEN, "NAME|NUMBER")   /* 1 or "terraform" */                                               \
     X(SERVICE, "NAME|NUMBER") /* 1 or "courier" */                                                 \
     X(SUBJECT, "WHICH")       /* a team or key as above, or a name, by the scope */
 
@@ -79,6 +84,8 @@ struct admin_field {
     enum admin_kind kind;
     const char *help;   /* of a request; completes "--name VALUE  ..."; no full stop */
     bool must;          /* a request without it is refused */
+    bool aside;         /* the operation's `complete` reads it; `at` is not used */
+    bool secret;        /* holdfastctl also takes it from a file: --NAME-file */
     bool detail;        /* of a row: not a column of the table that people see */
     const char *words;  /* what is accepted, as "org|team". NULL: all; not for NAMED */
     const char *preset; /* the value where the request has none, as an option's text */
@@ -108,6 +115,8 @@ struct admin_field {
 #define ADMIN_FIT_HEX(m) ADMIN_FIT_TEXT(m)
 #define ADMIN_FIT_IP(m) ADMIN_FIT_TEXT(m)
 #define ADMIN_FIT_TEAM(m) _Generic((m), uint32_t : sizeof(m))
+#define ADMIN_FIT_SPAN(m) ADMIN_FIT_TEAM(m)
+#define ADMIN_FIT_TOKEN(m) ADMIN_FIT_TEAM(m)
 #define ADMIN_FIT_KEY(m) ADMIN_FIT_TEAM(m)
 #define ADMIN_FIT_CHANNEL(m) ADMIN_FIT_TEAM(m)
 #define ADMIN_FIT_SERVICE(m) ADMIN_FIT_TEAM(m)
@@ -124,6 +133,10 @@ struct admin_field {
         .nth = offsetof(struct proto_##message##_nth, member), .kind = ADMIN_##is,                 \
         .help = __VA_ARGS__                                                                        \
     }
+#define ADMIN_ASIDE(json, is, ...)                                                                 \
+    {                                                                                              \
+        .name = (json), .kind = ADMIN_##is, .aside = true, .help = __VA_ARGS__                     \
+    }
 #define ADMIN_REASON(message)                                                                      \
     ADMIN(message, "reason", reason, TEXT, "a reason for the audit trail", .max = PROTO_REASON_MAX)
 
@@ -135,17 +148,24 @@ struct admin_field {
  * the caller names one, or asks for what belongs to none. */
 enum admin_org { ADMIN_ORG_NAMED, ADMIN_ORG_NEW, ADMIN_ORG_NONE, ADMIN_ORG_OR_GROUP };
 
+struct admin_reader;
+struct vault;
+
 struct admin_operation {
     const char *verb;                 /* NULL: the noun is the whole command */
     const char *summary;              /* one sentence */
     uint8_t command, query;           /* one of them; the other is 0 */
     uint16_t given;                   /* offset of the body's `given`; 0: it has none */
-    uint16_t new_key;                 /* of its `public`: it takes a new API key; 0: it has none */
     const struct admin_field *fields; /* of the request; NULL: none */
     const struct admin_field *row;    /* of a query's rows */
     const char *rows;                 /* what the list is called in JSON; NULL: there is one row */
     enum admin_org org;
-    struct { /* what is so after a command, as "paused": true */
+    /* Finishes the message when its fields are read: secrets, defaults, rules over several fields.
+ * false: refused. NULL: there is nothing to do. */
+    bool (*complete)(struct admin_reader *r, void *body);
+    const char *shows;               /* what the answer calls the secret that `complete` makes */
+    const struct admin_field *tells; /* members of the message that the answer always has */
+    struct {                         /* what is so after a command, as "paused": true */
         const char *name;
         bool is;
     } now;
@@ -172,13 +192,29 @@ static inline struct proto_allowed *admin_models(const void *member)
 /* The table; ends with NULL. */
 extern const struct admin_noun *const admin_nouns[];
 
+/* Where an edge serves the operation, as "/admin/v1/key/create". A query is a GET, a command a POST. */
+enum { ADMIN_PATH_MAX = 64 };
+void admin_path(const struct admin_noun *noun, const struct admin_operation *op,
+                char path[ADMIN_PATH_MAX]);
+/* The table as an OpenAPI document; NULL: no memory. */
+yyjson_mut_val *admin_openapi(yyjson_mut_doc *doc);
+
 /* ---- requests ---- */
 
 struct admin_reader {
     /* Finds the number of the TEAM, KEY ... that `text` names. false: the caller knows why. NULL:
      * names are accepted unseen, to check a value alone. */
     bool (*find)(void *ctx, enum admin_kind kind, struct proto_str text, uint32_t *number);
+    /* Gives the budget of this number as it is now. Set together with `find`, and fails like it. */
+    bool (*budget)(void *ctx, uint32_t number, struct proto_budget_row *row);
     void *ctx;
+    const struct proto_command_head *head; /* with id and org */
+    const struct vault *vault;             /* NULL: there is none */
+    /* Set by admin_read(). */
+    yyjson_mut_doc *doc;
+    yyjson_mut_val *object;
+    uint32_t given;
+    char secret[PROTO_KEY_TEXT_LEN + 1]; /* a new one, or "". Show it once, then wipe it */
     /* What admin_read() refuses, as "rpm" and ": expected a number from 1 to 9". */
     const char *member;
     char why[ADMIN_EXPECTED_MAX + 16]; /* "": `find` has refused it */
@@ -187,20 +223,15 @@ struct admin_reader {
 };
 
 /* Reads a JSON object into the message `body`, which is zeroed. doc: of the object; it must live as
- * long as the body, which has views of its texts. */
+ * long as the body, which has views of its texts and of r->secret. */
 bool admin_read(struct admin_reader *r, const struct admin_operation *op, yyjson_mut_doc *doc,
                 yyjson_mut_val *object, void *body);
 /* Reads one value. */
 bool admin_read_value(struct admin_reader *r, const struct admin_field *f, yyjson_mut_val *v,
                       void *body);
-/* The JSON value that the text of an option stands for; a FLAG has none. The text is not copied. */
+/* The JSON value that the text of an option stands for; that of a FLAG is "yes". It is not copied. */
 yyjson_mut_val *admin_value(yyjson_mut_doc *doc, const struct admin_field *f, const char *text);
 const char *admin_value_name(const struct admin_field *f); /* as in "DOLLARS"; NULL: a FLAG */
-
-/* Makes the text of a new API key, for an operation with `new_key`. The body gets the hash, and a
- * view of the public part. Show the text once, then wipe it. */
-void admin_make_key(const struct admin_operation *op, char text[PROTO_KEY_TEXT_LEN + 1],
-                    void *body);
 
 /* ---- answers ---- */
 
@@ -226,5 +257,14 @@ static inline bool admin_shown(const struct admin_field *f, const struct proto_q
 /* Adds all members of a row. */
 void admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_operation *op,
                      const struct proto_query *q, const union admin_row *row);
+/* Adds what a command has done: what was made, what was given, what is so now, the ledger's answer.
+ * r: that has read the command. */
+void admin_write_change(yyjson_mut_val *to, const struct admin_reader *r,
+                        const struct admin_noun *noun, const struct admin_operation *op,
+                        const struct proto_command *command, const struct proto_result *result);
+/* Says why the ledger refused a command. dashes: stands before the name of a field, "--" or "". */
+enum { ADMIN_WHY_MAX = 768 };
+void admin_refusal(const struct proto_command *command, const struct proto_result *result,
+                   const char *dashes, char why[ADMIN_WHY_MAX]);
 
 #endif

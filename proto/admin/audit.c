@@ -2,13 +2,16 @@
 #include "proto/admin/nouns.h"
 
 static const struct admin_field fields[] = {
-    ADMIN(query_head, "after", after, NUMBER, "only the entries after this one"), {0}};
+    ADMIN(query_head, "after", after, NUMBER, "only the entries after this one"),
+    ADMIN_ASIDE("latest", FLAG, "the latest first"),
+    {0}};
 static const struct admin_field row[] = {
     ADMIN_COLUMN(audit_row, number, NUMBER),
     ADMIN(audit_row, "time", time_us, TIME, NULL),
     ADMIN_COLUMN(audit_row, index, NUMBER),
     ADMIN(audit_row, "action", kind, NAMED, NULL, .name_of = proto_command_name),
-    ADMIN_DETAIL(audit_row, role, NUMBER),
+    ADMIN(audit_row, "role", role, NAMED, NULL, .name_of = proto_role_name),
+    ADMIN_COLUMN(audit_row, who, TEXT),
     ADMIN_COLUMN(audit_row, actor, HEX),
     ADMIN_COLUMN(audit_row, ip, IP),
     ADMIN_COLUMN(audit_row, before, TEXT),
@@ -16,13 +19,23 @@ static const struct admin_field row[] = {
     ADMIN_COLUMN(audit_row, reason, TEXT),
     {0}};
 
+static bool complete(struct admin_reader *r, void *body)
+{
+    struct proto_query_head *q = body;
+    yyjson_mut_val *latest = admin_member(r, "latest");
+    q->of = yyjson_mut_get_bool(latest);
+    return !latest || yyjson_mut_is_bool(latest) ||
+           admin_refuse(r, "latest", ": expected yes or no");
+}
+
 static const struct admin_operation audit[] = {
     {.summary = "Lists administrative actions, oldest first: who, from where, before and after.",
      .query = PROTO_QUERY_audit,
      .fields = fields,
+     .complete = complete,
      .row = row,
      .rows = "audit",
      .org = ADMIN_ORG_OR_GROUP,
-     .example = "--limit 20"},
+     .example = "--latest --limit 20"},
     {0}};
 const struct admin_noun admin_audit = {"audit", NULL, audit};

@@ -50,6 +50,12 @@ static const struct admin_field delete[] = {
     WHICH(budget_delete, budget), ADMIN_REASON(budget_delete), {0}};
 
 static const struct admin_operation operations[] = {
+    {"put", "Makes a budget, or changes one.", ADMIN_CHANGE(budget_put), .fields = admin_budget_put,
+     .complete = admin_budget_complete,
+     .notes = "A new budget needs a template, or a scope and a limit. It is added to the existing "
+              "budgets, and a call must fit all of them. To change a limit, name its budget; "
+              "'budget list' shows name and number.",
+     .example = "--scope team --subject research --limit 200"},
     {"list", "Lists the budgets with the counters of their current windows.",
      .query = PROTO_QUERY_budgets, .row = row, .rows = "budgets",
      .notes = "'budget show' has also the soft limit, the cheaper model and when alerts come."},

@@ -1,5 +1,111 @@
-/* SPDX-License-Identifier: Apache-2.0 */
+/* SPDX-License-Identifier: Apache-2.0
+ * Where an org's alerts go. An address is sealed here, by the vault, before it is sent: the ledger
+ * stores what it cannot read, and a hint for people.
+ */
 #include "proto/admin/nouns.h"
+
+#include "proto/hash.h"
+#include "proto/vault.h"
+
+#include <stdio.h>
+
+enum { EMAIL_MAX = 254, ADDRESS_MAX = VAULT_TEXT_MAX - VAULT_SECRET_TEXT };
+
+/* ---- the address ---- */
+
+static bool is_printable(const char *text, const char *without)
+{
+    for (; *text != '\0'; text++)
+        if (*text <= ' ' || *text >= 0x7f || strchr(without, *text) != NULL)
+            return false;
+    return true;
+}
+
+/* Fills hint: "a***@example.com". */
+static bool check_email(struct admin_reader *r, const char *to, char hint[PROTO_NAME_MAX + 1])
+{
+    const char *at = strrchr(to, '@');
+    if (strlen(to) > EMAIL_MAX || !is_printable(to, "<>()[]\\,;:\"") || at == NULL || at == to ||
+        strchr(to, '@') != at || strchr(at, '.') == NULL)
+        return admin_refuse(r, "to", ": expected one e-mail address, as ann@example.com");
+    snprintf(hint, PROTO_NAME_MAX + 1, "%c***%.120s", to[0], at);
+    return true;
+}
+
+/* Fills hint: the host. */
+static bool check_url(struct admin_reader *r, unsigned kind, const char *to,
+                      char hint[PROTO_NAME_MAX + 1])
+{
+    const bool secure = strncmp(to, "https://", 8) == 0;
+    const bool plain = strncmp(to, "http://", 7) == 0 && kind == PROTO_CHANNEL_webhook;
+    const char *host = to + (secure ? 8 : 7);
+    if ((!secure && !plain) || !is_printable(to, "\\\"<>") || strcspn(host, "/?#") == 0)
+        return admin_refuse(r, "to", ": expected an address that begins with https://");
+    size_t n = strcspn(host, "/?#");
+    const char *at = memchr(host, '@', n); /* a password may stand before it */
+    if (at != NULL) {
+        n -= (size_t)(at + 1 - host);
+        host = at + 1;
+    }
+    snprintf(hint, PROTO_NAME_MAX + 1, "%.*s", (int)(n < PROTO_NAME_MAX ? n : PROTO_NAME_MAX),
+             host);
+    return true;
+}
+
+/* The caller chooses the command's id. With another org's id it must not get that org's secret. */
+static void make_secret(struct admin_reader *r)
+{
+    const struct proto_uuid both[] = {r->head->org, r->head->id};
+    struct proto_hash hash;
+    struct proto_uuid id;
+    proto_sha256_of(both, sizeof both, &hash);
+    memcpy(id.b, hash.b, sizeof id.b);
+    vault_secret(r->vault, &id, r->secret);
+}
+
+static bool seal(struct admin_reader *r, const char *to, struct proto_channel_put *p)
+{
+    char text[VAULT_TEXT_MAX + 1], code[VAULT_CODE_TEXT];
+    uint8_t sealed[VAULT_SEALED_MAX];
+    if (!r->vault)
+        return admin_refuse(r, "to", " cannot be sealed: the configuration names no vault");
+    if (p->kind == PROTO_CHANNEL_webhook)
+        make_secret(r);
+    snprintf(text, sizeof text, "%s%s%s", to, r->secret[0] ? "\n" : "", r->secret);
+    const size_t n = vault_seal(r->vault, &r->head->id, proto_str_of(text), sealed);
+    explicit_bzero(text, sizeof text);
+    if (!admin_keep(r, sealed, n, &p->sealed))
+        return false;
+    if (p->kind == PROTO_CHANNEL_email) {
+        vault_code(r->vault, p->sealed, code);
+        proto_key_hash(proto_str_of(code), &p->code);
+    }
+    return true;
+}
+
+static bool complete_put(struct admin_reader *r, void *body)
+{
+    struct proto_channel_put *p = body;
+    const struct proto_str to = admin_text(admin_member(r, "to"));
+    char hint[PROTO_NAME_MAX + 1] = "";
+    if (to.n == 0 || to.n > ADDRESS_MAX || strlen(to.p) != to.n)
+        return admin_refuse(r, "to", ": expected an address of 1 to %d bytes", ADDRESS_MAX);
+    if (!(p->kind == PROTO_CHANNEL_email ? check_email(r, to.p, hint)
+                                         : check_url(r, p->kind, to.p, hint)))
+        return false;
+    return !r->find || (admin_keep(r, hint, strlen(hint), &p->hint) && seal(r, to.p, p));
+}
+
+/* ---- the table ---- */
+
+static const struct admin_field put[] = {
+    ADMIN(channel_put, "kind", kind, NAMED, "what gets the alerts", .must = true,
+          .name_of = proto_channel_name, .words = ADMIN_WORDS(PROTO_CHANNELS)),
+    ADMIN_ASIDE("to", TEXT, "an e-mail address or a URL", .must = true, .secret = true),
+    ADMIN(channel_put, "label", label, TEXT, "its name, as finance"),
+    ADMIN(channel_put, "channel", channel, CHANNEL, "replaces that channel (default:\ta new one)"),
+    {0}};
+static const struct admin_field told[] = {ADMIN(channel_put, "to", hint, TEXT, NULL), {0}};
 
 #define WHICH(message) ADMIN(message, "channel", channel, CHANNEL, "the receiver", .must = true)
 
@@ -21,6 +127,13 @@ static const struct admin_field delete[] = {
     WHICH(channel_delete), ADMIN_REASON(channel_delete), {0}};
 
 static const struct admin_operation operations[] = {
+    {"put", "Adds a receiver of alerts, or replaces one.", .command = PROTO_CMD_channel_put,
+     .fields = put, .complete = complete_put, .shows = "secret", .tells = told,
+     .notes = "The address is sealed with vault.key and never shown again. Whoever knows the URL "
+              "of Slack or Teams can write there, so keep it off command lines. For a webhook the "
+              "answer has the secret of its signatures, only this once. An e-mail address gets a "
+              "code first, and no alerts until 'channel confirm' has it.",
+     .example = "--kind email --label finance --to ann@example.com"},
     {"list", "Lists the receivers of an organisation's alerts.", .query = PROTO_QUERY_channels,
      .row = row, .rows = "channels"},
     {"test", "Sends a test alert, or the code again if the address is not confirmed.",

@@ -2,6 +2,7 @@
 #include "proto/admin/nouns.h"
 
 #include "proto/base/random.h"
+#include "proto/budget.h"
 
 #define WHICH(message) ADMIN(message, "key", key, KEY, "the key", .must = true)
 /* What `create` and `set` have in common. */
@@ -16,6 +17,10 @@
 static const struct admin_field create[] = {
     ADMIN(key_create, "team", team, TEAM, "the team it belongs to (default:\tnone)"),
     SETTINGS(key_create),
+    ADMIN(key_create, "budget", budget, MONEY,
+          "what it may spend in a window; the key never works without this budget"),
+    ADMIN(key_create, "window", window, NAMED, "of that budget (default:\tmonthly)",
+          .name_of = proto_window_name, .words = ADMIN_WORDS(PROTO_WINDOWS)),
     {0}};
 static const struct admin_field set[] = {WHICH(key_set), SETTINGS(key_set), {0}};
 
@@ -30,50 +35,69 @@ static const struct admin_field row[] = {
     ADMIN_COLUMN(key_row, revoked, SWITCH),
     ADMIN(key_row, "expires", expires_us, TIME, NULL),
     ADMIN(key_row, "created", created_us, TIME, NULL, .detail = true),
+    ADMIN(key_row, "overlap_ends", overlap_us, TIME, NULL, .detail = true),
     ADMIN_COLUMN(key_row, models, MODELS),
     {0}};
 
-static const struct admin_field rotate[] = {WHICH(key_rotate), {0}};
+static const struct admin_field rotate[] = {
+    WHICH(key_rotate),
+    ADMIN(key_rotate, "overlap", overlap_s, SPAN,
+          "how long the old text works on, as 24h (default:\tnot at all)",
+          .max = PROTO_OVERLAP_MAX_S),
+    {0}};
 static const struct admin_field revoke[] = {WHICH(key_revoke), ADMIN_REASON(key_revoke), {0}};
+
+static const struct admin_field created[] = {ADMIN_COLUMN(key_create, public, TEXT), {0}};
+static const struct admin_field rotated[] = {ADMIN_COLUMN(key_rotate, public, TEXT), {0}};
+
+void admin_make_secret(struct admin_reader *r,
+                       void (*make)(const uint8_t *, const uint8_t *, char *),
+                       struct proto_str *public, struct proto_hash *hash)
+{
+    uint8_t random[8 + 32];
+    base_random(random, sizeof random);
+    make(random, random + 8, r->secret);
+    explicit_bzero(random, sizeof random);
+    *public = (struct proto_str){r->secret + strlen("sk-hf-"), PROTO_KEY_PUBLIC_LEN};
+    proto_key_hash(proto_str_of(r->secret), hash);
+}
+
+static bool complete_create(struct admin_reader *r, void *body)
+{
+    struct proto_key_create *k = body;
+    if (!admin_member(r, "budget") && k->window != 0)
+        return admin_refuse(r, "budget", " is missing: a window belongs to a budget");
+    if (admin_member(r, "budget") && k->window == 0)
+        k->window = PROTO_WINDOW_monthly;
+    admin_make_secret(r, proto_key_make, &k->public, &k->secret);
+    return true;
+}
+
+static bool complete_rotate(struct admin_reader *r, void *body)
+{
+    struct proto_key_rotate *k = body;
+    admin_make_secret(r, proto_key_make, &k->public, &k->secret);
+    return true;
+}
 
 static const struct admin_operation operations[] = {
     {"create", "Makes a key and prints it, only this once.", .command = PROTO_CMD_key_create,
-     .fields = create, .new_key = offsetof(struct proto_key_create, public),
+     .fields = create, .complete = complete_create, .shows = "api_key", .tells = created,
      .notes =
          "The ledger stores only a hash of the key. A lost key cannot be shown again: rotate it.",
-     .example = "--team research --expires 90d"},
+     .example = "--label notebook --budget 50"},
     {"list", "Lists the keys of an organisation by their public parts.", .query = PROTO_QUERY_keys,
      .row = row, .rows = "keys"},
     {"set", "Changes what is given of a key. Its text stays as it is.", ADMIN_CHANGE(key_set),
      .fields = set, .example = "--key notebook --models gpt-4o-mini"},
     {"revoke", "Ends a key at once.", .command = PROTO_CMD_key_revoke, .fields = revoke,
      .now = {"revoked", true}, .example = "--key 3 --reason leaked"},
-    {"rotate", "Replaces the text of a key; the old text ends at once.",
-     .command = PROTO_CMD_key_rotate, .fields = rotate,
-     .new_key = offsetof(struct proto_key_rotate, public), .example = "--key 3"},
+    {"rotate", "Replaces the text of a key. Its budgets, limits and history stay.",
+     .command = PROTO_CMD_key_rotate, .fields = rotate, .complete = complete_rotate,
+     .shows = "api_key", .tells = rotated,
+     .notes = "The old text ends at once, or after the overlap. Another rotation, or revoking the "
+              "key, ends the overlap.",
+     .example = "--key notebook --overlap 24h"},
     {0}};
 const struct admin_noun admin_key = {"key", "Manages the keys that API clients present.",
                                      operations};
-
-#define SAME_LAYOUT(m)                                                                             \
-    _Static_assert(offsetof(struct proto_##m, secret) ==                                           \
-                       offsetof(struct proto_##m, public) + offsetof(struct new_key, secret),      \
-                   "has a struct new_key")
-struct new_key {
-    struct proto_str public;
-    struct proto_hash secret;
-};
-SAME_LAYOUT(key_create);
-SAME_LAYOUT(key_rotate);
-
-void admin_make_key(const struct admin_operation *op, char text[PROTO_KEY_TEXT_LEN + 1], void *body)
-{
-    const struct proto_str whole = {text, PROTO_KEY_TEXT_LEN};
-    struct new_key *k = (struct new_key *)(void *)((char *)body + op->new_key);
-    uint8_t random[8 + 32];
-    base_random(random, sizeof random);
-    proto_key_make(random, random + 8, text);
-    explicit_bzero(random, sizeof random);
-    (void)proto_key_public(whole, &k->public);
-    proto_key_hash(whole, &k->secret);
-}

@@ -10,6 +10,7 @@
     X(org)                                                                                         \
     X(team)                                                                                        \
     X(key)                                                                                         \
+    X(customer)                                                                                    \
     X(deposit)                                                                                     \
     X(grant)                                                                                       \
     X(refund)                                                                                      \
@@ -27,6 +28,7 @@
     X(gaps)                                                                                        \
     X(alert)                                                                                       \
     X(channel)                                                                                     \
+    X(token)                                                                                       \
     X(service)                                                                                     \
     X(audit)                                                                                       \
     X(whoami)
@@ -34,5 +36,32 @@
 #define X(name) extern const struct admin_noun admin_##name;
 ADMIN_NOUNS(X)
 #undef X
+
+/* For .words, from a list of X(number, name): "org|team|..." */
+#define ADMIN_WORD(number, name) "|" #name
+#define ADMIN_WORDS(list) &(list(ADMIN_WORD))[1]
+
+/* ---- for `complete` ---- */
+static inline yyjson_mut_val *admin_member(const struct admin_reader *r, const char *name)
+{
+    return yyjson_mut_obj_get(r->object, name);
+}
+/* "" if the value is no text. A NUL follows the text of a member. */
+struct proto_str admin_text(yyjson_mut_val *v);
+/* Reads the member into the body, as admin_read() does. */
+bool admin_read_member(struct admin_reader *r, const struct admin_field *f, void *body);
+/* Returns false. why: follows the member's name, as " is missing". */
+__attribute__((format(printf, 3, 4))) bool admin_refuse(struct admin_reader *r, const char *member,
+                                                        const char *why, ...);
+/* A copy that lives as long as the request. false: refused for lack of memory. */
+bool admin_keep(struct admin_reader *r, const void *bytes, size_t n, struct proto_str *copy);
+/* Makes r->secret with proto_key_make or proto_admin_make. */
+void admin_make_secret(struct admin_reader *r,
+                       void (*make)(const uint8_t *, const uint8_t *, char *),
+                       struct proto_str *public, struct proto_hash *hash);
+
+/* budget_put.c */
+extern const struct admin_field admin_budget_put[];
+bool admin_budget_complete(struct admin_reader *r, void *body);
 
 #endif

@@ -92,6 +92,7 @@ static const struct admin_operation operations[] = {
     {"show", "Shows the settings, accounts and counts of an organisation.",
      .query = PROTO_QUERY_orgs, .row = row},
     {"set", "Changes the settings that are given.", ADMIN_CHANGE(org_set), .fields = set,
+     .notes = "An admin of the organisation may change only the low balance.",
      .example = "--fee-ppm 20000"},
     {"pause", "Refuses every new call of the organisation at once, on every edge.",
      .command = PROTO_CMD_org_pause, .fields = pause, .now = {"paused", true},
@@ -103,17 +104,20 @@ const struct admin_noun admin_org = {"org", "Manages organisations.", operations
 
 /* ---- whoami ---- */
 
-static const struct admin_field identity[] = {ADMIN_COLUMN(identity, operator, SWITCH),
-                                              ADMIN_COLUMN(identity, org, UUID),
-                                              ADMIN_COLUMN(identity, org_name, TEXT),
-                                              ADMIN_COLUMN(identity, team, NUMBER),
-                                              ADMIN_COLUMN(identity, key, NUMBER),
-                                              ADMIN_COLUMN(identity, label, TEXT),
-                                              ADMIN_COLUMN(identity, paused, SWITCH),
-                                              ADMIN_COLUMN(identity, models, MODELS),
-                                              {0}};
+static const struct admin_field identity[] = {
+    ADMIN_COLUMN(identity, operator, SWITCH),
+    ADMIN(identity, "role", role, NAMED, NULL, .name_of = proto_role_name),
+    ADMIN_COLUMN(identity, org, UUID),
+    ADMIN_COLUMN(identity, org_name, TEXT),
+    ADMIN_COLUMN(identity, team, NUMBER),
+    ADMIN_COLUMN(identity, key, NUMBER),
+    ADMIN_COLUMN(identity, label, TEXT),
+    ADMIN_COLUMN(identity, paused, SWITCH),
+    ADMIN_COLUMN(identity, models, MODELS),
+    ADMIN(identity, "expires", expires_us, TIME, NULL),
+    {0}};
 static const struct admin_operation whoami[] = {
-    {.summary = "Shows whose credential this is: the operator's, or that of a key.",
+    {.summary = "Shows whose credential this is, and its role.",
      .query = PROTO_QUERY_whoami,
      .row = identity,
      .org = ADMIN_ORG_NONE,

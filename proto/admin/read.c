@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Reads JSON requests into the bodies of commands and queries.
  */
-#include "proto/admin/admin.h"
+#include "proto/admin/nouns.h"
 
 #include "proto/args/args.h"
 #include "proto/base/clock.h"
@@ -12,6 +12,7 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #define SAME_LAYOUT(m)                                                                             \
     _Static_assert(                                                                                \
@@ -33,6 +34,29 @@ __attribute__((format(printf, 2, 3))) static bool expect(struct admin_reader *r,
     (void)vsnprintf(r->expected, sizeof r->expected, format, list);
     va_end(list);
     return false;
+}
+
+bool admin_refuse(struct admin_reader *r, const char *member, const char *why, ...)
+{
+    va_list list;
+    va_start(list, why);
+    (void)vsnprintf(r->why, sizeof r->why, why, list);
+    va_end(list);
+    r->member = member;
+    return false;
+}
+
+struct proto_str admin_text(yyjson_mut_val *v)
+{
+    if (!yyjson_mut_is_str(v))
+        return proto_str_of("");
+    return (struct proto_str){yyjson_mut_get_str(v), (uint32_t)yyjson_mut_get_len(v)};
+}
+
+bool admin_keep(struct admin_reader *r, const void *bytes, size_t n, struct proto_str *copy)
+{
+    *copy = admin_text(yyjson_mut_strncpy(r->doc, bytes, n));
+    return copy->n == n || admin_refuse(r, r->member, ": out of memory");
 }
 
 /* ---- words ---- */
@@ -176,6 +200,30 @@ static bool read_past(struct admin_reader *r, struct proto_str s, int64_t *to)
     return *to >= 0 || expect(r, "a time, as 7d or 90m (ago), 2027-01-31 or 2027-01-31T10:00:00Z");
 }
 
+static bool read_span(struct admin_reader *r, const struct admin_field *f, struct proto_str s,
+                      uint32_t *to)
+{
+    double ms = 0;
+    if ((strcmp(s.p, "0") != 0 && !args_span_parse(s.p, "", &ms)) || !(ms <= (double)f->max * 1000))
+        return expect(r, "a time as 90s, 24h or 7d, at most %" PRId64 "d", f->max / 86400);
+    *to = (uint32_t)(ms / 1000);
+    return true;
+}
+
+static bool read_percentages(struct admin_reader *r, yyjson_mut_val *v, struct proto_str *to)
+{
+    uint8_t bytes[PROTO_ALERTS_MAX];
+    const size_t n = yyjson_mut_arr_size(v);
+    bool ok = yyjson_mut_is_arr(v) && n <= sizeof bytes;
+    for (size_t i = 0; ok && i < n; i++) {
+        const uint64_t percent = yyjson_mut_get_uint(yyjson_mut_arr_get(v, i));
+        ok = percent > (i > 0 ? bytes[i - 1] : 0u) && percent <= 100;
+        bytes[i] = (uint8_t)percent;
+    }
+    return (ok && admin_keep(r, bytes, n, to)) ||
+           expect(r, "up to %d rising numbers from 1 to 100, or none", PROTO_ALERTS_MAX);
+}
+
 static bool read_models(struct admin_reader *r, yyjson_mut_val *v, uint32_t *n)
 {
     struct proto_allowed *e = admin_models(n);
@@ -185,7 +233,7 @@ static bool read_models(struct admin_reader *r, yyjson_mut_val *v, uint32_t *n)
     *n = 0;
     yyjson_mut_arr_foreach(v, i, max, name)
     {
-        const struct proto_str s = {yyjson_mut_get_str(name), (uint32_t)yyjson_mut_get_len(name)};
+        const struct proto_str s = admin_text(name);
         ok = ok && s.n > 0 && s.n <= PROTO_NAME_MAX && proto_utf8_clean(s);
         if (ok)
             e[(*n)++].model = s;
@@ -220,7 +268,7 @@ static bool read_subject(struct admin_reader *r, const struct admin_field *f, yy
     case PROTO_SCOPE_key:
         return read_named(r, ADMIN_KEY, v, s, &to->subject);
     default:
-        return yyjson_mut_is_uint(v) || read_text(r, f, v, s, &to->selector);
+        return (!r->find && yyjson_mut_is_uint(v)) || read_text(r, f, v, s, &to->selector);
     }
 }
 
@@ -228,7 +276,9 @@ bool admin_read_value(struct admin_reader *r, const struct admin_field *f, yyjso
                       void *body)
 {
     void *to = (char *)body + f->at;
-    const struct proto_str s = {yyjson_mut_get_str(v), (uint32_t)yyjson_mut_get_len(v)};
+    const struct proto_str s = admin_text(v);
+    if (f->aside)
+        return !f->words || is_one_of(f->words, s) || expect_word(r, f->words);
     switch (f->kind) {
     case ADMIN_NUMBER:
         return read_number(r, f, v, to);
@@ -255,6 +305,7 @@ bool admin_read_value(struct admin_reader *r, const struct admin_field *f, yyjso
     case ADMIN_TEAM:
     case ADMIN_KEY:
     case ADMIN_CHANNEL:
+    case ADMIN_TOKEN:
     case ADMIN_SERVICE:
     case ADMIN_BUDGET:
         return read_named(r, f->kind, v, s, to);
@@ -266,7 +317,10 @@ bool admin_read_value(struct admin_reader *r, const struct admin_field *f, yyjso
         return read_past(r, s, to);
     case ADMIN_MODELS:
         return read_models(r, v, to);
+    case ADMIN_SPAN:
+        return read_span(r, f, s, to);
     case ADMIN_NUMBERS:
+        return read_percentages(r, v, to);
     case ADMIN_HEX:
     case ADMIN_IP:
         break;
@@ -276,59 +330,65 @@ bool admin_read_value(struct admin_reader *r, const struct admin_field *f, yyjso
 
 /* ---- the object ---- */
 
-static bool is_known(const struct admin_operation *op, const char *name)
+static bool is_known(const struct admin_operation *op, struct proto_str name)
 {
     for (const struct admin_field *f = op->fields; f && f->name; f++)
-        if (strcmp(f->name, name) == 0)
+        if (proto_str_eq(proto_str_of(f->name), name))
             return true;
     return false;
 }
 
-static bool refuse(struct admin_reader *r, const char *why, const char *what)
+static bool check_names(struct admin_reader *r, const struct admin_operation *op)
 {
-    (void)snprintf(r->why, sizeof r->why, "%s%s", why, what);
-    return false;
+    size_t i, max;
+    yyjson_mut_val *key, *v;
+    yyjson_mut_obj_foreach(r->object, i, max, key, v)
+    {
+        const struct proto_str name = admin_text(key);
+        if (!is_known(op, name))
+            return admin_refuse(r, name.n <= PROTO_NAME_MAX ? name.p : "?", ": no such field");
+        if (admin_member(r, name.p) != v)
+            return admin_refuse(r, name.p, " is given twice");
+    }
+    return true;
 }
 
-static bool read_member(struct admin_reader *r, const struct admin_field *f, yyjson_mut_val *v,
-                        void *body)
+bool admin_read_member(struct admin_reader *r, const struct admin_field *f, void *body)
 {
     const struct admin_subject *whose = body;
-    if (v && !admin_read_value(r, f, v, body))
-        return r->expected[0] && refuse(r, ": expected ", r->expected);
-    if (!v && f->kind == ADMIN_SUBJECT && whose->scope > PROTO_SCOPE_org)
-        return refuse(r, " is missing: which ", proto_scope_name(whose->scope));
-    return v || !f->must || refuse(r, " is missing", "");
+    yyjson_mut_val *v = admin_member(r, f->name);
+    r->member = f->name;
+    if (!v && f->preset)
+        v = admin_value(r->doc, f, f->preset);
+    if (!v && !f->aside && f->kind == ADMIN_SUBJECT && whose->scope > PROTO_SCOPE_org)
+        return admin_refuse(r, f->name, " is missing: which %s", proto_scope_name(whose->scope));
+    if (!v)
+        return !f->must || admin_refuse(r, f->name, " is missing");
+    if (!admin_read_value(r, f, v, body))
+        return r->expected[0] && admin_refuse(r, f->name, ": expected %s", r->expected);
+    if (!f->aside)
+        r->given |= (f->kind == ADMIN_SUBJECT ? 3u : 1u) << f->nth;
+    return true;
 }
 
 bool admin_read(struct admin_reader *r, const struct admin_operation *op, yyjson_mut_doc *doc,
                 yyjson_mut_val *object, void *body)
 {
-    yyjson_mut_obj_iter it = {0};
-    yyjson_mut_val *name;
-    uint32_t given = 0;
-    r->why[0] = '\0';
-    yyjson_mut_obj_iter_init(object, &it);
-    while ((name = yyjson_mut_obj_iter_next(&it))) {
-        r->member = yyjson_mut_get_str(name);
-        if (!is_known(op, r->member))
-            return refuse(r, ": no such field", "");
-    }
-    for (const struct admin_field *f = op->fields; f && f->name; f++) {
-        yyjson_mut_val *v = yyjson_mut_obj_get(object, f->name);
-        r->member = f->name;
-        if (!v && f->preset)
-            v = admin_value(doc, f, f->preset);
-        if (!read_member(r, f, v, body))
+    r->doc = doc;
+    r->object = object;
+    r->given = 0;
+    r->why[0] = r->secret[0] = '\0';
+    if (!check_names(r, op))
+        return false;
+    for (const struct admin_field *f = op->fields; f && f->name; f++)
+        if (!admin_read_member(r, f, body))
             return false;
-        if (v)
-            given |= (f->kind == ADMIN_SUBJECT ? 3u : 1u) << f->nth;
-    }
-    r->member = op->fields ? op->fields->name : NULL;
-    if (op->given && !given)
-        return refuse(r, " is missing, or something else to change", "");
+    if (op->complete && !op->complete(r, body))
+        return false;
+    if (op->given && op->fields && !r->given)
+        return admin_refuse(r, op->fields->name, " is missing, or something else to change");
     if (op->given)
-        memcpy((char *)body + op->given, &given, sizeof given);
+        memcpy((char *)body + op->given, &r->given, sizeof r->given);
     return true;
 }
 
@@ -355,15 +415,32 @@ static yyjson_mut_val *list_value(yyjson_mut_doc *doc, const char *text)
     return list;
 }
 
+/* "50,80", "50%,80%"; "none": an empty list */
+static yyjson_mut_val *percentages_value(yyjson_mut_doc *doc, const char *text)
+{
+    yyjson_mut_val *list = yyjson_mut_arr(doc);
+    if (strcmp(text, "none") == 0)
+        return list;
+    for (char *end;; text = end + 1) {
+        yyjson_mut_arr_add_uint(doc, list, strtoul(text, &end, 10));
+        end += *end == '%';
+        if (*end != ',')
+            return *end == '\0' ? list : yyjson_mut_null(doc);
+    }
+}
+
 yyjson_mut_val *admin_value(yyjson_mut_doc *doc, const struct admin_field *f, const char *text)
 {
-    if (f->kind == ADMIN_FLAG || (f->kind == ADMIN_SWITCH && strcmp(text, "yes") == 0))
+    const bool is_switch = f->kind == ADMIN_SWITCH || f->kind == ADMIN_FLAG;
+    if (f->kind == ADMIN_NUMBERS)
+        return percentages_value(doc, text);
+    if (is_switch && is_one_of("yes|true", proto_str_of(text)))
         return yyjson_mut_bool(doc, true);
     const bool minus = f->kind == ADMIN_SIGNED && text[0] == '-';
     const char *number = text + minus;
     size_t digits = strspn(number, "0123456789");
     uint64_t n = 0;
-    if (f->kind == ADMIN_SWITCH && strcmp(text, "no") == 0)
+    if (is_switch && is_one_of("no|false", proto_str_of(text)))
         return yyjson_mut_bool(doc, false);
     if (f->kind == ADMIN_MODELS || f->kind == ADMIN_SET)
         return list_value(doc, text);

@@ -84,9 +84,14 @@ void admin_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_fie
     case ADMIN_TEAM:
     case ADMIN_KEY:
     case ADMIN_CHANNEL:
+    case ADMIN_TOKEN:
     case ADMIN_SERVICE:
     case ADMIN_BUDGET:
         v = yyjson_mut_uint(doc, number_of(f, at) / (f->unit ? f->unit : 1));
+        break;
+    case ADMIN_SPAN:
+        (void)snprintf(text, sizeof text, "%us", (unsigned)number_of(f, at));
+        v = yyjson_mut_strcpy(doc, text);
         break;
     case ADMIN_SIGNED:
         v = yyjson_mut_sint(doc, *(const int64_t *)at);
@@ -175,4 +180,26 @@ const struct admin_field *admin_answer(unsigned shape)
         ADMIN_COLUMN(settled, released, MONEY),
         {0}};
     return shape == PROTO_SHAPE_balances ? balances : shape == PROTO_SHAPE_settled ? settled : NULL;
+}
+
+void admin_write_change(yyjson_mut_val *to, const struct admin_reader *r,
+                        const struct admin_noun *noun, const struct admin_operation *op,
+                        const struct proto_command *command, const struct proto_result *result)
+{
+    yyjson_mut_doc *doc = r->doc;
+    if (result->shape == PROTO_SHAPE_created && op->org != ADMIN_ORG_NEW)
+        add(doc, to, noun->name, yyjson_mut_uint(doc, result->body.created.number));
+    for (const struct admin_field *f = op->fields; f && f->name; f++)
+        if (!f->aside && (f->preset || yyjson_mut_obj_get(r->object, f->name)))
+            admin_write(doc, to, f, &command->body);
+    for (const struct admin_field *f = op->tells; f && f->name; f++)
+        admin_write(doc, to, f, &command->body);
+    if (r->secret[0] != '\0')
+        add(doc, to, op->shows, yyjson_mut_strcpy(doc, r->secret));
+    for (const struct admin_field *f = admin_answer(result->shape); f && f->name; f++)
+        admin_write(doc, to, f, &result->body);
+    if (op->command == PROTO_CMD_budget_put) /* whether it was needed */
+        add(doc, to, "override", yyjson_mut_bool(doc, result->flags & PROTO_FLAG_OVERRIDE));
+    if (op->now.name)
+        add(doc, to, op->now.name, yyjson_mut_bool(doc, op->now.is));
 }

@@ -20,7 +20,7 @@ ctl 2 'expected org, team' budget put --org x --scope galaxy --limit 1
 ctl 2 'a new budget needs' budget put --org x --limit 1
 ctl 2 '--limit is missing' budget put --org x --scope org
 ctl 2 '--rpm is missing' budget put --org x --scope org --limit 1 --mode throttle
-ctl 2 'throttle needs --soft-limit' budget put --org x --scope org --mode throttle --rpm 1
+ctl 2 '--soft-limit is missing' budget put --org x --scope org --mode throttle --rpm 1
 ctl 2 '--downgrade-to is missing' budget put --org x --scope org --limit 1 --mode auto_downgrade
 ctl 2 '--downgrade-to is missing' budget put --org x --template growth
 ctl 2 '--downgrade-to is for' budget put --org x --template enterprise --downgrade-to gpt-4o-mini

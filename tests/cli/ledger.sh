@@ -101,7 +101,7 @@ does '"limit": "70.00"' budget list
 refuses BUDGET_UNKNOWN budget put --budget 99 --limit 1
 # The subject belongs to its scope: the budget of team 2 does not become that of key 2.
 run 2 '--subject is missing: which key' budget put --budget 2 --scope key
-run 2 "--subject is missing: the customer's name" budget put --budget 2 --scope customer
+run 2 "--subject is missing: which customer" budget put --budget 2 --scope customer
 does '"budget": 2' budget put --budget 2 --scope team --limit 50
 does '"subject": 2' budget list
 does '"budget": 4' budget put --scope team --subject lab --limit 1

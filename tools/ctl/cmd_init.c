@@ -189,6 +189,9 @@ static void report(struct ctl *c, const struct init_plan *p, struct written *w)
         init_address(text, sizeof text, p->node_host[i], p->client_port[i]);
         yyjson_mut_arr_add_strcpy(c->doc, ledger, text);
     }
+    snprintf(text, sizeof text, "http://127.0.0.1:%u", p->web_port);
+    if (p->web_port != 0)
+        out_text(c, c->out, "web", text);
     if (p->nodes % 2 == 0)
         out_text(c, c->out, "notice",
                  "an even number of nodes survives no more failures than one node less");
@@ -262,6 +265,9 @@ static const struct args_option options[] = {
      ARGS_NUMBER(1, 65535)},
     {"ports", "P,P,P|auto",
      .help = "peer port and client port of each node, then the edges' ports; auto: free ones"},
+    {"web-port", "N",
+     .help = "edge 1 serves the dashboard on this port of 127.0.0.1; 0: a free one",
+     ARGS_NUMBER(0, 65535)},
     {"data", "DIR", .help = "the folder of the nodes' data, relative to --out", .preset = "data"},
     {"provider-name", "NAME", .help = "a name for the provider", .preset = "openai"},
     {"provider-url", "URL", .help = "its base URL (default:\thttps://api.openai.com/v1)"},

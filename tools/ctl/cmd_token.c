@@ -72,7 +72,7 @@ static int rotate(void *ctx, const struct args *a)
 
 static const struct args_option rotate_options[] = {
     {"out", "FILE", .help = "a new file for the new token", .required = true}, {0}};
-static const struct args_command token_rotate = {
+const struct args_command cmd_token_rotate = {
     .name = "rotate",
     .summary = "Replaces the operator token. The old one is refused at once.",
     .run = rotate,
@@ -82,8 +82,3 @@ static const struct args_command token_rotate = {
              "command that was sent with the old token is not recognised with the new one: do not "
              "repeat it by its --id.",
     .example = "holdfastctl token rotate --out new.token"};
-static const struct args_command *const token_commands[] = {&token_rotate, NULL};
-const struct args_command cmd_token = {.name = "token",
-                                       .summary = "Replaces the operator token.",
-                                       .commands = token_commands,
-                                       .example = "holdfastctl token rotate --out new.token"};

@@ -27,7 +27,7 @@ static const struct args_option common[] = {
 
 /* The table of operations makes the others. */
 static const struct args_command *const by_hand[] = {&cmd_init,    &cmd_certs,  &cmd_status,
-                                                     &cmd_cluster, &cmd_price,  &cmd_token,
+                                                     &cmd_cluster, &cmd_price,  &cmd_web,
                                                      &cmd_uuid,    &cmd_outbox, NULL};
 
 static const struct args_exit exits[] = {

@@ -61,6 +61,8 @@ static int read_config(struct ctl *c, bool with_token)
         rv = base_conf_path_of(conf, "operator", "token_file", false, &token_path, why);
     if (rv == 0)
         rv = base_conf_path_of(conf, "operator", "vault", false, &c->vault_file, why);
+    const char *web = base_conf_get(conf, "web", "url");
+    snprintf(c->web_url, sizeof c->web_url, "%s", web ? web : "");
     if (rv == 0)
         rv = base_conf_done(conf, why);
     base_conf_free(conf);
@@ -249,25 +251,11 @@ static int refusal(struct ctl *c, unsigned code)
 /* Adds what the result says about the cause. */
 static int refused(struct ctl *c, const struct proto_command *command, const struct proto_result *r)
 {
-    char limit[PROTO_MONEY_TEXT_MAX];
+    char why[ADMIN_WHY_MAX];
     c->detail = proto_text_over(c->detail_text, sizeof c->detail_text);
     proto_result_print(&c->detail, r);
-    if (r->shape == PROTO_SHAPE_because && r->body.because.reason.n > 0)
-        return ctl_fail(c, CTL_REFUSED, proto_code_name(r->code), "%s: %.*s (%s)",
-                        proto_code_text(r->code), (int)r->body.because.reason.n,
-                        r->body.because.reason.p, proto_code_name(r->code));
-    if (r->shape != PROTO_SHAPE_parent)
-        return refusal(c, r->code);
-    proto_money_print(r->body.parent.limit, limit);
-    if (command->head.kind == PROTO_CMD_budget_put &&
-        r->body.parent.limit > command->body.budget_put.limit)
-        return ctl_fail(c, CTL_REFUSED, proto_code_name(r->code),
-                        "the limit is below that of a budget under it: budget %u allows %s; "
-                        "--override sets it anyway (%s)",
-                        (unsigned)r->body.parent.budget, limit, proto_code_name(r->code));
-    return ctl_fail(c, CTL_REFUSED, proto_code_name(r->code),
-                    "%s: budget %u allows %s; --override sets it anyway (%s)",
-                    proto_code_text(r->code), (unsigned)r->body.parent.budget, limit,
+    admin_refusal(command, r, "--", why);
+    return ctl_fail(c, CTL_REFUSED, proto_code_name(r->code), "%s (%s)", why,
                     proto_code_name(r->code));
 }
 

@@ -50,7 +50,8 @@ struct ctl {
     struct ledger_conf ledger;
     struct ledger_client *client;
     struct proto_hash cred;
-    char *vault_file; /* NULL: the configuration names none */
+    char *vault_file;  /* NULL: the configuration names none */
+    char web_url[256]; /* "": the same */
     uint8_t ip[PROTO_IP_MAX];
     uint32_t ip_n;
     /* what main prints */
@@ -153,7 +154,7 @@ int ctl_new_token(struct ctl *c, const char *path, ctl_token_text *make, struct 
 
 /* ---- cmd_*.c: the commands ---- */
 extern const struct args_command cmd_init, cmd_certs, cmd_status, cmd_cluster, cmd_hold_release,
-    cmd_budget_put, cmd_price, cmd_token, cmd_uuid, cmd_service_make, cmd_channel_put, cmd_outbox;
+    cmd_price, cmd_token_rotate, cmd_uuid, cmd_service_make, cmd_web, cmd_outbox;
 
 /* ---- operations.c: the commands that proto/admin describes ---- */
 /* Puts them into the list, at most ADMIN_NOUNS_MAX. */
@@ -166,8 +167,10 @@ int ctl_rows(struct ctl *c, const struct admin_operation *op, const struct proto
 /* The row that a query has for one record. */
 int ctl_show(struct ctl *c, const struct proto_query_head *query);
 
-/* ---- notice.c: what people should know about a command that was done, or refused ---- */
-void ctl_notice(struct ctl *c, const struct proto_command *command, const struct ctl_reply *reply);
+/* ---- notice.c: what people should know about a command that was done ---- */
+void ctl_notice(struct ctl *c, const struct proto_command *command,
+                const struct proto_result *result);
+void ctl_notice_budget(struct ctl *c, const struct proto_command *command, uint32_t number);
 void ctl_notice_rows(struct ctl *c, const struct proto_query_head *query);
 
 /* ---- commands.c: the whole command line ---- */

@@ -114,6 +114,19 @@ static void put_provider(FILE *f, const struct init_plan *p)
             p->provider);
 }
 
+/* Without a port the section is a comment. */
+static void put_web(FILE *f, unsigned port, bool of_edge)
+{
+    const char *off = port != 0 ? "" : ";";
+    port = port != 0 ? port : 7480;
+    fprintf(f, "\n; The dashboard and the admin API.\n%s[web]\n%surl = http://127.0.0.1:%u\n", off,
+            off, port);
+    if (of_edge)
+        fprintf(f,
+                "%slisten = 127.0.0.1:%u\n; seals the addresses of alerts\n%svault = vault.key\n",
+                off, port, off);
+}
+
 void init_text_edge(FILE *f, const struct init_plan *p, unsigned i)
 {
     fprintf(f, "; Edge %u: what API clients talk to.\n[edge]\n", i);
@@ -148,12 +161,12 @@ void init_text_edge(FILE *f, const struct init_plan *p, unsigned i)
             "; certificates that are refused; read again when it changes\n"
             "revoked = certs/revoked.txt\n",
             i);
+    put_web(f, i == 1 ? p->web_port : 0, true);
     put_provider(f, p);
 }
 
 void init_text_ctl(FILE *f, const struct init_plan *p)
 {
-    (void)p;
     fprintf(f, "; holdfastctl: how the ledger is reached, and as whom.\n"
                "[ledger]\n"
                "cluster = cluster.conf\n"
@@ -164,4 +177,5 @@ void init_text_ctl(FILE *f, const struct init_plan *p)
                "token_file = operator.token\n"
                "; seals the addresses of alerts\n"
                "vault = vault.key\n");
+    put_web(f, p->web_port, false);
 }

@@ -157,6 +157,29 @@ static int plan_ports(struct ctl *c, const struct args *a, struct init_plan *p)
     return CTL_OK;
 }
 
+static bool has_port(const struct init_plan *p, uint16_t port)
+{
+    bool has = false;
+    for (unsigned i = 0; i < p->nodes; i++)
+        has = has || p->peer_port[i] == port || p->client_port[i] == port;
+    for (unsigned i = 0; i < p->edges; i++)
+        has = has || p->edge_port[i] == port;
+    return has;
+}
+
+static int plan_web(struct ctl *c, const struct args *a, struct init_plan *p)
+{
+    if (!args_given(a, "web-port"))
+        return CTL_OK;
+    p->web_port = (uint16_t)args_number(a, "web-port");
+    if (p->edges == 0 || has_port(p, p->web_port))
+        return ctl_fail(c, CTL_USAGE, "usage", "--web-port needs an edge, and a port of its own");
+    while (p->web_port == 0 || has_port(p, p->web_port))
+        if (free_ports(&p->web_port, 1) != 0)
+            return ctl_fail(c, CTL_USAGE, "ports", "no free port for the dashboard");
+    return CTL_OK;
+}
+
 static int plan_provider(struct ctl *c, const struct args *a, struct init_plan *p)
 {
     const char *url = args_text(a, "provider-url");
@@ -191,5 +214,7 @@ int init_plan_read(struct ctl *c, const struct args *a, struct init_plan *p,
         rv = plan_hosts(c, a, p, hosts);
     if (rv == CTL_OK)
         rv = plan_ports(c, a, p);
+    if (rv == CTL_OK)
+        rv = plan_web(c, a, p);
     return rv == CTL_OK ? plan_provider(c, a, p) : rv;
 }

@@ -28,7 +28,7 @@ static void out_guardrail(struct ctl *c, const struct proto_command *cmd)
                  "it checks nothing until it is bound: holdfastctl guardrail bind");
 }
 
-static void done(struct ctl *c, const struct proto_command *cmd, const struct proto_result *r)
+void ctl_notice(struct ctl *c, const struct proto_command *cmd, const struct proto_result *r)
 {
     const unsigned kind = cmd->head.kind;
     if (r->shape == PROTO_SHAPE_earlier && kind >= PROTO_CMD_deposit &&
@@ -42,47 +42,18 @@ static void done(struct ctl *c, const struct proto_command *cmd, const struct pr
     }
     if (kind == PROTO_CMD_guardrail_put)
         out_guardrail(c, cmd);
+    if (kind == PROTO_CMD_budget_put)
+        ctl_notice_budget(c, cmd, r->body.created.number);
+    if (kind == PROTO_CMD_channel_put && cmd->body.channel_put.kind == PROTO_CHANNEL_email)
+        out_text(c, c->out, "next", "the address gets a code: holdfastctl channel confirm");
+    if (kind == PROTO_CMD_channel_put && cmd->body.channel_put.label.n > 0)
+        ctl_notice_same_name(c, &cmd->head.org, ADMIN_CHANNEL, cmd->body.channel_put.label);
     if (kind == PROTO_CMD_channel_test)
         out_text(c, c->out, "next", "if nothing arrives: holdfastctl outbox list");
     if (kind == PROTO_CMD_org_create)
         ctl_notice_same_name(c, NULL, ADMIN_UUID, cmd->body.org_create.name);
     if (kind == PROTO_CMD_team_create)
         ctl_notice_same_name(c, &cmd->head.org, ADMIN_TEAM, cmd->body.team_create.name);
-}
-
-static void raise_refused(struct ctl *c, const struct proto_command *cmd, unsigned code)
-{
-    if (code == PROTO_MALFORMED)
-        (void)ctl_fail(c, CTL_REFUSED, proto_code_name(code),
-                       cmd->body.budget_raise.name.n > 0
-                           ? "--name is only for a budget with the subject *"
-                           : "--name is missing: this budget has a counter for each name");
-    if (code == PROTO_QUOTA_EXCEEDED)
-        (void)ctl_fail(c, CTL_REFUSED, proto_code_name(code),
-                       "too many new names came today: this one shares its counter with others");
-}
-
-static void refused(struct ctl *c, const struct proto_command *cmd, unsigned code)
-{
-    if (cmd->head.kind == PROTO_CMD_limit_put && code == PROTO_MALFORMED)
-        (void)ctl_fail(c, CTL_REFUSED, proto_code_name(code),
-                       "nothing would be limited: 'limit delete' deletes the limit");
-    if (cmd->head.kind == PROTO_CMD_guardrail_put && code == PROTO_MALFORMED)
-        (void)ctl_fail(c, CTL_REFUSED, proto_code_name(code),
-                       "--word-list: a word or phrase has more than %d bytes", PROTO_NAME_MAX);
-    if (cmd->head.kind == PROTO_CMD_budget_raise)
-        raise_refused(c, cmd, code);
-    if (cmd->head.kind == PROTO_CMD_hold_end && code == PROTO_ADJUST_EXCEEDS_CHARGE)
-        (void)ctl_fail(c, CTL_REFUSED, proto_code_name(code),
-                       "--charge is more than is held: 'hold list' shows how much that is");
-}
-
-void ctl_notice(struct ctl *c, const struct proto_command *command, const struct ctl_reply *reply)
-{
-    if (reply->result.code == PROTO_OK)
-        done(c, command, &reply->result);
-    else
-        refused(c, command, reply->result.code);
 }
 
 void ctl_notice_rows(struct ctl *c, const struct proto_query_head *query)

@@ -5,11 +5,14 @@
 #include "tools/ctl/ctl.h"
 
 #include "proto/base/check.h"
+#include "proto/base/file.h"
+#include "proto/vault.h"
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 
-enum { OPTION_NAME_MAX = 32, EXAMPLE_MAX = 200 };
+enum { OPTION_NAME_MAX = 32, EXAMPLE_MAX = 200, SECRET_FILE_MAX = 4096 };
 
 /* An operation as a command. */
 struct verb {
@@ -18,6 +21,7 @@ struct verb {
     const struct admin_operation *op;
     struct args_option options[ADMIN_FIELDS_MAX + 8]; /* with those of make_verb, and the end */
     char names[ADMIN_FIELDS_MAX][OPTION_NAME_MAX];
+    char file_option[OPTION_NAME_MAX + 8]; /* of its secret field */
     char example[EXAMPLE_MAX];
 };
 
@@ -26,6 +30,14 @@ struct group {
     struct verb verbs[ADMIN_OPERATIONS_MAX];
     const struct args_command *commands[ADMIN_OPERATIONS_MAX + 1];
 };
+
+/* "billing_day" is --billing-day. */
+static void name_option(const char *member, char name[OPTION_NAME_MAX])
+{
+    CHECK(strlen(member) < OPTION_NAME_MAX);
+    for (unsigned i = 0; i == 0 || member[i - 1]; i++)
+        name[i] = member[i] == '_' ? '-' : member[i];
+}
 
 /* ---- running one ---- */
 
@@ -45,81 +57,116 @@ static int read_org(struct ctl *c, const struct args *a, const struct admin_oper
     return ctl_open(c, true);
 }
 
-struct finder {
+/* A request while it is read. */
+struct request {
     struct ctl *c;
     const struct proto_uuid *org;
-    int status;
+    struct admin_reader reader;
+    int status; /* of the reader's last question to the ledger */
 };
 
 static bool find(void *ctx, enum admin_kind kind, struct proto_str text, uint32_t *number)
 {
-    struct finder *f = ctx; /* text ends with a NUL: it is an option's */
-    f->status = ctl_named(f->c, f->org, kind, text.p, number);
-    return f->status == CTL_OK;
+    struct request *r = ctx; /* text ends with a NUL: it is an option's */
+    r->status = ctl_named(r->c, r->org, kind, text.p, number);
+    return r->status == CTL_OK;
 }
 
-/* The org, and the options that are given as a message. */
-static int read_request(struct ctl *c, const struct args *a, const struct verb *verb,
-                        struct proto_uuid *org, void *body)
+static int keep_budget(struct ctl *c, struct proto_str row, void *ctx)
 {
-    int rv = read_org(c, a, verb->op, org);
-    if (rv != CTL_OK)
-        return rv;
-    struct finder f = {.c = c, .org = org};
-    struct admin_reader r = {.find = find, .ctx = &f};
-    yyjson_mut_val *object = yyjson_mut_obj(c->doc);
-    const struct admin_field *fields = verb->op->fields;
-    for (unsigned i = 0; fields && fields[i].name; i++)
-        if (args_given(a, verb->names[i]))
-            yyjson_mut_obj_add_val(c->doc, object, fields[i].name,
-                                   admin_value(c->doc, &fields[i], args_text(a, verb->names[i])));
-    if (admin_read(&r, verb->op, c->doc, object, body))
-        return CTL_OK;
-    return r.why[0] ? ctl_fail(c, CTL_USAGE, "usage", "--%s%s", r.member, r.why) : f.status;
+    const char *copy = yyjson_mut_get_str(yyjson_mut_strncpy(c->doc, row.p, row.n));
+    struct proto_reader r = proto_reader_over(copy, row.n);
+    return copy && proto_budget_row_get(&r, ctx) ? 1 : -EBADMSG;
 }
 
-/* Says what was done: what was made, what was given, what is so now, the ledger's answer. api_key:
- * the text of a new one. */
-static void out_change(struct ctl *c, const struct args *a, const struct verb *verb,
-                       const struct proto_command *cmd, const char *api_key,
-                       const struct ctl_reply *reply)
+static bool find_budget(void *ctx, uint32_t number, struct proto_budget_row *row)
 {
-    struct proto_str public;
-    const struct admin_field *fields = verb->op->fields;
-    if (reply->result.shape == PROTO_SHAPE_created && verb->op->org != ADMIN_ORG_NEW)
-        out_uint(c, c->out, verb->noun->name, reply->result.body.created.number);
-    for (unsigned i = 0; fields && fields[i].name; i++)
+    struct request *r = ctx;
+    const struct proto_query_head head = {.kind = PROTO_QUERY_budget, .org = *r->org, .of = number};
+    r->status = ctl_ask(r->c, &head, false, keep_budget, row);
+    return r->status == CTL_OK;
+}
+
+/* "-": standard input. */
+static int add_from_file(struct ctl *c, yyjson_mut_val *object, const char *name, const char *path)
+{
+    char *word = base_file_word(strcmp(path, "-") == 0 ? "/dev/stdin" : path, SECRET_FILE_MAX);
+    if (!word)
+        return ctl_fail(c, CTL_USAGE, "files", "%s: %s", path, strerror(errno));
+    out_text(c, object, name, word);
+    free(word);
+    return CTL_OK;
+}
+
+static int read_options(struct ctl *c, const struct args *a, const struct verb *verb,
+                        yyjson_mut_val *object)
+{
+    int rv = CTL_OK;
+    for (unsigned i = 0; verb->op->fields && verb->op->fields[i].name; i++) {
+        const struct admin_field *f = &verb->op->fields[i];
+        const char *text = f->kind == ADMIN_FLAG ? "yes" : args_text(a, verb->names[i]);
         if (args_given(a, verb->names[i]))
-            admin_write(c->doc, c->out, &fields[i], &cmd->body);
-    if (proto_key_public(proto_str_of(api_key), &public)) {
-        out_str(c, c->out, "public", public);
-        out_text(c, c->out, "api_key", api_key);
+            yyjson_mut_obj_add_val(c->doc, object, f->name, admin_value(c->doc, f, text));
+        if (f->secret && args_given(a, verb->file_option))
+            rv = add_from_file(c, object, f->name, args_text(a, verb->file_option));
     }
-    for (const struct admin_field *f = admin_answer(reply->result.shape); f && f->name; f++)
-        admin_write(c->doc, c->out, f, &reply->result.body);
-    if (verb->op->now.name)
-        out_bool(c, c->out, verb->op->now.name, verb->op->now.is);
-    out_receipt(c, reply);
+    return rv;
 }
 
-static int change(struct ctl *c, const struct args *a, const struct verb *verb)
+/* org NULL: only checks the object, without the ledger. */
+static int read_message(struct request *r, const struct admin_operation *op, yyjson_mut_val *object,
+                        void *body)
 {
-    struct proto_command cmd = {.head.kind = verb->op->command};
+    char option[OPTION_NAME_MAX];
+    r->reader.find = r->org ? find : NULL;
+    r->reader.budget = find_budget;
+    r->reader.ctx = r;
+    if (admin_read(&r->reader, op, r->c->doc, object, body))
+        return CTL_OK;
+    if (r->reader.why[0] == '\0')
+        return r->status;
+    name_option(r->reader.member, option);
+    return ctl_fail(r->c, CTL_USAGE, "usage", "--%s%s", option, r->reader.why);
+}
+
+static int read_command(struct request *r, const struct verb *verb, yyjson_mut_val *object,
+                        struct proto_command *cmd)
+{
+    struct ctl *c = r->c;
+    struct vault vault;
+    char why[VAULT_ERROR];
+    const bool seals = verb->file_option[0] != '\0' && c->vault_file;
+    if (seals && vault_read(&vault, c->vault_file, why) < 0)
+        return ctl_fail(c, CTL_USAGE, "config", "%s", why);
+    if (proto_uuid_none(&c->command_id))
+        ledger_new_id(&c->command_id);
+    cmd->head =
+        (struct proto_command_head){.kind = verb->op->command, .id = c->command_id, .org = *r->org};
+    r->reader = (struct admin_reader){.head = &cmd->head, .vault = seals ? &vault : NULL};
+    int rv = read_message(r, verb->op, object, &cmd->body);
+    r->reader.vault = NULL;
+    vault_wipe(&vault);
+    return rv;
+}
+
+static int change(struct request r, const struct verb *verb, yyjson_mut_val *object)
+{
+    struct ctl *c = r.c;
+    struct proto_command cmd;
     struct ctl_reply reply;
-    char api_key[PROTO_KEY_TEXT_LEN + 1] = "";
-    int rv = read_request(c, a, verb, &cmd.head.org, &cmd.body);
+    memset(&cmd, 0, sizeof cmd);
+    int rv = read_command(&r, verb, object, &cmd);
     if (rv != CTL_OK)
         return rv;
     if (verb->op->org != ADMIN_ORG_NONE) /* also if the outcome is unknown: to try again */
         out_uuid(c, c->out, "org", &cmd.head.org);
-    if (verb->op->new_key)
-        admin_make_key(verb->op, api_key, &cmd.body);
     rv = ctl_command(c, &cmd, &reply);
-    if (rv == CTL_OK)
-        out_change(c, a, verb, &cmd, api_key, &reply);
-    explicit_bzero(api_key, sizeof api_key);
-    if (rv == CTL_OK || rv == CTL_REFUSED)
-        ctl_notice(c, &cmd, &reply);
+    if (rv == CTL_OK) {
+        admin_write_change(c->out, &r.reader, verb->noun, verb->op, &cmd, &reply.result);
+        out_receipt(c, &reply);
+        ctl_notice(c, &cmd, &reply.result);
+    }
+    explicit_bzero(r.reader.secret, sizeof r.reader.secret);
     return rv;
 }
 
@@ -134,25 +181,37 @@ static int read_format(struct ctl *c, const struct args *a)
     return CTL_OK;
 }
 
-static int ask(struct ctl *c, const struct args *a, const struct verb *verb)
+static int ask(struct request r, const struct args *a, const struct admin_operation *op,
+               yyjson_mut_val *object)
 {
-    const struct admin_operation *op = verb->op;
-    struct proto_query query = {.head.kind = op->query};
-    int rv = op->rows ? read_format(c, a) : CTL_OK;
+    struct proto_query q = {.head = {.kind = op->query, .org = *r.org}};
+    int rv = op->rows ? read_format(r.c, a) : CTL_OK;
     if (rv == CTL_OK)
-        rv = read_request(c, a, verb, &query.head.org, &query);
-    if (rv != CTL_OK)
-        return rv;
-    rv = ctl_rows(c, op, &query, op->rows ? args_number(a, "limit") : 0);
+        rv = read_message(&r, op, object, &q);
     if (rv == CTL_OK)
-        ctl_notice_rows(c, &query.head);
+        rv = ctl_rows(r.c, op, &q, op->rows ? args_number(a, "limit") : 0);
+    if (rv == CTL_OK)
+        ctl_notice_rows(r.c, &q.head);
     return rv;
 }
 
 static int run(void *ctx, const struct args *a)
 {
     const struct verb *verb = (const struct verb *)a->command;
-    return verb->op->command ? change(ctx, a, verb) : ask(ctx, a, verb);
+    struct request r = {.c = ctx};
+    struct proto_uuid org = {0};
+    struct proto_command unused;
+    yyjson_mut_val *object = yyjson_mut_obj(r.c->doc);
+    memset(&unused, 0, sizeof unused);
+    int rv = read_options(r.c, a, verb, object);
+    if (rv == CTL_OK && verb->op->command)
+        rv = read_message(&r, verb->op, object, &unused.body);
+    if (rv == CTL_OK)
+        rv = read_org(r.c, a, verb->op, &org);
+    if (rv != CTL_OK)
+        return rv;
+    r.org = &org;
+    return verb->op->command ? change(r, verb, object) : ask(r, a, verb->op, object);
 }
 
 /* ---- making the commands ---- */
@@ -161,10 +220,8 @@ static int run(void *ctx, const struct args *a)
 static const struct {
     const char *noun;
     const struct args_command *command;
-} by_hand[] = {{"budget", &cmd_budget_put},
-               {"hold", &cmd_hold_release},
-               {"channel", &cmd_channel_put},
-               {"service", &cmd_service_make}};
+} by_hand[] = {
+    {"hold", &cmd_hold_release}, {"token", &cmd_token_rotate}, {"service", &cmd_service_make}};
 
 /* Checks an option's value alone, before anything is sent. */
 static bool check_value(const struct args_option *o, const char *text, int64_t *number,
@@ -174,21 +231,13 @@ static bool check_value(const struct args_option *o, const char *text, int64_t *
         struct proto_command command;
         struct proto_query query;
     } unused = {0};
-    struct admin_reader r = {0};
     yyjson_mut_doc *doc = yyjson_mut_doc_new(NULL);
+    struct admin_reader r = {.doc = doc};
     bool ok = admin_read_value(&r, o->of, admin_value(doc, o->of, text), &unused.command.body);
     (void)number;
     yyjson_mut_doc_free(doc);
     (void)snprintf(expected, ARGS_EXPECTED_MAX, "%s", r.expected);
     return ok;
-}
-
-/* "billing_day" is --billing-day. */
-static void name_option(const char *member, char name[OPTION_NAME_MAX])
-{
-    CHECK(strlen(member) < OPTION_NAME_MAX);
-    for (unsigned i = 0; i == 0 || member[i - 1]; i++)
-        name[i] = member[i] == '_' ? '-' : member[i];
 }
 
 static void make_verb(struct verb *v, const struct admin_noun *noun,
@@ -219,10 +268,16 @@ static void make_verb(struct verb *v, const struct admin_noun *noun,
         *o++ = (struct args_option){.name = v->names[n],
                                     .value = admin_value_name(f),
                                     .help = f->help,
-                                    .type = check_value,
+                                    .type = f->kind == ADMIN_FLAG ? NULL : check_value,
                                     .preset = f->preset,
-                                    .required = f->must,
+                                    .required = f->must && !f->secret,
                                     .of = f};
+        if (f->secret) {
+            (void)snprintf(v->file_option, sizeof v->file_option, "%s-file", f->name);
+            *o++ =
+                (struct args_option){v->file_option, "FILE",
+                                     .help = "reads it from a file, or with - from standard input"};
+        }
     }
     (void)snprintf(v->example, sizeof v->example, "holdfastctl %s%s%s%s%s%s", noun->name,
                    op->verb ? " " : "", op->verb ? op->verb : "",

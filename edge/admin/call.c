@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/admin/call.h"
+
+#include "edge/base/sender.h"
+#include "proto/http/response.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { LEDGER_WAIT_MS = 10000 };
+
+struct admin_call *admin_call_new(struct edge_admin *port, struct http_request *req)
+{
+    struct admin_call *c = calloc(1, sizeof *c);
+    yyjson_mut_doc *doc = yyjson_mut_doc_new(NULL);
+    if (c == NULL || (c->out = yyjson_mut_obj(doc)) == NULL) {
+        http_abort(req);
+        yyjson_mut_doc_free(doc);
+        free(c);
+        return NULL;
+    }
+    c->port = port;
+    c->req = req;
+    c->doc = doc;
+    c->command.head.ip.p = (const char *)c->ip;
+    c->command.head.ip.n = edge_sender(req, &port->config->trusted_proxies, c->ip);
+    return c;
+}
+
+/* ---- answers ---- */
+
+void admin_call_reply(struct admin_call *c, int status)
+{
+    const struct http_header headers[] = {
+        {"Content-Type", "application/json"},
+        {"Cache-Control", "no-store"},
+        {"X-Content-Type-Options", "nosniff"},
+        {"Cross-Origin-Resource-Policy", "same-origin"},
+        {"WWW-Authenticate", status == 401 ? "Bearer" : NULL},
+        {"Allow", status == 405 ? c->method : NULL},
+        {"Set-Cookie", status == 200 && c->cookie[0] != '\0' ? c->cookie : NULL}};
+    size_t n;
+    char *text = yyjson_mut_val_write(c->out, 0, &n);
+    if (text != NULL) {
+        text[n] = '\n'; /* in the place of the NUL */
+        http_reply(c->req, status, headers, sizeof headers / sizeof *headers, text, n + 1);
+    } else {
+        http_abort(c->req);
+    }
+    free(text);
+    yyjson_mut_doc_free(c->doc);
+    explicit_bzero(c, sizeof *c);
+    free(c);
+}
+
+/* field: NULL: none. */
+static bool fail(struct admin_call *c, int status, const char *code, const char *message,
+                 const char *field)
+{
+    c->out = yyjson_mut_obj(c->doc);
+    yyjson_mut_val *error = yyjson_mut_obj_add_obj(c->doc, c->out, "error");
+    yyjson_mut_obj_add_str(c->doc, error, "code", code);
+    yyjson_mut_obj_add_str(c->doc, error, "message", message);
+    if (field != NULL)
+        yyjson_mut_obj_add_str(c->doc, error, "field", field);
+    admin_call_reply(c, status);
+    return false;
+}
+
+bool admin_call_fail(struct admin_call *c, int status, const char *code, const char *format, ...)
+{
+    char message[ADMIN_WHY_MAX];
+    va_list list;
+    va_start(list, format);
+    (void)vsnprintf(message, sizeof message, format, list);
+    va_end(list);
+    return fail(c, status, code, message, NULL);
+}
+
+bool admin_call_fail_field(struct admin_call *c, const char *field, const char *why)
+{
+    char message[ADMIN_WHY_MAX];
+    (void)snprintf(message, sizeof message, "%s%s", field, why);
+    return fail(c, 400, "invalid", message, field);
+}
+
+void admin_call_refused(struct admin_call *c, const struct proto_result *result)
+{
+    char why[ADMIN_WHY_MAX];
+    /* The revoked key is the one that the command is about, not the caller's. */
+    const int status = result->code == PROTO_KEY_REVOKED ? 409 : (int)proto_code_http(result->code);
+    admin_refusal(&c->command, result, "", why);
+    fail(c, status, proto_code_name(result->code), why, NULL);
+}
+
+/* ---- the ledger ---- */
+
+static void unavailable(struct admin_call *c)
+{
+    fail(c, 503, "unavailable", "the ledger is not available; nothing was changed", NULL);
+}
+
+/* If org_open was refused, the query says why. */
+static void on_opened(void *arg, const struct ledger_answer *a)
+{
+    struct admin_call *c = arg;
+    if (a->outcome == LEDGER_ANSWERED)
+        admin_call_ask(c, c->then);
+    else
+        unavailable(c);
+}
+
+static void open_org(struct admin_call *c)
+{
+    struct proto_command open = {.head = c->command.head, .body.org_open.reason = {"", 0}};
+    open.head.kind = PROTO_CMD_org_open;
+    ledger_new_id(&open.head.id);
+    c->opened = true;
+    if (ledger_client_submit(c->port->ledger, &open, LEDGER_WAIT_MS, false, on_opened, c) < 0)
+        unavailable(c);
+}
+
+static void on_rows(void *arg, const struct ledger_answer *a)
+{
+    struct admin_call *c = arg;
+    if (a->outcome != LEDGER_ANSWERED || a->answer == NULL || http_request_is_gone(c->req)) {
+        unavailable(c);
+        return;
+    }
+    const unsigned code = a->answer->code;
+    if (code == PROTO_OK)
+        c->then(c, a);
+    else if (code == PROTO_ORG_NOT_OPEN && !c->opened)
+        open_org(c);
+    else
+        fail(c, (int)proto_code_http(code), proto_code_name(code), proto_code_text(code), NULL);
+}
+
+/* Never from a node's old data: that could honour a session that has ended. */
+void admin_call_ask(struct admin_call *c, admin_step *then)
+{
+    c->then = then;
+    c->query.head.cred = c->command.head.cred;
+    c->query.head.org = c->command.head.org;
+    if (ledger_client_query(c->port->ledger, &c->query, false, LEDGER_WAIT_MS, on_rows, c) < 0)
+        unavailable(c);
+}
+
+static void on_result(void *arg, const struct ledger_answer *a)
+{
+    struct admin_call *c = arg;
+    char id[PROTO_UUID_TEXT];
+    proto_uuid_print(&c->command.head.id, id);
+    if (a->outcome == LEDGER_ANSWERED && a->result != NULL)
+        c->then(c, a);
+    else if (a->outcome == LEDGER_UNKNOWN)
+        admin_call_fail(c, 504, "outcome_unknown",
+                        "the ledger did not answer in time; command %s may have been done", id);
+    else
+        unavailable(c);
+}
+
+void admin_call_submit(struct admin_call *c, admin_step *then)
+{
+    c->then = then;
+    if (ledger_client_submit(c->port->ledger, &c->command, LEDGER_WAIT_MS, false, on_result, c) < 0)
+        unavailable(c);
+}

@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * One request to /admin/v1. The edge decides no right: it passes on the hash of the credential, and the
+ * ledger checks each query and command. Private to edge/admin.
+ *
+ * A call waits for at most one answer of the ledger. It ends with exactly one admin_call_reply or
+ * admin_call_fail, which frees it; also if the client has left.
+ */
+#ifndef HOLDFAST_EDGE_ADMIN_CALL_H
+#define HOLDFAST_EDGE_ADMIN_CALL_H
+
+#include "edge/admin/port.h"
+#include "proto/admin/lookup.h"
+#include "proto/http/request.h"
+
+enum { ADMIN_CALL_NAMES = 4, /* in one request */ ADMIN_COOKIE_MAX = 160 };
+
+struct admin_call;
+/* Gets an answer that the ledger has given; of a query, only one with the code OK. */
+typedef void admin_step(struct admin_call *c, const struct ledger_answer *a);
+
+struct admin_call {
+    struct edge_admin *port;
+    struct http_request *req;
+    const char *method; /* that its path takes */
+    yyjson_mut_doc *doc;
+    yyjson_mut_val *parameters, *body, *out; /* objects; the parameters of the URL are texts */
+    struct proto_command command; /* its head has credential, id and address of any call */
+    uint8_t ip[PROTO_IP_MAX];
+    struct proto_query query; /* the last one */
+    admin_step *then;
+    bool opened;                   /* org_open was sent */
+    char cookie[ADMIN_COOKIE_MAX]; /* for Set-Cookie; "": none */
+
+    /* of an operation */
+    const struct admin_noun *noun;
+    const struct admin_operation *op;
+    const char *org_text; /* NULL: it names none */
+    uint64_t after;
+    struct admin_reader reader;
+    struct admin_lookup lookup;
+    uint32_t
+        found[ADMIN_CALL_NAMES]; /* numbers of its names, in the order in which they are read */
+    unsigned n_found, n_used;
+    uint32_t wanted_budget; /* the reader waits for it; 0: it waits for the lookup */
+    struct proto_budget_row budget;
+};
+
+/* ---- call.c ---- */
+/* NULL: no memory, and the request is answered. */
+struct admin_call *admin_call_new(struct edge_admin *port, struct http_request *req);
+/* Sends c->out. */
+void admin_call_reply(struct admin_call *c, int status);
+/* Both return false. */
+__attribute__((format(printf, 4, 5))) bool
+admin_call_fail(struct admin_call *c, int status, const char *code, const char *format, ...);
+bool admin_call_fail_field(struct admin_call *c, const char *field, const char *why);
+/* Fails with the ledger's refusal of c->command. */
+void admin_call_refused(struct admin_call *c, const struct proto_result *result);
+/* Sends c->query; c->command. */
+void admin_call_ask(struct admin_call *c, admin_step *then);
+void admin_call_submit(struct admin_call *c, admin_step *then);
+
+/* ---- input.c: false: the call has failed ---- */
+/* Reads parameters, body and command id. */
+bool admin_input_read(struct admin_call *c);
+/* Takes a parameter out; NULL: there is none. */
+const char *admin_input_take(struct admin_call *c, const char *name);
+
+/* ---- session.c ---- */
+/* Reads the bearer token or the cookie. false: the call has failed. */
+bool admin_credential_read(struct admin_call *c);
+void admin_session_start(struct admin_call *c);
+void admin_session_end(struct admin_call *c);
+
+/* ---- operation.c ---- */
+void admin_operation_run(struct admin_call *c);
+
+#endif

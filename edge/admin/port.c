@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/admin/port.h"
+
+#include "edge/admin/call.h"
+#include "edge/web/files.h"
+#include "proto/http/server.h"
+
+#include <stdio.h>
+
+enum { BODY_MAX = 128 * 1024 };
+
+static void serve_uuid(struct admin_call *c)
+{
+    static const struct admin_field id = ADMIN(command_head, "uuid", id, UUID, NULL);
+    ledger_new_id(&c->command.head.id);
+    admin_write(c->doc, c->out, &id, &c->command.head);
+    admin_call_reply(c, 200);
+}
+
+static void on_known(struct admin_call *c, const struct ledger_answer *a)
+{
+    (void)a;
+    c->out = admin_openapi(c->doc);
+    admin_call_reply(c, 200);
+}
+
+/* It is no secret, but too much work to do for strangers. */
+static void serve_operations(struct admin_call *c)
+{
+    c->query.head.kind = PROTO_QUERY_whoami;
+    if (admin_credential_read(c))
+        admin_call_ask(c, on_known);
+}
+
+struct route {
+    const char *path, *method;
+    void (*serve)(struct admin_call *c); /* NULL: no such path */
+};
+
+static struct route find_route(struct admin_call *c, const char *path)
+{
+    static const struct route beside_table[] = {
+        {"/admin/v1/session/start", "POST", admin_session_start},
+        {"/admin/v1/session/end", "POST", admin_session_end},
+        {"/admin/v1/operations", "GET", serve_operations},
+        {"/admin/v1/uuid", "GET", serve_uuid},
+    };
+    char its[ADMIN_PATH_MAX];
+    for (size_t i = 0; i < sizeof beside_table / sizeof *beside_table; i++)
+        if (strcmp(beside_table[i].path, path) == 0)
+            return beside_table[i];
+    for (size_t i = 0; (c->noun = admin_nouns[i]) != NULL; i++) {
+        for (c->op = c->noun->operations; c->op->summary != NULL; c->op++) {
+            admin_path(c->noun, c->op, its);
+            if (strcmp(its, path) == 0)
+                return (struct route){path, c->op->command ? "POST" : "GET", admin_operation_run};
+        }
+    }
+    return (struct route){0};
+}
+
+static void on_request(void *context, struct http_request *req)
+{
+    if (edge_web_file_reply(req))
+        return;
+    struct admin_call *c = admin_call_new(context, req);
+    if (c == NULL)
+        return;
+    const struct route route = find_route(c, http_request_path(req));
+    c->method = route.method;
+    if (route.serve == NULL)
+        admin_call_fail(c, 404, "unknown_path", "no such path: GET /admin/v1/operations lists all");
+    else if (strcmp(route.method, http_request_method_name(req)) != 0)
+        admin_call_fail(c, 405, "wrong_method", "this path takes %s", route.method);
+    else if (admin_input_read(c))
+        route.serve(c);
+}
+
+static size_t refusal_body(void *context, int status, const char *reason, char *out, size_t cap,
+                           const char **content_type)
+{
+    struct proto_text t = proto_text_over(out, cap);
+    (void)context;
+    *content_type = "application/json";
+    proto_text_put(&t, "{\"error\":{\"code\":");
+    proto_text_json(&t, proto_str_of(status == 503 ? "unavailable" : "invalid"));
+    proto_text_put(&t, ",\"message\":");
+    proto_text_json(&t, proto_str_of(reason));
+    proto_text_put(&t, "}}\n");
+    return t.n;
+}
+
+int edge_admin_open(struct edge_admin *port, uv_loop_t *loop, char error[BASE_CONF_ERROR])
+{
+    const struct edge_web_config *web = &port->config->web;
+    struct http_config http;
+    http_config_init(&http);
+    http.address = web->host;
+    http.port = web->port;
+    http.share_port = true; /* with the next version of the edge, if that one has share_port */
+    http.tls = web->tls;
+    http.limits.connections = EDGE_ADMIN_CONNECTIONS;
+    http.limits.body_bytes = BODY_MAX;
+    http.handler = (struct http_handler){.on_request = on_request, .refusal_body = refusal_body};
+    http.context = port;
+    int rc = port->config->share_port ? 0 : http_port_free(web->host, web->port);
+    if (rc == 0)
+        rc = http_server_new(&port->server, loop, &http);
+    if (rc < 0)
+        snprintf(error, BASE_CONF_ERROR, "[web]: cannot listen on %s port %u: %s", web->host,
+                 web->port, uv_strerror(rc));
+    return rc;
+}
+
+void edge_admin_drain(struct edge_admin *port)
+{
+    if (port->server != NULL)
+        http_server_drain(port->server, NULL, NULL);
+}
+
+bool edge_admin_is_idle(const struct edge_admin *port)
+{
+    struct http_stats stats = {0};
+    if (port->server != NULL)
+        http_server_stats(port->server, &stats);
+    return stats.connections == 0;
+}
+
+void edge_admin_close(struct edge_admin *port)
+{
+    if (port->server != NULL)
+        http_server_close(port->server, NULL, NULL);
+    port->server = NULL;
+}

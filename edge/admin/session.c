@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Who asks: a bearer token, or a browser's cookie. A browser sends its cookie with requests that other
+ * sites start, too. So a cookie counts only if the browser says that our own page asks.
+ */
+#include "edge/admin/call.h"
+
+#include <stdio.h>
+#include <strings.h>
+
+static bool begins(const char *text, const char *with)
+{
+    return strncmp(text, with, strlen(with)) == 0;
+}
+
+static const char *cookie_name(const struct admin_call *c)
+{
+    return c->port->config->web.secure ? "__Host-holdfast=" : "holdfast=";
+}
+
+/* "": deletes it. */
+static void set_cookie(struct admin_call *c, const char *secret)
+{
+    (void)snprintf(c->cookie, sizeof c->cookie, "%s%s; Path=/; HttpOnly; SameSite=Strict%s%s",
+                   cookie_name(c), secret, c->port->config->web.secure ? "; Secure" : "",
+                   secret[0] != '\0' ? "" : "; Max-Age=0");
+}
+
+/* "": there is none. */
+static const char *find_cookie(const struct admin_call *c)
+{
+    for (const char *p = http_request_header(c->req, "cookie"); p != NULL; p = strchr(p, ';')) {
+        p += strspn(p, "; ");
+        if (begins(p, cookie_name(c)))
+            return p + strlen(cookie_name(c));
+    }
+    return "";
+}
+
+static bool check_origin(struct admin_call *c)
+{
+    const char *site = http_request_header(c->req, "sec-fetch-site");
+    const char *origin = http_request_header(c->req, "origin"), *own = c->port->config->web.url;
+    if (site != NULL ? strcmp(site, "same-origin") == 0
+                     : origin != NULL && strcmp(origin, own) == 0)
+        return true;
+    return admin_call_fail(c, 403, "cross_site", "sessions work only from the pages of %s", own);
+}
+
+/* The operator token is never passed on, so that nobody gets used to sending it here. */
+static bool refuse_credential(struct admin_call *c, const char *text, const char *why)
+{
+    if (begins(text, "op-hf-"))
+        why = "the operator token does not work here: use 'holdfastctl web' or an admin token";
+    return admin_call_fail(c, 401, proto_code_name(PROTO_UNAUTHENTICATED), "%s", why);
+}
+
+bool admin_credential_read(struct admin_call *c)
+{
+    const char *field = http_request_header(c->req, "authorization");
+    const bool bearer = field != NULL && strncasecmp(field, "bearer ", 7) == 0;
+    const char *text = bearer ? field + 7 + strspn(field + 7, " ") : find_cookie(c);
+    if (!(bearer ? begins(text, "ad-hf-") || begins(text, "sk-hf-") : begins(text, "wb-hf-")))
+        return refuse_credential(c, text, "sign in, or send 'Authorization: Bearer ad-hf-...'");
+    proto_key_hash((struct proto_str){text, (uint32_t)strcspn(text, "; ")}, &c->command.head.cred);
+    return bearer || check_origin(c);
+}
+
+static void on_started(struct admin_call *c, const struct ledger_answer *a)
+{
+    if (a->result->code == PROTO_OK)
+        admin_call_reply(c, 200);
+    else
+        admin_call_refused(c, a->result);
+}
+
+/* The session's secret is made here. Nobody can bring one along. */
+void admin_session_start(struct admin_call *c)
+{
+    const char *token = yyjson_mut_get_str(yyjson_mut_obj_get(c->body, "token"));
+    uint8_t random[32];
+    char secret[PROTO_OPERATOR_TEXT_LEN + 1];
+    if (!check_origin(c))
+        return;
+    if (token == NULL || !(begins(token, "ad-hf-") || begins(token, "wb-hf-"))) {
+        refuse_credential(c, token != NULL ? token : "",
+                          "this is no admin token and no sign-in link");
+        return;
+    }
+    base_random(random, sizeof random);
+    proto_web_make(random, secret);
+    set_cookie(c, secret);
+    c->command.head.kind = PROTO_CMD_session_start;
+    proto_key_hash(proto_str_of(token), &c->command.head.cred);
+    proto_key_hash(proto_str_of(secret), &c->command.body.session_start.secret);
+    explicit_bzero(random, sizeof random);
+    explicit_bzero(secret, sizeof secret);
+    admin_call_submit(c, on_started);
+}
+
+static void on_ended(struct admin_call *c, const struct ledger_answer *a)
+{
+    if (a->result->code == PROTO_OK || a->result->code == PROTO_UNAUTHENTICATED) /* ended before */
+        admin_call_reply(c, 200);
+    else
+        admin_call_refused(c, a->result);
+}
+
+void admin_session_end(struct admin_call *c)
+{
+    if (!admin_credential_read(c))
+        return;
+    set_cookie(c, "");
+    c->command.head.kind = PROTO_CMD_session_end;
+    admin_call_submit(c, on_ended);
+}

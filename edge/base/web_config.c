@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/base/web_config.h"
+
+#include "proto/http/server_tls.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+static const char section[] = "web";
+
+static int read_url(struct edge_web_config *c, struct base_conf *conf, char *error)
+{
+    const char *url;
+    int rc = base_conf_need(conf, section, "url", &url, error);
+    if (rc < 0)
+        return rc;
+    c->secure = strncmp(url, "https://", 8) == 0;
+    const char *host = c->secure ? url + 8 : strncmp(url, "http://", 7) == 0 ? url + 7 : "";
+    if (host[0] == '\0' || strpbrk(host, "/?#@ ") != NULL)
+        return base_conf_fail(
+            conf, section, "url", error,
+            "expected an address without a path, as https://holdfast.example.com");
+    snprintf(c->url, sizeof c->url, "%s", url);
+    return 0;
+}
+
+static int read_tls(struct edge_web_config *c, struct base_conf *conf, char *error)
+{
+    char *cert = NULL, *key = NULL, why[BASE_CONF_ERROR];
+    int rc = base_conf_path_of(conf, section, "key", false, &key, error);
+    if (rc == 0)
+        rc = base_conf_path_of(conf, section, "cert", key != NULL, &cert, error);
+    if (rc == 0 && cert != NULL && (key == NULL || !c->secure))
+        rc = base_conf_fail(conf, section, "cert", error, "TLS needs a key and a url with https");
+    if (rc == 0 && cert != NULL && http_tls_new(&c->tls, cert, key, why, sizeof why) < 0)
+        rc = base_conf_fail(conf, section, "cert", error, "%s", why);
+    free(cert);
+    free(key);
+    return rc;
+}
+
+static int read_vault(struct edge_web_config *c, struct base_conf *conf, char *error)
+{
+    char *path = NULL, why[VAULT_ERROR];
+    int rc = base_conf_path_of(conf, section, "vault", false, &path, error);
+    c->has_vault = path != NULL;
+    if (c->has_vault && vault_read(&c->vault, path, why) < 0)
+        rc = base_conf_fail(conf, section, "vault", error, "%s", why);
+    free(path);
+    return rc;
+}
+
+static bool is_loopback(const char *host)
+{
+    return strcmp(host, "127.0.0.1") == 0 || strcmp(host, "::1") == 0 ||
+           strcmp(host, "localhost") == 0;
+}
+
+int edge_web_config_read(struct edge_web_config *c, struct base_conf *conf, bool proxied,
+                         char error[BASE_CONF_ERROR])
+{
+    if (!base_conf_get(conf, section, "listen") && !base_conf_get(conf, section, "url"))
+        return 0;
+    int rc = base_conf_address(conf, section, "listen", c->host, sizeof c->host, &c->port, error);
+    if (rc == 0)
+        rc = read_url(c, conf, error);
+    if (rc == 0)
+        rc = read_tls(c, conf, error);
+    if (rc == 0 && c->tls == NULL && !is_loopback(c->host) && !(proxied && c->secure))
+        rc = base_conf_fail(conf, section, "listen", error,
+                            "plain HTTP is for loopback only. Give cert and key; or, behind a "
+                            "proxy that ends TLS, [edge] trusted_proxies and a url with https");
+    return rc == 0 ? read_vault(c, conf, error) : rc;
+}
+
+void edge_web_config_close(struct edge_web_config *c)
+{
+    http_tls_free(c->tls);
+    vault_wipe(&c->vault);
+}

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The section [web] of an edge's configuration: the port of the dashboard and of /admin/v1.
+ */
+#ifndef HOLDFAST_EDGE_BASE_WEB_CONFIG_H
+#define HOLDFAST_EDGE_BASE_WEB_CONFIG_H
+
+#include "proto/base/conf.h"
+#include "proto/vault.h"
+
+struct http_tls;
+
+struct edge_web_config {
+    char host[256]; /* "": this edge has no such port */
+    uint16_t port;
+    char url[256];        /* as browsers write it in Origin */
+    bool secure;          /* it begins with https */
+    struct http_tls *tls; /* NULL: plain HTTP */
+    bool has_vault;
+    struct vault vault;
+};
+
+/* proxied: the edge has trusted_proxies. Close *c also after a failure. */
+__attribute__((warn_unused_result)) int edge_web_config_read(struct edge_web_config *c,
+                                                             struct base_conf *conf, bool proxied,
+                                                             char error[BASE_CONF_ERROR]);
+void edge_web_config_close(struct edge_web_config *c);
+
+#endif

@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Reads `budget put`. Its fields depend on each other, and on the budget that is changed. That budget
+ * is read only to check the request: the command names what it changes, and the ledger merges.
+ */
+#include "proto/admin/nouns.h"
+
+#include "proto/budget.h"
+
+#include <stdlib.h>
+
+#define BIT(member) (1u << offsetof(struct proto_budget_put_nth, member))
+#define TEMPLATE(name, window, limit, soft, mode) "|" #name
+
+const struct admin_field admin_budget_put[] = {
+    ADMIN(budget_put, "budget", budget, BUDGET,
+          "change this budget; what is not given stays, but a new scope needs a subject"),
+    ADMIN_ASIDE("template", TEXT,
+                "a usual budget: $10 a day; $100 a day, and from $80 the cheaper model; $1,000 a "
+                "month. Other options change it",
+                .words = &(PROTO_TEMPLATES(TEMPLATE))[1]),
+    ADMIN(budget_put, "scope", scope, NAMED, "what the budget is for; with a template at first org",
+          .name_of = proto_scope_name, .words = ADMIN_WORDS(PROTO_SCOPES)),
+    ADMIN_ASIDE(
+        "subject", SUBJECT,
+        "the team, the key, or the name; instead of a name, * gives each name its own counter"),
+    ADMIN(budget_put, "window", window, NAMED,
+          "when the counter begins again at zero (default:\tmonthly)", .name_of = proto_window_name,
+          .words = ADMIN_WORDS(PROTO_WINDOWS)),
+    ADMIN(budget_put, "limit", limit, MONEY, "what may be spent in a window"),
+    ADMIN(budget_put, "mode", mode, NAMED, "what happens above the limits (default:\thard_block)",
+          .name_of = proto_mode_name, .words = ADMIN_WORDS(PROTO_MODES)),
+    ADMIN_ASIDE("soft_limit", MONEY,
+                "where auto_downgrade and throttle begin; also as 80%, of the limit. Without it "
+                "auto_downgrade begins at the limit"),
+    ADMIN(budget_put, "downgrade_to", downgrade_to, TEXT, "the cheaper model of auto_downgrade",
+          .min = 1),
+    ADMIN(budget_put, "rpm", rpm, NUMBER,
+          "calls a minute that throttle allows above the soft limit", .min = 1),
+    ADMIN(budget_put, "alert_at", alerts, NUMBERS,
+          "tell when so much of the limit is spent; none: never (default:\t50,80,100; with the "
+          "subject *:\t100)"),
+    ADMIN(budget_put, "status", status, NUMBER, "the HTTP status of a refusal (default:\t402)",
+          .words = "402|429"),
+    ADMIN(budget_put, "label", label, TEXT, "a text that refusals show"),
+    ADMIN(budget_put, "override", override, FLAG,
+          "accept a limit above that of the budget over it; this is audited"),
+    {0}};
+
+PROTO_DEFINE_MERGE(budget_put)
+
+/* What the checks need of the budget before the change. */
+static bool read_former(struct admin_reader *r, uint32_t number, struct proto_budget_put *b)
+{
+    struct proto_budget_row row = {
+        .window = PROTO_WINDOW_monthly, .mode = PROTO_MODE_hard_block, .limit = PROTO_NO_LIMIT};
+    if (number != 0 && !r->budget(r->ctx, number, &row))
+        return false;
+    *b = (struct proto_budget_put){.scope = row.scope,
+                                   .window = row.window,
+                                   .limit = row.limit,
+                                   .soft_limit = row.soft_limit,
+                                   .mode = row.mode,
+                                   .downgrade_to = row.downgrade_to,
+                                   .rpm = row.rpm};
+    return true;
+}
+
+static void read_template(struct admin_reader *r, struct proto_budget_put *b)
+{
+    const struct proto_template *t = proto_template_find(admin_text(admin_member(r, "template")));
+    if (!t)
+        return;
+    b->scope = b->scope ? b->scope : PROTO_SCOPE_org;
+    b->window = t->window;
+    b->mode = t->mode;
+    b->limit = t->limit;
+    b->soft_limit = t->soft_limit;
+    r->given |= BIT(window) | BIT(mode) | BIT(limit) | BIT(soft_limit);
+}
+
+/* Dollars, or a part of the limit. */
+static bool read_soft_limit(struct admin_reader *r, struct proto_budget_put *b)
+{
+    static const struct admin_field f = ADMIN(budget_put, "soft_limit", soft_limit, MONEY, NULL);
+    char *end;
+    const long percent = strtol(admin_text(admin_member(r, f.name)).p, &end, 10);
+    if (strcmp(end, "%") != 0)
+        return admin_read_member(r, &f, b);
+    if (percent < 1 || percent > 100)
+        return admin_refuse(r, f.name, ": expected dollars, or 1%% to 100%% of the limit");
+    if (b->limit == PROTO_NO_LIMIT)
+        return admin_refuse(r, f.name,
+                            ": expected dollars, as there is no limit to take a part of");
+    b->soft_limit = b->limit / 100 * percent + b->limit % 100 * percent / 100;
+    r->given |= BIT(soft_limit);
+    return true;
+}
+
+/* A subject is kept only within its scope: team 2 is not key 2. */
+static bool read_subject(struct admin_reader *r, unsigned former_scope, struct proto_budget_put *b)
+{
+    static const struct admin_field f =
+        ADMIN(budget_put, "subject", subject, SUBJECT, NULL, .min = 1);
+    r->given &= ~BIT(scope);
+    if (!admin_member(r, f.name) && b->scope == former_scope)
+        return true;
+    r->given |= BIT(scope) | BIT(subject) | BIT(selector);
+    return admin_read_member(r, &f, b);
+}
+
+/* A new mode drops what only the former one needed. */
+static void drop_former_mode(struct admin_reader *r, struct proto_budget_put *b)
+{
+    if (b->mode != PROTO_MODE_auto_downgrade && !(r->given & BIT(downgrade_to)))
+        b->downgrade_to.n = 0;
+    if (b->mode != PROTO_MODE_throttle && !(r->given & BIT(rpm)))
+        b->rpm = 0;
+    if (r->given & BIT(mode))
+        r->given |= BIT(downgrade_to) | BIT(rpm);
+}
+
+/* What the ledger would refuse without saying why. */
+static bool check_mode(struct admin_reader *r, const struct proto_budget_put *b)
+{
+    const bool downgrades = b->mode == PROTO_MODE_auto_downgrade;
+    const bool throttles = b->mode == PROTO_MODE_throttle;
+    if (downgrades != (b->downgrade_to.n > 0))
+        return admin_refuse(r, "downgrade_to",
+                            downgrades
+                                ? " is missing: which cheaper model answers above the soft limit"
+                                : " is for the mode auto_downgrade only");
+    if (throttles != (b->rpm > 0))
+        return admin_refuse(
+            r, "rpm",
+            throttles ? " is missing: how many calls a minute are allowed above the soft limit"
+                      : " is for the mode throttle only");
+    if (throttles && b->soft_limit == 0)
+        return admin_refuse(r, "soft_limit", " is missing: throttle slows calls down above it");
+    if (!throttles && b->limit == PROTO_NO_LIMIT)
+        return admin_refuse(r, "limit", " is missing: only the mode throttle can do without");
+    return b->soft_limit <= b->limit || admin_refuse(r, "soft_limit", " is above the limit");
+}
+
+/* A budget that has a counter for each name may have thousands of them: it tells less. */
+static struct proto_str usual_alerts(const struct proto_budget_put *b)
+{
+    static const char percent[] = {50, 80, 100};
+    return proto_str_eq(b->selector, proto_str_of("*")) ? (struct proto_str){percent + 2, 1}
+                                                        : (struct proto_str){percent, 3};
+}
+
+bool admin_budget_complete(struct admin_reader *r, void *body)
+{
+    struct proto_budget_put *b = body, asked = *b;
+    if (!r->find && admin_member(r, "budget"))
+        return true; /* a change cannot be checked without the ledger */
+    asked.given = r->given | BIT(budget);
+    if (!read_former(r, asked.budget, b))
+        return false;
+    const unsigned former_scope = b->scope;
+    read_template(r, b);
+    proto_budget_put_merge(b, &asked);
+    if (b->scope == 0)
+        return admin_refuse(r, "scope",
+                            " is missing: a new budget needs a template, or a scope and a limit");
+    drop_former_mode(r, b);
+    if (!read_soft_limit(r, b) || !check_mode(r, b) || !read_subject(r, former_scope, b))
+        return false;
+    if (b->budget == 0 && !(r->given & BIT(alerts)))
+        b->alerts = usual_alerts(b);
+    return true;
+}

@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/admin/lookup.h"
+
+#include <stdio.h>
+
+/* Records that have a number and a name. */
+static const struct kind {
+    const char *what, *unknown;
+    uint8_t query;
+    size_t number, name, dead; /* members of its rows; dead 0: it has none */
+} kinds[] = {
+#define KIND(row, number, name, dead)                                                              \
+    offsetof(struct proto_##row, number), offsetof(struct proto_##row, name),                      \
+        offsetof(struct proto_##row, dead)
+    [ADMIN_TEAM] = {"team", "TEAM_UNKNOWN", PROTO_QUERY_teams, KIND(team_row, team, name, deleted)},
+    [ADMIN_KEY] = {"key", "KEY_UNKNOWN", PROTO_QUERY_keys, KIND(key_row, key, label, revoked)},
+    [ADMIN_BUDGET] = {"budget", "BUDGET_UNKNOWN", PROTO_QUERY_budgets,
+                      KIND(budget_row, budget, label, deleted)},
+    [ADMIN_TOKEN] = {"token", "NOT_FOUND", PROTO_QUERY_tokens,
+                     KIND(token_row, token, label, revoked)},
+    [ADMIN_UUID] = {"organisation", "ORG_UNKNOWN", PROTO_QUERY_orgs,
+                    offsetof(struct proto_org_row, number), offsetof(struct proto_org_row, name),
+                    0},
+    [ADMIN_SERVICE] = {"service", "NOT_FOUND", PROTO_QUERY_services,
+                       KIND(service_row, service, name, revoked)},
+    [ADMIN_CHANNEL] = {"channel", "NOT_FOUND", PROTO_QUERY_channels,
+                       offsetof(struct proto_channel_row, channel),
+                       offsetof(struct proto_channel_row, label), 0},
+};
+
+/* A whole decimal number up to UINT32_MAX; 0: not one. */
+static uint32_t number_of(const char *text, uint32_t n)
+{
+    uint64_t v = 0;
+    for (uint32_t i = 0; i < n; i++) {
+        if (text[i] < '0' || text[i] > '9' || v > UINT32_MAX)
+            return 0;
+        v = v * 10 + (unsigned)(text[i] - '0');
+    }
+    return v <= UINT32_MAX ? (uint32_t)v : 0;
+}
+
+/* "#3" is always a number. "3" is a name if a record has it, else a number. */
+bool admin_lookup_begin(struct admin_lookup *l, enum admin_kind kind, struct proto_str text)
+{
+    *l = (struct admin_lookup){
+        .kind = kind, .query = kinds[kind].query, .what = kinds[kind].what, .want = text};
+    if (kind == ADMIN_UUID)
+        return proto_uuid_parse(text, &l->org);
+    if (kind == ADMIN_KEY)
+        (void)proto_key_public(text, &l->want);
+    if (text.n > 0 && text.p[0] == '#')
+        l->number = number_of(text.p + 1, text.n - 1);
+    l->same_number = number_of(text.p, text.n);
+    return l->number != 0;
+}
+
+static void hit(struct admin_lookup *l, const union admin_row *row, uint32_t number)
+{
+    char id[PROTO_UUID_TEXT];
+    const size_t n = strlen(l->shown);
+    l->number = number;
+    l->hits++;
+    snprintf(id, sizeof id, "%u", (unsigned)number);
+    if (l->kind == ADMIN_UUID) {
+        l->org = row->orgs.org;
+        proto_uuid_print(&l->org, id);
+    }
+    if (n + strlen(id) + 3 < sizeof l->shown)
+        snprintf(l->shown + n, sizeof l->shown - n, "%s%s", n > 0 ? ", " : "", id);
+}
+
+bool admin_lookup_row(struct admin_lookup *l, struct proto_str bytes)
+{
+    const struct kind *k = &kinds[l->kind];
+    union admin_row row;
+    if (!admin_row_get(k->query, bytes, &row))
+        return false;
+    const char *at = (const char *)&row;
+    const uint32_t number = *(const uint32_t *)(const void *)(at + k->number);
+    const bool dead = k->dead != 0 && *(const bool *)(const void *)(at + k->dead);
+    const bool named =
+        proto_str_eq(*(const struct proto_str *)(const void *)(at + k->name), l->want);
+    if ((named && !dead) || (l->kind == ADMIN_KEY && proto_str_eq(row.keys.public, l->want)))
+        hit(l, &row, number);
+    else if (named)
+        l->dead = number;
+    else if (!dead && number == l->same_number)
+        l->number_taken = true;
+    return true;
+}
+
+/* A revoked key is found by its label if no other key has that. */
+const char *admin_lookup_end(struct admin_lookup *l, char why[ADMIN_WHY_MAX])
+{
+    const bool org = l->kind == ADMIN_UUID;
+    const int n = l->want.n <= PROTO_NAME_MAX ? (int)l->want.n : 0;
+    if (l->hits == 0)
+        l->number = l->same_number ? l->same_number : l->dead;
+    if (l->hits > 1)
+        snprintf(why, ADMIN_WHY_MAX, "%u %ss are called '%.*s': give the %s (%s)", l->hits, l->what,
+                 n, l->want.p, org ? "UUID" : "number", l->shown);
+    else if (l->hits == 1 && l->number_taken)
+        snprintf(why, ADMIN_WHY_MAX,
+                 "'%u' is the number of one %s and the name of another: give #%u or #%s",
+                 (unsigned)l->same_number, l->what, (unsigned)l->same_number, l->shown);
+    else if (l->number != 0)
+        return NULL;
+    else if (org)
+        snprintf(why, ADMIN_WHY_MAX, "no organisation is called '%.*s' ('org list' shows all)", n,
+                 l->want.p);
+    else /* the text may be a secret */
+        snprintf(why, ADMIN_WHY_MAX, "no such %s ('%s list' shows all)", l->what, l->what);
+    return l->hits > 0 ? "ambiguous" : kinds[l->kind].unknown;
+}

@@ -1,0 +1,237 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The table as an OpenAPI 3.1 document. x-roles says who may use an operation. Beside the table it has
+ * the four paths that edge/admin serves itself.
+ */
+#include "proto/admin/admin.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Constant JSON, written with ' for ". */
+static yyjson_mut_val *json(yyjson_mut_doc *doc, const char *text)
+{
+    char *copy = strdup(text);
+    for (char *p = copy; p && (p = strchr(p, '\'')) != NULL;)
+        *p = '"';
+    yyjson_doc *read = copy ? yyjson_read(copy, strlen(copy), 0) : NULL;
+    yyjson_mut_val *v = yyjson_val_mut_copy(doc, yyjson_doc_get_root(read));
+    yyjson_doc_free(read);
+    free(copy);
+    return v;
+}
+
+static yyjson_mut_val *put(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name,
+                           const char *text)
+{
+    yyjson_mut_val *v = json(doc, text);
+    yyjson_mut_obj_put(to, yyjson_mut_strcpy(doc, name), v);
+    return v;
+}
+
+/* ---- fields ---- */
+
+static const char *type_of(enum admin_kind kind, bool answer)
+{
+    switch (kind) {
+    case ADMIN_NUMBER:
+    case ADMIN_SIGNED:
+        return "{'type':'integer'}";
+    case ADMIN_SWITCH:
+    case ADMIN_FLAG:
+        return "{'type':'boolean'}";
+    case ADMIN_MODELS:
+    case ADMIN_SET:
+        return "{'type':'array','items':{'type':'string'}}";
+    case ADMIN_NUMBERS:
+        return "{'type':'array','items':{'type':'integer'}}";
+    case ADMIN_MONEY:
+    case ADMIN_TIME:
+    case ADMIN_UUID:
+    case ADMIN_NAMED:
+        return answer ? "{'type':['string','null']}" : "{'type':'string'}";
+    default:
+        if (kind < ADMIN_TEAM)
+            return "{'type':'string'}";
+        return answer ? "{'type':'integer'}" : "{'type':['integer','string']}";
+    }
+}
+
+static void put_words(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct admin_field *f)
+{
+    yyjson_mut_val *items = yyjson_mut_obj_get(schema, "items");
+    yyjson_mut_val *list = put(doc, items ? items : schema, "enum", "[]");
+    for (const char *word = f->words; *word; word += *word == '|') {
+        const size_t n = strcspn(word, "|");
+        if (f->kind == ADMIN_NUMBER)
+            yyjson_mut_arr_add_uint(doc, list, strtoul(word, NULL, 10));
+        else
+            yyjson_mut_arr_add_strn(doc, list, word, n);
+        word += n;
+    }
+}
+
+static void put_asked(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name,
+                      const struct admin_field *f)
+{
+    char help[512];
+    yyjson_mut_val *schema = put(doc, to, name, type_of(f->kind, false));
+    (void)snprintf(help, sizeof help, "%s%s", f->kind == ADMIN_MONEY ? "dollars: " : "", f->help);
+    for (char *p = help; (p = strchr(p, '\t')) != NULL;)
+        *p = ' ';
+    yyjson_mut_obj_add_strcpy(doc, schema, "description", help);
+    if (f->words)
+        put_words(doc, schema, f);
+    if (f->preset)
+        yyjson_mut_obj_add_val(doc, schema, "default", admin_value(doc, f, f->preset));
+}
+
+static void put_told(yyjson_mut_doc *doc, yyjson_mut_val *properties, const struct admin_field *f)
+{
+    char exact[64];
+    for (; f && f->name; f++) {
+        if (f->aside || f->kind == ADMIN_SECRET)
+            continue;
+        put(doc, properties, f->name, type_of(f->kind, true));
+        (void)snprintf(exact, sizeof exact, "%s_nanos", f->name);
+        if (f->kind == ADMIN_MONEY)
+            put(doc, properties, exact, "{'type':'integer'}");
+    }
+}
+
+/* ---- operations ---- */
+
+/* Gives a request or response a JSON object as its content. Returns the schema. */
+static yyjson_mut_val *put_content(yyjson_mut_doc *doc, yyjson_mut_val *to)
+{
+    yyjson_mut_val *media = put(doc, put(doc, to, "content", "{}"), "application/json", "{}");
+    return put(doc, media, "schema", "{'type':'object'}");
+}
+
+static void put_body(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_field *f)
+{
+    yyjson_mut_val *schema = put_content(doc, put(doc, to, "requestBody", "{'required':true}"));
+    yyjson_mut_val *required = put(doc, schema, "required", "[]");
+    yyjson_mut_val *properties = put(doc, schema, "properties", "{}");
+    put(doc, schema, "additionalProperties", "false");
+    for (; f && f->name; f++) {
+        put_asked(doc, properties, f->name, f);
+        if (f->must)
+            yyjson_mut_arr_add_str(doc, required, f->name);
+    }
+}
+
+static void put_parameters(yyjson_mut_doc *doc, yyjson_mut_val *to,
+                           const struct admin_operation *op)
+{
+    yyjson_mut_val *list = put(doc, to, "parameters", "[]");
+    if (op->org == ADMIN_ORG_NAMED || op->org == ADMIN_ORG_OR_GROUP)
+        yyjson_mut_arr_append(list, json(doc, "{'$ref':'#/components/parameters/org'}"));
+    if (op->rows)
+        yyjson_mut_arr_append(list, json(doc, "{'$ref':'#/components/parameters/after'}"));
+    if (op->command)
+        yyjson_mut_arr_append(list, json(doc, "{'$ref':'#/components/parameters/id'}"));
+    for (const struct admin_field *f = op->fields; op->query && f && f->name; f++) {
+        if (strcmp(f->name, "after") == 0)
+            continue;
+        yyjson_mut_val *parameter = json(doc, "{'in':'query','explode':false}");
+        yyjson_mut_obj_add_str(doc, parameter, "name", f->name);
+        yyjson_mut_obj_add_bool(doc, parameter, "required", f->must);
+        put_asked(doc, parameter, "schema", f);
+        yyjson_mut_arr_append(list, parameter);
+    }
+}
+
+static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct admin_noun *noun,
+                       const struct admin_operation *op)
+{
+    yyjson_mut_val *properties = put(doc, schema, "properties", "{}");
+    if (op->rows) {
+        yyjson_mut_val *list = put(doc, properties, op->rows, "{'type':'array'}");
+        put(doc, properties, "next", "{'type':['integer','null']}");
+        properties = put(doc, put(doc, list, "items", "{'type':'object'}"), "properties", "{}");
+    }
+    put_told(doc, properties, op->command ? op->fields : op->row);
+    put_told(doc, properties, op->tells);
+    if (op->command)
+        put(doc, schema, "$ref", "'#/components/schemas/Receipt'");
+    if (op->org != ADMIN_ORG_NEW && op->verb && strcmp(op->verb, "create") == 0)
+        put(doc, properties, noun->name, "{'type':'integer'}");
+    if (op->shows)
+        put(doc, properties, op->shows, "{'type':'string','description':'shown only this once'}");
+    if (op->now.name)
+        put(doc, properties, op->now.name, "{'type':'boolean'}");
+}
+
+static bool is_for(const struct admin_operation *op, unsigned role)
+{
+    if (op->org == ADMIN_ORG_NONE && op->query != PROTO_QUERY_whoami)
+        return role == PROTO_ROLE_operator;
+    return op->command ? proto_role_may(role, op->command) : proto_role_may_read(role, op->query);
+}
+
+static void put_operation(yyjson_mut_doc *doc, yyjson_mut_val *paths, const struct admin_noun *noun,
+                          const struct admin_operation *op)
+{
+    static const uint8_t roles[] = {PROTO_ROLE_operator, PROTO_ROLE_admin, PROTO_ROLE_viewer,
+                                    PROTO_ROLE_key};
+    char path[ADMIN_PATH_MAX];
+    admin_path(noun, op, path);
+    yyjson_mut_val *to = put(doc, put(doc, paths, path, "{}"), op->command ? "post" : "get", "{}");
+    yyjson_mut_obj_add_str(doc, to, "summary", op->summary);
+    if (op->notes)
+        yyjson_mut_obj_add_str(doc, to, "description", op->notes);
+    yyjson_mut_arr_add_str(doc, put(doc, to, "tags", "[]"), noun->name);
+    yyjson_mut_val *list = put(doc, to, "x-roles", "[]");
+    for (unsigned i = 0; i < sizeof roles; i++)
+        if (is_for(op, roles[i]))
+            yyjson_mut_arr_add_str(doc, list, proto_role_name(roles[i]));
+    put_parameters(doc, to, op);
+    if (op->command)
+        put_body(doc, to, op->fields);
+    to = put(doc, to, "responses", "{'default':{'$ref':'#/components/responses/Error'}}");
+    put_answer(doc, put_content(doc, put(doc, to, "200", "{'description':'Done.'}")), noun, op);
+}
+
+static const char frame[] =
+    "{'openapi':'3.1.0','info':{'title':'Holdfast admin API','version':'1'},"
+    "'security':[{'token':[]},{'session':[]}],"
+    "'components':{"
+    " 'securitySchemes':{"
+    "  'token':{'type':'http','scheme':'bearer'},"
+    "  'session':{'type':'apiKey','in':'cookie','name':'__Host-holdfast'}},"
+    " 'parameters':{"
+    "  'org':{'in':'query','name':'org','schema':{'type':'string'},"
+    "   'description':'name or UUID; only the operator needs it'},"
+    "  'after':{'in':'query','name':'after','schema':{'type':'integer'},"
+    "   'description':'`next` of the page before'},"
+    "  'id':{'in':'header','name':'x-holdfast-command-id','schema':{'type':'string'},"
+    "   'description':'a UUIDv7; commands with the same id are done only once'}},"
+    " 'schemas':{'Receipt':{'type':'object','required':['index','ordinal','chain','duplicate'],"
+    "  'properties':{'org':{'type':'string'},'index':{'type':'integer'},"
+    "   'ordinal':{'type':'integer'},'chain':{'type':'string'},'duplicate':{'type':'boolean'}}}},"
+    " 'responses':{'Error':{'description':'Refused, or failed.','content':{'application/json':{"
+    "  'schema':{'type':'object','required':['error'],'properties':{'error':{'type':'object',"
+    "   'required':['code','message'],'properties':{'code':{'type':'string'},"
+    "   'message':{'type':'string'},'field':{'type':'string'}}}}}}}}}},"
+    "'paths':{"
+    " '/admin/v1/session/start':{'post':{'summary':'Signs a browser in.','security':[],"
+    "  'requestBody':{'content':{'application/json':{'schema':{'type':'object',"
+    "   'required':['token'],'properties':{'token':{'type':'string',"
+    "   'description':'an admin token, or the end of a sign-in link'}}}}}},"
+    "  'responses':{'200':{'description':'The cookie is set.'}}}},"
+    " '/admin/v1/session/end':{'post':{'summary':'Signs a browser out.',"
+    "  'requestBody':{'content':{'application/json':{'schema':{'type':'object'}}}},"
+    "  'responses':{'200':{'description':'The session has ended.'}}}},"
+    " '/admin/v1/operations':{'get':{'summary':'Describes all operations.',"
+    "  'responses':{'200':{'description':'This document.'}}}},"
+    " '/admin/v1/uuid':{'get':{'summary':'Makes an id for a command.','security':[],"
+    "  'responses':{'200':{'description':'An object with the member uuid.'}}}}}}";
+
+yyjson_mut_val *admin_openapi(yyjson_mut_doc *doc)
+{
+    yyjson_mut_val *root = json(doc, frame);
+    for (unsigned n = 0; admin_nouns[n]; n++)
+        for (const struct admin_operation *op = admin_nouns[n]->operations; op->summary; op++)
+            put_operation(doc, yyjson_mut_obj_get(root, "paths"), admin_nouns[n], op);
+    return root;
+}

@@ -1,0 +1,299 @@
+// SPDX-License-Identifier: Apache-2.0
+// F36 to F39, F47: /admin/v1, admin tokens, links and sessions.
+// After a change of the table in proto/admin, HOLDFAST_WRITE_DOCS=1 writes docs/admin-openapi.json again.
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import test, { after } from 'node:test';
+import Ajv2020 from 'ajv/dist/2020.js';
+import { Validator } from '@seriousme/openapi-schema-validator';
+import { Admin } from './lib/admin.mjs';
+import { Cluster } from './lib/cluster.mjs';
+import { program, root } from './lib/place.mjs';
+import { run } from './lib/process.mjs';
+import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const cluster = await Cluster.start({ after }, { nodes: 1, edges: 1, initArgs: ['--web-port', '0'] });
+await importPrices(cluster, { flat: priced({ input_cost_per_request: '1' }) });
+const nobody = new Admin(cluster.made.web);
+const operator = await nobody.session((await cluster.ctl('web')).link);
+const document = await operator.ok('operations');
+
+/** A new org with $100, and its admin. */
+async function found(name) {
+    const { org } = await operator.ok('org/create', { name });
+    await operator.ok(`deposit?org=${name}`, { amount: '100' });
+    const token = (await operator.ok(`token/create?org=${org}`, { label: 'boss' })).admin_token;
+    return { org, token, admin: nobody.bearer(token), tenant: new Tenant(cluster, org) };
+}
+const call = async (key, user) => (await post(cluster.edgeUrl(1), key.api_key, chat('flat', { user }))).status;
+
+// Who may, in the own org: o(perator), a(dmin), v(iewer), k(ey). Typed from docs/admin-api.md, not
+// taken from the program. Then a request that gets as far as the ledger.
+const hold = '01943f2e-8c1a-7b3d-9f00-4d2a6c81e5b7';
+const RIGHTS = {
+    'org/create': ['o', { name: 'new' }],
+    'org/list': ['o'],
+    'org/show': ['oav'],
+    'org/set': ['o', { fee_ppm: 0 }],
+    'org/pause': ['oa'],
+    'org/resume': ['oa'],
+    'team/create': ['oa', { name: 't' }],
+    'team/list': ['oav'],
+    'team/delete': ['oa', { team: 1 }],
+    'key/create': ['oa'],
+    'key/list': ['oavk'],
+    'key/set': ['oa', { key: 1, env: 'dev' }],
+    'key/rotate': ['oa', { key: 2, overlap: '1h' }],
+    'key/revoke': ['oa', { key: 2 }],
+    'customer/block': ['oa', { name: 'ann' }],
+    'customer/list': ['oav'],
+    'customer/unblock': ['oa', { name: 'ann' }],
+    'deposit': ['o', { amount: '1' }],
+    'grant': ['o', { amount: '1' }],
+    'refund': ['o', { amount: '1' }],
+    'chargeback': ['o', { amount: '1' }],
+    'adjust': ['o', { hold, amount: '1' }],
+    'budget/put': ['oa', { scope: 'org', limit: '50', alert_at: [50] }],
+    'budget/list': ['oavk'],
+    'budget/show': ['oavk', { budget: '#1' }],
+    'budget/raise': ['oa', { budget: 1, by: '1' }],
+    'budget/delete': ['oa', { budget: 2 }],
+    'limit/put': ['oa', { scope: 'org', rpm: 5 }],
+    'limit/list': ['oav'],
+    'limit/delete': ['oa', { scope: 'org' }],
+    'guardrail/put': ['oa', { name: 'g', pii: 'flag' }],
+    'guardrail/list': ['oav'],
+    'guardrail/show': ['oav', { name: 'g' }],
+    'guardrail/bind': ['oa', { name: 'g', scope: 'org' }],
+    'guardrail/bindings': ['oav'],
+    'guardrail/unbind': ['oa', { scope: 'org' }],
+    'guardrail/delete': ['oa', { name: 'g' }],
+    'prompt/put': ['oa', { scope: 'org', text: 'Be brief.' }],
+    'prompt/list': ['oav'],
+    'prompt/delete': ['oa', { scope: 'org' }],
+    'hold/list': ['oav'],
+    'hold/end': ['o', { hold, charge: '0' }],
+    'channel/put': ['oa', { kind: 'webhook', to: 'https://example.com/x' }],
+    'channel/list': ['oav'],
+    'channel/test': ['oa', { channel: 1 }],
+    'channel/confirm': ['oa', { channel: 99, code: 'x' }],
+    'channel/delete': ['oa', { channel: 1 }],
+    'alert/list': ['oav'],
+    'token/create': ['o', { label: 'more' }],
+    'token/list': ['oa'],
+    'token/revoke': ['oa', { token: 3 }],
+    'service/list': ['o'],
+    'service/revoke': ['o', { service: 1 }],
+    'usage': ['oav'],
+    'calls': ['oav'],
+    'facts': ['oav'],
+    'live': ['oav'],
+    'gaps': ['oav'],
+    'audit': ['oav'],
+    'whoami': ['oavk'],
+};
+const operations = Object.fromEntries(Object.entries(document.paths)
+    .map(([path, { get, post: change }]) => [path.slice('/admin/v1/'.length), get ?? change])
+    .filter(([, operation]) => operation['x-roles']));
+
+test('F36_every_operation_for_every_role_in_its_own_and_another_org', async () => {
+    assert.deepEqual(Object.keys(RIGHTS).sort(), Object.keys(operations).sort());
+    const ajv = new Ajv2020({ strict: false });
+    const [own, other] = [await found('own'), await found('other')];
+    const viewer = (await operator.ok('token/create?org=own', { label: 'finance', role: 'viewer' })).admin_token;
+    const senders = [
+        ['o', operator], ['a', own.admin], ['a', await nobody.session(own.token)],
+        ['v', nobody.bearer(viewer)], ['v', await nobody.session((await own.tenant.ctl('web', '--role', 'viewer')).link)],
+        ['k', nobody.bearer((await own.admin.ok('key/create', { budget: '5' })).api_key)],
+        ['-', nobody], ['-', nobody.bearer(`${own.token}x`)], ['-', nobody.bearer(cluster.operatorToken())],
+    ];
+    const untouched = await other.admin.ok('audit');
+    for (const [path, [may, fields = {}]] of Object.entries(RIGHTS)) {
+        const { requestBody, responses } = operations[path];
+        const fits = ajv.compile({ ...responses[200].content['application/json'].schema, components: document.components });
+        const send = (who, org) => (requestBody ? who.send(`${path}?org=${org}`, fields)
+            : who.send(`${path}?${new URLSearchParams({ org, ...fields })}`));
+        for (const [role, who] of senders) {
+            const refused = role === '-' ? 401 : 403;
+            const { status, json, text } = await send(who, own.org);
+            assert.ok((may.includes(role) ? [200, 404, 409] : [refused]).includes(status), `${role} ${path}: ${status} ${text}`);
+            assert.ok(status !== 200 || fits(json), `${path}: ${ajv.errorsText(fits.errors)}`);
+            if (role !== 'o' && path !== 'whoami') { // another org answers like one that never was
+                const foreign = await Promise.all([other.org, hold, 'other', 'never'].map((org) => send(who, org)));
+                assert.deepEqual(foreign.map((one) => one.status), Array(4).fill(refused), `${role} ${path}`);
+                assert.deepEqual([foreign[0].text, foreign[2].text], [foreign[1].text, foreign[3].text]);
+            }
+        }
+    }
+    assert.deepEqual(await other.admin.ok('audit'), untouched);
+});
+
+test('F36_an_admin_changes_none_of_the_operators_terms', async () => {
+    const { admin, token, tenant } = await found('terms');
+    const { properties } = operations['org/set'].requestBody.content['application/json'].schema;
+    for (const [name, { type }] of Object.entries(properties)) {
+        const { status } = await admin.send('org/set', { low_balance: '5', [name]: { integer: 1, boolean: true, string: '1' }[type] });
+        assert.equal(status, name === 'low_balance' ? 200 : 403, name);
+    }
+    // At the ledger's own port, too; and a captured session of the operator cannot make itself last.
+    const file = join(cluster.dir, 'stolen');
+    writeFileSync(file, token);
+    assert.equal((await tenant.tryCtl('grant', '--amount', '1', '--token-file', file)).json.error.code, 'FORBIDDEN');
+    writeFileSync(file, /wb-hf-[^;]+/.exec(operator.headers.cookie)[0]);
+    for (const args of [['web'], ['token', 'rotate', '--out', `${file}1`], ['service', 'make', '--name', 'x', '--out', `${file}2`],
+        ['outbox', 'resume'], ['price', 'import', join(cluster.dir, 'prices.json')]]) {
+        assert.equal((await cluster.tryCtl(...args, '--token-file', file)).json.error?.code, 'FORBIDDEN', args.join(' '));
+    }
+});
+
+test('F47_links_and_sessions', async () => {
+    const { admin, token, tenant } = await found('sessions');
+    const { link } = await tenant.ctl('web');
+    const asCookie = nobody.with({ cookie: `holdfast=${link.split('/').at(-1)}`, origin: nobody.url });
+    assert.equal((await asCookie.send('whoami')).status, 403, 'a link is no session');
+    const tries = await Promise.all([1, 2, 3].map(() => nobody.start(link)));
+    assert.deepEqual(tries.map((one) => one.status).sort(), [200, 401, 401]);
+    assert.match(tries.map((one) => one.headers.get('set-cookie')).join(''), /^holdfast=wb-hf-\S{43}; Path=\/; HttpOnly; SameSite=Strict$/);
+
+    const [first, second] = [await nobody.session(token), await nobody.session(token)];
+    const { cookie } = first.headers;
+    for (const headers of [{}, { origin: 'https://evil.example' }, { origin: nobody.url, 'sec-fetch-site': 'same-site' }]) {
+        assert.equal((await nobody.with({ cookie, ...headers }).send('org/pause', {})).code, 'cross_site');
+        assert.equal((await nobody.with(headers).send('session/start', { token })).code, 'cross_site');
+    }
+    assert.equal((await first.with({ 'content-type': 'text/plain' }).send('org/pause', {})).status, 415);
+    assert.equal((await first.send('org/pause')).status, 405);
+    assert.equal((await nobody.start(/wb-hf-[^;]+/.exec(cookie)[0])).status, 403, 'a session starts no other');
+    assert.equal(await call({ api_key: token }), 401);
+
+    const id = { 'x-holdfast-command-id': (await nobody.ok('uuid')).uuid };
+    const make = (who) => who.with(id).send('team/create', { name: 'once' });
+    assert.deepEqual([(await make(first)).json.duplicate, (await make(first)).json.duplicate, (await make(second)).code],
+        [false, true, 'COMMAND_ID_REUSED']);
+
+    await Promise.all(['key/list', 'team/list'].map((path) => operator.ok(`${path}?org=sessions`)));
+    const { audit } = await admin.ok('audit?latest=yes');
+    assert.deepEqual(audit.slice(0, 2).map((line) => [line.action, line.role, line.who]),
+        [['org_open', 'operator', ''], ['team_create', 'admin', 'boss']]);
+
+    const alive = () => Promise.all([first, second, admin].map(async (who) => (await who.send('whoami')).status));
+    await first.ok('session/end', {});
+    assert.deepEqual(await alive(), [401, 200, 200]);
+    await tenant.ctl('token', 'revoke', '--token', 'boss');
+    assert.deepEqual(await alive(), [401, 401, 401]);
+});
+
+test('F38_F39_a_key_with_its_budget_rotation_and_blocked_customers', async () => {
+    const { admin } = await found('keys');
+    await admin.ok('budget/put', { scope: 'org', limit: '50' });
+    assert.equal((await admin.send('key/create', { budget: '51' })).code, 'LIMIT_EXCEEDS_PARENT');
+    assert.deepEqual((await admin.ok('key/list')).keys, []);
+    assert.equal(await call(await admin.ok('key/create', { budget: '0' })), 402);
+    const first = await admin.ok('key/create', { label: 'app', budget: '2' });
+    const second = await admin.ok('key/rotate', { key: 'app', overlap: '1h' });
+    assert.deepEqual([await call(first), await call(second), await call(first)], [200, 200, 402]);
+
+    const itself = nobody.bearer(second.api_key);
+    assert.deepEqual((await itself.ok('key/list')).keys.map((key) => [key.label, key.overlap_ends !== null]), [['app', true]]);
+    assert.deepEqual((await itself.ok('budget/list')).budgets.map((budget) => budget.limit), ['2.00']);
+    assert.equal((await itself.send('budget/show?budget=%231')).status, 404);
+
+    await admin.ok('budget/put', { budget: 'app', limit: '40' });
+    await admin.ok('budget/put', { budget: 'app', soft_limit: '50%', subject: 'app' });
+    assert.equal((await admin.ok('budget/show?budget=app')).soft_limit, '20.00');
+    const third = await admin.ok('key/rotate', { key: 'app', overlap: '1s' });
+    assert.equal(await call(first), 401);
+    await until('the overlap ends', async () => await call(third) && await call(second) === 401);
+
+    const key = await admin.ok('key/create', {});
+    await admin.ok('budget/delete', { budget: 1 });
+    for (const name of ['ann', 'bob', 'cy']) {
+        await admin.ok('customer/block', { name });
+    }
+    await admin.ok('customer/unblock', { name: 'ann' });
+    assert.deepEqual([await call(key, 'ann'), await call(key, 'cy'), await call(key)], [200, 403, 200]);
+    assert.deepEqual((await admin.ok('customer/list')).customers.map((one) => one.name), ['cy', 'bob']);
+});
+
+test('F47_pages_and_names', async () => {
+    const { admin, tenant } = await found('pages');
+    for (let n = 0; n < 260; n += 20) {
+        await Promise.all(Array.from({ length: 20 }, (_, i) => admin.ok('team/create', { name: `é ${(n + i) % 259}` })));
+    }
+    const page = await admin.ok('team/list');
+    const rest = await admin.ok(`team/list?after=${page.next}`);
+    assert.deepEqual([page.teams.length, rest.teams.length, rest.next], [256, 4, null]);
+    const { team, name } = rest.teams.find((one) => one.name !== 'é 0');
+    assert.equal((await admin.ok('key/create', { team: name })).team, team);
+    assert.equal((await admin.send('key/create', { team: 'é 0' })).code, 'ambiguous');
+    assert.equal((await admin.send('key/create', { team: 'nobody' })).code, 'TEAM_UNKNOWN');
+    assert.deepEqual((await tenant.ctl('audit', '--latest')).audit.reverse(), (await tenant.ctl('audit')).audit);
+});
+
+test('F47_wrong_requests_are_refused_with_a_reason', async () => {
+    const { admin } = await found('wrong');
+    for (const [path, body, why] of [
+        ['key/create', { lable: 'x' }, /^lable: no such field/],
+        ['key/create', '{"budget":"1","budget":"9"}', /twice/],
+        ['key/create', { budget: 5 }, /^budget: expected dollars/],
+        ['key/create?budget=1', {}, /no such parameter/],
+        ['key/create', `{"label":${'['.repeat(60_000)}${']'.repeat(60_000)}}`, /JSON object/],
+        ['key/list?%ff=1', undefined, /cannot be read/],
+        ['key/list?after=-1', undefined, /^after/],
+    ]) {
+        const { status, json } = await admin.send(path, body);
+        assert.equal(status, 400, path);
+        assert.match(json.error.message, why);
+    }
+    for (const [path, { requestBody }] of Object.entries(operations)) {
+        for (const name of Object.keys(requestBody?.content['application/json'].schema.properties ?? {})) {
+            await Promise.all([null, [0, 'x'], -1.5].map(async (value) => {
+                const { json } = await admin.send(path, { ...RIGHTS[path][1], [name]: value });
+                assert.equal(json.error?.field, name, `${path} ${name}: ${value}`);
+            }));
+        }
+    }
+});
+
+test('F47_the_docs_are_true', async () => {
+    const file = join(root, 'docs/admin-openapi.json');
+    if (process.env.HOLDFAST_WRITE_DOCS) { // a line for each path
+        writeFileSync(file, `${JSON.stringify(document).replaceAll('"/admin/', '\n"/admin/')}\n`);
+    }
+    assert.deepEqual(JSON.parse(readFileSync(file, 'utf8')), document);
+    assert.deepEqual(await new Validator().validate(structuredClone(document)), { valid: true });
+
+    const { admin } = await found('acme');
+    const blocks = [...readFileSync(join(root, 'docs/admin-api.md'), 'utf8').matchAll(/^```sh\n(.*?)^```$/gms)];
+    await run('bash', ['-ec', blocks.map((block) => block[1]).join('').replaceAll('http://127.0.0.1:7480', nobody.url)], {
+        cwd: cluster.dir,
+        env: { PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}`, HOLDFAST_ORG: '', HOLDFAST_CTL_CONF: '' },
+    });
+    assert.deepEqual((await admin.ok('key/list')).keys.map((key) => [key.label, key.overlap_ends !== null]), [['notebook', true]]);
+});
+
+test('F37_F47_tls_and_trusted_proxies', async () => {
+    const { admin, token } = await found('proxied');
+    const seen = async (who, hops) => {
+        await who.with({ 'x-forwarded-for': hops }).ok('org/resume', {});
+        return (await who.ok('audit?latest=yes')).audit[0].ip;
+    };
+    assert.equal(await seen(admin, '192.0.2.1'), '127.0.0.1');
+
+    const file = join(cluster.dir, 'edge-1.conf');
+    const plain = readFileSync(file, 'utf8');
+    assert.equal((await cluster.endEdge(1)).code, 0);
+    writeFileSync(file, plain.replaceAll('listen = 127.0.0.1', 'listen = 0.0.0.0'));
+    const check = await run(program('holdfast-edge'), ['--config', file, '--check'], { env: cluster.env, check: false });
+    assert.match(check.stderr, /plain HTTP is for loopback only/);
+    writeFileSync(file, plain.replace('[edge]', '[edge]\ntrusted_proxies = 127.0.0.1, 10.0.0.0/8')
+        .replace('[web]\nurl = http:', '[web]\ncert = certs/edge-1-web.crt\nkey = certs/edge-1-web.key\nurl = https:'));
+    await cluster.startEdge(1);
+    const secure = new Admin(nobody.url.replace('http:', 'https:'));
+    assert.match((await secure.start(token)).headers.get('set-cookie'), /^__Host-holdfast=.*; Secure$/);
+    const session = await secure.session(token);
+    assert.equal(await seen(session, '6.6.6.6, 192.0.2.1:5000,10.1.1.1'), '192.0.2.1');
+    assert.equal(await seen(session, '6.6.6.6, unknown, 10.1.1.1'), '10.1.1.1');
+});

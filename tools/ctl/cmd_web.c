@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * holdfastctl web: a link that opens the dashboard, signed in. The operator token stays here.
+ */
+#include "tools/ctl/ctl.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+static int make_link(struct ctl *c, struct proto_command *cmd)
+{
+    struct ctl_reply reply;
+    uint8_t random[32];
+    char secret[PROTO_OPERATOR_TEXT_LEN + 1], link[sizeof c->web_url + sizeof secret + 16];
+    base_random(random, sizeof random);
+    proto_web_make(random, secret);
+    proto_key_hash(proto_str_of(secret), &cmd->body.link_make.secret);
+    int rv = ctl_command(c, cmd, &reply);
+    if (rv != CTL_OK)
+        return rv;
+    snprintf(link, sizeof link, "%s/#/join/%s", c->web_url, secret);
+    out_text(c, c->out, "link", link);
+    out_text(c, c->out, "role", proto_role_name(cmd->body.link_make.role));
+    return CTL_OK;
+}
+
+static int run(void *ctx, const struct args *a)
+{
+    struct ctl *c = ctx;
+    struct proto_command cmd = {.head.kind = PROTO_CMD_link_make};
+    struct proto_link_make *link = &cmd.body.link_make;
+    const char *org = getenv("HOLDFAST_ORG");
+    const bool of_org = args_given(a, "org") || args_given(a, "role") || (org && org[0]);
+    const bool views = proto_str_eq(ctl_str(a, "role"), proto_str_of("viewer"));
+    link->role = views ? PROTO_ROLE_viewer : of_org ? PROTO_ROLE_admin : PROTO_ROLE_operator;
+    link->ttl_s = (uint32_t)(args_number(a, "expires") / 1000);
+    int rv = of_org ? ctl_org(c, a, &cmd.head.org) : ctl_open(c, true);
+    if (rv != CTL_OK)
+        return rv;
+    if (c->web_url[0] == '\0')
+        return ctl_fail(
+            c, CTL_USAGE, "config",
+            "the configuration has no [web] url: copy it from the edge that serves the dashboard");
+    return make_link(c, &cmd);
+}
+
+static const struct args_option options[] = {
+    {CTL_ORG},
+    {"role", "admin|viewer", .help = "in that organisation (default:\tadmin)", ARGS_WORD},
+    {"expires", "TIME", .help = "how long the link can be opened",
+     ARGS_TIME(1000, PROTO_LINK_MAX_S * 1000), .preset = "10m"},
+    {0}};
+const struct args_command cmd_web = {
+    .name = "web",
+    .summary = "Prints a link that opens the dashboard, signed in.",
+    .run = run,
+    .options = options,
+    .notes = "The link works once, for whoever opens it. The session of an organisation lasts 12 "
+             "hours. Without an organisation it is the operator's: it lasts one hour, sees all "
+             "organisations and can move money.",
+    .example = "holdfastctl web --org acme"};
