@@ -30,7 +30,7 @@ struct admin_call *admin_call_new(struct edge_admin *port, struct http_request *
 
 /* ---- answers ---- */
 
-void admin_call_reply(struct admin_call *c, int status)
+static void send_json(struct admin_call *c, int status)
 {
     const struct http_header headers[] = {
         {"Content-Type", "application/json"},
@@ -49,6 +49,16 @@ void admin_call_reply(struct admin_call *c, int status)
         http_abort(c->req);
     }
     free(text);
+}
+
+void admin_call_reply(struct admin_call *c, int status)
+{
+    if (!c->streaming)
+        send_json(c, status);
+    else if (status == 200)
+        http_end(c->req, NULL, 0);
+    else
+        http_abort(c->req);
     yyjson_mut_doc_free(c->doc);
     explicit_bzero(c, sizeof *c);
     free(c);

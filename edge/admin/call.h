@@ -9,6 +9,7 @@
 #define HOLDFAST_EDGE_ADMIN_CALL_H
 
 #include "edge/admin/port.h"
+#include "proto/admin/export.h"
 #include "proto/admin/lookup.h"
 #include "proto/http/request.h"
 
@@ -36,6 +37,8 @@ struct admin_call {
     const struct admin_operation *op;
     const char *org_text; /* NULL: it names none */
     uint64_t after;
+    enum admin_format format; /* 0: one page of JSON */
+    bool streaming;           /* the head of the answer is sent */
     struct admin_reader reader;
     struct admin_lookup lookup;
     uint32_t
@@ -48,7 +51,7 @@ struct admin_call {
 /* ---- call.c ---- */
 /* NULL: no memory, and the request is answered. */
 struct admin_call *admin_call_new(struct edge_admin *port, struct http_request *req);
-/* Sends c->out. */
+/* Sends c->out. A stream is ended; with another status than 200 so that the client sees a break. */
 void admin_call_reply(struct admin_call *c, int status);
 /* Both return false. */
 __attribute__((format(printf, 4, 5))) bool
@@ -71,6 +74,13 @@ const char *admin_input_take(struct admin_call *c, const char *name);
 bool admin_credential_read(struct admin_call *c);
 void admin_session_start(struct admin_call *c);
 void admin_session_end(struct admin_call *c);
+
+/* ---- download.c: a whole list as CSV or NDJSON ---- */
+/* Takes the parameter `format`. false: the call has failed. */
+bool admin_download_read(struct admin_call *c);
+admin_step admin_download_page;
+/* For on_writable and on_client_gone. */
+void admin_download_resume(void *context, struct http_request *req);
 
 /* ---- operation.c ---- */
 void admin_operation_run(struct admin_call *c);

@@ -44,8 +44,7 @@ static void on_page(struct admin_call *c, const struct ledger_answer *a)
         if (!next_row(c, a, &row))
             return;
         yyjson_mut_val *to = op->rows ? yyjson_mut_arr_add_obj(c->doc, list) : c->out;
-        for (const struct admin_field *f = op->row; f->name; f++)
-            admin_write(c->doc, to, f, &row);
+        admin_write_row(c->doc, to, op, &c->query, &row);
     }
     if (op->rows && a->answer->next != 0)
         yyjson_mut_obj_add_uint(c->doc, c->out, "next", a->answer->next);
@@ -156,7 +155,7 @@ static void read_request(struct admin_call *c)
     if (whole && op->command)
         admin_call_submit(c, on_changed);
     else if (whole)
-        admin_call_ask(c, on_page);
+        admin_call_ask(c, c->format ? admin_download_page : on_page);
     else if (c->reader.why[0] != '\0')
         admin_call_fail_field(c, c->reader.member, c->reader.why);
     else if (c->wanted_budget != 0)
@@ -208,7 +207,7 @@ static bool take_fields(struct admin_call *c)
     for (const struct admin_field *f = c->op->fields; f && f->name; f++)
         if ((text = admin_input_take(c, f->name)) != NULL)
             yyjson_mut_obj_add_val(c->doc, c->body, f->name, admin_value(c->doc, f, text));
-    return true;
+    return !c->op->rows || admin_download_read(c);
 }
 
 void admin_operation_run(struct admin_call *c)

@@ -101,7 +101,10 @@ int edge_admin_open(struct edge_admin *port, uv_loop_t *loop, char error[BASE_CO
     http.tls = web->tls;
     http.limits.connections = EDGE_ADMIN_CONNECTIONS;
     http.limits.body_bytes = BODY_MAX;
-    http.handler = (struct http_handler){.on_request = on_request, .refusal_body = refusal_body};
+    http.handler = (struct http_handler){.on_request = on_request,
+                                         .on_client_gone = admin_download_resume,
+                                         .on_writable = admin_download_resume,
+                                         .refusal_body = refusal_body};
     http.context = port;
     int rc = port->config->share_port ? 0 : http_port_free(web->host, web->port);
     if (rc == 0)

@@ -3,6 +3,13 @@
 
 #include <stdlib.h>
 
+const char *admin_format_name(enum admin_format format)
+{
+    static const char *const names[] = {
+        "json", [ADMIN_CSV] = "csv", [ADMIN_RAW_CSV] = "raw-csv", [ADMIN_NDJSON] = "ndjson"};
+    return names[format];
+}
+
 static bool put(struct base_buf *out, const char *text)
 {
     return text && base_buf_add(out, text, strlen(text)) == 0;

@@ -12,6 +12,7 @@
 #include "proto/base/buf.h"
 
 enum admin_format { ADMIN_CSV = 1, ADMIN_RAW_CSV, ADMIN_NDJSON };
+const char *admin_format_name(enum admin_format format); /* in a URL; of 0: "json" */
 
 struct admin_export {
     enum admin_format format;

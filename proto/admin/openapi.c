@@ -126,8 +126,10 @@ static void put_parameters(yyjson_mut_doc *doc, yyjson_mut_val *to,
     yyjson_mut_val *list = put(doc, to, "parameters", "[]");
     if (op->org == ADMIN_ORG_NAMED || op->org == ADMIN_ORG_OR_GROUP)
         yyjson_mut_arr_append(list, json(doc, "{'$ref':'#/components/parameters/org'}"));
-    if (op->rows)
+    if (op->rows) {
         yyjson_mut_arr_append(list, json(doc, "{'$ref':'#/components/parameters/after'}"));
+        yyjson_mut_arr_append(list, json(doc, "{'$ref':'#/components/parameters/format'}"));
+    }
     if (op->command)
         yyjson_mut_arr_append(list, json(doc, "{'$ref':'#/components/parameters/id'}"));
     for (const struct admin_field *f = op->fields; op->query && f && f->name; f++) {
@@ -204,6 +206,8 @@ static const char frame[] =
     "   'description':'name or UUID; only the operator needs it'},"
     "  'after':{'in':'query','name':'after','schema':{'type':'integer'},"
     "   'description':'`next` of the page before'},"
+    "  'format':{'in':'query','name':'format','schema':{'enum':['json','csv','raw-csv','ndjson']},"
+    "   'description':'json gives one page, the others the whole list'},"
     "  'id':{'in':'header','name':'x-holdfast-command-id','schema':{'type':'string'},"
     "   'description':'a UUIDv7; commands with the same id are done only once'}},"
     " 'schemas':{'Receipt':{'type':'object','required':['index','ordinal','chain','duplicate'],"

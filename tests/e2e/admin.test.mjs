@@ -205,10 +205,10 @@ test('F38_F39_a_key_with_its_budget_rotation_and_blocked_customers', async () =>
     assert.equal((await admin.ok('budget/show?budget=app')).soft_limit, '20.00');
     const third = await admin.ok('key/rotate', { key: 'app', overlap: '1s' });
     assert.equal(await call(first), 401);
-    await until('the overlap ends', async () => await call(third) && await call(second) === 401);
+    await until('the overlap ends', async () => (await itself.send('whoami')).status === 401);
+    assert.deepEqual([await call(second), await call(third)], [401, 200]);
 
     const key = await admin.ok('key/create', {});
-    await admin.ok('budget/delete', { budget: 1 });
     for (const name of ['ann', 'bob', 'cy']) {
         await admin.ok('customer/block', { name });
     }
@@ -218,18 +218,27 @@ test('F38_F39_a_key_with_its_budget_rotation_and_blocked_customers', async () =>
 });
 
 test('F47_pages_and_names', async () => {
-    const { admin, tenant } = await found('pages');
+    const { admin, tenant, token } = await found('pages');
     for (let n = 0; n < 260; n += 20) {
         await Promise.all(Array.from({ length: 20 }, (_, i) => admin.ok('team/create', { name: `é ${(n + i) % 259}` })));
     }
     const page = await admin.ok('team/list');
     const rest = await admin.ok(`team/list?after=${page.next}`);
     assert.deepEqual([page.teams.length, rest.teams.length, rest.next], [256, 4, null]);
+    assert.equal((await admin.send('team/list?format=csv')).text.match(/^(team,name|\d+,é \d+),/gm).length, 261);
     const { team, name } = rest.teams.find((one) => one.name !== 'é 0');
     assert.equal((await admin.ok('key/create', { team: name })).team, team);
     assert.equal((await admin.send('key/create', { team: 'é 0' })).code, 'ambiguous');
     assert.equal((await admin.send('key/create', { team: 'nobody' })).code, 'TEAM_UNKNOWN');
     assert.deepEqual((await tenant.ctl('audit', '--latest')).audit.reverse(), (await tenant.ctl('audit')).audit);
+
+    const ctl = (...args) => run(program('holdfastctl'), [...args, '--org', 'pages'], { env: { HOLDFAST_TOKEN: token }, check: false });
+    for (const args of [['team', 'list'], ['audit', '--latest', '--csv'], ['org', 'show', '--json']]) {
+        const [byEdge, byLedger] = [await ctl(...args, '--url', nobody.url), await ctl(...args, '--config', cluster.dir)];
+        assert.deepEqual([byEdge.status, byEdge.stdout], [0, byLedger.stdout]);
+    }
+    assert.equal((await ctl('grant', '--amount', '1', '--url', nobody.url)).status, 1);
+    assert.match((await ctl('audit', '--url', nobody.url, '--token-file', join(cluster.dir, 'operator.token'))).stderr, /needs an admin token/);
 });
 
 test('F47_wrong_requests_are_refused_with_a_reason', async () => {

@@ -19,6 +19,8 @@ static const struct args_option common[] = {
     {"config", "FILE",
      .help = "ctl.conf, or its folder (default: $HOLDFAST_CTL_CONF, else ./ctl.conf)"},
     {"token-file", "FILE", .help = "the credential to present (default: the operator token)"},
+    {"url", "URL",
+     .help = "an edge's admin API, in the place of ctl.conf (default: $HOLDFAST_ADMIN_URL)"},
     {"timeout", "SECONDS", .help = "how long to try", ARGS_TIME(1000, 3600000), .preset = "10"},
     {"id", "UUID", .help = "the command's id: with the same id, the same command is done only once",
      .type = command_id_type},

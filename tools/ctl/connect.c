@@ -111,6 +111,8 @@ int ctl_open(struct ctl *c, bool with_token)
     char why[256];
     if (c->client)
         return CTL_OK;
+    if (c->url)
+        return ctl_fail(c, CTL_USAGE, "usage", "the admin API (--url) does not have this command");
     int rv = read_config(c, with_token);
     if (rv)
         return rv;

@@ -44,6 +44,7 @@ struct ctl {
     bool json;
     enum admin_format format; /* not 0: rows are printed as they come, and nothing else is */
     const char *config, *token_file;
+    const char *url; /* of an admin API; NULL: the ledger itself is asked */
     unsigned timeout_ms;
     struct proto_uuid command_id; /* of --id; none: a new one for each command */
     /* connection */
@@ -164,8 +165,16 @@ void ctl_operations(const struct args_command **commands);
 /* limit: at most so many; 0: all. */
 int ctl_rows(struct ctl *c, const struct admin_operation *op, const struct proto_query *query,
              int64_t limit);
+/* The empty list in c->out, with its columns. */
+yyjson_mut_val *ctl_table(struct ctl *c, const struct admin_operation *op,
+                          const struct proto_query *query);
 /* The row that a query has for one record. */
 int ctl_show(struct ctl *c, const struct proto_query_head *query);
+
+/* ---- remote.c ---- */
+/* Sends the request `object` to c->url. Rows are added to the list that ctl_table has made. */
+int ctl_remote(struct ctl *c, const struct args *a, const char *path,
+               const struct admin_operation *op, yyjson_mut_val *object);
 
 /* ---- notice.c: what people should know about a command that was done ---- */
 void ctl_notice(struct ctl *c, const struct proto_command *command,

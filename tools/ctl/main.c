@@ -5,9 +5,13 @@
 
 #include "proto/base/log.h"
 
+#include <stdlib.h>
+
 static void take_common(struct ctl *c, const struct args *a)
 {
     const char *id = args_text(a, "id");
+    const char *url = args_given(a, "config") ? NULL : getenv("HOLDFAST_ADMIN_URL");
+    c->url = args_given(a, "url") ? args_text(a, "url") : url && url[0] ? url : NULL;
     c->json = a->json;
     c->config = args_text(a, "config");
     c->token_file = args_text(a, "token-file");

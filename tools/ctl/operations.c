@@ -82,8 +82,9 @@ static int keep_budget(struct ctl *c, struct proto_str row, void *ctx)
 static bool find_budget(void *ctx, uint32_t number, struct proto_budget_row *row)
 {
     struct request *r = ctx;
-    const struct proto_query_head head = {.kind = PROTO_QUERY_budget, .org = *r->org, .of = number};
-    r->status = ctl_ask(r->c, &head, false, keep_budget, row);
+    const struct proto_query q = {
+        .head = {.kind = PROTO_QUERY_budget, .org = *r->org, .of = number}};
+    r->status = ctl_ask(r->c, &q, false, keep_budget, row);
     return r->status == CTL_OK;
 }
 
@@ -185,14 +186,27 @@ static int ask(struct request r, const struct args *a, const struct admin_operat
                yyjson_mut_val *object)
 {
     struct proto_query q = {.head = {.kind = op->query, .org = *r.org}};
-    int rv = op->rows ? read_format(r.c, a) : CTL_OK;
-    if (rv == CTL_OK)
-        rv = read_message(&r, op, object, &q);
+    int rv = read_message(&r, op, object, &q);
     if (rv == CTL_OK)
         rv = ctl_rows(r.c, op, &q, op->rows ? args_number(a, "limit") : 0);
     if (rv == CTL_OK)
         ctl_notice_rows(r.c, &q.head);
     return rv;
+}
+
+static int remote(struct request r, const struct args *a, const struct verb *verb,
+                  yyjson_mut_val *object)
+{
+    const struct admin_operation *op = verb->op;
+    struct proto_query q = {.head.kind = op->query};
+    char path[ADMIN_PATH_MAX];
+    int rv = op->rows ? read_message(&r, op, object, &q) : CTL_OK;
+    if (rv != CTL_OK)
+        return rv;
+    if (op->rows && !r.c->format)
+        ctl_table(r.c, op, &q);
+    admin_path(verb->noun, op, path);
+    return ctl_remote(r.c, a, path, op, object);
 }
 
 static int run(void *ctx, const struct args *a)
@@ -206,6 +220,10 @@ static int run(void *ctx, const struct args *a)
     int rv = read_options(r.c, a, verb, object);
     if (rv == CTL_OK && verb->op->command)
         rv = read_message(&r, verb->op, object, &unused.body);
+    if (rv == CTL_OK && verb->op->rows)
+        rv = read_format(r.c, a);
+    if (rv == CTL_OK && r.c->url)
+        return remote(r, a, verb, object);
     if (rv == CTL_OK)
         rv = read_org(r.c, a, verb->op, &org);
     if (rv != CTL_OK)

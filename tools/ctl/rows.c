@@ -54,8 +54,8 @@ static int print_rows(struct ctl *c, struct listing *l)
     return ferror(stdout) ? ctl_fail(c, CTL_USAGE, "output", "the output cannot be written") : rv;
 }
 
-static yyjson_mut_val *make_table(struct ctl *c, const struct admin_operation *op,
-                                  const struct proto_query *query)
+yyjson_mut_val *ctl_table(struct ctl *c, const struct admin_operation *op,
+                          const struct proto_query *query)
 {
     static const char *columns[ADMIN_FIELDS_MAX + 1];
     unsigned n = 0;
@@ -72,7 +72,7 @@ int ctl_rows(struct ctl *c, const struct admin_operation *op, const struct proto
     struct listing l = {.op = op, .query = query, .left = limit};
     if (c->format)
         return print_rows(c, &l);
-    l.rows = op->rows ? make_table(c, op, query) : NULL;
+    l.rows = op->rows ? ctl_table(c, op, query) : NULL;
     return ctl_ask(c, query, false, add_row, &l);
 }
 

@@ -1,0 +1,210 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * holdfastctl --url: an operation of the table, by an edge's /admin/v1. The edge looks names up and
+ * makes new keys.
+ */
+#include "tools/ctl/ctl.h"
+
+#include "proto/base/file.h"
+
+#include <curl/curl.h>
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { ANSWER_MAX = 8 << 20, TOKEN_FILE_MAX = 512, PARAMETER_MAX = 1024 };
+
+struct remote {
+    struct ctl *c;
+    CURL *curl;
+    CURLU *url;
+    struct base_buf text; /* of the answer */
+};
+
+/* ---- the request ---- */
+
+static void add_parameter(CURLU *url, const char *name, yyjson_mut_val *v)
+{
+    char text[PARAMETER_MAX];
+    struct proto_text t = proto_text_over(text, sizeof text);
+    const bool list = yyjson_mut_is_arr(v);
+    proto_text_put(&t, name);
+    for (size_t i = 0; i < (list ? yyjson_mut_arr_size(v) : 1); i++) {
+        yyjson_mut_val *item = list ? yyjson_mut_arr_get(v, i) : v;
+        proto_text_put(&t, i > 0 ? "," : "=");
+        if (yyjson_mut_is_str(item))
+            proto_text_put(&t, yyjson_mut_get_str(item));
+        else if (yyjson_mut_is_bool(item))
+            proto_text_put(&t, yyjson_mut_get_bool(item) ? "yes" : "no");
+        else
+            proto_text_int(&t, yyjson_mut_get_sint(item));
+    }
+    curl_url_set(url, CURLUPART_QUERY, text, CURLU_APPENDQUERY | CURLU_URLENCODE);
+}
+
+static bool is_safe(CURLU *url, const char *text)
+{
+    char *host = NULL;
+    const bool safe = curl_url_set(url, CURLUPART_URL, text, 0) == CURLUE_OK &&
+                      curl_url_get(url, CURLUPART_HOST, &host, 0) == CURLUE_OK &&
+                      (strncmp(text, "https://", 8) == 0 || strcmp(host, "127.0.0.1") == 0 ||
+                       strcmp(host, "[::1]") == 0 || strcmp(host, "localhost") == 0);
+    curl_free(host);
+    return safe;
+}
+
+static int set_token(struct remote *r)
+{
+    const char *path = r->c->token_file;
+    char *word = path ? base_file_word(path, TOKEN_FILE_MAX) : NULL;
+    if (path && !word)
+        return ctl_fail(r->c, CTL_USAGE, "config", "%s: %s", path, strerror(errno));
+    const char *token = path ? word : getenv("HOLDFAST_TOKEN");
+    const bool fits =
+        token && (strncmp(token, "ad-hf-", 6) == 0 || strncmp(token, "sk-hf-", 6) == 0);
+    curl_easy_setopt(r->curl, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
+    curl_easy_setopt(r->curl, CURLOPT_XOAUTH2_BEARER, token);
+    free(word);
+    return fits ? CTL_OK
+                : ctl_fail(
+                      r->c, CTL_USAGE, "config",
+                      "--url needs an admin token or a key, in --token-file or $HOLDFAST_TOKEN");
+}
+
+static size_t on_bytes(char *p, size_t one, size_t n, void *arg)
+{
+    struct remote *r = arg;
+    long status = 0;
+    curl_easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &status);
+    if (r->c->format && status == 200)
+        return fwrite(p, one, n, stdout);
+    return base_buf_add(&r->text, p, n) == 0 ? n : 0;
+}
+
+static int prepare(struct remote *r, const char *path)
+{
+    const char *authority = getenv("SSL_CERT_FILE");
+    if (!r->curl || !r->url || !is_safe(r->url, r->c->url))
+        return ctl_fail(r->c, CTL_USAGE, "usage",
+                        "--url: expected https://HOST, or http:// on loopback");
+    curl_url_set(r->url, CURLUPART_PATH, path, 0);
+    curl_easy_setopt(r->curl, CURLOPT_CURLU, r->url);
+    curl_easy_setopt(r->curl, CURLOPT_WRITEFUNCTION, on_bytes);
+    curl_easy_setopt(r->curl, CURLOPT_WRITEDATA, r);
+    curl_easy_setopt(r->curl, CURLOPT_CONNECTTIMEOUT_MS, (long)r->c->timeout_ms);
+    curl_easy_setopt(r->curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
+    curl_easy_setopt(r->curl, CURLOPT_LOW_SPEED_TIME, (long)r->c->timeout_ms / 1000);
+    if (strncmp(r->c->url, "https://", 8) != 0) /* a proxy would see the token */
+        curl_easy_setopt(r->curl, CURLOPT_PROXY, "");
+    if (authority && authority[0])
+        curl_easy_setopt(r->curl, CURLOPT_CAINFO, authority);
+    return set_token(r);
+}
+
+/* ---- the answer ---- */
+
+/* *answer is written on success only, and not for an export. lost: the code if no answer comes. */
+static int perform(struct remote *r, yyjson_mut_val *parameters, const char *lost,
+                   yyjson_mut_val **answer)
+{
+    struct ctl *c = r->c;
+    size_t i, n;
+    yyjson_mut_val *name, *v;
+    long status = 0;
+    curl_url_set(r->url, CURLUPART_QUERY, NULL, 0);
+    yyjson_mut_obj_foreach(parameters, i, n, name, v)
+    {
+        add_parameter(r->url, yyjson_mut_get_str(name), v);
+    }
+    base_buf_clear(&r->text);
+    const CURLcode rc = curl_easy_perform(r->curl);
+    if (rc != CURLE_OK)
+        return ctl_fail(c, CTL_UNAVAILABLE, lost, "%s: %s", c->url, curl_easy_strerror(rc));
+    curl_easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &status);
+    if (status == 200 && c->format)
+        return CTL_OK;
+    yyjson_doc *doc = yyjson_read(base_buf_at(&r->text), base_buf_len(&r->text), 0);
+    v = yyjson_val_mut_copy(c->doc, yyjson_doc_get_root(doc));
+    yyjson_doc_free(doc);
+    if (status == 200 && yyjson_mut_is_obj(v)) {
+        *answer = v;
+        return CTL_OK;
+    }
+    const char *code = yyjson_mut_get_str(yyjson_mut_ptr_get(v, "/error/code"));
+    const char *message = yyjson_mut_get_str(yyjson_mut_ptr_get(v, "/error/message"));
+    if (!code || !message)
+        return ctl_fail(c, CTL_UNAVAILABLE, "protocol",
+                        "%s: status %ld, and no answer of the admin API", c->url, status);
+    return ctl_fail(c,
+                    status > 501                   ? CTL_UNAVAILABLE
+                    : strcmp(code, "invalid") == 0 ? CTL_USAGE
+                                                   : CTL_REFUSED,
+                    code, "%s", message);
+}
+
+static int change(struct remote *r, yyjson_mut_val *parameters, yyjson_mut_val *object)
+{
+    struct ctl *c = r->c;
+    char field[64] = "x-holdfast-command-id: ";
+    if (proto_uuid_none(&c->command_id))
+        ledger_new_id(&c->command_id);
+    proto_uuid_print(&c->command_id, field + strlen(field));
+    struct curl_slist type = {.data = (char[]){"content-type: application/json"}},
+                      id = {field, &type};
+    char *body = yyjson_mut_val_write(object, 0, NULL);
+    if (!body)
+        return ctl_fail(c, CTL_USAGE, "usage", "an option is not UTF-8");
+    curl_easy_setopt(r->curl, CURLOPT_HTTPHEADER, &id);
+    curl_easy_setopt(r->curl, CURLOPT_POSTFIELDS, body);
+    int rv = perform(r, parameters, "outcome_unknown", &c->out);
+    if (rv == CTL_UNAVAILABLE)
+        out_uuid(c, c->out, "command_id", &c->command_id);
+    free(body);
+    return rv;
+}
+
+/* left: rows; 0: all. */
+static int list(struct remote *r, const char *name, yyjson_mut_val *parameters, int64_t left)
+{
+    yyjson_mut_val *page = NULL, *row, *rows = yyjson_mut_obj_get(r->c->out, name);
+    int rv;
+    while ((rv = perform(r, parameters, "unavailable", &page)) == CTL_OK) {
+        while ((row = yyjson_mut_arr_remove_first(yyjson_mut_obj_get(page, name))) != NULL)
+            if (yyjson_mut_arr_append(rows, row) && --left == 0)
+                return CTL_OK;
+        const uint64_t next = yyjson_mut_get_uint(yyjson_mut_obj_get(page, "next"));
+        if (next == 0)
+            break;
+        yyjson_mut_obj_remove_key(parameters, "after");
+        out_uint(r->c, parameters, "after", next);
+    }
+    return rv;
+}
+
+int ctl_remote(struct ctl *c, const struct args *a, const char *path,
+               const struct admin_operation *op, yyjson_mut_val *object)
+{
+    const int64_t limit = op->rows ? args_number(a, "limit") : 0;
+    if (limit > 0 && c->format)
+        return ctl_fail(c, CTL_USAGE, "usage", "with --url, CSV and NDJSON take no --limit");
+    struct remote r = {
+        .c = c, .curl = curl_easy_init(), .url = curl_url(), .text.limit = ANSWER_MAX};
+    yyjson_mut_val *parameters = op->command ? yyjson_mut_obj(c->doc) : object;
+    const bool names = op->org == ADMIN_ORG_NAMED || op->org == ADMIN_ORG_OR_GROUP;
+    const char *org = names && args_given(a, "org") ? args_text(a, "org") : getenv("HOLDFAST_ORG");
+    if (org && org[0]) /* the token of another org is refused */
+        out_text(c, parameters, "org", org);
+    if (c->format)
+        out_text(c, parameters, "format", admin_format_name(c->format));
+    int rv = prepare(&r, path);
+    if (rv == CTL_OK && op->command)
+        rv = change(&r, parameters, object);
+    else if (rv == CTL_OK && op->rows)
+        rv = list(&r, op->rows, parameters, limit);
+    else if (rv == CTL_OK)
+        rv = perform(&r, parameters, "unavailable", &c->out);
+    yyjson_mut_doc_set_root(c->doc, c->out);
+    curl_easy_cleanup(r.curl);
+    curl_url_cleanup(r.url);
+    base_buf_close(&r.text);
+    return rv;
+}
