@@ -32,7 +32,7 @@ static void list(struct page *p, uint32_t last, bool (*row)(struct page *p, uint
 static void list_back(struct page *p, uint32_t last, bool (*row)(struct page *p, uint32_t number))
 {
     if (p->q->after != 0 && p->q->after <= last)
-        last = p->q->after - 1;
+        last = (uint32_t)p->q->after - 1;
     for (uint32_t i = last; i > 0 && p->m->failed == 0; i--) {
         if (!row(p, i)) {
             p->next = i + 1;
