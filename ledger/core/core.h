@@ -214,9 +214,11 @@ __attribute__((warn_unused_result)) int core_machine_trial(struct core_machine *
                                                            int64_t now_us, bool idle,
                                                            struct proto_writer *refusal);
 /* query: sealed by proto_query_seal. Writes the answer to w, which needs PROTO_ANSWER_MAX bytes at
- * most; a refusal is a code in it. 0, or a final negative code. */
-__attribute__((warn_unused_result)) int
-core_machine_query(struct core_machine *m, const void *query, size_t n, struct proto_writer *w);
+ * most; a refusal is a code in it. now_us: the host's clock, which counts if it is after the last
+ * entry's stamp. 0, or a final negative code. */
+__attribute__((warn_unused_result)) int core_machine_query(struct core_machine *m,
+                                                           const void *query, size_t n,
+                                                           int64_t now_us, struct proto_writer *w);
 
 /* The name of a team or the label of a key (scope: enum proto_scope); empty: it has none. Valid until
  * the next entry, trial or query. */

@@ -462,7 +462,23 @@ static void read_rows(struct page *p)
     }
 }
 
-int core_machine_query(struct core_machine *m, const void *query, size_t n, struct proto_writer *w)
+/* Replicated time stands still while no entry comes. Sessions and budget windows end all the same.
+ * `totals` tells that time itself, and the outbox is due by it. */
+static void answer(struct page *p, int64_t now_us)
+{
+    struct core_machine *m = p->m;
+    const int64_t clock_us = m->at.clock_us;
+    if (now_us > core_now_us(m) && p->q->kind != PROTO_QUERY_totals &&
+        p->q->kind != PROTO_QUERY_outbox)
+        m->at.clock_us = core_on_clock(m, now_us);
+    p->code = may_read(p);
+    if (p->code == PROTO_OK)
+        read_rows(p);
+    m->at.clock_us = clock_us;
+}
+
+int core_machine_query(struct core_machine *m, const void *query, size_t n, int64_t now_us,
+                       struct proto_writer *w)
 {
     struct proto_query q;
     if (m->failed)
@@ -474,9 +490,7 @@ int core_machine_query(struct core_machine *m, const void *query, size_t n, stru
     else if (!m->group.initialised && q.head.kind != PROTO_QUERY_totals)
         p.code = PROTO_NOT_INITIALISED;
     else
-        p.code = may_read(&p);
-    if (p.code == PROTO_OK)
-        read_rows(&p);
+        answer(&p, now_us);
     if (m->failed == 0 &&
         !proto_answer_put(w, (uint16_t)p.code, p.next, p.n, p.rows.base, p.rows.n))
         core_fail(m, -EOVERFLOW, "an answer does not fit its bound");

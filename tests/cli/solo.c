@@ -138,7 +138,7 @@ static bool on_request(void *ctx, struct request *r)
         commands(s, r, &head);
     } else if (r->kind == PROTO_REQUEST_QUERY) {
         struct proto_writer w = proto_writer_over(s->answer, sizeof s->answer);
-        CHECK(core_machine_query(s->machine, r->query.p, r->query.n, &w) == 0 && !w.full);
+        CHECK(core_machine_query(s->machine, r->query.p, r->query.n, 0, &w) == 0 && !w.full);
         client_port_answer(r, reply_frame_query(&head, s->answer, w.n));
     } else {
         status(s, r, &head);

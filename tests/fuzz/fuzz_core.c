@@ -197,7 +197,7 @@ static void ask(struct twin *t, struct fuzz_source *s)
         return;
     FUZZ_HOLDS(proto_query_seal(bytes, w.n, &why));
     struct proto_writer out = proto_writer_over(answer, sizeof answer);
-    FUZZ_HOLDS(core_machine_query(t->m[0], bytes, w.n, &out) == 0);
+    FUZZ_HOLDS(core_machine_query(t->m[0], bytes, w.n, 0, &out) == 0);
     FUZZ_HOLDS(!out.full && proto_answer_get(answer, out.n, &a, &why));
     const bool open = q.head.kind == PROTO_QUERY_prices || q.head.kind == PROTO_QUERY_totals;
     FUZZ_HOLDS(open || !proto_hash_none(&q.head.cred) || a.n == 0);

@@ -251,7 +251,7 @@ static struct proto_reader ask(struct proto_query_head head)
     struct proto_answer a;
     struct proto_str row = {"", 0};
     if (!proto_query_put(&qw, &(struct proto_query){.head = head}) ||
-        core_machine_query(w.rig.plain, query, qw.n, &aw) ||
+        core_machine_query(w.rig.plain, query, qw.n, 0, &aw) ||
         !proto_answer_get(answer, aw.n, &a, NULL) || (a.n > 0 && !proto_answer_row(&a, &row)))
         shadow_fail("query %u cannot be answered", head.kind);
     return proto_reader_over(row.p, row.n);

@@ -22,7 +22,7 @@ static struct proto_answer ask(struct rig *g, unsigned kind, struct proto_uuid o
     struct proto_answer a;
     assert_true(proto_query_put(&w, &q));
     assert_true(proto_query_seal(bytes, w.n, NULL));
-    assert_int_equal(core_machine_query(g->m, bytes, w.n, &out), 0);
+    assert_int_equal(core_machine_query(g->m, bytes, w.n, 0, &out), 0);
     assert_true(proto_answer_get(answer_bytes, out.n, &a, NULL));
     return a;
 }

@@ -312,7 +312,7 @@ static void F50_flipped_bytes_are_results_not_crashes(void **state)
         rig_entry(&g, &item, 1, &out);
         assert_int_equal(core_machine_drift(g.m), 0);
         struct proto_writer w = proto_writer_over(answer, sizeof answer);
-        assert_int_equal(core_machine_query(g.m, bytes, item.n, &w), 0);
+        assert_int_equal(core_machine_query(g.m, bytes, item.n, 0, &w), 0);
     }
     balances(&g);
     core_machine_free(g.m);

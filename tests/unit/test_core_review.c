@@ -73,7 +73,7 @@ static void F37_an_audit_text_is_cut_between_characters(void **state)
     struct proto_str row;
     assert_true(proto_query_put(&qw, &q));
     assert_true(proto_query_seal(query, qw.n, NULL));
-    assert_int_equal(core_machine_query(g->m, query, qw.n, &aw), 0);
+    assert_int_equal(core_machine_query(g->m, query, qw.n, 0, &aw), 0);
     assert_true(proto_answer_get(answer, aw.n, &a, NULL));
     assert_int_equal(a.code, PROTO_OK);
     while (a.n > 0 && proto_answer_row(&a, &row)) {

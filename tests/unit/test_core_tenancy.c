@@ -20,7 +20,7 @@ static unsigned ask(struct rig *g, unsigned kind, struct proto_uuid org, struct 
     size_t n = w.n;
     assert_true(proto_query_seal(bytes, n, NULL));
     w = proto_writer_over(answer, sizeof answer);
-    assert_int_equal(core_machine_query(g->m, bytes, n, &w), 0);
+    assert_int_equal(core_machine_query(g->m, bytes, n, 0, &w), 0);
     assert_true(proto_answer_get(answer, w.n, &ask_result, NULL));
     return ask_result.code;
 }

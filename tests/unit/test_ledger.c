@@ -205,7 +205,7 @@ static void run_query(struct item *i)
         a.answer = NULL;
     } else {
         CHECK(proto_query_seal(i->bytes, i->n, &error));
-        CHECK(core_machine_query(L.machine, i->bytes, i->n, &w) == 0 && !w.full);
+        CHECK(core_machine_query(L.machine, i->bytes, i->n, 0, &w) == 0 && !w.full);
         CHECK(proto_answer_get(bytes, w.n, &answer, &error));
     }
     i->done(i->arg, &a);
@@ -438,7 +438,7 @@ struct proto_org_row test_ledger_org(void)
     CHECK(proto_query_put(&w, &q) && proto_query_seal(query, w.n, &error));
     pthread_mutex_lock(&L.lock);
     struct proto_writer out = proto_writer_over(bytes, sizeof bytes);
-    CHECK(core_machine_query(L.machine, query, w.n, &out) == 0);
+    CHECK(core_machine_query(L.machine, query, w.n, 0, &out) == 0);
     CHECK(proto_answer_get(bytes, out.n, &answer, &error) && answer.code == PROTO_OK);
     CHECK(proto_answer_row(&answer, &view));
     struct proto_reader r = proto_reader_over(view.p, view.n);
