@@ -156,8 +156,10 @@ static void on_tick(uv_timer_t *timer)
 {
     struct edge_worker *w = timer->data;
     edge_exchange_sweep(&w->ctx);
-    if (w->phase != PHASE_CLOSE)
+    if (w->phase != PHASE_CLOSE) {
         publish(w);
+        edge_tallies_send(&w->ctx.tallies, w->ctx.ledger, uv_now(&w->loop));
+    }
     if (w->phase != PHASE_SERVE)
         advance(w);
 }

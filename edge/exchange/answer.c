@@ -170,6 +170,7 @@ void exchange_answer(struct edge_exchange *x)
     if (x->request.http == NULL)
         return;
     count(x);
+    exchange_report_refusal(x);
     write_charge(x, &h);
     if (x->finish == FINISH_ERROR)
         answer_error(x, &h);

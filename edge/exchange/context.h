@@ -10,6 +10,7 @@
 #include "edge/exchange/billed.h"
 #include "edge/exchange/profile.h"
 #include "edge/exchange/settlement.h"
+#include "edge/exchange/tally.h"
 #include "edge/fetch/fetch.h"
 #include "edge/journal/journal.h"
 #include "edge/mirror/keys.h"
@@ -41,6 +42,7 @@ struct edge_context {
     struct edge_profiles *profiles; /* in the order of config->targets.routes */
     struct edge_billed *billed;
     struct edge_metrics *metrics;
+    struct edge_tallies tallies;
 };
 
 #endif

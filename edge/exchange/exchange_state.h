@@ -158,6 +158,10 @@ struct edge_exchange {
     struct base_buf answer; /* a buffered answer, with the header fields that go with it: */
     char content_type[128], request_id[128], retry_after[32];
     char tail[EDGE_STORED_TAIL + 1]; /* of the stored response that was last seen */
+    /* for reports */
+    uint64_t sent_us, first_byte_us; /* sent_us 0: no provider was called under this hold */
+    uint16_t refusal;                /* the ledger's code for the last reserve */
+    bool refusal_logged;             /* the ledger has counted it */
     /* the end of the hold */
     struct edge_settlement *settlement;
     bool pending; /* the client is answered before the ledger has decided */
@@ -343,6 +347,12 @@ void exchange_blame_client(struct edge_exchange *x);
 enum exchange_state exchange_left(struct edge_exchange *x);
 /* Looks after a running call: its deadlines, and its hold. Called on every sweep. */
 enum exchange_state exchange_watch(struct edge_exchange *x);
+
+/* report.c */
+/* Adds how the provider answered to a settle or release. */
+void exchange_report_ending(struct edge_exchange *x, struct proto_command *c, uint64_t now_us);
+/* The call has ended. Tallies it if it was refused and the ledger has not counted that. */
+void exchange_report_refusal(struct edge_exchange *x);
 
 /* settle.c */
 /* What the call costs by what is known now. */

@@ -56,7 +56,7 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
         r.body_len = base_buf_len(&x->forwarded);
     }
     exchange_try_begins(x);
-    x->asked_us = exchange_now_us();
+    x->asked_us = x->sent_us = exchange_now_us();
     edge_output_begin(&x->output, exchange_profile(x), uv_now(x->ctx->loop));
     x->output.others = call->choices - 1;
     if (fetch_start(x->ctx->fetcher, &r, on_progress, x, &x->fetch) == 0)

@@ -68,6 +68,7 @@ bool exchange_refused_lately(struct edge_exchange *x)
     if (!edge_refusals_find(refusals, &of, tokens_of(x), now_ms, &refusal))
         return false;
     edge_error_of_result(&x->error, &refusal.result, refusal.index);
+    x->refusal = refusal.result.code;
     return true;
 }
 

@@ -323,8 +323,9 @@ enum exchange_state exchange_relay(struct edge_exchange *x)
 {
     const char *type = fetch_field(x->fetch, "content-type");
     x->status = x->fetch->status;
+    x->first_byte_us = exchange_now_us();
     edge_metrics_first_byte(x->ctx->metrics, x->request.route->provider,
-                            exchange_now_us() - x->asked_us);
+                            x->first_byte_us - x->asked_us);
     copy_field(x, "content-type", x->content_type, sizeof x->content_type);
     copy_field(x, x->upstream->request_id, x->request_id, sizeof x->request_id);
     copy_field(x, "retry-after", x->retry_after, sizeof x->retry_after);

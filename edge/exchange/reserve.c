@@ -158,6 +158,9 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
         return EX_DONE;
     }
     exchange_note_limits(x, a);
+    x->refusal = a->result->code == PROTO_STALE_CONFIG ? PROTO_OK : a->result->code;
+    x->refusal_logged =
+        x->refusal != PROTO_OK && x->refusal != PROTO_IDEMPOTENT_REPEAT && a->index != 0;
     if (a->result->code != PROTO_OK || a->result->shape != PROTO_SHAPE_reserved)
         return refused(x, a);
     const struct proto_reserved *r = &a->result->body.reserved;

@@ -35,6 +35,7 @@ static enum exchange_state start(struct edge_exchange *x, struct edge_settlement
     x->until_ms = uv_now(x->ctx->loop) + (uint64_t)x->ctx->config->settle_wait_ms;
     x->held = false; /* the settlement has it now */
     x->asked_us = exchange_now_us();
+    exchange_report_ending(x, &r->command, x->asked_us);
     x->settlement = edge_settlement_start(x->ctx->settlements, r, on_settled, x);
     if (x->settlement != NULL)
         return x->state;

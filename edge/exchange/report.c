@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * What the ledger is told about a call only for its reports (F40).
+ */
+#include "edge/exchange/exchange_state.h"
+
+enum { CLIENT_LEFT = 499 }; /* above it the fault is ours, mostly a ledger that is away */
+
+/* The provider's, unless the answer did not reach its end. */
+static uint16_t status_of(const struct edge_exchange *x)
+{
+    if (x->status >= 400 ||
+        (x->status > 0 && (x->finish == FINISH_ANSWER || x->finish == FINISH_STREAM)))
+        return (uint16_t)x->status;
+    return x->error.status >= 400 ? (uint16_t)x->error.status : 502;
+}
+
+/* Rounded up: 0 means that it is not known. */
+static uint32_t ms_until(const struct edge_exchange *x, uint64_t us)
+{
+    return us >= x->sent_us ? (uint32_t)((us - x->sent_us) / 1000 + 1) : 0;
+}
+
+void exchange_report_ending(struct edge_exchange *x, struct proto_command *c, uint64_t now_us)
+{
+    struct proto_settle *s = &c->body.settle;
+    struct proto_release *r = &c->body.release;
+    const bool settles = c->head.kind == PROTO_CMD_settle;
+    if (x->sent_us == 0)
+        return;
+    *(settles ? &s->status : &r->status) = status_of(x);
+    *(settles ? &s->took_ms : &r->took_ms) = ms_until(x, now_us);
+    *(settles ? &s->first_ms : &r->first_ms) = ms_until(x, x->first_byte_us);
+    *(settles ? &s->provider : &r->provider) = proto_str_of(x->request.route->provider->name);
+    x->sent_us = 0;
+}
+
+void exchange_report_refusal(struct edge_exchange *x)
+{
+    const struct edge_request *r = &x->request;
+    const struct edge_error *e = &x->error;
+    const bool blocked = e->ceiling == EDGE_CEILING_guardrail;
+    if (x->finish != FINISH_ERROR || x->plan.tries > 0 || x->refusal_logged || e->status == 401 ||
+        e->status >= CLIENT_LEFT)
+        return;
+    /* Strangers must not cause commands. */
+    if (!blocked && x->refusal == PROTO_OK &&
+        !edge_keys_knows(x->ctx->keys, &r->cred, uv_now(x->ctx->loop)))
+        return;
+    const struct proto_tally call = {.status = (uint16_t)e->status,
+                                     .code = x->refusal,
+                                     .blocked = blocked,
+                                     .reason = proto_str_of(e->code ? e->code : ""),
+                                     .model = proto_str_of(x->price_model),
+                                     .customer = proto_str_of(r->call.customer),
+                                     .user = proto_str_of(r->user),
+                                     .agent = proto_str_of(r->agent),
+                                     .env = proto_str_of(r->env),
+                                     .session = proto_str_of(r->session)};
+    edge_tallies_count(&x->ctx->tallies, &r->cred, &call);
+}

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Calls that were refused without an entry in the ledger's log: by a guardrail, by a limit that the
+ * edge remembers, or for a fault in the request. Equal ones are counted together, and the ledger is
+ * told once a second, for its reports. That is tried once: no money depends on it.
+ *
+ * One for each worker. Bound: EDGE_TALLIES_MAX different ones in a second. The second half of them
+ * have no names, only key and reason. Further ones are not counted.
+ */
+#ifndef HOLDFAST_EDGE_EXCHANGE_TALLY_H
+#define HOLDFAST_EDGE_EXCHANGE_TALLY_H
+
+#include "proto/client/client.h"
+
+enum { EDGE_TALLIES_MAX = 128, EDGE_TALLY_MS = 1000, EDGE_TALLY_BYTES = 1024 };
+
+struct edge_tallies {
+    unsigned n;
+    uint64_t due_ms;
+    struct edge_tally {
+        struct proto_hash cred;
+        uint32_t calls, size;
+        uint8_t bytes[EDGE_TALLY_BYTES]; /* an encoded tally */
+    } e[EDGE_TALLIES_MAX];
+};
+
+void edge_tallies_count(struct edge_tallies *t, const struct proto_hash *cred,
+                        const struct proto_tally *call);
+/* Sends them if that is due. */
+void edge_tallies_send(struct edge_tallies *t, struct ledger_client *ledger, uint64_t now_ms);
+
+#endif
