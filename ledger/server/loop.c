@@ -64,7 +64,7 @@ void server_loop(struct server *s)
         if (s->usage)
             usage_keeper_collect(s->usage, n->view.now.mono_ms);
         if (!n->failed)
-            server_metrics_publish(s->metrics, n, server_now().mono_ms);
+            server_metrics_publish(s->metrics, n, s->usage, server_now().mono_ms);
     }
 }
 

@@ -31,6 +31,7 @@ struct figures {
     struct pump_stats pump;
     struct counters counters;
     uint64_t unlogged;
+    struct usage_health usage;
     uint64_t stuck_ms[PUMP_SERVERS_MAX]; /* of view.peer */
 };
 
@@ -76,13 +77,16 @@ static void take(const struct node *n, struct figures *f)
         f->stuck_ms[i] = progress_stuck_ms(&n->progress, &n->view, n->view.peer[i].id);
 }
 
-void server_metrics_publish(struct server_metrics *m, const struct node *n, uint64_t mono_ms)
+void server_metrics_publish(struct server_metrics *m, const struct node *n,
+                            const struct usage_keeper *usage, uint64_t mono_ms)
 {
     struct figures f;
     if (m == NULL || mono_ms < m->next_ms)
         return;
     m->next_ms = mono_ms + SERVER_METRICS_EVERY_MS;
     take(n, &f);
+    if (usage)
+        f.usage = usage_keeper_health(usage);
     f.mono_ms = mono_ms;
     pthread_mutex_lock(&m->mutex);
     m->figures = f;
@@ -239,6 +243,10 @@ static void put_state(struct metrics_text *t, const struct figures *f)
     metrics_family(t, "holdfast_ledger_drift_dollars", METRICS_GAUGE,
                    "Difference between balances and transactions; anything but 0 is a bug.");
     metrics_sample_scaled(t, "holdfast_ledger_drift_dollars", NULL, f->drift, 9);
+    metrics_one(t, "holdfast_ledger_usage_backlog_bytes", METRICS_GAUGE,
+                "Facts on disk that the usage store has not yet taken.", f->usage.backlog_bytes);
+    metrics_one(t, "holdfast_ledger_usage_gaps", METRICS_GAUGE,
+                "Spans of time whose usage this node lacks.", f->usage.gaps);
     metrics_family(t, "holdfast_ledger_clock_seconds", METRICS_GAUGE,
                    "The replicated clock, in seconds since 1970.");
     metrics_sample_scaled(t, "holdfast_ledger_clock_seconds", NULL, f->clock_us, 6);

@@ -7,6 +7,7 @@
 #define HOLDFAST_LEDGER_SERVER_METRICS_H
 
 #include "ledger/node/node.h"
+#include "ledger/usage/keeper.h"
 
 enum { SERVER_METRICS_EVERY_MS = 250 };
 
@@ -19,7 +20,8 @@ __attribute__((warn_unused_result)) int server_metrics_open(struct server_metric
                                                             const struct node_config *config,
                                                             struct log_store *log, char error[256]);
 /* The loop, between events. NULL: nothing. */
-void server_metrics_publish(struct server_metrics *m, const struct node *n, uint64_t mono_ms);
+void server_metrics_publish(struct server_metrics *m, const struct node *n,
+                            const struct usage_keeper *usage, uint64_t mono_ms);
 void server_metrics_close(struct server_metrics *m);
 
 #endif

@@ -159,7 +159,7 @@ void usage_keeper_collect(struct usage_keeper *k, uint64_t now_ms)
 
 struct usage_health usage_keeper_health(const struct usage_keeper *k)
 {
-    return (struct usage_health){(uint64_t)k->spool.bytes, k->gaps};
+    return (struct usage_health){k->spool.bytes, (int64_t)k->gaps};
 }
 
 /* ---- life ---- */

@@ -49,7 +49,7 @@ bool usage_keeper_ask(struct usage_keeper *k, struct proto_str query, void *aske
 void usage_keeper_collect(struct usage_keeper *k, uint64_t now_ms);
 
 struct usage_health {
-    uint64_t backlog_bytes, gaps;
+    int64_t backlog_bytes, gaps;
 };
 struct usage_health usage_keeper_health(const struct usage_keeper *k);
 

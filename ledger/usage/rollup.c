@@ -59,7 +59,7 @@ static int64_t kept_from(const struct usage_rollup *r, unsigned step, int64_t ut
 
 void usage_rollup_init(struct usage_rollup *r, struct usage_db *db)
 {
-    *r = (struct usage_rollup){.db = db};
+    *r = (struct usage_rollup){.db = db, .day_rows = USAGE_DAY_ROWS};
     usage_table_init(&r->waiting, sizeof(struct usage_sum));
 }
 
@@ -113,7 +113,7 @@ static bool has_place(struct writing *w, const struct row_key *k, uint32_t who_n
         *rows = usage_db_number(
             db, USAGE_SQL(db, "SELECT count(*) FROM sums WHERE series = ? AND time = ?",
                           USAGE_INT(k->series), USAGE_INT(k->time_us)));
-    return rows && ++*rows <= USAGE_DAY_ROWS;
+    return rows && ++*rows <= w->rollup->day_rows;
 }
 
 /* Adds a waiting sum to its day, hour and minute in one cut. */

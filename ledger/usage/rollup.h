@@ -32,7 +32,8 @@ enum {
 struct usage_rollup {
     struct usage_db *db;
     struct usage_table waiting;
-    int64_t aged_us; /* the whole hour from which ages are counted; it never goes back */
+    int64_t day_rows; /* USAGE_DAY_ROWS, but in tests */
+    int64_t aged_us;  /* the whole hour from which ages are counted; it never goes back */
 };
 
 void usage_rollup_init(struct usage_rollup *r, struct usage_db *db);

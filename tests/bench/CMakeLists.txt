@@ -23,3 +23,6 @@ target_link_libraries(start-bench PRIVATE holdfast_archive holdfast_core holdfas
 # What the disk and loopback give to one command at a time, beside which tests/bench/run puts it.
 add_executable(bench-probe probe.c)
 target_link_libraries(bench-probe PRIVATE holdfast_load holdfast_net hf::lmdb Threads::Threads)
+# A usage store with millions of calls, and how long its queries take.
+add_executable(usage-bench usage_bench.c ${CMAKE_SOURCE_DIR}/ledger/report/live.c)
+target_link_libraries(usage-bench PRIVATE holdfast_usage)

@@ -367,6 +367,9 @@ static void run(struct shadow *s, unsigned org, const struct shadow_cred *who,
     case PROTO_CMD_extend:
         shadow_extend(s, org, who, c, r);
         break;
+    case PROTO_CMD_tally:
+        shadow_code(r, who ? shadow_key_state(s, org, who->key, who->stale) : PROTO_FORBIDDEN);
+        break;
     case PROTO_CMD_hold_end:
         shadow_hold_end(s, org, &c->body.hold_end, r);
         break;
@@ -492,8 +495,9 @@ static unsigned check_who(struct shadow *s, const struct proto_command *c, unsig
     *org = shadow_org_of(&c->head.org);
     if (!operator_asks && !*who)
         return PROTO_UNAUTHENTICATED;
-    if (operator_asks ? kind == PROTO_CMD_reserve
-                      : kind != PROTO_CMD_reserve && kind != PROTO_CMD_extend)
+    if (operator_asks
+            ? kind == PROTO_CMD_reserve
+            : kind != PROTO_CMD_reserve && kind != PROTO_CMD_extend && kind != PROTO_CMD_tally)
         return PROTO_FORBIDDEN;
     if (*who) {
         if (!proto_uuid_none(&c->head.org) && *org != (*who)->org)

@@ -285,6 +285,13 @@ static void make_extend(void)
     send(&c);
 }
 
+static void make_tally(unsigned org)
+{
+    struct proto_command c = command(PROTO_CMD_tally, org, w.live_secret[org][any_key(org)]);
+    c.body.tally = (struct proto_tally){.calls = 3, .status = 429};
+    send(&c);
+}
+
 static void make_end(void)
 {
     const struct shadow_hold *h = any_hold();
@@ -593,6 +600,8 @@ void make_one(void)
         make_settle(org);
     else if (n < 64)
         make_release(org);
+    else if (n < 65 && one_in(2))
+        make_tally(org);
     else if (n < 70)
         make_extend();
     else if (n < 71)

@@ -85,9 +85,28 @@ static void crash(struct rig *g)
         one(g->stored, i + 1, &g->log[i], &out);
 }
 
+/* F40: reports are made of the calls, and must be equal to the books. */
+static void on_transfer(void *ctx, const struct core_transfer *t)
+{
+    uint64_t *untold = ((struct rig *)ctx)->untold;
+    untold[0] += (uint64_t)(t->amount * ((t->to == CORE_USAGE) - (t->from == CORE_USAGE)));
+    untold[1] += (uint64_t)(t->amount * ((t->to == CORE_FEES) - (t->from == CORE_FEES)));
+    untold[2] += t->kind == CORE_TRANSFER_WRITEOFF ? (uint64_t)t->amount : 0;
+}
+
+static void on_call(void *ctx, const struct core_call *call)
+{
+    uint64_t *untold = ((struct rig *)ctx)->untold;
+    untold[0] -= (uint64_t)call->cost;
+    untold[1] -= (uint64_t)call->fee;
+    untold[2] -= (uint64_t)call->written_off;
+}
+
 static void agree(struct rig *g)
 {
     struct core_position a, b;
+    if (g->untold[0] || g->untold[1] || g->untold[2])
+        shadow_fail("index %zu: calls and transfers differ", g->entries);
     core_machine_position(g->plain, &a);
     core_machine_position(g->stored, &b);
     if (memcmp(&a, &b, sizeof a) != 0)
@@ -147,7 +166,9 @@ void rig_skip(struct rig *g, uint64_t term)
 
 void rig_open(struct rig *g, uint64_t seed)
 {
-    struct core_config config = {.cache_records = 100000};
+    struct core_config config = {
+        .observer = {.ctx = g, .on_transfer = on_transfer, .on_call = on_call},
+        .cache_records = 100000};
     memset(g, 0, sizeof *g);
     g->random = seed;
     must(core_machine_new(&g->plain, &config, NULL), NULL, "new");

@@ -25,6 +25,7 @@ struct rig {
     size_t entries, cap;
     uint64_t checkpoints, restarts;
     uint64_t random;
+    uint64_t untold[3]; /* cost, fee, written off: what was transferred, less what calls told */
 };
 
 void rig_open(struct rig *g, uint64_t seed);

@@ -17,8 +17,9 @@ import offered from '../scenarios/offered.mjs';
 import slow from '../scenarios/slow.mjs';
 import soak from '../scenarios/soak.mjs';
 import streams from '../scenarios/streams.mjs';
+import usage from '../scenarios/usage.mjs';
 
-const scenarios = [cycles, limits, lone, offered, slow, keys, http, guardrails, streams, failover, soak];
+const scenarios = [cycles, limits, lone, offered, slow, keys, http, guardrails, usage, streams, failover, soak];
 const given = options(scenarios.map((one) => one.name));
 const folder = join(root, 'build/bench', given.quick ? 'quick' : ''); // quick figures never replace real ones
 const say = (text) => console.error(`[${String(Math.round(performance.now() / 1000)).padStart(4)} s] ${text}`);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures a cluster with one edge in front of the mock, with holdfast-bench's calls and streams.
+import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '../../e2e/lib/cluster.mjs';
 import { program } from '../../e2e/lib/place.mjs';
@@ -9,12 +10,17 @@ export const MODEL = 'bench-model';
 
 export class Web {
     /** Three nodes, one edge with one worker, the mock with one; prices, and a key under org, team and
-     *  key budgets. */
-    static async start(ctx, { tls = false } = {}) {
+     *  key budgets. nodeConf: is added to each node's configuration. */
+    static async start(ctx, { tls = false, nodeConf = '' } = {}) {
         const web = new Web();
         web.ctx = ctx;
         web.tls = tls;
-        web.cluster = await Cluster.start(ctx.t, { nodes: 3, edges: 1, initArgs: tls ? [] : ['--plain-http'] });
+        web.cluster = Cluster.make(ctx.t, { nodes: 3, edges: 1, initArgs: tls ? [] : ['--plain-http'] });
+        await web.cluster.init();
+        for (const n of [1, 2, 3]) {
+            appendFileSync(join(web.cluster.dir, `node-${n}.conf`), nodeConf);
+        }
+        await web.cluster.startAll();
         await importPrices(web.cluster, {
             [MODEL]: priced({ input_cost_per_token: '0.00000015', output_cost_per_token: '0.0000006' }),
         });

@@ -1,0 +1,278 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The usage store alone, with times and amounts of names that no test of whole programs reaches.
+ */
+#include "ledger/usage/page.h"
+#include "ledger/usage/spool.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#include "store_tmp.h"
+
+#define NOW_US (20000 * USAGE_DAY_US + 13 * USAGE_HOUR_US)
+#define MINUTE_US (USAGE_HOUR_US / 60)
+
+static const struct proto_uuid ours = {{1}}, theirs = {{2}};
+static struct usage_store *store;
+static struct usage_reports reports;
+static struct usage_notes notes;
+static struct proto_command reserve = {.head.kind = PROTO_CMD_reserve},
+                            settle = {.head.kind = PROTO_CMD_settle},
+                            adjust = {.head.kind = PROTO_CMD_adjust};
+static struct core_call call;
+static struct usage_page page;
+static struct proto_usage_row row[PROTO_ANSWER_ROWS];
+
+static void open_store(void)
+{
+    struct store_why why;
+    store = usage_store_new(store_tmp_root, INT64_MAX, &why);
+    assert_non_null(store);
+}
+
+static int set_up(void **state)
+{
+    const int rv = store_tmp_setup(state);
+    call = (struct core_call){.org = &ours, .hold = &reserve.head.id, .time_us = NOW_US, .key = 1};
+    notes = (struct usage_notes){0};
+    open_store();
+    return rv;
+}
+
+static int tear_down(void **state)
+{
+    usage_store_free(store);
+    usage_reports_close(&reports);
+    base_buf_close(&notes.facts);
+    base_buf_close(&page.rows);
+    return store_tmp_teardown(state);
+}
+
+/* Each event is an entry. */
+static void tell(enum proto_event event, const struct proto_command *command, int64_t cost)
+{
+    call.index++;
+    call.event = event;
+    call.command = command;
+    call.cost = cost;
+    usage_note(&notes, &call);
+}
+
+static void open_call(unsigned customer)
+{
+    static char name[16];
+    (void)snprintf(name, sizeof name, "c%u", customer);
+    reserve.body.reserve.customer = proto_str_of(name);
+    call.reserve_index = call.index + 1;
+    base_put_be(reserve.head.id.b, call.reserve_index, 8);
+    tell(PROTO_EVENT_OPENED, &reserve, 0);
+}
+
+static void make_call(unsigned customer, int64_t cost)
+{
+    open_call(customer);
+    tell(PROTO_EVENT_SETTLED, &settle, cost);
+}
+
+/* It gives the store all facts from the first on, so most of them come again. */
+static void commit(void)
+{
+    usage_store_begin(store, call.time_us);
+    usage_store_take(store, &(struct usage_span){.last = {call.index, call.time_us}},
+                     (struct proto_str){notes.facts.base, (uint32_t)notes.facts.end});
+    assert_true(usage_store_commit(store));
+}
+
+static enum proto_code ask(const struct proto_query *q)
+{
+    base_buf_close(&page.rows);
+    page = (struct usage_page){0};
+    usage_page_read(&page, store, &reports, q);
+    struct proto_reader rows = proto_reader_over(page.n ? page.rows.base : "", page.rows.end);
+    for (uint32_t i = 0; q->head.kind == PROTO_QUERY_usage && i < page.n; i++) {
+        struct proto_str bytes;
+        assert_true(proto_get_bin(&rows, &bytes, USAGE_ROW_MAX));
+        struct proto_reader r = proto_reader_over(bytes.p, bytes.n);
+        assert_true(proto_usage_row_get(&r, &row[i]));
+    }
+    return page.code;
+}
+#define QUERY(name, ...)                                                                           \
+    (struct proto_query)                                                                           \
+    {                                                                                              \
+        {.kind = PROTO_QUERY_##name, .org = ours},                                                 \
+        {                                                                                          \
+            __VA_ARGS__                                                                            \
+        }                                                                                          \
+    }
+
+/* Of all pages. */
+static int64_t spent(struct proto_query q)
+{
+    int64_t sum = 0;
+    do {
+        assert_int_equal(ask(&q), PROTO_OK);
+        for (uint32_t i = 0; i < page.n; i++)
+            sum += row[i].spent;
+    } while ((q.head.after = page.next) != 0);
+    return sum;
+}
+
+/* A border of the minutes, hours or days that are kept. Days begin at 05:00 UTC. */
+static int64_t any_border(void)
+{
+    const long n = random() % 1200;
+    return n < 360    ? NOW_US - n * MINUTE_US
+           : n < 1000 ? NOW_US - (n - 360) * USAGE_HOUR_US
+                      : NOW_US - 8 * USAGE_HOUR_US - (n - 1000) / 2 * USAGE_DAY_US;
+}
+
+static void F40_every_span_of_time_has_exactly_its_calls(void **state)
+{
+    enum { CALLS = 600 };
+    int64_t time_us[CALLS];
+    (void)state;
+    call.utc_offset = -5;
+    for (unsigned i = 0; i < CALLS; i++) { /* 90 days, ever closer together */
+        const int64_t left = CALLS - 1 - i;
+        call.time_us = time_us[i] = NOW_US - left * left * left * 36000;
+        call.org = &theirs;
+        make_call(i % 7, 1000000);
+        call.org = &ours;
+        make_call(i % 7, i + 1);
+        if (left % 100 == 0)
+            commit();
+    }
+    for (unsigned round = 0; round < 400; round++) {
+        const int64_t a = any_border(), b = any_border(), since = a < b ? a : b,
+                      until = a + b - since;
+        const bool one = round % 3 == 0;
+        int64_t expected = 0;
+        for (unsigned i = 0; i < CALLS; i++)
+            if (time_us[i] >= since && time_us[i] < until && (!one || i % 7 == 3))
+                expected += i + 1;
+        assert_int_equal(spent(QUERY(usage, .since_us = since, .until_us = until, .step = round % 4,
+                                     .by = (uint8_t)(random() % PROTO_BY_time), .top = round % 5,
+                                     .customer = proto_str_of(one ? "c3" : ""))),
+                         expected);
+    }
+    assert_int_equal(spent(QUERY(usage, .step = PROTO_STEP_DAY)), CALLS * (CALLS + 1) / 2);
+    assert_int_equal(row[0].time_us % USAGE_DAY_US, 5 * USAGE_HOUR_US);
+    call.utc_offset = 9;
+    make_call(1, 5);
+    commit();
+    assert_int_equal(spent(QUERY(usage, .since_us = NOW_US)), CALLS + 5);
+}
+
+static void F40_late_changes_belong_to_the_customer_of_their_call(void **state)
+{
+    (void)state;
+    open_call(1);
+    commit();
+    tell(PROTO_EVENT_ASSUMED, NULL, 100);
+    commit();
+    usage_store_free(store);
+    open_store();
+    call.time_us += 3 * USAGE_DAY_US;
+    tell(PROTO_EVENT_CORRECTED, &settle, -60);
+    call.settle_index = call.index;
+    tell(PROTO_EVENT_ADJUSTED, &adjust, -1);
+    commit();
+    assert_int_equal(spent(QUERY(usage, .customer = proto_str_of("c1"))), 39);
+    assert_int_equal(row[0].calls, 1);
+    assert_int_equal(spent(QUERY(usage, .until_us = NOW_US + USAGE_DAY_US)), 100);
+}
+
+static void F36_F40_ranks_percentiles_and_pages_of_one_moment(void **state)
+{
+    (void)state;
+    for (unsigned i = 0; i < 300; i++) {
+        settle.body.settle.took_ms = 10 * (i + 1);
+        make_call(i, 1 + i * 7 % 300);
+    }
+    commit();
+    const int64_t all = spent(QUERY(usage, 0));
+    assert_int_equal(row[0].mean_ms, 1505);
+    assert_in_range(row[0].p50_ms, 1480, 1520);
+    assert_in_range(row[0].p95_ms, 2780, 2920);
+    assert_int_equal(spent(QUERY(usage, .by = PROTO_BY_customer, .top = 2)), all);
+    assert_true(page.n == 3 && row[0].spent == 300 && row[1].spent == 299 && row[2].other);
+
+    struct proto_query q = QUERY(usage, .by = PROTO_BY_customer);
+    assert_int_equal(ask(&q), PROTO_OK);
+    q.head.after = page.next;
+    make_call(0, 5000); /* the last one is the first now */
+    commit();
+    assert_int_equal(spent(q), 44 * 45 / 2);
+    q.head.org = theirs;
+    assert_int_equal(ask(&q), PROTO_NOT_FOUND);
+}
+
+static void F40_made_up_names_are_folded_and_the_total_stays(void **state)
+{
+    (void)state;
+    store->rollup.day_rows = 50;
+    for (unsigned i = 0; i < 200; i++) {
+        make_call(i % 100, 1);
+        if (i % 40 == 39)
+            commit();
+    }
+    assert_int_equal(spent(QUERY(usage, .by = PROTO_BY_customer)), 200);
+    assert_true(page.n == 51 && row[0].spent == 100 && row[50].spent == 2);
+    assert_true(proto_str_eq(row[0].customer, proto_str_of(USAGE_FOLDED)));
+    assert_int_equal(ask(&QUERY(usage, .customer = proto_str_of("c70"))), PROTO_USAGE_INCOMPLETE);
+}
+
+static void F40_an_export_tells_that_old_calls_are_gone(void **state)
+{
+    (void)state;
+    make_call(1, 1);
+    commit();
+    const uint64_t first = notes.last_id;
+    store->blocks.keep_bytes = store->blocks.bytes * 3 / 2;
+    make_call(2, 2);
+    commit();
+    struct proto_query q = QUERY(facts, 0);
+    assert_int_equal(ask(&q), PROTO_USAGE_INCOMPLETE);
+    q.head.after = first;
+    assert_true(ask(&q) == PROTO_OK && page.n == 1);
+    assert_int_equal(spent(QUERY(usage, 0)), 3);
+}
+
+static void F40_a_damaged_file_of_facts_is_a_gap(void **state)
+{
+    struct usage_spool spool;
+    (void)state;
+    usage_spool_init(&spool, &(struct usage_spool_config){store_tmp_root, INT64_MAX, 0}, store->at);
+    for (int64_t cost = 1; cost <= 100; cost *= 10) {
+        call.time_us += USAGE_DAY_US;
+        make_call(1, cost);
+        (void)usage_spool_hand(&spool, &notes, (struct usage_mark){call.index, call.time_us});
+        usage_spool_write(&spool);
+    }
+    store_tmp_damage(store_tmp_path("0000000000000002-0000000000000004.facts"), 100, 8);
+    assert_false(usage_spool_drain(&spool, store));
+    assert_int_equal(spool.bytes, 0);
+    usage_spool_close(&spool);
+    assert_int_equal(ask(&QUERY(usage, 0)), PROTO_USAGE_INCOMPLETE);
+    assert_int_equal(spent(QUERY(usage, .partial = true)), 101);
+    assert_int_equal(spent(QUERY(usage, .since_us = call.time_us)), 100);
+}
+
+int main(void)
+{
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+    const struct CMUnitTest tests[] = {
+        TEST(F40_every_span_of_time_has_exactly_its_calls),
+        TEST(F40_late_changes_belong_to_the_customer_of_their_call),
+        TEST(F36_F40_ranks_percentiles_and_pages_of_one_moment),
+        TEST(F40_made_up_names_are_folded_and_the_total_stays),
+        TEST(F40_an_export_tells_that_old_calls_are_gone),
+        TEST(F40_a_damaged_file_of_facts_is_a_gap),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
