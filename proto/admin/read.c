@@ -128,9 +128,8 @@ static bool read_set(struct admin_reader *r, const struct admin_field *f, yyjson
     *to = 0;
     yyjson_mut_arr_foreach(v, i, max, word)
     {
-        const char *text = yyjson_mut_get_str(word);
         uint8_t number = 0;
-        if (!read_word(r, f, proto_str_of(text ? text : ""), &number))
+        if (!read_word(r, f, admin_text(word), &number))
             return false;
         *to |= 1u << number;
     }
