@@ -22,8 +22,15 @@ static void out_guardrail(struct ctl *c, const struct proto_command *cmd)
 {
     const struct proto_query_head guardrail = {
         .kind = PROTO_QUERY_guardrails, .org = cmd->head.org, .name = cmd->body.guardrail_put.name};
-    if (ctl_show(c, &guardrail) == CTL_OK &&
-        yyjson_mut_get_uint(yyjson_mut_obj_get(c->out, "bound")) == 0)
+    if (ctl_show(c, &guardrail) != CTL_OK)
+        return;
+    const bool off = yyjson_mut_equals_str(yyjson_mut_obj_get(c->out, "words"), "off");
+    if (off && cmd->body.guardrail_put.word_list.n > 0)
+        out_text(c, c->out, "next",
+                 "the word list does nothing without --words flag, redact or block");
+    else if (!off && yyjson_mut_get_len(yyjson_mut_obj_get(c->out, "word_list")) == 0)
+        out_text(c, c->out, "next", "--words finds nothing without a --word-list");
+    else if (yyjson_mut_get_uint(yyjson_mut_obj_get(c->out, "bound")) == 0)
         out_text(c, c->out, "next",
                  "it checks nothing until it is bound: holdfastctl guardrail bind");
 }
