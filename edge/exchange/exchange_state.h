@@ -79,6 +79,7 @@ struct exchange_guard {
     struct edge_guard is;
     struct proto_str original;        /* the client's body */
     struct base_buf body;             /* what the guard has made of it; empty: the same */
+    uint64_t took_ns;                 /* to check the request; 0: it is short */
     unsigned moderated;               /* guardrails whose moderators were asked */
     struct edge_guard_stream *stream; /* NULL: no event has come */
     char summary[EDGE_GUARD_SUMMARY];
@@ -263,7 +264,8 @@ enum { EXCHANGE_LIMIT_FIELDS = 3 * PROTO_MAX_rate };
 struct exchange_limit_fields {
     uint32_t n;
     struct exchange_limit_field {
-        char name[40], value[24];
+        const char *name;
+        char value[24];
     } e[EXCHANGE_LIMIT_FIELDS];
 };
 void exchange_limit_fields(const struct edge_exchange *x, struct exchange_limit_fields *f);

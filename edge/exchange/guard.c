@@ -5,13 +5,29 @@
  * version of that copy. If it is old, the client's own body is checked again by the new rules. A block
  * may rest on old rules, too. So the ledger is asked then as well, by a reserve that it must refuse
  * (PROTO_RULES_ASK): the refusal tells the version, and nothing is held.
+ *
+ * Neither money nor limits count a call that gets no hold, and a hostile text is slow to check. So the
+ * checks of such calls may take only a share of the worker's time, for each key.
  */
 #include "edge/exchange/exchange_state.h"
 
 #include "edge/guard/document.h"
+#include "proto/base/clock.h"
 
 #include <errno.h>
 #include <stdlib.h>
+
+enum {
+    TIMED_BYTES = 4096,       /* a shorter body is always checked */
+    SHARE = 4,                /* a key pays off each second of checks in so many seconds */
+    DEBT_MAX_NS = 2000000000, /* with more, its calls are refused without a check */
+};
+
+/* Returns what the key owes afterwards. */
+static uint64_t owe(struct edge_exchange *x, uint64_t ns)
+{
+    return edge_rules_owe(x->ctx->rules, &x->request.cred, base_mono_ns(), ns);
+}
 
 static void drop(struct edge_exchange *x)
 {
@@ -30,6 +46,8 @@ void exchange_guard_close(struct edge_exchange *x)
     for (unsigned i = 0; x->guard != NULL && i < PROTO_DETECTOR_COUNT; i++)
         if (x->guard->is.done[i] > PROTO_ACTION_off)
             edge_metrics_add(&x->ctx->metrics->findings[i][x->guard->is.done[i]], 1);
+    if (x->guard != NULL && x->guard->took_ns > 0 && proto_uuid_none(&x->org))
+        owe(x, SHARE * x->guard->took_ns);
     drop(x);
 }
 
@@ -62,6 +80,19 @@ static bool use_body(struct edge_exchange *x, struct proto_str body)
     return ok;
 }
 
+static bool check_request(struct edge_exchange *x)
+{
+    struct exchange_guard *g = x->guard;
+    if (g->original.n < TIMED_BYTES)
+        return edge_guard_request(&g->is, &x->request.call, &g->body);
+    if (owe(x, 0) > DEBT_MAX_NS)
+        return edge_guard_fail(&g->is, 503, "refused calls of this key have taken too much time");
+    const uint64_t before_ns = base_mono_ns();
+    const bool ok = edge_guard_request(&g->is, &x->request.call, &g->body);
+    g->took_ns = base_mono_ns() - before_ns;
+    return ok;
+}
+
 bool exchange_guard(struct edge_exchange *x)
 {
     struct edge_call *call = &x->request.call;
@@ -81,9 +112,12 @@ bool exchange_guard(struct edge_exchange *x)
     x->guard = g;
     g->original = (struct proto_str){call->body, (uint32_t)call->body_len};
     edge_guard_init(&g->is, policy, x->ctx->scanner, &x->request.cred);
-    if (!edge_guard_request(&g->is, call, &g->body) || base_buf_len(&g->body) == 0)
+    if (!check_request(x) || base_buf_len(&g->body) == 0 || use_body(x, edge_buf_str(&g->body)))
         return true;
-    return use_body(x, edge_buf_str(&g->body));
+    /* This refusal may rest on old rules, too. */
+    edge_guard_fail(&g->is, x->error.status,
+                    "with its placeholders or prompts, the request is not valid");
+    return use_body(x, g->original);
 }
 
 /* ---- the answer ---- */

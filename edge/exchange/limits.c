@@ -4,8 +4,6 @@
  */
 #include "edge/exchange/exchange_state.h"
 
-#include <stdio.h>
-
 enum { WHOLE_S = 61 }; /* after its last call a limit is whole again */
 
 /* Of each of the call's answers so many. */
@@ -104,23 +102,28 @@ void exchange_note_limits(struct edge_exchange *x, const struct ledger_answer *a
 
 /* ---- header fields, as OpenAI's clients read them ---- */
 
-static void add(struct exchange_limit_fields *f, const char *name, const char *kind,
-                const char *format, unsigned a, unsigned b)
+/* Returns the field's value, to be written. */
+static struct proto_text add(struct exchange_limit_fields *f, const char *name)
 {
     struct exchange_limit_field *field = &f->e[f->n++];
-    snprintf(field->name, sizeof field->name, "x-ratelimit-%s-%s", name, kind);
-    snprintf(field->value, sizeof field->value, format, a, b);
+    field->name = name;
+    return proto_text_over(field->value, sizeof field->value);
 }
 
 static void add_rate(struct exchange_limit_fields *f, const struct proto_rate *r, unsigned reset_s)
 {
-    const char *kind = r->tokens ? "tokens" : "requests";
-    add(f, "limit", kind, "%u", r->limit, 0);
-    add(f, "remaining", kind, "%u", r->left, 0);
-    if (reset_s >= 60)
-        add(f, "reset", kind, "%um%us", reset_s / 60, reset_s % 60);
-    else
-        add(f, "reset", kind, "%us", reset_s, 0);
+    struct proto_text t =
+        add(f, r->tokens ? "x-ratelimit-limit-tokens" : "x-ratelimit-limit-requests");
+    proto_text_uint(&t, r->limit);
+    t = add(f, r->tokens ? "x-ratelimit-remaining-tokens" : "x-ratelimit-remaining-requests");
+    proto_text_uint(&t, r->left);
+    t = add(f, r->tokens ? "x-ratelimit-reset-tokens" : "x-ratelimit-reset-requests");
+    if (reset_s >= 60) {
+        proto_text_uint(&t, reset_s / 60);
+        proto_text_put(&t, "m");
+    }
+    proto_text_uint(&t, reset_s % 60);
+    proto_text_put(&t, "s");
 }
 
 void exchange_limit_fields(const struct edge_exchange *x, struct exchange_limit_fields *f)

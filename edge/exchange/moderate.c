@@ -31,25 +31,35 @@ void exchange_forget_question(struct edge_exchange *x)
     x->question = NULL;
 }
 
-/* Leaves the texts that the moderator has to see, and notes their hashes. */
-static void choose(struct edge_exchange *x, struct exchange_question *q, struct edge_texts *texts)
+/* Whether the moderator has to see the text. Then its hash is noted. */
+static bool add_text(struct edge_exchange *x, struct exchange_question *q,
+                     const struct edge_text *t)
 {
     const char *moderator = q->rail->moderator->provider.name;
-    for (size_t i = 0; i < texts->n; i++) {
-        const struct edge_text *t = &texts->e[i];
-        struct proto_sha256 h;
-        if (t->text.n == 0 || (t->traits & EDGE_TEXT_LABEL) != 0 ||
-            edge_guardrail_action(q->rail, PROTO_DETECTOR_moderation, t->place) == PROTO_ACTION_off)
-            continue;
-        proto_sha256_init(&h);
-        proto_sha256_add(&h, x->request.cred.b, sizeof x->request.cred.b);
-        proto_sha256_add(&h, moderator, strlen(moderator) + 1);
+    struct proto_sha256 h;
+    if (t->text.n == 0 || (t->traits & EDGE_TEXT_LABEL) != 0 ||
+        edge_guardrail_action(q->rail, PROTO_DETECTOR_moderation, t->place) == PROTO_ACTION_off)
+        return false;
+    proto_sha256_init(&h);
+    proto_sha256_add(&h, x->request.cred.b, sizeof x->request.cred.b);
+    proto_sha256_add(&h, moderator, strlen(moderator) + 1);
+    for (; t != NULL; t = edge_text_next(t)) {
         proto_sha256_add(&h, t->text.p, t->text.n);
-        proto_sha256_out(&h, &q->texts[q->n]);
-        if (!edge_keys_knows(x->ctx->cleared, &q->texts[q->n], uv_now(x->ctx->loop)))
-            texts->e[q->n++] = *t;
+        proto_sha256_add(&h, "\n", 1);
     }
-    texts->n = q->n;
+    proto_sha256_out(&h, &q->texts[q->n]);
+    if (edge_keys_knows(x->ctx->cleared, &q->texts[q->n], uv_now(x->ctx->loop)))
+        return false;
+    q->n++;
+    return true;
+}
+
+/* Empties the texts that the moderator need not see. */
+static void choose(struct edge_exchange *x, struct exchange_question *q, struct edge_texts *texts)
+{
+    for (size_t i = 0; i < texts->n; i++)
+        if ((texts->e[i].traits & EDGE_TEXT_LATER) == 0 && !add_text(x, q, &texts->e[i]))
+            texts->e[i].text.n = 0;
 }
 
 /* Sets x->question, which may be about no text. 0 or -ENOMEM. */

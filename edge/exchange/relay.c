@@ -180,8 +180,10 @@ static enum exchange_state end_error(struct edge_exchange *x, bool complete)
     (void)exchange_translate_answer(x);         /* a proxy's error page passes as it is */
     if (complete && exchange_blames_gateway(x)) /* the client cannot mend it */
         fail(x, "provider_misconfigured", "The provider did not accept the gateway's call.");
-    else if (complete && !withhold(x, &x->answer))
+    else if (complete && !withhold(x, &x->answer) && (!costs || exchange_guard_answer(x)))
         x->finish = FINISH_ANSWER;
+    else if (exchange_guard_refuses(x))
+        x->error = x->guard->is.error;
     return costs ? EX_SETTLE : EX_RELEASE;
 }
 

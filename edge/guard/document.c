@@ -20,7 +20,8 @@ static void write_part(struct job *j, const struct edge_text *whole, const struc
                        size_t at)
 {
     const size_t before = base_buf_len(&j->written);
-    if (!edge_marks_write(&j->marks, j->g, whole, (struct edge_span){at, at + part->text.n},
+    if (part->text.n == 0 ||
+        !edge_marks_write(&j->marks, j->g, whole, (struct edge_span){at, at + part->text.n},
                           &j->written))
         return;
     if (j->at == NULL)
@@ -31,30 +32,32 @@ static void write_part(struct job *j, const struct edge_text *whole, const struc
         j->at[part - j->texts->e] = 1 + before;
 }
 
-/* A provider may join the parts of a message with or without a gap. So both are scanned. */
-static void check_parts(struct job *j, const struct edge_text *parts, size_t n)
+/* Each part is scanned by itself, and then all of them as one text. */
+static void check_parts(struct job *j, const struct edge_text *first)
 {
-    struct edge_text whole = *parts;
+    const struct edge_text *t;
+    struct edge_text whole = *first;
+    size_t at;
     base_buf_clear(&j->joined);
-    for (size_t i = 0; n > 1 && i < n; i++) {
-        if (!edge_guard_check(j->g, base_buf_add(&j->joined, parts[i].text.p, parts[i].text.n)))
+    for (t = first; first->next > 0 && t != NULL; t = edge_text_next(t)) {
+        if (!edge_guard_check(j->g, base_buf_add(&j->joined, t->text.p, t->text.n)))
             return;
         whole.text = edge_buf_str(&j->joined);
     }
     j->marks = (struct edge_marks){.e = j->marks.e, .room = j->marks.room};
-    for (size_t i = 0, at = 0; i < n; at += parts[i++].text.n) {
-        const struct edge_span part = {at, at + parts[i].text.n};
+    for (t = first, at = 0; t != NULL; at += t->text.n, t = edge_text_next(t)) {
+        const struct edge_span part = {at, at + t->text.n};
         edge_marks_scan(&j->marks, j->g, &whole, part, part);
     }
-    if (n > 1)
+    if (first->next > 0)
         edge_marks_scan_rest(&j->marks, j->g, &whole);
     if (whole.place == PROTO_PLACE_output)
         edge_marks_restore(&j->marks, j->g, &whole, (struct edge_span){0, whole.text.n}, false);
-    else
+    else if ((whole.traits & EDGE_TEXT_FIXED) == 0)
         edge_placeholders_avoid(&j->g->placeholders, whole.text);
     edge_marks_sort(&j->marks);
-    for (size_t i = 0, at = 0; i < n; at += parts[i++].text.n)
-        write_part(j, &whole, &parts[i], at);
+    for (t = first, at = 0; j->marks.n > 0 && t != NULL; at += t->text.n, t = edge_text_next(t))
+        write_part(j, &whole, t, at);
 }
 
 static bool is_moderated(const struct edge_policy *p)
@@ -76,12 +79,6 @@ static void check_unreadable(struct edge_guard *g, const struct edge_text *t)
         edge_guard_fail(g, 400, "its input is a list of token numbers. Send text");
 }
 
-static bool continues(const struct edge_text *t, const struct edge_text *next)
-{
-    return t->parts != NULL && t->parts == next->parts && t->place == next->place &&
-           t->text.n > 0 && next->text.n > 0;
-}
-
 /* System prompt and tools come first, wherever they stand. So their placeholders keep their numbers
  * while the conversation grows. */
 static bool comes_first(const struct edge_text *t)
@@ -92,14 +89,12 @@ static bool comes_first(const struct edge_text *t)
 
 static void check_all(struct job *j, bool first)
 {
-    for (size_t i = 0, n; i < j->texts->n && edge_guard_ok(j->g); i += n) {
+    for (size_t i = 0; i < j->texts->n && edge_guard_ok(j->g); i++) {
         const struct edge_text *t = &j->texts->e[i];
-        for (n = 1; i + n < j->texts->n && continues(t, t + n);)
-            n++;
-        if (comes_first(t) != first)
+        if ((t->traits & EDGE_TEXT_LATER) != 0 || comes_first(t) != first)
             continue;
-        if (t->text.n > 0)
-            check_parts(j, t, n);
+        if (t->text.n > 0 || t->next > 0)
+            check_parts(j, t);
         else
             check_unreadable(j->g, t);
     }
@@ -176,8 +171,10 @@ yyjson_doc *edge_guard_read(struct edge_guard *g, struct proto_str json, struct 
     const char *why;
     size_t at;
     yyjson_doc *doc = edge_json_read(json.p, json.n, &why, &at);
-    if (edge_texts_find(texts, yyjson_doc_get_root(doc), true))
+    if (edge_texts_find(texts, yyjson_doc_get_root(doc), true)) {
+        g->spelled |= texts->spelled;
         return doc;
+    }
     texts->n = 0;
     if (json.n > 0 && edge_policy_stops(g->policy, PROTO_PLACE_output))
         edge_guard_fail(g, 502, "the provider's answer cannot be read");

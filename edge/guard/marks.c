@@ -72,6 +72,7 @@ uint32_t edge_marks_restore(struct edge_marks *m, struct edge_guard *g, const st
 {
     const unsigned restore = g->policy->restore;
     if (t->place != PROTO_PLACE_output || g->placeholders.n == 0 || restore == PROTO_RESTORE_none ||
+        (t->traits & EDGE_TEXT_FIXED) != 0 ||
         (restore == PROTO_RESTORE_text && (t->traits & EDGE_TEXT_TOOL) != 0))
         return (uint32_t)bytes.end;
     uint32_t at = (uint32_t)bytes.at;
@@ -97,7 +98,7 @@ static struct edge_scan_findings scan(struct edge_guard *g, const struct edge_te
     struct edge_scan_query query = place->query;
     struct edge_scan_findings found = {0};
     if (t->place == PROTO_PLACE_user &&
-        (t->traits & (EDGE_TEXT_MODELS | EDGE_TEXT_TOOL | EDGE_TEXT_LABEL)) != 0)
+        (t->traits & (EDGE_TEXT_MODELS | EDGE_TEXT_TOOL | EDGE_TEXT_LABEL | EDGE_TEXT_FIXED)) != 0)
         query.kinds &= ~EDGE_SCAN_BIT(EDGE_SCAN_INJECTION);
     if (place->actions == 0 || !edge_guard_ok(g) ||
         !edge_guard_check(
@@ -109,9 +110,13 @@ static struct edge_scan_findings scan(struct edge_guard *g, const struct edge_te
 static void judge_one(struct edge_marks *m, struct edge_guard *g, const struct edge_text *t,
                       const struct edge_scan_finding *f, struct edge_mark mark)
 {
-    const struct edge_verdict v = edge_policy_judge(g->policy, t->place, f);
-    if (mark.at >= mark.end || (t->place == PROTO_PLACE_output && is_in_placeholder(g, t, &mark)))
+    const bool fixed = (t->traits & EDGE_TEXT_FIXED) != 0;
+    struct edge_verdict v = edge_policy_judge(g->policy, t->place, f);
+    if (mark.at >= mark.end ||
+        ((fixed || t->place == PROTO_PLACE_output) && is_in_placeholder(g, t, &mark)))
         return;
+    if (fixed && v.action == PROTO_ACTION_redact)
+        v.action = PROTO_ACTION_flag;
     if (edge_guard_note(g, v, f->name, t) && v.action == PROTO_ACTION_redact && m != NULL)
         add(m, g, mark);
 }
@@ -202,6 +207,8 @@ static int write_placeholder(struct edge_marks *m, struct edge_guard *g, const s
     char name[EDGE_PLACEHOLDER_BYTES];
     const struct proto_str value = slice(t->text, mark->at, mark->end);
     int rc = 0;
+    if (g->spelled)
+        edge_guard_fail(g, 400, "the tokens of the answer would show what is redacted");
     if (t->place == PROTO_PLACE_output)
         edge_placeholder_write(mark->kind, "", name);
     else if ((t->traits & EDGE_TEXT_LABEL) != 0)

@@ -27,9 +27,16 @@ int edge_moderator_ask(const struct edge_moderator *m, const struct edge_texts *
         rc = put(rc, out, "{\"role\":\"system\",\"content\":\"", proto_str_of(m->instructions));
         rc = put(rc, out, "\"},", none);
     }
-    rc = put(rc, out, m->chat ? "{\"role\":\"user\",\"content\":\"" : "\"", texts->e[0].text);
-    for (size_t i = 1; i < texts->n; i++)
-        rc = put(rc, out, m->chat || i >= INPUTS_MAX ? "\\n\\n" : "\",\"", texts->e[i].text);
+    rc = put(rc, out, m->chat ? "{\"role\":\"user\",\"content\":\"" : "\"", none);
+    for (size_t i = 0, n = 0; i < texts->n; i++) {
+        const struct edge_text *t = &texts->e[i];
+        if (t->text.n == 0 || (t->traits & EDGE_TEXT_LATER) != 0)
+            continue;
+        rc = put(rc, out, n == 0 ? "" : m->chat || n >= INPUTS_MAX ? "\\n\\n" : "\",\"", t->text);
+        while ((t = edge_text_next(t)) != NULL)
+            rc = put(rc, out, "\\n", t->text);
+        n++;
+    }
     rc = put(rc, out, m->chat ? "\"}]" : "\"]", none);
     if (m->model[0] == '\0')
         return put(rc, out, "}", none);

@@ -8,7 +8,8 @@
 
 /* Behind the moderator's base_url. */
 const char *edge_moderator_path(const struct edge_moderator *m);
-/* Writes the body of a question about at least one text. 0 or -ENOMEM. */
+/* Writes the body of a question about the texts that are not empty: at least one. The parts of a
+ * message count as one text. 0 or -ENOMEM. */
 __attribute__((warn_unused_result)) int edge_moderator_ask(const struct edge_moderator *m,
                                                            const struct edge_texts *texts,
                                                            struct base_buf *out);

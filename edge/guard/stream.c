@@ -58,6 +58,7 @@ static struct text *text_of(struct edge_guard_stream *s, const struct edge_text 
     LIST_FOREACH(t, &s->texts, entry)
     {
         if (t->is.index[0] == piece->index[0] && t->is.index[1] == piece->index[1] &&
+            ((t->is.traits ^ piece->traits) & EDGE_TEXT_FIXED) == 0 &&
             strncmp(t->member, piece->member, sizeof t->member - 1) == 0)
             return t;
     }
@@ -86,11 +87,19 @@ static uint32_t tail_of(const struct text *t)
     return at;
 }
 
+/* Whether a finding would keep the text from the client. */
+static bool may_stop(const struct edge_policy *p, const struct text *t)
+{
+    if ((t->is.traits & EDGE_TEXT_FIXED) != 0)
+        return (p->at[PROTO_PLACE_output].actions >> PROTO_ACTION_block & 1) != 0;
+    return edge_policy_stops(p, PROTO_PLACE_output);
+}
+
 /* more: the text may go on. */
 static void decide(struct edge_guard *g, struct text *t, bool more)
 {
     const uint32_t n = t->is.text.n;
-    const bool stops = edge_policy_stops(g->policy, PROTO_PLACE_output);
+    const bool stops = may_stop(g->policy, t);
     const size_t marks = t->marks.n;
     if (!more || (stops && n >= t->due)) {
         const struct edge_span read = {MAX(t->scanned, CONTEXT_BYTES) - CONTEXT_BYTES, n};
@@ -136,9 +145,9 @@ static void end_earlier_texts(struct edge_guard_stream *s, const struct text *ne
 /* The other strings of a delta are complete: the name of a tool, a citation. */
 static bool is_piece(const struct edge_text *t)
 {
-    static const char *const names[] = {"content",           "text",      "delta",   "arguments",
-                                        "partial_json",      "input",     "refusal", "reasoning",
-                                        "reasoning_content", "transcript"};
+    static const char *const names[] = {"content",           "text",       "delta",    "arguments",
+                                        "partial_json",      "input",      "refusal",  "reasoning",
+                                        "reasoning_content", "transcript", "thinking", "summary"};
     if (t->text.n == 0 || (t->traits & EDGE_TEXT_DELTA) == 0)
         return false;
     for (size_t i = 0; i < sizeof names / sizeof *names; i++)
@@ -166,16 +175,14 @@ static void add_texts(struct edge_guard_stream *s, struct event *e, struct proto
                       struct edge_texts *texts)
 {
     struct edge_text_cursor cursor = {.json = data};
-    size_t others = 0;
     for (size_t i = 0; i < texts->n && edge_guard_ok(s->g); i++) {
-        if (is_piece(&texts->e[i]))
-            add_piece(s, e, &texts->e[i], edge_text_span(&cursor, &texts->e[i]));
-        else
-            texts->e[others++] = texts->e[i];
+        if (!is_piece(&texts->e[i]))
+            continue;
+        add_piece(s, e, &texts->e[i], edge_text_span(&cursor, &texts->e[i]));
+        texts->e[i].text.n = 0; /* it is not a complete text */
     }
-    texts->n = others;
     edge_guard_texts(s->g, data, texts, &e->edits);
-    for (size_t i = 0; i < others; i++)
+    for (size_t i = 0; i < texts->n; i++)
         if ((texts->e[i].traits & EDGE_TEXT_END) != 0)
             end_texts(s, texts->e[i].index[0]);
 }

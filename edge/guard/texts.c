@@ -6,15 +6,21 @@
 
 #include <stdlib.h>
 
-enum {                     /* traits that only the walk needs */
-       SKIP = 1 << 8,      /* nothing in it is a text */
-       DATA = 1 << 9,      /* the client or the model chose the names in it, so they mean nothing */
-       ATTACHED = 1 << 10, /* it is in an attachment */
-       SPOKEN = 1 << 11,   /* it is in a message with a role */
-       TOP = 1 << 12,      /* it is a member of the document itself */
-       ANSWER = 1 << 13,
-       STRING = 1 << 14,
-       OBJECT = 1 << 15,
+enum { NUMBER_BYTES = 7 }; /* a shorter number is no personal data */
+
+/* Traits that only the walk needs. */
+enum {
+    SKIP = 1 << 16,     /* nothing in it is a text */
+    DATA = 1 << 17,     /* the client or the model chose the names in it, so they mean nothing */
+    ATTACHED = 1 << 18, /* it is in an attachment */
+    SPOKEN = 1 << 19,   /* it is in a message with a role */
+    TOP = 1 << 20,      /* it is a member of the document itself */
+    ID = 1 << 21,       /* a string that is no text, if it has the shape of an id */
+    SERVER = 1 << 22,   /* it describes an MCP server */
+    SPELLING = 1 << 23, /* it lists the tokens of an answer */
+    ANSWER = 1 << 24,
+    STRING = 1 << 25,
+    OBJECT = 1 << 26,
 };
 
 /* A value with this name, all traits of `when` and none of `unless` gets these traits and this place
@@ -28,27 +34,40 @@ struct rule {
     {                                                                                              \
         .name = text, .n = sizeof(text) - 1, __VA_ARGS__                                           \
     }
-#define WORD(text) RULE(text, .when = STRING, .traits = SKIP) /* of the API, or an id */
+#define WORD(text) RULE(text, .when = STRING, .traits = ID)   /* of the API, or an id */
 #define ECHO(text) RULE(text, .when = ANSWER, .traits = SKIP) /* from the request, or figures */
 #define BYTES(text) RULE(text, .when = ATTACHED | STRING, .traits = SKIP)
 #define AT(text, where) RULE(text, .when = TOP, .unless = ANSWER, .place = PROTO_PLACE_##where)
 #define IS(text, what) RULE(text, .traits = (what))
+#define ACCESS(text) RULE(text, .when = SERVER, .traits = SKIP)
+#define THINKING(text) RULE(text, .when = EDGE_TEXT_MODELS, .traits = EDGE_TEXT_FIXED)
+#define ATTACHMENT(text) RULE(text, .unless = ATTACHED, .traits = ATTACHED | EDGE_TEXT_ATTACHMENT)
 
 /* clang-format off */
 static const struct rule by_member[] = {
-    IS("content", 0), IS("messages", 0), IS("message", 0), /* the usual ones, found at once */
-    WORD("role"), WORD("type"), WORD("model"), WORD("id"), WORD("object"), WORD("status"),
+    /* The usual ones come first. */
+    IS("content", 0), WORD("role"), WORD("type"), AT("text", tools), IS("text", 0),
+    RULE("model", .when = TOP | STRING, .traits = SKIP), IS("messages", 0), WORD("id"),
+    WORD("object"), IS("choices", EDGE_TEXT_DELTA), IS("delta", EDGE_TEXT_DELTA), IS("message", 0),
+    RULE("finish_reason", .when = ANSWER | STRING, .traits = EDGE_TEXT_END | SKIP),
+    ECHO("usage"), WORD("service_tier"), WORD("system_fingerprint"), IS("annotations", 0),
+    WORD("model"), WORD("status"), WORD("approval_request_id"), WORD("encrypted_stdout"),
     WORD("call_id"), WORD("tool_call_id"), WORD("tool_use_id"), WORD("item_id"),
-    WORD("previous_response_id"), WORD("system_fingerprint"), WORD("obfuscation"),
-    WORD("stop_reason"), WORD("service_tier"), WORD("media_type"), WORD("b64_json"),
+    WORD("previous_response_id"), WORD("obfuscation"),
+    WORD("stop_reason"), WORD("media_type"), WORD("b64_json"),
     WORD("tool_choice"), WORD("reasoning_effort"), WORD("effort"), WORD("voice"),
     WORD("signature"), WORD("thought_signature"), WORD("encrypted_content"), WORD("encrypted_index"),
-    ECHO("usage"), ECHO("logprobs"), ECHO("embedding"), ECHO("instructions"), ECHO("tools"),
+    RULE("logprobs", .when = ANSWER, .traits = SKIP | SPELLING),
+    RULE("token_ids", .when = ANSWER, .traits = SKIP | SPELLING),
+    ECHO("embedding"), ECHO("instructions"), ECHO("tools"),
     ECHO("metadata"), ECHO("user"), ECHO("format"), ECHO("prompt"),
     BYTES("data"), BYTES("file_data"), BYTES("url"), BYTES("image_url"), BYTES("file_url"),
     BYTES("file_id"), BYTES("result"),
+    /* Some providers take these without a type. */
+    ATTACHMENT("image_url"), ATTACHMENT("input_audio"), ATTACHMENT("audio_url"),
+    ATTACHMENT("video_url"), ATTACHMENT("document_url"), ATTACHMENT("file_data"),
     AT("system", system), AT("instructions", system),
-    AT("tools", tools), AT("functions", tools), AT("response_format", tools), AT("text", tools),
+    AT("tools", tools), AT("functions", tools), AT("response_format", tools),
     AT("output_config", tools),
     RULE("user", .when = TOP, .traits = EDGE_TEXT_LABEL),
     RULE("safety_identifier", .when = TOP, .traits = EDGE_TEXT_LABEL),
@@ -60,16 +79,16 @@ static const struct rule by_member[] = {
     RULE("arguments", .when = STRING, .traits = EDGE_TEXT_TOOL | EDGE_TEXT_JSON),
     IS("arguments", EDGE_TEXT_TOOL | DATA),
     IS("partial_json", EDGE_TEXT_TOOL | EDGE_TEXT_JSON),
-    IS("delta", EDGE_TEXT_DELTA), IS("choices", EDGE_TEXT_DELTA),
-    RULE("finish_reason", .when = ANSWER | STRING, .traits = EDGE_TEXT_END | SKIP),
     RULE("audio", .when = EDGE_TEXT_MODELS, .traits = ATTACHED),
-    RULE("reasoning_details", .when = EDGE_TEXT_MODELS, .traits = SKIP),
-    RULE("thinking_blocks", .when = EDGE_TEXT_MODELS, .traits = SKIP),
+    THINKING("reasoning_details"), THINKING("thinking_blocks"),
+    RULE("data", .when = EDGE_TEXT_FIXED | STRING, .traits = ID),
     /* The provider needs them to reach the client's MCP server. */
-    RULE("authorization_token", .when = STRING, .unless = SPOKEN | ANSWER, .traits = SKIP),
-    RULE("authorization", .when = STRING, .unless = SPOKEN | ANSWER, .traits = SKIP),
-    RULE("Authorization", .when = STRING, .unless = SPOKEN | ANSWER, .traits = SKIP),
+    RULE("mcp_servers", .when = TOP, .traits = SERVER), ACCESS("url"), ACCESS("server_url"),
+    ACCESS("headers"), ACCESS("authorization"), ACCESS("authorization_token"),
     {0}};
+
+/* Inside DATA. A schema is not valid with a placeholder here. */
+static const struct rule by_keyword[] = {WORD("$schema"), WORD("$ref"), WORD("$id"), {0}};
 
 static const struct rule by_role[] = {
     IS("assistant", EDGE_TEXT_MODELS),
@@ -79,13 +98,10 @@ static const struct rule by_role[] = {
     RULE("developer", .place = PROTO_PLACE_system),
     {0}};
 
-#define ATTACHMENT(text) RULE(text, .unless = ATTACHED, .traits = ATTACHED | EDGE_TEXT_ATTACHMENT)
-#define THINKING(text) RULE(text, .when = EDGE_TEXT_MODELS, .traits = SKIP)
-
 /* These names fit any part of a type, and all rows that fit count. */
 static const struct rule by_type[] = {
     THINKING("thinking"), THINKING("reasoning"),
-    RULE("reasoning", .unless = SPOKEN, .traits = SKIP),
+    RULE("reasoning", .unless = SPOKEN, .traits = EDGE_TEXT_FIXED),
     RULE("tool_result", .unless = ANSWER, .place = PROTO_PLACE_tool_result),
     RULE("_call_output", .unless = ANSWER, .place = PROTO_PLACE_tool_result),
     IS("tool_use", EDGE_TEXT_TOOL), IS("_call", EDGE_TEXT_TOOL),
@@ -95,8 +111,9 @@ static const struct rule by_type[] = {
     RULE(".done", .when = ANSWER, .traits = EDGE_TEXT_END),
     {0}};
 
-/* By the whole type. A document can be plain text, so the type of its source decides. */
-static const struct rule attachments[] = {
+/* A document can be plain text, so the type of its source decides. */
+static const struct rule by_whole_type[] = {
+    RULE("mcp", .unless = SPOKEN | ANSWER, .traits = SERVER),
     ATTACHMENT("image_url"), ATTACHMENT("image"), ATTACHMENT("input_image"),
     ATTACHMENT("input_audio"), ATTACHMENT("audio_url"), ATTACHMENT("video_url"),
     ATTACHMENT("file"), ATTACHMENT("input_file"), ATTACHMENT("container_upload"),
@@ -120,6 +137,16 @@ static void apply_first(const struct rule *r, struct proto_str name, struct edge
         if (r->n == name.n && r->name[0] == name.p[0] && memcmp(r->name, name.p, name.n) == 0 &&
             apply(r, t))
             return;
+}
+
+/* It cannot contain a sentence or an e-mail address. Base64 fits. */
+static bool is_id(yyjson_val *string)
+{
+    const struct proto_str s = edge_json_str(string);
+    for (const unsigned char *p = (const unsigned char *)s.p, *end = p + s.n; p < end; p++)
+        if (*p <= ' ' || *p > '~' || *p == '@')
+            return false;
+    return true;
 }
 
 /* ---- the walk ---- */
@@ -146,6 +173,18 @@ static void add(struct walk *w, const struct edge_text *t, struct proto_str text
     out->e[out->n++].nth = w->strings;
 }
 
+/* *last: 1 + the entry of the list's last part; 0: none so far. */
+static void link_part(struct edge_texts *out, size_t *last)
+{
+    struct edge_text *t = &out->e[out->n - 1], *before = *last > 0 ? &out->e[*last - 1] : NULL;
+    if (before != NULL && before->place == t->place &&
+        ((before->traits ^ t->traits) & EDGE_TEXT_FIXED) == 0) {
+        before->next = (uint32_t)(t - before);
+        t->traits |= EDGE_TEXT_LATER;
+    }
+    *last = out->n;
+}
+
 /* Adds an entry that is no text, if the value is one. What is in the value does not inherit that. */
 static void add_sign(struct walk *w, struct edge_text *t)
 {
@@ -158,8 +197,11 @@ static void add_sign(struct walk *w, struct edge_text *t)
 static void read_indexes(yyjson_val *object, struct edge_text *t)
 {
     static const char *const names[] = {"index", "output_index", "content_index"};
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
-        (void)edge_json_count(yyjson_obj_get(object, names[i]), &t->index[t->index[0] >= 0]);
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        yyjson_val *index = yyjson_obj_get(object, names[i]);
+        if (index != NULL)
+            (void)edge_json_count(index, &t->index[t->index[0] >= 0]);
+    }
 }
 
 static void read_object(yyjson_val *object, struct edge_text *t)
@@ -177,87 +219,118 @@ static void read_object(yyjson_val *object, struct edge_text *t)
     const struct proto_str type = edge_json_str(yyjson_obj_get(object, "type"));
     if (type.n == 0 || proto_str_eq(type, proto_str_of("text")))
         return;
-    apply_first(attachments, type, t);
+    apply_first(by_whole_type, type, t);
     for (const struct rule *r = by_type; r->name != NULL; r++)
         if (strstr(type.p, r->name) != NULL)
             (void)apply(r, t);
 }
 
-static void walk(struct walk *w, yyjson_val *value, struct edge_text t);
+/* Changes *t. parts: not NULL if the value is a part of a message; see link_part. */
+static void walk(struct walk *w, yyjson_val *value, struct edge_text *t, size_t *parts);
 
-static void walk_object(struct walk *w, yyjson_val *object, struct edge_text *t)
+/* Only counts the strings. yyjson keeps all that is in a value directly behind it. */
+static void skip(struct walk *w, yyjson_val *value, const struct edge_text *t)
 {
-    const bool named = (t->traits & (DATA | SKIP)) == 0;
+    for (yyjson_val *end = unsafe_yyjson_get_next(value); value < end; value++) {
+        w->strings += yyjson_is_str(value);
+        w->out->spelled |= (t->traits & SPELLING) != 0 && yyjson_is_raw(value);
+    }
+}
+
+static void walk_object(struct walk *w, yyjson_val *object, struct edge_text *t, size_t *parts)
+{
+    const bool named = (t->traits & DATA) == 0;
     size_t i, n;
     yyjson_val *name, *value;
-    if (named)
-        read_object(object, t);
-    add_sign(w, t);
     yyjson_obj_foreach(object, i, n, name, value)
     {
-        if (named && !yyjson_is_str(value) && !yyjson_is_ctn(value)) {
-            w->strings++; /* the name of a number, or the like */
+        const bool plain = named && ((t->traits & ANSWER) != 0 || is_id(name));
+        w->strings += plain;
+        if (plain && !yyjson_is_str(value) && !yyjson_is_ctn(value))
             continue;
-        }
         struct edge_text in = *t;
         in.member = yyjson_get_str(name);
-        in.top = t->top != NULL ? t->top : in.member;
-        in.parts = named && yyjson_equals_str(name, "text") ? t->parts : NULL;
+        in.top = t->top != NULL ? t->top : plain ? in.member : "the body";
+        if (!plain)
+            walk(w, name, &in, NULL);
         in.traits |= (t->top == NULL ? TOP : 0u) | (yyjson_is_str(value) ? STRING : 0u) |
                      (yyjson_is_obj(value) ? OBJECT : 0u);
-        if (named) {
-            apply_first(by_member, edge_json_str(name), &in);
-            w->strings++;
-        } else {
-            walk(w, name, in);
-        }
+        apply_first(named ? by_member : by_keyword, edge_json_str(name), &in);
         in.traits &= ~(uint32_t)(TOP | STRING | OBJECT);
-        walk(w, value, in);
+        walk(w, value, &in, named && yyjson_equals_str(name, "text") ? parts : NULL);
     }
 }
 
 static void walk_list(struct walk *w, yyjson_val *list, struct edge_text *t)
 {
-    size_t i, n;
+    size_t i, n, last = 0;
     yyjson_val *value;
     if (yyjson_is_raw(yyjson_arr_get_first(list)) && t->member == t->top &&
         (strcmp(t->top, "input") == 0 || strcmp(t->top, "prompt") == 0))
         t->traits |= EDGE_TEXT_TOKENS;
     add_sign(w, t);
-    t->parts = strcmp(t->member, "content") == 0 || strcmp(t->member, "system") == 0 ? list : NULL;
+    const bool has_parts = strcmp(t->member, "content") == 0 || strcmp(t->member, "system") == 0 ||
+                           strcmp(t->member, "output") == 0;
     yyjson_arr_foreach(list, i, n, value)
     {
-        t->item = w->depth == 2 ? (int32_t)i : t->item;
-        walk(w, value, *t);
+        struct edge_text in = *t;
+        in.item = w->depth == 2 ? (int32_t)i : t->item;
+        walk(w, value, &in, has_parts ? &last : NULL);
     }
 }
 
-static void walk(struct walk *w, yyjson_val *value, struct edge_text t)
+static void walk_string(struct walk *w, yyjson_val *string, const struct edge_text *t,
+                        size_t *parts)
 {
-    if (yyjson_is_str(value)) {
-        if (yyjson_get_len(value) > 0)
-            add_sign(w, &t);
-        if (yyjson_get_len(value) > 0 && (t.traits & SKIP) == 0)
-            add(w, &t, edge_json_str(value));
-        w->strings++;
-        return;
+    if (yyjson_get_len(string) > 0 && ((t->traits & ID) == 0 || !is_id(string))) {
+        add(w, t, edge_json_str(string));
+        if (parts != NULL && !w->failed)
+            link_part(w->out, parts);
     }
-    w->failed |= w->depth++ > EDGE_JSON_DEPTH_MAX;
-    if (!w->failed && yyjson_is_obj(value))
-        walk_object(w, value, &t);
-    else if (!w->failed && yyjson_is_arr(value))
-        walk_list(w, value, &t);
+    w->strings++;
+}
+
+/* A tool's input may have the number of a card. Other numbers are settings. */
+static void walk_number(struct walk *w, yyjson_val *number, struct edge_text *t)
+{
+    const struct proto_str digits = {yyjson_get_raw(number), (uint32_t)yyjson_get_len(number)};
+    if ((t->traits & DATA) == 0 || (t->traits & EDGE_TEXT_TOOL) == 0 || digits.n < NUMBER_BYTES)
+        return;
+    t->traits = (t->traits | EDGE_TEXT_FIXED) & ~(uint32_t)EDGE_TEXT_DELTA;
+    add(w, t, digits);
+}
+
+static void walk(struct walk *w, yyjson_val *value, struct edge_text *t, size_t *parts)
+{
+    w->failed |= w->depth > EDGE_JSON_DEPTH_MAX;
+    if (w->failed)
+        return;
+    if (yyjson_is_obj(value) && (t->traits & (DATA | SKIP)) == 0)
+        read_object(value, t);
+    if (yyjson_get_len(value) > 0)
+        add_sign(w, t);
+    w->depth++;
+    if ((t->traits & SKIP) != 0)
+        skip(w, value, t);
+    else if (yyjson_is_str(value))
+        walk_string(w, value, t, parts);
+    else if (yyjson_is_obj(value))
+        walk_object(w, value, t, parts);
+    else if (yyjson_is_arr(value))
+        walk_list(w, value, t);
+    else if (yyjson_is_raw(value))
+        walk_number(w, value, t);
     w->depth--;
 }
 
 bool edge_texts_find(struct edge_texts *out, yyjson_val *root, bool answer)
 {
     struct walk w = {.out = out, .failed = !yyjson_is_obj(root)};
-    walk(&w, root,
-         (struct edge_text){.traits = answer ? ANSWER | EDGE_TEXT_MODELS : 0,
+    struct edge_text all = {.traits = answer ? ANSWER | EDGE_TEXT_MODELS : 0,
                             .place = answer ? PROTO_PLACE_output : PROTO_PLACE_user,
                             .item = -1,
-                            .index = {-1, -1}});
+                            .index = {-1, -1}};
+    walk(&w, root, &all, NULL);
     return !w.failed;
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The texts of a request, an answer or an event, in any API. Every string is a text, unless it is
- * known to be something else: an id, a signature, signed thinking, the data of an attachment. So a
+ * known to be something else: an id, a signature, the data of an attachment. So a
  * member that an API gets tomorrow is checked today. Pure.
  */
 #ifndef HOLDFAST_EDGE_GUARD_TEXTS_H
@@ -18,6 +18,8 @@ enum edge_text_trait {
     EDGE_TEXT_ATTACHMENT = 1 << 5, /* no text: it stands for an image, audio or a file */
     EDGE_TEXT_TOKENS = 1 << 6,     /* no text: it stands for a list of token numbers */
     EDGE_TEXT_END = 1 << 7,        /* no text: in a stream, the texts of index[0] end here */
+    EDGE_TEXT_FIXED = 1 << 8,      /* it must not change: thinking, which is signed, or a number */
+    EDGE_TEXT_LATER = 1 << 9,      /* it is the next part of an earlier text */
 };
 
 struct edge_text {
@@ -28,15 +30,21 @@ struct edge_text {
     int32_t item;       /* in the list that `top` is; -1: that is no list */
     const char *top;    /* the member of the document that contains it */
     const char *member; /* its own name */
-    const void
-        *parts; /* not NULL: the model reads it as one with its neighbours that have the same */
-    int64_t index[2]; /* in an answer: which choice or block, and which tool call or part of it */
+    uint32_t next;      /* how many entries later its next part stands; 0: it has none */
+    int64_t index[2];   /* in an answer: which choice or block, and which tool call or part of it */
 };
 
 struct edge_texts {
     struct edge_text *e; /* in the order of the document; the caller frees it */
     size_t n, room;
+    bool spelled; /* an answer tells its text once more, token by token */
 };
+
+/* A model reads the parts of a message as one text. NULL: this is the last one. */
+static inline const struct edge_text *edge_text_next(const struct edge_text *t)
+{
+    return t->next > 0 ? t + t->next : NULL;
+}
 
 /* *out is zero before. False: no memory, or the document is nested too deep. */
 bool edge_texts_find(struct edge_texts *out, yyjson_val *root, bool answer);

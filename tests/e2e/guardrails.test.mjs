@@ -63,9 +63,9 @@ writeFileSync(conf, readFileSync(conf, 'utf8').replace('[edge]\n', '[edge]\nmetr
 await cluster.startAll();
 await importPrices(cluster, { tiny: priced({ input_cost_per_token: '0.000001', output_cost_per_token: '0.000002' }) });
 const acme = await Tenant.create(cluster, 'acme', { deposit: '10' });
-await acme.ctl('team', 'create', '--name', 'support');
-const ann = (await acme.key('ann', '--team', 'support')).api_key;
-const ben = (await acme.key('ben', '--team', 'support')).api_key;
+await acme.ctl('team', 'create', '--name', 'research');
+const ann = (await acme.key('ann', '--team', 'research')).api_key;
+const ben = (await acme.key('ben', '--team', 'research')).api_key;
 const typed = await run('bash', ['-ec', blocks('sh')], { env: {
     ...cluster.env, HOLDFAST_CTL_CONF: cluster.dir, PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}` } });
 
@@ -109,6 +109,17 @@ test('F26_guardrails_have_their_own_counters', async () => {
     assert.match(metrics, /guardrail_calls_total{rule="pii",action="redact"} 3\n/);
 });
 
+test('F25_blocked_calls_of_one_key_cannot_keep_a_worker_busy', async () => {
+    const eve = (await acme.key('eve', '--team', 'research')).api_key;
+    const slow = `kestrel ${'%2531 é '.repeat(200000)}`;
+    let seen = [];
+    for (let round = 0; round < 100 && !seen.includes(503); round++) {
+        seen = await Promise.all([1, 2].map(() => clients.chat(slow, eve).catch((error) => error.status)));
+    }
+    assert.ok(seen.includes(503), `${seen}`);
+    assert.equal((await clients.chat('Hello. '.repeat(600), ann))[2], 'tool_calls');
+});
+
 test('F25_every_change_counts_for_the_next_call_on_every_edge', async () => {
     /** What the provider gets of ann's and of ben's call, or the status. */
     const expect = async (...wanted) => {
@@ -120,14 +131,14 @@ test('F25_every_change_counts_for_the_next_call_on_every_edge', async () => {
     await expect(400, 400);
     await acme.ctl('guardrail', 'put', '--name', 'launch', '--words', 'redact');
     await expect('<WORD_1> <EMAIL_1>', '<WORD_1> <EMAIL_1>');
-    await acme.ctl('guardrail', 'put', '--name', 'own');
+    assert.match((await acme.ctl('guardrail', 'put', '--name', 'own', '--word-list', 'kestrel')).next, /does nothing without --words/);
     await acme.ctl('guardrail', 'bind', '--name', 'own', '--scope', 'key', '--subject', 'ben');
     await expect('<WORD_1> <EMAIL_1>', 'kestrel <EMAIL_1>'); // ann's call has renewed the rules that ben had
     await acme.ctl('guardrail', 'put', '--name', 'strict', '--always', 'no');
     await expect('<WORD_1> a@b.org', 'kestrel a@b.org');
     const words = `${Array.from({ length: 8000 }, (_, i) => `w${i}`).join('\n')}\nkestrel`;
     assert.equal((await acme.ctl('guardrail', 'put', '--name', 'own', '--words', 'block', '--word-list', words)).word_list, words);
-    await acme.ctl('guardrail', 'unbind', '--scope', 'team', '--subject', 'support');
+    await acme.ctl('guardrail', 'unbind', '--scope', 'team', '--subject', 'research');
     await expect('kestrel <EMAIL_1>', 400);
     assert.match((await acme.tryCtl('guardrail', 'delete', '--name', 'own')).stderr, /still bound/);
     await acme.ctl('key', 'revoke', '--key', 'ben');
@@ -139,7 +150,7 @@ test('F25_every_change_counts_for_the_next_call_on_every_edge', async () => {
 });
 
 test('F25_changes_are_listed_audited_and_replayed', async () => {
-    assert.match(typed.stdout, /^team +1 +support +launch$/m);
+    assert.match(typed.stdout, /^team +1 +research +launch$/m);
     const { audit } = await acme.ctl('audit');
     assert.ok(audit.some((one) => one.before === '"strict" always pii=redact secrets=block' && one.after === '"strict" pii=redact secrets=block'));
     await acme.quiet();

@@ -73,6 +73,23 @@ static void F25_output_is_redacted_at_every_cut(void **state)
     rig_close(&g);
 }
 
+/* Only its last part shows what it is. */
+static void F25_a_long_token_waits_as_a_whole(void **state)
+{
+#define CLAIM "eyJzdWIiOiI4MzkyMDE3NDY1Iiwicm9sZSI6ImF1ZGl0b3IiLCJ0ZWFtIjoibm9ydGgifSwg"
+    const struct proto_str text =
+        S("Use eyJhbGciOiJIUzI1NiJ9." CLAIM CLAIM CLAIM CLAIM CLAIM CLAIM CLAIM
+          ".r8Kq2LmZx7Vt4Nw9Bc3Hd6Jf1Gs5Yp0AeUiO now. " LONG);
+    struct base_buf shown = {0};
+    struct edge_guard g;
+    (void)state;
+    rig_open(&g, PROTO_ACTION_redact, RIG_OUTPUT, false, "");
+    rig_stream(&g, rig_shapes, text, 0, 3, &shown);
+    expect(&shown, "Use <SECRET> now. " LONG);
+    base_buf_close(&shown);
+    rig_close(&g);
+}
+
 static void F25_no_byte_of_a_blocked_finding_is_shown(void **state)
 {
     struct base_buf shown = {0};
@@ -110,7 +127,7 @@ static void pass_recording(const struct recording *r)
 {
     struct base_buf bytes = {0};
     struct edge_guard g;
-    rig_open(&g, PROTO_ACTION_redact, RIG_OUTPUT, true, "");
+    rig_open(&g, PROTO_ACTION_block, RIG_OUTPUT, true, "");
     struct edge_guard_stream *s = edge_guard_stream_new(&g);
     assert_int_equal(base_buf_add(&bytes, r->bytes, r->n) + base_buf_add(&bytes, "\n\n", 2), 0);
     if (!edge_guard_stream_pass(s, &bytes, false) || base_buf_len(&bytes) != r->n + 2 ||
@@ -136,6 +153,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(F25_values_are_restored_at_every_cut),
         cmocka_unit_test(F25_output_is_redacted_at_every_cut),
+        cmocka_unit_test(F25_a_long_token_waits_as_a_whole),
         cmocka_unit_test(F25_no_byte_of_a_blocked_finding_is_shown),
         cmocka_unit_test(F25_text_waits_only_where_a_finding_would_stop_it),
         cmocka_unit_test(F25_recorded_streams_without_findings_pass_byte_for_byte),
