@@ -21,6 +21,9 @@ static const char schema[] =
     "  UNIQUE (org, utc_offset));"
     "CREATE TABLE IF NOT EXISTS sums (series, time, who, sum,"
     "  PRIMARY KEY (series, time, who)) WITHOUT ROWID;"
+    /* bundle.c */
+    "CREATE TABLE IF NOT EXISTS bundles (series, time, bytes);"
+    "CREATE INDEX IF NOT EXISTS bundles_of_series ON bundles (series, time);"
     /* blocks.c */
     "CREATE TABLE IF NOT EXISTS blocks (block INTEGER PRIMARY KEY, org, first_id, last_id, since,"
     "  until, facts);"

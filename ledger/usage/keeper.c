@@ -46,8 +46,26 @@ static bool drain(struct usage_keeper *k)
     return more;
 }
 
+/* A page in the middle of a list does not need the latest calls. So a long export does not cause a
+ * transaction for each page. */
+static bool answer_middle(struct usage_keeper *k, struct job *j)
+{
+    const bool sums = j->query.head.kind == PROTO_QUERY_usage;
+    const uint64_t after = j->query.head.after;
+    if (after == 0 || (!sums && after >> USAGE_ID_BITS > k->store->at.index))
+        return false;
+    usage_page_read(&j->page, k->store, &k->reports, &j->query);
+    if (j->page.next != 0 || sums)
+        return true;
+    base_buf_close(&j->page.rows);
+    j->page = (struct usage_page){0};
+    return false;
+}
+
 static void answer(struct usage_keeper *k, struct job *j)
 {
+    if (answer_middle(k, j))
+        return;
     while (k->store->at.index < j->index && base_mono_ms() < j->until_ms && drain(k))
         continue;
     if (k->store->at.index < j->index || base_mono_ms() >= j->until_ms)

@@ -1,10 +1,14 @@
-/* SPDX-License-Identifier: Apache-2.0 */
+/* SPDX-License-Identifier: Apache-2.0
+ * There may be a million names, and a whole sum is large. So for the `top`, the rows are read twice:
+ * first to rank the names by two figures, then to add up. They come in the same order both times.
+ */
 #include "ledger/usage/report.h"
 
 #include <stdlib.h>
 #include <time.h>
 
 enum { RANKED_BY = USAGE_CALLS + 1 }; /* so many of the first figures */
+#define UNWANTED UINT32_MAX
 
 /* The key of a group. It ends with the last byte of `who` that is used. */
 struct group {
@@ -18,9 +22,10 @@ struct report {
     const struct proto_usage_query *q;
     struct usage_who wanted;
     unsigned columns, filters;
-    struct usage_table groups; /* struct group -> its first `figures` */
-    unsigned figures;
-    struct usage_table top; /* who has a group of its own; empty: all */
+    struct usage_table groups; /* struct group -> its sum */
+    struct usage_table ranks;  /* struct group without a time -> its first figures */
+    struct base_buf rank_of;   /* for each row its number there, or UNWANTED; uint32_t */
+    bool *is_top;              /* by that number */
     uint64_t rows_read, until_ms;
     enum proto_code code;
 };
@@ -41,49 +46,75 @@ static bool hides(const struct report *r, const struct usage_who *who)
            proto_str_eq(USAGE_NAME(who, provider), proto_str_of(USAGE_FOLDED));
 }
 
-static bool add(struct report *r, int64_t time_us, const struct usage_who *who,
-                struct proto_str sum)
+/* False: the filters leave the row out. */
+static bool read_who(struct report *r, struct usage_who *who, struct proto_str packed)
 {
-    struct group g;
-    uint32_t n = usage_who_pack(who, r->columns, g.who);
-    g.time_us = time_us;
-    g.other = r->top.n > 0 && !usage_table_get(&r->top, g.who, n);
-    uint64_t *figure = usage_table_put(&r->groups, &g, GROUP_HEAD + (g.other ? 0 : n));
-    if (figure)
-        usage_sum_add(figure, r->figures, sum);
-    return figure != NULL;
+    usage_who_unpack(who, packed);
+    if (!r->q->partial && hides(r, who))
+        r->code = PROTO_USAGE_INCOMPLETE;
+    return r->filters == 0 || usage_who_matches(who, &r->wanted);
 }
 
-static bool on_row(void *ctx, int64_t time_us, struct proto_str packed, struct proto_str sum)
+/* who NULL: the others. */
+static void add(struct report *r, struct usage_table *to, int64_t time_us,
+                const struct usage_who *who, struct proto_str sum)
 {
-    struct report *r = ctx;
-    struct usage_who who;
-    usage_who_unpack(&who, packed);
-    if (!r->q->partial && hides(r, &who))
-        r->code = PROTO_USAGE_INCOMPLETE;
-    if (sum.n > 0 && usage_who_matches(&who, &r->wanted) && !add(r, time_us, &who, sum))
+    struct group g;
+    g.time_us = time_us;
+    g.other = !who;
+    uint64_t *figure =
+        usage_table_put(to, &g, GROUP_HEAD + (who ? usage_who_pack(who, r->columns, g.who) : 0));
+    if (figure)
+        usage_sum_add(figure, to->value_size / sizeof *figure, sum);
+    else
         r->code = PROTO_USAGE_TOO_WIDE;
+}
+
+static bool go_on(struct report *r)
+{
     if (++r->rows_read % 4096 == 0 && processor_ms() > r->until_ms)
         r->code = PROTO_USAGE_TOO_WIDE;
     return r->code == PROTO_OK;
 }
 
-static void add_up(struct report *r, struct usage_rollup *rollup, const struct proto_uuid *org,
-                   unsigned step, unsigned figures)
+static bool add_row(void *ctx, int64_t time_us, struct proto_str packed, struct proto_str sum)
 {
-    const struct usage_reading reading = {.org = org,
-                                          .columns = r->columns | r->filters,
-                                          .step = step,
-                                          .since_us = r->q->since_us,
-                                          .until_us = r->q->until_us,
-                                          .ctx = r,
-                                          .on_row = on_row};
-    r->figures = figures;
-    usage_table_close(&r->groups);
-    usage_table_init(&r->groups, figures * (uint32_t)sizeof(uint64_t));
-    if (r->columns == 0 && step == 0) /* the total is there, even if it is 0 */
-        (void)add(r, 0, &r->wanted, proto_str_of(""));
-    usage_rollup_read(rollup, &reading);
+    struct report *r = ctx;
+    struct usage_who who;
+    if (sum.n > 0 && read_who(r, &who, packed))
+        add(r, &r->groups, time_us, &who, sum);
+    return go_on(r);
+}
+
+static bool rank_row(void *ctx, int64_t time_us, struct proto_str packed, struct proto_str sum)
+{
+    struct report *r = ctx;
+    struct usage_who who;
+    uint32_t number = UNWANTED;
+    (void)time_us;
+    if (sum.n > 0 && read_who(r, &who, packed)) {
+        add(r, &r->ranks, 0, &who, sum);
+        number = r->ranks.last;
+    }
+    if (base_buf_add(&r->rank_of, &number, sizeof number) != 0)
+        r->code = PROTO_USAGE_TOO_WIDE;
+    return go_on(r);
+}
+
+static bool add_ranked_row(void *ctx, int64_t time_us, struct proto_str packed,
+                           struct proto_str sum)
+{
+    struct report *r = ctx;
+    uint32_t number;
+    if (base_buf_len(&r->rank_of) == 0) /* another program has changed the file */
+        return false;
+    memcpy(&number, base_buf_at(&r->rank_of), sizeof number);
+    base_buf_take(&r->rank_of, sizeof number);
+    if (number != UNWANTED && r->is_top[number])
+        return add_row(r, time_us, packed, sum);
+    if (number != UNWANTED)
+        add(r, &r->groups, time_us, NULL, sum);
+    return go_on(r);
 }
 
 /* ---- order ---- */
@@ -129,14 +160,16 @@ static struct proto_str who_of(const struct report *r, uint32_t group)
     return (struct proto_str){key.p + GROUP_HEAD, key.n - GROUP_HEAD};
 }
 
-static bool choose_top(struct report *r)
+static void choose_top(struct report *r)
 {
-    const uint32_t n = r->q->top < r->groups.n ? r->q->top : r->groups.n;
-    uint32_t *order = first_groups(&r->groups, n), i = 0;
-    while (order && i < n && usage_table_put(&r->top, who_of(r, order[i]).p, who_of(r, order[i]).n))
-        i++;
+    const uint32_t n = r->q->top < r->ranks.n ? r->q->top : r->ranks.n;
+    uint32_t *order = first_groups(&r->ranks, n);
+    r->is_top = order ? calloc(r->ranks.n + 1, sizeof *r->is_top) : NULL;
+    for (uint32_t i = 0; r->is_top && i < n; i++)
+        r->is_top[order[i]] = true;
+    if (!r->is_top)
+        r->code = PROTO_USAGE_TOO_WIDE;
     free(order);
-    return i == n;
 }
 
 /* ---- rows ---- */
@@ -184,17 +217,29 @@ enum proto_code usage_report(struct usage_rollup *rollup, const struct proto_que
                        .columns = proto_usage_columns(&q->usage) & (PROTO_BY(time) - 1),
                        .until_ms = processor_ms() + USAGE_REPORT_MS};
     r.filters = usage_who_wanted(&r.wanted, r.q);
-    usage_table_init(&r.top, 0);
-    if (r.q->top > 0) { /* there may be a million names: find the top with small sums first */
-        add_up(&r, rollup, &q->head.org, 0, RANKED_BY);
-        if (r.code == PROTO_OK && !choose_top(&r))
-            r.code = PROTO_USAGE_TOO_WIDE;
-    }
-    if (r.code == PROTO_OK)
-        add_up(&r, rollup, &q->head.org, r.q->step, USAGE_FIGURES);
+    struct usage_reading reading = {.org = &q->head.org,
+                                    .columns = r.columns | r.filters,
+                                    .step = r.q->step,
+                                    .since_us = r.q->since_us,
+                                    .until_us = r.q->until_us,
+                                    .ctx = &r,
+                                    .on_row = r.q->top ? rank_row : add_row};
+    usage_table_init(&r.groups, sizeof(struct usage_sum));
+    usage_table_init(&r.ranks, RANKED_BY * sizeof(uint64_t));
+    base_buf_init(&r.rank_of, USAGE_TABLE_BYTES);
+    if (r.columns == 0 && r.q->step == 0) /* the total is there, even if it is 0 */
+        add(&r, &r.groups, 0, &r.wanted, proto_str_of(""));
+    usage_rollup_read(rollup, &reading);
+    if (r.q->top && r.code == PROTO_OK)
+        choose_top(&r);
+    reading.on_row = add_ranked_row;
+    if (r.is_top)
+        usage_rollup_read(rollup, &reading);
     if (r.code == PROTO_OK && !write_rows(&r, rows))
         r.code = PROTO_USAGE_TOO_WIDE;
     usage_table_close(&r.groups);
-    usage_table_close(&r.top);
+    usage_table_close(&r.ranks);
+    base_buf_close(&r.rank_of);
+    free(r.is_top);
     return r.code;
 }

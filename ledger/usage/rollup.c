@@ -187,18 +187,34 @@ void usage_rollup_add(struct usage_rollup *r, const struct usage_fact *f)
         usage_rollup_write(r);
 }
 
-bool usage_rollup_age(struct usage_rollup *r, int64_t now_us)
+void usage_rollup_age(struct usage_rollup *r, int64_t now_us)
 {
-    if (now_us < r->aged_us + USAGE_HOUR_US)
+    if (now_us > r->aged_us)
+        r->aged_us = round_down(now_us, PROTO_STEP_HOUR, 0);
+}
+
+static void tidy_book(struct usage_rollup *r, int64_t book, int64_t utc_offset)
+{
+    for (unsigned cut = 0; cut < CUTS; cut++) {
+        for (unsigned step = PROTO_STEP_MINUTE; step <= PROTO_STEP_DAY; step++) {
+            const int64_t series = series_of(book, cut, step);
+            if (step != PROTO_STEP_DAY)
+                usage_bundle_delete(r->db, series, kept_from(r, step, utc_offset));
+            if (step != PROTO_STEP_MINUTE)
+                usage_bundle_make(r->db, series, round_down(r->tidied_us, step, utc_offset));
+        }
+    }
+}
+
+bool usage_rollup_tidy(struct usage_rollup *r, int64_t log_us)
+{
+    const int64_t hour_us = round_down(log_us, PROTO_STEP_HOUR, 0);
+    if (hour_us == r->tidied_us)
         return false;
-    r->aged_us = round_down(now_us, PROTO_STEP_HOUR, 0);
+    r->tidied_us = hour_us;
     sqlite3_stmt *books = USAGE_SQL(r->db, "SELECT book, utc_offset FROM books", {0});
     while (usage_db_row(r->db, books))
-        for (unsigned cut = 0; cut < CUTS; cut++)
-            for (unsigned step = PROTO_STEP_MINUTE; step < PROTO_STEP_DAY; step++)
-                USAGE_RUN(r->db, "DELETE FROM sums WHERE series = ? AND time < ?",
-                          USAGE_INT(series_of(sqlite3_column_int64(books, 0), cut, step)),
-                          USAGE_INT(kept_from(r, step, sqlite3_column_int64(books, 1))));
+        tidy_book(r, sqlite3_column_int64(books, 0), sqlite3_column_int64(books, 1));
     return true;
 }
 
@@ -212,18 +228,11 @@ struct reader {
     bool enough;
 };
 
-static void read_rows(struct reader *x, unsigned step, int64_t since_us, int64_t until_us)
+static bool on_row(void *ctx, int64_t time_us, struct proto_str who, struct proto_str sum)
 {
+    const struct reader *x = ctx;
     const struct usage_reading *a = x->asked;
-    struct usage_db *db = x->rollup->db;
-    sqlite3_stmt *rows = USAGE_SQL(
-        db, "SELECT time, who, sum FROM sums WHERE series = ? AND time >= ? AND time < ?",
-        USAGE_INT(series_of(x->book, x->cut, step)), USAGE_INT(since_us), USAGE_INT(until_us));
-    while (!x->enough && usage_db_row(db, rows)) {
-        const int64_t time_us =
-            a->step ? round_down(sqlite3_column_int64(rows, 0), a->step, x->utc_offset) : 0;
-        x->enough = !a->on_row(a->ctx, time_us, usage_db_bytes(rows, 1), usage_db_bytes(rows, 2));
-    }
+    return a->on_row(a->ctx, a->step ? round_down(time_us, a->step, x->utc_offset) : 0, who, sum);
 }
 
 /* Reads the whole steps in this time, and shorter ones before and after them. */
@@ -242,7 +251,9 @@ static void cover(struct reader *x, unsigned step, int64_t since_us, int64_t unt
         return;
     }
     cover(x, step - 1, since_us, from);
-    read_rows(x, step, from, to);
+    if (!x->enough)
+        x->enough = !usage_bundle_read(x->rollup->db, series_of(x->book, x->cut, step), from, to,
+                                       on_row, x);
     cover(x, step - 1, to, until_us);
 }
 

@@ -14,7 +14,7 @@
 #ifndef HOLDFAST_LEDGER_USAGE_ROLLUP_H
 #define HOLDFAST_LEDGER_USAGE_ROLLUP_H
 
-#include "ledger/usage/db.h"
+#include "ledger/usage/bundle.h"
 #include "ledger/usage/sum.h"
 #include "ledger/usage/table.h"
 
@@ -33,15 +33,19 @@ struct usage_rollup {
     struct usage_db *db;
     struct usage_table waiting;
     int64_t day_rows; /* USAGE_DAY_ROWS, but in tests */
-    int64_t aged_us;  /* the whole hour from which ages are counted; it never goes back */
+    int64_t tidied_us;
+    int64_t aged_us; /* the whole hour from which ages are counted; it never goes back */
 };
 
 void usage_rollup_init(struct usage_rollup *r, struct usage_db *db);
 void usage_rollup_close(struct usage_rollup *r);
 void usage_rollup_add(struct usage_rollup *r, const struct usage_fact *f);
 void usage_rollup_write(struct usage_rollup *r);
-/* Deletes what is too old. False: that was done for this hour already. */
-bool usage_rollup_age(struct usage_rollup *r, int64_t now_us);
+/* Sets the present. Rows that are too old then are neither written nor read. */
+void usage_rollup_age(struct usage_rollup *r, int64_t now_us);
+/* Deletes what is too old, and bundles what is over at the log's time. False: that was done for this
+ * hour already. */
+bool usage_rollup_tidy(struct usage_rollup *r, int64_t log_us);
 
 struct usage_reading {
     const struct proto_uuid *org;
@@ -49,8 +53,7 @@ struct usage_reading {
     unsigned step;              /* enum proto_step; 0: all times are told as 0 */
     int64_t since_us, until_us; /* 0 to USAGE_NEVER_US; widened to the steps that are kept */
     void *ctx;
-    /* Both are packed. False: enough. */
-    bool (*on_row)(void *ctx, int64_t time_us, struct proto_str who, struct proto_str sum);
+    usage_on_row *on_row;
 };
 void usage_rollup_read(struct usage_rollup *r, const struct usage_reading *reading);
 

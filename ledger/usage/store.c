@@ -167,9 +167,7 @@ void usage_store_begin(struct usage_store *s, int64_t now_us)
 {
     USAGE_RUN(&s->db, "BEGIN IMMEDIATE", {0});
     read_position(s);
-    if (usage_rollup_age(&s->rollup, now_us))
-        USAGE_RUN(&s->db, "DELETE FROM opened WHERE time < ?",
-                  USAGE_INT(s->at.time_us - USAGE_OPEN_KEPT_US));
+    usage_rollup_age(&s->rollup, now_us);
 }
 
 bool usage_store_commit(struct usage_store *s)
@@ -177,6 +175,9 @@ bool usage_store_commit(struct usage_store *s)
     write_opened(s);
     usage_rollup_write(&s->rollup);
     usage_blocks_write(&s->blocks);
+    if (usage_rollup_tidy(&s->rollup, s->at.time_us))
+        USAGE_RUN(&s->db, "DELETE FROM opened WHERE time < ?",
+                  USAGE_INT(s->at.time_us - USAGE_OPEN_KEPT_US));
     USAGE_RUN(&s->db, "UPDATE position SET entry = ?, time = ?, aged = ?, block_bytes = ?",
               USAGE_INT(s->at.index), USAGE_INT(s->at.time_us), USAGE_INT(s->rollup.aged_us),
               USAGE_INT(s->blocks.bytes));

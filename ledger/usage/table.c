@@ -98,8 +98,9 @@ void *usage_table_put(struct usage_table *t, const void *key, size_t n)
         return NULL;
     const uint32_t hash = hash_of(t, key, n);
     struct usage_slot *s = find(t, hash, key, n);
+    t->last = s->entry != 0 ? s->entry - 1 : t->n;
     if (s->entry != 0)
-        return usage_table_value(t, s->entry - 1);
+        return usage_table_value(t, t->last);
     const size_t size = t->value_size + (n + 7) / 8 * 8;
     if (base_buf_reserve(&t->bytes, size) != 0)
         return NULL;

@@ -15,6 +15,7 @@ struct usage_table {
     struct usage_entry *entries;
     struct usage_slot *slots; /* twice as many as `room` */
     uint32_t n, room, value_size;
+    uint32_t last; /* the entry of the last usage_table_put */
     uint64_t seed; /* callers choose the names, so they must not know the hashes */
 };
 

@@ -14,7 +14,7 @@ import { Tenant, chat, importPrices, nanos, nodesAgree, post, priced } from './l
 import { until } from './lib/wait.mjs';
 
 const NODES = [1, 2, 3];
-const cluster = Cluster.make({ after }, { nodes: 3, edges: 1 });
+const cluster = Cluster.make({ after }, { nodes: 3, edges: 1, initArgs: ['--web-port', '0'] });
 const conf = (n) => join(cluster.dir, `node-${n}.conf`);
 const storeOf = (n) => join(cluster.dataDir(n), 'usage', 'usage.sqlite');
 await cluster.init();
@@ -115,6 +115,10 @@ test('F40_the_documented_reports_run_and_no_name_is_a_formula', async () => {
     const printed = await shell(documented('--since 7d --csv'));
     assert.match(printed, /^customer,spent,cost,fee,/m);
     assert.ok(printed.includes('\n"\'=HYPERLINK(""x""),;\'@y",0.0000'), printed);
+    const { admin_token: token } = await acme.ctl('token', 'create', '--label', 'finance', '--role', 'viewer');
+    const get = (more) => fetch(cluster.made.web + /`GET (\S+)`/.exec(page)[1] + more, { headers: { authorization: `Bearer ${token}` } });
+    assert.equal(await (await get('')).text(), await shell('holdfastctl usage --org acme --by customer --csv'));
+    assert.equal((await get(`&org=${poor.org}`)).status, 403);
     assert.match(await shell('holdfastctl calls --org acme --event adjusted --csv'), /,-0\.000000007,/);
 });
 
