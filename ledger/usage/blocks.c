@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/usage/blocks.h"
 
-enum { LEVEL = -1, ROW_BYTES = 128 /* of a row and its index, about */ };
+enum { ROW_BYTES = 128 /* of a row and its index, about */ };
 
 struct block {
     struct base_buf facts;
@@ -13,10 +13,8 @@ void usage_blocks_init(struct usage_blocks *b, struct usage_db *db, int64_t keep
 {
     b->db = db;
     b->keep_bytes = keep_bytes;
-    b->packer = ZSTD_createCCtx();
-    b->unpacker = ZSTD_createDCtx();
     usage_table_init(&b->waiting, sizeof(struct block));
-    if (!b->packer || !b->unpacker)
+    if (!usage_packer_init(&b->packer))
         usage_db_fail(db, "out of memory");
 }
 
@@ -30,8 +28,7 @@ static void forget_waiting(struct usage_blocks *b)
 void usage_blocks_close(struct usage_blocks *b)
 {
     forget_waiting(b);
-    ZSTD_freeCCtx(b->packer);
-    ZSTD_freeDCtx(b->unpacker);
+    usage_packer_close(&b->packer);
 }
 
 /* ---- writing ---- */
@@ -41,15 +38,14 @@ static void write_block(struct usage_blocks *b, struct block *k)
     if (!k || k->facts.end == 0)
         return;
     const struct usage_fact *first = (const void *)k->facts.base;
-    const size_t n = b->keep_bytes == 0 ? 0
-                                        : ZSTD_compressCCtx(b->packer, b->buffer, sizeof b->buffer,
-                                                            first, k->facts.end, LEVEL);
-    if (ZSTD_isError(n))
-        usage_db_fail(b->db, ZSTD_getErrorName(n));
+    const struct proto_str packed =
+        usage_pack(&b->packer, (struct proto_str){k->facts.base, (uint32_t)k->facts.end});
+    if (packed.n == 0)
+        usage_db_fail(b->db, "out of memory");
     USAGE_RUN(b->db, "INSERT INTO blocks VALUES (NULL, ?, ?, ?, ?, ?, ?)", USAGE_ORG(&first->org),
               USAGE_INT(k->first_id), USAGE_INT(k->last_id), USAGE_INT(k->since_us),
-              USAGE_INT(k->until_us), USAGE_BYTES(b->buffer, n));
-    b->bytes += (int64_t)n + ROW_BYTES;
+              USAGE_INT(k->until_us), USAGE_BYTES(packed.p, packed.n));
+    b->bytes += packed.n + ROW_BYTES;
     base_buf_clear(&k->facts);
 }
 
@@ -100,15 +96,14 @@ void usage_blocks_write(struct usage_blocks *b)
 static bool walk_block(struct usage_blocks *b, const struct usage_walk *w, struct proto_str packed)
 {
     const struct usage_fact *all[USAGE_BLOCK_BYTES / sizeof(struct usage_fact)], *f;
-    const size_t size =
-        ZSTD_decompressDCtx(b->unpacker, b->buffer, USAGE_BLOCK_BYTES, packed.p, packed.n);
-    struct proto_str facts = {b->buffer, ZSTD_isError(size) ? 0 : (uint32_t)size};
+    struct proto_str facts = usage_unpack(&b->packer, packed);
+    const bool empty = facts.n == 0;
     unsigned n = 0;
     while ((f = usage_fact_next(&facts)) != NULL)
         if (f->time_us >= w->since_us && f->time_us < w->until_us &&
             (w->after == 0 || (w->backwards ? f->id < w->after : f->id > w->after)))
             all[n++] = f;
-    if (ZSTD_isError(size) || facts.n > 0)
+    if (empty || facts.n > 0)
         usage_db_fail(b->db, "a block of calls is damaged");
     for (unsigned i = 0; i < n; i++)
         if (!w->on_fact(w->ctx, all[w->backwards ? n - 1 - i : i]))

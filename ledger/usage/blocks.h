@@ -7,20 +7,14 @@
 #define HOLDFAST_LEDGER_USAGE_BLOCKS_H
 
 #include "ledger/usage/db.h"
-#include "ledger/usage/fact.h"
+#include "ledger/usage/packer.h"
 #include "ledger/usage/table.h"
-
-#include <zstd.h>
-
-enum { USAGE_BLOCK_BYTES = 64 * 1024 }; /* before it is compressed */
 
 struct usage_blocks {
     struct usage_db *db;
     struct usage_table waiting; /* org -> its block that is not yet written */
     int64_t bytes, keep_bytes;
-    ZSTD_CCtx *packer;
-    ZSTD_DCtx *unpacker;
-    _Alignas(8) char buffer[ZSTD_COMPRESSBOUND(USAGE_BLOCK_BYTES)];
+    struct usage_packer packer;
 };
 
 void usage_blocks_init(struct usage_blocks *b, struct usage_db *db, int64_t keep_bytes);

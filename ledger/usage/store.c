@@ -12,6 +12,8 @@
 /* ---- calls that have not ended ----
  * Most end in the transaction that opened them. Only the others are written. */
 
+enum { RECENT = 256 }; /* places that are searched first */
+
 struct place {
     uint64_t link; /* they come in this order */
     uint32_t at;   /* in `opened` */
@@ -29,6 +31,10 @@ static struct place *find_place(const struct usage_store *s, uint64_t link)
 {
     struct place *p = (void *)s->places.base;
     size_t n = s->places.end / sizeof *p;
+    if (n > RECENT && p[n - RECENT].link <= link) {
+        p += n - RECENT;
+        n = RECENT;
+    }
     for (; n > 1; n -= n / 2)
         p += p[n / 2].link <= link ? n / 2 : 0;
     return n == 1 && p->link == link ? p : NULL;
