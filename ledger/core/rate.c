@@ -295,13 +295,19 @@ static uint32_t tokens_of(const struct core_rate_match *match, const struct core
                                                                    : call->tokens;
 }
 
+/* A model's throttle counts each try, because the one before may have been for another model. */
+static bool is_new_call(const struct core_rate_match *match, const struct core_rate_call *call)
+{
+    return !call->counted || match->scope == PROTO_SCOPE_model;
+}
+
 enum proto_code core_rate_check(struct core_machine *m, const struct core_rate_matches *matches,
                                 const struct proto_uuid *org, const struct core_rate_call *call,
                                 struct proto_result *r)
 {
     struct refusal worst = {.code = PROTO_OK};
     for (uint32_t i = 0; i < matches->n; i++) {
-        if (!call->counted)
+        if (is_new_call(&matches->e[i], call))
             check_minute(m, org, &matches->e[i], false, 1, &worst);
         check_minute(m, org, &matches->e[i], true, tokens_of(&matches->e[i], call), &worst);
         check_parallel(&matches->e[i], &worst);
@@ -350,8 +356,8 @@ void core_rate_hold(struct core_machine *m, const struct core_subject *s,
             make_rate(m, s, match);
         struct core_rate *r = match->at.rate;
         advance(m, &s->org_id, &match->ref, r);
-        r->new_calls += !call->counted;
-        r->calls += !call->counted;
+        r->new_calls += is_new_call(match, call);
+        r->calls += is_new_call(match, call);
         add_tokens(r, tokens);
         r->open++;
         match->use = (struct core_rate_use){r->tokens, r->calls, r->open};

@@ -126,6 +126,7 @@ struct shadow_rate {
     uint32_t limit, budget; /* budget: one that throttles; 0: none */
     struct shadow_name name;
     bool strict;
+    bool each_try; /* counts a hold that replaces another one, too */
 };
 
 /* A call's tokens, as its reserve or an extend said. */

@@ -47,7 +47,7 @@ static void tally(const struct shadow *s, unsigned org, const struct shadow_rate
             if (h->org != org || h->rate[k].limit != rate->limit ||
                 h->rate[k].budget != rate->budget || strcmp(h->rate[k].name.s, rate->name.s) != 0)
                 continue;
-            *calls += !h->replaces && counts(h->created_us, second);
+            *calls += (!h->replaces || h->rate[k].each_try) && counts(h->created_us, second);
             *tokens += tokens_of(h, h->rate[k].strict, second);
             *open += h->state == OPEN;
         }
@@ -166,7 +166,7 @@ unsigned shadow_rates_check(const struct shadow *s, unsigned org, const struct p
         const struct {
             unsigned code;
             int64_t limit, used, needed;
-        } kind[] = {{PROTO_LIMIT_REQUESTS, counted ? 0 : l->rpm, calls, 1},
+        } kind[] = {{PROTO_LIMIT_REQUESTS, counted && !rate[i].each_try ? 0 : l->rpm, calls, 1},
                     {PROTO_LIMIT_TOKENS, l->tpm, tokens, needed},
                     {PROTO_LIMIT_PARALLEL, l->parallel, open, 1}};
         for (unsigned k = 0; k < 3; k++) {

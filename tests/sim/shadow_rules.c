@@ -325,7 +325,9 @@ void shadow_throttle(const struct shadow_line *line, unsigned n, int64_t amount,
     for (unsigned i = 0; i < n; i++)
         if (line[i].budget->mode == PROTO_MODE_throttle && above_soft(&line[i], amount))
             rate[(*rates)++] =
-                (struct shadow_rate){.budget = line[i].number, .name = line[i].instance};
+                (struct shadow_rate){.budget = line[i].number,
+                                     .name = line[i].instance,
+                                     .each_try = line[i].budget->scope == PROTO_SCOPE_model};
 }
 
 /* ---- writing budgets ---- */
