@@ -11,7 +11,7 @@ static bool parse(struct edge_call *call, struct edge_error *error)
 {
     const char *why = "";
     size_t at = 0;
-    call->doc = edge_json_read(call->body, call->body_len, &why, &at);
+    call->doc = edge_json_read_bounded(call->body, call->body_len, &why, &at);
     if (call->doc == NULL)
         return edge_error_of_request(error, NULL, "invalid_json",
                                      "The body is not valid JSON: %s at byte %zu.", why, at);
@@ -19,9 +19,6 @@ static bool parse(struct edge_call *call, struct edge_error *error)
     if (!yyjson_is_obj(call->root))
         return edge_error_of_request(error, NULL, "invalid_json",
                                      "The body must be a JSON object.");
-    if (yyjson_doc_get_val_count(call->doc) > EDGE_JSON_VALUES_MAX)
-        return edge_error_of_request(error, NULL, "invalid_json",
-                                     "The body has more than %d values.", EDGE_JSON_VALUES_MAX);
     if (edge_json_nests(call->root, EDGE_JSON_DEPTH_MAX))
         return edge_error_of_request(error, NULL, "invalid_json", "The body is nested too deep.");
     return edge_body_object(call, call->root, NULL, EDGE_JSON_MEMBERS_MAX, error);

@@ -2,6 +2,7 @@
  * POST /v1/chat/completions.
  */
 #include "edge/dialect/audio.h"
+#include "edge/dialect/data.h"
 #include "edge/dialect/openai.h"
 
 /* Providers count at most 32 tokens a second. One for 16 characters of base64 is more than twice
@@ -45,7 +46,9 @@ static bool read_part(struct edge_call *call, yyjson_val *part, struct edge_erro
         read_audio(parts, yyjson_obj_get(part, "input_audio"));
     } else if (yyjson_equals_str(type, "file")) {
         yyjson_val *file = yyjson_obj_get(part, "file");
-        parts->tokens -= edge_json_str(yyjson_obj_get(file, "file_data")).n;
+        const struct proto_str all = edge_json_str(yyjson_obj_get(file, "file_data"));
+        const struct proto_str data = edge_data_url(all); /* a translation forwards only this */
+        parts->tokens -= data.p != NULL ? data.n : all.n;
         edge_parts_window(parts, "file");
     } else {
         edge_parts_window(parts, "a content part that is not text");
@@ -83,8 +86,10 @@ static bool read_messages(struct edge_call *call, struct edge_error *error)
         if (!yyjson_is_obj(message))
             return edge_error_of_request(error, "messages", "invalid_type",
                                          "Each of 'messages' must be an object.");
-        if (yyjson_obj_get(message, "audio") != NULL)
-            edge_parts_window(&call->parts, "the audio of an earlier answer");
+        if (edge_json_given(yyjson_obj_get(message, "audio"))) /* its id may be anybody's */
+            return edge_error_of_request(error, "messages", "not_served",
+                                         "The 'audio' of an earlier answer is not served: send its "
+                                         "transcript as the 'content'.");
         if (!edge_body_object(call, message, "messages", EDGE_PART_MEMBERS_MAX, error) ||
             !read_content(call, yyjson_obj_get(message, "content"), error))
             return false;
@@ -143,7 +148,9 @@ static bool read_chat(struct edge_call *call, struct edge_error *error)
     if (older > call->max_output)
         call->max_output = older;
     read_output(call);
-    return read_tools(call, error);
+    yyjson_val *audio = yyjson_obj_get(call->root, "audio");
+    return edge_body_object(call, audio, "audio", EDGE_PART_MEMBERS_MAX, error) &&
+           edge_openai_read_voice(audio, error) && read_tools(call, error);
 }
 
 /* The provider's own field bounds the output, whichever the client has set. At some providers the

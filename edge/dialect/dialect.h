@@ -117,6 +117,7 @@ struct edge_cut {
 struct edge_media {
     uint8_t piece, token; /* enum proto_unit */
     int64_t (*tokens)(const struct edge_call *call, const struct edge_route *route); /* at most */
+    const char *usual; /* the option that the model's own row is for */
 };
 
 struct edge_dialect {
@@ -128,6 +129,7 @@ struct edge_dialect {
     const char *turns;
     /* Providers bill nothing. A call holds and costs $0, and counts as a call where calls are limited. */
     bool free;
+    bool unless_priced; /* ... but some do: a model with a price for input is charged */
     /* For providers that do not speak this API: edge/translate. NULL: there is none. */
     const struct edge_dialect *translation;
     const char *default_model;      /* NULL: a request must name one */
@@ -210,6 +212,8 @@ void edge_call_fit(struct edge_call *call, const struct edge_route *route, const
  * for such output. */
 bool edge_media_fit(struct edge_call *call, const struct edge_route *route,
                     const struct proto_point *points, uint32_t n_points);
+/* Whether the prices are for images or sound, and none is for text. */
+bool edge_media_only(const struct proto_point *points, uint32_t n_points);
 /* An upper bound of what the call costs with so many tokens of input, by the prices that can apply
  * to it. 0 or -ERANGE. */
 __attribute__((warn_unused_result)) int edge_call_bound(const struct edge_call *call, int64_t input,

@@ -12,7 +12,7 @@ enum {
     SIDE_MAX = 16384,
 };
 
-static const char USUAL_SIZE[] = "1024x1024";
+#define USUAL_SIZE "1024x1024"
 
 /* Every member of the official SDK's request type is here; a test compares the two. */
 static const struct edge_cost_member members[] = {
@@ -35,6 +35,13 @@ static const struct edge_cost_member members[] = {
     {"complexity", EDGE_COST_UNBOUNDED},
     {"frame_count", EDGE_COST_UNBOUNDED},
     {"svg", EDGE_COST_UNBOUNDED},
+    /* other providers' names for the number and the size */
+    {"num_images", EDGE_COST_UNBOUNDED},
+    {"batch_size", EDGE_COST_UNBOUNDED},
+    {"sequential_image_generation", EDGE_COST_UNBOUNDED},
+    {"image_size", EDGE_COST_UNBOUNDED},
+    {"width", EDGE_COST_UNBOUNDED},
+    {"height", EDGE_COST_UNBOUNDED},
     EDGE_GATEWAY_MEMBERS,
     {NULL, EDGE_COST_READ},
 };
@@ -52,8 +59,10 @@ static int64_t pixels_of(const char *size)
 
 static const char *setting(const struct edge_call *call, const char *name, const char *usual)
 {
-    const char *text = yyjson_get_str(yyjson_obj_get(call->root, name));
-    return text == NULL || strcmp(text, "auto") == 0 ? usual : text;
+    yyjson_val *value = yyjson_obj_get(call->root, name);
+    if (!edge_json_given(value) || yyjson_equals_str(value, "auto"))
+        return usual;
+    return yyjson_is_str(value) ? yyjson_get_str(value) : "";
 }
 
 /* Quality and size may have a price of their own: the row MODEL@hd+1024x1792. */
@@ -79,6 +88,10 @@ static void read_look(struct edge_call *call)
 
 static bool read_images(struct edge_call *call, struct edge_error *error)
 {
+    yyjson_val *stream = yyjson_obj_get(call->root, "stream");
+    if (edge_json_given(stream) && !yyjson_is_bool(stream))
+        return edge_error_of_request(error, "stream", "invalid_type",
+                                     "'stream' must be a boolean.");
     call->pieces = 1;
     if (!edge_openai_read(call, error) ||
         !edge_body_number(call, "n", 1, IMAGES_MAX, &call->pieces, error))
@@ -86,7 +99,7 @@ static bool read_images(struct edge_call *call, struct edge_error *error)
     if (!yyjson_is_str(yyjson_obj_get(call->root, "prompt")))
         return edge_error_of_request(error, "prompt", "missing_required_parameter",
                                      "'prompt' must be a string.");
-    if (call->pieces > 1 && yyjson_is_true(yyjson_obj_get(call->root, "stream")))
+    if (call->pieces > 1 && yyjson_is_true(stream))
         return edge_error_of_request(error, "n", "invalid_value", "'n' must be 1 in a stream.");
     read_look(call);
     return true;
@@ -98,8 +111,8 @@ static int64_t tokens_of_images(const struct edge_call *call, const struct edge_
     return call->pieces * (1 + (pixels - 1) / USUAL_PIXELS) * route->image_tokens;
 }
 
-static const struct edge_media media = {PROTO_UNIT_image, PROTO_UNIT_image_output,
-                                        tokens_of_images};
+static const struct edge_media media = {PROTO_UNIT_image, PROTO_UNIT_image_output, tokens_of_images,
+                                        "standard+" USUAL_SIZE};
 
 const struct edge_dialect edge_dialect_images = {
     EDGE_OPENAI_MEDIA,

@@ -4,17 +4,58 @@
 #include "proto/base/check.h"
 #include "proto/money.h"
 
-yyjson_doc *edge_json_read(const char *text, size_t n, const char **why, size_t *at)
+#include <stdlib.h>
+
+static yyjson_doc *read_with(const yyjson_alc *memory, const char *text, size_t n, const char **why,
+                             size_t *at)
 {
     yyjson_read_err err;
     /* yyjson takes a char *, but writes there only if it is told to parse in place. */
     yyjson_doc *doc =
-        yyjson_read_opts((char *)(uintptr_t)text, n, YYJSON_READ_NUMBER_AS_RAW, NULL, &err);
+        yyjson_read_opts((char *)(uintptr_t)text, n, YYJSON_READ_NUMBER_AS_RAW, memory, &err);
     if (doc == NULL) {
         *why = err.msg != NULL ? err.msg : "not JSON";
         *at = err.pos;
     }
     return doc;
+}
+
+yyjson_doc *edge_json_read(const char *text, size_t n, const char **why, size_t *at)
+{
+    return read_with(NULL, text, n, why, at);
+}
+
+static void *take_memory(void *arg, size_t size)
+{
+    (void)arg;
+    return malloc(size);
+}
+
+/* Only the list of values grows, when it is full. It could reach 16 times the size of the text. */
+static void *grow_memory(void *arg, void *p, size_t old_size, size_t size)
+{
+    bool *too_many = arg;
+    *too_many = old_size / sizeof(yyjson_val) / 2 > EDGE_JSON_VALUES_MAX;
+    return *too_many ? NULL : realloc(p, size);
+}
+
+static void free_memory(void *arg, void *p)
+{
+    (void)arg;
+    free(p);
+}
+
+yyjson_doc *edge_json_read_bounded(const char *text, size_t n, const char **why, size_t *at)
+{
+    bool too_many = false;
+    const yyjson_alc memory = {take_memory, grow_memory, free_memory, &too_many};
+    *at = n;
+    yyjson_doc *doc = read_with(&memory, text, n, why, at);
+    if (!too_many && yyjson_doc_get_val_count(doc) <= EDGE_JSON_VALUES_MAX)
+        return doc;
+    yyjson_doc_free(doc);
+    *why = "too many values";
+    return NULL;
 }
 
 bool edge_json_count(yyjson_val *value, int64_t *out)

@@ -21,6 +21,8 @@ enum {
 /* NULL: the text is not JSON, or memory ran out. *why is then static text, and *at the place of the
  * fault. Free the result with yyjson_doc_free. */
 yyjson_doc *edge_json_read(const char *text, size_t n, const char **why, size_t *at);
+/* The same for a client's text, which may have EDGE_JSON_VALUES_MAX values. */
+yyjson_doc *edge_json_read_bounded(const char *text, size_t n, const char **why, size_t *at);
 
 /* The value has more than `depth` objects and arrays in each other. */
 bool edge_json_nests(yyjson_val *value, unsigned depth);

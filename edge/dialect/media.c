@@ -8,9 +8,22 @@ bool edge_media_fit(struct edge_call *call, const struct edge_route *route,
 {
     const struct edge_media *media = call->dialect->media;
     const bool by_token = proto_price_of(points, n, PROTO_CLASS_standard, media->token, 0) > 0;
-    call->by_piece = proto_price_of(points, n, PROTO_CLASS_standard, media->piece, 0) >= 0;
+    const int64_t piece = proto_price_of(points, n, PROTO_CLASS_standard, media->piece, 0);
+    call->by_piece = piece > 0 || (piece == 0 && !by_token);
     call->extra_output = call->by_piece ? 0 : media->tokens(call, route);
     return call->by_piece || by_token;
+}
+
+bool edge_media_only(const struct proto_point *points, uint32_t n)
+{
+    const uint32_t media = 1u << PROTO_UNIT_image | 1u << PROTO_UNIT_image_output |
+                           1u << PROTO_UNIT_character | 1u << PROTO_UNIT_second |
+                           1u << PROTO_UNIT_audio_output;
+    const uint32_t text = 1u << PROTO_UNIT_output | 1u << PROTO_UNIT_request;
+    uint32_t priced = 0;
+    for (uint32_t i = 0; i < n; i++)
+        priced |= points[i].price > 0 ? 1u << points[i].unit : 0;
+    return (priced & media) != 0 && (priced & text) == 0;
 }
 
 /* Output tokens are those of the image or the sound, unless the report says otherwise. */

@@ -6,8 +6,9 @@
 #include <stdio.h>
 
 enum {
-    USES = 3,      /* of a tool that the provider runs, if the client sets no max_uses */
-    NESTED_MAX = 4 /* content in the result of a tool, or in a document */
+    USES = 3,             /* of a tool that the provider runs, if the client sets no max_uses */
+    AGENT_ID_BYTES = 100, /* at least: a hash in hex, and a UUID */
+    NESTED_MAX = 4        /* content in the result of a tool, or in a document */
 };
 
 /* Every member of the official SDK's request type is here; a test compares the two. */
@@ -213,7 +214,8 @@ static bool read_tools(struct edge_call *call, struct edge_error *error)
 
 /* ---- the request ---- */
 
-/* Agents give an id of their own: {"device_id":...}, or user_..._session_... It names no customer. */
+/* Agents give an id of their own: {"device_id":...}, or user_..._session_... It names no customer.
+ * Its length tells it from a name that a customer has chosen to escape a budget. */
 static bool read_customer(struct edge_call *call, struct edge_error *error)
 {
     yyjson_val *metadata = yyjson_obj_get(call->root, "metadata");
@@ -222,7 +224,7 @@ static bool read_customer(struct edge_call *call, struct edge_error *error)
     if (edge_member_duplicate(metadata).p != NULL)
         return edge_error_of_request(error, "metadata", "duplicate_key",
                                      "A member appears twice in 'metadata'.");
-    if (id.n > 0 && (id.p[0] == '{' || memmem(id.p, id.n, "_session_", 9) != NULL))
+    if (id.n >= AGENT_ID_BYTES && (id.p[0] == '{' || memmem(id.p, id.n, "_session_", 9) != NULL))
         return true;
     return edge_body_customer(call, user, "metadata.user_id", error);
 }
@@ -265,6 +267,11 @@ static bool read_messages(struct edge_call *call, struct edge_error *error)
     call->bounds_output = !edge_json_given(max_tokens) || call->max_output > 0;
     call->bounds_round = true;
     return read_compaction(call, error);
+}
+
+static bool read_count(struct edge_call *call, struct edge_error *error)
+{
+    return read_customer(call, error) && read_all_messages(call, error);
 }
 
 /* Bounds the calls of the tools that the provider runs. */
@@ -317,5 +324,5 @@ const struct edge_dialect edge_dialect_count_tokens = {
     .upstream_path = "/messages/count_tokens",
     .free = true,
     .cost_members = members,
-    .read = read_customer,
+    .read = read_count,
 };

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * POST /v1/moderations. It costs nothing.
+ * POST /v1/moderations. Most providers bill nothing for it.
  */
 #include "edge/dialect/openai.h"
 
@@ -9,5 +9,6 @@ const struct edge_dialect edge_dialect_moderations = {
     .upstream_path = "/moderations",
     .default_model = "omni-moderation-latest",
     .free = true,
+    .unless_priced = true,
     .read = edge_openai_read,
 };

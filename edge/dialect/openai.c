@@ -37,6 +37,7 @@ const struct edge_cost_member edge_openai_cost_members[] = {
     {"url", EDGE_COST_READ},
     {"data", EDGE_COST_READ},
     {"format", EDGE_COST_READ},
+    {"voice", EDGE_COST_READ},
     {"file_data", EDGE_COST_READ},
     {"file_id", EDGE_COST_READ},
     {"metadata", EDGE_COST_READ},
@@ -104,6 +105,11 @@ bool edge_openai_read_stream(struct edge_call *call, struct edge_error *error)
     call->stream = yyjson_is_true(stream);
     call->wants_usage = yyjson_is_true(yyjson_obj_get(options, "include_usage"));
     return edge_body_object(call, options, "stream_options", EDGE_PART_MEMBERS_MAX, error);
+}
+
+bool edge_openai_read_voice(yyjson_val *object, struct edge_error *error)
+{
+    return !yyjson_is_obj(yyjson_obj_get(object, "voice")) || edge_body_own(object, "voice", error);
 }
 
 void edge_openai_edit_stream(const struct edge_call *call, const struct edge_members *members,

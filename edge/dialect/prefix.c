@@ -291,7 +291,6 @@ static bool read_message(struct edge_prefix *p, yyjson_val *message)
     size_t i, max;
     yyjson_val *name, *value;
     p->opaque = false;
-    p->outside = yyjson_obj_get(message, "audio") != NULL;
     bool steady = read_type(p, message);
     yyjson_obj_foreach(message, i, max, name, value)
     {

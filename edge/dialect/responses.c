@@ -42,6 +42,9 @@ static const struct edge_cost_member members[] = {
     {"personality", EDGE_COST_FREE},
     {"multi_agent", EDGE_COST_UNBOUNDED}, /* any number of other calls of the model */
     EDGE_GATEWAY_MEMBERS,
+    {"speed", EDGE_COST_OPTION},
+    {"inference_geo", EDGE_COST_OPTION},
+    {"request_id", EDGE_COST_REFUSED}, /* vLLM makes it the response's id, which we would sign */
     {"conversation", EDGE_COST_REFUSED},
     {"prompt", EDGE_COST_REFUSED},
     /* of an item, its content, a tool */
@@ -52,6 +55,10 @@ static const struct edge_cost_member members[] = {
     {"file_data", EDGE_COST_READ},
     {"file_id", EDGE_COST_READ},
     {"environment", EDGE_COST_READ},
+    {"container", EDGE_COST_READ},
+    {"container_id", EDGE_COST_READ},
+    {"file_ids", EDGE_COST_READ},
+    {"vector_store_ids", EDGE_COST_READ},
     {"execution", EDGE_COST_READ},
     {"encrypted_content", EDGE_COST_READ},
     {"result", EDGE_COST_READ},
@@ -148,7 +155,12 @@ static bool read_input(struct edge_call *call, struct edge_error *error)
     size_t i, max;
     yyjson_val *item;
     yyjson_val *input = yyjson_obj_get(call->root, "input");
-    if (call->previous[0] == '\0' && !yyjson_is_str(input) && yyjson_arr_size(input) == 0)
+    yyjson_val *instructions = yyjson_obj_get(call->root, "instructions");
+    const bool needed = call->previous[0] == '\0' && !call->dialect->free;
+    if (edge_json_given(instructions) && !yyjson_is_str(instructions))
+        return edge_error_of_request(error, "instructions", "invalid_type",
+                                     "'instructions' must be a string.");
+    if (yyjson_is_obj(input) || (needed && !yyjson_is_str(input) && yyjson_arr_size(input) == 0))
         return edge_error_of_request(error, "input", "missing_required_parameter",
                                      "'input' must be a string or an array that is not empty.");
     yyjson_arr_foreach(input, i, max, item)
@@ -172,6 +184,18 @@ static bool is_client_tool(yyjson_val *tool)
            (yyjson_equals_str(type, "tool_search") &&
             yyjson_equals_str(yyjson_obj_get(tool, "execution"), "client")) ||
            (yyjson_equals_str(type, "shell") && yyjson_equals_str(place, "local"));
+}
+
+/* Of a tool, its environment or its container: it names nothing that the provider keeps. */
+static bool check_own(const struct edge_call *call, yyjson_val *object, struct edge_error *error)
+{
+    static const char *const ids[] = {"container_id", "file_ids", "vector_store_ids", "container"};
+    for (size_t i = 0; i < sizeof ids / sizeof *ids; i++) {
+        yyjson_val *value = yyjson_obj_get(object, ids[i]);
+        if (!yyjson_is_obj(value) && yyjson_get_len(value) > 0)
+            return edge_body_own(object, ids[i], error);
+    }
+    return edge_body_object(call, object, "tools", EDGE_PART_MEMBERS_MAX, error);
 }
 
 /* How often the tools that the provider runs are called, of all kinds together. */
@@ -206,9 +230,9 @@ static bool read_tools(struct edge_call *call, yyjson_val *tools, bool in_item,
     yyjson_arr_foreach(tools, i, max, tool)
     {
         yyjson_val *type = yyjson_obj_get(tool, "type");
-        if (!edge_body_object(call, tool, "tools", EDGE_PART_MEMBERS_MAX, error) ||
-            !edge_body_object(call, yyjson_obj_get(tool, "environment"), "tools",
-                              EDGE_PART_MEMBERS_MAX, error) ||
+        if (!check_own(call, tool, error) ||
+            !check_own(call, yyjson_obj_get(tool, "environment"), error) ||
+            !check_own(call, yyjson_obj_get(tool, "container"), error) ||
             !read_tools(call, yyjson_obj_get(tool, "tools"), in_item, error)) /* of a namespace */
             return false;
         if (is_client_tool(tool))
@@ -251,7 +275,6 @@ static bool read_reasoning(struct edge_call *call, struct edge_error *error)
 
 static bool read_responses(struct edge_call *call, struct edge_error *error)
 {
-    yyjson_val *instructions = yyjson_obj_get(call->root, "instructions");
     yyjson_val *background = yyjson_obj_get(call->root, "background");
     call->bounds_output = true;
     call->stores = !yyjson_is_false(yyjson_obj_get(call->root, "store"));
@@ -260,9 +283,6 @@ static bool read_responses(struct edge_call *call, struct edge_error *error)
     if (edge_json_given(background) && !yyjson_is_false(background))
         return edge_error_of_request(error, "background", "not_served",
                                      "'background' is not served: ask for a stream.");
-    if (edge_json_given(instructions) && !yyjson_is_str(instructions))
-        return edge_error_of_request(error, "instructions", "invalid_type",
-                                     "'instructions' must be a string.");
     if (!read_reasoning(call, error) || !read_refs(call, error) ||
         !edge_openai_read_stream(call, error) ||
         !edge_body_number(call, "max_output_tokens", 1, EDGE_OUTPUT_MAX, &call->max_output,
@@ -274,6 +294,11 @@ static bool read_responses(struct edge_call *call, struct edge_error *error)
     if (edge_json_given(yyjson_obj_get(call->root, "context_management")))
         edge_parts_summaries(&call->parts, 1);
     return true;
+}
+
+static bool read_count(struct edge_call *call, struct edge_error *error)
+{
+    return read_refs(call, error) && read_input(call, error);
 }
 
 /* One call of the model that writes a summary. It runs no tools, and takes no bound. */
@@ -492,7 +517,7 @@ const struct edge_dialect edge_dialect_input_tokens = {
     .path = "/v1/responses/input_tokens",
     .upstream_path = "/responses/input_tokens",
     .free = true,
-    .read = read_refs,
+    .read = read_count,
     .edit = edit_previous,
 };
 

@@ -31,13 +31,11 @@ static bool read_speech(struct edge_call *call, struct edge_error *error)
     if (input.n == 0)
         return edge_error_of_request(error, "input", "missing_required_parameter",
                                      "'input' must be a string that is not empty.");
-    if (yyjson_is_obj(yyjson_obj_get(call->root, "voice"))) /* one that somebody has uploaded */
-        return edge_body_own(call->root, "voice", error);
     call->pieces = 0;
     for (uint32_t i = 0; i < input.n; i++)
         call->pieces += (input.p[i] & 0xc0) != 0x80;
     call->parts.audio_out = true;
-    return edge_openai_read(call, error);
+    return edge_openai_read_voice(call->root, error) && edge_openai_read(call, error);
 }
 
 /* Of the usual speed; at most 100. */
@@ -61,7 +59,7 @@ static int64_t tokens_of_speech(const struct edge_call *call, const struct edge_
 }
 
 static const struct edge_media media = {PROTO_UNIT_character, PROTO_UNIT_audio_output,
-                                        tokens_of_speech};
+                                        tokens_of_speech, ""};
 
 const struct edge_dialect edge_dialect_speech = {
     EDGE_OPENAI_MEDIA,

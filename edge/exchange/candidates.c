@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 /* A model, and what the call would cost on it. */
 struct exchange_option {
@@ -147,6 +148,14 @@ void exchange_name_models(const struct edge_exchange *x, struct proto_reserve *r
         const struct exchange_option *o = &x->options[i];
         r->candidates.e[1 + i] = candidate(o->price_model, o->call.model, o->amount_nanos);
     }
+}
+
+int64_t exchange_longest_ms(const struct edge_exchange *x)
+{
+    int64_t ms = x->request.route->provider->server.request_timeout_ms;
+    for (unsigned i = 0; i < x->n_options; i++)
+        ms = MAX(ms, x->options[i].route->provider->server.request_timeout_ms);
+    return ms;
 }
 
 /* ---- after it ---- */

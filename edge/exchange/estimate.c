@@ -10,6 +10,9 @@
 static int64_t held_output(const struct edge_exchange *x, const struct edge_price *price)
 {
     uint32_t models = price->max_output > 0 ? price->max_output : price->max_input;
+    const int64_t beyond = (int64_t)price->max_output - x->request.call.extra_output;
+    if (x->request.call.dialect == &edge_dialect_compact) /* it takes no bound */
+        return beyond > 0 ? beyond : 0;
     if (!x->request.call.bounds_output || !edge_profile_past_bound(exchange_profile(x)))
         return x->max_output;
     return x->max_output > (int64_t)models ? x->max_output : (int64_t)models;
@@ -55,6 +58,14 @@ static bool prices_searches(const struct edge_price *price)
                           PROTO_UNIT_web_search, 0) >= 0;
 }
 
+static bool is_free(const struct edge_dialect *dialect, const struct edge_price *price)
+{
+    if (!dialect->unless_priced || price == NULL)
+        return dialect->free;
+    return proto_price_of(price->points, price->n_points, PROTO_CLASS_standard, PROTO_UNIT_input,
+                          0) <= 0;
+}
+
 static bool find_amount(struct edge_exchange *x, const struct edge_price *price)
 {
     struct edge_call *call = &x->request.call;
@@ -65,7 +76,7 @@ static bool find_amount(struct edge_exchange *x, const struct edge_price *price)
         call->unbounded = "a web search, for which this model has no price";
     x->flags = call->unbounded != NULL ? PROTO_RESERVE_UNBOUNDED : 0;
     x->dearest = (struct edge_dearest){PROTO_UNIT_input, PROTO_UNIT_output};
-    if (call->dialect->free) {
+    if (is_free(call->dialect, price)) {
         x->flags = PROTO_RESERVE_FREE;
         x->amount_nanos = 0;
         return true;

@@ -179,15 +179,30 @@ static inline uint64_t exchange_now_us(void) /* monotonic */
     return uv_hrtime() / 1000;
 }
 
-/* What is known of the model that is called, on its route. */
-static inline struct edge_profile *exchange_profile(const struct edge_exchange *x)
+static inline struct edge_profiles *exchange_profiles(const struct edge_exchange *x)
 {
-    size_t route = (size_t)(x->request.route - x->ctx->config->targets.routes);
-    bool priced = (x->flags & PROTO_RESERVE_UNPRICED) == 0;
-    return edge_profiles_find(&x->ctx->profiles[route], priced ? x->price_model : "");
+    return &x->ctx->profiles[x->request.route - x->ctx->config->targets.routes];
+}
+
+static inline const char *exchange_profile_name(const struct edge_exchange *x)
+{
+    return (x->flags & PROTO_RESERVE_UNPRICED) == 0 ? x->price_model : "";
+}
+
+/* What is known of the model that is called, on its route. */
+static inline const struct edge_profile *exchange_profile(const struct edge_exchange *x)
+{
+    return edge_profiles_read(exchange_profiles(x), exchange_profile_name(x));
+}
+
+static inline bool exchange_is_free(const struct edge_exchange *x)
+{
+    return (x->flags & PROTO_RESERVE_FREE) != 0;
 }
 
 /* plan.c */
+/* The key, as breakers know it. */
+uint64_t exchange_caller(const struct edge_exchange *x);
 /* Chooses x->request.route and its model. When it runs again, it passes on to the next target. */
 enum exchange_state exchange_plan(struct edge_exchange *x);
 /* Whether EX_PLAN may be entered again. */
@@ -241,6 +256,8 @@ bool exchange_bound(struct edge_exchange *x);
 /* candidates.c */
 enum exchange_state exchange_estimate(struct edge_exchange *x);
 void exchange_name_models(const struct edge_exchange *x, struct proto_reserve *r);
+/* How long the call may take, whichever of these models the ledger chooses. */
+int64_t exchange_longest_ms(const struct edge_exchange *x);
 /* The ledger has taken one of them; 0: the one that was asked for. False: x->error is set. */
 bool exchange_take_model(struct edge_exchange *x, unsigned chosen);
 

@@ -33,7 +33,7 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
                               .body = call->body,
                               .body_len = call->body_len,
                               .fields = {"Content-Type: application/json"},
-                              .on_sending = call->dialect->free ? NULL : exchange_note_sent};
+                              .on_sending = exchange_is_free(x) ? NULL : exchange_note_sent};
     char lines[FIELDS_MAX][FIELD_BYTES_MAX];
     size_t n = 0;
     for (const char *const *name = x->upstream->request_fields; *name != NULL && n < FIELDS_MAX;

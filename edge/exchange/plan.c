@@ -41,9 +41,14 @@ static bool suits(const struct edge_exchange *x, const struct edge_route *route,
            exchange_finds_previous(x, route) && !is_passed(x, route, model);
 }
 
+uint64_t exchange_caller(const struct edge_exchange *x)
+{
+    return base_get_le(x->request.cred.b, sizeof(uint64_t)) | 1;
+}
+
 static bool pauses(const struct edge_exchange *x, const struct edge_route *route)
 {
-    return edge_breaker_pauses(route->breaker, uv_now(x->ctx->loop));
+    return edge_breaker_pauses(route->breaker, exchange_caller(x), uv_now(x->ctx->loop));
 }
 
 static bool is_better_target(const struct edge_exchange *x, const struct edge_route *a,

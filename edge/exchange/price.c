@@ -22,6 +22,16 @@ static const struct edge_price *option_of(const struct edge_exchange *x,
     return edge_prices_find(x->ctx->prices, name);
 }
 
+static bool has_options(const struct edge_exchange *x, const struct edge_price *plain)
+{
+    const size_t n = strlen(plain->model);
+    const struct edge_price *p;
+    for (uint32_t i = 0; (p = edge_prices_at(x->ctx->prices, i)) != NULL; i++)
+        if (strncmp(p->model, plain->model, n) == 0 && p->model[n] == '@')
+            return true;
+    return false;
+}
+
 static bool refuse(struct edge_exchange *x, const char *what)
 {
     edge_error_of_code(&x->error, PROTO_MODEL_UNPRICED);
@@ -44,12 +54,17 @@ bool exchange_find_price(struct edge_exchange *x, const struct edge_price **pric
         return true;
     const struct edge_price *option = option_of(x, plain);
     if (call->dialect->media == NULL) {
+        if (call->bounds_output && edge_media_only(plain->points, plain->n_points))
+            return refuse(x, call->dialect->path);
         if (option == NULL && call->option[0] != '\0')
             return refuse(x, call->option);
     } else if (!edge_media_fit(call, x->request.route, plain->points, plain->n_points)) {
         return refuse(x, call->dialect->path);
     } else if (!call->by_piece) {
         return true; /* the tokens show what an option costs */
+    } else if (option == NULL && strcmp(call->option, call->dialect->media->usual) != 0 &&
+               has_options(x, plain)) {
+        return refuse(x, call->option);
     }
     x->by_option = option != NULL;
     *price = option != NULL ? option : plain;

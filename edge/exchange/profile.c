@@ -19,11 +19,24 @@ static int64_t larger(int64_t a, int64_t b)
     return a > b ? a : b;
 }
 
-struct edge_profile *edge_profiles_find(struct edge_profiles *t, const char *model)
+static unsigned place_of(const struct edge_profiles *t, const char *model)
 {
     unsigned i = model[0] != '\0' ? 0 : PROFILE_MODELS - 1;
     while (i < PROFILE_MODELS - 1 && t->e[i].model[0] != '\0' && strcmp(t->e[i].model, model) != 0)
         i++;
+    return i;
+}
+
+const struct edge_profile *edge_profiles_read(const struct edge_profiles *t, const char *model)
+{
+    static const struct edge_profile empty;
+    const unsigned i = place_of(t, model);
+    return i < PROFILE_MODELS - 1 && t->e[i].model[0] == '\0' ? &empty : &t->e[i].profile;
+}
+
+struct edge_profile *edge_profiles_find(struct edge_profiles *t, const char *model)
+{
+    const unsigned i = place_of(t, model);
     if (i < PROFILE_MODELS - 1 && t->e[i].model[0] == '\0')
         (void)strncpy(t->e[i].model, model, PROTO_NAME_MAX);
     return &t->e[i].profile;

@@ -47,6 +47,8 @@ struct edge_profiles {
 /* "": calls without a price, which share the last place. So names that a client makes up take no
  * other. */
 struct edge_profile *edge_profiles_find(struct edge_profiles *t, const char *model);
+/* Takes no place. So calls that are refused, or cost nothing, cannot fill the table. */
+const struct edge_profile *edge_profiles_read(const struct edge_profiles *t, const char *model);
 
 /* A whole answer, and what the provider reported of it. */
 struct edge_profile_answer {

@@ -24,7 +24,7 @@ enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_re
     c.head.id = x->hold;
     c.head.cred = x->request.cred;
     c.head.ip = (struct proto_str){(const char *)x->request.ip, x->request.ip_len};
-    int64_t ttl_ms = x->request.route->provider->server.request_timeout_ms + HOLD_MARGIN_MS;
+    int64_t ttl_ms = exchange_longest_ms(x) + HOLD_MARGIN_MS;
     c.body.reserve = (struct proto_reserve){
         .token = x->token,
         .price_version = x->price_version,

@@ -81,11 +81,16 @@ static void tell_breaker(struct edge_exchange *x, enum verdict verdict)
     x->plan.judged = x->plan.tries;
     if (verdict == VERDICT_GOOD && edge_breaker_succeeded(route->breaker, x->output.sent_ms))
         log_target(route, BASE_LOG_INFO, "target_up");
-    if (verdict != VERDICT_FAILED && verdict != VERDICT_UNKNOWN)
+    /* Only an answer is the caller's own. Nobody else should wait for a target that is silent. */
+    const bool answered = x->status != 0 && verdict != VERDICT_UNKNOWN;
+    const uint64_t caller = answered ? exchange_caller(x) : EDGE_BREAKER_EVERYBODY;
+    if (verdict != VERDICT_FAILED && verdict != VERDICT_UNKNOWN) {
+        edge_breaker_answered(route->breaker, caller, x->output.sent_ms);
         return;
+    }
     const uint64_t wait_s = strtoull(x->retry_after, NULL, 10);
     edge_metrics_target(x->ctx->metrics, route, EDGE_TARGET_FAILED);
-    if (edge_breaker_failed(route->breaker, x->output.sent_ms, uv_now(x->ctx->loop),
+    if (edge_breaker_failed(route->breaker, caller, x->output.sent_ms, uv_now(x->ctx->loop),
                             MIN(wait_s, UINT32_MAX) * 1000))
         log_target(route, BASE_LOG_WARN, "target_down");
 }

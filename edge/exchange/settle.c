@@ -122,6 +122,11 @@ static void fill_units(const struct edge_exchange *x, struct proto_settle *s)
     edge_usage_list(&units, s);
 }
 
+static struct edge_profile *own_profile(const struct edge_exchange *x)
+{
+    return edge_profiles_find(exchange_profiles(x), exchange_profile_name(x));
+}
+
 /* The provider was told a bound and did not keep to it. For a span, this model's holds cover
  * its longest answer. */
 static void note_past_bound(struct edge_exchange *x, int64_t tokens)
@@ -130,7 +135,7 @@ static void note_past_bound(struct edge_exchange *x, int64_t tokens)
     int64_t bound = call->choices * (x->max_output + PROFILE_MARKS) + call->extra_output;
     if (!call->bounds_output || tokens <= bound)
         return;
-    exchange_profile(x)->most.past_bound = true;
+    own_profile(x)->most.past_bound = true;
     base_log_seldom(BASE_LOG_WARN, "output_above_bound", x->request.route->model,
                     BASE_I("tokens", tokens), BASE_I("bound", bound), NULL);
 }
@@ -160,7 +165,7 @@ static void learn(struct edge_exchange *x)
     /* Several choices are written at once, and a slow client delays an answer: neither shows the
      * model's pace. */
     if (x->request.call.bounds_output && x->request.call.choices == 1 && o->behind_ms == 0)
-        edge_profile_learn(exchange_profile(x), &answer);
+        edge_profile_learn(own_profile(x), &answer);
 }
 
 /* A provider that does not tell the tier may have billed the one that was asked for, or not: the
@@ -196,7 +201,7 @@ enum edge_hold_event exchange_cost(const struct edge_exchange *x, struct proto_s
 enum exchange_state exchange_settle(struct edge_exchange *x, edge_settlement_done *on_settled)
 {
     struct edge_settlement_request r = {.command.head.kind = PROTO_CMD_settle};
-    if (x->request.call.dialect->free)
+    if (exchange_is_free(x))
         return exchange_release(x, on_settled);
     edge_metrics_hold(x->ctx->metrics, exchange_cost(x, &r.command.body.settle));
     if (x->whole && x->meter.usage.seen && x->mode != RELAY_ERROR &&

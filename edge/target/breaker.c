@@ -10,7 +10,7 @@ void edge_breaker_sent(struct edge_breaker *b, uint64_t now_ms)
     if (!edge_breaker_is_open(b))
         return;
     pthread_mutex_lock(&b->lock);
-    if (edge_breaker_is_open(b) && !edge_breaker_pauses(b, now_ms)) {
+    if (edge_breaker_is_open(b) && now_ms >= b->until_ms) {
         b->until_ms = now_ms + b->pause_ms;
         b->probing = true;
     }
@@ -33,6 +33,16 @@ bool edge_breaker_succeeded(struct edge_breaker *b, uint64_t sent_ms)
     return closes;
 }
 
+void edge_breaker_answered(struct edge_breaker *b, uint64_t caller, uint64_t sent_ms)
+{
+    if (!edge_breaker_is_open(b))
+        return;
+    pthread_mutex_lock(&b->lock);
+    if (b->probing && sent_ms >= b->opened_ms && b->whom == EDGE_BREAKER_EVERYBODY)
+        b->whom = caller;
+    pthread_mutex_unlock(&b->lock);
+}
+
 static bool are_too_many(uint32_t failures)
 {
     return (failures & LAST(EDGE_BREAKER_IN_A_ROW)) == LAST(EDGE_BREAKER_IN_A_ROW) ||
@@ -47,12 +57,14 @@ static void begin_pause(struct edge_breaker *b, uint64_t now_ms, uint64_t pause_
     b->probing = false;
 }
 
-bool edge_breaker_failed(struct edge_breaker *b, uint64_t sent_ms, uint64_t now_ms,
+bool edge_breaker_failed(struct edge_breaker *b, uint64_t caller, uint64_t sent_ms, uint64_t now_ms,
                          uint64_t wait_ms)
 {
     bool opens = false;
     pthread_mutex_lock(&b->lock);
     if (sent_ms >= b->opened_ms) {
+        const bool first = b->failures == 0 || (b->probing && b->whom == EDGE_BREAKER_EVERYBODY);
+        b->whom = first || b->whom == caller ? caller : EDGE_BREAKER_EVERYBODY;
         b->failures = (b->failures << 1 | 1) & LAST(EDGE_BREAKER_CALLS);
         opens = !edge_breaker_is_open(b) && are_too_many(b->failures);
         if (opens)

@@ -146,7 +146,7 @@ static void put_arguments(struct turns *t, yyjson_val *arguments)
     size_t at;
     const bool none = !edge_json_given(arguments) || yyjson_equals_str(arguments, "");
     const struct proto_str text = none ? proto_str_of("{}") : edge_json_str(arguments);
-    yyjson_doc *doc = edge_json_read(text.p, text.n, &why, &at);
+    yyjson_doc *doc = edge_json_read_bounded(text.p, text.n, &why, &at);
     if (!yyjson_is_obj(yyjson_doc_get_root(doc)))
         draft_refuse(t->d, "tool_calls.function.", "arguments");
     yyjson_doc_free(doc);

@@ -358,7 +358,7 @@ static void F54_calls_without_a_bound_are_known(void **state)
         {"\"messages\":[{\"content\":[{\"type\":\"input_audio\"}]}]", true},
         {"\"messages\":[{\"content\":[{\"type\":\"file\"}]}]", true},
         {"\"messages\":[{\"content\":[{\"type\":\"new_thing\"}]}]", true},
-        {"\"messages\":[{\"role\":\"assistant\",\"audio\":{\"id\":\"a\"}}]", true},
+        {"\"messages\":[{\"role\":\"assistant\",\"audio\":null}]", false},
         {"\"messages\":[{}],\"tools\":[{\"type\":\"function\"}]", false},
         {"\"messages\":[{}],\"tools\":[{\"type\":\"function\"},{\"type\":\"web_search\"}]", true},
         {"\"messages\":[{}],\"web_search_options\":{}", true},

@@ -237,6 +237,7 @@ static void F53_each_model_of_a_route_has_its_profile(void **state)
     (void)state;
     static struct edge_profiles t;
     char name[16];
+    assert_int_equal(edge_profiles_read(&t, "takes no place")->reports, 0);
     struct edge_profile *cheap = edge_profiles_find(&t, "cheap");
     struct edge_profile *dear = edge_profiles_find(&t, "dear");
     struct edge_profile *unpriced = edge_profiles_find(&t, "");
@@ -247,7 +248,7 @@ static void F53_each_model_of_a_route_has_its_profile(void **state)
         (void)snprintf(name, sizeof name, "m%u", i);
         struct edge_profile *p = edge_profiles_find(&t, name);
         assert_true(p != cheap && p != dear);
-        assert_ptr_equal(edge_profiles_find(&t, name), p);
+        assert_ptr_equal(edge_profiles_read(&t, name), p);
     }
     assert_ptr_equal(edge_profiles_find(&t, "one more"), unpriced);
     assert_ptr_equal(edge_profiles_find(&t, "cheap"), cheap);

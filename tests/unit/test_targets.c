@@ -8,13 +8,15 @@
 
 #include <cmocka.h>
 
+enum { ANN = 1, BOB, CAT };
+
 /* calls: 'x' fails, '.' succeeds. Returns whether the breaker is open afterwards. */
 static bool play(struct edge_breaker *b, const char *calls, uint64_t now_ms)
 {
     for (; *calls != '\0'; calls++) {
         edge_breaker_sent(b, now_ms);
         if (*calls == 'x')
-            edge_breaker_failed(b, now_ms, now_ms, 0);
+            edge_breaker_failed(b, ANN, now_ms, now_ms, 0);
         else
             edge_breaker_succeeded(b, now_ms);
     }
@@ -41,15 +43,32 @@ static void F29_a_pause_doubles_after_each_failed_probe(void **state)
         assert_true(play(&b, "xxxxxxx", now_ms));
         assert_false(edge_breaker_succeeded(&b, now_ms - 1)); /* an older call */
         now_ms += pauses_ms[i];
-        assert_true(edge_breaker_pauses(&b, now_ms - 1));
-        assert_false(edge_breaker_pauses(&b, now_ms));
+        assert_true(edge_breaker_pauses(&b, ANN, now_ms - 1));
+        assert_false(edge_breaker_pauses(&b, ANN, now_ms));
     }
     edge_breaker_sent(&b, now_ms);
-    assert_true(edge_breaker_pauses(&b, now_ms)); /* one probe at a time */
+    assert_true(edge_breaker_pauses(&b, ANN, now_ms)); /* one probe at a time */
     assert_false(play(&b, ".xxxx", now_ms));
-    assert_true(edge_breaker_failed(&b, now_ms, now_ms, 42000));
-    assert_true(edge_breaker_pauses(&b, now_ms + 41999));
-    assert_false(edge_breaker_pauses(&b, now_ms + 42000));
+    assert_true(edge_breaker_failed(&b, ANN, now_ms, now_ms, 42000));
+    assert_true(edge_breaker_pauses(&b, ANN, now_ms + 41999));
+    assert_false(edge_breaker_pauses(&b, ANN, now_ms + 42000));
+}
+
+static void F29_one_caller_cannot_pause_a_target_for_others(void **state)
+{
+    struct edge_breaker b = EDGE_BREAKER_CLOSED;
+    (void)state;
+    assert_true(play(&b, "xxxxx", 1));
+    assert_false(edge_breaker_pauses(&b, CAT, 1));
+    edge_breaker_failed(&b, BOB, 1, 1, 0);
+    assert_true(edge_breaker_pauses(&b, CAT, 1));
+    assert_true(play(&b, "x", 6000)); /* she takes the probe, and makes it fail */
+    assert_false(edge_breaker_pauses(&b, CAT, 6000));
+    edge_breaker_failed(&b, EDGE_BREAKER_EVERYBODY, 6000, 6000, 0);
+    edge_breaker_sent(&b, 20000); /* she takes the next one, with a wrong request */
+    assert_true(edge_breaker_pauses(&b, CAT, 20000));
+    edge_breaker_answered(&b, ANN, 20000);
+    assert_false(edge_breaker_pauses(&b, CAT, 20000));
 }
 
 static void F29_targets_share_by_weight(void **state)
@@ -78,6 +97,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(F29_what_opens_a_breaker),
         cmocka_unit_test(F29_a_pause_doubles_after_each_failed_probe),
+        cmocka_unit_test(F29_one_caller_cannot_pause_a_target_for_others),
         cmocka_unit_test(F29_targets_share_by_weight),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
