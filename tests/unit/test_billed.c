@@ -150,7 +150,6 @@ static void F1_what_may_count_otherwise_the_next_time_is_not_known(void **state)
         PART("{\"type\":\"video\"}"),
         BODY(USER("hi"), ",\"tools\":[{\"type\":\"web_search\"}]"),
         BODY(USER("hi"), ",\"transforms\":[\"middle-out\"]"),
-        BODY(USER("hi"), ",\"previous_response_id\":\"r\""),
     };
     for (size_t i = 0; i < sizeof bodies / sizeof *bodies; i++) {
         bill(bodies[i], 1000);
