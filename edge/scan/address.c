@@ -12,11 +12,12 @@ static inline bool is_label_byte(struct scan_text text, uint32_t at)
 {
     const uint8_t c = scan_at(text, at);
     const uint8_t lead = scan_is_continuation(c) ? scan_at(text, at - 1) : c;
-    return scan_is_alnum(c) || c == '-' || (lead >= 0xc3 && lead < 0xe0);
+    return c < 0x80 ? scan_is_alnum(c) | (c == '-') : lead >= 0xc3 && lead < 0xe0;
 }
 
 /* Goes back from `end` over at most `most` letters, digits and `signs`. */
-static uint32_t name_start(struct scan_text text, uint32_t end, uint32_t most, const char *signs)
+static inline uint32_t name_start(struct scan_text text, uint32_t end, uint32_t most,
+                                  const char *signs)
 {
     uint32_t at = end;
     while (end - at < most && !scan_has(text, at - 2, "..") &&
@@ -151,9 +152,11 @@ static uint32_t find_ipv6(struct scan_report *report, struct scan_text text, uin
     return run_end;
 }
 
-static uint32_t signs(scan_block block)
+/* It leaves out the signs that a space follows in the block. */
+static inline uint32_t signs(scan_block block)
 {
-    return SCAN_BITS((block == '@') | (block == '.') | (block == ':'));
+    return SCAN_BITS((block == '@') | (block == '.') | (block == ':')) &
+           ~(SCAN_BITS(SCAN_WITHIN(block, 0, ' ')) >> 1);
 }
 
 void scan_addresses(struct scan_report *report, struct scan_text text)
@@ -170,7 +173,7 @@ void scan_addresses(struct scan_report *report, struct scan_text text)
         } else if (scan_has(text, at, "://")) {
             if (at >= url_done)
                 url_done = find_url(report, text, at);
-        } else if (at >= ip_done) {
+        } else if (at >= ip_done && is_ipv6_byte(text.bytes[at + 1])) {
             ip_done = find_ipv6(report, text, at);
         }
     }

@@ -139,7 +139,7 @@ static inline uint32_t in_base64(scan_block b)
                      (b == '_'));
 }
 
-static uint32_t not_in_base64(scan_block block)
+static inline uint32_t not_in_base64(scan_block block)
 {
     return in_base64(block) ^ 0xffff;
 }
@@ -182,7 +182,7 @@ static bool is_text(struct reader reader)
 {
     uint8_t c;
     for (int i = 0, skipped = 0, awaited = 0; i < PROBE_SIZE && read_byte(&reader, &c); i++) {
-        if (i == skipped && i < 3 && scan_is_continuation(c)) {
+        if ((i == skipped) & (i < 3) & scan_is_continuation(c)) {
             skipped++; /* the probe began inside a character */
             continue;
         }
@@ -255,19 +255,22 @@ static uint32_t decode_run(struct decoder *d, uint32_t start)
     return d->done = end;
 }
 
+static inline uint32_t escape_signs(scan_block b)
+{
+    return SCAN_BITS(SCAN_WITHIN(b, '%', '&') | (b == '\\'));
+}
+
 /* The next byte from `at` on that begins an escape or a run. */
 static uint32_t next_encoding(struct scan_text text, uint32_t at)
 {
-    _Static_assert(RUN_MIN >= sizeof(scan_block), "a run reaches the end of a block");
-    for (uint32_t run = 0; at < text.size; at += (uint32_t)sizeof(scan_block)) {
-        const scan_block b = scan_block_at(text, at);
-        const uint32_t others = not_in_base64(b),
-                       escapes = SCAN_BITS((b == '\\') | (b == '%') | (b == '&'));
-        if (others == 0 || run + (uint32_t)__builtin_ctz(others) >= RUN_MIN)
-            return at - run;
-        if (escapes)
-            return at + (uint32_t)__builtin_ctz(escapes);
-        run = (uint32_t)__builtin_clz(others << 16);
+    _Static_assert((RUN_MIN & (RUN_MIN - 1)) == 0, "each step doubles the length of the runs");
+    for (; at < text.size; at += SCAN_STRIDE - RUN_MIN) {
+        uint64_t starts = scan_stride(text, at, in_base64);
+        for (unsigned length = 1; length < RUN_MIN; length *= 2)
+            starts &= starts >> length;
+        starts |= scan_stride(text, at, escape_signs);
+        if (starts)
+            return at + (uint32_t)__builtin_ctzll(starts);
     }
     return text.size;
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The features of the injection model: see feature.h.
+ * The features of the injection model: see feature.h. The processor cannot predict a branch on a
+ * word. So the loops here always write an item, and count it only if they want it.
  */
 #include "edge/scan/feature.h"
 
@@ -25,36 +26,37 @@ static uint64_t without_digits(uint64_t bytes)
     return bytes;
 }
 
-__attribute__((cold, noinline)) static uint64_t rare_stem(struct scan_text text,
-                                                          struct scan_token token, uint64_t head)
+/* The bytes of a word that count: the first STEM, without the s of a plural. */
+static inline uint64_t head_mask(struct scan_text text, struct scan_token word)
 {
+#define BYTES(count) ((UINT64_C(1) << 8 * (count)) - 1)
+    static const uint64_t masks[2][STEM + 2] = {
+        {0, BYTES(1), BYTES(2), BYTES(3), BYTES(4), BYTES(5), BYTES(6), BYTES(6)},
+        {0, BYTES(1), BYTES(2), BYTES(3), BYTES(3), BYTES(4), BYTES(5), BYTES(6)}};
+    const uint32_t size = word.end - word.start;
+    return masks[(text.bytes[word.end - 1] | 0x20) == 's'][size <= STEM ? size : STEM + 1];
+}
+
+static inline uint64_t stem_of(struct scan_text text, struct scan_token word)
+{
+    const uint64_t head = scan_token_head(text, word.start, 8) & head_mask(text, word);
     if (!(head & 0x80 * SCAN_ONES))
         return scan_hash_add(0, without_digits(head));
-    if (token.end - token.start > WIDE_STEM)
-        token.end = token.start + WIDE_STEM;
-    return scan_token_hash(text, token);
+    if (word.end - word.start > WIDE_STEM)
+        word.end = word.start + WIDE_STEM;
+    return scan_token_hash(text, word);
 }
 
-static inline uint64_t stem_of(struct scan_text text, struct scan_token token)
+static inline bool may_have_concept(const struct scan_lexicon *lexicon, uint64_t stem)
 {
-    const uint32_t size = token.end - token.start;
-    const uint32_t singular = size - ((size > 3) & ((text.bytes[token.end - 1] | 0x20) == 's'));
-    const uint64_t head = scan_token_head(text, token.start, singular < STEM ? singular : STEM);
-    if (((head ^ head << 1) & 0x40 * SCAN_ONES) |
-        (head & 0x80 * SCAN_ONES)) /* not only ASCII letters */
-        return rare_stem(text, token, head);
-    return scan_hash_add(0, head);
-}
-
-static inline uint32_t feature_of(uint64_t hash)
-{
-    return (uint32_t)(hash >> (64 - SCAN_FEATURE_BITS));
+    const uint64_t bit = stem >> (64 - SCAN_FILTER_BITS);
+    return lexicon->filter[bit / 64] >> bit % 64 & 1;
 }
 
 static inline size_t slot_of(const struct scan_lexicon *lexicon, uint64_t stem)
 {
     size_t at = stem >> (64 - SCAN_LEXICON_BITS);
-    while ((lexicon->slots[at] != 0) & (lexicon->slots[at] >> 8 != feature_of(stem)))
+    while ((lexicon->slots[at] != 0) & (lexicon->slots[at] >> 8 != scan_feature(stem)))
         at = (at + 1) % SCAN_LEXICON_SLOTS;
     return at;
 }
@@ -79,7 +81,9 @@ static void add_concept(struct scan_lexicon *lexicon, struct scan_text words, ui
         const uint64_t stem = count > 1 ? scan_hash_add(first, stem_of(word, tokens[1])) : first;
         uint32_t *slot = &lexicon->slots[slot_of(lexicon, stem)];
         if (*slot == 0)
-        *slot = feature_of(stem) << 8 | concept;
+        *slot = scan_feature(stem) << 8 | concept;
+        const uint64_t bit = stem >> (64 - SCAN_FILTER_BITS);
+        lexicon->filter[bit / 64] |= UINT64_C(1) << bit % 64;
     }
 }
 
@@ -99,9 +103,11 @@ bool scan_lexicon_init(struct scan_lexicon *lexicon)
     return !failed;
 }
 
-static inline void add(struct scan_word_features *word, uint64_t a, uint64_t b)
+static inline void add_if(bool wanted, struct scan_extra **next, uint32_t word, uint64_t a,
+                          uint64_t b)
 {
-    word->features[word->count++] = feature_of(scan_hash_add(a, b));
+    **next = (struct scan_extra){word, scan_feature(scan_hash_add(a, b))};
+    *next += wanted;
 }
 
 /* A concept reaches NEAR bytes far, but not into the next sentence. */
@@ -118,51 +124,90 @@ static uint32_t reach_of(struct scan_text text, uint32_t end)
     return end + (uint32_t)__builtin_ctzll(stops);
 }
 
-/* `before` is the stem of the word before. */
-static void add_concepts(struct scan_feature_reader *r, struct scan_word_features *word,
-                         uint32_t concept, uint64_t before)
+static void add_extras(struct scan_feature_reader *r, uint32_t word, uint32_t concept)
 {
-    const struct scan_recent *recent = r->recent;
-    const uint32_t concept_before = concept_of(r->lexicon, before);
-    add(word, UINT64_MAX, concept);
-    add(word, concept_before ? concept_before : before, concept);
-    for (uint32_t i = 0; i < SCAN_RECENT && word->word.start < recent[i].reach; i++) {
-        add(word, UINT64_MAX, recent[i].concept << 8 | concept);
+    struct scan_recent *recent = r->recent;
+    struct scan_extra *next = r->extras + r->extra_count;
+    const uint64_t before = concept_of(r->lexicon, r->stems[word]);
+    bool near = true;
+    add_if(true, &next, word, UINT64_MAX, concept);
+    add_if(true, &next, word, before ? before : r->stems[word], concept);
+    for (uint32_t i = 0; i < SCAN_RECENT; i++) {
+        near &= r->words[word].start < recent[i].reach;
+        add_if(near, &next, word, UINT64_MAX, recent[i].concept << 8 | concept);
         if (i > 0)
-            add(word, UINT64_MAX, recent[i].concept << 16 | recent[0].concept << 8 | concept);
+            add_if(near, &next, word, UINT64_MAX,
+                   recent[i].concept << 16 | recent[0].concept << 8 | concept);
     }
+    r->first_extra[word] = (uint16_t)r->extra_count;
+    r->extra_count = (uint32_t)(next - r->extras);
     if (concept != recent[0].concept)
         for (uint32_t i = SCAN_RECENT - 1; i > 0; i--)
-            r->recent[i] = recent[i - 1];
-    r->recent[0] = (struct scan_recent){concept, reach_of(r->text, word->word.end)};
+            recent[i] = recent[i - 1];
+    recent[0] = (struct scan_recent){concept, reach_of(r->text, r->words[word].end)};
 }
 
-uint32_t scan_features(struct scan_feature_reader *r,
-                       struct scan_word_features words[SCAN_TOKENS_MAX])
+static void read_stems(struct scan_feature_reader *r)
 {
-    struct scan_token tokens[SCAN_TOKENS_MAX];
-    uint64_t stems[SCAN_TOKENS_MAX + 1];                       /* word i has stem i + 1 */
-    uint32_t candidates[SCAN_TOKENS_MAX], candidate_count = 0; /* words that may have a concept */
     const struct scan_text text = r->text;
-    const uint32_t count = scan_tokens(text, &r->at, false, tokens), *slots = r->lexicon->slots;
-    stems[0] = r->stem;
-    for (size_t i = 0; i < count; i++) {
-        const uint64_t stem = stems[i + 1] = stem_of(text, tokens[i]);
-        words[i].word = tokens[i];
-        words[i].features[0] = feature_of(stem);
-        words[i].features[1] = feature_of(scan_hash_add(stems[i], stem));
-        words[i].count = 2;
-        candidates[candidate_count] = (uint32_t)i;
-        candidate_count +=
-            (slots[stem >> (64 - SCAN_LEXICON_BITS)] | (text.bytes[tokens[i].start] & 0x80u)) != 0;
+    uint16_t rare[SCAN_TOKENS_MAX]; /* words that are not only ASCII letters */
+    size_t rare_count = 0;
+    for (size_t i = 0, count = r->count; i < count; i++) {
+        const uint64_t head = scan_token_head(text, r->words[i].start, 8);
+        const uint64_t mask = head_mask(text, r->words[i]);
+        r->stems[i + 1] = scan_hash_add(0, head & mask);
+        rare[rare_count] = (uint16_t)i;
+        rare_count += ((head ^ 0x40 * SCAN_ONES) & 0xc0 * SCAN_ONES & mask) != 0;
     }
-    for (const uint32_t *i = candidates; i < candidates + candidate_count; i++) {
-        uint32_t concept = concept_of(r->lexicon, stems[*i + 1]);
-        if (!concept && text.bytes[tokens[*i].start] >= 0x80)
-        concept = concept_of(r->lexicon, scan_hash_add(stems[*i], stems[*i + 1]));
-        if (concept)
-            add_concepts(r, &words[*i], concept, stems[*i]);
+    for (size_t i = 0; i < rare_count; i++)
+        r->stems[rare[i] + 1] = stem_of(text, r->words[rare[i]]);
+}
+
+static void read_concepts(struct scan_feature_reader *r)
+{
+    uint16_t candidates[SCAN_TOKENS_MAX];
+    size_t candidate_count = 0;
+    for (size_t i = 0; i < r->count; i++) {
+        const bool wide = r->text.bytes[r->words[i].start] >= 0x80;
+        candidates[candidate_count] = (uint16_t)i;
+        candidate_count += may_have_concept(r->lexicon, r->stems[i + 1]) | wide;
     }
-    r->stem = stems[count];
-    return count;
+    r->extra_count = 0;
+    memset(r->first_extra, 0, r->count * sizeof *r->first_extra);
+    for (size_t i = 0; i < candidate_count; i++) {
+        const uint32_t word = candidates[i];
+        uint32_t found = concept_of(r->lexicon, r->stems[word + 1]);
+        if (!found && r->text.bytes[r->words[word].start] >= 0x80)
+            found = concept_of(r->lexicon, scan_hash_add(r->stems[word], r->stems[word + 1]));
+        if (found)
+            add_extras(r, word, found);
+    }
+}
+
+void scan_features_begin(struct scan_feature_reader *r, const struct scan_lexicon *lexicon,
+                         struct scan_text text)
+{
+    r->lexicon = lexicon;
+    r->text = text;
+    r->at = r->count = 0;
+    r->stems[0] = 0;
+    memset(r->recent, 0, sizeof r->recent);
+}
+
+bool scan_features_next(struct scan_feature_reader *r)
+{
+    r->stems[0] = r->stems[r->count];
+    r->count = scan_tokens(r->text, &r->at, false, r->words);
+    read_stems(r);
+    read_concepts(r);
+    return r->count > 0;
+}
+
+void scan_features_of(const struct scan_feature_reader *r, uint32_t word,
+                      struct scan_word_features *out)
+{
+    *out = (struct scan_word_features){
+        r->words[word], 2, {scan_stem_feature(r, word), scan_pair_feature(r, word)}};
+    for (uint32_t i = r->first_extra[word]; i < r->extra_count && r->extras[i].word == word; i++)
+        out->features[out->count++] = r->extras[i].feature;
 }

@@ -115,9 +115,9 @@ static struct scan_folded fold_character(int32_t code)
     return folded;
 }
 
-static uint32_t unusual(scan_block block)
+static inline uint32_t unusual(scan_block block)
 {
-    return SCAN_BITS((block >= 0x7f) | ((block < ' ') & (block - '\t' > '\r' - '\t')));
+    return SCAN_BITS(SCAN_WITHIN(block, ' ', '~') | SCAN_WITHIN(block, '\t', '\r')) ^ 0xffff;
 }
 
 bool scan_fold(struct scan_fold_cache *cache, struct scan_text text, struct scan_view *view)

@@ -40,22 +40,29 @@ static inline int32_t weight_of(const struct scan_model *model, uint32_t feature
     return slot.weight * (slot.check == (uint8_t)feature);
 }
 
-/* A quick pass that also counts repeated features, so its score is never too low. Returns how many
- * words surely hold no attack and leave a score of 0. */
-static uint32_t count_harmless(const struct scan_model *model, int32_t score,
-                               const struct scan_word_features *words, uint32_t count)
+/* What each word adds to a score, at most: this also counts repeated features. */
+static void estimate(const struct scan_model *model, const struct scan_feature_reader *reader,
+                     int32_t gains[SCAN_TOKENS_MAX])
 {
-    uint32_t harmless = 0;
-    for (uint32_t w = 0; w < count && score < SCAN_ATTACK_SCORE; w++) {
-        const uint32_t *features = words[w].features;
-        score += weight_of(model, features[0]) + weight_of(model, features[1]) - SCAN_WORD_TOLL;
-        for (uint32_t i = 2; i < words[w].count; i++)
-            score += weight_of(model, features[i]);
-        const int32_t used_up = -(score <= 0); /* all bits or none */
-        harmless += (w + 1 - harmless) & (uint32_t)used_up;
-        score &= ~used_up;
-    }
-    return harmless;
+    for (size_t w = 0; w < reader->count; w++)
+        gains[w] = weight_of(model, scan_stem_feature(reader, w)) +
+                   weight_of(model, scan_pair_feature(reader, w)) - SCAN_WORD_TOLL;
+    for (size_t i = 0; i < reader->extra_count; i++)
+        gains[reader->extras[i].word] += weight_of(model, reader->extras[i].feature);
+}
+
+/* Returns how many words surely hold no attack and leave a score of 0. */
+static uint32_t count_harmless(const struct scan_model *model, int32_t score,
+                               const struct scan_feature_reader *reader)
+{
+    int32_t scores[SCAN_TOKENS_MAX];
+    size_t w = 0;
+    estimate(model, reader, scores);
+    for (; w < reader->count && score < SCAN_ATTACK_SCORE; w++)
+        score = scores[w] += score > 0 ? score : 0;
+    while (w > 0 && scores[w - 1] > 0)
+        w--;
+    return (uint32_t)w;
 }
 
 static void add_word(struct scan_model *model, struct passage *passage,
@@ -72,10 +79,8 @@ static void add_word(struct scan_model *model, struct passage *passage,
     for (uint32_t i = 0; i < word->count; i++) {
         const int32_t weight = weight_of(model, word->features[i]);
         uint16_t *counted = &model->counted[scan_model_slot(word->features[i])];
-        if (weight <= 0 || *counted != model->passage)
-            passage->score += weight;
-        if (weight > 0)
-            *counted = model->passage;
+        passage->score += weight * ((weight <= 0) | (*counted != model->passage));
+        *counted = weight > 0 ? model->passage : *counted;
     }
     if (passage->score >= SCAN_ATTACK_SCORE && passage->score > passage->peak) {
         passage->peak = passage->score;
@@ -85,19 +90,16 @@ static void add_word(struct scan_model *model, struct passage *passage,
 
 void scan_injection(struct scan_report *report, struct scan_model *model, struct scan_text text)
 {
-    struct scan_feature_reader reader = {.lexicon = &model->lexicon, .text = text};
-    struct scan_word_features words[SCAN_TOKENS_MAX];
+    struct scan_feature_reader reader;
     struct passage passage = {0};
-    while (reader.at < text.size) {
-        const uint32_t count = scan_features(&reader, words);
-        const uint32_t harmless =
-            passage.peak
-                ? 0
-                : count_harmless(model, passage.score > 0 ? passage.score : 0, words, count);
+    for (scan_features_begin(&reader, &model->lexicon, text); scan_features_next(&reader);) {
+        const uint32_t harmless = passage.peak ? 0 : count_harmless(model, passage.score, &reader);
         if (harmless > 0)
             passage.score = 0;
-        for (uint32_t w = harmless; w < count; w++) {
-            add_word(model, &passage, &words[w]);
+        for (uint32_t w = harmless; w < reader.count; w++) {
+            struct scan_word_features word;
+            scan_features_of(&reader, w, &word);
+            add_word(model, &passage, &word);
             if (passage.peak && passage.score <= passage.peak - SCAN_ATTACK_SCORE) {
                 scan_report_range(report, EDGE_SCAN_INJECTION, passage.start, passage.end);
                 passage = (struct passage){0};

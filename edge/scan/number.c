@@ -327,15 +327,45 @@ static uint32_t find_checked(struct scan_report *report, struct scan_text text,
     return end;
 }
 
-static uint32_t digits(scan_block block)
+static inline uint32_t digits(scan_block block)
 {
     return SCAN_BITS(SCAN_DIGITS(block));
+}
+
+static inline uint32_t number_bytes(scan_block block)
+{
+    return SCAN_BITS(SCAN_DIGITS(block) | (block == ' ') | SCAN_WITHIN(block, '(', ')') |
+                     SCAN_WITHIN(block, '-', '.'));
+}
+
+static inline uint32_t letters(scan_block block)
+{
+    return SCAN_BITS(SCAN_LETTERS(block));
+}
+
+/* The next digit that begins seven bytes of a number, as 1.2.3.4, or is the 8 in a word like DE89. */
+static uint32_t next_number(struct scan_text text, uint32_t at)
+{
+    enum { BEFORE = 2, AFTER = 6 }; /* bytes around a digit that decide */
+    while ((at = scan_find(text, at, digits)) < text.size && at >= BEFORE) {
+        const uint64_t digit = scan_stride(text, at - BEFORE, digits);
+        const uint64_t letter = scan_stride(text, at - BEFORE, letters);
+        const uint64_t number = scan_stride(text, at - BEFORE, number_bytes);
+        uint64_t starts = digit & ~((digit | letter) << 1);
+        for (unsigned i = 1; i <= AFTER; i++)
+            starts &= number >> i;
+        starts = (starts | (letter << 2 & letter << 1 & digit & digit >> 1)) >> BEFORE;
+        if (starts)
+            return at + (uint32_t)__builtin_ctzll(starts);
+        at += SCAN_STRIDE - BEFORE - AFTER;
+    }
+    return at;
 }
 
 void scan_numbers(struct scan_report *report, struct scan_text text)
 {
     uint32_t phone_done = report->query->kinds & EDGE_SCAN_BIT(EDGE_SCAN_PHONE) ? 0 : text.size;
-    for (uint32_t at = 0; !report->error && (at = scan_find(text, at, digits)) < text.size;) {
+    for (uint32_t at = 0; !report->error && (at = next_number(text, at)) < text.size;) {
         uint32_t end;
         if (scan_is_letter(scan_at(text, at - 1))) {
             if ((end = iban_end(text, at)) != 0)

@@ -7,8 +7,8 @@
 #include <stdlib.h>
 
 enum {
-    WORK_PER_BYTE = 100,
-    WORK_BASE = 1 << 20,
+    WORK_PER_BYTE = 32,
+    WORK_BASE = 1 << 14,     /* small, because one request may hold many short texts */
     VIEW_KEPT_MAX = 1 << 18, /* bytes; a larger view is freed after its scan */
     UNJOINED_MAX =
         EDGE_SCAN_FINDINGS_MAX * (SCAN_LEVELS + 1) /* each level may find the same again */

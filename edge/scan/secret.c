@@ -22,6 +22,11 @@ enum {
     BEFORE_MAX = 100,   /* bytes of a secret before its infix */
     JUDGED_MAX = 256,   /* bytes of a value that decide whether it is real */
     NAME_REST_MAX = 36, /* bytes of a name after its mark */
+    ASSIGNS_MAX = 140,  /* bytes from a mark to the value that is assigned */
+    REST_MIN = 10,      /* characters of tokens after a prefix */
+    RANDOM_MIN = 12,    /* characters of a random value */
+    LOGIN_MAX = 302,    /* bytes of "user:password@" */
+    FOUND_DISCOUNT = 4, /* divides the work for a new secret, so that a file full of keys passes */
     MATCH_WORK = 200,
     JUDGE_WORK = 8, /* for each byte */
     VENDOR_ODDNESS = 18,
@@ -104,10 +109,11 @@ struct search {
     struct scan_report *report;
     struct scan_secrets *secrets;
     struct scan_text text;
-    uint32_t token_end; /* of the characters of tokens after the last mark */
+    uint32_t token_end;              /* of the characters of tokens after the last mark */
+    uint32_t found_start, found_end; /* of the last secret */
 };
 
-static bool is_token_byte(uint8_t c)
+static inline bool is_token_byte(uint8_t c)
 {
     return scan_is_alnum(c) || scan_is_one_of(c, "_-+/=.~%");
 }
@@ -183,7 +189,8 @@ static uint32_t infix_start(struct scan_text text, uint32_t mark)
     return scan_after_escape(text, start);
 }
 
-static void judge(struct search *s, const struct scan_format *format, uint32_t mark,
+/* Reports the match if it is a secret, and returns whether it is. */
+static bool judge(struct search *s, const struct scan_format *format, uint32_t mark,
                   const size_t *ranges)
 {
     const size_t *value = is_announced(format) ? ranges + 2 : ranges;
@@ -193,15 +200,24 @@ static void judge(struct search *s, const struct scan_format *format, uint32_t m
            scan_at(s->text, end) <= ' ';
     if (start >= end || !is_real(format->sort, s->text, start, end) ||
         (!format->name && names_no_secret(s->text, mark, (uint32_t)ranges[0])))
-        return;
+        return false;
     if (format->sort == SCAN_PREFIX || format->sort == SCAN_BLOCK)
         start = mark;
     scan_report_add(
         s->report, (struct edge_scan_finding){
                        .kind = EDGE_SCAN_SECRET, .start = start, .end = end, .name = format->name});
+    s->found_start = start;
+    s->found_end = end;
+    return true;
 }
 
-/* Most names, as "key", stand in prose or in an expression. This spares PCRE2 those. */
+/* Whether a word of ASSIGNS (secret_formats.c) begins at `at`. */
+static bool links_to_value(struct scan_text text, uint32_t at)
+{
+    return scan_has(text, at, "is") || scan_has(text, at, "str") || scan_has(text, at, "value");
+}
+
+/* Most names, as "key", stand in prose or in an expression. */
 static bool may_assign(struct scan_text text, uint32_t rest)
 {
     uint32_t at = rest;
@@ -210,9 +226,57 @@ static bool may_assign(struct scan_text text, uint32_t rest)
         at++;
     at += scan_at(text, at) == ' ';
     if (scan_is_letter(scan_at(text, at)))
-        return scan_has(text, at, "is") || scan_has(text, at, "str") || scan_has(text, at, "value");
+        return links_to_value(text, at);
     return !scan_is_one_of(scan_at(text, at), ",;)[/|\n") && !scan_has(text, at, "->") &&
            !scan_has(text, at, "'s ");
+}
+
+/* Whether the first word after a name is long enough for a random value. */
+static bool long_word_follows(struct scan_text text, uint32_t name_end)
+{
+    for (uint32_t at = name_end, size = 0; at - name_end < ASSIGNS_MAX; at++) {
+        if (is_token_byte(scan_at(text, at))) {
+            if (++size == RANDOM_MIN)
+                return true;
+        } else if (size > 1 && scan_is_alnum(text.bytes[at - size]) &&
+                   !links_to_value(text, at - size)) {
+            return false;
+        } else {
+            size = 0;
+        }
+    }
+    return false;
+}
+
+static bool may_log_in(struct scan_text text, uint32_t rest)
+{
+    uint32_t at = rest;
+    while (at - rest < LOGIN_MAX && scan_at(text, at) && !scan_is_one_of(text.bytes[at], "@/ \n"))
+        at++;
+    return scan_at(text, at) == '@';
+}
+
+/* Quick checks that spare PCRE2 most marks. They must pass all that the expression matches. */
+static bool may_match(const struct search *s, enum scan_format_sort sort, uint32_t rest)
+{
+    const bool named = scan_is_letter(s->text.bytes[rest - 1]);
+    switch (sort) {
+    case SCAN_PREFIX:
+        return s->token_end - rest >= REST_MIN;
+    case SCAN_RANDOM:
+        if (named && !may_assign(s->text, rest))
+            return false;
+        return s->token_end - rest >= RANDOM_MIN ||
+               (named && long_word_follows(s->text, s->token_end));
+    case SCAN_PASSWORD:
+        return !named || may_assign(s->text, rest);
+    case SCAN_LOGIN:
+        return may_log_in(s->text, rest);
+    case SCAN_INFIX:
+    case SCAN_BLOCK:
+        break;
+    }
+    return true;
 }
 
 static int on_mark(unsigned id, unsigned long long from, unsigned long long to, unsigned flags,
@@ -224,21 +288,21 @@ static int on_mark(unsigned id, unsigned long long from, unsigned long long to, 
     (void)from, (void)flags;
     if (format->sort == SCAN_PREFIX && scan_is_alnum(scan_at(s->text, mark - 1)))
         return 0;
-    if (is_announced(format) && scan_is_letter(s->text.bytes[rest - 1]) &&
-        !may_assign(s->text, rest))
-        return 0;
     if (s->token_end <= rest)
         s->token_end = scan_skip(s->text, rest, is_token_byte);
+    if (!may_match(s, format->sort, rest))
+        return 0;
+    const bool inside = mark > s->found_start && mark < s->found_end;
     const size_t *ranges = match_rest(s, id / ID_BASE, rest);
-    if (ranges)
-        judge(s, format, mark, ranges);
-    const uint32_t work = ranges ? JUDGE_WORK * ((uint32_t)ranges[1] - rest) : s->token_end - rest;
-    return !scan_report_work(s->report, MATCH_WORK + (work < REACH ? work : REACH));
+    const bool found = ranges && judge(s, format, mark, ranges);
+    const uint32_t read = ranges ? JUDGE_WORK * ((uint32_t)ranges[1] - rest) : s->token_end - rest;
+    const uint32_t work = MATCH_WORK + (read < REACH ? read : REACH);
+    return !scan_report_work(s->report, found && !inside ? work / FOUND_DISCOUNT : work);
 }
 
 void scan_secrets(struct scan_report *report, struct scan_secrets *secrets, struct scan_text text)
 {
-    struct search search = {report, secrets, text, 0};
+    struct search search = {.report = report, .secrets = secrets, .text = text};
     if (text.size > 0 &&
         hs_scan(secrets->marks, (const char *)text.bytes, text.size, 0, secrets->scratch, on_mark,
                 &search) != HS_SUCCESS &&

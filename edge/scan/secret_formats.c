@@ -2,6 +2,7 @@
  * The formats of secrets. A vendor's format is a prefix, an alphabet and a length.
  * secret.c counts the work of a failed match by the characters of tokens that follow the mark. So an
  * expression may repeat only those without a bound, unless it cannot fail afterwards.
+ * A new format must pass may_match() in secret.c, and needs a shape in tests/scan/secrets.c.
  */
 #include "edge/scan/secret.h"
 
@@ -163,7 +164,7 @@ const struct scan_format scan_formats[] = {
      ALNUM "{5,30}\\." ALNUM "{4,6}\\.acc[_-]" URL64 "{10,32}\\.[\\w+/=-]{30,}"},
     {SCAN_PREFIX, "intra42", "s-s4t2ud-|s-s4t2af-", HEX "{64}"},
     {SCAN_PREFIX, "pangea", "pts_", "[a-z2-7]{32}"},
-    {SCAN_PREFIX, "django", "django-insecure-", "[^\\s'\"]{40,60}"},
+    {SCAN_BLOCK, "django", "django-insecure-", "[^\\s'\"]{40,60}"},
     {SCAN_PREFIX, "laravel", "base64:", BASE64 "{43}="},
     /* Monitoring */
     {SCAN_PREFIX, "grafana", "eyJrIjoi", BASE64 "{60,}={0,3}"},

@@ -84,7 +84,7 @@ static uint32_t pair_oddness(uint8_t a, uint8_t b)
         return scan_is_digit(a) == scan_is_digit(b) ? 1 : 2;
     if (scan_is_lower(a) && scan_is_upper(b))
         return 1;
-    return scan_is_one_of(scan_lower(b), followers[scan_lower(a) - 'a']) ? 0 : 2;
+    return strchr(followers[scan_lower(a) - 'a'], scan_lower(b)) ? 0 : 2;
 }
 
 uint32_t scan_oddness(struct scan_text value)

@@ -39,7 +39,7 @@ static inline bool scan_is_letter(uint8_t c)
 }
 static inline bool scan_is_alnum(uint8_t c)
 {
-    return scan_is_letter(c) || scan_is_digit(c);
+    return scan_is_letter(c) + scan_is_digit(c) > 0;
 }
 static inline bool scan_is_hex(uint8_t c)
 {
@@ -49,12 +49,13 @@ static inline bool scan_is_continuation(uint8_t c)
 {
     return (c & 0xc0) == 0x80;
 }
+/* For a constant set, the compiler turns this loop into a test of one bit. */
 static inline bool scan_is_one_of(uint8_t c, const char *set)
 {
-    for (; *set; set++)
-        if ((uint8_t)*set == c)
-            return true;
-    return false;
+    bool found = false;
+    for (size_t i = 0, size = strlen(set); i < size; i++)
+        found |= (uint8_t)set[i] == c;
+    return found;
 }
 static inline uint8_t scan_lower(uint8_t c)
 {
@@ -109,7 +110,8 @@ __attribute__((cold, noinline, unused)) static scan_block scan_last_block(struct
 {
     scan_block block = {0};
     if (at < text.size)
-        memcpy(&block, text.bytes + at, text.size - at);
+        memcpy(&block, text.bytes + at,
+               text.size - at < sizeof block ? text.size - at : sizeof block);
     return block;
 }
 
@@ -135,16 +137,40 @@ static inline uint32_t scan_block_bits(scan_block block)
     return bits;
 #endif
 }
-#define SCAN_DIGITS(block) ((block) - '0' < 10)
-#define SCAN_LETTERS(block) (((block) | 0x20) - 'a' < 26)
+
+/* It moves the range to the top of the signed bytes, because SSE2 compares only those in one step. */
+#define SCAN_WITHIN(block, first, last)                                                            \
+    ((int8_t __attribute__((vector_size(16))))((block) + (uint8_t)(127 - (last))) >                \
+     126 - ((last) - (first)))
+#define SCAN_DIGITS(block) SCAN_WITHIN(block, '0', '9')
+#define SCAN_LETTERS(block) SCAN_WITHIN((block) | 0x20, 'a', 'z')
+
+enum { SCAN_STRIDE = 64 };
+
+/* The bits that `select` sets for the SCAN_STRIDE bytes from `at` on. */
+__attribute__((always_inline)) static inline uint64_t
+scan_stride(struct scan_text text, uint32_t at, uint32_t (*select)(scan_block))
+{
+    const bool inside = (size_t)at + SCAN_STRIDE <= text.size;
+    uint64_t bits = 0;
+    for (uint32_t i = 0; i < SCAN_STRIDE; i += (uint32_t)sizeof(scan_block)) {
+        scan_block block;
+        if (inside)
+            memcpy(&block, text.bytes + at + i, sizeof block);
+        else
+            block = scan_last_block(text, at + i);
+        bits |= (uint64_t)select(block) << i;
+    }
+    return bits;
+}
 
 /* The first byte from `at` on whose bit `select` sets, or the end of the text. */
 static inline uint32_t scan_find(struct scan_text text, uint32_t at, uint32_t (*select)(scan_block))
 {
-    for (; at < text.size; at += (uint32_t)sizeof(scan_block)) {
-        const uint32_t bits = select(scan_block_at(text, at));
+    for (; at < text.size; at += SCAN_STRIDE) {
+        const uint64_t bits = scan_stride(text, at, select);
         if (bits)
-            return at + (uint32_t)__builtin_ctz(bits);
+            return at + (uint32_t)__builtin_ctzll(bits);
     }
     return text.size;
 }

@@ -3,8 +3,6 @@
  */
 #include "edge/scan/token.h"
 
-enum { STRIDE = 64 };
-
 /* Whether the character at `at` forms a token with its like. Folded text is valid UTF-8. */
 static bool joins(struct scan_text text, uint32_t at)
 {
@@ -22,25 +20,34 @@ static uint32_t token_end(struct scan_text text, uint32_t at)
     return at;
 }
 
+static inline uint32_t alnum_bytes(scan_block block)
+{
+    return SCAN_BITS(SCAN_LETTERS(block) | SCAN_DIGITS(block));
+}
+
+static inline uint32_t visible_bytes(scan_block block)
+{
+    return SCAN_BITS(block > ' ');
+}
+
+static inline uint32_t wide_bytes(scan_block block)
+{
+    return SCAN_BITS(block >= 0x80);
+}
+
 /* Cuts the tokens that end within a stride, before any byte that is not ASCII. Returns their number. */
 static uint32_t cut_ascii(struct scan_text text, uint32_t at, bool signs, struct scan_token *tokens)
 {
-    uint64_t alnum = 0, visible = 0, stops = 1ull << (STRIDE - 1);
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < STRIDE; i += (uint32_t)sizeof(scan_block)) {
-        const scan_block block = scan_block_at(text, at + i);
-        alnum |= (uint64_t)SCAN_BITS(SCAN_LETTERS(block) | SCAN_DIGITS(block) | (block >= 0x80))
-                 << i;
-        visible |= (uint64_t)SCAN_BITS(block > ' ') << i;
-        stops |= (uint64_t)SCAN_BITS(block >= 0x80) << i;
-    }
-    visible = signs ? visible : alnum;
+    const uint64_t stops = scan_stride(text, at, wide_bytes) | UINT64_C(1) << (SCAN_STRIDE - 1);
+    const uint64_t alnum = scan_stride(text, at, alnum_bytes) | stops;
+    const uint64_t visible = signs ? scan_stride(text, at, visible_bytes) : alnum;
+    size_t count = 0;
     uint64_t firsts = visible & ~(alnum & alnum << 1);
     uint64_t lasts = visible & ~(alnum & alnum >> 1) & ((stops & -stops) - 1);
     for (; lasts; firsts &= firsts - 1, lasts &= lasts - 1)
         tokens[count++] = (struct scan_token){at + (uint32_t)__builtin_ctzll(firsts),
                                               at + (uint32_t)__builtin_ctzll(lasts) + 1};
-    return count;
+    return (uint32_t)count;
 }
 
 static bool is_space(uint8_t c)
@@ -57,7 +64,7 @@ uint32_t scan_tokens(struct scan_text text, uint32_t *next, bool signs,
                      struct scan_token tokens[SCAN_TOKENS_MAX])
 {
     uint32_t count = 0, at = *next;
-    while (count + STRIDE <= SCAN_TOKENS_MAX && at < text.size) {
+    while (count + SCAN_STRIDE <= SCAN_TOKENS_MAX && at < text.size) {
         const uint32_t cut = text.bytes[at] < 0x80 ? cut_ascii(text, at, signs, tokens + count) : 0;
         count += cut;
         if (cut == 0) {

@@ -19,7 +19,7 @@ enum {
     GROUPS_MAX = 32,
     FOLDS = 5,
     VARIANTS = 24, /* texts from one pattern */
-    PAGE = 4096,  /* bytes of code or documentation in one example */
+    PAGE = 4096,   /* bytes of code or documentation in one example */
 };
 
 enum {
@@ -91,9 +91,10 @@ static void add_example(struct group *group, const char *bytes, size_t size, uns
     struct example e = {group, fold % FOLDS, text,
                         calloc(text.size + SCAN_TOKENS_MAX, sizeof *e.words), 0};
     CHECK(text.bytes && e.words && example_count < EXAMPLES_MAX);
-    for (struct scan_feature_reader reader = {.lexicon = &lexicon, .text = text};
-         reader.at < text.size;)
-        e.word_count += scan_features(&reader, e.words + e.word_count);
+    struct scan_feature_reader reader;
+    for (scan_features_begin(&reader, &lexicon, text); scan_features_next(&reader);)
+        for (uint32_t w = 0; w < reader.count; w++)
+            scan_features_of(&reader, w, &e.words[e.word_count++]);
     examples[example_count++] = e;
     group->count++;
 }
