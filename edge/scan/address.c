@@ -103,6 +103,8 @@ static uint32_t find_bare_url(struct scan_report *report, struct scan_text text,
     const uint32_t next = scan_skip(text, dot + 1, scan_is_lower);
     if (next - dot - 3 > 1 && !scan_has(text, dot - 3, "www")) /* the domains have 2 or 3 letters */
         return dot;
+    if (next > dot + 1 && scan_is_one_of(scan_at(text, next), "(_"))
+        return dot;
     const uint32_t start = name_start(text, dot, HOST_MAX, ".");
     const struct host host = read_host(text, start);
     const bool mail = scan_has(text, start - 3, "%40") || scan_has(text, start - 5, "u0040") ||

@@ -240,12 +240,24 @@ static bool find_reader(struct scan_text text, uint32_t start, uint32_t end, str
     return true;
 }
 
+static inline uint32_t capitals_and_digits(scan_block b)
+{
+    return SCAN_BITS(SCAN_WITHIN(b, 'A', 'Z') | SCAN_DIGITS(b));
+}
+
+/* Most short runs are names or paths in lower case. Encoded text has capitals or digits. */
+static bool is_name(struct scan_text text, uint32_t start, uint32_t size)
+{
+    return size < SCAN_STRIDE &&
+           !(scan_stride(text, start, capitals_and_digits) & ((UINT64_C(1) << size) - 1));
+}
+
 /* Returns where to go on. */
 static uint32_t decode_run(struct decoder *d, uint32_t start)
 {
     uint32_t end = run_end(d->text, start);
     struct reader reader;
-    if (!find_reader(d->text, start, end, &reader))
+    if (is_name(d->text, start, end - start) || !find_reader(d->text, start, end, &reader))
         return end;
     keep_context(d, start);
     for (uint8_t byte; read_byte(&reader, &byte);)

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The features of the injection model: see feature.h. The processor cannot predict a branch on a
- * word. So the loops here always write an item, and count it only if they want it.
+ * The features of the injection model: see feature.h.
  */
 #include "edge/scan/feature.h"
 
@@ -63,7 +62,7 @@ static inline size_t slot_of(const struct scan_lexicon *lexicon, uint64_t stem)
 
 static inline uint32_t concept_of(const struct scan_lexicon *lexicon, uint64_t stem)
 {
-    return lexicon->slots[slot_of(lexicon, stem)] & 0xff;
+    return may_have_concept(lexicon, stem) ? lexicon->slots[slot_of(lexicon, stem)] & 0xff : 0;
 }
 
 /* A word of several tokens, as a Chinese one, is known by its first two. */
@@ -103,11 +102,9 @@ bool scan_lexicon_init(struct scan_lexicon *lexicon)
     return !failed;
 }
 
-static inline void add_if(bool wanted, struct scan_extra **next, uint32_t word, uint64_t a,
-                          uint64_t b)
+static inline struct scan_extra extra(uint32_t word, uint64_t a, uint64_t b)
 {
-    **next = (struct scan_extra){word, scan_feature(scan_hash_add(a, b))};
-    *next += wanted;
+    return (struct scan_extra){word, scan_feature(scan_hash_add(a, b))};
 }
 
 /* A concept reaches NEAR bytes far, but not into the next sentence. */
@@ -124,64 +121,61 @@ static uint32_t reach_of(struct scan_text text, uint32_t end)
     return end + (uint32_t)__builtin_ctzll(stops);
 }
 
+/* It writes all features, but counts only those of near concepts. That needs no branch. */
 static void add_extras(struct scan_feature_reader *r, uint32_t word, uint32_t concept)
 {
     struct scan_recent *recent = r->recent;
     struct scan_extra *next = r->extras + r->extra_count;
     const uint64_t before = concept_of(r->lexicon, r->stems[word]);
-    bool near = true;
-    add_if(true, &next, word, UINT64_MAX, concept);
-    add_if(true, &next, word, before ? before : r->stems[word], concept);
+    uint32_t near = 1, count = 2;
+    *next++ = extra(word, UINT64_MAX, concept);
+    *next++ = extra(word, before ? before : r->stems[word], concept);
     for (uint32_t i = 0; i < SCAN_RECENT; i++) {
         near &= r->words[word].start < recent[i].reach;
-        add_if(near, &next, word, UINT64_MAX, recent[i].concept << 8 | concept);
+        count += i > 0 ? 2 * near : near;
+        *next++ = extra(word, UINT64_MAX, recent[i].concept << 8 | concept);
         if (i > 0)
-            add_if(near, &next, word, UINT64_MAX,
-                   recent[i].concept << 16 | recent[0].concept << 8 | concept);
+            *next++ =
+                extra(word, UINT64_MAX, recent[i].concept << 16 | recent[0].concept << 8 | concept);
     }
     r->first_extra[word] = (uint16_t)r->extra_count;
-    r->extra_count = (uint32_t)(next - r->extras);
+    r->extra_count += count;
     if (concept != recent[0].concept)
         for (uint32_t i = SCAN_RECENT - 1; i > 0; i--)
             recent[i] = recent[i - 1];
     recent[0] = (struct scan_recent){concept, reach_of(r->text, r->words[word].end)};
 }
 
-static void read_stems(struct scan_feature_reader *r)
+/* The loop over all words has no branch. It notes which words need more work. */
+enum { NOTE_CONCEPT = 1, NOTE_RARE = 2 /* not only ASCII letters */ };
+
+static void read_plain_stems(struct scan_feature_reader *r, uint8_t notes[SCAN_TOKENS_MAX])
 {
     const struct scan_text text = r->text;
-    uint16_t rare[SCAN_TOKENS_MAX]; /* words that are not only ASCII letters */
-    size_t rare_count = 0;
+    const struct scan_lexicon *lexicon = r->lexicon;
     for (size_t i = 0, count = r->count; i < count; i++) {
         const uint64_t head = scan_token_head(text, r->words[i].start, 8);
         const uint64_t mask = head_mask(text, r->words[i]);
-        r->stems[i + 1] = scan_hash_add(0, head & mask);
-        rare[rare_count] = (uint16_t)i;
-        rare_count += ((head ^ 0x40 * SCAN_ONES) & 0xc0 * SCAN_ONES & mask) != 0;
+        const uint64_t stem = r->stems[i + 1] = scan_hash_add(0, head & mask);
+        const bool rare = (head ^ 0x40 * SCAN_ONES) & 0xc0 * SCAN_ONES & mask;
+        notes[i] = (uint8_t)(NOTE_RARE * rare + NOTE_CONCEPT * may_have_concept(lexicon, stem));
     }
-    for (size_t i = 0; i < rare_count; i++)
-        r->stems[rare[i] + 1] = stem_of(text, r->words[rare[i]]);
 }
 
-static void read_concepts(struct scan_feature_reader *r)
+static inline uint32_t noted(scan_block notes)
 {
-    uint16_t candidates[SCAN_TOKENS_MAX];
-    size_t candidate_count = 0;
-    for (size_t i = 0; i < r->count; i++) {
-        const bool wide = r->text.bytes[r->words[i].start] >= 0x80;
-        candidates[candidate_count] = (uint16_t)i;
-        candidate_count += may_have_concept(r->lexicon, r->stems[i + 1]) | wide;
-    }
-    r->extra_count = 0;
-    memset(r->first_extra, 0, r->count * sizeof *r->first_extra);
-    for (size_t i = 0; i < candidate_count; i++) {
-        const uint32_t word = candidates[i];
-        uint32_t found = concept_of(r->lexicon, r->stems[word + 1]);
-        if (!found && r->text.bytes[r->words[word].start] >= 0x80)
-            found = concept_of(r->lexicon, scan_hash_add(r->stems[word], r->stems[word + 1]));
-        if (found)
-            add_extras(r, word, found);
-    }
+    return SCAN_BITS(notes != 0);
+}
+
+static void read_noted(struct scan_feature_reader *r, uint32_t word, uint8_t note)
+{
+    if (note & NOTE_RARE)
+        r->stems[word + 1] = stem_of(r->text, r->words[word]);
+    uint32_t found = concept_of(r->lexicon, r->stems[word + 1]);
+    if (!found && r->text.bytes[r->words[word].start] >= 0x80)
+        found = concept_of(r->lexicon, scan_hash_add(r->stems[word], r->stems[word + 1]));
+    if (found)
+        add_extras(r, word, found);
 }
 
 void scan_features_begin(struct scan_feature_reader *r, const struct scan_lexicon *lexicon,
@@ -196,10 +190,19 @@ void scan_features_begin(struct scan_feature_reader *r, const struct scan_lexico
 
 bool scan_features_next(struct scan_feature_reader *r)
 {
+    uint8_t notes[SCAN_TOKENS_MAX] = {0};
     r->stems[0] = r->stems[r->count];
     r->count = scan_tokens(r->text, &r->at, false, r->words);
-    read_stems(r);
-    read_concepts(r);
+    r->extra_count = 0;
+    memset(r->first_extra, 0, sizeof r->first_extra);
+    read_plain_stems(r, notes);
+    for (uint32_t first = 0; first < r->count; first += SCAN_STRIDE) {
+        uint64_t bits = scan_stride((struct scan_text){notes, sizeof notes}, first, noted);
+        for (; bits; bits &= bits - 1) {
+            const uint32_t word = first + (uint32_t)__builtin_ctzll(bits);
+            read_noted(r, word, notes[word]);
+        }
+    }
     return r->count > 0;
 }
 

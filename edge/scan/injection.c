@@ -51,7 +51,7 @@ static void estimate(const struct scan_model *model, const struct scan_feature_r
         gains[reader->extras[i].word] += weight_of(model, reader->extras[i].feature);
 }
 
-/* Returns how many words surely hold no attack and leave a score of 0. */
+/* Returns how many words surely hold no attack and leave no score for later words. */
 static uint32_t count_harmless(const struct scan_model *model, int32_t score,
                                const struct scan_feature_reader *reader)
 {
@@ -60,6 +60,8 @@ static uint32_t count_harmless(const struct scan_model *model, int32_t score,
     estimate(model, reader, scores);
     for (; w < reader->count && score < SCAN_ATTACK_SCORE; w++)
         score = scores[w] += score > 0 ? score : 0;
+    if (score < SCAN_ATTACK_SCORE && reader->at == reader->text.size)
+        return reader->count;
     while (w > 0 && scores[w - 1] > 0)
         w--;
     return (uint32_t)w;

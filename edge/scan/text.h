@@ -92,13 +92,20 @@ static inline uint32_t scan_after_escape(struct scan_text text, uint32_t at)
 static inline bool scan_is_listed(struct scan_text text, uint32_t start, uint32_t end,
                                   const char *list)
 {
-    char word[24] = " ";
-    if (end - start > sizeof word - 3)
+    const uint32_t size = end - start;
+    if (size == 0 || text.bytes[start] <= ' ')
         return false;
-    for (uint32_t i = start; i < end; i++)
-        word[1 + i - start] = (char)scan_lower(text.bytes[i]);
-    word[1 + end - start] = ' ';
-    return strstr(list, word) != NULL;
+    for (const char *word = list; (word = strchr(word + 1, scan_lower(text.bytes[start])));) {
+        uint32_t same = 0;
+        if (word[-1] != ' ')
+            continue;
+        while (same < size && word[same] != ' ' &&
+               (uint8_t)word[same] == scan_lower(text.bytes[start + same]))
+            same++;
+        if (same == size && word[same] == ' ')
+            return true;
+    }
+    return false;
 }
 
 /* Sixteen bytes that are compared at once. Bytes past the end of the text are 0. */
@@ -110,8 +117,7 @@ __attribute__((cold, noinline, unused)) static scan_block scan_last_block(struct
 {
     scan_block block = {0};
     if (at < text.size)
-        memcpy(&block, text.bytes + at,
-               text.size - at < sizeof block ? text.size - at : sizeof block);
+        memcpy(&block, text.bytes + at, text.size - at);
     return block;
 }
 
@@ -147,18 +153,25 @@ static inline uint32_t scan_block_bits(scan_block block)
 
 enum { SCAN_STRIDE = 64 };
 
-/* The bits that `select` sets for the SCAN_STRIDE bytes from `at` on. */
+__attribute__((noinline, unused)) static const uint8_t *
+scan_last_stride(struct scan_text text, uint32_t at, uint8_t padded[SCAN_STRIDE])
+{
+    memset(padded, 0, SCAN_STRIDE);
+    return memcpy(padded, text.bytes + at, text.size - at);
+}
+
+/* The bits that `select` sets for SCAN_STRIDE bytes. They begin at `at`, inside the text. */
 __attribute__((always_inline)) static inline uint64_t
 scan_stride(struct scan_text text, uint32_t at, uint32_t (*select)(scan_block))
 {
-    const bool inside = (size_t)at + SCAN_STRIDE <= text.size;
+    uint8_t padded[SCAN_STRIDE];
+    const uint8_t *bytes = __builtin_expect(at + sizeof padded <= text.size, true)
+                               ? text.bytes + at
+                               : scan_last_stride(text, at, padded);
     uint64_t bits = 0;
-    for (uint32_t i = 0; i < SCAN_STRIDE; i += (uint32_t)sizeof(scan_block)) {
+    for (size_t i = 0; i < SCAN_STRIDE; i += sizeof(scan_block)) {
         scan_block block;
-        if (inside)
-            memcpy(&block, text.bytes + at + i, sizeof block);
-        else
-            block = scan_last_block(text, at + i);
+        memcpy(&block, bytes + i, sizeof block);
         bits |= (uint64_t)select(block) << i;
     }
     return bits;

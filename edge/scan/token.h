@@ -11,7 +11,7 @@ struct scan_token {
     uint32_t start, end;
 };
 
-enum { SCAN_TOKENS_MAX = 256 };
+enum { SCAN_TOKENS_MAX = 512 };
 #define SCAN_ONES UINT64_C(0x0101010101010101) /* 1 in each byte */
 
 /* Writes the next tokens from *next on and moves it. Returns their number; 0 at the end of the text.
