@@ -96,10 +96,21 @@ static uint32_t find_url(struct scan_report *report, struct scan_text text, uint
 }
 
 /* Without a scheme, a host looks like a file or a member in code. So only some domains count. */
+static bool has_common_domain(struct scan_text text, struct host host)
+{
+    static const char domains[] =
+        " com org net edu gov mil biz io ai co eu uk de fr nl ch se dk "
+        "fi cz hu ru ua jp cn kr tw br mx ca au nz za tv xyz ie lu sk gr vn hk sg ";
+    if (host.end - host.top > 3 || !scan_is_lower(text.bytes[host.top]))
+        return false;
+    if (scan_is_listed(text, host.top, host.end, domains))
+        return true;
+    return host.end - host.top == 2 && host.labels > 2 && scan_at(text, host.top - 5) == '.' &&
+           scan_is_listed(text, host.top - 4, host.top - 1, " com org edu gov "); /* as com.pl */
+}
+
 static uint32_t find_bare_url(struct scan_report *report, struct scan_text text, uint32_t dot)
 {
-    static const char domains[] = " com org net edu gov mil biz io ai co eu uk de fr nl ch se dk "
-                                  "fi cz hu ru ua jp cn kr tw br mx ca au nz za tv xyz ";
     const uint32_t next = scan_skip(text, dot + 1, scan_is_lower);
     if (next - dot - 3 > 1 && !scan_has(text, dot - 3, "www")) /* the domains have 2 or 3 letters */
         return dot;
@@ -112,9 +123,7 @@ static uint32_t find_bare_url(struct scan_report *report, struct scan_text text,
     if (mail || !host.end || host.end != host.read ||
         scan_is_one_of(scan_at(text, host.end), "(_@"))
         return host.read;
-    if (!(scan_has(text, start, "www.") && host.labels > 2) &&
-        !(host.end - host.top <= 3 && scan_is_lower(text.bytes[host.top]) &&
-          scan_is_listed(text, host.top, host.end, domains)))
+    if (!(scan_has(text, start, "www.") && host.labels > 2) && !has_common_domain(text, host))
         return host.read;
     const uint32_t end =
         scan_is_one_of(scan_at(text, host.end), "/:?") ? url_end(text, host.end) : host.end;

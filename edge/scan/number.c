@@ -130,12 +130,14 @@ static bool has_issuer(uint32_t first_four, uint32_t digits)
         {2131, 2131, 15, 15}, /* JCB */
         {2200, 2720, 16, 16}, /* Mir, Mastercard */
         {3000, 3999, 14, 16}, /* Diners Club, American Express, JCB */
+        {3528, 3699, 17, 19}, /* JCB, Diners Club */
         {4000, 4999, 13, 13}, /* Visa */
         {4000, 5599, 16, 16}, /* Visa, Mastercard */
         {4000, 4999, 19, 19}, /* Visa */
         {5000, 5099, 12, 19}, /* Maestro */
         {5600, 6999, 12, 19}, /* Maestro, Discover, UnionPay */
-        {8100, 8299, 16, 16}, /* RuPay */
+        {8100, 8299, 16, 19}, /* RuPay, UnionPay */
+        {9792, 9792, 16, 16}, /* Troy */
     };
     for (size_t i = 0; i < SCAN_COUNT(ranges); i++)
         if (first_four >= ranges[i].first && first_four <= ranges[i].last &&
@@ -161,6 +163,7 @@ static uint32_t card_end(struct scan_text text, const struct number *n)
 {
     static const char *const layouts[] = {"4444", "44443", "465", "464",  "4443",
                                           "4442", "4441",  "445", "4333", "88"};
+    static const char *const rare[] = {"444", "44441", "44442"}; /* only with no other group */
     if (n->digits < 12 || n->groups[0].size < 4 || continues(text, n->start, "."))
         return 0;
     if (is_card(text, n, 1))
@@ -168,6 +171,10 @@ static uint32_t card_end(struct scan_text text, const struct number *n)
     for (size_t i = 0; i < SCAN_COUNT(layouts); i++)
         if (has_layout(n, layouts[i]) && is_card(text, n, (uint32_t)strlen(layouts[i])))
             return end_of(&n->groups[strlen(layouts[i]) - 1]);
+    for (size_t i = 0; i < SCAN_COUNT(rare); i++)
+        if (n->count == strlen(rare[i]) && has_layout(n, rare[i]) &&
+            !continues(text, n->start, " -") && is_card(text, n, n->count))
+            return end_of(&n->groups[n->count - 1]);
     return 0;
 }
 
@@ -196,7 +203,9 @@ static uint32_t iban_length(struct scan_text text, uint32_t at)
         "es24fi18fk18fo18fr27gb22ge22gi23gl18gr27gt28hn28hr21hu28ie22il23iq23is26it27jo30kw30kz20"
         "lb28lc32li21lt20lu20lv21ly25mc27md24me22mk19mn20mr27mt31mu30ni28nl18no15om23pk24pl28ps29"
         "pt25qa29ro24rs22ru33sa24sc31sd18se24si19sk24sm27so23st25sv28tl23tn24tr26ua29va22vg24xk20"
-        "ye30";
+        "ye30"
+        /* These countries use IBANs, but are not in the registry. */
+        "ao25bf28bj28cf27cg27ci28cm27cv25dz26ga27gq27gw25ir26km27ma28mg27ml28mz25ne28sn28td27tg28";
     const char country[] = {(char)scan_lower(text.bytes[at]), (char)scan_lower(text.bytes[at + 1]),
                             0};
     const char *row = strstr(lengths, country);
@@ -259,7 +268,7 @@ static bool has_phone_hint(struct scan_text text, uint32_t start, uint32_t end)
 
 static uint32_t extension_end(struct scan_text text, uint32_t end)
 {
-    uint32_t at = end + scan_has(text, end, " ext");
+    uint32_t at = end + (scan_at(text, end) == ' ');
     if (scan_has(text, at, "ext")) {
         at += scan_at(text, at + 3) == '.' ? 4 : 3;
         at += scan_at(text, at) == ' ';
@@ -267,6 +276,19 @@ static uint32_t extension_end(struct scan_text text, uint32_t end)
         return end;
     }
     return scan_is_digit(scan_at(text, at)) ? scan_skip(text, at, scan_is_digit) : end;
+}
+
+/* A 0 and an area code. With 9 or 12 digits, equal groups are more often a table, and 02134-1234 is
+ * a postal code. */
+static bool is_national(struct scan_text text, const struct number *n)
+{
+    const struct group *g = n->groups;
+    if (n->count < 2 || text.bytes[n->start] != '0' || text.bytes[n->start + 1] <= '0' ||
+        g[0].size > 6)
+        return false;
+    if (n->digits == 9 || n->digits == 12)
+        return g[0].size != g[n->count - 1].size && g[0].separator != '.' && !has_layout(n, "54");
+    return n->digits == 10 || n->digits == 11;
 }
 
 /* Reports a phone number and returns its end, or returns 0. */
@@ -303,10 +325,7 @@ static uint32_t find_phone(struct scan_report *report, struct scan_text text, st
         (!(plus && n->groups[0].separator != '.' && n->groups[0].size != 4) &&
          is_other_number(text, n)))
         return 0;
-    const bool national = n->count > 1 && text.bytes[n->start] == '0' &&
-                          text.bytes[n->start + 1] > '0' && n->groups[0].size <= 5 &&
-                          n->digits - 10 <= 1;
-    const bool sure = marked || national || has_phone_hint(text, start, end);
+    const bool sure = marked || is_national(text, n) || has_phone_hint(text, start, end);
     scan_report_add(report,
                     (struct edge_scan_finding){
                         .kind = EDGE_SCAN_PHONE, .start = start, .end = end, .strict = !sure});
@@ -332,10 +351,19 @@ static inline uint32_t digits(scan_block block)
     return SCAN_BITS(SCAN_DIGITS(block));
 }
 
-static inline uint32_t number_bytes(scan_block block)
+static inline uint32_t separators(scan_block block)
 {
-    return SCAN_BITS(SCAN_DIGITS(block) | (block == ' ') | SCAN_WITHIN(block, '(', ')') |
-                     SCAN_WITHIN(block, '-', '.'));
+    return SCAN_BITS((block == ' ') | SCAN_WITHIN(block, '-', '.'));
+}
+
+static inline uint32_t brackets(scan_block block)
+{
+    return SCAN_BITS(SCAN_WITHIN(block, '(', ')'));
+}
+
+static inline uint32_t dots(scan_block block)
+{
+    return SCAN_BITS(block == '.');
 }
 
 static inline uint32_t letters(scan_block block)
@@ -343,18 +371,30 @@ static inline uint32_t letters(scan_block block)
     return SCAN_BITS(SCAN_LETTERS(block));
 }
 
-/* The next digit that begins seven bytes of a number, as 1.2.3.4, or is the 8 in a word like DE89. */
+enum { BEFORE = 2, AFTER = 6 }; /* bytes around a digit that decide whether it is worth reading */
+
+/* The digits of a stride that begin seven bytes of a number, as 1.2.3.4, or are the 8 of a DE89. */
+static uint64_t worth_reading(struct scan_text text, uint32_t at)
+{
+    const uint64_t digit = scan_stride(text, at, digits), letter = scan_stride(text, at, letters);
+    const uint64_t separator = scan_stride(text, at, separators);
+    const uint64_t number = digit | separator | scan_stride(text, at, brackets);
+    uint64_t starts = digit & ~((digit | letter) << 1);
+    for (unsigned i = 1; i <= AFTER; i++)
+        starts &= number >> i;
+    if (starts) { /* inside a row of short groups, as "1 2 3", only an IP address can begin */
+        const uint64_t dot = scan_stride(text, at, dots), three = digit & digit >> 1 & digit >> 2;
+        const uint64_t in_row = digit << 2 & separator << 1;
+        const uint64_t address = (dot >> 1 | dot >> 2) & ~(dot << 1);
+        starts &= ~in_row | three | three >> 2 | three >> 3 | address;
+    }
+    return starts | (letter << 2 & letter << 1 & digit & digit >> 1);
+}
+
 static uint32_t next_number(struct scan_text text, uint32_t at)
 {
-    enum { BEFORE = 2, AFTER = 6 }; /* bytes around a digit that decide */
     while ((at = scan_find(text, at, digits)) < text.size && at >= BEFORE) {
-        const uint64_t digit = scan_stride(text, at - BEFORE, digits);
-        const uint64_t letter = scan_stride(text, at - BEFORE, letters);
-        const uint64_t number = scan_stride(text, at - BEFORE, number_bytes);
-        uint64_t starts = digit & ~((digit | letter) << 1);
-        for (unsigned i = 1; i <= AFTER; i++)
-            starts &= number >> i;
-        starts = (starts | (letter << 2 & letter << 1 & digit & digit >> 1)) >> BEFORE;
+        const uint64_t starts = worth_reading(text, at - BEFORE) >> BEFORE;
         if (starts)
             return at + (uint32_t)__builtin_ctzll(starts);
         at += SCAN_STRIDE - BEFORE - AFTER;

@@ -113,10 +113,20 @@ static int by_sort(const void *left, const void *right)
     return order ? order : by_place(left, right);
 }
 
+/* Findings are often in order already. */
+static void sort(struct scan_report *report, int (*order)(const void *, const void *))
+{
+    size_t i = 1;
+    while (i < report->count && order(&report->findings[i - 1], &report->findings[i]) <= 0)
+        i++;
+    if (i < report->count)
+        qsort(report->findings, report->count, sizeof *report->findings, order);
+}
+
 static void join(struct scan_report *report)
 {
     struct edge_scan_finding *last = report->findings;
-    qsort(report->findings, report->count, sizeof *last, by_sort);
+    sort(report, by_sort);
     for (size_t i = 1; i < report->count; i++) {
         const struct edge_scan_finding *next = &report->findings[i];
         if (compare_sorts(last, next) != 0 || next->start >= last->end) {
@@ -130,7 +140,7 @@ static void join(struct scan_report *report)
         last->strict &= next->strict;
     }
     report->count = (size_t)(last - report->findings) + 1;
-    qsort(report->findings, report->count, sizeof *last, by_place);
+    sort(report, by_place);
 }
 
 void scan_report_end(struct scan_report *report)

@@ -27,7 +27,7 @@ enum {
     RANDOM_MIN = 12,    /* characters of a random value */
     LOGIN_MAX = 302,    /* bytes of "user:password@" */
     FOUND_DISCOUNT = 4, /* divides the work for a new secret, so that a file full of keys passes */
-    MATCH_WORK = 200,
+    MATCH_WORK = 400,
     JUDGE_WORK = 8, /* for each byte */
     VENDOR_ODDNESS = 18,
 };
@@ -109,13 +109,29 @@ struct search {
     struct scan_report *report;
     struct scan_secrets *secrets;
     struct scan_text text;
-    uint32_t token_end;              /* of the characters of tokens after the last mark */
+    uint32_t token_end; /* of the characters of tokens after the last mark */
+    const struct scan_format *found_format;
     uint32_t found_start, found_end; /* of the last secret */
 };
 
 static inline bool is_token_byte(uint8_t c)
 {
     return scan_is_alnum(c) || scan_is_one_of(c, "_-+/=.~%");
+}
+
+static inline uint32_t not_in_name(scan_block b)
+{
+    return SCAN_BITS(SCAN_LETTERS(b) | SCAN_DIGITS(b) | (b == '_') | (b == '.')) ^ 0xffff;
+}
+
+static inline uint32_t not_in_url64(scan_block b)
+{
+    return not_in_name(b) & ~SCAN_BITS((b == '-') | (b == '='));
+}
+
+static struct scan_text within_reach(struct scan_text text, uint32_t at)
+{
+    return (struct scan_text){text.bytes, text.size - at < REACH ? text.size : at + REACH};
 }
 
 /* Returns the ranges of the match and of group 1, or NULL. */
@@ -127,7 +143,7 @@ static const size_t *match_rest(struct search *s, unsigned format, uint32_t at)
     if (!*expression)
         *expression = pcre2_compile((PCRE2_SPTR)scan_formats[format].rest, PCRE2_ZERO_TERMINATED,
                                     PCRE2_ANCHORED | PCRE2_NO_START_OPTIMIZE, &code, &offset, NULL);
-    const uint32_t size = s->text.size - at < REACH ? s->text.size : at + REACH;
+    const uint32_t size = within_reach(s->text, at).size;
     code = *expression
                ? pcre2_match(*expression, s->text.bytes, size, at, 0, s->secrets->match, NULL)
                : PCRE2_ERROR_NOMEMORY;
@@ -189,8 +205,7 @@ static uint32_t infix_start(struct scan_text text, uint32_t mark)
     return scan_after_escape(text, start);
 }
 
-/* Reports the match if it is a secret, and returns whether it is. */
-static bool judge(struct search *s, const struct scan_format *format, uint32_t mark,
+static void judge(struct search *s, const struct scan_format *format, uint32_t mark,
                   const size_t *ranges)
 {
     const size_t *value = is_announced(format) ? ranges + 2 : ranges;
@@ -200,15 +215,15 @@ static bool judge(struct search *s, const struct scan_format *format, uint32_t m
            scan_at(s->text, end) <= ' ';
     if (start >= end || !is_real(format->sort, s->text, start, end) ||
         (!format->name && names_no_secret(s->text, mark, (uint32_t)ranges[0])))
-        return false;
+        return;
     if (format->sort == SCAN_PREFIX || format->sort == SCAN_BLOCK)
         start = mark;
     scan_report_add(
         s->report, (struct edge_scan_finding){
                        .kind = EDGE_SCAN_SECRET, .start = start, .end = end, .name = format->name});
+    s->found_format = format;
     s->found_start = start;
     s->found_end = end;
-    return true;
 }
 
 /* Whether a word of ASSIGNS (secret_formats.c) begins at `at`. */
@@ -220,10 +235,10 @@ static bool links_to_value(struct scan_text text, uint32_t at)
 /* Most names, as "key", stand in prose or in an expression. */
 static bool may_assign(struct scan_text text, uint32_t rest)
 {
-    uint32_t at = rest;
-    while (at - rest < NAME_REST_MAX &&
-           (scan_is_alnum(scan_at(text, at)) || scan_is_one_of(scan_at(text, at), "_.")))
-        at++;
+    if (rest == text.size)
+        return false;
+    const uint64_t ends = scan_stride(text, rest, not_in_name) | UINT64_C(1) << NAME_REST_MAX;
+    uint32_t at = rest + (uint32_t)__builtin_ctzll(ends);
     at += scan_at(text, at) == ' ';
     if (scan_is_letter(scan_at(text, at)))
         return links_to_value(text, at);
@@ -279,6 +294,18 @@ static bool may_match(const struct search *s, enum scan_format_sort sort, uint32
     return true;
 }
 
+/* The work of one match. `ranges` is NULL if it failed. */
+static uint32_t work_of(const struct search *s, const struct scan_format *format, uint32_t rest,
+                        const size_t *ranges)
+{
+    const uint32_t end = ranges ? (uint32_t)ranges[1]
+                         : is_announced(format)
+                             ? s->token_end
+                             : scan_find(within_reach(s->text, rest), rest, not_in_url64);
+    const uint32_t size = end - rest < REACH ? end - rest : REACH;
+    return MATCH_WORK + (ranges ? JUDGE_WORK * size : size);
+}
+
 static int on_mark(unsigned id, unsigned long long from, unsigned long long to, unsigned flags,
                    void *context)
 {
@@ -288,15 +315,18 @@ static int on_mark(unsigned id, unsigned long long from, unsigned long long to, 
     (void)from, (void)flags;
     if (format->sort == SCAN_PREFIX && scan_is_alnum(scan_at(s->text, mark - 1)))
         return 0;
+    if (format == s->found_format && rest <= s->found_start) /* KEY in SECRET_KEY=... */
+        return 0;
     if (s->token_end <= rest)
         s->token_end = scan_skip(s->text, rest, is_token_byte);
     if (!may_match(s, format->sort, rest))
         return 0;
     const bool inside = mark > s->found_start && mark < s->found_end;
     const size_t *ranges = match_rest(s, id / ID_BASE, rest);
-    const bool found = ranges && judge(s, format, mark, ranges);
-    const uint32_t read = ranges ? JUDGE_WORK * ((uint32_t)ranges[1] - rest) : s->token_end - rest;
-    const uint32_t work = MATCH_WORK + (read < REACH ? read : REACH);
+    if (ranges)
+        judge(s, format, mark, ranges);
+    const bool found = ranges && rest < s->found_end;
+    const uint32_t work = work_of(s, format, rest, ranges);
     return !scan_report_work(s->report, found && !inside ? work / FOUND_DISCOUNT : work);
 }
 

@@ -19,15 +19,20 @@ static float entropy(struct scan_text value)
     return sum / (float)value.size;
 }
 
-/* Only in a short value: a long random one may hold a word by chance. */
+/* Only in a short value: a long random one may hold a word by chance. A word has two or
+ * more bytes. */
 static bool contains(struct scan_text value, const char *const *words)
 {
     char lower[SHORT_MAX + 1] = "";
     if (value.size > SHORT_MAX)
         return false;
-    for (uint32_t i = 0; i < value.size; i++)
+    bool seen[UINT8_MAX + 1] = {0};
+    for (uint32_t i = 0; i < value.size; i++) {
         lower[i] = (char)scan_lower(value.bytes[i]);
-    while (*words && !strstr(lower, *words))
+        seen[(uint8_t)lower[i]] = true;
+    }
+    while (*words &&
+           !(seen[(uint8_t)(*words)[0]] && seen[(uint8_t)(*words)[1]] && strstr(lower, *words)))
         words++;
     return *words != NULL;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Made-up secrets. They are generated when a test runs, so that no file holds one. A language model
- * wrote their shapes, and also the detector's formats. So they show that the detector works, and
- * not that a vendor's real keys have that shape.
+ * Made-up secrets. They are generated when a test runs, so that no file holds one. Their shapes follow
+ * the detector's own formats. So they show that each format works, and not that a vendor's real keys
+ * have that shape.
  */
 #ifndef HOLDFAST_TESTS_SCAN_SECRETS_H
 #define HOLDFAST_TESTS_SCAN_SECRETS_H

@@ -11,7 +11,7 @@
 #include <stdio.h>
 #include <time.h>
 
-enum { PAGE = 4096, TEXT_MAX = 1 << 20, ROUNDS = 9, WORDS = 10000 };
+enum { PAGE = 4096, TEXT_MAX = 1 << 20, ROUNDS = 20, WORDS = 10000 };
 #define ALL UINT32_MAX
 #define SECRET EDGE_SCAN_BIT(EDGE_SCAN_SECRET)
 #define INJECTION EDGE_SCAN_BIT(EDGE_SCAN_INJECTION)
@@ -20,11 +20,16 @@ static struct edge_scanner *scanner;
 static char text[TEXT_MAX];
 static size_t size;
 
-static double now_us(void)
+static double clock_us(clockid_t clock)
 {
     struct timespec t;
-    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &t);
+    clock_gettime(clock, &t);
     return (double)t.tv_sec * 1e6 + (double)t.tv_nsec / 1e3;
+}
+
+static double now_us(void)
+{
+    return clock_us(CLOCK_THREAD_CPUTIME_ID);
 }
 
 static void append(const char *more)
@@ -48,20 +53,23 @@ static void append_output(const char *command)
     free(output);
 }
 
-/* The mean over the pages, in the best round. */
+/* The mean over the pages of each page's best round, so that a busy machine matters less. */
 static double page_us(struct edge_scan_query query)
 {
     struct edge_scan_findings findings;
     const size_t pages = size / PAGE;
-    double best = 1e18;
+    double best[TEXT_MAX / PAGE], sum = 0;
     for (int round = 0; round < ROUNDS; round++) {
-        const double start = now_us();
-        for (size_t i = 0; i < pages; i++)
+        for (size_t i = 0; i < pages; i++) {
+            const double start = clock_us(CLOCK_MONOTONIC);
             CHECK(edge_scan(scanner, &query, text + i * PAGE, PAGE, &findings) == 0);
-        const double took = now_us() - start;
-        best = took < best ? took : best;
+            const double took = clock_us(CLOCK_MONOTONIC) - start;
+            best[i] = round == 0 || took < best[i] ? took : best[i];
+        }
     }
-    return best / (double)pages;
+    for (size_t i = 0; i < pages; i++)
+        sum += best[i];
+    return sum / (double)pages;
 }
 
 static void print_row(const char *name, const struct edge_scan_list *words)

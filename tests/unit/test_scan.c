@@ -80,6 +80,9 @@ static void F25_personal_data(void **state)
     check("«phone:+49 (0)30 1234567», «phone:(415) 555-0132 ext. 7», «phone:415-555-0132» 9am");
     check("{\"homePhone\": \"«phone:4155550132»\"}");
     check("Call on 2026-03-14 about 3.14159265 or #1234567");
+    check("«phone:415-555-0132 x12», «phone:071 22 84 62», Boston 02134-1234");
+    check("«card:6759 4973 7398», «card:6304 2212 3384 6043 8», not 1000 6759 4973 7398 1000");
+    check("«iban:ir44 9000 1752 9006 2130 1025 88» «url:example.com.pl» self.org.name");
     check("it is 780 6326");
     check_with((struct edge_scan_query){.kinds = UINT32_MAX, .strict = true},
                "it is «phone:780 6326»");
@@ -101,13 +104,68 @@ static void F25_passwords_and_keys(void **state)
           "4,ENCRYPTED\r\n\r\n<b64>\r\n-----END RSA PRIVATE KEY-----»");
 }
 
-/* An expression is compiled when its mark is first seen. A wrong one would fail that scan. */
-static void F25_every_format_compiles(void **state)
+/* Whether a made-up secret with this mark is found whole. The shape has the format's first mark. */
+static bool is_found(const struct scan_format *format, const char *mark, const char *shape)
 {
+    const struct edge_scan_query query = {.kinds = EDGE_SCAN_BIT(EDGE_SCAN_SECRET)};
+    const size_t first_size = strcspn(format->marks, "|");
+    const char *first = memmem(shape, strlen(shape), format->marks, first_size);
+    char changed[SECRETS_TEXT_MAX], text[SECRETS_TEXT_MAX] = "";
+    if (!first)
+        return false;
+    snprintf(changed, sizeof changed, "%.*s%.*s%s", (int)(first - shape), shape,
+             (int)strcspn(mark, "|"), mark, first + first_size);
+    const size_t size = secrets_append(text, changed, &(uint64_t){1});
+    assert_int_equal(edge_scan(scanner, &query, text, size, &found), 0);
+    return found.count == 1 &&
+           strcmp(found.items->name, format->name ? format->name : "secret") == 0 &&
+           (format->sort >= SCAN_RANDOM || found.items->end - found.items->start == size);
+}
+
+static void F25_every_mark_of_every_format_finds_a_secret(void **state)
+{
+    static const char *const announced[] = {"x://me:<a12>@host", "curl -u me:<a12>7",
+                                            "bearer <a30>",      "&sig=<a40>",
+                                            "key = <a30>",       "password = <a12>7"};
     (void)state;
-    for (const struct scan_format *f = scan_formats; f < scan_formats + scan_format_count; f++)
-        assert_int_equal(edge_scan(scanner, &everything, f->marks, strcspn(f->marks, "|"), &found),
-                         0);
+    for (const struct scan_format *f = scan_formats; f < scan_formats + scan_format_count; f++) {
+        for (const char *mark = f->marks; *mark; mark += strcspn(mark, "|"), mark += *mark == '|') {
+            bool any = false;
+            for (const struct secrets_shape *secret = secrets_of_vendors; secret->name; secret++)
+                any |= is_found(f, mark, secret->shape);
+            for (size_t i = 0; i < SCAN_COUNT(announced); i++)
+                any |= is_found(f, mark, announced[i]);
+            if (!any)
+                fail_msg("no shape is found by the first mark of '%s'", mark);
+        }
+    }
+}
+
+/* Each line has several marks, and the escapes make the detectors read it twice. */
+static void F25_a_file_full_of_keys_is_not_too_much_work(void **state)
+{
+    enum { LINES = 1000 };
+    char line[SECRETS_TEXT_MAX] = "";
+    const size_t size =
+        LINES * secrets_append(line, "AUTH_SECRET_KEY=ghp_<a36> \\n", &(uint64_t){1});
+    char *text = repeat(line, size);
+    (void)state;
+    assert_int_equal(edge_scan(scanner,
+                               &(struct edge_scan_query){.kinds = EDGE_SCAN_BIT(EDGE_SCAN_SECRET)},
+                               text, size, &found),
+                     0);
+    assert_int_equal(found.count, LINES);
+    free(text);
+}
+
+/* Base64 of a program has many prefixes by chance, all in one long run. */
+static void F25_base64_of_binary_data_is_not_too_much_work(void **state)
+{
+    enum { SIZE = 1 << 17 };
+    char *text = repeat("x7/MTq0z8Kd4m/8PHwBIi4kkgLr//9Ii", SIZE);
+    (void)state;
+    assert_int_equal(edge_scan(scanner, &everything, text, SIZE, &found), 0);
+    free(text);
 }
 
 static void F25_folding(void **state)
@@ -234,7 +292,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(F25_personal_data),
         cmocka_unit_test(F25_passwords_and_keys),
-        cmocka_unit_test(F25_every_format_compiles),
+        cmocka_unit_test(F25_every_mark_of_every_format_finds_a_secret),
+        cmocka_unit_test(F25_a_file_full_of_keys_is_not_too_much_work),
+        cmocka_unit_test(F25_base64_of_binary_data_is_not_too_much_work),
         cmocka_unit_test(F25_folding),
         cmocka_unit_test(F25_decoding),
         cmocka_unit_test(F25_words),
