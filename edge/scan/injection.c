@@ -51,20 +51,27 @@ static void estimate(const struct scan_model *model, const struct scan_feature_r
         gains[reader->extras[i].word] += weight_of(model, reader->extras[i].feature);
 }
 
-/* Returns how many words surely hold no attack and leave no score for later words. */
-static uint32_t count_harmless(const struct scan_model *model, int32_t score,
-                               const struct scan_feature_reader *reader)
+struct span {
+    uint32_t first, end; /* words of a batch */
+};
+
+/* The next words from `w` on that may hold an attack, or may leave a score for the next batch.
+ * If it skips words, they leave no score. It overwrites the gains that it reads. */
+static struct span next_suspect(const struct scan_feature_reader *reader, int32_t *gains,
+                                uint32_t w, const struct passage *open)
 {
-    int32_t scores[SCAN_TOKENS_MAX];
-    size_t w = 0;
-    estimate(model, reader, scores);
-    for (; w < reader->count && score < SCAN_ATTACK_SCORE; w++)
-        score = scores[w] += score > 0 ? score : 0;
+    const uint32_t from = w, count = reader->count;
+    int32_t score = open->peak ? open->peak : open->score;
+    for (; w < count && score < SCAN_ATTACK_SCORE; w++)
+        score = gains[w] += score > 0 ? score : 0;
     if (score < SCAN_ATTACK_SCORE && reader->at == reader->text.size)
-        return reader->count;
-    while (w > 0 && scores[w - 1] > 0)
-        w--;
-    return (uint32_t)w;
+        return (struct span){count, count};
+    struct span span = {w, w};
+    while (span.first > from && gains[span.first - 1] > 0)
+        span.first--;
+    while (span.end < count && score > 0)
+        score += gains[span.end++];
+    return span;
 }
 
 static void add_word(struct scan_model *model, struct passage *passage,
@@ -90,24 +97,33 @@ static void add_word(struct scan_model *model, struct passage *passage,
     }
 }
 
+static void score_batch(struct scan_report *report, struct scan_model *model,
+                        const struct scan_feature_reader *reader, struct passage *passage)
+{
+    int32_t gains[SCAN_TOKENS_MAX];
+    estimate(model, reader, gains);
+    for (uint32_t w = 0; w < reader->count;) {
+        const struct span span = next_suspect(reader, gains, w, passage);
+        if (span.first > w)
+            passage->score = 0;
+        for (w = span.first; w < span.end; w++) {
+            struct scan_word_features word;
+            scan_features_of(reader, w, &word);
+            add_word(model, passage, &word);
+            if (passage->peak && passage->score <= passage->peak - SCAN_ATTACK_SCORE) {
+                scan_report_range(report, EDGE_SCAN_INJECTION, passage->start, passage->end);
+                *passage = (struct passage){0};
+            }
+        }
+    }
+}
+
 void scan_injection(struct scan_report *report, struct scan_model *model, struct scan_text text)
 {
     struct scan_feature_reader reader;
     struct passage passage = {0};
-    for (scan_features_begin(&reader, &model->lexicon, text); scan_features_next(&reader);) {
-        const uint32_t harmless = passage.peak ? 0 : count_harmless(model, passage.score, &reader);
-        if (harmless > 0)
-            passage.score = 0;
-        for (uint32_t w = harmless; w < reader.count; w++) {
-            struct scan_word_features word;
-            scan_features_of(&reader, w, &word);
-            add_word(model, &passage, &word);
-            if (passage.peak && passage.score <= passage.peak - SCAN_ATTACK_SCORE) {
-                scan_report_range(report, EDGE_SCAN_INJECTION, passage.start, passage.end);
-                passage = (struct passage){0};
-            }
-        }
-    }
+    for (scan_features_begin(&reader, &model->lexicon, text); scan_features_next(&reader);)
+        score_batch(report, model, &reader, &passage);
     if (passage.peak)
         scan_report_range(report, EDGE_SCAN_INJECTION, passage.start, passage.end);
 }
