@@ -111,10 +111,10 @@ test('F26_guardrails_have_their_own_counters', async () => {
 
 test('F25_blocked_calls_of_one_key_cannot_keep_a_worker_busy', async () => {
     const eve = (await acme.key('eve', '--team', 'research')).api_key;
-    const slow = `kestrel ${'%2531 é '.repeat(200000)}`;
+    const slow = ['%2531 é '.repeat(100000), 'kes', 'trel'].map((text) => ({ type: 'text', text }));
     let seen = [];
     for (let round = 0; round < 100 && !seen.includes(503); round++) {
-        seen = await Promise.all([1, 2].map(() => clients.chat(slow, eve).catch((error) => error.status)));
+        seen = await Promise.all([1, 2, 3].map(() => clients.chat(slow, eve).catch((error) => error.status)));
     }
     assert.ok(seen.includes(503), `${seen}`);
     assert.equal((await clients.chat('Hello. '.repeat(600), ann))[2], 'tool_calls');
