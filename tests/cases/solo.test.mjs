@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The cases with the edge and the ledger's state machine in one process: no Raft, no disk, and no
-// package of Node.js. The builds with sanitizers run this, too.
+// package of Node.js. The build with the address sanitizer runs this, too.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
