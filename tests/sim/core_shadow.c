@@ -339,7 +339,7 @@ static void run_seed(uint64_t seed)
     rig_open(&w.rig, seed);
     w.seed = seed;
     w.term = 1;
-    w.ids = w.secrets = w.olds = w.n = 0;
+    w.ids = w.secrets = w.logins = w.olds = w.n = 0;
     w.clock_us = START_US + (int64_t)rnd(400 * (uint64_t)DAY);
     w.scale = scales[seed % 5];
     int64_t end_us = w.clock_us + w.hours * HOUR;

@@ -133,6 +133,20 @@ static void key_create(struct shadow *s, unsigned org, const struct proto_key_cr
                                             .expires_us = v->expires_us,
                                             .env = shadow_name_of(v->env),
                                             .label = shadow_name_of(v->label)};
+    const struct proto_budget_put budget = {.scope = PROTO_SCOPE_key,
+                                            .subject = o->keys,
+                                            .window = v->window,
+                                            .limit = v->budget,
+                                            .mode = PROTO_MODE_hard_block,
+                                            .selector = {"", 0},
+                                            .downgrade_to = {"", 0},
+                                            .alerts = {(const char[]){50, 80, 100}, 3}};
+    if (v->window)
+        shadow_budget_put(s, org, &budget, r);
+    if (r->code != PROTO_OK) {
+        o->keys--;
+        return;
+    }
     add_cred(s, org, o->keys, &v->secret);
     shadow_created(r, o->keys);
 }
@@ -162,9 +176,13 @@ static void key_change(struct shadow *s, unsigned org, const struct proto_comman
     } else if (find_cred(s, &c->body.key_rotate.secret)) {
         shadow_code(r, PROTO_KEY_EXISTS);
     } else {
-        for (unsigned i = 0; i < s->creds; i++)
-            if (s->cred[i].org == org && s->cred[i].key == n)
-                s->cred[i].stale = true;
+        const int64_t overlap_us = c->body.key_rotate.overlap_s * MINUTE / 60;
+        for (struct shadow_cred *old = s->cred; old < s->cred + s->creds; old++) {
+            if (old->org != org || old->key != n)
+                continue;
+            old->works_until_us = old->stale || !overlap_us ? NEVER : shadow_now(s) + overlap_us;
+            old->stale = true;
+        }
         add_cred(s, org, n, &c->body.key_rotate.secret);
         shadow_created(r, n);
     }
@@ -336,6 +354,18 @@ static void run(struct shadow *s, unsigned org, const struct shadow_cred *who,
     case PROTO_CMD_key_rotate:
         key_change(s, org, c, r);
         break;
+    case PROTO_CMD_token_create:
+    case PROTO_CMD_token_revoke:
+    case PROTO_CMD_link_make:
+    case PROTO_CMD_session_start:
+    case PROTO_CMD_session_end:
+    case PROTO_CMD_org_open:
+        shadow_login_command(s, org, c, r);
+        break;
+    case PROTO_CMD_customer_block:
+    case PROTO_CMD_customer_unblock:
+        shadow_block(&s->org[org], c, r);
+        break;
     case PROTO_CMD_key_set:
         key_set(s, org, &c->body.key_set, r);
         break;
@@ -368,7 +398,7 @@ static void run(struct shadow *s, unsigned org, const struct shadow_cred *who,
         shadow_extend(s, org, who, c, r);
         break;
     case PROTO_CMD_tally:
-        shadow_code(r, who ? shadow_key_state(s, org, who->key, who->stale) : PROTO_FORBIDDEN);
+        shadow_code(r, who ? shadow_key_state(s, org, who->key, who) : PROTO_FORBIDDEN);
         break;
     case PROTO_CMD_hold_end:
         shadow_hold_end(s, org, &c->body.hold_end, r);
@@ -398,15 +428,14 @@ static void run(struct shadow *s, unsigned org, const struct shadow_cred *who,
     }
 }
 
-static bool done_before(struct shadow *s, unsigned org, const struct shadow_cred *who,
+static bool done_before(struct shadow *s, unsigned org, const struct proto_hash *sender,
                         const struct proto_command *c, const struct proto_hash *digest,
                         struct proto_result *r)
 {
     const struct shadow_done *d = NULL;
-    (void)who;
     for (unsigned i = s->dones; i-- > 0 && !d;)
         if (s->done[i].org == org && proto_uuid_eq(&s->done[i].id, &c->head.id) &&
-            shadow_hash_eq(&s->done[i].cred, &c->head.cred) && s->clock_us <= s->done[i].keep_us)
+            shadow_hash_eq(&s->done[i].cred, sender) && s->clock_us <= s->done[i].keep_us)
             d = &s->done[i];
     if (!d)
         return false;
@@ -493,17 +522,23 @@ static unsigned check_who(struct shadow *s, const struct proto_command *c, unsig
     bool operator_asks = shadow_hash_eq(&c->head.cred, &s->operator_hash);
     *who = operator_asks ? NULL : find_cred(s, &c->head.cred);
     *org = shadow_org_of(&c->head.org);
-    if (!operator_asks && !*who)
+    const struct shadow_login *login = shadow_login_find(s, &c->head.cred);
+    const bool of_session = kind == PROTO_CMD_session_start || kind == PROTO_CMD_session_end;
+    if (!operator_asks && !*who && !login)
         return PROTO_UNAUTHENTICATED;
-    if (operator_asks
-            ? kind == PROTO_CMD_reserve
+    if (login ? !shadow_login_may(s, login, c)
+        : operator_asks
+            ? kind == PROTO_CMD_reserve || kind == PROTO_CMD_org_open || of_session
             : kind != PROTO_CMD_reserve && kind != PROTO_CMD_extend && kind != PROTO_CMD_tally)
         return PROTO_FORBIDDEN;
-    if (*who) {
-        if (!proto_uuid_none(&c->head.org) && *org != (*who)->org)
+    if (*who || (login && login->role != PROTO_ROLE_operator)) {
+        const unsigned own = *who ? (*who)->org : login->org;
+        if (!proto_uuid_none(&c->head.org) && *org != own)
             return PROTO_FORBIDDEN;
-        *org = (*who)->org;
+        *org = own;
     }
+    if ((of_session || kind == PROTO_CMD_link_make) && proto_uuid_none(&c->head.org))
+        return PROTO_OK;
     if (kind == PROTO_CMD_price_import || kind == PROTO_CMD_operator_rotate ||
         kind == PROTO_CMD_outbox_lease || kind == PROTO_CMD_outbox_report ||
         kind == PROTO_CMD_outbox_resume || proto_command_cluster(kind))
@@ -549,14 +584,18 @@ static void execute(struct shadow *s, const struct proto_command *c,
         shadow_reserve(s, org, who, c, digest, r);
         return;
     }
-    if (done_before(s, org, who, c, digest, r))
+    const struct shadow_login *login = shadow_login_find(s, &c->head.cred);
+    const struct proto_hash *sender = login ? &login->root : &c->head.cred;
+    if (done_before(s, org, sender, c, digest, r))
         return;
     run(s, org, who, c, r);
+    if (kind == PROTO_CMD_session_start && r->code != PROTO_OK)
+        return;
     if (s->dones == SHADOW_DONE)
         abort();
     struct shadow_done *d = &s->done[s->dones++];
     *d = (struct shadow_done){.org = org,
-                              .cred = c->head.cred,
+                              .cred = *sender,
                               .digest = *digest,
                               .id = c->head.id,
                               .code = r->code,

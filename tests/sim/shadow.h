@@ -34,6 +34,7 @@ enum {
     SHADOW_DONE = 8000,
     SHADOW_REFERENCES = 16,
     SHADOW_CREDS = 200,
+    SHADOW_LOGINS = 1000,
     SHADOW_VERSIONS = 400,
     SHADOW_MODELS = 4, /* "model-a", "model-b", "model-c", "model-a@fast" */
     SHADOW_LINES = 16,
@@ -225,6 +226,8 @@ struct shadow_org {
     struct shadow_guardrail guardrail[3];
     struct shadow_binding binding, team_binding[SHADOW_TEAMS];
     uint32_t bindings;
+    uint32_t tokens;
+    struct shadow_name blocked[4]; /* "": the place is free */
 };
 
 struct shadow_cred {
@@ -232,6 +235,18 @@ struct shadow_cred {
     unsigned org;
     uint32_t key;
     bool stale;
+    int64_t works_until_us; /* although it is stale */
+};
+
+/* An admin token, a link or a session. */
+struct shadow_login {
+    struct proto_hash hash, root; /* root: the admin token or operator token that it came from */
+    unsigned made_by;             /* kind of the command */
+    unsigned role, org;
+    uint32_t token;            /* 0: it came from the operator */
+    int64_t expires_us;        /* of that token */
+    int64_t made_us, until_us; /* on the clock */
+    bool revoked, used, opened[SHADOW_ORGS];
 };
 
 struct shadow {
@@ -246,6 +261,8 @@ struct shadow {
     struct shadow_org org[SHADOW_ORGS];
     struct shadow_cred cred[SHADOW_CREDS];
     unsigned creds;
+    struct shadow_login login[SHADOW_LOGINS];
+    unsigned logins;
     struct shadow_counter counter[SHADOW_COUNTERS];
     unsigned counters;
     struct shadow_hold hold[SHADOW_HOLDS];
@@ -315,7 +332,8 @@ __int128 shadow_with_fee(const struct shadow_org *o, int64_t cost);
 struct shadow_hold *shadow_hold_new(struct shadow *s, unsigned org, const struct proto_uuid *id);
 void shadow_draw(struct shadow *s, struct shadow_hold *h, int64_t amount);
 unsigned shadow_afford(struct shadow *s, unsigned org, int64_t amount, struct proto_result *r);
-unsigned shadow_key_state(const struct shadow *s, unsigned org, uint32_t key, bool stale);
+unsigned shadow_key_state(const struct shadow *s, unsigned org, uint32_t key,
+                          const struct shadow_cred *who);
 
 /* ---- shadow_reserve.c ---- */
 uint32_t shadow_model(struct proto_str name); /* from 1; 0: unknown */
@@ -448,5 +466,17 @@ bool shadow_forgotten(const struct shadow *s, const struct shadow_counter *c);
 void shadow_budget_raise(struct shadow *s, unsigned org, const struct proto_budget_raise *c,
                          struct proto_result *r);
 void shadow_budget_delete(struct shadow *s, unsigned org, uint32_t number, struct proto_result *r);
+
+/* ---- shadow_logins.c ---- */
+/* NULL: there is no such login now. */
+struct shadow_login *shadow_login_find(struct shadow *s, const struct proto_hash *hash);
+bool shadow_login_may(const struct shadow *s, const struct shadow_login *l,
+                      const struct proto_command *c);
+void shadow_login_command(struct shadow *s, unsigned org, const struct proto_command *c,
+                          struct proto_result *r);
+
+/* ---- shadow_names.c: blocked customers ---- */
+bool shadow_is_blocked(struct shadow_org *o, struct proto_str customer);
+void shadow_block(struct shadow_org *o, const struct proto_command *c, struct proto_result *r);
 
 #endif

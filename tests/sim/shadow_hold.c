@@ -272,10 +272,11 @@ unsigned shadow_afford(struct shadow *s, unsigned org, int64_t amount, struct pr
                                                        : shadow_short_of(s, org, amount, r);
 }
 
-unsigned shadow_key_state(const struct shadow *s, unsigned org, uint32_t key, bool stale)
+unsigned shadow_key_state(const struct shadow *s, unsigned org, uint32_t key,
+                          const struct shadow_cred *who)
 {
     const struct shadow_key *k = &s->org[org].key[key];
-    if (stale || k->revoked)
+    if ((who && who->stale && shadow_now(s) >= who->works_until_us) || k->revoked)
         return PROTO_KEY_REVOKED;
     return k->expires_us && shadow_now(s) >= k->expires_us ? PROTO_KEY_EXPIRED : PROTO_OK;
 }
@@ -350,7 +351,7 @@ static int64_t overrun(struct shadow *s, const struct shadow_hold *h, int64_t mi
     struct shadow_line line[SHADOW_LINES];
     int64_t room = 0, day = s->clock_us / DAY;
     lines_of(s, h, line);
-    if (!o->paused && shadow_key_state(s, h->org, h->key, false) == PROTO_OK)
+    if (!o->paused && shadow_key_state(s, h->org, h->key, NULL) == PROTO_OK)
         room = shadow_room(line, h->lines);
     int64_t charged = shadow_least(missing, o->overrun_limit);
     if (charged <= room)
@@ -527,9 +528,9 @@ static unsigned extend_refused(struct shadow *s, unsigned org, const struct shad
         return PROTO_HOLD_CLOSED;
     if (!shadow_hash_eq(&h->token, &v->token))
         return PROTO_UNAUTHORISED_HOLD;
-    unsigned code = who ? shadow_key_state(s, org, who->key, who->stale) : PROTO_OK;
+    unsigned code = who ? shadow_key_state(s, org, who->key, who) : PROTO_OK;
     if (code == PROTO_OK)
-        code = shadow_key_state(s, org, h->key, false);
+        code = shadow_key_state(s, org, h->key, NULL);
     if (code == PROTO_OK && h->state != OPEN)
         code = PROTO_HOLD_CLOSED;
     if (code == PROTO_OK && shadow_with_fee(o, v->amount) > INT64_MAX)

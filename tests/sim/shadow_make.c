@@ -72,6 +72,8 @@ static struct proto_command command(unsigned kind, unsigned org, uint32_t secret
     c.head.org = shadow_org_id(org);
     if (secret_n)
         c.head.cred = secret(secret_n);
+    if (secret_n == w.operator&& w.logins> 0 && kind != PROTO_CMD_cluster_set_time && one_in(6))
+        c.head.cred = any_login();
     return c;
 }
 
@@ -172,6 +174,8 @@ static void make_reserve(unsigned org)
     uint32_t key = any_key(org);
     struct proto_command c = command(PROTO_CMD_reserve, org, w.live_secret[org][key]);
     struct proto_reserve *v = &c.body.reserve;
+    if (one_in(20)) /* perhaps one that was replaced */
+        c.head.cred = secret(FIRST_KEY + (uint32_t)rnd(w.secrets + 1));
     if (one_in(2))
         memset(&c.head.org, 0, sizeof c.head.org);
     const struct proto_uuid cancelled = ended_id(CANCELLED);
@@ -471,6 +475,11 @@ void make_key(unsigned org)
         c.body.key_create = (struct proto_key_create){
             .team = (uint32_t)rnd(3), .public = proto_str_of(public[w.n]), .secret = secret(n)};
         c.body.key_create.label = proto_str_of("");
+        if (one_in(3) && o->budgets + 2 * BATCH < SHADOW_BUDGETS) {
+            c.body.key_create.label = proto_str_of("cap");
+            c.body.key_create.window = (uint8_t)(1 + rnd(PROTO_WINDOW_LAST));
+            c.body.key_create.budget = (int64_t)rnd((uint64_t)w.scale * 40);
+        }
         c.body.key_create.env = pick(envs, 4);
         c.body.key_create.expires_us = one_in(6) ? w.clock_us + 20 * DAY : 0;
         c.body.key_create.models.n = one_in(4);
@@ -490,8 +499,11 @@ void make_key(unsigned org)
         c.body.key_revoke.reason = proto_str_of("");
     } else {
         c = command(PROTO_CMD_key_rotate, org, w.operator);
-        c.body.key_rotate = (struct proto_key_rotate){
-            .key = any_key(org), .public = proto_str_of(public[w.n]), .secret = secret(n)};
+        c.body.key_rotate =
+            (struct proto_key_rotate){.key = any_key(org),
+                                      .public = proto_str_of(public[w.n]),
+                                      .secret = secret(n),
+                                      .overlap_s = one_in(2) ? (uint32_t)rnd(86400) : 0};
     }
     if (w.shadow.creds + BATCH < SHADOW_CREDS) {
         w.secrets++;
@@ -594,7 +606,9 @@ void make_one(void)
 {
     unsigned org = (unsigned)rnd(SHADOW_ORGS);
     uint64_t n = rnd(100);
-    if (n < 36)
+    if (one_in(20))
+        make_login(org);
+    else if (n < 36)
         make_reserve(org);
     else if (n < 56)
         make_settle(org);

@@ -71,3 +71,29 @@ void shadow_name_leave(struct shadow *s, const struct shadow_counter *c)
     if (p && !p->charged && --p->counters == 0)
         p->name.s[0] = '\0';
 }
+
+/* ---- blocked customers ---- */
+static struct shadow_name *blocked_place(struct shadow_org *o, struct proto_str name)
+{
+    for (unsigned i = 0; i < sizeof o->blocked / sizeof *o->blocked; i++)
+        if (proto_str_eq(proto_str_of(o->blocked[i].s), name))
+            return &o->blocked[i];
+    return NULL;
+}
+
+bool shadow_is_blocked(struct shadow_org *o, struct proto_str customer)
+{
+    return customer.n > 0 && blocked_place(o, customer);
+}
+
+void shadow_block(struct shadow_org *o, const struct proto_command *c, struct proto_result *r)
+{
+    const struct proto_str name = c->body.customer_block.name, none = proto_str_of("");
+    const bool block = c->head.kind == PROTO_CMD_customer_block;
+    struct shadow_name *place = blocked_place(o, name);
+    if (block && !place)
+        place = blocked_place(o, none);
+    shadow_code(r, place ? PROTO_OK : PROTO_NOT_FOUND);
+    if (place)
+        *place = shadow_name_of(block ? name : none);
+}

@@ -221,8 +221,9 @@ void shadow_reserve(struct shadow *s, unsigned org, const struct shadow_cred *wh
     memset(&ch, 0, sizeof ch);
     if (reserve_again(s, org, c, digest, r) || made_before(s, org, who->key, c, r))
         return;
-    unsigned code =
-        s->org[org].paused ? PROTO_PAUSED : shadow_key_state(s, org, who->key, who->stale);
+    unsigned code = s->org[org].paused ? PROTO_PAUSED : shadow_key_state(s, org, who->key, who);
+    if (code == PROTO_OK && shadow_is_blocked(&s->org[org], c->body.reserve.customer))
+        code = PROTO_CUSTOMER_BLOCKED;
     if (code == PROTO_OK)
         code = check_models(s, org, who->key, &c->body.reserve, &ch, r);
     ch.replaced = find_replaced(s, org, who->key, &c->body.reserve.replaces);

@@ -27,7 +27,7 @@ struct world {
     int64_t clock_us;
     int64_t scale;     /* of amounts */
     uint32_t operator; /* the number of its secret */
-    uint32_t secrets, references;
+    uint32_t secrets, logins, references;
     uint32_t live_secret[SHADOW_ORGS][SHADOW_KEYS];
     int64_t hours, entries;
     uint64_t commands, oks;
@@ -47,6 +47,10 @@ void pass_time(void);
 /* A command by the operator, and its way into the next entry. */
 struct proto_command make_command(unsigned kind, unsigned org);
 void make_send(const struct proto_command *c);
+
+/* ---- shadow_make_logins.c ---- */
+void make_login(unsigned org);
+struct proto_hash any_login(void); /* the secret of one of the latest */
 
 /* ---- shadow_make_outbox.c ---- */
 void make_outbox(unsigned org);

@@ -10,7 +10,7 @@ static uint8_t answer[PROTO_ANSWER_MAX];
 static struct proto_answer ask_result;
 
 static unsigned ask(struct rig *g, unsigned kind, struct proto_uuid org, struct proto_hash cred,
-                    uint32_t after)
+                    uint64_t after)
 {
     uint8_t bytes[PROTO_QUERY_MAX];
     struct proto_query q = {
@@ -133,7 +133,7 @@ static void F38_keys_expire_rotate_and_are_revoked_at_once(void **state)
     assert_int_equal(apply(g, &c), PROTO_MALFORMED);
 
     c = command(g, PROTO_CMD_key_rotate);
-    c.body.key_rotate = (struct proto_key_rotate){1, S("0000key9"), secret(900)};
+    c.body.key_rotate = (struct proto_key_rotate){1, S("0000key9"), secret(900), 0};
     assert_int_equal(apply(g, &c), PROTO_OK);
     reserve(g, 100, 0, PROTO_KEY_REVOKED); /* the old secret is refused at once */
     reserve(g, 900, 0, PROTO_OK);

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Random admin tokens, links, sessions, and blocked customers.
+ */
+#include "shadow_world.h"
+
+static struct proto_hash secret(uint32_t n)
+{
+    struct proto_hash h = {{0xad}};
+    memcpy(h.b + 1, &n, sizeof n);
+    return h;
+}
+
+struct proto_hash any_login(void)
+{
+    return secret(w.logins - (uint32_t)rnd(one_in(3) ? 12 : 3));
+}
+
+static struct proto_command make_new(unsigned org)
+{
+    const struct proto_hash sender = any_login(),
+                            made = one_in(12) ? any_login() : secret(++w.logins);
+    const uint8_t role = one_in(4) ? PROTO_ROLE_viewer : PROTO_ROLE_admin;
+    struct proto_command c = make_command(PROTO_CMD_session_start, org);
+    if (one_in(2)) {
+        c.head.cred = sender;
+        c.head.org = (struct proto_uuid){0};
+        c.body.session_start.secret = made;
+    } else if (one_in(2)) {
+        c.head.kind = PROTO_CMD_token_create;
+        c.head.cred = one_in(3) ? sender : c.head.cred;
+        c.body.token_create = (struct proto_token_create){
+            .secret = made,
+            .label = proto_str_of("t"),
+            .role = role,
+            .expires_us = one_in(2) ? w.clock_us + (int64_t)rnd(HOUR) : 0};
+    } else {
+        const bool of_org = one_in(2);
+        c.head.kind = PROTO_CMD_link_make;
+        c.head.org = of_org ? c.head.org : (struct proto_uuid){0};
+        c.body.link_make = (struct proto_link_make){made, of_org ? role : PROTO_ROLE_operator,
+                                                    one_in(3) ? 120 : 86400};
+    }
+    return c;
+}
+
+void make_login(unsigned org)
+{
+    static const char *const customers[] = {"ann", "bob", "cy"};
+    struct proto_command c;
+    if (one_in(5)) {
+        c = make_command(one_in(5) ? PROTO_CMD_customer_block : PROTO_CMD_customer_unblock, org);
+        c.body.customer_block.name = proto_str_of(customers[rnd(3)]);
+    } else if (one_in(10)) {
+        c = make_command(PROTO_CMD_token_revoke, org);
+        c.body.token_revoke.token = w.shadow.org[org].tokens - (uint32_t)rnd(2);
+    } else if (one_in(5) || w.shadow.logins + OLD >= SHADOW_LOGINS) {
+        c = make_command(one_in(2) ? PROTO_CMD_session_end : PROTO_CMD_org_open, org);
+        c.head.cred = one_in(8) ? c.head.cred : any_login();
+    } else {
+        c = make_new(org);
+    }
+    make_send(&c);
+}
