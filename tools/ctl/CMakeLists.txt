@@ -5,7 +5,8 @@ add_library(holdfast_ctl STATIC
     init_plan.c nodes.c notice.c notice_budget.c operations.c output.c print.c remote.c resolve.c rows.c)
 target_compile_definitions(holdfast_ctl PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")
 target_link_libraries(holdfast_ctl PUBLIC holdfast_admin holdfast_args holdfast_prices holdfast_certs holdfast_client holdfast_vault
-                                          hf::curl hf::yyjson)
+                                          hf::yyjson ${CMAKE_DL_LIBS})
+target_include_directories(holdfast_ctl SYSTEM PRIVATE $<TARGET_PROPERTY:hf::curl,INTERFACE_INCLUDE_DIRECTORIES>)
 
 add_executable(holdfastctl main.c)
 target_link_libraries(holdfastctl PRIVATE holdfast_ctl)

@@ -7,6 +7,7 @@
 #include "proto/base/file.h"
 
 #include <curl/curl.h>
+#include <dlfcn.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,6 +20,36 @@ struct remote {
     CURLU *url;
     struct base_buf text; /* of the answer */
 };
+
+/* libcurl is loaded only for --url. Linked, its many libraries would slow down every command. */
+#define CURL_FUNCTIONS(X)                                                                          \
+    X(easy_cleanup)                                                                                \
+    X(easy_getinfo)                                                                                \
+    X(easy_init) X(easy_perform) X(easy_setopt) X(easy_strerror) X(free) X(url) X(url_cleanup)     \
+        X(url_get) X(url_set)
+
+static struct {
+#define X(name) __typeof__(curl_##name) *name;
+    CURL_FUNCTIONS(X)
+#undef X
+} curl;
+
+static bool load(void *library, const char *name, void *function)
+{
+    void *found = dlsym(library, name);
+    memcpy(function, &found, sizeof found);
+    return found != NULL;
+}
+
+static bool load_curl(void)
+{
+    void *library = dlopen("libcurl.so.4", RTLD_NOW);
+    if (!library)
+        library = dlopen("libcurl-gnutls.so.4", RTLD_NOW);
+#define X(name) &&load(library, "curl_" #name, &curl.name)
+    return library CURL_FUNCTIONS(X);
+#undef X
+}
 
 /* ---- the request ---- */
 
@@ -38,17 +69,17 @@ static void add_parameter(CURLU *url, const char *name, yyjson_mut_val *v)
         else
             proto_text_int(&t, yyjson_mut_get_sint(item));
     }
-    curl_url_set(url, CURLUPART_QUERY, text, CURLU_APPENDQUERY | CURLU_URLENCODE);
+    curl.url_set(url, CURLUPART_QUERY, text, CURLU_APPENDQUERY | CURLU_URLENCODE);
 }
 
 static bool is_safe(CURLU *url, const char *text)
 {
     char *host = NULL;
-    const bool safe = curl_url_set(url, CURLUPART_URL, text, 0) == CURLUE_OK &&
-                      curl_url_get(url, CURLUPART_HOST, &host, 0) == CURLUE_OK &&
+    const bool safe = curl.url_set(url, CURLUPART_URL, text, 0) == CURLUE_OK &&
+                      curl.url_get(url, CURLUPART_HOST, &host, 0) == CURLUE_OK &&
                       (strncmp(text, "https://", 8) == 0 || strcmp(host, "127.0.0.1") == 0 ||
                        strcmp(host, "[::1]") == 0 || strcmp(host, "localhost") == 0);
-    curl_free(host);
+    curl.free(host);
     return safe;
 }
 
@@ -61,8 +92,8 @@ static int set_token(struct remote *r)
     const char *token = path ? word : getenv("HOLDFAST_TOKEN");
     const bool fits =
         token && (strncmp(token, "ad-hf-", 6) == 0 || strncmp(token, "sk-hf-", 6) == 0);
-    curl_easy_setopt(r->curl, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
-    curl_easy_setopt(r->curl, CURLOPT_XOAUTH2_BEARER, token);
+    curl.easy_setopt(r->curl, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
+    curl.easy_setopt(r->curl, CURLOPT_XOAUTH2_BEARER, token);
     free(word);
     return fits ? CTL_OK
                 : ctl_fail(
@@ -74,7 +105,7 @@ static size_t on_bytes(char *p, size_t one, size_t n, void *arg)
 {
     struct remote *r = arg;
     long status = 0;
-    curl_easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &status);
+    curl.easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &status);
     if (r->c->format && status == 200)
         return fwrite(p, one, n, stdout);
     return base_buf_add(&r->text, p, n) == 0 ? n : 0;
@@ -86,17 +117,17 @@ static int prepare(struct remote *r, const char *path)
     if (!r->curl || !r->url || !is_safe(r->url, r->c->url))
         return ctl_fail(r->c, CTL_USAGE, "usage",
                         "--url: expected https://HOST, or http:// on loopback");
-    curl_url_set(r->url, CURLUPART_PATH, path, 0);
-    curl_easy_setopt(r->curl, CURLOPT_CURLU, r->url);
-    curl_easy_setopt(r->curl, CURLOPT_WRITEFUNCTION, on_bytes);
-    curl_easy_setopt(r->curl, CURLOPT_WRITEDATA, r);
-    curl_easy_setopt(r->curl, CURLOPT_CONNECTTIMEOUT_MS, (long)r->c->timeout_ms);
-    curl_easy_setopt(r->curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
-    curl_easy_setopt(r->curl, CURLOPT_LOW_SPEED_TIME, (long)r->c->timeout_ms / 1000);
+    curl.url_set(r->url, CURLUPART_PATH, path, 0);
+    curl.easy_setopt(r->curl, CURLOPT_CURLU, r->url);
+    curl.easy_setopt(r->curl, CURLOPT_WRITEFUNCTION, on_bytes);
+    curl.easy_setopt(r->curl, CURLOPT_WRITEDATA, r);
+    curl.easy_setopt(r->curl, CURLOPT_CONNECTTIMEOUT_MS, (long)r->c->timeout_ms);
+    curl.easy_setopt(r->curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
+    curl.easy_setopt(r->curl, CURLOPT_LOW_SPEED_TIME, (long)r->c->timeout_ms / 1000);
     if (strncmp(r->c->url, "https://", 8) != 0) /* a proxy would see the token */
-        curl_easy_setopt(r->curl, CURLOPT_PROXY, "");
+        curl.easy_setopt(r->curl, CURLOPT_PROXY, "");
     if (authority && authority[0])
-        curl_easy_setopt(r->curl, CURLOPT_CAINFO, authority);
+        curl.easy_setopt(r->curl, CURLOPT_CAINFO, authority);
     return set_token(r);
 }
 
@@ -110,16 +141,16 @@ static int perform(struct remote *r, yyjson_mut_val *parameters, const char *los
     size_t i, n;
     yyjson_mut_val *name, *v;
     long status = 0;
-    curl_url_set(r->url, CURLUPART_QUERY, NULL, 0);
+    curl.url_set(r->url, CURLUPART_QUERY, NULL, 0);
     yyjson_mut_obj_foreach(parameters, i, n, name, v)
     {
         add_parameter(r->url, yyjson_mut_get_str(name), v);
     }
     base_buf_clear(&r->text);
-    const CURLcode rc = curl_easy_perform(r->curl);
+    const CURLcode rc = curl.easy_perform(r->curl);
     if (rc != CURLE_OK)
-        return ctl_fail(c, CTL_UNAVAILABLE, lost, "%s: %s", c->url, curl_easy_strerror(rc));
-    curl_easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &status);
+        return ctl_fail(c, CTL_UNAVAILABLE, lost, "%s: %s", c->url, curl.easy_strerror(rc));
+    curl.easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &status);
     if (status == 200 && c->format)
         return CTL_OK;
     yyjson_doc *doc = yyjson_read(base_buf_at(&r->text), base_buf_len(&r->text), 0);
@@ -153,8 +184,8 @@ static int change(struct remote *r, yyjson_mut_val *parameters, yyjson_mut_val *
     char *body = yyjson_mut_val_write(object, 0, NULL);
     if (!body)
         return ctl_fail(c, CTL_USAGE, "usage", "an option is not UTF-8");
-    curl_easy_setopt(r->curl, CURLOPT_HTTPHEADER, &id);
-    curl_easy_setopt(r->curl, CURLOPT_POSTFIELDS, body);
+    curl.easy_setopt(r->curl, CURLOPT_HTTPHEADER, &id);
+    curl.easy_setopt(r->curl, CURLOPT_POSTFIELDS, body);
     int rv = perform(r, parameters, "outcome_unknown", &c->out);
     if (rv == CTL_UNAVAILABLE)
         out_uuid(c, c->out, "command_id", &c->command_id);
@@ -186,8 +217,10 @@ int ctl_remote(struct ctl *c, const struct args *a, const char *path,
     const int64_t limit = op->rows ? args_number(a, "limit") : 0;
     if (limit > 0 && c->format)
         return ctl_fail(c, CTL_USAGE, "usage", "with --url, CSV and NDJSON take no --limit");
+    if (!load_curl())
+        return ctl_fail(c, CTL_USAGE, "config", "--url needs libcurl: %s", dlerror());
     struct remote r = {
-        .c = c, .curl = curl_easy_init(), .url = curl_url(), .text.limit = ANSWER_MAX};
+        .c = c, .curl = curl.easy_init(), .url = curl.url(), .text.limit = ANSWER_MAX};
     yyjson_mut_val *parameters = op->command ? yyjson_mut_obj(c->doc) : object;
     const bool names = op->org == ADMIN_ORG_NAMED || op->org == ADMIN_ORG_OR_GROUP;
     const char *org = names && args_given(a, "org") ? args_text(a, "org") : getenv("HOLDFAST_ORG");
@@ -203,8 +236,8 @@ int ctl_remote(struct ctl *c, const struct args *a, const char *path,
     else if (rv == CTL_OK)
         rv = perform(&r, parameters, "unavailable", &c->out);
     yyjson_mut_doc_set_root(c->doc, c->out);
-    curl_easy_cleanup(r.curl);
-    curl_url_cleanup(r.url);
+    curl.easy_cleanup(r.curl);
+    curl.url_cleanup(r.url);
     base_buf_close(&r.text);
     return rv;
 }
