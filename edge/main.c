@@ -64,7 +64,7 @@ static int fail(const char *error)
 static void share_descriptors(struct edge_config *config, unsigned workers)
 {
     enum { OWN = 64, OF_WORKER = 96 /* its loop, the ledger, clients that are told it is full */ };
-    const size_t web = config->web.host[0] != '\0' ? EDGE_ADMIN_CONNECTIONS + OWN : 0;
+    const size_t web = config->web.host[0] != '\0' ? EDGE_ADMIN_CONNECTIONS + OF_WORKER : 0;
     const size_t own = OWN + web + (size_t)workers * OF_WORKER;
     const size_t files = base_descriptors_raise(own + (size_t)workers * 2 * EDGE_CONNECTIONS_MAX);
     const size_t free = files > own ? (files - own) / 2 / workers : 0;

@@ -278,7 +278,7 @@ void edge_worker_use_journal(struct edge_worker *w, struct edge_journal_part *pa
 
 int edge_worker_serve_web(struct edge_worker *w, char error[BASE_CONF_ERROR])
 {
-    w->admin = (struct edge_admin){.config = w->config, .ledger = w->ctx.ledger};
+    w->admin.config = w->config;
     return edge_admin_open(&w->admin, &w->loop, error);
 }
 

@@ -48,10 +48,14 @@ static bool is_flat(yyjson_val *object)
 {
     size_t i, n, k, items;
     yyjson_val *name, *v, *item;
-    bool flat = yyjson_is_obj(object);
+    bool flat = true;
+    if (!yyjson_is_obj(object))
+        return false;
     yyjson_obj_foreach(object, i, n, name, v)
     {
         flat = flat && !yyjson_is_obj(v);
+        if (!yyjson_is_arr(v))
+            continue;
         yyjson_arr_foreach(v, k, items, item)
         {
             flat = flat && !yyjson_is_ctn(item);

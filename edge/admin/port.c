@@ -106,7 +106,12 @@ int edge_admin_open(struct edge_admin *port, uv_loop_t *loop, char error[BASE_CO
                                          .on_writable = admin_download_resume,
                                          .refusal_body = refusal_body};
     http.context = port;
-    int rc = port->config->share_port ? 0 : http_port_free(web->host, web->port);
+    struct ledger_client_config link = port->config->link;
+    link.loop = loop;
+    int rc = ledger_client_new(&port->ledger, &link, error);
+    if (rc < 0)
+        return rc;
+    rc = port->config->share_port ? 0 : http_port_free(web->host, web->port);
     if (rc == 0)
         rc = http_server_new(&port->server, loop, &http);
     if (rc < 0)
@@ -131,7 +136,9 @@ bool edge_admin_is_idle(const struct edge_admin *port)
 
 void edge_admin_close(struct edge_admin *port)
 {
-    if (port->server != NULL)
-        http_server_close(port->server, NULL, NULL);
+    if (port->server == NULL)
+        return;
+    http_server_close(port->server, NULL, NULL);
+    ledger_client_free(port->ledger);
     port->server = NULL;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The port of [web]: /admin/v1 (F47) and the dashboard's files. It has its own limits, so it takes
- * nothing from the port of LLM calls but time. All on the thread of the loop that it is given.
+ * The port of [web]: /admin/v1 (F47) and the dashboard's files. It has its own limits and its own
+ * ledger client, so LLM calls never wait behind a slow question about usage.
+ * All on the thread of the loop that it is given.
  */
 #ifndef HOLDFAST_EDGE_ADMIN_PORT_H
 #define HOLDFAST_EDGE_ADMIN_PORT_H
@@ -17,13 +18,13 @@ struct edge_admin {
     struct http_server *server; /* NULL: it is not open */
 };
 
-/* config and ledger are set. 0, or a negative errno with the cause in error. */
+/* port->config is set. 0, or a negative errno with the cause in error. */
 __attribute__((warn_unused_result)) int edge_admin_open(struct edge_admin *port, uv_loop_t *loop,
                                                         char error[BASE_CONF_ERROR]);
 /* Accepts no more connections. */
 void edge_admin_drain(struct edge_admin *port);
 bool edge_admin_is_idle(const struct edge_admin *port);
-/* Call it before the ledger client is freed, which ends the requests that wait. */
+/* Cuts the requests that are left. */
 void edge_admin_close(struct edge_admin *port);
 
 #endif

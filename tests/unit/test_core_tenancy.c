@@ -20,7 +20,7 @@ static unsigned ask(struct rig *g, unsigned kind, struct proto_uuid org, struct 
     size_t n = w.n;
     assert_true(proto_query_seal(bytes, n, NULL));
     w = proto_writer_over(answer, sizeof answer);
-    assert_int_equal(core_machine_query(g->m, bytes, n, 0, &w), 0);
+    assert_int_equal(core_machine_query(g->m, bytes, n, g->clock_us, &w), 0);
     assert_true(proto_answer_get(answer, w.n, &ask_result, NULL));
     return ask_result.code;
 }
@@ -354,7 +354,7 @@ static void F36_queries_answer_rows_and_codes(void **state)
     assert_int_equal(org.held, USD(2));
     assert_int_equal(org.open_holds, 1);
     assert_int_equal(ask(g, PROTO_QUERY_orgs, none, secret(100), 0), PROTO_FORBIDDEN);
-    assert_int_equal(ask(g, PROTO_QUERY_orgs, g->org, secret(100), 0), PROTO_OK);
+    assert_int_equal(ask(g, PROTO_QUERY_orgs, g->org, secret(100), 0), PROTO_FORBIDDEN);
     assert_int_equal(ask(g, PROTO_QUERY_teams, g->org, secret(OPERATOR), 0), PROTO_OK);
     r = row();
     assert_true(proto_team_row_get(&r, &team));
@@ -366,6 +366,48 @@ static void F36_queries_answer_rows_and_codes(void **state)
     assert_int_equal(b.reset_us, START_US + DAY);
     assert_int_equal(ask(g, PROTO_QUERY_budgets, none, secret(OPERATOR), 0), PROTO_ORG_UNKNOWN);
     assert_int_equal(ask(g, 99, none, secret(OPERATOR), 0), PROTO_MALFORMED);
+}
+
+static unsigned sign_in(struct rig *g, unsigned with, unsigned session)
+{
+    struct proto_command c = command(g, PROTO_CMD_session_start);
+    c.head.org = none;
+    c.head.cred = secret(with);
+    c.body.session_start.secret = secret(session);
+    return apply(g, &c);
+}
+
+static unsigned make_token(struct rig *g, unsigned with, unsigned token)
+{
+    struct proto_command c = command(g, PROTO_CMD_token_create);
+    c.head.cred = secret(with);
+    c.body.token_create =
+        (struct proto_token_create){S("p"), secret(token), S("t"), PROTO_ROLE_admin, 0};
+    return apply(g, &c);
+}
+
+static void F47_sessions_have_bounds_in_time_and_number(void **state)
+{
+    enum { LINK = 500, SESSION, ADMIN, MORE };
+    struct rig *g = *state;
+    const int64_t start_us = g->clock_us;
+    struct proto_command c = command(g, PROTO_CMD_link_make);
+    c.body.link_make = (struct proto_link_make){secret(LINK), PROTO_ROLE_admin, 60};
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    assert_int_equal(sign_in(g, LINK, SESSION), PROTO_OK);
+    assert_int_equal(again(g), PROTO_OK);                            /* the answer was lost */
+    assert_int_equal(make_token(g, SESSION, 100), PROTO_KEY_EXISTS); /* a key's secret */
+    assert_int_equal(make_token(g, SESSION, ADMIN), PROTO_OK);
+    g->clock_us += DAY / 24 / 4;
+    assert_int_equal(make_token(g, SESSION, MORE), PROTO_FORBIDDEN);
+    for (unsigned i = 0; i <= 200; i++)
+        assert_int_equal(sign_in(g, ADMIN, MORE + i), i < 200 ? PROTO_OK : PROTO_QUOTA_EXCEEDED);
+    g->clock_us = start_us + DAY / 2 - 1; /* no entry brings this time */
+    assert_int_equal(ask(g, PROTO_QUERY_teams, g->org, secret(SESSION), 0), PROTO_OK);
+    g->clock_us++;
+    assert_int_equal(ask(g, PROTO_QUERY_teams, g->org, secret(SESSION), 0), PROTO_UNAUTHENTICATED);
+    g->clock_us += DAY;
+    assert_int_equal(sign_in(g, ADMIN, MORE + 200), PROTO_OK);
 }
 
 static void F36_lists_are_paged(void **state)
@@ -477,6 +519,7 @@ int main(void)
         RIG_TEST(F47_org_set_changes_what_is_given),
         RIG_TEST(F47_a_budget_changes_in_what_is_given),
         RIG_TEST(F36_queries_answer_rows_and_codes),
+        RIG_TEST(F47_sessions_have_bounds_in_time_and_number),
         RIG_TEST(F36_lists_are_paged),
         RIG_TEST(F50_an_undecodable_command_is_a_result),
         RIG_TEST(F50_foreign_entries_and_other_chains_stop_the_machine),

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Any JSON object as the request of every admin operation. A refusal names its field. What is
+ * accepted is a message that a node can decode.
+ */
+#include "proto/admin/lookup.h"
+#include "proto/vault.h"
+#include "tests/fuzz/fuzz.h"
+
+static bool find(void *ctx, enum admin_kind kind, struct proto_str text, uint32_t *number)
+{
+    struct admin_lookup l;
+    (void)ctx;
+    *number = admin_lookup_begin(&l, kind, text) ? l.number : 1;
+    return true;
+}
+
+static bool find_budget(void *ctx, uint32_t number, struct proto_budget_row *row)
+{
+    (void)ctx;
+    *row =
+        (struct proto_budget_row){.scope = (uint8_t)(1 + number % 9), .mode = 1, .limit = number};
+    return true;
+}
+
+static void read_as(const struct admin_operation *op, yyjson_mut_doc *doc)
+{
+    static const struct vault vault;
+    static uint8_t bytes[PROTO_COMMAND_MAX];
+    struct proto_writer w = proto_writer_over(bytes, sizeof bytes);
+    struct proto_query q = {.head.kind = op->query};
+    struct proto_command c;
+    struct admin_reader r = {.find = find, .budget = find_budget, .head = &c.head, .vault = &vault};
+    memset(&c, 0, sizeof c);
+    c.head.kind = op->command;
+    if (!admin_read(&r, op, doc, yyjson_mut_doc_get_root(doc), op->command ? (void *)&c.body : &q))
+        FUZZ_HOLDS(r.member != NULL && r.why[0] != '\0');
+    else if (op->command)
+        FUZZ_HOLDS(proto_command_put(&w, &c) && proto_command_seal(bytes, w.n, NULL));
+    else
+        FUZZ_HOLDS(proto_query_put(&w, &q) && w.n <= PROTO_QUERY_MAX &&
+                   proto_query_seal(bytes, w.n, NULL));
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    yyjson_doc *read = yyjson_read((const char *)data, size, 0);
+    yyjson_mut_doc *doc = yyjson_doc_mut_copy(read, NULL);
+    for (unsigned n = 0; yyjson_is_obj(yyjson_doc_get_root(read)) && admin_nouns[n]; n++)
+        for (const struct admin_operation *op = admin_nouns[n]->operations; op->summary; op++)
+            read_as(op, doc);
+    yyjson_mut_doc_free(doc);
+    yyjson_doc_free(read);
+    return 0;
+}
