@@ -19,8 +19,11 @@ static int parse(const char *line, struct args *args)
     static char *argv[32];
     int argc = 0;
     (void)snprintf(text, sizeof text, "%s", line);
-    for (char *s = strtok(text, " "); s && argc < 31; s = strtok(NULL, " "))
-        argv[argc++] = s;
+    for (char *rest = text; rest && *(rest += strspn(rest, " ")) && argc < 31;) {
+        const bool quoted = *rest == '\'';
+        rest += quoted;
+        argv[argc++] = strsep(&rest, quoted ? "'" : " ");
+    }
     argv[argc] = NULL;
     return args_read(args, ctl_program(), argc, argv);
 }
