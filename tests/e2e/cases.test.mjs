@@ -27,5 +27,5 @@ test('the cases against a cluster', async (t) => {
             await cluster.startEdge(1, { env: EDGE_ENV });
             return { url: cluster.edgeUrl(1), program: cluster.edges.get(1) };
         },
-    }, provider);
+    }, provider, process.env.HOLDFAST_ALL_ROWS ? Infinity : 1);
 });

@@ -26,7 +26,7 @@ function stepsOf(text, name) {
 }
 
 /** One case for each row of its table. */
-function rowsOf(name, all) {
+function rowsOf(name, all, rows) {
     const table = all.find((step) => step.kind === 'for');
     const steps = all.filter((step) => step !== table);
     const cells = (line) => line.split('|').map((cell) => cell.trim());
@@ -34,7 +34,7 @@ function rowsOf(name, all) {
         return [{ name, steps, row: {} }];
     }
     const names = cells(table.rest);
-    return table.lines.map(cells).map((values, i) => {
+    return table.lines.slice(0, rows).map(cells).map((values, i) => {
         if (values.length !== names.length) {
             throw new Error(`${table.where}: row ${i + 1} must have ${names.length} cells`);
         }
@@ -42,8 +42,8 @@ function rowsOf(name, all) {
     });
 }
 
-/** {head: the steps before the first case, cases: [{name, steps, row}]} */
-export function parse(text, name) {
+/** {head: the steps before the first case, cases: [{name, steps, row}]}. rows: the most of each table. */
+export function parse(text, name, rows = Infinity) {
     const parts = [{ steps: [] }];
     for (const step of stepsOf(text, name)) {
         if (step.kind === 'case') {
@@ -52,10 +52,10 @@ export function parse(text, name) {
             parts.at(-1).steps.push(step);
         }
     }
-    return { head: parts[0].steps, cases: parts.slice(1).flatMap((part) => rowsOf(part.name, part.steps)) };
+    return { head: parts[0].steps, cases: parts.slice(1).flatMap((part) => rowsOf(part.name, part.steps, rows)) };
 }
 
-export const read = (path) => parse(readFileSync(path, 'utf8'), basename(path));
+export const read = (path, rows) => parse(readFileSync(path, 'utf8'), basename(path), rows);
 
 function fill(text, names, where) {
     return text.replace(/\$([A-Z][A-Z0-9_]*)/g, (_, name) => {

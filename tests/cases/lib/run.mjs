@@ -171,12 +171,12 @@ export class Run {
     }
 }
 
-/** Runs the files as subtests of t: all, or those that HOLDFAST_CASES names. */
-export async function runFiles(t, rig, provider) {
+/** Runs the files as subtests of t: all, or those that HOLDFAST_CASES names. rows: the most of each table. */
+export async function runFiles(t, rig, provider, rows) {
     const files = process.env.HOLDFAST_CASES?.split(',') ?? readdirSync(FOLDER).filter((name) => name.endsWith('.case'));
     for (const file of files.map((name) => `${basename(name, '.case')}.case`)) {
         await t.test(file, async (ofFile) => {
-            const { head, cases } = read(join(FOLDER, file));
+            const { head, cases } = read(join(FOLDER, file), rows);
             const run = new Run(rig, provider, head);
             await run.open(ofFile);
             for (const one of cases) {
