@@ -80,7 +80,7 @@ static void answer_live(struct server *s, struct request *r, const struct proto_
 {
     uint8_t bytes[USAGE_ROW_MAX];
     struct proto_writer w = proto_writer_over(bytes, sizeof bytes);
-    struct proto_live_row row = live_read(&s->live, &q->head.org, server_now().wall_us);
+    struct proto_live_row row = live_read(&s->live, &q->head.org, s->node.view.now.wall_us);
     struct usage_page page = {.n = 1};
     row.drift = s->node.drift.figure + core_machine_drift(s->node.machine);
     proto_live_row_put(&w, &row);
@@ -98,7 +98,7 @@ void server_usage_query(void *ctx, struct request *r, const struct proto_query *
         answer_live(s, r, q);
     else if (!s->usage)
         on_page(s, r, q, &(struct usage_page){.code = PROTO_USAGE_OFF});
-    else if (!usage_keeper_ask(s->usage, r->query, r, server_now().mono_ms))
+    else if (!usage_keeper_ask(s->usage, r->query, r, s->node.view.now.mono_ms))
         on_page(s, r, q, &(struct usage_page){.code = PROTO_USAGE_BUSY});
 }
 

@@ -17,6 +17,8 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
+enum { WEIGHT = 16384 };
+
 /* Of a file; its facts follow. */
 struct head {
     struct usage_span span;
@@ -32,11 +34,11 @@ static uint32_t checksum_of(const struct head *h, void *facts)
                                               .len = h->bytes});
 }
 
-/* What a file counts towards the backlog: whole pages, so their number has a bound, too. */
+/* What a file counts towards the backlog: a multiple of WEIGHT, so their number has a bound, too. */
 static int64_t weight_of(const char *path)
 {
     struct stat st;
-    return stat(path, &st) == 0 ? (st.st_size / 4096 + 1) * 4096 : 0;
+    return stat(path, &st) == 0 ? (st.st_size / WEIGHT + 1) * WEIGHT : 0;
 }
 
 static int is_spooled(const struct dirent *e)
