@@ -192,6 +192,8 @@ test('F17_errors_of_requests_are_as_documented', async () => {
     await refused(503, 'guardrail_unavailable', chat('flat'), { apiKey: guarded.api_key });
     const narrow = await tenant.key('narrow', '--models', 'other');
     await refused(403, 'model_not_allowed', chat('flat'), { apiKey: narrow.api_key });
+    await tenant.ctl('customer', 'block', '--name', 'mallory');
+    await refused(403, 'customer_blocked', chat('flat', { user: 'mallory' }));
     await expect(404, 'model_not_found', '/v1/models/{id}', 'get', call('GET', '/v1/models/nothing'));
     await expect(404, 'unknown_url', chats, 'post', call('POST', '/v1/nothing'));
     await expect(404, 'not_served', chats, 'post', call('POST', '/v1/files'));
