@@ -2,6 +2,7 @@
 #include "ledger/core/execute.h"
 
 #include "ledger/core/account.h"
+#include "ledger/core/allowance.h"
 #include "ledger/core/audit.h"
 #include "ledger/core/cluster.h"
 #include "ledger/core/dedup.h"
@@ -75,14 +76,25 @@ static enum proto_code find_sender(struct core_machine *m, struct core_command *
 }
 
 /* ---- carrying it out ---- */
+static bool is_too_often(struct core_machine *m, struct core_command *x)
+{
+    const enum proto_code code = x->who.login ? core_allowance_check(m, x) : PROTO_OK;
+    if (code != PROTO_OK)
+        core_answer(x, code);
+    return code != PROTO_OK;
+}
+
 static void run_once(struct core_machine *m, struct core_command *x)
 {
     unsigned kind = x->c->head.kind;
-    if (core_dedup_find(m, x) || (!proto_command_hot(kind) && core_trial_ends(x)))
+    if (core_dedup_find(m, x) || is_too_often(m, x) ||
+        (!proto_command_hot(kind) && core_trial_ends(x)))
         return;
     x->before = proto_text_over(x->before_text, sizeof x->before_text);
     x->after = proto_text_over(x->after_text, sizeof x->after_text);
     handlers[kind]->run(m, x);
+    if (x->who.login)
+        core_allowance_use(m, x);
     if (!x->unrecorded && !x->trial)
         core_dedup_record(m, x);
     if (x->r->code == PROTO_OK && !proto_command_hot(kind))

@@ -199,6 +199,8 @@ static void set_paused(struct core_machine *m, struct core_command *x, uint8_t p
 {
     proto_text_put(&x->before, x->org->paused ? "paused" : "running");
     x->org->paused = paused;
+    if (x->who.role == PROTO_ROLE_operator)
+        x->org->operator_paused = paused;
     core_touch(m, x->org);
     proto_text_put(&x->after, paused ? "paused" : "running");
     core_answer(x, PROTO_OK);
@@ -213,7 +215,10 @@ static void pause_run(struct core_machine *m, struct core_command *x)
 static void resume_run(struct core_machine *m, struct core_command *x)
 {
     x->reason = x->c->body.org_resume.reason;
-    set_paused(m, x, 0);
+    if (x->org->operator_paused && x->who.role != PROTO_ROLE_operator)
+        core_answer(x, PROTO_FORBIDDEN);
+    else
+        set_paused(m, x, 0);
 }
 
 const struct core_handler core_handle_org_pause = {.run = pause_run};

@@ -140,8 +140,9 @@ enum {
     CORE_FEE_PPM_MAX = 1000000,
     CORE_ADDRESS_MAX = 127, /* bytes of a node's address */
     CORE_SERVICES_MAX = 1000,
-    CORE_TOKENS_MAX = 1000,  /* of an org; revoked ones do not count */
-    CORE_SESSIONS_MAX = 200, /* that one admin token starts on one day (UTC) */
+    CORE_TOKENS_MAX = 1000,   /* of an org; revoked ones do not count */
+    CORE_SESSIONS_MAX = 200,  /* that one admin token starts on one day (UTC) */
+    CORE_CHANGES_MAX = 10000, /* by the admins of an org in one hour */
     CORE_OPENED_MAX = 16, /* orgs that an operator's session has open; the oldest one makes room */
     CORE_BLOCKED_MAX = 100000, /* customers of an org */
     CORE_GUARDRAILS_MAX = 64,  /* of an org */
@@ -319,9 +320,11 @@ struct core_org {
     uint8_t waive_unconfirmed; /* the operator bears them; else the org is charged */
     uint8_t allow_provider_cost;
     uint8_t name_n;
-    uint8_t low_told;  /* the balance is low, and people know */
-    int8_t utc_offset; /* hours */
-    uint8_t pad[7];
+    uint8_t low_told;        /* the balance is low, and people know */
+    int8_t utc_offset;       /* hours */
+    uint8_t operator_paused; /* only the operator may resume it */
+    uint16_t changes;        /* by its admins, in changes_hour (allowance.h) */
+    uint32_t changes_hour;
     char name[PROTO_NAME_MAX];
 };
 

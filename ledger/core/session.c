@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * One-time links, and the sessions of browsers (login.h). authority.c has checked that the sender
- * has the right kind of login.
+ * has the right kind of login, and allowance.c that it is not used up.
  */
 #include "ledger/core/handler.h"
 #include "ledger/core/login.h"
-
-#define DAY_US INT64_C(86400000000)
 
 static void add_login(struct core_machine *m, struct core_command *x,
                       const struct proto_hash *secret, const struct core_login *login)
@@ -53,38 +51,12 @@ static enum proto_code start_check(const struct proto_command *c)
                          !proto_hash_none(&c->body.session_start.secret));
 }
 
-/* A used link stays known, so that a retry of the command that used it gets its first answer. */
-static enum proto_code use_link(struct core_machine *m, struct core_login *link)
-{
-    if (link->kind == CORE_LOGIN_USED_LINK)
-        return PROTO_UNAUTHENTICATED;
-    link->kind = CORE_LOGIN_USED_LINK;
-    core_touch(m, link);
-    return PROTO_OK;
-}
-
-static enum proto_code use_token(struct core_machine *m, const struct core_login *login)
-{
-    struct core_token *t = core_get_numbered(m, CORE_TABLE_token, &login->org, login->token);
-    const uint32_t day = (uint32_t)(m->at.clock_us / DAY_US);
-    if (!t || (t->sessions_day == day && t->sessions >= CORE_SESSIONS_MAX))
-        return PROTO_QUOTA_EXCEEDED;
-    t->sessions = t->sessions_day == day ? t->sessions + 1 : 1;
-    t->sessions_day = day;
-    core_touch(m, t);
-    return PROTO_OK;
-}
-
 static void start_run(struct core_machine *m, struct core_command *x)
 {
     const struct proto_hash *secret = &x->c->body.session_start.secret;
     struct core_login *from = x->who.login, session = *from;
-    enum proto_code code = PROTO_KEY_EXISTS;
-    if (!core_secret_taken(m, secret))
-        code = from->token != 0 ? use_token(m, from) : use_link(m, from);
-    if (code != PROTO_OK) {
-        x->unrecorded = true; /* who has a used link must not be able to add records */
-        core_answer(x, code);
+    if (core_secret_taken(m, secret)) {
+        core_answer(x, PROTO_KEY_EXISTS);
         return;
     }
     session.kind = CORE_LOGIN_SESSION;

@@ -20,6 +20,8 @@ static const struct {
     {PROTO_CMD_hold_end, PROTO_ADJUST_EXCEEDS_CHARGE, "charge",
      " is more than is held: 'hold list' shows how much that is"},
     {PROTO_CMD_customer_unblock, PROTO_NOT_FOUND, "", "this customer is not blocked"},
+    {PROTO_CMD_org_resume, PROTO_FORBIDDEN, "",
+     "this needs an admin, or the operator if the operator has paused the organisation"},
     {PROTO_CMD_token_create, PROTO_FORBIDDEN, "",
      "admin tokens are made with the operator token, or by an admin within 15 minutes of opening a "
      "sign-in link"},
@@ -53,6 +55,9 @@ void admin_refusal(const struct proto_command *c, const struct proto_result *r, 
             text = special[i].text;
         }
     }
+    if (r->code == PROTO_LIMIT_REQUESTS)
+        text =
+            "the admins have made too many changes in this hour; pausing and revoking still work";
     if (c->head.kind == PROTO_CMD_budget_raise && r->code == PROTO_MALFORMED) {
         field = "name";
         text = c->body.budget_raise.name.n > 0

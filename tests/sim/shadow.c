@@ -297,6 +297,16 @@ static void org_write(struct shadow *s, unsigned org, const struct proto_command
         shadow_created(r, orgs);
 }
 
+static unsigned kill_switch(struct shadow *s, struct shadow_org *o, const struct proto_command *c)
+{
+    const struct shadow_login *login = shadow_login_find(s, &c->head.cred);
+    const bool pauses = c->head.kind == PROTO_CMD_org_pause;
+    if (!login || login->role == PROTO_ROLE_operator)
+        o->operator_paused = pauses;
+    o->paused = pauses || o->operator_paused;
+    return o->paused == pauses ? PROTO_OK : PROTO_FORBIDDEN;
+}
+
 /* ---- the cluster ---- */
 uint32_t shadow_level(const struct shadow *s)
 {
@@ -338,8 +348,7 @@ static void run(struct shadow *s, unsigned org, const struct shadow_cred *who,
         break;
     case PROTO_CMD_org_pause:
     case PROTO_CMD_org_resume:
-        s->org[org].paused = c->head.kind == PROTO_CMD_org_pause;
-        shadow_code(r, PROTO_OK);
+        shadow_code(r, kill_switch(s, &s->org[org], c));
         break;
     case PROTO_CMD_team_create:
         shadow_created(r, ++s->org[org].teams);
@@ -589,7 +598,7 @@ static void execute(struct shadow *s, const struct proto_command *c,
     if (done_before(s, org, sender, c, digest, r))
         return;
     run(s, org, who, c, r);
-    if (kind == PROTO_CMD_session_start && r->code != PROTO_OK)
+    if (kind == PROTO_CMD_session_start && r->code == PROTO_UNAUTHENTICATED)
         return;
     if (s->dones == SHADOW_DONE)
         abort();

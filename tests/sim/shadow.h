@@ -199,7 +199,7 @@ struct shadow_done {
 };
 
 struct shadow_org {
-    bool there, paused, allow_unpriced;
+    bool there, paused, operator_paused, allow_unpriced;
     int64_t account[CORE_ACCOUNTS], deposits;
     uint32_t fee_ppm, rules_version, open, teams, keys, budgets, unconfirmed_s;
     bool waive_unconfirmed, allow_provider_cost;

@@ -80,12 +80,10 @@ static unsigned start(struct shadow *s, struct shadow_login *from, const struct 
 {
     struct shadow_login session = *from;
     session.until_us = s->clock_us + (from->role == PROTO_ROLE_operator ? 1 : 12) * HOUR;
-    if (from->used && !unexpired(s, &c->body.session_start.secret))
+    if (from->used)
         return PROTO_UNAUTHENTICATED;
-    if (!add(s, c, &c->body.session_start.secret, session))
-        return PROTO_KEY_EXISTS;
     from->used = from->made_by == PROTO_CMD_link_make;
-    return PROTO_OK;
+    return add(s, c, &c->body.session_start.secret, session) ? PROTO_OK : PROTO_KEY_EXISTS;
 }
 
 static unsigned revoke(struct shadow *s, unsigned org, uint32_t token)

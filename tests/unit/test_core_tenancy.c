@@ -386,6 +386,63 @@ static unsigned make_token(struct rig *g, unsigned with, unsigned token)
     return apply(g, &c);
 }
 
+/* Whether the leader can refuse the last command without an entry in the log. */
+static bool needs_no_entry(struct rig *g)
+{
+    uint8_t refusal[PROTO_RESULT_MAX];
+    struct proto_writer w = proto_writer_over(refusal, sizeof refusal);
+    assert_int_equal(core_machine_trial(g->m, g->sealed, g->sealed_n, g->clock_us, false, &w), 0);
+    return w.n > 0;
+}
+
+/* A command without values, or a revocation of number 1. */
+static unsigned send_as(struct rig *g, unsigned with, uint8_t kind)
+{
+    struct proto_command c = command(g, kind);
+    c.head.cred = secret(with);
+    if (kind == PROTO_CMD_key_revoke)
+        c.body.key_revoke.key = 1;
+    if (kind == PROTO_CMD_token_revoke)
+        c.body.token_revoke.token = 1;
+    return apply(g, &c);
+}
+
+static void F21_F36_an_admin_cannot_end_the_operators_pause(void **state)
+{
+    enum { ADMIN = 500 };
+    struct rig *g = *state;
+    assert_int_equal(make_token(g, OPERATOR, ADMIN), PROTO_OK);
+    assert_int_equal(send_as(g, OPERATOR, PROTO_CMD_org_pause), PROTO_OK);
+    assert_int_equal(send_as(g, ADMIN, PROTO_CMD_org_pause), PROTO_OK);
+    assert_int_equal(send_as(g, ADMIN, PROTO_CMD_org_resume), PROTO_FORBIDDEN);
+    assert_int_equal(send_as(g, OPERATOR, PROTO_CMD_org_resume), PROTO_OK);
+    assert_int_equal(send_as(g, ADMIN, PROTO_CMD_org_pause), PROTO_OK);
+    assert_int_equal(send_as(g, ADMIN, PROTO_CMD_org_resume), PROTO_OK);
+}
+
+static void F47_changes_have_a_bound_and_a_thief_can_still_be_stopped(void **state)
+{
+    enum { THIEF = 500, ADMIN, SESSION };
+    static const uint8_t stops[] = {PROTO_CMD_org_pause, PROTO_CMD_key_revoke,
+                                    PROTO_CMD_token_revoke};
+    struct rig *g = *state;
+    assert_int_equal(make_token(g, OPERATOR, THIEF), PROTO_OK);
+    assert_int_equal(make_token(g, OPERATOR, ADMIN), PROTO_OK);
+    for (unsigned i = 0; i < 10000; i++)
+        assert_int_equal(send_as(g, THIEF, PROTO_CMD_org_resume), PROTO_OK);
+    assert_int_equal(again(g), PROTO_OK);
+    assert_int_equal(send_as(g, THIEF, PROTO_CMD_org_resume), PROTO_LIMIT_REQUESTS);
+    assert_true(needs_no_entry(g));
+    assert_int_equal(sign_in(g, ADMIN, SESSION), PROTO_OK);
+    for (unsigned i = 0; i < sizeof stops; i++) {
+        assert_int_equal(send_as(g, SESSION, stops[i]), PROTO_OK);
+        assert_int_equal(send_as(g, SESSION, stops[i]), PROTO_LIMIT_REQUESTS);
+    }
+    assert_int_equal(send_as(g, OPERATOR, PROTO_CMD_org_resume), PROTO_OK);
+    g->clock_us += DAY / 24;
+    assert_int_equal(send_as(g, ADMIN, PROTO_CMD_org_resume), PROTO_OK);
+}
+
 static void F47_sessions_have_bounds_in_time_and_number(void **state)
 {
     enum { LINK = 500, SESSION, ADMIN, MORE };
@@ -402,6 +459,7 @@ static void F47_sessions_have_bounds_in_time_and_number(void **state)
     assert_int_equal(make_token(g, SESSION, MORE), PROTO_FORBIDDEN);
     for (unsigned i = 0; i <= 200; i++)
         assert_int_equal(sign_in(g, ADMIN, MORE + i), i < 200 ? PROTO_OK : PROTO_QUOTA_EXCEEDED);
+    assert_true(needs_no_entry(g));
     g->clock_us = start_us + DAY / 2 - 1; /* no entry brings this time */
     assert_int_equal(ask(g, PROTO_QUERY_teams, g->org, secret(SESSION), 0), PROTO_OK);
     g->clock_us++;
@@ -519,6 +577,8 @@ int main(void)
         RIG_TEST(F47_org_set_changes_what_is_given),
         RIG_TEST(F47_a_budget_changes_in_what_is_given),
         RIG_TEST(F36_queries_answer_rows_and_codes),
+        RIG_TEST(F21_F36_an_admin_cannot_end_the_operators_pause),
+        RIG_TEST(F47_changes_have_a_bound_and_a_thief_can_still_be_stopped),
         RIG_TEST(F47_sessions_have_bounds_in_time_and_number),
         RIG_TEST(F36_lists_are_paged),
         RIG_TEST(F50_an_undecodable_command_is_a_result),

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * How often a login may act. Its commands cost no money, but they stay on every disk.
+ *
+ * A link signs in once, and an admin token CORE_SESSIONS_MAX times a day. All admins of an org share
+ * CORE_CHANGES_MAX other commands an hour. A thief can use these up, so what stops him is always
+ * allowed. A refusal here leaves no record, and a trial tells it.
+ */
+#ifndef HOLDFAST_LEDGER_CORE_ALLOWANCE_H
+#define HOLDFAST_LEDGER_CORE_ALLOWANCE_H
+
+#include "ledger/core/handler.h"
+
+/* Both are for a command of a login. The check changes nothing. */
+enum proto_code core_allowance_check(struct core_machine *m, const struct core_command *x);
+/* After the command has run. */
+void core_allowance_use(struct core_machine *m, const struct core_command *x);
+
+#endif
