@@ -24,6 +24,14 @@ static bool count(struct edge_tallies *t, const struct proto_hash *cred,
     return true;
 }
 
+static bool has_its_share(const struct edge_tallies *t, const struct proto_hash *cred)
+{
+    unsigned n = 0;
+    for (const struct edge_tally *e = t->e; e < t->e + t->n; e++)
+        n += memcmp(&e->cred, cred, sizeof *cred) == 0;
+    return n >= EDGE_TALLIES_OF_KEY;
+}
+
 void edge_tallies_count(struct edge_tallies *t, const struct proto_hash *cred,
                         const struct proto_tally *call)
 {
@@ -31,7 +39,7 @@ void edge_tallies_count(struct edge_tallies *t, const struct proto_hash *cred,
                                          .code = call->code,
                                          .blocked = call->blocked,
                                          .reason = call->reason};
-    if (!count(t, cred, call, EDGE_TALLIES_MAX / 2))
+    if (!count(t, cred, call, has_its_share(t, cred) ? 0 : EDGE_TALLIES_MAX / 2))
         (void)count(t, cred, &nameless, EDGE_TALLIES_MAX);
 }
 

@@ -4,14 +4,20 @@
  * told once a second, for its reports. That is tried once: no money depends on it.
  *
  * One for each worker. Bound: EDGE_TALLIES_MAX different ones in a second. The second half of them
- * have no names, only key and reason. Further ones are not counted.
+ * have no names, only key and reason. Further ones are not counted. Of one key, only the first
+ * EDGE_TALLIES_OF_KEY have names.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_TALLY_H
 #define HOLDFAST_EDGE_EXCHANGE_TALLY_H
 
 #include "proto/client/client.h"
 
-enum { EDGE_TALLIES_MAX = 128, EDGE_TALLY_MS = 1000, EDGE_TALLY_BYTES = 1024 };
+enum {
+    EDGE_TALLIES_MAX = 128,
+    EDGE_TALLIES_OF_KEY = 8,
+    EDGE_TALLY_MS = 1000,
+    EDGE_TALLY_BYTES = 1024
+};
 
 struct edge_tallies {
     unsigned n;

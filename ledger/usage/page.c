@@ -31,14 +31,27 @@ void usage_reports_close(struct usage_reports *reports)
         forget(&reports->kept[i]);
 }
 
+/* The one that was read longest ago makes room. An org that has half of all gives up its own. */
+static struct usage_kept *place_for(struct usage_reports *all, const struct proto_uuid *org)
+{
+    struct usage_kept *oldest = all->kept, *own = NULL;
+    unsigned owned = 0;
+    for (struct usage_kept *k = all->kept; k < all->kept + USAGE_REPORTS_KEPT; k++) {
+        const bool is_own = proto_uuid_eq(&k->org, org);
+        owned += is_own;
+        if (is_own && (!own || k->used < own->used))
+            own = k;
+        if (k->used < oldest->used)
+            oldest = k;
+    }
+    return oldest->used != 0 && owned >= USAGE_REPORTS_KEPT / 2 ? own : oldest;
+}
+
 /* The name is random, so that another node does not take it for one of its own. With a place in the
  * rows it stays below 2^53, for JavaScript. */
 static struct usage_kept *new_report(struct usage_reports *all, const struct proto_uuid *org)
 {
-    struct usage_kept *k = all->kept;
-    for (unsigned i = 1; i < USAGE_REPORTS_KEPT; i++)
-        if (all->kept[i].used < k->used)
-            k = &all->kept[i];
+    struct usage_kept *k = place_for(all, org);
     forget(k);
     base_random(&k->name, sizeof k->name);
     k->name = (k->name >> 11) / USAGE_REPORT_BYTES * USAGE_REPORT_BYTES;

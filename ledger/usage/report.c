@@ -47,10 +47,11 @@ static bool hides(const struct report *r, const struct usage_who *who)
 }
 
 /* False: the filters leave the row out. */
-static bool read_who(struct report *r, struct usage_who *who, struct proto_str packed)
+static bool read_who(struct report *r, struct usage_who *who, struct proto_str packed,
+                     struct proto_str sum)
 {
     usage_who_unpack(who, packed);
-    if (!r->q->partial && hides(r, who))
+    if (!r->q->partial && hides(r, who) && !usage_sum_only_refusals(sum))
         r->code = PROTO_USAGE_INCOMPLETE;
     return r->filters == 0 || usage_who_matches(who, &r->wanted);
 }
@@ -81,7 +82,7 @@ static bool add_row(void *ctx, int64_t time_us, struct proto_str packed, struct 
 {
     struct report *r = ctx;
     struct usage_who who;
-    if (sum.n > 0 && read_who(r, &who, packed))
+    if (sum.n > 0 && read_who(r, &who, packed, sum))
         add(r, &r->groups, time_us, &who, sum);
     return go_on(r);
 }
@@ -92,7 +93,7 @@ static bool rank_row(void *ctx, int64_t time_us, struct proto_str packed, struct
     struct usage_who who;
     uint32_t number = UNWANTED;
     (void)time_us;
-    if (sum.n > 0 && read_who(r, &who, packed)) {
+    if (sum.n > 0 && read_who(r, &who, packed, sum)) {
         add(r, &r->ranks, 0, &who, sum);
         number = r->ranks.last;
     }

@@ -100,7 +100,7 @@ static int64_t number_of(struct writing *w, const struct book *b)
 }
 
 /* Whether this row of a day is there, or may be made. */
-static bool has_place(struct writing *w, const struct row_key *k, uint32_t who_n)
+static bool has_place(struct writing *w, const struct row_key *k, uint32_t who_n, int64_t most)
 {
     struct usage_db *db = w->db;
     if (usage_table_get(&w->rows, k, ROW_HEAD + who_n) ||
@@ -113,7 +113,10 @@ static bool has_place(struct writing *w, const struct row_key *k, uint32_t who_n
         *rows = usage_db_number(
             db, USAGE_SQL(db, "SELECT count(*) FROM sums WHERE series = ? AND time = ?",
                           USAGE_INT(k->series), USAGE_INT(k->time_us)));
-    return rows && ++*rows <= w->rollup->day_rows;
+    if (!rows || *rows >= most)
+        return false;
+    ++*rows;
+    return true;
 }
 
 /* Adds a waiting sum to its day, hour and minute in one cut. */
@@ -121,6 +124,8 @@ static void spread(struct writing *w, unsigned cut, struct proto_str key, struct
 {
     const struct waiting_key *from = (const void *)key.p;
     const int64_t book = number_of(w, &from->book), offset = from->book.utc_offset;
+    const int64_t most =
+        w->rollup->day_rows / (usage_sum_only_refusals(packed) ? USAGE_REFUSED_SHARE : 1);
     struct usage_who who;
     struct row_key k;
     usage_who_unpack(&who, (struct proto_str){key.p + WAITING_HEAD, key.n - WAITING_HEAD});
@@ -129,7 +134,7 @@ static void spread(struct writing *w, unsigned cut, struct proto_str key, struct
          step > 0 && from->minute_us >= kept_from(w->rollup, step, offset); step--) {
         k.series = series_of(book, cut, step);
         k.time_us = round_down(from->minute_us, step, offset);
-        if (step == PROTO_STEP_DAY && !has_place(w, &k, n)) {
+        if (step == PROTO_STEP_DAY && !has_place(w, &k, n, most)) {
             for (unsigned i = 0; i < USAGE_NAMES; i++)
                 who.name[i] = proto_str_of(USAGE_FOLDED);
             n = usage_who_pack(&who, cuts[cut], k.who);

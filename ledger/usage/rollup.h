@@ -20,6 +20,7 @@
 
 enum {
     USAGE_DAY_ROWS = 100000,
+    USAGE_REFUSED_SHARE = 10,  /* refused calls are free: they make only the first tenth of these */
     USAGE_WAITING_MAX = 16384, /* sums in memory; then they are written */
 };
 #define USAGE_FOLDED "(too many names)"

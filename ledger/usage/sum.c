@@ -62,6 +62,11 @@ void usage_sum_add(uint64_t *figure, unsigned n, struct proto_str packed)
     }
 }
 
+bool usage_sum_only_refusals(struct proto_str packed)
+{
+    return packed.n > 0 && packed.p[0] == USAGE_REFUSED; /* money and calls would come first */
+}
+
 /* The calls of one step are taken to be spread evenly over it. */
 static int64_t percentile_ms(const uint64_t *steps, uint64_t all, unsigned percent)
 {

@@ -34,5 +34,6 @@ struct proto_str usage_sum_pack(const struct usage_sum *sum, uint8_t to[USAGE_SU
 /* Adds the first n figures of a packed sum. */
 void usage_sum_add(uint64_t *figure, unsigned n, struct proto_str packed);
 void usage_sum_show(const struct usage_sum *sum, struct proto_usage_row *row);
+bool usage_sum_only_refusals(struct proto_str packed);
 
 #endif

@@ -227,6 +227,40 @@ static void F40_made_up_names_are_folded_and_the_total_stays(void **state)
     assert_int_equal(ask(&QUERY(usage, .customer = proto_str_of("c70"))), PROTO_USAGE_INCOMPLETE);
 }
 
+static void F40_refused_calls_cannot_take_the_names_of_paid_ones(void **state)
+{
+    char name[16];
+    (void)state;
+    store->rollup.day_rows = 50;
+    for (unsigned i = 0; i < 100; i++) {
+        (void)snprintf(name, sizeof name, "free%u", i);
+        reserve.body.reserve.customer = proto_str_of(name);
+        tell(PROTO_EVENT_REFUSED, &reserve, 0);
+    }
+    make_call(1, 7);
+    commit();
+    assert_int_equal(spent(QUERY(usage, .customer = proto_str_of("c1"))), 7);
+    assert_int_equal(spent(QUERY(usage, 0)), 7);
+    assert_int_equal(row[0].refused, 100);
+}
+
+static void F36_F40_an_org_cannot_break_the_download_of_another(void **state)
+{
+    struct proto_query q = QUERY(usage, .by = PROTO_BY_customer), flood = q;
+    (void)state;
+    for (unsigned i = 0; i < 600; i++) {
+        call.org = i % 2 ? &ours : &theirs;
+        make_call(i, 1);
+    }
+    commit();
+    assert_int_equal(ask(&q), PROTO_OK);
+    q.head.after = page.next;
+    flood.head.org = theirs;
+    for (unsigned i = 0; i < 2 * USAGE_REPORTS_KEPT; i++)
+        assert_int_equal(ask(&flood), PROTO_OK);
+    assert_int_equal(spent(q), 300 - PROTO_ANSWER_ROWS);
+}
+
 static void F40_an_export_tells_that_old_calls_are_gone(void **state)
 {
     (void)state;
@@ -271,6 +305,8 @@ int main(void)
         TEST(F40_late_changes_belong_to_the_customer_of_their_call),
         TEST(F36_F40_ranks_percentiles_and_pages_of_one_moment),
         TEST(F40_made_up_names_are_folded_and_the_total_stays),
+        TEST(F40_refused_calls_cannot_take_the_names_of_paid_ones),
+        TEST(F36_F40_an_org_cannot_break_the_download_of_another),
         TEST(F40_an_export_tells_that_old_calls_are_gone),
         TEST(F40_a_damaged_file_of_facts_is_a_gap),
     };
