@@ -149,14 +149,47 @@ test('F48_every_figure_is_explained_and_every_explained_one_is_there', async () 
     assert.deepEqual([...served].sort(), [...explained].sort());
 });
 
-test('F48_the_alert_rules_are_rules_about_figures_that_exist', { skip }, async () => {
-    const file = join(root, 'tools/packaging/holdfast-alerts.yml');
+const scrapeAll = async () =>
+    (await Promise.all([edge(), ...nodes()].map(async (p) => (await scrape(await portOf(p))).text))).join('');
+
+/** Checks a file of rules with promtool, and that the programs serve every figure in it. */
+async function checkRules(file) {
     execFileSync(promtool, ['check', 'rules', file]);
-    const texts = await Promise.all([edge(), ...nodes()].map(async (p) => (await scrape(await portOf(p))).text));
-    const rules = readFileSync(file, 'utf8');
-    for (const [name] of rules.matchAll(/holdfast_(?:edge|ledger)_[a-z_]+/g)) {
-        assert.ok(texts.some((text) => text.includes(`# TYPE ${name} `)), `no figure ${name}`);
+    const served = await scrapeAll();
+    for (const name of readFileSync(file, 'utf8').match(/\b(holdfast|process)_[a-z_]+/g)) {
+        assert.ok(served.includes(`# TYPE ${name.replace(/_bucket$/, '')} `), `no figure ${name}`);
     }
+}
+
+test('F48_the_alert_rules_are_rules_about_figures_that_exist', { skip },
+    () => checkRules(join(root, 'tools/packaging/holdfast-alerts.yml')));
+
+test('F48_the_grafana_board_asks_for_figures_that_exist', { skip }, async () => {
+    const { panels } = JSON.parse(readFileSync(join(root, 'tools/packaging/holdfast-grafana.json')));
+    const rules = panels.flatMap((panel) => panel.targets ?? [])
+        .map(({ expr }, i) => ({ record: `query_${i}`, expr: expr.replace(/\$__(rate_interval|range)/g, '5m') }));
+    const file = join(cluster.dir, 'board.yml'); // JSON is YAML
+    writeFileSync(file, JSON.stringify({ groups: [{ name: 'board', rules }] }));
+    await checkRules(file);
+});
+
+test('F48_no_label_has_values_that_a_client_or_a_tenant_chooses', async () => {
+    // A new label must be added here, under what bounds it.
+    const bounded = {
+        program: ['action', 'ceiling', 'certificate', 'code', 'end', 'event', 'le', 'name', 'program', 'role', 'rule', 'status', 'type', 'version'],
+        configuration: ['node', 'peer', 'provider', 'route'],
+    };
+    const mark = 'madeup';
+    const other = await Tenant.create(cluster, mark, { deposit: '1' });
+    const { api_key } = await other.key(mark, '--env', mark);
+    const headers = Object.fromEntries(['customer', 'user', 'agent', 'session'].map((name) => [`x-holdfast-${name}`, mark]));
+    assert.equal((await post(cluster.edgeUrl(1), api_key, chat('flat'), { headers })).status, 200);
+    await post(cluster.edgeUrl(1), api_key, chat(mark));
+    await post(cluster.edgeUrl(1), api_key, chat('flat'), { path: `/v1/${mark}` });
+    const served = await scrapeAll();
+    assert.ok(!served.includes(mark) && !served.includes(other.org));
+    const labels = new Set(served.match(/(?<=[{,])\w+(?==")/g));
+    assert.deepEqual([...labels.difference(new Set(Object.values(bounded).flat()))], []);
 });
 
 test('F48_two_edges_share_a_port_and_the_metrics_follow', async () => {
