@@ -35,10 +35,15 @@ fails() {
 }
 
 fresh
-for lint in includes.sh names.sh spdx.sh; do
+for lint in includes.sh names.sh spdx.sh web.sh; do
     "$here/$lint" "$tree" || { echo "selftest: $lint fails a clean tree" && failures=$((failures + 1)); }
 done
 
+plant edge/web/app/a.js 'cell.innerHTML = name;'
+fails web.sh 'edge/web/app/a.js:1:innerHTML'
+plant edge/web/app/a.js "import 'https://cdn.example/chart.js';"
+fails web.sh 'a foreign host'
+fresh
 plant proto/a.h "$spdx" '#include "ledger/core/hold.h"'
 fails includes.sh 'proto/a.h:2: proto/ may not include ledger/core/hold.h'
 fresh

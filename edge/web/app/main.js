@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+// Shows the page that the address names, and keeps it fresh while the tab is visible.
+// A page is an async function from { org, query, mayChange } to elements. It keeps no state.
+import { ApiError, NO_ORG, get } from './api.js';
+import { setUtcOffset } from './format.js';
+import { orgsPage } from './pages/orgs.js';
+import { joinPage, signInPage } from './pages/sign-in.js';
+import { route } from './route.js';
+import { PAGES, alone, closeMenu, shell } from './shell.js';
+import { update } from './ui/dom.js';
+import { toast } from './ui/form.js';
+import { banner, heading } from './ui/parts.js';
+
+const REFRESH_MS = 1500;
+const ORGS = { title: 'Organisations', render: orgsPage };
+const UNKNOWN = { title: 'Not found', render: () => heading('No such page', 'Choose one from the menu.') };
+
+const app = document.getElementById('app');
+let shown = {}; // { me, org, page, content, hash }
+let latest = 0; // of several loads under way, only the latest may show its result
+let timer;
+
+/** Fills `view` step by step, so that after an error it has what did load. */
+async function load(view) {
+    const { page, query } = route();
+    view.me ??= await get('whoami', NO_ORG);
+    if (view.me.role === 'operator' && !query.org) {
+        Object.assign(view, { page: ORGS, org: null });
+    } else {
+        view.page = PAGES.find(({ name }) => name === page) ?? UNKNOWN;
+        view.org = await get('org/show');
+        setUtcOffset(view.org.utc_offset);
+    }
+    view.content = await view.page.render({ org: view.org, query, mayChange: view.me.role !== 'viewer' });
+}
+
+function draw(view, error) {
+    const stale = view.content ? ' The figures below may be out of date.' : '';
+    const problem = error && banner('warn', error.message + stale);
+    const elements = view.me ? shell(view, problem) : alone(problem);
+    document.title = [view.page?.title, view.org?.name, 'Holdfast'].filter(Boolean).join(' · ');
+    if (view.page && view.page === shown.page) {
+        update(app, elements);
+    } else {
+        app.replaceChildren(elements);
+        app.querySelector('h1')?.focus();
+        scrollTo(0, 0);
+    }
+    shown = view;
+}
+
+const closeDialog = () => document.querySelector('dialog')?.close();
+
+function drawSignedOut(content) {
+    closeDialog();
+    shown = {};
+    document.title = 'Sign in · Holdfast';
+    app.replaceChildren(alone(content));
+}
+
+async function show() {
+    const mine = ++latest;
+    clearTimeout(timer);
+    if (route().page === 'join') {
+        drawSignedOut(joinPage(route().rest));
+        return;
+    }
+    const began = performance.now();
+    const view = shown.hash === location.hash ? { ...shown } : { me: shown.me, hash: location.hash };
+    const error = await load(view).catch((thrown) => thrown);
+    if (mine !== latest) {
+        return;
+    }
+    app.classList.remove('loading');
+    if (error?.status === 401) {
+        drawSignedOut(signInPage({ ended: Boolean(shown.me) }));
+        return;
+    }
+    if (error && !(error instanceof ApiError)) {
+        reportError(error);
+    }
+    draw(view, error);
+    if (!document.hidden && !route().query.frozen) { // a slow server is asked less often
+        timer = setTimeout(show, Math.max(REFRESH_MS, 3 * (performance.now() - began)));
+    }
+}
+
+addEventListener('hashchange', () => {
+    app.classList.add('loading');
+    closeDialog();
+    closeMenu();
+    show();
+});
+addEventListener('refresh', show);
+addEventListener('unhandledrejection', ({ reason }) => toast(reason.message)); // a button's request failed
+document.addEventListener('visibilitychange', () => !document.hidden && shown.hash !== undefined && show());
+show();

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Admin tokens: who can sign in, or use the admin API.
+import { list, post } from '../api.js';
+import { date } from '../format.js';
+import { ask, choiceField, reasonField, secretBox, sideBySide, tell, textField } from '../ui/form.js';
+import { addButton, card, empty, heading, named, rowActions, table } from '../ui/parts.js';
+
+const ROLES = { viewer: 'Only look', admin: 'Look and change' };
+const EXPIRY = { '90d': 'In 90 days', '7d': 'In 7 days', '365d': 'In a year' };
+
+const create = () => ask({
+    title: 'New admin token',
+    about: 'For safety this works only in the first 15 minutes after you signed in by a link.',
+    fields: [
+        textField('label', 'For whom', { required: true, hint: 'The audit log shows this name.' }),
+        sideBySide(choiceField('role', 'May', ROLES), choiceField('expires', 'Expires', EXPIRY)),
+    ],
+    submit: 'Create token',
+    send: (values) => post('token/create', values),
+    done: ({ admin_token }) => tell('Copy the token now', 'It is shown only this once. Keep it like a password.', secretBox(admin_token)),
+});
+
+const revoke = ({ token, label }) => ask({
+    title: `Revoke “${label}”?`,
+    about: 'Whoever signed in with it is signed out at once. API keys go on working.',
+    fields: reasonField(),
+    submit: 'Revoke token',
+    style: 'danger',
+    send: (values) => post('token/revoke', { ...values, token }),
+    done: 'Token revoked.',
+});
+
+export const accessPage = async () => [
+    heading('Access', 'People sign in here with an admin token. Scripts use one for the admin API.', addButton('New token', create)),
+    card({}, table([
+        ['For whom', (token) => named(token.label)],
+        ['May', (token) => ROLES[token.role]],
+        ['Created', (token) => date(token.created)],
+        ['Expires', (token) => (token.expires ? date(token.expires) : 'Never')],
+        ['Actions', (token) => rowActions(token.label, { Revoke: () => revoke(token) }), 'buttons'],
+    ], (await list('token')).filter((token) => !token.revoked), {
+        ifEmpty: empty('No admin tokens', 'A link signs you in only once. Create a token to come back tomorrow.'),
+    })),
+];

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+// Alerts about spending, and who receives them.
+import { get, list, post } from '../api.js';
+import { dollars, minute, money, whose, zone } from '../format.js';
+import { ask, choiceField, moneyField, onlyIf, reasonField, secretBox, sideBySide, tell, textField, toast } from '../ui/form.js';
+import { addButton, badge, button, card, empty, heading, named, pager, rowActions, table } from '../ui/parts.js';
+import { PER, budgetName } from './budgets.js';
+
+const KINDS = { email: 'E-mail', slack: 'Slack', teams: 'Microsoft Teams', webhook: 'Webhook' };
+const nameOf = (channel) => channel.label || channel.to;
+
+const add = () => ask({
+    title: 'New recipient',
+    about: 'It gets every alert of this organisation.',
+    fields: [
+        sideBySide(textField('label', 'Name', { required: true }), choiceField('kind', 'Send by', KINDS)),
+        onlyIf(({ kind }) => kind === 'email',
+            textField('to', 'E-mail address', { type: 'email', required: true, hint: 'It gets a code first. Enter that code here.' })),
+        onlyIf(({ kind }) => kind !== 'email', textField('to', 'Webhook URL', { type: 'url', required: true })),
+    ],
+    submit: 'Add recipient',
+    send: (values) => post('channel/put', values),
+    done: ({ secret }) => (secret
+        ? tell('Copy the signing secret now', 'It is shown only this once. Your server checks alerts with it.', secretBox(secret))
+        : toast('Recipient added.')),
+});
+
+const confirm = (channel) => ask({
+    title: `Confirm “${nameOf(channel)}”`,
+    fields: textField('code', 'Code from the e-mail', { required: true }),
+    submit: 'Confirm',
+    send: (values) => post('channel/confirm', { ...values, channel: channel.channel }),
+    done: 'Address confirmed.',
+});
+
+const sendTest = ({ channel }) => post('channel/test', { channel }).then(() => toast('The message is on its way.'));
+
+const remove = (channel) => ask({
+    title: `Delete “${nameOf(channel)}”?`,
+    about: 'It gets no more alerts.',
+    fields: reasonField(),
+    submit: 'Delete recipient',
+    style: 'danger',
+    send: (values) => post('channel/delete', { ...values, channel: channel.channel }),
+    done: 'Recipient deleted.',
+});
+
+const setLowBalance = (org) => ask({
+    title: 'Low balance alert',
+    fields: moneyField('low_balance', 'Alert when the balance falls below', {
+        value: org.low_balance_nanos > 0 && org.low_balance, placeholder: 'Never',
+    }),
+    submit: 'Save',
+    send: ({ low_balance = '0' }) => post('org/set', { low_balance }),
+    done: 'Alert saved.',
+});
+
+function budgetEvent({ refused, percent }) {
+    if (refused) {
+        return badge('Calls refused', 'bad');
+    }
+    return badge(percent ? `${percent}% spent` : 'Soft limit reached', percent >= 100 ? 'bad' : 'warn');
+}
+
+const describe = (alert) => (alert.kind === 'budget' ? {
+    about: named(budgetName(alert), alert.label && whose(alert)),
+    event: budgetEvent(alert),
+    amount: [money(alert.spent_nanos), alert.limit && [' of ', money(alert.limit_nanos), ` ${PER[alert.window]}`]],
+} : {
+    about: named('Balance'),
+    event: badge(`Below ${dollars(alert.limit_nanos)}`, 'bad'),
+    amount: [money(alert.spent_nanos), ' left'],
+});
+
+export async function alertsPage({ org, query, mayChange }) {
+    const [{ alerts, next }, channels] = await Promise.all([get('alert/list', { after: query.after }), list('channel')]);
+    const rows = alerts.filter(({ kind }) => ['budget', 'low_balance'].includes(kind))
+        .map((alert) => ({ time: alert.time, ...describe(alert) }));
+    const low = org.low_balance_nanos > 0 ? `, and when the balance falls below ${dollars(org.low_balance_nanos)}` : '';
+    return [
+        heading('Alerts', `Sent when a budget fills up${low}.`,
+            mayChange && [button('Low balance alert', () => setLowBalance(org)), addButton('New recipient', add)]),
+        card({ title: 'Recipients' }, table([
+            ['Recipient', (channel) => named(nameOf(channel), channel.label && channel.to)],
+            ['Sent by', (channel) => KINDS[channel.kind]],
+            ['Status', (channel) => (channel.confirmed ? badge('Active', 'good') : badge('Needs its code', 'warn'))],
+            ['Actions', (channel) => mayChange && rowActions(nameOf(channel), {
+                'Enter code': !channel.confirmed && (() => confirm(channel)),
+                [channel.confirmed ? 'Test' : 'Send again']: () => sendTest(channel),
+                Delete: () => remove(channel),
+            }), 'buttons'],
+        ], channels, { ifEmpty: empty('Alerts appear only on this page', 'Add an e-mail address, Slack, Teams or a webhook to be told at once.') })),
+        card({ title: 'Last 90 days' }, table([
+            ['About', (row) => row.about],
+            ['What happened', (row) => row.event],
+            ['At that time', (row) => row.amount],
+            [`Time (${zone()})`, (row) => minute(row.time), 'when'],
+        ], rows, { ifEmpty: empty('No alerts', 'By default a budget sends one at 50%, 80% and 100% of its limit.') }), pager(next)),
+    ];
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+// Budgets, and the meter that other pages show of them.
+import { list, post } from '../api.js';
+import { SCOPES, dollars, minute, money, percent, whose, zone } from '../format.js';
+import { h } from '../ui/dom.js';
+import { ask, checkField, choiceField, moneyField, numberField, onlyIf, reasonField, sideBySide, textField } from '../ui/form.js';
+import { addButton, badge, bar, card, empty, heading, muted, named, rowActions, table } from '../ui/parts.js';
+import { subjectFields } from '../ui/subject.js';
+
+export const WINDOWS = { monthly: 'Every month', weekly: 'Every week', daily: 'Every day', hourly: 'Every hour', absolute: 'Never' };
+const THIS = { monthly: 'this month', weekly: 'this week', daily: 'today', hourly: 'this hour', absolute: 'in total' };
+export const PER = { monthly: 'a month', weekly: 'a week', daily: 'a day', hourly: 'an hour', absolute: 'in total' };
+const MODES = {
+    hard_block: 'Refuse calls', auto_downgrade: 'Use a cheaper model', throttle: 'Slow calls down', alert_only: 'Only send an alert',
+};
+const NEARLY = 0.8;
+
+const isForEach = (budget) => budget.name === '*';
+const limitOf = (budget) => (budget.limit === null ? Infinity : budget.limit_nanos + budget.raised_nanos);
+const shareOf = (budget) => (limitOf(budget) === 0 ? 1 : (budget.spent_nanos + budget.held_nanos) / limitOf(budget));
+export const budgetName = (budget) => budget.label || whose(budget);
+
+/** The budgets that have one counter, the fullest first. */
+export const fullest = (budgets) => budgets.filter((budget) => !isForEach(budget)).sort((a, b) => shareOf(b) - shareOf(a));
+
+/** The fullest budget of the organisation (no subject), of a team or key (its number), or of a name. */
+export const budgetOf = (budgets, scope, subject = 0) =>
+    fullest(budgets.filter((budget) => budget.scope === scope && [budget.subject, budget.name].includes(subject)))[0];
+
+function stateOf(budget) {
+    if (shareOf(budget) >= 1) {
+        return { text: 'Used up', tone: 'bad' };
+    }
+    return shareOf(budget) >= NEARLY ? { text: 'Running low', tone: 'warn' } : { text: 'Within budget', tone: 'good' };
+}
+
+export function meter(budget) {
+    if (!budget) {
+        return muted('None');
+    }
+    if (budget.limit === null) {
+        return muted(['Slower from ', money(budget.soft_limit_nanos), ` ${PER[budget.window]}`]);
+    }
+    if (isForEach(budget)) {
+        return muted([money(budget.limit_nanos), ` ${PER[budget.window]} each`]);
+    }
+    return h('div', bar(shareOf(budget), stateOf(budget).tone), h('div.spread.note',
+        h('span', money(budget.spent_nanos), ' of ', money(limitOf(budget)), ` ${THIS[budget.window]}`,
+            budget.held_nanos > 0 && [', ', money(budget.held_nanos), ' on hold']),
+        h('span', percent(shareOf(budget)))));
+}
+
+const budgetFields = (budget) => [
+    sideBySide(
+        moneyField('limit', 'Limit', { value: budget.limit, required: budget.limit !== null }),
+        choiceField('window', 'Starts again', WINDOWS, { value: budget.window })),
+    choiceField('mode', 'When it runs out', MODES, { value: budget.mode }),
+    onlyIf(({ mode }) => mode === 'auto_downgrade' || mode === 'throttle', sideBySide(
+        moneyField('soft_limit', 'Begin at', {
+            required: true, value: budget.soft_limit_nanos > 0 && budget.soft_limit, hint: 'At the limit, calls are refused.',
+        }),
+        onlyIf(({ mode }) => mode === 'auto_downgrade',
+            textField('downgrade_to', 'Cheaper model', { required: true, value: budget.downgrade_to })),
+        onlyIf(({ mode }) => mode === 'throttle',
+            numberField('rpm', 'Calls a minute', { required: true, value: budget.rpm || null })))),
+    textField('label', 'Name', { value: budget.label, hint: 'Optional. Alerts and refusals show it.' }),
+    checkField('override', 'Allow a higher limit than the team or organisation has'),
+];
+
+/** whom: { scope, subject, name }. Without it the form asks. */
+export const addBudget = async (whom) => ask({
+    title: 'New budget',
+    about: whom ? whose(whom) : 'A call must fit every budget that applies to it.',
+    fields: [!whom && await subjectFields(Object.keys(SCOPES)), budgetFields({})],
+    submit: 'Create budget',
+    send: (values) => post('budget/put', { scope: whom?.scope, subject: whom?.subject, ...values }),
+    done: 'Budget created. It counts from now on.',
+});
+
+export const editBudget = (budget) => ask({
+    title: 'Edit budget',
+    about: `${whose(budget)}. What is spent so far still counts.`,
+    fields: budgetFields(budget),
+    submit: 'Save',
+    send: (values) => post('budget/put', { ...values, budget: budget.budget, label: values.label ?? '' }),
+    done: 'Budget saved.',
+});
+
+const raise = (budget) => ask({
+    title: `Raise “${budgetName(budget)}” once`,
+    about: budget.reset && `On ${minute(budget.reset)} ${zone()} the limit goes back to ${dollars(budget.limit_nanos)}.`,
+    fields: [
+        isForEach(budget) && textField('name', SCOPES[budget.scope], { required: true }),
+        moneyField('by', 'Extra amount', { required: true, hint: 'It replaces an earlier raise. 0 takes that back.' }),
+        reasonField(),
+    ],
+    submit: 'Raise',
+    send: (values) => post('budget/raise', { ...values, budget: budget.budget }),
+    done: 'Budget raised.',
+});
+
+const remove = (budget) => ask({
+    title: `Delete “${budgetName(budget)}”?`,
+    about: 'Only the other budgets and the balance will limit these calls.',
+    fields: reasonField(),
+    submit: 'Delete budget',
+    style: 'danger',
+    send: (values) => post('budget/delete', { ...values, budget: budget.budget }),
+    done: 'Budget deleted.',
+});
+
+const modeNote = (budget) => ({
+    auto_downgrade: `${budget.downgrade_to} from ${dollars(budget.soft_limit_nanos || budget.limit_nanos)}`,
+    throttle: `${budget.rpm} a minute from ${dollars(budget.soft_limit_nanos)}`,
+})[budget.mode];
+
+export const budgetsPage = async ({ mayChange }) => [
+    heading('Budgets', 'Every call is checked against its budgets before it runs.', mayChange && addButton('New budget', () => addBudget())),
+    card({}, table([
+        ['Budget', (budget) => named(budgetName(budget), budget.label && whose(budget))],
+        ['Spent', meter, 'meter'],
+        ['Status', (budget) => !isForEach(budget) && badge(stateOf(budget).text, stateOf(budget).tone)],
+        ['When it runs out', (budget) => [MODES[budget.mode], h('div.note', modeNote(budget))]],
+        [`Starts again (${zone()})`, (budget) => (budget.reset ? minute(budget.reset) : WINDOWS[budget.window]), 'when'],
+        ['Actions', (budget) => mayChange && rowActions(budgetName(budget), {
+            Raise: () => raise(budget), Edit: () => editBudget(budget), Delete: () => remove(budget),
+        }), 'buttons'],
+    ], await list('budget'), {
+        ifEmpty: empty('No budgets yet', 'Only the balance limits spending. Begin with a monthly budget for the whole organisation.'),
+    })),
+];

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// The organisation's own customers: what each costs, and who is blocked.
+import { get, list, post } from '../api.js';
+import { periodOf } from '../period.js';
+import { COLUMNS, csvButton, gapBanner, nameLink, totalOf, usage } from '../report.js';
+import { h } from '../ui/dom.js';
+import { ask, reasonField } from '../ui/form.js';
+import { badge, card, empty, heading, isFound, named, rowActions, searchBox, table } from '../ui/parts.js';
+import { addBudget, budgetOf, editBudget, fullest, meter } from './budgets.js';
+
+const TOP = 200;
+const COUNTERS_MAX = 12;
+
+const block = (name) => ask({
+    title: `Block “${name}”?`,
+    about: 'Every call for this customer is refused, until you unblock them.',
+    fields: reasonField(),
+    submit: 'Block customer',
+    style: 'danger',
+    send: (values) => post('customer/block', { ...values, name }),
+    done: 'Customer blocked.',
+});
+
+const unblock = (name) => ask({
+    title: `Unblock “${name}”?`,
+    fields: reasonField(),
+    submit: 'Unblock customer',
+    send: (values) => post('customer/unblock', { ...values, name }),
+    done: 'Customer unblocked.',
+});
+
+const isNamed = (row) => !row.other && row.customer !== '';
+
+/** name -> its counter under a budget for each customer. Each takes a request, so only the first rows get one. */
+async function countersOf({ budget }, rows) {
+    const counter = async ({ customer: name }) => [name, { ...await get('budget/show', { budget: `#${budget}`, name }), name }];
+    return new Map(await Promise.all(rows.filter(isNamed).slice(0, COUNTERS_MAX).map(counter)));
+}
+
+export async function customersPage({ org, query, mayChange }) {
+    const period = periodOf(org);
+    const [top, exact, blocked, budgets, gaps] = await Promise.all([
+        usage(period, { by: 'customer', top: TOP }), query.find ? usage(period, { by: 'customer', customer: query.find }) : [],
+        list('customer'), list('budget'), gapBanner(period)]);
+    const all = [...top, ...exact, ...blocked.map(({ name }) => ({ ...totalOf([]), customer: name }))];
+    const rows = [...Map.groupBy(all, (row) => row.other || row.customer).values()].map(([first]) => first)
+        .filter((row) => isFound(row.customer)).sort((a, b) => isNamed(b) - isNamed(a));
+    const isBlocked = (row) => blocked.some(({ name }) => name === row.customer);
+    const own = (row) => budgetOf(budgets, 'customer', row.customer);
+    const forEach = budgets.find(({ scope, name }) => scope === 'customer' && name === '*');
+    const counters = forEach ? await countersOf(forEach, rows) : new Map();
+    const tightest = (row) => fullest([own(row), counters.get(row.customer)].filter(Boolean))[0] ?? forEach;
+    return [
+        heading('Customers', 'What it costs to serve each of your customers.',
+            searchBox('Find a customer'), period.picker, csvButton('usage', period, { by: 'customer' })),
+        gaps,
+        card({}, table([
+            ['Customer', (row) => named([nameLink(row, 'customer'), ' ', isBlocked(row) && badge('Blocked', 'bad')])],
+            COLUMNS.spent, COLUMNS.calls, COLUMNS.tokens, COLUMNS.refused,
+            ['Budget', (row) => isNamed(row) && meter(tightest(row)), 'meter'],
+            ['Actions', (row) => mayChange && isNamed(row) && rowActions(row.customer, {
+                'Set budget': () => (own(row) ? editBudget(own(row)) : addBudget({ scope: 'customer', subject: row.customer, name: row.customer })),
+                [isBlocked(row) ? 'Unblock' : 'Block']: () => (isBlocked(row) ? unblock : block)(row.customer),
+            }), 'buttons'],
+        ], rows.some(isNamed) ? rows : [], {
+            ifEmpty: query.find
+                ? empty('No customer matches', `Beyond the ${TOP} largest, a customer is found by the exact name.`)
+                : empty('No customers in this period', ['Your application names the customer of a call in ', h('code', 'metadata.customer_id'), '.']),
+        })),
+    ];
+}

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// Limits on calls and tokens a minute, and on calls at once.
+import { list, post } from '../api.js';
+import { count, whose } from '../format.js';
+import { h } from '../ui/dom.js';
+import { ask, checkField, numberField, reasonField, sideBySide } from '../ui/form.js';
+import { addButton, banner, bar, card, empty, heading, muted, named, rowActions, table } from '../ui/parts.js';
+import { subjectFields, subjectOf } from '../ui/subject.js';
+
+const KINDS = [
+    { name: 'rpm', counter: 'calls', title: 'Calls a minute' },
+    { name: 'tpm', counter: 'tokens', title: 'Tokens a minute' },
+    { name: 'parallel', counter: 'running', title: 'Calls at once' },
+];
+
+const put = async (limit) => ask({
+    title: limit ? 'Edit rate limit' : 'New rate limit',
+    about: limit && whose(limit),
+    fields: [
+        !limit && await subjectFields(['org', 'team', 'key', 'customer']),
+        sideBySide(KINDS.map(({ name, title }) => numberField(name, title, { value: limit?.[name] || null, placeholder: 'No limit' }))),
+        checkField('strict', 'Strict: count each call with the most tokens that it can use', limit?.strict),
+    ],
+    submit: 'Save',
+    send: ({ rpm = 0, tpm = 0, parallel = 0, ...rest }) => post('limit/put', { ...(limit && subjectOf(limit)), ...rest, rpm, tpm, parallel }),
+    done: 'Rate limit saved.',
+});
+
+const remove = (limit) => ask({
+    title: 'Delete this rate limit?',
+    about: whose(limit),
+    fields: reasonField(),
+    submit: 'Delete limit',
+    style: 'danger',
+    send: (values) => post('limit/delete', { ...subjectOf(limit), ...values }),
+    done: 'Rate limit deleted.',
+});
+
+function gauge(limit, { name, counter }) {
+    const [used, most] = [limit[counter], limit[name]];
+    if (!most || limit.name === '*') {
+        return muted(most ? `${count(most)} each` : 'No limit');
+    }
+    return [bar(used / most, used >= most ? 'bad' : ''), h('div.note', `${count(used)} of ${count(most)}`)];
+}
+
+export async function limitsPage({ org, mayChange }) {
+    const ceilings = KINDS.filter(({ name }) => org[`max_${name}`])
+        .map(({ name, title }) => `${count(org[`max_${name}`])} ${title.toLowerCase()}`);
+    return [
+        heading('Rate limits', 'How fast calls may come. A call over a limit costs nothing and is told when to try again.',
+            mayChange && addButton('New limit', () => put())),
+        ceilings.length > 0 && banner('', `The operator allows this organisation at most ${ceilings.join(', ')}.`),
+        card({}, table([
+            ['Applies to', (limit) => named(whose(limit), limit.strict && 'Strict')],
+            ...KINDS.map((kind) => [kind.title, (limit) => gauge(limit, kind)]),
+            ['Actions', (limit) => mayChange && rowActions(whose(limit), { Edit: () => put(limit), Delete: () => remove(limit) }), 'buttons'],
+        ], await list('limit'), {
+            ifEmpty: empty('No rate limits', 'A limit keeps a runaway script from using up a month’s budget in minutes.'),
+        })),
+    ];
+}

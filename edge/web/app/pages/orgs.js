@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// The operator chooses an organisation.
+import { list } from '../api.js';
+import { count, money } from '../format.js';
+import { link, route } from '../route.js';
+import { h } from '../ui/dom.js';
+import { badge, card, empty, heading, isFound, named, searchBox, table } from '../ui/parts.js';
+
+export async function orgsPage() {
+    const orgs = (await list('org')).filter((org) => isFound(org.name, org.org)).sort((a, b) => a.name.localeCompare(b.name));
+    return [
+        heading('Organisations', 'Choose one to see its spend and change its settings.', searchBox('Find an organisation')),
+        card({}, table([
+            ['Organisation', (org) => named(h('a', { href: link(route().page, { org: org.org }) }, org.name), org.org)],
+            ['Status', (org) => (org.paused ? badge('Paused', 'bad') : badge('Active', 'good'))],
+            ['Calls', (org) => count(org.settled), 'number'],
+            ['Spent in all', (org) => money(org.usage_nanos + org.fees_nanos), 'number'],
+            ['Balance', (org) => money(org.balance_nanos), 'number'],
+        ], orgs, { ifEmpty: empty('No organisation found', [h('code', 'holdfastctl org create'), ' makes one.']) })),
+    ];
+}

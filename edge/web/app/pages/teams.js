@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// Spend as a tree: the organisation, its teams, their keys. Each line is the sum of those below it.
+import { getAll, list, post } from '../api.js';
+import { percent } from '../format.js';
+import { periodOf } from '../period.js';
+import { COLUMNS, csvButton, gapBanner, nameLink, totalOf, usage } from '../report.js';
+import { ask, textField } from '../ui/form.js';
+import { addButton, card, heading, muted, named, rowActions, table } from '../ui/parts.js';
+import { addBudget, budgetOf, editBudget, meter } from './budgets.js';
+
+const create = () => ask({
+    title: 'New team',
+    about: 'A team is a cost centre. It groups keys, and can have its own budget.',
+    fields: textField('name', 'Name', { required: true }),
+    submit: 'Create team',
+    send: (values) => post('team/create', values),
+    done: 'Team created.',
+});
+
+const remove = ({ name, subject }) => ask({
+    title: `Delete “${name}”?`,
+    about: 'Its budgets and its rate limit end. What it has spent stays in the reports.',
+    submit: 'Delete team',
+    style: 'danger',
+    send: () => post('team/delete', { team: subject }),
+    done: 'Team deleted.',
+});
+
+const keyLine = (row) => ({ ...row, scope: 'key', subject: row.key_number, name: row.key, title: nameLink(row, 'key') });
+
+const teamLine = (team, rows) => ({
+    ...totalOf(rows),
+    scope: 'team',
+    subject: team.team,
+    name: team.name,
+    title: named(nameLink({ team: team.name, team_number: team.team }, 'team'), team.deleted && 'Deleted'),
+    isFixed: team.deleted || team.team === 0,
+    mayDelete: team.keys === 0,
+    below: rows.map(keyLine),
+});
+
+function tree(org, teams, rows) {
+    const byTeam = Map.groupBy(rows, (row) => row.team_number);
+    const lines = [...teams, { team: 0, name: '' }].map((team) => teamLine(team, byTeam.get(team.team) ?? []))
+        .filter((line) => !line.isFixed || line.below.length > 0)
+        .sort((a, b) => b.spent_nanos - a.spent_nanos);
+    const top = { ...totalOf(rows), scope: 'org', name: org.name, title: named(org.name, 'Whole organisation') };
+    return [top, ...lines.flatMap((line) => [line, ...line.below])];
+}
+
+export async function teamsPage({ org, mayChange }) {
+    const period = periodOf(org);
+    const [teams, rows, budgets, gaps] =
+        await Promise.all([getAll('team/list', 'teams'), usage(period, { by: 'key' }), list('budget'), gapBanner(period)]);
+    const lines = tree(org, teams, rows);
+    const budget = (line) => budgetOf(budgets, line.scope, line.subject);
+    return [
+        heading('Teams', 'What each team spent, and with which keys.',
+            period.picker, csvButton('usage', period, { by: 'key' }), mayChange && addButton('New team', create)),
+        gaps,
+        card({}, table([
+            ['Team and key', (line) => line.title],
+            COLUMNS.spent,
+            ['Share', (line) => muted(percent(line.spent_nanos / lines[0].spent_nanos || 0)), 'number'],
+            COLUMNS.calls,
+            COLUMNS.refused,
+            ['Own budget', (line) => meter(budget(line)), 'meter'],
+            ['Actions', (line) => mayChange && !line.isFixed && rowActions(line.name, {
+                Delete: line.mayDelete && (() => remove(line)),
+                'Set budget': () => (budget(line) ? editBudget(budget(line)) : addBudget(line)),
+            }), 'buttons'],
+        ], lines, { rowStyle: ({ scope }) => ({ org: 'total', team: 'parent', key: 'child' })[scope] })),
+    ];
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// Any measure by any dimension, over time. A click on a name narrows the page down to it.
+import { duration, percent, zone } from '../format.js';
+import { periodOf } from '../period.js';
+import { COLUMNS, DIMENSIONS, MEASURES, csvButton, filterChips, filtersOf, gapBanner, nameLink, totalOf, usage, usageChart } from '../report.js';
+import { link } from '../route.js';
+import { h } from '../ui/dom.js';
+import { card, heading, muted, named, picker, table } from '../ui/parts.js';
+
+const TOP = 200;
+
+export async function usagePage({ org, query }) {
+    const period = periodOf(org);
+    const filters = filtersOf(query);
+    const { by = filters.model ? 'team' : 'model', show = 'spent' } = query;
+    const measure = MEASURES[show] ?? MEASURES.spent;
+    const [rows, chart, chips, gaps] = await Promise.all([
+        usage(period, { ...filters, by, top: TOP }), usageChart(period, by, measure, filters), filterChips(filters), gapBanner(period)]);
+    const total = totalOf(rows);
+    const time = (ms) => ms > 0 && duration(ms);
+    return [
+        heading('Usage', 'Spend, calls and speed. Click a name to see only its calls.', period.picker, csvButton('usage', period, { ...filters, by })),
+        gaps,
+        h('div.actions',
+            picker('Show', 'show', Object.entries(MEASURES).map(([name, { title }]) => [name, title]), show),
+            picker('By', 'by', DIMENSIONS, by),
+            chips, chips.length > 0 && h('a.plain', { href: link('calls', filters) }, 'List these calls')),
+        card({ title: `${measure.title} by ${DIMENSIONS[by].toLowerCase()}`, action: h('span.note', `By the ${period.step}, ${zone()}`) }, chart),
+        rows.length > 0 && card({}, table([
+            [DIMENSIONS[by], (row) => named(row === total ? 'Total' : nameLink(row, by, filters))],
+            COLUMNS.spent,
+            ['Share', (row) => muted(percent(row.spent_nanos / total.spent_nanos || 0)), 'number'],
+            COLUMNS.calls, COLUMNS.tokens, COLUMNS.refused, COLUMNS.errors,
+            ['Average time', (row) => time(row.mean_ms), 'number'],
+            ['95% within', (row) => time(row.p95_ms), 'number'],
+        ], [...rows, total], { rowStyle: (row) => row === total && 'total' })),
+    ];
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the pages about spend share: questions to the usage store, names of its rows, filters, the chart.
+import { get, getAll, url } from './api.js';
+import { count, dollars, minute, money, roughly, sum, zone } from './format.js';
+import { link, linkHere } from './route.js';
+import { chart } from './ui/chart.js';
+import { h } from './ui/dom.js';
+import { icon } from './ui/icons.js';
+import { banner, empty, muted } from './ui/parts.js';
+
+const SERIES_MAX = 5;
+
+export const DIMENSIONS = {
+    team: 'Team', key: 'Key', customer: 'Customer', model: 'Model', provider: 'Provider', user: 'User', agent: 'Agent',
+    session: 'Session', env: 'Environment',
+};
+
+const tokens = (row) => row.input_tokens + row.output_tokens;
+
+export const MEASURES = {
+    spent: { title: 'Spend', of: (row) => row.spent_nanos, format: money, formatAxis: (n) => dollars(n).replace(/\.00$/, '') },
+    calls: { title: 'Calls', of: (row) => row.calls, format: count, formatAxis: roughly },
+    tokens: { title: 'Tokens', of: tokens, format: count, formatAxis: roughly },
+    refused: { title: 'Refused calls', of: (row) => row.refused, format: count, formatAxis: roughly },
+    errors: { title: 'Failed calls', of: (row) => row.errors, format: count, formatAxis: roughly },
+};
+
+export const COLUMNS = {
+    spent: ['Spent', (row) => money(row.spent_nanos), 'number'],
+    calls: ['Calls', (row) => count(row.calls), 'number'],
+    tokens: ['Tokens', (row) => roughly(tokens(row)), 'number'],
+    refused: ['Refused', (row) => (row.refused ? count(row.refused) : muted('0')), 'number'],
+    errors: ['Failed', (row) => (row.errors ? count(row.errors) : muted('0')), 'number'],
+};
+
+/** Gives what there is, also if records are missing. Show gapBanner with it. */
+export const usage = (period, query) => getAll('usage', 'usage', { ...period.range, partial: true, ...query });
+
+export const totalOf = (rows) => Object.fromEntries(['spent_nanos', 'calls', 'refused', 'errors', 'input_tokens', 'output_tokens']
+    .map((name) => [name, sum(rows, (row) => row[name])]));
+
+export async function gapBanner({ range }) {
+    const isBefore = (a, b) => !a || !b || Date.parse(a) < Date.parse(b);
+    const gaps = (await get('gaps')).gaps.filter((gap) => isBefore(gap.since, range.until) && isBefore(range.since, gap.until));
+    const until = gaps.at(-1)?.until;
+    return gaps.length > 0 && banner('warn', `Some calls ${until ? `before ${minute(until)} ${zone()} ` : ''}are missing `
+        + 'from these reports, so this period cannot be exported. The balance and the budgets include them.');
+}
+
+export const csvButton = (path, period, query) => h('a.button', {
+    href: url(path, { ...period?.range, ...query, format: 'csv' }),
+    download: `holdfast-${path}.csv`,
+}, icon('download'), 'Export CSV');
+
+/** The value by which a filter finds the calls of a row. Teams and keys may share a name. */
+const idOf = (row, by) => (row[`${by}_number`] ? `#${row[`${by}_number`]}` : row[by]);
+
+export function nameOf(row, by) {
+    return row.other ? 'All others' : row[by] || idOf(row, by) || `No ${DIMENSIONS[by].toLowerCase()}`;
+}
+
+/** The name of a row, as a link to its usage. */
+export const nameLink = (row, by, filters) => (row.other || !idOf(row, by)
+    ? nameOf(row, by)
+    : h('a', { href: link('usage', { ...filters, [by]: idOf(row, by) }) }, nameOf(row, by)));
+
+export const filtersOf = (query) => Object.fromEntries(Object.entries(query).filter(([name]) => Object.hasOwn(DIMENSIONS, name)));
+
+/** The filters in force. A click removes one. */
+export const filterChips = (filters) => Promise.all(Object.entries(filters).map(async ([by, id]) => {
+    const record = ['team', 'key'].includes(by) && (await getAll(`${by}/list`, `${by}s`)).find((row) => `#${row[by]}` === id);
+    const text = `${DIMENSIONS[by]}: ${record?.name || record?.label || id}`;
+    return h('a.chip', { href: linkHere({ [by]: undefined, after: undefined }), 'aria-label': `Remove the filter ${text}` }, `${text} ×`);
+}));
+
+export async function usageChart(period, by, measure, filters) {
+    const rows = (await usage(period, { ...filters, by, step: period.step, top: SERIES_MAX })).filter(measure.of);
+    if (rows.length === 0) {
+        return empty(`No ${measure.title.toLowerCase()} in this period`, 'A call appears here as soon as it has ended.');
+    }
+    const series = [...Map.groupBy(rows, (row) => row.other || idOf(row, by)).values()]
+        .sort((a, b) => a[0].other - b[0].other || sum(b, measure.of) - sum(a, measure.of));
+    const columns = series.map((group) => Map.groupBy(group, (row) => period.indexOf(row.time)));
+    return chart({
+        ...measure,
+        series: series.map(([row]) => nameOf(row, by)),
+        points: period.times.map((time, i) => ({
+            label: period.label(time), values: columns.map((byIndex) => sum(byIndex.get(i) ?? [], measure.of)),
+        })),
+    });
+}

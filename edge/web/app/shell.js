@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+// The frame around every page: the menu, who is signed in, and what everybody must know.
+import { NO_ORG, post } from './api.js';
+import { capital } from './format.js';
+import { accessPage } from './pages/access.js';
+import { alertsPage } from './pages/alerts.js';
+import { auditPage } from './pages/audit.js';
+import { budgetsPage } from './pages/budgets.js';
+import { callsPage } from './pages/calls.js';
+import { customersPage } from './pages/customers.js';
+import { guardrailsPage } from './pages/guardrails.js';
+import { keysPage } from './pages/keys.js';
+import { limitsPage } from './pages/limits.js';
+import { overviewPage, pausedBanner } from './pages/overview.js';
+import { teamsPage } from './pages/teams.js';
+import { usagePage } from './pages/usage.js';
+import { link } from './route.js';
+import { h } from './ui/dom.js';
+import { icon } from './ui/icons.js';
+import { button } from './ui/parts.js';
+
+/** In the order of the menu. A page with a `group` begins one. */
+export const PAGES = [
+    { name: 'overview', title: 'Overview', render: overviewPage, group: 'Spend' },
+    { name: 'teams', title: 'Teams', render: teamsPage },
+    { name: 'customers', title: 'Customers', render: customersPage },
+    { name: 'usage', title: 'Usage', render: usagePage },
+    { name: 'calls', title: 'Calls', render: callsPage },
+    { name: 'budgets', title: 'Budgets', render: budgetsPage, group: 'Control' },
+    { name: 'keys', title: 'API keys', render: keysPage },
+    { name: 'limits', title: 'Rate limits', render: limitsPage },
+    { name: 'guardrails', title: 'Guardrails', render: guardrailsPage },
+    { name: 'access', title: 'Access', render: accessPage, notFor: 'viewer' },
+    { name: 'alerts', title: 'Alerts', render: alertsPage, group: 'History' },
+    { name: 'audit', title: 'Audit log', render: auditPage },
+];
+
+let menuOpen = false; // on narrow screens
+
+export function closeMenu() {
+    menuOpen = false;
+}
+
+function toggleMenu({ currentTarget }) {
+    menuOpen = !menuOpen;
+    currentTarget.setAttribute('aria-expanded', menuOpen);
+}
+
+const signOut = () => post('session/end', {}, NO_ORG).then(() => location.replace('/'));
+
+const brand = (note, ...more) => h('div.brand',
+    h('img', { src: '/web/logo.svg', alt: '', width: 32, height: 32 }),
+    h('div', h('strong', 'Holdfast'), h('div.note', note)), more);
+
+const menuItem = (page, current) => [
+    page.group && h('p', page.group),
+    h('a', { href: link(page.name), 'aria-current': page === current && 'page' }, icon(page.name), page.title),
+];
+
+export const alone = (content) => h('main.alone', brand(), content);
+
+export const shell = ({ me, org, page, content }, problem) => h('div.shell',
+    h('header.side', h('div',
+        button('Skip to the page', () => document.querySelector('h1')?.focus(), 'skip'),
+        brand(org?.name, h('button.button', { 'aria-expanded': String(menuOpen), onclick: toggleMenu }, icon('menu'), 'Menu')),
+        h('nav', org && PAGES.map((one) => one.notFor !== me.role && menuItem(one, page))),
+        h('div.account',
+            h('p.note', [capital(me.role), me.label].filter(Boolean).join(' · ')),
+            me.role === 'operator' && h('a', { href: '#/' }, 'All organisations'),
+            h('button.plain', { onclick: signOut }, 'Sign out')))),
+    h('main',
+        h('div.notices', problem, org?.paused && pausedBanner(org, me.role !== 'viewer')),
+        h('div.page', content)));

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+// Forms, and the dialogs that hold them.
+import { refresh } from '../route.js';
+import { h } from './dom.js';
+import { button, options } from './parts.js';
+
+const TOAST_MS = 5000;
+const conditions = new WeakMap(); // fieldset -> values => whether it is shown
+let lastId = 0;
+
+function field(label, control, hint) {
+    control.id = `field-${++lastId}`;
+    if (hint) {
+        control.setAttribute('aria-describedby', `${control.id}-hint`);
+    }
+    return h('div.field', h('label', { for: control.id }, label), control,
+        hint && h('p.note', { id: `${control.id}-hint` }, hint));
+}
+
+export const textField = (name, label, { hint, ...attributes } = {}) =>
+    field(label, h('input', { name, autocomplete: 'off', spellcheck: 'false', ...attributes }), hint);
+export const numberField = (name, label, more) => textField(name, label, { type: 'number', min: 1, ...more });
+export const moneyField = (name, label, more) => textField(name, `${label} ($)`,
+    { inputmode: 'decimal', pattern: '\\d+(\\.\\d{1,9})?', title: 'Dollars, such as 250 or 12.50', ...more });
+export const linesField = (name, label, { hint, value }) => field(label, h('textarea', { name, rows: 3 }, value), hint);
+export const choiceField = (name, label, choices, { hint, value } = {}) =>
+    field(label, h('select', { name }, options(choices, value)), hint);
+export const checkField = (name, label, checked) => h('label.check', h('input', { type: 'checkbox', name, checked }), label);
+export const reasonField = () => textField('reason', 'Reason', { hint: 'Optional. It is kept in the audit log.' });
+export const sideBySide = (...fields) => h('div.side-by-side', fields);
+
+/** For dangerous acts: the form is valid only when the name is typed. */
+export const typeToConfirm = (name) => textField(null, `Type “${name}” to confirm`, {
+    required: true,
+    oninput: ({ target }) => target.setCustomValidity(target.value.trim() === name.trim() ? '' : `Type “${name}”.`),
+});
+
+/** Fields that are shown and sent only while condition(values of the form) holds. */
+export function onlyIf(condition, ...fields) {
+    const group = h('fieldset', fields);
+    conditions.set(group, condition);
+    return group;
+}
+
+/** The values by name. An empty field is undefined. */
+function valuesOf(element) {
+    const read = ({ type, checked, value }) => {
+        if (type === 'checkbox') {
+            return checked;
+        }
+        return (type === 'number' ? Number(value) : value.trim()) || undefined;
+    };
+    return Object.fromEntries([...element.querySelectorAll('[name]:enabled')].map((control) => [control.name, read(control)]));
+}
+
+/** If send(values) throws, the form shows why and keeps what was typed. */
+export function form({ fields, submit, style = 'primary', send, cancel }) {
+    const problem = h('p.problem', { role: 'alert' });
+    const element = h('form', { onchange: showWhatApplies, onsubmit }, fields, problem,
+        h('div.actions', cancel && button('Cancel', cancel), h(`button.button.${style}`, submit)));
+
+    function showWhatApplies() {
+        for (const group of element.querySelectorAll('fieldset')) {
+            group.hidden = group.disabled = !conditions.get(group)(valuesOf(element));
+        }
+    }
+
+    async function onsubmit(event) {
+        event.preventDefault();
+        if (element.classList.contains('busy')) {
+            return;
+        }
+        element.classList.add('busy');
+        problem.textContent = '';
+        try {
+            await send(valuesOf(element));
+        } catch (error) {
+            problem.textContent = error.message;
+        }
+        element.classList.remove('busy');
+    }
+
+    showWhatApplies();
+    return element;
+}
+
+function dialog(title, about, content) {
+    const element = h('dialog', { 'aria-label': title }, h('h2', title), about && h('p.muted', about), content);
+    element.onclose = () => element.remove();
+    document.body.append(element);
+    element.showModal();
+    return element;
+}
+
+/** A form in a dialog. done: the message afterwards, or a function that gets the answer of `send`. */
+export function ask({ title, about, send, done, ...rest }) {
+    const element = dialog(title, about, form({
+        ...rest,
+        cancel: () => element.close(),
+        async send(values) {
+            const answer = await send(values);
+            element.close();
+            refresh();
+            return typeof done === 'string' ? toast(done) : done(answer);
+        },
+    }));
+}
+
+export function tell(title, about, ...content) {
+    const element = dialog(title, about, form({ fields: content, submit: 'Done', send: () => element.close() }));
+}
+
+export function secretBox(text) {
+    const copy = async ({ target }) => {
+        await navigator.clipboard.writeText(text);
+        target.textContent = 'Copied';
+    };
+    return h('div.secret', h('code', text), button('Copy', copy));
+}
+
+export function toast(text) {
+    const message = h('p', text);
+    document.getElementById('toast').replaceChildren(message);
+    setTimeout(() => message.remove(), TOAST_MS);
+}

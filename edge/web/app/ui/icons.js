@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// Line icons on a grid of 20 x 20. They only decorate: a word always stands beside them.
+import { h } from './dom.js';
+
+const PATHS = {
+    overview: 'M3 3h6v8H3zM12 3h5v4h-5zM12 10h5v7h-5zM3 14h6v3H3z',
+    teams: 'M7 3h6v4H7zM2 13h6v4H2zM12 13h6v4h-6zM10 7v3M5 13v-3h10v3',
+    usage: 'M3 3v14h14M7 13V9M11 13V5M15 13V8',
+    customers: 'M13 6a3 3 0 1 1-6 0a3 3 0 0 1 6 0M4 17c0-6.5 12-6.5 12 0',
+    calls: 'M3 6h14l-3-3M17 14H3l3 3',
+    budgets: 'M3 3h14M10 17V7M6 11l4-4l4 4',
+    keys: 'M10 13.5a3.5 3.5 0 1 1-7 0a3.5 3.5 0 0 1 7 0M9 11l8-8M14 6l2.5 2.5',
+    limits: 'M4.5 16a7.5 7.5 0 1 1 11 0M10 12l3-4',
+    guardrails: 'M10 2.5l6.5 2.5v5c0 3.5-3 6-6.5 7.5c-3.5-1.5-6.5-4-6.5-7.5V5z',
+    access: 'M4 9h12v8H4zM6.5 9V6.5a3.5 3.5 0 0 1 7 0V9',
+    alerts: 'M3.5 14h13L15 11V8a5 5 0 0 0-10 0v3zM8.5 17h3',
+    audit: 'M4 2.5h12v15H4zM7 7h6M7 10h6M7 13h3',
+    pause: 'M7 4v12M13 4v12',
+    plus: 'M10 4v12M4 10h12',
+    download: 'M10 3v10M6 9l4 4l4-4M4 17h12',
+    menu: 'M3 5h14M3 10h14M3 15h14',
+};
+
+export const icon = (name) => h('svg.icon', { viewBox: '0 0 20 20', 'aria-hidden': 'true' }, h('path', { d: PATHS[name] }));

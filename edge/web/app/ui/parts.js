@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+// What pages are built of. A tone is 'good', 'warn', 'bad' or ''.
+import { count } from '../format.js';
+import { choose, linkHere, route } from '../route.js';
+import { h } from './dom.js';
+import { icon } from './icons.js';
+
+const ROWS_AT_ONCE = 256; // as many as a page of the API has
+
+export const heading = (title, about, ...actions) => h('div.heading',
+    h('div', h('h1', { tabindex: -1 }, title), h('p.muted', about)),
+    h('div.actions', actions));
+
+export const card = ({ title, about, action }, ...content) => h('section.card',
+    title && h('div.card-head', h('div', h('h2', title), about && h('p.muted', about)), action),
+    content);
+
+export const figure = (label, value, note) => h('div.figure', h('dt', label), h('dd.value', value), h('dd.note', note));
+export const badge = (text, tone = '') => h(`span.badge.${tone}`, text);
+export const muted = (text) => h('span.muted', text);
+export const named = (name, note) => h('div', h('div.name', name), note && h('div.note', note));
+export const empty = (title, advice) => h('div.empty', h('p.name', title), h('p.muted', advice));
+export const banner = (tone, text, action) => h(`div.banner.${tone}`, { role: 'alert' }, h('p', text), action);
+
+export const button = (text, onclick, style = '') => h(`button.button.${style}`, { type: 'button', onclick }, text);
+export const addButton = (text, onclick, style = 'primary') => button([icon('plus'), text], onclick, style);
+
+/** The buttons of a row, from { Edit: function, Delete: false }. Screen readers also get the row's name. */
+export const rowActions = (name, actions) => h('div.row-actions', Object.entries(actions).map(([text, onclick]) =>
+    onclick && h('button.plain', { type: 'button', onclick, 'aria-label': `${text} ${name}` }, text)));
+
+export const bar = (share, tone = '') => h(`div.bar.${tone}`, h('div', { style: `width: ${Math.min(share, 1) * 100}%` }));
+
+/** choices: { value: text }, or a list of [value, text]. */
+export const options = (choices, chosen) => (Array.isArray(choices) ? choices : Object.entries(choices))
+    .map(([value, text]) => h('option', { value, selected: value === chosen }, text));
+
+/** A choice that is kept in the address under `name`. */
+export const picker = (label, name, choices, chosen) => h('label.picker', muted(label),
+    h('select', { onchange: ({ target }) => choose({ [name]: target.value }) }, options(choices, chosen)));
+
+export const searchBox = (label) => h('input', {
+    type: 'search', 'aria-label': label, placeholder: 'Search', value: route().query.find,
+    oninput: ({ target }) => choose({ find: target.value }),
+});
+
+/** Whether one of the texts contains what stands in the search box. */
+export const isFound = (...texts) => texts.join('\n').toLowerCase().includes(route().query.find?.toLowerCase() ?? '');
+
+/**
+ * columns: [title, row => content, style]; the style 'number' aligns right, 'buttons' also hides the
+ * title. The first column names the row. On a phone each row is a block.
+ */
+export function table(columns, rows, { ifEmpty, rowStyle } = {}) {
+    if (rows.length === 0) {
+        return ifEmpty;
+    }
+    const shown = Number(route().query.rows) || ROWS_AT_ONCE;
+    const cell = (row, [title, content, style], i) => (i === 0
+        ? h('th', { scope: 'row', class: style }, content(row))
+        : h('td', { 'data-title': title, class: style }, content(row)));
+    return [
+        h('table',
+            h('thead', h('tr', columns.map(([title, , style]) => h('th', { scope: 'col', class: style }, h('span', title))))),
+            h('tbody', rows.slice(0, shown).map((row) =>
+                h('tr', { class: rowStyle?.(row) }, columns.map((column, i) => cell(row, column, i)))))),
+        rows.length > shown && h('div.card-foot', muted(`${count(shown)} of ${count(rows.length)}`),
+            button('Show more', () => choose({ rows: shown + ROWS_AT_ONCE }))),
+    ];
+}
+
+/** Under a history that comes in pages, the newest first. next: as the API gave it. */
+export function pager(next) {
+    const { after } = route().query;
+    const turn = (text, to) => h('a', { href: linkHere({ after: to }), onclick: () => scrollTo(0, 0) }, text);
+    return Boolean(next || after) && h('div.card-foot', h('span', after && turn('Back to the newest')), next && turn('Older', next));
+}

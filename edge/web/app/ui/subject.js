@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// Whom a budget, limit or guardrail is for: a scope, and a subject within it.
+import { list } from '../api.js';
+import { SCOPES, keyName } from '../format.js';
+import { choiceField, onlyIf, sideBySide, textField } from './form.js';
+
+const hasName = (scope) => !['org', 'team', 'key'].includes(scope);
+
+export const teamChoices = (teams) => teams.map((team) => [`#${team.team}`, team.name]);
+
+/** The fields `scope` and `subject` of a form. */
+export async function subjectFields(scopes) {
+    const [teams, keys] = await Promise.all([list('team'), list('key')]);
+    const choices = {
+        team: teamChoices(teams),
+        key: keys.filter((key) => !key.revoked).map((key) => [`#${key.key}`, keyName(key)]),
+    };
+    const possible = scopes.filter((scope) => choices[scope]?.length !== 0);
+    return sideBySide(
+        choiceField('scope', 'Applies to', possible.map((scope) => [scope, SCOPES[scope]])),
+        Object.keys(choices).map((kind) =>
+            onlyIf(({ scope }) => scope === kind, choiceField('subject', `Which ${kind}`, choices[kind]))),
+        onlyIf(({ scope }) => hasName(scope),
+            textField('subject', 'Which one', { required: true, value: '*', hint: 'A name, or * for each one separately.' })));
+}
+
+/** `scope` and `subject` of a row, as commands take them. */
+export const subjectOf = ({ scope, subject, name }) => ({ scope, subject: hasName(scope) ? name : subject || undefined });
