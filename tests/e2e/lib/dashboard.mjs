@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// The quickstart's made-up company on a cluster, and its dashboard in Debian's Chromium.
+import { dirname, join } from 'node:path';
+import { chromium } from 'playwright-core';
+import { program, root } from './place.mjs';
+import { run } from './process.mjs';
+import { files } from './programs.mjs';
+import { Tenant, edgesReady } from './tenant.mjs';
+
+export const WITH_DASHBOARD = { nodes: 1, edges: 1, initArgs: ['--web-port', '0'] };
+export const DESKTOP = { width: 1360, height: 900 };
+export const PHONE = { width: 360, height: 740 };
+
+export async function makeCompany(cluster) {
+    const PATH = `${dirname(program('holdfastctl'))}:${process.env.PATH}`;
+    await run(join(root, 'tools/demo/company'), [join(cluster.dir, 'keys')],
+        { env: { ...cluster.env, PATH, HOLDFAST_CTL_CONF: join(cluster.dir, 'ctl.conf') } });
+    await edgesReady(cluster);
+    return new Tenant(cluster, (await cluster.ctl('org', 'show', '--org', 'acme')).org);
+}
+
+/** Returns the status of each call. */
+export async function companyCalls(cluster, count) {
+    const { stdout } = await run(join(root, 'tools/demo/calls'),
+        [join(cluster.dir, 'keys'), cluster.edgeUrl(1), join(cluster.dir, files.webCa), String(count)], { deadlineMs: 120_000 });
+    return stdout.trim().split('\n').map(Number);
+}
+
+export const launchBrowser = () => chromium.launch({
+    executablePath: '/usr/bin/chromium', args: ['--disable-gpu', '--disable-lcd-text', '--font-render-hinting=none'],
+});
+
+export const titled = (page, name) => page.getByRole('heading', { level: 1, name, exact: true }).waitFor();
+
+export async function pageTitles(page) {
+    await page.locator('nav a').first().waitFor({ state: 'attached' });
+    return page.locator('nav a').allTextContents();
+}
+
+/** Opens a page by the menu. */
+export async function visit(page, title) {
+    if (!await page.locator('nav').isVisible()) {
+        await page.getByRole('button', { name: 'Menu' }).click();
+    }
+    await page.locator('nav').getByText(title, { exact: true }).click();
+    await titled(page, title);
+    await page.locator('#app:not(.loading)').waitFor();
+}
