@@ -41,13 +41,30 @@ static void read_as(const struct admin_operation *op, yyjson_mut_doc *doc)
                    proto_query_seal(bytes, w.n, NULL));
 }
 
+/* In a URL every value is a text, and its field says what that means. */
+static void read_parameters_as(const struct admin_operation *op, yyjson_val *texts)
+{
+    yyjson_mut_doc *doc = yyjson_mut_doc_new(NULL);
+    yyjson_mut_val *object = yyjson_mut_obj(doc);
+    yyjson_mut_doc_set_root(doc, object);
+    for (const struct admin_field *f = op->fields; f && f->name; f++) {
+        const char *text = yyjson_get_str(yyjson_obj_get(texts, f->name));
+        if (text)
+            yyjson_mut_obj_add_val(doc, object, f->name, admin_value(doc, f, text));
+    }
+    read_as(op, doc);
+    yyjson_mut_doc_free(doc);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     yyjson_doc *read = yyjson_read((const char *)data, size, 0);
     yyjson_mut_doc *doc = yyjson_doc_mut_copy(read, NULL);
     for (unsigned n = 0; yyjson_is_obj(yyjson_doc_get_root(read)) && admin_nouns[n]; n++)
-        for (const struct admin_operation *op = admin_nouns[n]->operations; op->summary; op++)
+        for (const struct admin_operation *op = admin_nouns[n]->operations; op->summary; op++) {
             read_as(op, doc);
+            read_parameters_as(op, yyjson_doc_get_root(read));
+        }
     yyjson_mut_doc_free(doc);
     yyjson_doc_free(read);
     return 0;
