@@ -153,7 +153,9 @@ void admin_call_ask(struct admin_call *c, admin_step *then)
     c->then = then;
     c->query.head.cred = c->command.head.cred;
     c->query.head.org = c->command.head.org;
-    if (ledger_client_query(c->port->ledger, &c->query, false, LEDGER_WAIT_MS, on_rows, c) < 0)
+    struct ledger_client *ledger =
+        proto_query_about_usage(c->query.head.kind) ? c->port->reports : c->port->ledger;
+    if (ledger_client_query(ledger, &c->query, false, LEDGER_WAIT_MS, on_rows, c) < 0)
         unavailable(c);
 }
 

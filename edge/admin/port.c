@@ -99,6 +99,7 @@ int edge_admin_open(struct edge_admin *port, uv_loop_t *loop, char error[BASE_CO
     http.port = web->port;
     http.share_port = true; /* with the next version of the edge, if that one has share_port */
     http.tls = web->tls;
+    http.answers_make_room = true; /* else slow readers keep everybody from the kill switch */
     http.limits.connections = EDGE_ADMIN_CONNECTIONS;
     http.limits.body_bytes = BODY_MAX;
     http.handler = (struct http_handler){.on_request = on_request,
@@ -109,6 +110,8 @@ int edge_admin_open(struct edge_admin *port, uv_loop_t *loop, char error[BASE_CO
     struct ledger_client_config link = port->config->link;
     link.loop = loop;
     int rc = ledger_client_new(&port->ledger, &link, error);
+    if (rc == 0)
+        rc = ledger_client_new(&port->reports, &link, error);
     if (rc < 0)
         return rc;
     rc = port->config->share_port ? 0 : http_port_free(web->host, web->port);
@@ -140,5 +143,6 @@ void edge_admin_close(struct edge_admin *port)
         return;
     http_server_close(port->server, NULL, NULL);
     ledger_client_free(port->ledger);
+    ledger_client_free(port->reports);
     port->server = NULL;
 }

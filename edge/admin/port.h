@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The port of [web]: /admin/v1 (F47) and the dashboard's files. It has its own limits and its own
- * ledger client, so LLM calls never wait behind a slow question about usage.
+ * ledger clients, so neither LLM calls nor the kill switch wait behind a slow question about usage.
  * All on the thread of the loop that it is given.
  */
 #ifndef HOLDFAST_EDGE_ADMIN_PORT_H
@@ -15,7 +15,8 @@ enum { EDGE_ADMIN_CONNECTIONS = 256 };
 struct edge_admin {
     const struct edge_config *config;
     struct ledger_client *ledger;
-    struct http_server *server; /* NULL: it is not open */
+    struct ledger_client *reports; /* for questions about usage, which can be slow */
+    struct http_server *server;    /* NULL: it is not open */
 };
 
 /* port->config is set. 0, or a negative errno with the cause in error. */

@@ -78,15 +78,22 @@ static uint64_t time_allowed_ms(const struct http_connection *c, enum http_state
     }
 }
 
-/* In these states a connection makes room when the server is full. */
+/* In these states every connection makes room when the server is full. */
 static const unsigned WAITING =
     TO(CONN_HANDSHAKE) | TO(CONN_IDLE) | TO(CONN_HEAD_IN) | TO(CONN_BODY_IN) | TO(CONN_LINGER);
+
+static bool makes_room(const struct http_connection *c, enum http_state state)
+{
+    if (c->server->config.answers_make_room && (state == CONN_STREAM || state == CONN_FLUSH))
+        return true;
+    return (WAITING & TO(state)) != 0 || (state == CONN_FLUSH && !c->vouched);
+}
 
 void http_connection_set_state(struct http_connection *c, enum http_state next)
 {
     CHECK(MOVES[c->state] & TO(next));
     uint64_t allowed_ms = time_allowed_ms(c, next);
-    const bool waits = (WAITING & TO(next)) != 0;
+    const bool waits = makes_room(c, next);
     if (!waits || next == CONN_IDLE || next == CONN_HEAD_IN)
         http_places_leave(&c->server->places, c);
     if (waits && c->waits == NULL)

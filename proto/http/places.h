@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Private to proto/http: which connection makes room when the server is full. Only one that waits
- * for its client can, because no request of it is being answered. Those that the handler has not
+ * for its client can: for a request, or for an answer to be read. Those that the handler has not
  * vouched for go first, and of these one from the address that has most of them. So the connections
  * of a stranger replace each other. No address needs a limit, which would also hit load balancers
  * and offices. In each list the one that has waited longest goes first.

@@ -148,7 +148,7 @@ static void make_room(struct http_server *server)
     struct http_connection *c = http_places_first(&server->places, uv_now(server->loop));
     if (c == NULL)
         return;
-    base_log_seldom(BASE_LOG_WARN, "connections_full", "one without a request was ended",
+    base_log_seldom(BASE_LOG_WARN, "connections_full", "one that waited for its client was ended",
                     BASE_I("connections", (int64_t)server->open_count), NULL);
     server->stats.displaced++;
     http_connection_close(c);

@@ -95,6 +95,8 @@ struct http_config {
     uint16_t port;        /* 0: chosen by the system, see http_server_port */
     bool share_port;      /* other servers may listen there, too (SO_REUSEPORT) */
     struct http_tls *tls; /* NULL: plain HTTP; must outlive the server */
+    /* A full server may cut any slow answer. Else only one to a client that is not vouched for. */
+    bool answers_make_room;
     struct http_limits limits;
     struct http_handler handler;
     void *context; /* handed to every callback */

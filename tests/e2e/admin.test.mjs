@@ -2,7 +2,7 @@
 // F36 to F39, F47: /admin/v1, admin tokens, links and sessions.
 // After a change of the table in proto/admin, HOLDFAST_WRITE_DOCS=1 writes docs/admin-openapi.json again.
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test, { after } from 'node:test';
 import Ajv2020 from 'ajv/dist/2020.js';
@@ -264,6 +264,25 @@ test('F47_wrong_requests_are_refused_with_a_reason', async () => {
             }));
         }
     }
+});
+
+test('F21_F40_the_kill_switch_does_not_wait_for_the_reports_of_others', async (t) => {
+    const pipe = join(cluster.dataDir(1), 'usage', '0000000000000000-0000000000000001.facts');
+    await run('mkfifo', [pipe]); // the store hangs when it opens this
+    const [{ admin }, ...greedy] = [await found('hurried'), await found('greedy'), await found('greedier')];
+    let answered = 0;
+    const reports = Array.from({ length: 40 }, (_, i) => greedy[i % 2].admin.send('usage').then(() => answered++));
+    t.after(() => {
+        const end = openSync(pipe, 'r+');
+        rmSync(pipe, { force: true });
+        closeSync(end);
+        return Promise.all(reports);
+    });
+    await Promise.race(reports);
+    for (const verb of ['pause', 'resume', 'pause']) {
+        await admin.ok(`org/${verb}`, {});
+    }
+    assert.ok(answered < 30, `the pause has waited for ${answered} reports`);
 });
 
 test('F47_the_docs_are_true', async () => {

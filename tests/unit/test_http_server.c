@@ -10,6 +10,7 @@
 
 #include <cmocka.h>
 
+#include "proto/http/places.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
 #include "proto/http/server.h"
@@ -329,6 +330,47 @@ static void F27_two_servers_share_a_port_only_if_both_want_to(void **state)
     http_server_close(second, NULL, NULL);
 }
 
+/* Fills a server with a client that does not read its answer. One more must still be served. */
+static void displace_slow_reader(struct fixture *f, bool vouched)
+{
+    static char answer[16 << 20]; /* more than the system's buffers take */
+    struct http_config config;
+    http_config_init(&config);
+    config.limits.connections = 1;
+    config.answers_make_room = vouched;
+    config.context = f;
+    config.handler = (struct http_handler){.on_request = on_request};
+    http_server_close(f->server, NULL, NULL);
+    assert_int_equal(http_server_new(&f->server, &f->loop, &config), 0);
+    connect_client(f);
+    send_text(f, POST);
+    UNTIL(f, f->req);
+    if (vouched)
+        http_request_vouch(f->req);
+    http_reply(f->req, 200, NULL, 0, answer, sizeof answer);
+    const int slow = f->client;
+    const uint64_t since_ms = uv_now(&f->loop);
+    f->req = NULL;
+    f->client = -1;
+    UNTIL(f, uv_now(&f->loop) > since_ms + HTTP_GRACE_MS);
+    connect_client(f);
+    send_text(f, POST);
+    UNTIL(f, f->req || f->eof);
+    close(slow);
+    assert_non_null(f->req);
+    http_reply(f->req, 200, NULL, 0, NULL, 0);
+}
+
+static void F56_a_stranger_who_does_not_read_makes_room(void **state)
+{
+    displace_slow_reader(*state, false);
+}
+
+static void F47_anybody_who_does_not_read_makes_room_if_that_is_wanted(void **state)
+{
+    displace_slow_reader(*state, true);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -341,6 +383,8 @@ int main(void)
         TEST(F28_too_few_bytes_are_no_whole_answer),
         TEST(F28_too_many_bytes_end_the_connection),
         TEST(F28_abort_before_any_answer_resets),
+        TEST(F56_a_stranger_who_does_not_read_makes_room),
+        TEST(F47_anybody_who_does_not_read_makes_room_if_that_is_wanted),
         TEST(F27_bad_configurations_are_refused),
         TEST(F27_two_servers_share_a_port_only_if_both_want_to),
     };
