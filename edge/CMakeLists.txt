@@ -10,7 +10,7 @@ add_library(holdfast_edge STATIC
     dialect/anthropic.c dialect/anthropic_error.c dialect/audio.c dialect/body.c dialect/bound.c dialect/call.c dialect/chat.c dialect/compat.c dialect/completions.c
     dialect/data.c dialect/dialect.c dialect/edit.c dialect/embeddings.c dialect/error.c
     dialect/error_fields.c dialect/image.c
-    dialect/json.c dialect/messages.c dialect/openai.c dialect/openai_error.c dialect/prefix.c dialect/refusal.c dialect/responses.c dialect/sse.c dialect/usage.c
+    dialect/ids.c dialect/json.c dialect/messages.c dialect/openai.c dialect/openai_error.c dialect/prefix.c dialect/refusal.c dialect/responses.c dialect/sse.c dialect/usage.c
     exchange/answer.c exchange/billed.c exchange/candidates.c exchange/cover.c exchange/estimate.c exchange/exchange.c exchange/forward.c
     exchange/grow.c exchange/held.c exchange/limits.c
     exchange/linger.c exchange/note.c exchange/output.c exchange/permit.c exchange/profile.c exchange/relay.c exchange/reserve.c

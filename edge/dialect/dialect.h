@@ -52,7 +52,6 @@ enum {
     EDGE_PRICE_UNITS = 1000000000, /* that a price is for */
     EDGE_OPTION_BYTES = 32,
     EDGE_CUT_BYTES = 3 * EDGE_ERROR_BODY + 6 * PROTO_NAME_MAX + 512,
-    EDGE_STORED_TAIL = 33, /* of the id of a stored response: edge/exchange/stored.c */
 };
 
 /* What was read of a request's body. */
@@ -75,6 +74,7 @@ struct edge_call {
     bool bounds_round;
     /* The stored response that the call refers to, as its id was told to the client; "": none */
     char previous[PROTO_NAME_MAX + 1];
+    char kept_item[PROTO_NAME_MAX + 1]; /* the same for the last item that the provider looks up */
     bool stores;        /* the provider keeps the answer, so that later calls can go on from it */
     uint8_t class;      /* enum proto_class: the service tier asked for */
     bool asks_priority; /* ... is the priority tier, or one that is not known */

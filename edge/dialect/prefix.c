@@ -342,7 +342,8 @@ bool edge_prefix_first(struct edge_prefix *p, const struct edge_call *call,
     const char *turns = call->dialect->turns;
     yyjson_val *messages = turns != NULL ? yyjson_obj_get(call->root, turns) : NULL;
     *p = (struct edge_prefix){0};
-    if (!yyjson_arr_iter_init(messages, &p->messages) || call->parts.unbounded != NULL)
+    if (!yyjson_arr_iter_init(messages, &p->messages) || call->parts.unbounded != NULL ||
+        call->kept_item[0] != '\0')
         return false;
     memcpy(&p->tag, key->b, sizeof p->tag);
     memcpy(&p->point, key->b + sizeof p->tag, sizeof p->point);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * POST /v1/responses, OpenAI's newer API, with /compact and /input_tokens below it.
  */
+#include "edge/dialect/ids.h"
 #include "edge/dialect/openai.h"
 
 /* Of tools that the provider runs, if the client sets no max_tool_calls. */
@@ -49,6 +50,7 @@ static const struct edge_cost_member members[] = {
     {"prompt", EDGE_COST_REFUSED},
     /* of an item, its content, a tool */
     {"type", EDGE_COST_READ},
+    {"id", EDGE_COST_READ},
     {"content", EDGE_COST_READ},
     {"output", EDGE_COST_READ},
     {"image_url", EDGE_COST_READ},
@@ -119,31 +121,30 @@ static void read_kind(struct edge_parts *parts, yyjson_val *item)
     else if (yyjson_equals_str(type, "image_generation_call"))
         edge_parts_image_data(parts, edge_json_str(yyjson_obj_get(item, "result")));
     else if (yyjson_equals_str(type, "reasoning") &&
-             !edge_json_given(yyjson_obj_get(item, "encrypted_content")))
+             edge_json_str(yyjson_obj_get(item, "encrypted_content")).n == 0)
         edge_parts_window(parts, "reasoning that the provider keeps");
     else if (edge_json_given(type) && !edge_json_begins(type, whole))
         edge_parts_window(parts, "an item that is not text");
 }
 
-/* Its type may be left out. So may that of a message, which has a role and content then. */
-static bool is_reference(yyjson_val *item)
+/* The exchange checks whose it is. Only the model's context bounds its length. */
+static bool read_kept(struct edge_call *call, yyjson_val *item, struct edge_error *error)
 {
-    yyjson_val *type = yyjson_obj_get(item, "type");
-    return yyjson_equals_str(type, "item_reference") ||
-           (!edge_json_given(type) && (!edge_json_given(yyjson_obj_get(item, "role")) ||
-                                       !edge_json_given(yyjson_obj_get(item, "content"))));
+    yyjson_val *id = yyjson_obj_get(item, "id");
+    if (edge_id_tail(edge_json_str(id)) == NULL)
+        return edge_error_of_request(error, "input", "item_not_found",
+                                     "An item of 'input' needs its content, or the id that it had "
+                                     "in a stored response from this gateway.");
+    edge_parts_window(&call->parts, "an item that the provider keeps");
+    return edge_body_name(id, "input", call->kept_item, error);
 }
 
 static bool read_item(struct edge_call *call, yyjson_val *item, struct edge_error *error)
 {
     yyjson_val *type = yyjson_obj_get(item, "type");
-    if (is_reference(item))
-        return edge_error_of_request(error, "input", "not_served",
-                                     "An 'item_reference' is not served: send the item itself, "
-                                     "with its 'type', or its 'role' and 'content'. "
-                                     "The Vercel AI SDK does so with the option 'store: false'.");
     read_kind(&call->parts, item);
     return edge_body_object(call, item, "input", EDGE_PART_MEMBERS_MAX, error) &&
+           (!edge_item_is_kept(item) || read_kept(call, item, error)) &&
            read_content(call, yyjson_obj_get(item, "content"), error) &&
            (yyjson_equals_str(type, "shell_call_output") || /* texts without a type */
             read_content(call, yyjson_obj_get(item, "output"), error)) &&
@@ -309,29 +310,21 @@ static bool read_compact(struct edge_call *call, struct edge_error *error)
     return read_reasoning(call, error) && read_refs(call, error) && read_input(call, error);
 }
 
-/* The provider knows the response by its id without our tail. */
-static void edit_previous(const struct edge_call *call, const struct edge_route *route,
-                          int64_t max_output, const struct edge_members *found,
-                          struct edge_edits *edits)
+/* The provider knows its ids without our tails. */
+static void edit_ids(const struct edge_call *call, const struct edge_route *route,
+                     int64_t max_output, const struct edge_members *found, struct edge_edits *edits)
 {
-    char id[PROTO_NAME_MAX + 1], text[6 * PROTO_NAME_MAX + 3];
-    size_t n = strlen(call->previous);
     (void)route;
     (void)max_output;
-    if (n <= EDGE_STORED_TAIL)
-        return; /* exchange_owns_previous refuses it */
-    memcpy(id, call->previous, n - EDGE_STORED_TAIL);
-    id[n - EDGE_STORED_TAIL] = '\0';
-    struct proto_text t = proto_text_over(text, sizeof text);
-    proto_text_json(&t, proto_str_of(id));
-    edge_edits_put(edits, found->value[edge_member_of(call->root, "previous_response_id")], text);
+    (void)found;
+    edge_ids_strip(call->body, call->body_len, edits);
 }
 
 static void edit_responses(const struct edge_call *call, const struct edge_route *route,
                            int64_t max_output, const struct edge_members *found,
                            struct edge_edits *edits)
 {
-    edit_previous(call, route, max_output, found, edits);
+    edit_ids(call, route, max_output, found, edits);
     if (call->max_output == 0)
         edge_body_edit_number(call, "max_output_tokens", max_output, found, edits);
     if (call->parts.hosted > 0 && !edge_json_given(yyjson_obj_get(call->root, "max_tool_calls")))
@@ -366,37 +359,15 @@ static void meter_response(struct edge_meter *meter, yyjson_val *response)
     meter->failed = meter->failed || edge_json_given(yyjson_obj_get(response, "error"));
 }
 
-/* Where a member of the object at `at` stands. False: there is none. */
-static bool find_member(const char *text, size_t n, size_t at, yyjson_val *object, const char *name,
-                        struct edge_span *out)
-{
-    struct edge_members found;
-    int member = yyjson_is_obj(object) ? edge_member_of(object, name) : -1;
-    if (member < 0 || !edge_members_find(text, n, at, &found))
-        return false;
-    *out = found.value[member];
-    return true;
-}
-
-/* Later calls may name a response that the provider keeps. */
-static void find_id(const struct edge_call *call, struct edge_meter *meter, const char *text,
-                    size_t n, size_t at, yyjson_val *response)
-{
-    struct edge_span id;
-    if (!call->stores || !yyjson_is_str(yyjson_obj_get(response, "id")) ||
-        !find_member(text, n, at, response, "id", &id))
-        return;
-    meter->id_at = id.at + 1;
-    meter->id_end = id.end - 1;
-}
-
-static yyjson_doc *parse(struct edge_meter *meter, const char *text, size_t n)
+static yyjson_doc *parse(const struct edge_call *call, struct edge_meter *meter, const char *text,
+                         size_t n)
 {
     const char *why;
     size_t at;
     yyjson_doc *doc = edge_json_read(text, n, &why, &at);
     if (doc == NULL)
         edge_meter_text(meter, text, n);
+    meter->stored = call->stores && yyjson_is_obj(yyjson_doc_get_root(doc));
     return doc;
 }
 
@@ -406,13 +377,9 @@ static bool event_responses(const struct edge_call *call, struct edge_meter *met
 {
     static const char *const last[] = {"response.completed", "response.incomplete",
                                        "response.failed", "error", NULL};
-    yyjson_doc *doc = parse(meter, data, n);
+    yyjson_doc *doc = parse(call, meter, data, n);
     yyjson_val *root = yyjson_doc_get_root(doc);
     yyjson_val *type = yyjson_obj_get(root, "type");
-    struct edge_span response;
-    meter->id_at = meter->id_end = 0;
-    if (find_member(data, n, 0, root, "response", &response))
-        find_id(call, meter, data, n, response.at, yyjson_obj_get(root, "response"));
     edge_meter_strings(meter, yyjson_obj_get(root, "delta"));
     if (yyjson_equals_str(type, "response.output_item.done"))
         meter->usage.searches += is_search(yyjson_obj_get(root, "item"));
@@ -430,9 +397,8 @@ static void answer_responses(const struct edge_call *call, struct edge_meter *me
 {
     size_t i, max;
     yyjson_val *item;
-    yyjson_doc *doc = parse(meter, body, n);
+    yyjson_doc *doc = parse(call, meter, body, n);
     yyjson_val *output = yyjson_obj_get(yyjson_doc_get_root(doc), "output");
-    find_id(call, meter, body, n, 0, yyjson_doc_get_root(doc));
     meter_response(meter, yyjson_doc_get_root(doc));
     yyjson_arr_foreach(output, i, max, item)
     {
@@ -518,7 +484,7 @@ const struct edge_dialect edge_dialect_input_tokens = {
     .upstream_path = "/responses/input_tokens",
     .free = true,
     .read = read_count,
-    .edit = edit_previous,
+    .edit = edit_ids,
 };
 
 const struct edge_dialect edge_dialect_compact = {
@@ -526,7 +492,7 @@ const struct edge_dialect edge_dialect_compact = {
     .path = "/v1/responses/compact",
     .upstream_path = "/responses/compact",
     .read = read_compact,
-    .edit = edit_previous,
+    .edit = edit_ids,
 };
 
 const struct edge_dialect edge_dialect_stored = {

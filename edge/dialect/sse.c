@@ -10,12 +10,14 @@ void edge_sse_init(struct edge_sse *s, edge_sse_judge *judge, void *arg)
     s->arg = arg;
     base_buf_init(&s->held, 0);
     base_buf_init(&s->joined, 0);
+    base_buf_init(&s->edited, 0);
 }
 
 void edge_sse_close(struct edge_sse *s)
 {
     base_buf_close(&s->held);
     base_buf_close(&s->joined);
+    base_buf_close(&s->edited);
 }
 
 /* Takes bytes of the unfinished event. */
@@ -65,14 +67,6 @@ static int take_line(struct edge_sse *s)
     return rc;
 }
 
-void edge_sse_insert(struct edge_sse *s, size_t at, const char *text)
-{
-    if (s->data_lines != 1)
-        return;
-    s->insert = text;
-    s->insert_at = s->data_at + at;
-}
-
 int edge_sse_copy(struct edge_sse *s, struct base_buf *out, size_t *data_at)
 {
     const char *event = base_buf_at(&s->held), *data = base_buf_at(&s->joined);
@@ -87,19 +81,21 @@ int edge_sse_copy(struct edge_sse *s, struct base_buf *out, size_t *data_at)
 }
 
 /* The event is complete, and not hidden. */
-static int pass_event(const struct edge_sse *s, const char *event, size_t n, struct base_buf *out)
+static int pass_event(struct edge_sse *s, const char *event, size_t n, struct base_buf *out)
 {
-    size_t at = s->insert != NULL ? s->insert_at : n;
-    int rc = base_buf_add(out, event, at);
-    if (rc == 0 && s->insert != NULL)
-        rc = base_buf_add(out, s->insert, strlen(s->insert));
-    return rc == 0 ? base_buf_add(out, event + at, n - at) : rc;
+    if (base_buf_len(&s->edited) == 0 || s->data_lines != 1)
+        return base_buf_add(out, event, n);
+    const size_t end = s->data_at + s->data_len;
+    int rc = base_buf_add(out, event, s->data_at);
+    if (rc == 0)
+        rc = base_buf_add(out, base_buf_at(&s->edited), base_buf_len(&s->edited));
+    return rc == 0 ? base_buf_add(out, event + end, n - end) : rc;
 }
 
 static int end_event(struct edge_sse *s, struct base_buf *out)
 {
     bool hidden = false;
-    s->insert = NULL;
+    base_buf_clear(&s->edited);
     if (s->data_lines == 1)
         hidden = s->judge(s->arg, base_buf_at(&s->held) + s->data_at, s->data_len);
     else if (s->data_lines > 1)

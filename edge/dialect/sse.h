@@ -26,8 +26,8 @@ struct edge_sse {
     size_t line_at, line_len; /* its unfinished line, in held */
     size_t data_at, data_len; /* its first line of data, in held */
     unsigned data_lines;
-    const char *insert; /* what the judge adds to the event; NULL: nothing */
-    size_t insert_at;   /* in held */
+    /* The judge may put other data here, to be passed on instead. Data of several lines stay. */
+    struct base_buf edited;
     bool passing;       /* the event is too long: its bytes are passed on as they come */
     size_t unjudged;    /* bytes of such events so far */
     bool after_cr;      /* the last byte was a CR; an LF now belongs to the same line end */
@@ -36,9 +36,6 @@ struct edge_sse {
     bool started;       /* a line has ended, so a byte-order mark can no longer come */
 };
 
-/* For the judge: adds text to the event's data, at that place of it. The text must stay until the
- * judge's caller is done. Data of several lines stay as they are. */
-void edge_sse_insert(struct edge_sse *s, size_t at, const char *text);
 /* For the judge: copies the event to `out`, which is empty, with its data at *data_at. Lines of data
  * are joined by blanks. 0 or -ENOMEM. */
 __attribute__((warn_unused_result)) int edge_sse_copy(struct edge_sse *s, struct base_buf *out,

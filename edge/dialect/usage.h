@@ -56,9 +56,7 @@ struct edge_meter {
     bool done;           /* the event that ends the stream has come */
     bool failed;         /* the body says that the provider failed, whatever the status is */
     bool generated;      /* ... but that the model had written something, which may not be shown */
-    /* Where the id of a stored response stands in the last event, or in the answer, without its
-     * quotes. id_end 0: nowhere. */
-    size_t id_at, id_end;
+    bool stored;         /* the last event, or the answer, is a JSON object of a stored response */
 };
 
 /* Merges a usage object into *usage. False: it is not one, or reports neither tokens nor a cost. */

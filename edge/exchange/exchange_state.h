@@ -158,7 +158,6 @@ struct edge_exchange {
     struct base_buf out;    /* the part of a stream that is being passed on */
     struct base_buf answer; /* a buffered answer, with the header fields that go with it: */
     char content_type[128], request_id[128], retry_after[32];
-    char tail[EDGE_STORED_TAIL + 1]; /* of the stored response that was last seen */
     /* for reports */
     uint64_t sent_us, first_byte_us; /* sent_us 0: no provider was called under this hold */
     uint16_t refusal;                /* the ledger's code for the last reserve */
@@ -328,7 +327,7 @@ void exchange_open_stream(struct edge_exchange *x);
 /* Ends EX_FORWARD or EX_RELAY early: the hold is settled or released by what is known so far. */
 enum exchange_state exchange_stop(struct edge_exchange *x);
 
-/* stored.c: responses that the provider keeps */
+/* stored.c: responses and items that the provider keeps */
 /* Whether the call refers to none, or to one of that route's provider. */
 bool exchange_finds_previous(const struct edge_exchange *x, const struct edge_route *route);
 /* Sets x->error: that response is not found. Returns EX_DONE. */
@@ -339,8 +338,8 @@ const char *exchange_stored_path(const struct edge_exchange *x, char out[FETCH_U
 /* Whether the call goes on from none, or from one of its own organisation. The ledger has named that
  * organisation. False: x->error is set. */
 bool exchange_owns_previous(struct edge_exchange *x);
-/* Add to a response's id whose it is. data: of the event that is being judged. */
-void exchange_sign_event(struct edge_exchange *x, const char *data);
+/* Add to the ids of a response and its items whose they are. data: of the event being judged. */
+void exchange_sign_event(struct edge_exchange *x, const char *data, size_t n);
 void exchange_sign_answer(struct edge_exchange *x);
 
 /* translate.c */

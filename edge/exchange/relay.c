@@ -262,7 +262,7 @@ static bool on_event(void *arg, const char *data, size_t n)
     const struct edge_call *call = &x->request.call;
     bool hidden = (x->translator != NULL ? edge_translated_event
                                          : call->dialect->event)(call, &x->meter, data, n);
-    exchange_sign_event(x, data);
+    exchange_sign_event(x, data, n);
     uint64_t now_ms = uv_now(x->ctx->loop);
     x->output.words = x->meter.words;
     edge_output_text(&x->output, x->meter.text_bytes, x->meter.plain_bytes, now_ms);

@@ -1,27 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Responses that the provider keeps. A later call can go on from one (previous_response_id), read it
- * or delete it. The provider keeps them for its account, which all organisations share. So the id
- * that a client is told gets a tail:
+ * or delete it, or name one of its items (item_reference). The provider keeps them for its account,
+ * which all organisations share. So each id that a client is told gets a tail:
  *
- *   "_"   a tag of the provider's name   a MAC over the organisation and the provider's id
+ *   "_hf"   a tag of the provider's name   a MAC over the organisation and the provider's id
  *
  * The tag chooses the target. The MAC is checked when the reserve has named the organisation. Its key
  * is made from the API key that the provider is shown, so all edges have the same one.
+ *
+ * An item that comes back with its content only loses its tail. It can go to any provider.
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/dialect/ids.h"
 #include "proto/hash.h"
 #include "proto/http/request.h"
 
 #include <stdio.h>
 
-enum { TAG_BYTES = 4, MAC_BYTES = (EDGE_STORED_TAIL - 1) / 2 - TAG_BYTES, QUERY_MAX = 1024 };
+enum { TAG_BYTES = 4, MAC_BYTES = 12, QUERY_MAX = 1024 };
+_Static_assert(sizeof EDGE_STORED_MARK - 1 + 2 * (TAG_BYTES + MAC_BYTES) == EDGE_STORED_TAIL,
+               "the parts fill a tail");
 
 static void put_tag(struct proto_text *t, const struct edge_provider *provider)
 {
     struct proto_hash hash;
     proto_sha256_of(provider->name, strlen(provider->name), &hash);
-    proto_text_put(t, "_");
+    proto_text_put(t, EDGE_STORED_MARK);
     proto_text_hex(t, hash.b, TAG_BYTES);
 }
 
@@ -54,16 +59,9 @@ static bool write_tail(const struct edge_exchange *x, const char *id, size_t n,
     return true;
 }
 
-/* Of the id that the call refers to; NULL: it is too short to have one. */
-static const char *tail_of(const struct edge_exchange *x)
+static bool has_tag(const char *id, const struct edge_provider *provider)
 {
-    const char *id = x->request.call.previous;
-    const size_t n = strlen(id);
-    return n > EDGE_STORED_TAIL ? id + n - EDGE_STORED_TAIL : NULL;
-}
-
-static bool has_tag(const char *tail, const struct edge_provider *provider)
-{
+    const char *tail = edge_id_tail(proto_str_of(id));
     char tag[EDGE_STORED_TAIL + 1];
     struct proto_text t = proto_text_over(tag, sizeof tag);
     put_tag(&t, provider);
@@ -72,7 +70,16 @@ static bool has_tag(const char *tail, const struct edge_provider *provider)
 
 bool exchange_finds_previous(const struct edge_exchange *x, const struct edge_route *route)
 {
-    return x->request.call.previous[0] == '\0' || has_tag(tail_of(x), route->provider);
+    const struct edge_call *call = &x->request.call;
+    return (call->previous[0] == '\0' || has_tag(call->previous, route->provider)) &&
+           (call->kept_item[0] == '\0' || has_tag(call->kept_item, route->provider));
+}
+
+static bool miss_item(struct edge_exchange *x, const char *id)
+{
+    return edge_error_of_request(
+        &x->error, "input", "item_not_found",
+        "The organisation has no stored item '%s' at this model's providers.", id);
 }
 
 /* Status and code are those of the provider. */
@@ -82,6 +89,8 @@ enum exchange_state exchange_miss_previous(struct edge_exchange *x)
     if (call->dialect == &edge_dialect_stored)
         edge_error_set(&x->error, 404, "invalid_request_error", "response_not_found",
                        "The organisation has no stored response '%s'.", call->previous);
+    else if (call->previous[0] == '\0')
+        miss_item(x, call->kept_item);
     else
         edge_error_of_request(
             &x->error, "previous_response_id", "previous_response_not_found",
@@ -90,18 +99,43 @@ enum exchange_state exchange_miss_previous(struct edge_exchange *x)
     return EX_DONE;
 }
 
+static bool owns(const struct edge_exchange *x, struct proto_str id)
+{
+    const char *shown = edge_id_tail(id);
+    char tail[EDGE_STORED_TAIL + 1];
+    int wrong = 0;
+    if (shown == NULL || !write_tail(x, id.p, id.n - EDGE_STORED_TAIL, tail))
+        return false;
+    for (size_t i = 0; i < EDGE_STORED_TAIL; i++) /* the time shows no matching part */
+        wrong |= shown[i] ^ tail[i];
+    return wrong == 0;
+}
+
+static bool owns_items(struct edge_exchange *x)
+{
+    size_t i, n;
+    struct edge_call *call = &x->request.call;
+    bool ok = edge_call_reopen(call, &x->error);
+    yyjson_val *item, *input = yyjson_obj_get(call->root, "input");
+    yyjson_arr_foreach(input, i, n, item)
+    {
+        const struct proto_str id = edge_json_str(yyjson_obj_get(item, "id"));
+        if (ok && edge_item_is_kept(item) && !owns(x, id))
+            ok = miss_item(x, id.p);
+    }
+    edge_call_close(call);
+    return ok;
+}
+
 bool exchange_owns_previous(struct edge_exchange *x)
 {
-    const char *id = x->request.call.previous, *shown = tail_of(x);
-    char tail[EDGE_STORED_TAIL + 1];
-    if (*id == '\0' && x->request.call.dialect != &edge_dialect_stored)
-        return true;
-    int wrong = shown == NULL || !write_tail(x, id, (size_t)(shown - id), tail);
-    for (size_t i = wrong ? 0 : EDGE_STORED_TAIL; i-- > 0;) /* the time shows no matching part */
-        wrong |= shown[i] ^ tail[i];
-    if (wrong)
+    const struct edge_call *call = &x->request.call;
+    const bool names_one = call->previous[0] != '\0' || call->dialect == &edge_dialect_stored;
+    if (names_one && !owns(x, proto_str_of(call->previous))) {
         exchange_miss_previous(x);
-    return !wrong;
+        return false;
+    }
+    return call->kept_item[0] == '\0' || owns_items(x);
 }
 
 /* No model runs, so any route to the provider will do. */
@@ -118,7 +152,7 @@ enum exchange_state exchange_plan_stored(struct edge_exchange *x)
         return EX_DONE;
     }
     for (unsigned i = 0; i < targets->n_providers; i++)
-        if (has_tag(tail_of(x), &targets->providers[i]))
+        if (has_tag(r->call.previous, &targets->providers[i]))
             provider = &targets->providers[i];
     for (unsigned i = 0; i < targets->n_routes; i++) {
         r->route = &targets->routes[i];
@@ -137,23 +171,46 @@ const char *exchange_stored_path(const struct edge_exchange *x, char out[FETCH_U
     return out;
 }
 
-void exchange_sign_event(struct edge_exchange *x, const char *data)
+struct signing {
+    const struct edge_exchange *x;
+    struct edge_edits edits;
+};
+
+static void sign_id(void *arg, const char *text, struct edge_span id)
 {
-    const struct edge_meter *m = &x->meter;
-    if (m->id_end > m->id_at && write_tail(x, data + m->id_at, m->id_end - m->id_at, x->tail))
-        edge_sse_insert(&x->sse, m->id_end, x->tail);
+    struct signing *s = arg;
+    char tail[EDGE_STORED_TAIL + 1];
+    if (write_tail(s->x, text + id.at, id.end - id.at, tail))
+        edge_edits_put(&s->edits, (struct edge_span){id.end, id.end}, tail);
+}
+
+/* Writes the text with its tails. `out` stays empty if there are none, or memory ran out. */
+static void sign(const struct edge_exchange *x, const char *text, size_t n, struct base_buf *out)
+{
+    struct signing s = {.x = x};
+    edge_edits_init(&s.edits, out);
+    edge_ids_of_answer(text, n, x->mode == RELAY_STREAM, sign_id, &s);
+    if (edge_edits_apply(&s.edits, text, n) < 0)
+        base_buf_clear(out);
+}
+
+void exchange_sign_event(struct edge_exchange *x, const char *data, size_t n)
+{
+    if (x->meter.stored)
+        sign(x, data, n, &x->sse.edited);
 }
 
 void exchange_sign_answer(struct edge_exchange *x)
 {
-    const struct edge_meter *m = &x->meter;
-    struct base_buf *b = &x->answer;
-    size_t n = base_buf_len(b);
-    if (m->id_end <= m->id_at || base_buf_reserve(b, EDGE_STORED_TAIL) < 0 ||
-        !write_tail(x, base_buf_at(b) + m->id_at, m->id_end - m->id_at, x->tail))
+    struct base_buf out;
+    if (!x->meter.stored)
         return;
-    char *at = base_buf_at(b) + m->id_end;
-    memmove(at + EDGE_STORED_TAIL, at, n - m->id_end);
-    memcpy(at, x->tail, EDGE_STORED_TAIL);
-    b->end += EDGE_STORED_TAIL;
+    base_buf_init(&out, EDGE_ANSWER_MAX);
+    sign(x, base_buf_at(&x->answer), base_buf_len(&x->answer), &out);
+    if (base_buf_len(&out) == 0) {
+        base_buf_close(&out);
+        return;
+    }
+    base_buf_close(&x->answer);
+    x->answer = out;
 }

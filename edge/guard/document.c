@@ -149,6 +149,8 @@ bool edge_guard_request(struct edge_guard *g, const struct edge_call *call, stru
     struct edge_edits edits;
     if (call->previous[0] != '\0')
         avoid_earlier_turns(g, call->previous);
+    else if (call->kept_item[0] != '\0')
+        avoid_earlier_turns(g, call->kept_item);
     if ((g->policy->at[PROTO_PLACE_output].actions >> PROTO_ACTION_redact & 1) != 0 &&
         asks_for_logprobs(call->root))
         edge_guard_fail(g, 400, "logprobs would show what is redacted in the answer");

@@ -79,7 +79,7 @@ for (const [name, page, talk, modelOf = (_, model) => model] of [
     ['openai_responses', 'sdks', openaiResponses],
     ['anthropic_messages', 'sdks', anthropic],
     ['vercel_chat', 'vercel-ai-sdk', vercel, (made, model) => ({ model: made.openai.chat(model) })],
-    ['vercel_responses', 'vercel-ai-sdk', vercel, (made, model) => ({ model: made.openai(model), providerOptions: made.providerOptions })],
+    ['vercel_responses', 'vercel-ai-sdk', vercel, (made, model) => ({ model: made.openai(model) })],
     ['vercel_messages', 'vercel-ai-sdk', vercel, (made, model) => ({ model: made.anthropic(model) })],
     ['langchain_chat', 'langchain', langchain, (made, model) => made.openai(model)],
     ['langchain_responses', 'langchain', langchain, (made, model) => made.openai(model, { useResponsesApi: true })],

@@ -3,6 +3,7 @@
  * a cause, or read, bounded and edited; the edited body then reads as the same call with its output
  * bounded. A provider's answer or event may say anything; the units are never negative.
  */
+#include "edge/dialect/ids.h"
 #include "edge/dialect/prefix.h"
 #include "tests/fuzz/fuzz.h"
 
@@ -72,6 +73,12 @@ static void request(const struct edge_dialect *dialect, const uint8_t *p, size_t
     base_buf_close(&out);
 }
 
+static void check_id(void *arg, const char *text, struct edge_span id)
+{
+    (void)arg;
+    FUZZ_HOLDS(id.at < id.end && text[id.at - 1] == '"' && text[id.end] == '"');
+}
+
 static void answer(const struct edge_dialect *dialect, const uint8_t *p, size_t n, bool event)
 {
     const struct edge_call call = {.dialect = dialect, .stream = event, .stores = true};
@@ -82,7 +89,8 @@ static void answer(const struct edge_dialect *dialect, const uint8_t *p, size_t 
     else
         dialect->answer(&call, &meter, (const char *)p, n);
     FUZZ_HOLDS(meter.text_bytes >= 0);
-    FUZZ_HOLDS(meter.id_at <= meter.id_end && meter.id_end <= n);
+    if (meter.stored)
+        edge_ids_of_answer((const char *)p, n, event, check_id, NULL);
     FUZZ_HOLDS(!meter.usage.has_cost || meter.usage.cost_nanos >= 0);
     edge_usage_units(&meter.usage, &units);
     for (unsigned i = 0; i < PROTO_UNIT_COUNT; i++)

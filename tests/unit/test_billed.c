@@ -230,9 +230,13 @@ static void F53_a_coding_agents_turns_are_known(void **state)
         "{\"type\":\"function_call\",\"call_id\":\"1\",\"name\":\"ls\",\"arguments\":"
         "\"{}\"},{\"type\":\"function_call_output\",\"call_id\":\"1\",\"output\":"
         "\"a b\"}");
-    static const char kept[] = CODEX "[{\"type\":\"reasoning\",\"id\":\"rs_1\"}]}";
+    static const char kept[] =
+        CODEX "[{\"type\":\"reasoning\",\"id\":\"rs_1_hf0123456789abcdef0123456789abcdef\"}]}";
     bill(kept, 1000);
     assert_int_equal(bound(kept), NOTHING);
+    static const char named[] = CODEX "[{\"id\":\"msg_1_hf0123456789abcdef0123456789abcdef\"}]}";
+    bill(named, 1000);
+    assert_int_equal(bound(named), NOTHING);
 }
 
 #define IMAGE(data)                                                                                \

@@ -1,0 +1,120 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/dialect/ids.h"
+
+#include <ctype.h>
+
+const char *edge_id_tail(struct proto_str id)
+{
+    if (id.n <= EDGE_STORED_TAIL)
+        return NULL;
+    const char *tail = id.p + id.n - EDGE_STORED_TAIL;
+    for (size_t i = strlen(EDGE_STORED_MARK); i < EDGE_STORED_TAIL; i++)
+        if (!isxdigit((unsigned char)tail[i]))
+            return NULL;
+    return memcmp(tail, EDGE_STORED_MARK, strlen(EDGE_STORED_MARK)) == 0 ? tail : NULL;
+}
+
+/* Its type may be left out. So may that of a message, which has a role and content then. */
+static bool is_reference(yyjson_val *item)
+{
+    yyjson_val *type = yyjson_obj_get(item, "type");
+    return yyjson_equals_str(type, "item_reference") ||
+           (!edge_json_given(type) && (!edge_json_given(yyjson_obj_get(item, "role")) ||
+                                       !edge_json_given(yyjson_obj_get(item, "content"))));
+}
+
+bool edge_item_is_kept(yyjson_val *item)
+{
+    yyjson_val *type = yyjson_obj_get(item, "type");
+    const bool has_id = edge_json_given(yyjson_obj_get(item, "id"));
+    if (yyjson_equals_str(type, "reasoning"))
+        return has_id && edge_json_str(yyjson_obj_get(item, "encrypted_content")).n == 0 &&
+               yyjson_arr_size(yyjson_obj_get(item, "content")) == 0;
+    if (yyjson_equals_str(type, "image_generation_call"))
+        return has_id && edge_json_str(yyjson_obj_get(item, "result")).n == 0;
+    return is_reference(item);
+}
+
+/* ---- places ---- */
+
+/* A member that is an id, or that has ids inside: an object, or a list of objects. */
+struct place {
+    const char *name; /* NULL ends a list of places */
+    const struct place *inside;
+};
+
+static const struct place in_output[] = {{"id", NULL}, {0}};
+static const struct place in_response[] = {{"id", NULL}, {"output", in_output}, {0}};
+static const struct place in_event[] = {
+    {"item_id", NULL}, {"item", in_output}, {"response", in_response}, {0}};
+static const struct place in_input[] = {{"id", NULL}, {"approval_request_id", NULL}, {0}};
+static const struct place in_request[] = {{"previous_response_id", NULL}, {"input", in_input}, {0}};
+
+struct walk {
+    const char *text;
+    size_t n;
+    edge_id_found *found;
+    void *arg;
+};
+
+static void walk_object(const struct walk *w, size_t at, const struct place *places);
+
+static bool ends_list(const struct walk *w, size_t at)
+{
+    while (isspace((unsigned char)w->text[at]))
+        at++;
+    return w->text[at] == ']';
+}
+
+static void walk_list(const struct walk *w, size_t at, const struct place *places)
+{
+    for (bool ends = ends_list(w, at + 1); !ends; ends = ends_list(w, at)) {
+        const struct edge_span item = edge_item_next(w->text, w->n, at);
+        if (w->text[item.at] == '{')
+            walk_object(w, item.at, places);
+        at = item.end;
+    }
+}
+
+static void walk_value(const struct walk *w, struct edge_span value, const struct place *inside)
+{
+    const char first = w->text[value.at];
+    if (inside == NULL && first == '"' && value.end - value.at > 2)
+        w->found(w->arg, w->text, (struct edge_span){value.at + 1, value.end - 1});
+    else if (inside != NULL && first == '{')
+        walk_object(w, value.at, inside);
+    else if (inside != NULL && first == '[')
+        walk_list(w, value.at, inside);
+}
+
+static void walk_object(const struct walk *w, size_t at, const struct place *places)
+{
+    struct edge_members members;
+    if (!edge_members_find(w->text, w->n, at, &members))
+        return;
+    for (size_t i = 0; i < members.n; i++) {
+        const char *name = w->text + members.name[i].at + 1;
+        const size_t n = members.name[i].end - members.name[i].at - 2;
+        for (const struct place *p = places; p->name != NULL; p++)
+            if (strlen(p->name) == n && memcmp(p->name, name, n) == 0)
+                walk_value(w, members.value[i], p->inside);
+    }
+}
+
+void edge_ids_of_answer(const char *text, size_t n, bool event, edge_id_found *found, void *arg)
+{
+    walk_object(&(struct walk){text, n, found, arg}, 0, event ? in_event : in_response);
+}
+
+static void strip(void *edits, const char *text, struct edge_span id)
+{
+    if (edge_id_tail((struct proto_str){text + id.at, (uint32_t)(id.end - id.at)}) != NULL)
+        edge_edits_put(edits, (struct edge_span){id.end - EDGE_STORED_TAIL, id.end}, "");
+}
+
+/* A tail that is written with escapes stays. The provider then knows no such id. */
+void edge_ids_strip(const char *text, size_t n, struct edge_edits *edits)
+{
+    if (memmem(text, n, EDGE_STORED_MARK, strlen(EDGE_STORED_MARK)) != NULL)
+        walk_object(&(struct walk){text, n, strip, edits}, 0, in_request);
+}
