@@ -4,6 +4,7 @@
 #include "edge/exchange/exchange_state.h"
 
 #include "proto/base/clock.h"
+#include "proto/http/request.h"
 #include "proto/http/response.h"
 #include "proto/money.h"
 
@@ -123,14 +124,25 @@ static void write_cut(const struct edge_exchange *x)
     http_write(x->request.http, line, t.n);
 }
 
+/* Cline repeats a call three times after any error event, but not if the connection is cut after some
+ * text. It names only its library. opencode does the opposite, and puts its own name first. */
+static bool repeats_after_event(const struct edge_exchange *x)
+{
+    static const char library[] = "ai-sdk-openai-compatible/";
+    if (x->finish != FINISH_BROKEN || x->meter.text_bytes == 0)
+        return false;
+    const char *agent = http_request_header(x->request.http, "user-agent");
+    return agent != NULL && strncmp(agent, library, sizeof library - 1) == 0;
+}
+
 /* The head was sent before the charge was known. So the charge follows in a comment, which clients
  * ignore, and in trailers. */
 static void end_stream(struct edge_exchange *x, struct head *h)
 {
-    /* Agents repeat a call whose connection was cut. But no event can follow half an event. */
+    /* Most agents repeat a call whose connection was cut. But no event can follow half an event. */
     bool early = x->finish == FINISH_BROKEN || x->finish == FINISH_CUT;
-    bool aborts =
-        early && (x->request.call.dialect->cut == NULL || x->sse.passing || x->error.status == 0);
+    bool aborts = early && (x->request.call.dialect->cut == NULL || x->sse.passing ||
+                            x->error.status == 0 || repeats_after_event(x));
     if (early && !aborts)
         write_cut(x);
     const struct edge_field_names *names = &x->ctx->config->fields;

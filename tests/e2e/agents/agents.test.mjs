@@ -35,7 +35,7 @@ const agents = {
         folder: `@cline/cli-linux-${process.arch}/bin`,
         more: '\ncline --act --auto-approve true "make a file"',
         tool: `run_commands=${JSON.stringify({ commands: [COMMAND] })}`,
-        habits: { broken: 4 }, // after any error event
+        habits: { whenBroken: /connection was closed/ }, // it gets no error event
     },
     opencode: {
         folder: `opencode-linux-${process.arch}/bin`,
