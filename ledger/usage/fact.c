@@ -112,21 +112,23 @@ void usage_note(struct usage_notes *notes, const struct core_call *call)
     }
     struct usage_fact *to = (void *)(notes->facts.base + notes->facts.end);
     notes->last_id = notes->last_id < first_id ? first_id : notes->last_id + 1;
-    *to = (struct usage_fact){.status = call->status,
-                              .event = (uint8_t)call->event,
-                              .flags = call->flags,
-                              .utc_offset = call->utc_offset,
-                              .id = notes->last_id,
-                              .link = call->reserve_index << USAGE_ID_BITS | call->reserve_ordinal,
-                              .time_us = call->time_us,
-                              .org = *call->org,
-                              .cost = call->cost,
-                              .fee = call->fee,
-                              .written_off = call->written_off,
-                              .team = call->team,
-                              .key = call->key};
-    if (call->hold)
-        to->hold = *call->hold;
+    /* Member by member: for a whole struct GCC first writes zeros, by a slow instruction. */
+    to->status = call->status;
+    to->event = (uint8_t)call->event;
+    to->flags = call->flags;
+    to->utc_offset = call->utc_offset;
+    to->calls = 0;
+    to->id = notes->last_id;
+    to->link = call->reserve_index << USAGE_ID_BITS | call->reserve_ordinal;
+    to->time_us = call->time_us;
+    to->org = *call->org;
+    to->hold = call->hold ? *call->hold : (struct proto_uuid){{0}};
+    to->cost = call->cost;
+    to->fee = call->fee;
+    to->written_off = call->written_off;
+    to->input = to->cached = to->output = to->took_ms = to->first_ms = to->refused = 0;
+    to->team = call->team;
+    to->key = call->key;
     if (call->event == PROTO_EVENT_OPENED || call->event == PROTO_EVENT_REFUSED)
         make_beginning(to, call);
     else
