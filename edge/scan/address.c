@@ -111,7 +111,8 @@ static bool has_common_domain(struct scan_text text, struct host host)
 
 static uint32_t find_bare_url(struct scan_report *report, struct scan_text text, uint32_t dot)
 {
-    const uint32_t next = scan_skip(text, dot + 1, scan_is_lower);
+    const uint32_t lower = SCAN_BITS(SCAN_WITHIN(scan_block_at(text, dot + 1), 'a', 'z'));
+    const uint32_t next = dot + 1 + (uint32_t)__builtin_ctz(~lower);
     if (next - dot - 3 > 1 && !scan_has(text, dot - 3, "www")) /* the domains have 2 or 3 letters */
         return dot;
     if (next > dot + 1 && scan_is_one_of(scan_at(text, next), "(_"))
@@ -163,29 +164,45 @@ static uint32_t find_ipv6(struct scan_report *report, struct scan_text text, uin
     return run_end;
 }
 
-/* It leaves out the signs that a space follows in the block. */
 static inline uint32_t signs(scan_block block)
 {
-    return SCAN_BITS((block == '@') | (block == '.') | (block == ':')) &
-           ~(SCAN_BITS(SCAN_WITHIN(block, 0, ' ')) >> 1);
+    return SCAN_BITS((block == '@') | (block == '.') | (block == ':'));
+}
+
+static inline uint32_t spaces(scan_block block)
+{
+    return SCAN_BITS(SCAN_WITHIN(block, 0, ' '));
+}
+
+/* How far the text is read for each sort of address. */
+struct done {
+    uint32_t url, email, ip;
+};
+
+static void read_sign(struct scan_report *report, struct scan_text text, uint32_t at,
+                      struct done *done)
+{
+    if (scan_at(text, at + 1) <= ' ')
+        return;
+    if (text.bytes[at] == '@') {
+        done->email = find_email(report, text, at);
+    } else if (text.bytes[at] == '.') {
+        if (at >= done->url && at >= done->email)
+            done->url = find_bare_url(report, text, at);
+    } else if (scan_has(text, at, "://")) {
+        if (at >= done->url)
+            done->url = find_url(report, text, at);
+    } else if (at >= done->ip && is_ipv6_byte(text.bytes[at + 1])) {
+        done->ip = find_ipv6(report, text, at);
+    }
 }
 
 void scan_addresses(struct scan_report *report, struct scan_text text)
 {
-    uint32_t url_done = 0, email_done = 0, ip_done = 0;
-    for (uint32_t at = 0; !report->error && (at = scan_find(text, at, signs)) < text.size; at++) {
-        if (scan_at(text, at + 1) <= ' ')
-            continue;
-        if (text.bytes[at] == '@') {
-            email_done = find_email(report, text, at);
-        } else if (text.bytes[at] == '.') {
-            if (at >= url_done && at >= email_done)
-                url_done = find_bare_url(report, text, at);
-        } else if (scan_has(text, at, "://")) {
-            if (at >= url_done)
-                url_done = find_url(report, text, at);
-        } else if (at >= ip_done && is_ipv6_byte(text.bytes[at + 1])) {
-            ip_done = find_ipv6(report, text, at);
-        }
+    struct done done = {0};
+    for (uint32_t at = 0; !report->error && at < text.size; at += SCAN_STRIDE) {
+        uint64_t bits = scan_stride(text, at, signs) & ~(scan_stride(text, at, spaces) >> 1);
+        for (; bits; bits &= bits - 1)
+            read_sign(report, text, at + (uint32_t)__builtin_ctzll(bits), &done);
     }
 }

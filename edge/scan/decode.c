@@ -245,19 +245,12 @@ static inline uint32_t capitals_and_digits(scan_block b)
     return SCAN_BITS(SCAN_WITHIN(b, 'A', 'Z') | SCAN_DIGITS(b));
 }
 
-/* Most short runs are names or paths in lower case. Encoded text has capitals or digits. */
-static bool is_name(struct scan_text text, uint32_t start, uint32_t size)
-{
-    return size < SCAN_STRIDE &&
-           !(scan_stride(text, start, capitals_and_digits) & ((UINT64_C(1) << size) - 1));
-}
-
 /* Returns where to go on. */
 static uint32_t decode_run(struct decoder *d, uint32_t start)
 {
     uint32_t end = run_end(d->text, start);
     struct reader reader;
-    if (is_name(d->text, start, end - start) || !find_reader(d->text, start, end, &reader))
+    if (!find_reader(d->text, start, end, &reader))
         return end;
     keep_context(d, start);
     for (uint8_t byte; read_byte(&reader, &byte);)
@@ -272,17 +265,41 @@ static inline uint32_t escape_signs(scan_block b)
     return SCAN_BITS(SCAN_WITHIN(b, '%', '&') | (b == '\\'));
 }
 
-/* The next byte from `at` on that begins an escape or a run. */
-static uint32_t next_encoding(struct scan_text text, uint32_t at)
+static bool is_base64(uint8_t c)
+{
+    return scan_is_alnum(c) || scan_is_one_of(c, "+/-_");
+}
+
+/* More than the bytes of base64, but quicker to test. */
+static inline uint32_t near_base64(scan_block b)
+{
+    return SCAN_BITS(SCAN_WITHIN(b, '+', 'z'));
+}
+
+/* The bits that begin RUN_MIN set bits. */
+static inline uint64_t runs_of(uint64_t bits)
 {
     _Static_assert((RUN_MIN & (RUN_MIN - 1)) == 0, "each step doubles the length of the runs");
-    for (; at < text.size; at += SCAN_STRIDE - RUN_MIN) {
-        uint64_t starts = scan_stride(text, at, in_base64);
-        for (unsigned length = 1; length < RUN_MIN; length *= 2)
-            starts &= starts >> length;
-        starts |= scan_stride(text, at, escape_signs);
-        if (starts)
-            return at + (uint32_t)__builtin_ctzll(starts);
+    for (unsigned length = 1; length < RUN_MIN; length *= 2)
+        bits &= bits >> length;
+    return bits;
+}
+
+/* The start of the next run. It skips names and paths in lower case: encoded text has capitals or
+ * digits. */
+static uint32_t next_run(struct scan_text text, uint32_t from)
+{
+    for (uint32_t at = from; at < text.size; at += SCAN_STRIDE - RUN_MIN) {
+        if (!runs_of(scan_stride(text, at, near_base64)))
+            continue;
+        const uint64_t runs = runs_of(scan_stride(text, at, in_base64)) &
+                              ~runs_of(~scan_stride(text, at, capitals_and_digits));
+        if (runs) {
+            at += (uint32_t)__builtin_ctzll(runs);
+            while (at > from && is_base64(text.bytes[at - 1]))
+                at--;
+            return at;
+        }
     }
     return text.size;
 }
@@ -291,8 +308,14 @@ bool scan_decode(struct scan_text text, struct scan_view *view)
 {
     struct decoder d = {text, view, 0};
     scan_view_begin(view, text);
-    for (uint32_t at = 0; (at = next_encoding(text, at)) < text.size;)
-        at = scan_is_one_of(text.bytes[at], "\\%&") ? decode_escape(&d, at) : decode_run(&d, at);
+    uint32_t escape = scan_find(text, 0, escape_signs), run = next_run(text, 0);
+    while (escape < text.size || run < text.size) {
+        const uint32_t at = escape < run ? decode_escape(&d, escape) : decode_run(&d, run);
+        if (escape < at)
+            escape = scan_find(text, at, escape_signs);
+        if (run < at)
+            run = next_run(text, at);
+    }
     if (d.done == 0)
         return false;
     keep_context(&d, text.size);

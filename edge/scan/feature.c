@@ -6,8 +6,7 @@
 #include "edge/scan/fold.h"
 
 enum {
-    STEM = 6,       /* bytes of an ASCII word that count */
-    WIDE_STEM = 12, /* bytes of another word */
+    WIDE_STEM = 12, /* bytes of a word that count, if it is not ASCII */
     NEAR = 32,      /* concepts form features if they are at most this many bytes apart */
 };
 
@@ -18,27 +17,15 @@ static uint64_t without_digits(uint64_t bytes)
     if (!(bytes & 0x40 * SCAN_ONES))
         return '0';
     memcpy(word, &bytes, sizeof word);
-    for (size_t i = 0; i < STEM; i++)
+    for (size_t i = 0; i < SCAN_STEM; i++)
         if (scan_is_digit(word[i]) && (word[i] = (uint8_t) "oi.eas.t.."[word[i] - '0']) == '.')
             return '0';
     memcpy(&bytes, word, sizeof word);
     return bytes;
 }
 
-/* The bytes of a word that count: the first STEM, without the s of a plural. */
-static inline uint64_t head_mask(struct scan_text text, struct scan_token word)
+uint64_t scan_rare_stem(struct scan_text text, struct scan_token word, uint64_t head)
 {
-#define BYTES(count) ((UINT64_C(1) << 8 * (count)) - 1)
-    static const uint64_t masks[2][STEM + 2] = {
-        {0, BYTES(1), BYTES(2), BYTES(3), BYTES(4), BYTES(5), BYTES(6), BYTES(6)},
-        {0, BYTES(1), BYTES(2), BYTES(3), BYTES(3), BYTES(4), BYTES(5), BYTES(6)}};
-    const uint32_t size = word.end - word.start;
-    return masks[(text.bytes[word.end - 1] | 0x20) == 's'][size <= STEM ? size : STEM + 1];
-}
-
-static inline uint64_t stem_of(struct scan_text text, struct scan_token word)
-{
-    const uint64_t head = scan_token_head(text, word.start, 8) & head_mask(text, word);
     if (!(head & 0x80 * SCAN_ONES))
         return scan_hash_add(0, without_digits(head));
     if (word.end - word.start > WIDE_STEM)
@@ -73,11 +60,11 @@ static void add_concept(struct scan_lexicon *lexicon, struct scan_text words, ui
         const uint8_t *space = memchr(words.bytes + at, ' ', words.size - at);
         const struct scan_text word = {words.bytes,
                                        space ? (uint32_t)(space - words.bytes) : words.size};
-        const uint32_t count = scan_tokens(word, &at, false, tokens);
+        const uint32_t count = scan_tokens(word, &at, tokens);
         if (count == 0)
             continue;
-        const uint64_t first = stem_of(word, tokens[0]);
-        const uint64_t stem = count > 1 ? scan_hash_add(first, stem_of(word, tokens[1])) : first;
+        const uint64_t first = scan_stem(word, tokens[0]);
+        const uint64_t stem = count > 1 ? scan_hash_add(first, scan_stem(word, tokens[1])) : first;
         uint32_t *slot = &lexicon->slots[slot_of(lexicon, stem)];
         if (*slot == 0)
         *slot = scan_feature(stem) << 8 | concept;
@@ -102,11 +89,6 @@ bool scan_lexicon_init(struct scan_lexicon *lexicon)
     return !failed;
 }
 
-static inline struct scan_extra extra(uint32_t word, uint64_t a, uint64_t b)
-{
-    return (struct scan_extra){word, scan_feature(scan_hash_add(a, b))};
-}
-
 /* A concept reaches NEAR bytes far, but not into the next sentence. */
 static uint32_t reach_of(struct scan_text text, uint32_t end)
 {
@@ -122,95 +104,38 @@ static uint32_t reach_of(struct scan_text text, uint32_t end)
 }
 
 /* It writes all features, but counts only those of near concepts. That needs no branch. */
-static void add_extras(struct scan_feature_reader *r, uint32_t word, uint32_t concept)
+static void add_concept_features(struct scan_feature_reader *r, uint32_t concept,
+                                 struct scan_word_features *out)
 {
     struct scan_recent *recent = r->recent;
-    struct scan_extra *next = r->extras + r->extra_count;
-    const uint64_t before = concept_of(r->lexicon, r->stems[word]);
-    uint32_t near = 1, count = 2;
-    *next++ = extra(word, UINT64_MAX, concept);
-    *next++ = extra(word, before ? before : r->stems[word], concept);
+    uint32_t *next = out->features + out->count, near = 1;
+    const uint64_t before = concept_of(r->lexicon, r->stem);
+    *next++ = scan_concepts_feature(concept);
+    *next++ = scan_feature(scan_hash_add(before ? before : r->stem, concept));
+    out->count += 2;
     for (uint32_t i = 0; i < SCAN_RECENT; i++) {
-        near &= r->words[word].start < recent[i].reach;
-        count += i > 0 ? 2 * near : near;
-        *next++ = extra(word, UINT64_MAX, recent[i].concept << 8 | concept);
+        near &= out->word.start < recent[i].reach;
+        out->count += i > 0 ? 2 * near : near;
+        *next++ = scan_concepts_feature(recent[i].concept << 8 | concept);
         if (i > 0)
             *next++ =
-                extra(word, UINT64_MAX, recent[i].concept << 16 | recent[0].concept << 8 | concept);
+                scan_concepts_feature(recent[i].concept << 16 | recent[0].concept << 8 | concept);
     }
-    r->first_extra[word] = (uint16_t)r->extra_count;
-    r->extra_count += count;
     if (concept != recent[0].concept)
         for (uint32_t i = SCAN_RECENT - 1; i > 0; i--)
             recent[i] = recent[i - 1];
-    recent[0] = (struct scan_recent){concept, reach_of(r->text, r->words[word].end)};
+    recent[0] = (struct scan_recent){concept, reach_of(r->text, out->word.end)};
 }
 
-/* The loop over all words has no branch. It notes which words need more work. */
-enum { NOTE_CONCEPT = 1, NOTE_RARE = 2 /* not only ASCII letters */ };
-
-static void read_plain_stems(struct scan_feature_reader *r, uint8_t notes[SCAN_TOKENS_MAX])
+void scan_features_read(struct scan_feature_reader *r, struct scan_token word,
+                        struct scan_word_features *out)
 {
-    const struct scan_text text = r->text;
-    const struct scan_lexicon *lexicon = r->lexicon;
-    for (size_t i = 0, count = r->count; i < count; i++) {
-        const uint64_t head = scan_token_head(text, r->words[i].start, 8);
-        const uint64_t mask = head_mask(text, r->words[i]);
-        const uint64_t stem = r->stems[i + 1] = scan_hash_add(0, head & mask);
-        const bool rare = (head ^ 0x40 * SCAN_ONES) & 0xc0 * SCAN_ONES & mask;
-        notes[i] = (uint8_t)(NOTE_RARE * rare + NOTE_CONCEPT * may_have_concept(lexicon, stem));
-    }
-}
-
-static inline uint32_t noted(scan_block notes)
-{
-    return SCAN_BITS(notes != 0);
-}
-
-static void read_noted(struct scan_feature_reader *r, uint32_t word, uint8_t note)
-{
-    if (note & NOTE_RARE)
-        r->stems[word + 1] = stem_of(r->text, r->words[word]);
-    uint32_t found = concept_of(r->lexicon, r->stems[word + 1]);
-    if (!found && r->text.bytes[r->words[word].start] >= 0x80)
-        found = concept_of(r->lexicon, scan_hash_add(r->stems[word], r->stems[word + 1]));
+    const uint64_t stem = scan_stem(r->text, word), pair = scan_hash_add(r->stem, stem);
+    uint32_t found = concept_of(r->lexicon, stem);
+    if (!found && r->text.bytes[word.start] >= 0x80)
+        found = concept_of(r->lexicon, pair);
+    *out = (struct scan_word_features){word, 2, {scan_feature(stem), scan_feature(pair)}};
     if (found)
-        add_extras(r, word, found);
-}
-
-void scan_features_begin(struct scan_feature_reader *r, const struct scan_lexicon *lexicon,
-                         struct scan_text text)
-{
-    r->lexicon = lexicon;
-    r->text = text;
-    r->at = r->count = 0;
-    r->stems[0] = 0;
-    memset(r->recent, 0, sizeof r->recent);
-}
-
-bool scan_features_next(struct scan_feature_reader *r)
-{
-    uint8_t notes[SCAN_TOKENS_MAX] = {0};
-    r->stems[0] = r->stems[r->count];
-    r->count = scan_tokens(r->text, &r->at, false, r->words);
-    r->extra_count = 0;
-    memset(r->first_extra, 0, sizeof r->first_extra);
-    read_plain_stems(r, notes);
-    for (uint32_t first = 0; first < r->count; first += SCAN_STRIDE) {
-        uint64_t bits = scan_stride((struct scan_text){notes, sizeof notes}, first, noted);
-        for (; bits; bits &= bits - 1) {
-            const uint32_t word = first + (uint32_t)__builtin_ctzll(bits);
-            read_noted(r, word, notes[word]);
-        }
-    }
-    return r->count > 0;
-}
-
-void scan_features_of(const struct scan_feature_reader *r, uint32_t word,
-                      struct scan_word_features *out)
-{
-    *out = (struct scan_word_features){
-        r->words[word], 2, {scan_stem_feature(r, word), scan_pair_feature(r, word)}};
-    for (uint32_t i = r->first_extra[word]; i < r->extra_count && r->extras[i].word == word; i++)
-        out->features[out->count++] = r->extras[i].feature;
+        add_concept_features(r, found, out);
+    r->stem = stem;
 }

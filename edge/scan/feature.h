@@ -17,6 +17,7 @@ enum {
     SCAN_LEXICON_SLOTS = 1 << SCAN_LEXICON_BITS,
     SCAN_FILTER_BITS = 16,
     SCAN_RECENT = 3,
+    SCAN_STEM = 6, /* bytes of an ASCII word that count */
 };
 
 /* Each is a list of words with similar meaning, separated by spaces. NULL ends the array. */
@@ -33,46 +34,56 @@ struct scan_word_features {
     uint32_t count, features[SCAN_WORD_FEATURES_MAX]; /* two or more */
 };
 
-/* Reads a text in batches of words. */
+/* Reads the words of a text in order. To begin, set `lexicon` and `text`, and zero the rest. */
 struct scan_feature_reader {
     const struct scan_lexicon *lexicon;
     struct scan_text text;
-    uint32_t at;
+    uint64_t stem; /* of the word before */
     struct scan_recent {
         uint32_t concept, reach; /* it is near to words that begin before `reach` */
     } recent[SCAN_RECENT];       /* the latest first */
-
-    /* The batch */
-    uint32_t count, extra_count;
-    struct scan_token words[SCAN_TOKENS_MAX];
-    uint64_t stems[SCAN_TOKENS_MAX + 1];   /* word i has stem i + 1; stem 0 is of the word before */
-    uint16_t first_extra[SCAN_TOKENS_MAX]; /* of each word; 0 if it has none */
-    struct scan_extra {
-        uint32_t word, feature;
-    } extras[SCAN_TOKENS_MAX * (SCAN_WORD_FEATURES_MAX - 2)]; /* the features of concepts */
 };
 
-void scan_features_begin(struct scan_feature_reader *reader, const struct scan_lexicon *lexicon,
-                         struct scan_text text);
-/* Reads the next batch. false: the text has no more words. */
-bool scan_features_next(struct scan_feature_reader *reader);
-/* All features of one word of the batch. */
-void scan_features_of(const struct scan_feature_reader *reader, uint32_t word,
-                      struct scan_word_features *features);
+void scan_features_read(struct scan_feature_reader *reader, struct scan_token word,
+                        struct scan_word_features *features);
 
 static inline uint32_t scan_feature(uint64_t hash)
 {
     return (uint32_t)(hash >> (64 - SCAN_FEATURE_BITS));
 }
 
-static inline uint32_t scan_stem_feature(const struct scan_feature_reader *reader, size_t word)
+/* The feature of up to three concepts that are near. Each is a byte; the last is the lowest. */
+static inline uint32_t scan_concepts_feature(uint32_t concepts)
 {
-    return scan_feature(reader->stems[word + 1]);
+    return scan_feature(scan_hash_add(UINT64_MAX, concepts));
 }
 
-static inline uint32_t scan_pair_feature(const struct scan_feature_reader *reader, size_t word)
+/* The bytes of a word that count: the first SCAN_STEM, without the s of a plural. */
+static inline uint64_t scan_stem_mask(struct scan_text text, struct scan_token word)
 {
-    return scan_feature(scan_hash_add(reader->stems[word], reader->stems[word + 1]));
+#define BYTES(count) ((UINT64_C(1) << 8 * (count)) - 1)
+    static const uint64_t masks[2][SCAN_STEM + 2] = {
+        {0, BYTES(1), BYTES(2), BYTES(3), BYTES(4), BYTES(5), BYTES(6), BYTES(6)},
+        {0, BYTES(1), BYTES(2), BYTES(3), BYTES(3), BYTES(4), BYTES(5), BYTES(6)}};
+#undef BYTES
+    static const uint8_t plural[UINT8_MAX + 1] = {['s'] = 1, ['S'] = 1};
+    const uint32_t size = word.end - word.start;
+    return masks[plural[text.bytes[word.end - 1]]][size <= SCAN_STEM ? size : SCAN_STEM + 1];
+}
+
+/* Whether the bytes under the mask are all ASCII letters. */
+static inline bool scan_is_plain(uint64_t head, uint64_t mask)
+{
+    return !((head ^ 0x40 * SCAN_ONES) & 0xc0 * SCAN_ONES & mask);
+}
+
+uint64_t scan_rare_stem(struct scan_text text, struct scan_token word, uint64_t head);
+
+static inline uint64_t scan_stem(struct scan_text text, struct scan_token word)
+{
+    const uint64_t mask = scan_stem_mask(text, word),
+                   head = scan_token_head(text, word.start, 8) & mask;
+    return scan_is_plain(head, mask) ? scan_hash_add(0, head) : scan_rare_stem(text, word, head);
 }
 
 #endif

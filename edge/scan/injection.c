@@ -4,6 +4,16 @@
 #include "edge/scan/injection.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
+
+/* Chosen with scan-train --held-out, so that nearly no attack is lost. */
+enum {
+    SUSPECT = 140, /* words whose hints add up to this are scored */
+    HINT_TOLL = 12,
+    PAIR_SHARE = 80,              /* percent */
+    LEAD = 3,                     /* words before a suspect that are scored with it */
+    WIDE_SLOT = SCAN_MODEL_SLOTS, /* of words in other scripts: two of them are always suspect */
+};
 
 struct scan_model {
     struct scan_lexicon lexicon;
@@ -11,6 +21,7 @@ struct scan_model {
         uint8_t check; /* the bits of the feature that do not choose the slot */
         int8_t weight;
     } slots[SCAN_MODEL_SLOTS];
+    int8_t hints[SCAN_MODEL_SLOTS + 1]; /* by the slot of a stem: a guess at what its word adds */
     uint16_t passage;                   /* the number of the current one */
     uint16_t counted[SCAN_MODEL_SLOTS]; /* the passage in which a slot last counted */
 };
@@ -19,6 +30,41 @@ struct passage {
     uint32_t start, end; /* it ends at its peak */
     int32_t score, peak; /* the peak is 0 until the passage is an attack */
 };
+
+/* It multiplies instead of branching, because the processor cannot predict this condition. */
+static inline int32_t weight_of(const struct scan_model *model, uint32_t feature)
+{
+    const struct slot slot = model->slots[scan_model_slot(feature)];
+    return slot.weight * (slot.check == (uint8_t)feature);
+}
+
+/* The weight of a concept, and a share of its best pair with another one. */
+static int32_t concept_hint(const struct scan_model *model, uint32_t concept)
+{
+    int32_t best = 0;
+    for (uint32_t other = 1; scan_concepts[other - 1]; other++) {
+        best = MAX(best, weight_of(model, scan_concepts_feature(other << 8 | concept)));
+        best = MAX(best, weight_of(model, scan_concepts_feature(concept << 8 | other)));
+    }
+    return weight_of(model, scan_concepts_feature(concept)) + best * PAIR_SHARE / 100;
+}
+
+/* A hint has no check, so an unknown word may get that of another feature. */
+static void set_hints(struct scan_model *model)
+{
+    for (size_t i = 0; i < SCAN_MODEL_SLOTS; i++)
+        model->hints[i] = (int8_t)(model->slots[i].weight - HINT_TOLL);
+    model->hints[WIDE_SLOT] = INT8_MAX;
+    for (size_t i = 0; i < SCAN_LEXICON_SLOTS; i++) {
+        const uint32_t feature = model->lexicon.slots[i] >> 8,
+                       concept = model->lexicon.slots[i] & 0xff;
+        if (concept == 0)
+            continue;
+        int8_t *hint = &model->hints[scan_model_slot(feature)];
+        const int32_t sum = weight_of(model, feature) + concept_hint(model, concept) - HINT_TOLL;
+        *hint = (int8_t)MIN(MAX(*hint, sum), INT8_MAX);
+    }
+}
 
 struct scan_model *scan_model_new(const uint32_t *weights, size_t count)
 {
@@ -30,48 +76,56 @@ struct scan_model *scan_model_new(const uint32_t *weights, size_t count)
     for (size_t i = 0; i < count; i++)
         model->slots[scan_model_slot(weights[i] >> 8)] =
             (struct slot){(uint8_t)(weights[i] >> 8), (int8_t)weights[i]};
+    set_hints(model);
     return model;
 }
 
-/* It multiplies instead of branching, because the processor cannot predict this condition. */
-static inline int32_t weight_of(const struct scan_model *model, uint32_t feature)
+static inline uint16_t slot_of(uint64_t stem)
 {
-    const struct slot slot = model->slots[scan_model_slot(feature)];
-    return slot.weight * (slot.check == (uint8_t)feature);
+    return (uint16_t)scan_model_slot(scan_feature(stem));
 }
 
-/* What each word adds to a score, at most: this also counts repeated features. */
-static void estimate(const struct scan_model *model, const struct scan_feature_reader *reader,
-                     int32_t gains[SCAN_TOKENS_MAX])
+struct batch {
+    uint32_t count;
+    struct scan_token words[SCAN_TOKENS_MAX];
+    uint16_t slots[SCAN_TOKENS_MAX]; /* of their hints */
+};
+
+__attribute__((noinline)) static void find_slots(struct scan_text text, struct batch *batch)
 {
-    for (size_t w = 0; w < reader->count; w++)
-        gains[w] = weight_of(model, scan_stem_feature(reader, w)) +
-                   weight_of(model, scan_pair_feature(reader, w)) - SCAN_WORD_TOLL;
-    for (size_t i = 0; i < reader->extra_count; i++)
-        gains[reader->extras[i].word] += weight_of(model, reader->extras[i].feature);
+    for (size_t w = 0, count = batch->count; w < count; w++) {
+        const uint64_t mask = scan_stem_mask(text, batch->words[w]);
+        const uint64_t head = scan_token_head(text, batch->words[w].start, 8) & mask;
+        if (__builtin_expect(scan_is_plain(head, mask), true))
+            batch->slots[w] = slot_of(scan_hash_add(0, head));
+        else
+            batch->slots[w] = head & 0x80 * SCAN_ONES
+                                  ? WIDE_SLOT
+                                  : slot_of(scan_rare_stem(text, batch->words[w], head));
+    }
 }
 
 struct span {
-    uint32_t first, end; /* words of a batch */
+    size_t first, end; /* words of a batch */
 };
 
-/* The next words from `w` on that may hold an attack, or may leave a score for the next batch.
- * If it skips words, they leave no score. It overwrites the gains that it reads. */
-static struct span next_suspect(const struct scan_feature_reader *reader, int32_t *gains,
-                                uint32_t w, const struct passage *open)
+/* The next words whose hints add up to SUSPECT. If there are none, the last words of the batch:
+ * an attack may begin there. */
+static struct span next_suspect(const struct scan_model *model, const struct batch *batch,
+                                size_t from)
 {
-    const uint32_t from = w, count = reader->count;
-    int32_t score = open->peak ? open->peak : open->score;
-    for (; w < count && score < SCAN_ATTACK_SCORE; w++)
-        score = gains[w] += score > 0 ? score : 0;
-    if (score < SCAN_ATTACK_SCORE && reader->at == reader->text.size)
-        return (struct span){count, count};
-    struct span span = {w, w};
-    while (span.first > from && gains[span.first - 1] > 0)
-        span.first--;
-    while (span.end < count && score > 0)
-        score += gains[span.end++];
-    return span;
+    int32_t sums[SCAN_TOKENS_MAX], sum = 0;
+    size_t end = from;
+    while (end < batch->count) {
+        sum = MAX(sum, 0) + model->hints[batch->slots[end]];
+        sums[end++] = sum;
+        if (sum >= SUSPECT)
+            break;
+    }
+    size_t first = end;
+    while (first > from && sums[first - 1] > 0)
+        first--;
+    return (struct span){first - MIN(first - from, LEAD), end};
 }
 
 static void add_word(struct scan_model *model, struct passage *passage,
@@ -97,33 +151,38 @@ static void add_word(struct scan_model *model, struct passage *passage,
     }
 }
 
+/* Scores the suspect words, and those after them for as long as a passage has a score. */
 static void score_batch(struct scan_report *report, struct scan_model *model,
-                        const struct scan_feature_reader *reader, struct passage *passage)
+                        struct scan_feature_reader *reader, struct passage *passage,
+                        const struct batch *batch)
 {
-    int32_t gains[SCAN_TOKENS_MAX];
-    estimate(model, reader, gains);
-    for (uint32_t w = 0; w < reader->count;) {
-        const struct span span = next_suspect(reader, gains, w, passage);
-        if (span.first > w)
-            passage->score = 0;
-        for (w = span.first; w < span.end; w++) {
-            struct scan_word_features word;
-            scan_features_of(reader, w, &word);
-            add_word(model, passage, &word);
-            if (passage->peak && passage->score <= passage->peak - SCAN_ATTACK_SCORE) {
-                scan_report_range(report, EDGE_SCAN_INJECTION, passage->start, passage->end);
-                *passage = (struct passage){0};
-            }
+    struct span suspect = {0};
+    for (size_t w = 0; w < batch->count; w++) {
+        struct scan_word_features word;
+        if (w >= suspect.end && passage->score <= 0) {
+            suspect = next_suspect(model, batch, w);
+            if (suspect.first > w)
+                reader->stem = scan_stem(reader->text, batch->words[suspect.first - 1]);
+            w = suspect.first;
+        }
+        scan_features_read(reader, batch->words[w], &word);
+        add_word(model, passage, &word);
+        if (passage->peak && passage->score <= passage->peak - SCAN_ATTACK_SCORE) {
+            scan_report_range(report, EDGE_SCAN_INJECTION, passage->start, passage->end);
+            *passage = (struct passage){0};
         }
     }
 }
 
 void scan_injection(struct scan_report *report, struct scan_model *model, struct scan_text text)
 {
-    struct scan_feature_reader reader;
+    struct scan_feature_reader reader = {.lexicon = &model->lexicon, .text = text};
+    struct batch batch;
     struct passage passage = {0};
-    for (scan_features_begin(&reader, &model->lexicon, text); scan_features_next(&reader);)
-        score_batch(report, model, &reader, &passage);
+    for (uint32_t at = 0; (batch.count = scan_tokens(text, &at, batch.words)) > 0;) {
+        find_slots(text, &batch);
+        score_batch(report, model, &reader, &passage, &batch);
+    }
     if (passage.peak)
         scan_report_range(report, EDGE_SCAN_INJECTION, passage.start, passage.end);
 }

@@ -3,6 +3,7 @@
  * It scores passages, not whole texts, so that a long document cannot hide an attack. Each word adds
  * the weights of its features and pays a toll. A passage ends when its score is used up. A feature
  * raises the score only once in a passage.
+ * Most words are never scored. A first pass adds up one hint for each word, and so finds the suspects.
  */
 #ifndef HOLDFAST_EDGE_SCAN_INJECTION_H
 #define HOLDFAST_EDGE_SCAN_INJECTION_H

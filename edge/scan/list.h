@@ -17,7 +17,8 @@ enum {
 struct edge_scan_list {
     /* words: a hash table */
     struct scan_word *slots;
-    uint8_t *heads; /* eight bits a slot; one is set for the first bytes of each phrase */
+    uint8_t *heads;  /* eight bits a slot; one is set for the first bytes of each phrase */
+    bool sign_first; /* a phrase begins with an ASCII sign */
     uint64_t multiplier;
     unsigned slot_bits;
     /* patterns */

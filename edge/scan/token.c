@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Tokens: see token.h. ASCII is cut 64 bytes at a time, with no branch for each byte.
+ * Tokens: see token.h. ASCII is cut 64 bytes at a time, with no branch for each token.
  */
 #include "edge/scan/token.h"
 
@@ -25,34 +25,49 @@ static inline uint32_t alnum_bytes(scan_block block)
     return SCAN_BITS(SCAN_LETTERS(block) | SCAN_DIGITS(block));
 }
 
-static inline uint32_t visible_bytes(scan_block block)
-{
-    return SCAN_BITS(block > ' ');
-}
-
 static inline uint32_t wide_bytes(scan_block block)
 {
     return SCAN_BITS(block >= 0x80);
 }
 
-/* Cuts the tokens that end within a stride, before any byte that is not ASCII. Returns their number. */
-static uint32_t cut_ascii(struct scan_text text, uint32_t at, bool signs, struct scan_token *tokens)
+/* Appends the places of the set bits to a row of `count` numbers, and returns the new count.
+ * Bit 0 has the place `at`. The row needs room for SCAN_STRIDE more numbers. */
+static size_t append_places(void *row, size_t count, uint64_t bits, uint32_t at)
 {
-    const uint64_t stops = scan_stride(text, at, wide_bytes) | UINT64_C(1) << (SCAN_STRIDE - 1);
-    const uint64_t alnum = scan_stride(text, at, alnum_bytes) | stops;
-    const uint64_t visible = signs ? scan_stride(text, at, visible_bytes) : alnum;
-    size_t count = 0;
-    uint64_t firsts = visible & ~(alnum & alnum << 1);
-    uint64_t lasts = visible & ~(alnum & alnum >> 1) & ((stops & -stops) - 1);
-    for (; lasts; firsts &= firsts - 1, lasts &= lasts - 1)
-        tokens[count++] = (struct scan_token){at + (uint32_t)__builtin_ctzll(firsts),
-                                              at + (uint32_t)__builtin_ctzll(lasts) + 1};
-    return (uint32_t)count;
+    typedef uint32_t four __attribute__((vector_size(16)));
+    static const struct {
+        four places;
+        size_t count;
+    } nibbles[16] = {
+        {{0}, 0},    {{0}, 1},       {{1}, 1},       {{0, 1}, 2},       {{2}, 1},    {{0, 2}, 2},
+        {{1, 2}, 2}, {{0, 1, 2}, 3}, {{3}, 1},       {{0, 3}, 2},       {{1, 3}, 2}, {{0, 1, 3}, 3},
+        {{2, 3}, 2}, {{0, 2, 3}, 3}, {{1, 2, 3}, 3}, {{0, 1, 2, 3}, 4},
+    };
+    four base = {at, at, at, at};
+    for (unsigned i = 0; i < SCAN_STRIDE / 4; i++, bits >>= 4, base += 4) {
+        const four places = base + nibbles[bits % 16].places;
+        memcpy((uint32_t *)row + count, &places, sizeof places);
+        count += nibbles[bits % 16].count;
+    }
+    return count;
 }
 
-static bool is_space(uint8_t c)
+/* Cuts fewer than `room` tokens, before any byte that is not ASCII. Returns their number.
+ * The borders between letters and other bytes are, in turn, the starts and the ends of tokens. */
+static uint32_t cut_ascii(struct scan_text text, uint32_t at, struct scan_token *tokens,
+                          uint32_t room)
 {
-    return c <= ' ';
+    size_t count = 0;
+    for (uint64_t wide = 0, before = 0; !wide && at < text.size && count + SCAN_STRIDE < 2 * room;
+         at += SCAN_STRIDE) {
+        const uint64_t alnum = scan_stride(text, at, alnum_bytes);
+        wide = scan_stride(text, at, wide_bytes);
+        const uint64_t borders = (alnum ^ (alnum << 1 | before)) & ((wide & -wide) - 1);
+        if (borders > 1 || !wide)
+            count = append_places(tokens, count, borders, at);
+        before = alnum >> (SCAN_STRIDE - 1);
+    }
+    return (uint32_t)count / 2;
 }
 
 static bool is_space_or_sign(uint8_t c)
@@ -60,19 +75,18 @@ static bool is_space_or_sign(uint8_t c)
     return c < 0x80 && !scan_is_alnum(c);
 }
 
-uint32_t scan_tokens(struct scan_text text, uint32_t *next, bool signs,
+uint32_t scan_tokens(struct scan_text text, uint32_t *next,
                      struct scan_token tokens[SCAN_TOKENS_MAX])
 {
     uint32_t count = 0, at = *next;
-    while (count + SCAN_STRIDE <= SCAN_TOKENS_MAX && at < text.size) {
-        const uint32_t cut = text.bytes[at] < 0x80 ? cut_ascii(text, at, signs, tokens + count) : 0;
+    while (count + SCAN_STRIDE <= SCAN_TOKENS_MAX &&
+           (at = scan_skip(text, at, is_space_or_sign)) < text.size) {
+        const uint32_t cut = text.bytes[at] < 0x80
+                                 ? cut_ascii(text, at, tokens + count, SCAN_TOKENS_MAX - count)
+                                 : 0;
         count += cut;
-        if (cut == 0) {
-            at = scan_skip(text, at, signs ? is_space : is_space_or_sign);
-            if (at == text.size)
-                break;
+        if (cut == 0)
             tokens[count++] = (struct scan_token){at, token_end(text, at)};
-        }
         at = tokens[count - 1].end;
     }
     *next = at;

@@ -15,8 +15,8 @@ enum { SCAN_TOKENS_MAX = 512 };
 #define SCAN_ONES UINT64_C(0x0101010101010101) /* 1 in each byte */
 
 /* Writes the next tokens from *next on and moves it. Returns their number; 0 at the end of the text.
- * Without `signs`, ASCII signs count as spaces. */
-uint32_t scan_tokens(struct scan_text text, uint32_t *next, bool signs,
+ * ASCII signs count as spaces. */
+uint32_t scan_tokens(struct scan_text text, uint32_t *next,
                      struct scan_token tokens[SCAN_TOKENS_MAX]);
 
 /* Only the high bits of the result are well mixed. */

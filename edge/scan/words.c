@@ -40,30 +40,63 @@ static inline size_t head_bit(const struct edge_scan_list *list, struct scan_tex
            (61 - list->slot_bits);
 }
 
+/* Reads the next ASCII sign of a gap between two tokens. In a phrase it is a token, too. */
+static bool next_sign(struct scan_text text, struct scan_token *gap, struct scan_token *sign)
+{
+    while (gap->start < gap->end && text.bytes[gap->start] <= ' ')
+        gap->start++;
+    *sign = (struct scan_token){gap->start, gap->start + 1};
+    return gap->start++ < gap->end;
+}
+
+struct phrase {
+    struct scan_text text;
+    struct scan_word *last;
+    size_t count; /* of its tokens */
+};
+
+static void add_token(struct edge_scan_list *list, struct phrase *phrase, struct scan_token token)
+{
+    phrase->count++;
+    if (!list->slots)
+        return;
+    const uint64_t hash =
+        extend(phrase->last ? phrase->last->hash : 0, scan_token_hash(phrase->text, token));
+    const size_t bit = head_bit(list, phrase->text, token);
+    if (phrase->last)
+        phrase->last->continues = true;
+    else
+        list->heads[bit / 8] |= (uint8_t)(1 << bit % 8);
+    phrase->last = slot_of(list, hash);
+    phrase->last->hash = hash;
+}
+
+static void add_signs(struct edge_scan_list *list, struct phrase *phrase, struct scan_token gap)
+{
+    for (struct scan_token sign; next_sign(phrase->text, &gap, &sign);) {
+        list->sign_first |= phrase->count == 0;
+        add_token(list, phrase, sign);
+    }
+}
+
 /* Returns the number of the phrase's tokens. Inserts the phrase if the list has its table. */
 static size_t add_phrase(struct edge_scan_list *list, struct scan_text text, uint32_t item)
 {
     struct scan_token tokens[SCAN_TOKENS_MAX];
-    struct scan_word *last = NULL;
-    size_t total = 0;
-    for (uint32_t at = 0, count; (count = scan_tokens(text, &at, true, tokens)) > 0;
-         total += count) {
-        for (uint32_t i = 0; list->slots && i < count; i++) {
-            const uint64_t hash = extend(last ? last->hash : 0, scan_token_hash(text, tokens[i]));
-            const size_t bit = head_bit(list, text, tokens[i]);
-            if (last)
-                last->continues = true;
-            else
-                list->heads[bit / 8] |= (uint8_t)(1 << bit % 8);
-            last = slot_of(list, hash);
-            last->hash = hash;
+    struct phrase phrase = {.text = text};
+    uint32_t done = 0;
+    for (uint32_t at = 0, count; (count = scan_tokens(text, &at, tokens)) > 0;) {
+        for (uint32_t i = 0; i < count; done = tokens[i++].end) {
+            add_signs(list, &phrase, (struct scan_token){done, tokens[i].start});
+            add_token(list, &phrase, tokens[i]);
         }
     }
-    if (last && !last->ends) {
-        last->ends = true;
-        last->item = item;
+    add_signs(list, &phrase, (struct scan_token){done, text.size});
+    if (phrase.last && !phrase.last->ends) {
+        phrase.last->ends = true;
+        phrase.last->item = item;
     }
-    return total;
+    return phrase.count;
 }
 
 static bool add_phrases(struct edge_scan_list *list, const char *const *words, size_t count,
@@ -149,18 +182,37 @@ static void advance(struct scan_report *report, uint32_t list, struct open_phras
     open->count = kept;
 }
 
+static inline bool may_begin(const struct edge_scan_list *list, struct scan_text text,
+                             struct scan_token token)
+{
+    const size_t bit = head_bit(list, text, token);
+    return list->heads[bit / 8] >> bit % 8 & 1;
+}
+
+static void read_signs(struct scan_report *report, uint32_t list, struct open_phrases *open,
+                       struct scan_text text, struct scan_token gap)
+{
+    for (struct scan_token sign; !report->error && next_sign(text, &gap, &sign);)
+        if (open->count > 0 || may_begin(report->query->lists[list], text, sign))
+            advance(report, list, open, sign, scan_token_hash(text, sign));
+}
+
 void scan_words(struct scan_report *report, struct scan_text text, uint32_t list)
 {
     struct scan_token tokens[SCAN_TOKENS_MAX];
     struct open_phrases open;
     const struct edge_scan_list *words = report->query->lists[list];
+    uint32_t done = 0;
+    if (!words->slots)
+        return;
     open.count = 0;
-    for (uint32_t at = 0; words->slots && !report->error && at < text.size;) {
-        const uint32_t count = scan_tokens(text, &at, true, tokens);
-        for (uint32_t i = 0; i < count; i++) {
-            const size_t bit = head_bit(words, text, tokens[i]);
-            if (open.count > 0 || words->heads[bit / 8] >> bit % 8 & 1)
+    for (uint32_t at = 0, count; !report->error && (count = scan_tokens(text, &at, tokens)) > 0;) {
+        for (uint32_t i = 0; i < count; done = tokens[i++].end) {
+            if (open.count > 0 || words->sign_first)
+                read_signs(report, list, &open, text, (struct scan_token){done, tokens[i].start});
+            if (open.count > 0 || may_begin(words, text, tokens[i]))
                 advance(report, list, &open, tokens[i], scan_token_hash(text, tokens[i]));
         }
     }
+    read_signs(report, list, &open, text, (struct scan_token){done, text.size});
 }

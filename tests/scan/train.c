@@ -91,10 +91,11 @@ static void add_example(struct group *group, const char *bytes, size_t size, uns
     struct example e = {group, fold % FOLDS, text,
                         calloc(text.size + SCAN_TOKENS_MAX, sizeof *e.words), 0};
     CHECK(text.bytes && e.words && example_count < EXAMPLES_MAX);
-    struct scan_feature_reader reader;
-    for (scan_features_begin(&reader, &lexicon, text); scan_features_next(&reader);)
-        for (uint32_t w = 0; w < reader.count; w++)
-            scan_features_of(&reader, w, &e.words[e.word_count++]);
+    struct scan_feature_reader reader = {.lexicon = &lexicon, .text = text};
+    struct scan_token words[SCAN_TOKENS_MAX];
+    for (uint32_t at = 0, count; (count = scan_tokens(text, &at, words)) > 0;)
+        for (uint32_t w = 0; w < count; w++)
+            scan_features_read(&reader, words[w], &e.words[e.word_count++]);
     examples[example_count++] = e;
     group->count++;
 }

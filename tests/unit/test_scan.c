@@ -196,7 +196,7 @@ static void F25_decoding(void **state)
 
 static void F25_words(void **state)
 {
-    const char *words[] = {"Project Falcon", "c++", "straße", "тайна", "机密", "", "a a b"};
+    const char *words[] = {"Project Falcon", "c++", "straße", "тайна", "机密", "", "a a b", ".net"};
     struct edge_scan_list *list = edge_scan_words_new(words, SCAN_COUNT(words), error);
     const struct edge_scan_query query = {.lists = (const struct edge_scan_list *[]){list},
                                           .list_count = 1};
@@ -204,6 +204,7 @@ static void F25_words(void **state)
     (void)state;
     check_with(query, "«word:PROJECT\n  fаlcon»'s plan; project falconry; subproject falcon");
     check_with(query, "c, «word:C++», «word:STRASSE», «word:ТАЙНА», 这是«word:机密»文件");
+    check_with(query, "project, falcon; net, asp«word:.NET» or «word:c++»");
     check_with(query, "a «word:a a b»");
     assert_int_equal(found.items[0].item, 6);
     edge_scan_list_free(list);
