@@ -13,7 +13,7 @@ const create = () => ask({
     about: 'For safety this works only in the first 15 minutes after you signed in by a link.',
     fields: [
         textField('label', 'For whom', { required: true, hint: 'The audit log shows this name.' }),
-        sideBySide(choiceField('role', 'May', ROLES), choiceField('expires', 'Expires', EXPIRY)),
+        sideBySide(choiceField('role', 'Rights', ROLES), choiceField('expires', 'Expires', EXPIRY)),
     ],
     submit: 'Create token',
     send: (values) => post('token/create', values),
@@ -34,7 +34,7 @@ export const accessPage = async () => [
     heading('Access', 'People sign in here with an admin token. Scripts use one for the admin API.', addButton('New token', create)),
     card({}, table([
         ['For whom', (token) => named(token.label)],
-        ['May', (token) => ROLES[token.role]],
+        ['Rights', (token) => ROLES[token.role]],
         ['Created', (token) => date(token.created)],
         ['Expires', (token) => (token.expires ? date(token.expires) : 'Never')],
         ['Actions', (token) => rowActions(token.label, { Revoke: () => revoke(token) }), 'buttons'],

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Who changed what. The ledger writes a record's state as words and name=value pairs.
 import { get, getAll } from '../api.js';
-import { capital, exactDollars, keyName, second, zone } from '../format.js';
+import { capital, clock, date, exactDollars, keyName, second, zone } from '../format.js';
 import { csvButton } from '../report.js';
 import { h } from '../ui/dom.js';
 import { card, empty, heading, muted, named, pager, table } from '../ui/parts.js';
@@ -31,7 +31,12 @@ function pairs(state) {
     return new Map([...found].map(([, name, value = '']) => [name, value]));
 }
 
-const plain = (value) => (/^\d+\.\d+$/.test(value) ? exactDollars(value * 1e9) : value.replace(/^"([^"]*)"$/, '$1'));
+function plain(value) {
+    if (/^[\d-]+T[\d:.]+Z$/.test(value) && Date.parse(value)) {
+        return `${date(value)}, ${clock(value)}`;
+    }
+    return /^\d+\.\d+$/.test(value) ? exactDollars(value * 1e9) : value.replace(/^"([^"]*)"$/, '$1');
+}
 
 /** The record's state. If it was edited, what changed stands out. */
 function change(entry, names) {

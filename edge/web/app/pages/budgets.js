@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Budgets, and the meter that other pages show of them.
-import { list, post } from '../api.js';
+import { get, list, post } from '../api.js';
 import { SCOPES, dollars, minute, money, percent, whose, zone } from '../format.js';
 import { h } from '../ui/dom.js';
 import { ask, checkField, choiceField, moneyField, numberField, onlyIf, reasonField, sideBySide, textField } from '../ui/form.js';
@@ -114,18 +114,29 @@ const modeNote = (budget) => ({
     throttle: `${budget.rpm} a minute from ${dollars(budget.soft_limit_nanos)}`,
 })[budget.mode];
 
-export const budgetsPage = async ({ mayChange }) => [
-    heading('Budgets', 'Every call is checked against its budgets before it runs.', mayChange && addButton('New budget', () => addBudget())),
-    card({}, table([
-        ['Budget', (budget) => named(budgetName(budget), budget.label && whose(budget))],
-        ['Spent', meter, 'meter'],
-        ['Status', (budget) => !isForEach(budget) && badge(stateOf(budget).text, stateOf(budget).tone)],
-        ['When it runs out', (budget) => [MODES[budget.mode], h('div.note', modeNote(budget))]],
-        [`Starts again (${zone()})`, (budget) => (budget.reset ? minute(budget.reset) : WINDOWS[budget.window]), 'when'],
-        ['Actions', (budget) => mayChange && rowActions(budgetName(budget), {
-            Raise: () => raise(budget), Edit: () => editBudget(budget), Delete: () => remove(budget),
-        }), 'buttons'],
-    ], await list('budget'), {
-        ifEmpty: empty('No budgets yet', 'Only the balance limits spending. Begin with a monthly budget for the whole organisation.'),
-    })),
-];
+/** A budget refuses a call that does not fit, so it may never be full. Its alert tells of that. */
+function status(budget, alerts) {
+    const { text, tone } = stateOf(budget);
+    const hasRefused = alerts.some((alert) => alert.refused && alert.budget === budget.budget
+        && alert.resets === budget.reset && alert.limit_nanos === limitOf(budget));
+    return hasRefused && tone === 'warn' ? badge('Calls refused', 'bad') : badge(text, tone);
+}
+
+export async function budgetsPage({ mayChange }) {
+    const [budgets, { alerts }] = await Promise.all([list('budget'), get('alert/list')]);
+    return [
+        heading('Budgets', 'Every call is checked against its budgets before it runs.', mayChange && addButton('New budget', () => addBudget())),
+        card({}, table([
+            ['Budget', (budget) => named(budgetName(budget), budget.label && whose(budget))],
+            ['Spent', meter, 'meter'],
+            ['Status', (budget) => !isForEach(budget) && status(budget, alerts)],
+            ['When it runs out', (budget) => [MODES[budget.mode], h('div.note', modeNote(budget))]],
+            [`Starts again (${zone()})`, (budget) => (budget.reset ? minute(budget.reset) : WINDOWS[budget.window]), 'when'],
+            ['Actions', (budget) => mayChange && rowActions(budgetName(budget), {
+                Raise: () => raise(budget), Edit: () => editBudget(budget), Delete: () => remove(budget),
+            }), 'buttons'],
+        ], budgets, {
+            ifEmpty: empty('No budgets yet', 'Only the balance limits spending. Begin with a monthly budget for the whole organisation.'),
+        })),
+    ];
+}

@@ -14,10 +14,17 @@ const EVENTS = {
     settled: ['Charged', 'good'], released: ['Not charged', ''], refused: ['Refused', 'bad'],
     assumed: ['Charged without a report', 'warn'], corrected: ['Corrected', ''], adjusted: ['Credited back', ''],
 };
+// The ledger's codes that do not read as words.
+const REASONS = {
+    limit_requests: 'Too many calls', limit_tokens: 'Too many tokens', limit_parallel: 'Too many at once',
+    budget_in_flight: 'Budget is on hold', credit_in_flight: 'Balance is on hold', insufficient_credit: 'Out of money',
+};
 
 function remark(call) {
     if (call.reason) {
-        return capital(call.reason.toLowerCase().replaceAll('_', ' ')) + (call.refused > 1 ? `, ${count(call.refused)} times` : '');
+        const code = call.reason.toLowerCase();
+        const reason = Object.hasOwn(REASONS, code) ? REASONS[code] : capital(code.replaceAll('_', ' '));
+        return reason + (call.refused > 1 ? ` (${count(call.refused)}×)` : '');
     }
     return call.status >= 400 ? `Error ${call.status}` : call.estimated && 'Estimated';
 }
