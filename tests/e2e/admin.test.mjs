@@ -299,7 +299,7 @@ test('F47_the_docs_are_true', async () => {
         cwd: cluster.dir,
         env: { PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}`, HOLDFAST_ORG: '', HOLDFAST_CTL_CONF: '' },
     });
-    assert.deepEqual((await admin.ok('key/list')).keys.map((key) => [key.label, key.overlap_ends !== null]), [['notebook', true]]);
+    assert.deepEqual((await admin.ok('key/list')).keys.map((key) => [key.label, key.overlap_ends !== null]), [['reports', true]]);
 });
 
 test('F37_F47_tls_and_trusted_proxies', async () => {

@@ -45,13 +45,13 @@ function gettingStarted(mockUrl) {
         return found[0];
     };
     const init = changed(changed(take('holdfastctl init'), 'https://api.openai.com/v1', mockUrl),
-        'holdfastctl init', 'holdfastctl init --ports auto');
+        '--web-port 7480', '--web-port 0 --ports auto');
     const call = changed(changed(take('curl '), 'sk-hf-...', '$KEY'), '127.0.0.1:7406', '${EDGE#https://}');
     const start = take('--init-if-empty');
     const tenant = take('price import');
     const ceiling = take('--limit 0.000001');
     const proof = take('holdfast-replay');
-    assert.equal(page.length, 6, 'every sh block of getting-started.md is run');
+    assert.equal(page.length, 7, 'every sh block of getting-started.md is run');
     const log = (n, block) => `{\n${block}} >"$OUT/${n}.txt" 2>&1\n`;
     return [
         'set -eEu',
@@ -62,11 +62,12 @@ function gettingStarted(mockUrl) {
         log('start', start),
         'cp "$OUT/prices.json" model_prices.json',
         log('tenant', tenant),
-        'EDGE=https://$(sed -n "s/^listen *= *//p" edge-1.conf)',
+        'EDGE=https://$(sed -n "s/^listen *= *//p" edge-1.conf | head -n 1)',
         "KEY=$(sed -n 's/^api_key *//p' \"$OUT/tenant.txt\")",
         'curl() { command curl -sS "$@"; }',
         'curl --fail --retry 100 --retry-delay 1 --retry-all-errors --max-time 40 --cacert certs/web-ca.crt "$EDGE/readyz" >/dev/null',
         log('call', call),
+        log('link', take('holdfastctl web')),
         log('proof', proof),
         log('ceiling', ceiling),
         log('refusal', call),
@@ -100,6 +101,7 @@ test('F49_getting_started_as_written_and_the_readme_clients', { timeout: 60_000 
     assert.match(said('call'), /^HTTP\/1.1 200 OK/m);
     assert.match(said('call'), /^x-holdfast-request-cost: 0\.0000/m);
     assert.match(said('call'), /^x-holdfast-receipt: \d+:\d+:[0-9a-f]{64}/m);
+    assert.match(await (await fetch(/http:\S+/.exec(said('link'))[0])).text(), /<title>Holdfast/);
     assert.match(said('proof'), /settled +1/);
     assert.match(said('proof'), /result +internally consistent/);
     assert.match(said('refusal'), /^HTTP\/1.1 402 /m);
