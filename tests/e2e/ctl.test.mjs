@@ -219,7 +219,8 @@ test('F30_the_price_maps_of_others_are_imported_whole', {
     const litellm = await cluster.ctl('price', 'import', shared('prices/litellm_model_prices_2026-03-09.json'));
     assert.equal(litellm.format, 'litellm');
     assert.equal(litellm.entries, 2691);
-    assert.equal(litellm.rows + litellm.skipped, litellm.entries);
+    const ofOptions = 24; // rows such as MODEL@fast, which have no entry of their own
+    assert.equal(litellm.rows - ofOptions + litellm.skipped, litellm.entries);
     // At once on both edges: $2.50 and $10 for a million tokens; 1 and 8 of them.
     for (const edge of [1, 2]) {
         assert.equal(await call(edge, 'gpt-4o'), '0.0000825');
