@@ -60,3 +60,18 @@ test('F56_silent_connections_do_not_shut_customers_out', async (t) => {
     const answers = await Promise.all([call({ agent }), ...Array.from({ length: 20 }, () => call())]);
     assert.deepEqual(new Set(answers.map((answer) => answer.status)), new Set([200]));
 });
+
+test('F56_a_flood_of_made_up_keys_fills_no_log_and_a_new_key_from_the_same_address_is_served', async (t) => {
+    const { api_key: key } = await tenant.key('in the flood');
+    const agent = new Agent({ keepAlive: true, maxSockets: 20 });
+    t.after(() => agent.destroy());
+    const call = (apiKey) => post(cluster.edgeUrl(1), apiKey, chat('flat'), { agent });
+    let madeUp = 10_000_000;
+    const flood = (length) => Promise.all(Array.from({ length }, () => call(key.replace(/.{8}$/, `${madeUp++}`))));
+    const index = (answer) => parseInt(answer.headers['x-holdfast-receipt'], 10);
+    await flood(1100); // the first ones are logged: ledger/node/crowd.h
+    const before = await call((await tenant.key('before')).api_key);
+    const [strangers, honest] = await Promise.all([flood(1000), call(key)]);
+    assert.deepEqual([new Set(strangers.map((answer) => answer.status)), honest.status], [new Set([401]), 200]);
+    assert.ok(index(honest) - index(before) < 30, `${index(before)} to ${index(honest)}`);
+});
