@@ -23,7 +23,7 @@ add_library(holdfast_edge STATIC
     guard/prompt.c guard/stream.c guard/texts.c
     exchange/report.c exchange/tally.c
     journal/file.c journal/journal.c journal/leftover.c
-    mirror/keys.c mirror/price_table.c mirror/prices.c mirror/refusals.c mirror/rules.c
+    mirror/keys.c mirror/listed.c mirror/price_table.c mirror/prices.c mirror/refusals.c mirror/rules.c
     serve/door.c serve/health.c serve/identity.c serve/model_facts.c serve/models.c serve/paths.c serve/reply.c
     stage/attribution.c stage/idempotency.c stage/key.c stage/stage.c
     exchange/plan.c exchange/retry.c stage/conversation.c stage/model.c

@@ -100,6 +100,7 @@ static void close_all(struct edge_worker *w)
     edge_settlements_close(w->ctx.settlements, NULL, NULL);
     edge_exchange_cut_all(&w->ctx);
     CHECK(TAILQ_EMPTY(&w->ctx.exchanges));
+    edge_listed_free(w->ctx.listed);
     fetch_close(w->ctx.fetcher, NULL, NULL);
     edge_prices_close(w->ctx.prices, NULL, NULL);
     uv_close((uv_handle_t *)&w->stop, NULL);
@@ -214,6 +215,9 @@ static int open_services(struct edge_worker *w, char *error)
     if (rc < 0)
         return rc;
     rc = fetch_new(&ctx->fetcher, &w->loop, w->config->connections);
+    if (rc == 0 &&
+        (ctx->listed = edge_listed_new(ctx->fetcher, w->config->targets.any_route)) == NULL)
+        rc = -ENOMEM;
     if (rc == 0)
         rc = edge_prices_new(&ctx->prices, &w->loop, ctx->ledger);
     if (rc == 0 && (ctx->rules = edge_rules_new(ctx->ledger, &ctx->config->guard)) == NULL)

@@ -126,6 +126,7 @@ static int read_edge(struct base_conf *conf, struct edge_config *c, char *error)
         {"settle_wait_ms", &c->settle_wait_ms, 5000, 1, 600000},
         {"drain_timeout_ms", &c->drain_timeout_ms, 30000, 0, 3600000},
         {"default_max_output", &c->default_max_output, 16384, 1, 10000000},
+        {"hosted_calls", &c->hosted_calls, EDGE_HOSTED_CALLS, 1, EDGE_HOSTED_MAX},
         {"max_body", &c->max_body, 32 << 20, 1024, 1 << 30},
     };
     int rc = read_prefix(conf, &c->fields, error);

@@ -40,6 +40,11 @@ struct edge_field_names {
     unsigned sessions;
 };
 
+enum {
+    EDGE_HOSTED_CALLS = 3, /* hosted_calls, if the configuration does not say */
+    EDGE_HOSTED_MAX = 50,  /* calls of tools that the provider runs, in one request */
+};
+
 struct edge_config {
     /* [edge] */
     char host[256];
@@ -49,6 +54,7 @@ struct edge_config {
     int64_t settle_wait_ms;
     int64_t drain_timeout_ms;
     int64_t default_max_output;
+    int64_t hosted_calls; /* set in requests that do not limit the provider's own tools */
     int64_t max_body;
     int64_t linger_cost_nanos; /* a stream whose rest costs no more is read without its client */
     unsigned connections;      /* of clients, for each worker; set by main */

@@ -15,7 +15,6 @@ enum {
     EDGE_FOUND_TOKENS = 20000,         /* what a search of the web finds */
     EDGE_SUMMARY_TOKENS = 16384,       /* of a conversation */
     EDGE_PART_MEMBERS_MAX = 32,        /* members of a message, a content part, a tool */
-    EDGE_HOSTED_MAX = 50,              /* calls of tools that the provider runs, in one request */
 };
 
 /* Cost members that some provider, or a gateway in front of several, takes in each of its APIs: tools

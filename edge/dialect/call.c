@@ -81,6 +81,8 @@ bool edge_call_read(struct edge_call *call, const char *body, size_t n, struct e
     call->body = body;
     call->body_len = n;
     call->choices = 1;
+    if (call->hosted_calls == 0)
+        call->hosted_calls = EDGE_HOSTED_CALLS;
     call->parts = (struct edge_parts){.tokens = EDGE_OVERHEAD_TOKENS, .found = EDGE_FOUND_TOKENS};
     if (n == 0)
         return edge_error_of_request(error, NULL, "invalid_json", "The body is empty.");

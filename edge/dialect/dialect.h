@@ -57,7 +57,8 @@ enum {
 /* What was read of a request's body. */
 struct edge_call {
     const struct edge_dialect *dialect;
-    const char *body; /* the client's bytes; they must outlive the call */
+    int64_t hosted_calls; /* of the configuration, set before edge_call_read; 0: the default */
+    const char *body;     /* the client's bytes; they must outlive the call */
     size_t body_len;
     yyjson_doc *doc;  /* NULL after edge_call_close */
     yyjson_val *root; /* of doc: an object without duplicate members */

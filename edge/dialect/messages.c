@@ -6,7 +6,6 @@
 #include <stdio.h>
 
 enum {
-    USES = 3,             /* of a tool that the provider runs, if the client sets no max_uses */
     AGENT_ID_BYTES = 100, /* at least: a hash in hex, and a UUID */
     NESTED_MAX = 4        /* content in the result of a tool, or in a document */
 };
@@ -176,9 +175,10 @@ static const char *const searches[] = {"web_search_", NULL};
 static const char *const fetches[] = {"web_fetch_", NULL};
 
 /* The provider searches or fetches, at most max_uses times. */
-static void read_hosted(struct edge_parts *parts, yyjson_val *tool)
+static void read_hosted(struct edge_call *call, yyjson_val *tool)
 {
-    int64_t uses = USES;
+    struct edge_parts *parts = &call->parts;
+    int64_t uses = call->hosted_calls;
     yyjson_val *max_uses = yyjson_obj_get(tool, "max_uses");
     /* A provider could take 0 for no limit. */
     if (edge_json_given(max_uses) && (!edge_json_count(max_uses, &uses) || uses == 0))
@@ -201,7 +201,7 @@ static bool read_tools(struct edge_call *call, struct edge_error *error)
         if (!edge_body_object(call, tool, "tools", EDGE_PART_MEMBERS_MAX, error))
             return false;
         if (edge_json_begins(type, searches) || edge_json_begins(type, fetches))
-            read_hosted(&call->parts, tool);
+            read_hosted(call, tool);
         else if (edge_json_given(type) && !edge_json_begins(type, clients))
             call->parts.unbounded = "a tool that the provider runs itself";
         if (edge_json_given(type) && !yyjson_equals_str(type, "custom"))
@@ -293,7 +293,8 @@ static void edit_tools(const struct edge_call *call, struct edge_span tools,
             !edge_members_find(call->body, call->body_len, item.at, &inner))
             continue;
         int member = edge_member_of(tool, "max_uses"); /* null */
-        snprintf(text, sizeof text, member >= 0 ? "%d" : "\"max_uses\":%d,", USES);
+        snprintf(text, sizeof text, member >= 0 ? "%d" : "\"max_uses\":%d,",
+                 (int)call->hosted_calls);
         edge_edits_put(
             edits, member >= 0 ? inner.value[member] : (struct edge_span){inner.open, inner.open},
             text);

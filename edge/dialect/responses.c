@@ -4,9 +4,6 @@
 #include "edge/dialect/ids.h"
 #include "edge/dialect/openai.h"
 
-/* Of tools that the provider runs, if the client sets no max_tool_calls. */
-enum { TOOL_CALLS = 3 };
-
 /* Every member of the official SDK's request type is here; a test compares the two. */
 static const struct edge_cost_member members[] = {
     {"model", EDGE_COST_READ},
@@ -202,7 +199,7 @@ static bool check_own(const struct edge_call *call, yyjson_val *object, struct e
 /* How often the tools that the provider runs are called, of all kinds together. */
 static bool read_tool_calls(struct edge_call *call, int64_t *calls, struct edge_error *error)
 {
-    *calls = TOOL_CALLS;
+    *calls = call->hosted_calls;
     /* A provider could take 0 for no limit. */
     if (!edge_body_number(call, "max_tool_calls", 1, EDGE_OUTPUT_MAX, calls, error))
         return false;
@@ -328,7 +325,7 @@ static void edit_responses(const struct edge_call *call, const struct edge_route
     if (call->max_output == 0)
         edge_body_edit_number(call, "max_output_tokens", max_output, found, edits);
     if (call->parts.hosted > 0 && !edge_json_given(yyjson_obj_get(call->root, "max_tool_calls")))
-        edge_body_edit_number(call, "max_tool_calls", TOOL_CALLS, found, edits);
+        edge_body_edit_number(call, "max_tool_calls", call->hosted_calls, found, edits);
 }
 
 /* ---- answers ---- */

@@ -14,6 +14,7 @@
 #include "edge/fetch/fetch.h"
 #include "edge/journal/journal.h"
 #include "edge/mirror/keys.h"
+#include "edge/mirror/listed.h"
 #include "edge/mirror/prices.h"
 #include "edge/mirror/refusals.h"
 #include "edge/mirror/rules.h"
@@ -28,6 +29,7 @@ struct edge_context {
     struct ledger_client *ledger;
     struct fetcher *fetcher;
     struct edge_prices *prices;
+    struct edge_listed *listed;
     struct edge_keys *keys;
     struct edge_refusals *refusals;
     struct edge_rules *rules;

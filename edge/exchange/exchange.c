@@ -241,6 +241,7 @@ void edge_exchange_start(struct edge_context *ctx, struct http_request *req,
     x->request.config = ctx->config;
     x->request.http = req;
     x->request.call.dialect = dialect;
+    x->request.call.hosted_calls = ctx->config->hosted_calls;
     x->started_ms = uv_now(ctx->loop);
     base_buf_init(&x->forwarded, 0); /* as long as the client's body, and a few names */
     base_buf_init(&x->out, 0);

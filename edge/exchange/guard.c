@@ -73,7 +73,7 @@ static bool use_body(struct edge_exchange *x, struct proto_str body)
     struct edge_call *call = &x->request.call;
     edge_call_close(call);
     const struct edge_call old = *call;
-    *call = (struct edge_call){.dialect = old.dialect};
+    *call = (struct edge_call){.dialect = old.dialect, .hosted_calls = old.hosted_calls};
     const bool ok = edge_call_read(call, body.p, body.n, &x->error);
     memcpy(call->model, old.model, sizeof call->model);
     memcpy(call->customer, old.customer, sizeof call->customer);

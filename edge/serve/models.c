@@ -18,6 +18,7 @@ struct listing {
     struct proto_query query;
     struct edge_context *ctx;
     struct http_request *req;
+    struct edge_listed_waiter waiter;
     entry *put;
     bool one;
     char id[PROTO_NAME_MAX + 1];
@@ -103,11 +104,19 @@ static bool has_section(const struct edge_targets *targets, const char *name)
            edge_targets_alias(targets, name) != NULL;
 }
 
+/* At a target of `*`. */
+static bool is_priced(const struct edge_context *ctx, const char *model)
+{
+    const struct edge_route *route = ctx->config->targets.any_route;
+    while (route != NULL && edge_prices_of(ctx->prices, route, model) == NULL)
+        route = route->next;
+    return route != NULL;
+}
+
 static void answer_one(const struct listing *l, const struct proto_identity *who)
 {
     const struct offer o = offer_of(l, who, l->id);
-    const bool known = has_section(&l->ctx->config->targets, l->id) ||
-                       edge_prices_find(l->ctx->prices, l->id) != NULL;
+    const bool known = has_section(&l->ctx->config->targets, l->id) || is_priced(l->ctx, l->id);
     if (!known || o.route == NULL) {
         refuse_model(l->ctx, l->req, l->id);
         return;
@@ -150,10 +159,24 @@ static bool is_option(const char *row)
            (strcmp(at, "@fast") == 0 || strcmp(at, "@us") == 0 || strchr(at, '+') != NULL);
 }
 
+/* False: the providers of `*` list no model that has a price. */
+static bool add_listed(struct list *list, const struct listing *l, const struct proto_identity *who)
+{
+    const char *name;
+    bool found = false;
+    for (size_t i = 0; (name = edge_listed_at(l->ctx->listed, i)) != NULL; i++) {
+        if (!is_priced(l->ctx, name))
+            continue;
+        found = true;
+        if (!has_section(&l->ctx->config->targets, name))
+            add_model(list, l, who, name);
+    }
+    return found;
+}
+
 static void add_models(struct list *list, const struct listing *l, const struct proto_identity *who)
 {
     const struct edge_targets *targets = &l->ctx->config->targets;
-    const struct edge_route *any = targets->any_route;
     const struct edge_price *price;
     for (unsigned i = 0; i < targets->n_routes; i++) {
         const struct edge_route *route = &targets->routes[i];
@@ -162,7 +185,9 @@ static void add_models(struct list *list, const struct listing *l, const struct 
     }
     for (unsigned i = 0; i < targets->n_aliases; i++)
         add_model(list, l, who, targets->aliases[i].name);
-    for (uint32_t i = 0; any != NULL && (price = edge_prices_at(l->ctx->prices, i)) != NULL; i++)
+    if (targets->any_route == NULL || (who->models.n == 0 && add_listed(list, l, who)))
+        return;
+    for (uint32_t i = 0; (price = edge_prices_at(l->ctx->prices, i)) != NULL; i++)
         if (!has_section(targets, price->model) && !is_option(price->model))
             add_model(list, l, who, price->model);
 }
@@ -185,17 +210,29 @@ static void answer_list(const struct listing *l, const struct proto_identity *wh
     base_buf_close(&list.text);
 }
 
+static void on_listed(void *arg)
+{
+    static const struct proto_identity with_all_models;
+    answer_list(arg, &with_all_models);
+    free(arg);
+}
+
 static void on_identity(void *arg, const struct ledger_answer *a)
 {
     struct listing *l = arg;
     struct edge_error error;
     struct proto_identity who;
-    if (!edge_identity_read(a, &who, &error))
+    if (!edge_identity_read(a, &who, &error)) {
         edge_reply_error(l->ctx, l->req, &error, NULL);
-    else if (l->one)
+    } else if (l->one) {
         answer_one(l, &who);
-    else
+    } else if (who.models.n > 0) {
         answer_list(l, &who);
+    } else {
+        l->waiter = (struct edge_listed_waiter){.call = on_listed, .arg = l};
+        edge_listed_wait(l->ctx->listed, &l->waiter, uv_now(l->ctx->loop));
+        return;
+    }
     free(l);
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * GET /v1/models, GET /v1/models/{id} and GET /v1/model/info: the models that the request's key may use. These are the
- * configured routes; if there is a [route *], also the models of the price catalogue. (That route
- * serves other names, too, but nobody can list them.)
+ * configured routes; if there is a [route *], also the priced models that its providers list. If they
+ * list none, or if the key names its models, those of the price catalogue are taken.
  *
  * Any ledger node tells whose key it is, perhaps from slightly old data. Money is not looked at, so
  * the list works with an empty budget.

@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/mirror/listed.h"
+
+#include "proto/base/log.h"
+#include "proto/wire.h"
+
+#include <stdlib.h>
+#include <yyjson.h>
+
+struct source {
+    struct edge_listed *listed;
+    const struct edge_provider *provider;
+    struct fetch_server server; /* the provider's, with a shorter deadline */
+    struct fetch_call *fetch;
+    struct base_buf answer;
+    yyjson_doc *list; /* its last good answer */
+};
+
+struct edge_listed {
+    struct fetcher *fetcher;
+    SLIST_HEAD(, edge_listed_waiter) waiters;
+    uint64_t until_ms;
+    size_t n_sources, n_asked, n_names;
+    struct source sources[EDGE_PROVIDERS_MAX];
+    const char *names[EDGE_LISTED_MAX]; /* in the sources' lists */
+};
+
+/* ---- the names ---- */
+
+static yyjson_val *models_of(yyjson_doc *list)
+{
+    return yyjson_obj_get(yyjson_doc_get_root(list), "data");
+}
+
+static void add_names(struct edge_listed *l, const struct source *s)
+{
+    size_t i, n;
+    yyjson_val *model, *models = models_of(s->list);
+    yyjson_arr_foreach(models, i, n, model)
+    {
+        const char *id = yyjson_get_str(yyjson_obj_get(model, "id"));
+        const struct proto_str name = proto_str_of(id != NULL ? id : "");
+        if (l->n_names < EDGE_LISTED_MAX && name.n > 0 && name.n <= PROTO_NAME_MAX &&
+            proto_utf8_clean(name) && !edge_provider_key_in(s->provider, name.p, name.n))
+            l->names[l->n_names++] = id;
+    }
+}
+
+static int compare(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+static void collect_names(struct edge_listed *l)
+{
+    size_t kept = 0;
+    l->n_names = 0;
+    for (size_t i = 0; i < l->n_sources; i++)
+        add_names(l, &l->sources[i]);
+    qsort(l->names, l->n_names, sizeof *l->names, compare);
+    for (size_t i = 0; i < l->n_names; i++)
+        if (kept == 0 || strcmp(l->names[kept - 1], l->names[i]) != 0)
+            l->names[kept++] = l->names[i];
+    l->n_names = kept;
+}
+
+const char *edge_listed_at(const struct edge_listed *l, size_t i)
+{
+    return i < l->n_names ? l->names[i] : NULL;
+}
+
+/* ---- asking ---- */
+
+static void end_question(struct source *s)
+{
+    struct edge_listed *l = s->listed;
+    struct edge_listed_waiter *w;
+    fetch_free(s->fetch);
+    s->fetch = NULL;
+    base_buf_close(&s->answer);
+    if (--l->n_asked > 0)
+        return;
+    collect_names(l);
+    while ((w = SLIST_FIRST(&l->waiters)) != NULL) {
+        SLIST_REMOVE_HEAD(&l->waiters, entry);
+        w->call(w->arg);
+    }
+}
+
+static bool read_list(struct source *s)
+{
+    yyjson_doc *list = yyjson_read(base_buf_at(&s->answer), base_buf_len(&s->answer), 0);
+    if (!yyjson_is_arr(models_of(list))) {
+        yyjson_doc_free(list);
+        return false;
+    }
+    yyjson_doc_free(s->list);
+    s->list = list;
+    return true;
+}
+
+static void on_progress(void *arg, struct fetch_call *call)
+{
+    struct source *s = arg;
+    const bool fits =
+        base_buf_add(&s->answer, base_buf_at(&call->in), base_buf_len(&call->in)) == 0;
+    base_buf_take(&call->in, base_buf_len(&call->in));
+    if (fits && call->end == FETCH_RUNNING && !call->timed_out)
+        return;
+    if (!fits || call->end != FETCH_COMPLETE || call->status != 200 || !read_list(s))
+        base_log_seldom(BASE_LOG_WARN, "models_not_listed", s->provider->name,
+                        BASE_I("status", call->status), BASE_S("why", call->why), NULL);
+    end_question(s);
+}
+
+static void ask(struct source *s)
+{
+    struct fetch_request r = {.server = &s->server, .method = "GET", .path = "/models"};
+    if (!edge_provider_speaks(s->provider, "/chat") &&
+        edge_provider_speaks(s->provider, "/messages")) {
+        r.path = "/models?limit=1000"; /* else Anthropic lists 20 */
+        r.fields[0] = "anthropic-version: 2023-06-01";
+    }
+    base_buf_init(&s->answer, EDGE_LISTED_BYTES);
+    if (fetch_start(s->listed->fetcher, &r, on_progress, s, &s->fetch) == 0)
+        s->listed->n_asked++;
+}
+
+void edge_listed_wait(struct edge_listed *l, struct edge_listed_waiter *w, uint64_t now_ms)
+{
+    if (l->n_asked == 0 && now_ms >= l->until_ms) {
+        l->until_ms = now_ms + EDGE_LISTED_LIFE_MS;
+        for (size_t i = 0; i < l->n_sources; i++)
+            ask(&l->sources[i]);
+    }
+    if (l->n_asked > 0)
+        SLIST_INSERT_HEAD(&l->waiters, w, entry);
+    else
+        w->call(w->arg);
+}
+
+/* ---- life ---- */
+
+struct edge_listed *edge_listed_new(struct fetcher *fetcher, const struct edge_route *any)
+{
+    struct edge_listed *l = calloc(1, sizeof *l);
+    if (l == NULL)
+        return NULL;
+    l->fetcher = fetcher;
+    for (; any != NULL; any = any->next) { /* each has another provider */
+        struct source *s = &l->sources[l->n_sources++];
+        *s = (struct source){
+            .listed = l, .provider = any->provider, .server = any->provider->server};
+        s->server.connect_timeout_ms = s->server.request_timeout_ms = EDGE_LISTED_WAIT_MS;
+    }
+    return l;
+}
+
+void edge_listed_free(struct edge_listed *l)
+{
+    for (size_t i = 0; i < l->n_sources; i++)
+        if (l->sources[i].fetch != NULL)
+            end_question(&l->sources[i]);
+    for (size_t i = 0; i < l->n_sources; i++)
+        yyjson_doc_free(l->sources[i].list);
+    free(l);
+}
