@@ -10,7 +10,7 @@
 
 #include <stdio.h>
 
-enum { RECEIPT_BYTES = 128, FIELDS_MAX = 32 };
+enum { RECEIPT_BYTES = 128, FIELDS_MAX = 32, CUT_DELAY_MS = 500 };
 
 /* The header fields of an answer, and the texts that they point to. */
 struct head {
@@ -133,6 +133,15 @@ static bool repeats_after_event(const struct edge_exchange *x)
         return false;
     const char *agent = http_request_header(x->request.http, "user-agent");
     return agent != NULL && strncmp(agent, library, sizeof library - 1) == 0;
+}
+
+/* If text and cut come together, Cline can miss the text. Then it repeats the call. */
+enum exchange_state exchange_delay(struct edge_exchange *x)
+{
+    if (x->request.http == NULL || x->client_gone || x->plan.ended || !repeats_after_event(x))
+        return EX_DONE;
+    x->until_ms = uv_now(x->ctx->loop) + CUT_DELAY_MS;
+    return EX_DELAY;
 }
 
 /* The head was sent before the charge was known. So the charge follows in a comment, which clients

@@ -18,6 +18,7 @@
  *   RELAY      passes the answer on, waits for its end
  *   SETTLE     waits for the ledger to charge the hold
  *   RELEASE    waits for the ledger to end the hold without a charge
+ *   DELAY      between those two and DONE: lets a client read its text before its connection is cut
  *   DONE       answers the client
  *
  * ADMIT, ESTIMATE, RESERVE and REPRICE go to DONE when the call is refused: nothing is held then. A
@@ -49,8 +50,9 @@ static const uint16_t moves[EX_STATES] = {
     [EX_MODERATE] = TO(EX_FORWARD) | TO(EX_RELEASE),
     [EX_FORWARD] = TO(EX_RELAY) | TO(EX_SETTLE) | TO(EX_RELEASE),
     [EX_RELAY] = TO(EX_SETTLE) | TO(EX_RELEASE),
-    [EX_SETTLE] = TO(EX_PLAN) | TO(EX_DONE),
-    [EX_RELEASE] = TO(EX_PLAN) | TO(EX_DONE),
+    [EX_SETTLE] = TO(EX_PLAN) | TO(EX_DELAY),
+    [EX_RELEASE] = TO(EX_PLAN) | TO(EX_DELAY),
+    [EX_DELAY] = TO(EX_DONE),
     [EX_DONE] = 0,
 };
 
@@ -167,6 +169,8 @@ static enum exchange_state enter(struct edge_exchange *x)
         return exchange_settle(x, on_settled);
     case EX_RELEASE:
         return exchange_release(x, on_settled);
+    case EX_DELAY:
+        return exchange_delay(x);
     default: /* EX_DONE */
         exchange_recall_failure(x);
         exchange_answer(x);
@@ -255,7 +259,7 @@ void edge_exchange_start(struct edge_context *ctx, struct http_request *req,
 void edge_exchange_client_gone(struct edge_exchange *x)
 {
     x->client_gone = true;
-    if (x->state == EX_REPRICE) {
+    if (x->state == EX_REPRICE || x->state == EX_DELAY) {
         run(x, EX_DONE);
     } else if (x->state == EX_FORWARD || x->state == EX_RELAY) {
         enum exchange_state next = exchange_left(x);
@@ -272,6 +276,13 @@ void edge_exchange_writable(struct edge_exchange *x)
         fetch_pause(x->fetch, false); /* may call on_progress, so x may be gone afterwards */
 }
 
+static enum exchange_state time_is_up(struct edge_exchange *x)
+{
+    if (x->state == EX_DELAY)
+        return EX_DONE;
+    return x->state == EX_RELAY ? exchange_stop(x) : exchange_settle_late(x);
+}
+
 void edge_exchange_sweep(struct edge_context *ctx)
 {
     struct edge_exchange *x, *next;
@@ -280,7 +291,7 @@ void edge_exchange_sweep(struct edge_context *ctx)
         next = TAILQ_NEXT(x, entry);
         exchange_note_time(x);
         if (x->until_ms != 0 && now_ms >= x->until_ms)
-            run(x, x->state == EX_RELAY ? exchange_stop(x) : exchange_settle_late(x));
+            run(x, time_is_up(x));
         else if (x->state == EX_FORWARD || x->state == EX_RELAY)
             run(x, exchange_watch(x));
     }
@@ -298,6 +309,8 @@ void edge_exchange_cut_all(struct edge_context *ctx)
             run(x, x->state == EX_MODERATE ? EX_RELEASE : exchange_stop(x));
         } else if (x->state == EX_REPRICE) {
             edge_error_of_ledger(&x->error, LEDGER_UNAVAILABLE);
+            run(x, EX_DONE);
+        } else if (x->state == EX_DELAY) {
             run(x, EX_DONE);
         }
     }

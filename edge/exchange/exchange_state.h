@@ -32,6 +32,7 @@ enum exchange_state {
     EX_RELAY,
     EX_SETTLE,
     EX_RELEASE,
+    EX_DELAY,
     EX_DONE,
     EX_STATES,
 };
@@ -385,5 +386,7 @@ void exchange_release_unsure(struct edge_exchange *x);
 
 /* answer.c: completes the client's request as x->finish says, unless that was done before. */
 void exchange_answer(struct edge_exchange *x);
+/* Waits before that, if the client needs time to read its last text. */
+enum exchange_state exchange_delay(struct edge_exchange *x);
 
 #endif

@@ -155,7 +155,7 @@ void exchange_try_ends(struct edge_exchange *x, bool charged)
 enum exchange_state exchange_hold_ended(const struct edge_exchange *x)
 {
     const bool again = x->plan.failure != NULL && !x->client_gone && !x->plan.ended;
-    return again && x->decided && x->code == PROTO_OK ? EX_PLAN : EX_DONE;
+    return again && x->decided && x->code == PROTO_OK ? EX_PLAN : EX_DELAY;
 }
 
 void exchange_forget_failure(struct edge_exchange *x)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // F27: the SDKs, unmodified and with their default retries, work by the pages of docs/clients alone.
 // Each one streams, and runs the tool that the mock asks for. The coding agents are in agents/.
+import assert from 'node:assert/strict';
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
@@ -10,6 +11,7 @@ import OpenAI from 'openai';
 import { Trial, blockOf } from './lib/clients.mjs';
 import { temporary } from './lib/place.mjs';
 import { claudeCodeSession } from './lib/session.mjs';
+import { chat, post } from './lib/tenant.mjs';
 
 const trial = await Trial.start({ after }, 'count={"turn":{n}}');
 const TURNS_MAX = 10;
@@ -96,3 +98,11 @@ for (const [name, page, talk, modelOf = (_, model) => model] of [
 
 test('F53_F64_a_session_in_the_shape_of_claude_code', (t) => trial.runSession(t,
     (model, apiKey) => claudeCodeSession(new Anthropic({ baseURL: trial.cluster.edgeUrl(1), apiKey }), model, TOOL.name)));
+
+test('F28_cline_has_time_to_read_its_text_before_the_cut', async () => {
+    const began = performance.now();
+    const answer = await post(trial.cluster.edgeUrl(1), trial.key, chat('broken', { stream: true, max_tokens: 100 }),
+        { headers: { 'user-agent': 'ai-sdk-openai-compatible/3.0.67' } });
+    assert.ok(answer.broken);
+    assert.ok(performance.now() - began > 450);
+});
