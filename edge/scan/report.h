@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_EDGE_SCAN_REPORT_H
 #define HOLDFAST_EDGE_SCAN_REPORT_H
 
-#include "edge/scan/scan.h"
+#include "edge/scan/query.h"
 #include "edge/scan/view.h"
 
 enum {

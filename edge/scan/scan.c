@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * One scan: fold the text, run the detectors, decode it, and do the same with what was decoded.
  */
+#include "edge/scan/scan.h"
+
 #include "edge/scan/decode.h"
 #include "edge/scan/fold.h"
 #include "edge/scan/injection.h"
