@@ -18,7 +18,7 @@ add_library(holdfast_edge STATIC
     dialect/images.c dialect/media.c dialect/moderations.c dialect/speech.c exchange/price.c
     exchange/translate.c translate/answer.c translate/draft.c translate/request.c translate/turns.c translate/writer.c
     fetch/call.c fetch/fetch.c fetch/mail.c fetch/sockets.c
-    base/guard_config.c exchange/guard.c exchange/moderate.c
+    base/guard_config.c exchange/checker.c exchange/guard.c exchange/moderate.c
     guard/document.c guard/guard.c guard/marks.c guard/moderator.c guard/placeholders.c guard/policy.c
     guard/prompt.c guard/stream.c guard/texts.c
     exchange/report.c exchange/tally.c

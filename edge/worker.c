@@ -91,6 +91,7 @@ static void enter(struct edge_worker *w, enum phase phase, int64_t limit_ms)
 static void close_all(struct edge_worker *w)
 {
     enter(w, PHASE_CLOSE, 0);
+    edge_checker_close(w->ctx.checker); /* the clients are gone, so no check waits */
     edge_settlements_stop(w->ctx.settlements);
     /* Freed before everything that it calls back. It ends all waiting requests with an unknown
      * outcome; for a reserve that leaves a release to settle. */
@@ -136,6 +137,7 @@ static void publish(struct edge_worker *w)
     struct http_stats http = {0};
     set(&g->exchanges, w->ctx.n_exchanges);
     set(&g->lingering, w->ctx.n_lingering);
+    set(&g->checks, edge_checker_count(w->ctx.checker));
     set(&g->settlements, edge_settlements_count(w->ctx.settlements));
     set(&g->ledger_queue, w->ctx.ledger != NULL ? ledger_client_queued(w->ctx.ledger) : 0);
     set(&g->price_version, edge_prices_version(w->ctx.prices));
@@ -224,6 +226,8 @@ static int open_services(struct edge_worker *w, char *error)
         rc = -ENOMEM;
     if (rc == 0 &&
         ((ctx->scanner = edge_scanner_new()) == NULL || (ctx->cleared = edge_keys_new()) == NULL))
+        rc = -ENOMEM;
+    if (rc == 0 && (ctx->checker = edge_checker_new(&w->loop)) == NULL)
         rc = -ENOMEM;
     if (rc == 0)
         rc = edge_settlements_new(&ctx->settlements, &w->loop, ctx->ledger);

@@ -65,8 +65,8 @@ struct edge_provider_metrics {
 
 /* The worker sets these on every tick. */
 struct edge_gauges {
-    _Atomic int64_t exchanges, lingering, settlements, ledger_queue, connections, body_bytes,
-        price_version, ledger_answers, draining;
+    _Atomic int64_t exchanges, lingering, checks, settlements, ledger_queue, connections,
+        body_bytes, price_version, ledger_answers, draining;
     _Atomic uint64_t accepted, overloaded, displaced, http_refused,
         clients_gone; /* of the HTTP server */
 };

@@ -54,7 +54,6 @@ static void find_cheaper(struct edge_exchange *x)
 {
     struct edge_request *r = &x->request;
     const struct edge_rule_set *rules = edge_rules_of(x->ctx->rules, &r->cred);
-    x->rules_version = rules->version;
     x->n_options = 0;
     if (rules->n == 0 || r->call.dialect->swap == EDGE_SWAP_NONE ||
         !edge_call_reopen(&r->call, &x->error))

@@ -8,6 +8,7 @@
 #include "edge/base/config.h"
 #include "edge/base/metrics.h"
 #include "edge/exchange/billed.h"
+#include "edge/exchange/checker.h"
 #include "edge/exchange/profile.h"
 #include "edge/exchange/settlement.h"
 #include "edge/exchange/tally.h"
@@ -34,6 +35,7 @@ struct edge_context {
     struct edge_refusals *refusals;
     struct edge_rules *rules;
     struct edge_scanner *scanner;
+    struct edge_checker *checker;
     struct edge_keys
         *cleared; /* not keys: hashes of the texts that moderators have cleared lately */
     struct edge_settlements *settlements;

@@ -2,15 +2,16 @@
  * The driver of an exchange. run() alone changes the state and frees the exchange. What a state
  * does is a step in a file of its own (exchange_state.h).
  *
- *                      .----------------- the next target ----------------.
- *                      v                                                  |
- *   START -> ADMIT -> PLAN -> ESTIMATE -> RESERVE -> FORWARD -> RELAY -> SETTLE or -> DONE
- *                                ^           |          |                RELEASE
- *                                '- REPRICE -'          '-----------------^
+ *                      .--------------------- the next target ---------------------.
+ *                      v                                                           |
+ *   START -> ADMIT -> PLAN -> GUARD -> ESTIMATE -> RESERVE -> FORWARD -> RELAY -> SETTLE or -> DONE
+ *                               ^                     |          |                RELEASE
+ *                               '------ REPRICE ------'          '-----------------^
  *
  *   ADMIT      checks the request: the stages (edge/stage)
  *   PLAN       chooses a target; again if it fails, or if ESTIMATE or RESERVE refuse it
- *   ESTIMATE   applies the guardrails, and finds what the call can cost at most
+ *   GUARD      applies the guardrails; waits for the check of a long request
+ *   ESTIMATE   finds what the call can cost at most
  *   RESERVE    waits for the ledger to hold that amount
  *   REPRICE    waits for newer prices, at most once, or for newer rules of the org
  *   MODERATE   between RESERVE and FORWARD, if there are guardrails: waits for their moderators
@@ -21,7 +22,7 @@
  *   DELAY      between those two and DONE: lets a client read its text before its connection is cut
  *   DONE       answers the client
  *
- * ADMIT, ESTIMATE, RESERVE and REPRICE go to DONE when the call is refused: nothing is held then. A
+ * The states from ADMIT to REPRICE go to DONE when the call is refused: nothing is held then. A
  * reserve without an answer may have made a hold, so a release is left behind that ends it
  * (exchange_release_unsure). From MODERATE on there is a hold, and only SETTLE and RELEASE lead to
  * DONE, whatever the client does meanwhile: SETTLE where the provider may have worked, RELEASE
@@ -42,11 +43,12 @@
 static const uint16_t moves[EX_STATES] = {
     [EX_START] = TO(EX_ADMIT),
     [EX_ADMIT] = TO(EX_PLAN) | TO(EX_DONE),
-    [EX_PLAN] = TO(EX_ESTIMATE) | TO(EX_DONE),
+    [EX_PLAN] = TO(EX_GUARD) | TO(EX_DONE),
+    [EX_GUARD] = TO(EX_ESTIMATE) | TO(EX_DONE),
     [EX_ESTIMATE] = TO(EX_RESERVE) | TO(EX_PLAN) | TO(EX_DONE),
     [EX_RESERVE] = TO(EX_PLAN) | TO(EX_REPRICE) | TO(EX_MODERATE) | TO(EX_FORWARD) |
                    TO(EX_RELEASE) | TO(EX_DONE),
-    [EX_REPRICE] = TO(EX_ESTIMATE) | TO(EX_DONE),
+    [EX_REPRICE] = TO(EX_GUARD) | TO(EX_DONE),
     [EX_MODERATE] = TO(EX_FORWARD) | TO(EX_RELEASE),
     [EX_FORWARD] = TO(EX_RELAY) | TO(EX_SETTLE) | TO(EX_RELEASE),
     [EX_RELAY] = TO(EX_SETTLE) | TO(EX_RELEASE),
@@ -59,6 +61,12 @@ static const uint16_t moves[EX_STATES] = {
 /* ---- what a state waits for ---- */
 
 static void run(struct edge_exchange *x, enum exchange_state next);
+
+static void on_checked(void *arg)
+{
+    struct edge_exchange *x = arg;
+    run(x, exchange_guarded(x));
+}
 
 static void on_reserved(void *arg, const struct ledger_answer *a)
 {
@@ -153,8 +161,10 @@ static enum exchange_state enter(struct edge_exchange *x)
         return edge_request_check(&x->request, &x->error) ? EX_PLAN : EX_DONE;
     case EX_PLAN:
         return exchange_plan(x);
+    case EX_GUARD:
+        return exchange_guard(x, on_checked);
     case EX_ESTIMATE:
-        return exchange_guard(x) ? exchange_estimate(x) : EX_DONE;
+        return exchange_estimate(x);
     case EX_RESERVE:
         return exchange_reserve(x, on_reserved);
     case EX_REPRICE:
@@ -259,7 +269,9 @@ void edge_exchange_start(struct edge_context *ctx, struct http_request *req,
 void edge_exchange_client_gone(struct edge_exchange *x)
 {
     x->client_gone = true;
-    if (x->state == EX_REPRICE || x->state == EX_DELAY) {
+    if (x->state == EX_GUARD) {
+        run(x, exchange_guard_left(x));
+    } else if (x->state == EX_REPRICE || x->state == EX_DELAY) {
         run(x, EX_DONE);
     } else if (x->state == EX_FORWARD || x->state == EX_RELAY) {
         enum exchange_state next = exchange_left(x);

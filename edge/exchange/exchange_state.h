@@ -24,6 +24,7 @@ enum exchange_state {
     EX_START,
     EX_ADMIT,
     EX_PLAN,
+    EX_GUARD,
     EX_ESTIMATE,
     EX_RESERVE,
     EX_REPRICE,
@@ -80,7 +81,7 @@ struct exchange_guard {
     struct edge_guard is;
     struct proto_str original;        /* the client's body */
     struct base_buf body;             /* what the guard has made of it; empty: the same */
-    uint64_t took_ns;                 /* to check the request; 0: it is short */
+    struct edge_check check;          /* of a long request */
     unsigned moderated;               /* guardrails whose moderators were asked */
     struct edge_guard_stream *stream; /* NULL: no event has come */
     char summary[EDGE_GUARD_SUMMARY];
@@ -98,6 +99,7 @@ struct edge_exchange {
     uint64_t until_ms; /* edge_exchange_sweep ends the state's wait then; 0: it does not */
     struct edge_error error;
     struct exchange_plan plan;
+    uint32_t rules_version;             /* of the rules by which it was checked */
     struct exchange_guard *guard;       /* NULL: the key has no guardrail and no prompt */
     struct exchange_question *question; /* to a moderator; NULL: none */
     /* the hold */
@@ -122,7 +124,6 @@ struct edge_exchange {
     struct exchange_option *options; /* NULL: there never was one */
     unsigned n_options;
     char downgraded_from[PROTO_NAME_MAX + 1]; /* the model that the client named; "": it runs */
-    uint32_t rules_version;                   /* by which they were found */
     struct proto_versions stale; /* that the ledger has instead; no org: ours are good */
     uint64_t stale_until_ms;     /* the reserve is tried again until then */
     struct edge_rules_waiter rules_waiter;
@@ -231,9 +232,13 @@ bool exchange_find_price(struct edge_exchange *x, const struct edge_price **pric
 void exchange_add_advice(const struct edge_exchange *x, unsigned class, struct proto_units *units);
 
 /* guard.c */
-/* Checks the request, unless that was done by the same rules. False: x->error is set. If the guard
- * refuses the call it returns true: the ledger has to confirm the rules first. */
-bool exchange_guard(struct edge_exchange *x);
+/* Checks the request, unless that was done by the same rules. A call that the guard refuses goes on:
+ * the ledger has to confirm the rules first. While EX_GUARD waits, another thread uses x->guard and
+ * x->request.call. */
+enum exchange_state exchange_guard(struct edge_exchange *x, void (*on_checked)(void *arg));
+enum exchange_state exchange_guarded(struct edge_exchange *x);
+/* The client has left. A check that has begun runs to its end. */
+enum exchange_state exchange_guard_left(struct edge_exchange *x);
 bool exchange_guard_refuses(const struct edge_exchange *x);
 void exchange_guard_try(struct edge_exchange *x); /* an answer begins */
 /* Makes of x->out what the client may have now. last: the stream has no more text. */

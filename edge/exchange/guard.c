@@ -6,28 +6,17 @@
  * may rest on old rules, too. So the ledger is asked then as well, by a reserve that it must refuse
  * (PROTO_RULES_ASK): the refusal tells the version, and nothing is held.
  *
- * Neither money nor limits count a call that gets no hold, and a hostile text is slow to check. So the
- * checks of such calls may take only a share of the worker's time, for each key.
+ * A hostile text is slow to check, so a long request goes to another thread (checker.h). The copy of
+ * the rules may change meanwhile. The reserve still names the version by which the check began.
  */
 #include "edge/exchange/exchange_state.h"
 
 #include "edge/guard/document.h"
-#include "proto/base/clock.h"
 
 #include <errno.h>
 #include <stdlib.h>
 
-enum {
-    TIMED_BYTES = 4096,       /* a shorter body is always checked */
-    SHARE = 4,                /* a key pays off each second of checks in so many seconds */
-    DEBT_MAX_NS = 2000000000, /* with more, its calls are refused without a check */
-};
-
-/* Returns what the key owes afterwards. */
-static uint64_t owe(struct edge_exchange *x, uint64_t ns)
-{
-    return edge_rules_owe(x->ctx->rules, &x->request.cred, base_mono_ns(), ns);
-}
+enum { LONG_BYTES = 4096 }; /* a shorter body is checked on the loop, in less than 1 ms */
 
 static void drop(struct edge_exchange *x)
 {
@@ -46,8 +35,6 @@ void exchange_guard_close(struct edge_exchange *x)
     for (unsigned i = 0; x->guard != NULL && i < PROTO_DETECTOR_COUNT; i++)
         if (x->guard->is.done[i] > PROTO_ACTION_off)
             edge_metrics_add(&x->ctx->metrics->findings[i][x->guard->is.done[i]], 1);
-    if (x->guard != NULL && x->guard->took_ns > 0 && proto_uuid_none(&x->org))
-        owe(x, SHARE * x->guard->took_ns);
     drop(x);
 }
 
@@ -80,44 +67,77 @@ static bool use_body(struct edge_exchange *x, struct proto_str body)
     return ok;
 }
 
-static bool check_request(struct edge_exchange *x)
+/* Runs on any thread, with that thread's scanner. The verdict stays in the guard. */
+static void check_request(void *arg, struct edge_scanner *scanner)
 {
+    const struct edge_exchange *x = arg;
     struct exchange_guard *g = x->guard;
-    if (g->original.n < TIMED_BYTES)
-        return edge_guard_request(&g->is, &x->request.call, &g->body);
-    if (owe(x, 0) > DEBT_MAX_NS)
-        return edge_guard_fail(&g->is, 503, "refused calls of this key have taken too much time");
-    const uint64_t before_ns = base_mono_ns();
-    const bool ok = edge_guard_request(&g->is, &x->request.call, &g->body);
-    g->took_ns = base_mono_ns() - before_ns;
-    return ok;
+    g->is.scanner = scanner;
+    (void)edge_guard_request(&g->is, &x->request.call, &g->body);
+    g->is.scanner = x->ctx->scanner; /* for the answer */
 }
 
-bool exchange_guard(struct edge_exchange *x)
+static enum exchange_state begin_check(struct edge_exchange *x, const struct proto_uuid *org,
+                                       void (*on_checked)(void *arg))
+{
+    struct exchange_guard *g = x->guard;
+    if (g->original.n < LONG_BYTES || g->is.policy->n == 0) {
+        check_request(x, x->ctx->scanner);
+        return exchange_guarded(x);
+    }
+    g->check = (struct edge_check){.org = *org,
+                                   .key = exchange_caller(x),
+                                   .bytes = g->original.n,
+                                   .work = check_request,
+                                   .done = on_checked,
+                                   .arg = x};
+    if (edge_checker_start(x->ctx->checker, &g->check))
+        return EX_GUARD;
+    edge_guard_fail(&g->is, 503, "too many long requests are waiting");
+    return EX_ESTIMATE;
+}
+
+enum exchange_state exchange_guard(struct edge_exchange *x, void (*on_checked)(void *arg))
 {
     struct edge_call *call = &x->request.call;
-    struct edge_policy *policy = edge_rules_of(x->ctx->rules, &x->request.cred)->policy;
+    const struct edge_rule_set *rules = edge_rules_of(x->ctx->rules, &x->request.cred);
     struct exchange_guard *g = x->guard;
-    if (policy == (g != NULL ? g->is.policy : NULL))
-        return true;
+    x->rules_version = rules->version;
+    if (rules->policy == (g != NULL ? g->is.policy : NULL))
+        return EX_ESTIMATE;
     if (g != NULL && call->body != g->original.p && !use_body(x, g->original))
-        return false;
+        return EX_DONE;
     drop(x);
-    if (policy == NULL)
-        return true;
+    if (rules->policy == NULL)
+        return EX_ESTIMATE;
     if (!edge_call_reopen(call, &x->error) || (g = calloc(1, sizeof *g)) == NULL) {
         edge_error_set(&x->error, 503, "server_error", "overloaded", "Out of memory.");
-        return false;
+        return EX_DONE;
     }
     x->guard = g;
     g->original = (struct proto_str){call->body, (uint32_t)call->body_len};
-    edge_guard_init(&g->is, policy, x->ctx->scanner, &x->request.cred);
-    if (!check_request(x) || base_buf_len(&g->body) == 0 || use_body(x, edge_buf_str(&g->body)))
-        return true;
+    edge_guard_init(&g->is, rules->policy, x->ctx->scanner, &x->request.cred);
+    return begin_check(x, &rules->org, on_checked);
+}
+
+enum exchange_state exchange_guarded(struct edge_exchange *x)
+{
+    struct exchange_guard *g = x->guard;
+    if (x->client_gone)
+        return EX_DONE;
+    if (!edge_guard_ok(&g->is) || base_buf_len(&g->body) == 0 ||
+        use_body(x, edge_buf_str(&g->body)))
+        return EX_ESTIMATE;
     /* This refusal may rest on old rules, too. */
     edge_guard_fail(&g->is, x->error.status,
                     "with its placeholders or prompts, the request is not valid");
-    return use_body(x, g->original);
+    return use_body(x, g->original) ? EX_ESTIMATE : EX_DONE;
+}
+
+enum exchange_state exchange_guard_left(struct edge_exchange *x)
+{
+    edge_error_set(&x->error, 503, "server_error", "client_gone", "The client has left.");
+    return edge_checker_cancel(x->ctx->checker, &x->guard->check) ? EX_DONE : EX_GUARD;
 }
 
 /* ---- the answer ---- */

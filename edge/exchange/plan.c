@@ -171,5 +171,5 @@ enum exchange_state exchange_plan(struct edge_exchange *x)
     memcpy(r->call.model, c.model, sizeof r->call.model);
     x->cover = (struct edge_cover){0};
     x->error = (struct edge_error){0};
-    return EX_ESTIMATE;
+    return EX_GUARD;
 }

@@ -209,5 +209,5 @@ enum exchange_state exchange_repriced(struct edge_exchange *x, bool ok)
     if (!ok || (!rules && edge_prices_version(x->ctx->prices) == x->price_version))
         return EX_DONE;
     memset(&x->error, 0, sizeof x->error);
-    return EX_ESTIMATE;
+    return EX_GUARD;
 }

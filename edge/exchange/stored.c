@@ -157,7 +157,7 @@ enum exchange_state exchange_plan_stored(struct edge_exchange *x)
     for (unsigned i = 0; i < targets->n_routes; i++) {
         r->route = &targets->routes[i];
         if (r->route->provider == provider)
-            return EX_ESTIMATE;
+            return EX_GUARD;
     }
     return exchange_miss_previous(x);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The guard of one call (F25): it checks the request and the answer by a policy, redacts and
- * restores. What it does not change stays byte for byte. It does no I/O; for one thread.
+ * restores. What it does not change stays byte for byte. It does no I/O; for one thread at a time.
  *
  *   guard.c     what was found, and why the call is refused
  *   marks.c     one text: which bytes are replaced, and by what

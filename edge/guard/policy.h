@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A policy: all guardrails and prompts that count for a key, ready for use. It never changes. The
- * worker's copy of the rules and each running call have a reference. For one thread.
+ * worker's copy of the rules and each running call have a reference. Any thread may read it, but only
+ * one may take and release references.
  */
 #ifndef HOLDFAST_EDGE_GUARD_POLICY_H
 #define HOLDFAST_EDGE_GUARD_POLICY_H

@@ -20,7 +20,6 @@ struct key {
     struct proto_uuid cred; /* the first half of the hash */
     struct owner owner;
     uint32_t version; /* under which it has that owner */
-    uint64_t paid_ns; /* from then on it owes nothing */
 };
 
 struct copy {
@@ -127,17 +126,6 @@ const struct edge_rule_set *edge_rules_of(struct edge_rules *r, const struct pro
     return &o->rules;
 }
 
-uint64_t edge_rules_owe(struct edge_rules *r, const struct proto_hash *cred, uint64_t now_ns,
-                        uint64_t ns)
-{
-    const struct proto_uuid half = half_of(cred);
-    struct key *k = key_place(r, &half);
-    if (k->used == 0 || !proto_uuid_eq(&k->cred, &half))
-        return 0;
-    k->paid_ns = (k->paid_ns > now_ns ? k->paid_ns : now_ns) + ns;
-    return k->paid_ns - now_ns;
-}
-
 /* ---- reading ---- */
 
 static void take(const struct edge_rules_read *read, struct proto_answer *answer)
@@ -156,8 +144,9 @@ static void take(const struct edge_rules_read *read, struct proto_answer *answer
     const struct owner owner = {read->owner.org, row.binding};
     struct copy *o = copy_place(r, &owner);
     edge_policy_release(o->rules.policy);
-    *o = (struct copy){++r->turn, owner, {.version = row.version, .policy = policy}};
-    *key_place(r, &read->cred) = (struct key){r->turn, read->cred, owner, row.version, 0};
+    *o = (struct copy){
+        ++r->turn, owner, {.org = owner.org, .version = row.version, .policy = policy}};
+    *key_place(r, &read->cred) = (struct key){r->turn, read->cred, owner, row.version};
     for (uint32_t i = 0; i < row.downgrades.n && i < EDGE_RULES_MODELS; i++) {
         const struct proto_str model = row.downgrades.e[i].model;
         memcpy(o->rules.model[o->rules.n++], model.p, model.n);
@@ -208,7 +197,7 @@ bool edge_rules_wait(struct edge_rules *r, const struct proto_hash *cred,
 {
     const struct proto_uuid half = half_of(cred);
     const struct owner owner = {now->org, now->binding};
-    *key_place(r, &half) = (struct key){++r->turn, half, owner, now->rules, 0};
+    *key_place(r, &half) = (struct key){++r->turn, half, owner, now->rules};
     if (edge_rules_of(r, cred)->version == now->rules)
         return false;
     w->read = ask(r, cred, &owner);

@@ -26,6 +26,7 @@ enum {
 };
 
 struct edge_rule_set {
+    struct proto_uuid org;
     uint32_t version;
     struct edge_policy *policy; /* NULL: there is no guardrail and no prompt */
     uint32_t n;
@@ -50,10 +51,6 @@ void edge_rules_free(struct edge_rules *r);
 
 /* Of this key. Never NULL; valid until the current callback of the loop returns. */
 const struct edge_rule_set *edge_rules_of(struct edge_rules *r, const struct proto_hash *cred);
-/* Adds to the time that a key owes for checks, and returns the sum. That shrinks as time passes. It
- * is forgotten with the key's rules. */
-uint64_t edge_rules_owe(struct edge_rules *r, const struct proto_hash *cred, uint64_t now_ns,
-                        uint64_t ns);
 /* The ledger has told these versions for this key. Waits for such rules. False: the copy has them by
  * now, or there is no memory to wait. */
 bool edge_rules_wait(struct edge_rules *r, const struct proto_hash *cred,

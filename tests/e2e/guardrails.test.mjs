@@ -13,6 +13,7 @@ import { Cluster } from './lib/cluster.mjs';
 import { program, root } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { Tenant, importPrices, priced } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
 
 const pieces = (text) => text.match(/.{1,3}/gs);
 const usage = { input_tokens: 3, output_tokens: 5 };
@@ -66,6 +67,11 @@ const acme = await Tenant.create(cluster, 'acme', { deposit: '10' });
 await acme.ctl('team', 'create', '--name', 'research');
 const ann = (await acme.key('ann', '--team', 'research')).api_key;
 const ben = (await acme.key('ben', '--team', 'research')).api_key;
+const evil = await Tenant.create(cluster, 'evil', { deposit: '100' });
+await evil.ctl('guardrail', 'put', '--name', 'all', '--pii', 'flag', '--secrets', 'flag', '--injection', 'flag');
+await evil.ctl('guardrail', 'bind', '--name', 'all', '--scope', 'org');
+await evil.ctl('team', 'create', '--name', 'all');
+const eve = (await evil.key('eve', '--team', 'all')).api_key;
 const typed = await run('bash', ['-ec', blocks('sh')], { env: {
     ...cluster.env, HOLDFAST_CTL_CONF: cluster.dir, PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}` } });
 
@@ -101,23 +107,44 @@ for (const [api, ending] of Object.entries({ chat: 'content_filter', messages: '
     });
 }
 
+async function readMetrics() {
+    const [, port] = await cluster.edges.get(1).waitLine(/"event":"metrics_listening".*"port":(\d+)/);
+    return (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+}
+
 test('F26_guardrails_have_their_own_counters', async () => {
     await cluster.edges.get(1).waitLine(/"guardrail":"secrets=block"/);
-    const [, port] = await cluster.edges.get(1).waitLine(/"event":"metrics_listening".*"port":(\d+)/);
-    const metrics = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+    const metrics = await readMetrics();
     assert.match(metrics, /refusals_total{ceiling="guardrail"} 6\n/);
     assert.match(metrics, /guardrail_calls_total{rule="pii",action="redact"} 3\n/);
 });
 
-test('F25_blocked_calls_of_one_key_cannot_keep_a_worker_busy', async () => {
-    const eve = (await acme.key('eve', '--team', 'research')).api_key;
-    const slow = ['%2531 é '.repeat(100000), 'kes', 'trel'].map((text) => ({ type: 'text', text }));
-    let seen = [];
-    for (let round = 0; round < 100 && !seen.includes(503); round++) {
-        seen = await Promise.all([1, 2, 3].map(() => clients.chat(slow, eve).catch((error) => error.status)));
-    }
-    assert.ok(seen.includes(503), `${seen}`);
-    assert.equal((await clients.chat('Hello. '.repeat(600), ann))[2], 'tool_calls');
+test('F25_a_long_request_is_redacted_and_restored', async () => {
+    const text = `${'Hello. '.repeat(600)}Write to ada@lovelace.org`;
+    assert.equal((await clients.chat(text))[0], text);
+    assert.match(got.messages.at(-1).content, /<EMAIL_1>$/);
+});
+
+const checks = async () => Number((await readMetrics()).match(/^holdfast_edge_guardrail_checks (\d+)/m)[1]);
+const untilChecks = (n) => until(`${n} checks`, async () => await checks() === n);
+/** A call with a hostile text. By default its check takes more than a second. Returns the status. */
+function slowCall(first, times = 2_000_000, signal) {
+    const slow = ['%2531 é '.repeat(times), '.'].map((text) => ({ type: 'text', text }));
+    const messages = [first, slow, 'Hello'].map((content) => ({ role: 'user', content }));
+    return cluster.openai(1, eve, { maxRetries: 0 }).chat.completions.create({ ...ask(), messages, stream: true }, { signal })
+        .then(() => 200, (error) => error.status);
+}
+
+test('F25_during_a_long_check_other_calls_are_answered_and_new_rules_count', async () => {
+    await clients.chat('Hello', eve);
+    await untilChecks(0);
+    const slow = slowCall('kestrel');
+    await untilChecks(1);
+    await evil.ctl('guardrail', 'put', '--name', 'all', '--words', 'block', '--word-list', 'kestrel');
+    assert.equal((await clients.chat('Hello', eve))[0], 'Hello'); // the worker has the new rules now
+    await assert.rejects(clients.chat('kestrel '.repeat(600), ann), { status: 400 });
+    assert.ok(await checks() > 0);
+    assert.equal(await slow, 400);
 });
 
 test('F25_every_change_counts_for_the_next_call_on_every_edge', async () => {
@@ -147,6 +174,20 @@ test('F25_every_change_counts_for_the_next_call_on_every_edge', async () => {
     await acme.ctl('prompt', 'delete', '--scope', 'org');
     await expect('kestrel a@b.org', 401);
     assert.equal(got.messages.length, 1);
+});
+
+test('F25_clients_may_leave_and_the_edge_may_end_during_a_long_check', async () => {
+    const edge = cluster.edges.get(1);
+    const leave = new AbortController();
+    got = null;
+    await untilChecks(0);
+    const calls = [slowCall('Hello'), untilChecks(1).then(() => slowCall('Hello', 1000, leave.signal))];
+    await untilChecks(2);
+    leave.abort();
+    await edge.waitLine(/"error":"client_gone"/);
+    edge.signal('SIGINT'); // the second signal ends it at once
+    assert.equal((await cluster.endEdge(1)).code, 0);
+    assert.deepEqual([...await Promise.all(calls), got], [undefined, undefined, null]);
 });
 
 test('F25_changes_are_listed_audited_and_replayed', async () => {
