@@ -17,14 +17,14 @@ static void as_text(const uint8_t *choice, struct proto_str text)
     if (rig_request(&g, text, &sent)) {
         rig_stream(&g, shape, edge_buf_str(&sent), choice[1], 1u + choice[2], &shown);
         FUZZ_HOLDS(proto_str_eq(edge_buf_str(&shown), text));
-        rig_close(&g);
+        edge_guard_close(&g);
         rig_open(&g, PROTO_ACTION_redact, RIG_REQUEST | RIG_OUTPUT, false, "");
         FUZZ_HOLDS(rig_request(&g, text, &sent) && base_buf_add(&sent, text.p, text.n) == 0);
         /* Findings and placeholders side by side. The rig checks that every event is JSON. */
         rig_stream(&g, &rig_shapes[choice[0] % RIG_SHAPES], edge_buf_str(&sent), choice[1],
                    1u + choice[2], &shown);
     }
-    rig_close(&g);
+    edge_guard_close(&g);
     base_buf_close(&sent);
     base_buf_close(&shown);
 }
@@ -50,7 +50,7 @@ static void as_document(const struct edge_dialect *dialect, struct proto_str jso
         check_json(edge_guard_request(&g, &call, &out), &out);
     check_json(edge_guard_answer(&g, json, &out), &out);
     edge_call_close(&call);
-    rig_close(&g);
+    edge_guard_close(&g);
 }
 
 static void as_stream(struct proto_str events, uint32_t step, struct base_buf *out)
@@ -69,7 +69,7 @@ static void as_stream(struct proto_str events, uint32_t step, struct base_buf *o
     }
     edge_guard_stream_free(s);
     base_buf_close(&bytes);
-    rig_close(&g);
+    edge_guard_close(&g);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)

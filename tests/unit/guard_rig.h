@@ -35,6 +35,7 @@ static inline void rig_open(struct edge_guard *g, uint8_t action, uint32_t where
                             const char *prompt)
 {
     static const struct edge_guard_config config;
+    static struct edge_scanner *scanner; /* a new one would compile its expressions again */
     const uint8_t off = PROTO_ACTION_off;
     struct proto_rules_row rules = {.guardrails.n = 1, .prompt = proto_str_of(prompt)};
     rules.guardrails.e[0] =
@@ -51,14 +52,10 @@ static inline void rig_open(struct edge_guard *g, uint8_t action, uint32_t where
                                      .restore = PROTO_RESTORE_all,
                                      .word_list = proto_str_of("blue heron, grüner Kranich")};
     struct edge_policy *policy = edge_policy_new(&rules, &config);
-    edge_guard_init(g, policy, edge_scanner_new(), &(struct proto_hash){{1}});
+    if (scanner == NULL)
+        scanner = edge_scanner_new();
+    edge_guard_init(g, policy, scanner, &(struct proto_hash){{1}});
     edge_policy_release(policy);
-}
-
-static inline void rig_close(struct edge_guard *g)
-{
-    edge_scanner_free(g->scanner);
-    edge_guard_close(g);
 }
 
 static inline void rig_add(struct base_buf *to, const char *json, struct proto_str text)

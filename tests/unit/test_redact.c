@@ -55,7 +55,7 @@ static void F25_values_are_restored_at_every_cut(void **state)
         expect_at_every_cut(&g, rig_shapes, "Dear <EMAIL_2>. " LONG,
                             "Dear ada@lovelace.org. " LONG);
         base_buf_close(&sent);
-        rig_close(&g);
+        edge_guard_close(&g);
     }
 }
 
@@ -70,7 +70,7 @@ static void F25_output_is_redacted_at_every_cut(void **state)
     expect_at_every_cut(&g, &rig_shapes[RIG_TEXT_SHAPES], "{\"\\\"a@b.org\":4111111111111111}",
                         "{\"\\\"<EMAIL>\":\"<CARD>\"}");
     expect_at_every_cut(&g, rig_shapes, "Use\n" KEY "\nnow.", "Use\n<SECRET>\nnow.");
-    rig_close(&g);
+    edge_guard_close(&g);
 }
 
 /* Only its last part shows what it is. */
@@ -87,7 +87,7 @@ static void F25_a_long_token_waits_as_a_whole(void **state)
     rig_stream(&g, rig_shapes, text, 0, 3, &shown);
     expect(&shown, "Use <SECRET> now. " LONG);
     base_buf_close(&shown);
-    rig_close(&g);
+    edge_guard_close(&g);
 }
 
 static void F25_no_byte_of_a_blocked_finding_is_shown(void **state)
@@ -101,7 +101,7 @@ static void F25_no_byte_of_a_blocked_finding_is_shown(void **state)
                    &shown);
         assert_string_equal(g.error.code, "guardrail_blocked");
         assert_in_range(base_buf_len(&shown), strlen(LINE), strlen(LONG));
-        rig_close(&g);
+        edge_guard_close(&g);
     }
     base_buf_close(&shown);
 }
@@ -115,10 +115,10 @@ static void F25_text_waits_only_where_a_finding_would_stop_it(void **state)
     rig_open(&g, PROTO_ACTION_flag, RIG_OUTPUT, false, "");
     assert_int_equal(rig_stream(&g, rig_shapes, text, 1, 1, &shown), text.n - 1);
     assert_int_equal(g.done[PROTO_DETECTOR_words], PROTO_ACTION_flag);
-    rig_close(&g);
+    edge_guard_close(&g);
     rig_open(&g, PROTO_ACTION_redact, RIG_OUTPUT, false, "");
     assert_in_range(text.n - rig_stream(&g, rig_shapes, text, 1, 1, &shown), 128, 170);
-    rig_close(&g);
+    edge_guard_close(&g);
     base_buf_close(&shown);
 }
 
@@ -136,7 +136,7 @@ static void pass_recording(const struct recording *r)
                  g.error.message);
     edge_guard_stream_free(s);
     base_buf_close(&bytes);
-    rig_close(&g);
+    edge_guard_close(&g);
 }
 
 static void F25_recorded_streams_without_findings_pass_byte_for_byte(void **state)
