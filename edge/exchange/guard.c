@@ -16,7 +16,8 @@
 #include <errno.h>
 #include <stdlib.h>
 
-enum { LONG_BYTES = 4096 }; /* a shorter body is checked on the loop, in less than 1 ms */
+/* A shorter body is checked on the loop. That usually takes less than 0.1 ms; a hostile one, 3 ms. */
+enum { LONG_BYTES = 16384 };
 
 static void drop(struct edge_exchange *x)
 {

@@ -9,8 +9,8 @@
 
 enum {
     EDGE_LISTED_LIFE_MS = 60000,         /* providers are asked at most once in this time */
-    EDGE_LISTED_WAIT_MS = 3000,          /* a slower provider has failed */
-    EDGE_LISTED_BYTES = 8 * 1024 * 1024, /* so has one with a longer answer */
+    EDGE_LISTED_WAIT_MS = 3000,          /* the deadline for a provider's answer */
+    EDGE_LISTED_BYTES = 8 * 1024 * 1024, /* a longer answer counts as a failure */
     EDGE_LISTED_MAX = 8192,              /* of all providers; further names are left out */
 };
 

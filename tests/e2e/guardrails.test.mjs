@@ -120,7 +120,7 @@ test('F26_guardrails_have_their_own_counters', async () => {
 });
 
 test('F25_a_long_request_is_redacted_and_restored', async () => {
-    const text = `${'Hello. '.repeat(600)}Write to ada@lovelace.org`;
+    const text = `${'Hello. '.repeat(2400)}Write to ada@lovelace.org`;
     assert.equal((await clients.chat(text))[0], text);
     assert.match(got.messages.at(-1).content, /<EMAIL_1>$/);
 });
@@ -142,7 +142,7 @@ test('F25_during_a_long_check_other_calls_are_answered_and_new_rules_count', asy
     await untilChecks(1);
     await evil.ctl('guardrail', 'put', '--name', 'all', '--words', 'block', '--word-list', 'kestrel');
     assert.equal((await clients.chat('Hello', eve))[0], 'Hello'); // the worker has the new rules now
-    await assert.rejects(clients.chat('kestrel '.repeat(600), ann), { status: 400 });
+    await assert.rejects(clients.chat('kestrel '.repeat(2400), ann), { status: 400 });
     assert.ok(await checks() > 0);
     assert.equal(await slow, 400);
 });
@@ -181,7 +181,7 @@ test('F25_clients_may_leave_and_the_edge_may_end_during_a_long_check', async () 
     const leave = new AbortController();
     got = null;
     await untilChecks(0);
-    const calls = [slowCall('Hello'), untilChecks(1).then(() => slowCall('Hello', 1000, leave.signal))];
+    const calls = [slowCall('Hello'), untilChecks(1).then(() => slowCall('Hello', 2000, leave.signal))];
     await untilChecks(2);
     leave.abort();
     await edge.waitLine(/"error":"client_gone"/);
