@@ -101,6 +101,15 @@ static void put_peer_facts(struct filling *f, const struct node *n, const struct
         put_peer_fact(f, p->id, "needs_seed", 1, "");
 }
 
+static void put_usage(struct filling *f, const struct node_io *io)
+{
+    int64_t lag, gaps;
+    if (io->usage_health && io->usage_health(io->ctx, &lag, &gaps)) {
+        put_fact(f, "usage_lag", lag, "");
+        put_fact(f, "usage_gaps", gaps, "");
+    }
+}
+
 static void put_facts(struct filling *f, const struct node *n)
 {
     put_fact(f, "level", core_machine_level(n->machine), "");
@@ -120,6 +129,7 @@ static void put_facts(struct filling *f, const struct node *n)
         if (client[0]) /* for edges and tools whose cluster.conf is older */
             put_fact(f, "client", (int64_t)n->view.peer[i].id, client);
     }
+    put_usage(f, &n->io);
 }
 
 /* ---- the whole ---- */

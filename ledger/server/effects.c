@@ -135,5 +135,6 @@ struct node_io server_io(struct server *s)
                             .disk_space = disk_space,
                             .mark = mark,
                             .call = server_usage_call,
-                            .usage_query = server_usage_query};
+                            .usage_query = server_usage_query,
+                            .usage_health = server_usage_health};
 }

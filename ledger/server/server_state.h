@@ -74,9 +74,10 @@ void server_on_seed_request(void *ctx, struct net_frame *request);
 
 /* usage.c */
 void server_open_usage(struct server *s);
-/* As node_io.call and node_io.usage_query. */
+/* As node_io.call, node_io.usage_query and node_io.usage_health. */
 void server_usage_call(void *ctx, const struct core_call *call);
 void server_usage_query(void *ctx, struct request *r, const struct proto_query *q);
+bool server_usage_health(void *ctx, int64_t *lag, int64_t *gaps);
 /* Hands the facts of all applied entries on. Never while one is being applied. */
 void server_usage_applied(struct server *s);
 

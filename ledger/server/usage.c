@@ -102,6 +102,17 @@ void server_usage_query(void *ctx, struct request *r, const struct proto_query *
         on_page(s, r, q, &(struct usage_page){.code = PROTO_USAGE_BUSY});
 }
 
+bool server_usage_health(void *ctx, int64_t *lag, int64_t *gaps)
+{
+    const struct server *s = ctx;
+    if (!s->usage)
+        return false;
+    const struct usage_health health = usage_keeper_health(s->usage);
+    *lag = health.lag;
+    *gaps = health.gaps;
+    return true;
+}
+
 /* ---- facts ---- */
 
 void server_usage_call(void *ctx, const struct core_call *call)

@@ -26,8 +26,9 @@ struct usage_keeper {
     struct thread thread;
     /* A ring. Those from `done` up to `asked` belong to the thread. */
     struct job jobs[USAGE_QUERIES_MAX];
-    _Atomic uint64_t asked, done, gaps;
-    bool called; /* to drain the spool; guarded by the thread's mutex */
+    _Atomic uint64_t asked, done;
+    _Atomic uint64_t stored, gaps; /* copies of the store's index and gaps */
+    bool called;                   /* to drain the spool; guarded by the thread's mutex */
     /* of the loop */
     uint64_t collected, applied, drain_ms;
     struct usage_notes notes;
@@ -38,11 +39,17 @@ struct usage_keeper {
 
 /* ---- the thread ---- */
 
+static void publish(struct usage_keeper *k)
+{
+    k->stored = k->store->at.index;
+    k->gaps = k->store->gaps;
+}
+
 static bool drain(struct usage_keeper *k)
 {
     usage_spool_write(&k->spool);
     const bool more = usage_spool_drain(&k->spool, k->store);
-    k->gaps = k->store->gaps;
+    publish(k);
     return more;
 }
 
@@ -90,6 +97,7 @@ static bool wait_for_work(struct usage_keeper *k, bool *due)
 static void run(void *arg)
 {
     struct usage_keeper *k = arg;
+    publish(k);
     for (bool due = false; wait_for_work(k, &due);) {
         due = due && drain(k);
         if (k->done < k->asked) {
@@ -177,7 +185,8 @@ void usage_keeper_collect(struct usage_keeper *k, uint64_t now_ms)
 
 struct usage_health usage_keeper_health(const struct usage_keeper *k)
 {
-    return (struct usage_health){k->spool.bytes, (int64_t)k->gaps};
+    const int64_t lag = (int64_t)(k->applied - k->stored); /* after a crash the store is ahead */
+    return (struct usage_health){k->spool.bytes, (int64_t)k->gaps, lag > 0 ? lag : 0};
 }
 
 /* ---- life ---- */

@@ -50,6 +50,7 @@ void usage_keeper_collect(struct usage_keeper *k, uint64_t now_ms);
 
 struct usage_health {
     int64_t backlog_bytes, gaps;
+    int64_t lag; /* entries that are applied, and not yet in the store */
 };
 struct usage_health usage_keeper_health(const struct usage_keeper *k);
 

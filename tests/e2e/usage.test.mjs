@@ -33,6 +33,7 @@ const call = (more, apiKey = key.api_key) => post(cluster.edgeUrl(1), apiKey, ch
     'x-holdfast-user': 'ada', 'x-holdfast-agent': 'coder', 'x-holdfast-session': 's1', 'x-holdfast-env': 'test' } });
 const usage = async (...args) => (await acme.ctl('usage', ...args)).usage;
 const refusal = async (...args) => (await acme.tryCtl(...args)).json.error?.code;
+const status = async (n) => (await cluster.ctl('status')).nodes[n - 1];
 const has = (row, wanted) => assert.deepEqual(Object.fromEntries(Object.keys(wanted).map((name) => [name, row[name]])), wanted);
 
 const page = readFileSync(join(root, 'docs/usage.md'), 'utf8');
@@ -174,11 +175,15 @@ test('F40_money_does_not_wait_for_a_store_that_is_stuck', async (t) => {
     await load.servedMore(20);
     await load.stop();
     assert.deepEqual(Object.keys(load.answers()), ['200']);
+    assert.ok((await status(1)).usage_lag > 100);
     lock.close();
     await acme.quiet();
     await lead(1);
     assert.equal(await refusal('usage'), 'USAGE_INCOMPLETE');
     assert.equal((await acme.ctl('gaps')).gaps.length, 1);
+    assert.deepEqual([(await status(1)).usage_gaps, (await status(2)).usage_gaps], [1, 0]);
+    assert.ok((await status(1)).usage_lag < 100);
+    assert.match(await shell('holdfastctl status'), /USAGE LAG +USAGE GAPS .* WHY$/m);
     assert.ok((await usage('--partial'))[0].cost_nanos < (await acme.show()).usage_nanos);
 });
 
@@ -186,6 +191,7 @@ test('F40_usage_can_be_off_and_is_rebuilt_as_documented', async () => {
     await restart('usage = off');
     assert.equal((await call()).status, 200);
     assert.equal(await refusal('usage'), 'USAGE_OFF');
+    has(await status(1), { usage_lag: undefined, usage_gaps: undefined });
     await restart('usage = on', () => shell(documented('holdfast-replay')));
     assert.deepEqual(await equalsBooks(1), await equalsBooks(2));
 });

@@ -51,6 +51,10 @@ static void node_out(struct ctl *c, yyjson_mut_val *to, const struct cluster_nod
                  leader->s.commit_index > s->applied_index
                      ? leader->s.commit_index - s->applied_index
                      : 0);
+    if (n->usage_gaps >= 0) {
+        out_int(c, to, "usage_lag", n->usage_lag);
+        out_int(c, to, "usage_gaps", n->usage_gaps);
+    }
     out_hash(c, to, "chain", &s->chain);
     if (n->clock_us > 0) {
         out_time(c, to, "clock", n->clock_us);
@@ -116,10 +120,10 @@ static bool health_out(struct ctl *c, const struct ctl_node *nodes, const struct
     return well;
 }
 
-static const char *const columns[] = {"id",    "address",    "role",         "state",
-                                      "term",  "last_index", "commit_index", "applied_index",
-                                      "lag",   "drift",      "clock",        "clock_offset_ms",
-                                      "build", "note",       "why",          NULL};
+static const char *const columns[] = {
+    "id",           "address",         "role",  "state",     "term",       "last_index",
+    "commit_index", "applied_index",   "lag",   "usage_lag", "usage_gaps", "drift",
+    "clock",        "clock_offset_ms", "build", "note",      "why",        NULL};
 
 /* Returns whether all is well. */
 static bool cluster_out(struct ctl *c, const struct ctl_node *nodes, const struct ctl_node *leader)
@@ -218,5 +222,8 @@ const struct args_command cmd_status = {
         "diverged; leaderless; outside (in cluster.conf, but not in the cluster). Only ok and "
         "outside are well.\n\n"
         "clock_offset_ms is the node's clock less the clock of this machine.\n\n"
+        "usage_lag counts the entries that the node's usage store has yet to take; it takes them "
+        "every 5 seconds. usage_gaps counts the times whose usage it lacks. Neither changes the "
+        "state. A node that keeps no usage shows neither.\n\n"
         "This needs no operator token. Without a leader that has a majority the exit status is 3.",
     .example = "holdfastctl status --wait 20 --strict"};

@@ -57,6 +57,10 @@ static void read_fact(struct ctl_node *n, const struct proto_fact *f)
         n->clock_us = f->number;
     else if (is_fact(f, "changing"))
         n->changing = f->number != 0;
+    else if (is_fact(f, "usage_lag"))
+        n->usage_lag = f->number;
+    else if (is_fact(f, "usage_gaps"))
+        n->usage_gaps = f->number;
     else
         read_other(n, f);
     if (is_fact(f, "member") && n->n_members < LEDGER_NODES_MAX) {
@@ -70,6 +74,7 @@ static void read_fact(struct ctl_node *n, const struct proto_fact *f)
 
 static void read_facts(struct ctl_node *n)
 {
+    n->usage_lag = n->usage_gaps = -1;
     for (uint32_t i = 0; i < n->s.facts.n; i++)
         read_fact(n, &n->s.facts.e[i]);
 }

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { COLUMNS_MAX = 16, CELL_MAX = 160 };
+enum { COLUMNS_MAX = 20, CELL_MAX = 160 };
 
 /* ---- a table ---- */
 
