@@ -75,6 +75,11 @@ bool admin_export_head(const struct admin_export *e, struct base_buf *out)
     return e->format == ADMIN_NDJSON || put_csv(e, NULL, out);
 }
 
+bool admin_export_object(const struct admin_export *e, yyjson_mut_val *row, struct base_buf *out)
+{
+    return e->format == ADMIN_NDJSON ? put_json(row, out) : put_csv(e, row, out);
+}
+
 bool admin_export_row(const struct admin_export *e, struct proto_str bytes, struct base_buf *out)
 {
     union admin_row row;
@@ -83,7 +88,7 @@ bool admin_export_row(const struct admin_export *e, struct proto_str bytes, stru
     bool ok = object && admin_row_get(e->op->query, bytes, &row);
     if (ok) {
         admin_write_row(doc, object, e->op, e->query, &row);
-        ok = e->format == ADMIN_NDJSON ? put_json(object, out) : put_csv(e, object, out);
+        ok = admin_export_object(e, object, out);
     }
     yyjson_mut_doc_free(doc);
     return ok;

@@ -23,5 +23,7 @@ struct admin_export {
 /* Each adds its line to `out`; NDJSON has no head. False: no room, or the row is damaged. */
 bool admin_export_head(const struct admin_export *e, struct base_buf *out);
 bool admin_export_row(const struct admin_export *e, struct proto_str row, struct base_buf *out);
+/* The same for a row as admin_write_row() gives it. */
+bool admin_export_object(const struct admin_export *e, yyjson_mut_val *row, struct base_buf *out);
 
 #endif

@@ -165,6 +165,35 @@ test('F40_facts_are_loaded_into_postgresql_as_documented', async (t) => {
     assert.equal(lines.map((line) => JSON.parse(line).id).join('\n'), await sql('SELECT id FROM facts ORDER BY id'));
 });
 
+test('F40_facts_are_followed_through_a_change_of_leader_and_a_restart_of_the_edge', async (t) => {
+    const env = { HOLDFAST_CTL_CONF: '', HOLDFAST_TOKEN: (await acme.ctl('token', 'create', '--label', 'feed', '--role', 'viewer')).admin_token };
+    const { id } = (await acme.ctl('calls', '--limit', '260')).calls.at(-1); // more than a page
+    const commands = ['--ndjson', `--csv --url ${cluster.made.web}`].map((how) => `facts --org acme --since 1h --after ${id} ${how}`);
+    const followers = commands.map((words) => new Program(program('holdfastctl'), [...words.split(' '), '--follow'], { cwd: cluster.dir, env }));
+    t.after(() => Promise.all(followers.map((one) => one.kill())));
+    const allPrint = async (user) => {
+        await until('a call', async () => (await call({ user })).status === 200);
+        await Promise.all(followers.map((one) => one.waitLine(new RegExp(user))));
+    };
+    await allPrint('before-it');
+    await acme.quiet();
+    const leader = await cluster.leader();
+    await Promise.all([cluster.endNode(leader), cluster.killEdge(1)]);
+    await followers[1].waitLine(/trying again/);
+    await cluster.startEdge(1);
+    await allPrint('after-it');
+    await cluster.startNode(leader);
+    for (const [i, signal] of ['SIGINT', 'SIGTERM'].entries()) {
+        assert.equal((await followers[i].end({ signal })).code, 0);
+        const rows = followers[i].lines.filter((line) => !line.endsWith('trying again'));
+        const all = (await shell(`holdfastctl ${commands[i]}`, env)).split('\n');
+        assert.deepEqual(rows, all.slice(0, rows.length));
+    }
+    for (const filter of ['', '--customer nobody']) { // the pipe is closed while it writes, and while it waits
+        assert.match(await shell(`set -o pipefail; holdfastctl facts --org acme --follow --csv ${filter} | head -n 1`), /^id,time,/);
+    }
+});
+
 test('F40_money_does_not_wait_for_a_store_that_is_stuck', async (t) => {
     await restart('backlog_mb = 1');
     const lock = new DatabaseSync(storeOf(1));

@@ -113,7 +113,8 @@ int ctl_open(struct ctl *c, bool with_token)
         return CTL_OK;
     if (c->url)
         return ctl_fail(c, CTL_USAGE, "usage", "the admin API (--url) does not have this command");
-    int rv = read_config(c, with_token);
+    const bool again = c->ledger.cluster.n_nodes > 0; /* finish() has given the client up */
+    int rv = again ? CTL_OK : read_config(c, with_token);
     if (rv)
         return rv;
     ledger_conf_apply(&c->ledger, &config);
@@ -246,7 +247,8 @@ static int finish(struct ctl *c, int submitted, struct waiting *w, bool command)
 
 static int refusal(struct ctl *c, unsigned code)
 {
-    return ctl_fail(c, CTL_REFUSED, proto_code_name(code), "%s (%s)", proto_code_text(code),
+    const int status = code == PROTO_USAGE_BUSY ? CTL_UNAVAILABLE : CTL_REFUSED;
+    return ctl_fail(c, status, proto_code_name(code), "%s (%s)", proto_code_text(code),
                     proto_code_name(code));
 }
 
@@ -296,14 +298,13 @@ int ctl_query(struct ctl *c, unsigned kind, const struct proto_uuid *org, uint32
     return ctl_ask(c, &(struct proto_query){.head = head}, stale, fn, ctx);
 }
 
-int ctl_ask(struct ctl *c, const struct proto_query *query, bool stale, ctl_row *fn, void *ctx)
+int ctl_ask_page(struct ctl *c, struct proto_query *q, bool stale, ctl_row *fn, void *ctx)
 {
-    struct proto_query q = *query;
-    uint64_t until_ms = base_mono_ms() + c->timeout_ms; /* for each page */
-    q.head.cred = c->cred;
+    const uint64_t until_ms = base_mono_ms() + c->timeout_ms;
+    q->head.cred = c->cred;
     for (;;) {
         struct waiting w = {.c = c, .fn = fn, .ctx = ctx, .outcome = LEDGER_UNAVAILABLE};
-        int rv = finish(c, ledger_client_query(c->client, &q, stale, c->timeout_ms, on_answer, &w),
+        int rv = finish(c, ledger_client_query(c->client, q, stale, c->timeout_ms, on_answer, &w),
                         &w, false);
         if (rv)
             return rv;
@@ -313,11 +314,19 @@ int ctl_ask(struct ctl *c, const struct proto_query *query, bool stale, ctl_row 
         }
         if (w.code != PROTO_OK)
             return refusal(c, w.code);
-        if (w.enough || w.next == 0)
-            return CTL_OK;
-        if (w.next == q.head.after)
+        if (!w.enough && w.next != 0 && w.next == q->head.after)
             return ctl_fail(c, CTL_UNAVAILABLE, "protocol", "the node repeats a page");
-        q.head.after = w.next;
-        until_ms = base_mono_ms() + c->timeout_ms;
+        q->head.after = w.enough ? 0 : w.next;
+        return CTL_OK;
     }
+}
+
+int ctl_ask(struct ctl *c, const struct proto_query *query, bool stale, ctl_row *fn, void *ctx)
+{
+    struct proto_query q = *query;
+    int rv;
+    do
+        rv = ctl_ask_page(c, &q, stale, fn, ctx);
+    while (rv == CTL_OK && q.head.after != 0);
+    return rv;
 }

@@ -43,6 +43,7 @@ struct ctl {
     /* of the command line */
     bool json;
     enum admin_format format; /* not 0: rows are printed as they come, and nothing else is */
+    bool follow;              /* the list does not end */
     const char *config, *token_file;
     const char *url; /* of an admin API; NULL: the ledger itself is asked */
     unsigned timeout_ms;
@@ -90,6 +91,8 @@ int ctl_query(struct ctl *c, unsigned kind, const struct proto_uuid *org, uint32
               bool stale, ctl_row *fn, void *ctx);
 /* The same for a query about one record. */
 int ctl_ask(struct ctl *c, const struct proto_query *query, bool stale, ctl_row *fn, void *ctx);
+/* One page. Moves query->head.after to the next one; 0: there is none. */
+int ctl_ask_page(struct ctl *c, struct proto_query *query, bool stale, ctl_row *fn, void *ctx);
 
 /* ---- resolve.c ---- from names to ids. All open the connection. */
 /* Of --org, or else $HOLDFAST_ORG. */
@@ -171,10 +174,20 @@ yyjson_mut_val *ctl_table(struct ctl *c, const struct admin_operation *op,
 /* The row that a query has for one record. */
 int ctl_show(struct ctl *c, const struct proto_query_head *query);
 
+/* ---- follow.c ---- */
+/* Reads the page after that id into c->doc, as the admin API has it: its rows, and `next`. */
+typedef int ctl_page(struct ctl *c, uint64_t after, yyjson_mut_val **page, void *ctx);
+/* Prints rows until a signal comes, the output is closed, or the ledger refuses. Only the first
+ * page may fail with CTL_UNAVAILABLE; later ones are tried again. */
+int ctl_follow(struct ctl *c, const struct admin_operation *op, const struct proto_query *query,
+               ctl_page *read_page, void *ctx);
+
 /* ---- remote.c ---- */
-/* Sends the request `object` to c->url. Rows are added to the list that ctl_table has made. */
+/* Sends the request `object` to c->url. Rows are added to the list that ctl_table has made.
+ * query: what `object` says, if it asks for a list. */
 int ctl_remote(struct ctl *c, const struct args *a, const char *path,
-               const struct admin_operation *op, yyjson_mut_val *object);
+               const struct admin_operation *op, yyjson_mut_val *object,
+               const struct proto_query *query);
 
 /* ---- notice.c: what people should know about a command that was done ---- */
 void ctl_notice(struct ctl *c, const struct proto_command *command,

@@ -182,6 +182,16 @@ static int read_format(struct ctl *c, const struct args *a)
     return CTL_OK;
 }
 
+static int read_follow(struct ctl *c, const struct args *a)
+{
+    c->follow = args_given(a, "follow");
+    if (c->follow && !c->format)
+        return ctl_fail(c, CTL_USAGE, "usage", "--follow needs --csv, --raw-csv or --ndjson");
+    if (c->follow && (args_given(a, "limit") || args_given(a, "until")))
+        return ctl_fail(c, CTL_USAGE, "usage", "--follow takes no --limit and no --until");
+    return CTL_OK;
+}
+
 static int ask(struct request r, const struct args *a, const struct admin_operation *op,
                yyjson_mut_val *object)
 {
@@ -206,7 +216,7 @@ static int remote(struct request r, const struct args *a, const struct verb *ver
     if (op->rows && !r.c->format)
         ctl_table(r.c, op, &q);
     admin_path(verb->noun, op, path);
-    return ctl_remote(r.c, a, path, op, object);
+    return ctl_remote(r.c, a, path, op, object, &q);
 }
 
 static int run(void *ctx, const struct args *a)
@@ -222,6 +232,8 @@ static int run(void *ctx, const struct args *a)
         rv = read_message(&r, verb->op, object, &unused.body);
     if (rv == CTL_OK && verb->op->rows)
         rv = read_format(r.c, a);
+    if (rv == CTL_OK && verb->op->query == PROTO_QUERY_facts)
+        rv = read_follow(r.c, a);
     if (rv == CTL_OK && r.c->url)
         return remote(r, a, verb, object);
     if (rv == CTL_OK)
@@ -280,6 +292,8 @@ static void make_verb(struct verb *v, const struct admin_noun *noun,
         *o++ = group;
     for (unsigned i = 0; op->rows && i < sizeof of_lists / sizeof *of_lists; i++)
         *o++ = of_lists[i];
+    if (op->query == PROTO_QUERY_facts)
+        *o++ = (struct args_option){"follow", .help = "go on, and print new rows every second"};
     for (const struct admin_field *f = op->fields; f && f->name; f++, n++) {
         CHECK(n < ADMIN_FIELDS_MAX);
         name_option(f->name, v->names[n]);

@@ -18,15 +18,18 @@ struct remote {
     struct ctl *c;
     CURL *curl;
     CURLU *url;
-    struct base_buf text; /* of the answer */
+    struct base_buf text;    /* of the answer */
+    bool exports;            /* the edge writes the lines, and they are printed as they come */
+    yyjson_mut_val *filters; /* of --follow */
 };
 
 /* libcurl is loaded only for --url. Linked, its many libraries would slow down every command. */
 #define CURL_FUNCTIONS(X)                                                                          \
     X(easy_cleanup)                                                                                \
     X(easy_getinfo)                                                                                \
-    X(easy_init) X(easy_perform) X(easy_setopt) X(easy_strerror) X(free) X(url) X(url_cleanup)     \
-        X(url_get) X(url_set)
+    X(easy_init)                                                                                   \
+    X(easy_perform) X(easy_setopt) X(easy_strerror) X(free) X(url) X(url_cleanup) X(url_get)       \
+        X(url_set)
 
 static struct {
 #define X(name) __typeof__(curl_##name) *name;
@@ -106,7 +109,7 @@ static size_t on_bytes(char *p, size_t one, size_t n, void *arg)
     struct remote *r = arg;
     long status = 0;
     curl.easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &status);
-    if (r->c->format && status == 200)
+    if (r->exports && status == 200)
         return fwrite(p, one, n, stdout);
     return base_buf_add(&r->text, p, n) == 0 ? n : 0;
 }
@@ -151,7 +154,7 @@ static int perform(struct remote *r, yyjson_mut_val *parameters, const char *los
     if (rc != CURLE_OK)
         return ctl_fail(c, CTL_UNAVAILABLE, lost, "%s: %s", c->url, curl.easy_strerror(rc));
     curl.easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &status);
-    if (status == 200 && c->format)
+    if (status == 200 && r->exports)
         return CTL_OK;
     yyjson_doc *doc = yyjson_read(base_buf_at(&r->text), base_buf_len(&r->text), 0);
     v = yyjson_val_mut_copy(c->doc, yyjson_doc_get_root(doc));
@@ -211,8 +214,28 @@ static int list(struct remote *r, const char *name, yyjson_mut_val *parameters, 
     return rv;
 }
 
+static int read_page(struct ctl *c, uint64_t after, yyjson_mut_val **page, void *ctx)
+{
+    struct remote *r = ctx;
+    yyjson_mut_val *parameters = yyjson_mut_val_mut_copy(c->doc, r->filters);
+    out_uint(c, parameters, "after", after);
+    return perform(r, parameters, "unavailable", page);
+}
+
+static int follow(struct remote *r, const struct admin_operation *op, yyjson_mut_val *parameters,
+                  const struct proto_query *query)
+{
+    r->filters = parameters;
+    yyjson_mut_obj_remove_key(parameters, "after");
+    yyjson_mut_obj_remove_key(parameters, "since");
+    if (query->usage.since_us > 0) /* "5m" would move on, and leave rows out after an outage */
+        out_time(r->c, parameters, "since", query->usage.since_us);
+    return ctl_follow(r->c, op, query, read_page, r);
+}
+
 int ctl_remote(struct ctl *c, const struct args *a, const char *path,
-               const struct admin_operation *op, yyjson_mut_val *object)
+               const struct admin_operation *op, yyjson_mut_val *object,
+               const struct proto_query *query)
 {
     const int64_t limit = op->rows ? args_number(a, "limit") : 0;
     if (limit > 0 && c->format)
@@ -226,11 +249,14 @@ int ctl_remote(struct ctl *c, const struct args *a, const char *path,
     const char *org = names && args_given(a, "org") ? args_text(a, "org") : getenv("HOLDFAST_ORG");
     if (org && org[0]) /* the token of another org is refused */
         out_text(c, parameters, "org", org);
-    if (c->format)
+    r.exports = c->format && !c->follow;
+    if (r.exports)
         out_text(c, parameters, "format", admin_format_name(c->format));
     int rv = prepare(&r, path);
     if (rv == CTL_OK && op->command)
         rv = change(&r, parameters, object);
+    else if (rv == CTL_OK && c->follow)
+        rv = follow(&r, op, parameters, query);
     else if (rv == CTL_OK && op->rows)
         rv = list(&r, op->rows, parameters, limit);
     else if (rv == CTL_OK)

@@ -54,6 +54,20 @@ static int print_rows(struct ctl *c, struct listing *l)
     return ferror(stdout) ? ctl_fail(c, CTL_USAGE, "output", "the output cannot be written") : rv;
 }
 
+static int read_page(struct ctl *c, uint64_t after, yyjson_mut_val **page, void *ctx)
+{
+    struct listing *l = ctx;
+    struct proto_query q = *l->query;
+    q.head.after = after;
+    *page = yyjson_mut_obj(c->doc);
+    l->rows = yyjson_mut_obj_add_arr(c->doc, *page, l->op->rows);
+    int rv = ctl_open(c, true);
+    if (rv == CTL_OK)
+        rv = ctl_ask_page(c, &q, false, add_row, l);
+    out_uint(c, *page, "next", q.head.after);
+    return rv;
+}
+
 yyjson_mut_val *ctl_table(struct ctl *c, const struct admin_operation *op,
                           const struct proto_query *query)
 {
@@ -70,6 +84,8 @@ int ctl_rows(struct ctl *c, const struct admin_operation *op, const struct proto
              int64_t limit)
 {
     struct listing l = {.op = op, .query = query, .left = limit};
+    if (c->follow)
+        return ctl_follow(c, op, query, read_page, &l);
     if (c->format)
         return print_rows(c, &l);
     l.rows = op->rows ? ctl_table(c, op, query) : NULL;
