@@ -34,18 +34,19 @@ const shows = (text) => page.locator('main').getByText(text).first().waitFor();
 const call = (key, more) => post(cluster.edgeUrl(1), key, chat('gpt-4o', more));
 const answers = (key, status, more) => until(`status ${status}`, async () => (await call(key, more)).status === status);
 
-/** Presses a button, fills the fields of its dialog by their labels, and sends the form. */
-async function send(button, fields = {}) {
+/** Presses a button, fills the fields of its dialog by their labels, and sends the form. more(): runs before it is sent. */
+async function send(button, fields = {}, more) {
     await press(button);
     for (const [label, value] of Object.entries(fields)) {
         const field = dialog.getByLabel(label).filter({ visible: true }).first();
         await (await field.evaluate((element) => element.matches('select')) ? field.selectOption({ label: value }) : field.fill(value));
     }
+    await more?.();
     await dialog.locator('.actions button').last().click();
 }
 
-async function act(button, fields) {
-    await send(button, fields);
+async function act(button, fields, more) {
+    await send(button, fields, more);
     await dialog.waitFor({ state: 'detached' }).catch(async () => assert.fail(await dialog.innerText()));
 }
 
@@ -189,6 +190,51 @@ test('F46_budgets_limits_guardrails_and_alerts_are_set_by_forms', async () => {
     assert.match(await secretOf('New recipient', { Name: 'hook', 'Send by': 'Webhook', 'Webhook URL': 'https://hooks.example/a' }), /^whsec_/);
     await act('Low balance alert', { 'Alert when': '12.50' });
     assert.equal((await acme.show()).low_balance, '12.50');
+});
+
+test('F46_fine_options_and_system_prompts_are_set_by_forms', async () => {
+    await visit(page, 'Guardrails');
+    await act('New guardrail', { Name: 'fine', 'Personal data': 'Hide', 'Unsafe content': 'Only count' }, async () => {
+        await dialog.getByText('More options').click();
+        await dialog.getByLabel('Answers', { exact: true }).uncheck();
+        await dialog.getByLabel('Web addresses').check();
+        await dialog.getByLabel('Put hidden values back').selectOption('Nowhere');
+        await dialog.getByLabel('Moderator').fill('llama');
+        await assertAccessible();
+    });
+    const { where, pii_kinds, restore, moderator } = await acme.ctl('guardrail', 'show', '--name', 'fine');
+    assert.deepEqual([where, pii_kinds.length, restore, moderator], [['user', 'tool_result'], 7, 'none', 'llama']);
+
+    await acme.ctl('prompt', 'put', '--scope', 'org', '--text', 'Be kind.');
+    await act('New prompt', { Prompt: 'Be brief.' }, async () => {
+        await press('Add prompt');
+        await dialog.getByText('has a prompt already').waitFor();
+        await dialog.getByLabel('Applies to').selectOption('Team');
+        await dialog.getByLabel('Which team').selectOption('research');
+    });
+    await act('Edit the prompt of Team research', { Prompt: 'Be brief.\nCite.' });
+    await act('Delete the prompt of Whole organisation');
+    assert.deepEqual((await acme.ctl('prompt', 'list')).prompts.map(({ name, text }) => [name, text]), [['research', 'Be brief.\nCite.']]);
+});
+
+test('F46_an_edit_keeps_what_holdfastctl_has_set_before_and_meanwhile', async () => {
+    const ctl = (words) => acme.ctl(...words.split(' '));
+    await ctl('budget put --scope env --subject lab --limit 9 --label fine --status 429 --mode auto_downgrade --downgrade-to gpt-4o-mini');
+    await ctl('limit put --scope key --subject forms --rpm 5 --parallel 5');
+    for (const [title, name, fields, meanwhile, changed] of [
+        ['Guardrails', 'fine', { Secrets: 'Hide' }, 'guardrail put --name fine --pii block --where tools', { secrets: 'redact' }],
+        ['Budgets', 'fine', { 'Alert at': '90%, 25' }, 'budget put --budget fine --limit 7', { alert_at: [25, 90] }],
+        ['Budgets', 'fine', { 'Alert at': 'none', Name: '' }, 'budget put --budget fine --limit 6', { alert_at: [], label: '' }],
+        ['Rate limits', 'Key forms', { 'Calls at once': '' }, 'limit put --scope key --subject forms --rpm 9', { parallel: 0 }],
+        ['API keys', 'forms', {}, 'key set --key forms --models gpt-4o', {}],
+    ]) {
+        const [noun] = meanwhile.split(' ');
+        const settings = async () => ({ ...(await ctl(`${noun} list`))[`${noun}s`].at(-1), calls: 0, tokens: 0 });
+        let before;
+        await visit(page, title);
+        await act(`Edit ${name}`, fields, async () => { before = await ctl(meanwhile).then(settings); });
+        assert.deepEqual(await settings(), { ...before, ...changed });
+    }
 });
 
 test('F46_hostile_names_stay_text_on_pages_and_in_csv', async () => {

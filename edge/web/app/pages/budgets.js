@@ -57,15 +57,24 @@ const budgetFields = (budget) => [
     choiceField('mode', 'When it runs out', MODES, { value: budget.mode }),
     onlyIf(({ mode }) => mode === 'auto_downgrade' || mode === 'throttle', sideBySide(
         moneyField('soft_limit', 'Begin at', {
-            required: true, value: budget.soft_limit_nanos > 0 && budget.soft_limit, hint: 'At the limit, calls are refused.',
+            required: budget.mode !== 'auto_downgrade' || budget.soft_limit_nanos > 0, // such a budget may have none
+            value: budget.soft_limit_nanos > 0 && budget.soft_limit, hint: 'At the limit, calls are refused.',
         }),
         onlyIf(({ mode }) => mode === 'auto_downgrade',
             textField('downgrade_to', 'Cheaper model', { required: true, value: budget.downgrade_to })),
         onlyIf(({ mode }) => mode === 'throttle',
             numberField('rpm', 'Calls a minute', { required: true, value: budget.rpm || null })))),
+    textField('alert_at', 'Alert at (% of the limit)', {
+        value: budget.alert_at && (budget.alert_at.join(', ') || 'none'), required: Boolean(budget.alert_at),
+        pattern: 'none|\\d+%?([ ,]+\\d+%?)*', title: 'Such as 50, 80, 100, or none',
+        hint: `Numbers with commas between them, or “none”.${budget.alert_at ? '' : ' If empty: 50, 80, 100; for * only 100.'}`,
+    }),
     textField('label', 'Name', { value: budget.label, hint: 'Optional. Alerts and refusals show it.' }),
     checkField('override', 'Allow a higher limit than the team or organisation has'),
 ];
+
+const percentages = (text) => (text.match(/\d+/g) ?? []).map(Number).sort((a, b) => a - b);
+const put = ({ alert_at, ...rest }) => post('budget/put', { ...rest, alert_at: alert_at && percentages(alert_at) });
 
 /** whom: { scope, subject, name }. Without it the form asks. */
 export const addBudget = async (whom) => ask({
@@ -73,7 +82,7 @@ export const addBudget = async (whom) => ask({
     about: whom ? whose(whom) : 'A call must fit every budget that applies to it.',
     fields: [!whom && await subjectFields(Object.keys(SCOPES)), budgetFields({})],
     submit: 'Create budget',
-    send: (values) => post('budget/put', { scope: whom?.scope, subject: whom?.subject, ...values }),
+    send: (values) => put({ scope: whom?.scope, subject: whom?.subject, ...values }),
     done: 'Budget created. It counts from now on.',
 });
 
@@ -82,7 +91,7 @@ export const editBudget = (budget) => ask({
     about: `${whose(budget)}. What is spent so far still counts.`,
     fields: budgetFields(budget),
     submit: 'Save',
-    send: (values) => post('budget/put', { ...values, budget: budget.budget, label: values.label ?? '' }),
+    send: (_, changes) => put({ ...changes, budget: budget.budget }),
     done: 'Budget saved.',
 });
 

@@ -22,7 +22,7 @@ const settingsFields = (key, expiry) => [
     textField('models', 'Allowed models', { value: key.models?.join(', '), placeholder: 'All', hint: 'Names with commas between them.' }),
 ];
 
-const settings = ({ env = '', models = '', ...rest }) => ({ ...rest, env, models: models.split(/[\s,]+/).filter(Boolean) });
+const settings = ({ models, ...rest }) => ({ ...rest, models: models?.split(/[\s,]+/).filter(Boolean) });
 
 const create = async () => ask({
     title: 'New API key',
@@ -46,7 +46,7 @@ const edit = (key) => ask({
         settingsFields(key, key.expires ? { '': date(key.expires), ...EXPIRY } : EXPIRY),
     ],
     submit: 'Save',
-    send: (values) => post('key/set', { ...settings(values), key: key.key }),
+    send: (_, changes) => post('key/set', { ...settings(changes), key: key.key }),
     done: 'Key saved.',
 });
 

@@ -13,6 +13,8 @@ const KINDS = [
     { name: 'parallel', counter: 'running', title: 'Calls at once' },
 ];
 
+const emptyAsZero = (changes) => Object.fromEntries(Object.entries(changes).map(([name, value]) => [name, value === '' ? 0 : value]));
+
 const put = async (limit) => ask({
     title: limit ? 'Edit rate limit' : 'New rate limit',
     about: limit && whose(limit),
@@ -22,7 +24,7 @@ const put = async (limit) => ask({
         checkField('strict', 'Strict: count each call with the most tokens that it can use', limit?.strict),
     ],
     submit: 'Save',
-    send: ({ rpm = 0, tpm = 0, parallel = 0, ...rest }) => post('limit/put', { ...(limit && subjectOf(limit)), ...rest, rpm, tpm, parallel }),
+    send: (values, changes) => post('limit/put', limit ? { ...subjectOf(limit), ...emptyAsZero(changes) } : { ...values, strict: changes.strict }),
     done: 'Rate limit saved.',
 });
 

@@ -22,12 +22,22 @@ export const textField = (name, label, { hint, ...attributes } = {}) =>
 export const numberField = (name, label, more) => textField(name, label, { type: 'number', min: 1, ...more });
 export const moneyField = (name, label, more) => textField(name, `${label} ($)`,
     { inputmode: 'decimal', pattern: '\\d+(\\.\\d{1,9})?', title: 'Dollars, such as 250 or 12.50', ...more });
-export const linesField = (name, label, { hint, value }) => field(label, h('textarea', { name, rows: 3 }, value), hint);
+export const linesField = (name, label, { hint, value, ...attributes }) =>
+    field(label, h('textarea', { name, rows: 3, ...attributes }, value), hint);
 export const choiceField = (name, label, choices, { hint, value } = {}) =>
     field(label, h('select', { name }, options(choices, value)), hint);
 export const checkField = (name, label, checked) => h('label.check', h('input', { type: 'checkbox', name, checked }), label);
 export const reasonField = () => textField('reason', 'Reason', { hint: 'Optional. It is kept in the audit log.' });
 export const sideBySide = (...fields) => h('div.side-by-side', fields);
+export const moreOptions = (...fields) => h('details', h('summary', 'More options'), h('div.fields', fields));
+
+/** choices: { value: text }. The field's value is the list of those that are ticked, at least one. */
+export function someOfField(name, label, choices, chosen) {
+    const onchange = ({ currentTarget: group }) =>
+        group.querySelector('input').setCustomValidity(group.querySelector(':checked') ? '' : 'Choose at least one.');
+    const box = ([value, text]) => h('label.check', h('input', { type: 'checkbox', value, checked: chosen.includes(value) }), text);
+    return h('fieldset.some-of', { name, onchange }, h('legend', label), Object.entries(choices).map(box));
+}
 
 /** For dangerous acts: the form is valid only when the name is typed. */
 export const typeToConfirm = (name) => textField(null, `Type “${name}” to confirm`, {
@@ -44,7 +54,10 @@ export function onlyIf(condition, ...fields) {
 
 /** The values by name. An empty field is undefined. */
 function valuesOf(element) {
-    const read = ({ type, checked, value }) => {
+    const read = ({ type, checked, value, elements }) => {
+        if (type === 'fieldset') {
+            return [...elements].filter((box) => box.checked).map((box) => box.value);
+        }
         if (type === 'checkbox') {
             return checked;
         }
@@ -53,14 +66,21 @@ function valuesOf(element) {
     return Object.fromEntries([...element.querySelectorAll('[name]:enabled')].map((control) => [control.name, read(control)]));
 }
 
-/** If send(values) throws, the form shows why and keeps what was typed. */
+/** The values that differ from those before. A field that was emptied is ''. */
+const changesOf = (values, before) => Object.fromEntries(Object.entries(values)
+    .filter(([name, value]) => JSON.stringify(value) !== JSON.stringify(before[name])).map(([name, value = '']) => [name, value]));
+
+/**
+ * If send(values, changes) throws, the form shows why and keeps what was typed.
+ * A form that edits a record sends only the changes. So it undoes nothing that others have set.
+ */
 export function form({ fields, submit, style = 'primary', send, cancel }) {
     const problem = h('p.problem', { role: 'alert' });
     const element = h('form', { onchange: showWhatApplies, onsubmit }, fields, problem,
         h('div.actions', cancel && button('Cancel', cancel), h(`button.button.${style}`, submit)));
 
     function showWhatApplies() {
-        for (const group of element.querySelectorAll('fieldset')) {
+        for (const group of element.querySelectorAll('fieldset:not([name])')) {
             group.hidden = group.disabled = !conditions.get(group)(valuesOf(element));
         }
     }
@@ -73,14 +93,17 @@ export function form({ fields, submit, style = 'primary', send, cancel }) {
         element.classList.add('busy');
         problem.textContent = '';
         try {
-            await send(valuesOf(element));
+            const values = valuesOf(element);
+            await send(values, changesOf(values, atFirst));
         } catch (error) {
             problem.textContent = error.message;
         }
         element.classList.remove('busy');
     }
 
+    element.addEventListener('invalid', ({ target }) => target.closest('details')?.setAttribute('open', ''), { capture: true });
     showWhatApplies();
+    const atFirst = valuesOf(element);
     return element;
 }
 
@@ -97,8 +120,8 @@ export function ask({ title, about, send, done, ...rest }) {
     const element = dialog(title, about, form({
         ...rest,
         cancel: () => element.close(),
-        async send(values) {
-            const answer = await send(values);
+        async send(values, changes) {
+            const answer = await send(values, changes);
             element.close();
             refresh();
             return typeof done === 'string' ? toast(done) : done(answer);
