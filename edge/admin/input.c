@@ -5,37 +5,14 @@
 
 #include <strings.h>
 
-enum { PARAMETER_MAX = 512, /* bytes of a name or a value */ };
-
-/* Undoes the percent-encoding. NULL: too long, or no clean UTF-8. */
-static yyjson_mut_val *decode(yyjson_mut_doc *doc, const char *p, const char *end)
-{
-    uint8_t text[PARAMETER_MAX] = {0};
-    uint32_t n = 0;
-    for (; p < end && n < sizeof text; p += *p == '%' ? 3 : 1, n++) {
-        text[n] = *p == '+' ? ' ' : (uint8_t)*p;
-        if (*p == '%' &&
-            (end - p < 3 || !proto_hex_parse((struct proto_str){p + 1, 2}, &text[n], 1)))
-            return NULL;
-    }
-    const struct proto_str s = {(const char *)text, n};
-    return p == end && proto_utf8_clean(s) ? yyjson_mut_strncpy(doc, s.p, s.n) : NULL;
-}
-
 static bool read_parameters(struct admin_call *c)
 {
-    c->parameters = yyjson_mut_obj(c->doc);
-    for (const char *p = http_request_query(c->req); *(p += strspn(p, "&")) != '\0';) {
-        const char *equals = p + strcspn(p, "=&"), *end = p + strcspn(p, "&");
-        yyjson_mut_val *name = decode(c->doc, p, equals);
-        if (name != NULL && yyjson_mut_obj_get(c->parameters, yyjson_mut_get_str(name)) != NULL)
-            return admin_call_fail_field(c, yyjson_mut_get_str(name), " is given twice");
-        if (yyjson_mut_obj_size(c->parameters) == ADMIN_FIELDS_MAX ||
-            !yyjson_mut_obj_add(c->parameters, name, decode(c->doc, equals + (equals < end), end)))
-            return admin_call_fail(c, 400, "invalid", "the parameters of the URL cannot be read");
-        p = end;
-    }
-    return true;
+    const char *twice;
+    c->parameters = admin_parameters(c->doc, http_request_query(c->req), &twice);
+    if (twice != NULL)
+        return admin_call_fail_field(c, twice, " is given twice");
+    return c->parameters != NULL ||
+           admin_call_fail(c, 400, "invalid", "the parameters of the URL cannot be read");
 }
 
 const char *admin_input_take(struct admin_call *c, const char *name)

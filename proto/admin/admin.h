@@ -229,6 +229,9 @@ bool admin_read(struct admin_reader *r, const struct admin_operation *op, yyjson
 /* Reads one value. */
 bool admin_read_value(struct admin_reader *r, const struct admin_field *f, yyjson_mut_val *v,
                       void *body);
+/* "a=1&b=x%20y" as an object of texts. NULL: it cannot be read. *twice: the name that it has twice,
+ * if that is the cause; else NULL. */
+yyjson_mut_val *admin_parameters(yyjson_mut_doc *doc, const char *query, const char **twice);
 /* The JSON value that the text of an option stands for; that of a FLAG is "yes". It is not copied. */
 yyjson_mut_val *admin_value(yyjson_mut_doc *doc, const struct admin_field *f, const char *text);
 const char *admin_value_name(const struct admin_field *f); /* as in "DOLLARS"; NULL: a FLAG */

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Any JSON object as the request of every admin operation. A refusal names its field. What is
- * accepted is a message that a node can decode.
+ * Any JSON object, and any query of a URL, as the request of every admin operation. A refusal names
+ * its field. What is accepted is a message that a node can decode.
  */
 #include "proto/admin/lookup.h"
 #include "proto/vault.h"
 #include "tests/fuzz/fuzz.h"
+
+#include <stdio.h>
+#include <stdlib.h>
 
 static bool find(void *ctx, enum admin_kind kind, struct proto_str text, uint32_t *number)
 {
@@ -42,13 +45,13 @@ static void read_as(const struct admin_operation *op, yyjson_mut_doc *doc)
 }
 
 /* In a URL every value is a text, and its field says what that means. */
-static void read_parameters_as(const struct admin_operation *op, yyjson_val *texts)
+static void read_parameters_as(const struct admin_operation *op, yyjson_mut_val *texts)
 {
     yyjson_mut_doc *doc = yyjson_mut_doc_new(NULL);
     yyjson_mut_val *object = yyjson_mut_obj(doc);
     yyjson_mut_doc_set_root(doc, object);
     for (const struct admin_field *f = op->fields; f && f->name; f++) {
-        const char *text = yyjson_get_str(yyjson_obj_get(texts, f->name));
+        const char *text = yyjson_mut_get_str(yyjson_mut_obj_get(texts, f->name));
         if (text)
             yyjson_mut_obj_add_val(doc, object, f->name, admin_value(doc, f, text));
     }
@@ -56,15 +59,50 @@ static void read_parameters_as(const struct admin_operation *op, yyjson_val *tex
     yyjson_mut_doc_free(doc);
 }
 
+static void put_encoded(FILE *to, yyjson_mut_val *text, char end)
+{
+    for (const char *p = yyjson_mut_get_str(text); *p; p++)
+        (void)fprintf(to, "%%%02X", (unsigned)(uint8_t)*p);
+    (void)fputc(end, to);
+}
+
+/* Parameters are UTF-8 without a NUL, each name once. Encoded again, they read the same. */
+static void check_parameters(yyjson_mut_doc *doc, yyjson_mut_val *texts)
+{
+    char *query = NULL, *json = yyjson_mut_val_write(texts, 0, NULL);
+    const char *twice;
+    size_t i, n, length;
+    yyjson_mut_val *name, *text;
+    FILE *to = open_memstream(&query, &length);
+    FUZZ_HOLDS(to != NULL && json != NULL && yyjson_mut_obj_size(texts) <= ADMIN_FIELDS_MAX);
+    yyjson_mut_obj_foreach(texts, i, n, name, text)
+    {
+        FUZZ_HOLDS(yyjson_mut_obj_get(texts, yyjson_mut_get_str(name)) == text);
+        put_encoded(to, name, '=');
+        put_encoded(to, text, '&');
+    }
+    FUZZ_HOLDS(fclose(to) == 0 && yyjson_mut_equals(texts, admin_parameters(doc, query, &twice)));
+    free(query);
+    free(json);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     yyjson_doc *read = yyjson_read((const char *)data, size, 0);
-    yyjson_mut_doc *doc = yyjson_doc_mut_copy(read, NULL);
-    for (unsigned n = 0; yyjson_is_obj(yyjson_doc_get_root(read)) && admin_nouns[n]; n++)
+    yyjson_mut_doc *doc = read ? yyjson_doc_mut_copy(read, NULL) : yyjson_mut_doc_new(NULL);
+    char *query = strndup(size > 0 ? (const char *)data : "", size);
+    const char *twice;
+    yyjson_mut_val *texts = admin_parameters(doc, query, &twice);
+    if (texts)
+        check_parameters(doc, texts);
+    for (unsigned n = 0; admin_nouns[n]; n++)
         for (const struct admin_operation *op = admin_nouns[n]->operations; op->summary; op++) {
-            read_as(op, doc);
-            read_parameters_as(op, yyjson_doc_get_root(read));
+            if (yyjson_is_obj(yyjson_doc_get_root(read)))
+                read_as(op, doc);
+            else if (texts)
+                read_parameters_as(op, texts);
         }
+    free(query);
     yyjson_mut_doc_free(doc);
     yyjson_doc_free(read);
     return 0;

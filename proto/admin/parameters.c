@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Reads the query of a URL. Anybody can send one: no credential is checked before.
+ */
+#include "proto/admin/admin.h"
+
+enum { PARAMETER_MAX = 512, /* bytes of a name or a value */ };
+
+/* Undoes the percent-encoding. NULL: too long, or no clean UTF-8. */
+static yyjson_mut_val *decode(yyjson_mut_doc *doc, const char *p, const char *end)
+{
+    uint8_t text[PARAMETER_MAX] = {0};
+    uint32_t n = 0;
+    for (; p < end && n < sizeof text; p += *p == '%' ? 3 : 1, n++) {
+        text[n] = *p == '+' ? ' ' : (uint8_t)*p;
+        if (*p == '%' &&
+            (end - p < 3 || !proto_hex_parse((struct proto_str){p + 1, 2}, &text[n], 1)))
+            return NULL;
+    }
+    const struct proto_str s = {(const char *)text, n};
+    return p == end && proto_utf8_clean(s) ? yyjson_mut_strncpy(doc, s.p, s.n) : NULL;
+}
+
+yyjson_mut_val *admin_parameters(yyjson_mut_doc *doc, const char *query, const char **twice)
+{
+    yyjson_mut_val *all = yyjson_mut_obj(doc);
+    *twice = NULL;
+    for (const char *p = query; *(p += strspn(p, "&")) != '\0';) {
+        const char *equals = p + strcspn(p, "=&"), *end = p + strcspn(p, "&");
+        yyjson_mut_val *name = decode(doc, p, equals);
+        if (name != NULL && yyjson_mut_obj_get(all, yyjson_mut_get_str(name)) != NULL)
+            *twice = yyjson_mut_get_str(name);
+        if (*twice != NULL || yyjson_mut_obj_size(all) == ADMIN_FIELDS_MAX ||
+            !yyjson_mut_obj_add(all, name, decode(doc, equals + (equals < end), end)))
+            return NULL;
+        p = end;
+    }
+    return all;
+}
