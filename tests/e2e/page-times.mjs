@@ -1,21 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
-// usage: node tests/e2e/page-times.mjs [CALLS]
+// usage: node tests/e2e/page-times.mjs [CALLS [KEYS]]
 // Fills the usage store with so many calls (10 million), and loads each page of the dashboard anew.
+// The org gets so many keys (9,900), each with five audit records and a budget. It can have 10,000 budgets.
 // Needs a release build with tests, and a quiet machine.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
+import { Admin } from './lib/admin.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { DESKTOP, WITH_DASHBOARD, launchBrowser, makeCompany, pageTitles } from './lib/dashboard.mjs';
 import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { edgesReady } from './lib/tenant.mjs';
 
-const [calls = '10000000'] = process.argv.slice(2);
+const [calls = '10000000', keys = '9900'] = process.argv.slice(2);
+
+async function makeKeys(cluster) {
+    const operator = await new Admin(cluster.made.web).session((await cluster.ctl('web')).link);
+    let made = 0;
+    await Promise.all(Array.from({ length: 16 }, async () => {
+        while (made++ < keys) {
+            const { key } = await operator.ok('key/create?org=acme', { label: `key-${made}`, budget: '1' });
+            for (const env of ['a', 'b', 'c', 'prod']) {
+                await operator.ok('key/set?org=acme', { key, env });
+            }
+        }
+    }));
+}
 
 test('F46_every_page_is_ready_in_under_a_second', async (t) => {
     const cluster = await Cluster.start(t, WITH_DASHBOARD);
     const acme = await makeCompany(cluster);
+    await makeKeys(cluster);
     await cluster.endNode(1);
     await run(program('usage-bench'), [join(cluster.dataDir(1), 'usage'), calls, acme.org], { deadlineMs: 1800_000 });
     await cluster.startNode(1);
@@ -27,13 +43,14 @@ test('F46_every_page_is_ready_in_under_a_second', async (t) => {
     await page.goto((await acme.ctl('web')).link);
     await pageTitles(page);
     const times = [];
-    for (const href of await page.locator('nav a').evaluateAll((links) => links.map((link) => link.href))) {
+    const menu = await page.locator('nav a').evaluateAll((links) => links.map((link) => `${link.hash}?`));
+    for (const view of [...menu, '#/usage?by=session&', '#/usage?key=%231&']) {
         await page.goto('about:blank');
-        await page.goto(`${href}?period=30d`, { waitUntil: 'commit' });
+        await page.goto(`${cluster.made.web}/${view}period=30d`, { waitUntil: 'commit' });
         times.push(await (await page.waitForFunction(() => document.querySelector('h1') && performance.now())).jsonValue());
-        t.diagnostic(`${await page.title()}: ${Math.round(times.at(-1))} ms`);
+        t.diagnostic(`${view.slice(2, -1)}: ${Math.round(times.at(-1))} ms`);
         assert.deepEqual(await page.locator('.banner.warn').allTextContents(), []);
-        if (href.endsWith('overview')) {
+        if (view.includes('overview')) {
             const shown = await page.locator('.figure', { hasText: /^Calls/ }).locator('.value').textContent();
             assert.ok(Number(shown.replaceAll(',', '')) > 0.9 * calls, `only ${shown} calls`);
         }

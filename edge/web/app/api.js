@@ -16,11 +16,13 @@ export class ApiError extends Error {
 /** Only an operator's address names an organisation. For all others the session does. */
 export const url = (path, query) => `/admin/v1/${path}${queryString({ org: route().query.org, ...query })}`;
 
+const rowsOf = (lines) => lines.split('\n').filter(Boolean).map((line) => JSON.parse(line));
+
 async function request(address, options, ifSilent) {
     let response, answer;
     try {
         response = await fetch(address, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) });
-        answer = await response.json();
+        answer = await (response.headers.get('content-type') === 'application/x-ndjson' ? response.text().then(rowsOf) : response.json());
     } catch {
         throw new ApiError(0, ifSilent);
     }
@@ -36,20 +38,25 @@ export const post = (path, body = {}, query = {}) => request(url(path, query),
     { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) },
     'Holdfast did not answer. Check whether the change was made before you try again.');
 
-/** The rows `name` of all pages of an answer. */
-export async function getAll(path, name, query) {
-    const rows = [];
-    let after;
-    do {
-        const page = await get(path, { ...query, after });
-        rows.push(...page[name]);
-        after = page.next;
-    } while (after);
-    return rows;
-}
+/** All rows of a list, in one request. */
+export const getAll = (path, query) => get(path, { ...query, format: 'ndjson' });
 
 /** list('team'): all teams but the deleted ones. */
-export const list = async (noun) => (await getAll(`${noun}/list`, `${noun}s`)).filter((row) => !row.deleted);
+export const list = async (noun) => (await getAll(`${noun}/list`)).filter((row) => !row.deleted);
+
+/** The teams, keys or budgets with these numbers, and some others. Their lists are in the order of the numbers. */
+export async function numbered(noun, numbers) {
+    const rows = [];
+    let read = 0;
+    for (const number of numbers.filter(Number.isSafeInteger).sort((a, b) => a - b)) {
+        if (number > read) {
+            const page = await get(`${noun}/list`, { after: number - 1 });
+            rows.push(...page[`${noun}s`]);
+            read = page.next ?? Infinity;
+        }
+    }
+    return rows;
+}
 
 /** The query of operations that belong to no organisation. */
 export const NO_ORG = { org: undefined };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the pages about spend share: questions to the usage store, names of its rows, filters, the chart.
-import { get, getAll, url } from './api.js';
+import { get, getAll, numbered, url } from './api.js';
 import { count, dollars, minute, money, roughly, sum, zone } from './format.js';
 import { link, linkHere } from './route.js';
 import { chart } from './ui/chart.js';
@@ -34,7 +34,7 @@ export const COLUMNS = {
 };
 
 /** Gives what there is, also if records are missing. Show gapBanner with it. */
-export const usage = (period, query) => getAll('usage', 'usage', { ...period.range, partial: true, ...query });
+export const usage = (period, query) => getAll('usage', { ...period.range, partial: true, ...query });
 
 export const totalOf = (rows) => Object.fromEntries(['spent_nanos', 'calls', 'refused', 'errors', 'input_tokens', 'output_tokens']
     .map((name) => [name, sum(rows, (row) => row[name])]));
@@ -68,7 +68,7 @@ export const filtersOf = (query) => Object.fromEntries(Object.entries(query).fil
 
 /** The filters in force. A click removes one. */
 export const filterChips = (filters) => Promise.all(Object.entries(filters).map(async ([by, id]) => {
-    const record = ['team', 'key'].includes(by) && (await getAll(`${by}/list`, `${by}s`)).find((row) => `#${row[by]}` === id);
+    const record = ['team', 'key'].includes(by) && (await numbered(by, [Number(id.slice(1))])).find((row) => `#${row[by]}` === id);
     const text = `${DIMENSIONS[by]}: ${record?.name || record?.label || id}`;
     return h('a.chip', { href: linkHere({ [by]: undefined, after: undefined }), 'aria-label': `Remove the filter ${text}` }, `${text} ×`);
 }));

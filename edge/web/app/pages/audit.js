@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Who changed what. The ledger writes a record's state as words and name=value pairs.
-import { get, getAll } from '../api.js';
+import { get, numbered } from '../api.js';
 import { capital, clock, date, exactDollars, keyName, second, zone } from '../format.js';
 import { csvButton } from '../report.js';
 import { h } from '../ui/dom.js';
@@ -60,9 +60,10 @@ function change(entry, names) {
 }
 
 export async function auditPage({ query }) {
-    const [{ audit, next }, teams, keys, budgets] = await Promise.all([
-        get('audit', { latest: 'yes', after: query.after }),
-        getAll('team/list', 'teams'), getAll('key/list', 'keys'), getAll('budget/list', 'budgets')]);
+    const { audit, next } = await get('audit', { latest: 'yes', after: query.after });
+    const states = audit.flatMap((entry) => [pairs(entry.before), pairs(entry.after)]);
+    const [teams, keys, budgets] = await Promise.all(['team', 'key', 'budget']
+        .map((noun) => numbered(noun, states.map((state) => Number(state.get(noun))))));
     const names = {
         team: new Map(teams.map((team) => [String(team.team), team.name])),
         key: new Map(keys.map((key) => [String(key.key), keyName(key)])),

@@ -25,7 +25,7 @@ export const fullest = (budgets) => budgets.filter((budget) => !isForEach(budget
 
 /** The fullest budget of the organisation (no subject), of a team or key (its number), or of a name. */
 export const budgetOf = (budgets, scope, subject = 0) =>
-    fullest(budgets.filter((budget) => budget.scope === scope && [budget.subject, budget.name].includes(subject)))[0];
+    fullest(budgets.filter((budget) => (budget.subject === subject || budget.name === subject) && budget.scope === scope))[0];
 
 function stateOf(budget) {
     if (shareOf(budget) >= 1) {

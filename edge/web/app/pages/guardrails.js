@@ -95,7 +95,7 @@ const checksOf = (guardrail) => h('div.actions', CHECKS.map(({ name, title }) =>
 
 export async function guardrailsPage({ mayChange }) {
     const [guardrails, bindings, prompts] =
-        await Promise.all([list('guardrail'), getAll('guardrail/bindings', 'bindings'), promptsCard(mayChange)]);
+        await Promise.all([list('guardrail'), getAll('guardrail/bindings'), promptsCard(mayChange)]);
     return [
         heading('Guardrails', 'Checks on what is sent to models, and on what they answer.',
             mayChange && addButton('New guardrail', () => put(NEW, guardrails.map(({ name }) => name)))),

@@ -51,7 +51,7 @@ function tree(org, teams, rows) {
 export async function teamsPage({ org, mayChange }) {
     const period = periodOf(org);
     const [teams, rows, budgets, gaps] =
-        await Promise.all([getAll('team/list', 'teams'), usage(period, { by: 'key' }), list('budget'), gapBanner(period)]);
+        await Promise.all([getAll('team/list'), usage(period, { by: 'key' }), list('budget'), gapBanner(period)]);
     const lines = tree(org, teams, rows);
     const budget = (line) => budgetOf(budgets, line.scope, line.subject);
     return [

@@ -6,6 +6,7 @@ import { h } from './dom.js';
 import { icon } from './icons.js';
 
 const ROWS_AT_ONCE = 256; // as many as a page of the API has
+const ROWS_AT_FIRST = 100; // of a longer list: drawing takes more time than reading
 
 export const heading = (title, about, ...actions) => h('div.heading',
     h('div', h('h1', { tabindex: -1 }, title), h('p.muted', about)),
@@ -55,7 +56,7 @@ export function table(columns, rows, { ifEmpty, rowStyle } = {}) {
     if (rows.length === 0) {
         return ifEmpty;
     }
-    const shown = Number(route().query.rows) || ROWS_AT_ONCE;
+    const shown = Number(route().query.rows) || (rows.length > ROWS_AT_ONCE ? ROWS_AT_FIRST : ROWS_AT_ONCE);
     const cell = (row, [title, content, style], i) => (i === 0
         ? h('th', { scope: 'row', class: style }, content(row))
         : h('td', { 'data-title': title, class: style }, content(row)));
