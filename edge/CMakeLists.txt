@@ -3,7 +3,7 @@ add_subdirectory(scan)
 
 # One request's life and the calls to providers: everything of the edge but its main.
 add_library(holdfast_edge STATIC
-    admin/call.c admin/download.c admin/input.c admin/operation.c admin/port.c admin/session.c base/sender.c base/web_config.c
+    admin/call.c admin/download.c admin/input.c admin/operation.c admin/port.c admin/session.c admin/share.c base/sender.c base/web_config.c
     base/config.c base/metrics.c base/metrics_print.c recovery.c worker.c
     courier/address.c courier/config.c courier/courier.c courier/letter.c courier/mail.c courier/parcel.c
     courier/slack.c courier/teams.c courier/webhook.c

@@ -194,6 +194,7 @@ static int listen_on(struct edge_worker *w, struct http_tls *tls, uint16_t port,
     http.share_port = true; /* with the other workers */
     http.tls = tls;
     http.limits.connections = w->config->connections;
+    http.limits.pipelined = HTTP_PIPELINED_FEW;
     http.limits.body_bytes = (size_t)w->config->max_body;
     http.handler = (struct http_handler){.on_head = on_head,
                                          .on_request = on_request,

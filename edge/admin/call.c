@@ -20,6 +20,7 @@ struct admin_call *admin_call_new(struct edge_admin *port, struct http_request *
         free(c);
         return NULL;
     }
+    TAILQ_INSERT_TAIL(&port->calls, c, link);
     c->port = port;
     c->req = req;
     c->doc = doc;
@@ -59,6 +60,7 @@ void admin_call_reply(struct admin_call *c, int status)
         http_end(c->req, NULL, 0);
     else
         http_abort(c->req);
+    TAILQ_REMOVE(&c->port->calls, c, link);
     yyjson_mut_doc_free(c->doc);
     explicit_bzero(c, sizeof *c);
     free(c);
@@ -93,6 +95,11 @@ bool admin_call_fail_field(struct admin_call *c, const char *field, const char *
     char message[ADMIN_WHY_MAX];
     (void)snprintf(message, sizeof message, "%s%s", field, why);
     return fail(c, 400, "invalid", message, field);
+}
+
+void admin_call_busy(struct admin_call *c)
+{
+    fail(c, 429, "busy", "too many requests at once; nothing was changed", NULL);
 }
 
 void admin_call_refused(struct admin_call *c, const struct proto_result *result)
@@ -131,9 +138,8 @@ static void open_org(struct admin_call *c)
         unavailable(c);
 }
 
-static void on_rows(void *arg, const struct ledger_answer *a)
+static void take_rows(struct admin_call *c, const struct ledger_answer *a)
 {
-    struct admin_call *c = arg;
     if (a->outcome != LEDGER_ANSWERED || a->answer == NULL || http_request_is_gone(c->req)) {
         unavailable(c);
         return;
@@ -147,15 +153,44 @@ static void on_rows(void *arg, const struct ledger_answer *a)
         fail(c, (int)proto_code_http(code), proto_code_name(code), proto_code_text(code), NULL);
 }
 
+static void on_rows(void *arg, const struct ledger_answer *a);
+
 /* Never from a node's old data: that could honour a session that has ended. */
+static bool send_query(struct admin_call *c)
+{
+    struct ledger_client *ledger =
+        proto_query_about_usage(c->query.head.kind) ? c->port->reports : c->port->ledger;
+    c->turn = ADMIN_ASKS;
+    return !http_request_is_gone(c->req) &&
+           ledger_client_query(ledger, &c->query, false, LEDGER_WAIT_MS, on_rows, c) >= 0;
+}
+
+/* The party's next query has its turn. After a time-out all its waiting queries fail, too. Else
+ * their time-outs would add up. */
+static void on_rows(void *arg, const struct ledger_answer *a)
+{
+    struct admin_call *c = arg;
+    struct edge_admin *port = c->port;
+    const struct admin_party party = c->party;
+    const bool late = a->answer == NULL || a->answer->code == PROTO_USAGE_BUSY;
+    c->turn = ADMIN_NO_QUERY;
+    take_rows(c, a);
+    while ((c = admin_share_next(port, &party)) != NULL) {
+        if (late)
+            take_rows(c, a);
+        else if (send_query(c))
+            break;
+        else
+            unavailable(c);
+    }
+}
+
 void admin_call_ask(struct admin_call *c, admin_step *then)
 {
     c->then = then;
     c->query.head.cred = c->command.head.cred;
     c->query.head.org = c->command.head.org;
-    struct ledger_client *ledger =
-        proto_query_about_usage(c->query.head.kind) ? c->port->reports : c->port->ledger;
-    if (ledger_client_query(ledger, &c->query, false, LEDGER_WAIT_MS, on_rows, c) < 0)
+    if (!admin_share_waits(c) && !send_query(c))
         unavailable(c);
 }
 

@@ -19,7 +19,18 @@ struct admin_call;
 /* Gets an answer that the ledger has given; of a query, only one with the code OK. */
 typedef void admin_step(struct admin_call *c, const struct ledger_answer *a);
 
+/* Calls that share their bounds: those of one address, until the ledger has said whose they are.
+ * Then those of one org, role and kind of work. So no reader delays the kill switch. */
+struct admin_party {
+    uint8_t id[16], role, work;
+};
+enum admin_work { ADMIN_OTHER_WORK, ADMIN_READS, ADMIN_REPORTS };
+enum admin_turn { ADMIN_NO_QUERY, ADMIN_WAITS, ADMIN_ASKS };
+
 struct admin_call {
+    TAILQ_ENTRY(admin_call) link;
+    struct admin_party party;
+    enum admin_turn turn;
     struct edge_admin *port;
     struct http_request *req;
     const char *method; /* that its path takes */
@@ -57,11 +68,22 @@ void admin_call_reply(struct admin_call *c, int status);
 __attribute__((format(printf, 4, 5))) bool
 admin_call_fail(struct admin_call *c, int status, const char *code, const char *format, ...);
 bool admin_call_fail_field(struct admin_call *c, const char *field, const char *why);
+/* Fails because its party has too many calls. */
+void admin_call_busy(struct admin_call *c);
 /* Fails with the ledger's refusal of c->command. */
 void admin_call_refused(struct admin_call *c, const struct proto_result *result);
 /* Sends c->query; c->command. */
 void admin_call_ask(struct admin_call *c, admin_step *then);
 void admin_call_submit(struct admin_call *c, admin_step *then);
+
+/* ---- share.c ---- */
+/* Each sets the call's party. false: that has too many calls. */
+bool admin_share_of_sender(struct admin_call *c);
+bool admin_share_of_org(struct admin_call *c, const struct proto_identity *who);
+/* true: the call's query must wait until another one of its party has its answer. */
+bool admin_share_waits(struct admin_call *c);
+/* The party's call that has waited longest; NULL: none. */
+struct admin_call *admin_share_next(struct edge_admin *port, const struct admin_party *party);
 
 /* ---- input.c: false: the call has failed ---- */
 /* Reads parameters, body and command id. */

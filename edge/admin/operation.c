@@ -173,7 +173,10 @@ static void on_identity(struct admin_call *c, const struct ledger_answer *a)
     union admin_row row;
     if (!next_row(c, a, &row))
         return;
-    http_request_vouch(c->req);
+    if (!admin_share_of_org(c, &row.whoami)) {
+        admin_call_busy(c);
+        return;
+    }
     if (c->op->org == ADMIN_ORG_NEW) {
         *org = c->command.head.id; /* a retry makes the same one */
     } else if (c->op->org == ADMIN_ORG_NONE) {

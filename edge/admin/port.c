@@ -72,6 +72,8 @@ static void on_request(void *context, struct http_request *req)
         admin_call_fail(c, 404, "unknown_path", "no such path: GET /admin/v1/operations lists all");
     else if (strcmp(route.method, http_request_method_name(req)) != 0)
         admin_call_fail(c, 405, "wrong_method", "this path takes %s", route.method);
+    else if (!admin_share_of_sender(c))
+        admin_call_busy(c);
     else if (admin_input_read(c))
         route.serve(c);
 }
@@ -94,13 +96,16 @@ int edge_admin_open(struct edge_admin *port, uv_loop_t *loop, char error[BASE_CO
 {
     const struct edge_web_config *web = &port->config->web;
     struct http_config http;
+    TAILQ_INIT(&port->calls);
     http_config_init(&http);
     http.address = web->host;
     http.port = web->port;
     http.share_port = true; /* with the next version of the edge, if that one has share_port */
     http.tls = web->tls;
+    /* No client is vouched for. Else one token could keep all connections. */
     http.answers_make_room = true; /* else slow readers keep everybody from the kill switch */
     http.limits.connections = EDGE_ADMIN_CONNECTIONS;
+    http.limits.pipelined = HTTP_PIPELINED_FEW;
     http.limits.body_bytes = BODY_MAX;
     http.handler = (struct http_handler){.on_request = on_request,
                                          .on_client_gone = admin_download_resume,

@@ -8,6 +8,8 @@
 
 #include "edge/base/config.h"
 
+#include <sys/queue.h>
+
 struct http_server;
 
 enum { EDGE_ADMIN_CONNECTIONS = 256 };
@@ -15,8 +17,9 @@ enum { EDGE_ADMIN_CONNECTIONS = 256 };
 struct edge_admin {
     const struct edge_config *config;
     struct ledger_client *ledger;
-    struct ledger_client *reports; /* for questions about usage, which can be slow */
-    struct http_server *server;    /* NULL: it is not open */
+    struct ledger_client *reports;  /* for questions about usage, which can be slow */
+    struct http_server *server;     /* NULL: it is not open */
+    TAILQ_HEAD(, admin_call) calls; /* under way */
 };
 
 /* port->config is set. 0, or a negative errno with the cause in error. */

@@ -401,7 +401,8 @@ static void next_request(struct http_connection *c)
     http_request_clear(&c->req);
     c->served = true;
     http_connection_set_state(c, CONN_IDLE);
-    if (base_buf_len(&c->transport.unread))
+    c->pipelined = base_buf_len(&c->transport.unread) ? c->pipelined + 1 : 0;
+    if (c->pipelined > 0)
         read_unread(c, HTTP_PARSED_PART);
 }
 

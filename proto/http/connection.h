@@ -46,8 +46,9 @@ struct http_connection {
     bool has_turn;              /* a step of its handshake waits: turns.h */
     struct http_waiting *waits; /* the list it is in; NULL: it does not wait for its client */
     uint64_t waits_since_ms;
-    uint16_t crowd; /* of its address: places.h */
-    bool vouched;   /* by the handler */
+    uint16_t crowd;   /* of its address: places.h */
+    bool vouched;     /* by the handler */
+    size_t pipelined; /* counts towards limits.pipelined */
     enum http_state state;
     enum http_after after;
     bool is_dirty;

@@ -34,6 +34,7 @@ void http_config_init(struct http_config *config)
                 .body_bytes = (size_t)8 << 20,
                 .body_total_bytes = (size_t)512 << 20,
                 .connections = 10000,
+                .pipelined = SIZE_MAX,
                 .head_ms = 10000,
                 .body_ms = 60000,
                 .idle_ms = 75000,

@@ -62,6 +62,10 @@ struct http_tls;
 #define HTTP_PIPELINE_MAX ((size_t)65536)
 #define HTTP_BUFFER_KEPT ((size_t)8192)
 
+/* limits.pipelined for a port that strangers reach. Such requests are answered in one turn of the
+ * loop, and all other clients wait meanwhile. */
+#define HTTP_PIPELINED_FEW 8
+
 /* With the defaults. */
 struct http_limits {
     size_t head_bytes;       /* request line and fields; 32 KiB; may be 256 B to 1 MiB */
@@ -71,6 +75,8 @@ struct http_limits {
                                 body is refused with 503: that with the most bytes x time */
     size_t connections;      /* 10000; past these one without a request makes room (places.h). If
                                 all are busy, the next 64 are answered 503, any more are reset */
+    size_t pipelined;        /* requests in a row that did not wait for the answer before them; any
+                                number. The answer to the last one closes the connection */
 
     uint64_t head_ms;  /* for the TLS handshake, a first byte, then the rest of the head; 10 s */
     uint64_t body_ms;  /* from the end of the head to the end of the body; 60 s */

@@ -3,8 +3,10 @@
 // After a change of the table in proto/admin, HOLDFAST_WRITE_DOCS=1 writes docs/admin-openapi.json again.
 import assert from 'node:assert/strict';
 import { closeSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
 import test, { after } from 'node:test';
+import * as tls from 'node:tls';
 import Ajv2020 from 'ajv/dist/2020.js';
 import { Validator } from '@seriousme/openapi-schema-validator';
 import { Admin } from './lib/admin.mjs';
@@ -266,23 +268,53 @@ test('F47_wrong_requests_are_refused_with_a_reason', async () => {
     }
 });
 
-test('F21_F40_the_kill_switch_does_not_wait_for_the_reports_of_others', async (t) => {
+test('F21_F40_the_kill_switch_does_not_wait_for_reports_and_their_number_is_bounded', async (t) => {
     const pipe = join(cluster.dataDir(1), 'usage', '0000000000000000-0000000000000001.facts');
     await run('mkfifo', [pipe]); // the store hangs when it opens this
-    const [{ admin }, ...greedy] = [await found('hurried'), await found('greedy'), await found('greedier')];
-    let answered = 0;
-    const reports = Array.from({ length: 40 }, (_, i) => greedy[i % 2].admin.send('usage').then(() => answered++));
+    const { admin } = await found('hurried');
+    const statuses = [];
+    const reports = [];
     t.after(() => {
         const end = openSync(pipe, 'r+');
         rmSync(pipe, { force: true });
         closeSync(end);
         return Promise.all(reports);
     });
-    await Promise.race(reports);
-    for (const verb of ['pause', 'resume', 'pause']) {
+    for (const [verb, refused] of [['pause', 0], ['resume', 8]]) {
+        reports.push(...Array.from({ length: 20 }, () => admin.send('usage').then(({ status }) => statuses.push(status))));
+        await until('the refusals', () => statuses.length >= refused);
         await admin.ok(`org/${verb}`, {});
     }
-    assert.ok(answered < 30, `the pause has waited for ${answered} reports`);
+    assert.deepEqual(statuses, Array(8).fill(429)); // one is at the store, and 31 wait at the edge
+});
+
+test('F36_one_token_cannot_keep_all_connections', async (t) => {
+    const [{ token }, { admin }] = [await found('greedy'), await found('modest')];
+    const sockets = [];
+    t.after(() => sockets.forEach((socket) => socket.destroy()));
+    const ask = (bearer, localAddress) => new Promise((resolve) => {
+        const socket = connect({ port: new URL(nobody.url).port, host: '127.0.0.1', localAddress }).on('error', resolve).on('close', resolve);
+        socket.on('data', (bytes) => resolve(String(bytes))).write(`GET /admin/v1/whoami HTTP/1.1\r\nhost: a\r\nauthorization: ${bearer}\r\n\r\n`);
+        sockets.push(socket);
+    });
+    while (sockets.length < 260) {
+        await Promise.all(Array.from({ length: 20 }, () => ask(`Bearer ${token}`, '127.0.0.2')));
+    }
+    assert.match(await ask(admin.headers.authorization), /^HTTP\/1.1 200/);
+
+    cluster.nodes.get(1).signal('SIGSTOP'); // made-up tokens wait for the ledger
+    const first = await Promise.race(Array.from({ length: 33 }, () => ask('Bearer ad-hf-made-up', '127.0.0.3')));
+    cluster.nodes.get(1).signal('SIGCONT');
+    assert.match(first, /^HTTP\/1.1 429/);
+});
+
+test('F27_both_ports_of_an_edge_answer_few_pipelined_requests', async () => {
+    for (const [open, url] of [[connect, nobody.url], [tls.connect, cluster.edgeUrl(1)]]) {
+        const socket = open(Number(new URL(url).port), '127.0.0.1');
+        const head = 'GET /healthz HTTP/1.1\r\nhost: a\r\n';
+        socket.write(`${`${head}\r\n`.repeat(50)}${head}connection: close\r\n\r\n`);
+        assert.equal((await socket.toArray()).join('').match(/HTTP\/1.1 /g).length, 9);
+    }
 });
 
 test('F47_the_docs_are_true', async () => {

@@ -28,8 +28,8 @@ struct remote {
     X(easy_cleanup)                                                                                \
     X(easy_getinfo)                                                                                \
     X(easy_init)                                                                                   \
-    X(easy_perform) X(easy_setopt) X(easy_strerror) X(free) X(url) X(url_cleanup) X(url_get)       \
-        X(url_set)
+    X(easy_perform)                                                                                \
+    X(easy_setopt) X(easy_strerror) X(free) X(url) X(url_cleanup) X(url_get) X(url_set)
 
 static struct {
 #define X(name) __typeof__(curl_##name) *name;
@@ -169,9 +169,9 @@ static int perform(struct remote *r, yyjson_mut_val *parameters, const char *los
         return ctl_fail(c, CTL_UNAVAILABLE, "protocol",
                         "%s: status %ld, and no answer of the admin API", c->url, status);
     return ctl_fail(c,
-                    status > 501                   ? CTL_UNAVAILABLE
-                    : strcmp(code, "invalid") == 0 ? CTL_USAGE
-                                                   : CTL_REFUSED,
+                    status > 501 || strcmp(code, "busy") == 0 ? CTL_UNAVAILABLE
+                    : strcmp(code, "invalid") == 0            ? CTL_USAGE
+                                                              : CTL_REFUSED,
                     code, "%s", message);
 }
 
