@@ -14,8 +14,9 @@ export async function usagePage({ org, query }) {
     const filters = filtersOf(query);
     const { by = filters.model ? 'team' : 'model', show = 'spent' } = query;
     const measure = MEASURES[show] ?? MEASURES.spent;
+    const chartBy = by === 'session' ? 'model' : by; // sessions are many and short, so a chart of five says little
     const [rows, chart, chips, gaps] = await Promise.all([
-        usage(period, { ...filters, by, top: TOP }), usageChart(period, by, measure, filters), filterChips(filters), gapBanner(period)]);
+        usage(period, { ...filters, by, top: TOP }), usageChart(period, chartBy, measure, filters), filterChips(filters), gapBanner(period)]);
     const total = totalOf(rows);
     const time = (ms) => ms > 0 && duration(ms);
     return [
@@ -25,7 +26,7 @@ export async function usagePage({ org, query }) {
             picker('Show', 'show', Object.entries(MEASURES).map(([name, { title }]) => [name, title]), show),
             picker('By', 'by', DIMENSIONS, by),
             chips, chips.length > 0 && h('a.plain', { href: link('calls', filters) }, 'List these calls')),
-        card({ title: `${measure.title} by ${DIMENSIONS[by].toLowerCase()}`, action: h('span.note', `By the ${period.step}, ${zone()}`) }, chart),
+        card({ title: `${measure.title} by ${DIMENSIONS[chartBy].toLowerCase()}`, action: h('span.note', `By the ${period.step}, ${zone()}`) }, chart),
         rows.length > 0 && card({}, table([
             [DIMENSIONS[by], (row) => named(row === total ? 'Total' : nameLink(row, by, filters))],
             COLUMNS.spent,
