@@ -184,7 +184,7 @@ test('F25_clients_may_leave_and_the_edge_may_end_during_a_long_check', async () 
     const calls = [slowCall('Hello'), untilChecks(1).then(() => slowCall('Hello', 2000, leave.signal))];
     await untilChecks(2);
     leave.abort();
-    await edge.waitLine(/"error":"client_gone"/);
+    await edge.waitLine(/"hold":"".*"client_gone":1,"error":"provider_stopped"/);
     edge.signal('SIGINT'); // the second signal ends it at once
     assert.equal((await cluster.endEdge(1)).code, 0);
     assert.deepEqual([...await Promise.all(calls), got], [undefined, undefined, null]);
