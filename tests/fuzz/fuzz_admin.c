@@ -90,7 +90,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     yyjson_doc *read = yyjson_read((const char *)data, size, 0);
     yyjson_mut_doc *doc = read ? yyjson_doc_mut_copy(read, NULL) : yyjson_mut_doc_new(NULL);
-    char *query = strndup(size > 0 ? (const char *)data : "", size);
+    char *query = calloc(1, size + 1);
+    FUZZ_HOLDS(query != NULL);
+    if (size > 0)
+        memcpy(query, data, size);
     const char *twice;
     yyjson_mut_val *texts = admin_parameters(doc, query, &twice);
     if (texts)
