@@ -77,7 +77,7 @@ void admin_call_ask(struct admin_call *c, admin_step *then);
 void admin_call_submit(struct admin_call *c, admin_step *then);
 
 /* ---- share.c ---- */
-/* Each sets the call's party. false: that has too many calls. */
+/* Each sets the call's party. false: the party has too many calls. */
 bool admin_share_of_sender(struct admin_call *c);
 bool admin_share_of_org(struct admin_call *c, const struct proto_identity *who);
 /* true: the call's query must wait until another one of its party has its answer. */

@@ -17,7 +17,7 @@ static bool is_of(const struct admin_call *c, const struct admin_party *party)
     return memcmp(&c->party, party, sizeof *party) == 0;
 }
 
-/* The other calls of c's party that have come so far. */
+/* Counts the other calls of c's party whose turn is at_least or higher. */
 static unsigned others(const struct admin_call *c, enum admin_turn at_least)
 {
     unsigned n = 0;

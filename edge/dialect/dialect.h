@@ -57,7 +57,7 @@ enum {
 /* What was read of a request's body. */
 struct edge_call {
     const struct edge_dialect *dialect;
-    int64_t hosted_calls; /* of the configuration, set before edge_call_read; 0: the default */
+    int64_t hosted_calls; /* [edge] hosted_calls. Set it before edge_call_read. 0: the default */
     const char *body;     /* the client's bytes; they must outlive the call */
     size_t body_len;
     yyjson_doc *doc;  /* NULL after edge_call_close */

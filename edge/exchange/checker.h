@@ -22,7 +22,7 @@ enum {
     /* While so many bytes of a key or of an org wait, its further checks are refused. */
     EDGE_CHECKER_KEY_BYTES = 64 << 20,
     EDGE_CHECKER_ORG_BYTES = 128 << 20,
-    EDGE_CHECKER_LEAST_BYTES = 64 << 10, /* a shorter check counts as so long */
+    EDGE_CHECKER_LEAST_BYTES = 64 << 10, /* each check counts as at least this size */
 };
 
 struct edge_check {

@@ -26,7 +26,7 @@ struct ctl_node {
     int64_t level, level_known, disk_free, disk_total;
     int64_t clock_us;              /* its own clock; 0: it did not tell */
     int64_t clock_offset_us;       /* the same less this machine's clock, when the answer came */
-    int64_t usage_lag, usage_gaps; /* -1: it keeps no usage */
+    int64_t usage_lag, usage_gaps; /* lag in log entries; -1: it keeps no usage */
     bool disk_short, refusing;
     char note[512]; /* facts that are text */
     struct {

@@ -228,7 +228,7 @@ static int follow(struct remote *r, const struct admin_operation *op, yyjson_mut
     r->filters = parameters;
     yyjson_mut_obj_remove_key(parameters, "after");
     yyjson_mut_obj_remove_key(parameters, "since");
-    if (query->usage.since_us > 0) /* "5m" would move on, and leave rows out after an outage */
+    if (query->usage.since_us > 0) /* a fixed time: "5m" would skip rows after an outage */
         out_time(r->c, parameters, "since", query->usage.since_us);
     return ctl_follow(r->c, op, query, read_page, r);
 }
