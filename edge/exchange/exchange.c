@@ -270,6 +270,7 @@ void edge_exchange_client_gone(struct edge_exchange *x)
 {
     x->client_gone = true;
     if (x->state == EX_GUARD) {
+        exchange_blame_client(x);
         run(x, exchange_guard_left(x));
     } else if (x->state == EX_REPRICE || x->state == EX_DELAY) {
         run(x, EX_DONE);

@@ -137,7 +137,6 @@ enum exchange_state exchange_guarded(struct edge_exchange *x)
 
 enum exchange_state exchange_guard_left(struct edge_exchange *x)
 {
-    exchange_blame_client(x);
     return edge_checker_cancel(x->ctx->checker, &x->guard->check) ? EX_DONE : EX_GUARD;
 }
 
