@@ -318,6 +318,8 @@ static inline void walk(const struct core_list *l, size_t i, size_t before, size
 
 static void trim(struct core_cache *c, struct core_cache_part *p)
 {
+    enum { SLOTS_MOVED = 256 }; /* so the move ends, also if no new records come */
+    core_cache_table_move(&p->table, SLOTS_MOVED);
     size_t clean = p->all.n - p->busy;
     if (clean <= p->limit)
         return;

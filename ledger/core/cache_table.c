@@ -46,9 +46,11 @@ static void slots_add(struct core_slots *s, struct core_slot slot)
     s->e[i] = slot;
 }
 
-static void move_some(struct core_cache_table *t)
+void core_cache_table_move(struct core_cache_table *t, size_t slots)
 {
-    for (unsigned i = 0; i < MOVED_AT_ONCE && t->moved < t->old.n; i++) {
+    if (!t->old.e)
+        return;
+    for (size_t i = 0; i < slots && t->moved < t->old.n; i++) {
         struct core_slot *slot = &t->old.e[t->moved++];
         if (slot->r && slot->r != &core_record_left) {
             slots_add(&t->now, *slot);
@@ -64,8 +66,7 @@ static void move_some(struct core_cache_table *t)
 bool core_cache_table_grow(struct core_cache_table *t, size_t n)
 {
     struct core_slots larger;
-    if (t->old.e)
-        move_some(t);
+    core_cache_table_move(t, MOVED_AT_ONCE);
     if ((n + 1) * 10 < t->now.n * 7)
         return true;
     CHECK(!t->old.e);
@@ -131,9 +132,8 @@ struct core_record *core_cache_table_find_old(const struct core_cache_table *t, 
 
 static const struct core_record *guess(const struct core_slots *s, uint32_t hash)
 {
-    enum { PLACES = 4 }; /* two cache lines at most */
-    size_t mask = s->n - 1, i = hash & mask;
-    for (unsigned k = 0; k < PLACES && s->e[i].r; k++, i = (i + 1) & mask)
+    const size_t mask = s->n - 1;
+    for (size_t i = hash & mask; s->e[i].r; i = (i + 1) & mask)
         if (s->e[i].hash == hash && s->e[i].r != &core_record_left)
             return s->e[i].r;
     return NULL;

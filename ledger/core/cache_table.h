@@ -55,6 +55,8 @@ void core_cache_table_close(struct core_cache_table *t);
 /* Makes room for one record beside the n that are there; false: no memory. */
 __attribute__((warn_unused_result)) bool core_cache_table_grow(struct core_cache_table *t,
                                                                size_t n);
+/* Moves so many slots of a table that is being replaced. Until all have moved, look-ups are slower. */
+void core_cache_table_move(struct core_cache_table *t, size_t slots);
 /* After grow. */
 void core_cache_table_add(struct core_cache_table *t, struct core_record *r);
 void core_cache_table_remove(struct core_cache_table *t, const struct core_record *r);
@@ -126,7 +128,7 @@ static inline void core_cache_table_prefetch(const struct core_cache_table *t, u
 {
     __builtin_prefetch(&t->now.e[hash & (t->now.n - 1)]);
 }
-/* A record with this hash; its key is not looked at. NULL: none near its place. */
+/* A record with this hash; its key is not looked at. NULL: there is none. */
 const struct core_record *core_cache_table_guess(const struct core_cache_table *t, uint32_t hash);
 
 #endif

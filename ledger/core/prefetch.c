@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/prefetch.h"
 
+#include "ledger/core/rate.h"
+#include "ledger/core/steps.h"
+
 enum {
     SCOPES = 3,  /* org, key, team: those that most budgets have */
     BUDGETS = 6, /* of one command; further ones are not fetched */
@@ -46,11 +49,14 @@ static const void *value(const struct wanted *w, enum core_table table)
 struct plan {
     const struct proto_command *c;
     bool reserves; /* else it settles or releases */
+    bool limited;  /* its calls and tokens may be counted */
     struct proto_uuid org_id;
     struct wanted cred, org, key, hold, closed;
     struct wanted index[SCOPES];
     struct wanted budget[BUDGETS], counter[CORE_HOLD_COUNTERS];
-    uint32_t budgets, counters;
+    struct wanted step[2 * SCOPES];
+    uint32_t budgets, counters, steps;
+    uint32_t key_number;
     struct wanted team;       /* only if its calls and tokens are limited */
     uint32_t number[BUDGETS]; /* of the budgets */
     uint32_t of_team;         /* the first of those that are the team's */
@@ -89,6 +95,7 @@ static void want_key(struct core_machine *m, struct plan *p, uint32_t number)
     struct core_key k;
     core_key_org_number(&k, CORE_TABLE_key, &p->org_id, number);
     want(m, &p->key, &k);
+    p->key_number = number;
 }
 
 static void want_index(struct core_machine *m, struct plan *p, unsigned i, uint8_t scope,
@@ -141,6 +148,21 @@ static void want_team(struct core_machine *m, struct plan *p, uint32_t number)
     want(m, &p->team, &k);
 }
 
+/* A rate's first command in a second writes its newest step and reads its oldest one. */
+static void want_rate(struct core_machine *m, struct plan *p, uint32_t scope, uint32_t subject,
+                      const struct core_rate *r)
+{
+    const int64_t now = m->at.clock_us / 1000000;
+    if (r->step == now || r->step < now - CORE_RATE_STEPS)
+        return;
+    const struct core_rate_ref ref = {.of = scope, .number = subject};
+    struct core_key k;
+    core_steps_key(&k, &p->org_id, &ref, r->step);
+    want(m, &p->step[p->steps++], &k);
+    core_steps_key(&k, &p->org_id, &ref, r->step - CORE_RATE_STEPS);
+    want(m, &p->step[p->steps++], &k);
+}
+
 static void fetch_all(struct core_machine *m, struct wanted *w, uint32_t n)
 {
     for (uint32_t i = 0; i < n; i++)
@@ -154,7 +176,8 @@ static bool begin(struct core_machine *m, struct plan *p, const struct proto_com
     static const struct wanted nothing;
     p->c = c;
     p->reserves = c->head.kind == PROTO_CMD_reserve;
-    p->budgets = p->counters = 0;
+    p->limited = false;
+    p->budgets = p->counters = p->steps = 0;
     p->cred = p->org = p->key = p->hold = p->team = nothing;
     p->index[0] = p->index[1] = p->index[2] = nothing;
     if (p->reserves) {
@@ -196,7 +219,8 @@ static void want_second(struct core_machine *m, struct plan *p)
         for (unsigned i = 0; i < hold->counters; i++)
             want_counter(m, p, &hold->counter[i]);
         want_key(m, p, hold->key);
-        if (hold->rates != 0 && hold->team != 0)
+        p->limited = hold->rates != 0;
+        if (p->limited && hold->team != 0)
             want_team(m, p, hold->team);
         core_expiry_queue_prefetch(&m->expiry, hold->index, hold->ordinal);
     }
@@ -225,6 +249,7 @@ static void want_third(struct core_machine *m, struct plan *p)
     want_budgets(m, p, 1);
     p->of_team = p->budgets;
     const struct core_org *org = value(&p->org, CORE_TABLE_org);
+    p->limited = org && core_rate_any(org);
     if (key && key->team != 0 && org && (org->limit_scopes >> PROTO_SCOPE_team & 1))
         want_team(m, p, key->team);
 }
@@ -259,6 +284,20 @@ static void fetch_last(struct core_machine *m, struct plan *p)
     fetch_all(m, p->counter, p->counters);
 }
 
+/* For commands that are `limited`. */
+static void want_rates(struct core_machine *m, struct plan *p)
+{
+    const struct core_org *org = value(&p->org, CORE_TABLE_org);
+    const struct core_apikey *key = value(&p->key, CORE_TABLE_key);
+    const struct core_team *team = value(&p->team, CORE_TABLE_team);
+    if (!org || !key)
+        return;
+    want_rate(m, p, PROTO_SCOPE_org, 0, &org->limited.rate);
+    want_rate(m, p, PROTO_SCOPE_key, p->key_number, &key->limited.rate);
+    if (team)
+        want_rate(m, p, PROTO_SCOPE_team, key->team, &team->limited.rate);
+}
+
 typedef void step(struct core_machine *m, struct plan *p);
 static step *const steps[] = {fetch_first, want_second, fetch_second};
 static step *const more_steps[] = {want_third,   fetch_third, want_fourth,
@@ -280,4 +319,9 @@ void core_prefetch(struct core_machine *m, const struct proto_command *c, const 
     for (unsigned s = 0; s < sizeof more_steps / sizeof more_steps[0]; s++)
         for (uint32_t i = 0; i < r; i++)
             more_steps[s](m, reserves[i]);
+    for (uint32_t i = 0; i < k; i++)
+        if (all[i].limited)
+            want_rates(m, &all[i]);
+    for (uint32_t i = 0; i < k; i++)
+        fetch_all(m, all[i].step, all[i].steps);
 }

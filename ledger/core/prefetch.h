@@ -5,6 +5,7 @@
  *
  *   reserve:         credential -> org, key, budget indexes -> team's index, budgets -> counters
  *   settle, release: org, hold -> counters
+ *   under limits:    org, key, team -> the steps of their rates
  *
  * Speed only: it changes nothing, and what it finds may be wrong and decides nothing.
  */

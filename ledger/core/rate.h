@@ -63,14 +63,19 @@ struct core_limited *core_limited_of(struct core_machine *m, const struct proto_
 struct core_rate_use core_rate_used(struct core_machine *m, const struct proto_uuid *org_id,
                                     struct core_org *org, const struct core_rate_ref *ref);
 
-/* The limits that apply to a new call; most orgs have none. */
+/* False: no limit applies to any call of the org. Most orgs have none. */
+static inline bool core_rate_any(const struct core_org *org)
+{
+    return (org->limit_scopes | org->max_rpm | org->max_tpm | org->max_parallel) != 0;
+}
+/* The limits that apply to a new call. */
 void core_rate_find(struct core_machine *m, const struct core_subject *s,
                     struct core_rate_matches *matches);
 static inline void core_rate_match(struct core_machine *m, const struct core_subject *s,
                                    struct core_rate_matches *matches)
 {
     matches->n = 0;
-    if ((s->org->limit_scopes | s->org->max_rpm | s->org->max_tpm | s->org->max_parallel) != 0)
+    if (core_rate_any(s->org))
         core_rate_find(m, s, matches);
 }
 /* Adds the budgets of mode throttle that a hold of this amount goes above the soft limits of. Each

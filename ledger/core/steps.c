@@ -9,16 +9,22 @@ static int64_t last_of(int64_t second)
     return second - second % CORE_STEPS_IN_RECORD + CORE_STEPS_IN_RECORD - 1;
 }
 
-/* The record that has this second, or NULL. Makes its key in either case. */
-static struct core_rate_steps *find(struct core_machine *m, const struct proto_uuid *org,
-                                    const struct core_rate_ref *ref, int64_t second,
-                                    struct core_key *k)
+void core_steps_key(struct core_key *k, const struct proto_uuid *org,
+                    const struct core_rate_ref *ref, int64_t second)
 {
     uint8_t name[1 + sizeof *org + sizeof *ref];
     name[0] = (uint8_t)(second / CORE_STEPS_IN_RECORD % TURNS);
     memcpy(name + 1, org, sizeof *org);
     memcpy(name + 1 + sizeof *org, ref, sizeof *ref);
     core_key_bytes(k, CORE_TABLE_steps, name, sizeof name);
+}
+
+/* The record that has this second, or NULL. Makes its key in either case. */
+static struct core_rate_steps *find(struct core_machine *m, const struct proto_uuid *org,
+                                    const struct core_rate_ref *ref, int64_t second,
+                                    struct core_key *k)
+{
+    core_steps_key(k, org, ref, second);
     struct core_rate_steps *record = core_get(m, k);
     return record && record->last == last_of(second) ? record : NULL;
 }

@@ -29,5 +29,8 @@ struct core_rate_step core_steps_read(struct core_steps *s, int64_t second);
 /* second: one that still counts. */
 void core_steps_add(struct core_machine *m, const struct proto_uuid *org,
                     const struct core_rate_ref *ref, int64_t second, struct core_rate_step step);
+/* The key of the record that is used for this second. */
+void core_steps_key(struct core_key *k, const struct proto_uuid *org,
+                    const struct core_rate_ref *ref, int64_t second);
 
 #endif

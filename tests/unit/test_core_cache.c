@@ -238,6 +238,24 @@ static void F44_a_table_that_grows_loses_nothing(void **state)
     core_cache_close(&o);
 }
 
+/* Both are for speed: a full table hid records from the prefetch, and its move never ended. */
+static void F44_a_full_table_is_prefetched_and_moves_without_new_records(void **state)
+{
+    (void)state;
+    struct core_cache o;
+    const struct core_cache_table *table = &o.part[CORE_LIFE_lasting].table;
+    assert_int_equal(core_cache_init(&o, &(struct core_backing){NULL, NULL}, 0), 0);
+    for (uint32_t i = 2; !table->old.e; i += 3) {
+        const struct core_key k = key_at(i);
+        const struct core_record *r = core_cache_record(core_cache_put(&o, &k, 8));
+        assert_non_null(core_cache_table_guess(table, r->hash));
+    }
+    for (unsigned entry = 0; entry < 1000; entry++)
+        core_cache_trim(&o);
+    assert_null(table->old.e);
+    core_cache_close(&o);
+}
+
 /* ---- the store below is not asked for what it cannot have ---- */
 static unsigned asked;
 
@@ -417,6 +435,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(F44_the_cache_returns_what_was_put),
         cmocka_unit_test(F44_a_table_that_grows_loses_nothing),
+        cmocka_unit_test(F44_a_full_table_is_prefetched_and_moves_without_new_records),
         cmocka_unit_test(F44_what_lived_between_two_checkpoints_leaves_no_trace),
         cmocka_unit_test(F44_new_holds_are_not_looked_for_below),
         cmocka_unit_test(F44_an_absent_key_is_asked_for_once),
