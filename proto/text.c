@@ -2,6 +2,7 @@
 #include "proto/text.h"
 
 #include "proto/money.h"
+#include "proto/wire.h"
 
 static const char hex_digits[] = "0123456789abcdef";
 
@@ -179,6 +180,18 @@ bool proto_hex_parse(struct proto_str s, uint8_t *out, size_t n)
         out[i] = (uint8_t)(a << 4 | b);
     }
     return true;
+}
+
+bool proto_text_unescape(struct proto_text *t, struct proto_str s, char plus)
+{
+    for (uint32_t i = 0; i < s.n; i += s.p[i] == '%' ? 3 : 1) {
+        uint8_t byte = (uint8_t)(s.p[i] == '+' ? plus : s.p[i]);
+        if (s.p[i] == '%' &&
+            (s.n - i < 3 || !proto_hex_parse((struct proto_str){s.p + i + 1, 2}, &byte, 1)))
+            return false;
+        proto_text_raw(t, (const char *)&byte, 1);
+    }
+    return !t->full && proto_utf8_clean((struct proto_str){t->base, (uint32_t)t->n});
 }
 
 bool proto_uuid_parse(struct proto_str s, struct proto_uuid *u)

@@ -33,28 +33,6 @@ static void refuse_model(struct edge_context *ctx, struct http_request *req, con
     edge_reply_error(ctx, req, &error, NULL);
 }
 
-/* Percent-decodes a name. False: it is malformed or too long. */
-static bool decode(const char *text, char out[PROTO_NAME_MAX + 1])
-{
-    size_t n = 0;
-    for (; *text != '\0'; text++) {
-        if (n == PROTO_NAME_MAX)
-            return false;
-        if (*text != '%') {
-            out[n++] = *text;
-            continue;
-        }
-        const struct proto_str digits = {text + 1, (uint32_t)strnlen(text + 1, 2)};
-        uint8_t byte;
-        if (!proto_hex_parse(digits, &byte, 1))
-            return false;
-        out[n++] = (char)byte;
-        text += 2;
-    }
-    out[n] = '\0';
-    return proto_utf8_clean((struct proto_str){out, (uint32_t)n}) && strlen(out) == n;
-}
-
 static bool allows(const struct proto_identity *who, const char *model)
 {
     for (uint32_t i = 0; i < who->models.n; i++)
@@ -253,11 +231,12 @@ static void serve(struct edge_context *ctx, struct http_request *req, const char
     struct edge_error error;
     struct edge_request request = {.http = req};
     char model[PROTO_NAME_MAX + 1] = "";
+    struct proto_text name = proto_text_over(model, sizeof model);
     if (!edge_key_read(&request, &error)) {
         edge_reply_error(ctx, req, &error, NULL);
         return;
     }
-    if (id != NULL && !decode(id, model)) {
+    if (id != NULL && !proto_text_unescape(&name, proto_str_of(id), '+')) {
         refuse_model(ctx, req, id);
         return;
     }

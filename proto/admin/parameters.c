@@ -8,16 +8,10 @@ enum { PARAMETER_MAX = 512, /* bytes of a name or a value */ };
 /* Undoes the percent-encoding. NULL: too long, or no clean UTF-8. */
 static yyjson_mut_val *decode(yyjson_mut_doc *doc, const char *p, const char *end)
 {
-    uint8_t text[PARAMETER_MAX] = {0};
-    uint32_t n = 0;
-    for (; p < end && n < sizeof text; p += *p == '%' ? 3 : 1, n++) {
-        text[n] = *p == '+' ? ' ' : (uint8_t)*p;
-        if (*p == '%' &&
-            (end - p < 3 || !proto_hex_parse((struct proto_str){p + 1, 2}, &text[n], 1)))
-            return NULL;
-    }
-    const struct proto_str s = {(const char *)text, n};
-    return p == end && proto_utf8_clean(s) ? yyjson_mut_strncpy(doc, s.p, s.n) : NULL;
+    char text[PARAMETER_MAX + 1];
+    struct proto_text t = proto_text_over(text, sizeof text);
+    const struct proto_str part = {p, (uint32_t)(end - p)};
+    return proto_text_unescape(&t, part, ' ') ? yyjson_mut_strncpy(doc, t.base, t.n) : NULL;
 }
 
 yyjson_mut_val *admin_parameters(yyjson_mut_doc *doc, const char *query, const char **twice)
