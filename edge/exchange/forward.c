@@ -47,7 +47,7 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
     }
     if (x->upstream != call->dialect &&
         http_request_header(x->request.http, "anthropic-version") == NULL)
-        r.fields[1 + n] = EDGE_TRANSLATE_VERSION;
+        r.fields[1 + n] = EDGE_ANTHROPIC_VERSION;
     if (call->dialect == &edge_dialect_stored) {
         r.method = http_request_method_name(x->request.http);
         r.body_len = 0;

@@ -13,7 +13,7 @@ struct source {
     struct fetch_server server; /* the provider's, with a shorter deadline */
     struct fetch_call *fetch;
     struct base_buf answer;
-    yyjson_doc *list; /* its last good answer */
+    struct base_buf list; /* the names in its last good answer */
 };
 
 struct edge_listed {
@@ -27,22 +27,36 @@ struct edge_listed {
 
 /* ---- the names ---- */
 
-static yyjson_val *models_of(yyjson_doc *list)
+static bool is_name(const struct edge_provider *provider, struct proto_str id)
 {
-    return yyjson_obj_get(yyjson_doc_get_root(list), "data");
+    return id.p != NULL && id.n > 0 && id.n <= PROTO_NAME_MAX && proto_utf8_clean(id) &&
+           !edge_provider_key_in(provider, id.p, id.n);
 }
 
-static void add_names(struct edge_listed *l, const struct source *s)
+bool edge_listed_read(const struct edge_provider *provider, const char *answer, size_t length,
+                      struct base_buf *names)
 {
-    size_t i, n;
-    yyjson_val *model, *models = models_of(s->list);
-    yyjson_arr_foreach(models, i, n, model)
-    {
-        const char *id = yyjson_get_str(yyjson_obj_get(model, "id"));
-        const struct proto_str name = proto_str_of(id != NULL ? id : "");
-        if (l->n_names < EDGE_LISTED_MAX && name.n > 0 && name.n <= PROTO_NAME_MAX &&
-            proto_utf8_clean(name) && !edge_provider_key_in(s->provider, name.p, name.n))
-            l->names[l->n_names++] = id;
+    yyjson_doc *doc = yyjson_read(answer, length, 0);
+    yyjson_arr_iter models;
+    bool ok = yyjson_arr_iter_init(yyjson_obj_get(yyjson_doc_get_root(doc), "data"), &models);
+    if (ok)
+        base_buf_clear(names);
+    while (ok && yyjson_arr_iter_has_next(&models)) {
+        yyjson_val *id = yyjson_obj_get(yyjson_arr_iter_next(&models), "id");
+        const struct proto_str name = {yyjson_get_str(id), (uint32_t)yyjson_get_len(id)};
+        if (is_name(provider, name))
+            ok = base_buf_add(names, name.p, name.n + 1) == 0;
+    }
+    yyjson_doc_free(doc);
+    return ok;
+}
+
+static void add_names(struct edge_listed *l, struct source *s)
+{
+    for (size_t at = 0; at < base_buf_len(&s->list) && l->n_names < EDGE_LISTED_MAX;) {
+        const char *name = base_buf_at(&s->list) + at;
+        l->names[l->n_names++] = name;
+        at += strlen(name) + 1;
     }
 }
 
@@ -87,18 +101,6 @@ static void end_question(struct source *s)
     }
 }
 
-static bool read_list(struct source *s)
-{
-    yyjson_doc *list = yyjson_read(base_buf_at(&s->answer), base_buf_len(&s->answer), 0);
-    if (!yyjson_is_arr(models_of(list))) {
-        yyjson_doc_free(list);
-        return false;
-    }
-    yyjson_doc_free(s->list);
-    s->list = list;
-    return true;
-}
-
 static void on_progress(void *arg, struct fetch_call *call)
 {
     struct source *s = arg;
@@ -107,7 +109,8 @@ static void on_progress(void *arg, struct fetch_call *call)
     base_buf_take(&call->in, base_buf_len(&call->in));
     if (fits && call->end == FETCH_RUNNING && !call->timed_out)
         return;
-    if (!fits || call->end != FETCH_COMPLETE || call->status != 200 || !read_list(s))
+    if (!fits || call->end != FETCH_COMPLETE || call->status != 200 ||
+        !edge_listed_read(s->provider, base_buf_at(&s->answer), base_buf_len(&s->answer), &s->list))
         base_log_seldom(BASE_LOG_WARN, "models_not_listed", s->provider->name,
                         BASE_I("status", call->status), BASE_S("why", call->why), NULL);
     end_question(s);
@@ -119,7 +122,7 @@ static void ask(struct source *s)
     if (!edge_provider_speaks(s->provider, "/chat") &&
         edge_provider_speaks(s->provider, "/messages")) {
         r.path = "/models?limit=1000"; /* else Anthropic lists 20 */
-        r.fields[0] = "anthropic-version: 2023-06-01";
+        r.fields[0] = EDGE_ANTHROPIC_VERSION;
     }
     base_buf_init(&s->answer, EDGE_LISTED_BYTES);
     if (fetch_start(s->listed->fetcher, &r, on_progress, s, &s->fetch) == 0)
@@ -162,6 +165,6 @@ void edge_listed_free(struct edge_listed *l)
         if (l->sources[i].fetch != NULL)
             end_question(&l->sources[i]);
     for (size_t i = 0; i < l->n_sources; i++)
-        yyjson_doc_free(l->sources[i].list);
+        base_buf_close(&l->sources[i].list);
     free(l);
 }

@@ -16,6 +16,9 @@ enum {
     EDGE_DIALECT_NAMES = 128, /* bytes for the names of all APIs */
 };
 
+/* For requests to Anthropic's API that the edge writes itself. */
+#define EDGE_ANTHROPIC_VERSION "anthropic-version: 2023-06-01"
+
 struct edge_provider {
     char name[PROTO_NAME_MAX + 1];
     struct fetch_server server;

@@ -11,9 +11,6 @@
 
 #include "edge/dialect/dialect.h"
 
-/* The request field that names the version of the API which is written and read here. */
-#define EDGE_TRANSLATE_VERSION "anthropic-version: 2023-06-01"
-
 enum { EDGE_THINKING_MAX = 2 << 20 }; /* bytes of thinking in a stream; with more it fails */
 
 /* As edge_call_edit, but `out` always gets a body. False: error is set. */
