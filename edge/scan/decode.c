@@ -177,6 +177,24 @@ static inline bool read_byte(struct reader *r, uint8_t *byte)
     return true;
 }
 
+/* For speed only: tells most binary data by its next 8 bytes, without a branch for each. In UTF-8 a
+ * continuation byte follows every lead byte, and never follows ASCII. */
+static bool is_surely_binary(struct reader r)
+{
+    if (r.width != 6 || r.end - r.at < RUN_MIN) /* so many characters have one line end at most */
+        return false;
+    uint64_t bytes = 0;
+#pragma GCC unroll 10
+    for (int shift = 58; shift >= 0; shift -= 6) {
+        while (*r.at <= ' ')
+            r.at++;
+        bytes |= (uint64_t)base64_value(*r.at++) << shift;
+    }
+    /* In the highest bit of each byte: */
+    const uint64_t ascii = ~bytes, lead = bytes & bytes << 1, continued = (bytes & ~lead) << 8;
+    return ((ascii & continued) | (lead & ~continued)) & UINT64_C(0x8080808080808000);
+}
+
 /* Whether the next PROBE_SIZE bytes, or all that are left, have the shape of UTF-8 text. */
 static bool is_text(struct reader reader)
 {
@@ -227,7 +245,7 @@ static bool find_reader(struct scan_text text, uint32_t start, uint32_t end, str
                    probe_length = hex ? PROBE_SIZE * 2 : PROBE_SIZE * 4 / 3;
     const uint8_t *first = text.bytes + (hex ? digits : start);
     *reader = (struct reader){.at = first, .end = text.bytes + end, .width = hex ? 4 : 6};
-    for (uint32_t probe = 1; !is_text(*reader); probe++) {
+    for (uint32_t probe = 1; is_surely_binary(*reader) || !is_text(*reader); probe++) {
         const uint32_t step = probe & (alignments - 1) ? 1 : PROBE_STEP - alignments + 1;
         if (reader->end - reader->at < step + probe_length)
             return false;
