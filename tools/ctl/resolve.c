@@ -32,7 +32,7 @@ int ctl_org(struct ctl *c, const struct args *a, struct proto_uuid *org)
     if (!text)
         text = getenv("HOLDFAST_ORG");
     if (!text || !text[0])
-        return ctl_fail(c, CTL_USAGE, "usage", "--org NAME|UUID is missing");
+        return ctl_fail(c, CTL_USAGE, "usage", "--org NAME|UUID is missing; or set HOLDFAST_ORG");
     int rv = ctl_open(c, true);
     if (rv)
         return rv;
