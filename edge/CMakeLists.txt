@@ -21,7 +21,7 @@ add_library(holdfast_edge STATIC
     base/guard_config.c exchange/checker.c exchange/guard.c exchange/moderate.c
     guard/document.c guard/guard.c guard/marks.c guard/moderator.c guard/placeholders.c guard/policy.c
     guard/prompt.c guard/stream.c guard/texts.c
-    exchange/report.c exchange/tally.c
+    exchange/pace.c exchange/report.c exchange/room.c exchange/tally.c
     journal/file.c journal/journal.c journal/leftover.c
     mirror/keys.c mirror/listed.c mirror/price_table.c mirror/prices.c mirror/refusals.c mirror/rules.c
     serve/door.c serve/health.c serve/identity.c serve/model_facts.c serve/models.c serve/paths.c serve/reply.c

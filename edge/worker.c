@@ -196,6 +196,7 @@ static int listen_on(struct edge_worker *w, struct http_tls *tls, uint16_t port,
     http.limits.connections = w->config->connections;
     http.limits.pipelined = HTTP_PIPELINED_FEW;
     http.limits.body_bytes = (size_t)w->config->max_body;
+    w->ctx.body_room = http.limits.body_total_bytes;
     http.handler = (struct http_handler){.on_head = on_head,
                                          .on_request = on_request,
                                          .on_client_gone = on_client_gone,

@@ -9,6 +9,7 @@
 #include "edge/base/metrics.h"
 #include "edge/exchange/billed.h"
 #include "edge/exchange/checker.h"
+#include "edge/exchange/pace.h"
 #include "edge/exchange/profile.h"
 #include "edge/exchange/settlement.h"
 #include "edge/exchange/tally.h"
@@ -43,10 +44,12 @@ struct edge_context {
     TAILQ_HEAD(edge_exchange_list, edge_exchange) exchanges;
     unsigned n_exchanges;
     unsigned n_lingering;           /* of them, those whose calls go on without a client */
+    size_t body_bytes, body_room;   /* memory of their bodies; how much the server allows */
     struct edge_profiles *profiles; /* in the order of config->targets.routes */
     struct edge_billed *billed;
     struct edge_metrics *metrics;
     struct edge_tallies tallies;
+    struct edge_pace slow_checks, listings;
 };
 
 #endif

@@ -158,7 +158,8 @@ static enum exchange_state enter(struct edge_exchange *x)
 {
     switch (x->state) {
     case EX_ADMIT:
-        return edge_request_check(&x->request, &x->error) ? EX_PLAN : EX_DONE;
+        return edge_request_check(&x->request, &x->error) && exchange_take_room(x) ? EX_PLAN
+                                                                                   : EX_DONE;
     case EX_PLAN:
         return exchange_plan(x);
     case EX_GUARD:
@@ -216,6 +217,7 @@ static void free_exchange(struct edge_exchange *x)
     edge_prices_unwait(x->ctx->prices, &x->waiter);
     edge_rules_unwait(&x->rules_waiter);
     exchange_guard_close(x);
+    exchange_leave_room(x);
     free(x->options);
     free(x->plan.failure);
     TAILQ_REMOVE(&x->ctx->exchanges, x, entry);

@@ -98,6 +98,10 @@ struct edge_exchange {
     uint64_t asked_us; /* when the ledger, or the provider, was last asked; exchange_now_us */
     uint64_t until_ms; /* edge_exchange_sweep ends the state's wait then; 0: it does not */
     struct edge_error error;
+    struct {
+        struct proto_uuid org; /* known before the reserve; none for a key that is new here */
+        size_t bytes;
+    } room; /* that its body takes */
     struct exchange_plan plan;
     uint32_t rules_version;             /* of the rules by which it was checked */
     struct exchange_guard *guard;       /* NULL: the key has no guardrail and no prompt */
@@ -201,6 +205,11 @@ static inline bool exchange_is_free(const struct edge_exchange *x)
     return (x->flags & PROTO_RESERVE_FREE) != 0;
 }
 
+/* room.c */
+/* False: x->error is set. In either case the room is left when the exchange ends. */
+bool exchange_take_room(struct edge_exchange *x);
+void exchange_leave_room(struct edge_exchange *x);
+
 /* plan.c */
 /* The key, as breakers know it. */
 uint64_t exchange_caller(const struct edge_exchange *x);
@@ -237,7 +246,7 @@ void exchange_add_advice(const struct edge_exchange *x, unsigned class, struct p
  * x->request.call. */
 enum exchange_state exchange_guard(struct edge_exchange *x, void (*on_checked)(void *arg));
 enum exchange_state exchange_guarded(struct edge_exchange *x);
-/* The client has left. A check that has begun runs to its end. */
+/* The client has left. A check that has begun ends after its present text. */
 enum exchange_state exchange_guard_left(struct edge_exchange *x);
 bool exchange_guard_refuses(const struct edge_exchange *x);
 void exchange_guard_try(struct edge_exchange *x); /* an answer begins */

@@ -16,8 +16,13 @@
 #include <errno.h>
 #include <stdlib.h>
 
-/* A shorter body is checked on the loop. That usually takes less than 0.1 ms; a hostile one, 3 ms. */
-enum { LONG_BYTES = 16384 };
+enum {
+    LONG_BYTES = 16384, /* a shorter body is checked on the loop, usually in less than 0.1 ms */
+    /* An org's slow checks get one part in SLOW_PARTS of the loop's time. Beyond that, its short
+     * requests go to a thread, too. */
+    SLOW_US = 500,
+    SLOW_PARTS = 50,
+};
 
 static void drop(struct edge_exchange *x)
 {
@@ -78,14 +83,24 @@ static void check_request(void *arg, struct edge_scanner *scanner)
     g->is.scanner = x->ctx->scanner; /* for the answer */
 }
 
+static enum exchange_state check_on_loop(struct edge_exchange *x, const struct proto_uuid *org)
+{
+    const uint64_t began_us = exchange_now_us();
+    check_request(x, x->ctx->scanner);
+    const uint64_t took_us = exchange_now_us() - began_us;
+    if (took_us >= SLOW_US)
+        edge_pace_use(&x->ctx->slow_checks, org, uv_now(x->ctx->loop), took_us * SLOW_PARTS / 1000);
+    return exchange_guarded(x);
+}
+
 static enum exchange_state begin_check(struct edge_exchange *x, const struct proto_uuid *org,
                                        void (*on_checked)(void *arg))
 {
     struct exchange_guard *g = x->guard;
-    if (g->original.n < LONG_BYTES || g->is.policy->n == 0) {
-        check_request(x, x->ctx->scanner);
-        return exchange_guarded(x);
-    }
+    const bool may_be_slow = g->original.n >= LONG_BYTES ||
+                             edge_pace_too_fast(&x->ctx->slow_checks, org, uv_now(x->ctx->loop));
+    if (!may_be_slow || g->is.policy->n == 0)
+        return check_on_loop(x, org);
     g->check = (struct edge_check){.org = *org,
                                    .key = exchange_caller(x),
                                    .bytes = g->original.n,
@@ -94,7 +109,7 @@ static enum exchange_state begin_check(struct edge_exchange *x, const struct pro
                                    .arg = x};
     if (edge_checker_start(x->ctx->checker, &g->check))
         return EX_GUARD;
-    edge_guard_fail(&g->is, 503, "too many long requests are waiting");
+    edge_guard_fail(&g->is, 503, "too many requests are waiting");
     return EX_ESTIMATE;
 }
 
@@ -137,6 +152,7 @@ enum exchange_state exchange_guarded(struct edge_exchange *x)
 
 enum exchange_state exchange_guard_left(struct edge_exchange *x)
 {
+    x->guard->is.abandoned = true;
     return edge_checker_cancel(x->ctx->checker, &x->guard->check) ? EX_DONE : EX_GUARD;
 }
 

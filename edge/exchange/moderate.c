@@ -129,7 +129,7 @@ enum exchange_state exchange_moderated(struct edge_exchange *x, fetch_progress *
         edge_guard_fail(&x->guard->is, 503, "its moderator is not available");
     } else if (edge_moderator_clears(&x->guard->is, q->rail, q->n, edge_buf_str(&up->in))) {
         for (size_t i = 0; i < q->n; i++)
-            edge_keys_accepted(x->ctx->cleared, &q->texts[i], uv_now(x->ctx->loop));
+            edge_keys_accepted(x->ctx->cleared, &q->texts[i], &x->org, uv_now(x->ctx->loop));
     }
     return exchange_moderate(x, on_reply);
 }

@@ -129,6 +129,10 @@ static enum exchange_state refused(struct edge_exchange *x, const struct ledger_
     unsigned code = a->result->code;
     bool unpriced = code == PROTO_MODEL_UNPRICED && (x->flags & PROTO_RESERVE_UNPRICED) != 0;
     explain(x, a);
+    if (x->error.status == 401) { /* from now on its holder causes no more work than a stranger */
+        edge_keys_forget(x->ctx->keys, &x->request.cred);
+        edge_rules_forget(x->ctx->rules, &x->request.cred);
+    }
     if (x->client_gone)
         return EX_DONE;
     if (note_stale_rules(x, a->result))
@@ -164,7 +168,7 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     if (a->result->code != PROTO_OK || a->result->shape != PROTO_SHAPE_reserved)
         return refused(x, a);
     const struct proto_reserved *r = &a->result->body.reserved;
-    edge_keys_accepted(x->ctx->keys, &x->request.cred, uv_now(x->ctx->loop));
+    edge_keys_accepted(x->ctx->keys, &x->request.cred, &r->org, uv_now(x->ctx->loop));
     http_request_vouch(x->request.http);
     exchange_forget_failure(x);
     x->held = true;

@@ -29,8 +29,9 @@ struct edge_guard {
     struct edge_scanner *scanner;
     struct proto_hash salt; /* of hashed values: only the caller knows it */
     struct edge_placeholders placeholders;
-    size_t restored; /* bytes */
-    bool spelled;    /* the answer has shown its tokens, so redacting is of no use */
+    size_t restored;        /* bytes */
+    bool spelled;           /* the answer has shown its tokens, so redacting is of no use */
+    _Atomic bool abandoned; /* any thread may set it; the guard then fails at its next text */
     uint8_t done[PROTO_DETECTOR_COUNT]; /* the strictest action that each has caused; 0: none */
     struct edge_error error;            /* status 0: the call may go on */
 };

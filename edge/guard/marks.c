@@ -100,6 +100,8 @@ static struct edge_scan_findings scan(struct edge_guard *g, const struct edge_te
     if (t->place == PROTO_PLACE_user &&
         (t->traits & (EDGE_TEXT_MODELS | EDGE_TEXT_TOOL | EDGE_TEXT_LABEL | EDGE_TEXT_FIXED)) != 0)
         query.kinds &= ~EDGE_SCAN_BIT(EDGE_SCAN_INJECTION);
+    if (g->abandoned)
+        edge_guard_fail(g, 503, "the client has left");
     if (place->actions == 0 || !edge_guard_ok(g) ||
         !edge_guard_check(
             g, edge_scan(g->scanner, &query, t->text.p + read.at, read.end - read.at, &found)))

@@ -12,6 +12,7 @@ struct edge_keys {
     struct place {
         uint64_t tag;
         uint64_t until_ms; /* 0: free */
+        struct proto_uuid org;
     } sets[SETS][WAYS];
 };
 
@@ -33,7 +34,8 @@ static size_t split(const struct proto_hash *cred, uint64_t *tag)
     return set % SETS;
 }
 
-void edge_keys_accepted(struct edge_keys *k, const struct proto_hash *cred, uint64_t now_ms)
+void edge_keys_accepted(struct edge_keys *k, const struct proto_hash *cred,
+                        const struct proto_uuid *org, uint64_t now_ms)
 {
     uint64_t tag;
     struct place *set = k->sets[split(cred, &tag)], *oldest = set;
@@ -45,15 +47,35 @@ void edge_keys_accepted(struct edge_keys *k, const struct proto_hash *cred, uint
         if (p->until_ms < oldest->until_ms)
             oldest = p;
     }
-    *oldest = (struct place){tag, now_ms + EDGE_KEYS_LIFE_MS};
+    *oldest = (struct place){tag, now_ms + EDGE_KEYS_LIFE_MS, *org};
 }
 
-bool edge_keys_knows(const struct edge_keys *k, const struct proto_hash *cred, uint64_t now_ms)
+void edge_keys_forget(struct edge_keys *k, const struct proto_hash *cred)
+{
+    uint64_t tag;
+    struct place *set = k->sets[split(cred, &tag)];
+    for (struct place *p = set; p < set + WAYS; p++)
+        if (p->tag == tag)
+            *p = (struct place){0};
+}
+
+/* A free place, if the key has none. */
+static struct place find(const struct edge_keys *k, const struct proto_hash *cred)
 {
     uint64_t tag;
     const struct place *set = k->sets[split(cred, &tag)];
     for (const struct place *p = set; p < set + WAYS; p++)
-        if (p->tag == tag && p->until_ms > now_ms)
-            return true;
-    return false;
+        if (p->tag == tag)
+            return *p;
+    return (struct place){0};
+}
+
+bool edge_keys_knows(const struct edge_keys *k, const struct proto_hash *cred, uint64_t now_ms)
+{
+    return find(k, cred).until_ms > now_ms;
+}
+
+struct proto_uuid edge_keys_org(const struct edge_keys *k, const struct proto_hash *cred)
+{
+    return find(k, cred).org;
 }

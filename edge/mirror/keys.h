@@ -18,7 +18,11 @@ struct edge_keys;
 
 struct edge_keys *edge_keys_new(void); /* NULL: no memory */
 void edge_keys_free(struct edge_keys *k);
-void edge_keys_accepted(struct edge_keys *k, const struct proto_hash *cred, uint64_t now_ms);
+void edge_keys_accepted(struct edge_keys *k, const struct proto_hash *cred,
+                        const struct proto_uuid *org, uint64_t now_ms);
+void edge_keys_forget(struct edge_keys *k, const struct proto_hash *cred);
 bool edge_keys_knows(const struct edge_keys *k, const struct proto_hash *cred, uint64_t now_ms);
+/* All zero: it is not known. */
+struct proto_uuid edge_keys_org(const struct edge_keys *k, const struct proto_hash *cred);
 
 #endif

@@ -126,6 +126,14 @@ const struct edge_rule_set *edge_rules_of(struct edge_rules *r, const struct pro
     return &o->rules;
 }
 
+void edge_rules_forget(struct edge_rules *r, const struct proto_hash *cred)
+{
+    const struct proto_uuid half = half_of(cred);
+    struct key *k = key_place(r, &half);
+    if (proto_uuid_eq(&k->cred, &half))
+        *k = (struct key){0};
+}
+
 /* ---- reading ---- */
 
 static void take(const struct edge_rules_read *read, struct proto_answer *answer)

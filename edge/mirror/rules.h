@@ -51,6 +51,7 @@ void edge_rules_free(struct edge_rules *r);
 
 /* Of this key. Never NULL; valid until the current callback of the loop returns. */
 const struct edge_rule_set *edge_rules_of(struct edge_rules *r, const struct proto_hash *cred);
+void edge_rules_forget(struct edge_rules *r, const struct proto_hash *cred);
 /* The ledger has told these versions for this key. Waits for such rules. False: the copy has them by
  * now, or there is no memory to wait. */
 bool edge_rules_wait(struct edge_rules *r, const struct proto_hash *cred,

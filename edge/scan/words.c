@@ -161,21 +161,24 @@ struct open_phrases {
     uint32_t count;
 };
 
+/* Of the phrases that end at one token, only the longest is reported. It covers the others. */
 static void advance(struct scan_report *report, uint32_t list, struct open_phrases *open,
                     struct scan_token token, uint64_t hash)
 {
     uint32_t kept = 0;
+    bool reported = false;
     open->items[open->count++] = (struct open_phrase){0, token.start};
     for (uint32_t i = 0; i < open->count; i++) {
         const uint32_t start = open->items[i].start;
         const struct scan_word *word =
             slot_of(report->query->lists[list], extend(open->items[i].hash, hash));
-        if (word->ends)
+        if (word->ends && !reported)
             scan_report_add(report, (struct edge_scan_finding){.kind = EDGE_SCAN_WORD,
                                                                .start = start,
                                                                .end = token.end,
                                                                .list = list,
                                                                .item = word->item});
+        reported |= word->ends;
         if (word->continues && kept < OPEN_MAX && scan_report_work(report, LOOKUP_WORK))
             open->items[kept++] = (struct open_phrase){word->hash, start};
     }

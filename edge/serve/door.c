@@ -20,7 +20,7 @@ static void on_identity(void *arg, const struct ledger_answer *a)
     struct edge_error error;
     struct proto_identity who;
     if (edge_identity_read(a, &who, &error)) {
-        edge_keys_accepted(q->ctx->keys, &q->cred, uv_now(q->ctx->loop));
+        edge_keys_accepted(q->ctx->keys, &q->cred, &who.org, uv_now(q->ctx->loop));
         http_request_read_body(q->req);
     } else {
         edge_reply_error(q->ctx, q->req, &error, NULL);

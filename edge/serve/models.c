@@ -10,6 +10,8 @@
 
 #include <stdlib.h>
 
+enum { LIST_BYTES_PER_MS = 4000 }; /* for one org; a whole catalogue has about 1 MB */
+
 /* Writes one model. */
 typedef void entry(struct proto_text *t, const char *model, const struct edge_route *route,
                    const struct edge_price *price);
@@ -19,6 +21,7 @@ struct listing {
     struct edge_context *ctx;
     struct http_request *req;
     struct edge_listed_waiter waiter;
+    struct proto_uuid org;
     entry *put;
     bool one;
     char id[PROTO_NAME_MAX + 1];
@@ -170,17 +173,33 @@ static void add_models(struct list *list, const struct listing *l, const struct 
             add_model(list, l, who, price->model);
 }
 
+static void refuse_list(const struct listing *l)
+{
+    struct edge_error error;
+    edge_error_set(&error, 503, "server_error", "overloaded",
+                   "This organisation asks for the list of models too often.");
+    error.retry_after_s = 1;
+    edge_reply_error(l->ctx, l->req, &error, NULL);
+}
+
 static void answer_list(const struct listing *l, const struct proto_identity *who)
 {
     static const char END[] = "],\"has_more\":false}";
     static const char HEAD[] = "{\"object\":\"list\",\"data\":[";
     struct list list = {.failed = false};
+    const uint64_t now_ms = uv_now(l->ctx->loop);
+    if (edge_pace_too_fast(&l->ctx->listings, &l->org, now_ms)) {
+        refuse_list(l);
+        return;
+    }
     base_buf_init(&list.text, 0); /* bounded by the routes and the catalogue */
     add(&list, HEAD, sizeof HEAD - 1);
     add_models(&list, l, who);
     if (base_buf_len(&list.text) > sizeof HEAD - 1)
         list.text.end--; /* the last comma */
     add(&list, END, sizeof END - 1);
+    edge_pace_use(&l->ctx->listings, &l->org, now_ms,
+                  1 + base_buf_len(&list.text) / LIST_BYTES_PER_MS);
     if (list.failed)
         http_abort(l->req);
     else
@@ -202,7 +221,11 @@ static void on_identity(void *arg, const struct ledger_answer *a)
     struct proto_identity who;
     if (!edge_identity_read(a, &who, &error)) {
         edge_reply_error(l->ctx, l->req, &error, NULL);
-    } else if (l->one) {
+        free(l);
+        return;
+    }
+    l->org = who.org;
+    if (l->one) {
         answer_one(l, &who);
     } else if (who.models.n > 0) {
         answer_list(l, &who);

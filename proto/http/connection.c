@@ -467,6 +467,8 @@ void http_connection_advance(struct http_connection *c)
         if (c->state == CONN_FLUSH && c->after != HTTP_AFTER_KEEP && !queued(c))
             finish(c);
     } while (may_start_next(c));
+    if (c->state == CONN_FLUSH) /* the client is slow to read its answer */
+        http_request_drop_body(&c->req);
     tell_writable(c);
     if (c->state != CONN_CLOSED && http_transport_watch(&c->transport) != 0)
         http_connection_close(c);

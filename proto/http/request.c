@@ -122,6 +122,11 @@ void *http_request_user(const struct http_request *req)
     return req->user;
 }
 
+size_t http_request_body_memory(const struct http_request *req)
+{
+    return req->body_counted;
+}
+
 void http_request_count_body(struct http_request *req)
 {
     *req->body_total += req->body.cap - req->body_counted;

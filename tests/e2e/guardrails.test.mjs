@@ -130,7 +130,7 @@ const untilChecks = (n) => until(`${n} checks`, async () => await checks() === n
 /** A call with a hostile text. By default its check takes more than a second. Returns the status. */
 function slowCall(first, times = 2_000_000, signal) {
     const slow = ['%2531 é '.repeat(times), '.'].map((text) => ({ type: 'text', text }));
-    const messages = [first, slow, 'Hello'].map((content) => ({ role: 'user', content }));
+    const messages = [first, slow, 'Write to a@b.org'].map((content) => ({ role: 'user', content }));
     return cluster.openai(1, eve, { maxRetries: 0 }).chat.completions.create({ ...ask(), messages, stream: true }, { signal })
         .then(() => 200, (error) => error.status);
 }
@@ -188,6 +188,8 @@ test('F25_clients_may_leave_and_the_edge_may_end_during_a_long_check', async () 
     edge.signal('SIGINT'); // the second signal ends it at once
     assert.equal((await cluster.endEdge(1)).code, 0);
     assert.deepEqual([...await Promise.all(calls), got], [undefined, undefined, null]);
+    const left = readFileSync(join(cluster.dir, 'edge-1.log'), 'utf8').match(/"hold":"".*"client_gone":1.*/g);
+    assert.doesNotMatch(left[1], /pii/); // the check has not read the last text
 });
 
 test('F25_changes_are_listed_audited_and_replayed', async () => {

@@ -196,7 +196,8 @@ static void F25_decoding(void **state)
 
 static void F25_words(void **state)
 {
-    const char *words[] = {"Project Falcon", "c++", "straße", "тайна", "机密", "", "a a b", ".net"};
+    const char *words[] = {"Project Falcon", "c++",  "straße", "тайна", "机密", "",
+                           "a a b",          ".net", "a b"};
     struct edge_scan_list *list = edge_scan_words_new(words, SCAN_COUNT(words), error);
     const struct edge_scan_query query = {.lists = (const struct edge_scan_list *[]){list},
                                           .list_count = 1};
@@ -207,6 +208,7 @@ static void F25_words(void **state)
     check_with(query, "project, falcon; net, asp«word:.NET» or «word:c++»");
     check_with(query, "a «word:a a b»");
     assert_int_equal(found.items[0].item, 6);
+    assert_int_equal(found.count, 1); /* phrases inside each other do not multiply the findings */
     edge_scan_list_free(list);
     words[1] = memset(too_long, 'a', EDGE_SCAN_WORD_MAX + 1);
     assert_null(edge_scan_words_new(words, 2, error));
