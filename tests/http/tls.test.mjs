@@ -80,7 +80,7 @@ test('F32_tls_sessions_are_resumed', () => withTls('ec', async (port, ca) => {
   const connect = (session) => new Promise((resolve, reject) => {
     const socket = tls.connect({ port, host: '127.0.0.1', servername: 'localhost', ca, session, ALPNProtocols: ['http/1.1'] }, () => {
       const seen = { reused: socket.isSessionReused(), session: socket.getSession() };
-      socket.end('GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n');
+      socket.write('GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n');
       socket.on('close', () => resolve(seen)).resume();
     });
     socket.on('error', reject);
