@@ -150,8 +150,9 @@ void edge_marks_scan_rest(struct edge_marks *m, struct edge_guard *g, const stru
         const struct edge_scan_finding *f = &found.items[i];
         while (k < old && m->e[k].end <= f->start)
             k++;
-        const bool touches = k < old && m->e[k].at < f->end;
-        judge_one(touches ? NULL : m, g, t, f,
+        const bool known =
+            k < old && m->e[k].at < f->end && m->e[k].kind == f->kind && f->kind != EDGE_SCAN_WORD;
+        judge_one(known ? NULL : m, g, t, f,
                   (struct edge_mark){.at = f->start, .end = f->end, .kind = f->kind});
     }
 }

@@ -28,7 +28,8 @@ struct edge_marks {
  * goes on behind them is left for later. Returns up to where all is judged. */
 uint32_t edge_marks_scan(struct edge_marks *m, struct edge_guard *g, const struct edge_text *t,
                          struct edge_span read, struct edge_span judge);
-/* Scans the whole text. It adds only findings that touch no mark which is there. */
+/* Scans the whole text. It leaves out a finding that touches a mark of its own kind: an address at the
+ * end of a part would take in the next part's first word. Listed words are always added. */
 void edge_marks_scan_rest(struct edge_marks *m, struct edge_guard *g, const struct edge_text *t);
 /* Marks the placeholders that begin in these bytes, if the policy restores them there. more: the text
  * goes on later. Returns up to where that is decided. */
