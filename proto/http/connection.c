@@ -329,22 +329,25 @@ static uint64_t body_cost(const struct http_connection *c)
     return c->req.body.cap * (c->server->config.limits.body_ms - left_ms + 1);
 }
 
-/* If the body of c makes it too many bytes, the dearest unfinished body is refused that holds as
- * much as c's. So whoever sends slowly, or never ends, makes room for others. */
+static struct http_connection *dearest_body(struct http_connection *c)
+{
+    struct http_connection *one, *dearest = c;
+    TAILQ_FOREACH(one, &c->server->connections, all)
+    {
+        if (one->state == CONN_BODY_IN && body_cost(one) > body_cost(dearest))
+            dearest = one;
+    }
+    return dearest;
+}
+
+/* While the body of c makes it too many bytes, the dearest unfinished body is refused. That may be
+ * c's own. So whoever sends slowly, or never ends, makes room for others. */
 static void bound_bodies(struct http_connection *c)
 {
     const struct http_server *server = c->server;
-    struct http_connection *one, *dearest = c;
-    if (server->stats.body_bytes <= server->config.limits.body_total_bytes ||
-        base_buf_len(&c->req.body) == 0)
-        return;
-    TAILQ_FOREACH(one, &server->connections, all)
-    {
-        if (one->state == CONN_BODY_IN && one->req.body.cap >= c->req.body.cap &&
-            body_cost(one) > body_cost(dearest))
-            dearest = one;
-    }
-    refuse(dearest, 503, "server holds too many request bodies");
+    while (server->stats.body_bytes > server->config.limits.body_total_bytes &&
+           c->state == CONN_BODY_IN && base_buf_len(&c->req.body) > 0)
+        refuse(dearest_body(c), 503, "server holds too many request bodies");
 }
 
 /* Parses until a request is complete or the bytes are used up. Returns how many are used. `parsed`

@@ -171,6 +171,21 @@ test('F27_http_body_memory_is_bounded', () => withEcho(['--body-total-bytes', '3
   await until(async () => (await stats(port)).body_bytes < 100000, 'the memory to be given back');
 }));
 
+test('F27_http_many_small_unfinished_bodies_make_room_for_a_larger_one', () => withEcho(['--body-total-bytes', '4200000'], async (port) => {
+  const head = (bytes) => `POST / HTTP/1.1\r\nHost: a\r\nContent-Length: ${bytes}\r\n\r\n`;
+  const stalled = await Promise.all(Array.from({ length: 32 }, () => Raw.open(port)));
+  stalled.forEach((raw) => raw.send(head(131072) + 'a'.repeat(131071)));
+  await until(async () => (await stats(port)).body_bytes >= 32 * 131071, 'the unfinished bodies');
+  await until(async () => { // they get dearer with time
+    const raw = await Raw.open(port);
+    raw.send(head(250000) + 'a'.repeat(250000));
+    await raw.untilText(/len=250000| 503 /);
+    raw.close();
+    return raw.text.includes('len=250000');
+  }, 'room for the larger body');
+  stalled.forEach((raw) => raw.close());
+}));
+
 test('F28_http_client_gone_is_told_once', () => withEcho([], async (port) => {
   const leave = [(raw) => raw.finish(), (raw) => raw.close(), (raw) => raw.reset()];
   for (const [i, how] of leave.entries()) {
