@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The threads that check a worker's long requests, so that its loop goes on (F25). They are not those
- * of libuv's pool: that resolves the ledger's host names, and it serves in the order of arrival.
+ * The threads that check a worker's long or slow requests, so that its loop goes on (F25). They are not
+ * those of libuv's pool: that resolves the ledger's host names, and it serves in the order of arrival.
  *
  * An org uses one thread at a time. Orgs take turns, and so do the keys of an org.
  *

@@ -10,7 +10,7 @@
  *
  *   ADMIT      checks the request: the stages (edge/stage)
  *   PLAN       chooses a target; again if it fails, or if ESTIMATE or RESERVE refuse it
- *   GUARD      applies the guardrails; waits for the check of a long request
+ *   GUARD      applies the guardrails; waits for a check on another thread
  *   ESTIMATE   finds what the call can cost at most
  *   RESERVE    waits for the ledger to hold that amount
  *   REPRICE    waits for newer prices, at most once, or for newer rules of the org

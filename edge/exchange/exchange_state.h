@@ -81,7 +81,7 @@ struct exchange_guard {
     struct edge_guard is;
     struct proto_str original;        /* the client's body */
     struct base_buf body;             /* what the guard has made of it; empty: the same */
-    struct edge_check check;          /* of a long request */
+    struct edge_check check;          /* on another thread */
     unsigned moderated;               /* guardrails whose moderators were asked */
     struct edge_guard_stream *stream; /* NULL: no event has come */
     char summary[EDGE_GUARD_SUMMARY];

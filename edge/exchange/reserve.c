@@ -173,7 +173,7 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     exchange_forget_failure(x);
     x->held = true;
     x->permit_ms = uv_now(x->ctx->loop);
-    x->org = r->org;
+    x->org = x->room.org = r->org;
     x->rates.n = r->rates.n;
     memcpy(x->rates.e, r->rates.e, sizeof x->rates.e);
     edge_note_held(x->note, &x->org);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A worker's room for the bodies of running calls. No key and no org may fill it. A key may hold
- * twice as much as stays free, and an org four times as much. So the last room goes to those who
- * hold little.
+ * A worker's room for the bodies of running calls. The calls of a key may hold twice as much as stays
+ * free, and those of an org four times as much. So the last room goes to those who hold little. An
+ * org's only call always has room. The HTTP server bounds the bodies that are still coming.
  */
 #include "edge/exchange/exchange_state.h"
 
@@ -16,14 +16,14 @@ static bool has_room(const struct edge_exchange *x)
     const size_t left = ctx->body_room > ctx->body_bytes ? ctx->body_room - ctx->body_bytes : 0;
     const struct edge_exchange *other;
     size_t of_key = 0, of_org = 0;
-    if (ctx->body_bytes <= KEY_TIMES * left || ctx->n_exchanges == 1)
+    if (ctx->body_bytes <= KEY_TIMES * left)
         return true;
     TAILQ_FOREACH(other, &ctx->exchanges, entry)
     {
         of_key += exchange_caller(other) == exchange_caller(x) ? other->room.bytes : 0;
         of_org += proto_uuid_eq(&other->room.org, &x->room.org) ? other->room.bytes : 0;
     }
-    return of_key <= KEY_TIMES * left && of_org <= ORG_TIMES * left;
+    return of_org == x->room.bytes || (of_key <= KEY_TIMES * left && of_org <= ORG_TIMES * left);
 }
 
 bool exchange_take_room(struct edge_exchange *x)

@@ -177,7 +177,7 @@ static inline bool read_byte(struct reader *r, uint8_t *byte)
     return true;
 }
 
-/* For speed only: tells most binary data by its next 8 bytes, without a branch for each. In UTF-8 a
+/* For speed only: tells most binary data by its next 60 bits, without a branch for each. In UTF-8 a
  * continuation byte follows every lead byte, and never follows ASCII. */
 static bool is_surely_binary(struct reader r)
 {

@@ -189,7 +189,7 @@ test('F25_clients_may_leave_and_the_edge_may_end_during_a_long_check', async () 
     assert.equal((await cluster.endEdge(1)).code, 0);
     assert.deepEqual([...await Promise.all(calls), got], [undefined, undefined, null]);
     const left = readFileSync(join(cluster.dir, 'edge-1.log'), 'utf8').match(/"hold":"".*"client_gone":1.*/g);
-    assert.doesNotMatch(left[1], /pii/); // the check has not read the last text
+    assert.doesNotMatch(left.at(-1), /pii/); // the check has not read the last text
 });
 
 test('F25_changes_are_listed_audited_and_replayed', async () => {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One org with good keys cannot take a worker's memory or time from the others.
+// The bounds on what one org with good keys takes of a worker's memory and time.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
