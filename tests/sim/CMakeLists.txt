@@ -42,6 +42,8 @@ foreach(name core_dedup_find core_closed_get core_transfer core_budget_end core_
 endforeach()
 add_test(NAME sim.node COMMAND holdfast-sim --seeds ${sim_seeds})
 set_tests_properties(sim.node PROPERTIES TIMEOUT 600)
+# A wrong state shows only with the last entry of the run.
+add_test(NAME sim.late_divergence COMMAND holdfast-sim --seed 9021074)
 # Every mutant must be caught within the number of seeds that --list-mutations states.
 add_test(NAME sim.mutants_of_node COMMAND holdfast-sim --all-mutations)
 set_tests_properties(sim.mutants_of_node PROPERTIES TIMEOUT 600)

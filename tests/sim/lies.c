@@ -12,7 +12,10 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-enum { STOPPED_MS = NODE_STOP_MS + 2000 /* clocks run too slow, processes pause */ };
+enum {
+    STOPPED_MS = NODE_STOP_MS + 2000, /* clocks run too slow, processes pause */
+    NOTICED_MS = 4000, /* a run goes on so long after chains part: they are compared by messages */
+};
 
 /* ---- a record changes ---- */
 
@@ -143,6 +146,8 @@ void lies_parted(struct sim_node *n, uint64_t index)
         sim_say(n->w, "n%d has another chain from entry %" PRIu64 " on", n->id, index);
         n->w->counters.states_parted++;
         n->parted = index;
+        if (n->w->end_ms < n->w->now_ms + NOTICED_MS)
+            n->w->end_ms = n->w->now_ms + NOTICED_MS;
     }
 }
 
