@@ -38,7 +38,7 @@ void proto_uuid_print(const struct proto_uuid *u, char out[PROTO_UUID_TEXT]);
 const char *proto_hash_print(const struct proto_hash *h, char out[PROTO_HASH_TEXT]);
 bool proto_hex_parse(struct proto_str s, uint8_t *out, size_t n); /* exactly 2n digits */
 /* Appends a part of a URL without its percent-encoding. plus: what '+' stands for. False: it is
- * malformed, no clean UTF-8, or does not fit. */
+ * malformed, is not clean UTF-8, or does not fit. */
 bool proto_text_unescape(struct proto_text *t, struct proto_str s, char plus);
 
 #endif

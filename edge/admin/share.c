@@ -17,7 +17,7 @@ static bool is_of(const struct admin_call *c, const struct admin_party *party)
     return memcmp(&c->party, party, sizeof *party) == 0;
 }
 
-/* Counts the other calls of c's party whose turn is at_least or higher. */
+/* Counts the other calls of c's party that have reached the stage `at_least`. */
 static unsigned others(const struct admin_call *c, enum admin_turn at_least)
 {
     unsigned n = 0;

@@ -81,7 +81,7 @@ struct exchange_guard {
     struct edge_guard is;
     struct proto_str original;        /* the client's body */
     struct base_buf body;             /* what the guard has made of it; empty: the same */
-    struct edge_check check;          /* on another thread */
+    struct edge_check check;          /* used if a checker thread checks the request */
     unsigned moderated;               /* guardrails whose moderators were asked */
     struct edge_guard_stream *stream; /* NULL: no event has come */
     char summary[EDGE_GUARD_SUMMARY];
@@ -101,7 +101,7 @@ struct edge_exchange {
     struct {
         struct proto_uuid org; /* known before the reserve; none for a key that is new here */
         size_t bytes;
-    } room; /* that its body takes */
+    } room; /* the memory of the request's body (room.c) */
     struct exchange_plan plan;
     uint32_t rules_version;             /* of the rules by which it was checked */
     struct exchange_guard *guard;       /* NULL: the key has no guardrail and no prompt */

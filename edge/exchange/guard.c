@@ -18,8 +18,8 @@
 
 enum {
     LONG_BYTES = 16384, /* a shorter body is checked on the loop, usually in less than 0.1 ms */
-    /* An org's slow checks get one part in SLOW_PARTS of the loop's time. Beyond that, its short
-     * requests go to a thread, too. */
+    /* A check is slow if it takes SLOW_US or more. An org's slow checks may use 1/SLOW_PARTS of the
+     * loop's time. If they use more, its short requests go to a thread, too. */
     SLOW_US = 500,
     SLOW_PARTS = 50,
 };

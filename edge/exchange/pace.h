@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * How fast each org may cause work that no ceiling counts. A piece of work uses up some of the
- * org's time. An org that has used up the next EDGE_PACE_AHEAD_MS is too fast. For one thread.
+ * A leaky bucket for each org, for work that no ceiling counts. Work adds milliseconds to the bucket,
+ * and it drains in real time. An org with more than EDGE_PACE_AHEAD_MS in it is too fast. For one thread.
  *
  * Bound: EDGE_PACE_ORGS places. An org that loses its place to another one begins anew.
  */
@@ -19,6 +19,7 @@ struct edge_pace {
     } orgs[EDGE_PACE_ORGS];
 };
 
+/* Adds ms to the org's bucket. now_ms is from a monotonic clock. */
 void edge_pace_use(struct edge_pace *p, const struct proto_uuid *org, uint64_t now_ms, uint64_t ms);
 bool edge_pace_too_fast(const struct edge_pace *p, const struct proto_uuid *org, uint64_t now_ms);
 

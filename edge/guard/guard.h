@@ -30,7 +30,7 @@ struct edge_guard {
     struct proto_hash salt; /* of hashed values: only the caller knows it */
     struct edge_placeholders placeholders;
     size_t restored;        /* bytes */
-    bool spelled;           /* the answer has shown its tokens, so redacting is of no use */
+    bool spelled;           /* the answer lists its tokens, which would show redacted text */
     _Atomic bool abandoned; /* any thread may set it; the guard then fails at its next text */
     uint8_t done[PROTO_DETECTOR_COUNT]; /* the strictest action that each has caused; 0: none */
     struct edge_error error;            /* status 0: the call may go on */

@@ -33,7 +33,7 @@ void edge_listed_wait(struct edge_listed *l, struct edge_listed_waiter *w, uint6
 const char *edge_listed_at(const struct edge_listed *l, size_t i);
 
 /* Replaces `names` by those in a provider's answer; a NUL follows each. False: no memory, or the
- * answer is no list. Such an answer leaves the names as they are. */
+ * answer is not a list. In the second case `names` is unchanged. */
 bool edge_listed_read(const struct edge_provider *provider, const char *answer, size_t length,
                       struct base_buf *names);
 

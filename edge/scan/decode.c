@@ -181,7 +181,7 @@ static inline bool read_byte(struct reader *r, uint8_t *byte)
  * continuation byte follows every lead byte, and never follows ASCII. */
 static bool is_surely_binary(struct reader r)
 {
-    if (r.width != 6 || r.end - r.at < RUN_MIN) /* so many characters have one line end at most */
+    if (r.width != 6 || r.end - r.at < RUN_MIN) /* RUN_MIN is enough for 10 and a line end */
         return false;
     uint64_t bytes = 0;
 #pragma GCC unroll 10

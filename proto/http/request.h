@@ -45,7 +45,7 @@ void http_request_header_at(const struct http_request *req, size_t i, const char
 /* The whole body, without transfer coding and without a NUL at its end; empty before on_request.
  * The handler may change the bytes (to parse in place): the layer does not read them again. */
 char *http_request_body(struct http_request *req, size_t *len);
-/* What the body takes of the server's body_total_bytes. */
+/* The bytes allocated for the body. They count towards the server's body_total_bytes. */
 size_t http_request_body_memory(const struct http_request *req);
 /* What the head says of the body's length; HTTP_BODY_UNTOLD: it comes in chunks. */
 #define HTTP_BODY_UNTOLD UINT64_MAX

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The bounds on what one org with good keys takes of a worker's memory and time.
+// How much of a worker's memory and time one org with valid keys may use.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Any answer of a provider to GET /models (F27). The names are clean, short, and never show the
- * provider's key. An answer that is refused leaves the names of the one before.
+ * provider's key. If an answer is refused, the old names stay.
  */
 #include "edge/mirror/listed.h"
 #include "proto/wire.h"

@@ -14,7 +14,7 @@
 
 enum {
     STOPPED_MS = NODE_STOP_MS + 2000, /* clocks run too slow, processes pause */
-    NOTICED_MS = 4000, /* a run goes on so long after chains part: they are compared by messages */
+    NOTICED_MS = 4000, /* a node gets at least this time to notice that its chain differs */
 };
 
 /* ---- a record changes ---- */
