@@ -6,3 +6,8 @@ add_subdirectory(prices)
 add_subdirectory(bench)
 add_subdirectory(ctl)
 add_subdirectory(replay)
+
+# The programs of the earlier releases, in build/old. Not part of `all`: they need the git history.
+add_custom_target(old-programs
+                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/old-programs b675346
+                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/old-programs de8a761 USES_TERMINAL)
