@@ -7,7 +7,7 @@
 //   const openai = cluster.openai(1, apiKey);
 //   await cluster.killNode(await cluster.leader());
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import OpenAI from 'openai';
 import { environment, files, programs } from './programs.mjs';
 import { program, temporary, trust } from './place.mjs';
@@ -18,12 +18,13 @@ export class Cluster {
     /**
      * @param {string} dir
      * @param {{nodes?: number, edges?: number, initArgs?: string[], mockArgs?: string[],
-     *          providerUrl?: string, env?: object}} options providerUrl: of a provider of the test's
+     *          providerUrl?: string, env?: object, bin?: string}} options providerUrl: of a provider of the test's
      *   own; no mock is started then. launch(n): {before, env} of ledger node n: a command to start it
-     *   through, its own variables, instead: another program of the build
+     *   through, its own variables, instead: another program of the build, or a path. bin: a folder
+     *   of other programs than the build's, such as a release's; it may be changed later
      */
     constructor(dir, {
-        nodes = 3, edges = 2, initArgs = [], mockArgs = [], providerUrl, env, launch = () => ({}),
+        nodes = 3, edges = 2, initArgs = [], mockArgs = [], providerUrl, env, bin, launch = () => ({}),
     } = {}) {
         this.dir = dir;
         this.size = { nodes, edges };
@@ -31,6 +32,7 @@ export class Cluster {
         this.mockArgs = mockArgs;
         this.providerUrl = providerUrl;
         this.env = { ...environment, ...env };
+        this.bin = bin;
         this.launch = launch;
         this.nodes = new Map(); // number -> Program, running ones only
         this.edges = new Map();
@@ -55,12 +57,20 @@ export class Cluster {
         return cluster;
     }
 
+    /** The path of one of this cluster's programs. */
+    program(name) {
+        if (isAbsolute(name)) {
+            return name;
+        }
+        return this.bin ? join(this.bin, name) : program(name);
+    }
+
     #log(name) {
         return join(this.dir, `${name}.log`);
     }
 
     async #spawn({ command, args, ready }, name, { before = [], env, instead } = {}) {
-        const [first, ...rest] = [...before, program(instead ?? command), ...args];
+        const [first, ...rest] = [...before, this.program(instead ?? command), ...args];
         const started = new Program(first, rest, { name, env: { ...this.env, ...env }, log: this.#log(name) });
         try {
             return { started, ready: await started.waitLine(ready) };
@@ -78,7 +88,7 @@ export class Cluster {
             this.providerUrl = `${ready[1]}/v1`;
         }
         const { command, args } = programs.init(this);
-        this.made = (await run(program(command), args, { env: this.env })).json;
+        this.made = (await run(this.program(command), args, { env: this.env })).json;
         trust(join(this.dir, files.webCa));
     }
 
@@ -134,19 +144,19 @@ export class Cluster {
     /** What holdfastctl says, parsed; a status other than 0 is an error. */
     async ctl(...args) {
         const call = programs.ctl(this, args);
-        return (await run(program(call.command), call.args, { env: this.env })).json;
+        return (await run(this.program(call.command), call.args, { env: this.env })).json;
     }
 
     /** holdfastctl's {status, stdout, stderr, json}; `tryCtl` is for calls that may fail. */
     async tryCtl(...args) {
         const call = programs.ctl(this, args);
-        return run(program(call.command), call.args, { env: this.env, check: false });
+        return run(this.program(call.command), call.args, { env: this.env, check: false });
     }
 
     /** Runs the replay tool on a node's data and returns {status, json, ...}. */
     async replay(n, ...args) {
         const call = programs.replay(this, n, args);
-        return run(program(this.replayer ?? call.command), call.args, { check: false, deadlineMs: 120_000 });
+        return run(this.program(this.replayer ?? call.command), call.args, { check: false, deadlineMs: 120_000 });
     }
 
     dataDir(n) {
