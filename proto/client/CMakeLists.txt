@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# The ledger client, and cluster.conf.
-add_library(holdfast_client STATIC channel.c client.c cluster_conf.c deadline.c dispatch.c doubt.c item.c leader.c
+# The ledger client, cluster.conf and ctl.conf.
+add_library(holdfast_client STATIC channel.c client.c cluster_conf.c ctl_conf.c deadline.c dispatch.c doubt.c item.c leader.c
                                    learn.c new_id.c reply.c)
 target_link_libraries(holdfast_client PUBLIC holdfast_net holdfast_proto Threads::Threads)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // holdfast-hold: money for a job whose calls do not go through an edge (F63).
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
@@ -55,6 +55,24 @@ test('F63_no_money_no_job', async (t) => {
     assert.equal(missing.status, 127);
     assert.match(missing.stderr, /nothing is charged/);
     assert.equal(await spent(), 0);
+});
+
+test('F63_the_ctl_conf_of_a_cluster_with_a_dashboard_is_read_without_the_operators_files', async (t) => {
+    const { env, spent } = await payer();
+    const [made, machine] = [temporary(t), temporary(t)];
+    await cluster.ctl('init', '--out', made, '--ports', 'auto', '--web-port', '0', '--provider-url', cluster.providerUrl);
+    cpSync(join(made, 'ctl.conf'), join(machine, 'ctl.conf'));
+    for (const name of ['cluster.conf', 'certs']) {
+        cpSync(join(cluster.dir, name), join(machine, name), { recursive: true });
+    }
+    const hold = (config) => run(program('holdfast-hold'), ['--config', config, '--max', '1', '--', 'true'], { env, check: false });
+    for (const config of [join(machine, 'ctl.conf'), machine]) {
+        const { status, stderr } = await hold(config);
+        assert.equal(status, 0, stderr);
+    }
+    assert.equal(await spent(), nanos('2'));
+    writeFileSync(join(machine, 'ctl.conf'), 'urll = x\n', { flag: 'a' });
+    assert.match((await hold(machine)).stderr, /unknown key 'urll' in \[web\]/);
 });
 
 test('F63_a_missing_certificate_is_named_at_once', async (t) => {

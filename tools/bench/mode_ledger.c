@@ -5,7 +5,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/file.h"
-#include "proto/client/cluster_conf.h"
+#include "proto/client/ctl_conf.h"
 #include "proto/key.h"
 #include "tools/bench/cycle.h"
 
@@ -31,8 +31,7 @@ static int read_token(const char *path, struct proto_hash *cred)
 }
 
 struct ledger_run {
-    struct ledger_conf conf;
-    char *token_file; /* as ctl.conf says; NULL: it does not */
+    struct ctl_conf conf;
     struct population population;
     struct cycle_load load;
 };
@@ -44,7 +43,7 @@ static int prepare(struct ledger_run *run, const struct bench_options *o)
     struct ledger_client *c;
     const char *token = o->token_file;
     if (!token && !getenv("HOLDFAST_ADMIN_TOKEN"))
-        token = run->token_file;
+        token = run->conf.token_file;
     if (!o->reuse && read_token(token, &cred) != 0)
         return BENCH_FAILED;
     struct ledger_client_config link = run->load.link;
@@ -106,7 +105,7 @@ static int measure(struct ledger_run *r, const struct bench_options *o)
 
 static int with_conf(struct ledger_run *run, const struct bench_options *o)
 {
-    ledger_conf_apply(&run->conf, &run->load.link);
+    ledger_conf_apply(&run->conf.ledger, &run->load.link);
     population_init(&run->population, o);
     run->load.o = o;
     run->load.population = &run->population;
@@ -129,21 +128,15 @@ int bench_ledger(const struct bench_options *o)
 {
     static struct ledger_run run; /* large */
     char error[BASE_CONF_ERROR];
-    struct base_conf *conf;
     if (o->keys_per_org > POPULATION_KEYS_PER_ORG)
         return crew_fail("--keys-per-org",
                          "an org holds at most 10000 budgets: 9998 keys with one each");
-    if (base_conf_load(&conf, o->config, error) != 0)
-        return crew_fail("configuration", error);
-    int rv = ledger_conf_read(&run.conf, conf, error);
-    if (rv == 0)
-        rv = base_conf_path_of(conf, "operator", "token_file", false, &run.token_file, error);
-    base_conf_free(conf);
+    /* An edge's file will do, too: it has the section [ledger]. */
+    int rv = ctl_conf_load(&run.conf, o->config, CTL_CONF_IGNORE_OTHERS, error);
     if (rv)
         rv = crew_fail("configuration", error);
     else
         rv = with_conf(&run, o);
-    ledger_conf_close(&run.conf);
-    free(run.token_file);
+    ctl_conf_close(&run.conf);
     return rv;
 }

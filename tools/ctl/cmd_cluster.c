@@ -22,7 +22,7 @@ static int look(struct ctl *c, struct seen *s)
     int rv = ctl_open(c, false);
     if (rv == CTL_OK)
         rv = ctl_nodes_ask(c, s->nodes, c->timeout_ms < ASK_MS ? c->timeout_ms : ASK_MS);
-    s->leader = rv == CTL_OK ? ctl_nodes_leader(s->nodes, c->ledger.cluster.n_nodes) : NULL;
+    s->leader = rv == CTL_OK ? ctl_nodes_leader(s->nodes, c->conf.ledger.cluster.n_nodes) : NULL;
     return rv;
 }
 
@@ -52,7 +52,8 @@ static void members_out(struct ctl *c, const struct seen *s)
                                           "build",     "note",          NULL};
     yyjson_mut_val *list = out_table(c, "members", columns);
     for (unsigned i = 0; l && i < l->n_members; i++) {
-        const struct cluster_node *node = cluster_conf_node(&c->ledger.cluster, l->member[i].id);
+        const struct cluster_node *node =
+            cluster_conf_node(&c->conf.ledger.cluster, l->member[i].id);
         yyjson_mut_val *row = out_row(c, list);
         out_uint(c, row, "id", l->member[i].id);
         out_text(c, row, "role",
@@ -60,7 +61,7 @@ static void members_out(struct ctl *c, const struct seen *s)
                  : l->member[i].voter       ? "voter"
                                             : "joining");
         if (node) {
-            const struct ctl_node *n = &s->nodes[node - c->ledger.cluster.nodes];
+            const struct ctl_node *n = &s->nodes[node - c->conf.ledger.cluster.nodes];
             out_text(c, row, "address", node->client);
             out_bool(c, row, "reachable", n->reachable);
             out_uint(c, row, "applied_index", n->s.applied_index);
@@ -75,7 +76,7 @@ static void members_out(struct ctl *c, const struct seen *s)
 
 static int cluster_out(struct ctl *c, const struct seen *s)
 {
-    out_uuid(c, c->out, "cluster", &c->ledger.cluster.uuid);
+    out_uuid(c, c->out, "cluster", &c->conf.ledger.cluster.uuid);
     out_bool(c, c->out, "quorum", s->leader != NULL);
     if (s->leader) {
         out_uint(c, c->out, "leader", s->leader->s.id);
@@ -149,11 +150,11 @@ static bool level_reached(const struct seen *s, uint32_t level)
 static int common_level(struct ctl *c, const struct seen *s, int64_t *level)
 {
     *level = PROTO_LEVEL_MAX;
-    for (unsigned i = 0; i < c->ledger.cluster.n_nodes; i++) {
+    for (unsigned i = 0; i < c->conf.ledger.cluster.n_nodes; i++) {
         if (!s->nodes[i].reachable)
             return ctl_fail(c, CTL_UNAVAILABLE, "unavailable",
                             "node %u cannot be asked what it knows: %s",
-                            (unsigned)c->ledger.cluster.nodes[i].id, s->nodes[i].detail);
+                            (unsigned)c->conf.ledger.cluster.nodes[i].id, s->nodes[i].detail);
         if (s->nodes[i].level_known < *level)
             *level = s->nodes[i].level_known;
     }
@@ -253,7 +254,7 @@ static int add(void *ctx, const struct args *a)
     int rv = ctl_open(c, true);
     if (rv != CTL_OK)
         return rv;
-    const struct cluster_node *node = cluster_conf_node(&c->ledger.cluster, id);
+    const struct cluster_node *node = cluster_conf_node(&c->conf.ledger.cluster, id);
     if (!node)
         return ctl_fail(c, CTL_USAGE, "config", "cluster.conf has no [node %u]: add it first",
                         (unsigned)id);

@@ -65,7 +65,7 @@ static int resume(void *ctx, const struct args *a)
     int rv = ctl_open(c, true);
     if (rv != CTL_OK)
         return rv;
-    cmd.body.outbox_resume.cluster = c->ledger.cluster.uuid;
+    cmd.body.outbox_resume.cluster = c->conf.ledger.cluster.uuid;
     rv = ctl_command(c, &cmd, &reply);
     if (rv == CTL_OK)
         out_receipt(c, &reply);

@@ -92,7 +92,7 @@ static bool is_well(const struct ctl_health *h)
 static bool health_out(struct ctl *c, const struct ctl_node *nodes, const struct ctl_node *leader,
                        struct ctl_health health[LEDGER_NODES_MAX])
 {
-    const struct cluster_conf *cluster = &c->ledger.cluster;
+    const struct cluster_conf *cluster = &c->conf.ledger.cluster;
     char text[LEDGER_NODES_MAX * (CTL_HEALTH_TEXT + 64) + CTL_CLOCKS_TEXT];
     char clocks[CTL_CLOCKS_TEXT];
     struct proto_text t = proto_text_over(text, sizeof text);
@@ -128,7 +128,7 @@ static const char *const columns[] = {
 /* Returns whether all is well. */
 static bool cluster_out(struct ctl *c, const struct ctl_node *nodes, const struct ctl_node *leader)
 {
-    const struct cluster_conf *cluster = &c->ledger.cluster;
+    const struct cluster_conf *cluster = &c->conf.ledger.cluster;
     struct ctl_health health[LEDGER_NODES_MAX];
     unsigned n = cluster->n_nodes;
     int64_t drift = 0;
@@ -170,7 +170,7 @@ static bool cluster_out(struct ctl *c, const struct ctl_node *nodes, const struc
 
 static bool all_well(struct ctl *c, const struct ctl_node *nodes, const struct ctl_node *leader)
 {
-    const struct cluster_conf *cluster = &c->ledger.cluster;
+    const struct cluster_conf *cluster = &c->conf.ledger.cluster;
     struct ctl_health health;
     char clocks[CTL_CLOCKS_TEXT];
     for (unsigned i = 0; i < cluster->n_nodes; i++) {
@@ -194,7 +194,7 @@ static int status(void *ctx, const struct args *a)
             rv = ctl_nodes_ask(c, nodes, c->timeout_ms < ASK_MS ? c->timeout_ms : ASK_MS);
         if (rv != CTL_OK)
             return rv;
-        leader = ctl_nodes_leader(nodes, c->ledger.cluster.n_nodes);
+        leader = ctl_nodes_leader(nodes, c->conf.ledger.cluster.n_nodes);
         if ((leader && (!strict || all_well(c, nodes, leader))) || base_mono_ms() >= until_ms)
             break;
         (void)nanosleep(&(struct timespec){.tv_nsec = POLL_NS}, NULL);

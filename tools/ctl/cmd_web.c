@@ -10,14 +10,14 @@ static int make_link(struct ctl *c, struct proto_command *cmd)
 {
     struct ctl_reply reply;
     uint8_t random[32];
-    char secret[PROTO_OPERATOR_TEXT_LEN + 1], link[sizeof c->web_url + sizeof secret + 16];
+    char secret[PROTO_OPERATOR_TEXT_LEN + 1], link[sizeof c->conf.web_url + sizeof secret + 16];
     base_random(random, sizeof random);
     proto_web_make(random, secret);
     proto_key_hash(proto_str_of(secret), &cmd->body.link_make.secret);
     int rv = ctl_command(c, cmd, &reply);
     if (rv != CTL_OK)
         return rv;
-    snprintf(link, sizeof link, "%s/#/join/%s", c->web_url, secret);
+    snprintf(link, sizeof link, "%s/#/join/%s", c->conf.web_url, secret);
     out_text(c, c->out, "link", link);
     out_text(c, c->out, "role", proto_role_name(cmd->body.link_make.role));
     return CTL_OK;
@@ -36,7 +36,7 @@ static int run(void *ctx, const struct args *a)
     int rv = of_org ? ctl_org(c, a, &cmd.head.org) : ctl_open(c, true);
     if (rv != CTL_OK)
         return rv;
-    if (c->web_url[0] == '\0')
+    if (c->conf.web_url[0] == '\0')
         return ctl_fail(
             c, CTL_USAGE, "config",
             "the configuration has no [web] url: copy it from the edge that serves the dashboard");

@@ -15,10 +15,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
-enum { TOKEN_FILE_MAX = 512, PATH_TEXT_MAX = 4096, WAIT_SLACK_MS = 2000, ASK_NODES_MS = 1000 };
+enum { TOKEN_FILE_MAX = 512, WAIT_SLACK_MS = 2000, ASK_NODES_MS = 1000 };
 
 /* ---- configuration ---- */
 static int read_token(struct ctl *c, const char *path)
@@ -34,46 +33,16 @@ static int read_token(struct ctl *c, const char *path)
     return n > 0 ? CTL_OK : ctl_fail(c, CTL_USAGE, "config", "%s: holds no token", path);
 }
 
-/* The file that --config, the environment or the current folder names. */
-static void config_path(const struct ctl *c, char out[PATH_TEXT_MAX])
-{
-    const char *path = c->config ? c->config : getenv("HOLDFAST_CTL_CONF");
-    struct stat st;
-    if (!path || !path[0])
-        path = "ctl.conf";
-    bool folder = stat(path, &st) == 0 && S_ISDIR(st.st_mode);
-    snprintf(out, PATH_TEXT_MAX, "%s%s", path, folder ? "/ctl.conf" : "");
-}
-
 static int read_config(struct ctl *c, bool with_token)
 {
-    char path[PATH_TEXT_MAX], why[BASE_CONF_ERROR];
-    struct base_conf *conf;
-    char *token_path = NULL;
-    config_path(c, path);
-    int missing = base_conf_load(&conf, path, why);
-    if (missing)
-        return ctl_fail(c, CTL_USAGE, "config", "%s%s", why,
-                        missing == -ENOENT ? " (--config FILE or $HOLDFAST_CTL_CONF names it)"
-                                           : "");
-    int rv = ledger_conf_read(&c->ledger, conf, why);
-    if (rv == 0)
-        rv = base_conf_path_of(conf, "operator", "token_file", false, &token_path, why);
-    if (rv == 0)
-        rv = base_conf_path_of(conf, "operator", "vault", false, &c->vault_file, why);
-    const char *web = base_conf_get(conf, "web", "url");
-    snprintf(c->web_url, sizeof c->web_url, "%s", web ? web : "");
-    if (rv == 0)
-        rv = base_conf_done(conf, why);
-    base_conf_free(conf);
-    if (rv)
-        rv = ctl_fail(c, CTL_USAGE, "config", "%s", why);
-    else if (with_token && !c->token_file && !token_path)
-        rv = ctl_fail(c, CTL_USAGE, "config", "%s: [operator] token_file is missing", path);
-    else if (with_token)
-        rv = read_token(c, c->token_file ? c->token_file : token_path);
-    free(token_path);
-    return rv;
+    char why[BASE_CONF_ERROR];
+    if (ctl_conf_load(&c->conf, c->config, CTL_CONF_REFUSE_OTHERS, why) != 0)
+        return ctl_fail(c, CTL_USAGE, "config", "%s", why);
+    const char *token_file = c->token_file ? c->token_file : c->conf.token_file;
+    if (with_token && !token_file)
+        return ctl_fail(c, CTL_USAGE, "config", "%s: [operator] token_file is missing",
+                        c->conf.path);
+    return with_token ? read_token(c, token_file) : CTL_OK;
 }
 
 /* Finds the address from which this machine reaches the first node, for the audit trail. Sends
@@ -83,8 +52,8 @@ static void own_address(struct ctl *c)
     char host[PROTO_NAME_MAX + 1];
     uint16_t port;
     struct addrinfo *list = NULL, hints = {.ai_socktype = SOCK_DGRAM};
-    if (c->ledger.cluster.n_nodes == 0 ||
-        !base_address_split(c->ledger.cluster.nodes[0].client, host, sizeof host, &port) ||
+    if (c->conf.ledger.cluster.n_nodes == 0 ||
+        !base_address_split(c->conf.ledger.cluster.nodes[0].client, host, sizeof host, &port) ||
         getaddrinfo(host, "9", &hints, &list) != 0)
         return;
     struct sockaddr_storage own;
@@ -113,11 +82,11 @@ int ctl_open(struct ctl *c, bool with_token)
         return CTL_OK;
     if (c->url)
         return ctl_fail(c, CTL_USAGE, "usage", "the admin API (--url) does not have this command");
-    const bool again = c->ledger.cluster.n_nodes > 0; /* finish() has given the client up */
+    const bool again = c->conf.ledger.cluster.n_nodes > 0; /* finish() has given the client up */
     int rv = again ? CTL_OK : read_config(c, with_token);
     if (rv)
         return rv;
-    ledger_conf_apply(&c->ledger, &config);
+    ledger_conf_apply(&c->conf.ledger, &config);
     if (ledger_client_new(&c->client, &config, why)) {
         c->client = NULL;
         return ctl_fail(c, CTL_USAGE, "config", "%s", why);
@@ -130,8 +99,7 @@ void ctl_close(struct ctl *c)
 {
     if (c->client)
         ledger_client_free(c->client);
-    ledger_conf_close(&c->ledger);
-    free(c->vault_file);
+    ctl_conf_close(&c->conf);
     explicit_bzero(&c->cred, sizeof c->cred);
     c->client = NULL;
 }
@@ -200,7 +168,7 @@ static void no_leader(struct ctl *c, char out[80])
     out[0] = '\0';
     if (!c->client || ctl_nodes_ask(c, nodes, ASK_NODES_MS) != CTL_OK)
         return;
-    const unsigned n = c->ledger.cluster.n_nodes;
+    const unsigned n = c->conf.ledger.cluster.n_nodes;
     if (ctl_nodes_leader(nodes, n))
         return;
     for (unsigned i = 0; i < n; i++)

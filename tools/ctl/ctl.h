@@ -14,7 +14,7 @@
 
 #include "proto/admin/export.h"
 #include "proto/args/args.h"
-#include "proto/client/cluster_conf.h"
+#include "proto/client/ctl_conf.h"
 #include "proto/key.h"
 #include "proto/money.h"
 
@@ -49,11 +49,9 @@ struct ctl {
     unsigned timeout_ms;
     struct proto_uuid command_id; /* of --id; none: a new one for each command */
     /* connection */
-    struct ledger_conf ledger;
+    struct ctl_conf conf;
     struct ledger_client *client;
     struct proto_hash cred;
-    char *vault_file;  /* NULL: the configuration names none */
-    char web_url[256]; /* "": the same */
     uint8_t ip[PROTO_IP_MAX];
     uint32_t ip_n;
     /* what main prints */

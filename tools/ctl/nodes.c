@@ -98,7 +98,7 @@ static void on_status(void *arg, const struct ledger_answer *a)
 
 static int ask(struct ctl *c, struct ctl_node nodes[LEDGER_NODES_MAX], unsigned timeout_ms)
 {
-    const struct cluster_conf *cluster = &c->ledger.cluster;
+    const struct cluster_conf *cluster = &c->conf.ledger.cluster;
     unsigned left = cluster->n_nodes;
     bool all = false;
     for (unsigned i = 0; i < cluster->n_nodes; i++) {
@@ -124,7 +124,7 @@ static bool learn(struct ctl *c)
     const struct ledger_node *nodes;
     bool any = false;
     for (unsigned i = 0, n = ledger_client_nodes(c->client, &nodes); i < n; i++)
-        any = cluster_conf_learn(&c->ledger.cluster, &nodes[i]) || any;
+        any = cluster_conf_learn(&c->conf.ledger.cluster, &nodes[i]) || any;
     return any;
 }
 

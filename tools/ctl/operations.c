@@ -136,8 +136,8 @@ static int read_command(struct request *r, const struct verb *verb, yyjson_mut_v
     struct ctl *c = r->c;
     struct vault vault;
     char why[VAULT_ERROR];
-    const bool seals = verb->file_option[0] != '\0' && c->vault_file;
-    if (seals && vault_read(&vault, c->vault_file, why) < 0)
+    const bool seals = verb->file_option[0] != '\0' && c->conf.vault_file;
+    if (seals && vault_read(&vault, c->conf.vault_file, why) < 0)
         return ctl_fail(c, CTL_USAGE, "config", "%s", why);
     if (proto_uuid_none(&c->command_id))
         ledger_new_id(&c->command_id);

@@ -12,6 +12,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/file.h"
 #include "proto/base/log.h"
+#include "proto/client/ctl_conf.h"
 #include "proto/key.h"
 #include "proto/money.h"
 
@@ -35,7 +36,7 @@ enum {
 static const int64_t ttl_us = 600 * INT64_C(1000000); /* how long the hold outlives this program */
 
 struct hold {
-    struct ledger_conf conf;
+    struct ctl_conf conf;
     struct direct *ledger;
     struct proto_hash key; /* SHA-256 of the API key */
     struct proto_uuid id, org;
@@ -247,22 +248,8 @@ static bool read_key(struct hold *h, const struct args *a)
 
 static bool read_config(struct hold *h, const struct args *a)
 {
-    const char *path = args_text(a, "config");
     char why[BASE_CONF_ERROR];
-    struct base_conf *conf;
-    if (!path)
-        path = getenv("HOLDFAST_CTL_CONF");
-    if (base_conf_load(&conf, path && path[0] ? path : "ctl.conf", why) != 0) {
-        say("%s", why);
-        return false;
-    }
-    int rv = ledger_conf_read(&h->conf, conf, why);
-    /* What holdfastctl needs in the same file. */
-    (void)base_conf_get(conf, "operator", "token_file");
-    (void)base_conf_get(conf, "operator", "vault");
-    if (rv == 0)
-        rv = base_conf_done(conf, why);
-    base_conf_free(conf);
+    const int rv = ctl_conf_load(&h->conf, args_text(a, "config"), CTL_CONF_REFUSE_OTHERS, why);
     if (rv != 0)
         say("%s", why);
     return rv == 0;
@@ -279,7 +266,7 @@ static int hold_and_run(void *ctx, const struct args *a)
         return args_refuse(a, "the command must stand after --");
     int status = NOT_HELD;
     if (read_key(h, a) && read_config(h, a)) {
-        h->ledger = direct_open(&h->conf);
+        h->ledger = direct_open(&h->conf.ledger);
         if (h->ledger)
             status = run_job(h);
         else
@@ -287,7 +274,7 @@ static int hold_and_run(void *ctx, const struct args *a)
     }
     if (h->cost_file[0])
         (void)unlink(h->cost_file);
-    ledger_conf_close(&h->conf);
+    ctl_conf_close(&h->conf);
     return status;
 }
 
@@ -297,7 +284,8 @@ static const struct args_option options[] = {
     {"max", "DOLLARS", .help = "the most that the command can cost: this is held", ARGS_MONEY,
      .required = true},
     {"key-file", "FILE", .help = "a file with the API key that pays (default: $HOLDFAST_API_KEY)"},
-    {"config", "FILE", .help = "where the ledger is (default: $HOLDFAST_CTL_CONF, else ctl.conf)"},
+    {"config", "FILE",
+     .help = "ctl.conf, or its folder (default: $HOLDFAST_CTL_CONF, else ./ctl.conf)"},
     {"timeout", "SECONDS", .help = "how long to try to hold the money", ARGS_TIME(100, 3600000),
      .preset = "30"},
     {"settle-timeout", "SECONDS", .help = "how long to try to tell the ledger what it cost",

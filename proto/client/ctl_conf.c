@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/client/ctl_conf.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+static void find_file(const char *path, char out[PATH_MAX])
+{
+    struct stat st;
+    if (!path)
+        path = getenv("HOLDFAST_CTL_CONF");
+    if (!path || !path[0])
+        path = "ctl.conf";
+    const bool folder = stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+    (void)snprintf(out, PATH_MAX, "%s%s", path, folder ? "/ctl.conf" : "");
+}
+
+static int read_keys(struct ctl_conf *out, struct base_conf *file, char error[BASE_CONF_ERROR])
+{
+    const char *url = base_conf_get(file, "web", "url");
+    (void)snprintf(out->web_url, sizeof out->web_url, "%s", url ? url : ""); /* lines are shorter */
+    int rv = ledger_conf_read(&out->ledger, file, error);
+    if (rv == 0)
+        rv = base_conf_path_of(file, "operator", "token_file", false, &out->token_file, error);
+    if (rv == 0)
+        rv = base_conf_path_of(file, "operator", "vault", false, &out->vault_file, error);
+    return rv;
+}
+
+int ctl_conf_load(struct ctl_conf *out, const char *path, enum ctl_conf_others others,
+                  char error[BASE_CONF_ERROR])
+{
+    struct base_conf *file;
+    *out = (struct ctl_conf){0};
+    find_file(path, out->path);
+    int rv = base_conf_load(&file, out->path, error);
+    if (rv == -ENOENT) {
+        const size_t n = strlen(error);
+        (void)snprintf(error + n, BASE_CONF_ERROR - n,
+                       " (--config FILE or $HOLDFAST_CTL_CONF names it)");
+    }
+    if (rv != 0)
+        return rv;
+    rv = read_keys(out, file, error);
+    if (rv == 0 && others == CTL_CONF_REFUSE_OTHERS)
+        rv = base_conf_done(file, error);
+    base_conf_free(file);
+    return rv;
+}
+
+void ctl_conf_close(struct ctl_conf *c)
+{
+    ledger_conf_close(&c->ledger);
+    free(c->token_file);
+    free(c->vault_file);
+    c->token_file = c->vault_file = NULL;
+}
