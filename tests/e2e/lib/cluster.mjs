@@ -80,12 +80,16 @@ export class Cluster {
         }
     }
 
+    async startMock() {
+        const { started, ready } = await this.#spawn(programs.mock(this), 'mock');
+        this.mock = started;
+        this.providerUrl = `${ready[1]}/v1`;
+    }
+
     /** Starts the mock unless there is a provider, and writes the configuration. */
     async init() {
         if (this.providerUrl === undefined) {
-            const { started, ready } = await this.#spawn(programs.mock(this), 'mock');
-            this.mock = started;
-            this.providerUrl = `${ready[1]}/v1`;
+            await this.startMock();
         }
         const { command, args } = programs.init(this);
         this.made = (await run(this.program(command), args, { env: this.env })).json;
@@ -157,6 +161,12 @@ export class Cluster {
     async replay(n, ...args) {
         const call = programs.replay(this, n, args);
         return run(this.program(this.replayer ?? call.command), call.args, { check: false, deadlineMs: 120_000 });
+    }
+
+    /** Runs a command of holdfast-ledger, such as backup, for node n. Returns {status, json, ...}. */
+    async ledger(command, n, ...args) {
+        return run(this.program('holdfast-ledger'), [command, '--config', join(this.dir, `node-${n}.conf`), ...args],
+            { env: this.env, check: false, deadlineMs: 120_000 });
     }
 
     dataDir(n) {

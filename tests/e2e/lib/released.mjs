@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Earlier releases: their programs, built from the project's git history.
-import { spawnSync } from 'node:child_process';
+// Earlier releases: their programs, built from the project's git history, and the clusters that they
+// stored (tests/released/README.md).
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from './place.mjs';
+import { Shim } from '../../chaos/lib/shim.mjs';
+import { Cluster } from './cluster.mjs';
+import { freePorts, root } from './place.mjs';
+import { run } from './process.mjs';
 
 /** The folder with the programs of a release. The first call in a clone builds them. */
 export function oldPrograms(release) {
@@ -11,4 +16,88 @@ export function oldPrograms(release) {
         throw new Error(`this test needs the programs of the release ${release}:\n${built.error?.message ?? built.stderr}`);
     }
     return join(root, 'build/old', release, 'bin');
+}
+
+/** The date that a cluster's programs see. It runs on from where it was set. */
+export class Clock {
+    #shim;
+    #aheadMs = 0;
+
+    constructor(cluster) {
+        this.#shim = new Shim(cluster.dir, 'clock');
+        Object.assign(cluster.env, this.#shim.env);
+    }
+
+    /** time: RFC 3339, or milliseconds since 1970. */
+    set(time) {
+        this.#aheadMs = new Date(time).getTime() - Date.now();
+        this.#shim.clock(this.#aheadMs);
+    }
+
+    now() {
+        return Date.now() + this.#aheadMs;
+    }
+}
+
+/** An edge trusts only journals of the machine's present boot. This writes the boot's id into them. */
+export function setBootOfJournals(dir, id) {
+    for (const name of existsSync(dir) ? readdirSync(dir) : []) {
+        const bytes = readFileSync(join(dir, name));
+        bytes.fill(0, 16, 56).write(id, 16); // boot_id of struct journal_head
+        writeFileSync(join(dir, name), bytes);
+    }
+}
+
+/** Gives every address in the configuration a free port, and the edges the cluster's provider. */
+async function movePorts(cluster) {
+    const paths = readdirSync(cluster.dir).filter((name) => name.endsWith('.conf')).map((name) => join(cluster.dir, name));
+    const texts = paths.map((path) => readFileSync(path, 'utf8'));
+    const address = /(?<== )127\.0\.0\.1:\d+/g;
+    const stored = [...new Set(texts.join('\n').match(address))];
+    const ports = await freePorts(stored.length);
+    const moved = (old) => `127.0.0.1:${ports[stored.indexOf(old)]}`;
+    paths.forEach((path, i) => writeFileSync(path,
+        texts[i].replace(address, moved).replace(/^base_url = .*$/gm, `base_url = ${cluster.providerUrl}`)));
+    const all = (name, key) => [...readFileSync(join(cluster.dir, name), 'utf8').matchAll(new RegExp(`^${key} = (\\S+)`, 'gm'))]
+        .map(([, value]) => value);
+    cluster.made = {
+        dir: cluster.dir,
+        cluster: all('cluster.conf', 'uuid')[0],
+        ledger: all('cluster.conf', 'client'),
+        edges: [`http://${all('edge-1.conf', 'listen')[0]}`],
+    };
+}
+
+/**
+ * Unpacks a release's fixture into a temporary folder. Only the mock is started.
+ * @param {{bin?: string, later?: string}} options bin: other programs than the build's.
+ *   later: the programs see this date, and get new certificates. Without it they see the moment at
+ *   which the fixture was stopped, so no hold has expired and no window has ended.
+ * @returns {Promise<{cluster: Cluster, stored: object, clock: Clock}>} stored: fixture.json
+ */
+export async function openFixture(t, release, { bin, later } = {}) {
+    const cluster = Cluster.make(t, { nodes: 3, edges: 1, bin });
+    execFileSync('tar', ['-xJf', join(root, 'tests/released', release, 'cluster.tar.xz'), '--no-same-owner', '-m', '-C', cluster.dir]);
+    const stored = JSON.parse(readFileSync(join(cluster.dir, 'fixture.json'), 'utf8'));
+    cluster.started = new Set([1, 2, 3]);
+    await cluster.startMock();
+    await movePorts(cluster);
+    setBootOfJournals(join(cluster.dir, 'data/edge-1'), readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim());
+    const clock = new Clock(cluster);
+    clock.set(later ?? stored.stopped);
+    if (later) {
+        await run(cluster.program('holdfastctl'), ['certs', 'init', '--out', join(cluster.dir, 'certs'), '--force'], { env: cluster.env });
+    }
+    return { cluster, stored, clock };
+}
+
+/** What `today` has lost or changed of the JSON value `old`, a line for each. More members are allowed. */
+export function differences(old, today, path = '') {
+    if (Array.isArray(old) && Array.isArray(today) && old.length !== today.length) {
+        return [`${path}: had ${old.length} elements, has ${today.length}`];
+    }
+    if (old && today && typeof old === 'object' && typeof today === 'object' && Array.isArray(old) === Array.isArray(today)) {
+        return Object.keys(old).flatMap((name) => differences(old[name], today[name], `${path}.${name}`));
+    }
+    return old === today ? [] : [`${path}: was ${JSON.stringify(old)}, is ${JSON.stringify(today) ?? 'missing'}`];
 }
