@@ -376,7 +376,6 @@ export async function history(w) {
     const late = await hold(w, 'late', 'batch', { customer: 'ann' });
     await hold(w, 'expired', 'web', { customer: 'ann' });
     await hold(w, 'expired in initech', 'initech');
-    const ended = w.has('hold_end') && await hold(w, 'ended', 'web');
 
     await w.travel('03-04T10:05');
     await spend(w, 40);
@@ -394,6 +393,9 @@ export async function history(w) {
     await w.travel('03-04T10:08');
     await endHolds(w);
     if (w.has('hold_end')) {
+        await w.key('acme', 'stolen');
+        const ended = await hold(w, 'ended', 'stolen');
+        await w.ctl('acme', 'key revoke --key stolen');
         await w.ctl('acme', `hold end --hold ${ended.hold} --charge 0.012345678`);
         await laterFeatures(w);
         await tokens(w);
