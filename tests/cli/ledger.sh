@@ -117,13 +117,8 @@ does '"version": 1' price import "$place/p.json"
 does '"version": 2' price import "$place/p.json"
 does '"dollars_per_million": "0.15"' price show m
 refuses NOT_FOUND price show other
-map=${HOLDFAST_SHARED:-../shared}/data/prices/litellm_model_prices_2026-03-09.json
-if [ -r "$map" ]; then
-    does '"version": 3' price import "$map"
-    does '"nanos_per_giga": 2500000000000' price show gpt-4o
-else
-    echo "ledger: no $map: its import is skipped"
-fi
+does '"version": 3' price import "$(dirname "$0")/../samples/prices/litellm_map.json"
+does '"nanos_per_giga": 1750000000000' price show gpt-tern
 
 does '"name": "spare"' team create --name spare
 [[ $said != *notice* ]] || fail "a notice without a cause: $said"

@@ -8,8 +8,8 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import Anthropic from '@anthropic-ai/sdk';
+import { sample, shared } from '../samples/sets.mjs';
 import { Cluster } from './lib/cluster.mjs';
-import { shared, skipWithout } from './lib/place.mjs';
 import { Tenant, importPrices, priced } from './lib/tenant.mjs';
 
 let recording = '';
@@ -72,12 +72,12 @@ test('F27_the_client_runs_tools_through_the_translation', async () => {
 });
 
 // Left out: tools that the provider runs, which a chat cannot ask for, and streams that were damaged on purpose.
-test('F27_both_official_clients_read_the_same_from_recorded_streams', { skip: skipWithout('streams/anthropic') }, async (t) => {
+async function readByBothClients(t, set, least) {
     const anthropic = new Anthropic({ baseURL: cluster.edgeUrl(1), apiKey, maxRetries: 0 });
     const asked = { model: 'recorded', messages, max_tokens: 4000 };
     let compared = 0;
-    for (const name of readdirSync(shared('streams/anthropic'))) {
-        recording = readFileSync(shared(`streams/anthropic/${name}`), 'utf8');
+    for (const name of readdirSync(set.path('streams/anthropic'))) {
+        recording = readFileSync(set.path(`streams/anthropic/${name}`), 'utf8');
         if (recording.includes('"server_tool_use","id"') || /incomplete|spliced|toolrefusal/.test(name)) {
             continue;
         }
@@ -97,5 +97,10 @@ test('F27_both_official_clients_read_the_same_from_recorded_streams', { skip: sk
         compared++;
     }
     t.diagnostic(`${compared} recordings`);
-    assert.ok(compared >= 10);
-});
+    assert.ok(compared >= least);
+}
+
+for (const [set, least] of [[sample, 3], [shared, 10]]) {
+    test(`F27_both_official_clients_read_the_same_from_recorded_streams/${set.name}`, { skip: set.skipWithout('streams/anthropic') },
+        (t) => readByBothClients(t, set, least));
+}

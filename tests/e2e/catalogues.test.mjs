@@ -8,8 +8,9 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { calcPrice, updatePrices } from '@pydantic/genai-prices';
+import { sample, shared } from '../samples/sets.mjs';
 import { Cluster } from './lib/cluster.mjs';
-import { program, shared, skipWithout } from './lib/place.mjs';
+import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { Tenant, edgesReady, post } from './lib/tenant.mjs';
 
@@ -244,9 +245,9 @@ test('F30_claude_is_charged_its_makers_price_from_the_live_format', async () => 
 });
 
 const GENAI = 'prices/genai_prices_v2_2026-08-21.json';
-test('F30_the_live_file_of_genai_prices_agrees_with_its_package', { skip: skipWithout(GENAI) }, async (t) => {
-    const made = await imported(shared(GENAI));
-    const counts = compare(t, made, genaiModels(JSON.parse(readFileSync(shared(GENAI), 'utf8')), made.rows));
+test('F30_the_live_file_of_genai_prices_agrees_with_its_package', { skip: shared.skipWithout(GENAI) }, async (t) => {
+    const made = await imported(shared.path(GENAI));
+    const counts = compare(t, made, genaiModels(JSON.parse(readFileSync(shared.path(GENAI), 'utf8')), made.rows));
     assert.ok(counts['names with a price'] > 700);
     assert.deepEqual(made.report.unknown, {});
     for (const name of ['claude-sonnet-4-5-20250929', 'claude-haiku-4-5-20251001', 'claude-opus-4-5-20251101', 'claude-opus-5']) {
@@ -300,8 +301,9 @@ test('F30_unknown_members_drop_no_model_and_are_named', async (t) => {
     assert.match(plain.stderr, /--skipped lists each.*not metered: input_cost_per_token_ultrafast.*not read: moon_phase/s);
 });
 
-const LITELLM = 'prices/litellm_model_prices_2026-08-01.json';
-test('F30_the_litellm_map_agrees_with_the_package', { skip: skipWithout(LITELLM) }, async (t) => {
-    const counts = compare(t, await imported(shared(LITELLM)), litellmModels(JSON.parse(readFileSync(shared(LITELLM), 'utf8'))));
-    assert.ok(counts['names with a price'] > 400);
-});
+for (const [set, file, least] of [[sample, 'prices/litellm_map.json', 6], [shared, 'prices/litellm_model_prices_2026-08-01.json', 401]]) {
+    test(`F30_the_litellm_map_agrees_with_the_package/${set.name}`, { skip: set.skipWithout(file) }, async (t) => {
+        const counts = compare(t, await imported(set.path(file)), litellmModels(JSON.parse(readFileSync(set.path(file), 'utf8'))));
+        assert.ok(counts['names with a price'] >= least);
+    });
+}

@@ -5,8 +5,9 @@ import assert from 'node:assert/strict';
 import { appendFileSync, copyFileSync, cpSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
+import { sample, shared } from '../samples/sets.mjs';
 import { Cluster } from './lib/cluster.mjs';
-import { program, shared, skipWithout, temporary } from './lib/place.mjs';
+import { program, temporary } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import {
     Tenant, chat, edgesReady, importPrices, nanos, nodesAgree, priced, readLog,
@@ -208,30 +209,28 @@ test('F38_a_new_operator_token_ends_the_old_one', async () => {
     await cluster.ctl('org', 'list');
 });
 
-test('F30_the_price_maps_of_others_are_imported_whole', {
-    skip: skipWithout('prices/litellm_model_prices_2026-03-09.json'),
-}, async () => {
-    const org = await Tenant.create(cluster, 'prices', { deposit: '10' });
+/** ofOptions: rows such as MODEL@fast, which have no entry of their own. cost: of 1 token of input and 8 of output. */
+async function importWhole(set, { map, entries, ofOptions, genaiRows, droppedNames, model, cost }) {
+    const org = await Tenant.create(cluster, `prices-${set.name}`, { deposit: '10' });
     const key = await org.key('k');
-    const call = async (edge, model) => (await cluster.openai(edge, key.api_key, { maxRetries: 0 })
+    const call = async (edge) => (await cluster.openai(edge, key.api_key, { maxRetries: 0 })
         .chat.completions.create(chat(model, { max_tokens: 8 })).withResponse())
         .response.headers.get('x-holdfast-request-cost');
-    const litellm = await cluster.ctl('price', 'import', shared('prices/litellm_model_prices_2026-03-09.json'));
+    const litellm = await cluster.ctl('price', 'import', set.path(map));
     assert.equal(litellm.format, 'litellm');
-    assert.equal(litellm.entries, 2691);
-    const ofOptions = 24; // rows such as MODEL@fast, which have no entry of their own
+    assert.equal(litellm.entries, entries);
     assert.equal(litellm.rows - ofOptions + litellm.skipped, litellm.entries);
-    // At once on both edges: $2.50 and $10 for a million tokens; 1 and 8 of them.
+    // At once on both edges.
     for (const edge of [1, 2]) {
-        assert.equal(await call(edge, 'gpt-4o'), '0.0000825');
+        assert.equal(await call(edge), cost);
     }
-    const genai = await cluster.ctl('price', 'import', shared('prices/genai_prices_data.json'), '--at', '2026-08-01T12:00:00Z');
+    const genai = await cluster.ctl('price', 'import', set.path('prices/genai_prices_data.json'), '--at', '2026-08-01T12:00:00Z');
     assert.equal(genai.version, litellm.version + 1);
-    assert.ok(genai.rows > 1000);
+    assert.ok(genai.rows > genaiRows);
     assert.ok(genai.dropped > 0 && genai.dropped < litellm.rows);
-    assert.equal(genai.dropped_names.length, 20);
+    assert.equal(genai.dropped_names.length, droppedNames);
     for (const edge of [1, 2]) {
-        assert.equal(await call(edge, 'gpt-4o'), '0.0000825');
+        assert.equal(await call(edge), cost);
     }
     // Each charge names its version; the one before the active one is still good for a moment.
     await nodesAgree(cluster);
@@ -247,7 +246,17 @@ test('F30_the_price_maps_of_others_are_imported_whole', {
     const again = await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.001' }) });
     assert.deepEqual([again.dropped, again.dropped_names], [0, []]);
     await edgesReady(cluster);
-});
+}
+
+for (const [set, facts] of [
+    // $1.75 and $7 for a million tokens
+    [sample, { map: 'prices/litellm_map.json', entries: 10, ofOptions: 1, genaiRows: 10, droppedNames: 4, model: 'gpt-tern', cost: '0.00005775' }],
+    // $2.50 and $10
+    [shared, { map: 'prices/litellm_model_prices_2026-03-09.json', entries: 2691, ofOptions: 24, genaiRows: 1000, droppedNames: 20,
+        model: 'gpt-4o', cost: '0.0000825' }],
+]) {
+    test(`F30_the_price_maps_of_others_are_imported_whole/${set.name}`, { skip: set.skipWithout(facts.map) }, () => importWhole(set, facts));
+}
 
 test('F47_status_names_nodes_that_are_away', async () => {
     const leader = await cluster.leader();

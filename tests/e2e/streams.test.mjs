@@ -4,38 +4,35 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { dirname } from 'node:path';
-import test, { after } from 'node:test';
+import test from 'node:test';
+import { sample, shared } from '../samples/sets.mjs';
 import { Cluster } from './lib/cluster.mjs';
-import { shared, skipWithout } from './lib/place.mjs';
 import {
     SOURCE, Tenant, UNIT, chat, closingComment, importPrices, nanos, nodesAgree, post, priced, readLog, settlements,
 } from './lib/tenant.mjs';
 
-const skip = skipWithout('streams/manifest.jsonl');
 // Nano-dollars a token: primes, so that one kind is not taken for another.
 const PRICE = { input: 1009, cacheRead: 101, output: 10_007, reasoning: 20_011 };
-const recordings = skip ? [] : readFileSync(shared('streams/manifest.jsonl'), 'utf8').trim().split('\n')
-    .map((line) => JSON.parse(line)).filter((one) => one.api === 'openai.chat')
-    .map((one) => ({ ...one, usage: usageOf(one) }));
+
+function recordingsOf(set) {
+    return readFileSync(set.path('streams/manifest.jsonl'), 'utf8').trim().split('\n')
+        .map((line) => JSON.parse(line)).filter((one) => one.api === 'openai.chat')
+        .map((one) => ({ ...one, bytes: readFileSync(set.path(`streams/${one.file}`)) }))
+        .map((one) => ({ ...one, usage: usageOf(one) }));
+}
 
 /** What the manifest expects; else what Groq says in a place of its own; else null. */
 function usageOf(recording) {
     if (recording.expected_usage.output !== undefined) {
         return recording.expected_usage;
     }
-    const groq = /"x_groq":\{[^\n]*"usage":(\{[^}]*\})/.exec(readFileSync(shared(`streams/${recording.file}`), 'utf8'));
+    const groq = /"x_groq":\{[^\n]*"usage":(\{[^}]*\})/.exec(recording.bytes.toString());
     const usage = groq && JSON.parse(groq[1]);
     return usage && { input: usage.prompt_tokens, output: usage.completion_tokens };
 }
 
-const cluster = skip ? null : await Cluster.start({ after }, {
-    nodes: 3,
-    edges: 2,
-    mockArgs: ['--script-dir', dirname(shared('streams/manifest.jsonl'))],
-});
-let tenant, key;
-if (cluster) {
+async function start(t, set) {
+    const cluster = await Cluster.start(t, { nodes: 3, edges: 2, mockArgs: ['--script-dir', set.path('streams')] });
     const text = (price) => `${price}e-9`;
     await importPrices(cluster, {
         recorded: priced({
@@ -45,13 +42,12 @@ if (cluster) {
             output_cost_per_reasoning_token: text(PRICE.reasoning),
         }),
     });
-    tenant = await Tenant.create(cluster, 'recorded', { deposit: '1000' });
-    key = await tenant.key('k');
+    const tenant = await Tenant.create(cluster, 'recorded', { deposit: '1000' });
+    return { cluster, tenant, key: await tenant.key('k'), recordings: recordingsOf(set) };
 }
 
 /** What the provider sent: a recording of bare JSON lines is played as events. */
-function played({ file, framing }) {
-    const bytes = readFileSync(shared(`streams/${file}`));
+function played({ bytes, framing }) {
     if (framing !== 'jsonl') {
         return bytes;
     }
@@ -88,7 +84,7 @@ function textOf(content) {
         : content ?? '';
 }
 
-async function play(recording, wanted, piece) {
+async function play({ cluster, key }, recording, wanted, piece) {
     const answer = await post(cluster.edgeUrl(wanted ? 1 : 2), key.api_key, chat('recorded', {
         stream: true,
         ...(wanted ? { stream_options: { include_usage: true } } : {}),
@@ -105,12 +101,12 @@ async function play(recording, wanted, piece) {
     return { ...answer, told: closingComment(`\n${rest}`) };
 }
 
-test('F28_F8_every_recorded_stream_is_relayed_byte_for_byte_and_settled_on_its_usage', { skip }, async (t) => {
-    assert.ok(recordings.length >= 30);
+async function relayAll(t, site) {
+    const { cluster, tenant, recordings } = site;
     const answers = new Map(); // hold -> {recording, told}
     for (const recording of recordings) {
         for (const wanted of [false, true]) {
-            const { headers, told } = await play(recording, wanted, wanted ? 61 : 0);
+            const { headers, told } = await play(site, recording, wanted, wanted ? 61 : 0);
             answers.set(headers['x-holdfast-hold'], { recording, told });
             if (recording.usage) {
                 assert.equal(nanos(told.cost), costOf(unitsOf(recording.usage)), recording.file);
@@ -144,9 +140,9 @@ test('F28_F8_every_recorded_stream_is_relayed_byte_for_byte_and_settled_on_its_u
     assert.equal(org.usage_nanos, sum);
     const withUsage = recordings.filter((one) => one.usage).length;
     t.diagnostic(`${recordings.length} recordings, ${withUsage} with usage`);
-});
+}
 
-test('F27_F28_the_official_client_reads_every_recording', { skip }, async () => {
+async function readAll({ cluster, key, recordings }) {
     const openai = cluster.openai(1, key.api_key);
     for (const recording of recordings) {
         const stream = await openai.chat.completions.create(chat('recorded', {
@@ -163,4 +159,13 @@ test('F27_F28_the_official_client_reads_every_recording', { skip }, async () => 
         assert.equal(createHash('sha256').update(text).digest('hex'), recording.text_sha256, recording.file);
         assert.equal(finish, recording.finish, recording.file);
     }
-});
+}
+
+for (const [set, least] of [[sample, 9], [shared, 30]]) {
+    test(`recorded_streams/${set.name}`, { skip: set.skipWithout('streams/manifest.jsonl') }, async (t) => {
+        const site = await start(t, set);
+        assert.ok(site.recordings.length >= least);
+        await t.test('F28_F8_every_recorded_stream_is_relayed_byte_for_byte_and_settled_on_its_usage', (own) => relayAll(own, site));
+        await t.test('F27_F28_the_official_client_reads_every_recording', () => readAll(site));
+    });
+}

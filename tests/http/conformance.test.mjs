@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sends every request of the test suites of llhttp, picohttpparser and nginx to the server.
+// Sends every request of our sample and of the test suites of llhttp, picohttpparser and nginx to the server.
 // llhttp does not demand a Host field. A case without one is run twice: as it is, and with a Host field.
 // RULES lists where we differ on purpose, and what must happen instead. A rule that no case needs fails
 // the test, so the list cannot go out of date.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import { exchange, report, sharedFile, startEcho } from './lib.mjs';
+import { sample, shared } from '../samples/sets.mjs';
+import { exchange, report, startEcho } from './lib.mjs';
 
 let echo;
 before(async () => { echo = await startEcho(); });
@@ -62,8 +63,12 @@ const NOT_OURS = [
   { name: "llhttp's pause between callbacks: no difference on the wire", match: (c) => c.pausing === true },
 ];
 
-function read(name) {
-  return readFileSync(sharedFile(`http/${name}`), 'utf8').trim().split('\n').map((line) => JSON.parse(line));
+/** The sample has its bytes as text, and the shared data in base64. */
+function read(set, name) {
+  const base64 = (bytes) => Buffer.from(bytes, 'latin1').toString('base64');
+  const cases = readFileSync(set.path(`http/${name}.jsonl`), 'utf8').trim().split('\n').map((line) => JSON.parse(line));
+  return set === shared ? cases
+    : cases.map((c) => ({ ...c, raw_b64: base64(c.raw), expectation: { ...c.expectation, body_b64: base64(c.expectation.body ?? '') } }));
 }
 
 function select(t, cases) {
@@ -142,10 +147,8 @@ async function run(bytes) {
   return answers;
 }
 
-const missing = sharedFile('http/llhttp.jsonl') ? false : 'shared test data is not here (HOLDFAST_SHARED)';
-
-test('F27_http_llhttp_cases', { skip: missing }, async (t) => {
-  for (const c of select(t, read('llhttp.jsonl'))) {
+async function judgeMessages(cases) {
+  for (const c of cases) {
     const expected = expectedOf(c);
     const answers = await run(message(c));
     const unhosted = !c.has_host && isHttp11(c);
@@ -168,20 +171,19 @@ test('F27_http_llhttp_cases', { skip: missing }, async (t) => {
     else judge(`${c.name} (Host added)`, expected, second);
     judgeContent(c, second);
   }
-});
+}
 
-test('F27_http_picohttpparser_cases', { skip: missing }, async (t) => {
-  for (const c of select(t, read('picohttpparser.jsonl'))) {
+async function judgeParts(cases) {
+  for (const c of cases) {
     const expected = expectedOf(c);
     const answers = await run(message(c));
     judge(`${c.name} ${JSON.stringify(text(c))}`, expected, answers);
     if (c.expectation.body_b64 && answers[0]?.status === 200)
       assert.equal(report(answers[0]).body, Buffer.from(c.expectation.body_b64, 'base64').toString('hex'), c.name);
   }
-});
+}
 
-test('F27_http_nginx_cases', { skip: missing }, async (t) => {
-  const cases = select(t, read('nginx.jsonl'));
+async function judgeHosts(cases) {
   for (const c of cases) {
     const answers = await run(message(c));
     if (c.expectation.outcome === 'reject') {
@@ -192,20 +194,12 @@ test('F27_http_nginx_cases', { skip: missing }, async (t) => {
       assert.equal(host, c.expectation.host, c.name);
     }
   }
-});
+}
 
-test('F27_http_rules_are_all_used', { skip: missing }, (t) => {
-  for (const rule of RULES) {
-    t.diagnostic(`${rule.count} differ: ${rule.name}`);
-    assert.ok(rule.count > 0, `no case for: ${rule.name}`);
-  }
-});
-
-test('F27_http_cases_byte_by_byte', { skip: missing }, async () => {
-  // Every byte alone must get the same answer: TCP may cut the input anywhere.
-  const cases = [...read('nginx.jsonl'), ...read('picohttpparser.jsonl').filter((c) => c.direction === 'request')];
+/** Every byte alone must get the same answer: TCP may cut the input anywhere. */
+async function judgeByteByByte(cases) {
   const { Raw, parseAnswers } = await import('./lib.mjs');
-  for (const c of cases.filter((_, i) => i % 5 === 0)) {
+  for (const c of cases) {
     const whole = await run(message(c));
     const raw = await Raw.open(echo.port);
     for (const byte of message(c)) {
@@ -215,5 +209,22 @@ test('F27_http_cases_byte_by_byte', { skip: missing }, async () => {
     raw.finish();
     await raw.untilClosed();
     assert.deepEqual(parseAnswers(raw.bytes).map((a) => a.status), whole.map((a) => a.status), c.name);
+  }
+}
+
+const missing = shared.skipWithout('http/llhttp.jsonl');
+
+for (const [set, messages, parts, hosts, step] of [[sample, 'messages', 'parts', 'hosts', 1], [shared, 'llhttp', 'picohttpparser', 'nginx', 5]]) {
+  const skip = set === shared && missing;
+  for (const [name, judgeAll] of [[messages, judgeMessages], [parts, judgeParts], [hosts, judgeHosts]])
+    test(`F27_http_${name}_cases/${set.name}`, { skip }, (t) => judgeAll(select(t, read(set, name))));
+  test(`F27_http_cases_byte_by_byte/${set.name}`, { skip }, () => judgeByteByByte(
+    [...read(set, hosts), ...read(set, parts).filter((c) => c.direction === 'request')].filter((_, i) => i % step === 0)));
+}
+
+test('F27_http_rules_are_all_used/shared', { skip: missing }, (t) => {
+  for (const rule of RULES) {
+    t.diagnostic(`${rule.count} differ: ${rule.name}`);
+    assert.ok(rule.count > 0, `no case for: ${rule.name}`);
   }
 });

@@ -2,7 +2,6 @@
 // What the HTTP tests share: the echo server on a port chosen at run time, raw bytes in and out,
 // conditions with a deadline. Programs are found in HOLDFAST_BIN (set by ctest).
 import { spawn } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
 import tls from 'node:tls';
@@ -10,15 +9,9 @@ import { fileURLToPath } from 'node:url';
 
 const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '../..');
 export const bin = process.env.HOLDFAST_BIN ?? path.join(root, 'build/http/bin');
-export const shared = process.env.HOLDFAST_SHARED ?? path.resolve(root, '../shared');
 /** Sanitizers keep freed memory, so memory limits are not checked then. */
 export const sanitized = Boolean(process.env.HOLDFAST_SANITIZE);
 export const DEADLINE_MS = 20000;
-
-export function sharedFile(name) {
-  const file = path.join(shared, 'data', name);
-  return existsSync(file) ? file : null;
-}
 
 export class Program {
   static async start(name, args, ready) {

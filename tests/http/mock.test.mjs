@@ -7,14 +7,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
-import { Raw, sharedFile, startMock, until } from './lib.mjs';
+import { sample, shared } from '../samples/sets.mjs';
+import { Raw, startMock, until } from './lib.mjs';
 
 let mock, base, dir;
-const streams = sharedFile('streams/manifest.jsonl');
 before(async () => {
   dir = mkdtempSync(path.join(os.tmpdir(), 'hf-mock-'));
   mock = await startMock('--port-file', path.join(dir, 'port'), '--cost-header', 'x-cost', '--workers', '2', '--keep-last',
-    '--price-in-nanos', '150', '--price-out-nanos', '600', '--models', 'a,b', '--script-dir', streams ? path.dirname(streams) : dir);
+    '--price-in-nanos', '150', '--price-out-nanos', '600', '--models', 'a,b');
   base = `http://127.0.0.1:${mock.port}`;
 });
 after(async () => {
@@ -149,24 +149,32 @@ test('F49_mock_counts', async () => {
   assert.equal(last.headers.Host, 'a');
 });
 
-test('F28_mock_serves_recorded_streams_byte_for_byte', { skip: streams ? false : 'shared test data is not here (HOLDFAST_SHARED)' }, async (t) => {
-  const cases = readFileSync(streams, 'utf8').trim().split('\n').map((l) => JSON.parse(l)).filter((c) => c.api === 'openai.chat');
+async function playAll(t, set) {
+  const player = await startMock('--script-dir', set.path('streams'));
+  t.after(() => player.stop());
+  const play = (metadata) => fetch(`http://127.0.0.1:${player.port}/v1/chat/completions`, {
+    method: 'POST', body: JSON.stringify(ask({ stream: true }, metadata)) });
+  const cases = readFileSync(set.path('streams/manifest.jsonl'), 'utf8').trim().split('\n').map((l) => JSON.parse(l)).filter((c) => c.api === 'openai.chat');
   for (const c of cases) {
-    const recorded = readFileSync(path.join(path.dirname(streams), c.file), 'utf8');
+    const recorded = readFileSync(set.path(`streams/${c.file}`), 'utf8');
     const expected = c.framing === 'sse' ? recorded
       : `${recorded.split(/\r?\n/).filter(Boolean).map((l) => `data: ${l}\n\n`).join('')}data: [DONE]\n\n`;
-    const whole = await (await call(ask({ stream: true }, { mock_script: c.file }))).text();
+    const whole = await (await play({ mock_script: c.file })).text();
     assert.equal(whole, expected, c.file);
-    const pieces = await (await call(ask({ stream: true }, { mock_script: c.file, mock_piece: '997' }))).text();
+    const pieces = await (await play({ mock_script: c.file, mock_piece: '997' })).text();
     assert.equal(pieces, expected, c.file);
   }
   t.diagnostic(`${cases.length} recordings`);
   const first = cases.find((c) => c.framing === 'sse').file;
-  const cut = await call(ask({ stream: true }, { mock_script: first, mock_cut_after: '2' }));
+  const cut = await play({ mock_script: first, mock_cut_after: '2' });
   await assert.rejects(cut.text());
   for (const name of ['../README.md', '/etc/hostname', 'none'])
-    assert.equal((await call(ask({ stream: true }, { mock_script: name }))).status, 404);
-});
+    assert.equal((await play({ mock_script: name })).status, 404);
+  assert.equal((await player.stop()).code, 0, player.output);
+}
+
+for (const set of [sample, shared])
+  test(`F28_mock_serves_recorded_streams_byte_for_byte/${set.name}`, { skip: set.skipWithout('streams/manifest.jsonl') }, (t) => playAll(t, set));
 
 test('F49_mock_api_key_and_end', async () => {
   const other = await startMock('--api-key', 'sk-x', '--tokens', '3');

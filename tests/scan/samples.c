@@ -20,11 +20,9 @@ char *samples_run(const char *command)
     return NULL;
 }
 
-bool samples_rows(const char *name, void (*each)(yyjson_val *row))
+static bool rows_of(const char *command, void (*each)(yyjson_val *row))
 {
-    char command[200], *rest;
-    snprintf(command, sizeof command,
-             "gzip -dc \"${HOLDFAST_SHARED:-../shared}/data/guardrails/%s.jsonl.gz\"", name);
+    char *rest;
     char *text = samples_run(command);
     if (!text)
         return false;
@@ -36,4 +34,19 @@ bool samples_rows(const char *name, void (*each)(yyjson_val *row))
     }
     free(text);
     return true;
+}
+
+bool samples_rows(const char *name, void (*each)(yyjson_val *row))
+{
+    char command[200];
+    snprintf(command, sizeof command,
+             "gzip -dc \"${HOLDFAST_SHARED:-../shared}/data/guardrails/%s.jsonl.gz\"", name);
+    return rows_of(command, each);
+}
+
+bool samples_own_rows(const char *name, void (*each)(yyjson_val *row))
+{
+    char command[200];
+    snprintf(command, sizeof command, "cat tests/samples/guardrails/%s.jsonl", name);
+    return rows_of(command, each);
 }

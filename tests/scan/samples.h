@@ -20,6 +20,8 @@ char *samples_run(const char *command);
 
 /* Calls `each` for the rows of a file of the shared data, as "pii_spans". false: it is missing. */
 bool samples_rows(const char *name, void (*each)(yyjson_val *row));
+/* The same for a file of tests/samples/guardrails. */
+bool samples_own_rows(const char *name, void (*each)(yyjson_val *row));
 
 static inline const char *samples_text(yyjson_val *row, const char *member)
 {

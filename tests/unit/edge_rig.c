@@ -46,12 +46,10 @@ static void write_file(const struct rig *rig, const char *name, const char *text
     CHECK(f != NULL && fputs(text, f) >= 0 && fclose(f) == 0);
 }
 
-static void start_mock(struct rig *rig)
+static void start_mock(struct rig *rig, const char *scripts)
 {
-    char port_file[128], scripts[512];
-    const char *shared = getenv("HOLDFAST_SHARED");
+    char port_file[128];
     snprintf(port_file, sizeof port_file, "%s/port", rig->folder);
-    snprintf(scripts, sizeof scripts, "%s/data/streams", shared != NULL ? shared : "../shared");
     rig->mock = fork();
     CHECK(rig->mock >= 0);
     if (rig->mock == 0) {
@@ -107,7 +105,7 @@ static void wait_ready(struct rig *rig)
     CHECK(!"the edge did not become ready");
 }
 
-void rig_open(struct rig *rig, const char *extra_config)
+static void open_with(struct rig *rig, const char *extra_config, const char *scripts)
 {
     static const struct test_price prices[] = {{"tiny", 1000000000, 2000000000, 100000000}};
     char path[128], error[BASE_CONF_ERROR] = "";
@@ -120,7 +118,7 @@ void rig_open(struct rig *rig, const char *extra_config)
     test_ledger_deposit(10 * INT64_C(1000000000));
     rig->key_number = test_ledger_key("ci", NULL, 0, rig->key);
     rig->dead_port = free_port();
-    start_mock(rig);
+    start_mock(rig, scripts);
     write_config(rig, extra_config);
     snprintf(path, sizeof path, "%s/edge.conf", rig->folder);
     if (edge_config_load(&rig->config, path, error) < 0 ||
@@ -134,6 +132,16 @@ void rig_open(struct rig *rig, const char *extra_config)
     rig->edge_port = edge_worker_port(rig->worker);
     CHECK(edge_worker_start(rig->worker) == 0);
     wait_ready(rig);
+}
+
+void rig_open(struct rig *rig, const char *extra_config)
+{
+    open_with(rig, extra_config, "tests/samples/streams");
+}
+
+void rig_open_playing(struct rig *rig, const char *scripts)
+{
+    open_with(rig, NULL, scripts);
 }
 
 unsigned rig_drain(struct rig *rig)

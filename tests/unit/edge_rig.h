@@ -35,6 +35,8 @@ struct reply {
 
 /* Prices for "tiny" (input 1 $, output 2 $, cached 0.1 $ per million tokens) and $10 of credit. */
 void rig_open(struct rig *rig, const char *extra_config);
+/* The same, with a mock that plays the recorded streams of this folder. */
+void rig_open_playing(struct rig *rig, const char *scripts);
 void rig_close(struct rig *rig);
 unsigned rig_drain(struct rig *rig); /* as SIGTERM; returns the abandoned holds */
 

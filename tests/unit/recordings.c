@@ -7,19 +7,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const char *shared(void)
+static char *read_file(void **state, const char *name, size_t *n)
 {
-    const char *path = getenv("HOLDFAST_SHARED");
-    return path != NULL ? path : "../shared";
-}
-
-static char *read_file(const char *name, size_t *n)
-{
-    char path[512];
-    snprintf(path, sizeof path, "%s/data/streams/%s", shared(), name);
-    FILE *f = fopen(path, "rb");
-    if (f == NULL)
-        return NULL;
+    char path[256];
+    snprintf(path, sizeof path, "streams/%s", name);
+    FILE *f = fopen(data_path(state, path), "rb");
+    CHECK(f != NULL);
     char *bytes = NULL;
     size_t cap = 0;
     *n = 0;
@@ -52,11 +45,10 @@ static char *as_events(const char *text, size_t n, size_t *out_n)
     return out;
 }
 
-static void visit_row(yyjson_val *row, void (*visit)(const struct recording *r))
+static void visit_row(void **state, yyjson_val *row, void (*visit)(const struct recording *r))
 {
     struct recording r = {.row = row, .file = yyjson_get_str(yyjson_obj_get(row, "file"))};
-    char *text = read_file(r.file, &r.n);
-    CHECK(text != NULL);
+    char *text = read_file(state, r.file, &r.n);
     r.bytes = text;
     if (yyjson_equals_str(yyjson_obj_get(row, "framing"), "jsonl"))
         r.bytes = as_events(text, r.n, &r.n);
@@ -66,15 +58,11 @@ static void visit_row(yyjson_val *row, void (*visit)(const struct recording *r))
     free(text);
 }
 
-unsigned recordings_visit(const char *api, void (*visit)(const struct recording *r))
+unsigned recordings_visit(void **state, const char *api, void (*visit)(const struct recording *r))
 {
     size_t n;
     unsigned visited = 0;
-    char *manifest = read_file("manifest.jsonl", &n);
-    if (manifest == NULL) {
-        printf("no recordings at %s/data/streams: skipped\n", shared());
-        return 0;
-    }
+    char *manifest = read_file(state, "manifest.jsonl", &n);
     for (char *line = manifest, *next; *line != '\0'; line = next) {
         const char *why;
         size_t at;
@@ -84,12 +72,13 @@ unsigned recordings_visit(const char *api, void (*visit)(const struct recording 
         CHECK(doc != NULL);
         yyjson_val *row = yyjson_doc_get_root(doc);
         if (yyjson_equals_str(yyjson_obj_get(row, "api"), api)) {
-            visit_row(row, visit);
+            visit_row(state, row, visit);
             visited++;
         }
         yyjson_doc_free(doc);
     }
     free(manifest);
+    assert_true(visited > 0);
     return visited;
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Requests of chat completions: malformed and hostile JSON. Good ones are in tests/cases/chat.case.
  */
+#include "data_sets.h"
 #include "edge/dialect/dialect.h"
 
 #include <dirent.h>
@@ -235,19 +236,14 @@ static void F27_an_edit_without_memory_is_an_error(void **state)
     base_buf_close(&out);
 }
 
-/* ---- JSONTestSuite ---- */
+/* ---- texts that are JSON, or nearly ---- */
 
-static void judge_file(const char *folder, const char *name)
+/* The name's first letter says what must happen: y is accepted, n is refused, i may be either. */
+static void judge(const char *name, const char *text, size_t n)
 {
-    char path[1024], text[200000];
     const char *why;
     size_t at;
     struct edge_call call = {.dialect = &edge_dialect_chat};
-    snprintf(path, sizeof path, "%s/%s", folder, name);
-    FILE *f = fopen(path, "rb");
-    assert_non_null(f);
-    size_t n = fread(text, 1, sizeof text, f);
-    fclose(f);
     char *exact = malloc(n > 0 ? n : 1);
     memcpy(exact, text, n);
     yyjson_doc *doc = edge_json_read(exact, n, &why, &at);
@@ -259,18 +255,39 @@ static void judge_file(const char *folder, const char *name)
     free(exact);
 }
 
+static void judge_file(const char *folder, const char *name)
+{
+    char path[1024], text[200000];
+    snprintf(path, sizeof path, "%s/%s", folder, name);
+    FILE *f = fopen(path, "rb");
+    assert_non_null(f);
+    size_t n = fread(text, 1, sizeof text, f);
+    fclose(f);
+    judge(name, text, n);
+}
+
+/* Each line has a name, a blank and a text, in which %XX stands for a byte. */
+static void F27_json_texts(void **state)
+{
+    char name[64], line[256], text[256];
+    unsigned judged = 0;
+    FILE *f = fopen(data_path(state, "json/texts.txt"), "r");
+    assert_non_null(f);
+    for (; fscanf(f, "%63s %255[^\n]", name, line) == 2; judged++) {
+        size_t n = 0;
+        for (const char *p = line; *p != '\0'; p += *p == '%' ? 3 : 1)
+            text[n++] = *p == '%' ? (char)strtol((char[]){p[1], p[2], '\0'}, NULL, 16) : *p;
+        judge(name, text, n);
+    }
+    fclose(f);
+    assert_true(judged >= 26);
+}
+
 static void F27_JSONTestSuite(void **state)
 {
-    (void)state;
-    const char *shared = getenv("HOLDFAST_SHARED");
-    char tar[512], folder[] = "/tmp/holdfast-json-XXXXXX", command[1024];
+    const char *tar = data_path(state, "json/JSONTestSuite.tar");
+    char folder[] = "/tmp/holdfast-json-XXXXXX", command[1024];
     unsigned judged = 0;
-    snprintf(tar, sizeof tar, "%s/data/json/JSONTestSuite.tar",
-             shared != NULL ? shared : "../shared");
-    if (access(tar, R_OK) != 0) {
-        print_message("no %s: skipped\n", tar);
-        skip();
-    }
     assert_non_null(mkdtemp(folder));
     snprintf(command, sizeof command, "tar -xf '%s' -C %s --strip-components=1 test_parsing", tar,
              folder);
@@ -298,7 +315,8 @@ int main(void)
         cmocka_unit_test(F27_depth_and_width_are_bounded),
         cmocka_unit_test(F27_a_text_takes_any_number_of_edits),
         cmocka_unit_test(F27_an_edit_without_memory_is_an_error),
-        cmocka_unit_test(F27_JSONTestSuite),
+        DATA_TEST(F27_json_texts, "sample"),
+        DATA_TEST(F27_JSONTestSuite, "shared"),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * F30, F8: price catalogues are read completely and exactly. The catalogues and cases are in
- * ../shared/data/prices beside the project, or in HOLDFAST_SHARED/data/prices. Without them the
- * tests that need them are skipped. Costs are compared in whole nano-dollars, rounded up.
+ * F30, F8: price catalogues are read completely and exactly. Whole catalogues and their cases come
+ * from both sets of test data. Costs are compared in whole nano-dollars, rounded up.
  */
+#include "data_sets.h"
 #include "edge/dialect/json.h"
 #include "edge/dialect/usage.h"
 #include "proto/money.h"
@@ -19,21 +19,19 @@
 /* The usage cases were priced before this time, and none of these prices has changed since. */
 #define CASES_AT "2026-08-01T12:00:00Z"
 
-static const char *data_path(const char *name)
+#define GENAI "prices/genai_prices_data.json"
+
+static const char *litellm_map(void **state)
 {
-    static char path[512];
-    const char *shared = getenv("HOLDFAST_SHARED");
-    snprintf(path, sizeof path, "%s/data/prices/%s", shared ? shared : "../shared", name);
-    return path;
+    return data_is_sample(state) ? "prices/litellm_map.json"
+                                 : "prices/litellm_model_prices_2026-03-09.json";
 }
 
-static bool load(struct prices *p, const char *name, const char *at)
+static void load(struct prices *p, void **state, const char *name, const char *at)
 {
     char error[PRICES_ERROR_MAX];
-    int rv = prices_load(p, data_path(name), at, error);
-    if (rv)
-        print_message("skipped, no data: %s\n", error);
-    return rv == 0;
+    if (prices_load(p, data_path(state, name), at, error) != 0)
+        fail_msg("%s", error);
 }
 
 static struct prices from_text(const char *text, const char *at)
@@ -91,10 +89,8 @@ static void print_reasons(const struct prices *p)
 
 static void F30_every_key_of_the_litellm_map_imports_or_says_why(void **state)
 {
-    (void)state;
     struct prices p;
-    if (!load(&p, "litellm_model_prices_2026-03-09.json", "2026-08-01"))
-        skip();
+    load(&p, state, litellm_map(state), "2026-08-01");
     print_reasons(&p);
     check_rows(&p);
     size_t i, n;
@@ -105,14 +101,24 @@ static void F30_every_key_of_the_litellm_map_imports_or_says_why(void **state)
         if ((prices_find(&p, prices_str(key)) != NULL) == (reason != NULL))
             fail_msg("%s: %s", yyjson_get_str(key), reason ? reason : "neither row nor reason");
     }
-    assert_int_equal(point_of(&p, "claude-opus-4-6@fast+us", 0, PROTO_UNIT_input, 0),
-                     INT64_C(33000000000000));
-    assert_int_equal(point_of(&p, "azure/dall-e-3@hd+1024x1792", 0, PROTO_UNIT_image, 0),
-                     point_of(&p, "azure/hd/1024-x-1792/dall-e-3", 0, PROTO_UNIT_image, 0));
-    assert_int_equal(point_of(&p, "gpt-4o", PROTO_CLASS_standard, PROTO_UNIT_input, 0),
-                     INT64_C(2500000000000));
-    assert_int_equal(point_of(&p, "gpt-5", PROTO_CLASS_flex, PROTO_UNIT_cache_read, 0),
-                     INT64_C(62500000000));
+    if (data_is_sample(state)) {
+        assert_int_equal(p.n_skips, 3);
+        assert_int_equal(point_of(&p, "claude-wren@us", 0, PROTO_UNIT_input, 0),
+                         INT64_C(4400000000000));
+        assert_int_equal(point_of(&p, "paint-tern", 0, PROTO_UNIT_image, 0),
+                         INT64_C(35000000000000000));
+        assert_int_equal(point_of(&p, "gpt-tern", PROTO_CLASS_flex, PROTO_UNIT_cache_read, 0),
+                         INT64_C(218750000000));
+    } else {
+        assert_int_equal(point_of(&p, "claude-opus-4-6@fast+us", 0, PROTO_UNIT_input, 0),
+                         INT64_C(33000000000000));
+        assert_int_equal(point_of(&p, "azure/dall-e-3@hd+1024x1792", 0, PROTO_UNIT_image, 0),
+                         point_of(&p, "azure/hd/1024-x-1792/dall-e-3", 0, PROTO_UNIT_image, 0));
+        assert_int_equal(point_of(&p, "gpt-4o", PROTO_CLASS_standard, PROTO_UNIT_input, 0),
+                         INT64_C(2500000000000));
+        assert_int_equal(point_of(&p, "gpt-5", PROTO_CLASS_flex, PROTO_UNIT_cache_read, 0),
+                         INT64_C(62500000000));
+    }
     prices_close(&p);
 }
 
@@ -439,14 +445,11 @@ static void F30_what_is_no_catalogue_is_refused_with_the_cause(void **state)
 /* ---- cases ---- */
 typedef void case_fn(yyjson_val *c, void *ctx);
 
-/* Calls fn for each line; false: no file. */
-static bool each_case(const char *name, case_fn *fn, void *ctx)
+/* Calls fn for each line. */
+static void each_case(void **state, const char *name, case_fn *fn, void *ctx)
 {
-    FILE *f = fopen(data_path(name), "rb");
-    if (!f) {
-        print_message("skipped, no data: %s\n", data_path(name));
-        return false;
-    }
+    FILE *f = fopen(data_path(state, name), "rb");
+    assert_non_null(f);
     char *line = NULL;
     size_t cap = 0;
     for (ssize_t n; (n = getline(&line, &cap, f)) > 0;) {
@@ -457,7 +460,6 @@ static bool each_case(const char *name, case_fn *fn, void *ctx)
     }
     free(line);
     fclose(f);
-    return true;
 }
 
 struct tokencost {
@@ -497,14 +499,12 @@ static void tokencost_case(yyjson_val *c, void *ctx)
 
 static void F8_tokencost_cases_are_exact(void **state)
 {
-    (void)state;
     struct tokencost t = {.exact = 0};
-    if (!load(&t.map, "litellm_model_prices_2026-03-09.json", "2026-08-01"))
-        skip();
-    assert_true(each_case("tokencost_tests.jsonl", tokencost_case, &t));
+    load(&t.map, state, litellm_map(state), "2026-08-01");
+    each_case(state, "prices/tokencost_tests.jsonl", tokencost_case, &t);
     print_message("tokencost: %d exact (%d of them from the map too), %d not consistent\n", t.exact,
                   t.same_in_map, t.inconsistent);
-    assert_true(t.exact > 30 && t.inconsistent <= 1);
+    assert_true(data_is_sample(state) ? t.same_in_map == 6 : t.exact > 30 && t.inconsistent <= 1);
     prices_close(&t.map);
 }
 
@@ -613,43 +613,53 @@ static void usage_case(yyjson_val *c, void *ctx)
 
 static void F8_usages_of_the_served_apis_are_priced_exactly(void **state)
 {
-    (void)state;
     struct usages s = {.others = 0};
-    if (!load(&s.catalogue, "genai_prices_data.json", CASES_AT))
-        skip();
-    assert_true(each_case("genai_prices_usages.jsonl", usage_case, &s));
+    int exact = 0;
+    load(&s.catalogue, state, GENAI, CASES_AT);
+    each_case(state, "prices/genai_prices_usages.jsonl", usage_case, &s);
     for (unsigned k = 0; k < SHAPES_MAX && s.by[k].shape; k++) {
         print_message("%s: %d exact, %d wrong, %d without a rule, %d without a price\n",
                       s.by[k].shape, s.by[k].exact, s.by[k].wrong, s.by[k].no_rule,
                       s.by[k].unpriced);
         assert_int_equal(s.by[k].wrong, 0);
+        exact += s.by[k].exact;
         if (strncmp(s.by[k].shape, "OpenAI", 6) == 0)
             assert_int_equal(s.by[k].no_rule, 0);
     }
     print_message("other APIs: %d\n", s.others);
+    assert_true(exact >= (data_is_sample(state) ? 11 : 500));
     prices_close(&s.catalogue);
 }
 
 static void F30_the_genai_catalogue_imports(void **state)
 {
-    (void)state;
     struct prices p;
-    if (!load(&p, "genai_prices_data.json", CASES_AT))
-        skip();
+    load(&p, state, GENAI, CASES_AT);
     print_reasons(&p);
     check_rows(&p);
-    assert_int_equal(point_of(&p, "openai/gpt-4o", 0, PROTO_UNIT_input, 0), INT64_C(2500000000000));
-    assert_int_equal(point_of(&p, "gpt-4o-2024-08-06", 0, PROTO_UNIT_input, 0),
-                     INT64_C(2500000000000));
-    assert_int_equal(point_of(&p, "deepseek/deepseek-chat", 0, PROTO_UNIT_input, 0),
-                     INT64_C(270000000000));
+    if (data_is_sample(state)) {
+        assert_int_equal(point_of(&p, "openai/gpt-tern", 0, PROTO_UNIT_input, 0),
+                         INT64_C(1750000000000));
+        assert_int_equal(point_of(&p, "gpt-tern-2026-02-03", 0, PROTO_UNIT_input, 0),
+                         INT64_C(1750000000000));
+        assert_int_equal(point_of(&p, "deepseek/gull", 0, PROTO_UNIT_input, 0),
+                         INT64_C(310000000000));
+        assert_non_null(prices_skipped(&p, proto_str_of("harbour/raft")));
+    } else {
+        assert_int_equal(point_of(&p, "openai/gpt-4o", 0, PROTO_UNIT_input, 0),
+                         INT64_C(2500000000000));
+        assert_int_equal(point_of(&p, "gpt-4o-2024-08-06", 0, PROTO_UNIT_input, 0),
+                         INT64_C(2500000000000));
+        assert_int_equal(point_of(&p, "deepseek/deepseek-chat", 0, PROTO_UNIT_input, 0),
+                         INT64_C(270000000000));
+    }
     prices_close(&p);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(F30_every_key_of_the_litellm_map_imports_or_says_why),
+        DATA_TESTS(F30_every_key_of_the_litellm_map_imports_or_says_why),
         cmocka_unit_test(F30_half_a_price_is_none),
         cmocka_unit_test(F8_a_search_model_pays_for_its_search),
         cmocka_unit_test(F30_litellm_tiers_classes_and_units),
@@ -657,10 +667,10 @@ int main(void)
         cmocka_unit_test(F8_a_missing_price_is_derived),
         cmocka_unit_test(F8_a_row_with_too_many_points_gets_dearer),
         cmocka_unit_test(F30_unknown_members_of_genai_drop_no_model),
-        cmocka_unit_test(F30_the_genai_catalogue_imports),
+        DATA_TESTS(F30_the_genai_catalogue_imports),
         cmocka_unit_test(F30_what_is_no_catalogue_is_refused_with_the_cause),
-        cmocka_unit_test(F8_tokencost_cases_are_exact),
-        cmocka_unit_test(F8_usages_of_the_served_apis_are_priced_exactly),
+        DATA_TESTS(F8_tokencost_cases_are_exact),
+        DATA_TESTS(F8_usages_of_the_served_apis_are_priced_exactly),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -18,18 +18,19 @@
 
 static struct rig rig;
 
-static int open_rig(void **state)
-{
-    (void)state;
-    rig_open(&rig, NULL);
-    return 0;
-}
-
 static int close_rig(void **state)
 {
     (void)state;
-    rig_close(&rig);
+    if (rig.worker != NULL) /* a skipped test has opened none */
+        rig_close(&rig);
     return 0;
+}
+
+static void relay_all(void **state, const char *api, void (*relay_one)(const struct recording *r))
+{
+    rig_open_playing(&rig, data_path(state, "streams"));
+    recordings_visit(state, api, relay_one);
+    assert_int_equal(test_ledger_org().held, 0);
 }
 
 /* A chunk with usage only, which the client has not asked for. */
@@ -121,10 +122,7 @@ static void relay_chat(const struct recording *r)
 
 static void F28_recorded_streams_through_an_edge(void **state)
 {
-    (void)state;
-    if (recordings_visit("openai.chat", relay_chat) == 0)
-        skip();
-    assert_int_equal(test_ledger_org().held, 0);
+    relay_all(state, "openai.chat", relay_chat);
 }
 
 /* Cached and written tokens are beside the input, and thinking is part of the output. What an advisor
@@ -147,10 +145,7 @@ static void relay_messages(const struct recording *r)
 
 static void F28_recorded_messages_through_an_edge(void **state)
 {
-    (void)state;
-    if (recordings_visit("anthropic.messages", relay_messages) == 0)
-        skip();
-    assert_int_equal(test_ledger_org().held, 0);
+    relay_all(state, "anthropic.messages", relay_messages);
 }
 
 /* Written tokens are part of the input, and reasoning is part of the output. */
@@ -171,19 +166,18 @@ static void relay_responses(const struct recording *r)
 
 static void F28_recorded_responses_through_an_edge(void **state)
 {
-    (void)state;
-    if (recordings_visit("openai.responses", relay_responses) == 0)
-        skip();
-    assert_int_equal(test_ledger_org().held, 0);
+    relay_all(state, "openai.responses", relay_responses);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(F28_recorded_streams_through_an_edge, open_rig, close_rig),
-        cmocka_unit_test_setup_teardown(F28_recorded_messages_through_an_edge, open_rig, close_rig),
-        cmocka_unit_test_setup_teardown(F28_recorded_responses_through_an_edge, open_rig,
-                                        close_rig),
+        DATA_TEST_WITH(F28_recorded_streams_through_an_edge, "sample", close_rig),
+        DATA_TEST_WITH(F28_recorded_streams_through_an_edge, "shared", close_rig),
+        DATA_TEST_WITH(F28_recorded_messages_through_an_edge, "sample", close_rig),
+        DATA_TEST_WITH(F28_recorded_messages_through_an_edge, "shared", close_rig),
+        DATA_TEST_WITH(F28_recorded_responses_through_an_edge, "sample", close_rig),
+        DATA_TEST_WITH(F28_recorded_responses_through_an_edge, "shared", close_rig),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -141,11 +141,9 @@ static void pass_recording(const struct recording *r)
 
 static void F25_recorded_streams_without_findings_pass_byte_for_byte(void **state)
 {
-    (void)state;
-    if (recordings_visit("openai.chat", pass_recording) == 0)
-        skip();
-    assert_true(recordings_visit("anthropic.messages", pass_recording) > 0);
-    assert_true(recordings_visit("openai.responses", pass_recording) > 0);
+    recordings_visit(state, "openai.chat", pass_recording);
+    recordings_visit(state, "anthropic.messages", pass_recording);
+    recordings_visit(state, "openai.responses", pass_recording);
 }
 
 int main(void)
@@ -156,7 +154,7 @@ int main(void)
         cmocka_unit_test(F25_a_long_token_waits_as_a_whole),
         cmocka_unit_test(F25_no_byte_of_a_blocked_finding_is_shown),
         cmocka_unit_test(F25_text_waits_only_where_a_finding_would_stop_it),
-        cmocka_unit_test(F25_recorded_streams_without_findings_pass_byte_for_byte),
+        DATA_TESTS(F25_recorded_streams_without_findings_pass_byte_for_byte),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

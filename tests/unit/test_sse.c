@@ -202,11 +202,8 @@ static void play_often(const struct recording *r)
 
 static void F28_every_recorded_chat_stream(void **state)
 {
-    (void)state;
-    unsigned played = recordings_visit("openai.chat", play_often);
-    if (played == 0)
-        skip();
-    assert_true(played >= 38);
+    unsigned played = recordings_visit(state, "openai.chat", play_often);
+    assert_true(played >= (data_is_sample(state) ? 9 : 38));
 }
 
 int main(void)
@@ -215,7 +212,7 @@ int main(void)
         cmocka_unit_test(F28_line_ends_and_fields),
         cmocka_unit_test(F28_hidden_events_leave_no_byte),
         cmocka_unit_test(F28_an_endless_event_passes_unjudged),
-        cmocka_unit_test(F28_every_recorded_chat_stream),
+        DATA_TESTS(F28_every_recorded_chat_stream),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

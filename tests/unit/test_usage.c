@@ -314,18 +314,11 @@ static bool check_case(yyjson_val *row)
 
 static void F8_usages_of_real_providers(void **state)
 {
-    (void)state;
-    const char *shared = getenv("HOLDFAST_SHARED");
-    char path[512], *line = NULL;
+    char *line = NULL;
     size_t cap = 0;
     unsigned checked = 0;
-    snprintf(path, sizeof path, "%s/data/prices/genai_prices_usages.jsonl",
-             shared != NULL ? shared : "../shared");
-    FILE *f = fopen(path, "r");
-    if (f == NULL) {
-        print_message("no %s: skipped\n", path);
-        skip();
-    }
+    FILE *f = fopen(data_path(state, "prices/genai_prices_usages.jsonl"), "r");
+    assert_non_null(f);
     for (ssize_t n; (n = getline(&line, &cap, f)) > 0;) {
         const char *why;
         size_t at;
@@ -336,7 +329,7 @@ static void F8_usages_of_real_providers(void **state)
     }
     free(line);
     fclose(f);
-    assert_true(checked >= 500);
+    assert_true(checked >= (data_is_sample(state) ? 10 : 500));
 }
 
 /* The last report of each recorded stream, in the shape of its API. */
@@ -362,12 +355,9 @@ static void check_recording(const struct recording *r)
 
 static void F28_usages_of_recorded_streams(void **state)
 {
-    (void)state;
-    unsigned visited = recordings_visit("openai.chat", check_recording) +
-                       recordings_visit("openai.responses", check_recording) +
-                       recordings_visit("anthropic.messages", check_recording);
-    if (visited == 0)
-        skip();
+    recordings_visit(state, "openai.chat", check_recording);
+    recordings_visit(state, "openai.responses", check_recording);
+    recordings_visit(state, "anthropic.messages", check_recording);
 }
 
 int main(void)
@@ -385,8 +375,8 @@ int main(void)
         cmocka_unit_test(F8_costs_of_a_provider_are_exact),
         cmocka_unit_test(F28_text_is_counted_for_estimates),
         cmocka_unit_test(F28_usage_of_groq_and_service_tier),
-        cmocka_unit_test(F8_usages_of_real_providers),
-        cmocka_unit_test(F28_usages_of_recorded_streams),
+        DATA_TESTS(F8_usages_of_real_providers),
+        DATA_TESTS(F28_usages_of_recorded_streams),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where things are: the programs built, data that others wrote, temporary folders, free ports.
+// Where things are: the programs built, temporary folders, free ports.
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { once } from 'node:events';
@@ -19,18 +19,6 @@ export function program(name) {
         throw new Error(`no program ${name} in ${folders.join(' or ')}: build first, or set HOLDFAST_BIN`);
     }
     return found;
-}
-
-/** A path in the shared test data (HOLDFAST_SHARED, or beside the project), or null. */
-export function shared(path) {
-    const folder = process.env.HOLDFAST_SHARED ?? resolve(root, '../shared');
-    const found = join(folder, 'data', path);
-    return existsSync(found) ? found : null;
-}
-
-/** For a test's `skip` option: false, or why it cannot run. */
-export function skipWithout(path) {
-    return shared(path) ? false : `shared data ${path} is not here (see HOLDFAST_SHARED)`;
 }
 
 const folders = new Set();
