@@ -18,7 +18,8 @@ target_link_libraries(holdfast_node PUBLIC holdfast_client holdfast_core holdfas
 
 # Backup, restore, and both sides of seeding.
 add_library(holdfast_copy STATIC
-    copy/backup.c copy/disk_machine.c copy/manifest.c copy/restore.c copy/seed_digest.c
+    copy/backup.c copy/disk_machine.c copy/format.c copy/manifest.c copy/rebuild.c copy/restore.c
+    copy/seed_digest.c
     copy/seed_fetch.c copy/seed_messages.c copy/seed_node.c copy/seed_run.c copy/seed_server.c
     copy/seed_verify.c copy/state_copy.c)
 target_compile_definitions(holdfast_copy PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")

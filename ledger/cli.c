@@ -2,6 +2,8 @@
 #include "ledger/cli.h"
 
 #include "ledger/copy/backup.h"
+#include "ledger/copy/format.h"
+#include "ledger/copy/rebuild.h"
 #include "ledger/copy/restore.h"
 #include "ledger/copy/seed_client.h"
 #include "ledger/node/exit.h"
@@ -115,6 +117,7 @@ static enum node_exit failed(const struct job *j, int rv, const struct store_why
     case EXDEV:
     case EEXIST:
     case ENODATA:
+    case ENOEXEC:
     case ENOTSUP:
     case ENOENT:
     case ERANGE:
@@ -142,7 +145,20 @@ static void print_head(uint64_t index, const struct proto_hash *chain, char head
     proto_text_hex(&t, chain->b, sizeof chain->b);
 }
 
-static void copied(const struct job *j, const char *dir, const struct backup_manifest *m)
+/* For a command that has succeeded with data of the first format. next: what to do with it.
+ * Writes the member of the JSON object, too. */
+static void note_first_format(const struct job *j, const char *dir, const char *next)
+{
+    struct store_why why;
+    if (format_check(dir, &why) != -ENOEXEC)
+        return;
+    if (j->args->json)
+        (void)fputs(",\"first_format\":true", stdout);
+    (void)fprintf(stderr, "%s: %s. %s\n", j->args->path, why.text, next);
+}
+
+static void copied(const struct job *j, const char *dir, const struct backup_manifest *m,
+                   const char *next)
 {
     char head[HEAD_TEXT], cluster[PROTO_UUID_TEXT], clock[40];
     struct proto_text t = proto_text_over(clock, sizeof clock);
@@ -150,8 +166,10 @@ static void copied(const struct job *j, const char *dir, const struct backup_man
     proto_text_time(&t, m->time_us);
     proto_uuid_print(&m->taken_from.cluster, cluster);
     clear_progress(j);
-    if (j->args->json) {
+    if (j->args->json)
         put_directory(dir);
+    note_first_format(j, dir, next);
+    if (j->args->json) {
         (void)printf(",\"cluster\":\"%s\",\"node\":%" PRIu64 ",\"index\":%" PRIu64
                      ",\"term\":%" PRIu64 ",\"time\":\"%s\",\"chain\":\"%s\",\"records\":%" PRIu64
                      ",\"log_first\":%" PRIu64 ",\"state_bytes\":%" PRIu64 ",\"log_bytes\":%" PRIu64
@@ -189,7 +207,7 @@ int cli_backup(void *config, const struct args *args)
         return fail(&job, NODE_EXIT_USAGE, why.text);
     if (rv)
         return failed(&job, rv, &why);
-    copied(&job, to, &m);
+    copied(&job, to, &m, "To use this backup, restore it, and then run migrate.");
     return NODE_EXIT_OK;
 }
 
@@ -213,10 +231,12 @@ int cli_restore(void *config, const struct args *args)
                                            .conf = conf,
                                            .conf_len = (size_t)len,
                                            .segment_bytes = node->segment_bytes};
-    int rv = restore_make(args_text(args, "from"), &restore, &watch, &m, &why);
+    int rv = format_check(node->data, &why);
+    if (rv == 0)
+        rv = restore_make(args_text(args, "from"), &restore, &watch, &m, &why);
     if (rv)
         return failed(&job, rv, &why);
-    copied(&job, node->data, &m);
+    copied(&job, node->data, &m, "It is restored; now run migrate.");
     return NODE_EXIT_OK;
 }
 
@@ -256,7 +276,10 @@ int cli_seed(void *config, const struct args *args)
                                .watch = &watch,
                                .on_waiting = on_waiting};
     job.timeout_ms = (uint64_t)args_number(args, "timeout");
-    int rv = seed_client_open(&client, node, &why);
+    int rv = format_check(node->data, &why);
+    if (rv)
+        return failed(&job, rv, &why);
+    rv = seed_client_open(&client, node, &why);
     seed.link = seed_client_link(&client);
     seed.n_others = client.n;
     memcpy(seed.others, client.node, sizeof seed.others);
@@ -266,6 +289,26 @@ int cli_seed(void *config, const struct args *args)
     if (rv)
         return failed(&job, rv, &why);
     seeded(&job, node->data, &facts);
+    return NODE_EXIT_OK;
+}
+
+int cli_rebuild(void *config, const struct args *args)
+{
+    const struct node_config *node = config;
+    const struct job job = {.args = args};
+    const char *head = args_text(args, "expect-head");
+    struct rebuild_head expected = {0};
+    struct store_why why = {0};
+    if (head && !rebuild_head_parse(head, &expected))
+        return fail(&job, NODE_EXIT_USAGE,
+                    "--expect-head needs an index from 1 on, ':' and 64 hex digits");
+    (void)signal(SIGXFSZ, SIG_IGN); /* a limit on files is a failed write, as a full disk is */
+    int rv = rebuild_state(node->data, &expected, &why);
+    if (rv == -EBUSY)
+        return fail(&job, NODE_EXIT_DATA, why.text);
+    if (rv)
+        return failed(&job, rv, &why);
+    (void)printf("%s: the next start makes the state from the log\n", node->data);
     return NODE_EXIT_OK;
 }
 
@@ -287,7 +330,10 @@ int cli_archive(void *unused, const struct args *args)
     int rv = archive_open(&a, from, ARCHIVE_READ, &why);
     if (rv)
         return failed(&job, rv, &why);
-    rv = archive_verify(a, &watch, &why);
+    if (format_check_archive(a, from, &why) == -ENOTSUP)
+        rv = -ENOTSUP;
+    else
+        rv = archive_verify(a, &watch, &why);
     uint64_t first = archive_first(a), last = archive_last(a);
     unsigned files = archive_files(a);
     for (unsigned i = 0; i < files; i++)
@@ -300,8 +346,10 @@ int cli_archive(void *unused, const struct args *args)
     if (rv)
         return failed(&job, rv, &why);
     clear_progress(&job);
-    if (args->json) {
+    if (args->json)
         put_directory(from);
+    note_first_format(&job, from, "Run it on the node, and keep this archive as it is.");
+    if (args->json) {
         (void)printf(",\"files\":%u,\"first\":%" PRIu64 ",\"last\":%" PRIu64 ",\"bytes\":%" PRIu64
                      "}\n",
                      files, first, last, bytes);

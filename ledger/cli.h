@@ -14,6 +14,7 @@
 int cli_backup(void *config, const struct args *args);
 int cli_restore(void *config, const struct args *args);
 int cli_seed(void *config, const struct args *args);
+int cli_rebuild(void *config, const struct args *args);
 int cli_archive(void *unused, const struct args *args);
 
 #endif

@@ -3,8 +3,8 @@
  * node itself; ledger/cli.c has those that copy its data.
  */
 #include "ledger/cli.h"
+#include "ledger/copy/format.h"
 #include "ledger/server/server.h"
-#include "ledger/store/data_dir.h"
 #include "proto/base/log.h"
 #include "proto/net/revoked.h"
 #include "proto/net/tls.h"
@@ -63,6 +63,9 @@ static enum node_exit check(const struct node_config *config, const struct args 
     if (!check_folder(args, config->data, "[node] data") ||
         (config->archive && !check_folder(args, config->archive, "[log] archive")))
         return NODE_EXIT_USAGE;
+    struct store_why format;
+    if (format_check(config->data, &format) != 0) /* the configuration is valid all the same */
+        (void)fprintf(stderr, "%s: %s\n", args->path, format.text);
     (void)printf("%s: valid\n", args_text(args, "config"));
     return NODE_EXIT_OK;
 }
@@ -91,18 +94,6 @@ static int run(void *ctx, const struct args *args)
 static int init(void *ctx, const struct args *args)
 {
     return server_create(ctx, args_given(args, "join"));
-}
-
-static int rebuild(void *ctx, const struct args *args)
-{
-    const struct node_config *config = ctx;
-    struct store_why why = {0};
-    if (data_dir_rebuild(config->data, &why) != 0) {
-        args_error(args, "data", why.text);
-        return NODE_EXIT_DATA;
-    }
-    (void)printf("%s: the next start makes the state from the log\n", config->data);
-    return NODE_EXIT_OK;
 }
 
 /* ---- the commands ---- */
@@ -203,16 +194,19 @@ static const struct args_command archive_command = {
     .exits = command_exits,
     .example = "holdfast-ledger archive --from /archive/node-1"};
 
-static const struct args_option rebuild_options[] = {{OPTION_CONFIG}, {0}};
+static const struct args_option rebuild_options[] = {
+    {OPTION_CONFIG},
+    {"expect-head", "INDEX:HASH", .help = "the chain at INDEX, from a node whose state is right"},
+    {0}};
 static const struct args_command rebuild_command = {
     .name = "rebuild",
-    .summary = "Deletes the state of a node that has diverged (exit status 4).",
-    .run = rebuild,
+    .summary = "Makes the state of a node that has diverged (exit status 4) from its log.",
+    .run = cli_rebuild,
     .options = rebuild_options,
     .exits = command_exits,
-    .notes =
-        "The next start makes the state again from the log, which must begin with entry 1. The "
-        "node must not be running.",
+    .notes = "The log must begin with entry 1, and the node must not be running. The state is "
+             "replaced only if the log gives the chains that are on record. Until then the disk "
+             "holds both states.",
     .example = "holdfast-ledger rebuild --config node-1.conf"};
 
 static const struct args_command *const commands[] = {

@@ -45,12 +45,15 @@ static int read_records(struct edge_leftover *l, const struct stat *st, char *er
 {
     struct journal_head head;
     char boot_id[JOURNAL_BOOT_ID];
-    if (pread(l->fd, &head, sizeof head, 0) != sizeof head ||
-        memcmp(head.magic, JOURNAL_MAGIC, sizeof head.magic) != 0)
+    const ssize_t got = pread(l->fd, &head, sizeof head, 0);
+    const bool ours = got >= (ssize_t)offsetof(struct journal_head, records) &&
+                      memcmp(head.magic, JOURNAL_MAGIC, sizeof head.magic) == 0;
+    if (ours && head.format > JOURNAL_FORMAT)
+        return fail(error, -ENOTSUP, l->path,
+                    "it was written by a newer version, and is left as it is: run a newer version");
+    if (!ours || got != (ssize_t)sizeof head || head.format != JOURNAL_FORMAT)
         return fail(error, -EINVAL, l->path, "this is not a journal of an edge");
     size_t bytes = (size_t)head.records * sizeof *l->records;
-    if (head.format != JOURNAL_FORMAT)
-        return fail(error, -EINVAL, l->path, "another version of holdfast-edge has written it");
     if (st->st_size != (off_t)(JOURNAL_HEAD_BYTES + bytes))
         return fail(error, -EINVAL, l->path, "it does not have the length that its head says");
     l->records = malloc(bytes + 1);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/copy/backup.h"
 
+#include "ledger/copy/format.h"
 #include "ledger/copy/state_copy.h"
 #include "ledger/store/diverged.h"
 #include "ledger/store/files.h"
@@ -198,6 +199,10 @@ int backup_take(const char *data, const char *to, const struct node_identity *wa
     (void)snprintf(k.partial, sizeof k.partial, "%.*s.partial", (int)n, to);
     char log[PATH_MAX];
     (void)snprintf(log, sizeof log, "%s/log", data);
+    struct store_why format = {0};
+    const int age = format_check(data, &format);
+    if (age == -ENOTSUP)
+        return store_why_set(why, age, "%s", format.text);
     int rv = log_store_hold(log, &hold, why); /* the node must not trim its log meanwhile */
     if (rv == 0)
         rv = open_node(&k, want, why);
@@ -206,6 +211,14 @@ int backup_take(const char *data, const char *to, const struct node_identity *wa
     log_store_close(k.log);
     state_store_close(k.state);
     log_store_unhold(hold);
+    if (age == -ENOEXEC && (rv == -ENODATA || rv == -ENOENT || rv == -EUCLEAN)) {
+        const struct store_why cause = *why;
+        rv = store_why_set(why, age,
+                           "%.250s. Before that, copy the stopped directory instead: a backup "
+                           "needs a state and its log%s%.150s",
+                           format.text, rv == -ENODATA ? "" : ": ",
+                           rv == -ENODATA ? "" : cause.text);
+    }
     if (rv == 0)
         *out = k.m;
     return rv;

@@ -18,7 +18,9 @@
  * want: the node that `data` must belong to; NULL: any. watch may be NULL.
  * -EEXIST: `to` exists (nothing else gives this code). -EINVAL: the folder of `to` does not exist.
  * -ENODATA: there is nothing to back up yet. -EXDEV: `data` belongs to another node. -EUCLEAN: it
- * is damaged, or marked as diverged. A failed or interrupted backup leaves nothing behind. */
+ * is damaged, or marked as diverged. A failed or interrupted backup leaves nothing behind.
+ * Data of the first format is copied as it is; -ENOEXEC: it has no state to copy. -ENOTSUP: a newer
+ * version wrote it. */
 __attribute__((warn_unused_result)) int
 backup_take(const char *data, const char *to, const struct node_identity *want,
             const struct copy_watch *watch, struct backup_manifest *out, struct store_why *why);

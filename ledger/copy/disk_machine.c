@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/copy/disk_machine.h"
 
+#include "ledger/copy/format.h"
+
 #include <errno.h>
 #include <inttypes.h>
 
@@ -17,7 +19,8 @@ struct core_backing disk_machine_backing(struct state_reader *view)
 static int get_record(void *ctx, const void *key, size_t klen, const void **value, size_t *vlen)
 {
     struct disk_machine *m = ctx;
-    return m->store ? state_reader_get(&m->view, key, klen, value, vlen) : -ENOENT;
+    return m->store && !m->position_only ? state_reader_get(&m->view, key, klen, value, vlen)
+                                         : -ENOENT;
 }
 
 static int restore_open(void *ctx, const void *key, size_t klen, const void *value, size_t vlen)
@@ -65,11 +68,10 @@ static int open_core(struct disk_machine *m, const struct disk_machine_config *c
     if (!core.observer.on_mismatch)
         core.observer.on_mismatch = ignore_mismatch;
     int rv = core_machine_new(&m->core, &core, &m->at);
-    if (rv == -EPROTO)
-        return store_why_set(why, rv, "the state is of a newer version of this program");
     if (rv)
         return store_why_set(why, rv, "the state machine cannot start: %s", strerror(-rv));
-    for (unsigned i = 0; rv == 0 && m->store && (prefix = core_open_prefix(i, &plen)); i++)
+    for (unsigned i = 0;
+         rv == 0 && m->store && !m->position_only && (prefix = core_open_prefix(i, &plen)); i++)
         rv = state_reader_scan(&m->view, prefix, plen, NULL, 0, restore_open, m->core);
     return rv ? store_why_set(why, rv, "the open holds cannot be read: %s",
                               core_machine_error(m->core))
@@ -80,9 +82,11 @@ int disk_machine_open(struct disk_machine *m, const struct disk_machine_config *
                       struct store_why *why)
 {
     int rv = 0;
-    *m = (struct disk_machine){0};
+    *m = (struct disk_machine){.position_only = config->position_only};
     state_changes_init(&m->changes);
-    if (config->store)
+    if (config->store && !config->position_only)
+        rv = format_check_state(config->store, "the state", why);
+    if (rv == 0 && config->store)
         rv = disk_machine_attach(m, config->store, why);
     if (rv == 0 && config->store)
         rv = read_position(m, why);
@@ -99,6 +103,20 @@ void disk_machine_close(struct disk_machine *m)
 
 /* ---- entries ---- */
 
+/* The core has one code for damage and for a level that it does not know; its words differ. */
+static int explain(const struct disk_machine *m, const struct log_entry *e, int rv,
+                   struct store_why *why)
+{
+    const char *cause = core_machine_error(m->core);
+    if (rv == -EPROTO && format_check_entry(e, why) != 0)
+        return -ENOTSUP;
+    if (rv == -EPROTO && strstr(cause, "run a newer version"))
+        return store_why_set(why, -ENOTSUP,
+                             "entry %" PRIu64 " of the log was written by a newer version: %s",
+                             e->index, cause);
+    return store_why_set(why, rv, "entry %" PRIu64 ": %s", e->index, cause);
+}
+
 int disk_machine_apply(struct disk_machine *m, const struct log_entry *e, struct core_outcome *out,
                        struct store_why *why)
 {
@@ -111,8 +129,7 @@ int disk_machine_apply(struct disk_machine *m, const struct log_entry *e, struct
                  ? core_machine_apply(m->core, e->index, e->term, e->data, e->len, out)
                  : core_machine_skip(m->core, e->index, e->term, e->kind, e->data, e->len);
     if (rv)
-        return store_why_set(why, rv, "entry %" PRIu64 ": %s", e->index,
-                             core_machine_error(m->core));
+        return explain(m, e, rv, why);
     core_machine_position(m->core, &m->at);
     if (e->kind == ENTRY_CHANGE) {
         m->conf.index = e->index;

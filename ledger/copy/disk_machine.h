@@ -30,6 +30,7 @@ struct disk_machine {
     struct log_conf conf;      /* cluster configuration in force there */
     struct state_store *store; /* NULL: all records are in memory */
     struct state_reader view;  /* of the last checkpoint */
+    bool position_only;
     struct state_changes changes;
 };
 
@@ -42,8 +43,12 @@ struct disk_machine_config {
      * as on the nodes. */
     struct core_observer observer;
     size_t cache_records; /* 0: the core's default */
+    /* The store's records are not read: only entries without commands may be applied. These move
+     * the chain in the first format as in all later ones. */
+    bool position_only;
 };
 
+/* -ENOEXEC, -ENOTSUP: the store is of the first format, or of a newer one (format.h). */
 __attribute__((warn_unused_result)) int disk_machine_open(struct disk_machine *m,
                                                           const struct disk_machine_config *config,
                                                           struct store_why *why);
@@ -56,8 +61,8 @@ __attribute__((warn_unused_result)) int
 disk_machine_attach(struct disk_machine *m, struct state_store *store, struct store_why *why);
 
 /* Applies the next entry. *out: the results of its commands, valid until the next call; all zero
- * for an entry without commands. -EPROTO: the entry is damaged, is not the next one, or needs a
- * newer program. -EIO: a record cannot be read, or contradicts others. -ENOMEM. */
+ * for an entry without commands. -EPROTO: the entry is damaged, or is not the next one.
+ * -ENOTSUP: it needs a newer program. -EIO: a record cannot be read, or contradicts others. -ENOMEM. */
 __attribute__((warn_unused_result)) int disk_machine_apply(struct disk_machine *m,
                                                            const struct log_entry *e,
                                                            struct core_outcome *out,

@@ -101,6 +101,14 @@ static int damaged(struct store_why *why, const char *path)
     return store_why_set(why, -EUCLEAN, "%s is damaged", path);
 }
 
+/* Every later format has the line "format = N" in its first TEXT_MAX bytes. 0: there is none. */
+static uint64_t format_of(const char *text)
+{
+    static const char line[] = "\nformat = ";
+    const char *at = strstr(text, line);
+    return at ? strtoull(at + strlen(line), NULL, 10) : 0;
+}
+
 /* The last line must be the hash of the text before it. */
 static int check_sum(const char *path, struct store_why *why)
 {
@@ -113,6 +121,8 @@ static int check_sum(const char *path, struct store_why *why)
     size_t n = fread(text, 1, TEXT_MAX, f);
     (void)fclose(f);
     text[n] = '\0';
+    if (format_of(text) > BACKUP_FORMAT)
+        return store_why_newer(why, path, format_of(text), BACKUP_FORMAT);
     const char *end = strstr(text, end_line);
     size_t mark = sizeof end_line - 1;
     if (!end || strlen(end) != mark + 2 * sizeof want.b + 1 ||
@@ -146,6 +156,8 @@ static bool get_fields(struct base_conf *f, struct backup_manifest *m)
 {
     uint64_t group, files, taken, clock, time;
     const char *cluster = base_conf_get(f, "backup", "cluster");
+    /* The first release wrote no time_us: its clock was the time. */
+    const char *time_key = base_conf_get(f, "position", "time_us") ? "time_us" : "clock_us";
     bool ok = cluster && proto_uuid_parse(proto_str_of(cluster), &m->taken_from.cluster) &&
               get_uint(f, "backup", "group", UINT16_MAX, &group) &&
               get_uint(f, "backup", "node", INT64_MAX, &m->taken_from.node) &&
@@ -153,7 +165,7 @@ static bool get_fields(struct base_conf *f, struct backup_manifest *m)
               get_uint(f, "position", "index", INT64_MAX, &m->index) &&
               get_uint(f, "position", "term", INT64_MAX, &m->term) &&
               get_uint(f, "position", "clock_us", INT64_MAX, &clock) &&
-              get_uint(f, "position", "time_us", INT64_MAX, &time) &&
+              get_uint(f, "position", time_key, INT64_MAX, &time) &&
               get_hash(f, "position", "chain", &m->chain) &&
               get_uint(f, "state", "records", INT64_MAX, &m->records) &&
               get_uint(f, "state", "bytes", INT64_MAX, &m->state_bytes) &&
@@ -185,12 +197,8 @@ int backup_manifest_read(const char *dir, struct backup_manifest *m, struct stor
         return rv;
     if (base_conf_load(&f, path, error) != 0)
         return damaged(why, path);
-    if (!get_uint(f, "backup", "format", INT32_MAX, &format))
-        rv = damaged(why, path);
-    else if (format != BACKUP_FORMAT)
-        rv = store_why_set(why, -ENOTSUP, "%s has format %" PRIu64 "; this version reads format %d",
-                           path, format, BACKUP_FORMAT);
-    else if (!get_fields(f, m))
+    if (!get_uint(f, "backup", "format", INT32_MAX, &format) || format != BACKUP_FORMAT ||
+        !get_fields(f, m))
         rv = damaged(why, path);
     base_conf_free(f);
     return rv;

@@ -4,7 +4,9 @@
 #include "ledger/copy/restore.h"
 
 #include "ledger/copy/disk_machine.h"
+#include "ledger/copy/format.h"
 #include "ledger/copy/state_copy.h"
+#include "ledger/core/record.h"
 #include "ledger/store/data_dir.h"
 #include "ledger/store/files.h"
 #include "ledger/store/origin.h"
@@ -103,8 +105,24 @@ static int open_machine(struct restoring *k, struct store_why *why)
     char dir[PATH_MAX];
     (void)snprintf(dir, sizeof dir, "%s/state", k->config->data);
     int rv = state_store_open(&k->state, dir, STATE_STORE_WRITE, NULL, why);
-    const struct disk_machine_config config = {.store = k->state};
-    return rv ? rv : disk_machine_open(&k->machine, &config, why);
+    if (rv)
+        return rv;
+    const struct disk_machine_config config = {
+        .store = k->state, .position_only = format_check_state(k->state, dir, why) == -ENOEXEC};
+    return disk_machine_open(&k->machine, &config, why);
+}
+
+/* The cluster that the genesis names. In every format the group record begins with it. */
+static int write_origin(struct restoring *k, struct store_why *why)
+{
+    struct core_key key;
+    struct proto_uuid cluster = {0};
+    const void *group;
+    size_t n;
+    core_key_group(&key);
+    if (state_reader_get(&k->machine.view, key.b, key.n, &group, &n) == 0 && n >= sizeof cluster)
+        memcpy(&cluster, group, sizeof cluster);
+    return origin_write(k->config->data, &cluster, why);
 }
 
 static int check_position(const struct restoring *k, struct store_why *why)
@@ -224,7 +242,7 @@ static int fill(struct restoring *k, struct store_why *why)
         rv = copy_log(k, why);
     if (rv == 0)
         rv = add_configuration(k, why);
-    return rv ? rv : origin_write(k->config->data, core_machine_cluster(k->machine.core), why);
+    return rv ? rv : write_origin(k, why);
 }
 
 static int check_target(const struct restoring *k, struct store_why *why)
@@ -256,6 +274,8 @@ int restore_make(const char *from, const struct restore_config *config,
 {
     struct restoring k = {.from = from, .config = config, .watch = watch};
     int lock;
+    if (format_check(from, why) == -ENOTSUP)
+        return -ENOTSUP;
     int rv = backup_manifest_read(from, &k.m, why);
     if (rv == 0)
         rv = check_target(&k, why);

@@ -22,8 +22,9 @@ struct restore_config {
 
 /* from: a backup. watch may be NULL. -EEXIST: data is not empty. -EINVAL: the new cluster has the
  * UUID of the old one, or another group. -ENOENT: `from` is no backup, or was interrupted.
- * -EUCLEAN: it is damaged, or its parts do not belong together. A failed restore leaves nothing
- * behind. */
+ * -EUCLEAN: it is damaged, or its parts do not belong together. -ENOTSUP: a newer version
+ * wrote it. A failed restore leaves nothing behind. A backup of the first format gives a directory
+ * of that format. */
 __attribute__((warn_unused_result)) int
 restore_make(const char *from, const struct restore_config *config, const struct copy_watch *watch,
              struct backup_manifest *out, struct store_why *why);

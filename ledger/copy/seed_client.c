@@ -6,6 +6,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
@@ -91,6 +92,16 @@ static int ask_node(void *ctx, uint64_t node, const struct proto_seed_ask *ask,
     if (rv)
         return rv;
     struct proto_reader r = proto_reader_over(c->reply->bytes, c->reply->len);
+    struct proto_reader first = r; /* every format begins with its number */
+    uint32_t fields;
+    uint64_t format;
+    if (proto_get_array(&first, &fields, UINT8_MAX) && proto_get_uint(&first, &format, UINT8_MAX) &&
+        format > SEED_FORMAT) {
+        char name[64];
+        (void)snprintf(name, sizeof name, "the answer of node %" PRIu64, node);
+        (void)store_why_newer(why, name, format, SEED_FORMAT);
+        return -EAGAIN; /* the other nodes may be enough */
+    }
     if (!proto_seed_answer_get(&r, answer) || !proto_get_end(&r))
         return store_why_set(why, -EAGAIN, "the answer of node %" PRIu64 " cannot be read: %s",
                              node, r.error ? r.error : "it is too long");

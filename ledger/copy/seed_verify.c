@@ -20,11 +20,11 @@ struct verification {
     struct log_entry *entries; /* of one answer */
 };
 
-/* The code of a failed machine. Memory and disk are this node's; for all else, the bytes that other
- * nodes sent are to blame. */
+/* The code of a failed machine. Memory, disk and version are this node's; for all else, the bytes
+ * that other nodes sent are to blame. */
 static int blame(int rv)
 {
-    return rv == 0 || rv == -ENOMEM || rv == -EIO ? rv : -EUCLEAN;
+    return rv == 0 || rv == -ENOMEM || rv == -EIO || rv == -ENOTSUP ? rv : -EUCLEAN;
 }
 
 /* ---- entries ---- */

@@ -4,6 +4,7 @@
 #include "ledger/server/server.h"
 #include "ledger/server/server_state.h"
 
+#include "ledger/copy/format.h"
 #include "ledger/store/diverged.h"
 #include "proto/base/log.h"
 
@@ -46,7 +47,8 @@ enum node_exit server_create(const struct node_config *config, bool join)
         return NODE_EXIT_USAGE;
     }
     const struct node_identity id = server_identity(config);
-    if (data_dir_create(config->data, &id, conf, join ? 0 : (size_t)len, &why) != 0) {
+    if (format_check(config->data, &why) != 0 ||
+        data_dir_create(config->data, &id, conf, join ? 0 : (size_t)len, &why) != 0) {
         base_log(BASE_LOG_ERROR, "data directory", BASE_S("directory", config->data),
                  BASE_S("cause", why.text), NULL);
         return NODE_EXIT_DATA;
@@ -80,10 +82,13 @@ int server_open_directory(struct server *s, struct log_recovered *recovered)
     const struct node_config *config = s->node.config;
     const struct node_identity id = server_identity(config);
     struct store_why why = {0};
+    int rv = format_check(config->data, &why); /* first: such data must not be rebuilt */
+    if (rv != 0)
+        return refuse(s, rv, why.text);
     if (refuse_marked(s) != 0)
         return -EIO;
     s->dir_config = (struct data_dir_config){.log = {.segment_bytes = config->segment_bytes}};
-    int rv = data_dir_open(&s->dir, config->data, &id, &s->dir_config, &why);
+    rv = data_dir_open(&s->dir, config->data, &id, &s->dir_config, &why);
     if (rv != 0)
         return refuse(s, rv, why.text);
     rv = data_dir_recover(&s->dir, &s->dir_config, recovered, &why);

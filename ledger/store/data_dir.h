@@ -52,10 +52,10 @@ __attribute__((warn_unused_result)) int data_dir_resume(const char *dir, int *lo
                                                         struct store_why *why);
 void data_dir_release(int lock_fd);
 
-/* Deletes the state and the mark of divergence, so that the next start makes the state from the log
- * alone. After a crash it can be called again. -EBUSY: in use. -ENODATA: the log does not begin
- * with entry 1; the node must be seeded instead. */
-__attribute__((warn_unused_result)) int data_dir_rebuild(const char *dir, struct store_why *why);
+/* Runs job in a child process and returns its result. -EUCLEAN: a damaged page has crashed it. */
+typedef int data_dir_job(const char *dir, void *ctx, struct store_why *why);
+__attribute__((warn_unused_result)) int data_dir_apart(const char *dir, data_dir_job *job,
+                                                       void *ctx, struct store_why *why);
 
 /* -EBUSY: another process uses it. -ENOENT: it is not a node's directory. -EXDEV: it belongs to
  * another cluster or node. -ENOTSUP: a newer version wrote it. -EUCLEAN: it is damaged or
@@ -72,7 +72,7 @@ __attribute__((warn_unused_result)) int data_dir_recover(struct data_dir *d,
                                                          struct log_recovered *out,
                                                          struct store_why *why);
 
-/* ---- for the data_dir_*.c files ---- */
+/* ---- for those who work on a stopped directory ---- */
 /* Locks DIR. flags: as for files_lock. */
 __attribute__((warn_unused_result)) int data_dir_lock(const char *dir, int flags, int *fd,
                                                       struct store_why *why);

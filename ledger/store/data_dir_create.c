@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Making a node's directory, and making its state again.
+ * Making a node's directory.
  */
 #include "ledger/store/data_dir.h"
 
-#include "ledger/store/diverged.h"
 #include "ledger/store/files.h"
 
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -137,48 +135,4 @@ int data_dir_create(const char *dir, const struct node_identity *id, const void 
         rv = state_store_open(&state, files_path(dir, "state", path), STATE_STORE_WRITE, NULL, why);
     state_store_close(state);
     return data_dir_end(dir, fd, id, &vote, rv, why);
-}
-
-/* ---- rebuild ---- */
-
-static int check_log_is_whole(const char *dir, struct store_why *why)
-{
-    char path[PATH_MAX];
-    struct log_store *log;
-    int rv = log_store_open(&log, files_path(dir, "log", path), LOG_STORE_COPY, NULL, why);
-    if (rv)
-        return rv;
-    uint64_t first = log_store_first(log);
-    log_store_close(log);
-    if (first == 1)
-        return 0;
-    return store_why_set(why, -ENODATA,
-                         "the log of %s begins with entry %" PRIu64
-                         ", so the state cannot be made from it: seed the node",
-                         dir, first);
-}
-
-static int make_state(const char *dir, struct store_why *why)
-{
-    char path[PATH_MAX];
-    struct state_store *state;
-    files_remove(files_path(dir, "state", path));
-    int rv = state_store_open(&state, path, STATE_STORE_WRITE, NULL, why);
-    if (rv == 0)
-        state_store_close(state);
-    return rv;
-}
-
-int data_dir_rebuild(const char *dir, struct store_why *why)
-{
-    int fd, rv = data_dir_lock(dir, 0, &fd, why);
-    if (rv)
-        return rv;
-    rv = check_log_is_whole(dir, why);
-    if (rv == 0)
-        rv = make_state(dir, why);
-    if (rv == 0)
-        rv = diverged_clear(dir, why); /* last: after a crash the directory is still marked */
-    (void)close(fd);
-    return rv;
 }

@@ -8,6 +8,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -60,11 +61,12 @@ static int probe_state(const char *dir, struct store_why *why)
     return rv < 0 ? rv : 0;
 }
 
-static int probe(const char *dir, struct store_why *why)
+static int probe(const char *dir, void *unused, struct store_why *why)
 {
     char path[PATH_MAX];
     struct node_identity id;
     struct node_vote vote;
+    (void)unused;
     int rv = vote_store_peek(files_path(dir, "vote", path), &id, &vote, why);
     if (rv == 0)
         rv = probe_log(files_path(dir, "log", path), why);
@@ -78,7 +80,7 @@ struct outcome {
     struct store_why why;
 };
 
-int data_dir_probe(const char *dir, struct store_why *why)
+int data_dir_apart(const char *dir, data_dir_job *job, void *ctx, struct store_why *why)
 {
     int fds[2];
     if (pipe2(fds, O_CLOEXEC) != 0)
@@ -95,7 +97,8 @@ int data_dir_probe(const char *dir, struct store_why *why)
         static const int faults[] = {SIGSEGV, SIGBUS, SIGABRT, SIGFPE, SIGILL};
         for (size_t i = 0; i < sizeof faults / sizeof *faults; i++)
             (void)signal(faults[i], SIG_DFL); /* not the handlers of our process */
-        o.rv = probe(dir, &o.why);
+        (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
+        o.rv = job(dir, ctx, &o.why);
         ssize_t n = write(fds[1], &o, sizeof o);
         _exit(n == (ssize_t)sizeof o ? 0 : 1);
     }
@@ -108,6 +111,8 @@ int data_dir_probe(const char *dir, struct store_why *why)
     int status = 0;
     while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
         ;
+    if (WIFSIGNALED(status) && (WTERMSIG(status) == SIGKILL || WTERMSIG(status) == SIGTERM))
+        return store_why_set(why, -EIO, "the process that read %s was killed", dir);
     if (n != (ssize_t)sizeof o)
         return store_why_set(why, -EUCLEAN,
                              "%s is damaged: reading it ended with signal %d; restore it from a "
@@ -116,4 +121,9 @@ int data_dir_probe(const char *dir, struct store_why *why)
     if (o.rv)
         *why = o.why;
     return o.rv;
+}
+
+int data_dir_probe(const char *dir, struct store_why *why)
+{
+    return data_dir_apart(dir, probe, NULL, why);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * DIR/DIVERGED, a line of text. A node writes it when a majority of the others has another state.
  * The node then does not serve this directory until an operator acts: seeds the node, or lets it
- * make its state again from the log (data_dir_rebuild).
+ * make its state again from the log (ledger/copy/rebuild.h).
  */
 #ifndef HOLDFAST_LEDGER_STORE_DIVERGED_H
 #define HOLDFAST_LEDGER_STORE_DIVERGED_H

@@ -48,3 +48,19 @@ int entry_sequence_get(const uint8_t **p, const uint8_t *end, struct log_entry *
     *p += n;
     return rv;
 }
+
+int entry_sequence_get_first(const uint8_t **p, const uint8_t *end, struct log_entry *e)
+{
+    const uint8_t *b = *p;
+    if (end - b < ENTRY_FIRST_HEAD)
+        return -EUCLEAN;
+    e->term = base_get_le(b, 8);
+    e->kind = b[8];
+    e->len = (uint32_t)base_get_le(b + 9, 4);
+    e->data = e->len > 0 ? b + ENTRY_FIRST_HEAD : NULL;
+    if (e->kind < ENTRY_COMMAND || e->kind > ENTRY_CHANGE || e->len > ENTRY_LEN_MAX ||
+        e->len > (size_t)(end - b) - ENTRY_FIRST_HEAD)
+        return -EUCLEAN;
+    *p += ENTRY_FIRST_HEAD + e->len;
+    return 0;
+}

@@ -26,4 +26,9 @@ size_t entry_sequence_put(uint8_t *out, const struct log_entry *e);
 __attribute__((warn_unused_result)) int entry_sequence_get(const uint8_t **p, const uint8_t *end,
                                                            struct log_entry *e);
 
+/* The same for the log files of the first format: term, kind, length, payload; no checksum. */
+enum { ENTRY_FIRST_HEAD = 8 + 1 + 4 };
+__attribute__((warn_unused_result)) int
+entry_sequence_get_first(const uint8_t **p, const uint8_t *end, struct log_entry *e);
+
 #endif

@@ -55,6 +55,14 @@ int env_fail(struct store_why *why, int code, const char *what, const char *dir)
                          mdb_strerror(code));
 }
 
+static uint32_t newer_version(const uint8_t *page)
+{
+    uint32_t magic, version;
+    memcpy(&magic, page + META_HEAD, 4);
+    memcpy(&version, page + META_HEAD + 4, 4);
+    return magic == META_MAGIC && version > META_VERSION ? version : 0;
+}
+
 /* Raises *top_root to the highest root page that this meta page names. -1: it is not a meta
  * page. */
 static int look_at_meta(const uint8_t *page, uint32_t *psize, uint64_t *top_root)
@@ -96,6 +104,8 @@ static int look_at_file(const char *dir, enum env_mode mode, struct store_why *w
             bad = "is empty";
         else if (pread(fd, head, sizeof head, 0) != (ssize_t)sizeof head)
             bad = "is cut short";
+        else if (newer_version(head))
+            rv = store_why_newer(why, path, newer_version(head), META_VERSION);
         else if (look_at_meta(head, &psize, &top) != 0 || psize < 256 || psize > 65536 ||
                  (psize & (psize - 1)) != 0)
             bad = "has no LMDB head";

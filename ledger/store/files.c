@@ -6,6 +6,7 @@
 #include <ftw.h>
 #include <libgen.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -105,4 +106,15 @@ int files_read_line(const char *dir, const char *name, char *line, size_t size)
     line[n > 0 ? n : 0] = '\0';
     line[strcspn(line, "\n")] = '\0';
     return rv;
+}
+
+int files_check_format(const char *dir, const char *name, struct store_why *why)
+{
+    static const char word[] = "format ";
+    char line[32], path[PATH_MAX];
+    if (files_read_line(dir, name, line, sizeof line) != 0 ||
+        strncmp(line, word, strlen(word)) != 0)
+        return 0;
+    const uint64_t format = strtoull(line + strlen(word), NULL, 10);
+    return format > 1 ? store_why_newer(why, files_path(dir, name, path), format, 1) : 0;
 }

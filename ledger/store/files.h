@@ -30,4 +30,9 @@ __attribute__((warn_unused_result)) int files_write_text(const char *dir, const 
 __attribute__((warn_unused_result)) int files_read_line(const char *dir, const char *name,
                                                         char *line, size_t size);
 
+/* For the text files whose format 1 has no number. A later one begins with the line "format N".
+ * -ENOTSUP: DIR/NAME is such a file. Else 0, also if it is missing. */
+__attribute__((warn_unused_result)) int files_check_format(const char *dir, const char *name,
+                                                           struct store_why *why);
+
 #endif

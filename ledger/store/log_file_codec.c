@@ -18,12 +18,15 @@ void log_head_put(uint8_t out[LOG_HEAD_SIZE], const struct log_file_facts *f)
     memcpy(out + 38, f->previous.b, 32);
 }
 
+uint64_t log_head_format(const uint8_t *in, size_t n)
+{
+    return n >= 12 && memcmp(in, head_magic, 8) == 0 ? base_get_le(in + 8, 4) : 0;
+}
+
 int log_head_get(const uint8_t in[LOG_HEAD_SIZE], struct log_file_facts *f)
 {
-    if (memcmp(in, head_magic, 8) != 0)
+    if (log_head_format(in, LOG_HEAD_SIZE) != LOG_FILE_FORMAT)
         return -EUCLEAN;
-    if (base_get_le(in + 8, 4) != LOG_FILE_FORMAT)
-        return -ENOTSUP;
     f->group = (uint16_t)base_get_le(in + 12, 2);
     memcpy(f->cluster.b, in + 14, 16);
     f->first = base_get_le(in + 30, 8);

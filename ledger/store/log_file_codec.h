@@ -23,7 +23,9 @@ struct log_block {
 };
 
 void log_head_put(uint8_t out[LOG_HEAD_SIZE], const struct log_file_facts *f);
-/* 0; -EUCLEAN: not a log file; -ENOTSUP: a newer format. */
+/* Of a file that begins with these n bytes. 0: it is not a log file. */
+uint64_t log_head_format(const uint8_t *in, size_t n);
+/* 0; -EUCLEAN: not a log file of this format. */
 __attribute__((warn_unused_result)) int log_head_get(const uint8_t in[LOG_HEAD_SIZE],
                                                      struct log_file_facts *f);
 

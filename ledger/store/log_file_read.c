@@ -55,17 +55,16 @@ static int read_facts(int fd, const char *path, struct log_file_facts *f,
     if (fstat(fd, &st) != 0)
         return store_why_set(why, -errno, "stat %s: %s", path, strerror(errno));
     f->file_bytes = (uint64_t)st.st_size;
-    if (f->file_bytes < LOG_HEAD_SIZE + LOG_TRAILER_SIZE)
-        return bad(path, -EUCLEAN, "is cut short", why);
-    int rv = read_at(fd, path, 0, head, LOG_HEAD_SIZE, why);
+    const size_t n = f->file_bytes < LOG_HEAD_SIZE ? f->file_bytes : LOG_HEAD_SIZE;
+    int rv = read_at(fd, path, 0, head, n, why);
     if (rv)
         return rv;
-    rv = log_head_get(head, f);
-    if (rv)
-        return bad(path, rv,
-                   rv == -ENOTSUP ? "was written by a newer version"
-                                  : "is not a log file of a ledger",
-                   why);
+    if (log_head_format(head, n) > LOG_FILE_FORMAT)
+        return store_why_newer(why, path, log_head_format(head, n), LOG_FILE_FORMAT);
+    if (f->file_bytes < LOG_HEAD_SIZE + LOG_TRAILER_SIZE)
+        return bad(path, -EUCLEAN, "is cut short", why);
+    if (log_head_get(head, f) != 0)
+        return bad(path, -EUCLEAN, "is not a log file of a ledger", why);
     rv = read_at(fd, path, f->file_bytes - LOG_TRAILER_SIZE, trailer, LOG_TRAILER_SIZE, why);
     if (rv)
         return rv;
@@ -120,7 +119,7 @@ static int read_blocks(struct log_file *f, struct proto_sha256 *link, struct sto
         log_block_get(head, &b);
         b.at = at + LOG_BLOCK_HEAD_SIZE;
         bool fits = b.raw > 0 && b.raw <= LOG_FILE_RAW_MAX && b.stored <= end - b.at && b.n > 0 &&
-                    b.first == next && b.n <= b.raw / ENTRY_SEQUENCE_HEAD &&
+                    b.first == next && b.n <= b.raw / ENTRY_FIRST_HEAD &&
                     b.stored <= ZSTD_compressBound(LOG_FILE_RAW_MAX);
         if (!fits)
             return bad(f->path, -EUCLEAN, "is damaged: a block's head is wrong", why);
@@ -237,6 +236,18 @@ static unsigned block_of(const struct log_file *f, uint64_t index)
     return lo;
 }
 
+typedef int entry_reader(const uint8_t **p, const uint8_t *end, struct log_entry *e);
+
+/* Blocks have two layouts under the number 1. Only in the later one has an entry a checksum. The
+ * block's hash was right, so a checksum that does not fit is no damage. */
+static entry_reader *reader_of(const struct log_file *f, const struct log_block *b)
+{
+    const uint8_t *p = f->raw;
+    struct log_entry e = {.index = b->first};
+    return entry_sequence_get(&p, f->raw + f->raw_n, &e) == 0 ? entry_sequence_get
+                                                              : entry_sequence_get_first;
+}
+
 static int read_block(struct log_file *f, unsigned i, uint64_t from, unsigned max, size_t max_bytes,
                       struct log_page *page, struct store_why *why)
 {
@@ -245,10 +256,10 @@ static int read_block(struct log_file *f, unsigned i, uint64_t from, unsigned ma
     if (rv)
         return rv;
     const uint8_t *p = f->raw, *end = f->raw + f->raw_n;
+    entry_reader *get = reader_of(f, b);
     for (uint64_t index = b->first; index < b->first + b->n; index++) {
         struct log_entry e = {.index = index};
-        if (entry_sequence_get(&p, end, &e) != 0 || e.term < f->facts.first_term ||
-            e.term > f->facts.last_term)
+        if (get(&p, end, &e) != 0 || e.term < f->facts.first_term || e.term > f->facts.last_term)
             return bad(f->path, -EUCLEAN, "is damaged: an entry is wrong", why);
         if (index < from)
             continue;

@@ -2,6 +2,7 @@
 #include "ledger/store/log_segment.h"
 #include "ledger/store/files.h"
 
+#include "proto/base/bytes.h"
 #include "proto/base/check.h"
 
 #include <errno.h>
@@ -25,6 +26,20 @@ static int open_tables(MDB_env *env, struct log_segment *g, bool create)
                                                      {"runs", MDB_INTEGERKEY, &g->runs},
                                                      {"confs", MDB_INTEGERKEY, &g->confs}};
     return env_open_tables(env, create, tables, SEGMENT_TABLES);
+}
+
+static uint64_t format_of(MDB_env *env)
+{
+    MDB_txn *txn;
+    MDB_dbi names;
+    MDB_val key = {strlen("format"), (void *)(uintptr_t) "format"}, value;
+    if (mdb_txn_begin(env, NULL, MDB_RDONLY, &txn) != 0)
+        return SEGMENT_FORMAT; /* open_tables fails, too, and says why */
+    const bool found = mdb_dbi_open(txn, NULL, 0, &names) == 0 &&
+                       mdb_get(txn, names, &key, &value) == 0 && value.mv_size == 4;
+    const uint64_t format = found ? base_get_le(value.mv_data, 4) : SEGMENT_FORMAT;
+    mdb_txn_abort(txn);
+    return format;
 }
 
 int segment_create(struct log_store *s, uint64_t first, struct store_why *why)
@@ -66,11 +81,15 @@ int segment_open(struct log_store *s, struct log_segment *g, struct store_why *w
         g->env = NULL;
         return rv;
     }
-    rv = open_tables(g->env, g, false);
+    const uint64_t format = format_of(g->env);
+    if (format > SEGMENT_FORMAT)
+        rv = store_why_newer(why, path, format, SEGMENT_FORMAT);
+    else if ((rv = open_tables(g->env, g, false)) != 0)
+        rv = env_fail(why, rv == MDB_NOTFOUND ? MDB_CORRUPTED : rv, "log segment", path);
     if (rv) {
         mdb_env_close(g->env);
         g->env = NULL;
-        return env_fail(why, rv == MDB_NOTFOUND ? MDB_CORRUPTED : rv, "log segment", path);
+        return rv;
     }
     s->n_open++;
     return 0;

@@ -5,6 +5,9 @@
  *
  * `first`, `last`, `env` and `pins` are guarded by the store's mutex. The environment of a pinned
  * segment stays open, also after the segment was removed from the log (`gone`).
+ *
+ * A segment of format 1 has no number. A later one has the record "format", four bytes, in LMDB's
+ * main table, beside the names of its tables.
  */
 #ifndef HOLDFAST_LEDGER_STORE_LOG_SEGMENT_H
 #define HOLDFAST_LEDGER_STORE_LOG_SEGMENT_H
@@ -17,6 +20,7 @@
 
 enum {
     SEGMENTS_OPEN_MAX = 8,
+    SEGMENT_FORMAT = 1,
     SEGMENT_TABLES = 3,
     SEGMENT_NAME_DIGITS = 20,
 };

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Two tables: "records" has the machine's records, "meta" has one record "at": the position.
+ * Its first four bytes are the format. Every later format keeps both tables and these bytes.
  */
 #include "ledger/store/state_store.h"
 
@@ -258,20 +259,37 @@ int state_reader_refresh(struct state_reader *r)
     return env_errno(mdb_txn_renew(r->txn));
 }
 
+static int find_meta(struct state_reader *r, MDB_val *value, uint64_t *format)
+{
+    MDB_val key = {2, (void *)(uintptr_t) "at"};
+    int rv = mdb_get(r->txn, r->store->meta, &key, value);
+    *format = rv == 0 && value->mv_size >= 4 ? base_get_le(value->mv_data, 4) : 0;
+    return rv;
+}
+
+int state_reader_format(struct state_reader *r, struct store_why *why)
+{
+    MDB_val value;
+    uint64_t format;
+    (void)find_meta(r, &value, &format);
+    return format > META_FORMAT ? store_why_newer(why, r->store->dir, format, META_FORMAT) : 0;
+}
+
 int state_reader_meta(struct state_reader *r, struct state_meta *m)
 {
+    MDB_val value;
+    uint64_t format;
     *m = (struct state_meta){0};
-    MDB_val key = {2, (void *)(uintptr_t) "at"}, value;
-    int rv = mdb_get(r->txn, r->store->meta, &key, &value);
+    int rv = find_meta(r, &value, &format);
     if (rv == MDB_NOTFOUND)
         return 0; /* nothing was written yet */
     if (rv)
         return env_errno(rv);
     const uint8_t *b = value.mv_data;
-    if (value.mv_size < META_HEAD)
-        return -EUCLEAN;
-    if (base_get_le(b, 4) != META_FORMAT)
+    if (format > META_FORMAT)
         return -ENOTSUP;
+    if (format != META_FORMAT || value.mv_size < META_HEAD)
+        return -EUCLEAN;
     m->applied_index = base_get_le(b + 4, 8);
     m->applied_term = base_get_le(b + 12, 8);
     m->clock_us = (int64_t)base_get_le(b + 20, 8);

@@ -66,6 +66,9 @@ void state_reader_close(struct state_reader *r);
 __attribute__((warn_unused_result)) int state_reader_refresh(struct state_reader *r);
 __attribute__((warn_unused_result)) int state_reader_meta(struct state_reader *r,
                                                           struct state_meta *meta);
+/* -ENOTSUP: a newer version wrote the store. Else 0, also for a damaged one. */
+__attribute__((warn_unused_result)) int state_reader_format(struct state_reader *r,
+                                                            struct store_why *why);
 /* 0, -ENOENT, or -EIO / -EUCLEAN. */
 __attribute__((warn_unused_result)) int state_reader_get(struct state_reader *r, const void *key,
                                                          size_t klen, const void **value,

@@ -92,17 +92,30 @@ static int get(struct vote_store *s, const char *name, uint8_t *out, size_t n,
     return 0;
 }
 
+/* The first four bytes of "identity", whatever its length. 0: it has none. */
+static uint64_t read_format(struct vote_store *s)
+{
+    MDB_txn *txn;
+    MDB_val key = {strlen("identity"), (void *)(uintptr_t) "identity"}, value;
+    if (mdb_txn_begin(s->env, NULL, MDB_RDONLY, &txn) != 0)
+        return 0;
+    const bool found = mdb_get(txn, s->dbi, &key, &value) == 0 && value.mv_size >= 4;
+    const uint64_t format = found ? base_get_le(value.mv_data, 4) : 0;
+    mdb_txn_abort(txn);
+    return format;
+}
+
 static int load(struct vote_store *s, struct store_why *why)
 {
     uint8_t id[IDENTITY_SIZE], vote[VOTE_SIZE];
+    const uint64_t format = read_format(s);
+    if (format > VOTE_STORE_FORMAT)
+        return store_why_newer(why, s->dir, format, VOTE_STORE_FORMAT);
     int rv = get(s, "identity", id, sizeof id, why);
     if (rv)
         return rv;
-    uint64_t format = base_get_le(id, 4);
     if (format != VOTE_STORE_FORMAT)
-        return store_why_set(why, -ENOTSUP,
-                             "%s was written in format %" PRIu64 "; this version reads format %d",
-                             s->dir, format, VOTE_STORE_FORMAT);
+        return store_why_set(why, -EUCLEAN, "%s is damaged: it names no format", s->dir);
     memcpy(s->identity.cluster.b, id + 4, 16);
     s->identity.group = (uint16_t)base_get_le(id + 20, 2);
     s->identity.node = base_get_le(id + 22, 8);

@@ -59,6 +59,18 @@ static void plus(sqlite3_context *result, int n, sqlite3_value **values)
     sqlite3_result_blob(result, packed, (int)usage_sum_pack(&sum, packed).n, SQLITE_TRANSIENT);
 }
 
+/* Every later format keeps the column position.format. 0: a new store, or one that cannot be read. */
+static int64_t read_format(sqlite3 *sqlite)
+{
+    sqlite3_stmt *row = NULL;
+    int64_t format = 0;
+    if (sqlite3_prepare_v2(sqlite, "SELECT format FROM position", -1, &row, NULL) == SQLITE_OK &&
+        sqlite3_step(row) == SQLITE_ROW)
+        format = sqlite3_column_int64(row, 0);
+    sqlite3_finalize(row);
+    return format;
+}
+
 void usage_db_open(struct usage_db *db, const char *path)
 {
     *db = (struct usage_db){0};
@@ -70,13 +82,19 @@ void usage_db_open(struct usage_db *db, const char *path)
           sqlite3_open_v2(path, &db->sqlite, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, NULL));
     if (db->failed)
         return;
+    const int64_t found = read_format(db->sqlite); /* before the schema makes its tables */
+    if (found > USAGE_FORMAT) {
+        (void)store_why_newer(&db->why, "it", (uint64_t)found, USAGE_FORMAT);
+        db->failed = true;
+        return;
+    }
     check(db, sqlite3_create_function(db->sqlite, "plus", 2, SQLITE_UTF8, NULL, plus, NULL, NULL));
     check(db, sqlite3_exec(db->sqlite, schema, NULL, NULL, NULL));
     const int64_t format = usage_db_number(db, USAGE_SQL(db, "SELECT format FROM position", {0}));
     if (format == 0)
         USAGE_RUN(db, "INSERT INTO position VALUES (?, 0, 0, 0, 0)", USAGE_INT(USAGE_FORMAT));
     else if (format != USAGE_FORMAT)
-        usage_db_fail(db, "it was written by another version of this program");
+        usage_db_fail(db, "it is damaged: it names no format");
 }
 
 void usage_db_close(struct usage_db *db)

@@ -3,6 +3,7 @@
 
 #include "ledger/store/checksum.h"
 #include "ledger/store/files.h"
+#include "proto/base/bytes.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 
@@ -24,6 +25,19 @@ struct head {
     struct usage_span span;
     uint32_t bytes, checksum;
 };
+
+/* A file of format 1 has no number; it begins with an index. A later one begins with these bytes,
+ * which are no index, and then with its number in four bytes. */
+static const char later_magic[8] = "HFFACTS\n";
+
+/* Of an open file. */
+static uint64_t format_of(int fd)
+{
+    uint8_t b[sizeof later_magic + 4];
+    const bool later = pread(fd, b, sizeof b, 0) == (ssize_t)sizeof b &&
+                       memcmp(b, later_magic, sizeof later_magic) == 0;
+    return later ? base_get_le(b + sizeof later_magic, 4) : 1;
+}
 
 static uint32_t checksum_of(const struct head *h, void *facts)
 {
@@ -147,13 +161,22 @@ void usage_spool_write(struct usage_spool *s)
 
 /* ---- into the store ---- */
 
-/* Returns the bytes that were taken. A damaged file becomes a gap. */
+/* Returns the bytes that were taken. A damaged file becomes a gap. A newer one fails the
+ * transaction, so that it stays. */
 static size_t take_file(struct usage_spool *s, struct usage_store *store, const char *path)
 {
     struct head h;
     const int fd = open(path, O_RDONLY | O_CLOEXEC);
     if (fd < 0) {
         usage_db_fail(&store->db, strerror(errno));
+        return 0;
+    }
+    const uint64_t format = format_of(fd);
+    if (format > USAGE_FORMAT) {
+        struct store_why why;
+        (void)store_why_newer(&why, path, format, USAGE_FORMAT);
+        usage_db_fail(&store->db, why.text);
+        (void)close(fd);
         return 0;
     }
     const bool sound = read(fd, &h, sizeof h) == sizeof h &&

@@ -220,7 +220,7 @@ static void F44_newer_state_is_refused(void **state)
 {
     (void)state;
     struct damage_table t = table(work, "state", "meta");
-    damage_value(&t, 0, 0, 3); /* format 2 */
+    damage_value(&t, 0, 0, 64); /* a higher format */
     assert_int_equal(replay0(work), 2);
     expect_output("newer version");
 }

@@ -46,7 +46,9 @@ static void forge(const struct damage_table *t, size_t i, size_t offset, uint8_t
     damage_value(t, i, offset, mask);
     damage_mend_entry(t, i);
     int code = replay0(work);
-    if (code != 1)
+    /* These two bytes are the numbers of a batch's format. A higher one is not proven either. */
+    bool newer = (offset == 15 || offset == 16) && code == 2 && strstr(output, "newer version");
+    if (code != 1 && !newer)
         fail_msg("entry %zu, byte %zu ^ %02x: exit %d\n%s", i + 1, offset, mask, code, output);
     damage_value(t, i, offset, mask);
     damage_mend_entry(t, i);

@@ -3,7 +3,6 @@
  */
 #include "ledger/raft/pump.h"
 #include "ledger/store/data_dir.h"
-#include "ledger/store/diverged.h"
 #include "tests/unit/store_tmp.h"
 
 #include <dirent.h>
@@ -243,35 +242,6 @@ static void F43_damaged_pages_are_refused_not_faulted_on(void **state)
     }
 }
 
-static void F50_a_marked_state_is_made_again_from_the_log(void **state)
-{
-    (void)state;
-    struct data_dir d;
-    struct log_recovered r;
-    char text[DIVERGED_MAX];
-    create();
-    open_it(&d);
-    append(&d, 2, 50, 1);
-    checkpoint(&d, 40, 1);
-    assert_false(diverged_read(dir(), text));
-    assert_int_equal(diverged_write(dir(), "differs at index 17", &why), 0);
-    assert_true(diverged_read(dir(), text));
-    assert_string_equal(text, "differs at index 17");
-    assert_int_equal(data_dir_rebuild(dir(), &why), -EBUSY);
-    data_dir_close(&d);
-    for (int twice = 0; twice < 2; twice++) {
-        assert_int_equal(data_dir_rebuild(dir(), &why), 0);
-        assert_false(diverged_read(dir(), text));
-        open_it(&d);
-        assert_int_equal(data_dir_recover(&d, &config, &r, &why), 0);
-        assert_int_equal(r.applied_index, 0);
-        assert_int_equal(term_runs_first(&r.runs), 1);
-        assert_int_equal(r.runs.last, 50);
-        log_recovered_close(&r);
-        data_dir_close(&d);
-    }
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -284,8 +254,6 @@ int main(void)
         cmocka_unit_test_setup_teardown(F43_one_process_at_a_time, store_tmp_setup,
                                         store_tmp_teardown),
         cmocka_unit_test_setup_teardown(F43_foreign_missing_and_mixed_parts_are_refused,
-                                        store_tmp_setup, store_tmp_teardown),
-        cmocka_unit_test_setup_teardown(F50_a_marked_state_is_made_again_from_the_log,
                                         store_tmp_setup, store_tmp_teardown),
         cmocka_unit_test_setup_teardown(F43_damaged_pages_are_refused_not_faulted_on,
                                         store_tmp_setup, store_tmp_teardown),

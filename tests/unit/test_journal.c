@@ -291,8 +291,10 @@ static void F62_foreign_files_are_not_touched(void **state)
     assert_int_equal(truncate(path, JOURNAL_HEAD_BYTES + 7), 0);
     assert_int_equal(open_file(path), -EINVAL);
     change(path, offsetof(struct journal_head, format), &number, sizeof number);
-    assert_int_equal(open_file(path), -EINVAL);
-    assert_non_null(strstr(error, "another version"));
+    assert_int_equal(open_file(path), -ENOTSUP);
+    assert_non_null(strstr(error, "written by a newer version"));
+    assert_null(edge_leftover_find(dir));
+    assert_int_equal(access(path, F_OK), 0);
     change(path, 0, "diary", 5);
     assert_int_equal(open_file(path), -EINVAL);
     assert_int_equal(truncate(path, 0), 0);

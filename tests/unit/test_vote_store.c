@@ -89,6 +89,9 @@ static void F43_newer_and_damaged_directories_are_refused(void **state)
     write_identity(newer, sizeof newer);
     assert_int_equal(vote_store_open(&s, store_tmp_path("vote"), &self, &why), -ENOTSUP);
     assert_non_null(strstr(why.text, "format 2; this version reads format 1"));
+    write_identity(newer, 7); /* a later record may have another length */
+    assert_int_equal(vote_store_open(&s, store_tmp_path("vote"), &self, &why), -ENOTSUP);
+    newer[0] = 1;
     write_identity(newer, 7);
     assert_int_equal(vote_store_open(&s, store_tmp_path("vote"), &self, &why), -EUCLEAN);
     store_tmp_damage(store_tmp_path("vote/data.mdb"), 16, 64);

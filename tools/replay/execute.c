@@ -150,7 +150,9 @@ static bool apply(struct replay *r, const struct log_entry *e, struct core_outco
 {
     struct store_why why;
     int rv = disk_machine_apply(&r->machine, e, out, &why);
-    if (rv)
+    if (rv == -ENOTSUP)
+        (void)replay_fail_store(&r->verdict, rv, &why);
+    else if (rv)
         (void)replay_fail(&r->verdict,
                           rv == -ENOMEM || rv == -EIO ? REPLAY_UNUSABLE : REPLAY_MISMATCH, e->index,
                           "%s", why.text);

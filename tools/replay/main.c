@@ -106,7 +106,8 @@ static int run(void *ctx, const struct args *args)
 static const struct args_exit exits[] = {
     {REPLAY_PROVEN, "all is proven"},
     {REPLAY_MISMATCH, "a mismatch or damage was found; the report says where"},
-    {REPLAY_UNUSABLE, "the command line is wrong, or a file cannot be read or written"},
+    {REPLAY_UNUSABLE,
+     "a wrong command line, a file that fails, or data of the first or a newer format"},
     {0}};
 static const struct args_program program = {
     .version = HOLDFAST_VERSION,

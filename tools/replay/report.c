@@ -49,12 +49,19 @@ static bool shown(const struct replay *r, uint32_t i)
     return !r->o->has_org || proto_uuid_eq(&r->o->org, &r->books.book[i].org);
 }
 
+static const char *failure_word(const struct replay_verdict *v)
+{
+    if (v->exit == REPLAY_MISMATCH)
+        return "mismatch";
+    return v->age == REPLAY_NEWER          ? "newer"
+           : v->age == REPLAY_FIRST_FORMAT ? "first_format"
+                                           : "unusable";
+}
+
 static const char *result_word(const struct replay *r)
 {
-    if (r->verdict.exit == REPLAY_MISMATCH)
-        return "mismatch";
-    if (r->verdict.exit == REPLAY_UNUSABLE)
-        return "unusable";
+    if (r->verdict.exit != REPLAY_PROVEN)
+        return failure_word(&r->verdict);
     if (r->facts.head_met)
         return "proven";
     return "consistent";
@@ -143,7 +150,10 @@ static void print_result(const struct replay *r)
     const struct replay_facts *f = &r->facts;
     const struct replay_verdict *v = &r->verdict;
     if (v->exit != REPLAY_PROVEN) {
-        (void)printf("result   %s: %s\n", v->exit == REPLAY_MISMATCH ? "MISMATCH" : "UNUSABLE",
+        (void)printf("result   %s: %s\n",
+                     v->exit == REPLAY_MISMATCH ? "MISMATCH"
+                     : v->age == REPLAY_NEWER   ? "NEWER"
+                                                : "UNUSABLE",
                      v->text);
         if (v->exit == REPLAY_MISMATCH && v->index > 0)
             (void)printf("         good up to entry %" PRIu64 "; first bad at or after %" PRIu64
@@ -329,7 +339,7 @@ void report_json(const struct replay *r)
 void report_verdict(const struct replay_options *o, const struct replay_verdict *v)
 {
     if (o->json) {
-        put_verdict(o, v, v->exit == REPLAY_MISMATCH ? "mismatch" : "unusable");
+        put_verdict(o, v, failure_word(v));
         (void)puts("}");
     }
     (void)fprintf(stderr, "holdfast-replay: %s\n", v->text);

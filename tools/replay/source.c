@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/replay/source.h"
 
+#include "ledger/copy/format.h"
+
 #include <dirent.h>
 #include <errno.h>
 #include <inttypes.h>
@@ -136,6 +138,14 @@ uint64_t source_last(const struct replay_source *s)
     return last == 0 && s->archive ? archive_last(s->archive) : last;
 }
 
+/* Data of another age would look like a changed log. */
+static int check_format(const char *dir, bool copy, struct replay_verdict *v)
+{
+    struct store_why why = {{0}};
+    int rv = copy ? format_check_copy(dir, &why) : format_check(dir, &why);
+    return rv ? replay_fail_store(v, rv, &why) : 0;
+}
+
 int source_open(struct replay_source *s, const struct replay_options *o, struct replay_verdict *v)
 {
     struct stat st;
@@ -143,7 +153,11 @@ int source_open(struct replay_source *s, const struct replay_options *o, struct 
     log_page_init(&s->page);
     if (stat(o->dir, &st) != 0)
         return replay_fail(v, REPLAY_UNUSABLE, 0, "open %s: %s", o->dir, strerror(errno));
-    int rv = check_log(o->dir, v);
+    int rv = check_format(o->dir, o->copy, v);
+    if (rv == 0 && o->archive)
+        rv = check_format(o->archive, true, v);
+    if (rv == 0)
+        rv = check_log(o->dir, v);
     if (rv == 0)
         rv = check_file(o->dir, "state", v);
     char path[PATH_MAX];
@@ -222,9 +236,6 @@ int source_view(struct replay_source *s, struct state_reader *view, struct state
     if (rv == 0)
         return 0;
     state_reader_close(view);
-    if (rv == -ENOTSUP)
-        return replay_fail(v, REPLAY_UNUSABLE, 0,
-                           "the state was written by a newer version, or its position is damaged");
     return replay_fail(v, rv == -EUCLEAN ? REPLAY_MISMATCH : REPLAY_UNUSABLE, 0,
                        "the state's position cannot be read: %s", strerror(-rv));
 }

@@ -22,5 +22,9 @@ int replay_fail(struct replay_verdict *v, enum replay_exit exit, uint64_t index,
 
 int replay_fail_store(struct replay_verdict *v, int rv, const struct store_why *why)
 {
+    if (!v->set)
+        v->age = rv == -ENOEXEC   ? REPLAY_FIRST_FORMAT
+                 : rv == -ENOTSUP ? REPLAY_NEWER
+                                  : REPLAY_OUR_AGE;
     return replay_fail(v, rv == -EUCLEAN ? REPLAY_MISMATCH : REPLAY_UNUSABLE, 0, "%s", why->text);
 }

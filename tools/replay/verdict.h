@@ -16,8 +16,12 @@ enum replay_exit {
     REPLAY_UNUSABLE = 2, /* it cannot be read, or is no ledger's; or memory or disk is short */
 };
 
+/* Why sound data is unusable for this program. */
+enum replay_age { REPLAY_OUR_AGE, REPLAY_FIRST_FORMAT, REPLAY_NEWER };
+
 struct replay_verdict {
     enum replay_exit exit;
+    enum replay_age age;
     bool set;       /* there is a failure; later ones are ignored */
     uint64_t index; /* first bad entry; 0: unknown, or no entry is bad */
     uint64_t after; /* all entries up to this one are proven */
@@ -28,7 +32,8 @@ struct replay_verdict {
 __attribute__((format(printf, 4, 5))) int replay_fail(struct replay_verdict *v,
                                                       enum replay_exit exit, uint64_t index,
                                                       const char *format, ...);
-/* The same for a function of ledger/store that returned rv. -EUCLEAN, damage, is a mismatch. */
+/* The same for a function of ledger/store that returned rv. -EUCLEAN, damage, is a mismatch.
+ * -ENOEXEC and -ENOTSUP (ledger/copy/format.h) set the age. */
 int replay_fail_store(struct replay_verdict *v, int rv, const struct store_why *why);
 
 #endif
