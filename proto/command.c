@@ -51,9 +51,16 @@ bool proto_command_get(const void *p, size_t n, struct proto_command *c, const c
     struct proto_reader r = proto_reader_over(p, n);
     bool ok = proto_get_array_of(&r, 2) && proto_command_head_get(&r, &c->head) &&
               get_body(&r, c) && proto_get_end(&r);
+    c->fields_level = r.level;
     if (!ok && error)
         *error = r.error;
     return ok;
+}
+
+uint32_t proto_command_level(const struct proto_command *c)
+{
+    const uint32_t of_kind = proto_level_of(c->head.kind);
+    return c->fields_level > of_kind ? c->fields_level : of_kind;
 }
 
 unsigned proto_command_kind(const void *p, size_t n)

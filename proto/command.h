@@ -6,8 +6,7 @@
  * The log holds a command as its caller sent it, except that every SECRET is replaced by its hash
  * (fields.h): nobody can use what the log holds as a credential.
  *
- * Old logs are read for ever: never reuse a kind's number. A changed list of fields needs a new
- * kind.
+ * Old logs are read for ever: never reuse a kind's number, and only append fields (docs/levels.md).
  */
 #ifndef HOLDFAST_PROTO_COMMAND_H
 #define HOLDFAST_PROTO_COMMAND_H
@@ -46,11 +45,14 @@ PROTO_DECLARE(command_head)
 
 /* ---- elements ---- */
 /* alias: the client's name for the model, if that is another. Budgets of either name count the
- * call. */
+ * call. price: the row of the catalogue that prices the call, if that is not `model`. It is a third
+ * name for budgets, and a key may have it in its list of models instead of `model`. */
 #define PROTO_FIELDS_candidate(F)                                                                  \
     F(STR, model, PROTO_NAME_MAX)                                                                  \
     F(I64, amount, 0)                                                                              \
-    F(STR, alias, PROTO_NAME_MAX)
+    F(STR, alias, PROTO_NAME_MAX)                                                                  \
+    F(LEVEL, pricing, PROTO_LEVEL_PRICING)                                                         \
+    F(STR, price, PROTO_NAME_MAX)
 PROTO_DECLARE(candidate)
 #define PROTO_FIELDS_usage(F)                                                                      \
     F(U8, unit, 0)                                                                                 \
@@ -365,7 +367,11 @@ enum proto_cost_source {
     F(U32, took_ms, 0)                                                                             \
     F(U32, first_ms, 0)                                                                            \
     F(STR, provider, PROTO_NAME_MAX)
-/* head.org: the hold's org. class: enum proto_class. */
+/* head.org: the hold's org. class: enum proto_class.
+ * factor_ppm: each price is multiplied by so many millionths (proto_price_scale); 0: by 1.
+ * option: what the provider has billed beyond the hold's row, as "@us" or "+us". The row of both
+ *     names together prices the units, if the hold's version has it. */
+enum { PROTO_OPTION_MAX = 31 };
 #define PROTO_FIELDS_settle(F)                                                                     \
     F(UUID, hold, 0)                                                                               \
     F(SECRET, token, 0)                                                                            \
@@ -373,7 +379,10 @@ enum proto_cost_source {
     F(I64, cost, 0)                                                                                \
     F(U8, class, 0)                                                                                \
     F(LIST, units, usage)                                                                          \
-    PROTO_ENDING(F)
+    PROTO_ENDING(F)                                                                                \
+    F(LEVEL, pricing, PROTO_LEVEL_PRICING)                                                         \
+    F(U32, factor_ppm, 0)                                                                          \
+    F(STR, option, PROTO_OPTION_MAX)
 PROTO_DECLARE(settle)
 #define PROTO_FIELDS_release(F)                                                                    \
     F(UUID, hold, 0)                                                                               \
@@ -606,10 +615,13 @@ struct proto_command {
         PROTO_COMMANDS(X)
 #undef X
     } body;
+    uint32_t fields_level; /* as proto_reader.level; set by proto_command_get */
 };
 
 /* false: unknown kind, or no room. */
 bool proto_command_put(struct proto_writer *w, const struct proto_command *c);
+/* The feature level that a decoded command needs, by its kind and its fields. */
+uint32_t proto_command_level(const struct proto_command *c);
 /* Decodes exactly n bytes; the views in *c point into them. false: *error is the cause (static
  * text). */
 bool proto_command_get(const void *p, size_t n, struct proto_command *c, const char **error);

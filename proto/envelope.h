@@ -8,6 +8,10 @@
  *   STATUS    [request_head, []]              [reply_head, [node_status]]      no credential needed
  *
  * Commands, queries and answers are bins. The list of a reply is empty if its status is not `done`.
+ *
+ * The version of a request is the highest feature level whose fields the client can read. The reply
+ * has no others. Its version is that one, or the node's if that is lower. Version 1 is answered for
+ * ever. Nodes that know only level 1 answer any other version with bad_frame.
  */
 #ifndef HOLDFAST_PROTO_ENVELOPE_H
 #define HOLDFAST_PROTO_ENVELOPE_H
@@ -15,7 +19,7 @@
 #include "proto/fields.h"
 
 enum {
-    PROTO_ENVELOPE_VERSION = 1,
+    PROTO_ENVELOPE_VERSION = 1, /* the first */
     PROTO_REQUEST_COMMANDS_MAX = 1000,
     PROTO_REQUEST_MAX = 1024 * 1024,   /* bytes of a request */
     PROTO_REPLY_MAX = 4 * 1024 * 1024, /* bytes of a reply */
@@ -49,7 +53,7 @@ bool proto_reply_retry(unsigned status);
 /* stale: any node may answer the query, from the entries that it has applied. Otherwise the query
  * is linearizable. */
 #define PROTO_FIELDS_request_head(F)                                                               \
-    F(U8, version, 0)                                                                              \
+    F(U16, version, 0)                                                                             \
     F(UUID, cluster, 0)                                                                            \
     F(U16, group, 0)                                                                               \
     F(U8, kind, 0)                                                                                 \
@@ -58,16 +62,19 @@ PROTO_DECLARE(request_head)
 
 /* leader: node id; 0: not known. leader_address: "host:port" of its client port.
  * retry_ms: pause before the next attempt; 0: the client decides.
- * applied: the last entry that the answer takes into account. detail: the cause, for people. */
+ * applied: the last entry that the answer takes into account. detail: the cause, for people.
+ * level: the feature level in force there. */
 #define PROTO_FIELDS_reply_head(F)                                                                 \
-    F(U8, version, 0)                                                                              \
+    F(U16, version, 0)                                                                             \
     F(U8, status, 0)                                                                               \
     F(U32, leader, 0)                                                                              \
     F(STR, leader_address, PROTO_NAME_MAX)                                                         \
     F(U32, retry_ms, 0)                                                                            \
     F(U64, term, 0)                                                                                \
     F(U64, applied, 0)                                                                             \
-    F(STR, detail, PROTO_REASON_MAX)
+    F(STR, detail, PROTO_REASON_MAX)                                                               \
+    F(LEVEL, versions, 2)                                                                          \
+    F(U32, level, 0)
 PROTO_DECLARE(reply_head)
 
 /* The receipt and the result of a command. index, ordinal: log index, and place in that entry.

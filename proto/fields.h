@@ -11,17 +11,30 @@
  *   STR BIN     a view of at most `bound` bytes
  *   LIST        bound is the name of the element message e; at most PROTO_MAX_e elements
  *
+ * A released list only grows at its end. F(LEVEL, name, n) says that the fields behind it came with
+ * feature level n. Their defaults (0, none, empty) must mean what the message meant without them. The
+ * array ends with the last level that has another value, so a message that uses nothing new has its
+ * old bytes. The decoder takes no other length, and gives missing fields their defaults.
+ *
  * Write PROTO_DECLARE(m) in a header and PROTO_DEFINE(m) in one source file.
  */
 #ifndef HOLDFAST_PROTO_FIELDS_H
 #define HOLDFAST_PROTO_FIELDS_H
 
 #include "proto/hash.h"
+#include "proto/level.h"
 #include "proto/text.h"
 #include "proto/wire.h"
 
+/* Gives the macro `what##_LEVEL` for the type LEVEL, and `what##_FIELD` for all others. */
+#define PROTO_SORT(what, type) PROTO_SORT_(PROTO_MARK_##type what##_LEVEL, what##_FIELD, ~)
+#define PROTO_SORT_(...) PROTO_SECOND(__VA_ARGS__)
+#define PROTO_SECOND(first, second, ...) second
+#define PROTO_MARK_LEVEL ~,
+
 /* ---- struct members ---- */
 #define PROTO_DECL(type, name, bound) PROTO_DECL_##type(name, bound)
+#define PROTO_DECL_LEVEL(name, level)
 #define PROTO_DECL_U8(name, bound) uint8_t name;
 #define PROTO_DECL_U16(name, bound) uint16_t name;
 #define PROTO_DECL_U32(name, bound) uint32_t name;
@@ -39,8 +52,12 @@
         struct proto_##elem e[PROTO_MAX_##elem];                                                   \
     } name;
 
-#define PROTO_COUNT(type, name, bound) +1
-#define PROTO_NTH(type, name, bound) uint8_t name;
+#define PROTO_COUNT(type, name, bound) PROTO_SORT(PROTO_COUNT, type)()
+#define PROTO_COUNT_FIELD() +1
+#define PROTO_COUNT_LEVEL()
+#define PROTO_NTH(type, name, bound) PROTO_SORT(PROTO_NTH, type)(name)
+#define PROTO_NTH_FIELD(name) uint8_t name;
+#define PROTO_NTH_LEVEL(name)
 #define PROTO_FIELD_COUNT(m) (0u PROTO_FIELDS_##m(PROTO_COUNT))
 
 #define PROTO_DECLARE(m)                                                                           \
@@ -55,21 +72,79 @@
         PROTO_FIELDS_##m(PROTO_NTH)                                                                \
     };
 
-/* For a message that changes a record and has F(U32, given, 0) as its last field. Bit n of `given`:
- * the nth field is to be changed; 0: all fields. Copies those fields from v to `now`. */
+/* For a message that changes a record and has F(U32, given, 0) as the last field of its first level.
+ * Bit n of `given`: the nth field is to be changed; 0: all fields of the first level, because an old
+ * sender knows no others. Copies those fields from v to `now`. */
 bool proto_is_given(uint32_t given, uint32_t nth); /* command.c */
-#define PROTO_MERGE(type, name, bound)                                                             \
+#define PROTO_MERGE(type, name, bound) PROTO_SORT(PROTO_MERGE, type)(name)
+#define PROTO_MERGE_FIELD(name)                                                                    \
     if (proto_is_given(v->given, nth++))                                                           \
         now->name = v->name;
+#define PROTO_MERGE_LEVEL(name)                                                                    \
+    if (v->given == 0)                                                                             \
+        return;
 #define PROTO_DEFINE_MERGE(m)                                                                      \
     static void proto_##m##_merge(struct proto_##m *now, const struct proto_##m *v)                \
     {                                                                                              \
+        _Static_assert(PROTO_FIELD_COUNT(m) <= 32, "`given` has a bit for each field");            \
         uint32_t nth = 0;                                                                          \
         PROTO_FIELDS_##m(PROTO_MERGE)                                                              \
     }
 
+/* ---- the length of the array. Without LEVEL the compiler makes constants of all this ---- */
+#define PROTO_SET_U8(name) (v->name != 0)
+#define PROTO_SET_U16 PROTO_SET_U8
+#define PROTO_SET_U32 PROTO_SET_U8
+#define PROTO_SET_U64 PROTO_SET_U8
+#define PROTO_SET_I64 PROTO_SET_U8
+#define PROTO_SET_BOOL PROTO_SET_U8
+#define PROTO_SET_UUID(name) (!proto_uuid_none(&v->name))
+#define PROTO_SET_HASH(name) (!proto_hash_none(&v->name))
+#define PROTO_SET_SECRET PROTO_SET_HASH
+#define PROTO_SET_STR(name) (v->name.n != 0)
+#define PROTO_SET_BIN PROTO_SET_STR
+#define PROTO_SET_LIST PROTO_SET_STR
+
+/* at: fields so far. needed: the level that they end in must be written. */
+#define PROTO_LENGTH(type, name, bound) PROTO_SORT(PROTO_LENGTH, type)(type, name, bound)
+#define PROTO_LENGTH_FIELD(type, name, bound)                                                      \
+    at++;                                                                                          \
+    needed = needed || PROTO_SET_##type(name);
+#define PROTO_LENGTH_LEVEL(type, name, from)                                                       \
+    n = needed ? at : n;                                                                           \
+    if (level != 0 && level < (from))                                                              \
+        return n;                                                                                  \
+    needed = false;
+
+#define PROTO_LEVEL_AT(type, name, bound) PROTO_SORT(PROTO_LEVEL_AT, type)(bound)
+#define PROTO_LEVEL_AT_FIELD(bound) at++;
+#define PROTO_LEVEL_AT_LEVEL(from)                                                                 \
+    if (n == at)                                                                                   \
+        return level;                                                                              \
+    level = (from);
+
+#define PROTO_DEFINE_LENGTH(m)                                                                     \
+    /* How many fields of v are written; level: as in struct proto_writer. */                      \
+    static inline uint32_t proto_##m##_length(const struct proto_##m *v, uint32_t level)           \
+    {                                                                                              \
+        uint32_t at = 0, n = 0;                                                                    \
+        bool needed = true;                                                                        \
+        (void)v;                                                                                   \
+        (void)level;                                                                               \
+        PROTO_FIELDS_##m(PROTO_LENGTH) return needed ? at : n;                                     \
+    }                                                                                              \
+    /* The level whose array has n fields; 0: there is none. */                                    \
+    static inline uint32_t proto_##m##_level_at(uint32_t n)                                        \
+    {                                                                                              \
+        uint32_t at = 0, level = PROTO_LEVEL_FIRST;                                                \
+        PROTO_FIELDS_##m(PROTO_LEVEL_AT) return n == at ? level : 0;                               \
+    }
+
 /* ---- encode ---- */
 #define PROTO_PUT(type, name, bound) PROTO_PUT_##type(name, bound)
+#define PROTO_PUT_LEVEL(name, from)                                                                \
+    if (level < (from))                                                                            \
+        return;
 #define PROTO_PUT_U8(name, bound) proto_put_uint(w, v->name);
 #define PROTO_PUT_U16(name, bound) proto_put_uint(w, v->name);
 #define PROTO_PUT_U32(name, bound) proto_put_uint(w, v->name);
@@ -89,7 +164,31 @@ bool proto_is_given(uint32_t given, uint32_t nth); /* command.c */
         proto_##elem##_put(w, &v->name.e[i]);
 
 /* ---- decode ---- */
-#define PROTO_GET(type, name, bound) PROTO_GET_##type(name, bound)
+/* absent: the array has ended. */
+#define PROTO_GET(type, name, bound) PROTO_SORT(PROTO_GET, type)(type, name, bound)
+#define PROTO_GET_LEVEL(type, name, from) absent = level < (from);
+#define PROTO_GET_FIELD(type, name, bound)                                                         \
+    if (absent) {                                                                                  \
+        PROTO_CLEAR_##type(name);                                                                  \
+    } else {                                                                                       \
+        PROTO_GET_##type(name, bound)                                                              \
+    }
+#define PROTO_CLEAR_U8(name) v->name = 0
+#define PROTO_CLEAR_U16 PROTO_CLEAR_U8
+#define PROTO_CLEAR_U32 PROTO_CLEAR_U8
+#define PROTO_CLEAR_U64 PROTO_CLEAR_U8
+#define PROTO_CLEAR_I64 PROTO_CLEAR_U8
+#define PROTO_CLEAR_BOOL PROTO_CLEAR_U8
+#define PROTO_CLEAR_UUID(name) memset(&v->name, 0, sizeof v->name)
+#define PROTO_CLEAR_HASH PROTO_CLEAR_UUID
+#define PROTO_CLEAR_SECRET PROTO_CLEAR_UUID
+#define PROTO_CLEAR_STR(name)                                                                      \
+    v->name = (struct proto_str)                                                                   \
+    {                                                                                              \
+        "", 0                                                                                      \
+    }
+#define PROTO_CLEAR_BIN PROTO_CLEAR_STR
+#define PROTO_CLEAR_LIST(name) v->name.n = 0
 #define PROTO_GET_UINT(name, max)                                                                  \
     {                                                                                              \
         uint64_t u;                                                                                \
@@ -126,7 +225,9 @@ bool proto_is_given(uint32_t given, uint32_t nth); /* command.c */
             return false;
 
 /* ---- print ---- */
-#define PROTO_PRINT(type, name, bound)                                                             \
+#define PROTO_PRINT(type, name, bound) PROTO_SORT(PROTO_PRINT, type)(type, name, bound)
+#define PROTO_PRINT_LEVEL(type, name, from)
+#define PROTO_PRINT_FIELD(type, name, bound)                                                       \
     proto_text_put(t, first ? "\"" #name "\":" : ",\"" #name "\":");                               \
     first = false;                                                                                 \
     PROTO_PRINT_##type(name, bound)
@@ -163,6 +264,7 @@ bool proto_is_given(uint32_t given, uint32_t nth); /* command.c */
 
 /* ---- seal ---- */
 #define PROTO_SEAL(type, name, bound) PROTO_SEAL_##type(name, bound)
+#define PROTO_SEAL_LEVEL(name, from)
 #define PROTO_SEAL_U8(name, bound)
 #define PROTO_SEAL_U16(name, bound)
 #define PROTO_SEAL_U32(name, bound)
@@ -181,18 +283,27 @@ bool proto_is_given(uint32_t given, uint32_t nth); /* command.c */
         proto_##elem##_seal(&v->name.e[i]);
 
 #define PROTO_DEFINE(m)                                                                            \
+    PROTO_DEFINE_LENGTH(m)                                                                         \
     void proto_##m##_put(struct proto_writer *w, const struct proto_##m *v)                        \
     {                                                                                              \
-        (void)v;                                                                                   \
-        proto_put_array(w, PROTO_FIELD_COUNT(m));                                                  \
+        const uint32_t n = proto_##m##_length(v, w->level), level = proto_##m##_level_at(n);       \
+        (void)level;                                                                               \
+        proto_put_array(w, n);                                                                     \
         PROTO_FIELDS_##m(PROTO_PUT)                                                                \
     }                                                                                              \
     bool proto_##m##_get(struct proto_reader *r, struct proto_##m *v)                              \
     {                                                                                              \
-        (void)v;                                                                                   \
-        if (!proto_get_array_of(r, PROTO_FIELD_COUNT(m)))                                          \
+        uint32_t n;                                                                                \
+        bool absent = false;                                                                       \
+        (void)absent;                                                                              \
+        if (!proto_get_array(r, &n, PROTO_FIELD_COUNT(m)))                                         \
             return false;                                                                          \
-        PROTO_FIELDS_##m(PROTO_GET) return true;                                                   \
+        const uint32_t level = proto_##m##_level_at(n);                                            \
+        if (level == 0)                                                                            \
+            return proto_get_fails(r, "array has too few elements");                               \
+        PROTO_FIELDS_##m(PROTO_GET) if (level == PROTO_LEVEL_FIRST) return true;                   \
+        r->level = level > r->level ? level : r->level;                                            \
+        return proto_##m##_length(v, 0) == n || proto_get_fails(r, "array ends with defaults");    \
     }                                                                                              \
     void proto_##m##_print(struct proto_text *t, const struct proto_##m *v)                        \
     {                                                                                              \

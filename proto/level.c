@@ -3,7 +3,7 @@
 
 uint32_t proto_level_known(void)
 {
-    return PROTO_LEVEL_FIRST;
+    return PROTO_LEVEL_LATEST;
 }
 
 uint32_t proto_level_of(unsigned kind)

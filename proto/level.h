@@ -1,20 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Feature levels: how programs of different versions work in one cluster.
+ * Feature levels: how programs of different versions work in one cluster. docs/levels.md tells how
+ * to add one.
  *
  * A program knows all levels up to proto_level_known(). The log says which level is in force: 1
- * from the genesis on, raised by the command feature_level, never lowered. Every program behaves as
- * if it did not know higher levels than that, so nodes of all versions get the same results and
- * chains. A program that does not know the level in force refuses the log and the state.
+ * until the command feature_level raises it. It is never lowered. Every program behaves as if it did
+ * not know higher levels than that, so nodes of all versions get the same results and chains. A
+ * program that does not know the level in force refuses the log and the state.
  *
- * A new command kind, a changed rule or a new format of messages between nodes gets the next level
- * here. Tests link another level.c to act as an older or a newer program.
+ * Tests link another level.c to act as an older or a newer program.
  */
 #ifndef HOLDFAST_PROTO_LEVEL_H
 #define HOLDFAST_PROTO_LEVEL_H
 
 #include <stdint.h>
 
-enum { PROTO_LEVEL_FIRST = 1, PROTO_LEVEL_MAX = UINT16_MAX };
+/* A name for each change, with the level that has brought it. */
+enum {
+    PROTO_LEVEL_FIRST = 1,
+    PROTO_LEVEL_REVOKED_KEYS = 2, /* their budgets and limits use up no quota */
+    PROTO_LEVEL_PRICING = 2,      /* a candidate's own price row; a settle's factor and option */
+    PROTO_LEVEL_LATEST = 2,
+    PROTO_LEVEL_MAX = UINT16_MAX
+};
 
 /* The highest level that this program knows. */
 uint32_t proto_level_known(void);

@@ -123,6 +123,18 @@ int proto_price_cost(const struct proto_point *points, uint32_t n_points, unsign
     return round_up(sum, GIGA, cost_nanos);
 }
 
+int proto_price_scale(const struct proto_point *points, uint32_t n_points, uint32_t factor_ppm,
+                      struct proto_point *out)
+{
+    const uint32_t by = factor_ppm != 0 ? factor_ppm : PROTO_FACTOR_ONE;
+    for (uint32_t i = 0; i < n_points; i++) {
+        out[i] = points[i];
+        if (round_up((unsigned __int128)points[i].price * by, PROTO_FACTOR_ONE, &out[i].price))
+            return -ERANGE;
+    }
+    return 0;
+}
+
 int proto_price_bound(const struct proto_point *points, uint32_t n_points, int64_t input,
                       int64_t output, int64_t *cost_nanos)
 {

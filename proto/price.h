@@ -10,6 +10,7 @@
  * If a class has no point for a unit, the standard class's applies. If that has none, the point of
  * the unit's fallback applies (units.h). If there is none either, the unit costs nothing.
  *     cost = ceil(sum(units x price) / 10^9), rounded once, in 128-bit integers
+ * A factor multiplies the prices before that, and each is rounded up.
  */
 #ifndef HOLDFAST_PROTO_PRICE_H
 #define HOLDFAST_PROTO_PRICE_H
@@ -49,6 +50,13 @@ __attribute__((warn_unused_result)) int proto_price_cost(const struct proto_poin
                                                          uint32_t n_points, unsigned class,
                                                          const struct proto_units *units,
                                                          int64_t *cost_nanos);
+
+/* Factors are millionths; 0 stands for 1. */
+enum { PROTO_FACTOR_ONE = 1000000, PROTO_FACTOR_MAX = 100 * PROTO_FACTOR_ONE };
+/* Writes the points with their prices multiplied. 0, or -ERANGE: a price does not fit. */
+__attribute__((warn_unused_result)) int proto_price_scale(const struct proto_point *points,
+                                                          uint32_t n_points, uint32_t factor_ppm,
+                                                          struct proto_point *out);
 
 /* An upper bound of what so many input and output units can cost, whatever their kinds and the
  * class: all input at its highest price, all output at its highest, and the price of one request. 0

@@ -164,7 +164,8 @@ PROTO_DECLARE(customer_row)
 /* spent, held: in the current window; 0 for a budget with selector `*`, which has many counters. Only
  * query `budget` tells that of one name. raised: the limits of this window are higher by that much.
  * left: PROTO_NO_LIMIT if there is no limit. name: whose budget it is, or whose counter.
- * shared: new names share it, this one among them. */
+ * shared: new names share it, this one among them.
+ * key_revoked: it is the budget of a revoked key. */
 #define PROTO_FIELDS_budget_row(F)                                                                 \
     F(U32, budget, 0)                                                                              \
     F(U32, generation, 0)                                                                          \
@@ -188,7 +189,9 @@ PROTO_DECLARE(customer_row)
     F(BOOL, shared, 0)                                                                             \
     F(STR, downgrade_to, PROTO_NAME_MAX)                                                           \
     F(U32, rpm, 0)                                                                                 \
-    F(BIN, alerts, PROTO_ALERTS_MAX)
+    F(BIN, alerts, PROTO_ALERTS_MAX)                                                               \
+    F(LEVEL, revoked_keys, PROTO_LEVEL_REVOKED_KEYS)                                               \
+    F(BOOL, key_revoked, 0)
 PROTO_DECLARE(budget_row)
 
 /* bound: to how many of the org, its teams and its keys. */

@@ -107,7 +107,8 @@ PROTO_DECLARE(refused)
     F(I64, unconfirmed, 0)
 PROTO_DECLARE(short_of)
 /* A settled or released hold. released: given back. written_off: the part of the cost that the org
- * is not charged, because of its balance or its overrun_limit. */
+ * is not charged, because of its balance or its overrun_limit.
+ * by_option: the row of the settle's option has priced it. */
 #define PROTO_FIELDS_settled(F)                                                                    \
     F(I64, cost, 0)                                                                                \
     F(I64, fee, 0)                                                                                 \
@@ -115,7 +116,9 @@ PROTO_DECLARE(short_of)
     F(I64, written_off, 0)                                                                         \
     F(I64, available, 0)                                                                           \
     F(I64, promo, 0)                                                                               \
-    F(I64, held, 0)
+    F(I64, held, 0)                                                                                \
+    F(LEVEL, pricing, PROTO_LEVEL_PRICING)                                                         \
+    F(BOOL, by_option, 0)
 PROTO_DECLARE(settled)
 #define PROTO_FIELDS_balances(F)                                                                   \
     F(I64, available, 0)                                                                           \

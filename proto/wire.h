@@ -16,7 +16,8 @@
 struct proto_writer {
     uint8_t *base;
     size_t n, cap;
-    bool full; /* something did not fit: do not use the bytes */
+    bool full;      /* something did not fit: do not use the bytes */
+    uint32_t level; /* fields of higher feature levels are left out (fields.h); 0: none is */
 };
 
 static inline struct proto_writer proto_writer_over(void *base, size_t cap)
@@ -36,11 +37,17 @@ void proto_put_raw(struct proto_writer *w, const void *p, size_t n);
 struct proto_reader {
     const uint8_t *p, *end;
     const char *error; /* NULL, or why the last call returned false */
+    uint32_t level; /* the highest feature level of the fields so far; 0: all were of the first */
 };
 
 static inline struct proto_reader proto_reader_over(const void *base, size_t n)
 {
     return (struct proto_reader){.p = base, .end = (const uint8_t *)base + n};
+}
+static inline bool proto_get_fails(struct proto_reader *r, const char *why)
+{
+    r->error = why;
+    return false;
 }
 bool proto_get_array(struct proto_reader *r, uint32_t *n, uint32_t max);
 bool proto_get_array_of(struct proto_reader *r, uint32_t n); /* exactly n elements */

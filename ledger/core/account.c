@@ -115,7 +115,7 @@ static int check_org(void *ctx, const void *key, size_t klen, const void *value,
 {
     const struct core_org *org = value;
     uint64_t sum = 0; /* unsigned: it may leave int64 on its way to 0 */
-    if (*(const uint8_t *)key != CORE_TABLE_org || vlen != sizeof *org)
+    if (*(const uint8_t *)key != CORE_TABLE_org || !core_record_fits(CORE_TABLE_org, org, vlen))
         return 0;
     for (unsigned a = 0; a < CORE_ACCOUNTS; a++)
         sum += (uint64_t)org->account[a];

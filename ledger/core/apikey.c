@@ -5,6 +5,7 @@
  */
 #include "ledger/core/binding.h"
 #include "ledger/core/budget_write.h"
+#include "ledger/core/limit.h"
 
 static bool public_is_valid(struct proto_str s)
 {
@@ -229,6 +230,10 @@ static void revoke_run(struct core_machine *m, struct core_command *x)
         core_touch(m, team);
     }
     core_binding_delete(m, x, PROTO_SCOPE_key, number);
+    if (core_machine_level(m) >= PROTO_LEVEL_REVOKED_KEYS) {
+        core_budget_free_key(m, x, number);
+        core_limit_free_key(m, x, key);
+    }
     proto_text_put(&x->after, "revoked");
     core_answer(x, PROTO_OK);
 }

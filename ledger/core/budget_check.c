@@ -118,6 +118,9 @@ void core_budget_match_model(struct core_machine *m, const struct core_subject *
     if (s->org->budgets_in_scope[PROTO_SCOPE_model] != 0 && model->alias.n > 0 &&
         !proto_str_eq(model->alias, model->model)) /* a `*` budget has counted it already */
         add_indexed(m, s, PROTO_SCOPE_model, false, 0, model->alias, matches);
+    if (s->org->budgets_in_scope[PROTO_SCOPE_model] != 0 && model->price.n > 0 &&
+        !proto_str_eq(model->price, model->model) && !proto_str_eq(model->price, model->alias))
+        add_indexed(m, s, PROTO_SCOPE_model, false, 0, model->price, matches);
 }
 
 void core_budget_match_hold(struct core_machine *m, const struct proto_uuid *org_id,

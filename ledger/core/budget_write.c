@@ -44,14 +44,12 @@ static void index_add(struct core_machine *m, struct core_command *x, const stru
         index = core_put(m, &k, sizeof *index);
     index->budget[index->n++] = b->number;
     core_touch(m, index);
-    x->org->budgets_in_scope[b->scope]++;
 }
 
 static void index_remove(struct core_machine *m, struct core_command *x,
                          const struct core_budget *b)
 {
     struct core_budget_index *index = index_get(m, &x->org_id, b);
-    x->org->budgets_in_scope[b->scope]--;
     uint32_t i = 0;
     while (index && i < index->n && index->budget[i] != b->number)
         i++;
@@ -136,6 +134,60 @@ static void index_limit(struct core_machine *m, const struct core_command *x,
         core_limit_index_set(m, &x->org_id, 0, b->number, live);
     if (team != 0)
         core_limit_index_set(m, &x->org_id, team, b->number, live);
+}
+
+/* ---- the quota ----
+ * A budget that counts stands in the org's numbers and limit indexes, and its cheaper model in the
+ * org's rules. */
+bool core_budget_scope_counts(struct core_machine *m, const struct proto_uuid *org, uint8_t scope,
+                              uint32_t subject)
+{
+    if (scope != PROTO_SCOPE_key || core_machine_level(m) < PROTO_LEVEL_REVOKED_KEYS)
+        return true;
+    const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, org, subject);
+    return !key || !key->revoked;
+}
+
+/* b, if there is one and it counts; else NULL. */
+static const struct core_budget *if_counted(struct core_machine *m, const struct core_command *x,
+                                            const struct core_budget *b)
+{
+    return b && core_budget_scope_counts(m, &x->org_id, b->scope, b->subject) ? b : NULL;
+}
+
+/* The cheaper model that the budget names; NULL: there is no budget. */
+static struct proto_str downgrade_of(const struct core_budget *b)
+{
+    return core_str(b ? b->downgrade : "", b ? b->downgrade_n : 0);
+}
+
+/* `to` counts in the place of `from`. Each may be NULL. */
+static void recount(struct core_machine *m, struct core_command *x, const struct core_budget *from,
+                    const struct core_budget *to)
+{
+    core_rules_change(m, x, downgrade_of(from), downgrade_of(to));
+    if (from) {
+        x->org->live_budgets--;
+        x->org->budgets_in_scope[from->scope]--;
+    }
+    if (to) {
+        x->org->live_budgets++;
+        x->org->budgets_in_scope[to->scope]++;
+    }
+    core_touch(m, x->org);
+}
+
+void core_budget_free_key(struct core_machine *m, struct core_command *x, uint32_t key)
+{
+    const struct core_budget of_key = {.scope = PROTO_SCOPE_key, .subject = key};
+    const struct core_budget_index *index = index_get(m, &x->org_id, &of_key);
+    for (uint32_t i = 0; index && i < index->n; i++) {
+        const struct core_budget *b = budget_get(m, &x->org_id, index->budget[i]);
+        if (!b)
+            continue;
+        recount(m, x, b, NULL);
+        index_limit(m, x, b, false);
+    }
 }
 
 /* ---- put ---- */
@@ -244,12 +296,6 @@ enum proto_code core_budget_scope_check(struct core_machine *m, const struct pro
     return PROTO_OK;
 }
 
-/* The cheaper model that the budget names; NULL: there is no budget. */
-static struct proto_str downgrade_of(const struct core_budget *b)
-{
-    return core_str(b ? b->downgrade : "", b ? b->downgrade_n : 0);
-}
-
 static void print_budget(struct proto_text *t, const struct core_budget *b)
 {
     proto_text_put(t, "budget=");
@@ -305,14 +351,15 @@ static enum proto_code decide(struct core_machine *m, struct core_command *x,
     enum proto_code code = core_budget_scope_check(m, &x->org_id, b->scope, b->subject);
     if (code != PROTO_OK)
         return code;
-    if (!old && is_full(x->org))
+    const struct core_budget *from = if_counted(m, x, old), *to = if_counted(m, x, b);
+    if ((!old && x->org->budgets == UINT32_MAX) || (to && !from && is_full(x->org)))
         return PROTO_QUOTA_EXCEEDED;
     if (!same) {
         const struct core_budget_index *index = index_get(m, &x->org_id, b);
         if (index && index->n >= CORE_BUDGETS_PER_SUBJECT)
             return PROTO_QUOTA_EXCEEDED;
     }
-    if (!core_rules_have_room(m, &x->org_id, downgrade_of(old), downgrade_of(b)))
+    if (!core_rules_have_room(m, &x->org_id, downgrade_of(from), downgrade_of(to)))
         return PROTO_QUOTA_EXCEEDED;
     bool narrowed = is_ceiling(b) && (!same || b->window != old->window || b->limit < old->limit ||
                                       !is_ceiling(old));
@@ -355,7 +402,8 @@ static void store(struct core_machine *m, struct core_command *x, struct core_bu
 {
     struct core_key k;
     bool same = old && same_subject(old, b);
-    core_rules_change(m, x, downgrade_of(old), downgrade_of(b));
+    const struct core_budget *counted = if_counted(m, x, b);
+    recount(m, x, if_counted(m, x, old), counted);
     if (old && !same) {
         index_remove(m, x, old);
         index_limit(m, x, old, false);
@@ -363,10 +411,8 @@ static void store(struct core_machine *m, struct core_command *x, struct core_bu
     } else if (old && old->window != b->window) {
         change_window(m, x, old, b);
     }
-    if (!old) {
+    if (!old)
         x->org->budgets++;
-        x->org->live_budgets++;
-    }
     core_key_org_number(&k, CORE_TABLE_budget, &x->org_id, b->number);
     if (!old)
         old = core_put(m, &k, sizeof *old);
@@ -375,8 +421,7 @@ static void store(struct core_machine *m, struct core_command *x, struct core_bu
     core_touch(m, old);
     if (!same)
         index_add(m, x, old);
-    index_limit(m, x, old, true);
-    core_touch(m, x->org);
+    index_limit(m, x, old, counted != NULL);
 }
 
 static void put_run(struct core_machine *m, struct core_command *x)
@@ -462,12 +507,10 @@ void core_budget_of_key_make(struct core_machine *m, struct core_command *x, uin
 static void delete_budget(struct core_machine *m, struct core_command *x, struct core_budget *b)
 {
     index_remove(m, x, b);
-    core_rules_change(m, x, downgrade_of(b), core_str("", 0));
+    recount(m, x, if_counted(m, x, b), NULL);
     b->deleted = 1;
     core_touch(m, b);
     index_limit(m, x, b, false);
-    x->org->live_budgets--;
-    core_touch(m, x->org);
 }
 
 uint32_t core_budget_delete_team(struct core_machine *m, struct core_command *x, uint32_t team)

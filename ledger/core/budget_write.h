@@ -10,6 +10,12 @@
 /* Whether the team or key exists; other scopes have no such subject. */
 enum proto_code core_budget_scope_check(struct core_machine *m, const struct proto_uuid *org,
                                         uint8_t scope, uint32_t subject);
+/* Whether a budget or limit of this subject uses up the org's quota. One of a revoked key does not,
+ * from PROTO_LEVEL_REVOKED_KEYS on: it can refuse nothing, and stays only to be read. */
+bool core_budget_scope_counts(struct core_machine *m, const struct proto_uuid *org, uint8_t scope,
+                              uint32_t subject);
+/* The budgets of this key have counted until now. */
+void core_budget_free_key(struct core_machine *m, struct core_command *x, uint32_t key);
 /* The budget of the key_create in x. _fits comes before the key is made; false: x is answered. */
 bool core_budget_of_key_fits(struct core_machine *m, struct core_command *x);
 void core_budget_of_key_make(struct core_machine *m, struct core_command *x, uint32_t key);

@@ -166,10 +166,13 @@ static struct core_record *load_clean(struct core_cache *c, const uint8_t *key, 
         fail(c, -EIO);
         return NULL;
     }
-    struct core_record *r = insert(c, key, klen, hash, vlen);
+    const size_t whole = core_record_whole(key[0], vlen);
+    struct core_record *r = insert(c, key, klen, hash, whole);
     if (!r)
         return NULL;
     memcpy(value_of(r), value, vlen);
+    if (whole > vlen)
+        memset((uint8_t *)value_of(r) + vlen, 0, whole - vlen);
     r->flags |= CORE_RECORD_BELOW | CORE_RECORD_SEEN;
     return r;
 }
@@ -349,6 +352,11 @@ void core_cache_trim(struct core_cache *c)
     trim(c, &c->part[1]);
 }
 
+static size_t stored_size(struct core_record *r)
+{
+    return core_record_stored(core_record_key(r)[0], value_of(r), r->vlen);
+}
+
 int core_cache_changes(struct core_cache *c, core_change_visit *visit, void *ctx)
 {
     CHECK(c->writing.n == 0); /* one checkpoint at a time */
@@ -357,7 +365,8 @@ int core_cache_changes(struct core_cache *c, core_change_visit *visit, void *ctx
         struct core_record *r = changed.e[i];
         walk(&changed, i, KEY_BYTES, VALUE_BYTES);
         bool deleted = (r->flags & CORE_RECORD_DELETED) != 0;
-        int rv = visit(ctx, core_record_key(r), r->klen, deleted ? NULL : value_of(r), r->vlen);
+        int rv =
+            visit(ctx, core_record_key(r), r->klen, deleted ? NULL : value_of(r), stored_size(r));
         if (rv)
             return rv;
         r->flags =
@@ -390,7 +399,7 @@ static int visit_part(const struct core_cache_part *p, core_change_visit *visit,
         struct core_record *r = p->all.e[i];
         if (r->flags & CORE_RECORD_DELETED)
             continue;
-        int rv = visit(ctx, core_record_key(r), r->klen, value_of(r), r->vlen);
+        int rv = visit(ctx, core_record_key(r), r->klen, value_of(r), stored_size(r));
         if (rv)
             return rv;
     }

@@ -67,8 +67,8 @@ static enum proto_code store_rows(struct core_machine *m, const struct proto_pri
     uint32_t row = c->first, end = c->first + c->count;
     for (; row < end; row++) {
         struct proto_price price;
-        if (!proto_price_get(&r, &price) || proto_price_valid(&price) ||
-            core_price_row(m, version, price.model) != 0)
+        if (!proto_price_get(&r, &price) || r.level > core_machine_level(m) ||
+            proto_price_valid(&price) || core_price_row(m, version, price.model) != 0)
             break;
         store_row(m, version, row, &price);
     }

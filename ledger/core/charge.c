@@ -201,5 +201,6 @@ struct core_closed *core_charge_close(struct core_machine *m, struct core_comman
     c->written_off = ch->cost - ch->paid_cost;
     c->paid_promo = ch->paid_promo;
     c->flags = ch->flags;
+    c->by_option = ch->by_option;
     return c;
 }

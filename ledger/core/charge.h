@@ -19,6 +19,7 @@ struct core_charge {
     int64_t released;
     int64_t tokens; /* that the call used, or CORE_TOKENS_AS_RESERVED */
     uint8_t flags;  /* enum proto_result_flag */
+    bool by_option; /* as in the settled shape */
 };
 
 /* Splits an amount that includes the fee: cost + fee = amount. */

@@ -11,9 +11,9 @@ uint32_t core_machine_level(const struct core_machine *m)
     return m->group.level > 0 ? m->group.level : PROTO_LEVEL_FIRST;
 }
 
-bool core_level_allows(const struct core_machine *m, unsigned kind)
+bool core_level_allows(const struct core_machine *m, const struct proto_command *c)
 {
-    return proto_level_of(kind) <= core_machine_level(m);
+    return proto_command_level(c) <= core_machine_level(m);
 }
 
 int core_level_check(struct core_machine *m, uint32_t level)

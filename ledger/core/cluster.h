@@ -8,8 +8,8 @@
 
 #include "ledger/core/state.h"
 
-/* Whether commands of the kind exist at the feature level in force. */
-bool core_level_allows(const struct core_machine *m, unsigned kind);
+/* Whether the kind and all fields of a decoded command exist at the feature level in force. */
+bool core_level_allows(const struct core_machine *m, const struct proto_command *c);
 /* Fails the machine if this program does not know the level. 0, or the final code. */
 int core_level_check(struct core_machine *m, uint32_t level);
 

@@ -6,6 +6,7 @@
 #include "ledger/core/audit.h"
 #include "ledger/core/cluster.h"
 #include "ledger/core/dedup.h"
+#include "ledger/core/upgrade.h"
 
 #include <errno.h>
 
@@ -92,6 +93,8 @@ static void run_once(struct core_machine *m, struct core_command *x)
         return;
     x->before = proto_text_over(x->before_text, sizeof x->before_text);
     x->after = proto_text_over(x->after_text, sizeof x->after_text);
+    if (x->org && !proto_command_hot(kind))
+        core_upgrade_org(m, x);
     handlers[kind]->run(m, x);
     if (x->who.login)
         core_allowance_use(m, x);
@@ -147,7 +150,7 @@ int core_machine_trial(struct core_machine *m, const void *command, size_t n, in
         return m->failed;
     if (now_us > core_now_us(m))
         m->at.clock_us = core_on_clock(m, now_us);
-    if (!proto_command_get(command, n, &c, NULL) || !core_level_allows(m, c.head.kind))
+    if (!proto_command_get(command, n, &c, NULL) || !core_level_allows(m, &c))
         core_answer(&x, PROTO_MALFORMED);
     else
         core_execute(m, &x);

@@ -181,5 +181,6 @@ void core_answer_settled(struct core_command *x, const struct core_closed *c)
                                                 .written_off = c->written_off,
                                                 .available = a[CORE_AVAILABLE],
                                                 .promo = a[CORE_PROMO],
-                                                .held = a[CORE_HELD]};
+                                                .held = a[CORE_HELD],
+                                                .by_option = c->by_option};
 }

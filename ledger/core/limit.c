@@ -99,6 +99,11 @@ static void print(struct proto_text *t, const struct whom *w, const struct core_
     proto_text_put(t, l->strict ? " strict" : "");
 }
 
+static bool counts(struct core_machine *m, const struct core_command *x, const struct whom *w)
+{
+    return core_budget_scope_counts(m, &x->org_id, w->scope, w->subject);
+}
+
 /* ---- put ---- */
 PROTO_DEFINE_MERGE(limit_put)
 
@@ -118,7 +123,7 @@ static void create(struct core_machine *m, struct core_command *x, const struct 
         p->record = p->limit = core_put(m, &k, sizeof *p->limit);
     }
     p->limit->number = ++x->org->limits;
-    x->org->live_limits++;
+    x->org->live_limits += counts(m, x, w);
     x->org->limit_scopes |= (uint16_t)(1U << w->scope);
     core_touch(m, x->org);
     core_key_org_number(&k, CORE_TABLE_limit_number, &x->org_id, p->limit->number);
@@ -146,7 +151,8 @@ static void put_run(struct core_machine *m, struct core_command *x)
     if (code == PROTO_OK && now.rpm == 0 && now.tpm == 0 && now.parallel == 0)
         code = PROTO_MALFORMED; /* it would limit nothing */
     if (code == PROTO_OK && !old &&
-        (x->org->live_limits >= CORE_LIMITS_MAX || x->org->limits == UINT32_MAX))
+        ((x->org->live_limits >= CORE_LIMITS_MAX && counts(m, x, &w)) ||
+         x->org->limits == UINT32_MAX))
         code = PROTO_QUOTA_EXCEEDED;
     if (code != PROTO_OK) {
         core_answer(x, code);
@@ -188,7 +194,8 @@ static void drop(struct core_machine *m, struct core_command *x, const struct wh
         *p->limit = (struct core_limit){0};
         core_touch(m, p->record);
     }
-    if (--x->org->live_limits == 0)
+    x->org->live_limits -= counts(m, x, w);
+    if (x->org->live_limits == 0)
         x->org->limit_scopes = 0;
     core_touch(m, x->org);
 }
@@ -210,6 +217,13 @@ static void delete_run(struct core_machine *m, struct core_command *x)
 }
 
 const struct core_handler core_handle_limit_delete = {.check = delete_check, .run = delete_run};
+
+void core_limit_free_key(struct core_machine *m, struct core_command *x,
+                         const struct core_apikey *key)
+{
+    x->org->live_limits -= key->limited.limit.number != 0;
+    core_touch(m, x->org);
+}
 
 void core_limit_delete_team(struct core_machine *m, struct core_command *x, uint32_t team)
 {

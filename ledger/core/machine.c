@@ -199,7 +199,7 @@ static void run_command(struct core_machine *m, uint32_t i, const struct proto_c
 {
     struct proto_result result = {.code = PROTO_OK};
     struct core_command x = {.c = command, .bytes = m->commands[i], .ordinal = i, .r = &result};
-    decoded = decoded && core_level_allows(m, command->head.kind);
+    decoded = decoded && core_level_allows(m, command);
     if (decoded)
         core_execute(m, &x);
     else
@@ -209,6 +209,7 @@ static void run_command(struct core_machine *m, uint32_t i, const struct proto_c
     if (m->failed)
         return;
     size_t from = w->n;
+    w->level = core_machine_level(m); /* the chain has a result in the shape of that level */
     if (!proto_result_put(w, &result)) {
         core_fail(m, -EOVERFLOW, "a result does not fit its bound");
         return;

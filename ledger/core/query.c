@@ -232,6 +232,11 @@ static bool budget_row_of(struct page *p, uint32_t number, struct proto_str name
         .downgrade_to = core_str(b->downgrade, b->downgrade_n),
         .rpm = b->rpm,
         .alerts = core_str((const char *)b->alerts, b->alerts_n)};
+    if (b->scope == PROTO_SCOPE_key) {
+        const struct core_apikey *key =
+            core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, b->subject);
+        v.key_revoked = key && key->revoked;
+    }
     if (v.limit != PROTO_NO_LIMIT)
         v.left = core_add_capped(v.limit, v.raised) - v.spent - v.held;
     else

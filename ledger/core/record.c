@@ -162,6 +162,7 @@ static bool name_fits(const struct core_name *n, size_t vlen)
 
 bool core_record_fits(unsigned table, const void *value, size_t vlen)
 {
+    vlen = core_record_whole(table, vlen);
     switch (table) {
     case CORE_TABLE_group:
         return vlen == sizeof(struct core_group);

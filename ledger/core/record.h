@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What the machine stores: tables, keys, and the fixed structs of the values. Nodes compare, hash
  * and copy records byte by byte. So numbers are little-endian, every padding byte has a name and is
- * zero, and the sizes are asserted. A changed struct is a new machine version.
+ * zero, and the sizes are asserted. A released struct only grows at its end: see CORE_GROWN.
  *
  * A key begins with the byte of its table. Numbers in keys are big-endian, so that the order of
  * keys is the order of numbers. What belongs to an org has the org's 16-byte UUID next.
@@ -130,7 +130,7 @@ enum {
     CORE_CANCELLED_MAX = 10000,
     CORE_KEYS_MAX = 100000,       /* of an org; revoked ones do not count */
     CORE_TEAMS_MAX = 10000,       /* of an org */
-    CORE_BUDGETS_MAX = 10000,     /* of an org */
+    CORE_BUDGETS_MAX = 10000,     /* of an org; see core_budget_scope_counts */
     CORE_BUDGETS_PER_SUBJECT = 8, /* with the same scope and selector */
     CORE_HOLD_COUNTERS = 16,      /* budgets that apply to one hold */
     CORE_LIMITS_MAX = 100000,     /* on calls and tokens; of an org */
@@ -326,6 +326,8 @@ struct core_org {
     uint16_t changes;        /* by its admins, in changes_hour (allowance.h) */
     uint32_t changes_hour;
     char name[PROTO_NAME_MAX];
+    uint16_t level; /* that its records were brought to (upgrade.h); 0: the first */
+    uint8_t pad[6];
 };
 
 struct core_cred {
@@ -541,8 +543,9 @@ struct core_closed {
     uint32_t ordinal, team, key, price_version;
     uint16_t code; /* of the reserve */
     uint8_t state, candidate, flags;
-    uint8_t replaced; /* by another reserve of the same call */
-    uint8_t pad[6];
+    uint8_t replaced;  /* by another reserve of the same call */
+    uint8_t by_option; /* as in the settled shape */
+    uint8_t pad[5];
 };
 
 /* The outcome of a command under its id, to answer retries with. */
@@ -660,8 +663,37 @@ struct core_audit {
     char text[];
 };
 
+/* Records that have grown: X(table, type, feature level, size before that level), the newest first.
+ * Zero in the new fields must mean "as before", and they stay zero below that level. In memory a
+ * record has its whole size. It is stored in the smallest size that leaves out only zeros. So all
+ * nodes store equal bytes, and older programs can read them until the level is raised.
+ * A record with a tail (key, hold, price, audit) cannot grow: it gets a second table. */
+#define CORE_GROWN(X) X(org, core_org, PROTO_LEVEL_REVOKED_KEYS, 552)
+
+/* The size in memory of a value that was stored with vlen bytes. */
+static inline size_t core_record_whole(unsigned table, size_t vlen)
+{
+#define X(name, type, level, before)                                                               \
+    if (table == CORE_TABLE_##name && vlen == (before))                                            \
+        return sizeof(struct type);
+    CORE_GROWN(X)
+#undef X
+    return vlen;
+}
+/* The reverse. */
+static inline size_t core_record_stored(unsigned table, const void *value, size_t vlen)
+{
+#define X(name, type, level, before)                                                               \
+    if (table == CORE_TABLE_##name && vlen > (before) &&                                           \
+        proto_zero((const uint8_t *)value + (before), (uint32_t)(vlen - (before))))                \
+        vlen = (before);
+    CORE_GROWN(X)
+#undef X
+    return vlen;
+}
+
 _Static_assert(sizeof(struct core_group) == 384, "group record");
-_Static_assert(sizeof(struct core_org) == 552, "org record");
+_Static_assert(sizeof(struct core_org) == 560, "org record");
 _Static_assert(sizeof(struct core_cred) == 24, "cred record");
 _Static_assert(sizeof(struct core_team) == 208, "team record");
 _Static_assert(sizeof(struct core_apikey) == 424, "key record");
@@ -757,7 +789,7 @@ static inline struct core_hold_rate *core_hold_rates(const struct core_hold *h)
 {
     return (struct core_hold_rate *)(uintptr_t)&h->counter[h->counters];
 }
-/* Whether the value has a size that is right for its table. */
+/* Whether the value has a size that is right for its table, in memory or stored. */
 bool core_record_fits(unsigned table, const void *value, size_t vlen);
 
 #endif

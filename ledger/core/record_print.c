@@ -263,7 +263,7 @@ void core_record_print(struct proto_text *t, const void *key, size_t klen, const
                        size_t vlen)
 {
     const uint8_t *k = key;
-    uint64_t aligned[CORE_VALUE_MAX / 8];
+    uint64_t aligned[CORE_VALUE_MAX / 8] = {0};
     if (klen == 0) {
         proto_text_put(t, "?");
         return;

@@ -35,15 +35,22 @@ static bool is_direct(const struct proto_reserve *c)
     return c->candidates.e[0].model.n == 0 && !(c->flags & PROTO_RESERVE_FREE);
 }
 
+static struct proto_str without_option(struct proto_str name)
+{
+    uint32_t n = name.n;
+    while (n > 1 && name.p[n - 1] != '@')
+        n--;
+    return n > 1 ? core_str(name.p, n - 1) : name;
+}
+
 /* The candidate as keys and budgets know it: without the option that chooses its price. */
 static struct proto_candidate plain(const struct proto_reserve *c, uint32_t i)
 {
     struct proto_candidate v = c->candidates.e[i];
-    uint32_t n = (c->flags & PROTO_RESERVE_OPTION) ? v.model.n : 0;
-    while (n > 1 && v.model.p[n - 1] != '@')
-        n--;
-    if (n > 1)
-        v.model.n = n - 1;
+    if (c->flags & PROTO_RESERVE_OPTION) {
+        v.model = without_option(v.model);
+        v.price = without_option(v.price);
+    }
     return v;
 }
 
@@ -54,7 +61,8 @@ static enum proto_code reserve_check(const struct proto_command *c)
         v->ttl_us > CORE_TTL_MAX_US || v->flags > PROTO_RESERVE_FLAGS)
         return PROTO_MALFORMED;
     for (uint32_t i = 0; i < v->candidates.n; i++) {
-        if (v->candidates.e[i].model.n == 0 && v->candidates.n > 1)
+        if (v->candidates.e[i].model.n == 0 &&
+            (v->candidates.n > 1 || v->candidates.e[i].price.n > 0))
             return PROTO_MALFORMED;
         if (v->candidates.e[i].amount < 0 ||
             (v->candidates.e[i].amount > 0 && (v->flags & PROTO_RESERVE_FREE)))
@@ -98,12 +106,14 @@ static bool model_allowed(const struct core_apikey *key, const struct proto_rese
     const uint8_t *p = key->allowed, *end = p + key->models_bytes;
     if (key->models == 0)
         return true;
-    const struct proto_str model = plain(c, i).model;
-    if (model.n == 0)
+    const struct proto_candidate v = plain(c, i);
+    if (v.model.n == 0)
         return !is_direct(c);
-    for (; p < end; p += 1 + p[0])
-        if (end - p > p[0] && proto_str_eq(core_str((const char *)p + 1, p[0]), model))
+    for (; p < end && end - p > p[0]; p += 1 + p[0]) {
+        const struct proto_str listed = core_str((const char *)p + 1, p[0]);
+        if (proto_str_eq(listed, v.model) || (v.price.n > 0 && proto_str_eq(listed, v.price)))
             return true;
+    }
     return false;
 }
 
@@ -152,8 +162,9 @@ static enum proto_code check_candidates(struct core_machine *m, struct core_comm
          (c->price_version != active && (active == 0 || c->price_version != active - 1))))
         return refuse_stale(m, x);
     for (uint32_t i = 0; i < c->candidates.n; i++) {
-        a->row[i] = c->candidates.e[i].model.n > 0
-                        ? core_price_row(m, c->price_version, c->candidates.e[i].model)
+        const struct proto_candidate *v = &c->candidates.e[i];
+        a->row[i] = v->model.n > 0
+                        ? core_price_row(m, c->price_version, v->price.n > 0 ? v->price : v->model)
                         : CORE_ROW_TOLD;
         enum proto_code code = check_model(x, a, i);
         if (code == PROTO_OK && !core_with_fee(x->org, c->candidates.e[i].amount, &a->amount[i]))

@@ -25,6 +25,7 @@ bool core_record_dead(const void *key, size_t klen, const void *value, size_t vl
         return false;
     memset(&v, 0, sizeof v);
     memcpy(&v, value, vlen < sizeof v ? vlen : sizeof v);
+    vlen = core_record_whole(*(const uint8_t *)key, vlen);
     switch (*(const uint8_t *)key) {
     case CORE_TABLE_hold:
         return vlen >= sizeof v.hold && core_hold_dead(&v.hold, clock_us);

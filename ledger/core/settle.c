@@ -14,7 +14,8 @@ static enum proto_code settle_check(const struct proto_command *c)
     const struct proto_settle *v = &c->body.settle;
     uint32_t seen = 0;
     if (proto_uuid_none(&v->hold) || v->source > PROTO_COST_ESTIMATE ||
-        v->class >= PROTO_CLASS_COUNT)
+        v->class >= PROTO_CLASS_COUNT || v->factor_ppm > PROTO_FACTOR_MAX ||
+        (v->option.n > 0 && v->option.p[0] != '@' && v->option.p[0] != '+'))
         return PROTO_MALFORMED;
     for (uint32_t i = 0; i < v->units.n; i++) {
         const struct proto_usage *u = &v->units.e[i];
@@ -26,6 +27,20 @@ static enum proto_code settle_check(const struct proto_command *c)
 }
 
 /* ---- what is owed ---- */
+/* NULL: the hold's version has no row for the option. */
+static const struct core_price *option_of(struct core_machine *m, const struct core_hold *h,
+                                          const struct core_price *price, struct proto_str option)
+{
+    char name[PROTO_NAME_MAX];
+    if (option.n == 0 || price->model_n + option.n > sizeof name)
+        return NULL;
+    memcpy(name, price->model, price->model_n);
+    memcpy(name + price->model_n, option.p, option.n);
+    const uint32_t row =
+        core_price_row(m, h->price_version, core_str(name, price->model_n + option.n));
+    return row != 0 ? core_price_get(m, h->price_version, row) : NULL;
+}
+
 static enum proto_code charge_units(struct core_machine *m, const struct core_hold *h,
                                     const struct proto_settle *c, struct core_charge *ch)
 {
@@ -37,7 +52,14 @@ static enum proto_code charge_units(struct core_machine *m, const struct core_ho
     }
     for (uint32_t i = 0; i < c->units.n; i++)
         units.n[c->units.e[i].unit] = c->units.e[i].n;
-    if (proto_price_cost(price->point, price->points, c->class, &units, &ch->cost))
+    const struct core_price *option = option_of(m, h, price, c->option);
+    ch->by_option = option != NULL;
+    price = option ? option : price;
+    struct proto_point scaled[PROTO_MAX_point];
+    if (c->factor_ppm != 0 && proto_price_scale(price->point, price->points, c->factor_ppm, scaled))
+        return PROTO_AMOUNT_OVERFLOW;
+    if (proto_price_cost(c->factor_ppm != 0 ? scaled : price->point, price->points, c->class,
+                         &units, &ch->cost))
         return PROTO_AMOUNT_OVERFLOW;
     return PROTO_OK;
 }

@@ -31,6 +31,16 @@ static enum proto_code admit_level(struct node *n, uint32_t level)
     return PROTO_OK;
 }
 
+uint32_t node_first_level(const struct node *n)
+{
+    const struct view *v = &n->view;
+    uint32_t level = proto_level_known();
+    for (unsigned i = 0; i < v->n; i++)
+        if (view_heard(v, &v->peer[i], VIEW_SILENT_MS) && v->peer[i].level < level)
+            level = v->peer[i].level;
+    return level;
+}
+
 static enum proto_code admit_transfer(struct node *n, uint32_t to)
 {
     const struct view *v = &n->view;
@@ -77,6 +87,16 @@ static enum proto_code admit_cluster(struct node *n, const struct request_comman
     }
 }
 
+/* Only a cluster below this program's level pays for decoding the command once more. */
+static uint32_t level_needed(const struct node *n, const struct request_command *c, unsigned kind)
+{
+    struct proto_command command;
+    if (core_machine_level(n->machine) < PROTO_LEVEL_LATEST &&
+        proto_command_get(c->p, c->n, &command, NULL))
+        return proto_command_level(&command);
+    return proto_level_of(kind);
+}
+
 enum proto_code node_admit(void *ctx, const struct request_command *c, const char **reason)
 {
     struct node *n = ctx;
@@ -85,9 +105,10 @@ enum proto_code node_admit(void *ctx, const struct request_command *c, const cha
     *reason = n->reason;
     if (n->disk.refuses && disk_space_grows(kind))
         return PROTO_NO_ROOM;
-    if (proto_level_of(kind) > core_machine_level(n->machine)) {
+    const uint32_t needed = level_needed(n, c, kind);
+    if (needed > core_machine_level(n->machine)) {
         (void)snprintf(n->reason, sizeof n->reason, "level %u is needed, %u is in force",
-                       (unsigned)proto_level_of(kind), (unsigned)core_machine_level(n->machine));
+                       (unsigned)needed, (unsigned)core_machine_level(n->machine));
         return PROTO_LEVEL_TOO_LOW;
     }
     return proto_command_cluster(kind) ? admit_cluster(n, c) : PROTO_OK;

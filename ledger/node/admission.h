@@ -9,8 +9,12 @@
 #include "ledger/node/request.h"
 #include "proto/codes.h"
 
+struct node;
+
 /* As struct intake_calls.admit; ctx: the node. *reason lives until the next call. */
 enum proto_code node_admit(void *ctx, const struct request_command *c, const char **reason);
+/* The level that a new cluster starts at: the highest that this node and those it hears know. */
+uint32_t node_first_level(const struct node *n);
 /* As struct intake_calls.refuses. */
 bool node_refuses(void *ctx, const struct request_command *c, struct proto_writer *w);
 

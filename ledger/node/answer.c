@@ -25,14 +25,15 @@ struct proto_reply_head node_reply_head(const struct node *n, enum proto_reply_s
                                          status == PROTO_REPLY_busy ? ANSWER_BUSY_RETRY_MS : 0,
                                      .term = n->view.term,
                                      .applied = at.index,
-                                     .detail = proto_str_of(detail)};
+                                     .detail = proto_str_of(detail),
+                                     .level = core_machine_level(n->machine)};
 }
 
 void node_reply(struct node *n, struct request *r, enum proto_reply_status status,
                 const char *detail)
 {
     const struct proto_reply_head head = node_reply_head(n, status, detail);
-    n->io.reply(n->io.ctx, r, reply_frame(&head));
+    n->io.reply(n->io.ctx, r, reply_frame(r, &head));
 }
 
 void node_answer_commands(void *ctx, struct request *r, enum proto_reply_status status)
@@ -40,7 +41,8 @@ void node_answer_commands(void *ctx, struct request *r, enum proto_reply_status 
     struct node *n = ctx;
     const struct proto_reply_head head = node_reply_head(n, status, "");
     n->io.reply(n->io.ctx, r,
-                status == PROTO_REPLY_done ? reply_frame_commands(r, &head) : reply_frame(&head));
+                status == PROTO_REPLY_done ? reply_frame_commands(r, &head)
+                                           : reply_frame(r, &head));
 }
 
 /* The machine's answer to a query about usage has no rows: it only allows it. */
@@ -69,7 +71,7 @@ void node_answer_query(struct node *n, struct request *r)
     if (pass_to_usage(n, r, w.n))
         return;
     const struct proto_reply_head head = node_reply_head(n, PROTO_REPLY_done, "");
-    n->io.reply(n->io.ctx, r, reply_frame_query(&head, n->answer, w.n));
+    n->io.reply(n->io.ctx, r, reply_frame_query(r, &head, n->answer, w.n));
 }
 
 void node_drop_requests(struct node *n, enum proto_reply_status waiting)

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/node/propose.h"
 
+#include "ledger/node/admission.h"
 #include "ledger/node/node_state.h"
 #include "proto/base/log.h"
 
 #include <errno.h>
+
+enum { OWN_COMMAND_MAX = 256 }; /* bytes of a command that the node makes itself */
 
 static struct proto_batch_header header_of(const struct node *n)
 {
@@ -55,28 +58,41 @@ static int propose_batch(struct node *n)
     return 0;
 }
 
+static bool add_own(struct node *n, struct proto_writer *batch, struct proto_command *c)
+{
+    uint8_t bytes[OWN_COMMAND_MAX];
+    struct proto_writer w = proto_writer_over(bytes, sizeof bytes);
+    n->io.random(n->io.ctx, c->head.id.b, sizeof c->head.id.b);
+    proto_uuid_stamp(&c->head.id, n->view.now.wall_us / 1000);
+    if (!proto_command_put(&w, c))
+        return false;
+    proto_batch_add(batch, bytes, w.n);
+    return !batch->full;
+}
+
+/* The first entry also raises the feature level, in the operator's name. Every release reads that
+ * command, so an older program can tell that the log is too new for it. */
 static int propose_genesis(struct node *n)
 {
     const struct cluster_conf *cluster = &n->config->cluster;
-    uint8_t command[PROTO_BATCH_HEADER_MAX + 256], batch[sizeof command + 256];
+    uint8_t batch[PROTO_BATCH_HEADER_MAX + 3 * OWN_COMMAND_MAX];
     uint64_t index, term;
     struct proto_command c = {.head = {.kind = PROTO_CMD_genesis}};
     if (n->genesis_term == n->view.term || pump_applied_index(n->pump) < pump_last_index(n->pump))
         return 0; /* it is under way, or may stand in an entry that is not applied yet */
-    n->io.random(n->io.ctx, c.head.id.b, sizeof c.head.id.b);
-    proto_uuid_stamp(&c.head.id, n->view.now.wall_us / 1000);
     c.body.genesis = (struct proto_genesis){.cluster = cluster->uuid,
                                             .group = cluster->group,
                                             .machine = PROTO_MACHINE_VERSION,
                                             .seed = cluster->seed,
                                             .operator_hash = cluster->operator_hash};
-    struct proto_writer w = proto_writer_over(command, sizeof command);
+    struct proto_command raise = {
+        .head = {.kind = PROTO_CMD_feature_level, .cred = cluster->operator_hash},
+        .body.feature_level.level = node_first_level(n)};
+    const bool raises = raise.body.feature_level.level > PROTO_LEVEL_FIRST;
     struct proto_writer b = proto_writer_over(batch, sizeof batch);
     const struct proto_batch_header h = header_of(n);
-    bool ok = proto_command_put(&w, &c);
-    proto_batch_begin(&b, &h, 1);
-    proto_batch_add(&b, command, w.n);
-    if (!ok || b.full)
+    proto_batch_begin(&b, &h, raises ? 2 : 1);
+    if (!add_own(n, &b, &c) || (raises && !add_own(n, &b, &raise)))
         return node_fail(n, NODE_EXIT_FATAL, "genesis", "it cannot be encoded");
     int rv = pump_submit(n->pump, n->view.now, batch, b.n, &index, &term);
     if (rv != 0)

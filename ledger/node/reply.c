@@ -2,6 +2,11 @@
 #include "ledger/node/reply.h"
 
 #include "proto/base/log.h"
+#include "proto/query.h"
+#include "proto/reshape.h"
+#include "proto/result.h"
+
+#include <stdlib.h>
 
 enum {
     REPLY_HEAD_MAX = 1024, /* two texts of at most 128 and 256 bytes, and numbers */
@@ -9,16 +14,17 @@ enum {
     STATUS_MAX = 8192,
 };
 
-static struct net_frame *begin(const struct proto_reply_head *head, uint32_t items, size_t room,
-                               struct proto_writer *w)
+static struct net_frame *begin(const struct request *r, const struct proto_reply_head *head,
+                               uint32_t items, size_t room, struct proto_writer *w)
 {
     size_t cap = REPLY_HEAD_MAX + room;
     struct proto_reply_head h = *head;
     struct net_frame *f = net_frame_new(cap);
-    h.version = PROTO_ENVELOPE_VERSION;
+    h.version = r ? (uint16_t)r->version : PROTO_ENVELOPE_VERSION;
     if (!f)
         return NULL;
     *w = proto_writer_over(f->bytes, cap);
+    w->level = h.version;
     proto_reply_begin(w, &h, items);
     return f;
 }
@@ -35,17 +41,40 @@ static struct net_frame *end(struct net_frame *f, const struct proto_writer *w)
     return f;
 }
 
-struct net_frame *reply_frame(const struct proto_reply_head *head)
+struct net_frame *reply_frame(const struct request *r, const struct proto_reply_head *head)
 {
     struct proto_writer w = {0};
-    struct net_frame *f = begin(head, 0, 0, &w);
+    struct net_frame *f = begin(r, head, 0, 0, &w);
     return end(f, &w);
+}
+
+static void put_item(struct proto_writer *w, struct proto_reply_item item)
+{
+    uint8_t bytes[PROTO_RESULT_MAX];
+    struct proto_writer older = {.base = bytes, .cap = sizeof bytes, .level = w->level};
+    if (w->level < PROTO_LEVEL_LATEST && item.result.n > 0 &&
+        proto_reshape_result(&older, item.result))
+        item.result = (struct proto_str){(const char *)bytes, (uint32_t)older.n};
+    proto_reply_item_put(w, &item);
+}
+
+static void put_older_answer(struct proto_writer *w, const struct request *r,
+                             struct proto_str answer)
+{
+    struct proto_query q;
+    struct proto_writer older = {.base = malloc(answer.n), .cap = answer.n, .level = w->level};
+    if (older.base && proto_query_get(r->query.p, r->query.n, &q, NULL) &&
+        proto_reshape_answer(&older, q.head.kind, answer))
+        proto_put_bin(w, older.base, older.n);
+    else
+        w->full = true;
+    free(older.base);
 }
 
 struct net_frame *reply_frame_commands(const struct request *r, const struct proto_reply_head *head)
 {
     struct proto_writer w = {0};
-    struct net_frame *f = begin(head, r->n, r->results_n + (size_t)r->n * REPLY_ITEM_MAX, &w);
+    struct net_frame *f = begin(r, head, r->n, r->results_n + (size_t)r->n * REPLY_ITEM_MAX, &w);
     for (unsigned i = 0; f && i < r->n; i++) {
         const struct request_command *c = &r->commands[i];
         const struct proto_reply_item item = {
@@ -53,26 +82,28 @@ struct net_frame *reply_frame_commands(const struct request *r, const struct pro
             .ordinal = c->ordinal,
             .chain = c->chain,
             .result = {(const char *)r->results + c->result, c->result_n}};
-        proto_reply_item_put(&w, &item);
+        put_item(&w, item);
     }
     return end(f, &w);
 }
 
-struct net_frame *reply_frame_query(const struct proto_reply_head *head, const void *answer,
-                                    size_t n)
+struct net_frame *reply_frame_query(const struct request *r, const struct proto_reply_head *head,
+                                    const void *answer, size_t n)
 {
     struct proto_writer w = {0};
-    struct net_frame *f = begin(head, 1, n + REPLY_ITEM_MAX, &w);
-    if (f)
+    struct net_frame *f = begin(r, head, 1, n + REPLY_ITEM_MAX, &w);
+    if (f && w.level < PROTO_LEVEL_LATEST)
+        put_older_answer(&w, r, (struct proto_str){answer, (uint32_t)n});
+    else if (f)
         proto_put_bin(&w, answer, n);
     return end(f, &w);
 }
 
-struct net_frame *reply_frame_status(const struct proto_reply_head *head,
+struct net_frame *reply_frame_status(const struct request *r, const struct proto_reply_head *head,
                                      const struct proto_node_status *status)
 {
     struct proto_writer w = {0};
-    struct net_frame *f = begin(head, 1, STATUS_MAX, &w);
+    struct net_frame *f = begin(r, head, 1, STATUS_MAX, &w);
     if (f)
         proto_node_status_put(&w, status);
     return end(f, &w);

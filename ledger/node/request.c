@@ -107,7 +107,7 @@ struct request *request_open(struct net_frame *frame, const struct proto_uuid *c
     uint32_t n;
     if (!proto_request_open(&in, &head, &n))
         return refuse(refusal, PROTO_REPLY_bad_frame, "request", in.error);
-    if (head.version != PROTO_ENVELOPE_VERSION)
+    if (head.version < PROTO_ENVELOPE_VERSION)
         return refuse(refusal, PROTO_REPLY_bad_frame, "request", "unknown version");
     if (!proto_uuid_eq(&head.cluster, cluster) || head.group != group)
         return refuse(refusal, PROTO_REPLY_wrong_cluster, "this node serves another cluster", NULL);
@@ -119,6 +119,7 @@ struct request *request_open(struct net_frame *frame, const struct proto_uuid *c
     if (!r)
         return refuse(refusal, PROTO_REPLY_busy, "out of memory", NULL);
     r->kind = head.kind;
+    r->version = head.version < PROTO_LEVEL_LATEST ? head.version : PROTO_LEVEL_LATEST;
     r->stale = head.stale;
     r->n = r->left = commands;
     if (!open_items(r, &in, refusal)) {

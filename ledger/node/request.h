@@ -36,6 +36,7 @@ struct request_command {
 struct request {
     struct request *prev, *next; /* in a list of the intake or of the reads */
     enum proto_request_kind kind;
+    uint32_t version; /* of its reply (proto/envelope.h) */
     bool stale;
     bool proposed;    /* at least one command went into an entry */
     unsigned left;    /* commands without an outcome */

@@ -167,5 +167,5 @@ void node_answer_status(struct node *n, struct request *r)
                               .open_holds = core_machine_open_holds(n->machine)}};
     put_peers(&f.s, &n->view);
     put_facts(&f, n);
-    n->io.reply(n->io.ctx, r, reply_frame_status(&head, &f.s));
+    n->io.reply(n->io.ctx, r, reply_frame_status(r, &head, &f.s));
 }

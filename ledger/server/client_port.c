@@ -17,7 +17,7 @@ static struct net_frame *refusal_reply(const struct request_refusal *refusal)
 {
     const struct proto_reply_head head = {.status = (uint8_t)refusal->status,
                                           .detail = proto_str_of(refusal->detail)};
-    return reply_frame(&head);
+    return reply_frame(NULL, &head);
 }
 
 static void on_frame(void *ctx, struct net_frame *f)

@@ -73,7 +73,7 @@ static void on_page(void *ctx, void *request, const struct proto_query *q,
         (void)proto_answer_put(&w, (uint16_t)code, 0, 0, "", 0);
     }
     const struct proto_reply_head head = node_reply_head(n, PROTO_REPLY_done, "");
-    client_port_answer(request, reply_frame_query(&head, n->answer, w.n));
+    client_port_answer(request, reply_frame_query(request, &head, n->answer, w.n));
 }
 
 static void answer_live(struct server *s, struct request *r, const struct proto_query *q)

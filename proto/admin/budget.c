@@ -29,6 +29,7 @@ static const struct admin_field row[] = {
     ADMIN_COLUMN(budget_row, label, TEXT),
     ADMIN_DETAIL(budget_row, shared, SWITCH),
     ADMIN_COLUMN(budget_row, deleted, SWITCH),
+    ADMIN_DETAIL(budget_row, key_revoked, SWITCH),
     {0}};
 
 static const struct admin_field show[] = {

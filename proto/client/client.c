@@ -255,6 +255,11 @@ uint32_t ledger_client_leader(const struct ledger_client *c)
     return c->leader >= 0 ? c->nodes[c->leader].id : 0;
 }
 
+uint32_t ledger_client_level(const struct ledger_client *c)
+{
+    return c->level > 0 ? c->level : PROTO_LEVEL_FIRST;
+}
+
 unsigned ledger_client_queued(const struct ledger_client *c)
 {
     return c->urgent.n + c->normal.n + c->others.n;

@@ -112,6 +112,8 @@ __attribute__((warn_unused_result)) int ledger_client_status(struct ledger_clien
 bool ledger_client_wait(struct ledger_client *c, const bool *flag, unsigned timeout_ms);
 
 uint32_t ledger_client_leader(const struct ledger_client *c); /* node id; 0: not known */
+/* The feature level in force, by the replies so far; 1 before the first. Send no field above it. */
+uint32_t ledger_client_level(const struct ledger_client *c);
 unsigned ledger_client_queued(const struct ledger_client *c);
 /* The nodes of the configuration, in its order, then those learned. Returns their number. *out is
  * valid until the loop runs again. */

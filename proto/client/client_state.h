@@ -32,6 +32,7 @@ struct ledger_attempt {
     unsigned node;
     unsigned n;
     uint64_t sent_ms;
+    uint16_t version;           /* of the request */
     struct ledger_item **items; /* NULL: that item has reached its deadline */
 };
 
@@ -67,6 +68,9 @@ struct ledger_client {
     bool asking;                         /* learn.c waits for the leader's answer */
     uint64_t ask_ms;                     /* it asks next at this time ... */
     unsigned members_ms;                 /* ... and then after each such interval */
+
+    uint32_t level; /* the highest feature level in force that a reply has told; 0: none has */
+    uint64_t first_version_ms[LEDGER_NODES_MAX]; /* until then the node is asked in version 1 */
 };
 
 /* ---- leader.c ---- */

@@ -5,7 +5,10 @@
 
 #include <stdio.h>
 
-enum { REDIAL_MS = 2000 }; /* without a reply from a node until it is dialled again */
+enum {
+    REDIAL_MS = 2000,        /* without a reply from a node until it is dialled again */
+    FIRST_VERSION_MS = 5000, /* a node that has refused our version may be replaced after this */
+};
 
 struct reply {
     struct proto_reader r;
@@ -204,14 +207,39 @@ static void on_refused(struct ledger_client *c, struct ledger_attempt *a, const 
     }
 }
 
+/* A node of level 1 refuses later versions. Its text is released, so it stays the same. */
+static bool refuses_version(const struct ledger_attempt *a, const struct proto_reply_head *head)
+{
+    return head->status == PROTO_REPLY_bad_frame && a->version > PROTO_ENVELOPE_VERSION &&
+           proto_str_eq(head->detail, proto_str_of("request: unknown version"));
+}
+
+/* retry() gives status requests up, because no other node can answer them. This one still can. */
+static void ask_in_first_version(struct ledger_client *c, struct ledger_attempt *a, bool commands,
+                                 uint64_t now_ms)
+{
+    c->first_version_ms[a->node] = now_ms + FIRST_VERSION_MS;
+    if (commands)
+        retry(c, a, commands, false, c->not_before_ms);
+    else
+        ledger_queue_push_front(&c->others, a->items[0]);
+}
+
 /* ---- arrivals ---- */
 
 static void on_reply(struct ledger_client *c, struct ledger_attempt *a,
                      const struct net_frame *frame, bool commands, uint64_t now_ms)
 {
     struct reply p = {.r = proto_reader_over(frame->bytes, frame->len)};
-    if (!proto_reply_open(&p.r, &p.head, &p.n) || p.head.version != PROTO_ENVELOPE_VERSION)
+    if (!proto_reply_open(&p.r, &p.head, &p.n) || p.head.version == 0 ||
+        p.head.version > a->version) {
         retry_unreadable(c, a, commands, &p, now_ms);
+        return;
+    }
+    if (p.head.level > c->level)
+        c->level = p.head.level;
+    if (refuses_version(a, &p.head))
+        ask_in_first_version(c, a, commands, now_ms);
     else if (p.head.status == PROTO_REPLY_done)
         on_done(c, a, &p, commands, now_ms);
     else

@@ -62,6 +62,16 @@ static void genesis(struct solo *s)
     proto_batch_add(&entry, bytes, w.n);
     entry_apply(s, &entry, &out);
     CHECK(core_machine_initialised(s->machine));
+
+    c = (struct proto_command){
+        .head = {.kind = PROTO_CMD_feature_level, .cred = s->cluster.operator_hash},
+        .body.feature_level.level = PROTO_LEVEL_LATEST};
+    ledger_new_id(&c.head.id);
+    w = proto_writer_over(bytes, sizeof bytes);
+    CHECK(proto_command_put(&w, &c));
+    entry = entry_begin(s, 1);
+    proto_batch_add(&entry, bytes, w.n);
+    entry_apply(s, &entry, &out);
 }
 
 /* One line, as holdfast-replay --log has it. */
@@ -125,21 +135,23 @@ static void status(struct solo *s, struct request *r, const struct proto_reply_h
                          .number = s->cluster.nodes[0].id,
                          .text = proto_str_of("voter")}}},
     };
-    client_port_answer(r, reply_frame_status(head, &out));
+    client_port_answer(r, reply_frame_status(r, head, &out));
 }
 
 static bool on_request(void *ctx, struct request *r)
 {
     struct solo *s = ctx;
     pthread_mutex_lock(&s->lock);
-    const struct proto_reply_head head = {
-        .status = PROTO_REPLY_done, .leader = s->cluster.nodes[0].id, .applied = s->index};
+    const struct proto_reply_head head = {.status = PROTO_REPLY_done,
+                                          .leader = s->cluster.nodes[0].id,
+                                          .applied = s->index,
+                                          .level = core_machine_level(s->machine)};
     if (r->kind == PROTO_REQUEST_COMMANDS) {
         commands(s, r, &head);
     } else if (r->kind == PROTO_REQUEST_QUERY) {
         struct proto_writer w = proto_writer_over(s->answer, sizeof s->answer);
         CHECK(core_machine_query(s->machine, r->query.p, r->query.n, 0, &w) == 0 && !w.full);
-        client_port_answer(r, reply_frame_query(&head, s->answer, w.n));
+        client_port_answer(r, reply_frame_query(r, &head, s->answer, w.n));
     } else {
         status(s, r, &head);
     }

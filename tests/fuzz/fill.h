@@ -57,6 +57,7 @@ static int64_t fill_ms __attribute__((unused));
 #define FILL(type, name, bound) FILL_##type(name, bound)
 #define FILL_U8(name, bound) v->name = (uint8_t)fill_uint(s);
 #define FILL_U16(name, bound) v->name = (uint16_t)fill_uint(s);
+#define FILL_LEVEL(name, from)
 #define FILL_U32(name, bound) v->name = (uint32_t)fill_uint(s);
 #define FILL_U64(name, bound) v->name = fill_uint(s);
 #define FILL_I64(name, bound) v->name = fill_int(s);

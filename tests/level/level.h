@@ -7,7 +7,7 @@
 #include "proto/command.h"
 #include "proto/level.h"
 
-enum { LEVEL_OF_TRANSFER = 2 };
+enum { LEVEL_OF_TRANSFER = PROTO_LEVEL_LATEST + 1 };
 
 uint32_t proto_level_of(unsigned kind)
 {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * proto/level.h for an older program. In this test, transfers of leadership came with level 2.
+ * proto/level.h for an older program. In this test, transfers of leadership come with the next level.
  */
 #include "tests/level/level.h"
 
 uint32_t proto_level_known(void)
 {
-    return PROTO_LEVEL_FIRST;
+    return PROTO_LEVEL_LATEST;
 }

@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/reshape.h"
+
+#include "proto/query.h"
+#include "proto/result.h"
+
+/* A client of level 1 cannot decode a result with a later code or shape. */
+_Static_assert(PROTO_CODE_COUNT == 60,
+               "proto_reshape_result must replace a new code by an old one");
+
+bool proto_reshape_result(struct proto_writer *w, struct proto_str result)
+{
+    struct proto_result v;
+    return proto_result_get(result.p, result.n, &v, NULL) && proto_result_put(w, &v);
+}
+
+static bool put_row(struct proto_writer *w, unsigned query, struct proto_str row)
+{
+    struct proto_reader r = proto_reader_over(row.p, row.n);
+    switch (query) {
+#define X(number, name, message)                                                                   \
+    case number: {                                                                                 \
+        struct proto_##message v;                                                                  \
+        if (!proto_##message##_get(&r, &v))                                                        \
+            return false;                                                                          \
+        proto_##message##_put(w, &v);                                                              \
+        return !w->full;                                                                           \
+    }
+        PROTO_QUERIES(X) /* NOLINT(bugprone-branch-clone): some queries have the same row */
+#undef X
+    default:
+        return false;
+    }
+}
+
+/* A row is a bin, whose head tells its length. So the row is written first, and moved behind the head.
+ * It gets no longer, so the head takes at most the room that it had. */
+static bool put_bin_of_row(struct proto_writer *w, unsigned query, struct proto_str row)
+{
+    const struct proto_writer before = *w;
+    proto_put_bin_head(w, row.n);
+    const size_t from = w->n;
+    if (!put_row(w, query, row))
+        return false;
+    const size_t n = w->n - from;
+    *w = before;
+    proto_put_bin_head(w, n);
+    memmove(w->base + w->n, w->base + from, n);
+    w->n += n;
+    return true;
+}
+
+bool proto_reshape_answer(struct proto_writer *w, unsigned query, struct proto_str answer)
+{
+    struct proto_answer a;
+    struct proto_str row;
+    bool ok = proto_answer_get(answer.p, answer.n, &a, NULL) &&
+              proto_answer_put(w, a.code, a.next, a.n, "", 0);
+    for (uint32_t i = 0; ok && i < a.n; i++)
+        ok = proto_answer_row(&a, &row) && put_bin_of_row(w, query, row);
+    return ok;
+}
