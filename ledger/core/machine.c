@@ -22,6 +22,7 @@ static int group_load(struct core_machine *m)
     const struct core_group *g = core_get(m, &k);
     if (g)
         m->group = *g;
+    core_migration_load(m);
     return m->failed;
 }
 
@@ -241,6 +242,8 @@ static void move_chain(struct core_machine *m, const struct proto_hash *root)
         m->at.chain = m->seed; /* entries before the genesis are not part of the chain */
     m->genesis_now = false;
     proto_chain_next(&m->at.chain, m->at.index, m->at.term, m->at.clock_us, root);
+    if (m->at.index <= m->migration.last)
+        m->at.chain = (struct proto_hash){{0}}; /* not known (migration.h) */
     m->kept[m->at.index % CORE_CHAIN_KEPT] = m->at.chain;
     if (m->at.index - m->kept_from >= CORE_CHAIN_KEPT)
         m->kept_from = m->at.index - CORE_CHAIN_KEPT + 1;
@@ -260,7 +263,13 @@ int core_machine_apply(struct core_machine *m, uint64_t index, uint64_t term, co
                        size_t n, struct core_outcome *out)
 {
     struct proto_batch b;
-    if (entry_follows(m, index, term) || open_batch(m, payload, n, &b))
+    if (entry_follows(m, index, term))
+        return m->failed;
+    if (core_migration_take(m, index, payload, n)) {
+        *out = (struct core_outcome){.items = m->items, .results = m->results};
+        return core_machine_skip(m, index, term, 1 /* a batch */, payload, n);
+    }
+    if (open_batch(m, payload, n, &b))
         return m->failed;
     m->at.index = index;
     m->at.term = term;
@@ -333,7 +342,7 @@ bool core_machine_chain_at(const struct core_machine *m, uint64_t index, struct 
     if (index < m->kept_from || index > m->at.index)
         return false;
     *out = m->kept[index % CORE_CHAIN_KEPT];
-    return true;
+    return index == 0 || !proto_hash_none(out);
 }
 
 uint32_t core_machine_open_holds(const struct core_machine *m)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/record.h"
 
+#include "ledger/core/migration.h"
 #include "proto/base/bytes.h"
 #include "proto/base/check.h"
 
@@ -235,6 +236,8 @@ bool core_record_fits(unsigned table, const void *value, size_t vlen)
         return vlen == sizeof(struct core_channel);
     case CORE_TABLE_alert:
         return vlen == sizeof(struct core_alert);
+    case CORE_TABLE_migration:
+        return vlen == sizeof(struct core_migration);
     case CORE_TABLE_item:
         return vlen == sizeof(struct core_outbox_item);
     default:

@@ -61,6 +61,7 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   login         sealed credential                  of an admin token, link or session (login.h)
  *   blocked       org, number                        a blocked customer (customer.h)
  *   blocked_name  org, name -> number
+ *   migration     -                                   one record, if b675346 began the log
  *   closed        hold id, org                        settled or released: kept for days */
 #define CORE_TABLES(X)                                                                             \
     X(1, group, other, lasting)                                                                    \
@@ -100,6 +101,7 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(35, login, other, lasting)                                                                   \
     X(36, blocked, org, lasting)                                                                   \
     X(37, blocked_name, org, lasting)                                                              \
+    X(59, migration, other, lasting)                                                               \
     X(60, closed, hold, brief)
 
 #define X(number, name, key, life) CORE_TABLE_##name = number,

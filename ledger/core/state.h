@@ -10,6 +10,7 @@
 
 #include "ledger/core/cache.h"
 #include "ledger/core/expiry_queue.h"
+#include "ledger/core/migration.h"
 #include "ledger/core/window.h"
 
 struct core_machine {
@@ -19,6 +20,7 @@ struct core_machine {
     struct core_observer observer;
     struct core_group group; /* saved as a record after every entry */
     struct core_position at;
+    struct core_migration migration;
     struct proto_hash kept[CORE_CHAIN_KEPT];
     uint64_t kept_from;     /* the first index whose chain is kept */
     uint32_t transfers;     /* of this entry: the next one's ordinal */
