@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# From the bottom up: store and core, raft, report, usage, node, copy, server, main. tests/lint/includes.sh
+# From the bottom up: store and core, raft, report, usage, node, copy, migrate, server, main. tests/lint/includes.sh
 # holds this order.
 add_subdirectory(core)
 add_subdirectory(store)
@@ -10,7 +10,7 @@ add_subdirectory(usage)
 add_library(holdfast_node STATIC
     node/addresses.c node/admission.c node/answer.c node/checkpoint.c node/clock_guard.c node/config.c node/consensus.c
     node/disk_space.c node/divergence.c node/exit.c node/crowd.c node/handover.c node/intake.c
-    node/lanes.c node/members.c node/node.c node/progress.c node/propose.c node/quarantine.c
+    node/lanes.c node/lineage.c node/members.c node/node.c node/progress.c node/propose.c node/quarantine.c
     node/reads.c node/reply.c node/request.c node/round.c node/status.c node/trim.c node/view.c
     report/counters.c report/drift.c report/live.c)
 target_compile_definitions(holdfast_node PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")
@@ -18,20 +18,22 @@ target_link_libraries(holdfast_node PUBLIC holdfast_client holdfast_core holdfas
 
 # Backup, restore, and both sides of seeding.
 add_library(holdfast_copy STATIC
-    copy/backup.c copy/disk_machine.c copy/format.c copy/manifest.c copy/rebuild.c copy/restore.c
-    copy/seed_digest.c
+    copy/backup.c copy/disk_machine.c copy/format.c copy/manifest.c copy/migrated.c copy/rebuild.c
+    copy/restore.c copy/seed_digest.c
     copy/seed_fetch.c copy/seed_messages.c copy/seed_node.c copy/seed_run.c copy/seed_server.c
     copy/seed_verify.c copy/state_copy.c)
 target_compile_definitions(holdfast_copy PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")
 target_link_libraries(holdfast_copy PUBLIC holdfast_core holdfast_archive)
+
+add_subdirectory(migrate)
 
 # The sockets of the process: for edges and tools, and for the other nodes.
 add_library(holdfast_ports STATIC server/client_port.c server/mailbox.c server/peers.c)
 target_link_libraries(holdfast_ports PUBLIC holdfast_node)
 
 add_executable(holdfast-ledger
-    cli.c copy/seed_client.c main.c server/directory.c server/effects.c server/loop.c
+    cli.c copy/seed_client.c main.c migrate/command.c server/directory.c server/effects.c server/loop.c
     server/metrics.c server/seed_port.c server/server.c server/threads.c server/usage.c)
 target_compile_definitions(holdfast-ledger PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")
 target_link_libraries(holdfast-ledger PRIVATE holdfast_args holdfast_copy holdfast_ports
-                                              holdfast_metrics holdfast_usage)
+                                              holdfast_metrics holdfast_migrate holdfast_usage)

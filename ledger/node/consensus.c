@@ -3,6 +3,7 @@
  */
 #include "ledger/node/consensus.h"
 
+#include "ledger/node/lineage.h"
 #include "ledger/node/answer.h"
 #include "ledger/node/node_state.h"
 #include "proto/base/log.h"
@@ -98,6 +99,12 @@ static void notice(void *ctx, uint64_t peer, struct notice *out)
     if (!core_machine_chain_at(n->machine, out->index, &out->chain))
         out->index = 0;
     round_tell(&n->round, &n->view, pump_term(n->pump), peer, out);
+    lineage_tell(n->machine, out);
+}
+
+static bool accepts(void *ctx, uint64_t peer, const struct notice *in)
+{
+    return lineage_accepts(((struct node *)ctx)->machine, peer, in);
 }
 
 static void on_notice(void *ctx, uint64_t peer, const struct notice *in)
@@ -122,6 +129,7 @@ struct pump_io node_pump_io(struct node *n)
                             .apply = apply,
                             .on_seed_needed = on_seed_needed,
                             .notice = notice,
+                            .accepts = accepts,
                             .on_notice = on_notice};
 }
 

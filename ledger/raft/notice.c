@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/raft/notice.h"
 
-enum { FIELDS = 9 };
+enum { FIELDS = 9, FIELDS_MIGRATED = 11 };
 #define NUMBER_MAX (UINT64_MAX >> 2)
 
 void notice_put(struct proto_writer *w, const struct notice *n)
 {
     uint8_t bytes[NOTICE_MAX];
     struct proto_writer in = proto_writer_over(bytes, sizeof bytes);
-    proto_put_array(&in, FIELDS);
+    proto_put_array(&in, n->migrated > 0 ? FIELDS_MIGRATED : FIELDS);
     proto_put_uint(&in, n->level);
     proto_put_uint(&in, n->flags);
     proto_put_uint(&in, n->applied);
@@ -18,6 +18,10 @@ void notice_put(struct proto_writer *w, const struct notice *n)
     proto_put_uint(&in, n->term);
     proto_put_uint(&in, n->asks);
     proto_put_uint(&in, n->answers);
+    if (n->migrated > 0) {
+        proto_put_uint(&in, n->migrated);
+        proto_put_uint(&in, n->migration);
+    }
     proto_put_bin(w, bytes, in.n);
 }
 
@@ -38,7 +42,9 @@ bool notice_get(struct proto_reader *r, struct notice *n)
         (n->index == 0 && !proto_hash_none(&n->chain)) ||
         !proto_get_str(&in, &n->client, PROTO_NAME_MAX) ||
         !proto_get_uint(&in, &n->term, NUMBER_MAX) || !proto_get_uint(&in, &n->asks, NUMBER_MAX) ||
-        !proto_get_uint(&in, &n->answers, NUMBER_MAX)) {
+        !proto_get_uint(&in, &n->answers, NUMBER_MAX) ||
+        (fields >= FIELDS_MIGRATED && (!proto_get_uint(&in, &n->migrated, NUMBER_MAX) ||
+                                       !proto_get_uint(&in, &n->migration, NUMBER_MAX)))) {
         r->error = in.error ? in.error : "notice: fields";
         return false;
     }

@@ -5,7 +5,8 @@
  * - the hash chain of its state at one index, so that a difference between two states is noticed
  *   while both run
  * - where its client port is: a node that has joined is not in the others' cluster.conf
- * - whom it takes for the leader, when that one asks.
+ * - whom it takes for the leader, when that one asks
+ * - which migration its log has, if any (ledger/node/lineage.h).
  * Newer programs may append fields; older programs skip them.
  */
 #ifndef HOLDFAST_LEDGER_RAFT_NOTICE_H
@@ -21,6 +22,7 @@ enum {
 enum notice_flag {
     NOTICE_DISK_SHORT = 1, /* the sender's disk is nearly full */
     NOTICE_DOUBT = 2, /* another node's chain differs, and the sender cannot tell which is right */
+    NOTICE_NO_LEDGER = 4, /* the sender has not applied the genesis */
 };
 
 struct notice {
@@ -34,6 +36,8 @@ struct notice {
     uint64_t term;    /* of the sender */
     uint64_t asks;    /* number of the sender's newest round, if it leads this term; else 0 */
     uint64_t answers; /* the newest round of the receiver in this term that the sender knows of */
+    /* If b675346 began the log: its last entry, and the id of the migration. Else 0, and not sent. */
+    uint64_t migrated, migration;
 };
 
 /* A binary field of the message's head. */

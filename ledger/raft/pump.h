@@ -97,6 +97,8 @@ struct pump_io {
     void (*notice)(void *ctx, uint64_t peer, struct notice *out);
     /* What a message of `peer` tells about it. May be NULL. */
     void (*on_notice)(void *ctx, uint64_t peer, const struct notice *in);
+    /* False: the message with this notice is dropped. May be NULL. */
+    bool (*accepts)(void *ctx, uint64_t peer, const struct notice *in);
 };
 
 struct pump;

@@ -179,6 +179,10 @@ static int take(struct pump *p, const void *bytes, size_t n)
         return drop(&p->stats.foreign_messages, h->from, "another cluster or group");
     if (h->to != p->config.id || h->from == p->config.id)
         return drop(&p->stats.foreign_messages, h->from, "not for this node");
+    if (p->io.accepts && !p->io.accepts(p->io.ctx, h->from, &h->notice)) {
+        p->stats.foreign_messages++;
+        return 0;
+    }
     struct peer *peer = pump_peer_of(p, h->from);
     if (!peer)
         return drop(&p->stats.foreign_messages, h->from, "too many senders");

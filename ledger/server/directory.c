@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The data directory: made by `init`, opened and checked at each start.
  */
+#include "ledger/copy/migrated.h"
+#include "ledger/store/files.h"
 #include "ledger/server/server.h"
 #include "ledger/server/server_state.h"
 
@@ -10,6 +12,7 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <unistd.h>
 #include <string.h>
 
 struct node_identity server_identity(const struct node_config *config)
@@ -104,6 +107,22 @@ int server_open_state(struct server *s, struct state_meta *meta)
         return node_fail(&s->node, NODE_EXIT_DATA, "state", why.text);
     if (state_reader_meta(&s->reader, meta) != 0)
         return node_fail(&s->node, NODE_EXIT_DATA, "state", "its position cannot be read");
+    return 0;
+}
+
+int server_find_migration(struct server *s)
+{
+    char path[PATH_MAX];
+    struct migrated found;
+    struct store_why why = {0};
+    if (core_machine_initialised(s->node.machine))
+        return 0;
+    if (access(files_path(s->node.config->data, "migrate", path), F_OK) == 0)
+        return refuse(s, -EUCLEAN, "its migration was interrupted: run 'holdfast-ledger migrate'");
+    int rv = migrated_find(&(struct whole_log){.log = s->dir.log}, &found, &why);
+    if (rv)
+        return refuse(s, rv, why.text);
+    (void)core_machine_expect_migration(s->node.machine, found.migration.last, found.migration.id);
     return 0;
 }
 

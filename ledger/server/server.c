@@ -185,7 +185,8 @@ static int open_parts(struct server *s, const struct log_recovered *log)
     struct state_meta state = {0};
     const struct node_start start = {.state = &state, .log = log};
     if (server_open_state(s, &state) != 0 ||
-        node_open(&s->node, s->node.config, &io, &start) != 0 || server_open_threads(s) != 0 ||
+        node_open(&s->node, s->node.config, &io, &start) != 0 || server_find_migration(s) != 0 ||
+        server_open_threads(s) != 0 ||
         server_open_seeds(s) != 0 || open_revoked(s) != 0 || open_peers(s) != 0 ||
         node_start(&s->node, server_now(), &start) != 0 || open_port(s) != 0 ||
         open_metrics(s) != 0 || open_signals(s) != 0)

@@ -61,6 +61,8 @@ __attribute__((warn_unused_result)) int server_open_directory(struct server *s,
 /* Opens the state and finds out where it stands. */
 __attribute__((warn_unused_result)) int server_open_state(struct server *s,
                                                           struct state_meta *meta);
+/* After node_open: a machine without records learns where the entries of b675346 end. */
+int server_find_migration(struct server *s);
 void server_close_directory(struct server *s);
 
 /* threads.c */

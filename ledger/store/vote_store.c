@@ -45,10 +45,10 @@ static int put_vote(MDB_txn *txn, MDB_dbi dbi, const struct node_vote *v)
     return put(txn, dbi, "vote", b, sizeof b);
 }
 
-static int put_identity(MDB_txn *txn, MDB_dbi dbi, const struct node_identity *id)
+static int put_identity(MDB_txn *txn, MDB_dbi dbi, const struct node_identity *id, unsigned format)
 {
     uint8_t b[IDENTITY_SIZE];
-    base_put_le(b, VOTE_STORE_FORMAT, 4);
+    base_put_le(b, format, 4);
     memcpy(b + 4, id->cluster.b, 16);
     base_put_le(b + 20, id->group, 2);
     base_put_le(b + 22, id->node, 8);
@@ -109,12 +109,12 @@ static int load(struct vote_store *s, struct store_why *why)
 {
     uint8_t id[IDENTITY_SIZE], vote[VOTE_SIZE];
     const uint64_t format = read_format(s);
-    if (format > VOTE_STORE_FORMAT)
+    if (format > VOTE_STORE_FORMAT && format != VOTE_STORE_FORMAT_MIGRATED)
         return store_why_newer(why, s->dir, format, VOTE_STORE_FORMAT);
     int rv = get(s, "identity", id, sizeof id, why);
     if (rv)
         return rv;
-    if (format != VOTE_STORE_FORMAT)
+    if (format == 0)
         return store_why_set(why, -EUCLEAN, "%s is damaged: it names no format", s->dir);
     memcpy(s->identity.cluster.b, id + 4, 16);
     s->identity.group = (uint16_t)base_get_le(id + 20, 2);
@@ -184,7 +184,7 @@ int vote_store_create(const char *dir, const struct node_identity *id, const str
         rv = open_env(s, ENV_WRITE, why);
     MDB_txn *txn = NULL;
     if (rv == 0 && (rv = mdb_txn_begin(s->env, NULL, 0, &txn)) == 0) {
-        if ((rv = put_identity(txn, s->dbi, id)) == 0 && (rv = put_vote(txn, s->dbi, vote)) == 0)
+        if ((rv = put_identity(txn, s->dbi, id, VOTE_STORE_FORMAT)) == 0 && (rv = put_vote(txn, s->dbi, vote)) == 0)
             rv = mdb_txn_commit(txn);
         else
             mdb_txn_abort(txn);
@@ -248,6 +248,25 @@ int vote_store_peek(const char *dir, struct node_identity *id, struct node_vote 
     }
     vote_store_close(s);
     return rv;
+}
+
+int vote_store_mark_migrated(const char *dir, struct store_why *why)
+{
+    struct vote_store *s = NULL;
+    MDB_txn *txn;
+    int rv = vote_store_open(&s, dir, NULL, why);
+    if (rv)
+        return rv;
+    rv = mdb_txn_begin(s->env, NULL, 0, &txn);
+    if (rv == 0) {
+        rv = put_identity(txn, s->dbi, &s->identity, VOTE_STORE_FORMAT_MIGRATED);
+        if (rv == 0)
+            rv = mdb_txn_commit(txn);
+        else
+            mdb_txn_abort(txn);
+    }
+    vote_store_close(s);
+    return rv ? env_fail(why, rv, "write the identity to", dir) : 0;
 }
 
 const struct node_identity *vote_store_identity(const struct vote_store *s)

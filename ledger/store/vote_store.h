@@ -10,7 +10,8 @@
 #include "ledger/store/why.h"
 #include "proto/types.h"
 
-enum { VOTE_STORE_FORMAT = 1 }; /* of the whole data directory */
+/* Of the whole data directory. MIGRATED has the same layout: b675346 and de8a761 refuse the number. */
+enum { VOTE_STORE_FORMAT = 1, VOTE_STORE_FORMAT_MIGRATED = 0x101 };
 
 struct node_identity {
     struct proto_uuid cluster;
@@ -41,6 +42,10 @@ void vote_store_close(struct vote_store *s);
 __attribute__((warn_unused_result)) int vote_store_peek(const char *dir, struct node_identity *id,
                                                         struct node_vote *vote,
                                                         struct store_why *why);
+
+/* Gives a closed store the format VOTE_STORE_FORMAT_MIGRATED. */
+__attribute__((warn_unused_result)) int vote_store_mark_migrated(const char *dir,
+                                                                 struct store_why *why);
 
 const struct node_identity *vote_store_identity(const struct vote_store *s);
 const struct node_vote *vote_store_vote(const struct vote_store *s);

@@ -7,14 +7,14 @@ set -euo pipefail
 
 declare -A stack=(
     [proto]='proto/base proto proto/args proto/admin proto/net proto/http proto/metrics proto/client'
-    [ledger]='ledger/store ledger/core ledger/raft ledger/report ledger/usage ledger/node ledger/copy ledger/server ledger'
+    [ledger]='ledger/store ledger/core ledger/raft ledger/report ledger/usage ledger/node ledger/copy ledger/migrate ledger/server ledger'
     [edge]='edge/scan edge/web edge/fetch edge/journal edge/target edge/courier edge/base edge/dialect edge/translate edge/guard edge/mirror edge/stage edge/cost edge/settle edge/exchange edge/serve edge/admin edge/probe edge'
     [tools]='tools/certs tools/hold tools/prices tools/ctl tools/bench tools/mock tools/replay'
     [tests]='tests'
 )
 declare -A uses=([proto]='' [ledger]='proto' [edge]='proto' [tools]='proto' [tests]='proto ledger edge tools')
 # Beyond that: holdfast-replay executes a node's log again.
-declare -A also=([tools/replay]='ledger/core ledger/store ledger/usage ledger/copy')
+declare -A also=([tools/replay]='ledger/core ledger/store ledger/usage ledger/copy ledger/migrate')
 
 # level_of FILE: its part, the folder of the stack that holds it, and how high that stands.
 level_of() {

@@ -35,11 +35,9 @@ static void put_confirmed(struct proto_text *t, bool confirmed)
     proto_text_put(t, confirmed ? ",\"confirmed\":true}\n" : ",\"confirmed\":false}\n");
 }
 
-void dump_entry(const struct log_entry *e, const struct core_machine *after, uint32_t n,
+void dump_entry(const struct log_entry *e, const struct core_position *after, uint32_t n,
                 uint32_t expired, bool confirmed)
 {
-    struct core_position at;
-    core_machine_position(after, &at);
     struct proto_text t = proto_text_over(line, sizeof line);
     proto_text_put(&t, "{\"entry\":");
     proto_text_uint(&t, e->index);
@@ -48,7 +46,7 @@ void dump_entry(const struct log_entry *e, const struct core_machine *after, uin
     proto_text_put(&t, ",\"kind\":\"");
     proto_text_put(&t, kind_name(e->kind));
     proto_text_put(&t, "\"");
-    put_time(&t, core_machine_time(after));
+    put_time(&t, after->clock_us);
     proto_text_put(&t, ",\"bytes\":");
     proto_text_uint(&t, e->len);
     proto_text_put(&t, ",\"commands\":");
@@ -56,7 +54,7 @@ void dump_entry(const struct log_entry *e, const struct core_machine *after, uin
     proto_text_put(&t, ",\"expired\":");
     proto_text_uint(&t, expired);
     proto_text_put(&t, ",\"chain\":\"");
-    proto_text_hex(&t, at.chain.b, sizeof at.chain.b);
+    proto_text_hex(&t, after->chain.b, sizeof after->chain.b);
     proto_text_put(&t, "\"");
     put_confirmed(&t, confirmed);
     (void)fwrite(line, 1, t.n, stdout);

@@ -9,7 +9,8 @@
 #include "ledger/core/core.h"
 #include "ledger/store/entry.h"
 
-void dump_entry(const struct log_entry *e, const struct core_machine *after, uint32_t n,
+/* after->clock_us: the time of day. */
+void dump_entry(const struct log_entry *e, const struct core_position *after, uint32_t n,
                 uint32_t expired, bool confirmed);
 void dump_result(uint64_t index, uint32_t ordinal, int64_t time_us,
                  const struct proto_command *command, const struct proto_result *result,

@@ -73,9 +73,9 @@ struct core_observer replay_observer(struct replay *r)
 
 /* ---- the chain ---- */
 
-static bool chain_is(struct replay *r, const char *whose, const struct proto_hash *want)
+static bool chain_is(struct replay *r, const struct core_position *at, const char *whose,
+                     const struct proto_hash *want)
 {
-    const struct core_position *at = &r->machine.at;
     char theirs[PROTO_HASH_TEXT], ours[PROTO_HASH_TEXT];
     if (memcmp(&at->chain, want, sizeof *want) == 0)
         return true;
@@ -106,12 +106,12 @@ static bool check_leader(struct replay *r, const struct proto_batch_header *h)
     return true;
 }
 
-static bool check_head(struct replay *r)
+static bool check_head(struct replay *r, const struct core_position *at)
 {
-    const uint64_t index = r->machine.at.index;
+    const uint64_t index = at->index;
     if (!r->o->has_head || index != r->o->head_index)
         return true;
-    if (!chain_is(r, "--expect-head", &r->o->head))
+    if (!chain_is(r, at, "--expect-head", &r->o->head))
         return false;
     r->facts.head_met = true;
     if (index > r->facts.confirmed)
@@ -119,18 +119,23 @@ static bool check_head(struct replay *r)
     return true;
 }
 
-static bool check_receipt(struct replay *r)
+static bool check_receipt(struct replay *r, const struct core_position *at)
 {
-    const uint64_t index = r->machine.at.index;
+    const uint64_t index = at->index;
     if (!r->o->has_receipt || index != r->o->receipt_index)
         return true;
-    if (!chain_is(r, "the receipt", &r->o->receipt_chain))
+    if (!chain_is(r, at, "the receipt", &r->o->receipt_chain))
         return false;
     if (!r->facts.receipt_met)
         (void)replay_fail(&r->verdict, REPLAY_MISMATCH, index,
                           "entry %" PRIu64 " has no command %" PRIu32, index,
                           r->o->receipt_ordinal);
     return r->facts.receipt_met;
+}
+
+bool replay_check_claims(struct replay *r, const struct core_position *at)
+{
+    return check_head(r, at) && check_receipt(r, at);
 }
 
 /* ---- one entry ---- */
@@ -173,13 +178,15 @@ bool replay_execute(struct replay *r, const struct log_entry *e)
     r->facts.entries++;
     r->facts.commands += out.n;
     r->facts.holds_expired += out.expired;
+    struct core_position at = r->machine.at;
+    at.clock_us = core_machine_time(r->machine.core);
     if (r->o->log)
-        dump_entry(e, r->machine.core, out.n, out.expired, !r->tail);
+        dump_entry(e, &at, out.n, out.expired, !r->tail);
     if (r->books.error)
         (void)replay_fail(&r->verdict, REPLAY_MISMATCH, r->books.error_index,
                           "entry %" PRIu64 ": %s", r->books.error_index, r->books.error);
-    if (r->verdict.set || (command && !check_leader(r, &batch.header)) || !check_head(r) ||
-        !check_receipt(r))
+    if (r->verdict.set || (command && !check_leader(r, &batch.header)) ||
+        !replay_check_claims(r, &at))
         return false;
     return disk_machine_changed(&r->machine) < r->changed_records || replay_spill(r);
 }

@@ -14,5 +14,7 @@ bool replay_execute(struct replay *r, const struct log_entry *e);
 /* Writes the changed records of the machine to the scratch store, which is made if there is none
  * yet. Execute does this when there are changed_records. false: the verdict has the reason. */
 bool replay_spill(struct replay *r);
+/* Compares the chain after an entry with --expect-head and --verify-receipt. */
+bool replay_check_claims(struct replay *r, const struct core_position *at);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/replay/options.h"
 
+#include "ledger/migrate/old_machine.h"
 #include "proto/text.h"
 
 #include <errno.h>
@@ -67,6 +68,7 @@ static bool receipt_type(const struct args_option *option, const char *text, int
 const struct args_option replay_options_table[] = {
     {"data", "DIR", .help = "a node's data directory, live or copied", .required = true},
     {"archive", "DIR", .help = "the archive of the log's first segments; of any node"},
+    {"old-programs", "DIR", .help = OLD_PROGRAMS_HELP},
     {"copy", .help = "nobody writes to the directory: touch no lock file"},
     {"allow-empty", .help = "accept a new node without commands or checkpoint"},
     {"json", .help = "print one JSON object instead of the table"},
@@ -92,6 +94,7 @@ void replay_options_read(struct replay_options *o, const struct args *a)
 {
     *o = (struct replay_options){.dir = args_text(a, "data"),
                                  .archive = args_text(a, "archive"),
+                                 .old_programs = args_text(a, "old-programs"),
                                  .usage = args_text(a, "usage"),
                                  .memory_mib = (uint64_t)args_number(a, "memory"),
                                  .json = a->json,

@@ -9,6 +9,7 @@
 
 struct replay_options {
     const char *dir;
+    const char *old_programs; /* NULL: they are looked for */
     const char *archive; /* NULL: the log is whole */
     const char *usage;   /* NULL: no usage store is made */
     uint64_t memory_mib;

@@ -4,6 +4,7 @@
  *   main.c      forks the scanning process, and judges its death by a signal
  *   run.c       the steps: to the state's index, compare there, to the end of the log
  *   execute.c   one entry: applied, and its chain compared with what others noted
+ *   old_log.c   the entries of b675346, in a migrated log
  *   compare.c   machine and books against the node's state
  *   judge.c     what can be said only at the end
  *   report.c    the output, from what the others have left here
@@ -32,6 +33,7 @@ struct replay_trace {
 
 /* What the report needs. */
 struct replay_facts {
+    uint64_t migrated; /* the last entry of b675346; 0: there are none */
     uint64_t entries, commands, refused, holds_expired;
     /* The machine at the index of the node's state, and at the end of the log. clock_us: replicated
      * time (core_machine_time). */

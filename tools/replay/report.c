@@ -186,6 +186,9 @@ void report_text(const struct replay *r)
                  f->entries, f->entries == 1 ? "entry" : "entries", f->commands,
                  f->commands == 1 ? "" : "s", f->refused, f->holds_expired,
                  f->holds_expired == 1 ? "" : "s", f->seconds);
+    if (f->migrated > 0)
+        (void)printf("migrated entries 1 to %" PRIu64 " were executed by the rules of b675346\n",
+                     f->migrated);
     if (f->compared)
         (void)printf("state    at entry %" PRIu64 ", %s: %" PRIu64 " records equal, %" PRIu64
                      " dead ones deleted, %" PRIu32 " open holds\n"
@@ -319,6 +322,8 @@ void report_json(const struct replay *r)
         f->entries, f->commands, f->refused, f->holds_expired, f->compared ? "true" : "false",
         f->records, f->records_dead, f->open_holds, f->confirmed,
         f->last.index > f->applied.index ? f->last.index - f->applied.index : 0, f->seconds);
+    if (f->migrated > 0)
+        (void)printf(",\"migrated_after\":%" PRIu64, f->migrated);
     put_position("applied", &f->applied);
     put_position("last", &f->last);
     put_leaders(r);

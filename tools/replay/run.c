@@ -6,6 +6,7 @@
 #include "tools/replay/dump.h"
 #include "tools/replay/execute.h"
 #include "tools/replay/judge.h"
+#include "tools/replay/old_log.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -235,7 +236,7 @@ int replay_run(struct replay *r, const struct replay_options *o, struct replay_t
     term_runs_init(&r->tail_terms);
     if (o->transactions && !o->json)
         dump_transfer_head(!o->has_org);
-    if (begin(r) && compare_state(r) && execute_tail(r)) {
+    if (begin(r) && replay_old_log(r) && compare_state(r) && execute_tail(r)) {
         judge_emptiness(r);
         judge_identity(r);
         judge_rates(r);

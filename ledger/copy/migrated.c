@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/copy/migrated.h"
+
+#include <errno.h>
+#include <inttypes.h>
+
+enum { PAGE_ENTRIES = 4096, PAGE_BYTES = 4 << 20 };
+
+uint64_t whole_log_first(const struct whole_log *w)
+{
+    const uint64_t first = log_store_first(w->log);
+    const uint64_t archived = w->archive ? archive_first(w->archive) : 0;
+    return archived > 0 && (first == 0 || archived < first) ? archived : first;
+}
+
+int whole_log_read(const struct whole_log *w, uint64_t first, uint64_t last, struct log_page *page,
+                   struct store_why *why)
+{
+    const unsigned max = last - first < PAGE_ENTRIES ? (unsigned)(last - first + 1) : PAGE_ENTRIES;
+    int got = log_store_read(w->log, first, max, PAGE_BYTES, page, why);
+    if (got == 0 && w->archive)
+        got = archive_read(w->archive, first, max, PAGE_BYTES, page, why);
+    if (got == 0)
+        return store_why_set(why, -ERANGE, "entry %" PRIu64 " is not in the log%s", first,
+                             w->archive ? ", nor in the archive" : "");
+    return got < 0 ? got : 0;
+}
+
+unsigned migrated_command_kind(struct proto_str command)
+{
+    struct proto_reader r = proto_reader_over(command.p, command.n);
+    uint32_t fields;
+    uint64_t kind;
+    return proto_get_array_of(&r, 2) && proto_get_array(&r, &fields, UINT8_MAX) &&
+                   proto_get_uint(&r, &kind, UINT8_MAX)
+               ? (unsigned)kind
+               : 0;
+}
+
+/* True: later entries have nothing to add. A leader logs only commands that it can decode, and
+ * org_create of b675346 has fewer fields than any later one. */
+static bool look_at(const struct log_entry *e, struct migrated *out)
+{
+    struct proto_batch b;
+    struct proto_str bytes;
+    struct proto_command command;
+    if (e->kind != ENTRY_COMMAND || !proto_batch_open(&b, e->data, e->len))
+        return false;
+    if (b.header.machine == CORE_MIGRATION_MACHINE) {
+        if (!core_migration_read(e->data, e->len, &out->migration))
+            out->migration = (struct core_migration){0};
+        return true;
+    }
+    while (!out->began_old && b.left > 0 && proto_batch_next(&b, &bytes)) {
+        if (migrated_command_kind(bytes) != PROTO_CMD_org_create)
+            continue;
+        if (proto_command_get(bytes.p, bytes.n, &command, NULL))
+            return true;
+        out->began_old = true;
+    }
+    return false;
+}
+
+int migrated_find(const struct whole_log *w, struct migrated *out, struct store_why *why)
+{
+    struct log_page page;
+    const uint64_t last = log_store_last(w->log);
+    bool found = false;
+    int rv = 0;
+    *out = (struct migrated){0};
+    log_page_init(&page);
+    for (uint64_t at = whole_log_first(w); at <= last && at > 0 && !found && rv == 0;
+         at += page.n) {
+        rv = whole_log_read(w, at, last, &page, why);
+        for (unsigned i = 0; rv == 0 && i < page.n && !found; i++)
+            found = look_at(&page.entries[i], out);
+    }
+    log_page_close(&page);
+    return rv;
+}
