@@ -2,6 +2,7 @@
 #include "ledger/copy/format.h"
 
 #include "ledger/copy/manifest.h"
+#include "ledger/copy/migrated.h"
 #include "ledger/core/record.h"
 #include "ledger/store/data_dir.h"
 #include "ledger/store/files.h"
@@ -250,19 +251,73 @@ static int check_state(const char *dir, void *live, struct store_why *why)
     return part_state(dir, *(bool *)live, why);
 }
 
+/* ---- a migrated directory ---- */
+
+/* A node that joins has neither records nor a chain until it has reached the migration. */
+static int state_is_migrated(const char *dir, void *live, struct store_why *why)
+{
+    const uint8_t key = CORE_TABLE_migration;
+    char path[PATH_MAX];
+    struct state_store *state;
+    struct state_reader view = {0};
+    struct state_meta meta;
+    const void *value;
+    size_t n;
+    int rv = state_store_open(&state, files_path(dir, "state", path),
+                              *(bool *)live ? STATE_STORE_LIVE : STATE_STORE_COPY, NULL, why);
+    if (rv)
+        return rv;
+    const bool migrated =
+        state_reader_open(&view, state, why) == 0 && state_reader_meta(&view, &meta) == 0 &&
+        meta.applied_index > 0 &&
+        (proto_hash_none(&meta.chain) || state_reader_get(&view, &key, 1, &value, &n) == 0);
+    state_reader_close(&view);
+    state_store_close(state);
+    return migrated ? 0 : -ENOENT;
+}
+
+static int log_is_migrated(const char *dir, void *live, struct store_why *why)
+{
+    char path[PATH_MAX];
+    struct whole_log w = {0};
+    struct migrated found;
+    int rv = log_store_open(&w.log, files_path(dir, "log", path),
+                            *(bool *)live ? LOG_STORE_LIVE : LOG_STORE_COPY, NULL, why);
+    if (rv)
+        return rv;
+    rv = migrated_find(&w, &found, why);
+    log_store_close(w.log);
+    return rv == 0 && found.migration.last > 0 ? 0 : -ENOENT;
+}
+
+static bool may_be_live(const char *dir)
+{
+    char path[PATH_MAX];
+    return access(files_path(dir, "vote/lock.mdb", path), W_OK) == 0;
+}
+
+bool format_is_migrated(const char *dir, bool copy)
+{
+    struct store_why ignored;
+    bool live = !copy && may_be_live(dir);
+    return data_dir_apart(dir, state_is_migrated, &live, &ignored) == 0 ||
+           data_dir_apart(dir, log_is_migrated, &live, &ignored) == 0;
+}
+
 /* In two processes: a state whose pages crash LMDB must not hide what the log tells. */
 static int check(const char *dir, bool live, struct store_why *why)
 {
     struct store_why cause = {0};
-    const int rv = worse(0, data_dir_apart(dir, check_others, &live, &cause), &cause, why);
+    int rv = worse(0, data_dir_apart(dir, check_others, &live, &cause), &cause, why);
+    if (rv == -ENOEXEC && format_is_migrated(dir, !live)) /* its log keeps the old entries */
+        rv = 0;
     return worse(rv, data_dir_apart(dir, check_state, &live, &cause), &cause, why);
 }
 
 /* A node may be running where LMDB has its lock files. A backup has none, and gets none. */
 int format_check(const char *dir, struct store_why *why)
 {
-    char path[PATH_MAX];
-    return check(dir, access(files_path(dir, "vote/lock.mdb", path), W_OK) == 0, why);
+    return check(dir, may_be_live(dir), why);
 }
 
 int format_check_copy(const char *dir, struct store_why *why)

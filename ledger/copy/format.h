@@ -23,7 +23,11 @@ __attribute__((warn_unused_result)) int format_check(const char *dir, struct sto
 /* The same where no node is running. Does not even write to LMDB's lock files. */
 __attribute__((warn_unused_result)) int format_check_copy(const char *dir, struct store_why *why);
 
-/* The same for parts that are open. name: what the message calls them. */
+/* Whether a node's directory or a backup has been migrated. Then its log and its archive still begin
+ * with entries of the first format. copy: no node is running. */
+bool format_is_migrated(const char *dir, bool copy);
+
+/* As format_check, for parts that are open. name: what the message calls them. */
 __attribute__((warn_unused_result)) int format_check_state(struct state_store *state,
                                                            const char *name, struct store_why *why);
 __attribute__((warn_unused_result)) int format_check_archive(struct archive *a, const char *name,

@@ -8,6 +8,7 @@
 
 #include "ledger/copy/disk_machine.h"
 #include "ledger/copy/format.h"
+#include "ledger/copy/migrated.h"
 #include "ledger/store/data_dir.h"
 #include "ledger/store/diverged.h"
 #include "ledger/store/files.h"
@@ -199,12 +200,18 @@ static int check_reach(const struct rebuilding *k, const char *dir, struct log_s
 static int fill_scratch(struct rebuilding *k, struct log_store *log, struct store_why *why)
 {
     struct disk_machine_config config = {.cache_records = CACHE_RECORDS};
+    struct migrated found;
     int rv = state_store_open(&config.store, k->scratch, STATE_STORE_WRITE, NULL, why);
     if (rv)
         return rv;
     rv = disk_machine_open(&k->machine, &config, why);
     if (rv == 0)
+        rv = migrated_find(&(struct whole_log){.log = log}, &found, why);
+    if (rv == 0) {
+        (void)core_machine_expect_migration(k->machine.core, found.migration.last,
+                                            found.migration.id);
         rv = execute_log(k, log, why);
+    }
     disk_machine_close(&k->machine);
     state_store_close(config.store);
     if (rv || k->saved == k->old.index)

@@ -86,7 +86,7 @@ static void take_record(struct core_machine *m, struct proto_str item)
     const char *value = item.p + 1 + k.n;
     const size_t vlen = item.n - 1 - k.n;
     memcpy(k.b, item.p + 1, k.n);
-    memcpy(core_put(m, &k, vlen), value, vlen);
+    memcpy(core_put(m, &k, core_record_whole(k.b[0], vlen)), value, vlen);
     const void *stored = core_get(m, &k); /* checks the size */
     if (stored && k.b[0] == CORE_TABLE_hold && core_machine_restore_open(m, k.b, k.n, value, vlen))
         return;

@@ -225,6 +225,18 @@ static int check_room(const struct migration *k)
                          (needed >> 20) + 1);
 }
 
+static int mark_vote(struct migration *k)
+{
+    char path[PATH_MAX];
+    struct vote_store *vote;
+    int rv = vote_store_open(&vote, files_path(k->config->data, "vote", path), NULL, k->why);
+    if (rv)
+        return rv;
+    rv = vote_store_mark_migrated(vote, k->why);
+    vote_store_close(vote);
+    return rv;
+}
+
 static int append(void *ctx, const struct log_entry *e)
 {
     struct migration *k = ctx;
@@ -270,7 +282,7 @@ static int run(struct migration *k, bool *unfinished)
     if (rv || k->config->dry_run)
         return rv;
     *unfinished = true;
-    rv = vote_store_mark_migrated(files_path(k->config->data, "vote", path), k->why);
+    rv = mark_vote(k);
     if (rv == 0)
         rv = append_entries(k);
     if (rv == 0)

@@ -115,6 +115,9 @@ int server_find_migration(struct server *s)
     char path[PATH_MAX];
     struct migrated found;
     struct store_why why = {0};
+    if (core_machine_migration(s->node.machine)->last > 0 && /* it was seeded or restored, say */
+        vote_store_mark_migrated(s->dir.vote, &why) != 0)
+        return refuse(s, -EIO, why.text);
     if (core_machine_initialised(s->node.machine))
         return 0;
     if (access(files_path(s->node.config->data, "migrate", path), F_OK) == 0)

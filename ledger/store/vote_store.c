@@ -250,14 +250,12 @@ int vote_store_peek(const char *dir, struct node_identity *id, struct node_vote 
     return rv;
 }
 
-int vote_store_mark_migrated(const char *dir, struct store_why *why)
+int vote_store_mark_migrated(struct vote_store *s, struct store_why *why)
 {
-    struct vote_store *s = NULL;
     MDB_txn *txn;
-    int rv = vote_store_open(&s, dir, NULL, why);
-    if (rv)
-        return rv;
-    rv = mdb_txn_begin(s->env, NULL, 0, &txn);
+    if (read_format(s) == VOTE_STORE_FORMAT_MIGRATED)
+        return 0;
+    int rv = mdb_txn_begin(s->env, NULL, 0, &txn);
     if (rv == 0) {
         rv = put_identity(txn, s->dbi, &s->identity, VOTE_STORE_FORMAT_MIGRATED);
         if (rv == 0)
@@ -265,8 +263,7 @@ int vote_store_mark_migrated(const char *dir, struct store_why *why)
         else
             mdb_txn_abort(txn);
     }
-    vote_store_close(s);
-    return rv ? env_fail(why, rv, "write the identity to", dir) : 0;
+    return rv ? env_fail(why, rv, "write the identity to", s->dir) : 0;
 }
 
 const struct node_identity *vote_store_identity(const struct vote_store *s)

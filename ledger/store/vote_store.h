@@ -43,8 +43,8 @@ __attribute__((warn_unused_result)) int vote_store_peek(const char *dir, struct 
                                                         struct node_vote *vote,
                                                         struct store_why *why);
 
-/* Gives a closed store the format VOTE_STORE_FORMAT_MIGRATED. */
-__attribute__((warn_unused_result)) int vote_store_mark_migrated(const char *dir,
+/* Gives it the format VOTE_STORE_FORMAT_MIGRATED. */
+__attribute__((warn_unused_result)) int vote_store_mark_migrated(struct vote_store *s,
                                                                  struct store_why *why);
 
 const struct node_identity *vote_store_identity(const struct vote_store *s);

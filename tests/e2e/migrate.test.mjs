@@ -97,7 +97,10 @@ test('the cluster of b675346 is migrated, answers as before, and goes on', async
     const { cluster, stored, clock } = await open(t);
     const acme = (...args) => cluster.ctl(...args, '--org', stored.orgs.acme);
     const oldHead = `${stored.head.index}:${stored.head.chain}`;
-    const oldLog = await readLog(Object.assign(Object.create(cluster), { bin: bins.b675346 }), 1);
+    const oldCluster = Object.assign(Object.create(cluster), { bin: bins.b675346 });
+    const oldLog = await readLog(oldCluster, 1);
+    const at = ['--at', stored.stopped.replace(/-03-.*/, '-02-10T00:00:00Z')];
+    const oldBalances = (await oldCluster.replay(1, ...at)).json.orgs.map((org) => org.accounts_nanos);
     let receipt;
 
     await t.test('a dry run, or one without the old programs, changes nothing', async () => {
@@ -202,6 +205,15 @@ test('the cluster of b675346 is migrated, answers as before, and goes on', async
         await nodesAgree(cluster);
     });
 
+    await t.test('the archive grows beyond the migration', async () => {
+        const file = join(cluster.dir, 'prices.json');
+        const row = { litellm_provider: 'mock', mode: 'chat', max_output_tokens: 8, input_cost_per_token: 1e-6, output_cost_per_token: 1e-6 };
+        writeFileSync(file, JSON.stringify(Object.fromEntries(Array.from({ length: 9000 }, (_, i) => [`${i}`.padStart(100, 'm'), row]))));
+        await cluster.ctl('price', 'import', file); // fills a segment
+        const read = async () => (await run(cluster.program('holdfast-ledger'), ['archive', '--from', archiveOf(cluster), '--json'])).json;
+        await until('a new file in the archive', async () => (await read()).last > stored.head.index);
+    });
+
     await t.test('a hold that nobody settles expires', async () => {
         await cluster.stop();
         clock.set(clock.now() + 13 * 3600e3);
@@ -219,6 +231,7 @@ test('the cluster of b675346 is migrated, answers as before, and goes on', async
         }
         const forged = stored.receipts[0].receipt.replace(/.$/, (digit) => (digit === '0' ? '1' : '0'));
         await refuses(replay(cluster, 1, '--verify-receipt', forged), 1, /the receipt says/);
+        assert.deepEqual((await replay(cluster, 1, ...at)).json.orgs.map((org) => org.accounts_nanos), oldBalances);
         await refuses(cluster.replay(1, '--old-programs', cluster.dir), 2, /tools\/old-programs b675346/);
         const { commands } = await readLog(cluster, 1, '--old-programs', bins.b675346);
         const bare = (lines) => lines.map((line) => ({ ...line, confirmed: true }));

@@ -139,6 +139,15 @@ uint64_t source_last(const struct replay_source *s)
 }
 
 /* Data of another age would look like a changed log. */
+static int check_archive_format(const struct replay_options *o, struct replay_verdict *v)
+{
+    struct store_why why = {{0}};
+    int rv = format_check_copy(o->archive, &why);
+    if (rv == 0 || (rv == -ENOEXEC && format_is_migrated(o->dir, o->copy)))
+        return 0;
+    return replay_fail_store(v, rv, &why);
+}
+
 static int check_format(const char *dir, bool copy, struct replay_verdict *v)
 {
     struct store_why why = {{0}};
@@ -155,7 +164,7 @@ int source_open(struct replay_source *s, const struct replay_options *o, struct 
         return replay_fail(v, REPLAY_UNUSABLE, 0, "open %s: %s", o->dir, strerror(errno));
     int rv = check_format(o->dir, o->copy, v);
     if (rv == 0 && o->archive)
-        rv = check_format(o->archive, true, v);
+        rv = check_archive_format(o, v);
     if (rv == 0)
         rv = check_log(o->dir, v);
     if (rv == 0)
