@@ -74,6 +74,20 @@ static void take_head(struct core_machine *m, uint64_t index, const struct proto
     m->at.clock_us = h->stamp_us;
 }
 
+/* The holds of a migration are open or waived. */
+static void queue_hold(struct core_machine *m, const struct core_key *k, const struct core_hold *h)
+{
+    struct core_open_hold o = {
+        .deadline_us = h->deadline_us, .index = h->index, .ordinal = h->ordinal};
+    if (h->state != CORE_HOLD_OPEN)
+        return;
+    core_key_hold_parts(k->b, &o.org, &o.id);
+    if (core_expiry_queue_grow(&m->expiry))
+        core_fail(m, -ENOMEM, "no memory for the open holds");
+    else
+        core_expiry_queue_add(&m->expiry, &o);
+}
+
 /* An item: the length of the key in one byte, the key, the value. */
 static void take_record(struct core_machine *m, struct proto_str item)
 {
@@ -88,8 +102,8 @@ static void take_record(struct core_machine *m, struct proto_str item)
     memcpy(k.b, item.p + 1, k.n);
     memcpy(core_put(m, &k, core_record_whole(k.b[0], vlen)), value, vlen);
     const void *stored = core_get(m, &k); /* checks the size */
-    if (stored && k.b[0] == CORE_TABLE_hold && core_machine_restore_open(m, k.b, k.n, value, vlen))
-        return;
+    if (stored && k.b[0] == CORE_TABLE_hold)
+        queue_hold(m, &k, stored);
     core_migration_digest(&m->migration.digest, item);
     if (--m->migration.left > 0 || !stored)
         return;
