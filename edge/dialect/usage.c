@@ -225,6 +225,14 @@ static bool read_cost(struct edge_usage *u, yyjson_val *object)
     return true;
 }
 
+static void read_region(struct edge_usage *u, yyjson_val *value)
+{
+    static const char *const usual[] = {"global", "not_available", NULL};
+    const struct proto_str name = edge_json_str(value);
+    if (name.n > 0 && name.n < sizeof u->region && !edge_json_among(value, usual))
+        memcpy(u->region, name.p, name.n + 1);
+}
+
 bool edge_usage_read(struct edge_usage *u, yyjson_val *object)
 {
     const bool tokens_seen = yyjson_is_obj(object) && reports_tokens(object);
@@ -239,5 +247,6 @@ bool edge_usage_read(struct edge_usage *u, yyjson_val *object)
         read_beside(u, iterations);
     }
     edge_tier_read(&u->tier, object);
+    read_region(u, yyjson_obj_get(object, "inference_geo"));
     return true;
 }

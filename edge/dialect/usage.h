@@ -51,6 +51,7 @@ struct edge_usage {
     bool has_cost;
     int64_t cost_nanos;    /* as the provider reports it, rounded up */
     struct edge_tier tier; /* that was billed */
+    char region[16];       /* inference_geo, if it may cost more; "": none is named */
 };
 
 /* What a stream or an answer has shown so far. */

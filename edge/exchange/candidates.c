@@ -117,25 +117,22 @@ enum exchange_state exchange_estimate(struct edge_exchange *x)
     return EX_RESERVE;
 }
 
-static struct proto_candidate candidate(const char *price_model, const char *model, int64_t nanos)
+static struct proto_candidate candidate(const struct exchange_bound *b, const char *model)
 {
-    const bool own = strcmp(price_model, model) == 0;
-    return (struct proto_candidate){.model = proto_str_of(price_model),
-                                    .amount = nanos,
-                                    .alias = proto_str_of(own ? "" : model)};
+    return (struct proto_candidate){
+        .model = proto_str_of(b->known_as),
+        .amount = b->amount_nanos,
+        .alias = proto_str_of(strcmp(b->known_as, model) != 0 ? model : ""),
+        .price = proto_str_of(strcmp(b->known_as, b->price_model) != 0 ? b->price_model : "")};
 }
 
 void exchange_name_models(const struct edge_exchange *x, struct proto_reserve *r)
 {
     r->flags |= x->bound.by_option ? PROTO_RESERVE_OPTION : 0;
     r->candidates.n = 1 + x->n_options;
-    r->candidates.e[0] =
-        candidate(x->bound.price_model, x->request.call.model, x->bound.amount_nanos);
-    for (unsigned i = 0; i < x->n_options; i++) {
-        const struct exchange_option *o = &x->options[i];
-        r->candidates.e[1 + i] =
-            candidate(o->bound.price_model, o->call.model, o->bound.amount_nanos);
-    }
+    r->candidates.e[0] = candidate(&x->bound, x->request.call.model);
+    for (unsigned i = 0; i < x->n_options; i++)
+        r->candidates.e[1 + i] = candidate(&x->options[i].bound, x->options[i].call.model);
 }
 
 int64_t exchange_longest_ms(const struct edge_exchange *x)

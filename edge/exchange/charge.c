@@ -153,7 +153,7 @@ static void fill_pieces(const struct edge_exchange *x, struct proto_settle *s)
         .n = {[PROTO_UNIT_input] = x->reply.meter.usage.prompt, [PROTO_UNIT_request] = 1}};
     units.n[call->dialect->media->piece] =
         x->reply.meter.pieces > 0 ? x->reply.meter.pieces : call->pieces;
-    s->class = class_of(x, edge_prices_find(x->ctx->prices, x->bound.price_model), &units);
+    s->class = class_of(x, exchange_billed_price(x, s), &units);
     edge_usage_list(&units, s);
 }
 
@@ -161,10 +161,7 @@ static void fill_pieces(const struct edge_exchange *x, struct proto_settle *s)
 static void fill_units(const struct edge_exchange *x, struct proto_settle *s)
 {
     const struct edge_dearest dearest = x->bound.dearest;
-    const bool may_need_price = s->source != PROTO_COST_USAGE || x->request.call.priority ||
-                                x->reply.meter.usage.tier.unknown[0] != '\0';
-    const struct edge_price *price =
-        may_need_price ? edge_prices_find(x->ctx->prices, x->bound.price_model) : NULL;
+    const struct edge_price *price = exchange_billed_price(x, s);
     struct proto_units units;
     edge_usage_units(&x->reply.meter.usage, &units);
     const int64_t input = lacks_input(x, &units) ? estimate_input(x) : 0;

@@ -3,7 +3,6 @@
  */
 #include "edge/exchange/exchange_state.h"
 
-#include <stdio.h>
 #include <sys/param.h>
 
 /* Finds the tokens that each answer may have, and those that are held for it. An answer is never
@@ -100,6 +99,7 @@ static bool find_amount(struct edge_exchange *x, const struct edge_price *price)
         x->bound.amount_nanos = route->unpriced_hold_nanos;
         return true;
     }
+    price = exchange_price_to_hold(x, price);
     edge_call_dearest(call, x->bound.input_tokens, price->points, price->n_points,
                       &x->bound.dearest);
     if (find_cover(x, price)) {
@@ -120,8 +120,6 @@ bool exchange_bound(struct edge_exchange *x)
     if (!edge_call_reopen(call, &x->error) || !exchange_find_price(x, &price))
         return false;
     const uint32_t window = price != NULL ? price->max_input : 0;
-    snprintf(x->bound.price_model, sizeof x->bound.price_model, "%s",
-             price != NULL ? price->model : call->model);
     x->bound.flags = price != NULL ? 0 : PROTO_RESERVE_UNPRICED; /* these two choose the profile */
     call->amends = exchange_amends(x);
     x->bound.max_output = edge_call_max_output(call, route, ctx->config,

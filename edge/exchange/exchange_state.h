@@ -105,7 +105,8 @@ struct exchange_bound {
     struct edge_billed_call billed;
     struct edge_cover cover;
     char price_model[PROTO_NAME_MAX + 1];
-    bool by_option; /* that row is MODEL@OPTION */
+    char known_as[PROTO_NAME_MAX + 1]; /* to keys, budgets and reports; mostly the same name */
+    bool by_option;                    /* that row is MODEL@OPTION */
     int64_t amount_nanos;
     uint32_t flags; /* of the reserve */
 };
@@ -275,9 +276,18 @@ void exchange_recall_failure(struct edge_exchange *x); /* it got none: the failu
 void exchange_reset_reply(struct exchange_reply *reply);
 
 /* price.c */
-/* The prices of x->request.call on its route; NULL: the model has none. False: it has some, but not
- * for what is asked; x->error is set. */
+/* The prices of x->request.call on its route; NULL: the model has none. Names them in x->bound.
+ * False: it has some, but not for what is asked; x->error is set. */
 bool exchange_find_price(struct edge_exchange *x, const struct edge_price **price);
+/* The dearest of that price and of the rows that an answer may name instead. */
+const struct edge_price *exchange_price_to_hold(const struct edge_exchange *x,
+                                                const struct edge_price *price);
+/* The prices that the answer so far is billed at; NULL: none. Sets the settle's option and factor.
+ * Both results are valid as that of edge_prices_find. */
+const struct edge_price *exchange_billed_price(const struct edge_exchange *x,
+                                               struct proto_settle *s);
+/* The hold's row with one more option; NULL: there is none, or the ledger's level is too low. */
+const struct edge_price *exchange_row_with(const struct edge_exchange *x, const char *option);
 /* Adds what the advice of a dearer model has cost. */
 void exchange_add_advice(const struct edge_exchange *x, unsigned class, struct proto_units *units);
 

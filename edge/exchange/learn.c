@@ -50,7 +50,7 @@ static void check_tier(const struct edge_exchange *x)
 {
     const struct edge_tier *told = &x->reply.meter.usage.tier;
     const char *unknown = told->named ? told->unknown : x->request.call.tier.unknown;
-    if (*unknown != '\0')
+    if (*unknown != '\0' && exchange_row_with(x, unknown) == NULL)
         base_log_seldom(BASE_LOG_WARN, "unknown_service_tier", x->request.route->provider->name,
                         BASE_S("service_tier", unknown), BASE_S("model", x->request.call.model),
                         BASE_S("hint", "the model's dearest tier was charged"), NULL);

@@ -1,10 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The row of the catalogue that prices a call. Some options of a request have a row of their own,
- * MODEL@OPTION. Keys and budgets still go by MODEL.
+ * MODEL@OPTION. Keys and budgets still go by MODEL. A service tier or a region that the answer names
+ * has such a row, too. The hold covers it, and the settle chooses it.
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/dialect/json.h"
+#include "proto/base/log.h"
+
 #include <stdio.h>
+
+enum { US_PERCENT = 110 }; /* Anthropic's price of inference_geo "us", where no row says it */
 
 /* False: the name is too long for a row. */
 static bool name_option(const char *model, const char *option, char out[PROTO_NAME_MAX + 1])
@@ -42,11 +48,11 @@ static bool refuse(struct edge_exchange *x, const char *what)
     return false;
 }
 
-bool exchange_find_price(struct edge_exchange *x, const struct edge_price **price)
+static bool find_row(struct edge_exchange *x, const struct edge_price **price)
 {
     struct edge_call *call = &x->request.call;
     const struct edge_price *plain =
-        call->model[0] != '\0' ? edge_prices_of(x->ctx->prices, x->request.route, call->model)
+        call->model[0] != '\0' ? edge_prices_row(x->ctx->prices, x->request.route, call->model)
                                : NULL;
     *price = plain;
     x->bound.by_option = call->by_piece = false;
@@ -69,6 +75,137 @@ bool exchange_find_price(struct edge_exchange *x, const struct edge_price **pric
     x->bound.by_option = option != NULL;
     *price = option != NULL ? option : plain;
     return true;
+}
+
+static bool ledger_can_price(const struct edge_exchange *x)
+{
+    return ledger_client_level(x->ctx->ledger) >= PROTO_LEVEL_PRICING;
+}
+
+/* False: the name is too long. */
+static bool name_row(struct edge_exchange *x, const struct edge_price *price)
+{
+    const struct edge_call *call = &x->request.call;
+    const struct edge_route *route = x->request.route;
+    struct exchange_bound *b = &x->bound;
+    const char *name = price != NULL ? price->model : call->model;
+    memcpy(b->price_model, name, strlen(name) + 1);
+    if (price != NULL && route->upstream_model[0] != '\0') {
+        const struct edge_price *named = edge_prices_named(x->ctx->prices, route, call->model);
+        name = named != NULL ? named->model : call->model;
+        if (b->by_option)
+            return name_option(name, call->option, b->known_as);
+    }
+    memcpy(b->known_as, name, strlen(name) + 1);
+    return true;
+}
+
+/* A call at the catalogue's price would pass budgets that its bill does not fit. */
+static bool refuse_factor(struct edge_exchange *x)
+{
+    static const char hint[] =
+        "price_factor needs feature level 2: run 'holdfastctl cluster upgrade'";
+    base_log_seldom(BASE_LOG_ERROR, "feature_level_too_low", x->request.route->model,
+                    BASE_S("hint", hint), NULL);
+    edge_error_of_code(&x->error, PROTO_LEVEL_TOO_LOW);
+    edge_error_set(&x->error, 503, x->error.type, x->error.code,
+                   "The model '%s' cannot be priced. For the operator: %s.", x->request.call.model,
+                   hint);
+    return false;
+}
+
+bool exchange_find_price(struct edge_exchange *x, const struct edge_price **price)
+{
+    const uint32_t factor_ppm = x->request.route->factor_ppm;
+    if (!find_row(x, price))
+        return false;
+    if (!name_row(x, *price))
+        return refuse(x, x->request.call.option);
+    if (*price == NULL || factor_ppm == 0 || x->request.call.dialect->free)
+        return true;
+    if (!ledger_can_price(x))
+        return refuse_factor(x);
+    *price = edge_prices_scaled(x->ctx->prices, *price, factor_ppm);
+    if (*price == NULL)
+        edge_error_of_code(&x->error, PROTO_AMOUNT_OVERFLOW);
+    return *price != NULL;
+}
+
+/* ---- rows that the answer chooses ---- */
+
+const struct edge_price *exchange_row_with(const struct edge_exchange *x, const char *option)
+{
+    char name[PROTO_NAME_MAX + 1];
+    if (*option == '\0' || strlen(option) >= PROTO_OPTION_MAX || !ledger_can_price(x) ||
+        snprintf(name, sizeof name, "%s%c%s", x->bound.price_model, x->bound.by_option ? '+' : '@',
+                 option) > PROTO_NAME_MAX)
+        return NULL;
+    return edge_prices_find(x->ctx->prices, name);
+}
+
+static int64_t most_nanos(const struct edge_exchange *x, const struct edge_price *price)
+{
+    int64_t nanos;
+    return edge_call_bound(&x->request.call, x->bound.input_tokens, x->bound.max_output,
+                           price->points, price->n_points, &nanos) < 0
+               ? INT64_MAX
+               : nanos;
+}
+
+/* An account can have "us" as its default, so a request that names no region may be billed for it. */
+const struct edge_price *exchange_price_to_hold(const struct edge_exchange *x,
+                                                const struct edge_price *price)
+{
+    const struct edge_call *call = &x->request.call;
+    const bool names_region = edge_json_given(yyjson_obj_get(call->root, "inference_geo"));
+    const char *const options[] = {call->tier.unknown, names_region ? "" : "us"};
+    for (size_t i = 0; i < sizeof options / sizeof *options; i++) {
+        const struct edge_price *other = edge_prices_scaled(
+            x->ctx->prices, exchange_row_with(x, options[i]), x->request.route->factor_ppm);
+        if (other != NULL && most_nanos(x, other) > most_nanos(x, price))
+            price = other;
+    }
+    return price;
+}
+
+/* A provider that does not name the tier may have billed a dear one that was asked for. It may not
+ * have granted a cheap one. */
+static const struct edge_price *billed_tier(const struct edge_exchange *x,
+                                            const struct edge_price *held)
+{
+    const struct edge_tier *told = &x->reply.meter.usage.tier;
+    if (told->named)
+        return exchange_row_with(x, told->unknown);
+    const struct edge_price *asked = exchange_row_with(x, x->request.call.tier.unknown);
+    return asked != NULL && edge_price_blended(asked) > edge_price_blended(held) ? asked : NULL;
+}
+
+/* The region that the answer names, unless the request has chosen its row already. */
+static const char *further_region(const struct edge_exchange *x)
+{
+    const char *region = x->reply.meter.usage.region, *option = x->request.call.option;
+    const char *last = strrchr(option, '+');
+    return x->bound.by_option && strcmp(last != NULL ? last + 1 : option, region) == 0 ? ""
+                                                                                       : region;
+}
+
+const struct edge_price *exchange_billed_price(const struct edge_exchange *x,
+                                               struct proto_settle *s)
+{
+    const struct edge_price *held = edge_prices_find(x->ctx->prices, x->bound.price_model);
+    const char *region = further_region(x);
+    if (!ledger_can_price(x))
+        return held;
+    const struct edge_price *row = billed_tier(x, held);
+    if (row == NULL && (row = exchange_row_with(x, region)) != NULL)
+        region = "";
+    if (row != NULL)
+        s->option = proto_str_of(row->model + strlen(x->bound.price_model));
+    s->factor_ppm = x->request.route->factor_ppm;
+    if (strcmp(region, "us") == 0)
+        s->factor_ppm =
+            ((s->factor_ppm != 0 ? s->factor_ppm : PROTO_FACTOR_ONE) * US_PERCENT + 99) / 100;
+    return edge_prices_scaled(x->ctx->prices, row != NULL ? row : held, s->factor_ppm);
 }
 
 /* A hold has one row. So what an advisor costs more than that row says is charged as output. */

@@ -50,7 +50,7 @@ void exchange_report_refusal(struct edge_exchange *x)
                                      .code = x->refusal,
                                      .blocked = blocked,
                                      .reason = proto_str_of(e->code ? e->code : ""),
-                                     .model = proto_str_of(x->bound.price_model),
+                                     .model = proto_str_of(x->bound.known_as),
                                      .customer = proto_str_of(r->call.customer),
                                      .user = proto_str_of(r->user),
                                      .agent = proto_str_of(r->agent),

@@ -62,7 +62,7 @@ static void name_model(struct edge_exchange *x, unsigned code)
     struct edge_error *e = &x->error;
     const char *own = x->request.call.model;
     const char *other =
-        code == PROTO_MODEL_UNPRICED ? x->request.route->price_model : x->bound.price_model;
+        code == PROTO_MODEL_UNPRICED ? x->request.route->price_model : x->bound.known_as;
     bool two = other[0] != '\0' && strcmp(own, other) != 0;
     uint64_t index = e->ledger_index;
     if (code == PROTO_MODEL_UNPRICED)

@@ -257,6 +257,10 @@ void edge_note_cost(struct edge_note *note, const struct proto_settle *settle)
     r->source = settle->source;
     r->class = settle->class;
     r->cost_nanos = settle->cost;
+    r->factor_ppm = settle->factor_ppm;
+    memset(&r->cred, 0, sizeof r->cred);
+    if (settle->option.n > 0)
+        memcpy(r->cred.b, settle->option.p, settle->option.n);
     memset(r->units, 0, sizeof r->units);
     for (unsigned i = 0; i < settle->units.n; i++)
         r->units[settle->units.e[i].unit] = settle->units.e[i].n;

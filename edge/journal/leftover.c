@@ -157,7 +157,10 @@ static void write_settle(const struct journal_record *r, struct proto_settle *s)
                                .token = r->token,
                                .source = r->source,
                                .cost = r->cost_nanos,
-                               .class = r->class};
+                               .class = r->class,
+                               .factor_ppm = r->factor_ppm};
+    const char *option = (const char *)r->cred.b;
+    s->option = (struct proto_str){option, (uint32_t)strnlen(option, PROTO_OPTION_MAX)};
     for (uint8_t unit = 0; unit < PROTO_UNIT_COUNT; unit++)
         if (r->units[unit] > 0)
             s->units.e[s->units.n++] = (struct proto_usage){unit, r->units[unit]};
@@ -175,7 +178,7 @@ enum edge_leftover_kind edge_leftover_read(const struct edge_leftover *l, uint32
     if (!l->same_boot || r->state == JOURNAL_SENT)
         return EDGE_LEFTOVER_UNCONFIRMED;
     *command = (struct proto_command){.head.org = r->org};
-    *cred = r->cred;
+    *cred = proto_uuid_none(&r->org) ? r->cred : (struct proto_hash){{0}};
     if (r->state == JOURNAL_COST) {
         command->head.kind = PROTO_CMD_settle;
         write_settle(r, &command->body.settle);

@@ -39,15 +39,18 @@ enum journal_state {
 struct journal_record {
     uint64_t check; /* of all that follows; 0: the record is being written */
     uint8_t state;  /* enum journal_state */
-    uint8_t source, class, unused[5];
+    uint8_t source, class, unused[1];
+    uint32_t factor_ppm; /* as in the settle. Older edges write 0 here, and do not read it */
     int64_t cost_nanos;
     struct proto_uuid hold, org;   /* org: none until the ledger has answered the reserve */
-    struct proto_hash token, cred; /* cred: only until then, to find the org */
+    struct proto_hash token, cred; /* cred: only until then, to find the org. Later its bytes
+                                      are the settle's option, filled up with zeros */
     int64_t units[JOURNAL_UNITS];
 };
 
 _Static_assert(sizeof(struct journal_record) == 248, "the layout of a record is part of the file");
 _Static_assert((int)PROTO_UNIT_COUNT <= (int)JOURNAL_UNITS, "more units need another format");
+_Static_assert(PROTO_OPTION_MAX < sizeof(struct proto_hash), "an option fits the place of cred");
 _Static_assert(sizeof(struct journal_head) <= JOURNAL_HEAD_BYTES, "the head has one page");
 
 /* Finds accidents, not forgeries. Never 0. The words are mixed apart from each other, so that the

@@ -33,6 +33,10 @@ struct price_table *price_table_new(uint32_t version)
 static void free_price(struct edge_price *price)
 {
     free((void *)(uintptr_t)price->points); /* points and name are one block */
+    for (struct edge_price *copy = price->scaled, *next; copy != NULL; copy = next) {
+        next = copy->scaled;
+        free(copy);
+    }
 }
 
 void price_table_free(struct price_table *t)
@@ -125,4 +129,27 @@ const struct edge_price *price_table_find(const struct price_table *t, const cha
 {
     uint32_t i = slot_of(t, model, strlen(model));
     return t->slot[i] != 0 ? &t->price[t->slot[i] - 1] : NULL;
+}
+
+const struct edge_price *price_table_scaled(struct price_table *t, const struct edge_price *price,
+                                            uint32_t factor_ppm)
+{
+    struct edge_price *row = &t->price[price - t->price], *copy = row->scaled;
+    while (copy != NULL && copy->factor_ppm != factor_ppm)
+        copy = copy->scaled;
+    if (copy != NULL)
+        return copy;
+    copy = malloc(sizeof *copy + row->n_points * sizeof *row->points);
+    if (copy == NULL)
+        return NULL;
+    struct proto_point *points = (struct proto_point *)(copy + 1);
+    if (proto_price_scale(row->points, row->n_points, factor_ppm, points) < 0) {
+        free(copy);
+        return NULL;
+    }
+    *copy = *row;
+    copy->points = points;
+    copy->factor_ppm = factor_ppm;
+    row->scaled = copy;
+    return copy;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Private to edge/mirror: one version of the price catalogue, a hash table by model. Filled once,
- * then only read. Pure.
+ * Private to edge/mirror: one version of the price catalogue, a hash table by model. Filled once.
+ * Then it only gains copies of rows with a factor: one for each row and factor that is used. Pure.
  */
 #ifndef HOLDFAST_EDGE_MIRROR_PRICE_TABLE_H
 #define HOLDFAST_EDGE_MIRROR_PRICE_TABLE_H
@@ -22,5 +22,8 @@ void price_table_free(struct price_table *t);          /* t may be NULL */
 __attribute__((warn_unused_result)) int price_table_add(struct price_table *t,
                                                         const struct proto_price *row);
 const struct edge_price *price_table_find(const struct price_table *t, const char *model);
+/* price: a row of t. As edge_prices_scaled. */
+const struct edge_price *price_table_scaled(struct price_table *t, const struct edge_price *price,
+                                            uint32_t factor_ppm);
 
 #endif

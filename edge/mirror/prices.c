@@ -202,17 +202,45 @@ const struct edge_price *edge_prices_find(const struct edge_prices *p, const cha
     return p->active != NULL ? price_table_find(p->active, model) : NULL;
 }
 
-const struct edge_price *edge_prices_of(const struct edge_prices *p, const struct edge_route *route,
+static const struct edge_price *find_at(const struct edge_prices *p, const struct edge_route *route,
                                         const char *model)
 {
     const struct edge_price *price = NULL;
     char both[2 * PROTO_NAME_MAX + 2];
-    if (route->price_model[0] != '\0')
-        return edge_prices_find(p, route->price_model);
     int n = snprintf(both, sizeof both, "%s/%s", route->provider->name, model);
     if (n > 0 && n <= PROTO_NAME_MAX)
         price = edge_prices_find(p, both);
     return price != NULL ? price : edge_prices_find(p, model);
+}
+
+const struct edge_price *edge_prices_named(const struct edge_prices *p,
+                                           const struct edge_route *route, const char *model)
+{
+    return route->price_model[0] != '\0' ? edge_prices_find(p, route->price_model)
+                                         : find_at(p, route, model);
+}
+
+const struct edge_price *edge_prices_row(const struct edge_prices *p,
+                                         const struct edge_route *route, const char *model)
+{
+    const struct edge_price *price = NULL;
+    if (route->price_model[0] == '\0' && route->upstream_model[0] != '\0' &&
+        ledger_client_level(p->link) >= PROTO_LEVEL_PRICING)
+        price = find_at(p, route, route->upstream_model);
+    return price != NULL ? price : edge_prices_named(p, route, model);
+}
+
+const struct edge_price *edge_prices_scaled(const struct edge_prices *p,
+                                            const struct edge_price *price, uint32_t factor_ppm)
+{
+    return price != NULL && factor_ppm != 0 ? price_table_scaled(p->active, price, factor_ppm)
+                                            : price;
+}
+
+const struct edge_price *edge_prices_of(const struct edge_prices *p, const struct edge_route *route,
+                                        const char *model)
+{
+    return edge_prices_scaled(p, edge_prices_row(p, route, model), route->factor_ppm);
 }
 
 int64_t edge_price_blended(const struct edge_price *price)

@@ -28,6 +28,8 @@ struct edge_price {
     uint32_t max_input, max_output;
     uint32_t n_points;
     const struct proto_point *points;
+    uint32_t factor_ppm; /* by which the points were multiplied; 0: they are the catalogue's */
+    struct edge_price *scaled; /* the next copy of this row with a factor */
 };
 
 /* Waits for the next check. `call` is called once; ok is false if the ledger did not answer. */
@@ -47,8 +49,18 @@ void edge_prices_close(struct edge_prices *prices, void (*on_closed)(void *arg),
 
 /* NULL: no price of that name. Valid until the current callback of the loop returns. */
 const struct edge_price *edge_prices_find(const struct edge_prices *prices, const char *model);
-/* The price of a model on its route: the route's price_model if it has one, else the row of
- * PROVIDER/MODEL, else of the model's own name. NULL: it has no price. */
+/* The row that keys, budgets and reports know a model by: the route's price_model if it has one, else
+ * the row of PROVIDER/MODEL, else of the model's own name. NULL: there is none. */
+const struct edge_price *edge_prices_named(const struct edge_prices *prices,
+                                           const struct edge_route *route, const char *model);
+/* The row that prices it. From PROTO_LEVEL_PRICING on, a route without price_model tries the rows of
+ * its upstream_model before those. NULL: it has no price. */
+const struct edge_price *edge_prices_row(const struct edge_prices *prices,
+                                         const struct edge_route *route, const char *model);
+/* A row multiplied by a factor. NULL: price is NULL, the product does not fit, or no memory. */
+const struct edge_price *edge_prices_scaled(const struct edge_prices *prices,
+                                            const struct edge_price *price, uint32_t factor_ppm);
+/* What a model costs on its route: edge_prices_row, with the route's factor. */
 const struct edge_price *edge_prices_of(const struct edge_prices *prices,
                                         const struct edge_route *route, const char *model);
 /* Compares models: the price of four parts of input and one of output. NULL gives INT64_MAX. */

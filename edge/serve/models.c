@@ -50,14 +50,16 @@ struct offer {
     const struct edge_price *price;
 };
 
-/* The ledger compares the key's models with the name of the price row, if there is one. */
+/* The ledger compares the key's models with the names of the price rows, if there are any. */
 static struct offer offer_of_model(const struct listing *l, const struct proto_identity *who,
                                    const char *model)
 {
     struct offer o = {.route = edge_targets_route(&l->ctx->config->targets, model)};
     for (; o.route != NULL; o.route = o.route->next) {
         o.price = edge_prices_of(l->ctx->prices, o.route, model);
-        if (allows(who, o.price != NULL ? o.price->model : model))
+        const struct edge_price *named = edge_prices_named(l->ctx->prices, o.route, model);
+        if (allows(who, named != NULL ? named->model : model) ||
+            (o.price != NULL && allows(who, o.price->model)))
             break;
     }
     return o;
@@ -132,12 +134,13 @@ static void add_model(struct list *list, const struct listing *l, const struct p
     add(list, t.base, t.n);
 }
 
-/* A row MODEL@OPTION is no model. In Vertex's names a date or "default" follows the '@'. */
+/* A row MODEL@OPTION is no model. In Vertex's names a date, "default" or "latest" follows the '@'. */
 static bool is_option(const char *row)
 {
     const char *at = strrchr(row, '@');
-    return at != NULL &&
-           (strcmp(at, "@fast") == 0 || strcmp(at, "@us") == 0 || strchr(at, '+') != NULL);
+    if (at == NULL || strcmp(at, "@default") == 0 || strcmp(at, "@latest") == 0)
+        return false;
+    return at[1 + strspn(at + 1, "abcdefghijklmnopqrstuvwxyz")] == '\0' || strchr(at, '+') != NULL;
 }
 
 /* False: the providers of `*` list no model that has a price. */

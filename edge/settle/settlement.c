@@ -14,6 +14,7 @@ struct edge_settlement {
     struct edge_settlements *list;
     struct edge_settlement_request request;
     uint8_t ip[PROTO_IP_MAX];
+    char option[PROTO_OPTION_MAX];
     edge_settlement_done *done;
     void *arg;
     bool under_way;
@@ -227,6 +228,9 @@ struct edge_settlement *edge_settlement_start(struct edge_settlements *s,
     if (ip->n > 0 && ip->n <= sizeof x->ip)
         memcpy(x->ip, ip->p, ip->n);
     ip->p = (const char *)x->ip;
+    struct proto_str *option = &x->request.command.body.settle.option;
+    if (request->command.head.kind == PROTO_CMD_settle && option->n > 0)
+        option->p = memcpy(x->option, option->p, option->n);
     x->done = done;
     x->arg = arg;
     TAILQ_INSERT_TAIL(&s->all, x, entry);

@@ -29,10 +29,11 @@ struct edge_provider {
     struct proto_str key_part; /* of server.credential: what edge_provider_key_in looks for */
     char *cost_header;         /* lower case; the answer's field with the provider's own cost */
     uint32_t dialects; /* the APIs that it speaks, a bit for each; 0: not known, so all are tried */
-    bool trust_cost;   /* charge that cost */
-    bool bills_all;    /* bills a whole answer even if its caller leaves before the end */
-    bool retry_unknown; /* a call that it may bill and has not answered goes to the next target */
-    bool trust_zeros;   /* a report of no tokens is true: a cache in front answers for nothing */
+    uint32_t factor_ppm; /* price_factor, as in proto/price.h; 0: none */
+    bool trust_cost;     /* charge that cost */
+    bool bills_all;      /* bills a whole answer even if its caller leaves before the end */
+    bool retry_unknown;  /* a call that it may bill and has not answered goes to the next target */
+    bool trust_zeros;    /* a report of no tokens is true: a cache in front answers for nothing */
     enum edge_bound_member bound_member; /* max_output_field; AS_SENT: it is not set */
     bool priority_tier; /* bills its priority tier, also if a request does not name it */
 };

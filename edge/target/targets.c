@@ -2,11 +2,28 @@
 #include "edge/target/targets.h"
 
 #include "proto/money.h"
+#include "proto/price.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* Leaves *ppm as it is if the section has no price_factor. */
+static int read_factor(struct base_conf *conf, const char *section, uint32_t *ppm, char *error)
+{
+    enum { DIGITS = 6, LEAST = PROTO_FACTOR_ONE / 100, MOST = 10 * PROTO_FACTOR_ONE };
+    const char *text = base_conf_get(conf, section, "price_factor");
+    int64_t value;
+    if (text == NULL)
+        return 0;
+    if (proto_decimal_scale(proto_str_of(text), DIGITS, &value) < 0 || value < LEAST ||
+        value > MOST)
+        return base_conf_fail(conf, section, "price_factor", error,
+                              "expected a number from 0.01 to 10, such as 1.1 for 10 %% more");
+    *ppm = value == PROTO_FACTOR_ONE ? 0 : (uint32_t)value;
+    return 0;
+}
 
 static int read_providers(struct base_conf *conf, struct edge_targets *t, char *error)
 {
@@ -19,7 +36,10 @@ static int read_providers(struct base_conf *conf, struct edge_targets *t, char *
         if (t->n_providers == EDGE_PROVIDERS_MAX)
             return base_conf_fail(conf, section, "", error, "more than %d providers",
                                   EDGE_PROVIDERS_MAX);
-        rc = edge_provider_read(&t->providers[t->n_providers++], conf, section, name, error);
+        struct edge_provider *provider = &t->providers[t->n_providers++];
+        rc = edge_provider_read(provider, conf, section, name, error);
+        if (rc == 0)
+            rc = read_factor(conf, section, &provider->factor_ppm, error);
     }
     return rc;
 }
@@ -51,6 +71,7 @@ static int read_route_provider(struct base_conf *conf, const char *section, cons
             return base_conf_fail(conf, section, key, error, "%s has a target at %s already",
                                   route->model, name);
     route->bound_member = route->provider->bound_member;
+    route->factor_ppm = route->provider->factor_ppm;
     return edge_provider_output_field(conf, section, &route->bound_member, error);
 }
 
@@ -77,6 +98,8 @@ static int read_route(struct base_conf *conf, const char *section, struct proto_
         rc = read_name(conf, section, "upstream_model", route->upstream_model, error);
     if (rc == 0)
         rc = read_name(conf, section, "price_model", route->price_model, error);
+    if (rc == 0)
+        rc = read_factor(conf, section, &route->factor_ppm, error);
     if (rc == 0)
         rc = base_conf_ints(conf, section, numbers, sizeof numbers / sizeof *numbers, error);
     route->unpriced_hold_nanos = PROTO_NANOS_PER_DOLLAR;

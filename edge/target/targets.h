@@ -25,6 +25,7 @@ struct edge_route {
     const struct edge_provider *provider;
     char upstream_model[PROTO_NAME_MAX + 1]; /* the provider's name for it; "": the client's */
     char price_model[PROTO_NAME_MAX + 1]; /* its row in the price catalogue; see edge_prices_of */
+    uint32_t factor_ppm;                  /* its own price_factor, or its provider's */
     int64_t max_output;                   /* 0: default_max_output */
     int64_t unpriced_hold_nanos;          /* held if the catalogue has no price */
     int64_t input_overhead_tokens;        /* the provider adds so many to every prompt */

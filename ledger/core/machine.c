@@ -160,7 +160,9 @@ static int open_batch(struct core_machine *m, const void *payload, size_t n, str
         return m->failed;
     }
     if (b->header.format != PROTO_LOG_FORMAT || b->header.machine != PROTO_MACHINE_VERSION) {
-        core_fail(m, -EPROTO, "a log entry has a format or machine version this program lacks");
+        core_fail(
+            m, -EPROTO,
+            "a log entry has a format or machine version this program lacks: run a newer version");
         return m->failed;
     }
     if (b->header.stamp_us < 0 || b->header.stamp_us > STAMP_MAX_US) {

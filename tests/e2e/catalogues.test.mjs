@@ -288,17 +288,17 @@ function litellmModels(map) {
 test('F30_unknown_members_drop_no_model_and_are_named', async (t) => {
     const map = {
         'claude-wren': { litellm_provider: 'anthropic', mode: 'chat', input_cost_per_token: 1e-6, output_cost_per_token: 5e-6,
-            input_cost_per_token_ultrafast: 6e-6, moon_phase: { full: 2 }, supports_anything: true },
+            ocr_cost_per_page: 6e-6, moon_phase: { full: 2 }, supports_anything: true },
         'gpt-gift': { litellm_provider: 'openai', mode: 'chat' },
     };
     const file = written('map.json', map);
     const made = await imported(file);
     compare(t, made, litellmModels(map));
-    assert.deepEqual([made.report.unmetered, made.report.unknown], [{ input_cost_per_token_ultrafast: 1 }, { moon_phase: 1 }]);
+    assert.deepEqual([made.report.unmetered, made.report.unknown], [{ ocr_cost_per_page: 1 }, { moon_phase: 1 }]);
     assert.deepEqual([made.report.derived, made.report.derived_rows, made.report.rounded_up], [3, 1, []]);
     const plain = await run(program('holdfastctl'), ['price', 'import', file, '--dry-run']);
     assert.match(plain.stdout, /^derived +3$/m);
-    assert.match(plain.stderr, /--skipped lists each.*not metered: input_cost_per_token_ultrafast.*not read: moon_phase/s);
+    assert.match(plain.stderr, /--skipped lists each.*not metered: ocr_cost_per_page.*not read: moon_phase/s);
 });
 
 for (const [set, file, least] of [[sample, 'prices/litellm_map.json', 6], [shared, 'prices/litellm_model_prices_2026-08-01.json', 401]]) {

@@ -270,7 +270,7 @@ static void report_people(const struct ctl *c, const struct prices *p, bool all)
                 (unsigned long long)yyjson_mut_get_uint(yyjson_mut_obj_iter_get_val(key)),
                 yyjson_mut_get_str(key));
     skips_people(p, all);
-    notes_people(p, PRICES_UNMETERED, "prices of units or service tiers that are not metered:");
+    notes_people(p, PRICES_UNMETERED, "prices of units that are not metered:");
     notes_people(p, PRICES_NOT_KNOWN, "unknown members, which are not read:");
     if (p->notes_left_out > 0)
         fprintf(stderr, "%u more members are not read\n", p->notes_left_out);

@@ -91,12 +91,21 @@ struct prices_key {
 /* false: Holdfast does not meter that unit, or the key is not a price. */
 bool prices_litellm_key(struct proto_str key, struct prices_key *out);
 
+/* The same for the price of a token in a service tier that has no class, as in
+ * `input_cost_per_token_ultrafast`. Returns the tier's name; empty: it is no such key. */
+struct proto_str prices_litellm_tier_key(struct proto_str key, struct prices_key *out);
+
 /* ---- litellm_options.c ---- */
 /* Adds the rows MODEL@OPTION that follow from an entry and its row. name ends with a NUL. */
 __attribute__((warn_unused_result)) int prices_litellm_options(struct prices *p,
                                                                struct proto_str name,
                                                                yyjson_val *entry,
                                                                const struct prices_row *row);
+
+/* Adds a row MODEL@TIER for each such tier of an entry. given: its row before prices_derive. */
+__attribute__((warn_unused_result)) int
+prices_litellm_tiers(struct prices *p, struct proto_str name, yyjson_val *entry,
+                     const struct prices_row *given, const struct prices_family *family);
 
 /* ---- match.c ---- */
 /* Whether a rule of the genai catalogue matches, as {"or": [...]} or {"equals": "..."}. Upper and

@@ -163,7 +163,7 @@ static int key_price(struct prices *p, struct proto_str name, struct proto_str m
             prices_note(p, PRICES_NOT_KNOWN, key);
         return 0;
     }
-    if (value == 0)
+    if (value == 0 || prices_litellm_tier_key(key, &what).n > 0)
         return 0;
     if (contains(key, "_per_pixel") && pixels_of(name) > 0)
         return pixel_price(name, v, price);
@@ -228,14 +228,18 @@ static int entry_import(struct prices *p, struct proto_str name, yyjson_val *ent
     }
     if (why)
         return prices_skip(p, name, why);
-    prices_derive(&row, prices_family_of(provider_of(entry), name));
-    row.derived += borrowed;
+
     row.price.max_input = prices_tokens(yyjson_obj_get(entry, "max_input_tokens"));
     row.price.max_output = prices_tokens(yyjson_obj_get(entry, "max_output_tokens"));
     if (row.price.max_output ==
         0) /* an older key: the limit of the output, or the higher one of the input */
         row.price.max_output = prices_tokens(yyjson_obj_get(entry, "max_tokens"));
-    int rv = prices_add(p, name, &row);
+    const struct prices_family *family = prices_family_of(provider_of(entry), name);
+    int rv = prices_litellm_tiers(p, name, entry, &row, family);
+    prices_derive(&row, family);
+    row.derived += borrowed;
+    if (rv == 0)
+        rv = prices_add(p, name, &row);
     return rv ? rv : prices_litellm_options(p, name, entry, &row);
 }
 

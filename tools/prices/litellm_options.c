@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The rows MODEL@OPTION of the LiteLLM price map: prices that an option of a request chooses. A key
+ * The rows MODEL@OPTION of the LiteLLM price map: prices that an option or a service tier chooses. A key
  * of the map that has such a name itself outranks them.
  */
 #include "tools/prices/import.h"
@@ -77,4 +77,95 @@ int prices_litellm_options(struct prices *p, struct proto_str name, yyjson_val *
     if (prices_has_unit(&row->price, PROTO_UNIT_image))
         return add_look(p, name, row);
     return add_factors(p, name, yyjson_obj_get(entry, "provider_specific_entry"), row);
+}
+
+/* ---- service tiers that have no class ---- */
+
+/* The tier's prices stand in this class while the missing ones are derived. It has no built-in
+ * factor. */
+enum { STAND_IN = PROTO_CLASS_flex };
+
+/* The standard prices of `given`, and those of the tier. false: the tier has none that can be used. */
+static bool read_tier(yyjson_val *entry, struct proto_str tier, const struct proto_price *given,
+                      struct proto_price *out)
+{
+    size_t i, n;
+    yyjson_val *key, *v;
+    bool found = false;
+    *out = *given;
+    while (out->points.n > 0 && out->points.e[out->points.n - 1].class != PROTO_CLASS_standard)
+        out->points.n--;
+    yyjson_obj_foreach(entry, i, n, key, v)
+    {
+        struct prices_key what;
+        int64_t value;
+        if (!proto_str_eq(prices_litellm_tier_key(prices_str(key), &what), tier) ||
+            prices_number(v, PRICES_SHIFT_UNIT, &value) || value == 0)
+            continue;
+        if (prices_point(out, STAND_IN, what.unit, what.above, value))
+            return false;
+        found = true;
+    }
+    return found;
+}
+
+static int add_tier(struct prices *p, struct proto_str name, yyjson_val *entry,
+                    struct proto_str tier, const struct prices_row *given,
+                    const struct prices_family *family)
+{
+    struct prices_row both = *given, row = *given;
+    char option[PROTO_NAME_MAX];
+    if (!read_tier(entry, tier, &given->price, &both.price))
+        return 0;
+    prices_derive(&both, family);
+    row.price.points.n = 0;
+    for (uint32_t i = 0; i < both.price.points.n; i++) {
+        const struct proto_point *e = &both.price.points.e[i];
+        if (e->class != PROTO_CLASS_standard && e->class != STAND_IN)
+            continue;
+        int rv = prices_point(&row.price, PROTO_CLASS_standard, e->unit, e->above,
+                              prices_at(&both.price, STAND_IN, e->unit, e->above));
+        if (rv)
+            return rv;
+    }
+    (void)snprintf(option, sizeof option, "%.*s", (int)tier.n, tier.p);
+    return add_option(p, proto_str_of(""), name, option, row);
+}
+
+/* Whether a key before the nth one names the tier. */
+static bool was_named(yyjson_val *entry, size_t nth, struct proto_str tier)
+{
+    size_t i, n;
+    yyjson_val *key, *v;
+    struct prices_key what;
+    yyjson_obj_foreach(entry, i, n, key, v)
+    {
+        if (proto_str_eq(prices_litellm_tier_key(prices_str(key), &what), tier))
+            return i < nth;
+    }
+    return false;
+}
+
+int prices_litellm_tiers(struct prices *p, struct proto_str name, yyjson_val *entry,
+                         const struct prices_row *given, const struct prices_family *family)
+{
+    enum { TIERS_MAX = 16 }; /* of one entry; further ones are named as not metered */
+    size_t i, n;
+    yyjson_val *key, *v;
+    unsigned tiers = 0;
+    int rv = 0;
+    yyjson_obj_foreach(entry, i, n, key, v)
+    {
+        struct prices_key what;
+        const struct proto_str tier = prices_litellm_tier_key(prices_str(key), &what);
+        if (rv != 0 || tier.n == 0)
+            continue;
+        if (tiers == TIERS_MAX) {
+            prices_note(p, PRICES_UNMETERED, prices_str(key));
+        } else if (!was_named(entry, i, tier)) {
+            rv = add_tier(p, name, entry, tier, given, family);
+            tiers++;
+        }
+    }
+    return rv;
 }
