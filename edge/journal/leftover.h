@@ -42,7 +42,8 @@ edge_leftover_open(struct edge_leftover **out, const char *path, char error[BASE
 /* The same for all journals in a directory. Logs those that cannot be read. */
 struct edge_leftover *edge_leftover_find(const char *dir);
 /* What is to be done about record i. For RELEASE and SETTLE, command has the command but for its
- * id. If head.org is none, cred is the key that the hold was made with. */
+ * id. If head.org is none, cred is the key that the hold was made with. Its texts are views of the
+ * leftover. */
 enum edge_leftover_kind edge_leftover_read(const struct edge_leftover *leftover, uint32_t i,
                                            struct proto_command *command, struct proto_hash *cred);
 void edge_leftover_delete(const struct edge_leftover *leftover); /* the file */

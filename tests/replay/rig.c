@@ -15,7 +15,7 @@ static const char *program;
 const char *folder, *memory;
 char sound[400], work[400];
 struct fixture fixture;
-char output[1 << 20];
+char output[1 << 21];
 
 int replay(const char *dir, const char *a, const char *b, const char *c, const char *d)
 {

@@ -21,7 +21,7 @@ extern const char *folder;
 extern const char *memory; /* --memory of every run; NULL: the default */
 extern char sound[400], work[400];
 extern struct fixture fixture; /* of the sound directory */
-extern char output[1 << 20];   /* of the last run */
+extern char output[1 << 21];   /* of the last run */
 
 /* For main: argv[1] is the program, argv[2] a folder to work in, argv[3] a filter of tests. false:
  * they are missing or cannot be used. */

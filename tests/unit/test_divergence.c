@@ -227,14 +227,14 @@ static void F50_a_notice_may_grow(void **state)
 
     uint8_t newer[64];
     struct proto_writer n = proto_writer_over(newer, sizeof newer);
-    proto_put_array(&n, 11); /* with two fields that this version does not know */
+    proto_put_array(&n, 13); /* with two fields that this version does not know */
     proto_put_uint(&n, 4);
     proto_put_uint(&n, 0);
     proto_put_uint(&n, 0);
     proto_put_uint(&n, 0);
     proto_put_bin(&n, "", 0);
     proto_put_str(&n, proto_str_of("c:2"));
-    for (unsigned i = 0; i < 3; i++)
+    for (unsigned i = 0; i < 5; i++)
         proto_put_uint(&n, 5);
     proto_put_uint(&n, 99);
     proto_put_bin(&n, "xyz", 3);

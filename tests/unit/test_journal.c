@@ -28,6 +28,8 @@ static const struct proto_hash token = {{7}}, cred = {{8}};
 static const struct proto_settle cost = {
     .source = PROTO_COST_ESTIMATE,
     .class = PROTO_CLASS_flex,
+    .factor_ppm = 1100000,
+    .option = {"@us", 3},
     .units = {.n = 2, .e = {{PROTO_UNIT_input, 11}, {PROTO_UNIT_reasoning, 12}}}};
 
 static int open_folder(void **state)
@@ -191,6 +193,9 @@ static void F62_a_killed_process_leaves_its_notes(void **state)
     for (uint32_t i = 0; i < l->n_records; i++)
         assert_int_equal(edge_leftover_read(l, i, &c, &key),
                          i == NOTES ? EDGE_LEFTOVER_SETTLE : EDGE_LEFTOVER_NOTHING);
+    assert_int_equal(edge_leftover_read(l, NOTES, &c, &key), EDGE_LEFTOVER_SETTLE);
+    assert_int_equal(c.body.settle.factor_ppm, cost.factor_ppm);
+    assert_true(proto_str_eq(c.body.settle.option, cost.option));
     assert_null(edge_leftover_find(dir)); /* we use it */
     edge_leftover_delete(l);
     edge_leftover_free(l);

@@ -177,6 +177,12 @@ int ledger_client_submit(struct ledger_client *c, const struct proto_command *co
     return 0;
 }
 
+uint32_t ledger_client_level(const struct ledger_client *c)
+{
+    (void)c;
+    return core_machine_level(L.machine);
+}
+
 int ledger_client_query(struct ledger_client *c, const struct proto_query *query, bool stale,
                         unsigned timeout_ms, ledger_done *done, void *arg)
 {
