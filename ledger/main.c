@@ -222,6 +222,7 @@ static const struct args_option run_options[] = {
 static const struct args_program program = {
     .version = HOLDFAST_VERSION,
     .exits = run_exits,
+    .tells_cause = true,
     .command = {.name = "holdfast-ledger",
                 .summary = "Runs one node of a Holdfast ledger.",
                 .run = run,

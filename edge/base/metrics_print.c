@@ -133,6 +133,8 @@ static void put_holds(const struct page *p)
         const struct metrics_label labels[] = {{"event", events[e]}, {NULL, NULL}};
         metrics_sample(p->t, name, labels, SUM(p, holds[e]));
     }
+    static const struct metrics_label alias[] = {{"event", "forestalled"}, {NULL, NULL}};
+    metrics_sample(p->t, name, alias, SUM(p, holds[EDGE_HOLD_RELEASED_UNSURE]));
     metrics_family(p->t, "holdfast_edge_held_dollars_total", METRICS_COUNTER,
                    "Money held for calls so far.");
     metrics_sample_scaled(p->t, "holdfast_edge_held_dollars_total", NULL, SUM(p, held_nanos), 9);

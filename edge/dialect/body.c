@@ -18,10 +18,9 @@ bool edge_body_number(const struct edge_call *call, const char *name, int64_t mi
     return true;
 }
 
-bool edge_body_name(yyjson_val *value, const char *param, char out[PROTO_NAME_MAX + 1],
-                    struct edge_error *error)
+static bool copy_name(struct proto_str s, const char *param, char out[PROTO_NAME_MAX + 1],
+                      struct edge_error *error)
 {
-    struct proto_str s = edge_json_str(value);
     if (s.n > PROTO_NAME_MAX || !proto_utf8_clean(s))
         return edge_error_of_request(
             error, param, "invalid_value",
@@ -31,6 +30,12 @@ bool edge_body_name(yyjson_val *value, const char *param, char out[PROTO_NAME_MA
         memcpy(out, s.p, s.n);
     out[s.n] = '\0';
     return true;
+}
+
+bool edge_body_name(yyjson_val *value, const char *param, char out[PROTO_NAME_MAX + 1],
+                    struct edge_error *error)
+{
+    return copy_name(edge_json_str(value), param, out, error);
 }
 
 /* Without capitals and bytes beyond ASCII, a name differs from ours in more than case. */
@@ -136,7 +141,10 @@ void edge_body_tier(struct edge_call *call)
 bool edge_body_customer(struct edge_call *call, yyjson_val *value, const char *param,
                         struct edge_error *error)
 {
-    if (edge_json_given(value) && !yyjson_is_str(value))
+    struct proto_str name = edge_json_str(value);
+    if (yyjson_is_raw(value)) /* a number, as it was written */
+        name = (struct proto_str){yyjson_get_raw(value), (uint32_t)yyjson_get_len(value)};
+    else if (edge_json_given(value) && !yyjson_is_str(value))
         return edge_error_of_request(error, param, "invalid_type", "'%s' must be a string.", param);
-    return call->customer[0] != '\0' || edge_body_name(value, param, call->customer, error);
+    return call->customer[0] != '\0' || copy_name(name, param, call->customer, error);
 }

@@ -55,8 +55,8 @@ bool edge_body_object(const struct edge_call *call, yyjson_val *object, const ch
                       size_t max, struct edge_error *error);
 
 /* Takes the customer from `value`, unless a source before it has named one. An empty text names
- * nobody. A value that is not text is refused even then: it is a mistake of the client, and must
- * not lead past the customer's budget. */
+ * nobody. A number stands for its text. Any other value is refused even then: it is a mistake of
+ * the client, and must not lead past the customer's budget. */
 bool edge_body_customer(struct edge_call *call, yyjson_val *value, const char *param,
                         struct edge_error *error);
 /* Refuses a member that refers to something which the provider keeps for its account: all

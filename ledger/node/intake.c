@@ -101,6 +101,14 @@ static bool refuses(const struct intake *in, const struct request_command *c,
     return yes;
 }
 
+static bool is_of_stranger(const uint8_t *refusal, size_t n)
+{
+    struct proto_result r;
+    return proto_result_get(refusal, n, &r, NULL) &&
+           (r.code == PROTO_MALFORMED || r.code == PROTO_UNAUTHENTICATED ||
+            r.code == PROTO_ORG_UNKNOWN);
+}
+
 void intake_round_begun(struct intake *in)
 {
     CHECK(!in->doubted.first);
@@ -117,6 +125,7 @@ bool intake_round_confirmed(struct intake *in)
     while ((c = lane_take(&in->doubted)) != NULL) {
         if (refuses(in, c, bytes, &n)) {
             in->refused++;
+            in->strangers += is_of_stranger(bytes, n);
             refuse(in, c, bytes, n);
             continue;
         }

@@ -69,8 +69,9 @@ struct intake {
     struct intake_flight filling; /* taken out of the queues, not yet under way */
     bool lost; /* another leader's entry has replaced one of ours: intake_drop_all is due */
     uint8_t *payload;
-    uint64_t commands; /* answered since the start */
-    uint64_t refused;  /* of a crowd, without an entry, since the start */
+    uint64_t commands;  /* answered since the start */
+    uint64_t refused;   /* of a crowd, without an entry, since the start */
+    uint64_t strangers; /* of these: malformed, or without a known credential or org */
 };
 
 __attribute__((warn_unused_result)) int intake_init(struct intake *in,

@@ -30,7 +30,7 @@ struct figures {
     uint64_t answered, changed, cached;
     struct pump_stats pump;
     struct counters counters;
-    uint64_t unlogged;
+    uint64_t unlogged, strangers;
     struct usage_health usage;
     uint64_t stuck_ms[PUMP_SERVERS_MAX]; /* of view.peer */
 };
@@ -71,7 +71,8 @@ static void take(const struct node *n, struct figures *f)
                           .changed = core_machine_changed(n->machine),
                           .cached = core_machine_records(n->machine),
                           .counters = n->counters,
-                          .unlogged = n->intake.refused};
+                          .unlogged = n->intake.refused,
+                          .strangers = n->intake.strangers};
     pump_stats(n->pump, &f->pump);
     for (unsigned i = 0; i < n->view.n; i++)
         f->stuck_ms[i] = progress_stuck_ms(&n->progress, &n->view, n->view.peer[i].id);
@@ -318,6 +319,9 @@ static void write_figures(void *arg, struct metrics_text *t)
         metrics_one(t, "holdfast_ledger_refused_unlogged_total", METRICS_COUNTER,
                     "Refusals in a crowd, which this leader answered without a log entry.",
                     (int64_t)f.unlogged);
+        metrics_one(t, "holdfast_ledger_strangers_refused_total", METRICS_COUNTER,
+                    "Refusals without a log entry: malformed, or of no known credential or org.",
+                    (int64_t)f.strangers);
         put_holds(t, &f.counters);
         put_state(t, &f);
         put_alerts(t, &f.alerts);

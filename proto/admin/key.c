@@ -5,24 +5,25 @@
 #include "proto/budget.h"
 
 #define WHICH(message) ADMIN(message, "key", key, KEY, "the key", .must = true)
-/* What `create` and `set` have in common. */
-#define SETTINGS(message)                                                                          \
+/* What `create` and `set` have in common. An empty --models must not lift a key's restriction. */
+#define SETTINGS(message, is_new)                                                                  \
     ADMIN(message, "label", label, TEXT, "what it is for; commands take it as the key's name"),    \
         ADMIN(message, "env", env, TEXT, "its environment, as prod or staging"),                   \
         ADMIN(message, "expires", expires_us, TIME,                                                \
               "a date, a time, 30d, 12h, or never, as at first"),                                  \
         ADMIN(message, "models", models, MODELS,                                                   \
-              "the models it may use, as the catalogue names them; *, as at first: all")
+              "the models it may use, as the catalogue names them; *, as at first: all",           \
+              .empty_is_all = (is_new))
 
 static const struct admin_field create[] = {
     ADMIN(key_create, "team", team, TEAM, "the team it belongs to (default:\tnone)"),
-    SETTINGS(key_create),
+    SETTINGS(key_create, true),
     ADMIN(key_create, "budget", budget, MONEY,
           "what it may spend in a window; the key never works without this budget"),
     ADMIN(key_create, "window", window, NAMED, "of that budget (default:\tmonthly)",
           .name_of = proto_window_name, .words = ADMIN_WORDS(PROTO_WINDOWS)),
     {0}};
-static const struct admin_field set[] = {WHICH(key_set), SETTINGS(key_set), {0}};
+static const struct admin_field set[] = {WHICH(key_set), SETTINGS(key_set, false), {0}};
 
 static const struct admin_field row[] = {
     ADMIN_COLUMN(key_row, key, NUMBER),

@@ -40,7 +40,8 @@ static uint32_t number_of(const char *text, uint32_t n)
     return v <= UINT32_MAX ? (uint32_t)v : 0;
 }
 
-/* "#3" is always a number. "3" is a name if a record has it, else a number. */
+/* "#3" is always a number. "3" is key or budget 3 if that is neither revoked nor deleted. Otherwise
+ * it is a name if a record has it, else a number. */
 bool admin_lookup_begin(struct admin_lookup *l, enum admin_kind kind, struct proto_str text)
 {
     *l = (struct admin_lookup){
@@ -81,6 +82,8 @@ bool admin_lookup_row(struct admin_lookup *l, struct proto_str bytes)
     const bool dead = k->dead != 0 && *(const bool *)(const void *)(at + k->dead);
     const bool named =
         proto_str_eq(*(const struct proto_str *)(const void *)(at + k->name), l->want);
+    if (!dead && number == l->same_number && (l->kind == ADMIN_KEY || l->kind == ADMIN_BUDGET))
+        l->number_wins = true;
     if ((named && !dead) || (l->kind == ADMIN_KEY && proto_str_eq(row.keys.public, l->want)))
         hit(l, &row, number);
     else if (named)
@@ -95,6 +98,10 @@ const char *admin_lookup_end(struct admin_lookup *l, char why[ADMIN_WHY_MAX])
 {
     const bool org = l->kind == ADMIN_UUID;
     const int n = l->want.n <= PROTO_NAME_MAX ? (int)l->want.n : 0;
+    if (l->number_wins) {
+        l->number = l->same_number;
+        return NULL;
+    }
     if (l->hits == 0)
         l->number = l->same_number ? l->same_number : l->dead;
     if (l->hits > 1)

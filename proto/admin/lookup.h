@@ -24,6 +24,7 @@ struct admin_lookup {
     uint32_t dead;               /* a deleted or revoked record that has this name; 0: none */
     uint32_t same_number;        /* the text read as a number; 0: it is none */
     bool number_taken;           /* a record has that number, and another name */
+    bool number_wins;            /* a key or budget in use has that number */
     char shown[ADMIN_SHOWN_MAX]; /* ids of the hits, as many as fit */
 };
 

@@ -402,12 +402,13 @@ const char *admin_value_name(const struct admin_field *f)
 }
 
 /* "a,b,c"; "*": an empty list */
+/* "a,b", also with a comma at its end */
 static yyjson_mut_val *list_value(yyjson_mut_doc *doc, const char *text)
 {
     yyjson_mut_val *list = yyjson_mut_arr(doc);
     if (strcmp(text, "*") == 0)
         return list;
-    for (size_t n; text; text = text[n] ? text + n + 1 : NULL) {
+    for (size_t n; text; text = text[n] && text[n + 1] ? text + n + 1 : NULL) {
         n = strcspn(text, ",");
         yyjson_mut_arr_add_strn(doc, list, text, n);
     }
@@ -442,7 +443,7 @@ yyjson_mut_val *admin_value(yyjson_mut_doc *doc, const struct admin_field *f, co
     if (is_switch && is_one_of("no|false", proto_str_of(text)))
         return yyjson_mut_bool(doc, false);
     if (f->kind == ADMIN_MODELS || f->kind == ADMIN_SET)
-        return list_value(doc, text);
+        return list_value(doc, f->empty_is_all && text[0] == '\0' ? "*" : text);
     if ((f->kind != ADMIN_NUMBER && f->kind != ADMIN_SIGNED) || digits == 0 ||
         digits > (minus ? 18 : 19) || number[digits])
         return yyjson_mut_str(doc, text);

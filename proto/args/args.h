@@ -7,6 +7,7 @@
  * - Options stand after the command. --help, -h and --version are known everywhere.
  * - A word that begins with "--" is never taken for a value; write --NAME=--x. A lone "--" ends the
  *   options.
+ * - Of an option that is given twice, the last value counts; but see `repeat` and `strict`.
  * - An error is a line on stderr. With --json it is an object on stdout, too:
  *   {"error": {"code": "usage", "message": "..."}}.
  *
@@ -42,9 +43,9 @@ struct args_option {
     args_type *type;    /* NULL: any text that is not empty */
     int64_t min, max;   /* for the type */
     const char *preset; /* the value where none is given; the help shows it */
-    unsigned repeat;    /* how often it may be given; 0: once */
+    unsigned repeat;    /* how many values it takes; 0: one */
     bool required;
-    const void *of;     /* for the type */
+    const void *of; /* for the type */
 };
 
 /* Types, with their limits: `.type = args_type_number, .min = 1, .max = 9` is ARGS_NUMBER(1, 9). */
@@ -91,6 +92,8 @@ struct args_program {
     const char *version;
     const struct args_option *common; /* options of every command; NULL: none */
     const struct args_exit *exits;
+    bool strict;      /* a second value for a command's own option is refused */
+    bool tells_cause; /* an error's object also has "result": "failed" and "cause" */
 };
 
 struct args_value {

@@ -20,8 +20,11 @@ void args_error(const struct args *a, const char *code, const char *message)
     if (!a->json)
         return;
     proto_text_json(&t, proto_str_of(message));
-    (void)printf("{\"error\": {\"code\": \"%s\", \"message\": %s}}\n", code,
-                 t.full ? "\"\"" : text);
+    const char *quoted = t.full ? "\"\"" : text;
+    (void)printf("{\"error\": {\"code\": \"%s\", \"message\": %s}", code, quoted);
+    if (a->program->tells_cause)
+        (void)printf(", \"result\": \"failed\", \"cause\": %s", quoted);
+    (void)puts("}");
 }
 
 int args_refuse(const struct args *a, const char *format, ...)
@@ -103,7 +106,8 @@ static int keep_value(struct args *a, const struct args_option *o, struct args_v
     unsigned times = 1;
     for (unsigned i = 0; i < a->n_repeated; i++)
         times += a->repeated[i].option == o;
-    if (v->given && o->repeat == 0)
+    const bool own = v >= a->value + count(a->program->common);
+    if (v->given && o->repeat == 0 && own && a->program->strict)
         return args_refuse(a, "--%s is given twice", o->name);
     if (o->repeat > 0 && (times > o->repeat || a->n_repeated == ARGS_REPEATED_MAX))
         return args_refuse(a, "--%s is given more than %u times", o->name, times - 1);

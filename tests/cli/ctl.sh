@@ -29,6 +29,9 @@ ctl 2 '--group exclude each other' audit --org x --group
 ctl 2 '"code": "usage"' audit --org x --group --json
 ctl 2 '"code": "usage"' org list --frobnicate --json
 ctl 2 'No such file' org list --config "$place/none.conf"
+ctl 2 'last.conf: No such file' org list --config "$place/first.conf" --config "$place/last.conf"
+ctl 2 '--amount is given twice' deposit --org x --amount 1 --amount 2
+ctl 2 'at most 16 names of models' key set --org x --key 1 --models ''
 ctl 2 '"error"' org list --config "$place/none.conf" --json
 ctl 2 'No such file' price import "$place/none.json" --dry-run
 printf '{"a": 1}' >"$place/odd.json"

@@ -67,12 +67,13 @@ for program in "$@"; do
         try 2 "$program" --config "$place/none.conf"
         [[ $err == "$name: "*none.conf*'No such file'* ]] || fail "$name, a missing file: $err"
         try 2 "$program" backup --json
-        [ "$out" = '{"error": {"code": "usage", "message": "--config FILE is missing"}}' ] ||
+        [ "$out" = '{"error": {"code": "usage", "message": "--config FILE is missing"}, "result": "failed", "cause": "--config FILE is missing"}' ] ||
             fail "backup --json: $out"
         ;;
     holdfast-edge)
         wrong '--config FILE is missing' "$program" --check
-        wrong '--config is given twice' "$program" --config x --config y
+        try 2 "$program" --config "$place/first.conf" --config "$place/last.conf"
+        [[ $err == *last.conf*'No such file'* ]] || fail "$name, --config twice: $err"
         wrong '--probe needs --check' "$program" --config x --probe
         wrong 'need --check --probe' "$program" --config x --check --model m
         try 2 "$program" --config "$place/none.conf"
@@ -91,6 +92,8 @@ for program in "$@"; do
         wrong 'a command is missing: ledger, prepare, http or streams' "$program"
         wrong '--clients N: the value is missing' "$program" ledger --clients
         wrong 'are more than --clients' "$program" http --url x --clients 1 --threads 2
+        wrong 'are more than --clients, 1' "$program" ledger --config x --connections 1 --threads 2
+        wrong 'are more than --clients, 1' "$program" prepare --config x --connections 1 --threads 2
         wrong '--url URL is missing' "$program" http
         wrong 'unexpected argument: leftover' "$program" http --url http://127.0.0.1:1 leftover
         ;;
@@ -99,6 +102,7 @@ for program in "$@"; do
         wrong 'COMMAND [ARG]... is missing' "$program" --max 1
         wrong 'must stand after --' "$program" --max 1 true
         wrong 'expected dollars' "$program" --max much -- true
+        wrong '--max is given twice' "$program" --max 1 --max 2 -- true
         ;;
     holdfast-mock)
         wrong '--port N: the value is missing' "$program" --port

@@ -189,6 +189,27 @@ test('F38_a_key_is_named_by_its_label_and_changes_without_a_new_text', async () 
     assert.equal((await org.ctl('key', 'revoke', '--key', 'night job')).key, 2); // the one that is not revoked
 });
 
+test('a_number_names_its_key_or_budget_before_a_label_does', async () => {
+    const org = await Tenant.create(cluster, 'numbers');
+    const keys = [await org.key('1', '--models', ''), await org.key('1', '--models', 'flat,'), await org.key('2')];
+    assert.deepEqual(keys.slice(0, 2).map((key) => key.models), [[], ['flat']]);
+    assert.equal((await org.ctl('key', 'set', '--key', '2', '--env', 'a')).key, 2);
+    assert.equal((await org.ctl('key', 'revoke', '--key', '1')).key, 1);
+    assert.equal((await org.ctl('key', 'set', '--key', '1', '--env', 'b')).key, 2); // key 1 is revoked
+    const put = async (label) => (await org.ctl('budget', 'put', '--scope', 'org', '--limit', '1', '--label', label)).budget;
+    const first = await put('first');
+    await put(String(first));
+    assert.equal((await org.ctl('budget', 'show', '--budget', String(first))).label, 'first');
+});
+
+test('org_set_also_tells_settings_that_were_not_given', async () => {
+    const org = await Tenant.create(cluster, 'settings');
+    await org.ctl('org', 'set', '--billing-day', '7', '--fee-ppm', '5', '--allow-unpriced', 'yes');
+    const said = await org.ctl('org', 'set', '--max-rpm', '9');
+    assert.deepEqual([said.name, said.billing_day, said.fee_ppm, said.allow_unpriced, said.allow_unbounded, said.max_rpm],
+        ['settings', 7, 5, true, false, 9]);
+});
+
 test('F38_a_keys_credential_does_not_administer', async () => {
     const org = await Tenant.create(cluster, 'powers', { deposit: '1' });
     const key = await org.key('k');
@@ -267,6 +288,7 @@ test('F47_status_names_nodes_that_are_away', async () => {
     assert.deepEqual([json.quorum, json.drift_nanos, json.leader], [true, 0, leader]);
     assert.deepEqual(json.nodes.map((node) => node.reachable), [1, 2, 3].map((n) => n !== follower));
     assert.match(json.nodes.find((node) => node.id === follower).detail, /connection refused/);
+    assert.equal(json.nodes.find((node) => node.id === leader).clock_offset_us, 0);
     await cluster.startNode(follower);
     const whole = await nodesAgree(cluster);
     assert.equal(whole.chains_agree, true);

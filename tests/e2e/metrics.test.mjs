@@ -86,6 +86,7 @@ test('F48_the_figures_of_an_edge_are_what_happened', async () => {
     assert.equal(f.get('holdfast_edge_holds_total{event="reserved"}'), 7);
     assert.equal(f.get('holdfast_edge_holds_total{event="settled_usage"}'), 6);
     assert.equal(f.get('holdfast_edge_holds_total{event="released"}'), 1);
+    assert.equal(f.get('holdfast_edge_holds_total{event="forestalled"}'), 0);
     assert.equal(f.get('holdfast_edge_charged_dollars_total'), 0.006);
     assert.equal(f.get('holdfast_edge_provider_calls_total{provider="mock",end="answered"}'), 6);
     assert.equal(f.get('holdfast_edge_provider_calls_total{provider="nobody",end="not_sent"}'), 1);
@@ -110,6 +111,7 @@ test('F48_the_figures_of_the_nodes_agree_with_the_books', async () => {
         assert.equal(f.get('holdfast_ledger_drift_dollars'), 0);
         assert.equal(f.get('holdfast_ledger_open_holds'), 0);
         assert.equal(f.get('holdfast_ledger_diverged'), 0);
+        assert.equal(f.get('holdfast_ledger_strangers_refused_total'), 0);
         assert.equal(f.get('holdfast_ledger_holds_total{event="reserved"}'), 7);
         assert.equal(f.get('holdfast_ledger_holds_total{event="settled"}'), org.settled);
         assert.equal(f.get('holdfast_ledger_holds_total{event="released"}'), 1);

@@ -42,6 +42,14 @@ for mode in "--clients 4" "--clients 4 --rate 200" "--clients 8 --threads 2 --st
     "$bin/holdfast-bench" http --url "$url" $mode --seconds 0.5 --warmup 0.1 --json >"$dir/out"
     [ "$(field calls <"$dir/out")" -gt 0 ] || fail "no calls with $mode: $(cat "$dir/out")"
 done
+streams=("$bin/holdfast-bench" streams --url "$url" --stream --body "$dir/body" --connections 2 --interval 20
+    --seconds 0.5 --warmup 0.1)
+echo '{"messages": [{"role": "user", "content": "Count."}], "metadata": {"customer_id": "c"}}' >"$dir/body"
+status 0 "${streams[@]}"
+echo '{"metadata": {"mock_status": "500"}}' >"$dir/body"
+status 1 "${streams[@]}"
+echo '[]' >"$dir/body"
+status 2 "${streams[@]}"
 status 1 "$bin/holdfast-bench" http --url http://127.0.0.1:1 --seconds 0.2 --warmup 0
 status 2 "$bin/holdfast-bench" http --url gopher://x --seconds 0.2
 status 2 "$bin/holdfast-bench" ledger --config "$dir/missing" --seconds 0.2

@@ -42,6 +42,7 @@ static const struct args_program program = {
     .version = "1.2.3",
     .common = common,
     .exits = exits,
+    .strict = true,
     .command = {.name = "program", .summary = "Tests.", .commands = commands}};
 
 static char said[4096]; /* on stdout and stderr, by the last call of parse() */

@@ -115,12 +115,11 @@ static void F27_bad_bodies_are_400(void **state)
         {"{\"model\":\"m\"," MESSAGES ",\"stream\":\"yes\"}", "invalid_type"},
         {"{\"model\":\"m\"," MESSAGES ",\"stream_options\":[]}", "invalid_type"},
         {"{\"model\":\"m\"," MESSAGES ",\"user\":\"a\\nb\"}", "invalid_value"},
-        {"{\"model\":\"m\"," MESSAGES ",\"user\":42}", "invalid_type"},
         {"{\"model\":\"m\"," MESSAGES ",\"user\":[\"u\"]}", "invalid_type"},
-        {"{\"model\":\"m\"," MESSAGES ",\"metadata\":{\"customer_id\":42}}", "invalid_type"},
+        {"{\"model\":\"m\"," MESSAGES ",\"metadata\":{\"customer_id\":{}}}", "invalid_type"},
         {"{\"model\":\"m\"," MESSAGES ",\"user\":\"u\",\"metadata\":{\"customer_id\":false}}",
          "invalid_type"},
-        {"{\"model\":\"m\"," MESSAGES ",\"user\":42,\"metadata\":{\"customer_id\":\"c\"}}",
+        {"{\"model\":\"m\"," MESSAGES ",\"user\":true,\"metadata\":{\"customer_id\":\"c\"}}",
          "invalid_type"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
@@ -128,6 +127,20 @@ static void F27_bad_bodies_are_400(void **state)
         assert_false(read_body(&call, cases[i].body));
         assert_int_equal(error.status, 400);
         assert_string_equal(error.code, cases[i].code);
+        edge_call_close(&call);
+    }
+}
+
+static void a_number_names_the_customer_by_its_text(void **state)
+{
+    static const char *const bodies[] = {"{\"model\":\"m\"," MESSAGES ",\"user\":42}",
+                                         "{\"model\":\"m\"," MESSAGES
+                                         ",\"user\":7,\"metadata\":{\"customer_id\":42}}"};
+    (void)state;
+    for (size_t i = 0; i < sizeof bodies / sizeof *bodies; i++) {
+        struct edge_call call;
+        assert_true(read_body(&call, bodies[i]));
+        assert_string_equal(call.customer, "42");
         edge_call_close(&call);
     }
 }
@@ -312,6 +325,7 @@ int main(void)
         cmocka_unit_test(F63_the_number_of_values_is_bounded),
         cmocka_unit_test(F27_escapes_do_not_end_a_string),
         cmocka_unit_test(F27_bad_bodies_are_400),
+        cmocka_unit_test(a_number_names_the_customer_by_its_text),
         cmocka_unit_test(F27_depth_and_width_are_bounded),
         cmocka_unit_test(F27_a_text_takes_any_number_of_edits),
         cmocka_unit_test(F27_an_edit_without_memory_is_an_error),

@@ -355,6 +355,25 @@ static bool refuses(void *ctx, const struct request_command *c, struct proto_wri
            proto_result_put(w, &r);
 }
 
+static void refusals_of_strangers_are_counted_apart(void **state)
+{
+    static const unsigned codes[] = {PROTO_MALFORMED, PROTO_UNAUTHENTICATED, PROTO_ORG_UNKNOWN};
+    struct intake in;
+    struct ended e;
+    (void)state;
+    setup(&in, &e);
+    in.calls.refuses = refuses;
+    for (unsigned i = 0; i < 3; i++) {
+        refused_now = codes[i];
+        assert_true(intake_offer(&in, request("t")));
+        assert_int_equal(fill(&in), 0);
+        intake_round_begun(&in);
+        assert_false(intake_round_confirmed(&in));
+        assert_int_equal(in.strangers, i + 1);
+    }
+    teardown(&in, &e);
+}
+
 static void F51_a_crowds_refusals_wait_for_a_round_and_not_for_an_entry(void **state)
 {
     (void)state;
@@ -382,6 +401,7 @@ static void F51_a_crowds_refusals_wait_for_a_round_and_not_for_an_entry(void **s
     assert_true(proto_result_get(refused->results + c->result, c->result_n, &result, NULL));
     assert_int_equal(result.code, PROTO_PAUSED);
     assert_int_equal(in.refused, 3);
+    assert_int_equal(in.strangers, 0);
 
     intake_round_begun(&in);
     refused_now = 0; /* the cause has ended */
@@ -420,6 +440,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(F43_what_is_not_admitted_is_answered_and_never_proposed),
+        cmocka_unit_test(refusals_of_strangers_are_counted_apart),
         cmocka_unit_test(F51_a_crowds_refusals_wait_for_a_round_and_not_for_an_entry),
         cmocka_unit_test(F51_a_crowds_refusals_end_with_the_leadership),
         cmocka_unit_test(F1_settlements_and_releases_are_proposed_first),

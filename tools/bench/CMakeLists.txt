@@ -5,4 +5,4 @@ add_executable(holdfast-bench
     mode_http.c mode_ledger.c options.c population.c price.c stamp.c)
 target_compile_definitions(holdfast-bench PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")
 target_link_libraries(holdfast-bench PRIVATE holdfast_args holdfast_load holdfast_client hf::curl hf::llhttp
-                                             Threads::Threads)
+                                             hf::yyjson Threads::Threads)

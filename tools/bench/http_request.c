@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <yyjson.h>
 
 enum { BODY_MAX = 16 * 1024 * 1024, KEY_MAX = 256 };
 
@@ -72,11 +73,47 @@ static int small_chat(const struct bench_options *o, char **body)
                     o->model, o->stream ? "\"stream\":true," : "");
 }
 
+static void add_missing(yyjson_mut_doc *doc, yyjson_mut_val *to, yyjson_val *from)
+{
+    size_t i, n;
+    yyjson_val *name, *value;
+    yyjson_obj_foreach(from, i, n, name, value)
+    {
+        if (!yyjson_mut_obj_get(to, yyjson_get_str(name)))
+            yyjson_mut_obj_add(to, yyjson_val_mut_copy(doc, name), yyjson_val_mut_copy(doc, value));
+    }
+}
+
+/* A body of the user gets what it lacks of stream_chat(): only stamped chunks can be measured. */
+static int complete_stream(struct http_load *l)
+{
+    char *chat = NULL;
+    const int n = stream_chat(l->o, &chat);
+    if (n < 0)
+        return crew_fail("request", "no memory");
+    yyjson_doc *ours = yyjson_read(chat, (size_t)n, 0),
+               *theirs = yyjson_read(l->body, l->body_n, 0);
+    yyjson_mut_doc *doc = yyjson_doc_mut_copy(theirs, NULL);
+    yyjson_mut_val *root = yyjson_mut_doc_get_root(doc);
+    yyjson_val *from = yyjson_doc_get_root(ours);
+    add_missing(doc, root, from);
+    add_missing(doc, yyjson_mut_obj_get(root, "metadata"), yyjson_obj_get(from, "metadata"));
+    free(l->body);
+    l->body = yyjson_mut_is_obj(root) ? yyjson_mut_write(doc, 0, &l->body_n) : NULL;
+    yyjson_mut_doc_free(doc);
+    yyjson_doc_free(theirs);
+    yyjson_doc_free(ours);
+    free(chat);
+    return l->body ? 0 : crew_fail(l->o->body_file, "expected a JSON object");
+}
+
 static int make_body(struct http_load *l)
 {
     if (l->o->body_file) {
         l->body = base_file_read(l->o->body_file, BODY_MAX, &l->body_n);
-        return l->body ? 0 : crew_fail(l->o->body_file, strerror(errno));
+        if (!l->body)
+            return crew_fail(l->o->body_file, strerror(errno));
+        return l->streams ? complete_stream(l) : 0;
     }
     int n = l->streams ? stream_chat(l->o, &l->body) : small_chat(l->o, &l->body);
     if (n < 0) {

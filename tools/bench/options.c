@@ -49,6 +49,7 @@ const struct args_option bench_common_options[] = {
      .type = model_type, .preset = "bench-model"},
     {"clients", "N", .help = "cycles or connections that are open at once",
      ARGS_NUMBER(1, BENCH_CLIENTS_MAX), .preset = "32"},
+    {"connections", "N", .help = "another name of --clients", ARGS_NUMBER(1, BENCH_CLIENTS_MAX)},
     {"threads", "N", .help = "threads of the load", ARGS_NUMBER(1, BENCH_THREADS_MAX),
      .preset = "1"},
     {"rate", "R",
@@ -84,28 +85,27 @@ const struct args_option bench_ledger_options[] = {
 #define OPTION_HEADER                                                                              \
     "header", "'NAME: TEXT'", .help = "a header field for every call; may be repeated",            \
                               .type = header_type, .repeat = BENCH_FIELDS_MAX
-#define OPTION_CONNECTIONS                                                                         \
-    "connections", "N", .help = "another name of --clients", ARGS_NUMBER(1, BENCH_CLIENTS_MAX)
 
 const struct args_option bench_http_options[] = {
     {OPTION_URL},
     {OPTION_KEY},
     {OPTION_CA},
     {OPTION_HEADER},
-    {OPTION_CONNECTIONS},
     {"stream", .help = "ask for a stream"},
     {"body", "FILE", .help = "the body of each request (default: a small chat)"},
     {0}};
 
-const struct args_option bench_streams_options[] = {{OPTION_URL},
-                                                    {OPTION_KEY},
-                                                    {OPTION_CA},
-                                                    {OPTION_HEADER},
-                                                    {OPTION_CONNECTIONS},
-                                                    {"interval", "MS",
-                                                     .help = "time between the chunks of a stream",
-                                                     ARGS_TIME(1, 600000), .preset = "1000"},
-                                                    {0}};
+const struct args_option bench_streams_options[] = {
+    {OPTION_URL},
+    {OPTION_KEY},
+    {OPTION_CA},
+    {OPTION_HEADER},
+    {"stream", .help = "changes nothing: this command always asks for streams"},
+    {"body", "FILE",
+     .help = "the body of each request; members that it lacks are taken from the small chat"},
+    {"interval", "MS", .help = "time between the chunks of a stream", ARGS_TIME(1, 600000),
+     .preset = "1000"},
+    {0}};
 
 /* ---- reading ---- */
 
@@ -130,11 +130,9 @@ static void read_http(struct bench_options *o, const struct args *a)
     o->ca_file = args_text(a, "ca");
     for (unsigned at = 0; (field = args_next(a, "header", &at));)
         o->fields[o->n_fields++] = field;
-    if (args_given(a, "connections"))
-        o->clients = (unsigned)args_number(a, "connections");
+    o->body_file = args_text(a, "body");
     if (o->mode == BENCH_HTTP) {
         o->stream = args_given(a, "stream");
-        o->body_file = args_text(a, "body");
         return;
     }
     o->stream = true;
@@ -154,6 +152,8 @@ int bench_options_read(struct bench_options *o, enum bench_mode mode, const stru
                                 .warmup = (double)args_number(a, "warmup") / 1000,
                                 .timeout_ms = (unsigned)args_number(a, "timeout"),
                                 .json = a->json};
+    if (args_given(a, "connections"))
+        o->clients = (unsigned)args_number(a, "connections");
     if (mode == BENCH_HTTP || mode == BENCH_STREAMS)
         read_http(o, a);
     else

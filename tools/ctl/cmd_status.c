@@ -61,6 +61,8 @@ static void node_out(struct ctl *c, yyjson_mut_val *to, const struct cluster_nod
         out_int(c, to, "clock_offset_ms", n->clock_offset_us / 1000);
     }
     out_time(c, to, "ledger_time", s->clock_us);
+    if (leader)
+        out_int(c, to, "clock_offset_us", s->clock_us - leader->s.clock_us);
     out_uint(c, to, "commands", s->commands);
     out_money(c, to, "drift", s->drift);
     out_uint(c, to, "open_holds", s->open_holds);
@@ -221,7 +223,8 @@ const struct args_command cmd_status = {
         "does not follow the leader); unreachable; seeding; needs_seed; joining; disputed; "
         "diverged; leaderless; outside (in cluster.conf, but not in the cluster). Only ok and "
         "outside are well.\n\n"
-        "clock_offset_ms is the node's clock less the clock of this machine.\n\n"
+        "clock_offset_ms is the node's clock less the clock of this machine. "
+        "clock_offset_us, in JSON, is its ledger_time less the leader's.\n\n"
         "usage_lag counts the entries that the node's usage store has yet to take; it takes them "
         "every 5 seconds. usage_gaps counts the times whose usage it lacks. Neither changes the "
         "state. A node that keeps no usage shows neither.\n\n"

@@ -47,6 +47,7 @@ const struct args_program *ctl_program(void)
         .version = HOLDFAST_VERSION,
         .common = common,
         .exits = exits,
+        .strict = true,
         .command = {.name = "holdfastctl",
                     .summary = "Administers a Holdfast cluster.",
                     .commands = commands,

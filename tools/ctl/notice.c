@@ -4,6 +4,7 @@
  */
 #include "tools/ctl/ctl.h"
 
+#include <errno.h>
 #include <stdio.h>
 
 /* The ledger does not keep the balances that it answered first, so a repetition gets today's. */
@@ -16,6 +17,26 @@ static void out_balances(struct ctl *c, const struct proto_uuid *org)
                                        o.fees,      o.funding, o.writeoff};
     for (const struct admin_field *f = admin_answer(PROTO_SHAPE_balances); f->name; f++)
         admin_write(c->doc, c->out, f, &now);
+}
+
+/* Those that `org set` always tells. The answer has the ones that were given. */
+static int out_settings(struct ctl *c, struct proto_str row, void *ctx)
+{
+    struct proto_org_row o;
+    struct proto_reader r = proto_reader_over(row.p, row.n);
+    (void)ctx;
+    if (!proto_org_row_get(&r, &o))
+        return -EBADMSG;
+    static const struct admin_field told[] = {ADMIN_COLUMN(org_row, name, TEXT),
+                                              ADMIN_COLUMN(org_row, billing_day, NUMBER),
+                                              ADMIN_COLUMN(org_row, fee_ppm, NUMBER),
+                                              ADMIN_COLUMN(org_row, allow_unpriced, SWITCH),
+                                              ADMIN_COLUMN(org_row, allow_unbounded, SWITCH),
+                                              {0}};
+    for (const struct admin_field *f = told; f->name; f++)
+        if (!yyjson_mut_obj_get(c->out, f->name))
+            admin_write(c->doc, c->out, f, &o);
+    return 1;
 }
 
 static void out_guardrail(struct ctl *c, const struct proto_command *cmd)
@@ -47,6 +68,8 @@ void ctl_notice(struct ctl *c, const struct proto_command *cmd, const struct pro
             .kind = PROTO_QUERY_budget, .org = cmd->head.org, .of = b->budget, .name = b->name};
         (void)ctl_show(c, &budget);
     }
+    if (kind == PROTO_CMD_org_set)
+        (void)ctl_query(c, PROTO_QUERY_orgs, &cmd->head.org, 0, false, out_settings, NULL);
     if (kind == PROTO_CMD_guardrail_put)
         out_guardrail(c, cmd);
     if (kind == PROTO_CMD_budget_put)

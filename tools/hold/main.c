@@ -302,6 +302,7 @@ static const struct args_exit exits[] = {
     {0}};
 
 static const struct args_program program = {
+    .strict = true,
     .command = {.name = "holdfast-hold",
                 .summary = "Holds money while a command runs, and charges what it cost.",
                 .run = hold_and_run,
