@@ -37,13 +37,17 @@ foreach(name core_dedup_find core_closed_get core_transfer core_budget_end core_
              clock_guard_judge core_window_at core_expiry_queue_first core_expire
              core_machine_apply reads_add intake_drop_all intake_round_begun divergence_judge
              divergence_sound members_next node_admit proto_level_known proto_level_of seed_digest raft_commit_index
+             node_first_level core_upgrade_org core_budget_free_key proto_reshape_result
              malloc calloc realloc engine_heap_use)
     target_link_options(holdfast-sim PRIVATE -Wl,--wrap=${name})
 endforeach()
 add_test(NAME sim.node COMMAND holdfast-sim --seeds ${sim_seeds})
 set_tests_properties(sim.node PROPERTIES TIMEOUT 600)
-# A wrong state shows only with the last entry of the run.
-add_test(NAME sim.late_divergence COMMAND holdfast-sim --seed 9021074)
+# A wrong state shows only with the last entry of the run. About a third of the seeds that end in 74
+# do that (diverge_late): take another one if a change moves this one.
+add_test(NAME sim.late_divergence COMMAND holdfast-sim --seed 74)
+set_tests_properties(sim.late_divergence PROPERTIES PASS_REGULAR_EXPRESSION
+                     "\"failed\":0,.*\"states_parted_late\":1,\"nodes_diverged\":1,")
 # Every mutant must be caught within the number of seeds that --list-mutations states.
 add_test(NAME sim.mutants_of_node COMMAND holdfast-sim --all-mutations)
 set_tests_properties(sim.mutants_of_node PROPERTIES TIMEOUT 600)

@@ -10,6 +10,7 @@
 #include "proto/budget.h"
 #include "proto/envelope.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #define USD INT64_C(1000000000)
@@ -20,8 +21,8 @@ enum {
     FIRST_KEY = 10000,
     TIMEOUT_MS = 700,
     ADMIN = 0,
-    KEYS = 2,
-    SETUP = 10, /* commands of the administrator before the callers begin */
+    KEYS = 2,   /* that make calls. Later ones only get budgets, and are revoked */
+    SETUP = 12, /* commands of the administrator before the callers begin */
     CALM_MS = 6000
 };
 
@@ -84,9 +85,6 @@ static void admin_sessions(struct sim_world *w, struct proto_command *c)
                                   .alerts = S("\x32\x50\x64")};
 }
 
-/* The first budget names the cheaper model, and is never deleted. So the rules have version 1. */
-enum { RULES_VERSION = 1 };
-
 static void admin_mode(struct sim_world *w, struct proto_budget_put *b, bool first)
 {
     b->downgrade_to = S("");
@@ -115,6 +113,51 @@ static void admin_budget(struct sim_world *w, struct proto_command *c, unsigned 
         .override = true,
         .label = S("cap"),
         .alerts = S("\x32\x50\x64")};
+}
+
+/* The next step of the newest key that makes no calls: it is made, gets a budget that names a cheaper
+ * model of its own, and is revoked. Then comes the next key. */
+static unsigned spare_key_step(void)
+{
+    const struct shadow_org *o = &truth_shadow()->org[0];
+    if (o->keys <= KEYS || o->key[o->keys].revoked)
+        return o->keys < SHADOW_KEYS / 4 ? PROTO_CMD_key_create : PROTO_CMD_deposit;
+    for (uint32_t i = 1; i <= o->budgets; i++)
+        if (o->budget[i].scope == PROTO_SCOPE_key && o->budget[i].subject == o->keys)
+            return PROTO_CMD_key_revoke;
+    return PROTO_CMD_budget_put;
+}
+
+static void spare_key_budget(struct sim_world *w, struct proto_command *c, int64_t limit)
+{
+    static const char *const cheaper[] = {"model-b", "model-c", "model-d", "model-e"};
+    admin_budget(w, c, PROTO_SCOPE_key, PROTO_WINDOW_hourly, limit);
+    c->body.budget_put.subject = truth_shadow()->org[0].keys;
+    c->body.budget_put.mode = PROTO_MODE_auto_downgrade;
+    c->body.budget_put.downgrade_to = S(cheaper[sim_below(&w->random, 4)]);
+}
+
+/* Two rows, one in each command. A token of input costs a cent, or more with the option. */
+static void admin_price(struct proto_command *c, bool option)
+{
+    static uint8_t row[PROTO_PRICE_MAX];
+    struct proto_writer out = proto_writer_over(row, sizeof row);
+    struct proto_price p = {.model = S(option ? "model-a+us" : "model-a"),
+                            .max_input = 1000,
+                            .max_output = 1000,
+                            .points.n = 2};
+    p.points.e[0] = (struct proto_point){.unit = PROTO_UNIT_input,
+                                         .price = USD / 1000 * USD * (option ? 11 : 10)};
+    p.points.e[1] = (struct proto_point){.unit = PROTO_UNIT_output, .price = USD};
+    proto_price_put(&out, &p);
+    c->head.org = (struct proto_uuid){{0}};
+    c->body.price_import =
+        (struct proto_price_import){.version = 1,
+                                    .source = S("sim"),
+                                    .first = option ? 2 : 1,
+                                    .count = 1,
+                                    .last = option,
+                                    .rows = {(const char *)row, (uint32_t)out.n}};
 }
 
 /* What couriers send. One of them has the outbox, and reports. */
@@ -148,13 +191,15 @@ static unsigned later_kind(struct sim_world *w)
 static uint32_t admin_command(struct sim_world *w, unsigned setup)
 {
     static const unsigned script[SETUP] = {
-        PROTO_CMD_org_create, PROTO_CMD_team_create, PROTO_CMD_key_create, PROTO_CMD_key_create,
-        PROTO_CMD_deposit,    PROTO_CMD_budget_put,  PROTO_CMD_budget_put, PROTO_CMD_budget_put,
-        PROTO_CMD_budget_put, PROTO_CMD_channel_put};
-    static const char *const publics[KEYS] = {"0000aaaaaaaa", "0000bbbbbbbb"};
+        PROTO_CMD_org_create,  PROTO_CMD_team_create,  PROTO_CMD_key_create,
+        PROTO_CMD_key_create,  PROTO_CMD_deposit,      PROTO_CMD_budget_put,
+        PROTO_CMD_budget_put,  PROTO_CMD_budget_put,   PROTO_CMD_budget_put,
+        PROTO_CMD_channel_put, PROTO_CMD_price_import, PROTO_CMD_price_import};
+    char public[16];
     uint32_t number;
     bool early = setup < SETUP;
-    unsigned kind = early ? script[setup] : later_kind(w);
+    const bool spare = !early && sim_permille(&w->random, 250);
+    unsigned kind = early ? script[setup] : spare ? spare_key_step() : later_kind(w);
     struct proto_command c = begin(w, kind, &number);
     if (number == 0)
         return 0;
@@ -184,14 +229,28 @@ static uint32_t admin_command(struct sim_world *w, unsigned setup)
     case PROTO_CMD_team_create:
         c.body.team_create.name = S("a");
         break;
-    case PROTO_CMD_key_create:
+    case PROTO_CMD_key_revoke:
+        c.body.key_revoke =
+            (struct proto_key_revoke){.key = truth_shadow()->org[0].keys, .reason = S("")};
+        break;
+    case PROTO_CMD_price_import:
+        admin_price(&c, setup == SETUP - 1);
+        break;
+    case PROTO_CMD_key_create: {
+        const uint32_t key = early ? setup - 2 : KEYS + number;
+        (void)snprintf(public, sizeof public, "0000k%u", (unsigned)key);
         c.body.key_create = (struct proto_key_create){.team = 1,
-                                                      .public = S(publics[setup - 2]),
-                                                      .secret = secret(FIRST_KEY + setup - 2),
+                                                      .public = S(public),
+                                                      .secret = secret(FIRST_KEY + key),
                                                       .label = S("ci"),
                                                       .env = S("")};
         break;
+    }
     case PROTO_CMD_budget_put:
+        if (spare) {
+            spare_key_budget(w, &c, amount * 2);
+            break;
+        }
         if (setup == 8) {
             admin_sessions(w, &c);
             break;
@@ -267,6 +326,12 @@ static uint32_t change_command(struct sim_world *w)
 
 /* ---- calls ---- */
 
+/* Whether a field of level 2 is sent. Below that level it is refused, so it is rare. */
+static bool later_field(struct sim_world *w)
+{
+    return sim_permille(&w->random, shadow_level(truth_shadow()) >= 2 ? 400 : 20);
+}
+
 static uint32_t reserve(struct sim_world *w, struct sim_caller *k)
 {
     static const char *const sessions[] = {"", "", "s1", "s2", "s3", "s4"};
@@ -291,12 +356,16 @@ static uint32_t reserve(struct sim_world *w, struct sim_caller *k)
                                .agent = S(""),
                                .env = S(""),
                                .session = S(sessions[sim_below(&w->random, 6)])};
-    c.body.reserve.rules_version = sim_permille(&w->random, 20) ? 0 : RULES_VERSION;
+    c.body.reserve.rules_version =
+        sim_permille(&w->random, 20) ? 0 : truth_shadow()->org[0].rules_version;
+    c.body.reserve.price_version = sim_permille(&w->random, 300) ? 0 : truth_shadow()->version;
     c.body.reserve.candidates.n = 1 + (uint32_t)sim_permille(&w->random, 300);
     c.body.reserve.candidates.e[0] =
         (struct proto_candidate){.model = S("model-a"), .amount = k->amount};
     c.body.reserve.candidates.e[1] =
         (struct proto_candidate){.model = S("model-b"), .amount = k->amount / 4};
+    if (later_field(w))
+        c.body.reserve.candidates.e[c.body.reserve.candidates.n - 1].price = S("model-a");
     k->released = (struct proto_uuid){{0}};
     finish(w, &c, number);
     return number;
@@ -313,6 +382,13 @@ static uint32_t resolve(struct sim_world *w, const struct sim_caller *k, unsigne
         int64_t cost = k->amount / 1000 * (int64_t)sim_below(&w->random, 1150);
         c.body.settle = (struct proto_settle){
             .hold = k->hold, .token = secret(TOKEN), .source = PROTO_COST_PROVIDER, .cost = cost};
+        if (sim_permille(&w->random, 400)) {
+            c.body.settle.source = PROTO_COST_USAGE;
+            c.body.settle.units.n = 1;
+            c.body.settle.units.e[0] = (struct proto_usage){PROTO_UNIT_input, cost / (USD / 100)};
+        }
+        c.body.settle.factor_ppm = later_field(w) ? 500000 + sim_below(&w->random, 600000) : 0;
+        c.body.settle.option = S(later_field(w) ? "+us" : "");
     } else if (kind == PROTO_CMD_release) {
         c.head.cred = secret(FIRST_KEY);
         c.body.release = (struct proto_release){.hold = k->hold, .token = secret(TOKEN)};
@@ -359,6 +435,7 @@ static struct sim_rpc *make_rpc(struct sim_world *w, const struct sim_caller *k,
                             .attempt = k->attempt,
                             .n = n,
                             .stale = stale,
+                            .version = (uint16_t)(1 + sim_below(&w->random, PROTO_LEVEL_LATEST)),
                             .acked = w->acked};
     return rpc;
 }
@@ -367,7 +444,7 @@ static void frame(struct sim_world *w, struct sim_rpc *rpc)
 {
     static uint8_t bytes[16384];
     struct proto_writer out = proto_writer_over(bytes, sizeof bytes);
-    const struct proto_request_head head = {.version = PROTO_ENVELOPE_VERSION,
+    const struct proto_request_head head = {.version = rpc->version,
                                             .cluster = w->cluster.uuid,
                                             .kind = rpc->n > 0 ? PROTO_REQUEST_COMMANDS
                                                                : PROTO_REQUEST_QUERY,
@@ -378,7 +455,11 @@ static void frame(struct sim_world *w, struct sim_rpc *rpc)
     if (rpc->n == 0) {
         uint8_t query[PROTO_QUERY_MAX];
         struct proto_writer q = proto_writer_over(query, sizeof query);
-        const struct proto_query v = {.head = {.kind = PROTO_QUERY_orgs, .cred = secret(OPERATOR)}};
+        struct proto_query v = {.head = {.kind = PROTO_QUERY_orgs, .cred = secret(OPERATOR)}};
+        if (rpc->budgets) {
+            v.head.kind = PROTO_QUERY_budgets;
+            v.head.org = shadow_org_id(0);
+        }
         CHECK(proto_query_put(&q, &v));
         proto_put_bin(&out, query, q.n);
     }
@@ -410,6 +491,7 @@ static void query(struct sim_world *w, struct sim_caller *k)
 {
     struct sim_rpc *rpc = make_rpc(w, k, sim_permille(&w->random, 200), 0);
     rpc->attempt = 0; /* nobody waits for the reply */
+    rpc->budgets = sim_permille(&w->random, 150);
     if (sim_permille(&w->random, 300))
         rpc->node = members_any(w);
     frame(w, rpc);

@@ -2,7 +2,8 @@
  * Sends random commands to the machine and to its shadow (shadow.h). The bytes of every answer must
  * be the same, and all balances and counters after every entry (F2, F4, F5, F6, F7, F12-F16, F50,
  * F60). Among the commands are retries, reused ids, late and forged settlements, changes of budgets
- * with open holds, and rotated keys. Time jumps, and terms change.
+ * with open holds, and rotated keys. Time jumps, and terms change. Most seeds raise the feature
+ * level on their way.
  *
  *   core-shadow [--first-seed N] [--seeds N] [--hours H] [--entries N]
  *
@@ -343,12 +344,17 @@ static void run_seed(uint64_t seed)
     w.clock_us = START_US + (int64_t)rnd(400 * (uint64_t)DAY);
     w.scale = scales[seed % 5];
     int64_t end_us = w.clock_us + w.hours * HOUR;
+    const int64_t raise_at = (int64_t)rnd((uint64_t)w.entries * 5 / 4 + 1);
     begin();
     for (int64_t i = 0; i < w.entries && w.clock_us < end_us; i++) {
         pass_time();
         uint64_t n = rnd(6);
         for (uint64_t k = 0; k < n && w.n < BATCH; k++)
             make_one();
+        if (i >= raise_at && shadow_level(&w.shadow) < 2) {
+            make_level();
+            make_one(); /* in the same entry */
+        }
         entry();
         learn_secrets();
     }

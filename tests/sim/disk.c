@@ -307,6 +307,16 @@ const struct sim_state *disk_with(struct sim_node *n, const struct state_changes
     return merge(n, n->writing ? n->writing : n->durable, changes, &none);
 }
 
+/* Programs that know only the level in force must be able to read it. */
+static void check_sizes(struct sim_node *n, const struct sim_state *s)
+{
+    const uint32_t level = core_machine_level(n->node->machine);
+    for (size_t i = 0; level < PROTO_LEVEL_LATEST && i < s->n; i++)
+        if (shadow_too_new(level, s->record[i].key, s->record[i].vlen))
+            sim_fail(n->w, "LEVEL: n%d stores %zu bytes in table %u, and level %u is in force",
+                     n->id, s->record[i].vlen, s->record[i].key[0], (unsigned)level);
+}
+
 static int write_checkpoint(void *ctx, const struct state_changes *changes,
                             const struct state_meta *meta)
 {
@@ -332,6 +342,7 @@ static int write_checkpoint(void *ctx, const struct state_changes *changes,
     }
     struct sim_state *s = merge(n, n->durable, changes, &m);
     sweep(n, s);
+    check_sizes(n, s);
     n->writing = s;
     n->state_told = false;
     n->writing_index = meta->applied_index;

@@ -130,6 +130,19 @@ void lies_strike(struct sim_node *n)
             NULL);
 }
 
+bool lies_strike_last(struct sim_world *w)
+{
+    if (w->n < 3 || w->members.on || w->lied || lies_minority(w) > 0)
+        return false;
+    for (int i = 1; i <= w->n; i++)
+        if (!w->node[i].up)
+            return false;
+    struct sim_node *n = &w->node[1 + sim_below(&w->random, (unsigned)w->n)];
+    n->lies = w->lied = spoil_memory(n);
+    w->counters.states_spoiled += n->lies;
+    return n->lies;
+}
+
 /* ---- what becomes of it ---- */
 
 void lies_started(struct sim_node *n, const struct core_position *at)
@@ -145,6 +158,7 @@ void lies_parted(struct sim_node *n, uint64_t index)
     if (n->parted == 0) {
         sim_say(n->w, "n%d has another chain from entry %" PRIu64 " on", n->id, index);
         n->w->counters.states_parted++;
+        n->w->counters.states_parted_late += n->w->end_ms < n->w->now_ms + SIM_LATE_MS;
         n->parted = index;
         if (n->w->end_ms < n->w->now_ms + NOTICED_MS)
             n->w->end_ms = n->w->now_ms + NOTICED_MS;

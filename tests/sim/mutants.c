@@ -11,6 +11,7 @@
 #include "ledger/core/account.h"
 #include "ledger/core/alert.h"
 #include "ledger/core/budget_check.h"
+#include "ledger/core/budget_write.h"
 #include "ledger/core/dedup.h"
 #include "ledger/core/expire.h"
 #include "ledger/core/hold.h"
@@ -20,11 +21,13 @@
 #include "ledger/core/rate.h"
 #include "ledger/core/rules.h"
 #include "ledger/core/threshold.h"
+#include "ledger/core/upgrade.h"
 #include "ledger/node/admission.h"
 #include "ledger/node/answer.h"
 #include "ledger/raft/engine_heap.h"
 #include "ledger/raft/pump_state.h"
 #include "proto/level.h"
+#include "proto/reshape.h"
 
 #include <stdlib.h>
 
@@ -33,7 +36,7 @@ int64_t sim_wall_us = INT64_MIN;
 int sim_running;
 int sim_alloc_left = -1;
 unsigned sim_alloc_failed;
-uint32_t sim_level[8];
+uint32_t sim_level[8], sim_first_level;
 
 #define WRAP(result, name, ...)                                                                    \
     result __real_##name(__VA_ARGS__);                                                             \
@@ -351,6 +354,32 @@ WRAP(uint32_t, proto_level_known, void)
 {
     (void)__real_proto_level_known;
     return sim_running > 0 ? sim_level[sim_running] : SIM_LEVELS;
+}
+
+WRAP(uint32_t, node_first_level, const struct node *n)
+{
+    const uint32_t level = __real_node_first_level(n);
+    return level < sim_first_level ? level : sim_first_level;
+}
+
+WRAP(void, core_upgrade_org, struct core_machine *m, struct core_command *x)
+{
+    const uint16_t level = m->group.level;
+    if (sim_mutation == SIM_level_2_early)
+        m->group.level = 2;
+    __real_core_upgrade_org(m, x);
+    m->group.level = level;
+}
+
+WRAP(void, core_budget_free_key, struct core_machine *m, struct core_command *x, uint32_t key)
+{
+    if (sim_mutation != SIM_revoked_counts)
+        __real_core_budget_free_key(m, x, key);
+}
+
+WRAP(bool, proto_reshape_result, struct proto_writer *w, struct proto_str result)
+{
+    return sim_mutation != SIM_reply_too_new && __real_proto_reshape_result(w, result);
 }
 
 /* The simulated history: which level has brought which command. */

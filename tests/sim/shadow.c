@@ -3,6 +3,8 @@
  */
 #include "shadow.h"
 
+#include "ledger/core/record.h"
+
 #include <stdlib.h>
 
 void shadow_code(struct proto_result *r, unsigned code)
@@ -172,6 +174,7 @@ static void key_change(struct shadow *s, unsigned org, const struct proto_comman
     } else if (!rotate) {
         o->key[n].revoked = true;
         o->key[n].binding = (struct shadow_binding){0};
+        shadow_free_revoked(s, org);
         shadow_code(r, PROTO_OK);
     } else if (find_cred(s, &c->body.key_rotate.secret)) {
         shadow_code(r, PROTO_KEY_EXISTS);
@@ -311,6 +314,28 @@ static unsigned kill_switch(struct shadow *s, struct shadow_org *o, const struct
 uint32_t shadow_level(const struct shadow *s)
 {
     return s->level > 0 ? s->level : 1;
+}
+
+bool shadow_too_new(uint32_t level, const uint8_t *key, size_t vlen)
+{
+#define X(table, type, since, before)                                                              \
+    if (key[0] == CORE_TABLE_##table && level < (since) && vlen > (before))                        \
+        return true;
+    CORE_GROWN(X)
+#undef X
+    return false;
+}
+
+/* The level that the fields of the command need. */
+static uint32_t level_of_fields(const struct proto_command *c)
+{
+    const struct proto_settle *settle = &c->body.settle;
+    if (c->head.kind == PROTO_CMD_settle && (settle->factor_ppm > 0 || settle->option.n > 0))
+        return 2;
+    for (uint32_t i = 0; c->head.kind == PROTO_CMD_reserve && i < c->body.reserve.candidates.n; i++)
+        if (c->body.reserve.candidates.e[i].price.n > 0)
+            return 2;
+    return 1;
 }
 
 static void set_time(struct shadow *s, int64_t time_us, struct proto_result *r)
@@ -489,6 +514,8 @@ static unsigned check_values(const struct proto_command *c)
     case PROTO_CMD_reserve:
         if (c->body.reserve.ttl_us <= 0 || c->body.reserve.ttl_us > DAY)
             return PROTO_MALFORMED;
+        if (c->body.reserve.candidates.e[0].model.n == 0 && level_of_fields(c) > 1)
+            return PROTO_MALFORMED; /* a price for no model */
         if ((c->body.reserve.flags & PROTO_RESERVE_FREE) && c->body.reserve.candidates.e[0].amount)
             return PROTO_AMOUNT_INVALID;
         return c->body.reserve.candidates.e[0].amount >= 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
@@ -506,6 +533,9 @@ static unsigned check_values(const struct proto_command *c)
             return PROTO_MALFORMED;
         return c->body.extend.amount >= 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
     case PROTO_CMD_settle:
+        if (c->body.settle.factor_ppm > 100000000 ||
+            (c->body.settle.option.n > 0 && !strchr("@+", c->body.settle.option.p[0])))
+            return PROTO_MALFORMED;
         return c->body.settle.cost >= 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
     default:
         return PROTO_OK;
@@ -572,7 +602,7 @@ static void execute(struct shadow *s, const struct proto_command *c,
             s->outbox_cluster = c->body.genesis.cluster;
         return;
     }
-    unsigned code = check_values(c);
+    unsigned code = level_of_fields(c) > shadow_level(s) ? PROTO_MALFORMED : check_values(c);
     if (code == PROTO_OK && kind == PROTO_CMD_settle) {
         shadow_settle(s, c, r);
         return;
@@ -597,6 +627,8 @@ static void execute(struct shadow *s, const struct proto_command *c,
     const struct proto_hash *sender = login ? &login->root : &c->head.cred;
     if (done_before(s, org, sender, c, digest, r))
         return;
+    if (org < SHADOW_ORGS && kind != PROTO_CMD_org_create && !proto_command_hot(kind))
+        shadow_free_revoked(s, org); /* of keys that were revoked before the level was raised */
     run(s, org, who, c, r);
     if (kind == PROTO_CMD_session_start && r->code == PROTO_UNAUTHENTICATED)
         return;

@@ -36,7 +36,7 @@ enum {
     SHADOW_CREDS = 200,
     SHADOW_LOGINS = 1000,
     SHADOW_VERSIONS = 400,
-    SHADOW_MODELS = 4, /* "model-a", "model-b", "model-c", "model-a@fast" */
+    SHADOW_MODELS = 6, /* see shadow_model */
     SHADOW_LINES = 16,
     SHADOW_NAMES = 40, /* under `*` budgets, of an org */
     SHADOW_RATES = 4 + SHADOW_LINES,
@@ -71,6 +71,7 @@ struct shadow_key {
 
 struct shadow_budget {
     bool live;
+    bool freed; /* it is a revoked key's, and uses up no quota */
     uint32_t generation, subject;
     struct shadow_name selector;
     struct shadow_name downgrade;
@@ -166,7 +167,7 @@ struct shadow_hold {
     enum shadow_state state;
     struct proto_uuid id;
     struct proto_hash token, digest, idempotency;
-    bool admitted, grows;
+    bool admitted, grows, by_option;
     int64_t end_us, assumed_cost, assumed_fee;
     uint64_t index, settle_index;
     uint32_t settle_ordinal;
@@ -308,6 +309,8 @@ void shadow_command(struct shadow *s, const struct proto_command *c,
                     const struct proto_hash *digest, struct proto_result *r);
 void shadow_code(struct proto_result *r, unsigned code);
 uint32_t shadow_level(const struct shadow *s);
+/* Whether a stored record has a size that programs of this level do not know. */
+bool shadow_too_new(uint32_t level, const uint8_t *key, size_t vlen);
 
 /* ---- shadow_hold.c ---- */
 /* Held by the org's unconfirmed holds. */
@@ -337,6 +340,9 @@ unsigned shadow_key_state(const struct shadow *s, unsigned org, uint32_t key,
 
 /* ---- shadow_reserve.c ---- */
 uint32_t shadow_model(struct proto_str name); /* from 1; 0: unknown */
+/* The row of a model's name plus the option; 0: that version has none. */
+uint32_t shadow_option(const struct shadow *s, uint32_t version, uint32_t model,
+                       struct proto_str option);
 /* The candidate as keys and budgets know it. */
 struct proto_candidate shadow_plain(const struct proto_reserve *c, uint32_t i);
 void shadow_reserve(struct shadow *s, unsigned org, const struct shadow_cred *who,
@@ -466,6 +472,8 @@ bool shadow_forgotten(const struct shadow *s, const struct shadow_counter *c);
 void shadow_budget_raise(struct shadow *s, unsigned org, const struct proto_budget_raise *c,
                          struct proto_result *r);
 void shadow_budget_delete(struct shadow *s, unsigned org, uint32_t number, struct proto_result *r);
+/* From level 2 on, the budgets of the org's revoked keys count no more. */
+void shadow_free_revoked(struct shadow *s, unsigned org);
 
 /* ---- shadow_logins.c ---- */
 /* NULL: there is no such login now. */

@@ -232,7 +232,8 @@ static void answer_settled(struct shadow *s, const struct shadow_hold *h, uint8_
                                              .written_off = h->written_off,
                                              .available = a[CORE_AVAILABLE],
                                              .promo = a[CORE_PROMO],
-                                             .held = a[CORE_HELD]};
+                                             .held = a[CORE_HELD],
+                                             .by_option = h->by_option};
 }
 
 void shadow_balances(const struct shadow_org *o, struct proto_result *r)
@@ -282,9 +283,24 @@ unsigned shadow_key_state(const struct shadow *s, unsigned org, uint32_t key,
 }
 
 /* ---- settle, release, extend ---- */
+static __int128 cost_of_units(const struct shadow *s, uint32_t version, uint32_t model,
+                              const struct proto_settle *c)
+{
+    __int128 sum = 0;
+    for (uint32_t i = 0; i < c->units.n; i++) {
+        __int128 price = c->units.e[i].unit == PROTO_UNIT_input
+                             ? s->prices[version].input[model - 1]
+                             : s->prices[version].output[model - 1];
+        if (c->factor_ppm > 0)
+            price = (price * c->factor_ppm + 999999) / 1000000;
+        sum += price * c->units.e[i].n;
+    }
+    return (sum + 999999999) / 1000000000;
+}
+
 static bool what_is_owed(const struct shadow *s, const struct shadow_hold *h,
                          const struct proto_settle *c, __int128 *cost, __int128 *fee,
-                         uint8_t *flags)
+                         uint8_t *flags, bool *by_option)
 {
     const struct shadow_org *o = &s->org[h->org];
     bool direct = h->model == SHADOW_TOLD;
@@ -299,13 +315,9 @@ static bool what_is_owed(const struct shadow *s, const struct shadow_hold *h,
         *flags |= PROTO_FLAG_ESTIMATED;
     } else {
         if (!told) {
-            *cost = 0;
-            for (uint32_t i = 0; i < c->units.n; i++)
-                *cost +=
-                    (__int128)c->units.e[i].n * (c->units.e[i].unit == PROTO_UNIT_input
-                                                     ? s->prices[h->version].input[h->model - 1]
-                                                     : s->prices[h->version].output[h->model - 1]);
-            *cost = (*cost + 999999999) / 1000000000;
+            const uint32_t option = shadow_option(s, h->version, h->model, c->option);
+            *by_option = option != 0;
+            *cost = cost_of_units(s, h->version, option ? option : h->model, c);
         }
         if (*cost > INT64_MAX)
             return false;
@@ -453,6 +465,7 @@ void shadow_settle(struct shadow *s, const struct proto_command *c, struct proto
     struct shadow_hold *h = shadow_hold_find(s, org, &v->hold);
     __int128 cost = 0, fee = 0;
     uint8_t flags = 0;
+    bool by_option = false;
     if (!h)
         shadow_code(r, PROTO_HOLD_UNKNOWN);
     else if (!shadow_hash_eq(&h->token, &v->token))
@@ -461,9 +474,10 @@ void shadow_settle(struct shadow *s, const struct proto_command *c, struct proto
         answer_settled(s, h, PROTO_FLAG_DUPLICATE, r);
     else if (h->state > WAIVED)
         shadow_code(r, PROTO_HOLD_CLOSED);
-    else if (!what_is_owed(s, h, v, &cost, &fee, &flags))
+    else if (!what_is_owed(s, h, v, &cost, &fee, &flags, &by_option))
         shadow_code(r, PROTO_AMOUNT_OVERFLOW);
     else {
+        h->by_option = by_option;
         shadow_rates_end(s, h, v);
         charge(s, h, (int64_t)cost, (int64_t)fee, flags);
         settled(s, h);

@@ -52,6 +52,7 @@ bool shadow_login_may(const struct shadow *s, const struct shadow_login *l,
     case PROTO_CMD_link_make:
     case PROTO_CMD_price_import:
     case PROTO_CMD_operator_rotate:
+    case PROTO_CMD_feature_level:
     case PROTO_CMD_cluster_set_time:
     case PROTO_CMD_outbox_lease:
     case PROTO_CMD_outbox_report:

@@ -133,6 +133,8 @@ static struct proto_str pick(const char *const *names, unsigned n)
 
 static const char *const models[] = {"model-a", "model-a",      "model-b",
                                      "model-c", "model-a@fast", "model-x"};
+static const char *const rows_of_prices[] = {"model-a", "model-a+us",      "model-a@fast",
+                                             "model-b", "model-a@fast+us", "model-c"};
 static const char *const customers[] = {"", "ann", "bob", "cy", "*"};
 static const char *const envs[] = {"", "", "prod", "dev"};
 static const char *const aliases[] = {"", "", "fast", "fast", "model-a", "*"};
@@ -140,6 +142,12 @@ static const char *const agents[] = {"", "", "bot"};
 static const char *const alerts[] = {"", "\x32\x50\x64", "\x50\x5f", "\x01\x02\x1e\x64"};
 static const char *const sessions[] = {"", "", "s1", "s2"};
 static const char *const users[] = {"", "", "u1", "u2"};
+
+/* Whether a field of level 2 is sent. Below that level it is refused, so it is rare. */
+static bool later_field(void)
+{
+    return one_in(shadow_level(&w.shadow) >= 2 ? 2 : 40);
+}
 
 static uint32_t any_key(unsigned org)
 {
@@ -212,10 +220,14 @@ static void make_reserve(unsigned org)
         if (i > 0 && v->candidates.e[i].amount < 0)
             v->candidates.e[i].amount = 0;
         v->candidates.e[i].alias = pick(aliases, 6);
+        if (later_field())
+            v->candidates.e[i].price = one_in(8) ? pick(aliases, 6) : pick(models, 6);
     }
     if (one_in(8)) { /* a direct client */
         v->candidates.n = 1;
         v->candidates.e[0].model = proto_str_of("");
+        if (!one_in(10))
+            v->candidates.e[0].price = proto_str_of("");
     }
     v->flags |= one_in(2) ? PROTO_RESERVE_OPTION : 0;
     if (v->candidates.n == 1 && one_in(20)) {
@@ -237,6 +249,8 @@ static struct proto_hash token_of(const struct shadow_hold *h)
 
 static void make_settle(unsigned org)
 {
+    static const char *const options[] = {"+us", "+us", "+us", "@fast", "@fast", "@us", "us"};
+    static const uint32_t factors[] = {1, 1000000, 100000000, 100000001};
     const struct shadow_hold *h = any_hold();
     if (!h)
         return;
@@ -251,6 +265,12 @@ static void make_settle(unsigned org)
     v->units.e[1] = (struct proto_usage){PROTO_UNIT_output, (int64_t)rnd(100000)};
     if (one_in(50))
         v->units.e[0].n = INT64_MAX - (int64_t)rnd(2);
+    else if (one_in(20)) /* so many that the rounding of a price shows */
+        v->units.e[0].n = INT64_C(3000000000);
+    if (later_field())
+        v->factor_ppm = one_in(8) ? factors[rnd(4)] : (uint32_t)rnd(2000000);
+    if (later_field())
+        v->option = pick(options, 7);
     send(&c);
 }
 
@@ -379,6 +399,8 @@ static void make_budget(unsigned org)
         v->soft_limit = v->limit / 4;
         v->limit = one_in(2) ? PROTO_NO_LIMIT : v->limit;
     }
+    if (one_in(4)) /* of a key, which may be revoked */
+        v->scope = PROTO_SCOPE_key;
     if (o->budgets + BATCH >= SHADOW_BUDGETS - 1 || (one_in(2) && o->budgets))
         v->budget = 1 + (uint32_t)rnd(o->budgets);
     if (v->budget && one_in(2)) { /* the same budget with another limit or mode */
@@ -514,7 +536,9 @@ void make_key(unsigned org)
 static void make_prices(void)
 {
     uint8_t rows[PROTO_PRICE_MAX];
-    struct proto_price p = {.model = pick(models + 1, 4), .max_input = 1000, .max_output = 1000};
+    const uint64_t row = one_in(4) ? rnd(SHADOW_MODELS) : w.shadow.pending % SHADOW_MODELS;
+    struct proto_price p = {
+        .model = proto_str_of(rows_of_prices[row]), .max_input = 1000, .max_output = 1000};
     struct proto_writer writer = proto_writer_over(rows, sizeof rows);
     p.points.n = 2;
     p.points.e[0] = (struct proto_point){.unit = PROTO_UNIT_input,
@@ -527,7 +551,7 @@ static void make_prices(void)
     c.body.price_import =
         (struct proto_price_import){.version = w.shadow.version + (one_in(20) ? 0 : 1),
                                     .source = proto_str_of(one_in(10) ? "other" : "sim"),
-                                    .first = one_in(4) ? 1 : w.shadow.pending + 1,
+                                    .first = one_in(10) ? 1 : w.shadow.pending + 1,
                                     .count = 1,
                                     .last = one_in(3),
                                     .rows = {(const char *)rows, (uint32_t)writer.n}};
@@ -563,6 +587,14 @@ static void make_org(unsigned org)
             c.body.org_set.max_parallel = one_in(3) ? 1 + (uint32_t)rnd(12) : 0;
         }
     }
+    send(&c);
+}
+
+void make_level(void)
+{
+    struct proto_command c = command(PROTO_CMD_feature_level, 0, w.operator);
+    memset(&c.head.org, 0, sizeof c.head.org);
+    c.body.feature_level.level = 2;
     send(&c);
 }
 

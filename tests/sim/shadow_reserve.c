@@ -3,22 +3,40 @@
  */
 #include "shadow.h"
 
+#include <stdio.h>
+
+static const char *const models[SHADOW_MODELS] = {"model-a",      "model-b",    "model-c",
+                                                  "model-a@fast", "model-a+us", "model-a@fast+us"};
+
 uint32_t shadow_model(struct proto_str name)
 {
-    if (proto_str_eq(name, proto_str_of("model-a@fast")))
-        return SHADOW_MODELS;
-    return name.n == 7 && memcmp(name.p, "model-", 6) == 0 && name.p[6] >= 'a' &&
-                   name.p[6] < 'a' + SHADOW_MODELS - 1
-               ? (uint32_t)(name.p[6] - 'a' + 1)
-               : 0;
+    for (uint32_t i = 0; i < SHADOW_MODELS; i++)
+        if (proto_str_eq(name, proto_str_of(models[i])))
+            return i + 1;
+    return 0;
+}
+
+/* No name in these streams has more than one '@'. */
+static struct proto_str before_option(struct proto_str name)
+{
+    const char *at = name.n > 0 ? memchr(name.p, '@', name.n) : NULL;
+    return at ? (struct proto_str){name.p, (uint32_t)(at - name.p)} : name;
 }
 
 struct proto_candidate shadow_plain(const struct proto_reserve *c, uint32_t i)
 {
     struct proto_candidate v = c->candidates.e[i];
-    if ((c->flags & PROTO_RESERVE_OPTION) && shadow_model(v.model) == SHADOW_MODELS)
-        v.model = proto_str_of("model-a");
+    if (c->flags & PROTO_RESERVE_OPTION) {
+        v.model = before_option(v.model);
+        v.price = before_option(v.price);
+    }
     return v;
+}
+
+static bool is_model_a(const struct proto_reserve *c, uint32_t i)
+{
+    const struct proto_candidate v = shadow_plain(c, i);
+    return shadow_model(v.model) == 1 || shadow_model(v.price) == 1;
 }
 
 static uint32_t priced(const struct shadow *s, uint32_t version, struct proto_str model)
@@ -27,6 +45,16 @@ static uint32_t priced(const struct shadow *s, uint32_t version, struct proto_st
     if (model.n == 0)
         return SHADOW_TOLD;
     return n && version < SHADOW_VERSIONS && s->prices[version].there[n - 1] ? n : 0;
+}
+
+uint32_t shadow_option(const struct shadow *s, uint32_t version, uint32_t model,
+                       struct proto_str option)
+{
+    char name[2 * PROTO_NAME_MAX];
+    if (option.n == 0)
+        return 0;
+    (void)snprintf(name, sizeof name, "%s%.*s", models[model - 1], (int)option.n, option.p);
+    return priced(s, version, proto_str_of(name));
 }
 
 static bool reserve_again(struct shadow *s, unsigned org, const struct proto_command *c,
@@ -90,7 +118,7 @@ static unsigned check_models(struct shadow *s, unsigned org, uint32_t key,
     const struct shadow_org *o = &s->org[org];
     bool free = (c->flags & PROTO_RESERVE_FREE) != 0, named = c->candidates.e[0].model.n > 0;
     bool only_a = o->key[key].only_a && (named || !free);
-    if (only_a && shadow_model(shadow_plain(c, 0).model) != 1)
+    if (only_a && !is_model_a(c, 0))
         return PROTO_MODEL_NOT_ALLOWED;
     bool old_prices =
         c->price_version != s->version && (s->version == 0 || c->price_version != s->version - 1);
@@ -101,10 +129,10 @@ static unsigned check_models(struct shadow *s, unsigned org, uint32_t key,
         return PROTO_STALE_CONFIG;
     }
     for (uint32_t i = 0; i < c->candidates.n; i++) {
-        struct proto_str model = c->candidates.e[i].model;
+        const struct proto_candidate *v = &c->candidates.e[i];
         unsigned code = PROTO_OK;
-        ch->model[i] = priced(s, c->price_version, model);
-        if (only_a && shadow_model(shadow_plain(c, i).model) != 1)
+        ch->model[i] = priced(s, c->price_version, v->price.n > 0 ? v->price : v->model);
+        if (only_a && !is_model_a(c, i))
             code = PROTO_MODEL_NOT_ALLOWED;
         else if (!ch->model[i] && !o->allow_unpriced && !free)
             code = PROTO_MODEL_UNPRICED;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "shadow_rig.h"
 
+#include "shadow.h"
+
 #include <stdlib.h>
 
 /* ---- checkpoints ---- */
@@ -18,10 +20,18 @@ static void must(int rv, struct core_machine *m, const char *what)
         shadow_fail("%s: %d: %s", what, rv, core_machine_error(m));
 }
 
+static int add_change(void *ctx, const void *key, size_t klen, const void *value, size_t vlen)
+{
+    struct rig *g = ctx;
+    if (value && shadow_too_new(core_machine_level(g->stored), key, vlen))
+        shadow_fail("index %zu: a checkpoint has a record of a later level", g->entries);
+    return map_set(&g->pending, key, klen, value, vlen);
+}
+
 static void begin(struct rig *g)
 {
     core_machine_position(g->stored, &g->at);
-    must(core_machine_changes(g->stored, map_set, &g->pending), g->stored, "changes");
+    must(core_machine_changes(g->stored, add_change, g), g->stored, "changes");
     g->under_way = true;
 }
 

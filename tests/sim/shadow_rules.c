@@ -147,6 +147,8 @@ static bool falls(const struct shadow_org *o, const struct shadow_budget *b, uin
         *name = model->model;
         if (!wild(b) && model->alias.n > 0 && shadow_name_is(&b->selector, model->alias))
             return true; /* what the client calls it counts as well */
+        if (!wild(b) && model->price.n > 0 && shadow_name_is(&b->selector, model->price))
+            return true;
         break;
     case PROTO_SCOPE_agent:
         *name = c->agent;
@@ -362,7 +364,7 @@ static unsigned in_the_way(const struct shadow_org *o, uint32_t number,
         if (i == number || !p->live)
             continue;
         if ((p->limit < b->limit && parent_of(o, p, b)) ||
-            (narrowed && p->limit > b->limit && parent_of(o, b, p)))
+            (narrowed && !p->freed && p->limit > b->limit && parent_of(o, b, p)))
             return i;
     }
     return 0;
@@ -391,7 +393,7 @@ static unsigned downgrades(const struct shadow_org *o, uint32_t number,
         unsigned k = 0;
         while (k < n && strcmp(name[k]->s, at->downgrade.s) != 0)
             k++;
-        if (at->live && at->downgrade.s[0] && k == n)
+        if (at->live && !at->freed && at->downgrade.s[0] && k == n)
             name[n++] = &at->downgrade;
     }
     return n;
@@ -447,6 +449,23 @@ static void remember(struct shadow *s, unsigned org, uint32_t number)
     }
 }
 
+static bool is_free(const struct shadow *s, const struct shadow_org *o,
+                    const struct shadow_budget *b)
+{
+    return shadow_level(s) >= 2 && b->scope == PROTO_SCOPE_key && b->subject <= o->keys &&
+           o->key[b->subject].revoked;
+}
+
+void shadow_free_revoked(struct shadow *s, unsigned org)
+{
+    struct shadow_org *o = &s->org[org];
+    const struct shadow_name *name[SHADOW_BUDGETS];
+    const unsigned before = downgrades(o, 0, NULL, name);
+    for (uint32_t i = 1; i <= o->budgets; i++)
+        o->budget[i].freed = is_free(s, o, &o->budget[i]);
+    o->rules_version += before - downgrades(o, 0, NULL, name);
+}
+
 void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget_put *c,
                        struct proto_result *r)
 {
@@ -487,6 +506,7 @@ void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget
             return;
         }
     }
+    b.freed = is_free(s, o, &b);
     bool same = old && same_thing(old, &b) && old->window == b.window;
     unsigned code = put_refused(o, number, &b, same);
     if (change_names(o, number, &b, &renamed) > 3 && code == PROTO_OK)

@@ -40,6 +40,7 @@ uint64_t rnd(uint64_t below);
 bool one_in(uint64_t n);
 void make_one(void);
 void make_key(unsigned org);
+void make_level(void); /* raises it to 2 */
 void make_begin(void); /* genesis, orgs, teams: one entry */
 /* Reads the numbers and secrets of keys, and the operator's secret, from the shadow. */
 void learn_secrets(void);

@@ -400,6 +400,8 @@ static void make_node(struct sim_world *w, int id, const uint8_t *conf, size_t l
     n->log[1] =
         (struct sim_entry){.term = 1, .kind = ENTRY_CHANGE, .data = conf, .len = (uint32_t)len};
     n->level = 1 + (w->mixed ? sim_below(&w->random, SIM_LEVELS) : SIM_LEVELS - 1);
+    if (n->level < sim_first_level)
+        sim_first_level = n->level;
     n->mono_ms = 1000 + sim_below(&w->random, 1000000);
     n->offset_us =
         1000 * ((int64_t)sim_below(&w->random, 2 * SIM_GOOD_CLOCK_MS) - SIM_GOOD_CLOCK_MS);
@@ -518,6 +520,19 @@ void sim_advance(struct sim_world *w, uint64_t ms)
         w->now_ms = until_ms;
 }
 
+/* A state becomes wrong when the run is over. The end moves on in small steps, so that the wrong
+ * state shows with the last entry. By chance that happens once in tens of thousands of seeds. */
+static void diverge_late(struct sim_world *w)
+{
+    const uint64_t until_ms = w->end_ms + 5000;
+    if (!lies_strike_last(w))
+        return;
+    while (!w->failed && w->counters.states_parted == 0 && w->end_ms < until_ms) {
+        w->end_ms += SIM_LATE_MS;
+        run_until(w, UINT64_MAX);
+    }
+}
+
 void sim_run(struct sim_world *w, uint64_t seed)
 {
     w->seed = seed;
@@ -530,10 +545,14 @@ void sim_run(struct sim_world *w, uint64_t seed)
     w->trail = 1 + sim_below(&w->random, 40);
     w->crowded = seed % 2 == 1;
     w->mixed = sim_permille(&w->random, 400);
+    /* 1: the first release has made the cluster, even if no node runs it any more. */
+    sim_first_level = sim_permille(&w->random, 400) ? 1 : SIM_LEVELS;
     draw_rates(w);
     boot(w);
     sim_put(&w->events, 200 + sim_below(&w->random, 3000), SIM_FAULT, 0, 0, NULL);
     run_until(w, UINT64_MAX);
+    if (!w->failed && seed % 100 == 74)
+        diverge_late(w);
     if (w->failed)
         return;
     promises_logs(w);

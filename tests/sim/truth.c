@@ -62,6 +62,11 @@ void truth_open(struct sim_world *w)
     shadow_clear();
 }
 
+const struct shadow *truth_shadow(void)
+{
+    return &shadow;
+}
+
 void truth_close(struct sim_world *w)
 {
     core_machine_free(w->oracle);
@@ -173,7 +178,7 @@ static void compare_command(struct sim_world *w, uint64_t index, uint32_t i, str
         sim_fail(w, "entry %" PRIu64 ", command %u cannot be decoded", index, i);
         return;
     }
-    if (proto_level_of(c.head.kind) > shadow_level(&shadow))
+    if (proto_command_level(&c) > shadow_level(&shadow))
         sim_fail(w, "LEVEL: entry %" PRIu64 " has a %s, and level %u is in force", index,
                  proto_command_name(c.head.kind), (unsigned)shadow_level(&shadow));
     proto_sha256_of(bytes.p, bytes.n, &digest);
@@ -185,9 +190,13 @@ static void compare_command(struct sim_world *w, uint64_t index, uint32_t i, str
     if (c.head.kind == PROTO_CMD_reserve && wanted.code == PROTO_OK &&
         !(wanted.flags & PROTO_FLAG_DUPLICATE))
         check_admission(w, index, &c.head.id);
-    w->counters.levels_raised += c.head.kind == PROTO_CMD_feature_level &&
-                                 wanted.code == PROTO_OK && !(wanted.flags & PROTO_FLAG_DUPLICATE);
     *number = number_of(w, &c.head.id);
+    if (*number > 0 && wanted.code == PROTO_OK && !(wanted.flags & PROTO_FLAG_DUPLICATE)) {
+        w->counters.levels_raised += c.head.kind == PROTO_CMD_feature_level;
+        w->counters.keys_revoked += c.head.kind == PROTO_CMD_key_revoke;
+        w->counters.settled_by_option +=
+            c.head.kind == PROTO_CMD_settle && wanted.body.settled.by_option;
+    }
     if (*number > 0)
         note_result(w, index, *number, &got);
 }
@@ -378,6 +387,19 @@ static bool by_node(unsigned code)
     return code == PROTO_NO_ROOM || code == PROTO_LEVEL_TOO_LOW || code == PROTO_CLUSTER_NOT_READY;
 }
 
+/* Whether the caller is told the result of the log, without what its version does not know. */
+static bool tells(const struct sim_rpc *rpc, struct proto_str told, const uint8_t *logged, size_t n)
+{
+    struct proto_result r;
+    uint8_t bytes[PROTO_RESULT_MAX];
+    struct proto_writer wanted = proto_writer_over(bytes, sizeof bytes);
+    CHECK(proto_result_get(logged, n, &r, NULL));
+    if (rpc->version == 1 && r.shape == PROTO_SHAPE_settled)
+        r.body.settled.by_option = false;
+    CHECK(proto_result_put(&wanted, &r));
+    return told.n == wanted.n && memcmp(told.p, bytes, wanted.n) == 0;
+}
+
 static void acknowledge(struct sim_node *n, struct sim_rpc *rpc, unsigned i, uint64_t applied,
                         const struct proto_reply_item *item)
 {
@@ -400,8 +422,7 @@ static void acknowledge(struct sim_node *n, struct sim_rpc *rpc, unsigned i, uin
         return;
     }
     const struct core_item *at = &w->results[item->index].items[item->ordinal];
-    if (item->result.n != at->length ||
-        memcmp(item->result.p, w->results[item->index].bytes + at->offset, at->length) != 0 ||
+    if (!tells(rpc, item->result, w->results[item->index].bytes + at->offset, at->length) ||
         memcmp(&item->chain, &w->chain[item->index], sizeof item->chain) != 0) {
         if (n->lies) { /* no message has shown it yet */
             w->counters.wrong_answers++;
@@ -427,6 +448,19 @@ static void acknowledge(struct sim_node *n, struct sim_rpc *rpc, unsigned i, uin
         w->acked = item->index;
 }
 
+static void check_budget_row(struct sim_node *n, const struct sim_rpc *rpc, uint64_t applied,
+                             struct proto_str row)
+{
+    struct proto_reader r = proto_reader_over(row.p, row.n);
+    struct proto_budget_row v;
+    if (!proto_budget_row_get(&r, &v) || r.level > rpc->version)
+        sim_fail(n->w, "VERSION: n%d answers a row that version %u cannot read", n->id,
+                 rpc->version);
+    else if (rpc->version > 1 && applied == n->w->applied && !n->lies &&
+             v.key_revoked != (v.scope == PROTO_SCOPE_key && shadow.org[0].key[v.subject].revoked))
+        sim_fail(n->w, "READ: n%d is wrong about the key of budget %u", n->id, v.budget);
+}
+
 static void check_read(struct sim_node *n, const struct sim_rpc *rpc,
                        const struct proto_reply_head *head, struct proto_str bytes)
 {
@@ -446,9 +480,11 @@ static void check_read(struct sim_node *n, const struct sim_rpc *rpc,
         w->acked = head->applied;
     while (!w->failed && a.n > 0 && proto_answer_row(&a, &row)) {
         struct proto_reader r = proto_reader_over(row.p, row.n);
-        if (!proto_org_row_get(&r, &v))
+        if (rpc->budgets)
+            check_budget_row(n, rpc, head->applied, row);
+        else if (!proto_org_row_get(&r, &v) || r.level > rpc->version)
             sim_fail(w, "n%d answers a row that cannot be read", n->id);
-        for (unsigned o = 0; o < w->org_count && !w->failed; o++) {
+        for (unsigned o = 0; o < w->org_count && !rpc->budgets && !w->failed; o++) {
             const struct proto_uuid id = shadow_org_id(o);
             const int64_t *b = w->balance[head->applied][o].account;
             if (!n->lies && proto_uuid_eq(&id, &v.org) &&
@@ -475,6 +511,8 @@ void truth_reply(struct sim_node *n, struct sim_rpc *rpc, const void *bytes, siz
         sim_fail(w, "n%d sends a reply that cannot be read", n->id);
         return;
     }
+    if (head.version != rpc->version || r.level > rpc->version)
+        sim_fail(w, "VERSION: n%d answers version %u in another one", n->id, rpc->version);
     rpc->status = head.status;
     rpc->leader = head.leader;
     w->counters.unknown += head.status == PROTO_REPLY_unknown;

@@ -25,6 +25,7 @@ enum {
     SIM_CALLERS = 6,
     SIM_RPC_COMMANDS = 4,
     SIM_CLOCK_BOUND_MS = 500,
+    SIM_LATE_MS = 10, /* before the end of a run: too late to notice that chains have parted */
     SIM_GOOD_CLOCK_MS = 100, /* a good clock is wrong by less */
 };
 #define SIM_DISK_BYTES (UINT64_C(100) << 30)
@@ -103,6 +104,9 @@ enum sim_mutation {
     X(right_one_stops, 500, "a node stops for good at the first word against it")                  \
     X(level_unasked, 500, "a level is raised without asking who knows it")                         \
     X(level_unchecked, 300, "a leader proposes commands of a level that is not in force")          \
+    X(level_2_early, 50, "an org is brought to level 2 while level 1 is in force")                 \
+    X(revoked_counts, 300, "at level 2 the budget of a revoked key still counts")                  \
+    X(reply_too_new, 100, "a reply of version 1 has the results of level 2")                       \
     X(seed_any_end, 3000, "a seeding ends before the end of the leader's log")                     \
     X(seed_unverified, 6000, "a seeding does not compare records with a witness")                  \
     X(old_majority, 1000, "a leader counts by the configuration applied last")                     \
@@ -123,6 +127,7 @@ extern unsigned sim_alloc_failed;
 /* The highest feature level that each node's program knows; 0: that of the checkers. */
 enum { SIM_LEVELS = 3 };
 extern uint32_t sim_level[8];
+extern uint32_t sim_first_level; /* a new cluster starts at no higher one */
 
 /* ---- what a disk holds ---- */
 struct sim_entry {
@@ -214,7 +219,9 @@ struct sim_rpc {
     unsigned n;
     uint32_t command[SIM_RPC_COMMANDS]; /* numbers; n = 0: a query */
     bool stale;
-    uint64_t acked; /* the highest index that was acknowledged to any caller before it was sent */
+    bool budgets;     /* the query asks for them, not for the orgs */
+    uint16_t version; /* of the request */
+    uint64_t acked;   /* the highest index that was acknowledged to any caller before it was sent */
     const uint8_t *bytes;
     size_t len;
     /* reply */
@@ -282,6 +289,7 @@ struct sim_members {
     X(short_disks)                                                                                 \
     X(states_spoiled)                                                                              \
     X(states_parted)                                                                               \
+    X(states_parted_late)                                                                          \
     X(nodes_diverged)                                                                              \
     X(wrong_answers)                                                                               \
     X(contradictions)                                                                              \
@@ -295,6 +303,8 @@ struct sim_members {
     X(nodes_removed)                                                                               \
     X(changes_taken_back)                                                                          \
     X(levels_raised)                                                                               \
+    X(keys_revoked)                                                                                \
+    X(settled_by_option)                                                                           \
     X(level_refusals)                                                                              \
     X(upgrades)                                                                                    \
     X(transfers_commanded)                                                                         \
@@ -419,12 +429,14 @@ void truth_applied(struct sim_node *n, uint64_t index);
 /* n sends a reply: checks it and fills in the rpc for the caller. */
 void truth_reply(struct sim_node *n, struct sim_rpc *rpc, const void *bytes, size_t len);
 void truth_end(struct sim_world *w);
+const struct shadow *truth_shadow(void); /* after the last entry that any node has applied */
 /* Fills in what became of some of the alerts that wait in the outbox. */
 void truth_report(struct sim_world *w, struct proto_outbox_report *v);
 
 /* ---- lies.c ---- */
 unsigned lies_minority(const struct sim_world *w);
 void lies_strike(struct sim_node *n); /* makes its state wrong, unless that would be a majority */
+bool lies_strike_last(struct sim_world *w); /* any node of a cluster that is whole and sound */
 void lies_started(struct sim_node *n, const struct core_position *at);
 void lies_parted(struct sim_node *n, uint64_t index);
 bool lies_shown_by(const struct sim_node *n, const void *message, size_t len);
