@@ -280,7 +280,8 @@ UNUSED static struct proto_command reserve_command(struct rig *g, uint32_t secre
                                             .agent = S(""),
                                             .env = S("")};
     c.body.reserve.candidates.n = 1;
-    c.body.reserve.candidates.e[0] = (struct proto_candidate){.model = S("model-a"), .amount = amount};
+    c.body.reserve.candidates.e[0] =
+        (struct proto_candidate){.model = S("model-a"), .amount = amount};
     return c;
 }
 
@@ -396,6 +397,28 @@ UNUSED static void rig_ready(struct rig *g)
     assert_int_equal(team_create(g, "core"), 1);
     assert_int_equal(key_create(g, 1, "0000key1", 100), 1);
     tick(g, CORE_HOLD_GRACE_US);
+}
+
+/* Writes a checkpoint into the map, and starts the machine again over it. */
+UNUSED static void rig_restart(struct rig *g, struct map *below)
+{
+    struct core_position at;
+    core_machine_position(g->m, &at);
+    assert_int_equal(core_machine_changes(g->m, map_set, below), 0);
+    core_machine_free(g->m);
+    g->config.backing = (struct core_backing){below, map_get};
+    assert_int_equal(core_machine_new(&g->m, &g->config, &at), 0);
+}
+
+/* Any record of the table. */
+UNUSED static struct map_entry *rig_stored(struct map *below, unsigned table)
+{
+    for (size_t b = 0; b < MAP_BUCKETS; b++)
+        for (struct map_entry *e = below->bucket[b]; e; e = e->next)
+            if (e->key[0] == table && e->value)
+                return e;
+    fail_msg("no record of table %u", table);
+    abort();
 }
 
 UNUSED static int rig_setup(void **state)

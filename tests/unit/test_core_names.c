@@ -23,26 +23,6 @@ static void F15_one_rule_one_counter_for_each(void **state)
 /* ---- limits, reached by writing large counts into the store below ---- */
 static struct map below;
 
-static void restart_over_map(struct rig *g)
-{
-    struct core_position at;
-    core_machine_position(g->m, &at);
-    assert_int_equal(core_machine_changes(g->m, map_set, &below), 0);
-    core_machine_free(g->m);
-    g->config.backing = (struct core_backing){&below, map_get};
-    assert_int_equal(core_machine_new(&g->m, &g->config, &at), 0);
-}
-
-static void *stored(enum core_table table, size_t n)
-{
-    for (size_t b = 0; b < MAP_BUCKETS; b++)
-        for (struct map_entry *e = below.bucket[b]; e; e = e->next)
-            if (e->key[0] == table && e->vlen == n)
-                return e->value;
-    fail_msg("no record of table %d", (int)table);
-    return NULL;
-}
-
 static struct proto_uuid hold_for(struct rig *g, const char *customer, int64_t amount)
 {
     struct proto_command c = reserve_command(g, 100, amount);
@@ -101,7 +81,7 @@ static void F15_a_name_that_was_charged_nothing_is_forgotten(void **state)
         assert_int_equal(release(g, hold_for(g, name, USD(1))), PROTO_OK);
         assert_int_equal(settle(g, hold_for(g, name, USD(1)), 0), PROTO_OK);
     }
-    restart_over_map(g);
+    rig_restart(g, &below);
     for (size_t b = 0; b < MAP_BUCKETS; b++)
         for (struct map_entry *e = below.bucket[b]; e; e = e->next)
             assert_false(e->value &&
@@ -143,8 +123,8 @@ static void F15_the_first_calls_of_a_customer_fit_together(void **state)
 static void F12_open_holds_are_capped(void **state)
 {
     struct rig *g = *state;
-    restart_over_map(g);
-    struct core_org *o = stored(CORE_TABLE_org, sizeof *o);
+    rig_restart(g, &below);
+    struct core_org *o = (void *)rig_stored(&below, CORE_TABLE_org)->value;
     o->open_holds = CORE_OPEN_HOLDS_MAX - 1;
     reserve(g, 100, 0, PROTO_OK);
     reserve(g, 100, 0, PROTO_QUOTA_EXCEEDED);
@@ -168,8 +148,8 @@ static void F12_one_key_does_not_take_all_places(void **state)
     struct rig *g = *state;
     struct proto_uuid hold;
     assert_int_equal(key_create(g, 1, "0000key2", 101), 2);
-    restart_over_map(g);
-    struct core_org *o = stored(CORE_TABLE_org, sizeof *o);
+    rig_restart(g, &below);
+    struct core_org *o = (void *)rig_stored(&below, CORE_TABLE_org)->value;
     o->open_holds = CORE_OPEN_HOLDS_MAX - 10;
     assert_int_equal(take_places(g, 100, &hold), 5);
     assert_int_equal(take_places(g, 101, &hold), 3);

@@ -8,6 +8,7 @@
 #include "proto/envelope.h"
 #include "proto/key.h"
 #include "proto/query.h"
+#include "proto/reshape.h"
 #include "proto/result.h"
 
 #include <setjmp.h>
@@ -363,6 +364,175 @@ static void F6_queries_and_answers_round_trip(void **state)
     assert_memory_not_equal(q2.head.cred.b, q.head.cred.b, 32);
 }
 
+/* ---- fields of later levels ---- */
+#define PROTO_FIELDS_grown(F)                                                                      \
+    F(U32, first, 0)                                                                               \
+    F(U32, given, 0)                                                                               \
+    F(LEVEL, two, 2)                                                                               \
+    F(U32, number, 0)                                                                              \
+    F(STR, text, 8)                                                                                \
+    F(LEVEL, four, 4)                                                                              \
+    F(BOOL, flag, 0)
+PROTO_DECLARE(grown)
+PROTO_DEFINE(grown)
+PROTO_DEFINE_MERGE(grown)
+
+#define BYTES(text) ((struct proto_str){text, sizeof(text) - 1})
+
+static void assert_written(const struct proto_writer *w, struct proto_str wanted)
+{
+    assert_false(w->full);
+    assert_int_equal(w->n, wanted.n);
+    assert_memory_equal(w->base, wanted.p, wanted.n);
+}
+
+static void F6_a_message_ends_with_the_last_level_that_it_uses(void **state)
+{
+    const struct {
+        struct proto_grown v;
+        uint32_t level; /* as proto_reader.level */
+        struct proto_str bytes;
+    } cases[] = {{{.first = 7}, 0, BYTES("\x92\x07\x00")},
+                 {{.first = 7, .number = 5}, 2, BYTES("\x94\x07\x00\x05\xa0")},
+                 {{.text = {"x", 1}}, 2, BYTES("\x94\x00\x00\x00\xa1x")},
+                 {{.flag = true}, 4, BYTES("\x95\x00\x00\x00\xa0\xc3")}};
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        uint8_t bytes[32];
+        struct proto_writer w = proto_writer_over(bytes, sizeof bytes);
+        struct proto_reader r = proto_reader_over(cases[i].bytes.p, cases[i].bytes.n);
+        struct proto_grown got = {9, 9, 9, {"old", 3}, true};
+        proto_grown_put(&w, &cases[i].v);
+        assert_written(&w, cases[i].bytes);
+        assert_true(proto_grown_get(&r, &got) && proto_get_end(&r));
+        assert_int_equal(r.level, cases[i].level);
+        assert_int_equal(got.number, cases[i].v.number);
+        assert_int_equal(got.text.n, cases[i].v.text.n);
+        assert_int_equal(got.flag, cases[i].v.flag);
+    }
+}
+
+static void F6_a_writer_leaves_out_higher_levels(void **state)
+{
+    const struct {
+        struct proto_grown v;
+        uint32_t level;
+        struct proto_str bytes;
+    } cases[] = {{{.first = 7, .number = 5, .flag = true}, 1, BYTES("\x92\x07\x00")},
+                 {{.first = 7, .number = 5, .flag = true}, 3, BYTES("\x94\x07\x00\x05\xa0")},
+                 {{.first = 7, .flag = true}, 3, BYTES("\x92\x07\x00")},
+                 {{.first = 7, .flag = true}, 4, BYTES("\x95\x07\x00\x00\xa0\xc3")}};
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        uint8_t bytes[32];
+        struct proto_writer w = {.base = bytes, .cap = sizeof bytes, .level = cases[i].level};
+        proto_grown_put(&w, &cases[i].v);
+        assert_written(&w, cases[i].bytes);
+    }
+}
+
+static void F6_other_lengths_and_trailing_defaults_are_refused(void **state)
+{
+    const struct {
+        struct proto_str bytes;
+        const char *error;
+    } cases[] = {{BYTES("\x91\x07"), "array has too few elements"},
+                 {BYTES("\x93\x07\x00\x05"), "array has too few elements"},
+                 {BYTES("\x96\x07\x00\x05\xa0\xc3\x01"), "array has too many elements"},
+                 {BYTES("\x94\x07\x00\x00\xa0"), "array ends with defaults"},
+                 {BYTES("\x95\x07\x00\x05\xa0\xc2"), "array ends with defaults"}};
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct proto_reader r = proto_reader_over(cases[i].bytes.p, cases[i].bytes.n);
+        struct proto_grown got;
+        assert_false(proto_grown_get(&r, &got));
+        assert_string_equal(r.error, cases[i].error);
+    }
+}
+
+static void F6_a_field_in_a_list_raises_the_level_of_its_command(void **state)
+{
+    uint8_t bytes[1024];
+    struct proto_command c = sample_reserve(), d;
+    (void)state;
+    assert_true(proto_command_get(bytes, encode(&c, bytes, sizeof bytes), &d, NULL));
+    assert_int_equal(proto_command_level(&d), 1);
+    c.body.reserve.candidates.e[0].price = proto_str_of("azure/gpt-4o");
+    assert_true(proto_command_get(bytes, encode(&c, bytes, sizeof bytes), &d, NULL));
+    assert_int_equal(proto_command_level(&d), 2);
+    assert_int_equal(d.body.reserve.candidates.e[1].price.n, 0);
+}
+
+/* An old sender means "all that I know". It must not reset what a newer one has set. */
+static void F6_given_0_leaves_later_fields_alone(void **state)
+{
+    struct proto_grown now = {.first = 1, .number = 2, .flag = true};
+    (void)state;
+    proto_grown_merge(&now, &(struct proto_grown){.first = 7});
+    assert_true(now.first == 7 && now.number == 2 && now.flag);
+    const uint32_t flag = 1U << offsetof(struct proto_grown_nth, flag);
+    proto_grown_merge(&now, &(struct proto_grown){.given = flag});
+    assert_true(now.first == 7 && now.number == 2 && !now.flag);
+}
+
+static struct proto_str written(const struct proto_writer *w)
+{
+    assert_false(w->full);
+    return (struct proto_str){(const char *)w->base, (uint32_t)w->n};
+}
+
+static void F6_a_result_is_reshaped_for_an_older_client(void **state)
+{
+    uint8_t a[PROTO_RESULT_MAX], b[PROTO_RESULT_MAX], c[PROTO_RESULT_MAX];
+    struct proto_writer plain = proto_writer_over(a, sizeof a),
+                        later = proto_writer_over(b, sizeof b);
+    struct proto_result r = {.shape = PROTO_SHAPE_settled, .body.settled = {.cost = 5, .held = 9}};
+    (void)state;
+    assert_true(proto_result_put(&plain, &r));
+    r.body.settled.by_option = true;
+    assert_true(proto_result_put(&later, &r) && later.n == plain.n + 1);
+    for (uint32_t level = 1; level <= 2; level++) {
+        struct proto_writer w = {.base = c, .cap = sizeof c, .level = level};
+        assert_true(proto_reshape_result(&w, written(&later)));
+        assert_written(&w, written(level == 1 ? &plain : &later));
+    }
+}
+
+/* A page of rows of every size around 256 bytes, where the head of a bin gets shorter. */
+static struct proto_str budget_page(uint8_t *out, bool revoked)
+{
+    enum { ROWS = PROTO_NAME_MAX };
+    static uint8_t rows[PROTO_ANSWER_MAX];
+    char name[PROTO_NAME_MAX];
+    struct proto_writer all = proto_writer_over(rows, sizeof rows);
+    struct proto_writer w = proto_writer_over(out, PROTO_ANSWER_MAX);
+    memset(name, 'x', sizeof name);
+    for (uint32_t i = 0; i < ROWS; i++) {
+        uint8_t row[512];
+        struct proto_writer one = proto_writer_over(row, sizeof row);
+        const struct proto_budget_row v = {
+            .budget = i, .label = {name, sizeof name}, .name = {name, i}, .key_revoked = revoked};
+        proto_budget_row_put(&one, &v);
+        proto_put_bin(&all, row, one.n);
+    }
+    assert_true(proto_answer_put(&w, PROTO_OK, 77, ROWS, rows, all.n));
+    return written(&w);
+}
+
+static void F6_an_answer_is_reshaped_for_an_older_client(void **state)
+{
+    static uint8_t a[PROTO_ANSWER_MAX], b[PROTO_ANSWER_MAX], c[PROTO_ANSWER_MAX];
+    const struct proto_str plain = budget_page(a, false), later = budget_page(b, true);
+    (void)state;
+    for (uint32_t level = 1; level <= 2; level++) { /* a node gives it no more room than that */
+        struct proto_writer w = {.base = c, .cap = later.n, .level = level};
+        assert_true(proto_reshape_answer(&w, PROTO_QUERY_budgets, later));
+        assert_written(&w, level == 1 ? plain : later);
+    }
+    struct proto_writer w = {.base = c, .cap = sizeof c, .level = 1};
+    assert_false(proto_reshape_answer(&w, PROTO_QUERY_teams, later));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -379,6 +549,13 @@ int main(void)
         cmocka_unit_test(F59_merkle_root_is_rfc6962),
         cmocka_unit_test(F56_key_text_has_a_loggable_part),
         cmocka_unit_test(F6_queries_and_answers_round_trip),
+        cmocka_unit_test(F6_a_message_ends_with_the_last_level_that_it_uses),
+        cmocka_unit_test(F6_a_writer_leaves_out_higher_levels),
+        cmocka_unit_test(F6_other_lengths_and_trailing_defaults_are_refused),
+        cmocka_unit_test(F6_a_field_in_a_list_raises_the_level_of_its_command),
+        cmocka_unit_test(F6_given_0_leaves_later_fields_alone),
+        cmocka_unit_test(F6_a_result_is_reshaped_for_an_older_client),
+        cmocka_unit_test(F6_an_answer_is_reshaped_for_an_older_client),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,152 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Feature level 2 where the simulators do not get: at the quotas, and in the bytes of the store.
+ */
+#include "core_rig.h"
+#include "ledger/core/record.h"
+
+static struct map below;
+
+static void raise_level(struct rig *g)
+{
+    struct proto_command c = command(g, PROTO_CMD_feature_level);
+    c.head.org = (struct proto_uuid){{0}};
+    c.body.feature_level.level = 2;
+    assert_int_equal(apply(g, &c), PROTO_OK);
+}
+
+static void revoke_key(struct rig *g, uint32_t key)
+{
+    struct proto_command c = command(g, PROTO_CMD_key_revoke);
+    c.body.key_revoke = (struct proto_key_revoke){.key = key, .reason = S("")};
+    assert_int_equal(apply(g, &c), PROTO_OK);
+}
+
+/* Makes keys that have a budget each, and revokes them. */
+static void use_up_keys(struct rig *g, uint32_t n)
+{
+    for (uint32_t i = 0; i < n; i++) {
+        char public[16];
+        (void)snprintf(public, sizeof public, "0000r%u", (unsigned)i);
+        struct proto_command c = key_command(g, 1, public, 1000 + i);
+        c.body.key_create.window = PROTO_WINDOW_daily;
+        c.body.key_create.budget = USD(1);
+        assert_int_equal(apply(g, &c), PROTO_OK);
+        revoke_key(g, g->r.body.created.number);
+    }
+}
+
+/* number 0: a new budget. */
+static unsigned put_budget(struct rig *g, uint32_t number, uint32_t key)
+{
+    struct proto_command c =
+        budget_command(g, PROTO_SCOPE_key, key, "", PROTO_WINDOW_daily, USD(1), HARD);
+    c.body.budget_put.budget = number;
+    return apply(g, &c);
+}
+
+static unsigned put_limit(struct rig *g, uint32_t key)
+{
+    struct proto_command c = command(g, PROTO_CMD_limit_put);
+    c.body.limit_put = (struct proto_limit_put){
+        .scope = PROTO_SCOPE_key, .subject = key, .selector = S(""), .rpm = 1};
+    return apply(g, &c);
+}
+
+static void F14_the_raise_frees_the_budgets_of_revoked_keys(void **state)
+{
+    struct rig *g = *state;
+    use_up_keys(g, CORE_BUDGETS_MAX);
+    assert_int_equal(put_budget(g, 0, 1), PROTO_QUOTA_EXCEEDED);
+    raise_level(g);
+    assert_int_equal(put_budget(g, 0, 1), PROTO_OK);
+    for (uint32_t i = 1; i < CORE_BUDGETS_MAX; i++) { /* the whole quota is free, and no more */
+        char name[16];
+        (void)snprintf(name, sizeof name, "c%u", (unsigned)i);
+        budget(g, PROTO_SCOPE_customer, 0, name, PROTO_WINDOW_daily, USD(1), HARD);
+    }
+    assert_int_equal(put_budget(g, 0, 1), PROTO_QUOTA_EXCEEDED);
+
+    /* Key 2 is revoked. Its budgets, 1 and a new one, neither take a place nor give one. */
+    assert_int_equal(put_budget(g, 0, 2), PROTO_OK);
+    assert_int_equal(put_budget(g, 1, 2), PROTO_OK);
+    assert_int_equal(put_budget(g, 1, 1), PROTO_QUOTA_EXCEEDED);
+    struct proto_command c = command(g, PROTO_CMD_budget_delete);
+    c.body.budget_delete = (struct proto_budget_delete){.budget = 1, .reason = S("")};
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    assert_int_equal(put_budget(g, 0, 1), PROTO_QUOTA_EXCEEDED);
+}
+
+/* The org counts the budgets of a scope in 16 bits, and does not look into a scope with 0. */
+static void F14_many_revoked_keys_leave_a_budget_in_force(void **state)
+{
+    struct rig *g = *state;
+    money(g);
+    raise_level(g);
+    assert_int_equal(put_budget(g, 0, 1), PROTO_OK);
+    use_up_keys(g, UINT16_MAX); /* with that of key 1, 65,536 budgets */
+    reserve(g, 100, USD(2), PROTO_REQUEST_EXCEEDS_BUDGET);
+    for (uint32_t key = 2; key <= 3; key++) {
+        assert_int_equal(put_budget(g, 0, key), PROTO_OK);
+        reserve(g, 100, USD(2), PROTO_REQUEST_EXCEEDS_BUDGET);
+    }
+}
+
+static void F24_the_raise_frees_the_limits_of_revoked_keys(void **state)
+{
+    struct rig *g = *state;
+    assert_int_equal(key_create(g, 1, "0000key2", 101), 2);
+    assert_int_equal(key_create(g, 1, "0000key3", 102), 3);
+    assert_int_equal(key_create(g, 1, "0000key4", 103), 4);
+    assert_int_equal(put_limit(g, 2), PROTO_OK);
+    revoke_key(g, 2);
+    revoke_key(g, 4);
+    rig_restart(g, &below);
+    const uint32_t full = CORE_LIMITS_MAX;
+    memcpy(rig_stored(&below, CORE_TABLE_org)->value + offsetof(struct core_org, live_limits),
+           &full, sizeof full);
+    assert_int_equal(put_limit(g, 3), PROTO_QUOTA_EXCEEDED);
+    raise_level(g);
+    assert_int_equal(put_limit(g, 3), PROTO_OK);
+    assert_int_equal(put_limit(g, 4), PROTO_OK);
+    struct proto_command c = command(g, PROTO_CMD_limit_delete);
+    c.body.limit_delete = (struct proto_limit_delete){
+        .scope = PROTO_SCOPE_key, .subject = 2, .selector = S(""), .reason = S("")};
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    assert_int_equal(put_limit(g, 1), PROTO_QUOTA_EXCEEDED);
+    revoke_key(g, 3);
+    assert_int_equal(put_limit(g, 1), PROTO_OK);
+    map_clear(&below);
+}
+
+static size_t stored_org_bytes(struct rig *g)
+{
+    rig_restart(g, &below);
+    return rig_stored(&below, CORE_TABLE_org)->vlen;
+}
+
+static void F44_an_org_is_stored_in_the_size_of_its_level(void **state)
+{
+    struct rig *g = *state;
+    money(g);
+    assert_int_equal(stored_org_bytes(g), 552);
+    money(g);
+    assert_int_equal(stored_org_bytes(g), 552);
+    raise_level(g);
+    assert_int_equal(release(g, reserve(g, 100, USD(1), PROTO_OK)), PROTO_OK);
+    assert_int_equal(stored_org_bytes(g), 552); /* calls do not bring an org over */
+    money(g);
+    assert_int_equal(stored_org_bytes(g), 560);
+    assert_int_equal(ACCOUNT(g, CORE_AVAILABLE), USD(3000));
+    map_clear(&below);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        RIG_TEST(F14_the_raise_frees_the_budgets_of_revoked_keys),
+        RIG_TEST(F14_many_revoked_keys_leave_a_budget_in_force),
+        RIG_TEST(F24_the_raise_frees_the_limits_of_revoked_keys),
+        RIG_TEST(F44_an_org_is_stored_in_the_size_of_its_level),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
