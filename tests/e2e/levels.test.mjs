@@ -8,7 +8,7 @@ import { Cluster } from './lib/cluster.mjs';
 import { oldPrograms } from './lib/released.mjs';
 import { until } from './lib/wait.mjs';
 
-test('F50_new_prices_wait_for_the_level_and_keys_keep_working', async (t) => {
+test('F65_new_prices_wait_for_the_level_and_keys_keep_working', async (t) => {
     const cluster = Cluster.make(t, { nodes: 1, edges: 1, bin: oldPrograms('de8a761') });
     await cluster.init();
     await cluster.startNode(1);
@@ -21,8 +21,8 @@ test('F50_new_prices_wait_for_the_level_and_keys_keep_working', async (t) => {
     await cluster.ctl('price', 'import', prices);
     await cluster.ctl('org', 'create', '--name', 'acme');
     await cluster.ctl('deposit', '--org', 'acme', '--amount', '100');
-    const { secret } = await cluster.ctl('key', 'create', '--org', 'acme', '--label', 'narrow', '--models', 'small');
-    const { secret: wide } = await cluster.ctl('key', 'create', '--org', 'acme', '--label', 'wide');
+    const { api_key: narrow } = await cluster.ctl('key', 'create', '--org', 'acme', '--label', 'narrow', '--models', 'small');
+    const { api_key: wide } = await cluster.ctl('key', 'create', '--org', 'acme', '--label', 'wide');
     await cluster.endNode(1);
 
     cluster.bin = undefined;
@@ -45,13 +45,12 @@ price_factor = 1.1
             .create({ model, messages: [{ role: 'user', content: 'hi' }], max_tokens: 5 }).withResponse();
         return Number(response.headers.get('x-holdfast-request-cost'));
     };
-    assert.equal(await until('prices at the edge', () => cost(secret, 'small').catch(() => null)), 0.01);
+    assert.equal(await until('prices at the edge', () => cost(narrow, 'small')), 0.01);
     await assert.rejects(cost(wide, 'abroad'), { status: 503, message: /price_factor.*cluster upgrade/ });
 
     await cluster.ctl('cluster', 'upgrade');
-    await cost(secret, 'small'); // its reply tells the edge the level
-    assert.equal(await until('the new price', async () => (await cost(secret, 'small')) === 0.05), true);
-    assert.equal(await until('the factor', () => cost(wide, 'abroad').catch(() => null)), 0.011);
+    assert.equal(await until('the new price', async () => (await cost(narrow, 'small')) === 0.05), true);
+    assert.equal(await until('the factor', () => cost(wide, 'abroad')), 0.011);
     await cluster.stop();
     assert.equal((await cluster.replay(1)).status, 0);
 });
