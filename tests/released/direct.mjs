@@ -76,7 +76,7 @@ export class Direct {
 
     /**
      * Sends commands in one request. Each is [name, head, body], with secrets as text.
-     * @returns {Promise<{id: string, code: string, index: number, ordinal: number, chain: string}[]>}
+     * @returns {Promise<{id: string, code: string, body: any[], index: number, ordinal: number, chain: string}[]>}
      */
     async send(commands) {
         const { encode, decode, request, REQUEST } = this.lib;
@@ -87,6 +87,7 @@ export class Direct {
         return items.map(([index, ordinal, chain, result], i) => ({
             id: heads[i].id,
             code: Object.keys(this.codes).find((name) => this.codes[name] === decode(result)[0]),
+            body: decode(result).at(-1),
             index,
             ordinal,
             chain: chain.toString('hex'),

@@ -277,7 +277,6 @@ async function tokens(w) {
     await w.send(['org_open', { org, cred: 'session' }, { reason: 'support' }]);
     await w.send(['session_end', { cred: 'session' }, {}]);
     await w.send(['session_start', { cred: w.tokens.admin }, { secret: 'open session' }]);
-    await w.ctl('acme', 'web --role viewer');
     const file = join(w.cluster.dir, 'operator.new');
     await w.ctl(null, 'token rotate --out', file);
     renameSync(file, join(w.cluster.dir, 'operator.token'));
@@ -355,6 +354,7 @@ export async function history(w) {
     await fillSegment(w);
 
     await w.travel('02-03T23:20'); // a new month and week
+    await w.expire('acme', 0);
     await w.send(reserve(w, 'expired'), 'KEY_EXPIRED');
     const underOldPrices = await hold(w, null, 'web');
     await importPrices(w, 1.07);
@@ -378,6 +378,8 @@ export async function history(w) {
     await hold(w, 'expired in initech', 'initech');
 
     await w.travel('03-04T10:05');
+    await w.expire('acme', 0);
+    await w.expire('initech', 0);
     await spend(w, 40);
     await w.send(settle(late));
     await until('node 3 to trim its log', async () => {
@@ -386,11 +388,12 @@ export async function history(w) {
         assert.ok(!names.includes('1'.padStart(20, '0')), names.join());
         return true;
     }, { everyMs: 300, deadlineMs: 10_000 });
-    await hold(w, 'short', 'web', { ttl_us: 30 * SECOND_US, agent: 'coder' });
+    await hold(w, 'just expired', 'web', { ttl_us: 30 * SECOND_US, agent: 'coder' });
     await w.send(settle(await hold(w, 'written off', 'initech', { model: 'large' }), { units: units({ 1: 300001 }) }));
     await w.ctl('initech', 'chargeback --amount 1');
 
     await w.travel('03-04T10:08');
+    await w.expire('acme', 0);
     await endHolds(w);
     if (w.has('hold_end')) {
         await w.key('acme', 'stolen');

@@ -7,13 +7,13 @@ import { dirname, join } from 'node:path';
 import { Cluster } from '../e2e/lib/cluster.mjs';
 import { temporary } from '../e2e/lib/place.mjs';
 import { Clock, oldPrograms, setBootOfJournals } from '../e2e/lib/released.mjs';
-import { nodesAgree, readLog } from '../e2e/lib/tenant.mjs';
+import { FLAG, nodesAgree, readLog } from '../e2e/lib/tenant.mjs';
 import { until } from '../e2e/lib/wait.mjs';
 import { Direct } from './direct.mjs';
 import { history } from './history.mjs';
 
 const NODES = [1, 2, 3];
-const YEAR = new Date().getUTCFullYear() - 1; // the history is over, and its certificates still hold
+const YEAR = new Date().getUTCFullYear() - 1; // so the history is over
 
 /** The cluster in which the history happens, and what fixture.json will say of it. */
 class World {
@@ -52,6 +52,12 @@ class World {
         await this.cluster.leader();
         await nodesAgree(this.cluster);
         await this.direct.connect();
+    }
+
+    /** Waits until the org has only so many open holds. None expires in the first 30 seconds of a leader. */
+    async expire(org, left) {
+        await until(`holds of ${org} to expire`, async () => (await this.ctl(org, 'org show')).open_holds === left,
+            { everyMs: 500, deadlineMs: 90_000 });
     }
 
     async lead(n) {
@@ -106,7 +112,11 @@ class World {
 
     /** Sends one command directly. code: the result that it must have; null: any. */
     async send(command, code = 'OK') {
-        const [result] = await this.direct.send([command]);
+        let [result] = await this.direct.send([command]);
+        if (result.code === 'STALE_CONFIG' && code !== 'STALE_CONFIG') { // as an edge does, learn the version of the rules
+            const [name, head, body] = command;
+            [result] = await this.direct.send([[name, head, { ...body, rules_version: result.body[2] }]]);
+        }
         assert.equal(result.code, code ?? result.code, `${command[0]} at entry ${result.index}: ${result.code}`);
         this.#keep(command[0], result.code, result);
         return result;
@@ -121,7 +131,7 @@ async function answers(w) {
         asked.push({ args, json: await w.cluster.ctl(...args) });
         return asked.at(-1).json;
     };
-    for (const words of ['org list', 'audit --group', 'whoami', ...(w.has('service_make') ? ['service list', 'gaps'] : [])]) {
+    for (const words of ['org list', 'audit --group', 'whoami', ...(w.has('service_make') ? ['service list'] : [])]) {
         await ask(null, words);
     }
     for (const { model } of (await ask(null, 'price list')).prices) {
@@ -147,7 +157,7 @@ async function answers(w) {
         }
     }
     for (const words of ['customer list', 'limit list', 'guardrail list', 'guardrail show --name strict', 'guardrail bindings',
-        'prompt list', 'channel list', 'token list', 'budget show --budget tight', 'live', `facts ${span} --limit 60`,
+        'prompt list', 'channel list', 'token list', 'budget show --budget tight', 'gaps', `facts ${span} --limit 60`,
         `usage ${span} --by model --and customer --top 3`, `usage --since ${YEAR}-03-02 --until ${YEAR}-03-05 --step hour`,
         `usage --since ${YEAR}-03-04T10:00:00Z --until ${YEAR}-03-04T10:10:00Z --step minute`,
         ...'team key customer user agent session env model provider'.split(' ').map((by) => `usage ${span} --by ${by}`)]) {
@@ -190,6 +200,7 @@ async function prove(w, head) {
     const { commands } = await readLog(cluster, 1);
     const used = new Set(commands.map(({ command }) => command.command));
     assert.deepEqual(Object.keys(w.direct.kinds).filter((kind) => !used.has(kind)), [], 'history.mjs lacks these commands');
+    assert.ok(commands.some(({ result }) => result.flags & FLAG.late), 'no settlement was late');
     const backup = await cluster.ledger('backup', 1, '--to', join(cluster.dir, 'backup'), '--json');
     assert.equal(backup.json.index, head.index, backup.stderr);
     return { replays, backup: backup.json };

@@ -2,6 +2,7 @@
 // Earlier releases: their programs, built from the project's git history, and the clusters that they
 // stored (tests/released/README.md).
 import { execFileSync, spawnSync } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Shim } from '../../chaos/lib/shim.mjs';
@@ -68,11 +69,17 @@ async function movePorts(cluster) {
     };
 }
 
+/** TLS goes by the machine's date, not by the Clock. So a fixture's certificates end one day. */
+function certificatesHold(cluster) {
+    const { validFrom, validTo } = new X509Certificate(readFileSync(join(cluster.dir, 'certs/node-1.pem')));
+    return Date.parse(validFrom) < Date.now() && Date.now() + 24 * 3600e3 < Date.parse(validTo);
+}
+
 /**
  * Unpacks a release's fixture into a temporary folder. Only the mock is started.
  * @param {{bin?: string, later?: string}} options bin: other programs than the build's.
  *   later: the programs see this date, and get new certificates. Without it they see the moment at
- *   which the fixture was stopped, so no hold has expired and no window has ended.
+ *   which the fixture was stopped, so no further hold has expired and no window has ended.
  * @returns {Promise<{cluster: Cluster, stored: object, clock: Clock}>} stored: fixture.json
  */
 export async function openFixture(t, release, { bin, later } = {}) {
@@ -82,10 +89,10 @@ export async function openFixture(t, release, { bin, later } = {}) {
     cluster.started = new Set([1, 2, 3]);
     await cluster.startMock();
     await movePorts(cluster);
-    setBootOfJournals(join(cluster.dir, 'data/edge-1'), readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim());
+    setBootOfJournals(join(cluster.dir, 'data/edge-1'), readFileSync('/proc/sys/kernel/random/boot_id', 'utf8'));
     const clock = new Clock(cluster);
     clock.set(later ?? stored.stopped);
-    if (later) {
+    if (later || !certificatesHold(cluster)) {
         await run(cluster.program('holdfastctl'), ['certs', 'init', '--out', join(cluster.dir, 'certs'), '--force'], { env: cluster.env });
     }
     return { cluster, stored, clock };
