@@ -160,7 +160,7 @@ export class Cluster {
     /** Runs the replay tool on a node's data and returns {status, json, ...}. */
     async replay(n, ...args) {
         const call = programs.replay(this, n, args);
-        return run(this.program(this.replayer ?? call.command), call.args, { check: false, deadlineMs: 120_000 });
+        return run(this.program(this.replayer ?? call.command), call.args, { env: this.env, check: false, deadlineMs: 120_000 });
     }
 
     /** Runs a command of holdfast-ledger, such as backup, for node n. Returns {status, json, ...}. */

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+// Today's programs on the cluster that de8a761 has stored (tests/released). For b675346, see migrate.test.mjs.
+import assert from 'node:assert/strict';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'node:test';
+import { differences, openFixture } from './lib/released.mjs';
+import { chat, edgesReady, nanos, nodesAgree, readLog } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const RELEASE = 'de8a761';
+const NODES = [1, 2, 3];
+
+async function succeeds(running) {
+    const result = await running;
+    assert.equal(result.status, 0, result.stderr + result.stdout);
+    return result;
+}
+
+/** The arguments with which replay must reach the release's last entry on any node. */
+const toHead = (cluster, { head }) => ['--archive', join(cluster.dir, 'archive'), '--expect-head', `${head.index}:${head.chain}`];
+
+async function start(cluster, nodes = NODES) {
+    await Promise.all(nodes.map((n) => cluster.startNode(n)));
+    await cluster.leader();
+    await until('the usage stores', async () =>
+        (await cluster.ctl('status')).nodes.filter((node) => node.usage_lag === 0).length === nodes.length);
+}
+
+/** What the release answered, and today's programs answer otherwise. */
+async function changedAnswers(cluster, answers) {
+    const found = [];
+    for (let i = 0; i < answers.length; i += 8) {
+        found.push(...await Promise.all(answers.slice(i, i + 8).map(async ({ args, json }) =>
+            differences(json, await cluster.ctl(...args), `${args.join(' ')} `))));
+    }
+    return found.flat();
+}
+
+async function startEdge(cluster) {
+    await cluster.startEdge(1);
+    await edgesReady(cluster);
+}
+
+async function call(cluster, { api_key: apiKey }) {
+    const answer = await fetch(`${cluster.edgeUrl(1)}/v1/chat/completions`, {
+        method: 'POST',
+        headers: { 'authorization': `Bearer ${apiKey}`, 'content-type': 'application/json' },
+        body: JSON.stringify(chat('small')),
+    });
+    await answer.text();
+    return answer;
+}
+
+/** A call with a stored key is charged as it says. Keys that were refused stay refused. */
+async function goesOn(cluster, { keys, orgs }) {
+    const balance = async () => (await cluster.ctl('org', 'show', '--org', orgs.globex)).balance_nanos;
+    const before = await balance();
+    const { status, headers } = await call(cluster, keys.globex);
+    assert.equal(status, 200);
+    const cost = nanos(headers.get('x-holdfast-request-cost'));
+    assert.ok(cost > 0);
+    assert.equal(await balance(), before - cost);
+    const expected = { 'web': 200, 'rotated': 200, 'before rotation': 401, 'revoked': 401, 'expired': 401, 'tight': 429, 'initech': 402 };
+    for (const [name, wanted] of Object.entries(expected)) {
+        assert.equal((await call(cluster, keys[name])).status, wanted, name);
+    }
+    const again = await cluster.tryCtl('deposit', '--amount', '5', '--reference', 'pay-1', '--org', orgs.acme);
+    assert.equal(again.json.error.code, 'REFERENCE_USED');
+}
+
+async function proveAll(cluster, stored) {
+    await nodesAgree(cluster);
+    for (const n of NODES) {
+        assert.equal((await succeeds(cluster.replay(n, ...toHead(cluster, stored)))).json.drift_nanos, 0);
+    }
+}
+
+test('F44_the_log_of_a_release_replays_to_the_same_chain', async (t) => {
+    const { cluster, stored } = await openFixture(t, RELEASE);
+    for (const n of NODES) {
+        const { json } = await succeeds(cluster.replay(n, ...toHead(cluster, stored)));
+        const varying = { seconds: 0, data: '' };
+        assert.deepEqual(differences({ ...stored.replays[n - 1], ...varying }, { ...json, ...varying }), []);
+    }
+    const { chains, commands } = await readLog(cluster, 1);
+    assert.ok(stored.receipts.length > 100);
+    for (const { code, receipt } of stored.receipts) {
+        const [index, ordinal, chain] = receipt.split(':');
+        assert.equal(chains.get(Number(index)), chain, receipt);
+        assert.equal(commands.find((line) => `${line.index}:${line.ordinal}` === `${index}:${ordinal}`).result.code, code, receipt);
+    }
+    for (const { receipt } of [stored.receipts[0], stored.receipts.at(-1)]) { // in the archive, and in the log
+        await succeeds(cluster.replay(3, ...toHead(cluster, stored), '--verify-receipt', receipt));
+    }
+});
+
+test('F43_the_cluster_of_a_release_answers_as_before_and_goes_on', async (t) => {
+    const { cluster, stored } = await openFixture(t, RELEASE);
+    const acme = () => cluster.ctl('org', 'show', '--org', stored.orgs.acme);
+    await start(cluster);
+    assert.deepEqual(await changedAnswers(cluster, stored.answers), []);
+
+    await t.test('the settlement in the journal arrives once', async () => {
+        const journals = join(cluster.dir, 'data/edge-1');
+        cpSync(journals, `${journals}.kept`, { recursive: true });
+        const before = await acme();
+        await startEdge(cluster);
+        const settled = await until('the settlement', async () => {
+            const org = await acme();
+            return org.open_holds === before.open_holds - 1 && org;
+        });
+        assert.equal(settled.settled, before.settled + 1);
+        assert.ok(settled.usage_nanos > before.usage_nanos);
+        await cluster.endEdge(1);
+        cpSync(`${journals}.kept`, journals, { recursive: true }); // as if the edge had died before it noted the answer
+        await startEdge(cluster);
+        const results = await until('the second settlement', async () => {
+            const sent = (await readLog(cluster, 1)).commands
+                .filter(({ command }) => command.command === 'settle' && command.body.hold === stored.holds.journal.hold);
+            return sent.length === 2 && sent.map(({ result }) => result.code);
+        }, { everyMs: 200 });
+        assert.deepEqual(results, ['OK', 'OK']);
+        assert.deepEqual(await acme(), settled);
+    });
+
+    await t.test('at its own level', async () => {
+        assert.equal((await cluster.ctl('cluster', 'status')).level, 1);
+        await goesOn(cluster, stored);
+    });
+
+    await t.test('at the highest level', async () => {
+        assert.equal((await cluster.ctl('cluster', 'upgrade')).changed, true);
+        await goesOn(cluster, stored);
+        await proveAll(cluster, stored);
+    });
+});
+
+test('F44_the_state_of_a_release_is_rebuilt_from_its_log', async (t) => {
+    const { cluster, stored } = await openFixture(t, RELEASE);
+    await Promise.all([1, 2].map((n) => succeeds(cluster.ledger('rebuild', n))));
+    await start(cluster, [1, 2]);
+    assert.deepEqual(await changedAnswers(cluster, stored.answers), []);
+});
+
+test('F45_the_backup_of_a_release_is_restored_and_its_usage_is_made_anew', async (t) => {
+    const { cluster, stored } = await openFixture(t, RELEASE);
+    const conf = join(cluster.dir, 'cluster.conf');
+    writeFileSync(conf, readFileSync(conf, 'utf8').replace(/^uuid = \S+/m, 'uuid = 01900000-0000-7000-8000-000000000001'));
+    for (const n of [1, 2]) {
+        rmSync(cluster.dataDir(n), { recursive: true });
+        await succeeds(cluster.ledger('restore', n, '--from', join(cluster.dir, 'backup')));
+        await succeeds(cluster.replay(n, '--expect-head', stored.backup.head, '--usage', join(cluster.dataDir(n), 'usage')));
+    }
+    await start(cluster, [1, 2]);
+    // Two holds were charged after more than 30 days. A running node has forgotten their names by then; replay has not.
+    const withoutNames = stored.answers.filter(({ args }) => !/^(calls|facts)|--by (?!team|key)/.test(args.join(' ')));
+    assert.deepEqual(await changedAnswers(cluster, withoutNames), []);
+});
+
+test('F43_the_cluster_of_a_release_starts_years_later', async (t) => {
+    const { cluster, stored } = await openFixture(t, RELEASE, { later: '2040-06-01T00:00Z' });
+    await start(cluster);
+    await startEdge(cluster);
+    assert.equal((await call(cluster, stored.keys.globex)).status, 200);
+    await proveAll(cluster, stored);
+});
