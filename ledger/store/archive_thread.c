@@ -2,6 +2,7 @@
 #include "ledger/store/archive_thread.h"
 
 #include "ledger/store/thread.h"
+#include "proto/batch.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -96,10 +97,28 @@ static void tell_failure(struct archive_thread *t, int rv, const char *why)
         t->config.on_failed(t->config.ctx, why);
 }
 
+/* `migrate` writes its entries (machine version 0) and applies them without the other nodes. They
+ * and the old entries before them may be this node's alone, until a later entry is applied. */
+static bool is_agreed(struct log_store *log, uint64_t applied)
+{
+    struct log_page page;
+    struct proto_batch b;
+    struct store_why ignored;
+    log_page_init(&page);
+    const bool migration = log_store_read(log, applied, 1, 1, &page, &ignored) > 0 &&
+                           page.entries->kind == ENTRY_COMMAND &&
+                           proto_batch_open(&b, page.entries->data, page.entries->len) &&
+                           b.header.machine == 0;
+    log_page_close(&page);
+    return !migration;
+}
+
 static void look(struct archive_thread *t, uint64_t applied)
 {
     struct store_why why = {{0}};
     uint64_t archived;
+    if (!is_agreed(t->log, applied))
+        return;
     int rv = archive(t, applied, &archived, &why);
     if (rv)
         tell_failure(t, rv, why.text);
