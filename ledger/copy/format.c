@@ -276,18 +276,22 @@ static int state_is_migrated(const char *dir, void *live, struct store_why *why)
     return migrated ? 0 : -ENOENT;
 }
 
+/* Not if `migrate` was interrupted. A node would add entries, and the next run could not go on. */
 static int log_is_migrated(const char *dir, void *live, struct store_why *why)
 {
     char path[PATH_MAX];
     struct whole_log w = {0};
     struct migrated found;
+    struct core_position old;
     int rv = log_store_open(&w.log, files_path(dir, "log", path),
                             *(bool *)live ? LOG_STORE_LIVE : LOG_STORE_COPY, NULL, why);
     if (rv)
         return rv;
     rv = migrated_find(&w, &found, why);
+    const bool interrupted =
+        access(files_path(dir, "migrate", path), F_OK) == 0 && migrated_ends_log(w.log, &old);
     log_store_close(w.log);
-    return rv == 0 && found.migration.last > 0 ? 0 : -ENOENT;
+    return rv == 0 && found.migration.last > 0 && !interrupted ? 0 : -ENOENT;
 }
 
 static bool may_be_live(const char *dir)

@@ -78,3 +78,21 @@ int migrated_find(const struct whole_log *w, struct migrated *out, struct store_
     log_page_close(&page);
     return rv;
 }
+
+bool migrated_ends_log(struct log_store *log, struct core_position *old)
+{
+    struct log_page page;
+    struct proto_batch b;
+    struct store_why ignored; /* those who execute the log name the damage */
+    log_page_init(&page);
+    const bool ends =
+        log_store_read(log, log_store_last(log), 1, PAGE_BYTES, &page, &ignored) > 0 &&
+        page.entries->kind == ENTRY_COMMAND &&
+        proto_batch_open(&b, page.entries->data, page.entries->len) &&
+        b.header.machine == CORE_MIGRATION_MACHINE;
+    if (ends)
+        *old = (struct core_position){b.header.check_index, page.entries->term, b.header.stamp_us,
+                                      b.header.check_chain};
+    log_page_close(&page);
+    return ends;
+}

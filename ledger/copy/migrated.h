@@ -28,6 +28,10 @@ struct migrated {
 __attribute__((warn_unused_result)) int migrated_find(const struct whole_log *w,
                                                       struct migrated *out, struct store_why *why);
 
+/* Whether the log ends with an entry of a migration: no leader has added to it since. Then *old is
+ * the position at N. */
+bool migrated_ends_log(struct log_store *log, struct core_position *old);
+
 /* The kind of an encoded command of any release; 0: it is none. */
 unsigned migrated_command_kind(struct proto_str command);
 

@@ -40,12 +40,15 @@ static void print_json(const struct migrate_config *c, const struct migrate_fact
         (void)printf(",\"old_index\":%" PRIu64 ",\"records\":%" PRIu64 ",\"digest\":\"%s\"",
                      f->migration.last, f->migration.head.records,
                      proto_hash_print(&f->migration.head.digest, hash));
-    if (f->result == MIGRATE_DONE) {
+    if (f->at.index > 0) {
         (void)printf(",\"term\":%" PRIu64 ",\"old_head\":\"%" PRIu64 ":%s\"", f->at.term,
                      f->migration.last, proto_hash_print(&f->old_chain, hash));
-        (void)printf(",\"head\":\"%" PRIu64 ":%s\",\"open_holds\":%" PRIu32 ",\"dropped\":%" PRIu64
-                     ",\"repriced\":[",
-                     f->at.index, proto_hash_print(&f->at.chain, hash), f->open_holds, f->dropped);
+        (void)printf(",\"head\":\"%" PRIu64 ":%s\"", f->at.index,
+                     proto_hash_print(&f->at.chain, hash));
+    }
+    if (f->result == MIGRATE_DONE) {
+        (void)printf(",\"open_holds\":%" PRIu32 ",\"dropped\":%" PRIu64 ",\"repriced\":[",
+                     f->open_holds, f->dropped);
         for (char *row = strtok_r(prices, "\n", &rest); row; row = strtok_r(NULL, "\n", &rest)) {
             put_string(comma, row);
             comma = ",";
@@ -53,6 +56,14 @@ static void print_json(const struct migrate_config *c, const struct migrate_fact
         (void)putchar(']');
     }
     (void)puts("}");
+}
+
+static void print_heads(const struct migrate_facts *f)
+{
+    char hash[PROTO_HASH_TEXT];
+    (void)printf("  old head  %" PRIu64 ":%s (term %" PRIu64 ")\n", f->migration.last,
+                 proto_hash_print(&f->old_chain, hash), f->at.term);
+    (void)printf("  new head  %" PRIu64 ":%s\n", f->at.index, proto_hash_print(&f->at.chain, hash));
 }
 
 static void print_text(const struct migrate_config *c, const struct migrate_facts *f, char *prices)
@@ -65,19 +76,20 @@ static void print_text(const struct migrate_config *c, const struct migrate_fact
     if (f->result == MIGRATE_DONE_BEFORE) {
         (void)printf("%s was migrated after entry %" PRIu64 ": nothing to do\n  digest    %s\n",
                      c->data, f->migration.last, proto_hash_print(&f->migration.head.digest, hash));
+        if (f->at.index > 0)
+            print_heads(f);
         return;
     }
-    (void)printf("%s %s\n  old head  %" PRIu64 ":%s (term %" PRIu64 ")\n", c->data,
-                 c->dry_run ? "can be migrated; nothing was changed" : "is migrated",
-                 f->migration.last, proto_hash_print(&f->old_chain, hash), f->at.term);
+    (void)printf("%s %s\n", c->data,
+                 c->dry_run ? "can be migrated; nothing was changed" : "is migrated");
     if (f->dropped > 0)
-        (void)printf("  dropped   %" PRIu64 " entries after it\n", f->dropped);
+        (void)printf("  dropped   %" PRIu64 " entries after the old head\n", f->dropped);
     (void)printf("  records   %" PRIu64 ": orgs %" PRIu64 ", keys %" PRIu64 ", budgets %" PRIu64
                  ", open holds %" PRIu32 ", audit %" PRIu64 "\n  digest    %s\n",
                  f->migration.head.records, f->records[CORE_TABLE_org], f->records[CORE_TABLE_key],
                  f->records[CORE_TABLE_budget], f->open_holds, f->records[CORE_TABLE_audit],
                  proto_hash_print(&f->migration.head.digest, hash));
-    (void)printf("  new head  %" PRIu64 ":%s\n", f->at.index, proto_hash_print(&f->at.chain, hash));
+    print_heads(f);
     (void)puts("A majority of the nodes must show this new head. Seed the others from them.");
     if (f->open_holds > 0)
         (void)puts("An open hold that nobody settles is charged in full, one day after its "

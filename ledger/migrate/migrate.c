@@ -79,15 +79,25 @@ static int read_state(struct migration *k)
 
 static int inspect(struct migration *k)
 {
+    const struct state_meta *meta = &k->proof.meta;
     struct migrated found = {0};
+    struct core_position old;
     int rv = open_parts(k);
     if (rv == 0)
         rv = read_state(k);
-    if (rv == 0 && !k->proof.state && k->facts->migration.last == 0 &&
-        log_store_first(k->proof.log.log) == 1)
+    if (rv)
+        return rv;
+    const bool at_end = migrated_ends_log(k->proof.log.log, &old);
+    if (at_end && k->facts->migration.last > 0 && k->facts->migration.left == 0 &&
+        meta->applied_index == log_store_last(k->proof.log.log)) {
+        k->facts->old_chain = old.chain;
+        k->facts->at =
+            (struct core_position){meta->applied_index, old.term, old.clock_us, meta->chain};
+    }
+    if (!k->proof.state && k->facts->migration.last == 0 && log_store_first(k->proof.log.log) == 1)
         rv = migrated_find(&k->proof.log, &found, k->why);
-    if (found.migration.last > 0 && access(k->work, F_OK) != 0) /* it waits to be rebuilt */
-        k->facts->migration = found.migration;
+    if (found.migration.last > 0 && (!at_end || access(k->work, F_OK) != 0))
+        k->facts->migration = found.migration; /* it waits to be rebuilt */
     if (k->facts->migration.last > 0)
         k->facts->result = MIGRATE_DONE_BEFORE;
     else if (k->proof.state || found.began_old)
@@ -99,26 +109,16 @@ static int inspect(struct migration *k)
 static int find_last(struct migration *k)
 {
     struct proof *p = &k->proof;
-    struct log_page page;
-    struct proto_batch b;
-    p->last = log_store_last(p->log.log);
-    if (p->last == 0) { /* a seeded node without a log */
+    struct core_position old;
+    p->last = migrated_ends_log(p->log.log, &old) ? old.index : log_store_last(p->log.log);
+    if (p->last == 0) /* a seeded node without a log */
         p->last = p->meta.applied_index;
-        return 0;
-    }
-    log_page_init(&page);
-    int rv = whole_log_read(&p->log, p->last, p->last, &page, k->why);
-    if (rv == 0 && page.entries->kind == ENTRY_COMMAND &&
-        proto_batch_open(&b, page.entries->data, page.entries->len) &&
-        b.header.machine == CORE_MIGRATION_MACHINE)
-        p->last = b.header.check_index;
-    log_page_close(&page);
-    if (rv == 0 && p->state && p->last < p->meta.applied_index)
+    if (p->state && p->last < p->meta.applied_index)
         return store_why_set(k->why, -EUCLEAN,
                              "the state stands at entry %" PRIu64 " but the log ends at %" PRIu64
                              ": parts of different copies",
                              p->meta.applied_index, p->last);
-    return rv;
+    return 0;
 }
 
 /* ---- step 1 ---- */

@@ -39,11 +39,12 @@ enum migrate_result { MIGRATE_NOT_NEEDED, MIGRATE_DONE_BEFORE, MIGRATE_DONE };
 struct migrate_facts {
     enum migrate_result result;
     struct core_migration migration; /* not for MIGRATE_NOT_NEEDED */
-    /* The rest only for MIGRATE_DONE. */
+    /* These two also for MIGRATE_DONE_BEFORE, if the node has not served since. Else zero. */
     struct proto_hash old_chain; /* at N */
     struct core_position at;     /* of the new state */
-    uint64_t dropped;            /* entries, by drop_new_entries */
-    uint64_t records[256];       /* by table */
+    /* The rest only for MIGRATE_DONE. */
+    uint64_t dropped;      /* entries, by drop_new_entries */
+    uint64_t records[256]; /* by table */
     uint32_t open_holds;
 };
 

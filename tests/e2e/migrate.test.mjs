@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { cpSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
 import { Direct } from '../released/direct.mjs';
@@ -120,7 +120,8 @@ test('the cluster of b675346 is migrated, answers as before, and goes on', async
         assert.deepEqual([results[0].result, results[0].digest, results[0].old_head], ['done', DIGEST, oldHead]);
         assert.deepEqual(results[0].repriced, ['mock/small']);
         const migrated = contents(cluster, 1);
-        assert.equal((await migrate(cluster, 1)).result, 'nothing_to_do');
+        const { result, term, head, old_head: old } = await migrate(cluster, 1);
+        assert.deepEqual([result, term, head, old], ['nothing_to_do', results[0].term, results[0].head, oldHead]);
         assert.equal(contents(cluster, 1), migrated);
     });
 
@@ -190,7 +191,10 @@ test('the cluster of b675346 is migrated, answers as before, and goes on', async
     await t.test('a node is rebuilt, and another one joins with an empty log', async () => {
         await nodesAgree(cluster);
         await cluster.endNode(1);
+        mkdirSync(join(cluster.dataDir(1), 'migrate')); // as a kill after the last step leaves it
+        rmSync(join(cluster.dataDir(1), 'state'), { recursive: true });
         await succeeds(cluster.ledger('rebuild', 1));
+        assert.equal((await migrate(cluster, 1)).result, 'nothing_to_do');
         await cluster.startNode(1);
         await nodesAgree(cluster);
         if (await cluster.leader() !== 1) {
@@ -306,6 +310,15 @@ test('after `rebuild` of de8a761 the books come back from the log', async (t) =>
     await cluster.stop();
     cluster.bin = undefined;
     await refuses(tryMigrate(cluster, 1), 3, /two ledgers.*org_create.*--drop-new-entries/);
+
+    // As if it was killed before its last step. No node may start there: it would add entries.
+    const state = join(cluster.dataDir(1), 'state/data.mdb');
+    const empty = readFileSync(state);
+    await migrate(cluster, 1, '--drop-new-entries');
+    writeFileSync(state, empty);
+    mkdirSync(join(cluster.dataDir(1), 'migrate'));
+    await assert.rejects(cluster.startNode(1), /holdfast-ledger migrate/);
+
     const results = [await migrate(cluster, 1, '--drop-new-entries'), await migrate(cluster, 2, '--drop-new-entries')];
     assert.deepEqual(results.map(({ digest, head }) => [digest, head]), [[DIGEST, results[0].head], [DIGEST, results[0].head]]);
     await start(cluster, [1, 2]);
