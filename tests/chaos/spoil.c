@@ -22,11 +22,12 @@ static int spoil(MDB_txn *txn, unsigned *n)
         return rv;
     while ((rv = mdb_cursor_get(c, &key, &value, MDB_NEXT)) == 0) {
         struct core_org org;
-        if (((const uint8_t *)key.mv_data)[0] != CORE_TABLE_org || value.mv_size != sizeof org)
+        if (((const uint8_t *)key.mv_data)[0] != CORE_TABLE_org ||
+            core_record_whole(CORE_TABLE_org, value.mv_size) != sizeof org)
             continue;
-        memcpy(&org, value.mv_data, sizeof org);
+        memcpy(&org, value.mv_data, value.mv_size);
         org.account[0]++;
-        MDB_val next = {sizeof org, &org};
+        MDB_val next = {value.mv_size, &org};
         rv = mdb_cursor_put(c, &key, &next, MDB_CURRENT);
         if (rv != 0)
             break;
