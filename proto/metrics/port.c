@@ -36,8 +36,8 @@ static void refuse(struct http_request *req, int status, const char *text)
 
 static void reply_metrics(const struct metrics_port *p, struct http_request *req)
 {
-    static const struct http_header type = {"Content-Type",
-                                            "text/plain; version=0.0.4; charset=utf-8"};
+    static const struct http_header headers[] = {
+        {"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}, {"Allow", "GET, HEAD"}};
     struct base_buf out;
     struct metrics_text text = {.out = &out};
     base_buf_init(&out, METRICS_TEXT_MAX);
@@ -45,7 +45,7 @@ static void reply_metrics(const struct metrics_port *p, struct http_request *req
     if (text.failed)
         refuse(req, 503, "no memory for the metrics\n");
     else
-        http_reply(req, 200, &type, 1, base_buf_at(&out), base_buf_len(&out));
+        http_reply(req, 200, headers, 2, base_buf_at(&out), base_buf_len(&out));
     base_buf_close(&out);
 }
 
