@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes RELEASE/names.txt with that release's programs. See README.md.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'node:test';
+import { root, temporary } from '../e2e/lib/place.mjs';
+import { oldPrograms } from '../e2e/lib/released.mjs';
+import { gather } from './names/gather.mjs';
+
+/** Commands without --json. */
+const SILENT = /^holdfast-(hold|mock|edge|bench|bench prepare|ledger|ledger (init|rebuild))$/;
+
+/** Each word in quotes in the files that read configuration. */
+function quotedWords(source) {
+    const texts = globSync('{edge,ledger,proto,tools}/**/*.c', { cwd: source }).map((path) => readFileSync(join(source, path), 'utf8'));
+    return texts.filter((text) => text.includes('base_conf')).flatMap((text) => text.match(/(?<=")[a-z][a-z0-9_]*(?=")/g) ?? []);
+}
+
+const [release] = process.argv.slice(2);
+if (!/^[0-9a-f]{7,40}$/.test(release)) {
+    console.error('usage: node tests/released/names.mjs RELEASE\n\nRELEASE is its commit, as de8a761.');
+    process.exit(2);
+}
+
+test(`the names of ${release}`, async (t) => {
+    const source = temporary(t);
+    execFileSync('tar', ['-x', '-C', source], { input: execFileSync('git', ['-C', root, 'archive', release], { maxBuffer: Infinity }) });
+    const words = quotedWords(source);
+    const { names, failures } = await gather(t, { source, bin: oldPrograms(release), candidates: () => words });
+    assert.deepEqual(failures, []);
+    const commands = names.of('commands').filter((one) => names.places.has(`flags ${one}`) && one !== 'holdfastctl' && !SILENT.test(one));
+    const run = (one) => [...names.places.keys()].some((place) => place.split(',')[0] === `json ${one}`);
+    assert.deepEqual(commands.filter((one) => !run(one)), [], 'add these commands to names/tour.mjs');
+    const path = join(import.meta.dirname, release, 'names.txt');
+    mkdirSync(join(path, '..'), { recursive: true });
+    writeFileSync(path, `# The names of the release ${release}. Never change this file: see ../README.md.\n\n${names}`);
+});
