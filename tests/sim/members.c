@@ -373,6 +373,8 @@ void members_end(struct sim_world *w)
     static const char *const plans[] = {"", "join", "leave", "stop"};
     const struct sim_members *m = &w->members;
     uint64_t since_ms = m->since_ms > w->heal_ms ? m->since_ms : w->heal_ms;
+    if (w->seeded_ms > since_ms) /* seeding has its own limit, in promises_liveness */
+        since_ms = w->seeded_ms;
     if (w->members.on && m->plan != SIM_AT_REST && w->now_ms > since_ms + ENOUGH_MS &&
         w->consensus.committed < SIM_LOG - 600)
         sim_fail(w, "LIVENESS: n%d could not %s in %" PRIu64 " ms", m->node, plans[m->plan],
