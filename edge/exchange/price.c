@@ -107,6 +107,7 @@ static bool refuse_factor(struct edge_exchange *x)
         "price_factor needs feature level 2: run 'holdfastctl cluster upgrade'";
     base_log_seldom(BASE_LOG_ERROR, "feature_level_too_low", x->request.route->model,
                     BASE_S("hint", hint), NULL);
+    edge_prices_refresh(x->ctx->prices); /* its answer tells the level */
     edge_error_of_code(&x->error, PROTO_LEVEL_TOO_LOW);
     edge_error_set(&x->error, 503, x->error.type, x->error.code,
                    "The model '%s' cannot be priced. For the operator: %s.", x->request.call.model,

@@ -23,8 +23,9 @@ enum {
 static int first_format(const char *name, struct store_why *why)
 {
     return store_why_set(why, -ENOEXEC,
-                         "%.380s holds data of the first format: 'holdfast-ledger migrate --config "
-                         "NODE.conf' brings it over",
+                         "%.300s holds data of the first format: 'holdfast-ledger migrate --config "
+                         "NODE.conf' brings it over. First stop all edges and nodes, and take a "
+                         "backup: see docs/migrate.md",
                          name);
 }
 

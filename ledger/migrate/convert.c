@@ -360,6 +360,11 @@ static int emit_budget(struct conversion *c, const struct record *r)
                             .alerts_n = o->alerts_n,
                             .revision = 1};
     memcpy(b.alerts, o->alerts, sizeof o->alerts);
+    if (o->alerts_n == 0) { /* b675346 had no alerts, so nobody has turned them off */
+        static const uint8_t usual[] = {50, 80, 100};
+        memcpy(b.alerts, usual, sizeof usual);
+        b.alerts_n = sizeof usual;
+    }
     memcpy(b.selector, o->selector, sizeof o->selector);
     memcpy(b.label, o->label, sizeof o->label);
     return emit(c, r, &b, BUDGET, sizeof *o);

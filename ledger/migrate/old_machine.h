@@ -16,7 +16,7 @@
 #include <stdio.h>
 #include <sys/types.h>
 
-#define OLD_PROGRAMS_HELP "where the programs of b675346 are; default: beside this program"
+#define OLD_PROGRAMS_HELP "where the programs of b675346 are; default: see docs/migrate.md"
 
 struct old_machine_config {
     const char *programs;          /* their directory; NULL: it is looked for */

@@ -4,6 +4,7 @@
  */
 #include "ledger/server/server_state.h"
 
+#include "ledger/core/migration.h"
 #include "ledger/node/answer.h"
 #include "ledger/node/reply.h"
 #include "ledger/store/files.h"
@@ -126,8 +127,14 @@ void server_usage_call(void *ctx, const struct core_call *call)
 /* A machine that has failed may have applied half of an entry. */
 void server_usage_applied(struct server *s)
 {
-    if (s->usage && !s->node.failed)
-        usage_keeper_applied(s->usage, applied(s));
+    if (!s->usage || s->node.failed)
+        return;
+    const struct usage_mark at = applied(s);
+    const uint64_t last_old = core_machine_migration(s->node.machine)->last; /* of b675346 */
+    if (at.index <= last_old)
+        return;
+    usage_keeper_skipped(s->usage, (struct usage_mark){last_old, at.time_us});
+    usage_keeper_applied(s->usage, at);
 }
 
 /* ---- life ---- */

@@ -130,6 +130,15 @@ void usage_keeper_applied(struct usage_keeper *k, struct usage_mark at)
     k->applied = at.index;
 }
 
+void usage_keeper_skipped(struct usage_keeper *k, struct usage_mark at)
+{
+    struct usage_notes untold = {.lost = true};
+    if (at.index <= k->applied)
+        return;
+    (void)usage_spool_hand(&k->spool, &untold, at);
+    k->applied = at.index;
+}
+
 void usage_keeper_save(struct usage_keeper *k)
 {
     usage_spool_write(&k->spool);

@@ -40,6 +40,8 @@ void usage_keeper_stop(struct usage_keeper *k);
 void usage_keeper_note(struct usage_keeper *k, const struct core_call *call);
 /* Every call of the entries up to `at` was noted. */
 void usage_keeper_applied(struct usage_keeper *k, struct usage_mark at);
+/* The entries up to here have calls, but do not tell them. Those not applied yet become a gap. */
+void usage_keeper_skipped(struct usage_keeper *k, struct usage_mark at);
 /* Makes those durable. Call it before a checkpoint is written; any thread. */
 void usage_keeper_save(struct usage_keeper *k);
 

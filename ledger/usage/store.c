@@ -139,6 +139,7 @@ static void note_gap(struct usage_store *s, const struct usage_mark *until)
               USAGE_INT(s->at.time_us), USAGE_INT(until->time_us), USAGE_INT(until->index));
     s->gaps++;
     base_log(BASE_LOG_WARN, "usage has a gap: holdfast-replay --usage rebuilds it",
+             BASE_S("hint", "calls from before a migration stay a gap"),
              BASE_I("first", s->at.index + 1), BASE_I("last", until->index), NULL);
 }
 

@@ -15,7 +15,7 @@ import { nodesAgree, readLog, settlements } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 // Migrated logs name this digest, and replay computes it again. It must never change.
-const DIGEST = 'd0a7e396053b1216bb12217d01cb419d2edd7bac237f359218d4754aeee3ab6f';
+const DIGEST = 'e6058c5651aa8297d011d9c0e37045fdc926c65889fb8f5cf881760dc66b2c57';
 const NODES = [1, 2, 3];
 const bins = {};
 
@@ -138,6 +138,7 @@ test('the cluster of b675346 is migrated, answers as before, and goes on', async
         await cluster.leader();
         await refuses(tryMigrate(cluster, 1), 3, /stop the node first/);
         assert.deepEqual(await changedAnswers(cluster, stored), []);
+        assert.deepEqual((await acme('budget', 'list')).budgets[0].alert_at, [50, 80, 100]);
     });
 
     await t.test('a key has spent what the old log charged it', async () => {
@@ -207,6 +208,19 @@ test('the cluster of b675346 is migrated, answers as before, and goes on', async
         await cluster.startNode(2);
         await cluster.ctl('cluster', 'add', '--node', '2', '--timeout', '60');
         await nodesAgree(cluster);
+    });
+
+    await t.test('no usage store hides that it lacks the old calls', async () => {
+        await cluster.endNode(1);
+        const store = join(cluster.dataDir(1), 'usage');
+        rmSync(store, { recursive: true });
+        await succeeds(cluster.replay(1, '--usage', store));
+        await cluster.startNode(1);
+        await nodesAgree(cluster);
+        for (const n of [2, 3, 1]) { // joined, migrated, made by replay
+            await until(`node ${n} to lead`, () => cluster.ctl('cluster', 'transfer', '--to', `${n}`));
+            await refuses(cluster.tryCtl('usage', '--org', stored.orgs.acme, '--since', '2020-01-01'), 1, /USAGE_INCOMPLETE/);
+        }
     });
 
     await t.test('the archive grows beyond the migration', async () => {

@@ -161,6 +161,16 @@ static int common_level(struct ctl *c, const struct seen *s, int64_t *level)
     return CTL_OK;
 }
 
+static void name_old_nodes(const struct ctl *c, const struct seen *s)
+{
+    for (unsigned i = 0; i < c->conf.ledger.cluster.n_nodes; i++)
+        if (s->nodes[i].reachable && s->nodes[i].level_known < PROTO_LEVEL_LATEST)
+            fprintf(stderr,
+                    "node %u knows levels up to %lld: for level %d, replace its program first\n",
+                    (unsigned)c->conf.ledger.cluster.nodes[i].id,
+                    (long long)s->nodes[i].level_known, PROTO_LEVEL_LATEST);
+}
+
 static int upgrade(void *ctx, const struct args *a)
 {
     struct ctl *c = ctx;
@@ -178,6 +188,8 @@ static int upgrade(void *ctx, const struct args *a)
     out_uint(c, c->out, "level", (uint64_t)level);
     if (s.leader && s.leader->level >= level) {
         out_bool(c, c->out, "changed", false);
+        out_int(c, c->out, "in_force", s.leader->level);
+        name_old_nodes(c, &s);
         return CTL_OK;
     }
     cmd.body.feature_level.level = (uint32_t)level;

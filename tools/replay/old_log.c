@@ -171,6 +171,8 @@ static bool prove(struct replay *r, const struct core_migration *named)
     int rv = execute(r, &m, named->last, &why);
     if (rv == 0)
         rv = compare(r, &m, named, &why);
+    if (rv == 0)
+        r->usage.begins = (struct usage_mark){named->last, m.at.clock_us};
     old_machine_close(&m);
     (void)signal(SIGPIPE, on_sigpipe);
     if (rv) /* an earlier verdict stays */

@@ -28,7 +28,8 @@ bool replay_usage_write(struct replay_usage *u, const struct core_machine *m, bo
     if (u->notes.lost)
         return fail(v, "out of memory");
     core_machine_position(m, &at);
-    const struct usage_span span = {u->store->at, {at.index, core_machine_time(m)}};
+    const struct usage_span span = {u->store->at.index < u->begins.index ? u->begins : u->store->at,
+                                    {at.index, core_machine_time(m)}};
     usage_store_begin(u->store, base_wall_us());
     usage_store_take(u->store, &span, (struct proto_str){facts->base, (uint32_t)facts->end});
     base_buf_clear(facts);

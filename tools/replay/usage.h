@@ -11,6 +11,7 @@
 struct replay_usage {
     struct usage_store *store; /* NULL: none is being made */
     struct usage_notes notes;
+    struct usage_mark begins; /* the entries up to here tell no calls: they stay a gap */
 };
 
 /* False: the verdict has the reason. */
