@@ -138,9 +138,11 @@ export const QUERIES = numbered('PROTO_QUERIES');
 
 const empty = (type) => ({ STR: '', LIST: [], BOOL: false, UUID: NONE, HASH: NONE, SECRET: NONE, BIN: NONE })[type] ?? 0;
 
-/** A message's fields in their order; those that `given` does not name are 0 or empty. */
+/** A message's fields of the first feature level, in their order; those that `given` does not name are 0 or empty. */
 function message(name, given) {
-    const fields = rows(`PROTO_FIELDS_${name}`);
+    const all = rows(`PROTO_FIELDS_${name}`);
+    const later = all.findIndex(([type]) => type === 'LEVEL');
+    const fields = later < 0 ? all : all.slice(0, later);
     const unknown = Object.keys(given).find((key) => !fields.some(([, field]) => field === key));
     assert.equal(unknown, undefined, `${name} has no field ${unknown}`);
     return fields.map(([type, field, bound]) => {
