@@ -16,7 +16,7 @@ const text = (name) => readFileSync(join(root, name), 'utf8');
 
 /** The fenced blocks of a language, in order. */
 function blocks(name, language) {
-    const found = [...text(name).matchAll(/^```(\w*)\n([\s\S]*?)^```$/gm)];
+    const found = [...text(name).matchAll(/^ *```(\w*)\n([\s\S]*?)^ *```$/gm)];
     return found.filter((match) => match[1] === language).map((match) => match[2]);
 }
 
@@ -268,13 +268,5 @@ test('F47_check_reads_the_files_that_a_configuration_names', async (t) => {
         assert.equal(status, 2, file);
         assert.ok(stderr.includes(file) && /No such file/.test(stderr), stderr);
         renameSync(join(folder, 'away'), join(folder, file));
-    }
-});
-
-test('F49_every_link_of_the_documents_leads_somewhere', () => {
-    for (const name of documents) {
-        for (const [, target] of text(name).matchAll(/\]\((?!https?:|#)([^)#\s]+)[^)]*\)/g)) {
-            assert.ok(existsSync(join(root, dirname(name), target)), `${name} links ${target}`);
-        }
     }
 });

@@ -105,11 +105,9 @@ test('F63_a_job_outlives_the_leader_and_is_charged_once', async (t) => {
 test('F63_the_client_of_the_documentation_works', async (t) => {
     const { env, spent } = await payer();
     const folder = temporary(t);
-    const [, source] = /^```c\n([\s\S]*?)^```$/m.exec(readFileSync(join(root, 'docs/direct-clients.md'), 'utf8'));
-    writeFileSync(join(folder, 'client.c'), source);
     const library = existsSync('/usr/include/msgpack/pack.h') && (await run('sh', ['-c', 'ls /usr/lib/*/libmsgpack-c.so'], { check: false })).status === 0
         ? '-lmsgpack-c' : '-lmsgpackc';
-    await run('cc', ['-Wall', '-Werror', 'client.c', '-o', 'client', '-lnng', library, '-lnettle'], { cwd: folder });
+    await run('cc', ['-Wall', '-Werror', join(root, 'docs/examples/client.c'), '-o', 'client', '-lnng', library, '-lnettle'], { cwd: folder });
     const leader = await cluster.leader();
     const text = readFileSync(join(cluster.dir, 'cluster.conf'), 'utf8');
     const [, address] = new RegExp(`\\[node ${leader}\\][^[]*?^client *= *(\\S+)`, 'm').exec(text);

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// A reader can reach every page of the manual, and no link in a Markdown file is dead.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import test from 'node:test';
+import { root } from './lib/place.mjs';
+
+const git = (...args) => execFileSync('git', args, { cwd: root, encoding: 'utf8' }).trim().split('\n');
+const pages = git('ls-files', '--cached', '--others', '--exclude-standard', '*.md').filter((name) => existsSync(join(root, name)));
+
+/** A page without its fenced blocks. */
+const prose = (name) => readFileSync(join(root, name), 'utf8').replaceAll(/^ *```.*?^ *```$/gms, '');
+
+/** The links into the repository, as { file, anchor }. A file is relative to the root. */
+function links(name, text = prose(name)) {
+    return [...text.replaceAll(/`[^`\n]*`/g, '').matchAll(/\]\((?!\w+:)([^)#\s]*)(?:#([^)\s]*))?[^)]*\)/g)]
+        .map(([, path, anchor]) => ({ file: path ? join(dirname(name), path) : name, anchor }));
+}
+
+/** The anchors that GitHub gives the headings. The second heading "A" is a-1. */
+function anchors(name) {
+    const plain = [...prose(name).matchAll(/^#+ (.*)$/gm)].map(([, heading]) =>
+        heading.replaceAll(/\]\([^)]*\)/g, '').toLowerCase().replaceAll(/[^\p{L}\p{N}_ -]/gu, '').replaceAll(' ', '-'));
+    return plain.map((anchor, at) => {
+        const before = plain.slice(0, at).filter((other) => other === anchor).length;
+        return before ? `${anchor}-${before}` : anchor;
+    });
+}
+
+test('F49_every_link_and_anchor_leads_somewhere', () => {
+    const all = pages.flatMap((page) => links(page).map((link) => ({ page, ...link })));
+    assert.ok(all.filter((link) => link.anchor).length > 50);
+    const dead = all.filter(({ file, anchor }) => !existsSync(join(root, file)) || (anchor && !anchors(file).includes(anchor)));
+    assert.deepEqual(dead.map(({ page, file, anchor }) => `${page}: ${file}#${anchor ?? ''}`), []);
+});
+
+test('F49_every_page_that_the_code_names_exists', () => {
+    const named = git('grep', '-oE', 'docs/[A-Za-z/-]+[.]md', '--', ':!*.md', ':!tests/lint/selftest.sh', ':!*.json');
+    assert.ok(named.length > 20);
+    assert.deepEqual(named.filter((line) => !existsSync(join(root, line.split(':').at(-1)))), []);
+});
+
+test('F49_every_page_is_in_the_table_of_its_readme', () => {
+    const rows = (name) => prose(name).split('\n').filter((line) => line.startsWith('|')).join('\n');
+    const listed = ['README.md', 'docs/clients/README.md'].flatMap((name) => links(name, rows(name))).map((link) => link.file);
+    assert.deepEqual(pages.filter((page) => page.startsWith('docs/') && !listed.includes(page)), []);
+});
