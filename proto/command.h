@@ -90,6 +90,8 @@ PROTO_DECLARE(genesis)
 enum { PROTO_UNCONFIRMED_S = 86400 };           /* one day */
 enum { PROTO_NEW_NAMES = 100000 };              /* a day */
 #define PROTO_OVERRUN_LIMIT INT64_C(1000000000) /* one dollar */
+/* The highest credit line, which is called unlimited: a billion dollars. */
+#define PROTO_CREDIT_LINE_MAX INT64_C(1000000000000000000)
 /* head.org: the new org's UUID, which the caller makes. billing_day: 1 to 28. fee_ppm: the
  * platform's fee in millionths of the cost. unconfirmed_s: how long the ledger waits to hear how a
  * call ended after its hold's deadline, at most 7 days; 0: PROTO_UNCONFIRMED_S. Then it charges the
@@ -104,6 +106,7 @@ enum { PROTO_NEW_NAMES = 100000 };              /* a day */
  * max_rpm, max_tpm, max_parallel: the operator's own limits on all calls of the org, as in
  * limit_put; 0: none. If the org has a limit, too, the lower one counts.
  * low_balance: people are told when the balance falls below it; 0: never.
+ * credit_line: how much its calls may spend beyond its balance (ledger/core/credit.h).
  * org_set changes the fields that are `given` (fields.h). For org_create the others are 0, but
  * billing_day is 1 and overrun_limit is PROTO_OVERRUN_LIMIT. */
 #define PROTO_FIELDS_org_create(F)                                                                 \
@@ -125,7 +128,9 @@ enum { PROTO_NEW_NAMES = 100000 };              /* a day */
     F(U32, given, 0)                                                                               \
     F(LEVEL, zones, PROTO_LEVEL_ZONES)                                                             \
     F(STR, zone, PROTO_ZONE_NAME_MAX)                                                              \
-    F(BIN, offsets, PROTO_OFFSETS_MAX)
+    F(BIN, offsets, PROTO_OFFSETS_MAX)                                                             \
+    F(LEVEL, credit, PROTO_LEVEL_CREDIT)                                                           \
+    F(I64, credit_line, 0)
 PROTO_DECLARE(org_create)
 #define PROTO_FIELDS_org_set(F) PROTO_FIELDS_org_create(F)
 PROTO_DECLARE(org_set)

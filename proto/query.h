@@ -86,7 +86,8 @@ PROTO_DECLARE(identity)
 /* number: its place in the list of orgs. settled, refused: numbers of calls. overrun_today: what
  * calls have cost beyond their budgets. The amounts from `available` on are the balances of the
  * org's accounts. zone, offsets: as in org_set. With them, utc_offset has the whole hours of the
- * present offset. */
+ * present offset. drawn: what it owes on its credit line. credit_left: what it may still draw.
+ * uncapped: its line is unlimited, and no budget of the whole org refuses calls. */
 #define PROTO_FIELDS_org_row(F)                                                                    \
     F(U32, number, 0)                                                                              \
     F(UUID, org, 0)                                                                                \
@@ -122,7 +123,12 @@ PROTO_DECLARE(identity)
     F(I64, created_us, 0)                                                                          \
     F(LEVEL, zones, PROTO_LEVEL_ZONES)                                                             \
     F(STR, zone, PROTO_ZONE_NAME_MAX)                                                              \
-    F(BIN, offsets, PROTO_OFFSETS_MAX)
+    F(BIN, offsets, PROTO_OFFSETS_MAX)                                                             \
+    F(LEVEL, credit, PROTO_LEVEL_CREDIT)                                                           \
+    F(I64, credit_line, 0)                                                                         \
+    F(I64, drawn, 0)                                                                               \
+    F(I64, credit_left, 0)                                                                         \
+    F(BOOL, uncapped, 0)
 PROTO_DECLARE(org_row)
 
 #define PROTO_FIELDS_team_row(F)                                                                   \

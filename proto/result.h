@@ -127,7 +127,9 @@ PROTO_DECLARE(settled)
     F(I64, usage, 0)                                                                               \
     F(I64, fees, 0)                                                                                \
     F(I64, funding, 0)                                                                             \
-    F(I64, writeoff, 0)
+    F(I64, writeoff, 0)                                                                            \
+    F(LEVEL, credit, PROTO_LEVEL_CREDIT)                                                           \
+    F(I64, drawn, 0)
 PROTO_DECLARE(balances)
 /* STALE_CONFIG, VERSION_CONFLICT: the versions that are active. org: of a reserve. */
 #define PROTO_FIELDS_versions(F)                                                                   \

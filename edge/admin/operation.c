@@ -180,9 +180,10 @@ static void read_request(struct admin_call *c)
     memset(&c->command.body, 0, sizeof c->command.body);
     const bool whole = admin_read(&c->reader, op, c->doc, c->body,
                                   op->command ? (void *)&c->command.body : &c->query);
-    if (whole && admin_zone_is_in(&c->command) &&
-        ledger_client_level(c->port->ledger) < PROTO_LEVEL_ZONES)
-        admin_call_fail(c, 409, proto_code_name(PROTO_LEVEL_TOO_LOW), ADMIN_ZONE_TOO_EARLY);
+    const char *early =
+        whole ? admin_too_early(&c->command, ledger_client_level(c->port->ledger)) : NULL;
+    if (early)
+        admin_call_fail(c, 409, proto_code_name(PROTO_LEVEL_TOO_LOW), "%s", early);
     else if (whole && op->command)
         admin_call_submit(c, on_changed);
     else if (whole)

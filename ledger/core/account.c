@@ -16,8 +16,8 @@ const char *core_account_name(enum core_account a)
 const char *core_transfer_kind_name(enum core_transfer_kind k)
 {
     static const char *const names[CORE_TRANSFER_KINDS] = {
-        "deposit", "grant", "refund", "adjust", "chargeback",
-        "hold",    "cost",  "fee",    "return", "writeoff"};
+        "deposit", "grant", "refund", "adjust",   "chargeback", "hold",
+        "cost",    "fee",   "return", "writeoff", "draw",       "repay"};
     return k < CORE_TRANSFER_KINDS ? names[k] : "?";
 }
 
@@ -61,12 +61,12 @@ static int64_t drift_of(const struct core_org *org)
     return d < 0 ? -d : d;
 }
 
-void core_transfer(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
-                   enum core_account from, enum core_account to, int64_t amount,
-                   enum core_transfer_kind kind, const struct proto_uuid *ref)
+static void move(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
+                 enum core_account from, enum core_account to, int64_t amount,
+                 enum core_transfer_kind kind, const struct proto_uuid *ref)
 {
     int64_t left, got;
-    if (amount == 0 || m->failed)
+    if (m->failed)
         return;
     if (amount < 0 || !proto_sub(org->account[from], amount, &left) ||
         !proto_add(org->account[to], amount, &got) || !sign_allowed(from, left) ||
@@ -96,6 +96,30 @@ void core_transfer(struct core_machine *m, const struct proto_uuid *org_id, stru
                               .index = m->at.index,
                               .time_us = core_now_us(m)};
     m->observer.on_transfer(m->observer.ctx, &t);
+}
+
+void core_transfer(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
+                   enum core_account from, enum core_account to, int64_t amount,
+                   enum core_transfer_kind kind, const struct proto_uuid *ref)
+{
+    if (amount == 0)
+        return;
+    move(m, org_id, org, from, to, amount, kind, ref);
+    if (to != CORE_AVAILABLE || org->drawn == 0)
+        return;
+    const int64_t repaid = amount < org->drawn ? amount : org->drawn;
+    move(m, org_id, org, CORE_AVAILABLE, CORE_FUNDING, repaid, CORE_TRANSFER_REPAY, ref);
+    org->drawn -= repaid;
+}
+
+void core_provide(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
+                  int64_t amount, const struct proto_uuid *ref)
+{
+    const int64_t missing = amount - org->account[CORE_AVAILABLE];
+    if (missing <= 0)
+        return;
+    move(m, org_id, org, CORE_FUNDING, CORE_AVAILABLE, missing, CORE_TRANSFER_DRAW, ref);
+    org->drawn += missing;
 }
 
 /* ---- for tools ---- */
@@ -141,13 +165,17 @@ void core_answer_balances(struct core_command *x)
                                                   .usage = a[CORE_USAGE],
                                                   .fees = a[CORE_FEES],
                                                   .funding = a[CORE_FUNDING],
-                                                  .writeoff = a[CORE_WRITEOFF]};
+                                                  .writeoff = a[CORE_WRITEOFF],
+                                                  .drawn = x->org->drawn};
 }
 
-enum proto_code core_answer_short(struct core_command *x, int64_t needed)
+enum proto_code core_answer_short(struct core_command *x, int64_t needed, int64_t line)
 {
     const int64_t *a = x->org->account;
-    int64_t free = a[CORE_AVAILABLE] + a[CORE_PROMO],
+    /* What is drawn above the line is repaid before anything can be spent again. */
+    const int64_t unused = line - x->org->drawn;
+    int64_t free = a[CORE_AVAILABLE] + a[CORE_PROMO] +
+                   (unused > 0 ? core_credit_fitting(x->org, unused) : unused),
             confirmed = a[CORE_HELD] - x->org->unconfirmed;
     enum proto_code code = PROTO_INSUFFICIENT_CREDIT;
     if (needed <= free + confirmed)
@@ -166,6 +194,6 @@ enum proto_code core_answer_short(struct core_command *x, int64_t needed)
 
 enum proto_code core_credit_check(struct core_command *x, int64_t amount)
 {
-    const int64_t *a = x->org->account;
-    return amount <= a[CORE_AVAILABLE] + a[CORE_PROMO] ? PROTO_OK : core_answer_short(x, amount);
+    return amount <= core_spendable(x->org) ? PROTO_OK
+                                            : core_answer_short(x, amount, x->org->credit_line);
 }

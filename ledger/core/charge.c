@@ -54,18 +54,18 @@ static void write_off(const struct payment *p)
     ch->cost = ch->paid_cost + amount;
 }
 
-/* What the hold does not cover is taken from promo, then from available. */
+/* What the hold does not cover is taken from promo, then from available and the credit line. */
 static void pay_overrun(const struct payment *p)
 {
     struct core_charge *ch = p->ch;
     const int64_t *account = p->org->account;
-    int64_t missing =
-        least(ch->cost - ch->paid_cost, account[CORE_PROMO] + account[CORE_AVAILABLE]);
+    int64_t missing = least(ch->cost - ch->paid_cost, core_spendable(p->org));
     if (missing == 0)
         return;
     int64_t taken = core_overrun_take(p->m, p->org_id, p->org, p->h, missing);
     int64_t promo = least(taken, account[CORE_PROMO]);
     move(p, CORE_PROMO, CORE_USAGE, promo, CORE_TRANSFER_COST);
+    core_provide(p->m, p->org_id, p->org, taken - promo, p->id);
     move(p, CORE_AVAILABLE, CORE_USAGE, taken - promo, CORE_TRANSFER_COST);
     ch->paid_promo += promo;
     ch->paid_cost += taken;

@@ -71,6 +71,8 @@ enum core_transfer_kind {
     CORE_TRANSFER_FEE,
     CORE_TRANSFER_RETURN, /* of what a hold did not use */
     CORE_TRANSFER_WRITEOFF,
+    CORE_TRANSFER_DRAW, /* on the credit line */
+    CORE_TRANSFER_REPAY,
     CORE_TRANSFER_KINDS
 };
 const char *core_transfer_kind_name(enum core_transfer_kind k);

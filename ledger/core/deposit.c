@@ -21,6 +21,11 @@ static enum proto_code amount_check(const struct proto_command *c)
     return fields(c)->amount > 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
 }
 
+static int64_t least(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
 static bool is_repeated(struct core_machine *m, struct core_command *x)
 {
     x->reason = fields(x->c)->reason;
@@ -38,6 +43,10 @@ static void print_balance(struct core_command *x, struct proto_text *t)
     proto_text_money(t, a[CORE_AVAILABLE]);
     proto_text_put(t, " promo=");
     proto_text_money(t, a[CORE_PROMO]);
+    if (x->org->drawn > 0) {
+        proto_text_put(t, " drawn=");
+        proto_text_money(t, x->org->drawn);
+    }
 }
 
 static void begin(struct core_machine *m, struct core_command *x)
@@ -68,9 +77,11 @@ static void pay_in(struct core_machine *m, struct core_command *x, enum core_acc
         return;
     }
     begin(m, x);
-    core_transfer(m, &x->org_id, x->org, CORE_FUNDING, to, amount, kind, &x->c->head.id);
-    if (to == CORE_AVAILABLE)
+    if (to == CORE_AVAILABLE) {
         x->org->deposits = deposits;
+        x->org->repaid += least(amount, x->org->drawn);
+    }
+    core_transfer(m, &x->org_id, x->org, CORE_FUNDING, to, amount, kind, &x->c->head.id);
     finish(x, amount);
 }
 
@@ -88,6 +99,12 @@ const struct core_handler core_handle_deposit = {.check = amount_check, .run = d
 const struct core_handler core_handle_grant = {.check = amount_check, .run = grant_run};
 
 /* ---- refund, chargeback ---- */
+static void lower_deposits(struct core_org *org, int64_t amount)
+{
+    org->deposits -= amount;
+    org->repaid = least(org->repaid, org->deposits);
+}
+
 static void refund_run(struct core_machine *m, struct core_command *x)
 {
     int64_t amount = fields(x->c)->amount;
@@ -98,17 +115,18 @@ static void refund_run(struct core_machine *m, struct core_command *x)
         return;
     }
     if (amount > x->org->account[CORE_AVAILABLE]) {
-        (void)core_answer_short(x, amount);
+        (void)core_answer_short(x, amount, 0);
         return;
     }
     begin(m, x);
     core_transfer(m, &x->org_id, x->org, CORE_AVAILABLE, CORE_FUNDING, amount, CORE_TRANSFER_REFUND,
                   &x->c->head.id);
-    x->org->deposits -= amount;
+    lower_deposits(x->org, amount);
     finish(x, amount);
 }
 
-/* The bank took a deposit back. What was spent of it already is written off. */
+/* The bank took a deposit back. What it had repaid of the credit line is owed again, even above the
+ * line. What else was spent of it is written off. */
 static void chargeback_run(struct core_machine *m, struct core_command *x)
 {
     int64_t amount = fields(x->c)->amount, writeoff;
@@ -119,17 +137,20 @@ static void chargeback_run(struct core_machine *m, struct core_command *x)
         return;
     }
     int64_t available = x->org->account[CORE_AVAILABLE];
-    int64_t part = amount < available ? amount : available;
+    int64_t owed = core_credit_fitting(x->org, least(amount - available, x->org->repaid));
+    int64_t part = least(amount, available) + owed;
     if (!proto_sub(x->org->account[CORE_WRITEOFF], amount - part, &writeoff)) {
         core_answer(x, PROTO_AMOUNT_OVERFLOW);
         return;
     }
     begin(m, x);
+    core_provide(m, &x->org_id, x->org, part, &x->c->head.id);
+    x->org->repaid -= owed;
     core_transfer(m, &x->org_id, x->org, CORE_AVAILABLE, CORE_FUNDING, part,
                   CORE_TRANSFER_CHARGEBACK, &x->c->head.id);
     core_transfer(m, &x->org_id, x->org, CORE_WRITEOFF, CORE_FUNDING, amount - part,
                   CORE_TRANSFER_CHARGEBACK, &x->c->head.id);
-    x->org->deposits -= amount;
+    lower_deposits(x->org, amount);
     finish(x, amount);
 }
 

@@ -71,6 +71,7 @@ void core_hold_draw(struct core_machine *m, const struct proto_uuid *org_id, str
     if (promo > amount)
         promo = amount;
     core_transfer(m, org_id, org, CORE_PROMO, CORE_HELD, promo, CORE_TRANSFER_HOLD, id);
+    core_provide(m, org_id, org, amount - promo, id);
     core_transfer(m, org_id, org, CORE_AVAILABLE, CORE_HELD, amount - promo, CORE_TRANSFER_HOLD,
                   id);
     h->from_promo += promo;

@@ -2,13 +2,14 @@
 #include "ledger/core/low_balance.h"
 
 #include "ledger/core/alert.h"
+#include "ledger/core/credit.h"
 #include "proto/alert.h"
 
 void core_low_balance_look(struct core_machine *m, const struct proto_uuid *org_id,
                            struct core_org *org)
 {
-    const int64_t line = org->low_balance, *a = org->account;
-    const int64_t balance = a[CORE_AVAILABLE] + a[CORE_PROMO] + a[CORE_HELD];
+    const int64_t line = org->low_balance;
+    const int64_t balance = core_spendable(org) + org->account[CORE_HELD];
     if (balance < line && !org->low_told) {
         const struct core_alert alert = {
             .kind = PROTO_ALERT_low_balance, .spent = balance, .limit = line};

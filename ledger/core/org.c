@@ -77,7 +77,8 @@ static enum proto_code org_check(const struct proto_command *c)
     const bool names = create || is_given(c, offsetof(struct proto_org_set_nth, name));
     if (create && proto_uuid_none(&c->head.org))
         return PROTO_MALFORMED;
-    if (s.overrun_limit < 0 || s.low_balance < 0)
+    if (s.overrun_limit < 0 || s.low_balance < 0 || s.credit_line < 0 ||
+        s.credit_line > PROTO_CREDIT_LINE_MAX)
         return PROTO_AMOUNT_INVALID;
     return core_valid_if((s.name.n > 0 || !names) && s.billing_day >= 1 && s.billing_day <= 28 &&
                          s.utc_offset >= CORE_UTC_OFFSET_MIN &&
@@ -128,6 +129,10 @@ static void print_org(struct core_machine *m, struct proto_text *t, const struct
         proto_text_put(t, " low_balance=");
         proto_text_money(t, o->low_balance);
     }
+    if (o->credit_line > 0) {
+        proto_text_put(t, " credit_line=");
+        proto_text_money(t, o->credit_line);
+    }
 }
 
 /* c->name may be a view of o->name. */
@@ -147,6 +152,7 @@ static void fill_org(struct core_org *o, const struct proto_org_create *c)
     o->max_tpm = c->max_tpm;
     o->max_parallel = c->max_parallel;
     o->low_balance = c->low_balance;
+    o->credit_line = c->credit_line;
     o->name_n = (uint8_t)c->name.n;
     memcpy(o->name, name, sizeof name);
 }
@@ -167,6 +173,7 @@ static struct proto_org_create settings(const struct core_org *o)
                                      .max_tpm = o->max_tpm,
                                      .max_parallel = o->max_parallel,
                                      .low_balance = o->low_balance,
+                                     .credit_line = o->credit_line,
                                      .utc_offset = o->utc_offset};
 }
 

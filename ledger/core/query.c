@@ -82,6 +82,21 @@ static bool whoami_row(struct page *p)
     RETURN_ROW(p, identity, &v)
 }
 
+/* Whether a budget of the whole org refuses calls when it is full. */
+static bool has_hard_budget(struct page *p, const struct proto_uuid *org)
+{
+    struct core_key k;
+    core_key_budget_index(&k, org, PROTO_SCOPE_org, false, 0, core_str("", 0));
+    const struct core_budget_index *index = core_get(p->m, &k);
+    for (uint32_t i = 0; index && i < index->n; i++) {
+        const struct core_budget *b =
+            core_get_numbered(p->m, CORE_TABLE_budget, org, index->budget[i]);
+        if (b && b->mode != PROTO_MODE_alert_only && b->limit != PROTO_NO_LIMIT)
+            return true;
+    }
+    return false;
+}
+
 static bool org_row(struct page *p, const struct proto_uuid *id, const struct core_org *o)
 {
     const int64_t *a = o->account;
@@ -119,7 +134,12 @@ static bool org_row(struct page *p, const struct proto_uuid *id, const struct co
                               .fees = a[CORE_FEES],
                               .funding = a[CORE_FUNDING],
                               .writeoff = a[CORE_WRITEOFF],
-                              .created_us = o->created_us};
+                              .created_us = o->created_us,
+                              .credit_line = o->credit_line,
+                              .drawn = o->drawn,
+                              .credit_left = core_credit_left(o),
+                              .uncapped = o->credit_line == PROTO_CREDIT_LINE_MAX &&
+                                          !has_hard_budget(p, id)};
     if (v.unconfirmed_s == 0)
         v.unconfirmed_s = PROTO_UNCONFIRMED_S;
     if (v.new_names == 0)

@@ -302,6 +302,9 @@ struct core_org {
     uint16_t level; /* that its records were brought to (upgrade.h); 0: the first */
     uint8_t zoned;  /* it has a record in the table `zone`; then utc_offset is 0 */
     uint8_t pad[5];
+    /* credit.h. They stand here because every hold reads them with the accounts. */
+    int64_t credit_line, drawn;
+    int64_t repaid; /* the part of `deposits` that has lowered `drawn` */
 };
 
 struct core_zone {
@@ -653,6 +656,7 @@ struct core_audit {
  * nodes store equal bytes, and older programs can read them until the level is raised.
  * A record with a tail (key, hold, price, audit) cannot grow: it gets a second table. */
 #define CORE_GROWN(X)                                                                              \
+    X(org, core_org, PROTO_LEVEL_CREDIT, 560)                                                      \
     X(guardrail, core_guardrail, PROTO_LEVEL_GUARDS, 288)                                          \
     X(org, core_org, PROTO_LEVEL_REVOKED_KEYS, 552)
 
@@ -679,7 +683,7 @@ static inline size_t core_record_stored(unsigned table, const void *value, size_
 }
 
 _Static_assert(sizeof(struct core_group) == 384, "group record");
-_Static_assert(sizeof(struct core_org) == 560, "org record");
+_Static_assert(sizeof(struct core_org) == 584, "org record");
 _Static_assert(sizeof(struct core_zone) == 1096, "zone record");
 _Static_assert(sizeof(struct core_cred) == 24, "cred record");
 _Static_assert(sizeof(struct core_team) == 208, "team record");

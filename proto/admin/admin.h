@@ -94,7 +94,7 @@ struct admin_field {
     const char *words;  /* what is accepted, as "org|team". NULL: all; not for NAMED */
     const char *preset; /* the value where the request has none, as an option's text */
     int64_t min, max;   /* of a NUMBER, or bytes of a TEXT; max 0: as much as the member takes.
-                           A SIGNED needs both */
+                           A SIGNED needs both. The max of a MONEY is called "unlimited" */
     uint32_t unit;      /* a NUMBER's member holds so many times the value; 0: the value itself */
     uint32_t plus;      /* so many amounts behind the member are added to a MONEY in answers */
     unsigned column;    /* of a row of usage: it is there if the query asks for this PROTO_BY() */
@@ -231,6 +231,9 @@ struct admin_reader {
  * long as the body, which has views of its texts and of r->secret. */
 bool admin_read(struct admin_reader *r, const struct admin_operation *op, yyjson_mut_doc *doc,
                 yyjson_mut_val *object, void *body);
+/* Why a command must not be sent at this feature level: an older node would call it malformed.
+ * NULL: it may be sent. */
+const char *admin_too_early(const struct proto_command *c, uint32_t level);
 /* Reads one value. */
 bool admin_read_value(struct admin_reader *r, const struct admin_field *f, yyjson_mut_val *v,
                       void *body);

@@ -90,9 +90,9 @@ static bool read_budget(struct admin_advice *a)
 
 /* ---- life ---- */
 
-static bool (*const parts[])(struct admin_advice *a) = {read_budget,       advice_find_subjects,
-                                                        advice_read_names, advice_tell_names,
-                                                        advice_spent,      advice_same};
+static bool (*const parts[])(struct admin_advice *a) = {
+    read_budget,  advice_find_subjects, advice_read_names, advice_tell_names,
+    advice_spent, advice_same,          advice_credit};
 
 struct admin_advice_step admin_advice_next(struct admin_advice *a)
 {
@@ -120,7 +120,7 @@ bool admin_advises(const struct admin_operation *op)
                                       PROTO_QUERY_customers, PROTO_QUERY_keys,   PROTO_QUERY_usage,
                                       PROTO_QUERY_calls,     PROTO_QUERY_facts};
     return memchr(commands, op->command, sizeof commands) ||
-           memchr(queries, op->query, sizeof queries);
+           memchr(queries, op->query, sizeof queries) || advice_concerns_credit(op);
 }
 
 static uint32_t number_of(const struct proto_command *c, const struct proto_result *r)

@@ -106,6 +106,10 @@ bool advice_tell_names(struct admin_advice *a);
 bool advice_spent(struct admin_advice *a); /* advice_spent.c */
 bool advice_same(struct admin_advice *a);  /* advice_same.c */
 
+/* advice_credit.c */
+bool advice_credit(struct admin_advice *a);
+bool advice_concerns_credit(const struct admin_operation *op);
+
 /* advice_subjects.c: fills a->subjects. */
 bool advice_find_subjects(struct admin_advice *a);
 

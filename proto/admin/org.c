@@ -42,7 +42,10 @@
         ADMIN(org_set, "max_parallel", max_parallel, NUMBER,                                       \
               "the same for calls that run at once"),                                              \
         ADMIN(org_set, "low_balance", low_balance, MONEY,                                          \
-              "send an alert when the balance falls below this; 0: never")
+              "send an alert when the balance falls below this; 0: never"),                        \
+        ADMIN(org_set, "credit_line", credit_line, MONEY,                                          \
+              "what calls may spend beyond the balance, or 'unlimited'; at first 0",               \
+              .max = PROTO_CREDIT_LINE_MAX)
 
 static const struct admin_field create[] = {
     ADMIN(org_set, "name", name, TEXT, "a name of at most 128 bytes", .must = true), SETTINGS, {0}};
@@ -83,6 +86,10 @@ static const struct admin_field row[] = {
     ADMIN_DETAIL(org_row, rules_version, NUMBER),
     ADMIN_DETAIL(org_row, number, NUMBER),
     ADMIN(org_row, "created", created_us, TIME, NULL, .detail = true),
+    ADMIN(org_row, "credit_line", credit_line, MONEY, NULL, .max = PROTO_CREDIT_LINE_MAX),
+    ADMIN_COLUMN(org_row, drawn, MONEY),
+    ADMIN_DETAIL(org_row, credit_left, MONEY),
+    ADMIN_DETAIL(org_row, uncapped, SWITCH),
     {0}};
 
 static const struct admin_field pause[] = {ADMIN_REASON(org_pause), {0}};
@@ -107,6 +114,19 @@ static const struct admin_operation operations[] = {
      .fields = resume, .now = {"paused", false}},
     {0}};
 const struct admin_noun admin_org = {"org", "Manages organisations.", operations};
+
+const char *admin_too_early(const struct proto_command *c, uint32_t level)
+{
+    if (c->head.kind != PROTO_CMD_org_create && c->head.kind != PROTO_CMD_org_set)
+        return NULL;
+    if (c->body.org_set.credit_line > 0 && level < PROTO_LEVEL_CREDIT)
+        return "a credit line needs feature level 4: run 'holdfastctl cluster upgrade', or deposit "
+               "money";
+    if (c->body.org_set.offsets.n > 0 && level < PROTO_LEVEL_ZONES)
+        return "a time zone needs feature level 3: run 'holdfastctl cluster upgrade', or give "
+               "whole hours";
+    return NULL;
+}
 
 /* ---- whoami ---- */
 

@@ -12,15 +12,6 @@ enum { ADMIN_ZONE_YEARS_BACK = 5, ADMIN_ZONE_TEXT = PROTO_ZONE_NAME_MAX + 1 };
 /* The `complete` of org create and org set: reads time_zone and utc_offset. */
 bool admin_zone_complete(struct admin_reader *r, void *body);
 
-static inline bool admin_zone_is_in(const struct proto_command *c)
-{
-    return (c->head.kind == PROTO_CMD_org_create || c->head.kind == PROTO_CMD_org_set) &&
-           c->body.org_set.offsets.n > 0;
-}
-/* Why a command that has a zone is not sent below PROTO_LEVEL_ZONES. */
-#define ADMIN_ZONE_TOO_EARLY                                                                       \
-    "a time zone needs feature level 3: run 'holdfastctl cluster upgrade', or give whole hours"
-
 /* "Europe/Amsterdam", "UTC+05:30", "UTC" */
 void admin_zone_name(struct proto_str zone, int64_t utc_offset, char name[ADMIN_ZONE_TEXT]);
 /* Adds the members about the zone that an org's row has in JSON, but not in CSV. all: with the list. */

@@ -178,9 +178,16 @@ static bool read_lines(struct admin_reader *r, const struct admin_field *f, yyjs
     return ok;
 }
 
-static bool read_money(struct admin_reader *r, struct proto_str s, int64_t *to)
+static bool read_money(struct admin_reader *r, const struct admin_field *f, struct proto_str s,
+                       int64_t *to)
 {
-    return (proto_money_parse(s, to) == 0 && *to >= 0) || expect(r, "%s", proto_money_expected(s));
+    *to = f->max;
+    if (f->max > 0 && proto_plain_word("unlimited", s).n > 0)
+        return true;
+    if (proto_money_parse(s, to) != 0 || *to < 0)
+        return expect(r, "%s%s", f->max > 0 ? "'unlimited' or " : "", proto_money_expected(s));
+    return f->max == 0 || *to <= f->max ||
+           expect(r, "'unlimited' or at most %lld dollars", (long long)(f->max / 1000000000));
 }
 
 /* What a date with a time of day lacks. NULL: it is wrong in another way. */
@@ -367,7 +374,7 @@ bool admin_read_value(struct admin_reader *r, const struct admin_field *f, yyjso
         *(bool *)to = yyjson_mut_get_bool(v);
         return yyjson_mut_is_bool(v) || expect(r, "yes or no");
     case ADMIN_MONEY:
-        return read_money(r, s, to);
+        return read_money(r, f, s, to);
     case ADMIN_UUID:
         return (s.n > 0 && proto_uuid_parse(proto_plain_trim(s), to)) || expect(r, "a UUID");
     case ADMIN_SECRET:

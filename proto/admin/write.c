@@ -53,12 +53,14 @@ static void add(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, yyjso
     yyjson_mut_obj_put(to, yyjson_mut_strcpy(doc, name), v); /* in the place of an earlier one */
 }
 
-static void add_money(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, int64_t nanos)
+static void add_money(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_field *f,
+                      int64_t nanos)
 {
     char text[PROTO_MONEY_TEXT_MAX], exact[64];
     (void)proto_money_print(nanos, text);
-    add(doc, to, name, yyjson_mut_strcpy(doc, text));
-    (void)snprintf(exact, sizeof exact, "%s_nanos", name);
+    add(doc, to, f->name,
+        yyjson_mut_strcpy(doc, f->max > 0 && nanos == f->max ? "unlimited" : text));
+    (void)snprintf(exact, sizeof exact, "%s_nanos", f->name);
     add(doc, to, exact, yyjson_mut_sint(doc, nanos));
 }
 
@@ -126,7 +128,7 @@ void admin_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_fie
         for (unsigned i = 0; i <= f->plus; i++)
             sum += money[i];
         if (sum != PROTO_NO_LIMIT) {
-            add_money(doc, to, f->name, sum);
+            add_money(doc, to, f, sum);
             return;
         }
         v = yyjson_mut_null(doc);
@@ -193,6 +195,7 @@ const struct admin_field *admin_answer(unsigned shape)
         ADMIN_COLUMN(balances, fees, MONEY),
         ADMIN_COLUMN(balances, funding, MONEY),
         ADMIN_COLUMN(balances, writeoff, MONEY),
+        ADMIN_COLUMN(balances, drawn, MONEY),
         {0}};
     static const struct admin_field settled[] = {
         ADMIN(settled, "charged", cost, MONEY, NULL, .plus = 1), /* with the fee */

@@ -45,15 +45,17 @@ static void pay(struct shadow *s, unsigned org, unsigned kind, const struct prot
         code = PROTO_AMOUNT_OVERFLOW;
     if (code == PROTO_OK && !in && v->amount > o->deposits)
         code = PROTO_REFUND_EXCEEDS_DEPOSITS;
-    if (code == PROTO_OK && kind == PROTO_CMD_chargeback && v->amount > a[CORE_AVAILABLE] &&
-        (__int128)a[CORE_WRITEOFF] - (v->amount - a[CORE_AVAILABLE]) < INT64_MIN)
+    const int64_t gone = v->amount - shadow_least(v->amount, a[CORE_AVAILABLE]);
+    const int64_t owed = shadow_borrow(o, shadow_least(gone, o->repaid));
+    if (code == PROTO_OK && kind == PROTO_CMD_chargeback &&
+        (__int128)a[CORE_WRITEOFF] - (gone - owed) < INT64_MIN)
         code = PROTO_AMOUNT_OVERFLOW;
     if (code != PROTO_OK) {
         shadow_code(r, code);
         return;
     }
     if (kind == PROTO_CMD_refund && v->amount > a[CORE_AVAILABLE]) {
-        shadow_short_of(s, org, v->amount, r);
+        shadow_short_of(s, org, v->amount, 0, r);
         return;
     }
     if (v->reference.n) {
@@ -62,14 +64,17 @@ static void pay(struct shadow *s, unsigned org, unsigned kind, const struct prot
         o->reference[o->references++] = shadow_name_of(v->reference);
     }
     if (in) {
+        const int64_t drawn = o->drawn;
         shadow_move(o, CORE_FUNDING, kind == PROTO_CMD_grant ? CORE_PROMO : CORE_AVAILABLE,
                     v->amount);
         o->deposits += kind == PROTO_CMD_deposit ? v->amount : 0;
+        o->repaid += drawn - o->drawn;
     } else {
-        int64_t part = shadow_least(v->amount, a[CORE_AVAILABLE]);
+        int64_t part = v->amount - gone + owed;
         shadow_move(o, CORE_AVAILABLE, CORE_FUNDING, part);
         shadow_move(o, CORE_WRITEOFF, CORE_FUNDING, v->amount - part);
         o->deposits -= v->amount;
+        o->repaid = shadow_least(o->repaid - owed, o->deposits);
     }
     shadow_balances(o, r);
 }
@@ -297,6 +302,8 @@ static void org_write(struct shadow *s, unsigned org, const struct proto_command
     TAKE(max_tpm);
     TAKE(max_parallel);
     TAKE(low_balance);
+    if (v->given && GIVES(v, credit_line))
+        o->credit_line = v->credit_line;
     o->poor = create ? o->low_balance > 0 : o->poor;
     shadow_code(r, PROTO_OK);
     uint32_t orgs = 0;
@@ -339,6 +346,8 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_org_set *org = &c->body.org_set;
     const struct proto_budget_put *budget = &c->body.budget_put;
     const struct proto_guardrail_put *guard = &c->body.guardrail_put;
+    if (c->head.kind == PROTO_CMD_org_set && org->credit_line != 0)
+        return 4;
     if ((c->head.kind == PROTO_CMD_org_set && (org->zone.n > 0 || org->offsets.n > 0)) ||
         (c->head.kind == PROTO_CMD_budget_put &&
          (budget->counted.n > 0 || budget->counted_since_us)) ||
@@ -525,7 +534,9 @@ static unsigned check_values(const struct proto_command *c)
     switch (c->head.kind) {
     case PROTO_CMD_org_create:
     case PROTO_CMD_org_set:
-        if (c->body.org_set.overrun_limit < 0 && GIVES(&c->body.org_set, overrun_limit))
+        if ((c->body.org_set.overrun_limit < 0 && GIVES(&c->body.org_set, overrun_limit)) ||
+            (c->body.org_set.given && GIVES(&c->body.org_set, credit_line) &&
+             (uint64_t)c->body.org_set.credit_line > UINT64_C(1000000000000000000)))
             return PROTO_AMOUNT_INVALID;
         return has_whole_zone(&c->body.org_set) ? PROTO_OK : PROTO_MALFORMED;
     case PROTO_CMD_deposit:

@@ -208,6 +208,7 @@ struct shadow_zone {
 struct shadow_org {
     bool there, paused, operator_paused, allow_unpriced;
     int64_t account[CORE_ACCOUNTS], deposits;
+    int64_t credit_line, drawn, repaid;
     uint32_t fee_ppm, rules_version, open, teams, keys, budgets, unconfirmed_s;
     bool waive_unconfirmed, allow_provider_cost;
     int64_t overrun_limit, overrun_today, overrun_day;
@@ -332,7 +333,8 @@ void shadow_extend(struct shadow *s, unsigned org, const struct shadow_cred *who
                    const struct proto_command *c, struct proto_result *r);
 void shadow_reserved(struct shadow *s, const struct shadow_hold *h, int64_t amount, uint8_t flags,
                      struct proto_result *r);
-unsigned shadow_short_of(struct shadow *s, unsigned org, int64_t needed, struct proto_result *r);
+unsigned shadow_short_of(struct shadow *s, unsigned org, int64_t needed, int64_t line,
+                         struct proto_result *r);
 void shadow_hold_end(struct shadow *s, unsigned org, const struct proto_hold_end *v,
                      struct proto_result *r);
 void shadow_balances(const struct shadow_org *o, struct proto_result *r);
@@ -385,6 +387,29 @@ static inline void shadow_move(struct shadow_org *o, int from, int to, int64_t a
 {
     o->account[from] -= amount;
     o->account[to] += amount;
+    /* What the org has, less what it owes, stands in one of the two. */
+    const int64_t net = o->account[CORE_AVAILABLE] - o->drawn, owed = net < 0 ? -net : 0;
+    o->account[CORE_FUNDING] -= owed - o->drawn;
+    o->account[CORE_AVAILABLE] = net + owed;
+    o->drawn = owed;
+}
+
+/* How much of the amount can be borrowed within 64 bits. */
+static inline int64_t shadow_borrow(const struct shadow_org *o, __int128 amount)
+{
+    const int64_t *a = o->account;
+    const __int128 balance = (__int128)a[CORE_AVAILABLE] + a[CORE_PROMO] + a[CORE_HELD];
+    if (balance + amount > INT64_MAX)
+        amount = INT64_MAX - balance;
+    if (a[CORE_FUNDING] - amount < -INT64_MAX)
+        amount = (__int128)a[CORE_FUNDING] + INT64_MAX;
+    return amount < 0 ? 0 : (int64_t)amount;
+}
+
+static inline int64_t shadow_means(const struct shadow_org *o)
+{
+    return o->account[CORE_AVAILABLE] + o->account[CORE_PROMO] +
+           shadow_borrow(o, (__int128)o->credit_line - o->drawn);
 }
 
 /* ---- shadow_rates.c ---- */

@@ -150,8 +150,7 @@ void shadow_look_refused(struct shadow *s, const struct shadow_line *line, unsig
 void shadow_look_at_balance(struct shadow *s, unsigned org)
 {
     struct shadow_org *o = &s->org[org];
-    const int64_t balance =
-        o->account[CORE_AVAILABLE] + o->account[CORE_PROMO] + o->account[CORE_HELD];
+    const int64_t balance = shadow_means(o) + o->account[CORE_HELD];
     if (o->poor)
         o->poor = balance < (__int128)o->low_balance + o->low_balance / 10;
     else if (balance < o->low_balance) {

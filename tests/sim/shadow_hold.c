@@ -240,15 +240,18 @@ void shadow_balances(const struct shadow_org *o, struct proto_result *r)
 {
     const int64_t *a = o->account;
     *r = (struct proto_result){.code = PROTO_OK, .shape = PROTO_SHAPE_balances};
-    r->body.balances =
-        (struct proto_balances){a[CORE_AVAILABLE], a[CORE_PROMO],   a[CORE_HELD],    a[CORE_USAGE],
-                                a[CORE_FEES],      a[CORE_FUNDING], a[CORE_WRITEOFF]};
+    r->body.balances = (struct proto_balances){a[CORE_AVAILABLE], a[CORE_PROMO],    a[CORE_HELD],
+                                               a[CORE_USAGE],     a[CORE_FEES],     a[CORE_FUNDING],
+                                               a[CORE_WRITEOFF],  .drawn = o->drawn};
 }
 
-unsigned shadow_short_of(struct shadow *s, unsigned org, int64_t needed, struct proto_result *r)
+unsigned shadow_short_of(struct shadow *s, unsigned org, int64_t needed, int64_t line,
+                         struct proto_result *r)
 {
     const int64_t *a = s->org[org].account;
     __int128 balance = (__int128)a[CORE_AVAILABLE] + a[CORE_PROMO] + a[CORE_HELD];
+    const int64_t drawn = s->org[org].drawn;
+    balance += drawn > line ? line - drawn : shadow_borrow(&s->org[org], line - drawn);
     int64_t unconfirmed = shadow_unconfirmed(s, org);
     unsigned code = needed > balance                 ? PROTO_INSUFFICIENT_CREDIT
                     : needed > balance - unconfirmed ? PROTO_CREDIT_UNCONFIRMED
@@ -268,9 +271,9 @@ void shadow_created(struct proto_result *r, uint32_t number)
 /* Asked last: who may not spend the amount does not learn whether it is there. */
 unsigned shadow_afford(struct shadow *s, unsigned org, int64_t amount, struct proto_result *r)
 {
-    const int64_t *a = s->org[org].account;
-    return amount <= a[CORE_AVAILABLE] + a[CORE_PROMO] ? PROTO_OK
-                                                       : shadow_short_of(s, org, amount, r);
+    const struct shadow_org *o = &s->org[org];
+    return amount <= shadow_means(o) ? PROTO_OK
+                                     : shadow_short_of(s, org, amount, o->credit_line, r);
 }
 
 unsigned shadow_key_state(const struct shadow *s, unsigned org, uint32_t key,
@@ -333,7 +336,7 @@ static bool what_is_owed(const struct shadow *s, const struct shadow_hold *h,
 static int64_t collect(struct shadow_org *o, struct shadow_hold *h, int to, int64_t amount)
 {
     int64_t promo = shadow_least(amount, o->account[CORE_PROMO]);
-    int64_t rest = shadow_least(amount - promo, o->account[CORE_AVAILABLE]);
+    int64_t rest = amount - promo;
     shadow_move(o, CORE_PROMO, to, promo);
     shadow_move(o, CORE_AVAILABLE, to, rest);
     h->paid_available += rest;
@@ -421,8 +424,7 @@ static void charge(struct shadow *s, struct shadow_hold *h, int64_t cost, int64_
         if (paid + paid_fee > h->promo)
             h->paid_available = paid + paid_fee - h->promo;
         h->released = give_back(o, h, paid + paid_fee);
-        int64_t missing =
-            shadow_least(cost - paid, o->account[CORE_PROMO] + o->account[CORE_AVAILABLE]);
+        int64_t missing = shadow_least(cost - paid, shadow_means(o));
         int64_t more = missing ? overrun(s, h, missing) : 0;
         flags |= more < missing ? PROTO_FLAG_CAPPED : 0;
         uncount(s, h);

@@ -590,6 +590,8 @@ static void make_org(unsigned org)
         }
         if (!time_goes_back() && later_field(3))
             add_zone(&c.body.org_set);
+        if (later_field(4))
+            add_credit_line(&c.body.org_set);
     }
     send(&c);
 }

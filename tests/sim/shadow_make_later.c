@@ -54,3 +54,11 @@ void add_counted(struct proto_budget_put *v, bool names)
     v->counted = (struct proto_str){(const char *)list, (uint32_t)to.n - one_in(30)};
     v->counted_since_us = w.clock_us - (one_in(2) ? 0 : (int64_t)rnd(2 * DAY));
 }
+
+void add_credit_line(struct proto_org_set *v)
+{
+    v->credit_line = one_in(6)   ? PROTO_CREDIT_LINE_MAX + one_in(5)
+                     : one_in(5) ? -(int64_t)one_in(5)
+                                 : (int64_t)rnd((uint64_t)w.scale * 30);
+    v->given |= (uint32_t)!one_in(10) << offsetof(struct proto_org_set_nth, credit_line);
+}

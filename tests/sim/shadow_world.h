@@ -54,6 +54,7 @@ void make_send(const struct proto_command *c);
 bool later_field(uint32_t level);
 struct proto_str with_blanks(struct proto_str name); /* now and then */
 void add_zone(struct proto_org_set *v);
+void add_credit_line(struct proto_org_set *v);
 /* names: the budget has the selector `*`. */
 void add_counted(struct proto_budget_put *v, bool names);
 

@@ -192,12 +192,11 @@ static int skip_row(struct ctl *c, struct proto_str row, void *ctx)
 /* A node of an earlier level would call the command malformed. Any answer tells the level. */
 static int check_level(struct ctl *c, const struct proto_command *cmd)
 {
-    if (!admin_zone_is_in(cmd))
+    if (!admin_too_early(cmd, PROTO_LEVEL_FIRST))
         return CTL_OK;
     const int rv = ctl_query(c, PROTO_QUERY_totals, NULL, 0, false, skip_row, NULL);
-    if (rv != CTL_OK || ledger_client_level(c->client) >= PROTO_LEVEL_ZONES)
-        return rv;
-    return ctl_fail(c, CTL_REFUSED, proto_code_name(PROTO_LEVEL_TOO_LOW), ADMIN_ZONE_TOO_EARLY);
+    const char *why = rv == CTL_OK ? admin_too_early(cmd, ledger_client_level(c->client)) : NULL;
+    return why ? ctl_fail(c, CTL_REFUSED, proto_code_name(PROTO_LEVEL_TOO_LOW), "%s", why) : rv;
 }
 
 static int change(struct request r, const struct verb *verb, yyjson_mut_val *object)

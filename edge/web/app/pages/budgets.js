@@ -156,7 +156,7 @@ const raise = (budget) => ask({
 
 const remove = (budget) => ask({
     title: `Delete “${budgetName(budget)}”?`,
-    about: 'Only the other budgets and the balance will limit these calls.',
+    about: 'Only the other budgets and the balance or credit line will limit these calls.',
     fields: reasonField(),
     submit: 'Delete budget',
     style: 'danger',
@@ -192,7 +192,7 @@ export async function budgetsPage({ mayChange }) {
                 Raise: () => raise(budget), Edit: () => editBudget(budget), Delete: () => remove(budget),
             }), 'buttons'],
         ], budgets, {
-            ifEmpty: empty('No budgets yet', 'Only the balance limits spending. Begin with a monthly budget for the whole organisation.'),
+            ifEmpty: empty('No budgets yet', 'Only the balance or credit line limits spending. Begin with a monthly budget for the whole organisation.'),
         })),
     ];
 }

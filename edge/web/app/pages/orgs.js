@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The operator chooses an organisation.
 import { list } from '../api.js';
+import { leftToSpend } from '../credit.js';
 import { count, money } from '../format.js';
 import { link, route } from '../route.js';
 import { h } from '../ui/dom.js';
@@ -15,7 +16,7 @@ export async function orgsPage() {
             ['Status', (org) => (org.paused ? badge('Paused', 'bad') : badge('Active', 'good'))],
             ['Calls', (org) => count(org.settled), 'number'],
             ['Spent in all', (org) => money(org.usage_nanos + org.fees_nanos), 'number'],
-            ['Balance', (org) => money(org.balance_nanos), 'number'],
+            ['Left to spend', leftToSpend, 'number'],
         ], orgs, { ifEmpty: empty('No organisation found', [h('code', 'holdfastctl org create'), ' makes one.']) })),
     ];
 }

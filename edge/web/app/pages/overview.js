@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The first page: the money, what happens right now, and the switch that stops all calls.
 import { ApiError, get, list, post } from '../api.js';
-import { count, day, money, plural, sum, wholeDollars, zone } from '../format.js';
+import { balanceFigure, creditBanner } from '../credit.js';
+import { count, day, money, sum, wholeDollars, zone } from '../format.js';
 import { periodOf } from '../period.js';
 import { MEASURES, gapBanner, nameLink, totalOf, usage, usageChart } from '../report.js';
 import { link } from '../route.js';
@@ -36,13 +37,8 @@ const resume = () => ask({
 export const pausedBanner = (org, mayChange) =>
     banner('bad', `${org.name} is paused. Every new call is refused.`, mayChange && button('Resume calls', resume));
 
-function firstStep(org) {
-    if (org.balance_nanos === 0) {
-        return banner('warn', ['The balance is empty, so calls are refused. The operator adds money with ', h('code', 'holdfastctl deposit'), '.']);
-    }
-    return org.settled === 0 && banner('good', ['No calls yet. Put an ', h('a', { href: link('keys') }, 'API key'),
-        ' into your application, and its spend appears here.']);
-}
+const firstStep = (org) => org.settled === 0 && banner('good', ['No calls yet. Put an ', h('a', { href: link('keys') }, 'API key'),
+    ' into your application, and its spend appears here.']);
 
 const liveCard = (live) => card(
     { title: 'Live: the last 60 seconds', action: live.drift_nanos === 0 ? badge('The books balance', 'good') : badge('The books do not balance', 'bad') },
@@ -91,12 +87,12 @@ export async function overviewPage({ org, mayChange }) {
     return [
         heading('Overview', `What ${org.name} spends on AI models.`, period.picker,
             mayChange && !org.paused && button([icon('pause'), 'Pause all calls'], () => pause(org), 'caution')),
-        problem || firstStep(org),
+        problem,
+        creditBanner(org) || (!problem && firstStep(org)),
         h('dl.figures',
             total && figure('Spent', money(total.spent_nanos), period.elapsed && total.spent_nanos > 1e9
                 ? `On pace for ${wholeDollars(total.spent_nanos / period.elapsed)} by ${day(period.times.at(-1))}` : period.title),
-            figure('Balance', money(org.balance_nanos),
-                org.held_nanos > 0 ? [money(org.held_nanos), ` on hold for ${plural(org.open_holds, 'call')}`] : 'Left to spend'),
+            balanceFigure(org),
             total && figure('Calls', count(total.calls),
                 total.calls > 0 ? [money(Math.round(total.spent_nanos / total.calls)), ' on average'] : period.title),
             total && figure('Refused', count(total.refused), 'Stopped before any cost')),

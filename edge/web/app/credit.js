@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// What an organisation can still spend: its balance, and its credit line if it has one.
+import { money, plural } from './format.js';
+import { link } from './route.js';
+import { h } from './ui/dom.js';
+import { banner, figure } from './ui/parts.js';
+
+/**
+ * @typedef {object} Org the members of `org show` that are about its money
+ * @property {string} credit_line dollars, or 'unlimited'
+ * @property {number} credit_line_nanos
+ * @property {number} credit_left_nanos
+ * @property {number} drawn_nanos
+ * @property {number} balance_nanos
+ * @property {number} held_nanos
+ * @property {number} usage_nanos
+ * @property {number} fees_nanos
+ * @property {number} open_holds
+ * @property {boolean} uncapped
+ */
+
+/** @param {Org} org */
+const isUnlimited = (org) => org.credit_line === 'unlimited';
+
+/** @param {Org} org */
+const leftNanos = (org) => org.balance_nanos + org.credit_left_nanos;
+
+/** @param {Org} org */
+export const leftToSpend = (org) => (isUnlimited(org) ? 'Unlimited' : money(leftNanos(org)));
+
+/** @param {Org} org */
+export function balanceFigure(org) {
+    const held = org.held_nanos > 0 && [money(org.held_nanos), ` on hold for ${plural(org.open_holds, 'call')}`];
+    if (isUnlimited(org)) {
+        return figure('Spent in all', money(org.usage_nanos + org.fees_nanos), held || 'Since the first call');
+    }
+    if (org.credit_line_nanos > 0 || org.drawn_nanos > 0) {
+        return figure('Left to spend', money(leftNanos(org)), [money(org.drawn_nanos), ' owed on a line of ', money(org.credit_line_nanos)]);
+    }
+    return figure('Balance', money(org.balance_nanos), held || 'Left to spend');
+}
+
+/**
+ * Tells that nothing is left, or that nothing ends the spending.
+ * @param {Org} org
+ */
+export function creditBanner(org) {
+    if (org.uncapped) {
+        return banner('warn', ['Nothing caps what this organisation spends in all: its credit line is unlimited. Add a ',
+            h('a', { href: link('budgets') }, 'budget'), ' for the whole organisation that refuses calls.']);
+    }
+    const what = org.drawn_nanos > 0 ? 'credit line is used up' : 'balance is empty';
+    return leftNanos(org) === 0
+        && banner('warn', [`The ${what}, so calls are refused. The operator adds money with `, h('code', 'holdfastctl deposit'), '.']);
+}
