@@ -161,6 +161,8 @@ test('F43_new_edges_and_tools_work_with_old_nodes', async (t) => {
         await restartEdge(load, 1, OLD);
     });
     earlier = await administer(NEW, 'new-tools');
+    const { error } = (await earlier.tryCtl('org', 'set', '--credit-line', 'unlimited')).json;
+    assert.match(error.message, /a credit line needs feature level 4/);
 });
 
 test('F43_a_new_node_follows_and_leads_and_goes_back', async (t) => {
@@ -203,6 +205,7 @@ test('F43_an_upgrade_node_by_node_refuses_nobody', async (t) => {
 });
 
 test('F43_old_edges_and_tools_work_at_the_new_level', async (t) => {
+    await earlier.ctl('org', 'set', '--credit-line', 'unlimited');
     await administer(OLD, 'old-tools');
     await earlier.ctl('budget', 'put', '--scope', 'agent', '--subject', 'later', '--limit', '1', '--label', 'later');
     assert.deepEqual((await budgetsOf(earlier.org)).sort(), ['all', 'later', 'of-revoked']);
