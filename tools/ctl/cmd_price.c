@@ -7,7 +7,6 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <time.h>
 
 enum { NAMES_SHOWN = 20 };
 
@@ -197,30 +196,48 @@ static int make_import(struct ctl *c, struct price_change *change)
     return price_edited(c, prices_merge(&change->next, change->ctx));
 }
 
+static int open_file(struct ctl *c, const struct args *a, struct prices *p,
+                     struct price_change *change)
+{
+    char today[PRICES_AT_MAX], why[PRICES_ERROR_MAX];
+    price_today(today);
+    if (!a->operand)
+        return ctl_fail(c, CTL_USAGE, "usage", "FILE is missing");
+    if (prices_load(p, a->operand, args_given(a, "at") ? args_text(a, "at") : today, why))
+        return ctl_fail(c, CTL_USAGE, "catalogue", "%s", why);
+    (void)snprintf(change->source, sizeof change->source, "%s%s",
+                   change->kind == PRICE_EDIT && !args_given(a, "source") ? "merge " : "",
+                   source_of(a));
+    return CTL_OK;
+}
+
+static int open_built_in(struct ctl *c, const struct args *a, struct prices *p,
+                         struct price_change *change)
+{
+    if (a->operand || args_given(a, "at") || args_given(a, "source"))
+        return ctl_fail(c, CTL_USAGE, "usage", "--built-in takes no FILE, --at or --source");
+    const int rv = price_built_in_open(c, p, change);
+    if (rv == CTL_OK)
+        price_built_in_age(c, p->at);
+    return rv;
+}
+
 static int import(void *ctx, const struct args *a)
 {
     struct ctl *c = ctx;
-    struct prices p;
-    char today[PRICES_AT_MAX], why[PRICES_ERROR_MAX];
-    time_t now = time(NULL);
-    struct tm tm;
-    (void)gmtime_r(&now, &tm);
-    (void)strftime(today, sizeof today, "%Y-%m-%d", &tm);
-    if (prices_load(&p, a->operand, args_given(a, "at") ? args_text(a, "at") : today, why))
-        return ctl_fail(c, CTL_USAGE, "catalogue", "%s", why);
-    int rv = CTL_OK;
+    struct prices p = {0};
+    struct price_change change = {.kind = args_given(a, "merge") ? PRICE_EDIT : PRICE_REPLACE,
+                                  .make = make_import,
+                                  .ctx = &p,
+                                  .works_alone = true};
+    int rv = (args_given(a, "built-in") ? open_built_in : open_file)(c, a, &p, &change);
+    if (rv != CTL_OK)
+        return rv;
     if (p.n_rows == 0)
         rv = ctl_fail(c, CTL_USAGE, "catalogue", "%s: no model has a usable price", a->operand);
     if (p.n_rows > CORE_PRICE_ROWS_MAX)
         rv = ctl_fail(c, CTL_USAGE, "catalogue", "%s: %u rows; the ledger takes at most %d",
                       a->operand, (unsigned)p.n_rows, CORE_PRICE_ROWS_MAX);
-    struct price_change change = {.kind = args_given(a, "merge") ? PRICE_EDIT : PRICE_REPLACE,
-                                  .make = make_import,
-                                  .ctx = &p,
-                                  .works_alone = true};
-    (void)snprintf(change.source, sizeof change.source, "%s%s",
-                   change.kind == PRICE_EDIT && !args_given(a, "source") ? "merge " : "",
-                   source_of(a));
     warn_of_file(c, &p);
     warn_of_dear(c, &p);
     if (rv == CTL_OK)
@@ -346,6 +363,7 @@ static int show(void *ctx, const struct args *a)
 /* ---- the tables ---- */
 
 static const struct args_option import_options[] = {
+    {"built-in", .help = "take the table that is built into holdfastctl, and no FILE"},
     {"at", "WHEN",
      .help = "the prices of that day, or of a time as 2026-11-22T10:00:00Z (default:\ttoday)"},
     {"source", "TEXT", .help = "a name for this version (default:\tthe file's)",
@@ -360,13 +378,15 @@ static const struct args_command price_import = {
     .summary = "Makes a price catalogue the active one.",
     .run = import,
     .options = import_options,
-    .operand = "FILE",
+    .operand = "[FILE]",
     .notes =
-        "FILE is the LiteLLM price map or the genai-prices catalogue, as JSON. Without --merge it "
+        "FILE is the LiteLLM price map, the genai-prices catalogue, or a table as docs/prices.md "
+        "describes it. Without --merge it "
         "replaces the whole catalogue: a model that FILE lacks has no price afterwards. Prices are "
         "rounded up to nano-dollars per 10^9 units. Prices that the catalogue lacks are derived. "
         "Open holds settle at the version under which they were made.",
-    .example = "holdfastctl price import model_prices.json --dry-run"};
+    .example = "holdfastctl price import --built-in\n"
+               "holdfastctl price import model_prices.json --dry-run"};
 
 static const struct args_option list_options[] = {
     {"match", "TEXT", .help = "only models with this text in their names"}, {0}};

@@ -12,9 +12,11 @@
 enum {
     PRICE_NOTE_MAX = 4096, /* bytes of a warning or a notice */
     PRICE_USE_DAYS = 30,
+    PRICE_OLD_DAYS = 60,      /* older built-in prices get a hint */
     PRICE_PATIENCE_MS = 3000, /* for answers that a command can do without */
 };
 
+#define PRICE_BUILT_IN "built-in prices of " /* and the date: the source of such a version */
 #define PRICE_DRY_RUN "dry-run", .help = "show what would change, and change nothing"
 #define PRICE_YES "yes", .help = "do not ask on a terminal before models lose their price"
 
@@ -71,15 +73,26 @@ struct price_change {
     void (*advise)(struct ctl *c, const struct price_change *change);
     void *ctx;
     bool works_alone; /* --dry-run needs no ledger */
+    bool quiet;       /* it prints nothing, asks nothing and has no command line */
     char source[PROTO_NAME_MAX + 16];
     /* Set by price_change(). */
-    bool dry_run;
+    bool dry_run, yes;
     uint32_t active;
     struct prices old, next;
     struct price_use use;
 };
-/* a: has the option --dry-run, and --yes unless it is a PRICE_EDIT. */
+/* a: has the option --dry-run, and --yes unless it is a PRICE_EDIT. NULL if it is quiet. */
 int price_change(struct ctl *c, const struct args *a, struct price_change *change);
+
+/* ---- price_built_in.c ---- */
+/* Opens the built-in table, and names the version that it makes. */
+int price_built_in_open(struct ctl *c, struct prices *table, struct price_change *change);
+/* Adds the models of the built-in table that the ledger lacks. No price changes, and without such
+ * a model there is no new version. It prints nothing, and leaves c->out as it is.
+ * date: gets that of the table. */
+int price_built_in_fill(struct ctl *c, char date[PRICES_AT_MAX]);
+/* Prints a notice if the date of built-in prices is long ago. */
+void price_built_in_age(struct ctl *c, const char *date);
 
 /* ---- price_diff.c: what a change does, for people and for scripts ---- */
 struct price_counts {
@@ -95,6 +108,8 @@ void price_warn(struct ctl *c, const char *format, ...) __attribute__((format(pr
 void price_notice(struct ctl *c, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Adds the nth name, from 0, to a list that shows at most `most`. */
 void price_add_name(struct proto_text *list, const char *name, uint32_t nth, uint32_t most);
+/* The date in UTC. */
+void price_today(char date[PRICES_AT_MAX]);
 /* "requests", for a unit that is priced by the piece; NULL: it is priced by the million. */
 const char *price_pieces(unsigned unit);
 /* Names rows that calls may find in the place of a row that is added or changed. */

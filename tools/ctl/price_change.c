@@ -71,12 +71,10 @@ static void tell(struct ctl *c, const struct price_change *change, const struct 
 
 /* A script is never asked, not even one that runs in a terminal and reads the output. A rollback
  * usually drops what was just added, so it asks only about models in use. */
-static bool must_ask(const struct args *a, const struct price_change *change,
-                     const struct price_counts *n)
+static bool must_ask(const struct price_change *change, const struct price_counts *n)
 {
-    return (change->kind == PRICE_RESTORE ? n->dropped_in_use : n->dropped) > 0 &&
-           !args_given(a, "yes") && isatty(STDIN_FILENO) && isatty(STDOUT_FILENO) &&
-           isatty(STDERR_FILENO);
+    return (change->kind == PRICE_RESTORE ? n->dropped_in_use : n->dropped) > 0 && !change->yes &&
+           isatty(STDIN_FILENO) && isatty(STDOUT_FILENO) && isatty(STDERR_FILENO);
 }
 
 static int ask(struct ctl *c, uint32_t dropped)
@@ -105,12 +103,12 @@ static int make_next(struct ctl *c, struct price_change *change)
 }
 
 /* Sends the next version, unless there is no need. */
-static int carry_out(struct ctl *c, const struct args *a, struct price_change *change)
+static int carry_out(struct ctl *c, struct price_change *change)
 {
     const struct price_counts n = price_count(change);
     const bool needless = change->kind == PRICE_EDIT && n.added + n.changed == 0;
-    const bool sends = !args_given(a, "dry-run") && !needless;
-    const bool asks = sends && must_ask(a, change, &n);
+    const bool sends = !change->dry_run && !needless;
+    const bool asks = sends && must_ask(change, &n);
     struct ctl_reply reply;
     if (asks)
         tell(c, change, &n);
@@ -118,13 +116,13 @@ static int carry_out(struct ctl *c, const struct args *a, struct price_change *c
     if (rv == CTL_OK && sends)
         rv = price_send(c, &change->next, change->active + 1, change->source,
                         change->kind != PRICE_REPLACE, &reply);
-    if (rv != CTL_OK)
+    if (rv != CTL_OK || change->quiet)
         return rv;
     if (!asks)
         tell(c, change, &n);
     if (needless)
         price_notice(c, "the prices are so already: version %u stays active", change->active);
-    if (!args_given(a, "dry-run"))
+    if (!change->dry_run)
         out_uint(c, c->out, "version", change->active + sends);
     if (sends)
         out_receipt(c, &reply);
@@ -140,8 +138,7 @@ static void pause_at_random(struct ctl *c)
         (void)ledger_client_wait(c->client, &(bool){false}, 1U + chance % PAUSE_MAX_MS);
 }
 
-static int read_and_change(struct ctl *c, const struct args *a, struct price_change *change,
-                           bool *compared)
+static int read_and_change(struct ctl *c, struct price_change *change, bool *compared)
 {
     const uint64_t until_ms = base_mono_ms() + c->timeout_ms;
     bool use_read = false;
@@ -157,12 +154,12 @@ static int read_and_change(struct ctl *c, const struct args *a, struct price_cha
                        change->active);
         if (rv == CTL_OK)
             rv = make_next(c, change);
-        if (rv == CTL_OK && !use_read) {
+        if (rv == CTL_OK && !use_read && !change->quiet) {
             price_use_read(c, &change->use);
             use_read = true;
         }
         if (rv == CTL_OK)
-            rv = carry_out(c, a, change);
+            rv = carry_out(c, change);
         prices_close(&change->old);
         prices_close(&change->next);
         if (rv == CTL_OK || !price_conflict(c) || !out_before)
@@ -179,8 +176,10 @@ static int read_and_change(struct ctl *c, const struct args *a, struct price_cha
 
 int price_change(struct ctl *c, const struct args *a, struct price_change *change)
 {
-    const bool dry_run = args_given(a, "dry-run"), may_be_alone = dry_run && change->works_alone;
+    const bool dry_run = !change->quiet && args_given(a, "dry-run");
+    const bool may_be_alone = dry_run && change->works_alone;
     change->dry_run = dry_run;
+    change->yes = change->kind != PRICE_EDIT && args_given(a, "yes");
     bool compared = false;
     if (may_be_alone && !args_given(a, "timeout"))
         c->timeout_ms = PRICE_PATIENCE_MS;
@@ -190,7 +189,7 @@ int price_change(struct ctl *c, const struct args *a, struct price_change *chang
         rv = ctl_open(c, false);
     }
     if (rv == CTL_OK)
-        rv = read_and_change(c, a, change, &compared);
+        rv = read_and_change(c, change, &compared);
     price_use_close(&change->use);
     if (may_be_alone && !compared) {
         price_notice(c, "could not compare with the active prices: %s", c->error);
@@ -199,6 +198,7 @@ int price_change(struct ctl *c, const struct args *a, struct price_change *chang
     }
     if (may_be_alone)
         out_bool(c, c->out, "compared", compared);
-    out_bool(c, c->out, "dry_run", dry_run);
+    if (!change->quiet)
+        out_bool(c, c->out, "dry_run", dry_run);
     return rv;
 }

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+enum { ROWS_UNSEEN = 500 }; /* so few are sent without a line of progress */
 enum { TAG_DIGITS = 8, TAG_BYTES = TAG_DIGITS + 2 /* " #1a2b3c4d" */ };
 
 int price_edited(struct ctl *c, int error)
@@ -145,7 +146,7 @@ int price_send(struct ctl *c, const struct prices *p, uint32_t version, const ch
                bool unique, struct ctl_reply *reply)
 {
     static uint8_t rows[PROTO_ROWS_MAX];
-    const bool shown = !c->json && isatty(STDERR_FILENO);
+    const bool shown = !c->json && isatty(STDERR_FILENO) && p->n_rows > ROWS_UNSEEN;
     char name[PROTO_NAME_MAX + 1];
     uint32_t tag, commands = 0;
     base_random(&tag, sizeof tag);

@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <strings.h>
+#include <time.h>
 
 enum { NAMES_SHOWN = 5 };
 
@@ -48,6 +49,14 @@ void price_add_name(struct proto_text *list, const char *name, uint32_t nth, uin
     } else if (list->n < sizeof more || strcmp(list->base + list->n - strlen(more), more) != 0) {
         proto_text_put(list, more);
     }
+}
+
+void price_today(char date[PRICES_AT_MAX])
+{
+    const time_t now = time(NULL);
+    struct tm tm;
+    (void)gmtime_r(&now, &tm);
+    (void)strftime(date, PRICES_AT_MAX, "%Y-%m-%d", &tm);
 }
 
 const char *price_pieces(unsigned unit)

@@ -153,11 +153,6 @@ static int64_t standard_price(const struct grid *g, const struct tier *t, unsign
 
 /* ---- the other classes ---- */
 
-static bool is_token(unsigned u)
-{
-    return proto_unit_is_input(u) || proto_unit_is_output(u);
-}
-
 /* The price with the highest surcharge that the catalogue shows in that class, else with the one
  * that the provider documents. No discount is made up. */
 static int64_t surcharged(const struct grid *g, unsigned c, int64_t standard)
@@ -165,7 +160,7 @@ static int64_t surcharged(const struct grid *g, unsigned c, int64_t standard)
     int64_t most = standard;
     for (const struct tier *t = g->tiers; t < g->tiers + g->n; t++)
         for (unsigned u = 0; u < PROTO_UNIT_COUNT; u++)
-            if (t->given[c][u] && is_token(u))
+            if (t->given[c][u] && prices_is_token(u))
                 most = higher(most, times(standard, t->price[c][u], t->price[STANDARD][u]));
     const bool generates = g->tiers->price[STANDARD][OUTPUT] > 0;
     if (most == standard && c == PROTO_CLASS_priority && generates)
@@ -198,7 +193,7 @@ static void fill(struct grid *g)
     for (unsigned c = 0; c < PROTO_CLASS_COUNT; c++)
         for (struct tier *t = g->tiers; t < g->tiers + g->n; t++)
             for (unsigned u = 0; u < PROTO_UNIT_COUNT; u++)
-                if (is_token(u) && !t->given[c][u])
+                if (prices_is_token(u) && !t->given[c][u])
                     t->price[c][u] =
                         c == STANDARD ? standard_price(g, t, u) : class_price(g, t, c, u);
 }

@@ -53,14 +53,6 @@ static int64_t tier_between(const struct proto_price *row, int64_t above, int64_
     return next;
 }
 
-static bool has_point(const struct proto_price *row, unsigned class, unsigned unit, uint32_t above)
-{
-    for (const struct proto_point *e = row->points.e; e < row->points.e + row->points.n; e++)
-        if (e->class == class && e->unit == unit && e->above == above)
-            return true;
-    return false;
-}
-
 /* A place in the grid of class x unit x tier. It begins as {.above = -1}. */
 struct cell {
     unsigned class, unit;
@@ -105,7 +97,7 @@ static int follow_model(struct proto_price *option, const struct proto_price *ol
         const int64_t price =
             following(price_in(&before, &c), price_in(old, &c), price_in(now, &c));
         const uint32_t above = (uint32_t)c.above;
-        if ((has_point(&before, c.class, c.unit, above) || price != price_in(option, &c)) &&
+        if ((prices_has_point(&before, c.class, c.unit, above) || price != price_in(option, &c)) &&
             prices_point(option, c.class, c.unit, above, price))
             return -E2BIG;
     }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the importers of the two formats share. Private to tools/prices.
+ * What the importers of the formats share. Private to tools/prices.
  */
 #ifndef HOLDFAST_TOOLS_PRICES_IMPORT_H
 #define HOLDFAST_TOOLS_PRICES_IMPORT_H
@@ -44,6 +44,7 @@ __attribute__((warn_unused_result)) int prices_point(struct proto_price *price, 
  * class. -E2BIG: nothing is changed. */
 __attribute__((warn_unused_result)) int prices_raise(struct proto_price *price,
                                                      const struct proto_price *other);
+bool prices_has_point(const struct proto_price *row, unsigned class, unsigned unit, uint32_t above);
 bool prices_has_unit(const struct proto_price *price, unsigned unit);
 /* It has a price for the unit, and that is 0. */
 bool prices_unit_is_free(const struct proto_price *price, unsigned unit);
@@ -60,6 +61,15 @@ bool prices_is_litellm(yyjson_val *entry);
 __attribute__((warn_unused_result)) int prices_import_litellm(struct prices *p, yyjson_val *root,
                                                               char error[PRICES_ERROR_MAX]);
 __attribute__((warn_unused_result)) int prices_import_genai(struct prices *p, yyjson_val *root);
+
+/* ---- table.c ---- */
+/* Whether the text begins as a table of Holdfast's own format. */
+bool prices_is_table(struct proto_str text);
+/* -EINVAL: `error` names the line and its fault. */
+__attribute__((warn_unused_result)) int prices_import_table(struct prices *p, struct proto_str text,
+                                                            char error[PRICES_ERROR_MAX]);
+/* The text of built-in.prices. The build makes it. */
+extern const char prices_built_in_text[];
 
 /* ---- family.c ---- */
 /* What a provider documents about its prices. Factors are in percent; 0: it documents none. */

@@ -62,18 +62,12 @@ static void not_json(const char *text, size_t n, const yyjson_read_err *bad,
 
 const char *prices_format_name(enum prices_format format)
 {
-    return format == PRICES_LITELLM ? "litellm" : format == PRICES_GENAI ? "genai-prices" : "?";
+    static const char *const names[] = {"?", "litellm", "genai-prices", "holdfast"};
+    return names[format];
 }
 
-int prices_open(struct prices *p, const void *text, size_t n, const char *at,
-                char error[PRICES_ERROR_MAX])
+static int import_json(struct prices *p, const void *text, size_t n, char error[PRICES_ERROR_MAX])
 {
-    *p = (struct prices){0};
-    if (n > PRICES_FILE_MAX)
-        return fail(error, -EFBIG, "the catalogue is larger than 64 MiB");
-    if (!at_valid(at))
-        return fail(error, -EINVAL, "the date must be YYYY-MM-DD or YYYY-MM-DDTHH:MM:SSZ");
-    memcpy(p->at, at, strlen(at) + 1);
     yyjson_read_err bad;
     /* yyjson does not write to its input without YYJSON_READ_INSITU */
     p->doc = yyjson_read_opts((char *)(uintptr_t)text, n, YYJSON_READ_NUMBER_AS_RAW, NULL, &bad);
@@ -92,6 +86,22 @@ int prices_open(struct prices *p, const void *text, size_t n, const char *at,
         fail(error, rv,
              "neither the LiteLLM price map nor the genai-prices catalogue: expected {\"MODEL\": "
              "{\"input_cost_per_token\": ...}} or [{\"id\": \"PROVIDER\", \"models\": [...]}]");
+    return rv;
+}
+
+int prices_open(struct prices *p, const void *text, size_t n, const char *at,
+                char error[PRICES_ERROR_MAX])
+{
+    *p = (struct prices){0};
+    if (n > PRICES_FILE_MAX)
+        return fail(error, -EFBIG, "the catalogue is larger than 64 MiB");
+    if (!at_valid(at))
+        return fail(error, -EINVAL, "the date must be YYYY-MM-DD or YYYY-MM-DDTHH:MM:SSZ");
+    memcpy(p->at, at, strlen(at) + 1);
+    const struct proto_str whole = {text, (uint32_t)n};
+    p->format = prices_is_table(whole) ? PRICES_TABLE : PRICES_UNKNOWN;
+    int rv = p->format == PRICES_TABLE ? prices_import_table(p, whole, error)
+                                       : import_json(p, text, n, error);
     if (rv == 0)
         rv = prices_settle_names(p);
     if (rv == -ENOMEM)
@@ -118,6 +128,12 @@ int prices_load(struct prices *p, const char *path, const char *at, char error[P
         (void)snprintf(error, PRICES_ERROR_MAX, "%.100s: %.400s", path, why);
     free(text);
     return rv;
+}
+
+int prices_built_in(struct prices *p, char error[PRICES_ERROR_MAX])
+{
+    /* The table's own date replaces this one. */
+    return prices_open(p, prices_built_in_text, strlen(prices_built_in_text), "2000-01-01", error);
 }
 
 void prices_close(struct prices *p)

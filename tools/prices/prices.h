@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads price catalogues: the LiteLLM price map and the genai-prices catalogue, both JSON. They
+ * Reads price catalogues: the LiteLLM price map, the genai-prices catalogue and our own table. They
  * become valid rows (struct proto_price), sorted by name, each name once. A name without a row is
  * listed with the reason, and nothing unknown is priced at zero. Decimals are read as text and
  * rounded up once, to nano-dollars per 10^9 units; no float touches a price. Prices that the
@@ -18,7 +18,7 @@ enum {
     PRICES_AT_MAX = 24,
 };
 
-enum prices_format { PRICES_UNKNOWN, PRICES_LITELLM, PRICES_GENAI };
+enum prices_format { PRICES_UNKNOWN, PRICES_LITELLM, PRICES_GENAI, PRICES_TABLE };
 
 /* from: the position of its entry in the catalogue. rank: of several rows with one name, the
  * highest one counts. */
@@ -56,12 +56,12 @@ struct prices {
     uint32_t n_skips, cap_skips;
     struct prices_note notes[PRICES_NOTES_MAX];
     uint32_t n_notes, notes_left_out;
-    uint32_t n_twice;       /* names that a LiteLLM map has again with other prices */
+    uint32_t n_twice;       /* names that a map or a table has again with other prices */
     const char *twice;      /* the first of them */
     struct yyjson_doc *doc; /* for prices_genai_match() */
 };
 
-/* Reads a catalogue of either format. at: as above; if it is a date alone, the highest of the
+/* Reads a catalogue of any format. at: as above; if it is a date alone, the highest of the
  * prices of that day counts. After a failure p needs no close. -EINVAL: not JSON, an unknown format,
  * prices in the wrong unit or a wrong `at`; -EFBIG, -ENOMEM. `error` says why. */
 __attribute__((warn_unused_result)) int prices_open(struct prices *p, const void *text, size_t n,
@@ -69,6 +69,9 @@ __attribute__((warn_unused_result)) int prices_open(struct prices *p, const void
 /* The same from a file. Also the errno of reading it. */
 __attribute__((warn_unused_result)) int prices_load(struct prices *p, const char *path,
                                                     const char *at, char error[PRICES_ERROR_MAX]);
+/* The table that is built in. p->at is its date. -ENOMEM. */
+__attribute__((warn_unused_result)) int prices_built_in(struct prices *p,
+                                                        char error[PRICES_ERROR_MAX]);
 void prices_close(struct prices *p);
 
 /* The row with exactly that name; NULL: none. */
@@ -78,6 +81,10 @@ const char *prices_skipped(const struct prices *p, struct proto_str name);
 const char *prices_format_name(enum prices_format format);
 /* What the ledger finds for a call of just more than `above` input units. Negative: nothing. */
 int64_t prices_at(const struct proto_price *price, unsigned class, unsigned unit, uint32_t above);
+static inline bool prices_is_token(unsigned unit)
+{
+    return proto_unit_is_input(unit) || proto_unit_is_output(unit);
+}
 bool prices_same_points(const struct proto_price *a, const struct proto_price *b);
 
 /* Finds a model as the genai catalogue does, by its match rules: from a provider's id and the

@@ -164,7 +164,7 @@ int prices_settle_names(struct prices *p)
         if (drop && rv == 0)
             rv = prices_skip(p, p->rows[i].price.model,
                              "providers differ in price: use the name PROVIDER/MODEL");
-        if (p->format == PRICES_LITELLM && end > i + 1 && p->rows[i + 1].rank > 0 &&
+        if (p->format != PRICES_GENAI && end > i + 1 && p->rows[i + 1].rank > 0 &&
             !prices_same_points(&p->rows[i].price, &p->rows[i + 1].price) && p->n_twice++ == 0)
             p->twice = p->rows[i].price.model.p;
         for (uint32_t k = i + !drop; k < end; k++)
@@ -258,6 +258,14 @@ bool prices_same_points(const struct proto_price *a, const struct proto_price *b
             return false;
     }
     return true;
+}
+
+bool prices_has_point(const struct proto_price *row, unsigned class, unsigned unit, uint32_t above)
+{
+    for (const struct proto_point *e = row->points.e; e < row->points.e + row->points.n; e++)
+        if (e->class == class && e->unit == unit && e->above == above)
+            return true;
+    return false;
 }
 
 bool prices_has_unit(const struct proto_price *price, unsigned unit)

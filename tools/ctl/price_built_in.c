@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The built-in table of prices as a version of the ledger. The version's source has its date.
+ */
+#include "tools/ctl/price.h"
+
+#include <stdio.h>
+#include <time.h>
+
+enum { DAY_S = 86400, SECOND_US = 1000000 };
+
+int price_built_in_open(struct ctl *c, struct prices *table, struct price_change *change)
+{
+    char why[PRICES_ERROR_MAX];
+    if (prices_built_in(table, why))
+        return ctl_fail(c, CTL_USAGE, "catalogue", "the built-in prices: %s", why);
+    (void)snprintf(change->source, sizeof change->source, PRICE_BUILT_IN "%s", table->at);
+    return CTL_OK;
+}
+
+/* The options of a model that the ledger has may not fit its prices, so they are left out. */
+static int make_fill(struct ctl *c, struct price_change *change)
+{
+    const struct prices *table = change->ctx;
+    int rv = 0;
+    for (uint32_t i = 0; rv == 0 && i < table->n_rows; i++) {
+        const struct proto_price *row = &table->rows[i].price;
+        if (!prices_find(&change->old, row->model) &&
+            !prices_find(&change->old, prices_without_option(row->model)))
+            rv = prices_put(&change->next, row);
+    }
+    return price_edited(c, rv);
+}
+
+int price_built_in_fill(struct ctl *c, char date[PRICES_AT_MAX])
+{
+    struct prices table;
+    struct price_change change = {
+        .kind = PRICE_EDIT, .make = make_fill, .ctx = &table, .quiet = true};
+    int rv = price_built_in_open(c, &table, &change);
+    if (rv != CTL_OK)
+        return rv;
+    memcpy(date, table.at, PRICES_AT_MAX);
+    rv = price_change(c, NULL, &change);
+    prices_close(&table);
+    return rv;
+}
+
+void price_built_in_age(struct ctl *c, const char *date)
+{
+    int64_t us = 0;
+    if (!args_date_parse(date, &us))
+        return;
+    const int64_t days = (time(NULL) - us / SECOND_US) / DAY_S;
+    if (days > PRICE_OLD_DAYS)
+        price_notice(c,
+                     "the built-in prices are %lld days old: 'holdfastctl price update' gets "
+                     "today's",
+                     (long long)days);
+}
