@@ -113,22 +113,22 @@ test('F49_getting_started_as_written_and_the_readme_clients', { timeout: 60_000 
     assert.match(head.stdout, /^\d+:[0-9a-f]{64}\n$/);
 
     const env = {
-        HOLDFAST_EDGES: `${edge} ${edge}`, HOLDFAST_API_KEY: key,
-        HOLDFAST_CA: join(cluster, 'certs/web-ca.crt'), NODE_EXTRA_CA_CERTS: join(cluster, 'certs/web-ca.crt'),
+        OPENAI_BASE_URL: `${edge}/v1`, OPENAI_API_KEY: key,
+        SSL_CERT_FILE: join(cluster, 'certs/web-ca.crt'), NODE_EXTRA_CA_CERTS: join(cluster, 'certs/web-ca.crt'),
     };
     const output = /^hold fast.*\ncost in dollars: 0\.0000\d+\n$/;
     await t.test('Node', async () => {
         symlinkSync(join(root, 'tests/e2e/node_modules'), join(out, 'node_modules'));
-        const [example, ...more] = blocks('README.md', 'js');
-        assert.ok(example && more.length === 0, 'one js block in README.md');
+        const [example, ...more] = blocks('docs/clients/sdks.md', 'js');
+        assert.ok(example && more.length === 0, 'one js block in sdks.md');
         writeFileSync(join(out, 'example.mjs'), example);
         assert.match((await run(process.execPath, [join(out, 'example.mjs')], { env })).stdout, output);
     });
     await t.test('Python', async (t) => {
-        const [example, ...more] = blocks('README.md', 'python');
-        assert.ok(example && more.length === 0, 'one python block in README.md');
+        const [example, ...more] = blocks('docs/clients/sdks.md', 'python');
+        assert.ok(example && more.length === 0, 'one python block in sdks.md');
         writeFileSync(join(out, 'example.py'), example);
-        const has = await run('python3', ['-c', 'import openai, httpx'], { check: false }).catch(() => null);
+        const has = await run('python3', ['-c', 'import openai'], { check: false }).catch(() => null);
         if (has === null || has.status !== 0) {
             return t.skip('python3 with the openai package is not here');
         }
@@ -196,8 +196,7 @@ test('F16_F18_an_example_for_each_mode_and_template', async (t) => {
 });
 
 test('F49_quickstart_exports_what_the_readme_clients_read', () => {
-    const used = [...blocks('README.md', 'js'), ...blocks('README.md', 'python'), text('README.md')]
-        .join('\n').match(/HOLDFAST_[A-Z_]+/g);
+    const used = text('README.md').match(/HOLDFAST_[A-Z_]+/g);
     const exported = /^export (.*)$/m.exec(text('tools/quickstart').replace(/^export MOCK.*$/m, ''))[1].split(' ');
     for (const name of new Set(used)) {
         assert.ok(exported.includes(name), `${name} is not exported by demo.env`);
