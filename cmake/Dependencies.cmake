@@ -4,6 +4,15 @@
 find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
 
+# Debian 12 has these only in other suites (see tools/setup). They are linked statically there, so
+# that the programs run without those suites. Debian has no static yyjson: packages carry a copy.
+cmake_host_system_information(RESULT system QUERY DISTRIB_ID DISTRIB_VERSION_ID)
+set(static "")
+if(system STREQUAL "debian;12")
+    set(static raft llhttp)
+endif()
+set(HOLDFAST_STATIC "${static}" CACHE STRING "Libraries to link statically, as raft;llhttp")
+
 # hf_library(NAME header library...): an imported target for a library without a usable .pc file.
 function(hf_library name header)
     find_path(HF_${name}_INCLUDE ${header})
@@ -13,9 +22,13 @@ function(hf_library name header)
     add_library(hf::${name} INTERFACE IMPORTED)
     target_include_directories(hf::${name} SYSTEM INTERFACE ${HF_${name}_INCLUDE})
     foreach(lib IN LISTS ARGN)
+        if(name IN_LIST HOLDFAST_STATIC)
+            set(lib lib${lib}.a)
+            set(HF_LINKED_IN ${HF_LINKED_IN} ${HF_${name}_INCLUDE}/${header} PARENT_SCOPE)
+        endif()
         find_library(HF_${name}_${lib} ${lib})
         if(NOT HF_${name}_${lib})
-            message(FATAL_ERROR "lib${lib} not found (library ${name}): run tools/setup")
+            message(FATAL_ERROR "${lib} not found (library ${name}): run tools/setup")
         endif()
         target_link_libraries(hf::${name} INTERFACE ${HF_${name}_${lib}})
     endforeach()
@@ -56,6 +69,7 @@ endif()
 add_library(hf::msgpack INTERFACE IMPORTED)
 target_include_directories(hf::msgpack SYSTEM INTERFACE ${HF_msgpack_INCLUDE})
 target_link_libraries(hf::msgpack INTERFACE ${HF_msgpack_LIBRARY})
+list(APPEND HF_LINKED_IN ${HF_msgpack_INCLUDE}/msgpack.h ${HF_yyjson_INCLUDE}/yyjson.h) # inline code
 if(HOLDFAST_TESTS)
     hf_library(cmocka cmocka.h cmocka)
 endif()

@@ -5,6 +5,7 @@
  *   PROGRAM [COMMAND]... [--NAME VALUE | --NAME=VALUE | --FLAG | OPERAND]...
  *
  * - Options stand after the command. --help, -h and --version are known everywhere.
+ * - PROGRAM --help=man writes the man page. --help=bash, =zsh and =fish write a completion.
  * - A word that begins with "--" is never taken for a value; write --NAME=--x. A lone "--" ends the
  *   options.
  * - Blanks around a number, a time, a word or a UUID do not count, nor does its letter case.

@@ -3,6 +3,7 @@
  */
 #include "proto/args/args.h"
 
+#include "proto/args/forms.h"
 #include "proto/args/near.h"
 #include "proto/base/check.h"
 #include "proto/base/typed.h"
@@ -303,6 +304,27 @@ static int read_group(struct args *a, char **argv, int at)
     return a->help || a->version ? ARGS_RUN : missing_command(a, word);
 }
 
+/* cmake/Commit.cmake defines it, for the shipped programs only. */
+extern const char args_commit[] __attribute__((weak));
+
+static void put_version(const struct args_program *program)
+{
+    (void)printf("%s %s", program->command.name, program->version);
+    if (args_commit)
+        (void)printf(" (%s)", args_commit);
+    (void)putchar('\n');
+}
+
+/* --help=FORM */
+static int put_form(const struct args *a, const char *form)
+{
+    if (strcmp(form, "man") == 0)
+        args_man(a->program);
+    else if (!args_completion(a->program, form))
+        return args_refuse(a, "--help=FORM: expected man, bash, zsh or fish");
+    return fflush(stdout) == 0 ? 0 : ARGS_WRONG;
+}
+
 int args_read(struct args *a, const struct args_program *program, int argc, char **argv)
 {
     int at;
@@ -310,6 +332,8 @@ int args_read(struct args *a, const struct args_program *program, int argc, char
     (void)snprintf(a->path, sizeof a->path, "%s", program->command.name);
     for (int i = 1; i < argc; i++) /* first, because it also holds for errors */
         a->json = a->json || strcmp(argv[i], "--json") == 0;
+    if (argc == 2 && strncmp(argv[1], "--help=", 7) == 0)
+        return put_form(a, argv[1] + 7);
     int rv = read_command(a, argv, &at);
     if (rv == ARGS_RUN)
         rv = a->command->run ? read_words(a, argv, at) : read_group(a, argv, at);
@@ -320,7 +344,7 @@ int args_read(struct args *a, const struct args_program *program, int argc, char
     if (a->help)
         args_help(a);
     else
-        (void)printf("%s %s\n", program->command.name, program->version);
+        put_version(program);
     return fflush(stdout) == 0 ? 0 : ARGS_WRONG;
 }
 

@@ -52,7 +52,8 @@ for program in "$@"; do
     try 0 "$program" -h
     [[ $out == "usage: $name "* ]] || fail "$name -h begins with: ${out%%$'\n'*}"
     try 0 "$program" --version
-    [[ $out =~ ^$name\ [0-9]+\.[0-9]+\.[0-9]+$ ]] || fail "$name --version says: $out"
+    [[ $out =~ ^$name\ [0-9]+\.[0-9]+\.[0-9]+\ \(commit\ ([0-9a-f]{12}(,\ with\ changes)?|unknown)\)$ ]] ||
+        fail "$name --version says: $out"
     [ "${version:=${out#* }}" = "${out#* }" ] || fail "$name is another version: $out"
     wrong --frobnicate "$program" --frobnicate
     [ "$name" = holdfast-hold ] || wrong frobnicate "$program" frobnicate # it runs any command

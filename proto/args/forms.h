@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The help of a whole program in other forms, on stdout. `cmake --install` makes files of them.
+ */
+#ifndef HOLDFAST_PROTO_ARGS_FORMS_H
+#define HOLDFAST_PROTO_ARGS_FORMS_H
+
+#include "proto/args/args.h"
+
+/* One page of section 1 with all commands. */
+void args_man(const struct args_program *program);
+/* shell: "bash", "zsh" or "fish". false: it is none of them, and nothing is written. */
+bool args_completion(const struct args_program *program, const char *shell);
+
+#endif

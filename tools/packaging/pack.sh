@@ -1,0 +1,163 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=bash disable=SC2154 # tools/package sets root and work
+# Turns the files of `cmake --install` into a .deb and a tar file. Part of tools/package.
+
+glibc='^(ld-linux.*|lib(c|m|dl|rt|pthread|resolv|util)\.so\.[0-9]+)$'
+not_in_debian_12='^lib(raft|llhttp|yyjson)\.so'
+
+# pack_begin BUILD: what both packages have in common.
+pack_begin() {
+    local said
+    said=$("$1/bin/holdfastctl" --version)
+    read -r _ version commit <<<"$said"
+    debian=$(sed -n 's/^VERSION_ID="\?\([0-9]*\).*/\1/p' /etc/os-release)
+    arch=$(dpkg --print-architecture)
+    mapfile -t linked_in <"$1/linked-in.txt"
+    : "${SOURCE_DATE_EPOCH:=$(git -C "$root" log -1 --format=%ct 2>/dev/null || date +%s)}"
+    export SOURCE_DATE_EPOCH
+}
+
+# --- libraries -----------------------------------------------------------------------------------
+
+programs_of() { printf '%s\n' "$1"/bin/* "$1"/lib/holdfast/*/bin/*; }
+
+# libraries_of PREFIX: prints "NAME PATH" for each library that the programs load.
+libraries_of() {
+    local found
+    found=$(programs_of "$1" | xargs -d '\n' ldd | awk '$2 == "=>" { print $1, $3 }' | sort -u)
+    [[ $found != *' not'* ]] || die "libraries are missing: $(awk '$2 == "not" { print $1 }' <<<"$found")"
+    [[ $found != *san.so* ]] || die 'a build with a sanitizer cannot be packed'
+    echo "$found"
+}
+
+# carry PREFIX: reads "NAME PATH", copies these libraries into lib/holdfast, and lets the programs
+# look there first. An RPATH, unlike a RUNPATH, also holds for the libraries of libraries. So the
+# copies stay as Debian built them.
+carry() {
+    local name path program
+    mkdir -p "$1/lib/holdfast"
+    while read -r name path; do
+        install -m 0644 "$path" "$1/lib/holdfast/$name"
+    done
+    while IFS= read -r program; do
+        strip --remove-section=.comment --remove-section=.note "$program"
+        readelf -d "$program" | sed -n 's/.*(NEEDED).*\[\(.*\)\]/\1/p' |
+            grep -qxFf <(ls "$1/lib/holdfast") || continue
+        patchelf --force-rpath --set-rpath \
+            "\$ORIGIN/$(realpath --relative-to="${program%/*}" "$1/lib/holdfast")" "$program"
+    done < <(programs_of "$1")
+}
+
+# --- licences ------------------------------------------------------------------------------------
+
+# packages_of FILE...: the Debian packages that they come from. dpkg knows some below /lib, and some
+# below /usr/lib.
+packages_of() {
+    local file owner
+    for file in "$@"; do
+        file=$(realpath "$file")
+        owner=$(dpkg-query -S "$file" 2>/dev/null || dpkg-query -S "${file#/usr}" 2>/dev/null) ||
+            die "$file is from no Debian package, so its licence is not known"
+        echo "${owner%%: *}"
+    done | sort -u
+}
+
+# shellcheck disable=SC2016 # the ${...} are dpkg's
+put_licences() { # put_licences PREFIX PACKAGE...
+    local dir=$1/share/doc/holdfast/licenses package
+    shift
+    mkdir -p "$dir"
+    for package in "$@"; do
+        [ -f "/usr/share/doc/${package%:*}/copyright" ] ||
+            die "/usr/share/doc/${package%:*}/copyright is missing: install $package again"
+        install -m 0644 "/usr/share/doc/${package%:*}/copyright" "$dir/${package%:*}.txt"
+    done
+    {
+        cat "$root/tools/packaging/debian/sources.txt"
+        dpkg-query -W -f='${Package;-24} apt-get source ${source:Package}=${source:Version}\n' "$@"
+    } >"$dir/SOURCES.txt"
+}
+
+# --- the .deb ------------------------------------------------------------------------------------
+
+# dpkg-shlibdeps wants the layout of a source package. It skips the libraries that the package has.
+depends_of() (
+    mkdir -p "$work/shlibs/debian"
+    cd "$work/shlibs" || exit
+    printf 'Source: holdfast\n\nPackage: holdfast\nArchitecture: any\n' >debian/control
+    mapfile -t files < <(programs_of "$1/usr")
+    dpkg-shlibdeps -O -S"$1" -l"$1/usr/lib/holdfast" "${files[@]}" "$1"/usr/lib/holdfast/*.so* \
+        2>>"$log" | sed 's/^shlibs:Depends=//' || die "dpkg-shlibdeps failed; see $log"
+)
+
+# Builds of one version are ordered by the time of their commit.
+pack_deb() { # pack_deb DESTDIR OUT
+    local dir=$1 from=$root/tools/packaging/debian doc=$1/usr/share/doc/holdfast
+    local libraries='' carried=() packages depends using
+    local full maintainer=${HOLDFAST_MAINTAINER:-Holdfast project <>}
+    full=$version-$(date -u -d "@$SOURCE_DATE_EPOCH" +%Y%m%d.%H%M%S)+deb$debian
+    say "packing holdfast $full"
+    libraries=$(libraries_of "$dir/usr")
+    libraries=$(awk -v debian="$debian" -v re="${not_in_debian_12//\\/\\\\}" \
+        'debian == 12 && $1 ~ re' <<<"$libraries")
+    [ -z "$libraries" ] || mapfile -t carried < <(cut -d ' ' -f 2 <<<"$libraries")
+    carry "$dir/usr" < <(grep . <<<"$libraries")
+    packages=$(packages_of "${linked_in[@]}" "${carried[@]}")
+    mapfile -t packages <<<"$packages"
+    put_licences "$dir/usr" "${packages[@]}"
+    # shellcheck disable=SC2016
+    using=$(dpkg-query -W -f='${source:Package} (= ${source:Version})\n' "${packages[@]}" | sort -u)
+
+    rm "$doc/LICENSE"
+    ln -s ../../common-licenses/Apache-2.0 "$doc/LICENSE"
+    install -m 0644 "$from/copyright" "$doc/"
+    printf 'holdfast (%s) %s; urgency=medium\n\n  * %s\n\n -- %s  %s\n' "$full" "$(suite_of "$debian")" \
+        "Holdfast $version $commit. See docs/CHANGELOG.md." "$maintainer" \
+        "$(date -u -R -d "@$SOURCE_DATE_EPOCH")" | gzip -9n >"$doc/changelog.Debian.gz"
+    gzip -9n "$dir"/usr/share/man/man1/*
+    mv "$dir"/usr/share/zsh/{site-functions,vendor-completions}
+    install -D -m 0644 "$from/lintian-overrides" "$dir/usr/share/lintian/overrides/holdfast"
+
+    mkdir "$dir/DEBIAN"
+    depends=$(depends_of "$dir")
+    install -m 0755 "$from"/{postinst,prerm,postrm} "$dir/DEBIAN/"
+    cat - "$from/control" >"$dir/DEBIAN/control" <<CONTROL
+Package: holdfast
+Version: $full
+Architecture: $arch
+Maintainer: ${maintainer% <>}
+Installed-Size: $(du -sk --apparent-size "$dir/usr" | cut -f 1)
+Depends: $depends, ca-certificates, tzdata, passwd
+Built-Using: ${using//$'\n'/, }
+CONTROL
+    (cd "$dir" && find usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
+    chmod -R u=rwX,go=rX "$dir"
+    dpkg-deb --root-owner-group -Zxz -z3 --build "$dir" "$2" >>"$log"
+}
+
+# --- the tar file --------------------------------------------------------------------------------
+
+# It has all libraries but the C library, and data for a system that lacks its own.
+pack_tar() { # pack_tar PREFIX OUT
+    local name=holdfast-$version-linux-$arch libraries carried packages
+    local dir=$work/$name
+    say "packing $name"
+    mv "$1" "$dir"
+    libraries=$(libraries_of "$dir")
+    libraries=$(awk -v re="${glibc//\\/\\\\}" '$1 !~ re' <<<"$libraries")
+    mapfile -t carried < <(cut -d ' ' -f 2 <<<"$libraries")
+    carry "$dir" <<<"$libraries"
+
+    # Not this machine's own bundle: it may trust a private authority.
+    dpkg-query -L ca-certificates | grep '^/usr/share/ca-certificates/.*\.crt$' |
+        xargs -d '\n' awk 1 >"$dir/share/holdfast/ca-certificates.crt"
+    mkdir "$dir/share/holdfast/zoneinfo"
+    cp -RL /usr/share/zoneinfo/{[[:upper:]]*,tzdata.zi} "$dir/share/holdfast/zoneinfo/"
+
+    packages=$(packages_of "${linked_in[@]}" "${carried[@]}")
+    mapfile -t packages <<<"$packages"
+    put_licences "$dir" "${packages[@]}" ca-certificates tzdata
+    cp -RL /usr/share/common-licenses "$dir/share/doc/holdfast/licenses/"
+    tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX \
+        --mtime="@$SOURCE_DATE_EPOCH" -c "$name" | gzip -n >"$2/$name.tar.gz"
+}
