@@ -225,6 +225,10 @@ static uint32_t admin_command(struct sim_world *w, unsigned setup)
             (struct proto_org_set){.name = S(""),
                                    .fee_ppm = sim_below(&w->random, 50000),
                                    .given = 1u << offsetof(struct proto_org_set_nth, fee_ppm)};
+        if (shadow_level(truth_shadow()) >= PROTO_LEVEL_CREDIT) {
+            c.body.org_set.credit_line = amount - USD;
+            c.body.org_set.given |= 1u << offsetof(struct proto_org_set_nth, credit_line);
+        }
         break;
     case PROTO_CMD_team_create:
         c.body.team_create.name = S("a");

@@ -396,6 +396,8 @@ static bool tells(const struct sim_rpc *rpc, struct proto_str told, const uint8_
     CHECK(proto_result_get(logged, n, &r, NULL));
     if (rpc->version == 1 && r.shape == PROTO_SHAPE_settled)
         r.body.settled.by_option = false;
+    if (rpc->version < PROTO_LEVEL_CREDIT && r.shape == PROTO_SHAPE_balances)
+        r.body.balances.drawn = 0;
     CHECK(proto_result_put(&wanted, &r));
     return told.n == wanted.n && memcmp(told.p, bytes, wanted.n) == 0;
 }
