@@ -4,6 +4,7 @@
 #include "proto/admin/tzif.h"
 #include "proto/args/near.h"
 #include "proto/base/file.h"
+#include "proto/base/shipped.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -18,7 +19,9 @@ enum { FILE_MAX = 64 * 1024, NAME_TEXT = PROTO_ZONE_NAME_MAX + 1 };
 const char *zone_data_folder(void)
 {
     const char *folder = getenv("TZDIR");
-    return folder && folder[0] ? folder : "/usr/share/zoneinfo";
+    if (!folder || !folder[0])
+        folder = base_shipped_zones();
+    return folder ? folder : "/usr/share/zoneinfo";
 }
 
 /* Each part of a zone's name begins with a capital. So no name leaves the folder, and none is one of
