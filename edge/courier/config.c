@@ -1,89 +1,60 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/courier/config.h"
 
-#include "proto/base/typed.h"
-#include "proto/key.h"
-
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 static const char section[] = "courier";
 
-enum { SECRET_FILE_MAX = 4096, FROM_MAX = 255 };
+enum { FROM_MAX = 255 };
 
-/* The first word of a file. A password may really have quotes around it, so they stay. */
-static char *password_of(struct base_conf *conf, const char *key, const char *path, char *why)
+/* Reads the file that `key` names; *path stays NULL if there is no such key. */
+static int read_secret(struct base_conf *conf, struct courier_config *c, const char *key, bool must,
+                       courier_secret_reader *read_file, char **path, char *error)
 {
-    size_t n = 0;
-    char *text = base_typed_read_loose(path, SECRET_FILE_MAX, &n, why);
-    if (text == NULL)
-        return NULL;
-    const char *p = text;
-    base_typed_trim(&p, &n);
-    size_t line = strcspn(p, "\n"), word = strcspn(p, " \t\n");
-    base_typed_trim(&p, &line);
-    base_typed_trim(&p, &word);
-    char *password = strndup(p, word);
-    if (word < line)
-        base_conf_warn(conf, section, key,
-                       "the password ends at the first blank of the file; smtp_password_env takes "
-                       "one with blanks");
-    else if (base_typed_unquote(&p, &word))
-        base_conf_warn(conf, section, key, "the quotes in the file count as part of the password");
-    base_typed_free(text);
-    return password;
-}
-
-/* Reads the file that `key` names; *out stays NULL if there is no such key. */
-static int read_secret(struct base_conf *conf, const char *key, bool is_token, char **out,
-                       char *error)
-{
-    char *path = NULL, why[BASE_TYPED_WHY] = "out of memory";
-    int rc = base_conf_path_of(conf, section, key, is_token, &path, error);
-    if (rc == 0 && path != NULL) {
-        *out = is_token ? base_typed_key_file(path, SECRET_FILE_MAX, why)
-                        : password_of(conf, key, path, why);
-        if (*out == NULL || (*out)[0] == '\0')
-            rc = base_conf_fail(conf, section, key, error, "%s: %s", path,
-                                *out == NULL ? why : "it is empty");
-    }
-    free(path);
+    char why[VAULT_ERROR];
+    const int rc = base_conf_path_of(conf, section, key, must, path, error);
+    if (rc == 0 && *path != NULL && !read_file(&c->secrets, *path, why))
+        return base_conf_fail(conf, section, key, error, "%s", why);
     return rc;
 }
 
-static int read_token(struct base_conf *conf, struct courier_config *c, char *error)
+/* A password may really have blanks or quotes around it, so they stay. */
+static void warn_of_ends(struct base_conf *conf, const char *password)
 {
-    char *token = NULL;
-    int rc = read_secret(conf, "token_file", true, &token, error);
-    if (rc == 0)
-        proto_key_hash(proto_str_of(token), &c->cred);
-    base_typed_free(token);
-    return rc;
+    size_t n = strlen(password);
+    const size_t whole = n;
+    base_typed_trim(&password, &n);
+    if (n < whole)
+        base_conf_warn(conf, section, "smtp_password_file",
+                       "the password has blanks at its ends; it is tried with them, then without");
+    if (base_typed_unquote(&password, &n))
+        base_conf_warn(conf, section, "smtp_password_file",
+                       "the quotes in the file count as part of the password");
 }
 
-static int read_vault(struct base_conf *conf, struct courier_config *c, char *error)
-{
-    char *path = NULL, why[VAULT_ERROR];
-    int rc = base_conf_path_of(conf, section, "vault", true, &path, error);
-    if (rc == 0 && vault_read(&c->vault, path, why) < 0)
-        rc = base_conf_fail(conf, section, "vault", error, "%s", why);
-    free(path);
-    return rc;
-}
-
-static int read_password(struct base_conf *conf, struct courier_config *c, char *error)
+static int read_password(struct base_conf *conf, struct courier_config *c, bool *given, char *error)
 {
     const char *name = base_conf_get(conf, section, "smtp_password_env");
-    int rc = read_secret(conf, "smtp_password_file", false, &c->smtp_password, error);
+    const int rc = read_secret(conf, c, "smtp_password_file", false, courier_read_password,
+                               &c->files.smtp_password, error);
+    *given = name != NULL || c->files.smtp_password != NULL;
+    warn_of_ends(conf, c->secrets.smtp_password);
     if (rc < 0 || name == NULL)
         return rc;
-    if (c->smtp_password != NULL || getenv(name) == NULL)
+    const char *value = getenv(name);
+    if (c->files.smtp_password != NULL || value == NULL)
         return base_conf_fail(conf, section, "smtp_password_env", error,
-                              c->smtp_password != NULL ? "there is a smtp_password_file, too"
-                                                       : "the environment has no such variable");
-    c->smtp_password = strndup(getenv(name), strcspn(getenv(name), "\r\n"));
-    return c->smtp_password != NULL ? 0 : -ENOMEM;
+                              c->files.smtp_password != NULL
+                                  ? "there is a smtp_password_file, too"
+                                  : "the environment has no such variable");
+    const size_t n = strcspn(value, "\r\n");
+    if (n > COURIER_SECRET_FILE_MAX)
+        return base_conf_fail(conf, section, "smtp_password_env", error,
+                              "the password has more than %d bytes", COURIER_SECRET_FILE_MAX);
+    memcpy(c->secrets.smtp_password, value, n);
+    return 0;
 }
 
 /* "Holdfast <alerts@example.com>", or the address alone. */
@@ -114,15 +85,16 @@ static int read_mail(struct base_conf *conf, struct courier_config *c, char *err
 {
     const char *smtp = base_conf_get(conf, section, "smtp");
     const char *user = base_conf_get(conf, section, "smtp_user");
+    bool has_password = false;
     int rc = base_conf_bool(conf, section, "smtp_plain", &c->smtp_plain, error);
     if (rc == 0)
-        rc = read_password(conf, c, error);
+        rc = read_password(conf, c, &has_password, error);
     if (rc < 0 || smtp == NULL)
         return rc;
     if (strncmp(smtp, "smtp://", 7) != 0 && strncmp(smtp, "smtps://", 8) != 0)
         return base_conf_fail(conf, section, "smtp", error,
                               "expected smtp://HOST:PORT or smtps://HOST:PORT");
-    if ((user == NULL) != (c->smtp_password == NULL))
+    if ((user != NULL) != has_password)
         return base_conf_fail(conf, section, "smtp", error,
                               "a login needs smtp_user and smtp_password_env or _file");
     c->smtp = strdup(smtp);
@@ -159,9 +131,9 @@ int courier_config_read(struct courier_config *c, struct base_conf *conf,
     c->enabled = has_section(conf);
     if (!c->enabled)
         return 0;
-    int rc = read_token(conf, c, error);
+    int rc = read_secret(conf, c, "token_file", true, courier_read_token, &c->files.token, error);
     if (rc == 0)
-        rc = read_vault(conf, c, error);
+        rc = read_secret(conf, c, "vault", true, courier_read_vault, &c->files.vault, error);
     if (rc == 0)
         rc = read_mail(conf, c, error);
     if (rc == 0)
@@ -171,9 +143,10 @@ int courier_config_read(struct courier_config *c, struct base_conf *conf,
 
 void courier_config_close(struct courier_config *c)
 {
-    vault_wipe(&c->vault);
-    explicit_bzero(&c->cred, sizeof c->cred);
-    base_typed_free(c->smtp_password);
+    explicit_bzero(&c->secrets, sizeof c->secrets);
+    free(c->files.token);
+    free(c->files.vault);
+    free(c->files.smtp_password);
     free(c->smtp);
     free(c->smtp_user);
     free(c->from);

@@ -17,15 +17,15 @@
 #define HOLDFAST_EDGE_COURIER_CONFIG_H
 
 #include "edge/courier/address.h"
+#include "edge/courier/secrets.h"
 #include "proto/base/conf.h"
-#include "proto/vault.h"
 
 struct courier_config {
     bool enabled;
-    struct proto_hash cred; /* SHA-256 of the service's token */
-    struct vault vault;
-    char *smtp; /* NULL: no mail is sent */
-    char *smtp_user, *smtp_password;
+    struct courier_secrets secrets; /* as they were when this was read */
+    struct courier_secret_files files;
+    char *smtp;      /* NULL: no mail is sent */
+    char *smtp_user; /* NULL: no login */
     bool smtp_plain;
     char *from;         /* as people see it */
     char *from_address; /* "alerts@example.com" */

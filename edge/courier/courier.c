@@ -5,13 +5,13 @@
  *   FILLING ──► SENDING ──► REPORTING ──► OVER
  *      └► GATHERING ─┘
  *
- * What goes into one message:
- * - Alerts of one budget. After the first, the others wait until a minute has passed, unless they tell
- *   of a higher percentage.
- * - After an outage, all of a channel that are older than OLD_US, whether they are due or not.
+ * So a channel gets one message at a time, and waits for no other channel. Mail and HTTP each have a
+ * lane with its own limits. If a lane is full, a parcel is emptied and keeps its place in the list:
+ * channels take turns, and what is sent was read just before.
  */
 #include "edge/courier/courier.h"
 
+#include "edge/courier/gather.h"
 #include "edge/courier/parcel.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -27,18 +27,15 @@ enum {
     READ_MS = 500,      /* between two questions what is due */
     REFUSED_MS = 10000, /* after a refusal of the lease that waiting does not end */
     LEDGER_MS = 5000,   /* for an answer of the ledger */
-    PARCELS_MAX = 256,  /* at once */
-    PARCELS_OF_ORG = 4, /* so orgs take turns */
-    QUIET_MS = 60000,   /* between the first alert of a budget and the next message about it */
-    TOLD_MAX = 1024,    /* budgets that were told of in that time */
+    MAILS_MAX = 64,     /* under way at once; each has a thread */
+    POSTS_MAX = 1024,   /* the same for webhooks, Slack and Teams */
+    PARCELS_MAX = 4096, /* of a lane; further channels stay in the ledger until there is room */
     LEASE_TIMEOUTS = 3, /* the lease lasts as long as so many attempts */
 };
-#define OLD_US (INT64_C(600) * 1000000)
 
-struct told {
-    struct proto_uuid org;
-    uint32_t channel, budget, percent;
-    uint64_t until_ms;
+struct lane {
+    unsigned parcels;
+    unsigned under_way, under_way_max; /* GATHERING or SENDING */
 };
 
 struct courier {
@@ -46,10 +43,8 @@ struct courier {
     uv_thread_t thread;
     uv_timer_t tick;
     atomic_uint stops;
-    const struct courier_config *config;
-    struct proto_uuid cluster;
+    struct parcel_sender sender;
     struct ledger_client *ledger;
-    struct fetcher *fetcher;
     uint64_t holder;
     uint64_t lease_until_ms; /* 0: we have none */
     uint64_t ask_at_ms, asked_at_ms;
@@ -58,9 +53,8 @@ struct courier {
     uint64_t read_at_ms;
     uint64_t stop_until_ms;
     TAILQ_HEAD(, parcel) parcels;
-    unsigned n_parcels;
-    struct told told[TOLD_MAX]; /* a ring */
-    unsigned next_told;
+    struct lane mails, posts;
+    struct gather gather;
 };
 
 static void report(struct parcel *p);
@@ -68,7 +62,7 @@ static void report(struct parcel *p);
 static int submit(struct courier *c, struct proto_command *command, ledger_done *done, void *arg)
 {
     ledger_new_id(&command->head.id);
-    command->head.cred = c->config->cred;
+    command->head.cred = c->sender.secrets.cred;
     return ledger_client_submit(c->ledger, command, LEDGER_MS, false, done, arg);
 }
 
@@ -76,23 +70,28 @@ static int query(struct courier *c, unsigned kind, const struct proto_uuid *org,
                  ledger_done *done, void *arg)
 {
     struct proto_query q = {
-        .head = {.kind = (uint8_t)kind, .cred = c->config->cred, .after = after}};
+        .head = {.kind = (uint8_t)kind, .cred = c->sender.secrets.cred, .after = after}};
     if (org != NULL)
         q.head.org = *org;
     return ledger_client_query(c->ledger, &q, false, LEDGER_MS, done, arg);
+}
+
+static void renew_secrets(struct courier *c)
+{
+    courier_secrets_renew(&c->sender.secrets, &c->sender.config->files);
 }
 
 /* ---- the lease ---- */
 
 static uint64_t lease_ms(const struct courier *c)
 {
-    return (uint64_t)c->config->timeout_ms * LEASE_TIMEOUTS;
+    return (uint64_t)c->sender.config->timeout_ms * LEASE_TIMEOUTS;
 }
 
 /* Whether an attempt that begins now ends before the lease does. */
 static bool may_send(const struct courier *c)
 {
-    const uint64_t attempt_ms = (uint64_t)c->config->timeout_ms * 5 / 4;
+    const uint64_t attempt_ms = (uint64_t)c->sender.config->timeout_ms * 5 / 4;
     return uv_now(&c->loop) + attempt_ms < c->lease_until_ms;
 }
 
@@ -129,18 +128,26 @@ static void on_lease(void *arg, const struct ledger_answer *a)
 static void ask_lease(struct courier *c, uint64_t ttl_ms)
 {
     struct proto_command command = {.head.kind = PROTO_CMD_outbox_lease};
+    renew_secrets(c);
     command.body.outbox_lease =
-        (struct proto_outbox_lease){c->cluster, c->holder, (int64_t)ttl_ms * 1000};
+        (struct proto_outbox_lease){c->sender.cluster, c->holder, (int64_t)ttl_ms * 1000};
     c->asked_at_ms = uv_now(&c->loop);
     c->asking = submit(c, &command, on_lease, c) == 0;
 }
 
 /* ---- parcels ---- */
 
+static struct lane *lane_of(struct courier *c, bool is_mail)
+{
+    return is_mail ? &c->mails : &c->posts;
+}
+
 static void drop(struct courier *c, struct parcel *p)
 {
+    if (p->state == PARCEL_GATHERING || p->state == PARCEL_SENDING)
+        lane_of(c, p->is_mail)->under_way--;
     TAILQ_REMOVE(&c->parcels, p, all);
-    c->n_parcels--;
+    lane_of(c, p->is_mail)->parcels--;
     parcel_free(p);
 }
 
@@ -175,74 +182,38 @@ static void report(struct parcel *p)
     r->holder = p->courier->holder;
     for (p->reporting = p->reported; p->reporting < p->n && r->reports.n < PROTO_MAX_report;
          p->reporting++)
-        if (p->outcome == PROTO_OUTCOME_DONE || p->items[p->reporting].due)
-            r->reports.e[r->reports.n++] = (struct proto_report){
-                p->rows[p->reporting].item, (uint8_t)p->outcome, proto_str_of(p->note)};
+        if (p->verdict.outcome == PROTO_OUTCOME_DONE || p->items[p->reporting].due)
+            r->reports.e[r->reports.n++] =
+                (struct proto_report){p->rows[p->reporting].item, (uint8_t)p->verdict.outcome,
+                                      proto_str_of(p->verdict.note)};
     if (r->reports.n == 0 || submit(p->courier, &command, on_reported, p) < 0)
         retire(p);
 }
 
 static void on_delivered(struct parcel *p)
 {
-    if (p->call != NULL)
-        fetch_free(p->call);
-    p->call = NULL;
+    lane_of(p->courier, p->is_mail)->under_way--;
     p->state = PARCEL_REPORTING;
-    if (p->outcome == PROTO_OUTCOME_DONE)
+    if (p->verdict.outcome == PROTO_OUTCOME_DONE)
         base_log(BASE_LOG_INFO, "alert_delivered", BASE_I("item", p->rows[0].item),
                  BASE_I("alerts", p->n),
                  BASE_S("kind", proto_channel_name(p->rows[0].channel_kind)), NULL);
     else
-        base_log_seldom(BASE_LOG_WARN, "alert_not_delivered", p->note,
+        base_log_seldom(BASE_LOG_WARN, "alert_not_delivered", p->verdict.note,
                         BASE_I("item", p->rows[0].item), BASE_I("alerts", p->n),
                         BASE_I("channel", p->channel), NULL);
     report(p);
 }
 
-/* ---- what goes into one ---- */
-
-static bool is_old(const struct proto_item_row *r)
-{
-    return r->kind != PROTO_ALERT_confirm && base_wall_us() - r->time_us > OLD_US;
-}
-
-static bool was_told(const struct courier *c, const struct proto_item_row *r)
-{
-    const uint64_t now_ms = uv_now(&c->loop);
-    if (r->kind != PROTO_ALERT_budget || r->attempts > 0 || is_old(r))
-        return false;
-    for (unsigned i = 0; i < TOLD_MAX; i++) {
-        const struct told *t = &c->told[i];
-        if (t->until_ms > now_ms && t->channel == r->channel && t->budget == r->budget &&
-            t->percent >= r->percent && proto_uuid_eq(&t->org, &r->org))
-            return true;
-    }
-    return false;
-}
-
-static bool belongs(const struct parcel *p, const struct proto_item_row *r)
-{
-    const struct proto_item_row *first = &p->rows[0];
-    if (is_old(first) || is_old(r))
-        return is_old(first) && is_old(r);
-    return r->kind == PROTO_ALERT_budget && first->kind == PROTO_ALERT_budget &&
-           r->budget == first->budget && r->attempts == first->attempts;
-}
-
 static void send_parcel(struct courier *c, struct parcel *p)
 {
-    const struct proto_item_row *first = &p->rows[0];
     if (!may_send(c) || atomic_load(&c->stops) > 0) {
         drop(c, p);
         return;
     }
-    if (first->kind == PROTO_ALERT_budget) {
-        c->told[c->next_told] = (struct told){p->org, p->channel, first->budget, first->percent,
-                                              uv_now(&c->loop) + QUIET_MS};
-        c->next_told = (c->next_told + 1) % TOLD_MAX;
-    }
+    gather_note_sent(&c->gather, &p->rows[0], uv_now(&c->loop));
     p->state = PARCEL_SENDING;
-    parcel_send(p, c->fetcher, c->config, &c->cluster, on_delivered);
+    parcel_send(p, &c->sender, on_delivered);
 }
 
 /* Decodes the rows of a page. */
@@ -270,7 +241,7 @@ static void on_gathered(void *arg, const struct ledger_answer *a)
     if (c->closing)
         return;
     for (uint32_t i = 0; has_rows(a) && i < a->answer->n && next_row(a, &r); i++)
-        if (r.channel == p->channel && !r.dead && is_old(&r) && !parcel_has(p, r.item) &&
+        if (r.channel == p->channel && !r.dead && gather_is_old(&r) && !parcel_has(p, r.item) &&
             parcel_add(p, &r, false) < 0)
             break;
     if (!has_rows(a) || a->answer->next == 0 || p->n == PARCEL_ITEMS_MAX ||
@@ -278,67 +249,63 @@ static void on_gathered(void *arg, const struct ledger_answer *a)
         send_parcel(c, p);
 }
 
-static void gather(struct courier *c, struct parcel *p)
+static void begin_delivery(struct courier *c, struct parcel *p)
 {
+    lane_of(c, p->is_mail)->under_way++;
     p->state = PARCEL_GATHERING;
-    if (query(c, PROTO_QUERY_items, &p->org, 0, on_gathered, p) < 0)
+    if (!gather_is_old(&p->rows[0]) || query(c, PROTO_QUERY_items, &p->org, 0, on_gathered, p) < 0)
         send_parcel(c, p);
 }
 
 /* ---- what is due ---- */
 
-static struct parcel *parcel_of(const struct courier *c, const struct proto_item_row *r,
-                                unsigned *of_org)
+/* The channel's parcel, or a new one. NULL: there is no room. */
+static struct parcel *parcel_of(struct courier *c, const struct proto_item_row *r)
 {
+    const bool is_mail = r->channel_kind == PROTO_CHANNEL_email;
     struct parcel *p;
-    *of_org = 0;
     TAILQ_FOREACH(p, &c->parcels, all)
     {
-        if (!proto_uuid_eq(&p->org, &r->org))
-            continue;
-        if (p->channel == r->channel)
-            return p;
-        ++*of_org;
+        /* A channel may be replaced by one of another kind. */
+        if (p->channel == r->channel && proto_uuid_eq(&p->org, &r->org))
+            return p->is_mail == is_mail ? p : NULL;
     }
-    return NULL;
+    p = lane_of(c, is_mail)->parcels < PARCELS_MAX ? parcel_new(r) : NULL;
+    if (p != NULL) {
+        p->courier = c;
+        TAILQ_INSERT_TAIL(&c->parcels, p, all);
+        lane_of(c, is_mail)->parcels++;
+    }
+    return p;
 }
 
 static void take(struct courier *c, const struct proto_item_row *r)
 {
-    unsigned of_org;
-    struct parcel *p = parcel_of(c, r, &of_org);
-    if (p != NULL) {
-        if (p->state == PARCEL_FILLING && belongs(p, r) && !was_told(c, r))
-            (void)!parcel_add(p, r, true); /* if there is no room: next time */
-        return;
-    }
-    if (of_org >= PARCELS_OF_ORG || c->n_parcels == PARCELS_MAX || was_told(c, r))
-        return;
-    p = parcel_new(r);
-    if (p == NULL)
-        return;
-    if (parcel_add(p, r, true) < 0) {
-        parcel_free(p);
-        return;
-    }
-    p->courier = c;
-    TAILQ_INSERT_TAIL(&c->parcels, p, all);
-    c->n_parcels++;
+    struct parcel *p = parcel_of(c, r);
+    if (p != NULL && p->state == PARCEL_FILLING && (p->n == 0 || gather_belongs(&p->rows[0], r)) &&
+        !gather_holds_back(&c->gather, r, uv_now(&c->loop)))
+        (void)!parcel_add(p, r, true); /* if there is no room: next time */
 }
 
 static void end_read(struct courier *c)
 {
     struct parcel *p, *next;
+    bool renewed = false;
     c->reading = false;
     c->read_at_ms = uv_now(&c->loop) + READ_MS;
     for (p = TAILQ_FIRST(&c->parcels); p != NULL; p = next) {
+        const struct lane *lane = lane_of(c, p->is_mail);
         next = TAILQ_NEXT(p, all);
-        if (p->state == PARCEL_OVER)
+        if (p->state == PARCEL_OVER || p->n == 0) {
             drop(c, p);
-        else if (p->state == PARCEL_FILLING && is_old(&p->rows[0]))
-            gather(c, p);
-        else if (p->state == PARCEL_FILLING)
-            send_parcel(c, p);
+        } else if (p->state == PARCEL_FILLING && lane->under_way == lane->under_way_max) {
+            parcel_empty(p);
+        } else if (p->state == PARCEL_FILLING) {
+            if (!renewed)
+                renew_secrets(c);
+            renewed = true;
+            begin_delivery(c, p);
+        }
     }
 }
 
@@ -350,7 +317,7 @@ static void on_page(void *arg, const struct ledger_answer *a)
         return;
     for (uint32_t i = 0; has_rows(a) && i < a->answer->n && next_row(a, &r); i++)
         take(c, &r);
-    if (!has_rows(a) || a->answer->next == 0 || c->n_parcels == PARCELS_MAX ||
+    if (!has_rows(a) || a->answer->next == 0 ||
         query(c, PROTO_QUERY_outbox, NULL, a->answer->next, on_page, c) < 0)
         end_read(c);
 }
@@ -365,18 +332,29 @@ static void close_all(struct courier *c)
     ledger_client_free(c->ledger);
     while ((p = TAILQ_FIRST(&c->parcels)) != NULL)
         drop(c, p);
-    fetch_close(c->fetcher, NULL, NULL);
+    fetch_close(c->sender.fetcher, NULL, NULL);
     uv_close((uv_handle_t *)&c->tick, NULL);
+}
+
+static bool has_work(const struct courier *c)
+{
+    const struct parcel *p;
+    TAILQ_FOREACH(p, &c->parcels, all)
+    {
+        if (p->state != PARCEL_FILLING)
+            return true;
+    }
+    return false;
 }
 
 /* Waits for what is under way, returns the lease, and closes. */
 static void stop(struct courier *c, uint64_t now_ms)
 {
     if (c->stop_until_ms == 0)
-        c->stop_until_ms = now_ms + (uint64_t)c->config->timeout_ms + LEDGER_MS;
+        c->stop_until_ms = now_ms + (uint64_t)c->sender.config->timeout_ms + LEDGER_MS;
     if (atomic_load(&c->stops) > 1 || now_ms > c->stop_until_ms) {
         close_all(c);
-    } else if (c->n_parcels == 0 && !c->asking && !c->reading) {
+    } else if (!has_work(c) && !c->asking && !c->reading) {
         if (c->lease_until_ms == 0 || c->returned) {
             close_all(c);
         } else {
@@ -415,8 +393,10 @@ int courier_start(struct courier **out, const struct courier_config *config,
     snprintf(error, BASE_CONF_ERROR, "no memory, or no thread");
     if (c == NULL)
         return -ENOMEM;
-    c->config = config;
-    c->cluster = link->cluster;
+    c->sender = (struct parcel_sender){
+        .loop = &c->loop, .config = config, .secrets = config->secrets, .cluster = link->cluster};
+    c->mails.under_way_max = MAILS_MAX;
+    c->posts.under_way_max = POSTS_MAX;
     c->tick.data = c;
     own.loop = &c->loop;
     TAILQ_INIT(&c->parcels);
@@ -429,7 +409,7 @@ int courier_start(struct courier **out, const struct courier_config *config,
     if (rc == 0)
         rc = ledger_client_new(&c->ledger, &own, error);
     if (rc == 0)
-        rc = fetch_new(&c->fetcher, &c->loop, PARCELS_MAX);
+        rc = fetch_new(&c->sender.fetcher, &c->loop, POSTS_MAX);
     if (rc == 0)
         rc = uv_thread_create(&c->thread, run, c);
     if (rc == 0)
@@ -445,5 +425,6 @@ void courier_stop(struct courier *c)
 void courier_join(struct courier *c)
 {
     uv_thread_join(&c->thread);
+    explicit_bzero(&c->sender.secrets, sizeof c->sender.secrets);
     free(c);
 }

@@ -9,7 +9,7 @@
 /* mail.c: with CRLF at the ends of lines. */
 char *format_mail_text(const struct letter *l);
 char *format_mail_html(const struct letter *l);
-/* The field "Subject: ..." (RFC 2047). */
+/* The field "Subject: ...": plain if it can be, else in encoded words (RFC 2047). */
 char *format_mail_subject(const struct letter *l);
 
 /* slack.c: for an incoming webhook, with Block Kit. */

@@ -12,6 +12,7 @@
 
 enum {
     WORD_BYTES = 42,    /* of text in one encoded word, which may have 75 characters */
+    LINE_TEXT = 78,     /* a longer line of a field is folded (RFC 5322, section 2.1.1) */
     SUBJECT_TEXT = 200, /* bytes of a subject; the rest is in the mail */
 };
 
@@ -165,22 +166,58 @@ static size_t word_length(const char *text, size_t n)
     return fits;
 }
 
-char *format_mail_subject(const struct letter *l)
+static void put_encoded(FILE *f, const char *text, size_t left)
 {
-    char *text = NULL, word[BASE64_ENCODE_RAW_LENGTH(WORD_BYTES) + 1];
-    size_t size, left = strlen(l->title);
-    const char *p = l->title;
-    FILE *f = open_memstream(&text, &size);
-    if (f == NULL)
-        return NULL;
-    while (left > SUBJECT_TEXT || (left < strlen(l->title) && (l->title[left] & 0xc0) == 0x80))
-        left--;
-    fputs("Subject:", f);
+    char word[BASE64_ENCODE_RAW_LENGTH(WORD_BYTES) + 1];
+    const char *p = text;
     for (size_t n; left > 0; p += n, left -= n) {
         n = word_length(p, left);
         base64_encode_raw(word, n, (const uint8_t *)p);
         word[BASE64_ENCODE_RAW_LENGTH(n)] = '\0';
-        fprintf(f, "%s =?utf-8?B?%s?=", p == l->title ? "" : EOL, word);
+        fprintf(f, "%s =?utf-8?B?%s?=", p == text ? "" : EOL, word);
     }
+}
+
+/* A reader would decode what begins with "=?", and drop a blank at the start. */
+static bool is_plain(const char *text, size_t n)
+{
+    for (size_t i = 0; i < n; i++)
+        if (text[i] < ' ' || text[i] > '~')
+            return false;
+    return text[0] != ' ' && memmem(text, n, "=?", 2) == NULL;
+}
+
+/* Folds only at single blanks: some readers make one blank of several there. So a line with a very
+ * long word stays longer than LINE_TEXT, but far below the limit of 998. */
+static void put_plain(FILE *f, const char *text, size_t n)
+{
+    size_t column = strlen("Subject:");
+    for (size_t at = 0, end; at < n; at = end + 1) {
+        for (end = at + 1; end < n; end++)
+            if (text[end] == ' ' && text[end - 1] != ' ' && text[end + 1] != ' ')
+                break;
+        if (at > 0 && column + 1 + end - at > LINE_TEXT) {
+            fputs(EOL, f);
+            column = 0;
+        }
+        fprintf(f, " %.*s", (int)(end - at), text + at);
+        column += 1 + end - at;
+    }
+}
+
+char *format_mail_subject(const struct letter *l)
+{
+    char *text = NULL;
+    size_t size, n = strlen(l->title);
+    FILE *f = open_memstream(&text, &size);
+    if (f == NULL)
+        return NULL;
+    while (n > SUBJECT_TEXT || (l->title[n] & 0xc0) == 0x80 || (n > 0 && l->title[n - 1] == ' '))
+        n--;
+    fputs("Subject:", f);
+    if (is_plain(l->title, n))
+        put_plain(f, l->title, n);
+    else
+        put_encoded(f, l->title, n);
     return fclose(f) == 0 ? text : NULL;
 }

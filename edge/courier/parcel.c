@@ -12,8 +12,6 @@
 enum {
     ID_TEXT = PROTO_UUID_TEXT + 40,
     FIELD_TEXT = PARCEL_URL + 80,
-    HTTP_GONE = 410,
-    SMTP_REFUSED = 400, /* and above */
 };
 
 /* ---- its items ---- */
@@ -24,6 +22,7 @@ struct parcel *parcel_new(const struct proto_item_row *first)
     if (p != NULL) {
         p->org = first->org;
         p->channel = first->channel;
+        p->is_mail = first->channel_kind == PROTO_CHANNEL_email;
     }
     return p;
 }
@@ -85,12 +84,26 @@ bool parcel_has(const struct parcel *p, uint32_t item)
     return false;
 }
 
-void parcel_free(struct parcel *p)
+void parcel_empty(struct parcel *p)
+{
+    while (p->n > 0)
+        free(p->items[--p->n].bytes);
+}
+
+static void hang_up(struct parcel *p)
 {
     if (p->call != NULL)
         fetch_free(p->call);
-    for (unsigned i = 0; i < p->n; i++)
-        free(p->items[i].bytes);
+    if (p->mail != NULL)
+        fetch_mail_free(p->mail);
+    p->call = NULL;
+    p->mail = NULL;
+}
+
+void parcel_free(struct parcel *p)
+{
+    hang_up(p);
+    parcel_empty(p);
     free(p->items);
     free(p->rows);
     free(p->body);
@@ -100,61 +113,55 @@ void parcel_free(struct parcel *p)
 
 /* ---- how it ends ---- */
 
-static void end(struct parcel *p, enum proto_outcome outcome, const char *note)
+static int send_letter(struct parcel *p);
+
+static void end(struct parcel *p, struct verdict verdict)
 {
-    p->outcome = outcome;
-    snprintf(p->note, sizeof p->note, "%.*s", PROTO_NAME_MAX, note);
+    p->verdict = verdict;
+    hang_up(p);
     p->done(p);
 }
 
 /* The status is all that counts, so nobody reads a body, which could be endless. */
-static void judge_http(struct parcel *p, const struct fetch_call *call, const char *why)
-{
-    char note[PROTO_NAME_MAX];
-    if (call->status == 0) {
-        end(p, PROTO_OUTCOME_FAILED, why);
-        return;
-    }
-    snprintf(note, sizeof note, "the receiver answered with status %d", call->status);
-    end(p,
-        call->status / 100 == 2     ? PROTO_OUTCOME_DONE
-        : call->status == HTTP_GONE ? PROTO_OUTCOME_DEAD
-                                    : PROTO_OUTCOME_FAILED,
-        note);
-}
-
-static void judge_mail(struct parcel *p, const struct fetch_call *call, const char *why)
-{
-    char note[PROTO_NAME_MAX];
-    if (call->end == FETCH_COMPLETE) {
-        end(p, PROTO_OUTCOME_DONE, "the mail server has it");
-        return;
-    }
-    if (call->status >= SMTP_REFUSED)
-        snprintf(note, sizeof note, "the mail server answered %d: %.80s", call->status, why);
-    else
-        snprintf(note, sizeof note, "mail server: %.100s", why);
-    end(p, PROTO_OUTCOME_FAILED, note);
-}
-
 static void on_progress(void *arg, struct fetch_call *call)
 {
+    if (call->status != 0)
+        end(arg, verdict_of_http(call->status));
+    else if (call->end != FETCH_RUNNING || call->timed_out)
+        end(arg, verdict_failed(call->why));
+}
+
+/* Blanks at the ends of a password in a file may belong to it, or be a slip. */
+static bool may_trim_password(const struct parcel *p)
+{
+    const char *password = p->sender->secrets.smtp_password;
+    size_t n = strlen(password);
+    base_typed_trim(&password, &n);
+    return !p->trims_password && p->sender->config->files.smtp_password != NULL &&
+           n < strlen(p->sender->secrets.smtp_password);
+}
+
+static void on_mailed(void *arg, const struct fetch_mail_end *how)
+{
     struct parcel *p = arg;
-    const bool over = call->end != FETCH_RUNNING || call->timed_out;
-    if (p->rows[0].channel_kind != PROTO_CHANNEL_email && (over || call->status != 0))
-        judge_http(p, call, call->why);
-    else if (over)
-        judge_mail(p, call, call->why);
+    const struct verdict verdict = verdict_of_mail(how, p->address);
+    if (how->code != 0 && how->stage == FETCH_MAIL_LOGIN && may_trim_password(p)) {
+        hang_up(p);
+        p->trims_password = true;
+        if (send_letter(p) == 0)
+            return;
+    }
+    end(p, verdict);
 }
 
 /* ---- its delivery ---- */
 
 /* The same for every repetition: what was under way is due again, and if more has come to it since,
  * then the number of items differs, or the last one. */
-static void message_id(const struct parcel *p, const struct proto_uuid *cluster, char out[ID_TEXT])
+static void message_id(const struct parcel *p, char out[ID_TEXT])
 {
     char uuid[PROTO_UUID_TEXT];
-    proto_uuid_print(cluster, uuid);
+    proto_uuid_print(&p->sender->cluster, uuid);
     if (p->n == 1)
         snprintf(out, ID_TEXT, "%s-%u", uuid, (unsigned)p->rows[0].item);
     else
@@ -166,7 +173,7 @@ static void message_id(const struct parcel *p, const struct proto_uuid *cluster,
 static bool may_connect(void *arg, const struct sockaddr *address)
 {
     const struct parcel *p = arg;
-    return address_is_listed(&p->config->allowed, address) ||
+    return address_is_listed(&p->sender->config->allowed, address) ||
            (strncmp(p->address, "https://", 8) == 0 && address_is_public(address));
 }
 
@@ -178,50 +185,45 @@ static bool is_one_word(const char *text)
     return *text == '\0';
 }
 
-static int start(struct parcel *p, struct fetcher *f, struct fetch_request *request)
+/* s: NULL for receivers that check no signature. */
+static int post(struct parcel *p, const char *id, const struct format_signature *s)
 {
-    const int64_t limit_ms = p->config->timeout_ms;
+    const int64_t limit_ms = p->sender->config->timeout_ms;
+    char field[ID_TEXT + 20];
     if (!is_one_word(p->address))
         return -EINVAL;
-    p->server.ca_file = p->config->ca_file;
-    p->server.connect_timeout_ms = p->server.first_byte_timeout_ms = limit_ms;
-    p->server.idle_timeout_ms = p->server.request_timeout_ms = limit_ms;
-    request->server = &p->server;
-    request->path = "";
-    return fetch_start(f, request, on_progress, p, &p->call);
-}
-
-/* s: NULL for receivers that check no signature. */
-static int post(struct parcel *p, struct fetcher *f, const char *id,
-                const struct format_signature *s)
-{
-    char field[ID_TEXT + 20];
     snprintf(field, sizeof field, "webhook-id: %s", id);
     p->server.base_url = p->address;
     p->server.may_connect = may_connect;
     p->server.may_arg = p;
-    struct fetch_request request = {
+    p->server.ca_file = p->sender->config->ca_file;
+    p->server.connect_timeout_ms = p->server.first_byte_timeout_ms = limit_ms;
+    p->server.idle_timeout_ms = p->server.request_timeout_ms = limit_ms;
+    const struct fetch_request request = {
+        .server = &p->server,
+        .path = "",
         .body = p->body,
         .body_len = strlen(p->body),
         .fields = {"Content-Type: application/json", "User-Agent: holdfast", field,
                    s != NULL ? s->time : NULL, s != NULL ? s->signature : NULL}};
-    return start(p, f, &request);
+    return fetch_start(p->sender->fetcher, &request, on_progress, p, &p->call);
 }
 
 /* The webhook's secret stands behind its URL, on a second line. */
-static int send_webhook(struct parcel *p, struct fetcher *f, const struct proto_uuid *cluster,
-                        const char *id)
+static int send_webhook(struct parcel *p)
 {
+    char id[ID_TEXT];
     struct format_signature signature;
     char *secret = strchr(p->address, '\n');
     if (secret == NULL)
         return -EINVAL;
     *secret++ = '\0';
-    p->body = format_webhook(p->rows, p->n, cluster, id);
+    message_id(p, id);
+    p->body = format_webhook(p->rows, p->n, &p->sender->cluster, id);
     if (p->body == NULL)
         return -ENOMEM;
     return format_sign(secret, id, base_wall_us() / 1000000, p->body, &signature)
-               ? post(p, f, id, &signature)
+               ? post(p, id, &signature)
                : -EINVAL;
 }
 
@@ -233,55 +235,48 @@ static void date_field(char out[64])
         out[0] = '\0';
 }
 
-static int mail(struct parcel *p, struct fetcher *f, const struct letter *l, const char *id)
+/* To be freed with base_typed_free. NULL: no memory. */
+static char *password_of(const struct parcel *p)
 {
-    const struct courier_config *c = p->config;
+    const char *password = p->sender->secrets.smtp_password;
+    size_t n = strlen(password);
+    if (p->trims_password)
+        base_typed_trim(&password, &n);
+    return strndup(password, n);
+}
+
+static int mail(struct parcel *p, const struct letter *l, const char *id)
+{
+    const struct courier_config *c = p->sender->config;
+    if (!is_one_word(p->address))
+        return -EINVAL;
     char from[FIELD_TEXT], to[FIELD_TEXT], message[FIELD_TEXT], date[64];
     char *text = format_mail_text(l), *html = format_mail_html(l),
-         *subject = format_mail_subject(l);
+         *subject = format_mail_subject(l), *password = password_of(p);
     int rc = -ENOMEM;
     snprintf(from, sizeof from, "From: %s", c->from);
     snprintf(to, sizeof to, "To: %s", p->address);
     snprintf(message, sizeof message, "Message-ID: <%s%s>", id, strchr(c->from_address, '@'));
     date_field(date);
-    if (text != NULL && html != NULL && subject != NULL) {
-        const struct fetch_mail content = {.from = c->from_address,
-                                           .to = p->address,
-                                           .user = c->smtp_user,
-                                           .password = c->smtp_password,
-                                           .text = text,
-                                           .html = html,
-                                           .plain = c->smtp_plain};
-        struct fetch_request request = {
-            .mail = &content,
-            .fields = {date, from, to, subject, message, "Auto-Submitted: auto-generated"}};
-        p->server.base_url = c->smtp;
-        rc = start(p, f, &request);
+    if (text != NULL && html != NULL && subject != NULL && password != NULL) {
+        const struct fetch_mail_request request = {
+            .server = c->smtp,
+            .ca_file = c->ca_file,
+            .plain = c->smtp_plain,
+            .user = c->smtp_user,
+            .password = password,
+            .from = c->from_address,
+            .to = p->address,
+            .fields = {date, from, to, subject, message, "Auto-Submitted: auto-generated"},
+            .text = text,
+            .html = html,
+            .timeout_ms = c->timeout_ms};
+        rc = fetch_mail_start(p->sender->loop, &request, on_mailed, p, &p->mail);
     }
+    base_typed_free(password);
     free(text);
     free(html);
     free(subject);
-    return rc;
-}
-
-static int send_letter(struct parcel *p, struct fetcher *f, const char *id)
-{
-    const bool to_slack = p->rows[0].channel_kind == PROTO_CHANNEL_slack;
-    char code[VAULT_CODE_TEXT];
-    struct letter *l = malloc(sizeof *l);
-    int rc = -ENOMEM;
-    if (l == NULL)
-        return rc;
-    vault_code(&p->config->vault, p->rows[0].sealed, code);
-    letter_write(l, p->rows, p->n, code);
-    if (p->rows[0].channel_kind == PROTO_CHANNEL_email) {
-        rc = mail(p, f, l, id);
-    } else {
-        p->body = to_slack ? format_slack(l) : format_teams(l);
-        if (p->body != NULL)
-            rc = post(p, f, id, NULL);
-    }
-    free(l);
     return rc;
 }
 
@@ -294,22 +289,41 @@ static struct proto_str sealed(const struct parcel *p)
     return p->rows[i].sealed;
 }
 
-void parcel_send(struct parcel *p, struct fetcher *f, const struct courier_config *config,
-                 const struct proto_uuid *cluster, void (*done)(struct parcel *p))
+static int send_letter(struct parcel *p)
 {
-    const unsigned kind = p->rows[0].channel_kind;
-    char id[ID_TEXT];
-    p->config = config;
-    p->done = done;
-    message_id(p, cluster, id);
-    if (!vault_open(&config->vault, sealed(p), p->address)) {
-        end(p, PROTO_OUTCOME_FAILED, "the courier's vault.key does not open the address");
-    } else if (kind == PROTO_CHANNEL_email && config->smtp == NULL) {
-        end(p, PROTO_OUTCOME_FAILED, "the courier's configuration names no mail server");
+    const bool to_slack = p->rows[0].channel_kind == PROTO_CHANNEL_slack;
+    char id[ID_TEXT], code[VAULT_CODE_TEXT];
+    struct letter *l = malloc(sizeof *l);
+    int rc = -ENOMEM;
+    if (l == NULL)
+        return rc;
+    message_id(p, id);
+    vault_code(&p->sender->secrets.vault, p->rows[0].sealed, code);
+    letter_write(l, p->rows, p->n, code);
+    if (p->is_mail) {
+        rc = mail(p, l, id);
     } else {
-        const int rc =
-            kind == PROTO_CHANNEL_webhook ? send_webhook(p, f, cluster, id) : send_letter(p, f, id);
+        p->body = to_slack ? format_slack(l) : format_teams(l);
+        if (p->body != NULL)
+            rc = post(p, id, NULL);
+    }
+    free(l);
+    return rc;
+}
+
+void parcel_send(struct parcel *p, const struct parcel_sender *sender,
+                 void (*done)(struct parcel *p))
+{
+    p->sender = sender;
+    p->done = done;
+    if (!vault_open(&sender->secrets.vault, sealed(p), p->address)) {
+        end(p, verdict_failed("the courier's vault.key does not open the address"));
+    } else if (p->is_mail && sender->config->smtp == NULL) {
+        end(p, verdict_failed("the courier's configuration names no mail server"));
+    } else {
+        const bool is_webhook = p->rows[0].channel_kind == PROTO_CHANNEL_webhook;
+        const int rc = is_webhook ? send_webhook(p) : send_letter(p);
         if (rc < 0)
-            end(p, PROTO_OUTCOME_FAILED, strerror(-rc));
+            end(p, verdict_failed(strerror(-rc)));
     }
 }

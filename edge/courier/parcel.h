@@ -6,13 +6,14 @@
 #define HOLDFAST_EDGE_COURIER_PARCEL_H
 
 #include "edge/courier/config.h"
+#include "edge/courier/verdict.h"
 #include "edge/fetch/fetch.h"
 #include "proto/query.h"
 
 enum { PARCEL_ITEMS_MAX = 1000, PARCEL_URL = VAULT_TEXT_MAX + 1 };
 
 enum parcel_state {
-    PARCEL_FILLING,   /* items are added */
+    PARCEL_FILLING,   /* items are added; or it waits, empty, for its turn */
     PARCEL_GATHERING, /* the ledger is asked for more of them */
     PARCEL_SENDING,
     PARCEL_REPORTING, /* the ledger is told how it ended */
@@ -25,11 +26,21 @@ struct parcel_item {
     bool due;       /* it has its own attempt now; otherwise it only goes with the others */
 };
 
+/* What all deliveries of a courier use. It outlives them. */
+struct parcel_sender {
+    uv_loop_t *loop;
+    struct fetcher *fetcher;
+    const struct courier_config *config;
+    struct courier_secrets secrets;
+    struct proto_uuid cluster;
+};
+
 struct parcel {
     TAILQ_ENTRY(parcel) all;
     struct courier *courier;
     struct proto_uuid org;
     uint32_t channel;
+    bool is_mail;
     enum parcel_state state;
     unsigned n, room;
     struct proto_item_row *rows; /* by their items' numbers */
@@ -38,13 +49,13 @@ struct parcel {
     /* the delivery */
     struct fetch_server server;
     struct fetch_call *call;
-    const struct courier_config *config;
+    struct fetch_mail *mail;
+    bool trims_password; /* the server has refused it with the blanks at its ends */
+    const struct parcel_sender *sender;
     char address[PARCEL_URL]; /* the channel's, opened: a secret */
     char *body;
     void (*done)(struct parcel *p);
-    /* how it ended */
-    enum proto_outcome outcome;
-    char note[PROTO_NAME_MAX + 1];
+    struct verdict verdict;
 };
 
 /* NULL: no memory. */
@@ -53,10 +64,11 @@ struct parcel *parcel_new(const struct proto_item_row *first);
 __attribute__((warn_unused_result)) int parcel_add(struct parcel *p, const struct proto_item_row *r,
                                                    bool due);
 bool parcel_has(const struct parcel *p, uint32_t item);
-/* Starts the delivery. `done` is called once, from the loop or before this returns: outcome and note
- * are then set. */
-void parcel_send(struct parcel *p, struct fetcher *f, const struct courier_config *config,
-                 const struct proto_uuid *cluster, void (*done)(struct parcel *p));
+void parcel_empty(struct parcel *p);
+/* Starts the delivery. `done` is called once, from the loop or before this returns: the verdict is
+ * then set. */
+void parcel_send(struct parcel *p, const struct parcel_sender *sender,
+                 void (*done)(struct parcel *p));
 void parcel_free(struct parcel *p); /* stops a delivery */
 
 #endif

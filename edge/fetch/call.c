@@ -154,11 +154,6 @@ void fetch_call_ended(struct fetch_call *call, CURLcode code)
     char fault[sizeof call->why];
     if (call->end != FETCH_RUNNING)
         return;
-    if (call->mime != NULL) {
-        long status = 0;
-        curl_easy_getinfo(call->easy, CURLINFO_RESPONSE_CODE, &status);
-        call->status = (int)status;
-    }
     if (code == CURLE_OK && call->status != 0) {
         end(call, FETCH_COMPLETE, "");
         return;
@@ -244,7 +239,7 @@ static int add_line(struct fetch_call *call, const char *line)
 static int set_fields(struct fetch_call *call, const struct fetch_request *r)
 {
     /* Without this line libcurl would wait for "100 Continue". */
-    int rc = r->mail == NULL ? add_line(call, "Expect:") : 0;
+    int rc = add_line(call, "Expect:");
     for (size_t i = 0; rc == 0 && i < FETCH_FIELDS_MAX && r->fields[i] != NULL; i++)
         rc = add_line(call, r->fields[i]);
     if (rc == 0 && r->server->credential != NULL)
@@ -297,9 +292,6 @@ int fetch_call_prepare(struct fetch_call *call, const struct fetch_request *r)
     int rc = fetch_connect_prepare(call);
     if (rc == 0)
         rc = set_url(call, r);
-    if (rc == 0 && r->mail != NULL)
-        rc = fetch_mail_prepare(call, r->mail);
-    else
-        set_http(call, r);
+    set_http(call, r);
     return rc == 0 ? set_fields(call, r) : rc;
 }

@@ -170,9 +170,7 @@ void fetch_free(struct fetch_call *call)
     } else if (call->easy != NULL) {
         curl_easy_cleanup(call->easy);
     }
-    curl_mime_free(call->mime);
     curl_slist_free_all(call->fields);
-    curl_slist_free_all(call->recipients);
     fetch_call_clean(call);
     TAILQ_REMOVE(&f->all, call, all);
     base_buf_close(&call->in);

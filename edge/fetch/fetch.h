@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Outbound HTTP and mail: requests, and messages to an SMTP relay, by libcurl's multi interface
- * on a uv_loop. One struct fetcher per loop; everything runs on that loop's thread. It knows nothing
- * of models, providers or money.
+ * Outbound HTTP, by libcurl's multi interface on a uv_loop. One struct fetcher per loop; everything
+ * runs on that loop's thread. It knows nothing of models, providers or money.
  *
  * A call has one callback, on_progress. It comes whenever there is news: the answer's head, bytes,
  * a missed deadline, the end; one callback may stand for several of these. The owner reads the fields of struct
@@ -78,16 +77,6 @@ struct fetch_server {
     void *may_arg;
 };
 
-/* A mail with the same content as plain text and as HTML, in UTF-8 with CRLF. The request's fields
- * are its header. The server is "smtp://HOST:PORT", with STARTTLS unless plain is set, or
- * "smtps://HOST:PORT". After the call, status is the relay's last code, such as 250. */
-struct fetch_mail {
-    const char *from, *to;       /* addresses alone, without names */
-    const char *user, *password; /* NULL: no login */
-    const char *text, *html;
-    bool plain; /* no TLS */
-};
-
 struct fetch_request {
     const struct fetch_server *server;
     const char *method; /* of a request without a body: "GET", "DELETE". NULL: POST */
@@ -101,7 +90,6 @@ struct fetch_request {
     /* Called before the first byte leaves, and again if the connection turned out to be dead before
      * that. NULL: nothing is called. */
     void (*on_sending)(void *arg);
-    const struct fetch_mail *mail; /* NULL: HTTP. Must live until fetch_start returns */
 };
 
 struct fetch_call {
@@ -114,8 +102,7 @@ struct fetch_call {
     /* private */
     struct fetcher *fetcher;
     void *easy; /* CURL */
-    void *mime; /* of a mail */
-    struct curl_slist *fields, *recipients;
+    struct curl_slist *fields;
     const struct fetch_server *server;
     fetch_progress *on_progress;
     void (*on_sending)(void *arg);

@@ -36,9 +36,6 @@ struct fetcher {
 /* Sets up call->easy for the request. 0 or -ENOMEM. */
 __attribute__((warn_unused_result)) int fetch_call_prepare(struct fetch_call *call,
                                                            const struct fetch_request *request);
-/* mail.c: the same for what only a mail has. */
-__attribute__((warn_unused_result)) int fetch_mail_prepare(struct fetch_call *call,
-                                                           const struct fetch_mail *mail);
 void fetch_call_withdraw(struct fetch_call *call); /* from libcurl, or from the waiting calls */
 void fetch_call_ended(struct fetch_call *call, CURLcode code); /* libcurl says so */
 void fetch_call_expire(struct fetch_call *call, uint64_t now_ms);

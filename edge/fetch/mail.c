@@ -1,7 +1,148 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-#include "edge/fetch/fetch_state.h"
+/* SPDX-License-Identifier: Apache-2.0
+ * The mail's thread owns struct fetch_mail until it sends `over`. Until then the loop touches only
+ * `freed`. libcurl keeps neither the server's words nor the stage, so both are read from its trace.
+ */
+#include "edge/fetch/mail.h"
+
+#include "edge/fetch/trust.h"
+#include "proto/base/clock.h"
 
 #include <errno.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { REFUSAL_FIRST = 400, REFUSAL_LAST = 599, GO_AHEAD = 354, CODE_DIGITS = 3 };
+
+struct fetch_mail {
+    uv_async_t over;
+    uv_thread_t thread;
+    atomic_bool freed;
+    bool joined;
+    fetch_mail_ended *on_end;
+    void *arg;
+    CURL *easy;
+    curl_mime *mime;
+    struct curl_slist *fields, *recipients;
+    char *ca_file;
+    struct fetch_trust *trust;
+    uint64_t until_ms;
+    bool reply_open;  /* more lines of this reply follow */
+    bool has_content; /* the server has asked for it */
+    bool quitting;
+    struct fetch_mail_end end;
+};
+
+/* ---- the dialogue, on the mail's thread ---- */
+
+static bool begins(const char *line, size_t n, const char *start)
+{
+    return n >= strlen(start) && memcmp(line, start, strlen(start)) == 0;
+}
+
+/* The line may have the password: keep nothing of it. */
+static void note_command(struct fetch_mail *m, const char *line, size_t n)
+{
+    if (begins(line, n, "QUIT\r")) {
+        m->quitting = true;
+        return;
+    }
+    m->end.code = 0; /* libcurl goes on, as with HELO after a refused EHLO */
+    if (begins(line, n, "AUTH "))
+        m->end.stage = FETCH_MAIL_LOGIN;
+    else if (begins(line, n, "MAIL FROM:"))
+        m->end.stage = FETCH_MAIL_MESSAGE;
+}
+
+/* Each line of a reply begins with the same enhanced code, as "5.1.1 " (RFC 2034). Returns its
+ * length if `words` has it already. */
+static size_t repeated_code(const char *words, const char *text, size_t n)
+{
+    const size_t k = strspn(words, "0123456789.") + 1;
+    return k > 1 && k <= n && words[k - 1] == ' ' && memcmp(words, text, k) == 0 ? k : 0;
+}
+
+/* "550-text" has more lines behind it, and "550 text" is the last (RFC 5321, section 4.2). */
+static void note_reply(struct fetch_mail *m, const char *line, size_t n)
+{
+    char *words = m->end.words;
+    int code = 0;
+    while (n > 0 && (unsigned char)line[n - 1] <= ' ')
+        n--;
+    for (size_t i = 0; i < CODE_DIGITS; i++) {
+        if (i == n || line[i] < '0' || line[i] > '9')
+            return;
+        code = code * 10 + line[i] - '0';
+    }
+    if (!m->reply_open)
+        words[0] = '\0';
+    m->reply_open = n > CODE_DIGITS && line[CODE_DIGITS] == '-';
+    m->end.code = code >= REFUSAL_FIRST && code <= REFUSAL_LAST ? code : 0;
+    m->end.taken = m->has_content && code / 100 == 2;
+    if (code == GO_AHEAD && !m->has_content) {
+        m->has_content = true;
+        m->until_ms += FETCH_MAIL_VERDICT_MS;
+    }
+    size_t from = n > CODE_DIGITS ? CODE_DIGITS + 1 : n;
+    from += repeated_code(words, line + from, n - from);
+    const size_t used = strlen(words);
+    (void)snprintf(words + used, sizeof m->end.words - used, "%s%.*s", used > 0 ? " " : "",
+                   (int)(n - from), line + from);
+}
+
+static int on_trace(CURL *easy, curl_infotype type, char *line, size_t n, void *arg)
+{
+    struct fetch_mail *m = arg;
+    (void)easy;
+    if (type == CURLINFO_HEADER_OUT && !m->quitting)
+        note_command(m, line, n);
+    else if (type == CURLINFO_HEADER_IN && !m->quitting)
+        note_reply(m, line, n);
+    return 0;
+}
+
+/* Comes at least once a second, also while libcurl blocks. Not 0: give up. The answer to QUIT
+ * is not worth a longer wait. */
+static int on_progress(void *arg, curl_off_t a, curl_off_t b, curl_off_t c, curl_off_t d)
+{
+    struct fetch_mail *m = arg;
+    (void)a, (void)b, (void)c, (void)d;
+    return m->quitting || atomic_load(&m->freed) || base_mono_ms() >= m->until_ms;
+}
+
+static CURLcode on_handshake(CURL *easy, void *ssl_ctx, void *arg)
+{
+    struct fetch_mail *m = arg;
+    return fetch_trust_apply(&m->trust, easy, ssl_ctx, m->ca_file);
+}
+
+static void explain(struct fetch_mail *m, CURLcode code)
+{
+    const char *cause = curl_easy_strerror(code), *detail = NULL;
+    long result = 0;
+    if (code == CURLE_ABORTED_BY_CALLBACK || code == CURLE_OPERATION_TIMEDOUT) {
+        cause = "the answer took too long";
+    } else if (code == CURLE_PEER_FAILED_VERIFICATION) {
+        curl_easy_getinfo(m->easy, CURLINFO_SSL_VERIFYRESULT, &result);
+        detail = fetch_trust_fault(result);
+    } else if (code == CURLE_SSL_CACERT_BADFILE) {
+        detail = "the file of authorities cannot be read or has no certificate";
+    }
+    (void)snprintf(m->end.words, sizeof m->end.words, "%s%s%s", cause, detail != NULL ? ": " : "",
+                   detail != NULL ? detail : "");
+}
+
+static void run(void *arg)
+{
+    struct fetch_mail *m = arg;
+    const CURLcode code = curl_easy_perform(m->easy);
+    if (!m->end.taken && m->end.code == 0)
+        explain(m, code);
+    uv_async_send(&m->over);
+}
+
+/* ---- the request ---- */
 
 /* Quoted-printable: readable, and no line is longer than RFC 5322 allows. */
 static bool add_part(curl_mime *alternatives, const char *text, const char *type)
@@ -14,39 +155,139 @@ static bool add_part(curl_mime *alternatives, const char *text, const char *type
 
 /* multipart/alternative, the best form last (RFC 2046, section 5.1.4). libcurl puts it into a
  * multipart/mixed. */
-static int set_content(struct fetch_call *call, const struct fetch_mail *mail)
+static int set_content(struct fetch_mail *m, const struct fetch_mail_request *r)
 {
-    curl_mime *alternatives = curl_mime_init(call->easy);
-    call->mime = curl_mime_init(call->easy);
-    curl_mimepart *whole = call->mime != NULL ? curl_mime_addpart(call->mime) : NULL;
+    curl_mime *alternatives = curl_mime_init(m->easy);
+    m->mime = curl_mime_init(m->easy);
+    curl_mimepart *whole = m->mime != NULL ? curl_mime_addpart(m->mime) : NULL;
     if (alternatives == NULL || whole == NULL ||
-        !add_part(alternatives, mail->text, "text/plain; charset=utf-8") ||
-        !add_part(alternatives, mail->html, "text/html; charset=utf-8") ||
+        !add_part(alternatives, r->text, "text/plain; charset=utf-8") ||
+        !add_part(alternatives, r->html, "text/html; charset=utf-8") ||
         curl_mime_subparts(whole, alternatives) != CURLE_OK) {
         curl_mime_free(alternatives);
         return -ENOMEM;
     }
     return curl_mime_type(whole, "multipart/alternative") == CURLE_OK &&
-                   curl_easy_setopt(call->easy, CURLOPT_MIMEPOST, call->mime) == CURLE_OK
+                   curl_easy_setopt(m->easy, CURLOPT_MIMEPOST, m->mime) == CURLE_OK
                ? 0
                : -ENOMEM;
 }
 
-int fetch_mail_prepare(struct fetch_call *call, const struct fetch_mail *mail)
+static bool add_line(struct curl_slist **list, const char *line)
 {
-    CURL *e = call->easy;
-    struct curl_slist *to = curl_slist_append(NULL, mail->to);
-    if (to == NULL)
+    struct curl_slist *longer = curl_slist_append(*list, line);
+    if (longer != NULL)
+        *list = longer;
+    return longer != NULL;
+}
+
+static bool set_text(CURL *e, CURLoption option, const char *text)
+{
+    return curl_easy_setopt(e, option, text) == CURLE_OK;
+}
+
+static int set_envelope(struct fetch_mail *m, const struct fetch_mail_request *r)
+{
+    CURL *e = m->easy;
+    for (size_t i = 0; i < FETCH_MAIL_FIELDS && r->fields[i] != NULL; i++)
+        if (!add_line(&m->fields, r->fields[i]))
+            return -ENOMEM;
+    if (!add_line(&m->recipients, r->to) || !set_text(e, CURLOPT_MAIL_FROM, r->from))
         return -ENOMEM;
-    call->recipients = to;
-    curl_easy_setopt(e, CURLOPT_PROTOCOLS_STR, "smtp,smtps");
-    curl_easy_setopt(e, CURLOPT_USE_SSL,
-                     mail->plain ? (long)CURLUSESSL_NONE : (long)CURLUSESSL_ALL);
-    if (mail->user != NULL) {
-        curl_easy_setopt(e, CURLOPT_USERNAME, mail->user);
-        curl_easy_setopt(e, CURLOPT_PASSWORD, mail->password);
+    curl_easy_setopt(e, CURLOPT_HTTPHEADER, m->fields);
+    curl_easy_setopt(e, CURLOPT_MAIL_RCPT, m->recipients);
+    return 0;
+}
+
+static int set_server(struct fetch_mail *m, const struct fetch_mail_request *r)
+{
+    CURL *e = m->easy;
+    m->ca_file = r->ca_file != NULL ? strdup(r->ca_file) : NULL;
+    /* The empty text switches off the environment's proxies. */
+    if ((r->ca_file != NULL && m->ca_file == NULL) || !set_text(e, CURLOPT_URL, r->server) ||
+        !set_text(e, CURLOPT_PROTOCOLS_STR, "smtp,smtps") || !set_text(e, CURLOPT_PROXY, "") ||
+        (r->user != NULL &&
+         !(set_text(e, CURLOPT_USERNAME, r->user) && set_text(e, CURLOPT_PASSWORD, r->password))))
+        return -ENOMEM;
+    curl_easy_setopt(e, CURLOPT_USE_SSL, r->plain ? (long)CURLUSESSL_NONE : (long)CURLUSESSL_ALL);
+    fetch_trust_prepare(e, m->ca_file, NULL);
+    curl_easy_setopt(e, CURLOPT_SSL_CTX_FUNCTION, on_handshake);
+    curl_easy_setopt(e, CURLOPT_SSL_CTX_DATA, m);
+    curl_easy_setopt(e, CURLOPT_FORBID_REUSE, 1L);
+    curl_easy_setopt(e, CURLOPT_NOSIGNAL, 1L);
+    curl_easy_setopt(e, CURLOPT_QUICK_EXIT, 1L); /* the end does not wait for a name server */
+    curl_easy_setopt(e, CURLOPT_TIMEOUT_MS, (long)r->timeout_ms + FETCH_MAIL_VERDICT_MS);
+    curl_easy_setopt(e, CURLOPT_NOPROGRESS, 0L);
+    curl_easy_setopt(e, CURLOPT_XFERINFOFUNCTION, on_progress);
+    curl_easy_setopt(e, CURLOPT_XFERINFODATA, m);
+    curl_easy_setopt(e, CURLOPT_DEBUGFUNCTION, on_trace);
+    curl_easy_setopt(e, CURLOPT_DEBUGDATA, m);
+    curl_easy_setopt(e, CURLOPT_VERBOSE, 1L);
+    return 0;
+}
+
+/* ---- life, on the loop's thread ---- */
+
+static void release(struct fetch_mail *m)
+{
+    curl_easy_cleanup(m->easy);
+    curl_mime_free(m->mime);
+    curl_slist_free_all(m->fields);
+    curl_slist_free_all(m->recipients);
+    fetch_trust_free(m->trust);
+    free(m->ca_file);
+    free(m);
+}
+
+static void on_closed(uv_handle_t *over)
+{
+    release(over->data);
+}
+
+static void on_over(uv_async_t *over)
+{
+    struct fetch_mail *m = over->data;
+    uv_thread_join(&m->thread);
+    m->joined = true;
+    if (atomic_load(&m->freed))
+        fetch_mail_free(m);
+    else
+        m->on_end(m->arg, &m->end);
+}
+
+int fetch_mail_start(uv_loop_t *loop, const struct fetch_mail_request *request,
+                     fetch_mail_ended *on_end, void *arg, struct fetch_mail **out)
+{
+    struct fetch_mail *m = calloc(1, sizeof *m);
+    if (m == NULL)
+        return -ENOMEM;
+    m->on_end = on_end;
+    m->arg = arg;
+    m->until_ms = base_mono_ms() + (uint64_t)request->timeout_ms;
+    m->easy = curl_easy_init();
+    int rc = m->easy != NULL ? set_server(m, request) : -ENOMEM;
+    if (rc == 0)
+        rc = set_envelope(m, request);
+    if (rc == 0)
+        rc = set_content(m, request);
+    if (rc == 0)
+        rc = uv_async_init(loop, &m->over, on_over);
+    if (rc < 0) {
+        release(m);
+        return rc;
     }
-    curl_easy_setopt(e, CURLOPT_MAIL_FROM, mail->from);
-    curl_easy_setopt(e, CURLOPT_MAIL_RCPT, to);
-    return set_content(call, mail);
+    m->over.data = m;
+    rc = uv_thread_create(&m->thread, run, m);
+    if (rc < 0)
+        uv_close((uv_handle_t *)&m->over, on_closed);
+    else
+        *out = m;
+    return rc;
+}
+
+void fetch_mail_free(struct fetch_mail *mail)
+{
+    atomic_store(&mail->freed, true);
+    if (mail->joined)
+        uv_close((uv_handle_t *)&mail->over, on_closed);
 }

@@ -9,6 +9,7 @@
 #include <yyjson.h>
 
 enum { ROWS_MAX = 20, SLACK_HEADER_MAX = 150, TEAMS_MAX = 28 * 1024, MAIL_LINE_MAX = 78 };
+enum { MAIL_LONG_LINE_MAX = 998 };
 
 static char names[ROWS_MAX * 3][PROTO_NAME_MAX];
 
@@ -91,7 +92,9 @@ static void check_mail(const struct letter *l)
                    (*p == '\n' && p > plain && p[-1] == '\r'));
     for (const char *line = subject, *end; *line != '\0'; line = end + (*end == '\r' ? 2 : 0)) {
         end = line + strcspn(line, "\r\n");
-        FUZZ_HOLDS(end - line <= MAIL_LINE_MAX && (line == subject || *line == ' '));
+        const bool is_encoded = strstr(subject, "=?") != NULL; /* a plain word is never split */
+        FUZZ_HOLDS(end - line <= (is_encoded ? MAIL_LINE_MAX : MAIL_LONG_LINE_MAX));
+        FUZZ_HOLDS(line == subject || (*line == ' ' && end - line > 1));
     }
     free(html);
     free(plain);

@@ -4,6 +4,7 @@
  */
 #include "edge/courier/address.h"
 #include "edge/courier/format.h"
+#include "edge/courier/verdict.h"
 #include "proto/base/random.h"
 #include "proto/budget.h"
 #include "proto/vault.h"
@@ -205,23 +206,55 @@ static void F20_teams_reads_no_markdown_in_names(void **state)
     free(text);
 }
 
-static void F20_mail_escapes_html_and_encodes_the_subject(void **state)
+static void F20_mail_escapes_html(void **state)
 {
     (void)state;
     letter_write(&letter, rows(), 1, NULL);
     char *html = format_mail_html(&letter), *plain = format_mail_text(&letter);
-    char *subject = format_mail_subject(&letter);
     assert_null(strstr(html, "<!channel>"));
     assert_non_null(strstr(html, "&lt;!channel&gt; &amp; [a](http://b) &quot;x&quot;"));
     assert_non_null(strstr(plain, "Spent: $80.12 of $100.00\r\n"));
     for (const char *p = strchr(plain, '\n'); p != NULL; p = strchr(p + 1, '\n'))
         assert_int_equal(p[-1], '\r');
-    assert_memory_equal(subject, "Subject: =?utf-8?B?", 19);
-    for (const char *line = subject; line != NULL; line = strchr(line + 1, '\n'))
-        assert_true(strcspn(line + 1, "\n") <= 78);
     free(html);
     free(plain);
+}
+
+static void assert_subject(const char *title, const char *field)
+{
+    (void)snprintf(letter.title, sizeof letter.title, "%s", title);
+    char *subject = format_mail_subject(&letter);
+    assert_string_equal(subject, field);
     free(subject);
+}
+
+#define TEN "123456789 "
+static void F20_a_subject_is_plain_where_that_is_safe(void **state)
+{
+    (void)state;
+    assert_subject("Team a_b: 80% = much?", "Subject: Team a_b: 80% = much?");
+    assert_subject(TEN TEN TEN TEN TEN TEN TEN "end",
+                   "Subject: " TEN TEN TEN TEN TEN TEN "123456789\r\n end");
+    assert_subject(TEN TEN TEN TEN TEN TEN TEN "  end ",
+                   "Subject: " TEN TEN TEN TEN TEN "123456789\r\n " TEN "  end");
+    assert_subject("\xc3\xa4", "Subject: =?utf-8?B?w6Q=?=");
+    assert_subject("=?a?B?YQ?=", "Subject: =?utf-8?B?PT9hP0I/WVE/PQ==?=");
+    assert_subject("a\r\nBcc: b", "Subject: =?utf-8?B?YQ0KQmNjOiBi?=");
+}
+
+static void F20_the_words_of_a_mail_server_become_a_clean_note(void **state)
+{
+    struct fetch_mail_end end = {.stage = FETCH_MAIL_MESSAGE,
+                                 .code = 550,
+                                 .words = "<ANN@example.com>\t\x1b[1m \xfc \xc3\xbc"};
+    (void)state;
+    assert_string_equal(verdict_of_mail(&end, "ann@example.com").note,
+                        "the mail server answered 550: <A***@example.com> ?[1m ? \xc3\xbc");
+    for (size_t i = 0; i + 4 < sizeof end.words; i += 3)
+        memcpy(end.words + i, "\xe2\x82\xac", 4);
+    const struct verdict cut = verdict_of_mail(&end, "ann@example.com");
+    assert_true(proto_utf8_clean(str(cut.note)));
+    assert_string_equal(cut.note + strlen(cut.note) - 6, "\xe2\x82\xac...");
 }
 
 static void F20_of_alerts_about_the_same_money_the_last_is_told(void **state)
@@ -275,7 +308,9 @@ int main(void)
         cmocka_unit_test(F20_the_operator_lists_private_ranges),
         cmocka_unit_test(F20_slack_reads_no_markup_in_names),
         cmocka_unit_test(F20_teams_reads_no_markdown_in_names),
-        cmocka_unit_test(F20_mail_escapes_html_and_encodes_the_subject),
+        cmocka_unit_test(F20_mail_escapes_html),
+        cmocka_unit_test(F20_a_subject_is_plain_where_that_is_safe),
+        cmocka_unit_test(F20_the_words_of_a_mail_server_become_a_clean_note),
         cmocka_unit_test(F20_of_alerts_about_the_same_money_the_last_is_told),
         cmocka_unit_test(F20_a_code_goes_to_strangers_without_links),
         cmocka_unit_test(F20_a_webhook_is_signed_as_documented),

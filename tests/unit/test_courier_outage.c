@@ -155,7 +155,7 @@ static void make_service(const struct proto_hash *cred)
 static void F20_after_an_outage_a_channel_gets_one_message(void **state)
 {
     struct courier_config config = {
-        .enabled = true, .cred = {{3}}, .vault = {{4}}, .timeout_ms = 2000};
+        .enabled = true, .secrets = {.cred = {{3}}, .vault = {{4}}}, .timeout_ms = 2000};
     struct ledger_client_config link = {0};
     struct courier *courier;
     char error[BASE_CONF_ERROR];
@@ -164,8 +164,9 @@ static void F20_after_an_outage_a_channel_gets_one_message(void **state)
     open_receiver();
     test_ledger_open_ago(HOUR_S);
     link.cluster = test_ledger_cluster();
-    make_service(&config.cred);
-    const uint32_t first = add_channel(&config.vault), second = add_channel(&config.vault);
+    make_service(&config.secrets.cred);
+    const uint32_t first = add_channel(&config.secrets.vault),
+                   second = add_channel(&config.secrets.vault);
     add_alerts(first, 40);
     add_alerts(second, 3);
     test_ledger_set_ago(0);

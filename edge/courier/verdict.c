@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/courier/verdict.h"
+
+#include "proto/wire.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <strings.h>
+
+enum { HTTP_GONE = 410, SMTP_PERMANENT = 500, UTF8_MAX = 4 };
+
+/* The length of the character at p; 0: it is none that the ledger takes. */
+static size_t clean_length(const char *p)
+{
+    for (uint32_t n = 1; n <= UTF8_MAX && p[n - 1] != '\0'; n++)
+        if (proto_utf8_clean((struct proto_str){p, n}))
+            return n;
+    return 0;
+}
+
+static struct verdict verdict_of(enum proto_outcome outcome, const char *text)
+{
+    struct verdict v = {.outcome = outcome};
+    const size_t room = strlen(text) > PROTO_NAME_MAX ? PROTO_NAME_MAX - 3 : PROTO_NAME_MAX;
+    size_t used = 0;
+    while (*text != '\0') {
+        const size_t clean = clean_length(text), n = clean > 0 ? clean : 1;
+        if (used + n > room) {
+            memcpy(v.note + used, "...", sizeof "...");
+            break;
+        }
+        memcpy(v.note + used, clean > 0 ? text : *text == '\t' ? " " : "?", n);
+        used += n;
+        text += n;
+    }
+    return v;
+}
+
+struct verdict verdict_failed(const char *why)
+{
+    return verdict_of(PROTO_OUTCOME_FAILED, why);
+}
+
+struct verdict verdict_of_http(int status)
+{
+    char note[PROTO_NAME_MAX];
+    (void)snprintf(note, sizeof note, "the receiver answered with status %d", status);
+    return verdict_of(status / 100 == 2     ? PROTO_OUTCOME_DONE
+                      : status == HTTP_GONE ? PROTO_OUTCOME_DEAD
+                                            : PROTO_OUTCOME_FAILED,
+                      note);
+}
+
+/* Servers repeat the address, in any case of letters. */
+static void hide_address(char *out, size_t room, const char *words, const char *address)
+{
+    const size_t whole = strlen(address), local = strcspn(address, "@");
+    size_t used = 0;
+    for (const char *p = words; *p != '\0' && used + sizeof "a***" < room;) {
+        const bool begins_word = p == words || !isalnum((unsigned char)p[-1]);
+        const bool is_address = begins_word && local > 0 && strncasecmp(p, address, whole) == 0;
+        out[used++] = *p;
+        p += is_address ? local : 1;
+        for (unsigned stars = is_address ? 3 : 0; stars > 0; stars--)
+            out[used++] = '*';
+    }
+    out[used] = '\0';
+}
+
+/* A refusal of the connection or the login is not about this mail. The operator can mend it, and
+ * then the mail must go out. The same holds for 530 to 538, which ask for a login or for TLS at any
+ * stage (RFC 4954, section 6; RFC 3207, section 4). */
+static bool is_final(const struct fetch_mail_end *end)
+{
+    return end->code >= SMTP_PERMANENT && end->stage == FETCH_MAIL_MESSAGE && end->code / 10 != 53;
+}
+
+struct verdict verdict_of_mail(const struct fetch_mail_end *end, const char *address)
+{
+    char words[2 * PROTO_NAME_MAX], note[3 * PROTO_NAME_MAX];
+    if (end->taken)
+        return verdict_of(PROTO_OUTCOME_DONE, "the mail server has it");
+    hide_address(words, sizeof words, end->words, address);
+    if (end->code == 0)
+        (void)snprintf(note, sizeof note, "mail server: %s", words);
+    else
+        (void)snprintf(note, sizeof note, "the mail server answered %d%s: %s", end->code,
+                       end->stage == FETCH_MAIL_LOGIN ? " to the login" : "", words);
+    return verdict_of(is_final(end) ? PROTO_OUTCOME_DEAD : PROTO_OUTCOME_FAILED, note);
+}
