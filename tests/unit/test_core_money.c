@@ -372,6 +372,46 @@ static void F11_chargeback_writes_off_what_is_gone(void **state)
     assert_int_equal(pay(g, PROTO_CMD_chargeback, 1, ""), PROTO_REFUND_EXCEEDS_DEPOSITS);
 }
 
+static void set_credit_line(struct rig *g, int64_t line)
+{
+    struct proto_command c = command(g, PROTO_CMD_org_set);
+    c.body.org_set =
+        (struct proto_org_set){.name = S(""),
+                               .credit_line = line,
+                               .given = 1u << offsetof(struct proto_org_set_nth, credit_line)};
+    assert_int_equal(apply(g, &c), PROTO_OK);
+}
+
+static void F67_a_chargeback_restores_only_the_debt_that_deposits_repaid(void **state)
+{
+    struct rig *g = *state;
+    struct proto_command c = command(g, PROTO_CMD_feature_level);
+    c.head.org = (struct proto_uuid){0};
+    c.body.feature_level.level = PROTO_LEVEL_CREDIT;
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    set_credit_line(g, USD(3));
+
+    /* This deposit repays a hold that costs nothing, and is refunded. It leaves no trace. */
+    struct proto_uuid hold = reserve(g, 100, USD(3), PROTO_OK);
+    pay(g, PROTO_CMD_deposit, USD(3), "");
+    assert_int_not_equal(pay(g, PROTO_CMD_refund, 1, ""), PROTO_OK);
+    assert_int_equal(settle(g, hold, 0), PROTO_OK);
+    assert_int_equal(pay(g, PROTO_CMD_refund, USD(3), ""), PROTO_OK);
+
+    /* Of this one, $2 repay, $4 are spent and $4 stay. */
+    settle(g, reserve(g, 100, USD(2), PROTO_OK), USD(2));
+    pay(g, PROTO_CMD_deposit, USD(10), "");
+    settle(g, reserve(g, 100, USD(4), PROTO_OK), USD(4));
+    set_credit_line(g, USD(1));
+    pay(g, PROTO_CMD_chargeback, USD(5), "");
+    assert_int_equal(g->r.body.balances.drawn, USD(1));
+    assert_int_equal(ACCOUNT(g, CORE_WRITEOFF), 0);
+    pay(g, PROTO_CMD_chargeback, USD(5), "");
+    assert_int_equal(g->r.body.balances.drawn, USD(2));
+    assert_int_equal(ACCOUNT(g, CORE_WRITEOFF), -USD(4));
+    reserve(g, 100, 1, PROTO_INSUFFICIENT_CREDIT);
+}
+
 static void F11_adjust_gives_back_at_most_the_charge(void **state)
 {
     struct rig *g = *state;
@@ -525,6 +565,7 @@ int main(void)
         RIG_TEST(F11_promo_is_spent_first_and_never_refunded),
         RIG_TEST(F11_refund_is_limited_to_what_is_available),
         RIG_TEST(F11_chargeback_writes_off_what_is_gone),
+        RIG_TEST(F67_a_chargeback_restores_only_the_debt_that_deposits_repaid),
         RIG_TEST(F11_adjust_gives_back_at_most_the_charge),
         RIG_TEST(F11_adjust_gives_back_to_the_account_that_paid),
         RIG_TEST(F11_adjust_of_an_overrun_knows_what_was_collected),
