@@ -39,7 +39,7 @@ add_library(holdfast_edge STATIC
     target/breaker.c target/connection.c target/extras.c target/kind.c target/provider.c
     target/targets.c
     translate/answer.c translate/draft.c translate/request.c translate/turns.c translate/writer.c
-    recovery.c worker.c)
+    exchange/generation.c certificates.c recovery.c reload.c worker.c)
 add_subdirectory(base)
 add_subdirectory(fetch)
 add_subdirectory(probe)

@@ -2,7 +2,7 @@
  * holdfast-edge: command line, workers, signals. The main thread reads the configuration, starts
  * one worker for each core, and waits for their end. A thread of its own waits for signals: the
  * first SIGTERM or SIGINT drains the workers, a second one ends them at once; SIGHUP reads the
- * revoked keys again.
+ * revoked keys again, and asks for a reload (reload.h).
  */
 #include "edge/admin/port.h"
 #include "edge/base/metrics.h"
@@ -14,6 +14,7 @@
 #include "edge/probe/names.h"
 #include "edge/probe/probe.h"
 #include "edge/recovery.h"
+#include "edge/reload.h"
 #include "edge/worker.h"
 #include "proto/args/args.h"
 #include "proto/base/descriptors.h"
@@ -21,8 +22,8 @@
 #include "proto/http/server.h"
 #include "proto/http/server_tls.h"
 #include "proto/metrics/port.h"
+#include "proto/net/keyring.h"
 #include "proto/net/revoked.h"
-#include "proto/net/tls.h"
 
 #include <curl/curl.h>
 #include <errno.h>
@@ -38,7 +39,7 @@ enum { CONNECTIONS_FEW = 1000 }; /* fewer for the whole edge are worth a warning
 
 struct edge {
     struct edge_config *config;
-    struct http_tls *tls;
+    struct edge_reload reload; /* has the certificates and the newest generation */
     struct edge_worker *workers[EDGE_WORKERS_MAX];
     struct edge_metrics *metrics[EDGE_WORKERS_MAX]; /* one for each worker */
     struct metrics_port *port;                      /* NULL: no metrics are served */
@@ -94,21 +95,26 @@ static int check_port(const struct edge_config *config, char error[BASE_CONF_ERR
 static int open_workers(struct edge *edge, char error[BASE_CONF_ERROR])
 {
     const struct edge_config *config = edge->config;
+    struct edge_reload *reload = &edge->reload;
     uint16_t port = config->port;
     const unsigned n = worker_count(config);
     if (check_port(config, error) < 0)
         return -EADDRINUSE;
-    if (config->tls_cert != NULL &&
-        http_tls_new(&edge->tls, config->tls_cert, config->tls_key, error, BASE_CONF_ERROR) < 0)
+    if (edge_certificates_load(&reload->certificates, edge->config, EDGE_CERTIFICATES_START,
+                               error) < 0)
         return -EINVAL;
+    edge->config->link.keyring = reload->certificates.ledger;
+    if ((reload->generation = edge_generation_new(edge->config, NULL, n)) == NULL)
+        return -ENOMEM;
     share_descriptors(edge->config, n);
     edge->refusals = edge_refusals_new();
     for (unsigned i = 0; i < n; i++) {
-        edge->metrics[i] = edge_metrics_new(&config->targets);
+        edge->metrics[i] = edge_metrics_new(i);
         if (edge->metrics[i] == NULL || edge->refusals == NULL)
             return -ENOMEM;
-        int rc = edge_worker_new(&edge->workers[i], config, edge->tls, edge->metrics[i],
-                                 edge->refusals, port, error);
+        int rc =
+            edge_worker_new(&edge->workers[i], config, reload->generation, reload->certificates.api,
+                            edge->metrics[i], edge->refusals, port, error);
         if (rc < 0)
             return rc;
         port = edge_worker_port(edge->workers[i]); /* the same for all */
@@ -120,8 +126,17 @@ static int open_workers(struct edge *edge, char error[BASE_CONF_ERROR])
 
 static void write_metrics(void *arg, struct metrics_text *t)
 {
-    const struct edge *edge = arg;
-    edge_metrics_print(t, edge->config, edge->metrics, edge->n_workers, HOLDFAST_VERSION);
+    struct edge *edge = arg;
+    const struct edge_certificates *c = &edge->reload.certificates;
+    struct http_tls *web = edge->config->web.tls;
+    const struct edge_expiries ends = {.ledger_s = net_keyring_ends_s(c->ledger),
+                                       .api_s = c->api != NULL ? http_tls_ends_s(c->api) : 0,
+                                       .web_s = web != NULL ? http_tls_ends_s(web) : 0};
+    struct edge_generation *g = edge_reload_newest(&edge->reload);
+    edge_metrics_print(t, &g->config->targets, &ends, edge->metrics, edge->n_workers,
+                       HOLDFAST_VERSION);
+    edge_generation_release(g);
+    metrics_reloads_put(t, "edge", &edge->reload.counts);
 }
 
 static int open_metrics(struct edge *edge, char error[BASE_CONF_ERROR])
@@ -129,9 +144,6 @@ static int open_metrics(struct edge *edge, char error[BASE_CONF_ERROR])
     const struct edge_config *config = edge->config;
     if (config->metrics_host[0] == '\0')
         return 0;
-    edge->config->ledger_ends_s = net_certificate_ends_s(config->ledger.cert_file);
-    if (config->tls_cert != NULL)
-        edge->config->web_ends_s = net_certificate_ends_s(config->tls_cert);
     return metrics_port_new(&edge->port, config->metrics_host, config->metrics_port,
                             config->share_port, write_metrics, edge, error);
 }
@@ -166,13 +178,14 @@ static void close_journal(struct edge *edge)
 static void say_ready(const struct edge *edge)
 {
     bool six = strchr(edge->config->host, ':') != NULL;
-    printf("ready address=%s://%s%s%s:%u\n", edge->tls != NULL ? "https" : "http", six ? "[" : "",
-           edge->config->host, six ? "]" : "", edge_worker_port(edge->workers[0]));
+    printf("ready address=%s://%s%s%s:%u\n", edge->config->tls_cert != NULL ? "https" : "http",
+           six ? "[" : "", edge->config->host, six ? "]" : "", edge_worker_port(edge->workers[0]));
     fflush(stdout);
 }
 
 static void drain_all(struct edge *edge)
 {
+    edge_reload_stop(&edge->reload);
     for (unsigned i = 0; i < edge->n_workers; i++)
         edge_worker_drain(edge->workers[i]);
     if (edge->courier != NULL)
@@ -187,6 +200,15 @@ static sigset_t awaited_signals(void)
     sigaddset(&set, SIGINT);
     sigaddset(&set, SIGHUP);
     return set;
+}
+
+/* A SIGHUP during the start waits until the edge is ready. */
+static void defer_sighup(void)
+{
+    sigset_t set;
+    sigemptyset(&set);
+    sigaddset(&set, SIGHUP);
+    pthread_sigmask(SIG_BLOCK, &set, NULL);
 }
 
 /* Runs until it is cancelled, in sigtimedwait(). Between signals it looks after the file of revoked
@@ -205,6 +227,8 @@ static void *wait_for_signals(void *arg)
         } else {
             net_revoked_refresh(edge->config->ledger.revoked, number == SIGHUP);
         }
+        if (number == SIGHUP)
+            edge_reload_ask(&edge->reload);
         (void)pthread_setcancelstate(PTHREAD_CANCEL_ENABLE, NULL);
     }
     return NULL;
@@ -228,12 +252,12 @@ static unsigned join(struct edge *edge, pthread_t waiter)
     close_journal(edge);
     if (edge->courier != NULL)
         courier_join(edge->courier);
-    http_tls_free(edge->tls);
+    edge_reload_close(&edge->reload);
     curl_global_cleanup();
     return abandoned;
 }
 
-static int serve(struct edge *edge)
+static int serve(struct edge *edge, const char *path)
 {
     char error[BASE_CONF_ERROR] = "no memory";
     const sigset_t set = awaited_signals();
@@ -242,6 +266,7 @@ static int serve(struct edge *edge)
     pthread_sigmask(SIG_BLOCK, &set, NULL); /* before any thread: only the waiter takes them */
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
         return fail("libcurl cannot be initialised");
+    edge_reload_init(&edge->reload);
     if (open_workers(edge, error) < 0 || open_metrics(edge, error) < 0)
         return fail(error);
     open_journal(edge);
@@ -251,7 +276,12 @@ static int serve(struct edge *edge)
     if (edge->config->courier.enabled &&
         courier_start(&edge->courier, &edge->config->courier, &edge->config->link, error) < 0)
         return fail(error);
-    if (pthread_create(&waiter, NULL, wait_for_signals, edge) != 0)
+    edge->reload.path = path;
+    edge->reload.config = edge->config;
+    edge->reload.workers = edge->workers;
+    edge->reload.n_workers = edge->n_workers;
+    if (edge_reload_start(&edge->reload) < 0 ||
+        pthread_create(&waiter, NULL, wait_for_signals, edge) != 0)
         return fail("a thread cannot be started");
     say_ready(edge);
     unsigned abandoned = join(edge, waiter);
@@ -262,18 +292,12 @@ static int serve(struct edge *edge)
 /* ---- the command line ---- */
 
 /* --check: whether the files that a valid configuration names can be used. */
-static int check_files(const struct edge_config *config, const struct args *args)
+static int check_files(struct edge_config *config, const struct args *args)
 {
-    const struct net_tls_files ledger = {.ca_file = config->ledger.ca_file,
-                                         .cert_file = config->ledger.cert_file};
-    struct http_tls *web = NULL;
+    struct edge_certificates certificates = {0};
     char why[BASE_CONF_ERROR], message[2 * BASE_CONF_ERROR];
-    int rc = 0;
-    if (config->tls_cert != NULL)
-        rc = http_tls_new(&web, config->tls_cert, config->tls_key, why, sizeof why);
-    if (rc == 0)
-        rc = net_tls_check(&ledger, NULL, why);
-    http_tls_free(web);
+    const int rc = edge_certificates_load(&certificates, config, EDGE_CERTIFICATES_CHECK, why);
+    edge_certificates_close(&certificates);
     if (rc < 0) {
         snprintf(message, sizeof message, "%s: %s", args_text(args, "config"), why);
         args_error(args, "config", message);
@@ -333,6 +357,8 @@ static int run(void *ctx, const struct args *args)
     base_log_open("holdfast-edge", BASE_LOG_INFO);
     if (!args_given(args, "check"))
         base_conf_warn_in_log();
+    if (!args_given(args, "check") && !args_given(args, "recover"))
+        defer_sighup();
     if (edge_config_load(&edge->config, args_text(args, "config"), error) < 0) {
         args_error(args, "config", error);
         return ARGS_WRONG;
@@ -345,7 +371,7 @@ static int run(void *ctx, const struct args *args)
         status = recover(edge->config, args);
     } else {
         base_log_open("holdfast-edge", edge->config->debug_log ? BASE_LOG_DEBUG : BASE_LOG_INFO);
-        status = serve(edge);
+        status = serve(edge, args_text(args, "config"));
     }
     edge_config_free(edge->config);
     return status;
@@ -382,7 +408,8 @@ static const struct args_program program = {
         .commands = (const struct args_command *const[]){&edge_cmd_scan, NULL},
         .notes = "It prints 'ready address=URL' when it listens. At SIGTERM it accepts no new "
                  "calls, finishes and settles the open ones, and exits. A second SIGTERM "
-                 "ends it at once.",
+                 "ends it at once. On SIGHUP it reads certificates, providers, routes, patterns "
+                 "and key files again.",
         .example = "holdfast-edge --config edge-1.conf --check\n"
                    "holdfast-edge --config edge-1.conf --check --probe"}};
 

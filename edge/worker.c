@@ -36,6 +36,8 @@ struct edge_worker {
     struct http_server *server; /* NULL from SETTLE on */
     uint16_t port;
     struct edge_context ctx;
+    _Atomic(struct edge_view *) offered; /* newer than ctx.view; NULL: none */
+    bool checks_spelling;
     struct edge_admin admin;
     uv_async_t stop;
     uv_timer_t tick;
@@ -45,6 +47,57 @@ struct edge_worker {
     bool drained;       /* no connection is left */
     unsigned abandoned; /* holds that were not settled */
 };
+
+/* ---- views ---- */
+
+static void check_spelling(void *arg)
+{
+    const struct edge_worker *w = arg;
+    if (w->checks_spelling && edge_prices_version(w->ctx.prices) != 0)
+        edge_spelling_warn(w->ctx.prices, w->ctx.view->targets);
+}
+
+static void take_offer(struct edge_worker *w)
+{
+    if (atomic_load_explicit(&w->offered, memory_order_relaxed) == NULL)
+        return;
+    struct edge_view *view = atomic_exchange(&w->offered, NULL);
+    view->older = w->ctx.view;
+    w->ctx.view = view;
+    check_spelling(w);
+}
+
+/* On a tick, and not when a call ends: that can be in a callback of the view's own parts. */
+static void free_idle_views(struct edge_worker *w)
+{
+    for (struct edge_view **at = &w->ctx.view->older, *view; (view = *at) != NULL;) {
+        if (edge_view_is_idle(view)) {
+            *at = view->older;
+            edge_view_free(view);
+        } else {
+            at = &view->older;
+        }
+    }
+}
+
+static void free_all_views(struct edge_worker *w)
+{
+    edge_view_free(atomic_exchange(&w->offered, NULL));
+    for (struct edge_view *view; (view = w->ctx.view) != NULL;) {
+        w->ctx.view = view->older;
+        edge_view_free(view);
+    }
+}
+
+struct edge_view *edge_worker_view(const struct edge_worker *w, struct edge_generation *g)
+{
+    return edge_view_new(g, w->ctx.ledger, w->ctx.fetcher);
+}
+
+void edge_worker_offer(struct edge_worker *w, struct edge_view *view)
+{
+    edge_view_free(atomic_exchange(&w->offered, view)); /* one that it has never taken */
+}
 
 /* ---- the HTTP server's callbacks ---- */
 
@@ -57,6 +110,7 @@ static void on_head(void *context, struct http_request *req)
 static void on_request(void *context, struct http_request *req)
 {
     struct edge_worker *w = context;
+    take_offer(w);
     edge_paths_serve(&w->ctx, req);
 }
 
@@ -110,7 +164,7 @@ static void close_all(struct edge_worker *w)
     edge_settlements_close(w->ctx.settlements, NULL, NULL);
     edge_exchange_cut_all(&w->ctx);
     CHECK(TAILQ_EMPTY(&w->ctx.exchanges));
-    edge_listed_free(w->ctx.listed);
+    free_all_views(w);
     fetch_close(w->ctx.fetcher, NULL, NULL);
     edge_prices_close(w->ctx.prices, NULL, NULL);
     uv_close((uv_handle_t *)&w->stop, NULL);
@@ -169,6 +223,8 @@ static void on_tick(uv_timer_t *timer)
     struct edge_worker *w = timer->data;
     edge_exchange_sweep(&w->ctx);
     if (w->phase != PHASE_CLOSE) {
+        take_offer(w);
+        free_idle_views(w);
         publish(w);
         edge_tallies_send(&w->ctx.tallies, w->ctx.ledger, uv_now(&w->loop));
     }
@@ -229,7 +285,7 @@ static int listen_on(struct edge_worker *w, struct http_tls *tls, uint16_t port,
     return rc;
 }
 
-static int open_services(struct edge_worker *w, char *error)
+static int open_services(struct edge_worker *w, struct edge_generation *g, char *error)
 {
     struct ledger_client_config link = w->config->link;
     struct edge_context *ctx = &w->ctx;
@@ -238,13 +294,10 @@ static int open_services(struct edge_worker *w, char *error)
     if (rc < 0)
         return rc;
     rc = fetch_new(&ctx->fetcher, &w->loop, w->config->connections);
-    if (rc == 0 &&
-        (ctx->listed = edge_listed_new(ctx->fetcher, w->config->targets.any_route)) == NULL)
+    if (rc == 0 && (ctx->view = edge_worker_view(w, g)) == NULL)
         rc = -ENOMEM;
     if (rc == 0)
         rc = edge_prices_new(&ctx->prices, &w->loop, ctx->ledger);
-    if (rc == 0 && (ctx->rules = edge_rules_new(ctx->ledger, &ctx->config->guard)) == NULL)
-        rc = -ENOMEM;
     if (rc == 0 &&
         ((ctx->scanner = edge_scanner_new()) == NULL || (ctx->cleared = edge_keys_new()) == NULL))
         rc = -ENOMEM;
@@ -260,8 +313,9 @@ static int open_services(struct edge_worker *w, char *error)
 }
 
 int edge_worker_new(struct edge_worker **out, const struct edge_config *config,
-                    struct http_tls *tls, struct edge_metrics *metrics,
-                    struct edge_refusals *refusals, uint16_t port, char error[BASE_CONF_ERROR])
+                    struct edge_generation *generation, struct http_tls *tls,
+                    struct edge_metrics *metrics, struct edge_refusals *refusals, uint16_t port,
+                    char error[BASE_CONF_ERROR])
 {
     struct edge_worker *w = calloc(1, sizeof *w);
     if (w == NULL || uv_loop_init(&w->loop) < 0) {
@@ -275,9 +329,8 @@ int edge_worker_new(struct edge_worker **out, const struct edge_config *config,
     w->ctx.loop = &w->loop;
     w->ctx.keys = edge_keys_new();
     w->ctx.refusals = refusals;
-    w->ctx.profiles = calloc(config->targets.n_routes, sizeof *w->ctx.profiles);
     w->ctx.billed = edge_billed_new();
-    if (w->ctx.keys == NULL || w->ctx.profiles == NULL || w->ctx.billed == NULL) {
+    if (w->ctx.keys == NULL || w->ctx.billed == NULL) {
         snprintf(error, BASE_CONF_ERROR, "cannot start a worker: out of memory");
         return -ENOMEM;
     }
@@ -287,7 +340,7 @@ int edge_worker_new(struct edge_worker **out, const struct edge_config *config,
     w->stop.data = w->tick.data = w;
     uv_timer_start(&w->tick, on_tick, TICK_MS, TICK_MS);
     /* After a failure main reports it and exits, so nothing is freed here. */
-    int rc = open_services(w, error);
+    int rc = open_services(w, generation, error);
     if (rc == 0)
         rc = listen_on(w, tls, port, error);
     if (rc < 0)
@@ -313,15 +366,10 @@ int edge_worker_serve_web(struct edge_worker *w, char error[BASE_CONF_ERROR])
     return edge_admin_open(&w->admin, &w->loop, error);
 }
 
-static void on_prices_loaded(void *arg)
-{
-    const struct edge_worker *w = arg;
-    edge_spelling_warn(w->ctx.prices, &w->config->targets);
-}
-
 void edge_worker_check_spelling(struct edge_worker *w)
 {
-    edge_prices_watch(w->ctx.prices, on_prices_loaded, w);
+    w->checks_spelling = true;
+    edge_prices_watch(w->ctx.prices, check_spelling, w);
 }
 
 static void run(void *arg)
@@ -345,11 +393,9 @@ void edge_worker_free(struct edge_worker *w)
 {
     uv_loop_close(&w->loop);
     edge_keys_free(w->ctx.keys);
-    edge_rules_free(w->ctx.rules);
     edge_scanner_free(w->ctx.scanner);
     edge_keys_free(w->ctx.cleared);
     edge_recall_free(w->ctx.recall);
-    free(w->ctx.profiles);
     edge_billed_free(w->ctx.billed);
     free(w);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * One worker: a thread with a loop, an HTTP server, libcurl, a ledger client and the exchanges of
- * the connections that it accepted. Nothing moves between workers. They share the configuration and
- * the TLS context, both read-only, and the limits' refusals.
+ * the connections that it accepted. Nothing moves between workers. They share the configuration,
+ * its generations, the TLS context and the limits' refusals.
  *
  * The main thread makes and frees workers. Any thread may call edge_worker_drain.
  */
@@ -11,16 +11,19 @@
 #include "edge/base/config.h"
 
 struct http_tls;
+struct edge_generation;
 struct edge_journal_part;
 struct edge_metrics;
 struct edge_refusals;
+struct edge_view;
 struct edge_worker;
 enum { EDGE_EXIT_ABANDONED = 3 }; /* exit status: some holds could not be settled */
 
 /* Listens. metrics: the worker counts there. refusals: of all workers. Both must outlive it. port 0:
  * chosen by the system. 0, or a negative errno with the cause in error. */
 __attribute__((warn_unused_result)) int
-edge_worker_new(struct edge_worker **out, const struct edge_config *config, struct http_tls *tls,
+edge_worker_new(struct edge_worker **out, const struct edge_config *config,
+                struct edge_generation *generation, struct http_tls *tls,
                 struct edge_metrics *metrics, struct edge_refusals *refusals, uint16_t port,
                 char error[BASE_CONF_ERROR]);
 uint16_t edge_worker_port(const struct edge_worker *w);
@@ -33,6 +36,10 @@ __attribute__((warn_unused_result)) int edge_worker_serve_web(struct edge_worker
 void edge_worker_check_spelling(struct edge_worker *w);
 /* Starts the thread. */
 __attribute__((warn_unused_result)) int edge_worker_start(struct edge_worker *w);
+/* A reload, from any thread, but not after edge_worker_drain. The first makes a view for this worker;
+ * NULL: no memory. The second hands it over: each request that begins afterwards uses it. */
+struct edge_view *edge_worker_view(const struct edge_worker *w, struct edge_generation *g);
+void edge_worker_offer(struct edge_worker *w, struct edge_view *view);
 /* Shuts down: accepts no connections, finishes and settles the requests under way, ends. A second
  * call ends at once. */
 void edge_worker_drain(struct edge_worker *w);

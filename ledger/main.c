@@ -241,8 +241,13 @@ int main(int argc, char **argv)
     if (rv != ARGS_RUN)
         return rv;
     base_log_open("holdfast-ledger", BASE_LOG_INFO);
-    if (args.command == &program.command && !args_given(&args, "check"))
+    if (args.command == &program.command && !args_given(&args, "check")) {
+        sigset_t hangup; /* during the start it waits until the node is ready */
+        sigemptyset(&hangup);
+        sigaddset(&hangup, SIGHUP);
+        (void)pthread_sigmask(SIG_BLOCK, &hangup, NULL);
         base_conf_warn_in_log();
+    }
     if (args.command != &archive_command &&
         node_config_load(&config, args_text(&args, "config"), error) != 0) {
         args_error(&args, "config", error);

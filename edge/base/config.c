@@ -234,6 +234,84 @@ static void warn_of_patterns(struct base_conf *conf)
     }
 }
 
+/* ---- for reloads ---- */
+
+static bool is_fixed(const char *section, const char *key)
+{
+    if (strcmp(section, "ledger") == 0 || strcmp(section, "web") == 0)
+        return strcmp(key, "cert") != 0 && strcmp(key, "key") != 0 && strcmp(key, "ca") != 0;
+    return strcmp(section, "edge") == 0 || strcmp(section, "courier") == 0;
+}
+
+static int note_fixed(struct base_conf *conf, struct edge_config *c, char *error)
+{
+    struct base_conf_entry e;
+    for (unsigned i = 0; base_conf_entry(conf, i, &e); i++) {
+        char name[BASE_CONF_ERROR];
+        if (*e.key == '\0' || !is_fixed(e.section, e.key))
+            continue;
+        (void)snprintf(name, sizeof name, "[%s] %s", e.section, e.key);
+        if (base_buf_add(&c->fixed, name, strlen(name) + 1) < 0 ||
+            base_buf_add(&c->fixed, e.value, strlen(e.value) + 1) < 0)
+            return base_conf_fail(conf, e.section, e.key, error, "out of memory");
+    }
+    return 0;
+}
+
+/* The name of the fixed key behind `name`, or of the first one. NULL: there is none. */
+static const char *next_fixed(const struct edge_config *c, const char *name)
+{
+    const char *first = c->fixed.base; /* never empty: [ledger] needs the key `cluster` */
+    if (name == NULL)
+        return first;
+    name += strlen(name) + 1;
+    name += strlen(name) + 1;
+    return name < first + base_buf_len(&c->fixed) ? name : NULL;
+}
+
+static const char *fixed_value(const struct edge_config *c, const char *name)
+{
+    for (const char *at = NULL; (at = next_fixed(c, at)) != NULL;)
+        if (strcmp(at, name) == 0)
+            return at + strlen(at) + 1;
+    return NULL;
+}
+
+static void name_if(struct proto_text *t, bool changed, const char *name)
+{
+    if (!changed)
+        return;
+    proto_text_put(t, t->n > 0 ? ", " : "");
+    proto_text_put(t, name);
+}
+
+bool edge_config_needs_restart(const struct edge_config *running, const struct edge_config *fresh,
+                               char names[BASE_CONF_ERROR])
+{
+    const struct edge_web_config *web = &running->web;
+    struct proto_text t = proto_text_over(names, BASE_CONF_ERROR);
+    for (const char *name = NULL; (name = next_fixed(fresh, name)) != NULL;) {
+        const char *old = fixed_value(running, name);
+        name_if(&t, old == NULL || strcmp(old, fixed_value(fresh, name)) != 0, name);
+    }
+    for (const char *name = NULL; (name = next_fixed(running, name)) != NULL;)
+        name_if(&t, fixed_value(fresh, name) == NULL, name);
+    name_if(&t, (running->tls_cert == NULL) != (fresh->tls_cert == NULL), "[tls] on or off");
+    name_if(&t, (web->tls == NULL) != (fresh->web.tls == NULL), "[web] TLS on or off");
+    name_if(&t,
+            !proto_uuid_eq(&running->link.cluster, &fresh->link.cluster) ||
+                running->link.n_nodes != fresh->link.n_nodes ||
+                memcmp(running->link.nodes, fresh->link.nodes, sizeof fresh->link.nodes) != 0,
+            "the file of [ledger] cluster");
+    name_if(&t,
+            web->has_vault && fresh->web.has_vault &&
+                memcmp(&web->vault, &fresh->web.vault, sizeof web->vault) != 0,
+            "the file of [web] vault");
+    return t.n > 0;
+}
+
+/* ---- the file ---- */
+
 static int read_all(struct base_conf *conf, struct edge_config *c, char *error)
 {
     static const char *const free_texts[] = {"expression",    "instructions", "header",
@@ -256,6 +334,8 @@ static int read_all(struct base_conf *conf, struct edge_config *c, char *error)
         rc = edge_web_config_read(&c->web, conf, c->trusted_proxies.n > 0, error);
     if (rc == 0)
         rc = base_conf_done(conf, error);
+    if (rc == 0)
+        rc = note_fixed(conf, c, error);
     return rc;
 }
 
@@ -281,12 +361,20 @@ int edge_config_load(struct edge_config **out, const char *path, char error[BASE
     return 0;
 }
 
+void edge_config_retire(struct edge_config *c)
+{
+    edge_targets_close(&c->targets);
+    edge_guard_config_close(&c->guard);
+    memset(&c->targets, 0, sizeof c->targets);
+    memset(&c->guard, 0, sizeof c->guard);
+}
+
 void edge_config_free(struct edge_config *c)
 {
     if (c == NULL)
         return;
-    edge_targets_close(&c->targets);
-    edge_guard_config_close(&c->guard);
+    edge_config_retire(c);
+    base_buf_close(&c->fixed);
     courier_config_close(&c->courier);
     edge_web_config_close(&c->web);
     edge_origins_close(&c->origins);

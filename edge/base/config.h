@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The edge's configuration: one INI file. The main thread reads and checks it at start; after that
- * it is read-only and shared by all workers.
+ * it is read-only and shared by all workers. A reload reads it into a new struct (edge/reload.h).
  */
 #ifndef HOLDFAST_EDGE_BASE_CONFIG_H
 #define HOLDFAST_EDGE_BASE_CONFIG_H
@@ -71,8 +71,7 @@ struct edge_config {
     char metrics_host[256]; /* "": no metrics are served */
     uint16_t metrics_port;
     /* [tls] */
-    char *tls_cert, *tls_key;          /* NULL: plain HTTP */
-    int64_t web_ends_s, ledger_ends_s; /* when our certificates expire; set by main */
+    char *tls_cert, *tls_key; /* NULL: plain HTTP */
     /* [ledger] */
     struct ledger_conf ledger;
     struct ledger_client_config link; /* points into `ledger`; each worker sets its own loop */
@@ -82,11 +81,17 @@ struct edge_config {
     struct edge_guard_config guard;
     struct courier_config courier;
     struct edge_web_config web;
+    struct base_buf fixed; /* "[edge] listen\0VALUE\0" for each key that needs a restart */
 };
 
 /* 0 or a negative errno with "FILE:LINE: cause" in error; *out is written on success only. */
 __attribute__((warn_unused_result)) int edge_config_load(struct edge_config **out, const char *path,
                                                          char error[BASE_CONF_ERROR]);
 void edge_config_free(struct edge_config *config); /* wipes the API keys */
+/* Frees its targets and its guard, and leaves them empty. */
+void edge_config_retire(struct edge_config *config);
+/* Whether `fresh` has changed something that only a start takes over. `names` then lists the keys. */
+bool edge_config_needs_restart(const struct edge_config *running, const struct edge_config *fresh,
+                               char names[BASE_CONF_ERROR]);
 
 #endif

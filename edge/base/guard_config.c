@@ -78,6 +78,18 @@ static int read_kind(struct edge_moderator *m, struct base_conf *conf, const cha
     return 0;
 }
 
+static void set_mark(struct edge_moderator *m)
+{
+    const char *const texts[] = {m->provider.name, m->provider.server.base_url, m->model,
+                                 m->instructions, m->options};
+    struct proto_sha256 h;
+    proto_sha256_init(&h);
+    proto_sha256_add(&h, &m->kind, sizeof m->kind);
+    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)
+        proto_sha256_add(&h, texts[i], strlen(texts[i]) + 1);
+    proto_sha256_out(&h, &m->mark);
+}
+
 static int read_moderator(struct edge_guard_config *c, struct base_conf *conf, const char *section,
                           const char *name, char *error)
 {
@@ -88,6 +100,8 @@ static int read_moderator(struct edge_guard_config *c, struct base_conf *conf, c
     int rc = read_kind(m, conf, section, error);
     if (rc == 0)
         rc = edge_provider_read(&m->provider, conf, section, name, error);
+    if (rc == 0)
+        set_mark(m);
     int64_t *timeout_ms = &m->provider.server.request_timeout_ms;
     *timeout_ms = 2000;
     /* Six questions in a row must fit the margin by which a hold outlives its call. */
@@ -98,7 +112,7 @@ static int read_patterns(struct edge_guard_config *c, struct base_conf *conf, ch
 {
     struct edge_scan_pattern patterns[EDGE_PATTERNS_MAX];
     char why[EDGE_SCAN_ERROR_MAX];
-    const char *section;
+    const char *section, *sections[EDGE_PATTERNS_MAX];
     size_t n = 0;
     for (unsigned i = 0; (section = base_conf_section(conf, i)) != NULL; i++) {
         const char *name = base_conf_name(section, "pattern");
@@ -107,12 +121,18 @@ static int read_patterns(struct edge_guard_config *c, struct base_conf *conf, ch
         if (n == EDGE_PATTERNS_MAX)
             return base_conf_fail(conf, section, "", error, "more than %d patterns",
                                   EDGE_PATTERNS_MAX);
+        sections[n] = section;
         patterns[n].name = name;
         if (base_conf_need(conf, section, "expression", &patterns[n++].expression, error) < 0)
             return -EINVAL;
     }
     if (n == 0 || (c->patterns = edge_scan_patterns_new(patterns, n, why)) != NULL)
         return 0;
+    for (size_t i = 0; i < n; i++) { /* `why` begins with "pattern NAME: " */
+        const size_t size = strlen(sections[i]);
+        if (strncmp(why, sections[i], size) == 0 && why[size] == ':')
+            return base_conf_fail(conf, sections[i], "expression", error, "%s", why);
+    }
     snprintf(error, BASE_CONF_ERROR, "%s: %s", base_conf_path(conf), why);
     return -EINVAL;
 }

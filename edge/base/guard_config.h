@@ -6,6 +6,7 @@
 
 #include "edge/scan/scan.h"
 #include "edge/target/provider.h"
+#include "proto/hash.h"
 
 enum { EDGE_MODERATORS_MAX = 8, EDGE_PATTERNS_MAX = 256, EDGE_MODERATOR_TEXT = 4096 };
 
@@ -20,6 +21,7 @@ struct edge_moderator {
     enum edge_moderator_kind kind;
     char model[EDGE_MODERATOR_TEXT], instructions[EDGE_MODERATOR_TEXT]; /* "": none */
     char options[EDGE_MODERATOR_TEXT]; /* for Presidio: members of JSON, each after a comma */
+    struct proto_hash mark;            /* of its name and of all that its verdicts depend on */
 };
 
 struct edge_guard_config {

@@ -4,27 +4,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct edge_metrics *edge_metrics_new(const struct edge_targets *targets)
+struct edge_metrics *edge_metrics_new(unsigned worker)
 {
     struct edge_metrics *m = calloc(1, sizeof *m);
-    if (m == NULL)
-        return NULL;
-    m->targets = targets;
-    m->providers = calloc(targets->n_providers + 1, sizeof *m->providers);
-    m->routes = calloc(targets->n_routes + 1, sizeof *m->routes);
-    if (m->providers == NULL || m->routes == NULL) {
-        edge_metrics_free(m);
-        return NULL;
-    }
+    if (m != NULL)
+        m->worker = worker;
     return m;
 }
 
 void edge_metrics_free(struct edge_metrics *m)
 {
-    if (m == NULL)
-        return;
-    free(m->providers);
-    free(m->routes);
     free(m);
 }
 
@@ -69,7 +58,7 @@ void edge_metrics_hold(struct edge_metrics *m, enum edge_hold_event event)
 void edge_metrics_call(struct edge_metrics *m, const struct edge_provider *provider,
                        enum edge_call_end how, uint64_t us)
 {
-    struct edge_provider_metrics *p = &m->providers[provider - m->targets->providers];
+    struct edge_provider_metrics *p = &provider->metrics[m->worker];
     edge_metrics_add(&p->ends[how], 1);
     metrics_histogram_add(&p->whole, us);
 }
@@ -77,21 +66,22 @@ void edge_metrics_call(struct edge_metrics *m, const struct edge_provider *provi
 void edge_metrics_first_byte(struct edge_metrics *m, const struct edge_provider *provider,
                              uint64_t us)
 {
-    metrics_histogram_add(&m->providers[provider - m->targets->providers].first_byte, us);
+    metrics_histogram_add(&provider->metrics[m->worker].first_byte, us);
 }
 
 void edge_metrics_overrun(struct edge_metrics *m, const struct edge_route *route)
 {
-    edge_metrics_add(&m->routes[route - m->targets->routes].overruns, 1);
+    (void)m; /* overruns are rare, so all workers count them in one place */
+    edge_metrics_add(route->overruns, 1);
 }
 
 void edge_metrics_above_bound(struct edge_metrics *m, const struct edge_route *route)
 {
-    edge_metrics_add(&m->routes[route - m->targets->routes].above_bound, 1);
+    edge_metrics_add(&route->metrics[m->worker].above_bound, 1);
 }
 
 void edge_metrics_target(struct edge_metrics *m, const struct edge_route *route,
                          enum edge_target_event event)
 {
-    edge_metrics_add(&m->routes[route - m->targets->routes].events[event], 1);
+    edge_metrics_add(&route->metrics[m->worker].events[event], 1);
 }

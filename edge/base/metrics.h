@@ -16,6 +16,7 @@
 enum {
     EDGE_METRICS_ERRORS_MAX = 128,
     EDGE_METRICS_STATUS_MAX = 600, /* statuses 100 to 599 */
+    EDGE_METRICS_LINE = 64,        /* of the cache: no two workers write to the same one */
 };
 
 enum edge_hold_event {
@@ -50,7 +51,8 @@ enum edge_target_event {
 };
 
 struct edge_route_metrics {
-    _Atomic uint64_t overruns, above_bound, events[EDGE_TARGET_EVENTS];
+    _Alignas(EDGE_METRICS_LINE) _Atomic uint64_t above_bound;
+    _Atomic uint64_t events[EDGE_TARGET_EVENTS];
 };
 
 struct edge_error_count {
@@ -59,7 +61,8 @@ struct edge_error_count {
 };
 
 struct edge_provider_metrics {
-    struct metrics_histogram first_byte, whole;
+    _Alignas(EDGE_METRICS_LINE) struct metrics_histogram first_byte;
+    struct metrics_histogram whole;
     _Atomic uint64_t ends[EDGE_CALL_ENDS];
 };
 
@@ -84,13 +87,11 @@ struct edge_metrics {
     _Atomic uint64_t unnoted;                   /* holds that the journal does not know */
     struct metrics_histogram reserve, settle, request;
     struct edge_gauges gauges;
-    const struct edge_targets *targets;
-    struct edge_provider_metrics *providers; /* in the order of targets->providers */
-    struct edge_route_metrics *routes;       /* in the order of targets->routes */
+    unsigned worker; /* its place in what each provider and route has for all workers */
 };
 
-/* NULL: no memory. targets must outlive the metrics. */
-struct edge_metrics *edge_metrics_new(const struct edge_targets *targets);
+/* NULL: no memory. */
+struct edge_metrics *edge_metrics_new(unsigned worker);
 void edge_metrics_free(struct edge_metrics *m);
 
 /* ---- the worker's side ---- */
@@ -113,7 +114,12 @@ static inline void edge_metrics_add(_Atomic uint64_t *counter, uint64_t n)
 }
 
 /* ---- the metrics port's side (metrics_print.c) ---- */
-void edge_metrics_print(struct metrics_text *t, const struct edge_config *config,
-                        struct edge_metrics *const *workers, unsigned n, const char *version);
+/* When the certificates expire, in Unix time. 0: that port has none. */
+struct edge_expiries {
+    int64_t ledger_s, api_s, web_s;
+};
+void edge_metrics_print(struct metrics_text *t, const struct edge_targets *targets,
+                        const struct edge_expiries *ends, struct edge_metrics *const *workers,
+                        unsigned n, const char *version);
 
 #endif

@@ -12,7 +12,7 @@
 
 struct page {
     struct metrics_text *t;
-    const struct edge_config *config;
+    const struct edge_targets *targets;
     struct edge_metrics *const *w;
     unsigned n;
 };
@@ -23,6 +23,15 @@ struct page {
         int64_t total_ = 0;                                                                        \
         for (unsigned i_ = 0; i_ < (page)->n; i_++)                                                \
             total_ += (int64_t)atomic_load_explicit(&(page)->w[i_]->member, memory_order_relaxed); \
+        total_;                                                                                    \
+    })
+
+/* The same in an array with one element for each worker. */
+#define SUM_OF(page, array, member)                                                                \
+    __extension__({                                                                                \
+        int64_t total_ = 0;                                                                        \
+        for (unsigned i_ = 0; i_ < (page)->n; i_++)                                                \
+            total_ += (int64_t)atomic_load_explicit(&(array)[i_].member, memory_order_relaxed);    \
         total_;                                                                                    \
     })
 
@@ -163,28 +172,24 @@ static void put_overruns(const struct page *p)
 {
     static const char name[] = "holdfast_edge_overruns_total";
     metrics_family(p->t, name, METRICS_COUNTER, "Calls that cost more than was held, by route.");
-    int64_t sum = 0; /* over the targets of a model */
-    for (unsigned r = 0; r < p->config->targets.n_routes; r++) {
-        const struct metrics_label labels[] = {{"route", p->config->targets.routes[r].model},
-                                               {NULL, NULL}};
-        sum += SUM(p, routes[r].overruns);
-        if (p->config->targets.routes[r].next != NULL)
-            continue;
-        metrics_sample(p->t, name, labels, sum);
-        sum = 0;
+    const struct edge_route *routes = p->targets->routes;
+    for (unsigned r = 0; r < p->targets->n_routes; r++) {
+        const struct metrics_label labels[] = {{"route", routes[r].model}, {NULL, NULL}};
+        if (routes[r].next == NULL) /* once for each model */
+            metrics_sample(p->t, name, labels, (int64_t)*routes[r].overruns);
     }
 }
 
 static void put_above_bound(const struct page *p)
 {
     static const char name[] = "holdfast_edge_output_above_bound_total";
-    const struct edge_route *routes = p->config->targets.routes;
+    const struct edge_route *routes = p->targets->routes;
     metrics_family(p->t, name, METRICS_COUNTER,
                    "Answers that were longer than their call allowed.");
-    for (unsigned r = 0; r < p->config->targets.n_routes; r++) {
+    for (unsigned r = 0; r < p->targets->n_routes; r++) {
         const struct metrics_label labels[] = {
             {"route", routes[r].model}, {"provider", routes[r].provider->name}, {NULL, NULL}};
-        metrics_sample(p->t, name, labels, SUM(p, routes[r].above_bound));
+        metrics_sample(p->t, name, labels, SUM_OF(p, routes[r].metrics, above_bound));
     }
 }
 
@@ -197,18 +202,18 @@ static void put_targets(const struct page *p)
         [EDGE_TARGET_FAILED] = "failed",
         [EDGE_TARGET_TOOK_OVER] = "took_over",
     };
-    const struct edge_route *routes = p->config->targets.routes;
+    const struct edge_route *routes = p->targets->routes;
     metrics_family(p->t, calls, METRICS_COUNTER, "Calls to a model at a provider.");
-    for (unsigned r = 0; r < p->config->targets.n_routes; r++)
+    for (unsigned r = 0; r < p->targets->n_routes; r++)
         for (unsigned e = 0; e < EDGE_TARGET_EVENTS; e++) {
             const struct metrics_label labels[] = {{"route", routes[r].model},
                                                    {"provider", routes[r].provider->name},
                                                    {"event", events[e]},
                                                    {NULL, NULL}};
-            metrics_sample(p->t, calls, labels, SUM(p, routes[r].events[e]));
+            metrics_sample(p->t, calls, labels, SUM_OF(p, routes[r].metrics, events[e]));
         }
     metrics_family(p->t, up, METRICS_GAUGE, "0 while the target's circuit breaker is open.");
-    for (unsigned r = 0; r < p->config->targets.n_routes; r++) {
+    for (unsigned r = 0; r < p->targets->n_routes; r++) {
         const struct metrics_label labels[] = {
             {"route", routes[r].model}, {"provider", routes[r].provider->name}, {NULL, NULL}};
         metrics_sample(p->t, up, labels, !edge_breaker_is_open(routes[r].breaker));
@@ -229,13 +234,13 @@ static void put_provider_histogram(const struct page *p, const char *name, const
                                    size_t offset)
 {
     metrics_family(p->t, name, METRICS_HISTOGRAM, help);
-    for (unsigned i = 0; i < p->config->targets.n_providers; i++) {
+    for (unsigned i = 0; i < p->targets->n_providers; i++) {
         struct metrics_histogram sum = {0};
-        const struct metrics_label labels[] = {{"provider", p->config->targets.providers[i].name},
+        const struct metrics_label labels[] = {{"provider", p->targets->providers[i].name},
                                                {NULL, NULL}};
         for (unsigned w = 0; w < p->n; w++)
-            metrics_histogram_merge(&sum,
-                                    (const void *)((const char *)&p->w[w]->providers[i] + offset));
+            metrics_histogram_merge(
+                &sum, (const void *)((const char *)&p->targets->providers[i].metrics[w] + offset));
         metrics_histogram_put(p->t, name, labels, &sum);
     }
 }
@@ -249,11 +254,12 @@ static void put_providers(const struct page *p)
         [EDGE_CALL_BROKEN] = "broken",     [EDGE_CALL_STOPPED] = "stopped",
     };
     metrics_family(p->t, name, METRICS_COUNTER, "Calls to providers, by how they ended.");
-    for (unsigned i = 0; i < p->config->targets.n_providers; i++)
+    for (unsigned i = 0; i < p->targets->n_providers; i++)
         for (unsigned e = 0; e < EDGE_CALL_ENDS; e++) {
             const struct metrics_label labels[] = {
-                {"provider", p->config->targets.providers[i].name}, {"end", ends[e]}, {NULL, NULL}};
-            metrics_sample(p->t, name, labels, SUM(p, providers[i].ends[e]));
+                {"provider", p->targets->providers[i].name}, {"end", ends[e]}, {NULL, NULL}};
+            metrics_sample(p->t, name, labels,
+                           SUM_OF(p, p->targets->providers[i].metrics, ends[e]));
         }
     put_provider_histogram(p, "holdfast_edge_provider_first_byte_seconds",
                            "From sending a call to the head of the provider's answer.",
@@ -308,22 +314,26 @@ static void put_gauges(const struct page *p)
                 "Clients that left before their answer was complete.", SUM(p, gauges.clients_gone));
 }
 
-static void put_certificates(const struct page *p)
+static void put_certificates(const struct page *p, const struct edge_expiries *ends)
 {
     static const char name[] = "holdfast_edge_certificate_remaining_seconds";
     static const struct metrics_label ledger[] = {{"certificate", "ledger"}, {NULL, NULL}};
     static const struct metrics_label web[] = {{"certificate", "web"}, {NULL, NULL}};
+    static const struct metrics_label dashboard[] = {{"certificate", "dashboard"}, {NULL, NULL}};
     int64_t now_s = (int64_t)time(NULL);
     metrics_family(p->t, name, METRICS_GAUGE, "Time until this edge's certificates expire.");
-    metrics_sample(p->t, name, ledger, p->config->ledger_ends_s - now_s);
-    if (p->config->tls_cert != NULL)
-        metrics_sample(p->t, name, web, p->config->web_ends_s - now_s);
+    metrics_sample(p->t, name, ledger, ends->ledger_s - now_s);
+    if (ends->api_s != 0)
+        metrics_sample(p->t, name, web, ends->api_s - now_s);
+    if (ends->web_s != 0)
+        metrics_sample(p->t, name, dashboard, ends->web_s - now_s);
 }
 
-void edge_metrics_print(struct metrics_text *t, const struct edge_config *config,
-                        struct edge_metrics *const *workers, unsigned n, const char *version)
+void edge_metrics_print(struct metrics_text *t, const struct edge_targets *targets,
+                        const struct edge_expiries *ends, struct edge_metrics *const *workers,
+                        unsigned n, const char *version)
 {
-    const struct page p = {t, config, workers, n};
+    const struct page p = {t, targets, workers, n};
     put_statuses(&p);
     put_errors(&p);
     put_ceilings(&p);
@@ -344,6 +354,6 @@ void edge_metrics_print(struct metrics_text *t, const struct edge_config *config
                   offsetof(struct edge_metrics, settle));
     put_providers(&p);
     put_targets(&p);
-    put_certificates(&p);
+    put_certificates(&p, ends);
     metrics_process(t, "edge", version);
 }

@@ -39,7 +39,7 @@ static int read_tls(struct edge_web_config *c, struct base_conf *conf, char *err
         rc = base_conf_fail(conf, section, "cert", error, "TLS needs a key and a url with https");
     if (rc == 0 && cert != NULL && http_tls_new(&c->tls, cert, key, why, sizeof why) < 0)
         rc = base_conf_fail(conf, section, "cert", error, "%s", why);
-    free(cert);
+    c->cert_file = cert;
     free(key);
     return rc;
 }
@@ -81,5 +81,6 @@ int edge_web_config_read(struct edge_web_config *c, struct base_conf *conf, bool
 void edge_web_config_close(struct edge_web_config *c)
 {
     http_tls_free(c->tls);
+    free(c->cert_file);
     vault_wipe(&c->vault);
 }

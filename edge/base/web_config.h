@@ -15,6 +15,7 @@ struct edge_web_config {
     char url[256];        /* as browsers write it in Origin */
     bool secure;          /* it begins with https */
     struct http_tls *tls; /* NULL: plain HTTP */
+    char *cert_file;      /* NULL: the same */
     bool has_vault;
     struct vault vault;
 };

@@ -39,7 +39,7 @@ static bool has_room(const struct edge_exchange *x)
 static void find_cheaper(struct edge_exchange *x)
 {
     struct edge_request *r = &x->request;
-    const struct edge_rule_set *rules = edge_rules_of(x->ctx->rules, &r->cred);
+    const struct edge_rule_set *rules = edge_rules_of(x->view->rules, &r->cred);
     x->n_options = 0;
     if (rules->n == 0 || r->call.dialect->swap == EDGE_SWAP_NONE ||
         !edge_call_reopen(&r->call, &x->error))

@@ -10,15 +10,14 @@
 #include "edge/cost/billed.h"
 #include "edge/cost/profile.h"
 #include "edge/exchange/checker.h"
+#include "edge/exchange/generation.h"
 #include "edge/exchange/pace.h"
 #include "edge/fetch/fetch.h"
 #include "edge/guard/recall.h"
 #include "edge/journal/journal.h"
 #include "edge/mirror/keys.h"
-#include "edge/mirror/listed.h"
 #include "edge/mirror/prices.h"
 #include "edge/mirror/refusals.h"
-#include "edge/mirror/rules.h"
 #include "edge/settle/settlement.h"
 #include "edge/settle/tally.h"
 
@@ -27,15 +26,14 @@
 struct edge_exchange;
 
 struct edge_context {
-    const struct edge_config *config;
+    const struct edge_config *config; /* of the start. Its targets and guard are in the views */
+    struct edge_view *view;           /* the newest; only for calls that begin */
     uv_loop_t *loop;
     struct ledger_client *ledger;
     struct fetcher *fetcher;
     struct edge_prices *prices;
-    struct edge_listed *listed;
     struct edge_keys *keys;
     struct edge_refusals *refusals;
-    struct edge_rules *rules;
     struct edge_scanner *scanner;
     struct edge_checker *checker;
     struct edge_keys
@@ -47,7 +45,6 @@ struct edge_context {
     unsigned n_exchanges;
     unsigned n_lingering;           /* of them, those whose calls go on without a client */
     size_t body_bytes, body_room;   /* memory of their bodies; how much the server allows */
-    struct edge_profiles *profiles; /* in the order of config->targets.routes */
     struct edge_billed *billed;
     struct edge_metrics *metrics;
     struct edge_tallies tallies;

@@ -55,8 +55,7 @@ static int64_t find_input(struct edge_exchange *x, uint32_t window)
     const struct edge_route *route = x->request.route;
     size_t bytes = base_buf_len(&x->forwarded) > 0 ? base_buf_len(&x->forwarded) : call->body_len;
     int64_t most = (int64_t)bytes + route->input_overhead_tokens + call->input_tokens;
-    int64_t known = edge_billed_bound(ctx->billed, call, &x->request.cred,
-                                      (size_t)(route - ctx->config->targets.routes),
+    int64_t known = edge_billed_bound(ctx->billed, call, &x->request.cred, route->serial,
                                       uv_now(ctx->loop), &x->bound.billed);
     x->bound.likely_input = known < most ? known : most / BYTES_PER_TOKEN;
     return edge_call_hosted_input(call, known < most ? known : most, x->bound.max_output, window);

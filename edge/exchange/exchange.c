@@ -243,6 +243,7 @@ static void free_exchange(struct edge_exchange *x)
     free(x->plan.failure);
     TAILQ_REMOVE(&x->ctx->exchanges, x, entry);
     x->ctx->n_exchanges--;
+    x->view->calls--;
     edge_call_close(&x->request.call);
     exchange_reset_reply(&x->reply);
     base_buf_close(&x->forwarded);
@@ -273,7 +274,10 @@ void edge_exchange_start(struct edge_context *ctx, struct http_request *req,
         return;
     }
     x->ctx = ctx;
+    x->view = ctx->view;
+    x->view->calls++;
     x->request.config = ctx->config;
+    x->request.targets = x->view->targets;
     x->request.http = req;
     x->request.call.dialect = dialect;
     x->request.call.hosted_calls = ctx->config->hosted_calls;

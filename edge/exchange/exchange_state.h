@@ -174,6 +174,7 @@ struct exchange_reply {
 struct edge_exchange {
     TAILQ_ENTRY(edge_exchange) entry;
     struct edge_context *ctx;
+    struct edge_view *view; /* it counts among its calls */
     struct edge_request request;
     enum exchange_state state;
     enum exchange_finish finish;
@@ -234,7 +235,7 @@ static inline uint64_t exchange_reply_now_ms(const struct edge_exchange *x)
 
 static inline struct edge_profiles *exchange_profiles(const struct edge_exchange *x)
 {
-    return &x->ctx->profiles[x->request.route - x->ctx->config->targets.routes];
+    return &x->request.route->profiles[x->ctx->metrics->worker];
 }
 
 static inline const char *exchange_profile_name(const struct edge_exchange *x)

@@ -119,7 +119,7 @@ static enum exchange_state begin_check(struct edge_exchange *x, const struct pro
 enum exchange_state exchange_guard(struct edge_exchange *x, void (*on_checked)(void *arg))
 {
     struct edge_call *call = &x->request.call;
-    const struct edge_rule_set *rules = edge_rules_of(x->ctx->rules, &x->request.cred);
+    const struct edge_rule_set *rules = edge_rules_of(x->view->rules, &x->request.cred);
     struct exchange_guard *g = x->guard;
     x->rules_version = rules->version;
     if (rules->policy == (g != NULL ? g->is.policy : NULL))

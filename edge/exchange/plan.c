@@ -69,7 +69,7 @@ static bool is_better_target(const struct edge_exchange *x, const struct edge_ro
 static bool serves(const struct edge_exchange *x, const struct edge_provider *provider,
                    const char *model)
 {
-    const struct edge_route *route = edge_targets_route(&x->ctx->config->targets, model);
+    const struct edge_route *route = edge_targets_route(x->view->targets, model);
     while (route != NULL && route->provider != provider)
         route = route->next;
     return route != NULL;
@@ -81,7 +81,7 @@ static const struct edge_route *best_target(const struct edge_exchange *x, const
 {
     const bool anywhere = instead_of == NULL || x->request.call.dialect->swap == EDGE_SWAP_ANY;
     const struct edge_route *best = NULL;
-    const struct edge_route *route = edge_targets_route(&x->ctx->config->targets, model);
+    const struct edge_route *route = edge_targets_route(x->view->targets, model);
     for (; route != NULL; route = route->next)
         if (route != but && suits(x, route, model) &&
             (anywhere || serves(x, route->provider, instead_of)) &&

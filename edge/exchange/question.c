@@ -56,11 +56,11 @@ static struct exchange_question *new_question(struct edge_exchange *x,
 static const struct proto_hash *note_hash(const struct edge_exchange *x,
                                           struct exchange_question *q, const struct edge_text *t)
 {
-    const char *moderator = q->rail->moderator->provider.name;
+    const struct proto_hash *moderator = &q->rail->moderator->mark;
     struct proto_sha256 h;
     proto_sha256_init(&h);
     proto_sha256_add(&h, x->request.cred.b, sizeof x->request.cred.b);
-    proto_sha256_add(&h, moderator, strlen(moderator) + 1);
+    proto_sha256_add(&h, moderator->b, sizeof moderator->b);
     proto_sha256_add(&h, (t->traits & EDGE_TEXT_JSON) != 0 ? "j" : "t", 1);
     for (; t != NULL; t = edge_text_next(t)) {
         proto_sha256_add(&h, t->text.p, t->text.n);

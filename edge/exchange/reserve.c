@@ -150,7 +150,7 @@ static enum exchange_state refused(struct edge_exchange *x, const struct ledger_
     explain(x, a);
     if (x->error.status == 401) { /* from now on its holder causes no more work than a stranger */
         edge_keys_forget(x->ctx->keys, &x->request.cred);
-        edge_rules_forget(x->ctx->rules, &x->request.cred);
+        edge_rules_forget(x->view->rules, &x->request.cred);
     }
     if (x->client_gone)
         return EX_DONE;
@@ -219,7 +219,7 @@ enum exchange_state exchange_reprice(struct edge_exchange *x, void (*on_news)(vo
     }
     x->rules_waiter.call = on_news;
     x->rules_waiter.arg = x;
-    return edge_rules_wait(x->ctx->rules, &x->request.cred, &x->stale, &x->rules_waiter)
+    return edge_rules_wait(x->view->rules, &x->request.cred, &x->stale, &x->rules_waiter)
                ? EX_REPRICE
                : exchange_repriced(x, true);
 }

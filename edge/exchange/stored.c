@@ -6,7 +6,8 @@
  *   "_hf"   a tag of the provider's name   a MAC over the organisation and the provider's id
  *
  * The tag chooses the target. The MAC is checked when the reserve has named the organisation. Its key
- * is made from the API key that the provider is shown, so all edges have the same one.
+ * is made from the API key that the provider is shown, so all edges have the same one. After a key
+ * has been replaced, the provider's former keys are tried, too.
  *
  * An item that comes back with its content only loses its tail. It can go to any provider.
  */
@@ -31,9 +32,9 @@ static void put_tag(struct proto_text *t, const struct edge_provider *provider)
 }
 
 /* The key is hashed before the data and once more around the result, so nobody can extend a MAC. */
-static void mac_of(const struct edge_exchange *x, const char *id, size_t n, struct proto_hash *mac)
+static void mac_of(const struct edge_exchange *x, const char *secret, const char *id, size_t n,
+                   struct proto_hash *mac)
 {
-    const char *secret = x->request.route->provider->server.credential;
     struct proto_sha256 h;
     proto_sha256_init(&h);
     proto_sha256_add(&h, secret, strlen(secret) + 1);
@@ -45,15 +46,15 @@ static void mac_of(const struct edge_exchange *x, const char *id, size_t n, stru
     proto_sha256_out(&h, mac);
 }
 
-/* False: the provider is shown no key, so nothing can be signed. */
-static bool write_tail(const struct edge_exchange *x, const char *id, size_t n,
+/* False: there is no such key, so nothing can be signed. */
+static bool write_tail(const struct edge_exchange *x, const char *secret, const char *id, size_t n,
                        char out[EDGE_STORED_TAIL + 1])
 {
     struct proto_hash mac;
     struct proto_text t = proto_text_over(out, EDGE_STORED_TAIL + 1);
-    if (x->request.route->provider->server.credential == NULL)
+    if (secret == NULL)
         return false;
-    mac_of(x, id, n, &mac);
+    mac_of(x, secret, id, n, &mac);
     put_tag(&t, x->request.route->provider);
     proto_text_hex(&t, mac.b, MAC_BYTES);
     return true;
@@ -99,16 +100,25 @@ enum exchange_state exchange_miss_previous(struct edge_exchange *x)
     return EX_DONE;
 }
 
-static bool owns(const struct edge_exchange *x, struct proto_str id)
+static bool is_signed_by(const struct edge_exchange *x, const char *secret, struct proto_str id)
 {
     const char *shown = edge_id_tail(id);
     char tail[EDGE_STORED_TAIL + 1];
     int wrong = 0;
-    if (shown == NULL || !write_tail(x, id.p, id.n - EDGE_STORED_TAIL, tail))
+    if (shown == NULL || !write_tail(x, secret, id.p, id.n - EDGE_STORED_TAIL, tail))
         return false;
     for (size_t i = 0; i < EDGE_STORED_TAIL; i++) /* the time shows no matching part */
         wrong |= shown[i] ^ tail[i];
     return wrong == 0;
+}
+
+static bool owns(const struct edge_exchange *x, struct proto_str id)
+{
+    const struct edge_provider *provider = x->request.route->provider;
+    bool ok = is_signed_by(x, provider->server.credential, id);
+    for (unsigned i = 0; !ok && i < EDGE_FORMER_KEYS; i++)
+        ok = is_signed_by(x, provider->former[i], id);
+    return ok;
 }
 
 static bool owns_items(struct edge_exchange *x)
@@ -142,7 +152,7 @@ bool exchange_owns_previous(struct edge_exchange *x)
 enum exchange_state exchange_plan_stored(struct edge_exchange *x)
 {
     struct edge_request *r = &x->request;
-    const struct edge_targets *targets = &x->ctx->config->targets;
+    const struct edge_targets *targets = x->view->targets;
     const struct edge_provider *provider = NULL;
     const char *id = http_request_path(r->http) + strlen(edge_dialect_stored.path);
     snprintf(r->call.previous, sizeof r->call.previous, "%.*s", PROTO_NAME_MAX, id);
@@ -180,7 +190,8 @@ static void sign_id(void *arg, const char *text, struct edge_span id)
 {
     struct signing *s = arg;
     char tail[EDGE_STORED_TAIL + 1];
-    if (write_tail(s->x, text + id.at, id.end - id.at, tail))
+    const char *secret = s->x->request.route->provider->server.credential;
+    if (write_tail(s->x, secret, text + id.at, id.end - id.at, tail))
         edge_edits_put(&s->edits, (struct edge_span){id.end, id.end}, tail);
 }
 

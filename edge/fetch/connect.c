@@ -62,8 +62,13 @@ static CURLcode on_handshake(CURL *easy, void *ssl_ctx, void *arg)
     struct fetch_call *call = arg;
     const struct fetch_server *server = call->server;
     call->handshakes++;
-    return fetch_trust_apply(&call->fetcher->trust, easy, ssl_ctx,
-                             shakes_with_proxy(call) ? server->proxy.ca_file : server->ca_file);
+    const bool proxy = shakes_with_proxy(call);
+    const CURLcode code = fetch_trust_apply(&call->fetcher->trust, easy, ssl_ctx,
+                                            proxy ? server->proxy.ca_file : server->ca_file);
+    if (code != CURLE_SSL_CACERT_BADFILE)
+        return code;
+    return fetch_authorities_apply(proxy ? server->proxy.authorities : server->authorities,
+                                   ssl_ctx);
 }
 
 /* Always a tunnel, also for http://: so no answer of the proxy's can pass for the server's. */
@@ -96,7 +101,8 @@ int fetch_connect_prepare(struct fetch_call *call)
     curl_easy_setopt(e, CURLOPT_TCP_KEEPALIVE, 1L);
     curl_easy_setopt(e, CURLOPT_TCP_KEEPIDLE, (long)PROBE_AFTER_S);
     curl_easy_setopt(e, CURLOPT_TCP_KEEPINTVL, (long)PROBE_EVERY_S);
-    fetch_trust_prepare(e, server->ca_file, server->proxy.ca_file);
+    fetch_trust_prepare(e, fetch_authorities_name(server->authorities, server->ca_file),
+                        fetch_authorities_name(server->proxy.authorities, server->proxy.ca_file));
     curl_easy_setopt(e, CURLOPT_SSL_CTX_FUNCTION, on_handshake);
     curl_easy_setopt(e, CURLOPT_SSL_CTX_DATA, call);
     return set_proxy(e, &server->proxy) ? 0 : -ENOMEM;

@@ -56,12 +56,15 @@ struct fetch_proxy {
     char *url;             /* "http://HOST:PORT", https or socks5h; no login. NULL: no proxy */
     char *user, *password; /* never log them. NULL: no login */
     char *ca_file;         /* for https; NULL: the system's authorities */
+    struct fetch_authorities *authorities; /* as in struct fetch_server */
 };
 
 /* Whom to call, and how. Must live as long as the call. */
 struct fetch_server {
     char *base_url;           /* without a slash at its end: "https://api.openai.com/v1" */
     char *ca_file;            /* the only authorities that count; NULL: the system's */
+    /* What ca_file held earlier (trust.h). They count while the file cannot be read. NULL: none */
+    struct fetch_authorities *authorities;
     char *credential;         /* a request field that holds a secret: never log it. NULL: none */
     struct fetch_proxy proxy; /* never with may_connect, which would see the proxy's address */
     bool http2;

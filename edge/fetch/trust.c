@@ -4,11 +4,14 @@
 #include "proto/net/pem.h"
 
 #include <errno.h>
+#include <inttypes.h>
+#include <limits.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -72,18 +75,73 @@ static const char *load_file(X509_STORE *store, const char *file)
     return added > 0 ? NULL : NO_CERTIFICATE;
 }
 
-const char *fetch_trust_file_fault(const char *file)
+/* As libcurl does: any certificate of the store may end a chain, not only a root. */
+static X509_STORE *new_store(void)
 {
     X509_STORE *store = X509_STORE_new();
-    const char *fault = store != NULL ? load_file(store, file) : "out of memory";
-    X509_STORE_free(store);
+    if (store != NULL)
+        X509_STORE_set_flags(store, X509_V_FLAG_TRUSTED_FIRST | X509_V_FLAG_PARTIAL_CHAIN);
+    return store;
+}
+
+static CURLcode use_store(X509_STORE *store, void *ssl_ctx)
+{
+    if (store == NULL)
+        return CURLE_SSL_CACERT_BADFILE;
+    return SSL_CTX_set1_verify_cert_store(ssl_ctx, store) == 1 ? CURLE_OK : CURLE_OUT_OF_MEMORY;
+}
+
+struct fetch_authorities {
+    X509_STORE *store;
+    char name[PATH_MAX + 64];
+};
+
+const char *fetch_authorities_read(struct fetch_authorities **out, const char *file)
+{
+    const struct stamp s = stamp_of(file);
+    struct fetch_authorities *a = malloc(sizeof *a);
+    if (a == NULL)
+        return "out of memory";
+    (void)snprintf(a->name, sizeof a->name, "%s#%" PRId64 ".%" PRId64, file, s.changed_s,
+                   s.changed_ns);
+    a->store = new_store();
+    const char *fault = a->store != NULL ? load_file(a->store, file) : "out of memory";
+    if (fault == NULL)
+        *out = a;
+    else
+        fetch_authorities_free(a);
+    return fault;
+}
+
+void fetch_authorities_free(struct fetch_authorities *a)
+{
+    if (a != NULL)
+        X509_STORE_free(a->store);
+    free(a);
+}
+
+const char *fetch_authorities_name(const struct fetch_authorities *a, const char *file)
+{
+    return a != NULL ? a->name : file;
+}
+
+CURLcode fetch_authorities_apply(const struct fetch_authorities *a, void *ssl_ctx)
+{
+    return use_store(a != NULL ? a->store : NULL, ssl_ctx);
+}
+
+const char *fetch_trust_file_fault(const char *file)
+{
+    struct fetch_authorities *a = NULL;
+    const char *fault = fetch_authorities_read(&a, file);
+    fetch_authorities_free(a);
     return fault;
 }
 
 /* A certificate of the folder is read when a connection first needs it. NULL: neither is usable. */
 static X509_STORE *read_store(const char *file, const char *folder)
 {
-    X509_STORE *store = X509_STORE_new();
+    X509_STORE *store = new_store();
     if (store == NULL)
         return NULL;
     bool has_file = file != NULL && load_file(store, file) == NULL;
@@ -93,8 +151,6 @@ static X509_STORE *read_store(const char *file, const char *folder)
         X509_STORE_free(store);
         return NULL;
     }
-    /* As libcurl does: any certificate of the store may end a chain, not only a root. */
-    X509_STORE_set_flags(store, X509_V_FLAG_TRUSTED_FIRST | X509_V_FLAG_PARTIAL_CHAIN);
     return store;
 }
 
@@ -128,9 +184,7 @@ CURLcode fetch_trust_apply(struct fetch_trust **list, CURL *easy, void *ssl_ctx,
         t->file = of_file;
         t->folder = of_folder;
     }
-    if (t->store == NULL)
-        return CURLE_SSL_CACERT_BADFILE;
-    return SSL_CTX_set1_verify_cert_store(ssl_ctx, t->store) == 1 ? CURLE_OK : CURLE_OUT_OF_MEMORY;
+    return use_store(t->store, ssl_ctx);
 }
 
 const char *fetch_trust_fault(long result)

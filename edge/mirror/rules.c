@@ -58,6 +58,11 @@ struct edge_rules *edge_rules_new(struct ledger_client *link,
     return r;
 }
 
+bool edge_rules_is_idle(const struct edge_rules *r)
+{
+    return TAILQ_EMPTY(&r->reads);
+}
+
 void edge_rules_free(struct edge_rules *r)
 {
     for (unsigned i = 0; r != NULL && i < EDGE_RULES_SETS; i++)

@@ -46,7 +46,9 @@ struct edge_rules;
 /* NULL: no memory. */
 struct edge_rules *edge_rules_new(struct ledger_client *link,
                                   const struct edge_guard_config *config);
-/* Only after ledger_client_free and after all waiters have left. */
+/* Whether no question to the ledger is under way. */
+bool edge_rules_is_idle(const struct edge_rules *r);
+/* Only when it is idle, as after ledger_client_free. Accepts NULL. */
 void edge_rules_free(struct edge_rules *r);
 
 /* Of this key. Never NULL; valid until the current callback of the loop returns. */

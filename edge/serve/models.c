@@ -19,6 +19,7 @@ typedef void entry(struct proto_text *t, const char *model, const struct edge_ro
 struct listing {
     struct proto_query query;
     struct edge_context *ctx;
+    struct edge_view *view; /* it counts among its calls */
     struct http_request *req;
     struct edge_listed_waiter waiter;
     struct proto_uuid org;
@@ -26,6 +27,12 @@ struct listing {
     bool one;
     char id[PROTO_NAME_MAX + 1];
 };
+
+static void free_listing(struct listing *l)
+{
+    l->view->calls--;
+    free(l);
+}
 
 static void refuse_model(struct edge_context *ctx, struct http_request *req, const char *id)
 {
@@ -54,7 +61,7 @@ struct offer {
 static struct offer offer_of_model(const struct listing *l, const struct proto_identity *who,
                                    const char *model)
 {
-    struct offer o = {.route = edge_targets_route(&l->ctx->config->targets, model)};
+    struct offer o = {.route = edge_targets_route(l->view->targets, model)};
     for (; o.route != NULL; o.route = o.route->next) {
         o.price = edge_prices_of(l->ctx->prices, o.route, model);
         const struct edge_price *named = edge_prices_named(l->ctx->prices, o.route, model);
@@ -68,7 +75,7 @@ static struct offer offer_of_model(const struct listing *l, const struct proto_i
 static struct offer offer_of(const struct listing *l, const struct proto_identity *who,
                              const char *name)
 {
-    const struct edge_alias *alias = edge_targets_alias(&l->ctx->config->targets, name);
+    const struct edge_alias *alias = edge_targets_alias(l->view->targets, name);
     struct offer best = {0};
     if (alias == NULL)
         return offer_of_model(l, who, name);
@@ -99,7 +106,7 @@ static bool is_priced(const struct edge_context *ctx, const struct edge_route *r
 static void answer_one(const struct listing *l, const struct proto_identity *who)
 {
     const struct offer o = offer_of(l, who, l->id);
-    const struct edge_targets *targets = &l->ctx->config->targets;
+    const struct edge_targets *targets = l->view->targets;
     const bool known =
         has_section(targets, l->id) || is_priced(l->ctx, edge_targets_route(targets, l->id), l->id);
     if (!known || o.route == NULL) {
@@ -151,9 +158,10 @@ static bool goes_to_any(const struct edge_targets *targets, const char *name)
 }
 
 /* The model that a prefix serves with this row: its name, or the MODEL of PROVIDER/MODEL. NULL: none. */
-static const char *prefixed_model(const struct edge_context *ctx, const struct edge_price *row)
+static const char *prefixed_model(const struct listing *l, const struct edge_price *row)
 {
-    const struct edge_targets *targets = &ctx->config->targets;
+    const struct edge_context *ctx = l->ctx;
+    const struct edge_targets *targets = l->view->targets;
     const char *name = row->model, *slash = strchr(name, '/');
     if (!has_section(targets, name) && !goes_to_any(targets, name))
         return name;
@@ -172,7 +180,7 @@ static void add_prefixed(struct list *list, const struct listing *l,
 {
     const struct edge_price *row;
     for (uint32_t i = 0; (row = edge_prices_at(l->ctx->prices, i)) != NULL; i++) {
-        const char *name = prefixed_model(l->ctx, row);
+        const char *name = prefixed_model(l, row);
         if (name != NULL && !is_option(name))
             add_model(list, l, who, name);
     }
@@ -183,11 +191,11 @@ static bool add_listed(struct list *list, const struct listing *l, const struct 
 {
     const char *name;
     bool found = false;
-    for (size_t i = 0; (name = edge_listed_at(l->ctx->listed, i)) != NULL; i++) {
-        if (!is_priced(l->ctx, l->ctx->config->targets.any_route, name))
+    for (size_t i = 0; (name = edge_listed_at(l->view->listed, i)) != NULL; i++) {
+        if (!is_priced(l->ctx, l->view->targets->any_route, name))
             continue;
         found = true;
-        if (goes_to_any(&l->ctx->config->targets, name))
+        if (goes_to_any(l->view->targets, name))
             add_model(list, l, who, name);
     }
     return found;
@@ -195,7 +203,7 @@ static bool add_listed(struct list *list, const struct listing *l, const struct 
 
 static void add_models(struct list *list, const struct listing *l, const struct proto_identity *who)
 {
-    const struct edge_targets *targets = &l->ctx->config->targets;
+    const struct edge_targets *targets = l->view->targets;
     const struct edge_price *price;
     for (unsigned i = 0; i < targets->n_routes; i++) {
         const struct edge_route *route = &targets->routes[i];
@@ -251,7 +259,7 @@ static void on_listed(void *arg)
 {
     static const struct proto_identity with_all_models;
     answer_list(arg, &with_all_models);
-    free(arg);
+    free_listing(arg);
 }
 
 static void on_identity(void *arg, const struct ledger_answer *a)
@@ -261,7 +269,7 @@ static void on_identity(void *arg, const struct ledger_answer *a)
     struct proto_identity who;
     if (!edge_identity_read(a, &who, &error)) {
         edge_reply_error(l->ctx, l->req, &error, NULL);
-        free(l);
+        free_listing(l);
         return;
     }
     l->org = who.org;
@@ -271,10 +279,10 @@ static void on_identity(void *arg, const struct ledger_answer *a)
         answer_list(l, &who);
     } else {
         l->waiter = (struct edge_listed_waiter){.call = on_listed, .arg = l};
-        edge_listed_wait(l->ctx->listed, &l->waiter, uv_now(l->ctx->loop));
+        edge_listed_wait(l->view->listed, &l->waiter, uv_now(l->ctx->loop));
         return;
     }
-    free(l);
+    free_listing(l);
 }
 
 /* Any node may answer, so the list needs no leader. But that node may not know a new key yet. */
@@ -308,14 +316,15 @@ static void serve(struct edge_context *ctx, struct http_request *req, const char
         http_abort(req);
         return;
     }
-    *l = (struct listing){.ctx = ctx, .req = req, .put = put, .one = id != NULL};
+    *l = (struct listing){.ctx = ctx, .view = ctx->view, .req = req, .put = put, .one = id != NULL};
+    l->view->calls++;
     memcpy(l->id, model, sizeof model);
     l->query = (struct proto_query){.head = {.kind = PROTO_QUERY_whoami, .cred = request.cred}};
     if (ledger_client_query(ctx->ledger, &l->query, true, EDGE_MODELS_WAIT_MS, on_any_nodes_answer,
                             l) < 0) {
         edge_error_of_ledger(&error, LEDGER_UNAVAILABLE);
         edge_reply_error(ctx, req, &error, NULL);
-        free(l);
+        free_listing(l);
     }
 }
 

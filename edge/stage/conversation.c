@@ -48,7 +48,7 @@ bool edge_conversation_read(struct edge_request *r, struct edge_error *error)
     struct proto_sha256 h;
     struct proto_hash hash;
     (void)error;
-    if (!r->config->targets.weighs)
+    if (!r->targets->weighs)
         return true;
     proto_sha256_init(&h);
     proto_sha256_add(&h, r->cred.b, sizeof r->cred.b);

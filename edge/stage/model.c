@@ -5,7 +5,7 @@
 
 bool edge_model_find(struct edge_request *r, struct edge_error *error)
 {
-    const struct edge_targets *targets = &r->config->targets;
+    const struct edge_targets *targets = r->targets;
     const char *model;
     uint32_t others = 0; /* APIs that its targets speak */
     memcpy(r->asked, r->call.model, sizeof r->asked);

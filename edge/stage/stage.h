@@ -13,6 +13,7 @@ struct http_request;
 /* A client's request, as far as it is known. */
 struct edge_request {
     const struct edge_config *config;
+    const struct edge_targets *targets; /* of the generation with which it began */
     struct http_request *http;
     /* who calls, from the header fields */
     struct proto_hash cred;                 /* the key's hash; only the ledger knows whose it is */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/target/connection.h"
 
+#include "edge/fetch/trust.h"
 #include "proto/base/typed.h"
 
 #include <arpa/inet.h>
@@ -216,6 +217,8 @@ void edge_connection_close(struct fetch_server *server)
 {
     free(server->base_url);
     free(server->ca_file);
+    fetch_authorities_free(server->authorities);
+    fetch_authorities_free(server->proxy.authorities);
     free(server->proxy.url);
     free(server->proxy.ca_file);
     base_typed_free(server->proxy.user);

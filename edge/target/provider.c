@@ -166,6 +166,51 @@ static int read_credential(struct base_conf *conf, const char *section, struct e
     return rc;
 }
 
+/* ---- former keys ---- */
+
+static int read_former(struct base_conf *conf, const char *section, struct edge_provider *p,
+                       char *error)
+{
+    static const char name[] = "former_api_key_file";
+    char *file, why[BASE_TYPED_WHY];
+    int rc = base_conf_path_of(conf, section, name, false, &file, error);
+    if (rc < 0 || file == NULL)
+        return rc;
+    char *key = read_secret(file, why);
+    const char *fault = key != NULL ? fault_of(key) : why;
+    if (fault != NULL) {
+        rc = base_conf_fail(conf, section, name, error, "%s: %s", file, fault);
+    } else if (asprintf(&p->former[0], "%s%s", field_of(conf, section, p, error), key) < 0) {
+        p->former[0] = NULL;
+        rc = -ENOMEM;
+    }
+    base_typed_free(key);
+    free(file);
+    return rc;
+}
+
+static bool add_former(struct edge_provider *p, const char *credential)
+{
+    if (credential == NULL ||
+        (p->server.credential != NULL && strcmp(p->server.credential, credential) == 0))
+        return true;
+    for (unsigned i = 0; i < EDGE_FORMER_KEYS; i++) {
+        if (p->former[i] == NULL)
+            return (p->former[i] = strdup(credential)) != NULL;
+        if (strcmp(p->former[i], credential) == 0)
+            break;
+    }
+    return true;
+}
+
+bool edge_provider_inherit(struct edge_provider *p, const struct edge_provider *before)
+{
+    bool ok = add_former(p, before->server.credential);
+    for (unsigned i = 0; ok && i < EDGE_FORMER_KEYS; i++)
+        ok = add_former(p, before->former[i]);
+    return ok;
+}
+
 /* ---- the APIs ---- */
 
 static const char *const dialect_names[] = {
@@ -276,6 +321,8 @@ int edge_provider_read(struct edge_provider *p, struct base_conf *conf, const ch
     if (rc == 0)
         rc = read_credential(conf, section, p, error);
     if (rc == 0)
+        rc = read_former(conf, section, p, error);
+    if (rc == 0)
         rc = edge_connection_check(server, conf, section, error);
     if (rc == 0)
         rc = base_conf_bool(conf, section, "bills_all", &p->bills_all, error);
@@ -295,6 +342,8 @@ int edge_provider_read(struct edge_provider *p, struct base_conf *conf, const ch
 void edge_provider_close(struct edge_provider *p)
 {
     base_typed_free(p->server.credential);
+    for (unsigned i = 0; i < EDGE_FORMER_KEYS; i++)
+        base_typed_free(p->former[i]);
     edge_connection_close(&p->server);
     edge_extras_close(&p->extras);
     free(p->cost_header);

@@ -15,6 +15,7 @@ enum {
     EDGE_API_KEY_MAX = 4096,
     EDGE_KEY_PART_MIN = 16, /* a shorter key is no secret, such as "EMPTY" */
     EDGE_KEY_PART_MAX = 32,
+    EDGE_FORMER_KEYS = 8,     /* of a provider; the oldest is forgotten */
     EDGE_DIALECT_NAMES = 128, /* bytes for the names of all APIs */
 };
 
@@ -36,6 +37,10 @@ struct edge_provider {
     bool trust_zeros;    /* a report of no tokens is true: a cache in front answers for nothing */
     enum edge_bound_member bound_member; /* max_output_field; AS_SENT: it is not set */
     bool priority_tier; /* bills its priority tier, also if a request does not name it */
+    /* Earlier values of server.credential, the newest first; NULL ends them. They are never sent.
+     * The ids of stored responses that they have signed stay valid. */
+    char *former[EDGE_FORMER_KEYS];
+    struct edge_provider_metrics *metrics; /* one for each worker; set by edge_generation_new */
 };
 
 /* Reads the section into *p, which is zero before. 0 or a negative errno with "FILE:LINE: cause" in
@@ -45,6 +50,8 @@ __attribute__((warn_unused_result)) int edge_provider_read(struct edge_provider 
                                                            const char *section, const char *name,
                                                            char error[BASE_CONF_ERROR]);
 void edge_provider_close(struct edge_provider *p); /* wipes the API key */
+/* After a reload: the keys that `before` has become former ones. False: no memory. */
+bool edge_provider_inherit(struct edge_provider *p, const struct edge_provider *before);
 
 /* Whether it serves a path behind its base_url. The path's first part names the API:
  * "/messages/count_tokens" belongs to `messages`. */

@@ -158,8 +158,6 @@ static void link_routes(struct edge_targets *t)
     qsort(t->routes, t->n_routes, sizeof *t->routes, compare_routes);
     for (unsigned i = 0; i < t->n_routes; i++) {
         struct edge_route *route = &t->routes[i];
-        t->breakers[i] = EDGE_BREAKER_CLOSED;
-        route->breaker = &t->breakers[i];
         if (route->wild && route->model[1] != '\0' && (i == 0 || route[-1].next != route)) {
             route->next_prefix = t->prefixes;
             t->prefixes = route;
@@ -253,8 +251,7 @@ static int read_aliases(struct base_conf *conf, struct edge_targets *t, char *er
 int edge_targets_read(struct edge_targets *t, struct base_conf *conf, char error[BASE_CONF_ERROR])
 {
     t->routes = calloc(EDGE_ROUTES_MAX, sizeof *t->routes);
-    t->breakers = calloc(EDGE_ROUTES_MAX, sizeof *t->breakers);
-    if (t->routes == NULL || t->breakers == NULL) {
+    if (t->routes == NULL) {
         snprintf(error, BASE_CONF_ERROR, "%s: out of memory", base_conf_path(conf));
         return -ENOMEM;
     }
@@ -269,7 +266,6 @@ void edge_targets_close(struct edge_targets *t)
     for (unsigned i = 0; i < t->n_providers; i++)
         edge_provider_close(&t->providers[i]);
     free(t->routes);
-    free(t->breakers);
 }
 
 static int by_model(const void *model, const void *route)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Which providers serve which model: the sections [provider], [route], [target] and [alias] of the
- * edge's configuration. The main thread reads them at start. All workers share them, and change
- * nothing but the breakers.
+ * edge's configuration. They are read at the start and at each reload. All workers share them, and
+ * change only what a route or provider points to.
  */
 #ifndef HOLDFAST_EDGE_TARGET_TARGETS_H
 #define HOLDFAST_EDGE_TARGET_TARGETS_H
@@ -37,7 +37,12 @@ struct edge_route {
     int64_t priority, weight; /* the lowest priority is tried first; equal ones share by weight */
     const struct edge_route *next;        /* target of the same model, by priority; NULL: none */
     const struct edge_route *next_prefix; /* see `prefixes` */
+    /* Set by edge_generation_new. They outlive a reload that keeps the target. */
     struct edge_breaker *breaker;
+    struct edge_profiles *profiles;     /* one for each worker */
+    struct edge_route_metrics *metrics; /* the same */
+    _Atomic uint64_t *overruns;         /* of all targets of the model */
+    size_t serial;                      /* stands for the target in what was learnt of its bills */
 };
 
 /* [alias NAME]: a name that stands for several models. Each of them has a route. */
@@ -55,7 +60,6 @@ struct edge_targets {
     unsigned n_routes;
     const struct edge_route *any_route; /* [route *]; NULL: none */
     const struct edge_route *prefixes;  /* the first target of each prefix but `*`, as a list */
-    struct edge_breaker *breakers;      /* in the order of routes */
     bool weighs;                        /* some model has two targets of the same priority */
     struct edge_alias aliases[EDGE_ALIASES_MAX];
     unsigned n_aliases;

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/server/metrics.h"
 
+#include "ledger/server/certificates.h"
 #include "ledger/store/log_store.h"
 #include "proto/metrics/port.h"
 #include "proto/metrics/process.h"
-#include "proto/net/tls.h"
+#include "proto/net/keyring.h"
 
 #include <errno.h>
 #include <pthread.h>
@@ -39,7 +40,7 @@ struct server_metrics {
     const struct node_config *config;
     struct log_store *log;
     struct metrics_port *port;
-    int64_t peer_ends_s, client_ends_s; /* of our certificates, as they were at the start */
+    const struct server_certificates *certificates;
     uint64_t next_ms;                   /* the loop's */
     pthread_mutex_t mutex;
     struct figures figures;
@@ -296,8 +297,9 @@ static void put_certificates(struct metrics_text *t, const struct server_metrics
     static const struct metrics_label client[] = {{"certificate", "client"}, {NULL, NULL}};
     int64_t now_s = (int64_t)time(NULL);
     metrics_family(t, name, METRICS_GAUGE, "How long this node's certificates are still good.");
-    metrics_sample(t, name, peer, m->peer_ends_s - now_s);
-    metrics_sample(t, name, client, m->client_ends_s - now_s);
+    metrics_sample(t, name, peer, net_keyring_ends_s(m->certificates->peer.ring) - now_s);
+    metrics_sample(t, name, client, net_keyring_ends_s(m->certificates->client.ring) - now_s);
+    metrics_reloads_put(t, "ledger", &m->certificates->reloads);
 }
 
 static void write_figures(void *arg, struct metrics_text *t)
@@ -334,7 +336,8 @@ static void write_figures(void *arg, struct metrics_text *t)
 /* ---- life ---- */
 
 int server_metrics_open(struct server_metrics **out, const struct node_config *config,
-                        struct log_store *log, char error[256])
+                        const struct server_certificates *certificates, struct log_store *log,
+                        char error[256])
 {
     *out = NULL;
     if (config->metrics_host[0] == '\0')
@@ -346,8 +349,7 @@ int server_metrics_open(struct server_metrics **out, const struct node_config *c
     }
     m->config = config;
     m->log = log;
-    m->peer_ends_s = net_certificate_ends_s(config->peer_cert);
-    m->client_ends_s = net_certificate_ends_s(config->client_cert);
+    m->certificates = certificates;
     pthread_mutex_init(&m->mutex, NULL);
     int rv = metrics_port_new(&m->port, config->metrics_host, config->metrics_port, false,
                               write_figures, m, error);

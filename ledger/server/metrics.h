@@ -12,13 +12,15 @@
 enum { SERVER_METRICS_EVERY_MS = 250 };
 
 struct log_store;
+struct server_certificates;
 struct server_metrics;
 
-/* Listens where the configuration says; *out is NULL where it says nothing. log must outlive it. 0
+/* Listens where the configuration says; *out is NULL where it says nothing. Its arguments must outlive it. 0
  * or a negative errno with the cause in error. */
-__attribute__((warn_unused_result)) int server_metrics_open(struct server_metrics **out,
-                                                            const struct node_config *config,
-                                                            struct log_store *log, char error[256]);
+__attribute__((warn_unused_result)) int
+server_metrics_open(struct server_metrics **out, const struct node_config *config,
+                    const struct server_certificates *certificates, struct log_store *log,
+                    char error[256]);
 /* The loop, between events. NULL: nothing. */
 void server_metrics_publish(struct server_metrics *m, const struct node *n,
                             const struct usage_keeper *usage, uint64_t mono_ms);

@@ -73,17 +73,26 @@ static int open_revoked(struct server *s)
     return rv == 0 ? 0 : refuse(s, -EINVAL, "revoked keys", error);
 }
 
+static int open_certificates(struct server *s)
+{
+    char error[256];
+    int rv = server_certificates_open(&s->certificates, s->node.config, error);
+    return rv == 0 ? 0 : refuse(s, rv, "certificates", error);
+}
+
 static int open_peers(struct server *s)
 {
     const struct node_config *c = s->node.config;
     char error[256];
-    struct peers_config config = {
-        .listen = c->peer_listen,
-        .tls = {.ca_file = c->peer_ca, .cert_file = c->peer_cert, .revoked = s->revoked},
-        .ctx = s,
-        .on_message = on_peer_message,
-        .on_request = server_on_seed_request,
-        .on_gone = on_peer_gone};
+    struct peers_config config = {.listen = c->peer_listen,
+                                  .tls = {.ca_file = c->peer_ca,
+                                          .cert_file = c->peer_cert,
+                                          .revoked = s->revoked,
+                                          .keyring = s->certificates.peer.ring},
+                                  .ctx = s,
+                                  .on_message = on_peer_message,
+                                  .on_request = server_on_seed_request,
+                                  .on_gone = on_peer_gone};
     for (unsigned i = 0; i < c->cluster.n_nodes; i++) {
         const struct cluster_node *node = &c->cluster.nodes[i];
         if (node->id != c->id)
@@ -109,16 +118,18 @@ static int open_port(struct server *s)
 {
     const struct node_config *c = s->node.config;
     char error[256];
-    const struct client_port_config config = {
-        .cluster = c->cluster.uuid,
-        .group = c->cluster.group,
-        .address = c->client_listen,
-        .tls = {.ca_file = c->client_ca, .cert_file = c->client_cert, .revoked = s->revoked},
-        .in_flight = c->in_flight,
-        .conns_max = s->conns_max,
-        .handshakes_max = s->handshakes_max,
-        .ctx = s,
-        .on_request = on_request};
+    const struct client_port_config config = {.cluster = c->cluster.uuid,
+                                              .group = c->cluster.group,
+                                              .address = c->client_listen,
+                                              .tls = {.ca_file = c->client_ca,
+                                                      .cert_file = c->client_cert,
+                                                      .revoked = s->revoked,
+                                                      .keyring = s->certificates.client.ring},
+                                              .in_flight = c->in_flight,
+                                              .conns_max = s->conns_max,
+                                              .handshakes_max = s->handshakes_max,
+                                              .ctx = s,
+                                              .on_request = on_request};
     int rv = client_port_open(&s->port, s->net, &config, error);
     return rv == 0 ? 0 : refuse(s, rv, "client port", error);
 }
@@ -126,13 +137,13 @@ static int open_port(struct server *s)
 static int open_metrics(struct server *s)
 {
     char error[256];
-    int rv = server_metrics_open(&s->metrics, s->node.config, s->dir.log, error);
+    int rv = server_metrics_open(&s->metrics, s->node.config, &s->certificates, s->dir.log, error);
     return rv == 0 ? 0 : refuse(s, rv, "metrics", error);
 }
 
 /* ---- signals ---- */
 
-/* This thread also looks after the file of revoked keys: reading it must not hold up the loop. */
+/* This thread also looks after revoked keys and certificates: reading them must not hold up the loop. */
 static void *wait_for_signal(void *arg)
 {
     struct server *s = arg;
@@ -148,6 +159,8 @@ static void *wait_for_signal(void *arg)
             (void)mailbox_post(s->mailbox, &(struct mailbox_event){.kind = MAILBOX_STOP});
         else
             net_revoked_refresh(s->revoked, signal == SIGHUP);
+        if (signal == SIGHUP)
+            server_certificates_reload(&s->certificates, s->revoked);
     }
     return NULL;
 }
@@ -186,8 +199,8 @@ static int open_parts(struct server *s, const struct log_recovered *log)
     const struct node_start start = {.state = &state, .log = log};
     if (server_open_state(s, &state) != 0 ||
         node_open(&s->node, s->node.config, &io, &start) != 0 || server_find_migration(s) != 0 ||
-        server_open_threads(s) != 0 ||
-        server_open_seeds(s) != 0 || open_revoked(s) != 0 || open_peers(s) != 0 ||
+        server_open_threads(s) != 0 || server_open_seeds(s) != 0 || open_revoked(s) != 0 ||
+        open_certificates(s) != 0 || open_peers(s) != 0 ||
         node_start(&s->node, server_now(), &start) != 0 || open_port(s) != 0 ||
         open_metrics(s) != 0 || open_signals(s) != 0)
         return -EIO;
@@ -207,8 +220,8 @@ static int open_all(struct server *s)
     return rv;
 }
 
-/* Also after a failure to open. All threads end before what they use is freed. The mailbox and the
- * revoked keys are never freed: the signal thread may still use them, and the process ends right
+/* Also after a failure to open. All threads end before what they use is freed. The mailbox, the
+ * keyrings and the revoked keys are never freed: the signal thread may still use them, and the process ends right
  * after. */
 static void close_all(struct server *s)
 {

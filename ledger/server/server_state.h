@@ -15,6 +15,7 @@
 #include "ledger/copy/seed_server.h"
 #include "ledger/node/node.h"
 #include "ledger/report/live.h"
+#include "ledger/server/certificates.h"
 #include "ledger/server/client_port.h"
 #include "ledger/server/mailbox.h"
 #include "ledger/server/metrics.h"
@@ -44,6 +45,7 @@ struct server {
     /* Sockets. */
     unsigned conns_max, handshakes_max; /* of clients; of each port */
     struct net_revoked *revoked;        /* NULL: not configured */
+    struct server_certificates certificates;
     struct peers *peers;
     struct client_port *port;
     struct server_metrics *metrics; /* NULL: not configured */

@@ -302,6 +302,15 @@ const char *base_conf_section(const struct base_conf *c, unsigned i)
     return NULL;
 }
 
+bool base_conf_entry(const struct base_conf *c, unsigned i, struct base_conf_entry *out)
+{
+    if (i >= c->n)
+        return false;
+    const struct entry *e = &c->entries[i];
+    *out = (struct base_conf_entry){e->section, e->key, e->written};
+    return true;
+}
+
 const char *base_conf_name(const char *section, const char *kind)
 {
     size_t n = strlen(kind);

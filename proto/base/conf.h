@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Configuration files in INI format, read by inih. One thread, at start.
+ * Configuration files in INI format, read by inih. Each struct is for one thread.
  *
  * Getting a key marks it as known. base_conf_done then reports any key that is not known, so that a
  * misspelt key is an error. Error texts read "FILE:LINE: cause".
@@ -34,6 +34,13 @@ const char *base_conf_path(const struct base_conf *c);
 const char *base_conf_section(const struct base_conf *c, unsigned i);
 /* The name in such a text: "openai" of "provider openai". NULL: the section is not of that kind. */
 const char *base_conf_name(const char *section, const char *kind);
+
+/* The i-th key of the file, with its value as it is written. The first line of a section has the key
+ * "". It does not become known by this. False: there is none. */
+struct base_conf_entry {
+    const char *section, *key, *value;
+};
+bool base_conf_entry(const struct base_conf *c, unsigned i, struct base_conf_entry *out);
 
 /* The keys that match this pattern of fnmatch() hold free text, in any section. Call it before they
  * are got. */

@@ -317,8 +317,10 @@ static void open_handles(struct ledger_channel *c)
 int ledger_channel_new(struct ledger_channel **out, const struct ledger_client_config *config,
                        uv_loop_t *uv, void (*work)(void *ctx), void *ctx, char error[256])
 {
-    const struct net_tls_files files = {
-        .ca_file = config->ca_file, .cert_file = config->cert_file, .revoked = config->revoked};
+    const struct net_tls_files files = {.ca_file = config->ca_file,
+                                        .cert_file = config->cert_file,
+                                        .revoked = config->revoked,
+                                        .keyring = config->keyring};
     struct ledger_channel *c = calloc(1, sizeof *c);
     int rv = c && net_loop_new(&c->loop, uv) == 0 ? 0 : -ENOMEM;
     if (rv != 0) {

@@ -51,6 +51,8 @@ struct ledger_client_config {
     const char *ca_file;         /* CA of the client ports' certificates */
     const char *cert_file;       /* our certificate and its key, in one PEM file */
     struct net_revoked *revoked; /* keys of nodes to refuse (proto/net/revoked.h); NULL: none */
+    struct net_keyring
+        *keyring; /* if set, used instead of the two files; must outlive the client */
     unsigned in_flight;          /* requests with commands under way at once; 0: 8 */
     unsigned request_timeout_ms; /* of one attempt; 0: 2000 */
     unsigned members_ms;         /* between two questions who is in the cluster; 0: 30000 */

@@ -4,7 +4,7 @@
 #include "proto/http/server_tls.h"
 
 #include "proto/http/tls_session.h"
-#include "proto/net/identity.h"
+#include "proto/net/keyring.h"
 #include "proto/net/tls.h"
 
 #include <errno.h>
@@ -26,7 +26,7 @@ struct shared_cache {
 };
 
 struct http_tls {
-    struct net_identity identity;
+    struct net_keyring *ring;
     struct shared_cache cache;
 };
 
@@ -71,7 +71,7 @@ int http_tls_new(struct http_tls **out, const char *chain_file, const char *key_
         return -ENOMEM;
     }
     cache_init(&tls->cache);
-    int rv = net_identity_load(&tls->identity, chain_file, key_file, error, error_cap);
+    int rv = net_keyring_new(&tls->ring, chain_file, key_file, NULL, error, error_cap);
     if (rv) {
         http_tls_free(tls);
         return rv;
@@ -84,21 +84,37 @@ void http_tls_free(struct http_tls *tls)
 {
     if (!tls)
         return;
-    net_identity_close(&tls->identity);
+    net_keyring_free(tls->ring);
     pthread_mutex_destroy(&tls->cache.mutex);
     explicit_bzero(tls, sizeof *tls);
     free(tls);
+}
+
+/* A client that resumes a session sees no certificate. So the old one's sessions are forgotten. */
+void http_tls_adopt(struct http_tls *tls, struct http_tls *from)
+{
+    if (!net_keyring_adopt(tls->ring, from->ring))
+        return;
+    pthread_mutex_lock(&tls->cache.mutex);
+    br_ssl_session_cache_lru_init(&tls->cache.lru, tls->cache.store, sizeof tls->cache.store);
+    pthread_mutex_unlock(&tls->cache.mutex);
+}
+
+int64_t http_tls_ends_s(struct http_tls *tls)
+{
+    return net_keyring_ends_s(tls->ring);
 }
 
 static const char *const PROTOCOLS[] = {"http/1.1"};
 
 struct http_tls_session *http_tls_session_new(struct http_tls *tls)
 {
-    const struct net_identity *id = &tls->identity;
     struct http_tls_session *s = malloc(sizeof *s);
     if (!s)
         return NULL;
     s->sending = 0;
+    s->keys = net_keyring_take(tls->ring);
+    const struct net_identity *id = &s->keys->identity;
     /* The issuer's key type matters only to static ECDH, which is not offered. */
     if (br_skey_decoder_key_type(&id->key) == BR_KEYTYPE_RSA)
         br_ssl_server_init_full_rsa(&s->server, id->chain, id->chain_len,
@@ -125,6 +141,7 @@ void http_tls_session_free(struct http_tls_session *session)
 {
     if (!session)
         return;
+    net_keys_release(session->keys);
     explicit_bzero(session, sizeof *session); /* traffic keys, clear text */
     free(session);
 }

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What the servers of all loops share for TLS: the certificate chain with its key, and the cache of
- * sessions. Made once at start; only the cache changes later, under its mutex.
+ * sessions. Any thread may use it.
  * TLS 1.2, ECDHE with AES-GCM or ChaCha20-Poly1305 only, server preference, no renegotiation,
- * ALPN http/1.1. EC (P-256, P-384, P-521) and RSA (2048 bits or more) keys.
+ * ALPN http/1.1. EC (P-256, P-384, P-521) and RSA (2048 to 4096 bits) keys.
  */
 #ifndef HOLDFAST_PROTO_HTTP_SERVER_TLS_H
 #define HOLDFAST_PROTO_HTTP_SERVER_TLS_H
 
 #include <stddef.h>
+#include <stdint.h>
 
 struct http_tls;
 
@@ -17,6 +18,11 @@ struct http_tls;
 __attribute__((warn_unused_result)) int http_tls_new(struct http_tls **out, const char *chain_file,
                                                      const char *key_file, char *error,
                                                      size_t error_cap);
+/* New connections get the chain and key of `from`, which the caller may then free. Open connections
+ * go on as they are. */
+void http_tls_adopt(struct http_tls *tls, struct http_tls *from);
+/* When its certificate expires, in Unix time. */
+int64_t http_tls_ends_s(struct http_tls *tls);
 /* After the last server that uses it is closed. Wipes the key. */
 void http_tls_free(struct http_tls *tls);
 

@@ -12,6 +12,7 @@ struct http_tls;
 
 struct http_tls_session {
     br_ssl_server_context server;
+    struct net_keys *keys; /* a reference: the engine points into them */
     size_t sending; /* bytes of the engine's record that a uv_write is sending */
     unsigned char in[BR_SSL_BUFSIZE_INPUT];
     unsigned char out[BR_SSL_BUFSIZE_OUTPUT];

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The decoded objects of a PEM file: certificates and keys. For use at start.
+ * The decoded objects of a PEM file: certificates and keys. Reading it blocks.
  */
 #ifndef HOLDFAST_PROTO_NET_PEM_H
 #define HOLDFAST_PROTO_NET_PEM_H

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/net/session.h"
 
-#include "proto/net/identity.h"
+#include "proto/net/keyring.h"
 #include "proto/net/revoked.h"
 
 #include <errno.h>
@@ -13,8 +13,8 @@
 enum { ERR_REVOKED = 100, CERTIFICATE_MAX = 8192 }; /* a code that BearSSL does not use */
 
 struct net_tls {
-    struct net_identity identity;
-    struct net_anchors anchors;
+    struct net_keyring *ring;
+    struct net_keyring *own; /* the same, if it was made here; else NULL */
     struct net_revoked *revoked;
 };
 
@@ -29,13 +29,14 @@ int net_tls_load(struct net_tls **out, const struct net_tls_files *files, char e
         (void)snprintf(error, 256, "out of memory");
         return -ENOMEM;
     }
-    int rv = net_identity_load(&tls->identity, files->cert_file, files->cert_file, error, 256);
-    if (rv == 0)
-        rv = net_anchors_load(&tls->anchors, files->ca_file, error, 256);
+    int rv = files->keyring ? 0
+                            : net_keyring_new(&tls->own, files->cert_file, files->cert_file,
+                                              files->ca_file, error, 256);
     if (rv != 0) {
         net_tls_free(tls);
         return rv;
     }
+    tls->ring = files->keyring ? files->keyring : tls->own;
     tls->revoked = files->revoked;
     *out = tls;
     return 0;
@@ -45,8 +46,7 @@ void net_tls_free(struct net_tls *tls)
 {
     if (!tls)
         return;
-    net_identity_close(&tls->identity);
-    net_anchors_close(&tls->anchors);
+    net_keyring_free(tls->own);
     free(tls);
 }
 
@@ -93,11 +93,11 @@ bool net_session_revoked(struct net_session *s)
 
 /* ---- sessions ---- */
 
-static void init_client(struct net_session *s, const struct net_tls *tls)
+static void init_client(struct net_session *s, const struct net_keys *keys)
 {
-    const struct net_identity *id = &tls->identity;
+    const struct net_identity *id = &keys->identity;
     br_ssl_client_context *c = &s->side.client;
-    br_ssl_client_init_full(c, &s->x509, tls->anchors.anchor, tls->anchors.n);
+    br_ssl_client_init_full(c, &s->x509, keys->anchors.anchor, keys->anchors.n);
     if (br_skey_decoder_key_type(&id->key) == BR_KEYTYPE_RSA)
         br_ssl_client_set_single_rsa(c, id->chain, id->chain_len, br_skey_decoder_get_rsa(&id->key),
                                      br_rsa_pkcs1_sign_get_default());
@@ -109,9 +109,9 @@ static void init_client(struct net_session *s, const struct net_tls *tls)
 }
 
 /* A client without a certificate is refused: BR_OPT_TOLERATE_NO_CLIENT_AUTH is not set. */
-static void init_server(struct net_session *s, const struct net_tls *tls)
+static void init_server(struct net_session *s, const struct net_keys *keys)
 {
-    const struct net_identity *id = &tls->identity;
+    const struct net_identity *id = &keys->identity;
     br_ssl_server_context *c = &s->side.server;
     if (br_skey_decoder_key_type(&id->key) == BR_KEYTYPE_RSA)
         br_ssl_server_init_full_rsa(c, id->chain, id->chain_len, br_skey_decoder_get_rsa(&id->key));
@@ -119,11 +119,11 @@ static void init_server(struct net_session *s, const struct net_tls *tls)
         br_ssl_server_init_full_ec(c, id->chain, id->chain_len, BR_KEYTYPE_EC,
                                    br_skey_decoder_get_ec(&id->key));
     s->engine = &c->eng;
-    br_x509_minimal_init_full(&s->x509, tls->anchors.anchor, tls->anchors.n);
+    br_x509_minimal_init_full(&s->x509, keys->anchors.anchor, keys->anchors.n);
     br_ssl_engine_set_x509(s->engine, &s->x509.vtable);
     br_ssl_engine_set_default_ecdsa(s->engine);
     br_ssl_engine_set_default_rsavrfy(s->engine);
-    br_ssl_server_set_trust_anchor_names_alt(c, tls->anchors.anchor, tls->anchors.n);
+    br_ssl_server_set_trust_anchor_names_alt(c, keys->anchors.anchor, keys->anchors.n);
 }
 
 struct net_session *net_session_new(const struct net_tls *tls, const char *server_name)
@@ -131,10 +131,11 @@ struct net_session *net_session_new(const struct net_tls *tls, const char *serve
     struct net_session *s = malloc(sizeof *s);
     if (!s)
         return NULL;
+    s->keys = net_keyring_take(tls->ring);
     if (server_name)
-        init_client(s, tls);
+        init_client(s, s->keys);
     else
-        init_server(s, tls);
+        init_server(s, s->keys);
     s->revoked = tls->revoked;
     s->checks = br_x509_minimal_vtable;
     s->checks.start_cert = start_cert;
@@ -158,6 +159,7 @@ void net_session_free(struct net_session *s)
 {
     if (!s)
         return;
+    net_keys_release(s->keys);
     explicit_bzero(s, sizeof *s); /* it holds traffic keys and clear text */
     free(s);
 }

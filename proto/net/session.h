@@ -16,6 +16,7 @@ struct net_session {
         br_ssl_server_context server;
     } side;
     br_ssl_engine_context *engine; /* part of `side` */
+    struct net_keys *keys;         /* a reference: the engine points into them */
     br_x509_minimal_context x509;
     br_x509_class checks;        /* of x509: BearSSL's, two of them extended */
     struct net_revoked *revoked; /* NULL: there is no list */

@@ -5,7 +5,7 @@
  * own CA.
  *
  * TLS 1.2 (RFC 5246) by BearSSL, ECDHE with AEAD suites only (RFC 9325), no renegotiation.
- * Read-only after loading: threads may share it.
+ * Threads may share it.
  */
 #ifndef HOLDFAST_PROTO_NET_TLS_H
 #define HOLDFAST_PROTO_NET_TLS_H
@@ -20,6 +20,8 @@ struct net_tls_files {
     const char *ca_file;   /* PEM: the CA that signed the other side's certificate */
     const char *cert_file; /* PEM: our certificate (with its chain) and its key, in one file */
     struct net_revoked *revoked; /* keys to refuse (revoked.h), NULL: none; must outlive the TLS */
+    /* If set, it is used instead of the two files (keyring.h). Must outlive the TLS. */
+    struct net_keyring *keyring;
 };
 
 struct net_tls;
@@ -31,8 +33,10 @@ net_tls_load(struct net_tls **out, const struct net_tls_files *files, char error
  * valid now, and for `name`. name NULL: any name will do, as for a side that only dials. */
 __attribute__((warn_unused_result)) int net_tls_check(const struct net_tls_files *files,
                                                       const char *name, char error[256]);
-/* When the first certificate of a PEM file expires, in Unix time. 0: it cannot be read. */
-int64_t net_certificate_ends_s(const char *file);
+/* For a reload: the same check, and the keys that have passed it. A revoked certificate fails. */
+__attribute__((warn_unused_result)) int net_tls_read_checked(struct net_keyring **out,
+                                                             const struct net_tls_files *files,
+                                                             const char *name, char error[256]);
 /* Wipes the key. Call it after the last connection that uses it has closed. */
 void net_tls_free(struct net_tls *tls);
 

@@ -2,6 +2,7 @@
 #include "edge_rig.h"
 
 #include "edge/base/metrics.h"
+#include "edge/exchange/generation.h"
 #include "edge/mirror/refusals.h"
 #include "proto/base/check.h"
 #include "proto/base/clock.h"
@@ -109,6 +110,7 @@ static void open_with(struct rig *rig, const char *extra_config, const char *scr
 {
     static const struct test_price prices[] = {{"tiny", 1000000000, 2000000000, 100000000}};
     char path[128], error[BASE_CONF_ERROR] = "";
+    struct edge_generation *generation = NULL;
     memset(rig, 0, sizeof *rig);
     snprintf(rig->folder, sizeof rig->folder, "/tmp/holdfast-edge-XXXXXX");
     CHECK(mkdtemp(rig->folder) != NULL);
@@ -122,13 +124,15 @@ static void open_with(struct rig *rig, const char *extra_config, const char *scr
     write_config(rig, extra_config);
     snprintf(path, sizeof path, "%s/edge.conf", rig->folder);
     if (edge_config_load(&rig->config, path, error) < 0 ||
-        (rig->metrics = edge_metrics_new(&rig->config->targets)) == NULL ||
+        (generation = edge_generation_new(rig->config, NULL, 1)) == NULL ||
+        (rig->metrics = edge_metrics_new(0)) == NULL ||
         (rig->refusals = edge_refusals_new()) == NULL ||
-        edge_worker_new(&rig->worker, rig->config, NULL, rig->metrics, rig->refusals, 0, error) <
-            0) {
+        edge_worker_new(&rig->worker, rig->config, generation, NULL, rig->metrics, rig->refusals, 0,
+                        error) < 0) {
         fprintf(stderr, "%s\n", error);
         abort();
     }
+    edge_generation_release(generation);
     rig->edge_port = edge_worker_port(rig->worker);
     CHECK(edge_worker_start(rig->worker) == 0);
     wait_ready(rig);

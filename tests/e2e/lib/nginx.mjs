@@ -9,11 +9,12 @@ import { makeAuthority } from './authority.mjs';
 import { freePorts, temporary } from './place.mjs';
 import { Program } from './process.mjs';
 
-const command = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin']
+/** HOLDFAST_NGINX names another one than the installed one. */
+export const nginxCommand = process.env.HOLDFAST_NGINX ?? [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin']
     .map((folder) => join(folder, 'nginx')).find((path) => existsSync(path));
 
 /** For a test's `skip` option: false, or why it cannot run. */
-export const skipWithoutNginx = command ? false : 'nginx is not installed (see tools/setup)';
+export const skipWithoutNginx = nginxCommand ? false : 'nginx is not installed (see tools/setup)';
 
 // One process without a master: it keeps its user, and kill -9 leaves no worker behind.
 // `listen ... http2` is the only form that both 1.22 and 1.26 accept.
@@ -53,7 +54,7 @@ http {
  *   calls(): {connection, http, tls, status} of each request that has ended
  */
 export async function startNginx(t, upstream, { directives = '', protocols = 'TLSv1.2 TLSv1.3', authority } = {}) {
-    if (!command) {
+    if (!nginxCommand) {
         throw new Error(skipWithoutNginx);
     }
     let program = null;
@@ -63,7 +64,7 @@ export async function startNginx(t, upstream, { directives = '', protocols = 'TL
     const [port] = await freePorts(1);
     const { origin, pathname } = new URL(upstream);
     writeFileSync(join(dir, 'nginx.conf'), configuration({ dir, port, origin, cert, key, protocols, directives }));
-    program = new Program(command, ['-p', dir, '-e', 'stderr', '-c', join(dir, 'nginx.conf')]);
+    program = new Program(nginxCommand, ['-p', dir, '-e', 'stderr', '-c', join(dir, 'nginx.conf')]);
     await program.waitFile(join(dir, 'nginx.pid')); // written after it listens
     const calls = () => readFileSync(join(dir, 'access.log'), 'utf8').split('\n').filter(Boolean).map((line) => {
         const [connection, http, tls, status] = line.split(' ');

@@ -1,0 +1,182 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/exchange/generation.h"
+
+#include "edge/base/metrics.h"
+#include "edge/cost/profile.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+
+/* ---- memory that generations share ---- */
+
+/* It is mapped, so the pages that no call writes to take no memory. Most of a profile table is such. */
+struct shared {
+    _Atomic unsigned references;
+    size_t bytes;
+    _Alignas(EDGE_METRICS_LINE) char data[];
+};
+
+static struct shared *shared_of(void *data)
+{
+    return (void *)((char *)data - offsetof(struct shared, data));
+}
+
+/* One more reference to `data`. If that is NULL: so many new zeros, or NULL without memory. */
+static void *share(void *data, size_t bytes)
+{
+    if (data != NULL) {
+        shared_of(data)->references++;
+        return data;
+    }
+    bytes += sizeof(struct shared);
+    struct shared *s =
+        mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (s == MAP_FAILED)
+        return NULL;
+    s->references = 1;
+    s->bytes = bytes;
+    return s->data;
+}
+
+static void unshare_data(void *data)
+{
+    if (data != NULL && --shared_of(data)->references == 0)
+        munmap(shared_of(data), shared_of(data)->bytes);
+}
+
+/* ---- what a new generation inherits ---- */
+
+static bool link_provider(struct edge_provider *p, const struct edge_targets *old, unsigned workers)
+{
+    const struct edge_provider *was = NULL;
+    for (unsigned i = 0; i < old->n_providers; i++)
+        if (strcmp(old->providers[i].name, p->name) == 0)
+            was = &old->providers[i];
+    p->metrics = share(was != NULL ? was->metrics : NULL, workers * sizeof *p->metrics);
+    return p->metrics != NULL && (was == NULL || edge_provider_inherit(p, was));
+}
+
+/* What was learnt of one server's model says nothing about another. A new API key changes neither. */
+static bool calls_the_same(const struct edge_route *a, const struct edge_route *b)
+{
+    return strcmp(a->provider->server.base_url, b->provider->server.base_url) == 0 &&
+           a->provider->kind == b->provider->kind &&
+           strcmp(a->upstream_model, b->upstream_model) == 0 &&
+           a->input_overhead_tokens == b->input_overhead_tokens;
+}
+
+/* of_model: an earlier target of the same model in this generation; NULL: r is its first. */
+static bool link_route(struct edge_route *r, const struct edge_route *of_model,
+                       const struct edge_targets *old, unsigned workers)
+{
+    static const struct edge_route none;
+    static _Atomic size_t serials;
+    const struct edge_route *was = old->n_routes > 0 ? edge_targets_route(old, r->model) : NULL;
+    if (was != NULL && strcmp(was->model, r->model) != 0)
+        was = NULL;
+    if (of_model == NULL)
+        of_model = was != NULL ? was : &none;
+    while (was != NULL && strcmp(was->provider->name, r->provider->name) != 0)
+        was = was->next;
+    const struct edge_route *same = was != NULL && calls_the_same(was, r) ? was : &none;
+    r->overruns = share(of_model->overruns, sizeof *r->overruns);
+    r->metrics = share(was != NULL ? was->metrics : NULL, workers * sizeof *r->metrics);
+    r->profiles = share(same->profiles, workers * sizeof *r->profiles);
+    r->breaker = share(same->breaker, sizeof *r->breaker);
+    r->serial = same != &none ? same->serial : ++serials;
+    if (r->breaker != NULL && same == &none)
+        *r->breaker = EDGE_BREAKER_CLOSED;
+    return r->overruns != NULL && r->metrics != NULL && r->profiles != NULL && r->breaker != NULL;
+}
+
+static bool link_targets(struct edge_targets *t, const struct edge_targets *old, unsigned workers)
+{
+    bool ok = true;
+    for (unsigned i = 0; ok && i < t->n_providers; i++)
+        ok = link_provider(&t->providers[i], old, workers);
+    for (struct edge_route *r = t->routes; ok && r < t->routes + t->n_routes; r++)
+        ok = link_route(r, r > t->routes && r[-1].next == r ? r - 1 : NULL, old, workers);
+    return ok;
+}
+
+static void unlink_targets(struct edge_targets *t)
+{
+    for (unsigned i = 0; i < t->n_providers; i++)
+        unshare_data(t->providers[i].metrics);
+    for (struct edge_route *r = t->routes; r < t->routes + t->n_routes; r++) {
+        unshare_data(r->overruns);
+        unshare_data(r->metrics);
+        unshare_data(r->profiles);
+        unshare_data(r->breaker);
+    }
+}
+
+/* ---- generations ---- */
+
+struct edge_generation *edge_generation_new(struct edge_config *config,
+                                            const struct edge_generation *before, unsigned workers)
+{
+    static struct edge_targets none;
+    struct edge_generation *g = malloc(sizeof *g);
+    if (g == NULL || !link_targets(&config->targets,
+                                   before != NULL ? &before->config->targets : &none, workers)) {
+        unlink_targets(&config->targets);
+        free(g);
+        return NULL;
+    }
+    *g = (struct edge_generation){.references = 1, .config = config, .first = before == NULL};
+    return g;
+}
+
+struct edge_generation *edge_generation_take(struct edge_generation *g)
+{
+    g->references++;
+    return g;
+}
+
+void edge_generation_release(struct edge_generation *g)
+{
+    if (g == NULL || --g->references > 0)
+        return;
+    unlink_targets(&g->config->targets);
+    if (g->first)
+        edge_config_retire(g->config);
+    else
+        edge_config_free(g->config);
+    free(g);
+}
+
+/* ---- views ---- */
+
+struct edge_view *edge_view_new(struct edge_generation *g, struct ledger_client *ledger,
+                                struct fetcher *fetcher)
+{
+    struct edge_view *v = calloc(1, sizeof *v);
+    if (v == NULL)
+        return NULL;
+    v->generation = edge_generation_take(g);
+    v->targets = &g->config->targets;
+    v->rules = edge_rules_new(ledger, &g->config->guard);
+    v->listed = edge_listed_new(fetcher, v->targets->any_route);
+    if (v->rules != NULL && v->listed != NULL)
+        return v;
+    edge_view_free(v);
+    return NULL;
+}
+
+bool edge_view_is_idle(const struct edge_view *v)
+{
+    return v->calls == 0 && edge_rules_is_idle(v->rules);
+}
+
+void edge_view_free(struct edge_view *v)
+{
+    if (v == NULL)
+        return;
+    if (v->listed != NULL)
+        edge_listed_free(v->listed);
+    edge_rules_free(v->rules);
+    edge_generation_release(v->generation);
+    free(v);
+}

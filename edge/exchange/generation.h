@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A generation: the providers, routes, aliases, patterns and moderators of one reading of the
+ * configuration. SIGHUP makes a new one (edge/reload.h).
+ *
+ * Who owns what:
+ *
+ *   call ──► view ──► generation ──► what targets have counted and learnt
+ *
+ * - A call holds the view that was its worker's newest when it began. It uses no other one.
+ * - A view belongs to one worker. Its count of calls is a plain number, so a call takes no lock and
+ *   writes nothing that other workers read. The worker frees an outdated view when it is idle.
+ * - A generation has a reference for each view, and one while it is the newest. The last release
+ *   frees it and wipes its API keys, on whichever thread that happens.
+ * - Figures, breakers and profiles are shared by all generations that have the same provider or
+ *   target. So an old call and a new one count in the same place.
+ */
+#ifndef HOLDFAST_EDGE_EXCHANGE_GENERATION_H
+#define HOLDFAST_EDGE_EXCHANGE_GENERATION_H
+
+#include "edge/base/config.h"
+#include "edge/mirror/listed.h"
+#include "edge/mirror/rules.h"
+
+struct edge_generation {
+    _Atomic unsigned references;
+    struct edge_config *config; /* read only its `targets` and `guard` */
+    bool first;
+};
+
+/* Has one reference. before: the newest one so far; the new one then owns `config`. NULL: it is the
+ * first. Then it owns only config's `targets` and `guard`, and the rest must outlive it.
+ * Returns NULL without memory; the caller then frees `config`. */
+struct edge_generation *edge_generation_new(struct edge_config *config,
+                                            const struct edge_generation *before, unsigned workers);
+struct edge_generation *edge_generation_take(struct edge_generation *g);
+void edge_generation_release(struct edge_generation *g); /* accepts NULL */
+
+/* A generation as one worker uses it, with the copies that point into it. */
+struct edge_view {
+    struct edge_generation *generation;
+    const struct edge_targets *targets;
+    struct edge_rules *rules;
+    struct edge_listed *listed;
+    unsigned calls;
+    struct edge_view *older; /* the worker's list */
+};
+
+/* Any thread: it only keeps the two pointers. NULL: no memory. */
+struct edge_view *edge_view_new(struct edge_generation *g, struct ledger_client *ledger,
+                                struct fetcher *fetcher);
+/* No call and no question to the ledger needs it. */
+bool edge_view_is_idle(const struct edge_view *v);
+/* Accepts NULL. Requests that still wait for a list of models are answered. */
+void edge_view_free(struct edge_view *v);
+
+#endif

@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/reload.h"
+
+#include "edge/worker.h"
+#include "proto/base/log.h"
+#include "proto/http/server_tls.h"
+#include "proto/net/keyring.h"
+
+#include <errno.h>
+#include <stdio.h>
+
+/* ---- one reload ---- */
+
+static void adopt_tls(struct http_tls *tls, struct http_tls *from)
+{
+    if (tls != NULL && from != NULL)
+        http_tls_adopt(tls, from);
+}
+
+/* Under the mutex, so no worker closes meanwhile. What can fail comes first. */
+static int publish(struct edge_reload *r, struct edge_generation *g,
+                   const struct edge_certificates *certificates)
+{
+    struct edge_view *views[EDGE_WORKERS_MAX];
+    if (r->stopped)
+        return -ECANCELED;
+    for (unsigned i = 0; i < r->n_workers; i++) {
+        if ((views[i] = edge_worker_view(r->workers[i], g)) != NULL)
+            continue;
+        while (i > 0)
+            edge_view_free(views[--i]);
+        return -ENOMEM;
+    }
+    adopt_tls(r->certificates.api, certificates->api);
+    adopt_tls(r->config->web.tls, g->config->web.tls);
+    net_keyring_adopt(r->certificates.ledger, certificates->ledger);
+    for (unsigned i = 0; i < r->n_workers; i++)
+        edge_worker_offer(r->workers[i], views[i]);
+    edge_generation_release(r->generation);
+    r->generation = edge_generation_take(g);
+    return 0;
+}
+
+/* Only this thread replaces r->generation, so it reads it without the mutex. */
+static int read_and_publish(struct edge_reload *r, char error[BASE_CONF_ERROR])
+{
+    struct edge_config *config = NULL;
+    struct edge_certificates certificates = {0};
+    struct edge_generation *g = NULL;
+    int rc = edge_config_load(&config, r->path, error);
+    if (rc == 0)
+        rc = edge_certificates_load(&certificates, config, EDGE_CERTIFICATES_RELOAD, error);
+    if (rc == 0) {
+        (void)snprintf(error, BASE_CONF_ERROR, "out of memory");
+        g = edge_generation_new(config, r->generation, r->n_workers);
+        pthread_mutex_lock(&r->mutex);
+        rc = g != NULL ? publish(r, g, &certificates) : -ENOMEM;
+        pthread_mutex_unlock(&r->mutex);
+    }
+    edge_certificates_close(&certificates);
+    if (g == NULL)
+        edge_config_free(config);
+    edge_generation_release(g);
+    return rc;
+}
+
+static void reload(struct edge_reload *r)
+{
+    char text[BASE_CONF_ERROR];
+    const int rc = read_and_publish(r, text);
+    if (rc == -ECANCELED)
+        return;
+    metrics_reloads_count(&r->counts, rc == 0);
+    if (rc < 0) {
+        base_log(BASE_LOG_ERROR, "reload_failed", BASE_S("cause", text),
+                 BASE_S("hint", "nothing has changed: mend the file and send SIGHUP again"), NULL);
+        return;
+    }
+    const struct edge_config *fresh = r->generation->config;
+    if (edge_config_needs_restart(r->config, fresh, text))
+        base_log(BASE_LOG_WARN, "restart_needed", BASE_S("settings", text),
+                 BASE_S("hint", "these keep their old values until the edge is started again"),
+                 NULL);
+    base_log(BASE_LOG_INFO, "reloaded", BASE_I("providers", fresh->targets.n_providers),
+             BASE_I("routes", fresh->targets.n_routes), BASE_I("aliases", fresh->targets.n_aliases),
+             NULL);
+}
+
+/* ---- the thread ---- */
+
+/* False: the edge shuts down. */
+static bool wait_to_be_asked(struct edge_reload *r)
+{
+    pthread_mutex_lock(&r->mutex);
+    while (!r->asked && !r->stopped)
+        pthread_cond_wait(&r->wake, &r->mutex);
+    const bool go_on = !r->stopped;
+    r->asked = false;
+    pthread_mutex_unlock(&r->mutex);
+    return go_on;
+}
+
+static void *run(void *arg)
+{
+    while (wait_to_be_asked(arg))
+        reload(arg);
+    return NULL;
+}
+
+void edge_reload_init(struct edge_reload *r)
+{
+    *r = (struct edge_reload){.mutex = PTHREAD_MUTEX_INITIALIZER, .wake = PTHREAD_COND_INITIALIZER};
+    metrics_reloads_init(&r->counts);
+}
+
+int edge_reload_start(struct edge_reload *r)
+{
+    return -pthread_create(&r->thread, NULL, run, r);
+}
+
+void edge_reload_ask(struct edge_reload *r)
+{
+    pthread_mutex_lock(&r->mutex);
+    r->asked = true;
+    pthread_cond_signal(&r->wake);
+    pthread_mutex_unlock(&r->mutex);
+}
+
+struct edge_generation *edge_reload_newest(struct edge_reload *r)
+{
+    pthread_mutex_lock(&r->mutex);
+    struct edge_generation *g = edge_generation_take(r->generation);
+    pthread_mutex_unlock(&r->mutex);
+    return g;
+}
+
+void edge_reload_stop(struct edge_reload *r)
+{
+    pthread_mutex_lock(&r->mutex);
+    r->stopped = true;
+    pthread_cond_signal(&r->wake);
+    pthread_mutex_unlock(&r->mutex);
+}
+
+void edge_reload_close(struct edge_reload *r)
+{
+    pthread_join(r->thread, NULL);
+    edge_generation_release(r->generation);
+    edge_certificates_close(&r->certificates);
+}
