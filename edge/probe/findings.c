@@ -267,15 +267,12 @@ static void find_price(struct findings *f)
         say(f, finding, PROBE_OK, "Row %s of the catalogue.", price->model);
     else if (edge_prices_version(t->ctx->prices) == 0)
         say(f, finding, PROBE_FAILED,
-            "The ledger has no catalogue.\nFix: run 'holdfastctl price import FILE'.");
+            "The ledger has no catalogue.\nFix: run 'holdfastctl price import --built-in'.");
     else if (t->model[0] != '\0')
         say(f, finding, PROBE_FAILED,
             "The catalogue has no row %s, so its calls are refused unless an org allows unpriced "
-            "models.\nFix: add the model to your catalogue's file, and run 'holdfastctl price "
-            "import FILE'. "
-            "An import replaces the whole catalogue, so FILE must have all your models "
-            "(docs/prices.md, \"A model of your own\"). Or name another row with price_model in "
-            "%s.",
+            "models.\nFix: run 'holdfastctl price update', or give it a price with 'holdfastctl "
+            "price set'. Or name another row with price_model in %s.",
             t->route->price_model[0] != '\0' ? t->route->price_model : t->model, f->at_route);
 }
 

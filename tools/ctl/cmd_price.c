@@ -154,8 +154,8 @@ static void warn_of_dear(struct ctl *c, const struct prices *p)
     uint32_t n = 0;
     for (uint32_t i = 0; i < p->n_rows; i++) {
         const struct proto_price *row = &p->rows[i].price;
-        if (prices_at(row, PROTO_CLASS_standard, PROTO_UNIT_input, 0) > PRICE_TOO_DEAR ||
-            prices_at(row, PROTO_CLASS_standard, PROTO_UNIT_output, 0) > PRICE_TOO_DEAR)
+        if (prices_at(row, PROTO_CLASS_standard, PROTO_UNIT_input, 0) > PRICES_TOO_DEAR ||
+            prices_at(row, PROTO_CLASS_standard, PROTO_UNIT_output, 0) > PRICES_TOO_DEAR)
             price_add_name(&t, row->model.p, n++, NAMES_SHOWN);
     }
     if (n > 0)
@@ -323,6 +323,7 @@ static int list(void *ctx, const struct args *a)
     if (rv != CTL_OK)
         return rv;
     yyjson_mut_val *row, *all = yyjson_mut_obj_remove_key(c->out, "prices");
+    price_built_in_tell(c, all);
     yyjson_mut_val *table = out_table(c, "prices", columns);
     while ((row = yyjson_mut_arr_remove_first(all)) != NULL) {
         if (!part || strstr(model_of(row), part))
@@ -403,13 +404,9 @@ static const struct args_command price_show = {.name = "show",
                                                .operand = "MODEL",
                                                .example = "holdfastctl price show gpt-4o"};
 
-static const struct args_command *const commands[] = {&price_import,
-                                                      &cmd_price_set,
-                                                      &cmd_price_rollback,
-                                                      &cmd_price_versions,
-                                                      &price_list,
-                                                      &price_show,
-                                                      NULL};
+static const struct args_command *const commands[] = {
+    &price_import,       &cmd_price_update, &cmd_price_set, &cmd_price_rollback,
+    &cmd_price_versions, &price_list,       &price_show,    NULL};
 const struct args_command cmd_price = {.name = "price",
                                        .summary = "Manages the price catalogue.",
                                        .commands = commands,

@@ -5,18 +5,27 @@
 #ifndef HOLDFAST_TOOLS_CTL_PRICE_H
 #define HOLDFAST_TOOLS_CTL_PRICE_H
 
+#include "proto/admin/price.h"
 #include "proto/bounds.h"
 #include "tools/ctl/ctl.h"
 #include "tools/prices/edit.h"
 
 enum {
     PRICE_NOTE_MAX = 4096, /* bytes of a warning or a notice */
+    PRICE_LABEL_MAX = 64,
+    PRICE_URL_SHOWN = 256,
+    PRICE_DOWNLOAD_MS = 120000,
+    PRICE_HAND_ROWS_MAX = 200, /* an edit of more rows is a catalogue */
     PRICE_USE_DAYS = 30,
     PRICE_OLD_DAYS = 60,      /* older built-in prices get a hint */
     PRICE_PATIENCE_MS = 3000, /* for answers that a command can do without */
 };
 
-#define PRICE_BUILT_IN "built-in prices of " /* and the date: the source of such a version */
+/* How the sources of versions begin. They are stored, so they must not change. */
+#define PRICE_BUILT_IN "built-in prices of " /* and the date */
+#define PRICE_UPDATE "update from "          /* and the address */
+#define PRICE_ROLLBACK "rollback to "        /* and the version */
+
 #define PRICE_DRY_RUN "dry-run", .help = "show what would change, and change nothing"
 #define PRICE_YES "yes", .help = "do not ask on a terminal before models lose their price"
 
@@ -26,11 +35,6 @@ static inline void price_forgive(struct ctl *c)
     c->code[0] = c->error[0] = '\0';
     c->detail.n = 0;
 }
-
-#define PRICE_DOLLAR_A_MILLION INT64_C(1000000000000) /* as a price */
-/* Real models cost from $0.002 to $600 for a million tokens. */
-#define PRICE_TOO_CHEAP (PRICE_DOLLAR_A_MILLION / 1000)
-#define PRICE_TOO_DEAR (PRICE_DOLLAR_A_MILLION * 1000)
 
 /* ---- price_ledger.c: versions in the ledger ---- */
 int price_active(struct ctl *c, uint32_t *version);
@@ -73,6 +77,7 @@ struct price_change {
     void (*advise)(struct ctl *c, const struct price_change *change);
     void *ctx;
     bool works_alone; /* --dry-run needs no ledger */
+    bool confirms;    /* it shows the changes first, and needs a yes or --yes */
     bool quiet;       /* it prints nothing, asks nothing and has no command line */
     char source[PROTO_NAME_MAX + 16];
     /* Set by price_change(). */
@@ -81,7 +86,7 @@ struct price_change {
     struct prices old, next;
     struct price_use use;
 };
-/* a: has the option --dry-run, and --yes unless it is a PRICE_EDIT. NULL if it is quiet. */
+/* a: has the option --dry-run, and --yes if it can ask. NULL if it is quiet. */
 int price_change(struct ctl *c, const struct args *a, struct price_change *change);
 
 /* ---- price_built_in.c ---- */
@@ -91,8 +96,36 @@ int price_built_in_open(struct ctl *c, struct prices *table, struct price_change
  * a model there is no new version. It prints nothing, and leaves c->out as it is.
  * date: gets that of the table. */
 int price_built_in_fill(struct ctl *c, char date[PRICES_AT_MAX]);
+/* Puts the date of built-in prices into c->out, if the active version has them. rows: that version,
+ * as the admin API has it. */
+void price_built_in_tell(struct ctl *c, yyjson_mut_val *rows);
 /* Prints a notice if the date of built-in prices is long ago. */
 void price_built_in_age(struct ctl *c, const char *date);
+
+/* ---- price_history.c ---- */
+struct price_version {
+    uint32_t number, rows;
+    int64_t time_us;
+    bool whole; /* of an import without --merge */
+    char source[PROTO_REASON_MAX + 1];
+};
+struct price_history {
+    struct price_version *versions; /* the latest first */
+    uint32_t n;
+};
+/* Needs the operator's token. *h is empty. The caller closes it in any case. */
+int price_history_read(struct ctl *c, struct price_history *h);
+void price_history_close(struct price_history *h);
+/* The date of the built-in prices, if no catalogue has come after them; else NULL. */
+const char *price_history_built_in(const struct price_history *h);
+/* Adds to *out the active rows that are as `price set` or a small `--merge` has made them. */
+int price_by_hand(struct ctl *c, const struct prices *active, struct prices *out);
+
+/* ---- price_download.c ---- */
+/* authority: a file of certificates; NULL: the system's. shown: gets the address without its
+ * secrets. *out is empty, and has a row on success. The caller closes it in any case. */
+int price_download(struct ctl *c, const char *address, const char *authority, struct prices *out,
+                   char shown[PRICE_URL_SHOWN]);
 
 /* ---- price_diff.c: what a change does, for people and for scripts ---- */
 struct price_counts {
@@ -101,6 +134,10 @@ struct price_counts {
 struct price_counts price_count(const struct price_change *change);
 /* Adds the differences to c->out. Without --json it prints the list. */
 void price_tell(struct ctl *c, const struct price_change *change);
+/* "input, priority, above 200000" */
+const char *price_label(const struct proto_point *at, char label[PRICE_LABEL_MAX]);
+/* Dollars for a million, or for one piece. */
+const char *price_dollars(unsigned unit, int64_t price, char text[ADMIN_PRICE_TEXT_MAX]);
 
 /* ---- price_notes.c ---- */
 /* Both print a line on stderr. With --json the text is also in `warnings` or in `notices`. */
@@ -115,6 +152,7 @@ const char *price_pieces(unsigned unit);
 /* Names rows that calls may find in the place of a row that is added or changed. */
 void price_warn_of_names(struct ctl *c, const struct price_change *change, const char *model);
 
-extern const struct args_command cmd_price_set, cmd_price_rollback, cmd_price_versions;
+extern const struct args_command cmd_price_update, cmd_price_set, cmd_price_rollback,
+    cmd_price_versions;
 
 #endif

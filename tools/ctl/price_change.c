@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The steps of import, set and rollback:
+ * The steps of import, update, set and rollback:
  *
  *   read the active version -> make the next one -> [ask] -> send it -> tell what has changed
  *             ^                                                 |
@@ -63,26 +63,40 @@ static void tell(struct ctl *c, const struct price_change *change, const struct 
         price_notice(c, "the usage of some orgs could not be read: more models may be in use");
     if (change->kind == PRICE_RESTORE ? n->dropped_in_use > 0 : n->dropped > 0)
         warn_of_dropped(c, change, n);
-    if (change->kind == PRICE_EDIT && n->added + n->changed <= MODELS_CHECKED)
+    if (change->kind == PRICE_EDIT && !change->confirms && n->added + n->changed <= MODELS_CHECKED)
         warn_of_names(c, change);
     if (change->advise)
         change->advise(c, change);
 }
 
-/* A script is never asked, not even one that runs in a terminal and reads the output. A rollback
- * usually drops what was just added, so it asks only about models in use. */
-static bool must_ask(const struct price_change *change, const struct price_counts *n)
+/* A script is never asked, not even one that runs in a terminal and reads the output. */
+static bool on_terminal(void)
 {
-    return (change->kind == PRICE_RESTORE ? n->dropped_in_use : n->dropped) > 0 && !change->yes &&
-           isatty(STDIN_FILENO) && isatty(STDOUT_FILENO) && isatty(STDERR_FILENO);
+    return isatty(STDIN_FILENO) && isatty(STDOUT_FILENO) && isatty(STDERR_FILENO);
 }
 
-static int ask(struct ctl *c, uint32_t dropped)
+/* A rollback usually drops what was just added, so it asks only about models in use. */
+static bool must_ask(const struct price_change *change, const struct price_counts *n)
+{
+    if (change->yes)
+        return false;
+    return change->confirms ||
+           ((change->kind == PRICE_RESTORE ? n->dropped_in_use : n->dropped) > 0 && on_terminal());
+}
+
+static int ask(struct ctl *c, const struct price_change *change, const struct price_counts *n)
 {
     char line[64], word[8] = "";
+    if (change->confirms && (c->json || !on_terminal()))
+        return ctl_fail(c, CTL_REFUSED, "cancelled",
+                        "no price was changed: --yes makes these changes");
     (void)fflush(stdout);
-    (void)fprintf(stderr, "Drop the price of %u model%s? [y/N] ", (unsigned)dropped,
-                  dropped == 1 ? "" : "s");
+    if (change->confirms)
+        (void)fprintf(stderr, "Change %u and add %u models? [y/N] ", (unsigned)n->changed,
+                      (unsigned)n->added);
+    else
+        (void)fprintf(stderr, "Drop the price of %u model%s? [y/N] ", (unsigned)n->dropped,
+                      n->dropped == 1 ? "" : "s");
     if (fgets(line, sizeof line, stdin) && sscanf(line, "%7s", word) == 1 &&
         (strcasecmp(word, "y") == 0 || strcasecmp(word, "yes") == 0))
         return CTL_OK;
@@ -109,19 +123,22 @@ static int carry_out(struct ctl *c, struct price_change *change)
     const bool needless = change->kind == PRICE_EDIT && n.added + n.changed == 0;
     const bool sends = !change->dry_run && !needless;
     const bool asks = sends && must_ask(change, &n);
+    const bool tells_first = asks || change->confirms;
     struct ctl_reply reply;
-    if (asks)
+    if (tells_first)
         tell(c, change, &n);
-    int rv = asks ? ask(c, n.dropped) : CTL_OK;
+    int rv = asks ? ask(c, change, &n) : CTL_OK;
     if (rv == CTL_OK && sends)
         rv = price_send(c, &change->next, change->active + 1, change->source,
                         change->kind != PRICE_REPLACE, &reply);
     if (rv != CTL_OK || change->quiet)
         return rv;
-    if (!asks)
+    if (!tells_first)
         tell(c, change, &n);
     if (needless)
-        price_notice(c, "the prices are so already: version %u stays active", change->active);
+        price_notice(c, "%s: version %u stays active",
+                     change->confirms ? "no price changes" : "the prices are so already",
+                     change->active);
     if (!change->dry_run)
         out_uint(c, c->out, "version", change->active + sends);
     if (sends)
@@ -179,7 +196,7 @@ int price_change(struct ctl *c, const struct args *a, struct price_change *chang
     const bool dry_run = !change->quiet && args_given(a, "dry-run");
     const bool may_be_alone = dry_run && change->works_alone;
     change->dry_run = dry_run;
-    change->yes = change->kind != PRICE_EDIT && args_given(a, "yes");
+    change->yes = (change->kind != PRICE_EDIT || change->confirms) && args_given(a, "yes");
     bool compared = false;
     if (may_be_alone && !args_given(a, "timeout"))
         c->timeout_ms = PRICE_PATIENCE_MS;

@@ -140,30 +140,40 @@ static void pair_out(struct ctl *c, yyjson_mut_val *to, const struct pair *p, en
 
 /* ---- for people ---- */
 
+const char *price_dollars(unsigned unit, int64_t price, char text[ADMIN_PRICE_TEXT_MAX])
+{
+    if (price_pieces(unit) && price > 0)
+        price = price / 1000000 + (price % 1000000 != 0);
+    return admin_price_print(price, text);
+}
+
 static void print_price(FILE *f, unsigned unit, int64_t price)
 {
     char text[ADMIN_PRICE_TEXT_MAX];
-    if (price_pieces(unit) && price > 0)
-        price = price / 1000000 + (price % 1000000 != 0);
     (void)fprintf(f, "%s%s", price < 0 ? "" : "$",
-                  price < 0 ? "none" : admin_price_print(price, text));
+                  price < 0 ? "none" : price_dollars(unit, price, text));
+}
+
+const char *price_label(const struct proto_point *at, char label[PRICE_LABEL_MAX])
+{
+    struct proto_text t = proto_text_over(label, PRICE_LABEL_MAX);
+    proto_text_put(&t, proto_unit_name(at->unit));
+    if (at->class != PROTO_CLASS_standard) {
+        proto_text_put(&t, ", ");
+        proto_text_put(&t, admin_class_name(at->class));
+    }
+    if (at->above > 0) {
+        proto_text_put(&t, ", above ");
+        proto_text_uint(&t, at->above);
+    }
+    return label;
 }
 
 static void print_difference(FILE *f, const struct pair *p, const struct difference *d)
 {
     const struct proto_point *e = d->at;
-    char label[64];
-    struct proto_text t = proto_text_over(label, sizeof label);
-    proto_text_put(&t, proto_unit_name(e->unit));
-    if (e->class != PROTO_CLASS_standard) {
-        proto_text_put(&t, ", ");
-        proto_text_put(&t, admin_class_name(e->class));
-    }
-    if (e->above > 0) {
-        proto_text_put(&t, ", above ");
-        proto_text_uint(&t, e->above);
-    }
-    (void)fprintf(f, "      %-32s ", label);
+    char label[PRICE_LABEL_MAX];
+    (void)fprintf(f, "      %-32s ", price_label(e, label));
     if (p->old)
         print_price(f, e->unit, d->old);
     (void)fputs(p->old && p->next ? " -> " : "", f);

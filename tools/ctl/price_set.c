@@ -194,12 +194,12 @@ static void advise_value(struct ctl *c, const struct setting *s, const struct ar
                    typed);
     if (price_pieces(unit))
         return;
-    if (price > 0 && price < PRICE_TOO_CHEAP)
+    if (price > 0 && price < PRICES_TOO_CHEAP)
         price_warn(c,
                    "--%s %s looks like the price of one token, but the unit is a million tokens. "
                    "Did you mean %s?",
                    o->name, typed, admin_price_print(price * 1000000, text));
-    else if (price > PRICE_TOO_DEAR)
+    else if (price > PRICES_TOO_DEAR)
         price_warn(c, "--%s %s is more than any known model costs for a million tokens", o->name,
                    typed);
     if (stored != price)

@@ -4,47 +4,31 @@
  */
 #include "tools/ctl/price.h"
 
-#include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 /* ---- versions ---- */
-
-/* Reads a number of "active=3 rows=2771 pending=0". */
-static uint64_t number_in(struct proto_str state, const char *name)
-{
-    char text[PROTO_REASON_MAX + 1];
-    (void)snprintf(text, sizeof text, "%.*s", (int)state.n, state.p);
-    const char *at = strstr(text, name);
-    return at ? strtoull(at + strlen(name), NULL, 10) : 0;
-}
-
-static int audit_row(struct ctl *c, struct proto_str row, void *list)
-{
-    struct proto_audit_row entry;
-    struct proto_reader r = proto_reader_over(row.p, row.n);
-    if (!proto_audit_row_get(&r, &entry))
-        return -EBADMSG;
-    const uint64_t version = number_in(entry.after, "active=");
-    if (entry.kind != PROTO_CMD_price_import || version == number_in(entry.before, "active="))
-        return 0;
-    yyjson_mut_val *to = out_row(c, list);
-    out_uint(c, to, "version", version);
-    out_time(c, to, "time", entry.time_us);
-    out_uint(c, to, "rows", number_in(entry.after, "rows="));
-    out_bool(c, to, "active", yyjson_mut_arr_size(list) == 1);
-    out_str(c, to, "source", price_without_tag(entry.reason));
-    return version == 1;
-}
 
 static int versions(void *ctx, const struct args *a)
 {
     static const char *const columns[] = {"version", "time", "rows", "active", "source", NULL};
-    const struct proto_query latest_first = {.head = {.kind = PROTO_QUERY_audit, .of = 1}};
     struct ctl *c = ctx;
+    struct price_history h = {0};
     (void)a;
-    int rv = ctl_open(c, true);
-    return rv ? rv : ctl_ask(c, &latest_first, false, audit_row, out_table(c, "versions", columns));
+    const int rv = price_history_read(c, &h);
+    yyjson_mut_val *list = out_table(c, "versions", columns);
+    for (uint32_t i = 0; i < h.n; i++) {
+        yyjson_mut_val *to = out_row(c, list);
+        out_uint(c, to, "version", h.versions[i].number);
+        out_time(c, to, "time", h.versions[i].time_us);
+        out_uint(c, to, "rows", h.versions[i].rows);
+        out_bool(c, to, "active", i == 0);
+        out_text(c, to, "source", h.versions[i].source);
+    }
+    const char *date = price_history_built_in(&h);
+    if (date)
+        price_built_in_age(c, date);
+    price_history_close(&h);
+    return rv;
 }
 
 const struct args_command cmd_price_versions = {
@@ -78,7 +62,7 @@ static int make_rollback(struct ctl *c, struct price_change *change)
                         active - 1);
     if (r->to == 0)
         r->to = active - 1;
-    (void)snprintf(change->source, sizeof change->source, "rollback to %u", r->to);
+    (void)snprintf(change->source, sizeof change->source, PRICE_ROLLBACK "%u", r->to);
     out_uint(c, c->out, "to", r->to);
     return price_read_version(c, r->to, &change->next);
 }

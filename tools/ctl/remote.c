@@ -5,10 +5,8 @@
 #include "tools/ctl/ctl.h"
 
 #include "proto/base/typed.h"
-#include "proto/net/pem.h"
+#include "tools/ctl/libcurl.h"
 
-#include <curl/curl.h>
-#include <dlfcn.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,37 +21,6 @@ struct remote {
     bool exports;            /* the edge writes the lines, and they are printed as they come */
     yyjson_mut_val *filters; /* of --follow */
 };
-
-/* libcurl is loaded only for --url. Linked, its many libraries would slow down every command. */
-#define CURL_FUNCTIONS(X)                                                                          \
-    X(easy_cleanup)                                                                                \
-    X(easy_getinfo)                                                                                \
-    X(easy_init)                                                                                   \
-    X(easy_perform)                                                                                \
-    X(easy_setopt) X(easy_strerror) X(free) X(url) X(url_cleanup) X(url_get) X(url_set)
-
-static struct {
-#define X(name) __typeof__(curl_##name) *name;
-    CURL_FUNCTIONS(X)
-#undef X
-} curl;
-
-static bool load(void *library, const char *name, void *function)
-{
-    void *found = dlsym(library, name);
-    memcpy(function, &found, sizeof found);
-    return found != NULL;
-}
-
-static bool load_curl(void)
-{
-    void *library = dlopen("libcurl.so.4", RTLD_NOW);
-    if (!library)
-        library = dlopen("libcurl-gnutls.so.4", RTLD_NOW);
-#define X(name) &&load(library, "curl_" #name, &curl.name)
-    return library CURL_FUNCTIONS(X);
-#undef X
-}
 
 /* ---- the request ---- */
 
@@ -73,18 +40,7 @@ static void add_parameter(CURLU *url, const char *name, yyjson_mut_val *v)
         else
             proto_text_int(&t, yyjson_mut_get_sint(item));
     }
-    curl.url_set(url, CURLUPART_QUERY, text, CURLU_APPENDQUERY | CURLU_URLENCODE);
-}
-
-static bool is_safe(CURLU *url, const char *text)
-{
-    char *host = NULL;
-    const bool safe = curl.url_set(url, CURLUPART_URL, text, 0) == CURLUE_OK &&
-                      curl.url_get(url, CURLUPART_HOST, &host, 0) == CURLUE_OK &&
-                      (strncmp(text, "https://", 8) == 0 || strcmp(host, "127.0.0.1") == 0 ||
-                       strcmp(host, "[::1]") == 0 || strcmp(host, "localhost") == 0);
-    curl.free(host);
-    return safe;
+    libcurl.url_set(url, CURLUPART_QUERY, text, CURLU_APPENDQUERY | CURLU_URLENCODE);
 }
 
 static int set_token(struct remote *r)
@@ -96,8 +52,8 @@ static int set_token(struct remote *r)
     if (!token)
         return ctl_fail(r->c, CTL_USAGE, "config", "%s: %s", path ? path : "$HOLDFAST_TOKEN", why);
     const bool fits = strncmp(token, "ad-hf-", 6) == 0 || strncmp(token, "sk-hf-", 6) == 0;
-    curl.easy_setopt(r->curl, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
-    curl.easy_setopt(r->curl, CURLOPT_XOAUTH2_BEARER, token);
+    libcurl.easy_setopt(r->curl, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
+    libcurl.easy_setopt(r->curl, CURLOPT_XOAUTH2_BEARER, token);
     base_typed_free(token);
     return fits ? CTL_OK
                 : ctl_fail(
@@ -109,39 +65,29 @@ static size_t on_bytes(char *p, size_t one, size_t n, void *arg)
 {
     struct remote *r = arg;
     long status = 0;
-    curl.easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &status);
+    libcurl.easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &status);
     if (r->exports && status == 200)
         return fwrite(p, one, n, stdout);
     return base_buf_add(&r->text, p, n) == 0 ? n : 0;
 }
 
-/* libcurl reads the file itself if it takes no text, as with GnuTLS, and says if it cannot. */
-static void trust(CURL *easy, const char *file)
-{
-    char why[BASE_TYPED_WHY], *pem = pem_text_read(file, PEM_BUNDLE_BYTES_MAX, why);
-    struct curl_blob blob = {pem, pem ? strlen(pem) : 0, CURL_BLOB_COPY};
-    if (!pem || curl.easy_setopt(easy, CURLOPT_CAINFO_BLOB, &blob) != CURLE_OK)
-        curl.easy_setopt(easy, CURLOPT_CAINFO, file);
-    base_typed_free(pem);
-}
-
 static int prepare(struct remote *r, const char *path)
 {
     const char *authority = getenv("SSL_CERT_FILE");
-    if (!r->curl || !r->url || !is_safe(r->url, r->c->url))
+    if (!r->curl || !r->url || libcurl_set_url(r->url, r->c->url) == LIBCURL_UNSAFE)
         return ctl_fail(r->c, CTL_USAGE, "usage",
                         "--url: expected https://HOST, or http:// on loopback");
-    curl.url_set(r->url, CURLUPART_PATH, path, 0);
-    curl.easy_setopt(r->curl, CURLOPT_CURLU, r->url);
-    curl.easy_setopt(r->curl, CURLOPT_WRITEFUNCTION, on_bytes);
-    curl.easy_setopt(r->curl, CURLOPT_WRITEDATA, r);
-    curl.easy_setopt(r->curl, CURLOPT_CONNECTTIMEOUT_MS, (long)r->c->timeout_ms);
-    curl.easy_setopt(r->curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
-    curl.easy_setopt(r->curl, CURLOPT_LOW_SPEED_TIME, (long)r->c->timeout_ms / 1000);
+    libcurl.url_set(r->url, CURLUPART_PATH, path, 0);
+    libcurl.easy_setopt(r->curl, CURLOPT_CURLU, r->url);
+    libcurl.easy_setopt(r->curl, CURLOPT_WRITEFUNCTION, on_bytes);
+    libcurl.easy_setopt(r->curl, CURLOPT_WRITEDATA, r);
+    libcurl.easy_setopt(r->curl, CURLOPT_CONNECTTIMEOUT_MS, (long)r->c->timeout_ms);
+    libcurl.easy_setopt(r->curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
+    libcurl.easy_setopt(r->curl, CURLOPT_LOW_SPEED_TIME, (long)r->c->timeout_ms / 1000);
     if (strncmp(r->c->url, "https://", 8) != 0) /* a proxy would see the token */
-        curl.easy_setopt(r->curl, CURLOPT_PROXY, "");
+        libcurl.easy_setopt(r->curl, CURLOPT_PROXY, "");
     if (authority && authority[0])
-        trust(r->curl, authority);
+        libcurl_trust(r->curl, authority);
     return set_token(r);
 }
 
@@ -155,16 +101,16 @@ static int perform(struct remote *r, yyjson_mut_val *parameters, const char *los
     size_t i, n;
     yyjson_mut_val *name, *v;
     long status = 0;
-    curl.url_set(r->url, CURLUPART_QUERY, NULL, 0);
+    libcurl.url_set(r->url, CURLUPART_QUERY, NULL, 0);
     yyjson_mut_obj_foreach(parameters, i, n, name, v)
     {
         add_parameter(r->url, yyjson_mut_get_str(name), v);
     }
     base_buf_clear(&r->text);
-    const CURLcode rc = curl.easy_perform(r->curl);
+    const CURLcode rc = libcurl.easy_perform(r->curl);
     if (rc != CURLE_OK)
-        return ctl_fail(c, CTL_UNAVAILABLE, lost, "%s: %s", c->url, curl.easy_strerror(rc));
-    curl.easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &status);
+        return ctl_fail(c, CTL_UNAVAILABLE, lost, "%s: %s", c->url, libcurl.easy_strerror(rc));
+    libcurl.easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &status);
     if (status == 200 && r->exports)
         return CTL_OK;
     yyjson_doc *doc = yyjson_read(base_buf_at(&r->text), base_buf_len(&r->text), 0);
@@ -198,8 +144,8 @@ static int change(struct remote *r, yyjson_mut_val *parameters, yyjson_mut_val *
     char *body = yyjson_mut_val_write(object, 0, NULL);
     if (!body)
         return ctl_fail(c, CTL_USAGE, "usage", "an option is not UTF-8");
-    curl.easy_setopt(r->curl, CURLOPT_HTTPHEADER, &id);
-    curl.easy_setopt(r->curl, CURLOPT_POSTFIELDS, body);
+    libcurl.easy_setopt(r->curl, CURLOPT_HTTPHEADER, &id);
+    libcurl.easy_setopt(r->curl, CURLOPT_POSTFIELDS, body);
     int rv = perform(r, parameters, "outcome_unknown", &c->out);
     if (rv == CTL_UNAVAILABLE)
         out_uuid(c, c->out, "command_id", &c->command_id);
@@ -258,10 +204,11 @@ int ctl_remote(struct ctl *c, const struct args *a, const char *path,
     const int64_t limit = op->rows && query ? args_number(a, "limit") : 0;
     if (limit > 0 && c->format)
         return ctl_fail(c, CTL_USAGE, "usage", "with --url, CSV and NDJSON take no --limit");
-    if (!load_curl())
-        return ctl_fail(c, CTL_USAGE, "config", "--url needs libcurl: %s", dlerror());
+    const char *missing = libcurl_load();
+    if (missing)
+        return ctl_fail(c, CTL_USAGE, "config", "--url needs libcurl: %s", missing);
     struct remote r = {
-        .c = c, .curl = curl.easy_init(), .url = curl.url(), .text.limit = ANSWER_MAX};
+        .c = c, .curl = libcurl.easy_init(), .url = libcurl.url(), .text.limit = ANSWER_MAX};
     yyjson_mut_val *parameters = op->command ? yyjson_mut_obj(c->doc) : object;
     const bool names = op->org == ADMIN_ORG_NAMED || op->org == ADMIN_ORG_OR_GROUP;
     const char *org = names && args_given(a, "org") ? args_text(a, "org") : getenv("HOLDFAST_ORG");
@@ -282,8 +229,8 @@ int ctl_remote(struct ctl *c, const struct args *a, const char *path,
     if (rv == CTL_OK && admin_is_report(op))
         ctl_report_for_people(c, op);
     yyjson_mut_doc_set_root(c->doc, c->out);
-    curl.easy_cleanup(r.curl);
-    curl.url_cleanup(r.url);
+    libcurl.easy_cleanup(r.curl);
+    libcurl.url_cleanup(r.url);
     base_buf_close(&r.text);
     return rv;
 }

@@ -18,6 +18,11 @@ enum {
     PRICES_AT_MAX = 24,
 };
 
+#define PRICES_DOLLAR_A_MILLION INT64_C(1000000000000) /* as a price */
+/* Real models cost from $0.002 to $600 for a million tokens. */
+#define PRICES_TOO_CHEAP (PRICES_DOLLAR_A_MILLION / 1000)
+#define PRICES_TOO_DEAR (PRICES_DOLLAR_A_MILLION * 1000)
+
 enum prices_format { PRICES_UNKNOWN, PRICES_LITELLM, PRICES_GENAI, PRICES_TABLE };
 
 /* from: the position of its entry in the catalogue. rank: of several rows with one name, the
@@ -76,6 +81,8 @@ void prices_close(struct prices *p);
 
 /* The row with exactly that name; NULL: none. */
 const struct proto_price *prices_find(const struct prices *p, struct proto_str model);
+/* Whether p has a row with the same name, prices and limits. */
+bool prices_has_row(const struct prices *p, const struct proto_price *row);
 /* Why the name has no row; NULL: it is not among the skips. */
 const char *prices_skipped(const struct prices *p, struct proto_str name);
 const char *prices_format_name(enum prices_format format);

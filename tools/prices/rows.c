@@ -192,6 +192,13 @@ const struct proto_price *prices_find(const struct prices *p, struct proto_str m
     return row ? &row->price : NULL;
 }
 
+bool prices_has_row(const struct prices *p, const struct proto_price *row)
+{
+    const struct proto_price *own = prices_find(p, row->model);
+    return own && prices_same_points(own, row) && own->max_input == row->max_input &&
+           own->max_output == row->max_output;
+}
+
 const char *prices_skipped(const struct prices *p, struct proto_str name)
 {
     for (uint32_t i = 0; i < p->n_skips; i++)

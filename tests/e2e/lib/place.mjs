@@ -9,6 +9,9 @@ import * as tls from 'node:tls';
 
 export const root = resolve(import.meta.dirname, '../../..');
 
+// No test may download the public catalogue of prices.
+process.env.HOLDFAST_PRICES_URL = 'http://127.0.0.1:9/prices.json';
+
 /** The path of a program: from HOLDFAST_BIN, or the first build that has it. */
 export function program(name) {
     const folders = process.env.HOLDFAST_BIN
