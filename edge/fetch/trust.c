@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/fetch/trust.h"
 
+#include "proto/base/shipped.h"
 #include "proto/net/pem.h"
 
 #include <errno.h>
@@ -172,6 +173,8 @@ CURLcode fetch_trust_apply(struct fetch_trust **list, CURL *easy, void *ssl_ctx,
     struct fetch_trust *t = entry_of(list, file != NULL ? file : "");
     if (t == NULL)
         return CURLE_OUT_OF_MEMORY;
+    if (file == NULL)
+        file = base_shipped_authorities();
     if (file == NULL) { /* these two tell libcurl's defaults, whatever is set */
         curl_easy_getinfo(easy, CURLINFO_CAINFO, &file);
         curl_easy_getinfo(easy, CURLINFO_CAPATH, &folder);

@@ -4,6 +4,7 @@
 #include "tools/ctl/ctl.h"
 
 #include "proto/base/log.h"
+#include "proto/base/shipped.h"
 
 #include <stdlib.h>
 
@@ -42,6 +43,9 @@ static int run(const struct args *a)
 int main(int argc, char **argv)
 {
     struct args args;
+    const char *authorities = base_shipped_authorities();
+    if (authorities) /* for every command that speaks HTTPS */
+        (void)setenv("SSL_CERT_FILE", authorities, 0);
     base_log_open("holdfastctl", BASE_LOG_ERROR);
     int status = args_read(&args, ctl_program(), argc, argv);
     return status == ARGS_RUN ? run(&args) : status;
