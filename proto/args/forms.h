@@ -6,6 +6,10 @@
 
 #include "proto/args/args.h"
 
+/* cmake/Commit.cmake defines them for the shipped programs. In other programs they are NULL. */
+extern const char args_commit[] __attribute__((weak));
+extern const char args_commit_date[] __attribute__((weak)); /* "2026-11-22"; empty: unknown */
+
 /* One page of section 1 with all commands. */
 void args_man(const struct args_program *program);
 /* shell: "bash", "zsh" or "fish". false: it is none of them, and nothing is written. */

@@ -6,9 +6,6 @@
 #include <ctype.h>
 #include <stdio.h>
 
-/* The header of a page needs a date. A fixed one keeps two builds of a commit equal. */
-#define RELEASED "2026-12-26"
-
 /* ---- text ---- */
 
 /* So that roff shows the text as it is. A tab is a blank at which no line ends. */
@@ -147,8 +144,8 @@ static void put_title(const struct args_program *program)
     (void)fputs(".TH ", stdout);
     for (const char *p = c->name; *p; p++)
         (void)putchar(toupper((unsigned char)*p));
-    (void)printf(" 1 " RELEASED " \"Holdfast %s\" \"Holdfast manual\"\n.nh\n.ad l\n.SH NAME\n",
-                 program->version);
+    (void)printf(" 1 \"%s\" \"Holdfast %s\" \"Holdfast manual\"\n.nh\n.ad l\n.SH NAME\n",
+                 args_commit_date ? args_commit_date : "", program->version);
     put_text(c->name, " ");
     (void)fputs(" \\- ", stdout);
     put_line(c->summary);

@@ -304,9 +304,6 @@ static int read_group(struct args *a, char **argv, int at)
     return a->help || a->version ? ARGS_RUN : missing_command(a, word);
 }
 
-/* cmake/Commit.cmake defines it, for the shipped programs only. */
-extern const char args_commit[] __attribute__((weak));
-
 static void put_version(const struct args_program *program)
 {
     (void)printf("%s %s", program->command.name, program->version);
