@@ -4,6 +4,8 @@
 #define X(number, name) [number] = #name,
 static const char *const alerts[] = {PROTO_ALERTS(X)};
 static const char *const channels[] = {PROTO_CHANNELS(X)};
+static const char *const couriers[] = {PROTO_COURIERS(X)};
+static const char *const states[] = {PROTO_CHANNEL_STATES(X)};
 #undef X
 
 const char *proto_alert_name(unsigned kind)
@@ -14,6 +16,16 @@ const char *proto_alert_name(unsigned kind)
 const char *proto_channel_name(unsigned kind)
 {
     return kind >= 1 && kind <= PROTO_CHANNEL_LAST ? channels[kind] : "?";
+}
+
+const char *proto_courier_name(unsigned state)
+{
+    return state >= 1 && state <= PROTO_COURIER_LAST ? couriers[state] : "?";
+}
+
+const char *proto_channel_state_name(unsigned state)
+{
+    return state >= 1 && state <= PROTO_CHANNEL_STATE_LAST ? states[state] : "?";
 }
 
 unsigned proto_channel_parse(struct proto_str s)

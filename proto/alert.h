@@ -28,9 +28,42 @@ enum proto_outcome {
     PROTO_OUTCOME_DEAD = 3,   /* it never will */
 };
 
+/* Whether a courier delivers. */
+#define PROTO_COURIERS(X)                                                                          \
+    X(1, ok)                                                                                       \
+    X(2, changing) /* its lease has just ended; another may take over */                           \
+    X(3, no_mail)  /* it has no mail server */                                                     \
+    X(4, none)     /* none has ever had the lease */                                               \
+    X(5, gone)                                                                                     \
+    X(6, revoked) /* its token is */                                                               \
+    X(7, paused)  /* the cluster was restored, and waits for outbox_resume */
+/* How a channel does. The first of them that is true, from the end. */
+#define PROTO_CHANNEL_STATES(X)                                                                    \
+    X(1, active)                                                                                   \
+    X(2, unconfirmed)                                                                              \
+    X(3, failing)  /* the last attempt has failed; the message is tried again */                   \
+    X(4, given_up) /* the same, but it is not */                                                   \
+    X(5, unserved) /* no courier delivers to it */
+
+#define X(number, name) PROTO_COURIER_##name = number,
+enum proto_courier { PROTO_COURIERS(X) PROTO_COURIER_LAST = 7 };
+#undef X
+#define X(number, name) PROTO_CHANNEL_STATE_##name = number,
+enum proto_channel_state { PROTO_CHANNEL_STATES(X) PROTO_CHANNEL_STATE_LAST = 5 };
+#undef X
+
+/* Whether a courier in this state delivers to channels of that kind. */
+static inline bool proto_courier_serves(unsigned state, unsigned kind)
+{
+    return state == PROTO_COURIER_no_mail ? kind != PROTO_CHANNEL_email
+                                          : state <= PROTO_COURIER_changing;
+}
+
 /* Names are static text, "?" for an unknown number. Parsing gives 0 for an unknown word. */
 const char *proto_alert_name(unsigned kind);
 const char *proto_channel_name(unsigned kind);
+const char *proto_courier_name(unsigned state);
+const char *proto_channel_state_name(unsigned state);
 unsigned proto_channel_parse(struct proto_str s);
 
 #endif

@@ -521,11 +521,14 @@ PROTO_DECLARE(channel_test)
 /* Gives one courier the duty to deliver, or lets it keep the duty.
  * cluster: where the courier works. A restored cluster has another UUID than the one that wrote the
  *     outbox, so nothing is sent twice before an operator has sent outbox_resume.
- * holder: a random number of the courier's process. ttl_us: at most an hour; 0: gives it back. */
+ * holder: a random number of the courier's process. ttl_us: at most an hour; 0: gives it back.
+ * no_mail: the courier has no mail server. */
 #define PROTO_FIELDS_outbox_lease(F)                                                               \
     F(UUID, cluster, 0)                                                                            \
     F(U64, holder, 0)                                                                              \
-    F(I64, ttl_us, 0)
+    F(I64, ttl_us, 0)                                                                              \
+    F(LEVEL, courier, PROTO_LEVEL_CREDIT)                                                          \
+    F(BOOL, no_mail, 0)
 PROTO_DECLARE(outbox_lease)
 /* Only from the holder of the lease. The ledger says when a failed item is tried again. */
 #define PROTO_FIELDS_outbox_report(F)                                                              \

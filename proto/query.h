@@ -4,7 +4,7 @@
  * PROTO_QUERIES.
  *
  * A query reads one org (head.org) or none. role.h says who may read what.
- * Prices and totals need no credential.
+ * Prices, totals and the courier's state need no credential.
  *
  * of, name: which record the query is about, if it is about one.
  *
@@ -51,13 +51,14 @@ PROTO_DECLARE(query_head)
     X(13, services, service_row) /* for the operator */                                            \
     X(14, channels, channel_row) /* of head.org */                                                 \
     X(15, alerts, alert_row) /* of head.org, the latest first; after: number of the last one */    \
-    X(16, outbox, item_row)  /* items that are due, of all orgs; for a service. One page */        \
+    X(16, outbox, item_row)  /* items that are due, of all orgs; for a service */                  \
     X(17, items, item_row)   /* all items of head.org, waiting or dead */                          \
     X(18, guardrails, guardrail_row) /* of head.org; only the one called `name`, if given */       \
     X(19, bindings, binding_row)     /* who in head.org has a guardrail */                         \
     X(20, prompts, binding_row)      /* who in head.org has a prompt */                            \
     X(21, tokens, token_row)         /* admin tokens of head.org */                                \
     X(22, customers, customer_row)   /* of head.org that are blocked */                            \
+    X(23, courier, courier_row)      /* one row */                                                 \
     X(40, usage, usage_row)          /* sums. From here on they have a body: usage.h */            \
     X(41, calls, call_row)           /* the latest first; after: an id */                          \
     X(42, facts, call_row)           /* the oldest first */                                        \
@@ -254,14 +255,26 @@ PROTO_DECLARE(limit_row)
     F(I64, created_us, 0)
 PROTO_DECLARE(service_row)
 
-/* confirmed: alerts go there. */
+/* state: enum proto_courier. unserved: channels of all orgs that get nothing because of it; 0 if the
+ * query names an org. operator: it is the operator who asks. */
+#define PROTO_FIELDS_courier_row(F)                                                                \
+    F(U8, state, 0)                                                                                \
+    F(U32, unserved, 0)                                                                            \
+    F(BOOL, operator, 0)
+PROTO_DECLARE(courier_row)
+
+/* confirmed: alerts go there. state: enum proto_channel_state. failure: the note of the last attempt,
+ * if that has failed. */
 #define PROTO_FIELDS_channel_row(F)                                                                \
     F(U32, channel, 0)                                                                             \
     F(U8, kind, 0)                                                                                 \
     F(STR, label, PROTO_NAME_MAX)                                                                  \
     F(STR, hint, PROTO_NAME_MAX)                                                                   \
     F(BOOL, confirmed, 0)                                                                          \
-    F(I64, created_us, 0)
+    F(I64, created_us, 0)                                                                          \
+    F(LEVEL, courier, PROTO_LEVEL_CREDIT)                                                          \
+    F(U8, state, 0)                                                                                \
+    F(STR, failure, PROTO_NAME_MAX)
 PROTO_DECLARE(channel_row)
 
 /* Something that people are told. alert: its number in the org. kind: enum proto_alert. The next

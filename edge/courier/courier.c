@@ -48,7 +48,8 @@ struct courier {
     uint64_t holder;
     uint64_t lease_until_ms; /* 0: we have none */
     uint64_t ask_at_ms, asked_at_ms;
-    bool asking; /* for the lease */
+    bool asking;       /* for the lease */
+    bool told_no_mail; /* in the last question for it */
     bool reading, returned, closing;
     uint64_t read_at_ms;
     uint64_t stop_until_ms;
@@ -103,6 +104,12 @@ static uint64_t until_free_ms(const struct courier *c, const struct proto_leased
     return (uint64_t)(left < least ? least : left > most ? most : left);
 }
 
+/* The level is known only after the ledger's first answer. */
+static bool tells_no_mail(const struct courier *c)
+{
+    return c->sender.config->smtp == NULL && ledger_client_level(c->ledger) >= PROTO_LEVEL_CREDIT;
+}
+
 static void on_lease(void *arg, const struct ledger_answer *a)
 {
     struct courier *c = arg;
@@ -114,7 +121,8 @@ static void on_lease(void *arg, const struct ledger_answer *a)
         if (c->lease_until_ms == 0)
             base_log(BASE_LOG_INFO, "courier_on_duty", NULL);
         c->lease_until_ms = c->asked_at_ms + lease_ms(c);
-        c->ask_at_ms = c->asked_at_ms + lease_ms(c) / LEASE_TIMEOUTS;
+        if (c->told_no_mail == tells_no_mail(c)) /* else again, at once */
+            c->ask_at_ms = c->asked_at_ms + lease_ms(c) / LEASE_TIMEOUTS;
     } else {
         c->lease_until_ms = 0;
         c->ask_at_ms = uv_now(&c->loop) + (a->result->shape == PROTO_SHAPE_leased
@@ -129,8 +137,9 @@ static void ask_lease(struct courier *c, uint64_t ttl_ms)
 {
     struct proto_command command = {.head.kind = PROTO_CMD_outbox_lease};
     renew_secrets(c);
-    command.body.outbox_lease =
-        (struct proto_outbox_lease){c->sender.cluster, c->holder, (int64_t)ttl_ms * 1000};
+    c->told_no_mail = tells_no_mail(c);
+    command.body.outbox_lease = (struct proto_outbox_lease){
+        c->sender.cluster, c->holder, (int64_t)ttl_ms * 1000, c->told_no_mail};
     c->asked_at_ms = uv_now(&c->loop);
     c->asking = submit(c, &command, on_lease, c) == 0;
 }

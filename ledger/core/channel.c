@@ -3,6 +3,7 @@
  * channels are a list, the oldest first.
  */
 #include "ledger/core/alert.h"
+#include "ledger/core/courier.h"
 #include "ledger/core/handler.h"
 #include "ledger/core/outbox.h"
 
@@ -70,6 +71,7 @@ static void fill(struct core_channel *c, const struct proto_channel_put *v)
     if (v->sealed.n == 0)
         return;
     c->kind = v->kind;
+    c->failed_item = 0;
     c->code = core_short_hash_of(&v->code);
     c->confirmed = proto_hash_none(&v->code);
     c->hint_n = (uint8_t)v->hint.n;
@@ -108,9 +110,12 @@ static void put_run(struct core_machine *m, struct core_command *x)
         return;
     }
     uint32_t number = v->channel ? v->channel : x->org->channels;
-    if (v->channel)
+    if (v->channel) {
         print_channel(&x->before, number, c);
+        core_courier_count(m, c->kind, -1);
+    }
     fill(c, v);
+    core_courier_count(m, c->kind, 1);
     core_touch(m, c);
     if (!c->confirmed && v->sealed.n > 0)
         (void)send_to(m, x, number, c); /* if not today, then with channel_test tomorrow */
@@ -131,6 +136,7 @@ static void delete_run(struct core_machine *m, struct core_command *x)
     print_channel(&x->before, number, c);
     *link_to(m, x, number) = c->next;
     x->org->live_channels--;
+    core_courier_count(m, c->kind, -1);
     core_outbox_drop_channel(m, &x->org_id, x->org, number);
     core_drop(m, c);
     proto_text_put(&x->after, "deleted");

@@ -137,6 +137,8 @@ struct core_config {
     struct core_backing backing;
     struct core_observer observer; /* all NULL: none */
     size_t cache_records;          /* unchanged records to keep in memory; 0: 8 million */
+    /* The host's. After a restore it is not the one of the genesis. None: not known. */
+    struct proto_uuid cluster;
 };
 
 /* at NULL or with index 0: an empty machine. Else one that stands at that position, whose records
@@ -200,6 +202,12 @@ struct core_alert_counts {
     uint32_t waiting, dead;
 };
 struct core_alert_counts core_machine_alerts(const struct core_machine *m);
+/* Whether alerts are delivered at this time of day. It may read records, as a query does. */
+struct core_courier {
+    unsigned state;    /* enum proto_courier */
+    uint32_t unserved; /* channels that get nothing because of it */
+};
+struct core_courier core_machine_courier(struct core_machine *m, int64_t now_us);
 /* When the next hold expires: at its deadline, but not before the grace period is over. INT64_MAX:
  * none. The leader proposes an empty batch when its clock has passed this time. */
 int64_t core_machine_next_expiry(const struct core_machine *m);

@@ -53,6 +53,7 @@ int core_machine_new(struct core_machine **out, const struct core_config *config
                     !m->rows || !m->long_row || !m->texts))
         rv = -ENOMEM;
     m->observer = config->observer;
+    m->host_cluster = config->cluster;
     if (rv == 0 && at && at->index > 0) {
         m->at = *at;
         rv = group_load(m);

@@ -109,27 +109,66 @@ static void drop(struct core_machine *m, struct core_org *org, uint32_t number,
 }
 
 /* ---- lists ---- */
-uint32_t core_outbox_due(const struct core_machine *m, struct core_outbox_ref *list, uint32_t most)
+/* A hash (FNV-1a), never 0. Two channels may have the same place; then they share its items. */
+static uint32_t place_of(const struct core_open_hold *o)
+{
+    uint32_t hash = 2166136261U;
+    for (size_t i = 0; i < sizeof o->org.b; i++)
+        hash = (hash ^ o->org.b[i]) * 16777619U;
+    hash += channel_of(o);
+    return hash != 0 ? hash : 1;
+}
+
+static uint64_t rank_of(const struct core_outbox_ref *r)
+{
+    return (uint64_t)r->place << 32 | r->number;
+}
+
+/* The index of the first entry with this rank or a higher one. */
+static uint32_t index_of(const struct core_outbox_ref *list, uint32_t n, uint64_t rank)
+{
+    uint32_t low = 0;
+    while (low < n) {
+        const uint32_t middle = (low + n) / 2;
+        if (rank_of(&list[middle]) < rank)
+            low = middle + 1;
+        else
+            n = middle;
+    }
+    return low;
+}
+
+/* Keeps the list sorted. If the channel or the list has no room, its last entry gives way. Returns
+ * the new length. */
+static uint32_t insert(struct core_outbox_ref *list, uint32_t n, uint32_t most,
+                       const struct core_outbox_ref *r)
+{
+    const uint32_t at = index_of(list, n, rank_of(r));
+    uint32_t last = index_of(list, n, (uint64_t)r->place << 32) + CORE_DUE_PER_CHANNEL - 1;
+    if (last >= n || list[last].place != r->place)
+        last = n < most ? n++ : n - 1;
+    if (at <= last) {
+        memmove(&list[at + 1], &list[at], (last - at) * sizeof *list);
+        list[at] = *r;
+    }
+    return n;
+}
+
+uint32_t core_outbox_due(const struct core_machine *m, uint32_t after, struct core_outbox_ref *list,
+                         uint32_t most)
 {
     /* The heap from its top: what is below an item is due later than it. */
-    enum { DEPTH = 64, LOOKS = 65536 };
+    enum { DEPTH = 64 };
     const struct core_expiry_queue *q = &m->outbox;
     uint32_t todo[DEPTH] = {0}, todo_n = q->n > 0, n = 0;
-    uint32_t channel[PROTO_ANSWER_ROWS];
-    for (uint32_t looks = 0; todo_n > 0 && n < most && looks < LOOKS; looks++) {
-        uint32_t at = todo[--todo_n], of_org = 0, of_channel = 0;
+    while (todo_n > 0) {
+        const uint32_t at = todo[--todo_n];
         const struct core_open_hold *o = &q->nodes[q->heap[at]];
         if (o->deadline_us > m->at.clock_us)
             continue;
-        for (uint32_t i = 0; i < n; i++) {
-            const bool same = proto_uuid_eq(&list[i].org, &o->org);
-            of_org += same;
-            of_channel += same && channel[i] == channel_of(o);
-        }
-        if (of_org < CORE_DUE_PER_ORG && of_channel < CORE_DUE_PER_CHANNEL) {
-            channel[n] = channel_of(o);
-            list[n++] = (struct core_outbox_ref){o->org, (uint32_t)o->index};
-        }
+        const struct core_outbox_ref r = {o->org, (uint32_t)o->index, place_of(o)};
+        if (r.place > after)
+            n = insert(list, n, most, &r);
         for (uint32_t child = at * 2 + 2; child > at * 2; child--)
             if (child < q->n && todo_n < DEPTH)
                 todo[todo_n++] = child;
@@ -151,7 +190,7 @@ uint32_t core_outbox_list(const struct core_machine *m, const struct proto_uuid 
         uint32_t at = n < most ? n++ : n - 1;
         for (; at > 0 && number < list[at - 1].number; at--)
             list[at] = list[at - 1];
-        list[at] = (struct core_outbox_ref){o->org, number};
+        list[at] = (struct core_outbox_ref){.org = o->org, .number = number};
     }
     return n;
 }
@@ -216,6 +255,21 @@ static void forget(struct core_machine *m)
     }
 }
 
+/* What courier.h needs to know of the holder. */
+static void note_holder(struct core_machine *m, const struct proto_command *c)
+{
+    const struct proto_outbox_lease *v = &c->body.outbox_lease;
+    const int64_t lease_s = (v->ttl_us + SECOND_US - 1) / SECOND_US;
+    struct core_group *g = &m->group;
+    struct core_key k;
+    core_key_bytes(&k, CORE_TABLE_cred, c->head.cred.b, sizeof c->head.cred.b);
+    const struct core_cred *cred = core_get(m, &k); /* the operator has none */
+    g->outbox_service = cred ? cred->key : 0;
+    g->outbox_no_mail = v->no_mail;
+    if (lease_s > 0)
+        g->outbox_lease_s = (uint8_t)(lease_s < UINT8_MAX ? lease_s : UINT8_MAX);
+}
+
 static void lease_run(struct core_machine *m, struct core_command *x)
 {
     const struct proto_outbox_lease *v = &x->c->body.outbox_lease;
@@ -232,6 +286,8 @@ static void lease_run(struct core_machine *m, struct core_command *x)
         return;
     g->outbox_holder = v->holder;
     g->outbox_until_us = m->at.clock_us + v->ttl_us;
+    if (core_machine_level(m) >= PROTO_LEVEL_CREDIT)
+        note_holder(m, x->c);
     forget(m);
     answer_leased(m, x, PROTO_OK);
 }
@@ -265,6 +321,17 @@ static void put_off(struct core_machine *m, const struct proto_uuid *org, uint32
     schedule(m, number, item, dead ? forgotten_us + 1 : m->at.clock_us + pause_us);
 }
 
+static void note_attempt(struct core_machine *m, const struct proto_uuid *org, uint32_t channel,
+                         const struct proto_report *r)
+{
+    struct core_channel *c = core_get_numbered(m, CORE_TABLE_channel, org, channel);
+    const uint32_t failed_item = r->outcome == PROTO_OUTCOME_DONE ? 0 : r->item;
+    if (c && c->failed_item != failed_item) {
+        c->failed_item = failed_item;
+        core_touch(m, c);
+    }
+}
+
 static void report_one(struct core_machine *m, const struct proto_report *r)
 {
     const struct core_open_hold *o = core_expiry_queue_find(&m->outbox, r->item, 0);
@@ -275,6 +342,8 @@ static void report_one(struct core_machine *m, const struct proto_report *r)
     struct core_org *org = core_org_get(m, &org_id);
     if (!item || !org)
         return;
+    if (core_machine_level(m) >= PROTO_LEVEL_CREDIT)
+        note_attempt(m, &org_id, item->channel, r);
     if (r->outcome == PROTO_OUTCOME_DONE)
         drop(m, org, r->item, item);
     else if (!item->dead)
@@ -340,7 +409,11 @@ static void resume_run(struct core_machine *m, struct core_command *x)
     proto_text_uuid(&x->before, &g->outbox_cluster);
     g->outbox_cluster = x->c->body.outbox_resume.cluster;
     g->outbox_holder = 0;
-    g->outbox_until_us = 0;
+    /* If there was a courier, it needs some time to ask again. That is no fault (courier.h). */
+    const bool awaited = core_machine_level(m) >= PROTO_LEVEL_CREDIT && g->outbox_until_us != 0;
+    g->outbox_until_us = awaited ? m->at.clock_us : 0;
+    g->outbox_lease_s = g->outbox_no_mail = 0;
+    g->outbox_service = 0;
     proto_text_uuid(&x->after, &g->outbox_cluster);
     core_answer(x, PROTO_OK);
 }

@@ -33,11 +33,14 @@ __attribute__((warn_unused_result)) int core_outbox_restore(struct core_machine 
 struct core_outbox_ref {
     struct proto_uuid org;
     uint32_t number;
+    uint32_t place; /* of its channel; only from core_outbox_due */
 };
-/* Items that are due, in no order, at most `most`. One channel and one org have a part of them only, so
- * that receivers that do not answer keep no others waiting. */
-enum { CORE_DUE_PER_CHANNEL = 12, CORE_DUE_PER_ORG = 96 };
-uint32_t core_outbox_due(const struct core_machine *m, struct core_outbox_ref *list, uint32_t most);
+/* Items that are due, channel by channel: of each its oldest CORE_DUE_PER_CHANNEL. The channels are
+ * ordered by their places, and the list has those after the place `after`. If it is full, its last
+ * channel may lack items. So page after page every channel comes, however much waits for others. */
+enum { CORE_DUE_PER_CHANNEL = 12 };
+uint32_t core_outbox_due(const struct core_machine *m, uint32_t after, struct core_outbox_ref *list,
+                         uint32_t most);
 /* The org's items with the lowest numbers above `after`, in their order. */
 uint32_t core_outbox_list(const struct core_machine *m, const struct proto_uuid *org,
                           uint32_t after, struct core_outbox_ref *list, uint32_t most);

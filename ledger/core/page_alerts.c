@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/account.h"
 #include "ledger/core/alert.h"
+#include "ledger/core/courier.h"
 #include "ledger/core/outbox.h"
 #include "ledger/core/page.h"
 
@@ -29,14 +30,40 @@ static void services(struct page *p)
     }
 }
 
+static bool courier_row(struct page *p)
+{
+    const struct core_courier c = core_courier_at(p->m, p->m->at.clock_us);
+    struct proto_courier_row v = {.state = (uint8_t)c.state,
+                                  .unserved = proto_uuid_none(&p->q->org) ? c.unserved : 0,
+                                  .operator= core_authority_of(p->m, &p->q->cred).role ==
+                                      PROTO_ROLE_operator};
+    RETURN_ROW(p, courier_row, &v)
+}
+
+static uint8_t channel_state(struct page *p, const struct core_channel *c,
+                             const struct core_outbox_item *failed)
+{
+    if (!proto_courier_serves(core_courier_state(p->m, p->m->at.clock_us), c->kind))
+        return PROTO_CHANNEL_STATE_unserved;
+    if (failed)
+        return failed->dead ? PROTO_CHANNEL_STATE_given_up : PROTO_CHANNEL_STATE_failing;
+    return c->confirmed ? PROTO_CHANNEL_STATE_active : PROTO_CHANNEL_STATE_unconfirmed;
+}
+
 static bool channel_row(struct page *p, uint32_t number, const struct core_channel *c)
 {
+    const struct core_outbox_item *failed =
+        c->failed_item ? core_get_numbered(p->m, CORE_TABLE_item, &p->q->org, c->failed_item)
+                       : NULL;
     struct proto_channel_row v = {.channel = number,
                                   .kind = c->kind,
                                   .label = core_str(c->label, c->label_n),
                                   .hint = core_str(c->hint, c->hint_n),
                                   .confirmed = c->confirmed,
-                                  .created_us = c->created_us};
+                                  .created_us = c->created_us,
+                                  .state = channel_state(p, c, failed),
+                                  .failure = failed ? core_str(failed->note, failed->note_n)
+                                                    : core_str("", 0)};
     RETURN_ROW(p, channel_row, &v)
 }
 
@@ -129,14 +156,30 @@ static bool item_row(struct page *p, const struct core_outbox_ref *i)
 static void items(struct page *p)
 {
     struct core_outbox_ref list[PROTO_ANSWER_ROWS];
-    const bool due = p->q->kind == PROTO_QUERY_outbox;
-    uint32_t n = due ? core_outbox_due(p->m, list, PROTO_ANSWER_ROWS)
-                     : core_outbox_list(p->m, &p->q->org, p->after, list, PROTO_ANSWER_ROWS);
+    uint32_t n = core_outbox_list(p->m, &p->q->org, p->after, list, PROTO_ANSWER_ROWS);
     uint32_t i = 0;
     while (i < n && p->m->failed == 0 && item_row(p, &list[i]))
         i++;
-    if (!due && i > 0 && (i < n || n == PROTO_ANSWER_ROWS))
+    if (i > 0 && (i < n || n == PROTO_ANSWER_ROWS))
         p->next = list[i - 1].number;
+}
+
+/* A page ends between two channels, because one message may tell all of a channel's rows. */
+static void due_items(struct page *p)
+{
+    struct core_outbox_ref list[PROTO_ANSWER_ROWS];
+    const uint32_t n = core_outbox_due(p->m, p->after, list, PROTO_ANSWER_ROWS);
+    struct page whole = *p; /* up to the last channel that is complete */
+    for (uint32_t i = 0; i < n && p->m->failed == 0; i++) {
+        if (i > 0 && list[i].place != list[i - 1].place) {
+            whole = *p;
+            whole.next = list[i - 1].place;
+        }
+        if (i + 1 == PROTO_ANSWER_ROWS || !item_row(p, &list[i])) {
+            *p = whole;
+            return;
+        }
+    }
 }
 
 void core_page_alerts(struct page *p)
@@ -144,6 +187,12 @@ void core_page_alerts(struct page *p)
     switch (p->q->kind) {
     case PROTO_QUERY_services:
         services(p);
+        break;
+    case PROTO_QUERY_courier:
+        (void)courier_row(p);
+        break;
+    case PROTO_QUERY_outbox:
+        due_items(p);
         break;
     case PROTO_QUERY_channels:
         channels(p);

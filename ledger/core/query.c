@@ -405,7 +405,8 @@ static enum proto_code may_read(struct page *p)
 {
     const struct proto_query_head *q = p->q;
     enum proto_code code = PROTO_OK;
-    if (q->kind == PROTO_QUERY_prices || q->kind == PROTO_QUERY_totals)
+    if (q->kind == PROTO_QUERY_prices || q->kind == PROTO_QUERY_totals ||
+        q->kind == PROTO_QUERY_courier)
         return PROTO_OK; /* for everybody */
     p->who = core_authority_of(p->m, &q->cred);
     if (p->who.role == PROTO_ROLE_none)
@@ -495,6 +496,7 @@ static void read_rows(struct page *p)
         list_holds(p);
         break;
     case PROTO_QUERY_services:
+    case PROTO_QUERY_courier:
     case PROTO_QUERY_channels:
     case PROTO_QUERY_alerts:
     case PROTO_QUERY_outbox:

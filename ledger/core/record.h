@@ -209,7 +209,10 @@ struct core_group {
     int64_t before_us;    /* the time of day until then */
     int64_t latest_us;    /* the latest time of day before any of these commands */
     uint16_t times_set;   /* how many there were. A record notes which of them it knows */
-    uint8_t pad[6];
+    /* Of the outbox's last lease, for courier.h. From PROTO_LEVEL_CREDIT on; 0: not known. */
+    uint8_t outbox_lease_s; /* its length; at most 255 */
+    uint8_t outbox_no_mail;
+    uint32_t outbox_service;
     uint32_t services, live_services;
     uint32_t items, dead_items;       /* of the outbox: the last number given out; dead ones */
     struct proto_uuid outbox_cluster; /* where it may be delivered (outbox.h) */
@@ -603,7 +606,8 @@ struct core_channel {
     uint32_t next; /* number of the org's next channel; 0: none */
     uint16_t sealed_n;
     uint8_t kind, confirmed, label_n, hint_n;
-    uint8_t pad[6];
+    uint8_t pad[2];
+    uint32_t failed_item; /* of the last attempt, if it failed. From PROTO_LEVEL_CREDIT on */
     char label[PROTO_NAME_MAX];
     char hint[PROTO_NAME_MAX];
     uint8_t sealed[PROTO_SEALED_MAX];

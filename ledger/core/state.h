@@ -17,6 +17,11 @@ struct core_machine {
     struct core_cache cache;
     struct core_expiry_queue expiry;
     struct core_expiry_queue outbox; /* see outbox.h */
+    struct proto_uuid host_cluster;  /* core_config.cluster */
+    struct {
+        bool counted; /* false: nobody has needed the numbers yet */
+        uint32_t all, mail;
+    } channels; /* of all orgs; in memory only (courier.c) */
     struct core_observer observer;
     struct core_group group; /* saved as a record after every entry */
     struct core_position at;

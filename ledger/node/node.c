@@ -217,7 +217,8 @@ static int open_machine(struct node *n, const struct state_meta *meta)
                                                     .on_call = on_call,
                                                     .on_result = on_result,
                                                     .on_mismatch = on_mismatch},
-                                       .cache_records = n->config->cache_records};
+                                       .cache_records = n->config->cache_records,
+                                       .cluster = n->config->cluster.uuid};
     size_t plen;
     const void *prefix;
     int rv = core_machine_new(&n->machine, &config, at.index ? &at : NULL);

@@ -91,8 +91,8 @@ static bool read_budget(struct admin_advice *a)
 /* ---- life ---- */
 
 static bool (*const parts[])(struct admin_advice *a) = {
-    read_budget,  advice_find_subjects, advice_read_names, advice_tell_names,
-    advice_spent, advice_same,          advice_credit};
+    advice_delivery,   read_budget,  advice_find_subjects, advice_read_names,
+    advice_tell_names, advice_spent, advice_same,          advice_credit};
 
 struct admin_advice_step admin_advice_next(struct admin_advice *a)
 {
@@ -112,13 +112,15 @@ struct admin_advice_step admin_advice_next(struct admin_advice *a)
 bool admin_advises(const struct admin_operation *op)
 {
     static const uint8_t commands[] = {
-        PROTO_CMD_org_create,       PROTO_CMD_team_create, PROTO_CMD_key_create,
-        PROTO_CMD_key_set,          PROTO_CMD_budget_put,  PROTO_CMD_budget_raise,
-        PROTO_CMD_limit_put,        PROTO_CMD_channel_put, PROTO_CMD_customer_block,
-        PROTO_CMD_customer_unblock, PROTO_CMD_token_create};
-    static const uint8_t queries[] = {PROTO_QUERY_budgets,   PROTO_QUERY_budget, PROTO_QUERY_limits,
-                                      PROTO_QUERY_customers, PROTO_QUERY_keys,   PROTO_QUERY_usage,
-                                      PROTO_QUERY_calls,     PROTO_QUERY_facts};
+        PROTO_CMD_org_create,       PROTO_CMD_team_create,  PROTO_CMD_key_create,
+        PROTO_CMD_key_set,          PROTO_CMD_budget_put,   PROTO_CMD_budget_raise,
+        PROTO_CMD_limit_put,        PROTO_CMD_channel_put,  PROTO_CMD_customer_block,
+        PROTO_CMD_customer_unblock, PROTO_CMD_token_create, PROTO_CMD_channel_test,
+        PROTO_CMD_channel_confirm};
+    static const uint8_t queries[] = {
+        PROTO_QUERY_budgets,   PROTO_QUERY_budget, PROTO_QUERY_limits,
+        PROTO_QUERY_customers, PROTO_QUERY_keys,   PROTO_QUERY_usage,
+        PROTO_QUERY_calls,     PROTO_QUERY_facts,  PROTO_QUERY_channels};
     return memchr(commands, op->command, sizeof commands) ||
            memchr(queries, op->query, sizeof queries) || advice_concerns_credit(op);
 }
@@ -129,6 +131,10 @@ static uint32_t number_of(const struct proto_command *c, const struct proto_resu
         return r->body.created.number;
     if (c->head.kind == PROTO_CMD_budget_raise)
         return c->body.budget_raise.budget;
+    if (c->head.kind == PROTO_CMD_channel_test)
+        return c->body.channel_test.channel;
+    if (c->head.kind == PROTO_CMD_channel_confirm)
+        return c->body.channel_confirm.channel;
     return c->head.kind == PROTO_CMD_key_set ? c->body.key_set.key : 0;
 }
 

@@ -13,6 +13,7 @@
  *   names     [{scope, name, used, similar}]: each name that the notice is about. used: a call has
  *             had it; null: not known. similar: other spellings that are in use
  *   matched   of a budget: a call counts in its window; null: not known
+ *   courier   of an operation on channels: the name of its enum proto_courier
  *   spent_before, counted   of `budget put`
  */
 #ifndef HOLDFAST_PROTO_ADMIN_ADVICE_H
@@ -53,6 +54,7 @@ struct admin_advice;
 
 /* Whether answers of the operation may get these members. */
 bool admin_advises(const struct admin_operation *op);
+bool admin_is_about_channels(const struct admin_operation *op); /* its answer may have `courier` */
 /* NULL: there is nothing to add, or no memory. */
 struct admin_advice *admin_advice_new(const struct admin_occasion *occasion);
 struct admin_advice_step admin_advice_next(struct admin_advice *a);

@@ -56,6 +56,8 @@ struct admin_advice {
 
     struct proto_budget_row budget; /* that the command is about; number 0: not known */
 
+    bool about_mail; /* advice_delivery.c: one of the channels is an e-mail address */
+
     /* advice_same.c */
     unsigned same_name;
     uint32_t sibling;
@@ -101,6 +103,7 @@ static inline bool advice_is_star(struct proto_str name)
 #define ADVICE_STR(s) (int)(s).n, (s).n > 0 ? (s).p : ""
 
 /* ---- the parts, in their order ---- */
+bool advice_delivery(struct admin_advice *a);   /* advice_delivery.c */
 bool advice_read_names(struct admin_advice *a); /* advice_names.c */
 bool advice_tell_names(struct admin_advice *a);
 bool advice_spent(struct admin_advice *a); /* advice_spent.c */

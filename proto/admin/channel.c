@@ -119,6 +119,8 @@ static const struct admin_field row[] = {
     ADMIN(channel_row, "to", hint, TEXT, NULL),
     ADMIN_COLUMN(channel_row, confirmed, SWITCH),
     ADMIN(channel_row, "created", created_us, TIME, NULL, .detail = true),
+    ADMIN(channel_row, "state", state, NAMED, NULL, .name_of = proto_channel_state_name),
+    ADMIN_COLUMN(channel_row, failure, TEXT),
     {0}};
 
 static const struct admin_field test[] = {WHICH(channel_test), {0}};
@@ -138,7 +140,10 @@ static const struct admin_operation operations[] = {
               "code first, and no alerts until 'channel confirm' has it.",
      .example = "--kind email --label finance --to ann@example.com"},
     {"list", "Lists the receivers of an organisation's alerts.", .query = PROTO_QUERY_channels,
-     .row = row, .rows = "channels"},
+     .row = row, .rows = "channels",
+     .notes = "States: active; unconfirmed; failing (the last attempt failed, and is repeated); "
+              "given_up (it is not repeated); unserved (no courier delivers there; the notice says "
+              "why). 'failure' has the receiver's last answer, until a message arrives."},
     {"test", "Sends a test alert, or the code again if the address is not confirmed.",
      .command = PROTO_CMD_channel_test, .fields = test, .example = "--channel finance"},
     {"confirm", "Confirms an e-mail address by the code that was sent there.",

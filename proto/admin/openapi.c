@@ -172,6 +172,9 @@ static void put_advice(yyjson_mut_doc *doc, yyjson_mut_val *properties,
     put(doc, properties, "names", "{'type':'array','items':{'$ref':'#/components/schemas/Name'}}");
     if (op->query == PROTO_QUERY_budgets || op->query == PROTO_QUERY_budget)
         put(doc, properties, "matched", "{'type':['boolean','null']}");
+    if (admin_is_about_channels(op))
+        put(doc, properties, "courier",
+            "{'type':'string','description':'whether alerts are delivered'}");
     if (op->command == PROTO_CMD_budget_put)
         put_told(doc, properties, counted);
 }
@@ -186,7 +189,8 @@ static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct
             "'until':{'type':['string','null']},'time_zone':{'type':'string'},"
             "'as_asked':{'type':'boolean'},'text':{'type':'string'},'notice':{'type':'string'}}}");
     const bool filters = proto_query_about_usage(op->query);
-    if (admin_advises(op) && filters)
+    const bool of_answer = filters || admin_is_about_channels(op); /* not of each row */
+    if (admin_advises(op) && of_answer)
         put_advice(doc, properties, op);
     if (op->rows) {
         yyjson_mut_val *list = put(doc, properties, op->rows, "{'type':'array'}");
@@ -195,7 +199,7 @@ static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct
     }
     put_told(doc, properties, op->command ? op->fields : op->row);
     put_told(doc, properties, op->tells);
-    if (admin_advises(op) && !filters)
+    if (admin_advises(op) && !of_answer)
         put_advice(doc, properties, op);
     if (admin_is_report(op))
         put(doc, properties, "local_time", "{'type':'string'}");

@@ -220,7 +220,8 @@ void shadow_outbox(struct shadow *s, unsigned org, const struct proto_command *c
     case PROTO_CMD_outbox_resume:
         s->outbox_cluster = c->body.outbox_resume.cluster;
         s->holder = 0;
-        s->holder_until_us = 0;
+        s->holder_until_us =
+            shadow_level(s) >= PROTO_LEVEL_CREDIT && s->holder_until_us ? s->clock_us : 0;
         shadow_code(r, PROTO_OK);
         break;
     default:

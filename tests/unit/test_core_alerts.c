@@ -85,7 +85,8 @@ static struct proto_command by_courier(struct rig *g, unsigned kind)
 static unsigned lease(struct rig *g, uint64_t holder, struct proto_uuid cluster, int64_t ttl_us)
 {
     struct proto_command c = by_courier(g, PROTO_CMD_outbox_lease);
-    c.body.outbox_lease = (struct proto_outbox_lease){cluster, holder, ttl_us};
+    c.body.outbox_lease =
+        (struct proto_outbox_lease){.cluster = cluster, .holder = holder, .ttl_us = ttl_us};
     return apply(g, &c);
 }
 
@@ -422,29 +423,64 @@ static void F20_channels_are_limited_and_take_their_items_with_them(void **state
     assert_int_equal(ask(g, PROTO_QUERY_channels, g->org, secret(OPERATOR), 0).n, 10);
 }
 
-static void F20_an_org_with_many_alerts_keeps_no_other_waiting(void **state)
+static void F20_every_channel_gets_its_oldest_items_however_many_wait_for_others(void **state)
 {
-    enum { CHANNELS = 20, EACH = 40 };
+    enum { ORGS = 3, CHANNELS = 20, EACH = 40 };
     struct rig *g = *state;
-    const struct proto_uuid first = g->org, second = uuid_of(2);
-    unsigned of_second = 0;
-    for (uint32_t i = 1; i <= CHANNELS; i++) {
-        assert_int_equal(channel(g, PROTO_CHANNEL_webhook), PROTO_OK);
-        for (int k = 0; k < EACH; k++)
-            assert_int_equal(on_channel(g, PROTO_CMD_channel_test, i), PROTO_OK);
+    static unsigned rows[ORGS * CHANNELS];
+    uint32_t after = 0;
+    for (unsigned org = 2; org < 2 + ORGS; org++) {
+        assert_int_equal(org_create(g, uuid_of((uint8_t)org), 0), PROTO_OK);
+        g->org = uuid_of((uint8_t)org);
+        for (uint32_t i = 1; i <= CHANNELS; i++) {
+            assert_int_equal(channel(g, PROTO_CHANNEL_webhook), PROTO_OK);
+            for (int k = 0; k < EACH; k++)
+                assert_int_equal(on_channel(g, PROTO_CMD_channel_test, i), PROTO_OK);
+        }
     }
-    assert_int_equal(org_create(g, second, 0), PROTO_OK);
-    g->org = second;
-    assert_int_equal(channel(g, PROTO_CHANNEL_webhook), PROTO_OK);
-    assert_int_equal(on_channel(g, PROTO_CMD_channel_test, 1), PROTO_OK);
-    g->org = first;
-    struct proto_answer a = ask(g, PROTO_QUERY_outbox, no_org, secret(COURIER), 0);
-    for (uint32_t i = 0; i < a.n; i++) {
-        const struct proto_item_row row = next_item(&a);
-        of_second += proto_uuid_eq(&row.org, &second);
-    }
-    assert_int_equal(of_second, 1);
-    assert_int_equal(a.n, CORE_DUE_PER_ORG + 1);
+    do {
+        struct proto_answer a = ask(g, PROTO_QUERY_outbox, no_org, secret(COURIER), after);
+        assert_int_equal(a.n % CORE_DUE_PER_CHANNEL, 0);
+        for (uint32_t i = 0; i < a.n; i++) {
+            const uint32_t item = next_item(&a).item - 1;
+            assert_int_equal(item % EACH, rows[item / EACH]++);
+        }
+        after = (uint32_t)a.next;
+    } while (after != 0);
+    for (unsigned i = 0; i < ORGS * CHANNELS; i++)
+        assert_int_equal(rows[i], CORE_DUE_PER_CHANNEL);
+}
+
+static unsigned courier_after(struct rig *g, int64_t us)
+{
+    return core_machine_courier(g->m, g->clock_us + us).state;
+}
+
+static void F20_a_courier_is_missed_only_when_no_other_can_come(void **state)
+{
+    struct rig *g = *state;
+    struct proto_command c = command(g, PROTO_CMD_feature_level);
+    c.head.org = no_org;
+    c.body.feature_level.level = PROTO_LEVEL_CREDIT;
+    assert_int_equal(courier_after(g, 0), PROTO_COURIER_ok); /* at the first level, too */
+    assert_int_equal(apply(g, &c), PROTO_OK);
+    assert_int_equal(channel(g, PROTO_CHANNEL_slack), PROTO_OK);
+    assert_int_equal(lease(g, 7, uuid_of(0xcc), MINUTE), PROTO_OK);
+    assert_int_equal(courier_after(g, 59 * SECOND), PROTO_COURIER_ok);
+    assert_int_equal(courier_after(g, 2 * MINUTE), PROTO_COURIER_changing);
+    assert_int_equal(courier_after(g, 3 * MINUTE), PROTO_COURIER_gone);
+
+    g->clock_us += HOUR; /* without a leader */
+    g->term++;
+    assert_int_equal(channel(g, PROTO_CHANNEL_email), PROTO_OK);
+    assert_int_equal(courier_after(g, 9 * SECOND), PROTO_COURIER_changing);
+    assert_int_equal(core_machine_courier(g->m, g->clock_us).unserved, 0);
+    assert_int_equal(core_machine_courier(g->m, g->clock_us + MINUTE).unserved, 2);
+
+    assert_int_equal(lease(g, 8, uuid_of(0xcc), MINUTE), PROTO_OK);
+    assert_int_equal(lease(g, 8, uuid_of(0xcc), 0), PROTO_OK); /* it stops */
+    assert_int_equal(courier_after(g, MINUTE), PROTO_COURIER_changing);
+    assert_int_equal(courier_after(g, 2 * MINUTE), PROTO_COURIER_gone);
 }
 
 static void F36_a_service_does_nothing_else(void **state)
@@ -479,7 +515,8 @@ int main(void)
         TEST(F20_a_restored_outbox_stands_still),
         TEST(F20_an_address_gets_nothing_but_its_code_until_it_is_confirmed),
         TEST(F20_channels_are_limited_and_take_their_items_with_them),
-        TEST(F20_an_org_with_many_alerts_keeps_no_other_waiting),
+        TEST(F20_every_channel_gets_its_oldest_items_however_many_wait_for_others),
+        TEST(F20_a_courier_is_missed_only_when_no_other_can_come),
         TEST(F36_a_service_does_nothing_else),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Alerts about spending, and who receives them.
-import { get, list, post } from '../api.js';
+import { get, post } from '../api.js';
 import { dollars, minute, money, whose, zone } from '../format.js';
 import { ask, choiceField, moneyField, onlyIf, reasonField, secretBox, sideBySide, tell, textField, toast } from '../ui/form.js';
-import { secondName } from '../ui/names.js';
-import { addButton, badge, button, card, empty, heading, named, pager, rowActions, table } from '../ui/parts.js';
+import { h } from '../ui/dom.js';
+import { doneWithNotice, secondName, sentences } from '../ui/names.js';
+import { addButton, badge, banner, button, card, empty, heading, named, pager, rowActions, table } from '../ui/parts.js';
 import { PER, budgetName } from './budgets.js';
 
 const KINDS = { email: 'E-mail', slack: 'Slack', teams: 'Microsoft Teams', webhook: 'Webhook' };
@@ -22,9 +23,9 @@ const add = (second = secondName('channel', 'recipient')) => ask({
     ],
     submit: 'Add recipient',
     send: (values) => second.check(values.label).then(() => post('channel/put', values)),
-    done: ({ secret }) => (secret
-        ? tell('Copy the signing secret now', 'It is shown only this once. Your server checks alerts with it.', secretBox(secret))
-        : toast('Recipient added.')),
+    done: (answer) => (answer.secret
+        ? tell('Copy the signing secret now', 'It is shown only this once. Your server checks alerts with it.', secretBox(answer.secret))
+        : doneWithNotice('Recipient added.')(answer)),
 });
 
 const confirm = (channel) => ask({
@@ -32,10 +33,24 @@ const confirm = (channel) => ask({
     fields: textField('code', 'Code from the e-mail', { required: true }),
     submit: 'Confirm',
     send: (values) => post('channel/confirm', { ...values, channel: channel.channel }),
-    done: 'Address confirmed.',
+    done: doneWithNotice('Address confirmed.'),
 });
 
-const sendTest = ({ channel }) => post('channel/test', { channel }).then(() => toast('The message is on its way.'));
+const sendTest = ({ channel }) => post('channel/test', { channel })
+    .then((answer) => toast(answer.notice ? ['The message is queued.', ...sentences(answer)].join(' ') : 'The message is on its way.'));
+
+const STATES = {
+    active: ['Active', 'good'],
+    unconfirmed: ['Needs its code', 'warn'],
+    failing: ['Fails, is tried again', 'warn'],
+    given_up: ['Failed, given up', 'bad'],
+    unserved: ['Not delivered', 'bad'],
+};
+
+/** A ledger of an earlier version tells no state. */
+const statusOf = ({ state, confirmed, failure }) => h('div',
+    badge(...STATES[state ?? (confirmed ? 'active' : 'unconfirmed')]),
+    failure && h('div.note.failure', failure));
 
 const remove = (channel) => ask({
     title: `Delete “${nameOf(channel)}”?`,
@@ -75,23 +90,24 @@ const describe = (alert) => (alert.kind === 'budget' ? {
 });
 
 export async function alertsPage({ org, query, mayChange }) {
-    const [{ alerts, next }, channels] = await Promise.all([get('alert/list', { after: query.after }), list('channel')]);
+    const [{ alerts, next }, recipients] = await Promise.all([get('alert/list', { after: query.after }), get('channel/list')]);
     const rows = alerts.filter(({ kind }) => ['budget', 'low_balance'].includes(kind))
         .map((alert) => ({ time: alert.time, ...describe(alert) }));
     const low = org.low_balance_nanos > 0 ? `, and when the balance falls below ${dollars(org.low_balance_nanos)}` : '';
     return [
         heading('Alerts', `Sent when a budget fills up${low}.`,
             mayChange && [button('Low balance alert', () => setLowBalance(org)), addButton('New recipient', () => add())]),
+        Boolean(recipients.notice) && banner(recipients.channels.length > 0 ? 'bad' : 'warn', sentences(recipients).join(' ')),
         card({ title: 'Recipients' }, table([
             ['Recipient', (channel) => named(nameOf(channel), channel.label && channel.to)],
             ['Sent by', (channel) => KINDS[channel.kind]],
-            ['Status', (channel) => (channel.confirmed ? badge('Active', 'good') : badge('Needs its code', 'warn'))],
+            ['Status', statusOf],
             ['Actions', (channel) => mayChange && rowActions(nameOf(channel), {
                 'Enter code': !channel.confirmed && (() => confirm(channel)),
                 [channel.confirmed ? 'Test' : 'Send again']: () => sendTest(channel),
                 Delete: () => remove(channel),
             }), 'buttons'],
-        ], channels, { ifEmpty: empty('Alerts appear only on this page', 'Add an e-mail address, Slack, Teams or a webhook to be told at once.') })),
+        ], recipients.channels, { ifEmpty: empty('Alerts appear only on this page', 'Add an e-mail address, Slack, Teams or a webhook to be told at once.') })),
         card({ title: 'Last 90 days' }, table([
             ['About', (row) => row.about],
             ['What happened', (row) => row.event],

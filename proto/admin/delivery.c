@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/admin/delivery.h"
+
+#include "proto/alert.h"
+
+#define NOTHING "nothing delivers alerts: "
+#define ASK "; ask the operator of Holdfast"
+#define CHANGING                                                                                   \
+    "messages wait: the courier has just stopped, and no edge has taken its place yet"
+
+/* For an org's user, and for the operator. */
+static const char *const texts[PROTO_COURIER_LAST + 1][2] = {
+    [PROTO_COURIER_changing] = {CHANGING, CHANGING},
+    [PROTO_COURIER_no_mail] = {"nothing delivers e-mail: no mail server is set up" ASK,
+                               "nothing delivers e-mail: the courier has no mail server; set smtp "
+                               "and from in the [courier] section of each edge that has one"},
+    [PROTO_COURIER_none] = {NOTHING "no courier is set up" ASK,
+                            NOTHING "no courier has run yet; give an edge a [courier] section with "
+                                    "vault and a token_file from 'holdfastctl service make'"},
+    [PROTO_COURIER_gone] = {NOTHING "the courier does not run" ASK,
+                            NOTHING "the courier does not run; start an edge with a [courier] "
+                                    "section, or look for courier_refused in its log"},
+    [PROTO_COURIER_revoked] = {NOTHING "the courier's token is revoked" ASK,
+                               NOTHING "the courier's token is revoked; put a new one from "
+                                       "'holdfastctl service make' into the token_file of [courier]"},
+    [PROTO_COURIER_paused] = {NOTHING "deliveries are paused after a restore" ASK,
+                              NOTHING "deliveries are paused after a restore; once the old cluster "
+                                      "has ended, run 'holdfastctl outbox resume'"},
+};
+
+const char *admin_delivery_text(unsigned courier, bool for_operator)
+{
+    return courier <= PROTO_COURIER_LAST ? texts[courier][for_operator] : NULL;
+}
