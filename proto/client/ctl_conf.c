@@ -5,21 +5,50 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <unistd.h>
+
+#define SYSTEM_FILE CTL_CONF_SYSTEM_DIR "/ctl.conf"
+
+bool ctl_conf_user_dir(char out[PATH_MAX])
+{
+    const char *state = getenv("XDG_STATE_HOME"), *home = getenv("HOME");
+    if (state && state[0] == '/')
+        return snprintf(out, PATH_MAX, "%s/holdfast", state) < PATH_MAX;
+    return home && home[0] == '/' &&
+           snprintf(out, PATH_MAX, "%s/.local/state/holdfast", home) < PATH_MAX;
+}
+
+/* own: memory for the result. A system's folder that cannot be entered counts as having the file. */
+static const char *default_file(char own[PATH_MAX + 16])
+{
+    if (access("ctl.conf", F_OK) == 0)
+        return "ctl.conf";
+    const bool of_system = access(SYSTEM_FILE, F_OK) == 0 || errno == EACCES;
+    if (!(of_system && geteuid() == 0) && ctl_conf_user_dir(own)) {
+        memcpy(own + strlen(own), "/ctl.conf", sizeof "/ctl.conf");
+        if (access(own, F_OK) == 0)
+            return own;
+    }
+    return of_system ? SYSTEM_FILE : "ctl.conf";
+}
 
 static void find_file(const char *path, char out[PATH_MAX])
 {
     struct stat st;
+    char own[PATH_MAX + 16];
     if (!path)
         path = getenv("HOLDFAST_CTL_CONF");
     if (!path || !path[0])
-        path = "ctl.conf";
+        path = default_file(own);
     const bool folder = stat(path, &st) == 0 && S_ISDIR(st.st_mode);
-    (void)snprintf(out, PATH_MAX, "%s%s", path, folder ? "/ctl.conf" : "");
+    (void)snprintf(out, PATH_MAX, "%.*s%s", PATH_MAX - 16, path, folder ? "/ctl.conf" : "");
 }
 
 static int read_keys(struct ctl_conf *out, struct base_conf *file, char error[BASE_CONF_ERROR])
 {
     int rv = base_conf_text(file, "web", "url", out->web_url, sizeof out->web_url, error);
+    if (rv == 0)
+        rv = base_conf_text(file, "operator", "org", out->org, sizeof out->org, error);
     if (rv == 0)
         rv = ledger_conf_read(&out->ledger, file, error);
     if (rv == 0)
@@ -36,10 +65,13 @@ int ctl_conf_load(struct ctl_conf *out, const char *path, enum ctl_conf_others o
     *out = (struct ctl_conf){0};
     find_file(path, out->path);
     int rv = base_conf_load(&file, out->path, error);
-    if (rv == -ENOENT) {
+    out->missing = rv == -ENOENT;
+    if (out->missing || rv == -EACCES) {
         const size_t n = strlen(error);
-        (void)snprintf(error + n, BASE_CONF_ERROR - n,
-                       " (--config FILE or $HOLDFAST_CTL_CONF names it)");
+        (void)snprintf(error + n, BASE_CONF_ERROR - n, "%s",
+                       out->missing ? " (--config FILE or $HOLDFAST_CTL_CONF names it). "
+                                      "'holdfastctl setup' makes one"
+                                    : ". Use sudo");
     }
     if (rv != 0)
         return rv;

@@ -4,6 +4,7 @@
 test=$(basename "$0" .sh)
 place=$(mktemp -d)
 trap 'rm -rf "$place"' EXIT
+export HOLDFAST_CTL_CONF=ctl.conf # never that of an installation on this machine
 failures=0
 fail() {
     echo "$test: $*"

@@ -4,7 +4,6 @@
  */
 #include "tools/ctl/init.h"
 
-#include "proto/base/random.h"
 #include "proto/vault.h"
 #include "tools/certs/store.h"
 
@@ -202,19 +201,6 @@ static void report(struct ctl *c, const struct init_plan *p, struct written *w)
         yyjson_mut_obj_add_val(c->doc, c->out, "files", w->list);
 }
 
-/* The cluster's identity and the hash of its operator token. */
-static void make_identity(struct init_plan *p, char token[PROTO_OPERATOR_TEXT_LEN + 1])
-{
-    uint8_t random[32];
-    ledger_new_id(&p->cluster);
-    base_random(p->seed.b, sizeof p->seed.b);
-    base_random(random, sizeof random);
-    proto_operator_make(random, token);
-    explicit_bzero(random, sizeof random);
-    proto_key_hash(proto_str_of(token), &p->operator_hash);
-    proto_sha256_of(p->operator_hash.b, sizeof p->operator_hash.b, &p->operator_hash);
-}
-
 static int write_all(struct ctl *c, const struct args *a, struct written *w, const char *token)
 {
     struct certs_error why;
@@ -242,7 +228,7 @@ static int init(void *ctx, const struct args *a)
     int rv = init_plan_read(c, a, &p, hosts);
     if (rv != CTL_OK)
         return rv;
-    make_identity(&p, token);
+    init_identity(&p, token);
     rv = write_all(c, a, &w, token);
     if (rv == CTL_OK) {
         report(c, &p, &w);

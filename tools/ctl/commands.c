@@ -17,7 +17,8 @@ static bool command_id_type(const struct args_option *o, const char *text, int64
 
 static const struct args_option common[] = {
     {"config", "FILE",
-     .help = "ctl.conf, or its folder (default: $HOLDFAST_CTL_CONF, else ./ctl.conf)"},
+     .help = "ctl.conf, or its folder (default: $HOLDFAST_CTL_CONF, else ./ctl.conf, else that of "
+             "setup)"},
     {"token-file", "FILE", .help = "the credential to present (default: the operator token)"},
     {"url", "URL",
      .help = "an edge's admin API, in the place of ctl.conf (default: $HOLDFAST_ADMIN_URL)"},
@@ -28,9 +29,9 @@ static const struct args_option common[] = {
     {0}};
 
 /* The table of operations makes the others. */
-static const struct args_command *const by_hand[] = {&cmd_init,    &cmd_certs,  &cmd_status,
-                                                     &cmd_cluster, &cmd_price,  &cmd_web,
-                                                     &cmd_uuid,    &cmd_outbox, NULL};
+static const struct args_command *const by_hand[] = {
+    &cmd_setup,   &cmd_run,   &cmd_grow, &cmd_init, &cmd_certs,  &cmd_status,
+    &cmd_cluster, &cmd_price, &cmd_web,  &cmd_uuid, &cmd_outbox, NULL};
 
 static const struct args_exit exits[] = {
     {CTL_OK, "done"},

@@ -57,6 +57,7 @@ struct ctl {
     /* what main prints */
     yyjson_mut_doc *doc;
     yyjson_mut_val *out;
+    bool printed;                        /* the command has printed its answer itself */
     const char *table;                   /* key in c->out of the array that people see as a table */
     const char *const *columns;          /* of it, ended by NULL */
     char code[64], error[CTL_ERROR_MAX]; /* error[0]: the command failed */
@@ -93,7 +94,7 @@ int ctl_ask(struct ctl *c, const struct proto_query *query, bool stale, ctl_row 
 int ctl_ask_page(struct ctl *c, struct proto_query *query, bool stale, ctl_row *fn, void *ctx);
 
 /* ---- resolve.c ---- from names to ids. All open the connection. */
-/* Of --org, or else $HOLDFAST_ORG. */
+/* Of --org, or else $HOLDFAST_ORG, or else ctl.conf. */
 int ctl_org(struct ctl *c, const struct args *a, struct proto_uuid *org);
 /* The number of a team, key, budget ... */
 int ctl_named(struct ctl *c, const struct proto_uuid *org, enum admin_kind kind, const char *text,
@@ -152,7 +153,8 @@ int ctl_new_token(struct ctl *c, const char *path, ctl_token_text *make, struct 
 
 /* ---- cmd_*.c: the commands ---- */
 extern const struct args_command cmd_init, cmd_certs, cmd_status, cmd_cluster, cmd_hold_release,
-    cmd_price, cmd_token_rotate, cmd_uuid, cmd_service_make, cmd_web, cmd_outbox;
+    cmd_price, cmd_token_rotate, cmd_uuid, cmd_service_make, cmd_web, cmd_outbox, cmd_setup,
+    cmd_run, cmd_grow;
 
 /* ---- operations.c: the commands that proto/admin describes ---- */
 /* Puts them into the list, at most ADMIN_NOUNS_MAX. */

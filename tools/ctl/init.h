@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The plan of a new cluster, and the texts of its files. Private to cmd_init.c, init_plan.c and
- * init_files.c.
+ * The plan of a new cluster, and the texts of its files. For `init`, and for `setup`, which
+ * makes a cluster of one node.
  */
 #ifndef HOLDFAST_TOOLS_CTL_INIT_H
 #define HOLDFAST_TOOLS_CTL_INIT_H
@@ -41,11 +41,22 @@ int init_plan_read(struct ctl *c, const struct args *a, struct init_plan *p,
  * many. */
 int init_split(const char *list, char text[INIT_LIST_TEXT], const char *items[INIT_LIST_MAX]);
 
+/* Finds at most INIT_PORTS_MAX ports of 127.0.0.1 that are free now. 0, or a negative errno. */
+int init_free_ports(uint16_t *ports, unsigned n);
+/* Gives the plan its identity, and the hash of a new operator token. */
+void init_identity(struct init_plan *p, char token[PROTO_OPERATOR_TEXT_LEN + 1]);
+
 /* Each writes the whole text of a file; i counts from 1. */
 void init_text_cluster(FILE *f, const struct init_plan *p);
 void init_text_node(FILE *f, const struct init_plan *p, unsigned i);
 void init_text_edge(FILE *f, const struct init_plan *p, unsigned i);
 void init_text_ctl(FILE *f, const struct init_plan *p);
+/* Parts of these texts: [node i] of cluster.conf; a node's file with this data directory; [edge],
+ * [tls] and [ledger] of an edge's file; [ledger] and [operator] of ctl.conf. */
+void init_text_member(FILE *f, const struct init_plan *p, unsigned i);
+void init_text_node_at(FILE *f, unsigned i, const char *data);
+void init_text_edge_head(FILE *f, const struct init_plan *p, unsigned i, const char *state_dir);
+void init_text_ctl_head(FILE *f);
 /* "HOST:PORT", "[v6]:PORT" */
 void init_address(char *out, size_t cap, const char *host, uint16_t port);
 

@@ -24,6 +24,17 @@ static void put_address(FILE *f, const char *key, const char *host, uint16_t por
     fprintf(f, "%s = %s\n", key, text);
 }
 
+void init_text_member(FILE *f, const struct init_plan *p, unsigned i)
+{
+    fprintf(f, "\n[node %u]\n", i);
+    put_address(f, "peer", p->node_host[i - 1], p->peer_port[i - 1]);
+    put_address(f, "client", p->node_host[i - 1], p->client_port[i - 1]);
+    fprintf(f,
+            "peer_name = node-%u.peer.holdfast\n"
+            "client_name = node-%u.ledger.holdfast\n",
+            i, i);
+}
+
 void init_text_cluster(FILE *f, const struct init_plan *p)
 {
     char uuid[PROTO_UUID_TEXT];
@@ -37,15 +48,8 @@ void init_text_cluster(FILE *f, const struct init_plan *p)
     put_hex(f, "seed", &p->seed);
     fprintf(f, "; SHA-256 of SHA-256 of the operator token\n");
     put_hex(f, "operator_hash", &p->operator_hash);
-    for (unsigned i = 0; i < p->nodes; i++) {
-        fprintf(f, "\n[node %u]\n", i + 1);
-        put_address(f, "peer", p->node_host[i], p->peer_port[i]);
-        put_address(f, "client", p->node_host[i], p->client_port[i]);
-        fprintf(f,
-                "peer_name = node-%u.peer.holdfast\n"
-                "client_name = node-%u.ledger.holdfast\n",
-                i + 1, i + 1);
-    }
+    for (unsigned i = 1; i <= p->nodes; i++)
+        init_text_member(f, p, i);
 }
 
 static void put_metrics(FILE *f)
@@ -55,15 +59,15 @@ static void put_metrics(FILE *f)
             ";metrics = 127.0.0.1:9464\n");
 }
 
-void init_text_node(FILE *f, const struct init_plan *p, unsigned i)
+void init_text_node_at(FILE *f, unsigned i, const char *data)
 {
     fprintf(f,
             "; Ledger node %u.\n"
             "[node]\n"
             "id = %u\n"
             "cluster = cluster.conf\n"
-            "data = %s/node-%u\n",
-            i, i, p->data, i);
+            "data = %s\n",
+            i, i, data);
     put_metrics(f);
     fprintf(f,
             "\n"
@@ -77,6 +81,13 @@ void init_text_node(FILE *f, const struct init_plan *p, unsigned i)
             "; certificates that are refused; read again when it changes\n"
             "revoked = certs/revoked.txt\n",
             i, i);
+}
+
+void init_text_node(FILE *f, const struct init_plan *p, unsigned i)
+{
+    char data[300];
+    snprintf(data, sizeof data, "%s/node-%u", p->data, i);
+    init_text_node_at(f, i, data);
 }
 
 static void put_provider(FILE *f, const struct init_plan *p)
@@ -127,7 +138,7 @@ static void put_web(FILE *f, unsigned port, bool of_edge)
                 off, port, off);
 }
 
-void init_text_edge(FILE *f, const struct init_plan *p, unsigned i)
+void init_text_edge_head(FILE *f, const struct init_plan *p, unsigned i, const char *state_dir)
 {
     fprintf(f, "; Edge %u: what API clients talk to.\n[edge]\n", i);
     put_address(f, "listen", p->edge_host, p->edge_port[i - 1]);
@@ -135,13 +146,13 @@ void init_text_edge(FILE *f, const struct init_plan *p, unsigned i)
             "workers = 1\n"
             "; What an edge has noted about its calls, for the next start if it dies. The edge\n"
             "; makes this folder. It holds secrets.\n"
-            "state_dir = %s/edge-%u\n",
-            p->data, i);
+            "state_dir = %s\n",
+            state_dir);
     put_metrics(f);
     fprintf(f, "\n");
     if (p->plain_http)
         fprintf(f,
-                "; Plain HTTP, for trying things out only. With TLS:\n"
+                "; Plain HTTP: for loopback, or for trying things out. With TLS:\n"
                 ";[tls]\n"
                 ";cert = certs/edge-%u-web.crt\n"
                 ";key = certs/edge-%u-web.key\n",
@@ -161,11 +172,18 @@ void init_text_edge(FILE *f, const struct init_plan *p, unsigned i)
             "; certificates that are refused; read again when it changes\n"
             "revoked = certs/revoked.txt\n",
             i);
+}
+
+void init_text_edge(FILE *f, const struct init_plan *p, unsigned i)
+{
+    char state_dir[300];
+    snprintf(state_dir, sizeof state_dir, "%s/edge-%u", p->data, i);
+    init_text_edge_head(f, p, i, state_dir);
     put_web(f, i == 1 ? p->web_port : 0, true);
     put_provider(f, p);
 }
 
-void init_text_ctl(FILE *f, const struct init_plan *p)
+void init_text_ctl_head(FILE *f)
 {
     fprintf(f, "; holdfastctl: how the ledger is reached, and as whom.\n"
                "[ledger]\n"
@@ -177,5 +195,10 @@ void init_text_ctl(FILE *f, const struct init_plan *p)
                "token_file = operator.token\n"
                "; seals the addresses of alerts\n"
                "vault = vault.key\n");
+}
+
+void init_text_ctl(FILE *f, const struct init_plan *p)
+{
+    init_text_ctl_head(f);
     put_web(f, p->web_port, false);
 }

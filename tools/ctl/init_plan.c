@@ -3,6 +3,8 @@
  */
 #include "tools/ctl/init.h"
 
+#include "proto/base/random.h"
+
 #include <errno.h>
 #include <netinet/in.h>
 #include <stdlib.h>
@@ -73,8 +75,8 @@ static unsigned ephemeral_low(void)
     return low > 16384 && low <= 65535 ? low : 32768;
 }
 
-/* Finds ports of 127.0.0.1 that are free now. All stay bound until the last one is found. */
-static int free_ports(uint16_t *ports, unsigned n)
+/* All ports stay bound until the last one is found. */
+int init_free_ports(uint16_t *ports, unsigned n)
 {
     enum { LOWEST = 10000 };
     int fd[INIT_PORTS_MAX], rv = 0;
@@ -147,7 +149,7 @@ static int plan_ports(struct ctl *c, const struct args *a, struct init_plan *p)
         count_ports(p, base, args_given(a, "node-hosts"), ports);
     else if (strcmp(list, "auto") != 0)
         rv = read_ports(c, list, n, ports);
-    else if ((rv = free_ports(ports, n)) != 0)
+    else if ((rv = init_free_ports(ports, n)) != 0)
         rv = ctl_fail(c, CTL_USAGE, "ports", "no free ports: %s", strerror(-rv));
     if (rv != CTL_OK)
         return rv;
@@ -177,7 +179,7 @@ static int plan_web(struct ctl *c, const struct args *a, struct init_plan *p)
     if (p->edges == 0 || has_port(p, p->web_port))
         return ctl_fail(c, CTL_USAGE, "usage", "--web-port needs an edge, and a port of its own");
     while (p->web_port == 0 || has_port(p, p->web_port))
-        if (free_ports(&p->web_port, 1) != 0)
+        if (init_free_ports(&p->web_port, 1) != 0)
             return ctl_fail(c, CTL_USAGE, "ports", "no free port for the dashboard");
     return CTL_OK;
 }
@@ -219,4 +221,16 @@ int init_plan_read(struct ctl *c, const struct args *a, struct init_plan *p,
     if (rv == CTL_OK)
         rv = plan_web(c, a, p);
     return rv == CTL_OK ? plan_provider(c, a, p) : rv;
+}
+
+void init_identity(struct init_plan *p, char token[PROTO_OPERATOR_TEXT_LEN + 1])
+{
+    uint8_t random[32];
+    ledger_new_id(&p->cluster);
+    base_random(p->seed.b, sizeof p->seed.b);
+    base_random(random, sizeof random);
+    proto_operator_make(random, token);
+    explicit_bzero(random, sizeof random);
+    proto_key_hash(proto_str_of(token), &p->operator_hash);
+    proto_sha256_of(p->operator_hash.b, sizeof p->operator_hash.b, &p->operator_hash);
 }

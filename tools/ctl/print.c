@@ -185,6 +185,8 @@ int ctl_print(struct ctl *c, int status)
         error_object(c);
         (void)fprintf(stderr, "holdfastctl: %s\n", c->error);
     }
+    if (c->printed)
+        return status;
     if (c->json) {
         text = yyjson_mut_write(c->doc, YYJSON_WRITE_PRETTY, NULL);
         if (!text || puts(text) < 0)

@@ -30,11 +30,14 @@ int ctl_org(struct ctl *c, const struct args *a, struct proto_uuid *org)
     const char *text = args_text(a, "org");
     if (!text)
         text = getenv("HOLDFAST_ORG");
-    if (!text || !text[0])
-        return ctl_fail(c, CTL_USAGE, "usage", "--org NAME|UUID is missing; or set HOLDFAST_ORG");
-    int rv = ctl_open(c, true);
-    if (rv)
+    const bool named = text && text[0];
+    int rv = named || !c->url ? ctl_open(c, true) : CTL_OK;
+    if (rv && (named || !c->conf.missing))
         return rv;
+    if (!named)
+        text = c->conf.org;
+    if (!text[0])
+        return ctl_fail(c, CTL_USAGE, "usage", "--org NAME|UUID is missing; or set HOLDFAST_ORG");
     struct admin_lookup l;
     rv = look_up(c, NULL, ADMIN_UUID, text, &l);
     *org = l.org;

@@ -1,0 +1,199 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * What a new installation is to be: addresses, providers, organisation and budget.
+ */
+#include "tools/ctl/setup/ask.h"
+#include "tools/ctl/setup/setup.h"
+
+#include <arpa/inet.h>
+#include <ctype.h>
+#include <ifaddrs.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#define refuse(c, ...) ctl_fail(c, CTL_USAGE, "usage", __VA_ARGS__)
+
+/* ---- addresses ---- */
+
+static bool add_host(struct setup *s, const char *name)
+{
+    char host[REACH_HOST_MAX + 1];
+    (void)snprintf(host, sizeof host, "%s", name);
+    for (char *p = host; *p; p++)
+        *p = (char)tolower((unsigned char)*p);
+    if (!reach_is_host(host) || reach_is_any(host))
+        return false;
+    for (unsigned i = 0; i < s->n_hosts; i++)
+        if (strcmp(s->host[i], host) == 0)
+            return true;
+    if (s->n_hosts < SETUP_HOSTS_MAX)
+        memcpy(s->host[s->n_hosts++], host, strlen(host) + 1);
+    return true;
+}
+
+/* For an edge that listens on all addresses. */
+static void add_own_hosts(struct setup *s)
+{
+    char name[REACH_HOST_MAX] = "";
+    struct ifaddrs *list = NULL;
+    (void)add_host(s, strchr(s->listen, ':') ? "::1" : "127.0.0.1");
+    if (gethostname(name, sizeof name - 1) == 0)
+        (void)add_host(s, name);
+    if (getifaddrs(&list) != 0)
+        return;
+    for (const struct ifaddrs *i = list; i; i = i->ifa_next)
+        if (i->ifa_addr && i->ifa_addr->sa_family == AF_INET &&
+            inet_ntop(AF_INET, &((struct sockaddr_in *)(void *)i->ifa_addr)->sin_addr, name,
+                      sizeof name))
+            (void)add_host(s, name);
+    freeifaddrs(list);
+}
+
+/* *port: the one that --listen names, else 0. */
+static int read_listen(struct setup *s, uint16_t *port)
+{
+    const char *text = args_text(s->a, "listen"), *name;
+    struct in6_addr any;
+    if (!base_address_split(text, s->listen, sizeof s->listen, port) ||
+        inet_pton(AF_INET6, text, &any) == 1) {
+        (void)snprintf(s->listen, sizeof s->listen, "%s", text);
+        *port = 0;
+    }
+    if (strcmp(s->listen, "localhost") == 0)
+        (void)snprintf(s->listen, sizeof s->listen, "127.0.0.1");
+    if (inet_pton(AF_INET, s->listen, &any) != 1 && inet_pton(AF_INET6, s->listen, &any) != 1)
+        return refuse(s->c,
+                      "--listen: expected an IP address, such as 0.0.0.0, not '%s'. A name "
+                      "goes into --host",
+                      text);
+    if (*port != 0 && args_given(s->a, "port"))
+        return refuse(s->c, "--listen has a port, so --port cannot be given");
+    for (unsigned at = 0; (name = args_next(s->a, "host", &at)) != NULL;)
+        if (!add_host(s, name))
+            return refuse(s->c,
+                          "--host: expected a DNS name or an address, without scheme and "
+                          "port, not '%s'",
+                          name);
+    if (s->n_hosts > 0 && reach_is_loopback(s->listen))
+        return refuse(s->c, "--host needs --listen: no other machine can reach %s", s->listen);
+    if (reach_is_any(s->listen))
+        add_own_hosts(s);
+    else
+        (void)add_host(s, s->listen);
+    return CTL_OK;
+}
+
+enum { API, WEB, PEER, CLIENT, PORTS };
+
+static int check_port(struct setup *s, const uint16_t ports[PORTS], unsigned i)
+{
+    static const char *const flags[PORTS] = {"port", "web-port", "ledger-port", "ledger-port"};
+    const char *host = i < PEER ? s->listen : "127.0.0.1";
+    const char *why = reach_cannot_listen(host, ports[i]);
+    for (unsigned k = 0; k < i; k++)
+        if (ports[k] == ports[i])
+            return refuse(s->c, "--%s and --%s both take port %u", flags[k], flags[i], ports[i]);
+    if (!why && ports[i] < 1024 && s->place.system)
+        why = "the user " PLACE_USER " may not take a port below 1024";
+    if (!why)
+        return CTL_OK;
+    return ctl_fail(s->c, CTL_USAGE, "ports", "cannot listen on %s port %u: %s. See --%s%s", host,
+                    ports[i], why, reach_cannot_listen(host, 0) ? "listen" : flags[i],
+                    s->place.usual ? place_sudo_hint() : "");
+}
+
+static int read_addresses(struct setup *s)
+{
+    const uint16_t ledger = (uint16_t)args_number(s->a, "ledger-port");
+    uint16_t spare[PORTS], ports[PORTS] = {0, (uint16_t)args_number(s->a, "web-port"), ledger,
+                                           (uint16_t)(ledger ? ledger + 1 : 0)};
+    int rv = read_listen(s, &ports[API]);
+    if (ports[API] == 0)
+        ports[API] = (uint16_t)args_number(s->a, "port");
+    if (rv == CTL_OK && init_free_ports(spare, PORTS) != 0)
+        rv = ctl_fail(s->c, CTL_USAGE, "ports", "no port of 127.0.0.1 can be used");
+    for (unsigned i = 0; rv == CTL_OK && i < PORTS; i++) {
+        ports[i] = ports[i] != 0 ? ports[i] : spare[i];
+        rv = check_port(s, ports, i);
+    }
+    s->plan = (struct init_plan){.nodes = 1,
+                                 .edges = 1,
+                                 .node_host = {"127.0.0.1"},
+                                 .edge_host = s->listen,
+                                 .peer_port = {ports[PEER]},
+                                 .client_port = {ports[CLIENT]},
+                                 .edge_port = {ports[API]},
+                                 .web_port = ports[WEB],
+                                 .plain_http = reach_is_loopback(s->listen) ||
+                                               args_given(s->a, "plain-http")};
+    return rv;
+}
+
+/* ---- the organisation ---- */
+
+static int take_name(struct ctl *c, const char *text, void *record)
+{
+    static const struct args_option name = {ARGS_TEXT(1, PROTO_NAME_MAX)};
+    char expected[ARGS_EXPECTED_MAX];
+    if (!args_type_text(&name, text, &(int64_t){0}, expected))
+        return refuse(c, "expected %s", expected);
+    if (proto_name_trim(proto_str_of(text)).n == 0)
+        return refuse(c, "the organisation's name is blank");
+    out_text(c, record, "name", text);
+    return CTL_OK;
+}
+
+static int take_budget(struct ctl *c, const char *text, void *record)
+{
+    char expected[ARGS_EXPECTED_MAX], dollars[PROTO_MONEY_TEXT_MAX];
+    int64_t nanos = 0;
+    if (!args_type_money(NULL, text, &nanos, expected))
+        return refuse(c, "expected %s", expected);
+    if (nanos == 0)
+        return refuse(c, "a budget of 0 would refuse every call");
+    (void)proto_money_print(nanos, dollars);
+    out_text(c, record, "budget", dollars);
+    return CTL_OK;
+}
+
+/* A shell makes 0 of $50, and 50 of $150. So nobody should get used to the sign here. */
+static int read_budget_flag(struct setup *s)
+{
+    const char *text = args_text(s->a, "budget");
+    if (strchr(text, '$') || args_number(s->a, "budget") == 0)
+        return refuse(s->c,
+                      "--budget: expected dollars above 0, such as 50, not '%s'. Write no $: "
+                      "a shell takes it for a variable",
+                      text);
+    return take_budget(s->c, text, s->record);
+}
+
+int setup_read_answers(struct setup *s)
+{
+    struct ctl *c = s->c;
+    const struct args *a = s->a;
+    const bool asks = !args_given(a, "yes") && !c->json && ask_is_possible();
+    bool timer = args_given(a, "price-timer");
+    int rv = read_addresses(s);
+    if (rv == CTL_OK && (args_given(a, "budget") || !asks))
+        rv = read_budget_flag(s);
+    if (rv == CTL_OK && asks)
+        (void)fprintf(stderr,
+                      "This sets Holdfast up in %s.\nEnter takes what stands in brackets.\n\n",
+                      s->place.dir);
+    if (rv == CTL_OK)
+        rv = providers_read(c, a, asks, &s->providers);
+    if (rv == CTL_OK && asks && !args_given(a, "org"))
+        rv = ask_line(c, (struct ask){"Name of your organisation", args_text(a, "org"),
+                                      .take = take_name, .ctx = s->record});
+    else if (rv == CTL_OK)
+        rv = take_name(c, args_text(a, "org"), s->record);
+    if (rv == CTL_OK && asks && !args_given(a, "budget"))
+        rv = ask_line(c, (struct ask){"Its hard budget, in dollars a month", args_text(a, "budget"),
+                                      .take = take_budget, .ctx = s->record});
+    if (rv == CTL_OK && asks && s->systemd && !timer)
+        rv = ask_yes(c, "Update prices from a public catalogue, by a timer?", &timer);
+    if (rv == CTL_OK && asks)
+        (void)fputc('\n', stderr);
+    out_bool(c, s->record, "timer", timer);
+    return rv;
+}

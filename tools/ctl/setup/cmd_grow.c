@@ -1,0 +1,323 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * holdfastctl grow: makes the files for more machines, on the machine of a setup. It works on files
+ * alone. `setup --join` on each new machine changes the membership.
+ *
+ * The log keeps naming node 1 by its address on loopback. That does no harm: a node takes an
+ * address from the log only if its cluster.conf lacks it.
+ */
+#include "tools/ctl/setup/ini.h"
+#include "tools/ctl/setup/owner.h"
+#include "tools/ctl/setup/setup.h"
+#include "tools/ctl/setup/units.h"
+
+#include <arpa/inet.h>
+#include <ftw.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+struct grow {
+    struct ctl *c;
+    const struct args *a;
+    struct place place;
+    struct init_plan plan; /* hosts and ports */
+    bool on_loopback;      /* edge 1 */
+    char hosts[INIT_LIST_TEXT], names[INIT_LIST_TEXT];
+    const char *name[INIT_LIST_MAX]; /* of --web-hosts */
+    int n_names;
+};
+
+struct word {
+    char text[SETUP_URL_MAX + 16];
+};
+
+static struct word numbered(const char *before, unsigned n, const char *after)
+{
+    struct word w;
+    (void)snprintf(w.text, sizeof w.text, "%s%u%s", before, n, after);
+    return w;
+}
+
+static struct word address(const char *scheme, const char *host, uint16_t port)
+{
+    struct word w;
+    const size_t n = (size_t)snprintf(w.text, sizeof w.text, "%s", scheme);
+    init_address(w.text + n, sizeof w.text - n, host, port);
+    return w;
+}
+
+#define refuse(c, ...) ctl_fail(c, CTL_USAGE, "usage", __VA_ARGS__)
+
+/* ---- the plan ---- */
+
+static int read_hosts(struct grow *g)
+{
+    const char *items[INIT_LIST_MAX];
+    const int n = init_split(args_text(g->a, "hosts"), g->hosts, items);
+    g->n_names = init_split(args_text(g->a, "web-hosts"), g->names, g->name);
+    if (n < 3 || n > LEDGER_NODES_MAX)
+        return refuse(g->c, "--hosts: expected 3 to %d addresses, this machine's first",
+                      LEDGER_NODES_MAX);
+    if (g->n_names < 0 || g->n_names > SETUP_HOSTS_MAX)
+        return refuse(g->c, "--web-hosts: at most %d names", SETUP_HOSTS_MAX);
+    for (int i = 0; i < n; i++) {
+        if (!reach_is_host(items[i]) || reach_is_any(items[i]))
+            return refuse(g->c,
+                          "--hosts: expected addresses, or DNS names in lower case, without "
+                          "a port, not '%s'",
+                          items[i]);
+        for (int k = 0; k < i; k++)
+            if (strcmp(items[k], items[i]) == 0)
+                return refuse(g->c, "--hosts: %s stands there twice", items[i]);
+        g->plan.node_host[g->plan.nodes++] = items[i];
+    }
+    const char *why = reach_cannot_listen(items[0], 0);
+    return why ? refuse(g->c, "--hosts: the first must be this machine. %s: %s", items[0], why)
+               : CTL_OK;
+}
+
+/* Every machine gets the ports of this one. */
+static int read_ports(struct grow *g)
+{
+    struct cluster_conf cluster;
+    struct base_conf *edge = NULL;
+    char why[BASE_CONF_ERROR], host[REACH_HOST_MAX];
+    uint16_t peer = 0, client = 0;
+    int rc = cluster_conf_load(&cluster, disk_path(g->place.dir, "cluster.conf").text, why);
+    if (rc == 0)
+        rc = base_conf_load(&edge, disk_path(g->place.dir, "edge.conf").text, why);
+    if (rc != 0)
+        return ctl_fail(g->c, CTL_USAGE, "config", "%s", why);
+    rc = base_conf_address(edge, "web", "listen", host, sizeof host, &g->plan.web_port, why);
+    if (rc == 0)
+        rc = base_conf_address(edge, "edge", "listen", host, sizeof host, g->plan.edge_port, why);
+    base_conf_free(edge);
+    if (rc != 0)
+        return ctl_fail(g->c, CTL_USAGE, "config", "%s", why);
+    g->on_loopback = reach_is_loopback(host);
+    (void)base_address_split(cluster.nodes[0].peer, host, sizeof host, &peer);
+    (void)base_address_split(cluster.nodes[0].client, host, sizeof host, &client);
+    for (unsigned i = 0; i < g->plan.nodes; i++)
+        g->plan.peer_port[i] = peer, g->plan.client_port[i] = client;
+    for (unsigned i = 0; cluster.n_nodes > 1 && !args_given(g->a, "force") && i < cluster.n_nodes;
+         i++)
+        if (i >= g->plan.nodes ||
+            strcmp(cluster.nodes[i].peer, address("", g->plan.node_host[i], peer).text) != 0)
+            return ctl_fail(g->c, CTL_USAGE, "exists",
+                            "cluster.conf has node %u at %s. If no machine has joined yet, --force "
+                            "replaces the addresses",
+                            cluster.nodes[i].id, cluster.nodes[i].peer);
+    return CTL_OK;
+}
+
+/* ---- the files ---- */
+
+/* Only a web certificate names a host, so only it is made again. */
+static int issue(struct grow *g, enum certs_kind kind, const char *prefix, unsigned n)
+{
+    static struct certs_files files;
+    struct certs_error why;
+    const char *hosts[SETUP_HOSTS_MAX + 1] = {g->plan.node_host[n - 1]};
+    const struct disk_path dir = disk_path(g->place.dir, "certs");
+    const struct certs_options options = {.dir = dir.text,
+                                          .hosts = hosts,
+                                          .n_hosts =
+                                              kind == CERTS_KIND_WEB ? 1 + (size_t)g->n_names : 0,
+                                          .days = CERTS_DAYS_DEFAULT,
+                                          .force = true};
+    const char *last = kind == CERTS_KIND_NODE ? "-client.pem" : ".pem";
+    memcpy((void *)(hosts + 1), (void *)g->name, (size_t)g->n_names * sizeof *hosts);
+    if (kind != CERTS_KIND_WEB && disk_has(dir.text, numbered(prefix, n, last).text))
+        return CTL_OK;
+    if (certs_layout_issue(&options, kind, numbered(prefix, n, "").text, &files, &why) != 0)
+        return ctl_fail(g->c, CTL_USAGE, "files", "%s", why.text);
+    int rv = CTL_OK;
+    for (size_t i = 0; n == 1 && rv == CTL_OK && i < files.n; i++)
+        rv = owner_give_file(g->c, &g->place, disk_path(dir.text, files.name[i]).text);
+    return rv;
+}
+
+/* Lets the edge of machine n serve API and dashboard to other machines, with TLS. */
+static int open_edge(struct grow *g, const char *dir, unsigned n)
+{
+    struct in6_addr ip;
+    const char *host = g->plan.node_host[n - 1];
+    const bool numeric = inet_pton(AF_INET, host, &ip) == 1 || inet_pton(AF_INET6, host, &ip) == 1;
+    const char *listen = numeric ? host : "0.0.0.0";
+    const struct word cert = numbered("certs/edge-", n, "-web.crt");
+    const struct word key = numbered("certs/edge-", n, "-web.key");
+    const struct word url = address("https://", host, g->plan.web_port);
+    int rv = issue(g, CERTS_KIND_WEB, "edge-", n);
+    if (rv == CTL_OK)
+        rv = INI_SET(g->c, dir, "ctl.conf", {"web", "url", url.text});
+    if (rv != CTL_OK)
+        return rv;
+    return INI_SET(g->c, dir, "edge.conf",
+                   {"edge", "listen", address("", listen, g->plan.edge_port[0]).text},
+                   {"tls", "key", key.text}, {"tls", "cert", cert.text},
+                   {"web", "listen", address("", listen, g->plan.web_port).text},
+                   {"web", "url", url.text}, {"web", "key", key.text}, {"web", "cert", cert.text});
+}
+
+static int write_members(struct grow *g, const char *dir)
+{
+    struct word text[LEDGER_NODES_MAX][3];
+    struct ini_edit edits[2 * LEDGER_NODES_MAX + 1] = {{0}}, *edit = edits;
+    for (unsigned i = 0; i < g->plan.nodes; i++) {
+        text[i][0] = numbered("node ", i + 1, "");
+        text[i][1] = address("", g->plan.node_host[i], g->plan.client_port[i]);
+        text[i][2] = address("", g->plan.node_host[i], g->plan.peer_port[i]);
+        *edit++ = (struct ini_edit){text[i][0].text, "client", text[i][1].text};
+        *edit++ = (struct ini_edit){text[i][0].text, "peer", text[i][2].text};
+    }
+    return ini_set(g->c, dir, "cluster.conf", edits);
+}
+
+static int give_identity(struct grow *g, const char *dir, unsigned n)
+{
+    int rv = issue(g, CERTS_KIND_NODE, "node-", n);
+    if (rv == CTL_OK)
+        rv = issue(g, CERTS_KIND_EDGE, "edge-", n);
+    if (rv == CTL_OK)
+        rv = issue(g, CERTS_KIND_CTL, "ctl-", n);
+    if (rv == CTL_OK)
+        rv = INI_SET(g->c, dir, "node.conf", {"node", "id", numbered("", n, "").text},
+                     {"tls", "peer_cert", numbered("certs/node-", n, ".pem").text},
+                     {"tls", "client_cert", numbered("certs/node-", n, "-client.pem").text});
+    if (rv == CTL_OK)
+        rv = INI_SET(g->c, dir, "edge.conf",
+                     {"ledger", "cert", numbered("certs/edge-", n, ".pem").text});
+    if (rv == CTL_OK)
+        rv = INI_SET(g->c, dir, "ctl.conf",
+                     {"ledger", "cert", numbered("certs/ctl-", n, ".pem").text});
+    return rv;
+}
+
+static int write_record(struct grow *g, const char *dir, unsigned n)
+{
+    yyjson_mut_val *record;
+    int rv = setup_read_record(g->c, g->place.dir, &record);
+    if (rv != CTL_OK)
+        return rv;
+    (void)yyjson_mut_obj_remove_key(record, "timer");
+    out_text(g->c, record, "node", numbered("", n, "").text);
+    return setup_write_record(g->c, dir, record);
+}
+
+/* The folder is for the user who has called sudo, to copy it. */
+static int give_to_caller(const char *path, const struct stat *st, int kind, struct FTW *at)
+{
+    const char *uid = getenv("SUDO_UID");
+    (void)st, (void)kind, (void)at;
+    return uid && geteuid() == 0 ? lchown(path, (uid_t)strtoul(uid, NULL, 10), (gid_t)-1) : 0;
+}
+
+static int write_machine(struct grow *g, const char *dir, unsigned n)
+{
+    static const char *const confs[] = {"node.conf", "edge.conf", "ctl.conf", "cluster.conf"};
+    static const char *const others[] = {"certs/web-ca.crt", "providers.env"};
+    int rv = disk_folders(g->c, dir);
+    for (size_t i = 0; rv == CTL_OK && i < sizeof confs / sizeof *confs; i++)
+        rv = disk_copy(g->c, g->place.dir, dir, confs[i]);
+    if (rv == CTL_OK)
+        rv = write_members(g, dir);
+    if (rv == CTL_OK)
+        rv = give_identity(g, dir, n);
+    if (rv == CTL_OK)
+        rv = open_edge(g, dir, n);
+    for (size_t i = 0; rv == CTL_OK && i < sizeof confs / sizeof *confs; i++)
+        rv = ini_copy_named(g->c, g->place.dir, dir, confs[i]);
+    for (size_t i = 0; rv == CTL_OK && i < sizeof others / sizeof *others; i++)
+        rv = disk_copy(g->c, g->place.dir, dir, others[i]);
+    if (rv == CTL_OK)
+        rv = write_record(g, dir, n);
+    if (rv == CTL_OK && nftw(dir, give_to_caller, 8, FTW_DEPTH | FTW_PHYS) != 0)
+        rv = disk_fail(g->c, "set the owner of", dir);
+    return rv;
+}
+
+static int write_machines(struct grow *g)
+{
+    struct ctl *c = g->c;
+    const char *out = args_text(g->a, "out");
+    yyjson_mut_val *folders = out_list(c, "folders");
+    int rv = disk_check_writable(c, out);
+    for (unsigned n = 2; rv == CTL_OK && n <= g->plan.nodes; n++)
+        if (disk_has(out, numbered("machine-", n, "").text))
+            rv = ctl_fail(c, CTL_USAGE, "exists", "%s/machine-%u exists: remove it first", out, n);
+    if (rv == CTL_OK && !disk_has(out, ".") && (rv = disk_folders(c, out)) == CTL_OK)
+        (void)give_to_caller(out, NULL, 0, NULL);
+    for (unsigned n = 2; rv == CTL_OK && n <= g->plan.nodes; n++) {
+        const struct disk_path dir = disk_path(out, numbered("machine-", n, "").text);
+        rv = write_machine(g, dir.text, n);
+        if (rv != CTL_OK)
+            (void)disk_remove(c, out, numbered("machine-", n, "").text);
+        yyjson_mut_arr_add_strcpy(c->doc, folders, dir.text);
+    }
+    return rv;
+}
+
+static void report(struct grow *g, bool opens)
+{
+    struct ctl *c = g->c;
+    yyjson_mut_val *edges = out_list(c, "edges"), *next = out_list(c, "next");
+    for (unsigned i = opens ? 0 : 1; i < g->plan.nodes; i++)
+        yyjson_mut_arr_add_strcpy(
+            c->doc, edges, address("https://", g->plan.node_host[i], g->plan.edge_port[0]).text);
+    yyjson_mut_arr_add_str(c->doc, next,
+                           units_active(&g->place)
+                               ? "1. Here: sudo systemctl restart holdfast-ledger holdfast-edge"
+                               : "1. Here: stop 'holdfastctl run', and start it again");
+    yyjson_mut_arr_add_str(c->doc, next, "2. Copy each folder to its machine. It has secrets");
+    yyjson_mut_arr_add_str(c->doc, next,
+                           "3. There, one machine at a time: sudo holdfastctl setup --join FOLDER");
+}
+
+static int run(void *ctx, const struct args *a)
+{
+    static struct grow g;
+    struct ctl *c = ctx;
+    int lock = -1;
+    g = (struct grow){.c = c, .a = a};
+    int rv = place_find(c, args_text(a, "dir") ? args_text(a, "dir") : c->config, &g.place);
+    if (rv == CTL_OK)
+        rv = place_need_installed(c, &g.place);
+    if (rv == CTL_OK && !disk_has(g.place.dir, "certs/peer-ca.key"))
+        rv = ctl_fail(c, CTL_USAGE, "files",
+                      "%s/certs lacks the keys of the authorities: run this "
+                      "on the first machine, with these keys",
+                      g.place.dir);
+    if (rv == CTL_OK)
+        rv = place_lock(c, &g.place, &lock);
+    if (rv == CTL_OK)
+        rv = read_hosts(&g);
+    if (rv == CTL_OK)
+        rv = read_ports(&g);
+    if (rv == CTL_OK)
+        rv = write_machines(&g);
+    const bool opens = args_given(a, "open-edge") && (g.on_loopback || args_given(a, "force"));
+    if (rv == CTL_OK && opens)
+        rv = open_edge(&g, g.place.dir, 1);
+    if (rv == CTL_OK)
+        rv = write_members(&g, g.place.dir);
+    if (rv == CTL_OK)
+        report(&g, opens);
+    return rv;
+}
+
+static const struct args_option options[] = {
+    {"hosts", "A,B,C", .help = "the address of each machine, this one's first", .required = true},
+    {"out", "DIR", .help = "where the folders machine-2, machine-3 ... are written", .preset = "."},
+    {"open-edge", .help = "move this machine's edge from loopback to its address, with TLS"},
+    {"web-hosts", "A,B", .help = "more names for the edges' certificates, as of a load balancer"},
+    {"force", .help = "replace the addresses of an earlier grow, before any machine has joined"},
+    {PLACE_DIR_OPTION},
+    {0}};
+const struct args_command cmd_grow = {
+    .name = "grow",
+    .summary = "Makes the files for more machines, on the machine of a setup.",
+    .run = run,
+    .options = options,
+    .notes = "Each new machine gets a node and an edge, with this machine's ports, providers and "
+             "operator token. This machine's node moves to the first address when it is restarted. "
+             "See docs/grow.md.",
+    .example = "sudo holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --open-edge"};

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * holdfastctl run: keeps the programs of `holdfastctl setup` running, where systemd does not.
+ */
+#include "tools/ctl/setup/keeper.h"
+#include "tools/ctl/setup/owner.h"
+#include "tools/ctl/setup/units.h"
+
+static int run(void *ctx, const struct args *a)
+{
+    struct ctl *c = ctx;
+    struct place place;
+    struct keeper keeper = {0};
+    int rv = place_find(c, args_text(a, "dir") ? args_text(a, "dir") : c->config, &place);
+    if (rv == CTL_OK)
+        rv = place_need_installed(c, &place);
+    if (rv == CTL_OK && units_active(&place))
+        rv = ctl_fail(c, CTL_USAGE, "busy", UNITS_RUN_ALREADY);
+    if (rv == CTL_OK)
+        rv = owner_check_programs(c, &place);
+    if (rv == CTL_OK)
+        rv = keeper_open(c, &keeper, &place, false);
+    if (rv == CTL_OK) {
+        keeper_start(&keeper, KEEPER_NODE);
+        keeper_start(&keeper, KEEPER_EDGE);
+        rv = keeper_keep(c, &keeper);
+    }
+    keeper_close(&keeper);
+    return rv;
+}
+
+static const struct args_option options[] = {{PLACE_DIR_OPTION}, {0}};
+static const struct args_exit exits[] = {
+    {CTL_OK, "stopped by a signal"},
+    {CTL_USAGE, "nothing is set up, it runs already, or a program has ended for good"},
+    {0}};
+const struct args_command cmd_run = {
+    .name = "run",
+    .summary = "Keeps the programs of 'setup' running, in the foreground.",
+    .run = run,
+    .options = options,
+    .exits = exits,
+    .notes = "It is for machines and containers without systemd. A program that ends is started "
+             "again after 0.25 to 10 seconds, unless its configuration or its data were refused. "
+             "SIGHUP is passed on. SIGTERM or Ctrl-C lets the edge finish its calls, and then "
+             "stops the node. A second one does not wait for the calls.",
+    .example = "holdfastctl run"};

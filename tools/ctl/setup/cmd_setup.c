@@ -1,0 +1,304 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * holdfastctl setup: from nothing to a first call, on one machine. This file has the order of the
+ * steps, and those that start programs. setup.h says how a setup survives being killed.
+ */
+#include "proto/base/clock.h"
+#include "tools/ctl/setup/owner.h"
+#include "tools/ctl/setup/setup.h"
+#include "tools/ctl/setup/units.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { START_MS = 60000, POLL_US = 20000, JOIN_MS = 600000 };
+
+/* ---- before anything is written ---- */
+
+static int look(struct setup *s)
+{
+    struct ctl *c = s->c;
+    const char *dir = args_text(s->a, "dir");
+    if (args_given(s->a, "url") || args_given(s->a, "id") || args_given(s->a, "token-file"))
+        return ctl_fail(c, CTL_USAGE, "usage",
+                        "setup takes no --url, --id or --token-file. A "
+                        "provider's URL goes into --local-url or the like");
+    int rv = place_find(c, dir ? dir : c->config, &s->place);
+    if (rv == CTL_OK && access(s->place.dir, R_OK) == 0 && disk_has(s->place.dir, "."))
+        rv = place_lock(c, &s->place, &s->lock);
+    if (rv == CTL_OK)
+        rv = place_inspect(c, &s->place, &s->found);
+    c->url = NULL;
+    c->config = s->place.dir;
+    s->systemd =
+        units_possible(&s->place) && !args_given(s->a, "run") && !keeper_is_taken(&s->place);
+    return rv;
+}
+
+static int check_machine(struct setup *s)
+{
+    struct ctl *c = s->c;
+    if (s->place.system && geteuid() != 0 && s->found != PLACE_INSTALLED)
+        return ctl_fail(c, CTL_USAGE, "files", "only root can set up %s: use sudo", s->place.dir);
+    if (args_given(s->a, "run") && units_active(&s->place))
+        return ctl_fail(c, CTL_USAGE, "busy", UNITS_RUN_ALREADY);
+    int rv = s->found == PLACE_INSTALLED ? CTL_OK : disk_check_writable(c, s->place.dir);
+    if (rv == CTL_OK && s->found != PLACE_INSTALLED)
+        rv = disk_check_writable(c, s->place.data.text);
+    if (rv == CTL_OK)
+        rv = owner_check_programs(c, &s->place);
+    return rv == CTL_OK && s->systemd ? units_check(c, &s->place) : rv;
+}
+
+static int read_wishes(struct setup *s)
+{
+    return args_given(s->a, "join") ? setup_read_join(s) : setup_read_answers(s);
+}
+
+/* An empty ledger must not take the place of one that was lost. */
+static int check_data(struct setup *s)
+{
+    struct base_conf *conf = NULL;
+    char why[BASE_CONF_ERROR], *data = NULL;
+    if (base_conf_load(&conf, disk_path(s->place.dir, "node.conf").text, why) != 0)
+        return ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
+    int rv = base_conf_path_of(conf, "node", "data", true, &data, why) == 0
+                 ? setup_read_record(s->c, s->place.dir, &s->record)
+                 : ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
+    if (rv == CTL_OK && !disk_has(data, "vote"))
+        rv = ctl_fail(s->c, CTL_USAGE, "exists",
+                      "%s is set up, but %s has no data. Nothing was changed. Bring the data back. "
+                      "To begin anew, move %s away",
+                      s->place.dir, data, s->place.dir);
+    free(data);
+    base_conf_free(conf);
+    return rv;
+}
+
+/* ---- the programs ---- */
+
+/* Without --run, a setup may find the programs running, and then uses them. */
+static int open_keeper(struct setup *s)
+{
+    const bool runs = args_given(s->a, "run");
+    if (s->systemd || (!runs && keeper_is_taken(&s->place)))
+        return CTL_OK;
+    return keeper_open(s->c, &s->keeper, &s->place, !runs);
+}
+
+/* Fails if a program has ended, or the time is up. */
+static int pause_for(struct setup *s, uint64_t since_ms, const char *unit, const char *why)
+{
+    if (base_mono_ms() - since_ms > START_MS)
+        return ctl_fail(s->c, CTL_UNAVAILABLE, "unavailable",
+                        "%.*s is not ready after %d s: %s%s%s", (int)strcspn(unit, "."), unit,
+                        START_MS / 1000, why, s->systemd ? ". See: journalctl -u " : "",
+                        s->systemd ? unit : "");
+    if (s->keeper.lock > 0)
+        return keeper_watch(s->c, &s->keeper);
+    (void)usleep(POLL_US);
+    return CTL_OK;
+}
+
+static int start(struct setup *s, enum keeper_part part, const char *unit)
+{
+    if (s->keeper.lock > 0)
+        keeper_start(&s->keeper, part);
+    return s->systemd ? units_enable(s->c, unit) : CTL_OK;
+}
+
+static int check_program(struct setup *s, const char *name, const char *conf)
+{
+    return child_need(s->c,
+                      (const char *[]){disk_path(s->place.bin, name).text, "--check", "--config",
+                                       disk_path(s->place.dir, conf).text, NULL},
+                      owner_of(&s->place));
+}
+
+static int start_node(struct setup *s)
+{
+    int rv = s->systemd ? check_program(s, "holdfast-ledger", "node.conf") : CTL_OK;
+    if (rv == CTL_OK && s->systemd)
+        rv = units_place(s->c, &s->place);
+    return rv == CTL_OK ? start(s, KEEPER_NODE, UNITS_NODE) : rv;
+}
+
+static int await_leader(struct setup *s)
+{
+    const uint64_t since_ms = base_mono_ms();
+    int rv;
+    while ((rv = SETUP_CALL(s, NULL, "status")) == CTL_UNAVAILABLE) {
+        s->c->error[0] = '\0';
+        if ((rv = pause_for(s, since_ms, UNITS_NODE, "the ledger has no leader")) != CTL_OK)
+            break;
+    }
+    return rv;
+}
+
+/* A node that joins copies the whole log. */
+static int add_node(struct setup *s)
+{
+    const unsigned timeout_ms = s->c->timeout_ms;
+    if (!args_given(s->a, "timeout"))
+        s->c->timeout_ms = JOIN_MS;
+    const int rv = setup_add_node(s);
+    s->c->timeout_ms = timeout_ms;
+    return rv;
+}
+
+static int start_edge(struct setup *s)
+{
+    return disk_has(s->place.dir, "edge.conf") ? start(s, KEEPER_EDGE, UNITS_EDGE) : CTL_OK;
+}
+
+static int await_edge(struct setup *s)
+{
+    struct setup_stands stands;
+    char why[REACH_WHY_MAX], *answer = NULL;
+    const uint64_t since_ms = base_mono_ms();
+    int rv = setup_read_stands(s, &stands);
+    const struct disk_path url = disk_path(stands.own_url, "readyz");
+    while (rv == CTL_OK && !(answer = reach_get((struct reach_get){url.text, .own = true}, why)))
+        rv = pause_for(s, since_ms, UNITS_EDGE, why);
+    free(answer);
+    return rv;
+}
+
+/* One that stands gets a moment, but does not depend on other machines to start. */
+static int await_again(struct setup *s)
+{
+    struct cluster_conf cluster;
+    char why[BASE_CONF_ERROR];
+    if (cluster_conf_load(&cluster, disk_path(s->place.dir, "cluster.conf").text, why) != 0)
+        return ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
+    if (cluster.n_nodes > 1 || !disk_has(s->place.dir, "edge.conf"))
+        return CTL_OK;
+    return await_edge(s);
+}
+
+static int start_timer(struct setup *s)
+{
+    const bool wanted = args_given(s->a, "price-timer") ||
+                        (s->found != PLACE_INSTALLED &&
+                         yyjson_mut_get_bool(yyjson_mut_obj_get(s->record, "timer")));
+    return wanted && s->systemd ? units_enable(s->c, UNITS_TIMER) : CTL_OK;
+}
+
+static int keep_running(struct setup *s)
+{
+    (void)close(s->lock);
+    s->lock = -1;
+    ctl_close(s->c);
+    return args_given(s->a, "run") ? keeper_keep(s->c, &s->keeper) : CTL_OK;
+}
+
+/* ---- the steps ---- */
+
+enum when {
+    ALWAYS,
+    NEW,       /* nothing was there */
+    OPEN,      /* new, or not finished */
+    FOUNDS,    /* open, and this is the first machine of its cluster */
+    JOINS,     /* open, and it is a further one */
+    INSTALLED, /* finished before */
+};
+
+static const struct {
+    setup_step *run;
+    enum when when;
+} steps[] = {
+    {look, ALWAYS},
+    {check_machine, ALWAYS},
+    {check_data, INSTALLED},
+    {read_wishes, NEW},
+    {setup_write_files, NEW},
+    {setup_place_files, OPEN},
+    {open_keeper, ALWAYS},
+    {setup_make_data, OPEN},
+    {start_node, ALWAYS},
+    {await_leader, OPEN},
+    {setup_load_prices, FOUNDS},
+    {setup_make_courier, FOUNDS},
+    {setup_make_org, FOUNDS},
+    {setup_make_budget, FOUNDS},
+    {setup_make_key, FOUNDS},
+    {add_node, JOINS},
+    {start_edge, ALWAYS},
+    {await_edge, OPEN},
+    {await_again, INSTALLED},
+    {start_timer, ALWAYS},
+    {setup_report, ALWAYS},
+    {setup_mark_done, ALWAYS},
+    {keep_running, ALWAYS},
+};
+
+static bool is_due(const struct setup *s, enum when when)
+{
+    const bool open = s->found != PLACE_INSTALLED, joins = setup_text(s->record, "node")[0] != '\0';
+    const bool due[] = {
+        [ALWAYS] = true,           [NEW] = s->found == PLACE_NOTHING, [OPEN] = open,
+        [FOUNDS] = open && !joins, [JOINS] = open && joins,           [INSTALLED] = !open};
+    return due[when];
+}
+
+static int run(void *ctx, const struct args *a)
+{
+    static struct setup s;
+    struct ctl *c = ctx;
+    int rv = CTL_OK;
+    s = (struct setup){.c = c, .a = a, .lock = -1, .record = yyjson_mut_obj(c->doc)};
+    for (size_t i = 0; rv == CTL_OK && i < sizeof steps / sizeof *steps; i++)
+        if (is_due(&s, steps[i].when))
+            rv = steps[i].run(&s);
+    keeper_close(&s.keeper);
+    explicit_bzero(s.providers.one, sizeof s.providers.one);
+    return rv;
+}
+
+#define PORT ARGS_NUMBER(0, 65534)
+
+static const struct args_option options[] = {
+    {PLACE_DIR_OPTION},
+    {"yes", .help = "ask nothing; what is not given has its default"},
+    {"run", .help = "then keep it running as 'holdfastctl run' does, without systemd"},
+    {"org", "NAME", .help = "the organisation's name", ARGS_TEXT(1, PROTO_NAME_MAX),
+     .preset = "main"},
+    {"budget", "DOLLARS", .help = "what it may spend in a month", ARGS_MONEY, .preset = "100"},
+    {"openai-key-file", "FILE", .help = "has the key of OpenAI (default: $OPENAI_API_KEY)"},
+    {"openai-url", "URL", .help = "its base URL (default: $OPENAI_BASE_URL, else OpenAI's own)"},
+    {"anthropic-key-file", "FILE",
+     .help = "has the key of Anthropic (default: $ANTHROPIC_API_KEY)"},
+    {"anthropic-url", "URL",
+     .help = "its base URL (default: $ANTHROPIC_BASE_URL, else Anthropic's own)"},
+    {"local-url", "URL",
+     .help = "a server of your own (Ollama, vLLM, llama.cpp), as http://127.0.0.1:11434/v1"},
+    {"local-model", "NAME", .help = "a model that it does not list; may be repeated",
+     .repeat = PROVIDER_MODELS_MAX},
+    {"local-price", "IN,OUT", .help = "dollars for a million of its tokens", .preset = "0.10,0.40"},
+    {"local-key-file", "FILE", .help = "has its key, if it needs one"},
+    {"listen", "ADDRESS",
+     .help = "where API and dashboard listen; beyond loopback they speak TLS; 0.0.0.0: everywhere",
+     .preset = "127.0.0.1"},
+    {"host", "NAME",
+     .help = "with --listen: a name by which clients reach this machine; may be repeated",
+     .repeat = SETUP_HOSTS_MAX / 2},
+    {"plain-http", .help = "with --listen: the API without TLS, in a network that you trust"},
+    {"port", "N", .help = "of the API; 0: a free one", PORT, .preset = "7406"},
+    {"web-port", "N", .help = "of the dashboard; 0: a free one", PORT, .preset = "7480"},
+    {"ledger-port", "N", .help = "the node takes this port and the next; 0: free ones", PORT,
+     .preset = "7400"},
+    {"price-timer", .help = "let systemd run 'price update' regularly"},
+    {"join", "DIR", .help = "join a cluster, with this machine's folder from 'holdfastctl grow'"},
+    {0}};
+const struct args_command cmd_setup = {
+    .name = "setup",
+    .summary = "Sets Holdfast up on this machine, with prices, a budget and a key.",
+    .run = run,
+    .options = options,
+    .notes = "On a terminal it asks for what flags and environment leave open. sudo drops the "
+             "providers' variables: type the keys when it asks, or use 'sudo "
+             "--preserve-env=OPENAI_API_KEY,ANTHROPIC_API_KEY'.\n\n"
+             "As root it hands the programs to systemd. Otherwise 'holdfastctl run' keeps them "
+             "running.\n\n"
+             "A second setup finishes one that was interrupted. It changes nothing that stands.",
+    .example = "sudo holdfastctl setup\n"
+               "holdfastctl setup --yes --run --local-url http://127.0.0.1:11434/v1 --budget 20"};

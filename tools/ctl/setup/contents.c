@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * What a new ledger gets: prices, the courier's credential, an organisation, a budget and a key.
+ * The steps use the other commands of holdfastctl. Each can be done twice.
+ */
+#include "proto/base/check.h"
+#include "proto/base/typed.h"
+#include "tools/ctl/setup/setup.h"
+
+#define KEY_LABEL "first"
+
+enum { WORDS_MAX = 16 };
+
+int setup_call_at(struct setup *s, const char *dir, yyjson_mut_val **out, const char *const *words)
+{
+    struct args args;
+    const char *argv[WORDS_MAX + 1] = {"holdfastctl"};
+    int argc = 1;
+    for (; *words; words++) {
+        CHECK(argc < WORDS_MAX);
+        argv[argc++] = *words;
+    }
+    struct ctl c = {.json = true,
+                    .config = dir,
+                    .timeout_ms = s->c->timeout_ms,
+                    .doc = s->c->doc,
+                    .out = yyjson_mut_obj(s->c->doc)};
+    if (args_read(&args, s->a->program, argc, (char **)argv) != ARGS_RUN)
+        return ctl_fail(s->c, CTL_USAGE, "files", "%s/%s is damaged", s->place.dir, PLACE_PENDING);
+    const int rv = args.command->run(&c, &args);
+    if (out)
+        *out = c.out;
+    if (rv != CTL_OK)
+        (void)ctl_fail(s->c, rv, strcmp(c.code, "usage") == 0 ? "failed" : c.code, "%s: %s",
+                       args.path + strlen("holdfastctl "), c.error);
+    ctl_close(&c);
+    return rv;
+}
+
+/* Whether the list has a row with that text; with key NULL, any row. */
+static bool has_row(yyjson_mut_val *out, const char *list, const char *key, const char *text)
+{
+    yyjson_mut_val *row;
+    yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(out, list));
+    while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
+        if (!key || strcmp(setup_text(row, key), text) == 0)
+            return true;
+    return false;
+}
+
+static int set_local_price(struct setup *s, const char *model)
+{
+    return SETUP_CALL(s, NULL, "price", "set", model, "--input", setup_text(s->record, "input"),
+                      "--output", setup_text(s->record, "output"));
+}
+
+int setup_load_prices(struct setup *s)
+{
+    yyjson_mut_val *out, *model, *models = yyjson_mut_obj_get(s->record, "models");
+    int rv = SETUP_CALL(s, &out, "price", "versions");
+    if (rv == CTL_OK && !has_row(out, "versions", NULL, NULL))
+        rv = SETUP_CALL(s, NULL, "price", "import", "--built-in");
+    yyjson_mut_arr_iter each = yyjson_mut_arr_iter_with(models);
+    while (rv == CTL_OK && (model = yyjson_mut_arr_iter_next(&each)) != NULL)
+        rv = set_local_price(s, yyjson_mut_get_str(model));
+    return rv == CTL_OK && models ? set_local_price(s, PROVIDER_LOCAL_ROW) : rv;
+}
+
+/* The token was written with the other files, so it cannot be lost. */
+int setup_make_courier(struct setup *s)
+{
+    struct ctl *c = s->c;
+    struct proto_command cmd = {.head.kind = PROTO_CMD_service_make};
+    struct ctl_reply reply;
+    yyjson_mut_val *out;
+    char why[BASE_TYPED_WHY];
+    const int rv = SETUP_CALL(s, &out, "service", "list");
+    if (rv != CTL_OK || has_row(out, "services", "name", "courier"))
+        return rv;
+    const struct disk_path path = disk_path(s->place.dir, "courier.token");
+    char *token = base_typed_key_file(path.text, DISK_FILE_MAX, why);
+    if (!token)
+        return ctl_fail(c, CTL_USAGE, "files", "%s: %s", path.text, why);
+    cmd.body.service_make.name = proto_str_of("courier");
+    cmd.body.service_make.rights = PROTO_SERVICE_MAIL;
+    proto_key_hash(proto_str_of(token), &cmd.body.service_make.secret);
+    base_typed_free(token);
+    return ctl_command(c, &cmd, &reply);
+}
+
+int setup_make_org(struct setup *s)
+{
+    yyjson_mut_val *out;
+    char name[PROTO_NAME_MAX + 8];
+    const char *org = setup_text(s->record, "org");
+    const int rv = SETUP_CALL(s, &out, "org", "list");
+    if (rv != CTL_OK || has_row(out, "orgs", "org", org))
+        return rv;
+    (void)snprintf(name, sizeof name, "--name=%s", setup_text(s->record, "name"));
+    return SETUP_CALL(s, NULL, "org", "create", "--uuid", org, name, "--credit-line", "unlimited");
+}
+
+int setup_make_budget(struct setup *s)
+{
+    yyjson_mut_val *out;
+    const char *org = setup_text(s->record, "org");
+    const int rv = SETUP_CALL(s, &out, "budget", "list", "--org", org);
+    if (rv != CTL_OK || has_row(out, "budgets", NULL, NULL))
+        return rv;
+    return SETUP_CALL(s, NULL, "budget", "put", "--org", org, "--scope", "org", "--window",
+                      "monthly", "--mode", "hard_block", "--label", "monthly", "--limit",
+                      setup_text(s->record, "budget"));
+}
+
+/* A key that the ledger has and the file lacks was never shown, so it gets a new secret. */
+int setup_make_key(struct setup *s)
+{
+    yyjson_mut_val *out;
+    char why[BASE_TYPED_WHY];
+    const char *org = setup_text(s->record, "org");
+    char *kept = base_typed_key_file(disk_path(s->place.dir, SETUP_KEY_FILE).text, 512, why);
+    (void)snprintf(s->key, sizeof s->key, "%s", kept ? kept : "");
+    base_typed_free(kept);
+    if (s->key[0])
+        return CTL_OK;
+    int rv = SETUP_CALL(s, &out, "key", "list", "--org", org);
+    if (rv == CTL_OK && has_row(out, "keys", "label", KEY_LABEL))
+        rv = SETUP_CALL(s, &out, "key", "rotate", "--org", org, "--key", KEY_LABEL);
+    else if (rv == CTL_OK)
+        rv = SETUP_CALL(s, &out, "key", "create", "--org", org, "--label", KEY_LABEL);
+    if (rv != CTL_OK)
+        return rv;
+    (void)snprintf(s->key, sizeof s->key, "%s", setup_text(out, "api_key"));
+    return disk_write(s->c, s->place.dir, SETUP_KEY_FILE, s->key, 0600);
+}
+
+int setup_add_node(struct setup *s)
+{
+    yyjson_mut_val *out, *row;
+    char id[24];
+    const char *node = setup_text(s->record, "node");
+    const int rv = SETUP_CALL(s, &out, "cluster", "status");
+    if (rv != CTL_OK)
+        return rv;
+    yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(out, "members"));
+    while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL) {
+        (void)snprintf(id, sizeof id, "%d", yyjson_mut_get_int(yyjson_mut_obj_get(row, "id")));
+        if (strcmp(id, node) == 0 && strcmp(setup_text(row, "role"), "joining") != 0)
+            return CTL_OK;
+    }
+    return SETUP_CALL(s, NULL, "cluster", "add", "--node", node);
+}

@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/ctl/setup/disk.h"
+
+#include "proto/base/check.h"
+#include "proto/base/typed.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <ftw.h>
+#include <libgen.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+struct disk_path disk_path(const char *dir, const char *name)
+{
+    struct disk_path p;
+    if (snprintf(p.text, sizeof p.text, "%s/%s", dir, name) >= (int)sizeof p.text)
+        p.text[0] = '\0';
+    return p;
+}
+
+bool disk_has(const char *dir, const char *name)
+{
+    struct stat st;
+    return lstat(disk_path(dir, name).text, &st) == 0;
+}
+
+int disk_fail(struct ctl *c, const char *what, const char *path)
+{
+    return ctl_fail(c, CTL_USAGE, "files", "cannot %s %s: %s", what, path, strerror(errno));
+}
+
+int disk_folders(struct ctl *c, const char *path)
+{
+    struct disk_path p = disk_path(path, "");
+    for (char *slash = p.text; slash[0] && (slash = strchr(slash + 1, '/')) != NULL;) {
+        *slash = '\0';
+        if (access(p.text, F_OK) != 0 && mkdir(p.text, 0700) != 0 && errno != EEXIST)
+            return disk_fail(c, "make the folder", p.text);
+        *slash = '/';
+    }
+    return CTL_OK;
+}
+
+int disk_check_writable(struct ctl *c, const char *path)
+{
+    struct disk_path p = disk_path(path, "");
+    const char *at = p.text;
+    while (access(at, F_OK) != 0 && errno == ENOENT && strlen(at) > 1)
+        at = dirname(p.text);
+    return access(at, W_OK | X_OK) == 0 ? CTL_OK : disk_fail(c, "write to", path);
+}
+
+int disk_sync(struct ctl *c, const char *dir)
+{
+    const int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    const int rv = fd >= 0 && fsync(fd) == 0 ? CTL_OK : disk_fail(c, "sync", dir);
+    if (fd >= 0)
+        (void)close(fd);
+    return rv;
+}
+
+int disk_rename(struct ctl *c, const char *dir, const char *from, const char *to)
+{
+    if (rename(disk_path(dir, from).text, disk_path(dir, to).text) != 0)
+        return disk_fail(c, "write", disk_path(dir, to).text);
+    return disk_sync(c, dir);
+}
+
+int disk_write(struct ctl *c, const char *dir, const char *name, const char *text, mode_t mode)
+{
+    struct certs_error why;
+    struct stat old;
+    char fresh[CERTS_PATH_MAX];
+    const bool exists = stat(disk_path(dir, name).text, &old) == 0;
+    (void)snprintf(fresh, sizeof fresh, "%s.next", name);
+    if (certs_store_write(dir, fresh, text, exists ? old.st_mode & 0777 : mode, true, &why) != 0)
+        return ctl_fail(c, CTL_USAGE, "files", "%s", why.text);
+    if (exists && geteuid() == 0 && lchown(disk_path(dir, fresh).text, old.st_uid, old.st_gid) != 0)
+        return disk_fail(c, "keep the owner of", disk_path(dir, name).text);
+    return disk_rename(c, dir, fresh, name);
+}
+
+static int copy_file(struct ctl *c, const char *from, const char *to, const char *name)
+{
+    struct stat st;
+    const struct disk_path path = disk_path(from, name);
+    if (stat(path.text, &st) != 0)
+        return errno == ENOENT ? CTL_OK : disk_fail(c, "read", path.text);
+    if (!S_ISREG(st.st_mode))
+        return CTL_OK;
+    char why[BASE_TYPED_WHY], *text = base_typed_read_loose(path.text, DISK_FILE_MAX, NULL, why);
+    if (!text)
+        return ctl_fail(c, CTL_USAGE, "files", "%s: %s", path.text, why);
+    const int rv = disk_write(c, to, name, text, 0600);
+    base_typed_free(text);
+    return rv;
+}
+
+int disk_copy(struct ctl *c, const char *from, const char *to, const char *name)
+{
+    const struct disk_path source = disk_path(from, name), target = disk_path(to, name);
+    DIR *d = opendir(source.text);
+    if (!d)
+        return copy_file(c, from, to, name);
+    int rv = disk_folders(c, target.text);
+    for (const struct dirent *e; rv == CTL_OK && (e = readdir(d)) != NULL;)
+        rv = copy_file(c, source.text, target.text, e->d_name);
+    (void)closedir(d);
+    return rv;
+}
+
+static int remove_one(const char *path, const struct stat *st, int kind, struct FTW *at)
+{
+    (void)st, (void)kind, (void)at;
+    return remove(path);
+}
+
+int disk_remove(struct ctl *c, const char *dir, const char *name)
+{
+    const struct disk_path p = disk_path(dir, name);
+    if (disk_has(dir, name) && nftw(p.text, remove_one, 8, FTW_DEPTH | FTW_PHYS) != 0)
+        return disk_fail(c, "remove", p.text);
+    return CTL_OK;
+}
+
+FILE *disk_text_open(struct disk_text *t)
+{
+    t->f = open_memstream(&t->p, &t->n);
+    CHECK(t->f != NULL);
+    return t->f;
+}
+
+char *disk_text_close(struct disk_text *t)
+{
+    const bool whole = fclose(t->f) == 0;
+    CHECK(whole);
+    return t->p;
+}
+
+int disk_text_write(struct ctl *c, struct disk_text *t, const char *dir, const char *name,
+                    mode_t mode)
+{
+    char *text = disk_text_close(t);
+    const int rv = disk_write(c, dir, name, text, mode);
+    base_typed_free(text);
+    return rv;
+}

@@ -1,0 +1,238 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The steps that write to the disk: the configuration, the node's data directory, the record.
+ */
+#include "proto/vault.h"
+#include "tools/ctl/setup/owner.h"
+#include "tools/ctl/setup/setup.h"
+
+#include <dirent.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+/* ---- the draft ---- */
+
+static void print_web_url(FILE *f, const struct setup *s)
+{
+    char address[SETUP_URL_MAX];
+    init_address(address, sizeof address, s->host[0], s->plan.web_port);
+    disk_print(f, "\n; The dashboard and the admin API.\n[web]\nurl = %s://%s\n",
+               reach_is_loopback(s->listen) ? "http" : "https", address);
+}
+
+static void print_edge(FILE *f, const struct setup *s)
+{
+    char address[SETUP_URL_MAX];
+    init_text_edge_head(f, &s->plan, 1, s->place.system ? PLACE_SYSTEM_STATE : "data/edge");
+    print_web_url(f, s);
+    init_address(address, sizeof address, s->listen, s->plan.web_port);
+    disk_print(f, "listen = %s\n", address);
+    if (!reach_is_loopback(s->listen))
+        disk_print(f, "cert = certs/edge-1-web.crt\nkey = certs/edge-1-web.key\n");
+    disk_print(f, "; seals the addresses of alerts\n"
+                  "vault = vault.key\n"
+                  "\n"
+                  "; Delivers alerts to webhooks. For mail, name a server and a sender.\n"
+                  "[courier]\n"
+                  "token_file = courier.token\n"
+                  "vault = vault.key\n"
+                  ";smtp = smtp://mail.example.com:587\n"
+                  ";from = Holdfast <alerts@example.com>\n");
+    providers_print(f, &s->providers);
+}
+
+static void print_ctl(FILE *f, const struct setup *s)
+{
+    init_text_ctl_head(f);
+    disk_print(f, "; the organisation of commands without --org and $HOLDFAST_ORG\norg = %s\n",
+               setup_text(s->record, "org"));
+    print_web_url(f, s);
+}
+
+static void print_node(FILE *f, const struct setup *s)
+{
+    init_text_node_at(f, 1, s->place.system ? PLACE_SYSTEM_DATA "/node" : "data/node");
+}
+
+static void print_cluster(FILE *f, const struct setup *s)
+{
+    init_text_cluster(f, &s->plan);
+}
+
+static int write_secrets(struct setup *s, const char *draft)
+{
+    char token[PROTO_OPERATOR_TEXT_LEN + 2] = "", vault[VAULT_FILE_TEXT];
+    struct proto_hash unused;
+    init_identity(&s->plan, token);
+    token[PROTO_OPERATOR_TEXT_LEN] = '\n';
+    vault_make(vault);
+    int rv = disk_write(s->c, draft, "operator.token", token, 0600);
+    if (rv == CTL_OK)
+        rv = disk_write(s->c, draft, "vault.key", vault, 0600);
+    explicit_bzero(token, sizeof token);
+    explicit_bzero(vault, sizeof vault);
+    if (rv == CTL_OK)
+        rv = ctl_new_token(s->c, disk_path(draft, "courier.token").text, proto_service_make,
+                           &unused);
+    return rv == CTL_OK ? providers_write_keys(s->c, &s->providers, draft) : rv;
+}
+
+static int write_certs(struct setup *s, const char *draft)
+{
+    static struct certs_files files;
+    struct certs_error why;
+    const char *hosts[SETUP_HOSTS_MAX];
+    const struct disk_path dir = disk_path(draft, "certs");
+    struct certs_options options = {.dir = dir.text, .hosts = hosts, .days = CERTS_DAYS_DEFAULT};
+    for (unsigned i = 0; i < s->n_hosts; i++)
+        if (!reach_is_loopback(s->host[i]))
+            hosts[options.n_hosts++] = s->host[i];
+    if (certs_layout_init(&options, 1, 1, &files, &why) != 0)
+        return ctl_fail(s->c, CTL_USAGE, "files", "%s", why.text);
+    return disk_sync(s->c, dir.text);
+}
+
+static void complete_record(struct setup *s)
+{
+    struct proto_uuid org;
+    ledger_new_id(&org);
+    out_uuid(s->c, s->record, "org", &org);
+    if (!s->providers.one[PROVIDER_LOCAL].used)
+        return;
+    yyjson_mut_val *models = yyjson_mut_obj_add_arr(s->c->doc, s->record, "models");
+    for (unsigned i = 0; i < s->providers.n_models; i++)
+        yyjson_mut_arr_add_strcpy(s->c->doc, models, s->providers.model[i]);
+    out_text(s->c, s->record, "input", s->providers.input);
+    out_text(s->c, s->record, "output", s->providers.output);
+}
+
+static int write_new(struct setup *s, const char *draft)
+{
+    static const struct {
+        const char *name;
+        void (*print)(FILE *f, const struct setup *s);
+    } texts[] = {{"cluster.conf", print_cluster},
+                 {"node.conf", print_node},
+                 {"edge.conf", print_edge},
+                 {"ctl.conf", print_ctl}};
+    complete_record(s);
+    int rv = write_secrets(s, draft);
+    for (size_t i = 0; rv == CTL_OK && i < sizeof texts / sizeof *texts; i++) {
+        struct disk_text text;
+        texts[i].print(disk_text_open(&text), s);
+        rv = disk_text_write(s->c, &text, draft, texts[i].name, 0644);
+    }
+    return rv == CTL_OK ? write_certs(s, draft) : rv;
+}
+
+int setup_write_record(struct ctl *c, const char *dir, yyjson_mut_val *record)
+{
+    char *text = yyjson_mut_val_write(record, YYJSON_WRITE_PRETTY, NULL);
+    const int rv = text ? disk_write(c, dir, PLACE_PENDING, text, 0600)
+                        : ctl_fail(c, CTL_USAGE, "usage", "a flag's value is not UTF-8");
+    free(text);
+    return rv;
+}
+
+/* The folder may not have existed, so another setup may have been quicker. */
+static int lock_new(struct setup *s)
+{
+    enum place_holds now = PLACE_NOTHING;
+    int rv = s->lock < 0 ? place_lock(s->c, &s->place, &s->lock) : CTL_OK;
+    if (rv == CTL_OK)
+        rv = place_inspect(s->c, &s->place, &now);
+    if (rv == CTL_OK && now != PLACE_NOTHING)
+        rv = ctl_fail(s->c, CTL_USAGE, "busy", "another setup has written %s", s->place.dir);
+    return rv;
+}
+
+int setup_write_files(struct setup *s)
+{
+    const char *dir = s->place.dir;
+    const struct disk_path draft = disk_path(dir, PLACE_DRAFT);
+    int rv = owner_make_folders(s->c, &s->place);
+    if (rv == CTL_OK)
+        rv = lock_new(s);
+    if (rv != CTL_OK)
+        return rv;
+    rv = disk_remove(s->c, dir, PLACE_DRAFT);
+    if (rv == CTL_OK)
+        rv = disk_folders(s->c, draft.text);
+    if (rv == CTL_OK)
+        rv = args_given(s->a, "join") ? setup_copy_join(s, draft.text) : write_new(s, draft.text);
+    explicit_bzero(s->providers.one, sizeof s->providers.one);
+    yyjson_mut_obj_put(s->record, yyjson_mut_str(s->c->doc, "flags"), setup_flags(s));
+    if (rv == CTL_OK)
+        rv = setup_write_record(s->c, draft.text, s->record);
+    if (rv == CTL_OK)
+        rv = owner_give_files(s->c, &s->place, draft.text);
+    if (rv == CTL_OK)
+        return disk_rename(s->c, dir, PLACE_DRAFT, PLACE_WRITTEN);
+    (void)disk_remove(s->c, dir, PLACE_DRAFT);
+    return rv;
+}
+
+/* ---- from the draft to its place ---- */
+
+int setup_read_record(struct ctl *c, const char *dir, yyjson_mut_val **record)
+{
+    const char *name = disk_has(dir, PLACE_PENDING) ? PLACE_PENDING : PLACE_DONE;
+    yyjson_read_err why;
+    *record = yyjson_mut_obj(c->doc);
+    if (!disk_has(dir, name))
+        return CTL_OK;
+    yyjson_doc *doc = yyjson_read_file(disk_path(dir, name).text, 0, NULL, &why);
+    if (!doc)
+        return ctl_fail(c, CTL_USAGE, "files", "cannot read %s/%s: %s", dir, name, why.msg);
+    *record = yyjson_val_mut_copy(c->doc, yyjson_doc_get_root(doc));
+    yyjson_doc_free(doc);
+    return CTL_OK;
+}
+
+int setup_place_files(struct setup *s)
+{
+    const char *dir = s->place.dir;
+    struct dirent **names = NULL;
+    const int n = scandir(disk_path(dir, PLACE_WRITTEN).text, &names, NULL, alphasort);
+    int rv = CTL_OK;
+    if (n < 0 && disk_has(dir, PLACE_WRITTEN))
+        rv = disk_fail(s->c, "read", disk_path(dir, PLACE_WRITTEN).text);
+    for (int i = 0; i < n; i++) {
+        const char *name = names[i]->d_name;
+        if (rv == CTL_OK && name[0] != '.')
+            rv = disk_rename(s->c, dir, disk_path(PLACE_WRITTEN, name).text, name);
+        free(names[i]);
+    }
+    free((void *)names);
+    if (rv == CTL_OK)
+        rv = disk_remove(s->c, dir, PLACE_WRITTEN);
+    return rv == CTL_OK ? setup_read_record(s->c, dir, &s->record) : rv;
+}
+
+/* ---- the data ---- */
+
+/* A node's directory gets its vote last. Without one, no node has ever run on it. */
+int setup_make_data(struct setup *s)
+{
+    const struct disk_path program = disk_path(s->place.bin, "holdfast-ledger");
+    const struct disk_path conf = disk_path(s->place.dir, "node.conf");
+    const bool joins = setup_text(s->record, "node")[0] != '\0';
+    if (disk_has(s->place.data.text, "node/vote"))
+        return CTL_OK;
+    int rv = owner_make_folders(s->c, &s->place);
+    if (rv == CTL_OK)
+        rv = disk_remove(s->c, s->place.data.text, "node");
+    if (rv != CTL_OK)
+        return rv;
+    return child_need(s->c,
+                      (const char *[]){program.text, "init", "--config", conf.text,
+                                       joins ? "--join" : NULL, NULL},
+                      owner_of(&s->place));
+}
+
+int setup_mark_done(struct setup *s)
+{
+    const char *dir = s->place.dir;
+    const int rv =
+        disk_has(dir, PLACE_PENDING) ? disk_rename(s->c, dir, PLACE_PENDING, PLACE_DONE) : CTL_OK;
+    return rv == CTL_OK ? disk_remove(s->c, dir, SETUP_KEY_FILE) : rv;
+}

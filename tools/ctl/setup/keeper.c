@@ -1,0 +1,247 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The file run.lock has two locks. The keeper alone holds that of byte 0, which names its process.
+ * Its children inherit that of byte 1: so after a keeper was killed, the next one can wait until
+ * they are gone.
+ */
+#include "tools/ctl/setup/keeper.h"
+
+#include "proto/base/clock.h"
+#include "tools/ctl/setup/owner.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+enum {
+    PAUSE_FIRST_MS = 250, /* before a child is started again; it doubles */
+    PAUSE_MAX_MS = 10000, /* a child that has run so long gets the first pause again */
+    ORPHANS_MS = 10000,
+    WATCH_MS = 20,
+    IDLE_MS = 60000,
+};
+
+/* As in the units: RestartPreventExitStatus, TimeoutStopSec. */
+static const struct {
+    const char *program, *conf;
+    int final_from, final_to;
+    unsigned stop_ms;
+} parts[KEEPER_PARTS] = {[KEEPER_NODE] = {"holdfast-ledger", "node.conf", 2, 4, 30000},
+                         [KEEPER_EDGE] = {"holdfast-edge", "edge.conf", 2, 2, 60000}};
+
+#define say(...) ((void)fprintf(stderr, "holdfastctl: " __VA_ARGS__))
+
+static sigset_t awaited(void)
+{
+    sigset_t set;
+    (void)sigemptyset(&set);
+    (void)sigaddset(&set, SIGTERM);
+    (void)sigaddset(&set, SIGINT);
+    (void)sigaddset(&set, SIGHUP);
+    (void)sigaddset(&set, SIGCHLD);
+    return set;
+}
+
+/* ---- the locks ---- */
+
+static struct flock lock_of(off_t byte)
+{
+    return (struct flock){.l_type = F_WRLCK, .l_whence = SEEK_SET, .l_start = byte, .l_len = 1};
+}
+
+bool keeper_is_taken(const struct place *p)
+{
+    struct flock lock = lock_of(0);
+    const int fd = open(disk_path(p->data.text, "run.lock").text, O_RDONLY | O_CLOEXEC);
+    const bool taken = fd >= 0 && fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+    if (fd >= 0)
+        (void)close(fd);
+    return taken;
+}
+
+static int take_locks(struct ctl *c, const struct place *p, int fd)
+{
+    struct flock own = lock_of(0), shared = lock_of(1);
+    char who[32] = "";
+    if (fcntl(fd, F_SETLK, &own) != 0) {
+        if (errno != EAGAIN && errno != EACCES)
+            return disk_fail(c, "lock run.lock in", p->data.text);
+        if (fcntl(fd, F_GETLK, &own) == 0 && own.l_pid > 0)
+            (void)snprintf(who, sizeof who, " (process %d)", (int)own.l_pid);
+        return ctl_fail(c, CTL_USAGE, "busy", "another holdfastctl%s runs %s already", who, p->dir);
+    }
+    const uint64_t until_ms = base_mono_ms() + ORPHANS_MS;
+    while (fcntl(fd, F_OFD_SETLK, &shared) != 0) {
+        if (base_mono_ms() >= until_ms)
+            return ctl_fail(c, CTL_USAGE, "busy", "programs of an earlier run still use %s",
+                            p->dir);
+        (void)usleep(WATCH_MS * 1000);
+    }
+    return CTL_OK;
+}
+
+int keeper_open(struct ctl *c, struct keeper *k, const struct place *p, bool quiet)
+{
+    const sigset_t set = awaited();
+    const struct disk_path path = disk_path(p->data.text, "run.lock");
+    const struct child_user user = owner_of(p);
+    const int fd = open(path.text, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
+    if (fd < 0)
+        return disk_fail(c, "open", path.text);
+    *k = (struct keeper){.place = p, .lock = fd, .json = c->json};
+    if (user.other && fchown(fd, user.uid, user.gid) != 0)
+        return disk_fail(c, "set the owner of", path.text);
+    int rv = take_locks(c, p, fd);
+    if (rv == CTL_OK)
+        rv = owner_make_state(c, p);
+    if (rv == CTL_OK && quiet)
+        k->captured = child_capture();
+    (void)signal(SIGPIPE, SIG_IGN);
+    (void)sigprocmask(SIG_BLOCK, &set, NULL);
+    return rv;
+}
+
+/* ---- the children ---- */
+
+static bool is_final(enum keeper_part part, int status)
+{
+    return status >= parts[part].final_from && status <= parts[part].final_to;
+}
+
+static void ended(struct keeper *k, enum keeper_part part, int status)
+{
+    struct keeper_child *child = &k->child[part];
+    const uint64_t now_ms = base_mono_ms();
+    const bool first = child->pause_ms == 0 || now_ms - child->started_ms >= PAUSE_MAX_MS;
+    const unsigned pause_ms = first ? PAUSE_FIRST_MS : 2 * child->pause_ms;
+    child->pid = 0;
+    child->status = status;
+    child->pause_ms = pause_ms < PAUSE_MAX_MS ? pause_ms : PAUSE_MAX_MS;
+    child->again_ms = is_final(part, status) ? 0 : now_ms + child->pause_ms;
+    if (k->stop || k->captured > 0)
+        return;
+    const char *how = status > 128 ? "by signal" : "with status";
+    const int number = status > 128 ? status - 128 : status;
+    if (child->again_ms)
+        say("%s ended %s %d; next start in %.2f s\n", parts[part].program, how, number,
+            child->pause_ms / 1000.0);
+    else
+        say("%s ended %s %d, and stays down\n", parts[part].program, how, number);
+}
+
+void keeper_start(struct keeper *k, enum keeper_part part)
+{
+    if (!disk_has(k->place->dir, parts[part].conf))
+        return;
+    const struct disk_path program = disk_path(k->place->bin, parts[part].program);
+    const struct disk_path conf = disk_path(k->place->dir, parts[part].conf);
+    const int err = k->captured > 0 ? k->captured : STDERR_FILENO;
+    const struct child child = {.argv = (const char *[]){program.text, "--config", conf.text, NULL},
+                                .user = owner_of(k->place),
+                                .out = k->captured > 0 || k->json ? err : STDOUT_FILENO,
+                                .err = err,
+                                .lock = k->lock};
+    k->child[part].started_ms = base_mono_ms();
+    k->child[part].again_ms = 0;
+    k->child[part].pid = child_start(&child);
+    if (k->child[part].pid < 0)
+        ended(k, part, CHILD_CANNOT_RUN);
+}
+
+/* Waits for one signal, at most so long. Returns whether it says stop. */
+static bool take_signal(struct keeper *k, uint64_t ms)
+{
+    const sigset_t set = awaited();
+    const struct timespec pause = {(time_t)(ms / 1000), (long)(ms % 1000) * 1000000};
+    const int number = sigtimedwait(&set, NULL, &pause);
+    const bool stop = number == SIGTERM || number == SIGINT;
+    int waited;
+    k->stop = k->stop || stop;
+    /* A process 1 also gets the orphans of others. */
+    for (pid_t pid; (pid = waitpid(-1, &waited, WNOHANG)) > 0;)
+        for (enum keeper_part part = 0; part < KEEPER_PARTS; part++)
+            if (k->child[part].pid == pid)
+                ended(k, part, child_status(waited));
+    for (enum keeper_part part = 0; number == SIGHUP && part < KEEPER_PARTS; part++)
+        if (k->child[part].pid > 0)
+            (void)kill(k->child[part].pid, SIGHUP);
+    return stop;
+}
+
+static int fail_of(struct ctl *c, const struct keeper *k, enum keeper_part part)
+{
+    char said[CHILD_TAIL_MAX] = "";
+    if (k->captured > 0)
+        child_tail(k->captured, said);
+    return ctl_fail(c, CTL_USAGE, "failed", "%s ended with status %d%s%s", parts[part].program,
+                    k->child[part].status, said[0] ? ":\n" : ". Its last lines say why", said);
+}
+
+int keeper_watch(struct ctl *c, struct keeper *k)
+{
+    if (take_signal(k, WATCH_MS))
+        return ctl_fail(c, CTL_UNAVAILABLE, "interrupted", "interrupted: '%s' goes on from here",
+                        place_command(k->place, "setup").text);
+    for (enum keeper_part part = 0; part < KEEPER_PARTS; part++)
+        if (k->child[part].started_ms != 0 && k->child[part].pid == 0)
+            return fail_of(c, k, part);
+    return CTL_OK;
+}
+
+/* In a larger cluster, a node is of use without this edge, and an edge without this node. */
+static bool is_one_of_several(const struct place *p)
+{
+    struct cluster_conf cluster;
+    char why[BASE_CONF_ERROR];
+    return cluster_conf_load(&cluster, disk_path(p->dir, "cluster.conf").text, why) == 0 &&
+           cluster.n_nodes > 1;
+}
+
+int keeper_keep(struct ctl *c, struct keeper *k)
+{
+    while (!k->stop) {
+        uint64_t wait_ms = IDLE_MS;
+        enum keeper_part down = KEEPER_PARTS;
+        bool any = false;
+        for (enum keeper_part part = 0; part < KEEPER_PARTS; part++) {
+            const struct keeper_child *child = &k->child[part];
+            const uint64_t now_ms = base_mono_ms();
+            if (child->again_ms != 0 && child->again_ms <= now_ms)
+                keeper_start(k, part);
+            if (child->again_ms != 0 && child->again_ms - now_ms < wait_ms)
+                wait_ms = child->again_ms - now_ms;
+            if (child->pid > 0 || child->again_ms != 0)
+                any = true;
+            else if (child->started_ms != 0)
+                down = part;
+        }
+        if (down != KEEPER_PARTS && !(any && is_one_of_several(k->place)))
+            return fail_of(c, k, down);
+        (void)take_signal(k, wait_ms);
+    }
+    return CTL_OK;
+}
+
+/* A further signal to stop is passed on: the edge then ends without waiting for its calls. */
+static void stop_child(struct keeper *k, enum keeper_part part)
+{
+    const struct keeper_child *child = &k->child[part];
+    const uint64_t until_ms = base_mono_ms() + parts[part].stop_ms;
+    for (bool send = true; child->pid > 0; send = take_signal(k, 1000))
+        if (send || base_mono_ms() >= until_ms)
+            (void)kill(child->pid, base_mono_ms() < until_ms ? SIGTERM : SIGKILL);
+}
+
+void keeper_close(struct keeper *k)
+{
+    k->stop = true;
+    stop_child(k, KEEPER_EDGE);
+    stop_child(k, KEEPER_NODE);
+    if (k->captured > 0)
+        (void)close(k->captured);
+    if (k->lock > 0)
+        (void)close(k->lock);
+    k->lock = k->captured = 0;
+}

@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/ctl/setup/owner.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fnmatch.h>
+#include <grp.h>
+#include <pwd.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum { NOBODY = 65534 };
+
+struct child_user owner_of(const struct place *p)
+{
+    struct stat st;
+    if (geteuid() != 0)
+        return (struct child_user){0};
+    if (p->system) {
+        const struct passwd *user = getpwnam(PLACE_USER);
+        return (struct child_user){true, user ? user->pw_uid : NOBODY,
+                                   user ? user->pw_gid : NOBODY};
+    }
+    if (stat(p->data.text, &st) == 0 && st.st_uid != 0)
+        return (struct child_user){true, st.st_uid, st.st_gid};
+    return (struct child_user){0};
+}
+
+int owner_check_programs(struct ctl *c, const struct place *p)
+{
+    static const char *const names[] = {"holdfast-ledger", "holdfast-edge"};
+    const struct child_user user = owner_of(p);
+    char said[CHILD_TAIL_MAX];
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        const struct disk_path path = disk_path(p->bin, names[i]);
+        if (access(path.text, X_OK) != 0)
+            return ctl_fail(c, CTL_USAGE, "programs", "%s: %s. It must be beside holdfastctl",
+                            path.text, strerror(errno));
+        if (user.other && child_run((const char *[]){path.text, "--version", NULL}, user, said))
+            return ctl_fail(c, CTL_USAGE, "programs",
+                            "the programs do not run as root, and other users cannot run them "
+                            "from %s. Move Holdfast to a folder that all can read, such as "
+                            "/opt/holdfast (%s)",
+                            p->bin, said);
+    }
+    return CTL_OK;
+}
+
+static int make_user(struct ctl *c)
+{
+    const char *program = access("/usr/sbin/useradd", X_OK) == 0 ? "/usr/sbin/useradd" : "useradd";
+    const char *group = getgrnam(PLACE_USER) ? "--gid=" PLACE_USER : "--user-group";
+    return child_need(c,
+                      (const char *[]){program, "--system", group, "--no-create-home", "--home-dir",
+                                       PLACE_SYSTEM_DATA, "--shell", "/usr/sbin/nologin",
+                                       PLACE_USER, NULL},
+                      (struct child_user){0});
+}
+
+static int give(struct ctl *c, const char *path, uid_t uid, gid_t gid, mode_t mode)
+{
+    if (chown(path, uid, gid) != 0 || chmod(path, mode) != 0)
+        return disk_fail(c, "set the owner and mode of", path);
+    return CTL_OK;
+}
+
+int owner_make_folders(struct ctl *c, const struct place *p)
+{
+    const bool shares = p->system && geteuid() == 0;
+    int rv = shares && !getpwnam(PLACE_USER) ? make_user(c) : CTL_OK;
+    if (rv == CTL_OK)
+        rv = disk_folders(c, p->dir);
+    if (rv == CTL_OK)
+        rv = disk_folders(c, p->data.text);
+    if (rv != CTL_OK || !shares)
+        return rv;
+    const struct child_user user = owner_of(p);
+    rv = give(c, p->dir, 0, user.gid, 0750);
+    return rv == CTL_OK ? give(c, p->data.text, user.uid, user.gid, 0700) : rv;
+}
+
+static bool is_any(const char *name, const char *const *patterns)
+{
+    while (*patterns && fnmatch(*patterns, name, 0) != 0)
+        patterns++;
+    return *patterns != NULL;
+}
+
+int owner_give_file(struct ctl *c, const struct place *p, const char *path)
+{
+    static const char *const no_secret[] = {"*.conf", "*.crt", "revoked.txt", NULL};
+    static const char *const of_operator[] = {"operator.token", "ctl*.pem", "*-ca.key", "setup.*",
+                                              NULL};
+    struct stat st;
+    const char *name = strrchr(path, '/') + 1;
+    const struct child_user user = owner_of(p);
+    if (lstat(path, &st) != 0)
+        return disk_fail(c, "look at", path);
+    const bool folder = S_ISDIR(st.st_mode), open = folder || is_any(name, no_secret);
+    const mode_t mode = folder ? 0750 : open ? 0644 : 0600;
+    if (S_ISLNK(st.st_mode))
+        return CTL_OK;
+    if (!user.other)
+        return chmod(path, mode) == 0 ? CTL_OK : disk_fail(c, "set the mode of", path);
+    const bool of_root = p->system && (open || is_any(name, of_operator));
+    return give(c, path, of_root ? 0 : user.uid, user.gid, mode);
+}
+
+int owner_give_files(struct ctl *c, const struct place *p, const char *dir)
+{
+    DIR *d = opendir(dir);
+    int rv = d ? CTL_OK : disk_fail(c, "read", dir);
+    for (const struct dirent *e; d && rv == CTL_OK && (e = readdir(d)) != NULL;) {
+        struct stat st;
+        const struct disk_path path = disk_path(dir, e->d_name);
+        if (e->d_name[0] == '.')
+            continue;
+        if (lstat(path.text, &st) == 0 && S_ISDIR(st.st_mode))
+            rv = owner_give_files(c, p, path.text);
+        if (rv == CTL_OK)
+            rv = owner_give_file(c, p, path.text);
+    }
+    if (d)
+        (void)closedir(d);
+    return rv;
+}
+
+int owner_make_state(struct ctl *c, const struct place *p)
+{
+    const struct child_user user = owner_of(p);
+    /* Where /run cannot be written, the edge serves without notes, and logs that. */
+    if (!p->system || !user.other || (mkdir(PLACE_SYSTEM_STATE, 0700) != 0 && errno != EEXIST))
+        return CTL_OK;
+    return give(c, PLACE_SYSTEM_STATE, user.uid, user.gid, 0700);
+}

@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/ctl/setup/reach.h"
+
+#include "tools/ctl/libcurl.h"
+#include "tools/ctl/setup/disk.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <netdb.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+bool reach_is_loopback(const char *host)
+{
+    return strcmp(host, "127.0.0.1") == 0 || strcmp(host, "::1") == 0 ||
+           strcmp(host, "localhost") == 0;
+}
+
+bool reach_is_any(const char *host)
+{
+    return strcmp(host, "0.0.0.0") == 0 || strcmp(host, "::") == 0;
+}
+
+bool reach_is_host(const char *text)
+{
+    struct in6_addr six;
+    const size_t n = strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789.-");
+    if (inet_pton(AF_INET6, text, &six) == 1)
+        return true;
+    return n > 0 && n < REACH_HOST_MAX && text[n] == '\0' && !strchr(".-", text[0]) &&
+           !strchr(".-", text[n - 1]) && !strstr(text, "..");
+}
+
+const char *reach_cannot_listen(const char *host, uint16_t port)
+{
+    char service[8];
+    struct addrinfo *list = NULL, hints = {.ai_socktype = SOCK_STREAM};
+    (void)snprintf(service, sizeof service, "%u", port);
+    const int unknown = getaddrinfo(host, service, &hints, &list);
+    if (unknown)
+        return gai_strerror(unknown);
+    const int fd = socket(list->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    const bool can = fd >= 0 &&
+                     setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)) == 0 &&
+                     bind(fd, list->ai_addr, list->ai_addrlen) == 0;
+    const char *why = can                      ? NULL
+                      : errno == EADDRINUSE    ? "the port is in use"
+                      : errno == EADDRNOTAVAIL ? "that is no address of this machine"
+                                               : strerror(errno);
+    if (fd >= 0)
+        (void)close(fd);
+    freeaddrinfo(list);
+    return why;
+}
+
+bool reach_host_of(const char *url, char host[REACH_HOST_MAX])
+{
+    const char *at = strstr(url, "://");
+    if (!at)
+        return false;
+    at += 3;
+    const bool six = *at == '[';
+    const size_t n = strcspn(at + six, six ? "]" : ":/");
+    (void)snprintf(host, REACH_HOST_MAX, "%.*s", (int)n, at + six);
+    return n > 0;
+}
+
+static size_t on_bytes(char *p, size_t size, size_t n, void *f)
+{
+    return ftell(f) < DISK_FILE_MAX ? fwrite(p, size, n, f) : 0;
+}
+
+char *reach_get(struct reach_get get, char why[REACH_WHY_MAX])
+{
+    struct disk_text body;
+    long status = 0;
+    const char *missing = libcurl_load();
+    CURL *handle = missing ? NULL : libcurl.easy_init();
+    if (!handle) {
+        (void)snprintf(why, REACH_WHY_MAX, "%s", missing ? missing : "no memory");
+        return NULL;
+    }
+    (void)libcurl.easy_setopt(handle, CURLOPT_URL, get.url);
+    (void)libcurl.easy_setopt(handle, CURLOPT_PROXY, "");
+    (void)libcurl.easy_setopt(handle, CURLOPT_TIMEOUT, 5L);
+    (void)libcurl.easy_setopt(handle, CURLOPT_SSL_VERIFYPEER, get.own ? 0L : 1L);
+    (void)libcurl.easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, get.own ? 0L : 2L);
+    (void)libcurl.easy_setopt(handle, CURLOPT_WRITEFUNCTION, on_bytes);
+    (void)libcurl.easy_setopt(handle, CURLOPT_WRITEDATA, disk_text_open(&body));
+    if (get.key) {
+        (void)libcurl.easy_setopt(handle, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
+        (void)libcurl.easy_setopt(handle, CURLOPT_XOAUTH2_BEARER, get.key);
+    }
+    const CURLcode code = libcurl.easy_perform(handle);
+    (void)libcurl.easy_getinfo(handle, CURLINFO_RESPONSE_CODE, &status);
+    libcurl.easy_cleanup(handle);
+    char *text = disk_text_close(&body);
+    if (code == CURLE_OK && status == 200)
+        return text;
+    free(text);
+    if (code == CURLE_OK)
+        (void)snprintf(why, REACH_WHY_MAX, "status %ld", status);
+    else
+        (void)snprintf(why, REACH_WHY_MAX, "%s", libcurl.easy_strerror(code));
+    return NULL;
+}

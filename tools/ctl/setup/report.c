@@ -1,0 +1,290 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The end of a setup: what stands, and the lines to use it with. It is collected in c->out, which
+ * is the answer of --json, and printed from there.
+ */
+#include "tools/ctl/setup/setup.h"
+
+#include <stdarg.h>
+
+#define CA_COPY "holdfast-ca.crt"
+
+enum { ASK_AGAIN_MS = 3000 };
+
+static void add_line(struct ctl *c, yyjson_mut_val *list, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+static void add_line(struct ctl *c, yyjson_mut_val *list, const char *format, ...)
+{
+    char line[4 * CERTS_PATH_MAX];
+    va_list values;
+    va_start(values, format);
+    (void)vsnprintf(line, sizeof line, format, values);
+    va_end(values);
+    yyjson_mut_arr_add_strcpy(c->doc, list, line);
+}
+
+/* ---- the ledger ---- */
+
+/* An installation that stands must start although its ledger has no majority yet. */
+static void ask_ledger(struct setup *s, yyjson_mut_val *notices)
+{
+    struct ctl *c = s->c;
+    yyjson_mut_val *out, *row;
+    const char *org = setup_text(s->record, "org");
+    if (s->found == PLACE_INSTALLED && !args_given(s->a, "timeout"))
+        c->timeout_ms = ASK_AGAIN_MS;
+    int rv = org[0] ? SETUP_CALL(s, &out, "org", "show", "--org", org) : CTL_OK;
+    if (rv == CTL_OK && org[0]) {
+        out_text(c, c->out, "org", org);
+        out_text(c, c->out, "org_name", setup_text(out, "name"));
+        rv = SETUP_CALL(s, &out, "budget", "list", "--org", org);
+    }
+    yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(
+        rv == CTL_OK && org[0] ? yyjson_mut_obj_get(out, "budgets") : NULL);
+    while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
+        if (strcmp(setup_text(row, "scope"), "org") == 0 &&
+            strcmp(setup_text(row, "window"), "monthly") == 0 &&
+            strcmp(setup_text(row, "mode"), "hard_block") == 0 &&
+            !yyjson_mut_get_bool(yyjson_mut_obj_get(row, "deleted")) &&
+            !yyjson_mut_obj_get(c->out, "budget"))
+            out_money(c, c->out, "budget",
+                      yyjson_mut_get_sint(yyjson_mut_obj_get(row, "limit_nanos")));
+    if (rv == CTL_OK && org[0])
+        rv = SETUP_CALL(s, &out, "web", "--org", org, "--expires", "1h");
+    if (rv == CTL_OK && org[0])
+        out_text(c, c->out, "link", setup_text(out, "link"));
+    if (rv != CTL_OK)
+        add_line(c, notices, "The ledger could not be asked. %s", c->error);
+    c->error[0] = '\0';
+}
+
+/* ---- the lines for clients ---- */
+
+/* One that can chat, if there is one. */
+static const char *local_model(const struct setup *s)
+{
+    yyjson_mut_val *models = yyjson_mut_obj_get(s->record, "models"), *model;
+    yyjson_mut_arr_iter each = yyjson_mut_arr_iter_with(models);
+    while ((model = yyjson_mut_arr_iter_next(&each)) != NULL)
+        if (yyjson_mut_is_str(model) && !strstr(yyjson_mut_get_str(model), "embed"))
+            return yyjson_mut_get_str(model);
+    return "MODEL";
+}
+
+static void add_curl(struct setup *s, const struct setup_stands *t, const char *key, const char *ca)
+{
+    char line[3 * CERTS_PATH_MAX];
+    const char *model = t->has[PROVIDER_OPENAI] ? provider_facts[PROVIDER_OPENAI].example_model
+                        : t->has[PROVIDER_ANTHROPIC]
+                            ? provider_facts[PROVIDER_ANTHROPIC].example_model
+                            : local_model(s);
+    const struct disk_path url = place_quoted(disk_path(t->url, "v1/chat/completions").text);
+    out_text(s->c, s->c->out, "model", model);
+    (void)snprintf(line, sizeof line,
+                   "curl %s%s%s \\\n"
+                   "  -H \"Authorization: Bearer %s\" \\\n"
+                   "  -H 'Content-Type: application/json' \\\n"
+                   "  -d '{\"model\":\"%s\",\"messages\":[{\"role\":\"user\",\"content\":\"Say "
+                   "hello.\"}]}'",
+                   url.text, t->own_ca ? " --cacert " : "", t->own_ca ? ca : "", key, model);
+    out_text(s->c, s->c->out, "curl", line);
+}
+
+/* Claude Code speaks only Anthropic's API, and Codex only that of responses. Today's local servers
+ * speak both. */
+static void add_agents(struct setup *s, const struct setup_stands *t, const char *key,
+                       const char *ca)
+{
+    struct ctl *c = s->c;
+    yyjson_mut_val *claude = out_list(c, "claude_code"), *codex = out_list(c, "codex");
+    const struct disk_path model = place_quoted(local_model(s));
+    if (t->has[PROVIDER_ANTHROPIC] || t->has[PROVIDER_LOCAL]) {
+        add_line(c, claude, "export ANTHROPIC_BASE_URL=%s", place_quoted(t->url).text);
+        add_line(c, claude, "export ANTHROPIC_AUTH_TOKEN=%s", key);
+        add_line(c, claude, "unset ANTHROPIC_API_KEY");
+        if (t->own_ca)
+            add_line(c, claude, "export NODE_EXTRA_CA_CERTS=%s", ca);
+        if (!t->has[PROVIDER_ANTHROPIC])
+            add_line(c, claude, "export ANTHROPIC_MODEL=%s ANTHROPIC_DEFAULT_HAIKU_MODEL=%s",
+                     model.text, model.text);
+        add_line(c, claude, "claude");
+    }
+    if (t->has[PROVIDER_OPENAI] || t->has[PROVIDER_LOCAL]) {
+        const bool local = !t->has[PROVIDER_OPENAI]; /* its searches have no price */
+        add_line(c, codex, "echo %s | codex login --with-api-key", key);
+        add_line(c, codex, "%s%s%scodex -c openai_base_url=%s%s%s",
+                 t->own_ca ? "SSL_CERT_FILE=" : "", t->own_ca ? ca : "", t->own_ca ? " " : "",
+                 place_quoted(disk_path(t->url, "v1").text).text,
+                 local ? " -c web_search=disabled -m " : "", local ? model.text : "");
+    }
+}
+
+static void add_clients(struct setup *s, const struct setup_stands *t)
+{
+    struct ctl *c = s->c;
+    const char *key = s->key[0] ? s->key : "$KEY";
+    const struct disk_path file = disk_path(s->place.dir, "certs/web-ca.crt");
+    /* Other users cannot read below /etc/holdfast. */
+    const struct disk_path ca =
+        s->place.system ? (struct disk_path){"\"$HOME\"/" CA_COPY} : place_quoted(file.text);
+    out_text(c, c->out, "url", t->url);
+    out_text(c, c->out, "base_url", disk_path(t->url, "v1").text);
+    if (t->own_ca || strncmp(setup_text(c->out, "link"), "https:", 6) == 0)
+        out_text(c, c->out, "ca", file.text);
+    if (t->own_ca && s->place.system)
+        out_text(c, c->out, "copy_ca",
+                 "sudo cat " CTL_CONF_SYSTEM_DIR "/certs/web-ca.crt > \"$HOME\"/" CA_COPY);
+    add_curl(s, t, key, ca.text);
+    add_agents(s, t, key, ca.text);
+}
+
+static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mut_val *notices)
+{
+    struct ctl *c = s->c;
+    const bool timer = args_given(s->a, "price-timer");
+    if (s->found != PLACE_INSTALLED && setup_text(s->record, "input")[0])
+        add_line(c, notices,
+                 "Local models cost $%s for a million tokens of input, and $%s for "
+                 "output.",
+                 setup_text(s->record, "input"), setup_text(s->record, "output"));
+    if (setup_text(c->out, "ca")[0])
+        add_line(c, notices,
+                 "%s a certificate of this installation's own authority. A browser "
+                 "warns of it until you trust %s.",
+                 t->own_ca ? "The API and the dashboard have" : "The dashboard has",
+                 setup_text(c->out, "ca"));
+    if (t->any_address)
+        add_line(c, notices,
+                 "The edge listens on all addresses. From another machine, put this "
+                 "one's name or address into the URLs.");
+    if (timer && !s->systemd)
+        add_line(c, notices, "--price-timer needs systemd. Let cron run this instead: %s",
+                 place_command(&s->place, "price update --yes").text);
+    if (strstr(place_command(&s->place, "status").text, " --config "))
+        add_line(c, notices, "For commands without --config: export HOLDFAST_CTL_CONF=%s",
+                 place_quoted(s->place.dir).text);
+}
+
+/* ---- for people ---- */
+
+#define say(...) ((void)printf(__VA_ARGS__))
+
+static void say_block(const char *title, yyjson_mut_val *lines, const char *otherwise)
+{
+    yyjson_mut_val *line;
+    yyjson_mut_arr_iter each = yyjson_mut_arr_iter_with(lines);
+    say("\n%s%s\n", title, yyjson_mut_arr_size(lines) > 0 ? ":" : otherwise);
+    while ((line = yyjson_mut_arr_iter_next(&each)) != NULL)
+        say("  %s\n", yyjson_mut_get_str(line));
+}
+
+static void say_facts(const struct setup *s, yyjson_mut_val *out)
+{
+    yyjson_mut_val *row;
+    yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(out, "providers"));
+    if (s->found == PLACE_INSTALLED)
+        say("Holdfast is set up already in %s. That stays as it is.\n\n", s->place.dir);
+    else
+        say("Holdfast is set up in %s.\n\n", s->place.dir);
+    if (setup_text(out, "base_url")[0])
+        say("  Base URL      %s\n", setup_text(out, "base_url"));
+    if (s->key[0])
+        say("  Key           %s\n                Keep it: it is shown only this once.\n", s->key);
+    else
+        say("  Key           Your keys work as before. For a new one:\n                %s\n",
+            setup_text(out, "new_key"));
+    if (setup_text(out, "org")[0])
+        say("  Organisation  %s\n", setup_text(out, "org_name"));
+    if (setup_text(out, "budget")[0])
+        say("  Budget        $%s a month; calls beyond it are refused\n",
+            setup_text(out, "budget"));
+    while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
+        say("  Provider      %s at %s\n", setup_text(row, "name"), setup_text(row, "base_url"));
+}
+
+static void say_clients(yyjson_mut_val *out)
+{
+    say("\nA first call:\n");
+    if (setup_text(out, "copy_ca")[0])
+        say("  %s\n", setup_text(out, "copy_ca"));
+    for (const char *line = setup_text(out, "curl"); *line; line += strspn(line, "\n")) {
+        const size_t n = strcspn(line, "\n");
+        say("  %.*s\n", (int)n, line);
+        line += n;
+    }
+    say_block("Claude Code", yyjson_mut_obj_get(out, "claude_code"),
+              " needs Anthropic or a local server as a provider.");
+    say_block("Codex", yyjson_mut_obj_get(out, "codex"),
+              " needs OpenAI or a local server as a provider.");
+}
+
+static void say_all(const struct setup *s, yyjson_mut_val *out)
+{
+    yyjson_mut_val *row;
+    const char *runs = setup_text(out, "runs_by");
+    say_facts(s, out);
+    if (setup_text(out, "curl")[0])
+        say_clients(out);
+    if (setup_text(out, "link")[0])
+        say("\nThe dashboard (the link works once, within an hour):\n  %s\n"
+            "  For another link: %s\n",
+            setup_text(out, "link"), place_command(&s->place, "web").text);
+    yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(out, "notices"));
+    while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
+        say("%s%s\n", rows.idx == 1 ? "\n" : "", yyjson_mut_get_str(row));
+    rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(out, "not_applied"));
+    while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
+        say("%s  %s: %s\n", rows.idx == 1 ? "\nNot applied:\n" : "", setup_text(row, "given"),
+            setup_text(row, "how"));
+    rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(out, "given_before"));
+    while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
+        say("%s --%s%s", rows.idx == 1 ? "\nAs at the first setup, and not applied again:" : "",
+            yyjson_mut_get_str(row), rows.idx == rows.max ? "\n" : "");
+    if (strcmp(runs, "systemd") == 0)
+        say("\nsystemd runs Holdfast, and starts it at each boot.\n");
+    else if (args_given(s->a, "run"))
+        say("\nHoldfast runs until you press Ctrl-C.\n");
+    else if (runs[0])
+        say("\n'holdfastctl run' is running it.\n");
+    else
+        say("\nHoldfast does not run yet. This keeps it running, in the foreground:\n  %s\n",
+            setup_text(out, "next"));
+}
+
+int setup_report(struct setup *s)
+{
+    struct ctl *c = s->c;
+    struct setup_stands stands;
+    const bool for_a_moment = s->keeper.lock > 0 && !args_given(s->a, "run");
+    const int rv = setup_read_stands(s, &stands);
+    if (rv != CTL_OK)
+        return rv;
+    yyjson_mut_val *notices = yyjson_mut_arr(c->doc);
+    out_text(c, c->out, "dir", s->place.dir);
+    out_bool(c, c->out, "existed", s->found == PLACE_INSTALLED);
+    if (s->key[0]) {
+        out_text(c, c->out, "api_key", s->key);
+    } else {
+        out_null(c, c->out, "api_key");
+        out_text(c, c->out, "new_key", place_command(&s->place, "key create --label NAME").text);
+    }
+    ask_ledger(s, notices);
+    yyjson_mut_obj_add_val(c->doc, c->out, "providers", stands.providers);
+    if (stands.url[0])
+        add_clients(s, &stands);
+    add_notices(s, &stands, notices);
+    yyjson_mut_obj_add_val(c->doc, c->out, "notices", notices);
+    setup_list_unapplied(s);
+    if (for_a_moment) {
+        out_null(c, c->out, "runs_by");
+        out_text(c, c->out, "next", place_command(&s->place, "run").text);
+    } else {
+        out_text(c, c->out, "runs_by", s->systemd ? "systemd" : "run");
+    }
+    if (c->json)
+        (void)ctl_print(c, CTL_OK);
+    else
+        say_all(s, c->out);
+    c->printed = true;
+    /* A key that nobody has seen must be shown by the next run. */
+    return fflush(stdout) == 0 && !ferror(stdout) ? CTL_OK : disk_fail(c, "write to", "the output");
+}

@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Reads from edge.conf how the edge is called and whom it calls. The file may have been edited.
+ */
+#include "tools/ctl/setup/setup.h"
+
+static void put_url(char out[SETUP_URL_MAX], bool tls, const char *host, uint16_t port)
+{
+    char address[SETUP_URL_MAX - 16];
+    init_address(address, sizeof address, host, port);
+    (void)snprintf(out, SETUP_URL_MAX, "%s://%s", tls ? "https" : "http", address);
+}
+
+/* The dashboard's URL has the name by which other machines know this one. */
+static int read_urls(struct base_conf *conf, struct setup_stands *out, char *why)
+{
+    char host[REACH_HOST_MAX] = "127.0.0.1", known[REACH_HOST_MAX];
+    uint16_t port = 8443; /* the edge's defaults */
+    if (base_conf_get(conf, "edge", "listen") &&
+        base_conf_address(conf, "edge", "listen", host, sizeof host, &port, why) != 0)
+        return -1;
+    const char *cert = base_conf_get(conf, "tls", "cert"), *web = base_conf_get(conf, "web", "url");
+    const char *own = !reach_is_any(host) ? host : strchr(host, ':') ? "::1" : "127.0.0.1";
+    const bool named =
+        !reach_is_loopback(host) && web && reach_host_of(web, known) && !reach_is_loopback(known);
+    put_url(out->own_url, cert != NULL, own, port);
+    put_url(out->url, cert != NULL, named ? known : own, port);
+    out->own_ca = cert && strncmp(cert, "certs/edge-", 11) == 0;
+    out->any_address = reach_is_any(host) && !named;
+    return 0;
+}
+
+static void read_providers(struct ctl *c, struct base_conf *conf, struct setup_stands *out)
+{
+    const char *section;
+    for (unsigned i = 0; (section = base_conf_section(conf, i)) != NULL; i++) {
+        const char *name = base_conf_name(section, "provider");
+        const char *url = name ? base_conf_get(conf, section, "base_url") : NULL;
+        if (!url)
+            continue;
+        yyjson_mut_val *row = out_row(c, out->providers);
+        out_text(c, row, "name", name);
+        out_text(c, row, "base_url", url);
+        for (enum provider_id id = 0; id < PROVIDERS; id++)
+            out->has[id] = out->has[id] || strcmp(name, provider_facts[id].name) == 0;
+    }
+}
+
+int setup_read_stands(struct setup *s, struct setup_stands *out)
+{
+    struct base_conf *conf = NULL;
+    char why[BASE_CONF_ERROR];
+    *out = (struct setup_stands){.providers = yyjson_mut_arr(s->c->doc)};
+    if (!disk_has(s->place.dir, "edge.conf"))
+        return CTL_OK;
+    if (base_conf_load(&conf, disk_path(s->place.dir, "edge.conf").text, why) != 0)
+        return ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
+    const int rv = read_urls(conf, out, why);
+    read_providers(s->c, conf, out);
+    base_conf_free(conf);
+    return rv == 0 ? CTL_OK : ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
+}

@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A second setup changes nothing. This says which of its flags and keys were left aside, and how
+ * these things are changed instead.
+ */
+#include "proto/base/typed.h"
+#include "tools/ctl/setup/setup.h"
+
+#include <stdlib.h>
+
+static const struct way {
+    const char *flag;
+    const char *command; /* NULL: `what` is edited in edge.conf */
+    const char *what;
+} ways[] = {
+    {"org", "org create --name NAME --credit-line unlimited", "to add an organisation"},
+    {"budget", "budget put --budget 1 --limit DOLLARS", "to change it"},
+    {"openai-url", .what = "base_url of [provider openai]"},
+    {"anthropic-url", .what = "base_url of [provider anthropic]"},
+    {"local-url", .what = "base_url of [provider local]"},
+    {"openai-key-file", .what = "api_key_file of [provider openai]"},
+    {"anthropic-key-file", .what = "api_key_file of [provider anthropic]"},
+    {"local-key-file", .what = "api_key_file of [provider local]"},
+    {"local-model", .what = "a [route MODEL] with provider = local"},
+    {"local-price", "price set MODEL --input DOLLARS --output DOLLARS", "to change a price"},
+    {"listen", .what = "listen of [edge] and [web], and beyond loopback [tls]"},
+    {"host", .what = "url of [web], and a certificate with that name"},
+    {"plain-http", .what = "[tls]"},
+    {"port", .what = "listen of [edge]"},
+    {"web-port", .what = "listen and url of [web] (url in ctl.conf, too)"},
+    {"ledger-port", "status", "the node's ports are in cluster.conf; to see them"},
+    {"join", "cluster status", "this machine has a node already; to see its cluster"},
+};
+
+static struct disk_path values_of(const struct setup *s, const char *flag)
+{
+    struct disk_path out;
+    struct proto_text t = proto_text_over(out.text, sizeof out.text);
+    const bool repeats = strcmp(flag, "host") == 0 || strcmp(flag, "local-model") == 0;
+    const char *text = args_text(s->a, flag);
+    proto_text_put(&t, "=");
+    proto_text_put(&t, text && !repeats ? text : "");
+    for (unsigned at = 0; repeats && (text = args_next(s->a, flag, &at)) != NULL;) {
+        proto_text_put(&t, text);
+        proto_text_put(&t, " ");
+    }
+    return out;
+}
+
+yyjson_mut_val *setup_flags(struct setup *s)
+{
+    yyjson_mut_val *flags = yyjson_mut_obj(s->c->doc);
+    for (const struct way *w = ways; w < ways + sizeof ways / sizeof *ways; w++)
+        if (args_given(s->a, w->flag))
+            out_text(s->c, flags, w->flag, values_of(s, w->flag).text);
+    return flags;
+}
+
+static void add(struct setup *s, yyjson_mut_val *list, const char *prefix, const char *name,
+                struct disk_text *how)
+{
+    char given[64], *text = disk_text_close(how);
+    yyjson_mut_val *row = out_row(s->c, list);
+    (void)snprintf(given, sizeof given, "%s%s", prefix, name);
+    out_text(s->c, row, "given", given);
+    out_text(s->c, row, "how", text);
+    free(text);
+}
+
+static void check_variable(struct setup *s, yyjson_mut_val *list, const struct provider_facts *f)
+{
+    char why[BASE_TYPED_WHY];
+    struct disk_text how;
+    const struct disk_path file = disk_path(disk_path(s->place.dir, "keys").text, f->name);
+    char *given = base_typed_key(getenv(f->key_variable), why);
+    char *kept = base_typed_key_file(file.text, DISK_FILE_MAX, why);
+    if (given && given[0] && strncmp(given, "sk-hf-", 6) != 0 &&
+        !(kept && strcmp(given, kept) == 0)) {
+        if (kept)
+            disk_print(disk_text_open(&how), "%s has another key: edit it, and reload the edge",
+                       file.text);
+        else
+            disk_print(disk_text_open(&how),
+                       "add [provider %s] and a [route] to %s/edge.conf, and reload the edge",
+                       f->name, s->place.dir);
+        add(s, list, "$", f->key_variable, &how);
+    }
+    base_typed_free(given);
+    base_typed_free(kept);
+}
+
+static bool is_as_before(const struct setup *s, const char *flag)
+{
+    const char *budget = setup_text(s->c->out, "budget");
+    int64_t nanos = 0;
+    if (strcmp(flag, "budget") == 0)
+        return proto_money_parse(proto_str_of(budget), &nanos) == 0 &&
+               nanos == args_number(s->a, flag);
+    return strcmp(values_of(s, flag).text,
+                  setup_text(yyjson_mut_obj_get(s->record, "flags"), flag)) == 0;
+}
+
+void setup_list_unapplied(struct setup *s)
+{
+    yyjson_mut_val *list = out_list(s->c, "not_applied"), *same = out_list(s->c, "given_before");
+    if (s->found == PLACE_NOTHING)
+        return;
+    for (const struct way *w = ways; w < ways + sizeof ways / sizeof *ways; w++) {
+        struct disk_text how;
+        if (!args_given(s->a, w->flag))
+            continue;
+        if (is_as_before(s, w->flag)) { /* a container gives its flags at each start */
+            if (s->found == PLACE_INSTALLED)
+                yyjson_mut_arr_add_str(s->c->doc, same, w->flag);
+            continue;
+        }
+        if (w->command)
+            disk_print(disk_text_open(&how), "%s: %s", w->what,
+                       place_command(&s->place, w->command).text);
+        else
+            disk_print(disk_text_open(&how), "in %s/edge.conf, edit %s. Then restart the edge",
+                       s->place.dir, w->what);
+        add(s, list, "--", w->flag, &how);
+    }
+    for (enum provider_id id = 0; id < PROVIDERS; id++)
+        if (provider_facts[id].key_variable && !args_given(s->a, provider_facts[id].key_flag))
+            check_variable(s, list, &provider_facts[id]);
+}
