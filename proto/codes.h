@@ -76,7 +76,8 @@
     X(52, GUARDRAIL_UNKNOWN, 404, "guardrail_unknown", "no such guardrail")                        \
     X(53, GUARDRAIL_BOUND, 409, "guardrail_bound", "the guardrail is still bound to somebody")     \
     X(54, USAGE_OFF, 501, "usage_off",                                                             \
-      "the node that leads keeps no usage: see [report] in its configuration, and its log")        \
+      "the node that leads keeps no usage: see [report] in its configuration, and its log. "       \
+      "If its usage store is damaged or cannot be written, `holdfastctl status` says what to do")  \
     X(55, USAGE_BUSY, 503, "usage_busy", "the usage store did not answer in time: ask again")      \
     X(56, USAGE_TOO_WIDE, 400, "usage_too_wide",                                                   \
       "too much to add up: ask for a shorter time, longer steps, fewer dimensions, or the top "    \

@@ -12,6 +12,7 @@
 #define HOLDFAST_LEDGER_NODE_IO_H
 
 #include "ledger/core/core.h"
+#include "ledger/node/faults.h"
 #include "ledger/node/request.h"
 #include "ledger/store/state_store.h"
 
@@ -59,6 +60,8 @@ struct node_io {
     /* Of the usage store: the entries that it has yet to take, and its gaps. False: the node keeps
      * no usage. May be NULL. */
     bool (*usage_health)(void *ctx, int64_t *lag, int64_t *gaps);
+    /* Adds the faults that only the host knows. May be NULL. */
+    void (*faults)(void *ctx, struct faults *f);
 };
 
 #endif

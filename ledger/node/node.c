@@ -66,6 +66,7 @@ static void check_disk(struct node *n)
     n->disk.next_ms = n->view.now.mono_ms + DISK_SPACE_EVERY_MS;
     if (n->io.disk_space && n->io.disk_space(n->io.ctx, &free_bytes, &total_bytes) == 0)
         disk_space_measured(&n->disk, n->config, free_bytes, total_bytes);
+    node_watch_log(n);
     uint64_t heir = disk_space_heir(&n->disk, &n->view);
     if (heir != 0) {
         base_log(BASE_LOG_WARN, "this disk is nearly full: another node should lead",

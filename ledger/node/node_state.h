@@ -56,6 +56,7 @@ struct node {
     struct quarantine quarantine;
     struct clock_guard clock;
     struct disk_space disk;
+    struct stall stall;
     struct progress progress; /* of the followers, while we lead */
     uint64_t redial_ms;       /* the connections to the other nodes are checked next */
     struct {

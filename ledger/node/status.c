@@ -12,13 +12,14 @@
 #error "the build names the version"
 #endif
 
-enum { NAMES = 4 * PUMP_SERVERS_MAX };
+enum { NAMES = 4 * PUMP_SERVERS_MAX + FAULT_COUNT };
 
 /* A status while it is filled. Its texts point into `name` and into the node. */
 struct filling {
     struct proto_node_status s;
     char name[NAMES][32];
     unsigned names;
+    struct faults faults;
 };
 
 static void put_peers(struct proto_node_status *s, const struct view *v)
@@ -51,6 +52,19 @@ static void put_peer_fact(struct filling *f, uint64_t id, const char *what, int6
     char *name = f->name[f->names++];
     (void)snprintf(name, sizeof f->name[0], "peer_%u_%s", (unsigned)id, what);
     put_fact(f, name, number, text);
+}
+
+/* "fault_usage_damaged" */
+static void put_faults(struct filling *f, const struct node *n)
+{
+    node_faults(n, &f->faults);
+    for (unsigned i = 0; i < FAULT_COUNT; i++) {
+        if (f->faults.text[i][0] == '\0')
+            continue;
+        char *name = f->name[f->names++];
+        (void)snprintf(name, sizeof f->name[0], "fault_%s", fault_word(i));
+        put_fact(f, name, f->faults.weight[i], f->faults.text[i]);
+    }
 }
 
 static void put_disk(struct filling *f, const struct disk_space *d)
@@ -114,6 +128,7 @@ static void put_facts(struct filling *f, const struct node *n)
 {
     put_fact(f, "level", core_machine_level(n->machine), "");
     put_fact(f, "level_known", proto_level_known(), "");
+    put_faults(f, n);
     put_disk(f, &n->disk);
     put_clock(f, n);
     if (!divergence_sound(&n->divergence))

@@ -116,6 +116,18 @@ static int mark(void *ctx, const char *text, struct store_why *why)
     return diverged_write(s->node.config->data, text, why);
 }
 
+static void faults(void *ctx, struct faults *f)
+{
+    struct server *s = ctx;
+    struct store_why why;
+    const bool loses = s->node.config->trim_unarchived;
+    server_usage_faults(s, f);
+    if (s->archiver && archive_thread_fails(s->archiver, &why))
+        faults_set(f, FAULT_unarchived, loses ? FAULT_UNWELL : FAULT_NOTE,
+                   "its log %s. Mend the archive, or name a new one in [log]: %s",
+                   loses ? "is deleted without a copy" : "grows, and is not archived", why.text);
+}
+
 struct node_io server_io(struct server *s)
 {
     return (struct node_io){.ctx = s,
@@ -134,6 +146,7 @@ struct node_io server_io(struct server *s)
                             .random = random_bytes,
                             .disk_space = disk_space,
                             .mark = mark,
+                            .faults = faults,
                             .call = server_usage_call,
                             .usage_query = server_usage_query,
                             .usage_health = server_usage_health};

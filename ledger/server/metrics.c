@@ -22,7 +22,8 @@ struct figures {
     bool published;
     uint64_t mono_ms; /* of the publication */
     struct view view;
-    bool stopping, diverged, room_short, clock_out;
+    bool stopping, diverged, room_short, refusing, clock_out;
+    bool fault[FAULT_COUNT];
     uint64_t applied, checkpoint, checkpoint_ms;
     int64_t clock_us, drift;
     uint32_t open_holds, level;
@@ -51,12 +52,14 @@ struct server_metrics {
 static void take(const struct node *n, struct figures *f)
 {
     struct core_position at;
+    struct faults faults;
     core_machine_position(n->machine, &at);
     *f = (struct figures){.published = true,
                           .view = n->view,
                           .stopping = n->stopping,
                           .diverged = n->quarantine.on,
                           .room_short = n->disk.is_short,
+                          .refusing = n->disk.refuses,
                           .clock_out =
                               n->clock.verdict == CLOCK_OUT || n->clock.verdict == CLOCK_APART,
                           .applied = at.index,
@@ -75,6 +78,9 @@ static void take(const struct node *n, struct figures *f)
                           .unlogged = n->intake.refused,
                           .strangers = n->intake.strangers};
     pump_stats(n->pump, &f->pump);
+    node_faults(n, &faults);
+    for (unsigned i = 0; i < FAULT_COUNT; i++)
+        f->fault[i] = faults.text[i][0] != '\0';
     for (unsigned i = 0; i < n->view.n; i++)
         f->stuck_ms[i] = progress_stuck_ms(&n->progress, &n->view, n->view.peer[i].id);
 }
@@ -133,6 +139,20 @@ static void put_consensus(struct metrics_text *t, const struct figures *f)
                 "1: the disk of the data directory is nearly full.", f->room_short);
     metrics_one(t, "holdfast_ledger_clock_out_of_bound", METRICS_GAUGE,
                 "1: its clock is too far from the other nodes' clocks.", f->clock_out);
+}
+
+static void put_faults(struct metrics_text *t, const struct figures *f)
+{
+    static const char name[] = "holdfast_ledger_fault";
+    metrics_one(t, "holdfast_ledger_refusing", METRICS_GAUGE,
+                "1: this leader refuses new calls, because no majority has room on its disks.",
+                f->refusing);
+    metrics_family(t, name, METRICS_GAUGE,
+                   "1: the node has this fault; holdfastctl status says what to do.");
+    for (unsigned i = 0; i < FAULT_COUNT; i++) {
+        const struct metrics_label labels[] = {{"name", fault_word(i)}, {NULL, NULL}};
+        metrics_sample(t, name, labels, f->fault[i]);
+    }
 }
 
 /* decimals: of the value, as for metrics_sample_scaled. */
@@ -316,6 +336,7 @@ static void write_figures(void *arg, struct metrics_text *t)
     metrics_sample(t, "holdfast_ledger_node_info", labels, 1);
     if (f.published) {
         put_consensus(t, &f);
+        put_faults(t, &f);
         put_peers(t, &f);
         put_results(t, &f.counters);
         metrics_one(t, "holdfast_ledger_refused_unlogged_total", METRICS_COUNTER,

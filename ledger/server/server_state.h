@@ -41,6 +41,10 @@ struct server {
     struct archive_thread *archiver; /* NULL: nothing to archive or trim */
     struct seed_server *seeds;
     struct usage_keeper *usage; /* NULL: off */
+    struct {
+        enum usage_fault fault; /* not USAGE_SOUND: the store could not be opened */
+        struct store_why why;
+    } unopened;
     struct live live;
     /* Sockets. */
     unsigned conns_max, handshakes_max; /* of clients; of each port */
@@ -82,6 +86,7 @@ void server_open_usage(struct server *s);
 void server_usage_call(void *ctx, const struct core_call *call);
 void server_usage_query(void *ctx, struct request *r, const struct proto_query *q);
 bool server_usage_health(void *ctx, int64_t *lag, int64_t *gaps);
+void server_usage_faults(struct server *s, struct faults *f);
 /* Hands the facts of all applied entries on. Never while one is being applied. */
 void server_usage_applied(struct server *s);
 

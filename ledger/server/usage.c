@@ -11,6 +11,7 @@
 #include "proto/base/log.h"
 #include "proto/budget.h"
 
+#include <errno.h>
 #include <sys/statvfs.h>
 
 enum { DISK_MARGIN = 128 << 20 }; /* usage stops growing so much sooner than the ledger */
@@ -137,6 +138,22 @@ bool server_usage_health(void *ctx, int64_t *lag, int64_t *gaps)
     return true;
 }
 
+void server_usage_faults(struct server *s, struct faults *f)
+{
+    struct store_why why = s->unopened.why;
+    const enum usage_fault fault =
+        s->usage ? usage_keeper_fault(s->usage, &why) : s->unopened.fault;
+    if (fault == USAGE_DAMAGED)
+        faults_set(f, FAULT_usage_damaged, FAULT_UNWELL,
+                   "its reports fail. Stop it, delete usage/ in its data directory DIR, run "
+                   "'holdfast-replay --data DIR --usage DIR/usage', and start it. Cause: %s",
+                   why.text);
+    else if (fault == USAGE_FAILING)
+        faults_set(f, FAULT_usage_failing, FAULT_UNWELL,
+                   "it stores no usage, so its reports fail or get a gap. Mend the cause%s: %s",
+                   s->usage ? "" : ", and start the node again", why.text);
+}
+
 /* ---- facts ---- */
 
 void server_usage_call(void *ctx, const struct core_call *call)
@@ -180,7 +197,6 @@ void server_open_usage(struct server *s)
 {
     const struct node_config *c = s->node.config;
     char dir[PATH_MAX];
-    struct store_why why;
     const struct usage_keeper_config config = {
         .spool = {files_path(c->data, "usage", dir), c->backlog_mb << 20, disk_to_leave(c)},
         .calls_bytes = c->calls_mb << 20,
@@ -188,7 +204,9 @@ void server_open_usage(struct server *s)
         .ctx = s,
         .wake = wake,
         .on_page = on_page};
-    if (c->usage && (s->usage = usage_keeper_start(&config, &why)) == NULL)
-        base_log(BASE_LOG_ERROR, "the usage store cannot be opened: this node keeps no usage",
-                 BASE_S("cause", why.text), NULL);
+    if (!c->usage || (s->usage = usage_keeper_start(&config, &s->unopened.why)) != NULL)
+        return;
+    s->unopened.fault = errno == EUCLEAN ? USAGE_DAMAGED : USAGE_FAILING;
+    base_log(BASE_LOG_ERROR, "the usage store cannot be opened: this node keeps no usage",
+             BASE_S("cause", s->unopened.why.text), NULL);
 }

@@ -16,7 +16,8 @@ struct archive_thread {
     struct archive_thread_config config;
     struct log_store *log;
     struct thread thread;
-    uint64_t applied;                    /* guarded by the thread's mutex */
+    uint64_t applied;                    /* guarded by the thread's mutex, as is the next */
+    struct store_why failure;            /* of the last try; "": it worked */
     char told[sizeof(struct store_why)]; /* the last reported failure; used by the thread only */
 };
 
@@ -120,6 +121,9 @@ static void look(struct archive_thread *t, uint64_t applied)
     if (!is_agreed(t->log, applied))
         return;
     int rv = archive(t, applied, &archived, &why);
+    thread_lock(&t->thread);
+    t->failure = rv ? why : (struct store_why){{0}};
+    thread_unlock(&t->thread);
     if (rv)
         tell_failure(t, rv, why.text);
     else
@@ -173,6 +177,14 @@ void archive_thread_applied(struct archive_thread *t, uint64_t index)
     thread_lock(&t->thread);
     t->applied = index;
     thread_unlock(&t->thread);
+}
+
+bool archive_thread_fails(struct archive_thread *t, struct store_why *why)
+{
+    thread_lock(&t->thread);
+    *why = t->failure;
+    thread_unlock(&t->thread);
+    return why->text[0] != '\0';
 }
 
 void archive_thread_stop(struct archive_thread *t)

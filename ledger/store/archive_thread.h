@@ -36,6 +36,8 @@ archive_thread_start(struct archive_thread **out, struct log_store *log,
                      const struct archive_thread_config *config);
 /* The state is durable up to this entry, so segments up to it may be archived. Any thread. */
 void archive_thread_applied(struct archive_thread *t, uint64_t index);
+/* Whether the last try to archive has failed, and why. Any thread. */
+bool archive_thread_fails(struct archive_thread *t, struct store_why *why);
 void archive_thread_stop(struct archive_thread *t); /* cancels a copy under way */
 
 /* The first entry that the log must keep by these rules; 0: all. archived: the last archived entry.

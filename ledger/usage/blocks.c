@@ -104,7 +104,7 @@ static bool walk_block(struct usage_blocks *b, const struct usage_walk *w, struc
             (w->after == 0 || (w->backwards ? f->id < w->after : f->id > w->after)))
             all[n++] = f;
     if (empty || facts.n > 0)
-        usage_db_fail(b->db, "a block of calls is damaged");
+        usage_db_damaged(b->db, "a block of calls is damaged");
     for (unsigned i = 0; i < n; i++)
         if (!w->on_fact(w->ctx, all[w->backwards ? n - 1 - i : i]))
             return false;

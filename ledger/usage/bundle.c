@@ -36,7 +36,7 @@ static void delete_loose(struct usage_db *db, int64_t series, int64_t before_us)
 
 static bool damaged(struct usage_db *db)
 {
-    usage_db_fail(db, "a row of sums is damaged");
+    usage_db_damaged(db, "a row of sums is damaged");
     return false;
 }
 

@@ -37,9 +37,25 @@ void usage_db_fail(struct usage_db *db, const char *cause)
     db->failed = true;
 }
 
+void usage_db_damaged(struct usage_db *db, const char *cause)
+{
+    db->damaged |= !db->failed; /* after a failure, rows are missing for that reason */
+    usage_db_fail(db, cause);
+}
+
+/* Our statements are literals. They fail with SQLITE_ERROR or _CONSTRAINT only if the tables are not
+ * as we made them. */
+bool usage_db_is_damage(int rv)
+{
+    return rv == SQLITE_CORRUPT || rv == SQLITE_NOTADB || rv == SQLITE_ERROR ||
+           rv == SQLITE_CONSTRAINT;
+}
+
 static void check(struct usage_db *db, int rv)
 {
-    if (rv != SQLITE_OK && rv != SQLITE_ROW && rv != SQLITE_DONE)
+    if (usage_db_is_damage(rv))
+        usage_db_damaged(db, sqlite3_errmsg(db->sqlite));
+    else if (rv != SQLITE_OK && rv != SQLITE_ROW && rv != SQLITE_DONE)
         usage_db_fail(db, sqlite3_errmsg(db->sqlite));
 }
 
@@ -94,7 +110,7 @@ void usage_db_open(struct usage_db *db, const char *path)
     if (format == 0)
         USAGE_RUN(db, "INSERT INTO position VALUES (?, 0, 0, 0, 0)", USAGE_INT(USAGE_FORMAT));
     else if (format < USAGE_FORMAT)
-        usage_db_fail(db, "it is damaged: it names no format");
+        usage_db_damaged(db, "it is damaged: it names no format");
 }
 
 void usage_db_close(struct usage_db *db)

@@ -21,6 +21,7 @@ struct usage_db {
         sqlite3_stmt *prepared;
     } statements[USAGE_STATEMENTS_MAX];
     bool failed;
+    bool damaged; /* a failure has shown that the file is damaged; this stays set */
     struct store_why why;
 };
 
@@ -43,6 +44,9 @@ struct usage_value {
 void usage_db_open(struct usage_db *db, const char *path);
 void usage_db_close(struct usage_db *db);
 void usage_db_fail(struct usage_db *db, const char *cause);
+void usage_db_damaged(struct usage_db *db, const char *cause);
+/* Whether this result of SQLite means damage. */
+bool usage_db_is_damage(int rv);
 /* Commits, or rolls back after a failure. Returns whether all went well. */
 bool usage_db_end(struct usage_db *db);
 

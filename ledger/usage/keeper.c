@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/usage/keeper.h"
 
-#include "ledger/store/thread.h"
+#include "ledger/store/files.h"
+#include "ledger/usage/inspector.h"
 #include "proto/base/clock.h"
+#include "proto/base/log.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -30,6 +32,9 @@ struct usage_keeper {
     _Atomic uint64_t asked, done;
     _Atomic uint64_t stored, gaps; /* copies of the store's index and gaps */
     bool called;                   /* to drain the spool; guarded by the thread's mutex */
+    struct usage_inspector inspector;
+    enum usage_fault fault; /* it and its cause are guarded by the thread's mutex */
+    struct store_why cause;
     /* of the loop */
     uint64_t collected, applied, drain_ms;
     struct usage_notes notes;
@@ -40,8 +45,34 @@ struct usage_keeper {
 
 /* ---- the thread ---- */
 
+/* Any thread. */
+static void set_fault(struct usage_keeper *k, enum usage_fault fault, const char *cause)
+{
+    thread_lock(&k->thread);
+    const bool open = k->fault != USAGE_DAMAGED;
+    if (open) {
+        k->fault = fault;
+        (void)store_why_set(&k->cause, 0, "%s", cause);
+    }
+    thread_unlock(&k->thread);
+    if (open && fault == USAGE_DAMAGED)
+        base_log(BASE_LOG_ERROR, "the usage store is damaged", BASE_S("cause", cause),
+                 BASE_S("hint", "holdfastctl status says what to do"), NULL);
+}
+
+static void on_damage(void *ctx, const char *cause)
+{
+    set_fault(ctx, USAGE_DAMAGED, cause);
+}
+
 static void publish(struct usage_keeper *k)
 {
+    const struct usage_store *s = k->store;
+    set_fault(k,
+              s->db.damaged ? USAGE_DAMAGED
+              : s->failing  ? USAGE_FAILING
+                            : USAGE_SOUND,
+              s->db.why.text);
     k->stored = k->store->at.index;
     k->gaps = k->store->gaps;
 }
@@ -76,7 +107,9 @@ static void answer(struct usage_keeper *k, struct job *j)
         return;
     while (k->store->at.index < j->index && base_mono_ms() < j->until_ms && drain(k))
         continue;
-    if (k->store->at.index < j->index || base_mono_ms() >= j->until_ms)
+    if (k->store->at.index < j->index && k->store->failing)
+        j->page.code = PROTO_USAGE_OFF;
+    else if (k->store->at.index < j->index || base_mono_ms() >= j->until_ms)
         j->page.code = PROTO_USAGE_BUSY;
     else
         usage_page_read(&j->page, k->store, &k->reports, &j->query, &j->zone);
@@ -103,6 +136,7 @@ static void run(void *arg)
         due = due && drain(k);
         if (k->done < k->asked) {
             answer(k, &k->jobs[k->done % USAGE_QUERIES_MAX]);
+            publish(k);
             k->done++;
             k->config.wake(k->config.ctx);
         }
@@ -201,6 +235,19 @@ struct usage_health usage_keeper_health(const struct usage_keeper *k)
     return (struct usage_health){k->spool.bytes, (int64_t)k->gaps, lag > 0 ? lag : 0};
 }
 
+enum usage_fault usage_keeper_fault(struct usage_keeper *k, struct store_why *why)
+{
+    const char *dropping = k->spool.dropping;
+    thread_lock(&k->thread);
+    const enum usage_fault fault = k->fault;
+    *why = k->cause;
+    thread_unlock(&k->thread);
+    if (fault != USAGE_SOUND || !dropping)
+        return fault;
+    (void)store_why_set(why, 0, "%s", dropping);
+    return USAGE_FAILING;
+}
+
 /* ---- life ---- */
 
 static void free_keeper(struct usage_keeper *k)
@@ -227,10 +274,17 @@ struct usage_keeper *usage_keeper_start(const struct usage_keeper_config *config
     k->applied = config->at.index;
     k->notes.facts.limit = USAGE_SPOOL_MEMORY;
     k->store = usage_store_new(k->dir, config->calls_bytes, why);
+    const int cause = k->store ? ENOMEM : errno;
     usage_spool_init(&k->spool, &k->config.spool, config->at);
-    if (k->store && thread_start(&k->thread, "usage", NICE, run, k) == 0)
-        return k;
+    k->inspector = (struct usage_inspector){.ctx = k, .on_damage = on_damage};
+    (void)files_path(k->dir, "usage.sqlite", k->inspector.path);
+    if (k->store && thread_start(&k->thread, "usage", NICE, run, k) == 0) {
+        if (usage_inspector_start(&k->inspector) == 0)
+            return k;
+        thread_stop(&k->thread);
+    }
     free_keeper(k);
+    errno = cause;
     return NULL;
 }
 
@@ -238,6 +292,7 @@ void usage_keeper_stop(struct usage_keeper *k)
 {
     if (!k)
         return;
+    usage_inspector_stop(&k->inspector);
     thread_stop(&k->thread);
     free_keeper(k);
 }

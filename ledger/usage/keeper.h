@@ -6,6 +6,7 @@
  *
  * Completion: usage_keeper_collect calls on_page once for each query that was accepted. After
  * USAGE_WAIT_MS the answer is USAGE_BUSY: clients take a node that is silent for longer for dead.
+ * A store that cannot be read, or cannot be brought up to date, answers USAGE_OFF.
  */
 #ifndef HOLDFAST_LEDGER_USAGE_KEEPER_H
 #define HOLDFAST_LEDGER_USAGE_KEEPER_H
@@ -31,7 +32,7 @@ struct usage_keeper_config {
 
 struct usage_keeper;
 
-/* NULL: see why. */
+/* NULL: see why; errno is EUCLEAN if the store is damaged. */
 struct usage_keeper *usage_keeper_start(const struct usage_keeper_config *config,
                                         struct store_why *why);
 void usage_keeper_stop(struct usage_keeper *k);
@@ -56,5 +57,9 @@ struct usage_health {
     int64_t lag; /* entries that are applied, and not yet in the store */
 };
 struct usage_health usage_keeper_health(const struct usage_keeper *k);
+
+/* FAILING ends when the store can be written again. DAMAGED stays. */
+enum usage_fault { USAGE_SOUND, USAGE_FAILING, USAGE_DAMAGED };
+enum usage_fault usage_keeper_fault(struct usage_keeper *k, struct store_why *why);
 
 #endif

@@ -224,6 +224,6 @@ void usage_page_read(struct usage_page *p, struct usage_store *s, struct usage_r
         read_calls(p, s, &q);
     if (!usage_db_end(&s->db)) {
         base_log_seldom(BASE_LOG_ERROR, "usage cannot be read", s->db.why.text, NULL);
-        p->code = PROTO_USAGE_BUSY;
+        p->code = PROTO_USAGE_OFF; /* to ask again would not help */
     }
 }

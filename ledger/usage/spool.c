@@ -111,6 +111,18 @@ size_t usage_spool_hand(struct usage_spool *s, struct usage_notes *notes, struct
 
 /* ---- into files ---- */
 
+/* Why there is no room for a file; NULL: there is. One without facts may use the last of the disk. */
+static const char *lack_of_room(const struct usage_spool *s, bool has_facts)
+{
+    struct statvfs disk;
+    if (s->bytes >= s->config.backlog_bytes)
+        return "the store is too far behind";
+    if (has_facts && statvfs(s->config.dir, &disk) == 0 &&
+        (uint64_t)disk.f_bavail * disk.f_frsize < s->config.leave_bytes)
+        return "the disk is nearly full";
+    return NULL;
+}
+
 /* Returns why not; NULL: done. */
 static const char *write_file(struct usage_spool *s, const struct usage_span *span)
 {
@@ -122,13 +134,10 @@ static const char *write_file(struct usage_spool *s, const struct usage_span *sp
     const struct iovec parts[] = {{later, format > USAGE_FORMAT ? sizeof later : 0},
                                   {&h, sizeof h},
                                   {s->writing.base, h.bytes}};
-    struct statvfs disk;
     struct store_why why;
-    if (s->bytes >= s->config.backlog_bytes)
-        return "the store is too far behind";
-    if (h.bytes > 0 && statvfs(dir, &disk) == 0 &&
-        (uint64_t)disk.f_bavail * disk.f_frsize < s->config.leave_bytes)
-        return "the disk is nearly full";
+    const char *lack = lack_of_room(s, h.bytes > 0);
+    if (lack)
+        return lack;
     base_put_le(mempcpy(later, later_magic, sizeof later_magic), format, 4);
     h.checksum = checksum_of(&h, s->writing.base);
     (void)snprintf(name, sizeof name, "%016" PRIx64 "-%016" PRIx64 ".facts", span->after.index,
@@ -158,6 +167,7 @@ void usage_spool_write(struct usage_spool *s)
     s->span.after = span.last;
     pthread_mutex_unlock(&s->memory);
     const char *why_not = span.last.index > span.after.index ? write_file(s, &span) : NULL;
+    s->dropping = why_not ? why_not : lack_of_room(s, true);
     s->written = span.last;
     base_buf_clear(&s->writing);
     pthread_mutex_unlock(&s->writer);
@@ -207,7 +217,12 @@ bool usage_spool_drain(struct usage_spool *s, struct usage_store *store)
     const int n = scandir(s->config.dir, &files, is_spooled, alphasort);
     const struct usage_mark written = s->written;
     pthread_mutex_unlock(&s->writer);
-    if (n < 0 || (n == 0 && store->at.index >= written.index)) {
+    if (n < 0) {
+        store->failing = true;
+        (void)store_why_set(&store->db.why, -errno, "its folder cannot be read");
+        return false;
+    }
+    if (n == 0 && store->at.index >= written.index) {
         free(files);
         return false;
     }

@@ -28,8 +28,9 @@ struct usage_spool_config {
 
 struct usage_spool {
     struct usage_spool_config config;
-    _Atomic int64_t bytes;  /* of the files */
-    pthread_mutex_t memory; /* guards the next two; never held during I/O */
+    _Atomic int64_t bytes;        /* of the files */
+    const char *_Atomic dropping; /* why facts are dropped; NULL: they are not */
+    pthread_mutex_t memory;       /* guards the next two; never held during I/O */
     struct base_buf facts;
     struct usage_span span; /* of these facts */
     pthread_mutex_t writer; /* guards the next two, and keeps files in order */

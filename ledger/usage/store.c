@@ -188,7 +188,8 @@ bool usage_store_commit(struct usage_store *s)
     USAGE_RUN(&s->db, "UPDATE position SET entry = ?, time = ?, aged = ?, block_bytes = ?",
               USAGE_INT(s->at.index), USAGE_INT(s->at.time_us), USAGE_INT(s->rollup.aged_us),
               USAGE_INT(s->blocks.bytes));
-    if (usage_db_end(&s->db))
+    s->failing = !usage_db_end(&s->db);
+    if (!s->failing)
         return true;
     s->at.index = 0; /* if the position cannot be read either */
     read_position(s);
@@ -219,7 +220,9 @@ struct usage_store *usage_store_new(const char *dir, int64_t calls_bytes, struct
     if (usage_db_end(&s->db))
         return s;
     (void)store_why_set(why, -EIO, "%s: %s", path, s->db.why.text);
+    const int cause = s->db.damaged ? EUCLEAN : EIO;
     usage_store_free(s);
+    errno = cause;
     return NULL;
 }
 

@@ -33,11 +33,13 @@ struct usage_store {
     struct usage_blocks blocks;
     struct usage_mark at;
     uint64_t gaps;
+    bool failing;                   /* the last commit has failed */
     struct base_buf opened, places; /* the calls that this transaction has opened; their index */
     int lock;
 };
 
-/* Makes DIR if it is not there. One process at a time. NULL: see why. */
+/* Makes DIR if it is not there. One process at a time. NULL: see why; errno is EUCLEAN if the store
+ * is damaged. */
 struct usage_store *usage_store_new(const char *dir, int64_t calls_bytes, struct store_why *why);
 void usage_store_free(struct usage_store *s);
 

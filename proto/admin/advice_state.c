@@ -27,7 +27,7 @@ const char *advice_cause(unsigned code)
 {
     switch (code) {
     case PROTO_USAGE_OFF:
-        return "the usage store is off";
+        return "the usage store is off, or damaged";
     case PROTO_USAGE_BUSY:
     case PROTO_NOT_FOUND: /* other reports have pushed this one out */
         return "the usage store is busy";

@@ -221,7 +221,10 @@ const struct args_command cmd_status = {
     .notes =
         "States: ok; behind; stuck (it lacks entries and stores none); cut_off (it answers, but "
         "does not follow the leader); unreachable; seeding; needs_seed; joining; disputed; "
-        "diverged; leaderless; outside (in cluster.conf, but not in the cluster). Only ok and "
+        "diverged; leaderless; outside (in cluster.conf, but not in the cluster); disk_short; "
+        "refusing; stalled (its disk finishes no write); drifting; gone_back (it was put back to "
+        "an old copy of its data); usage_damaged; usage_failing; "
+        "unarchived (it deletes log that it could not archive). Only ok and "
         "outside are well.\n\n"
         "clock_offset_ms is the node's clock less the clock of this machine. "
         "clock_offset_us, in JSON, is its ledger_time less the leader's.\n\n"

@@ -107,6 +107,35 @@ static void judge_follower(const struct view *v, bool voter)
     }
 }
 
+/* What it reports about its own disk, books and stores. Such a node may follow its leader well,
+ * while calls are refused or data is lost. */
+static void judge_faults(const struct ctl_node *node, const struct ctl_node *leader,
+                         struct ctl_health *out)
+{
+    if (strcmp(out->word, "ok") != 0 && !node->fault_is_cause)
+        return;
+    if (node->disk_short && !node->fault_is_cause) {
+        out->word = "disk_short";
+        (void)snprintf(out->text, sizeof out->text,
+                       "only %" PRId64 " MB are free%s: make room on the disk of its data "
+                       "directory, or archive and trim its log",
+                       node->disk_free >> 20,
+                       leader && leader->refusing ? ", and every new call is refused" : "");
+    } else if (node->s.drift != 0) {
+        out->word = "drifting";
+        (void)snprintf(out->text, sizeof out->text,
+                       "its balances and transactions differ: run holdfast-replay on every node");
+    } else if (node->fault[0]) {
+        out->word = node->fault;
+        (void)snprintf(out->text, sizeof out->text, "%s", node->fault_text);
+    } else if (node->refusing) {
+        out->word = "refusing";
+        (void)snprintf(out->text, sizeof out->text,
+                       "every new call is refused, because no majority is known to have room on "
+                       "its disks: make room, and start the nodes that are down");
+    }
+}
+
 static void judge_present(const struct view *v)
 {
     bool voter = true;
@@ -128,6 +157,8 @@ static void judge_present(const struct view *v)
     } else if (v->node != v->leader) {
         judge_follower(v, voter);
     }
+    if (!differs && (member || !v->leader || v->leader->n_members == 0))
+        judge_faults(v->node, v->leader, v->out);
 }
 
 void ctl_node_health(const struct ctl_node *nodes, unsigned n, unsigned i, uint32_t id,

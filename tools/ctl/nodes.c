@@ -33,12 +33,28 @@ static void read_other(struct ctl_node *n, const struct proto_fact *f)
         n->other[at].needs_seed = f->number != 0;
 }
 
+/* "fault_usage_damaged" and the like. The number 0 marks a note. False: the fact is no fault, or
+ * not the first one. */
+static bool read_fault(struct ctl_node *n, const struct proto_fact *f)
+{
+    static const char prefix[] = "fault_";
+    const size_t skip = sizeof prefix - 1;
+    if (n->fault[0] || f->number == 0 || f->name.n <= skip || memcmp(f->name.p, prefix, skip) != 0)
+        return false;
+    (void)snprintf(n->fault, sizeof n->fault, "%.*s", (int)(f->name.n - skip), f->name.p + skip);
+    (void)snprintf(n->fault_text, sizeof n->fault_text, "%.*s", (int)f->text.n, f->text.p);
+    n->fault_is_cause = f->number > 1;
+    return true;
+}
+
 /* Facts that this tool does not know are shown if they are text. */
 static void read_fact(struct ctl_node *n, const struct proto_fact *f)
 {
     size_t used = strlen(n->note);
     if (is_fact(f, "client"))
         return; /* the ledger client has read it */
+    if (read_fault(n, f))
+        return;
     if (is_fact(f, "level"))
         n->level = f->number;
     else if (is_fact(f, "level_known"))

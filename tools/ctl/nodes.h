@@ -28,7 +28,10 @@ struct ctl_node {
     int64_t clock_offset_us;       /* the same less this machine's clock, when the answer came */
     int64_t usage_lag, usage_gaps; /* lag in log entries; -1: it keeps no usage */
     bool disk_short, refusing;
-    char note[512]; /* facts that are text */
+    /* Its worst fault (ledger/node/faults.h); "": it has none. */
+    char fault[32], fault_text[PROTO_REASON_MAX + 1];
+    bool fault_is_cause; /* of whatever else is wrong with it */
+    char note[512];      /* facts that are text */
     struct {
         uint32_t id;
         bool voter;
@@ -41,7 +44,7 @@ struct ctl_node {
 };
 
 enum {
-    CTL_HEALTH_TEXT = 200,
+    CTL_HEALTH_TEXT = 300,
     CTL_STUCK_MS = 3000,
     CTL_BEHIND = 256, /* entries; under load every follower is some behind */
     CTL_CLOCKS_TEXT = 400,

@@ -20,6 +20,54 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Node {{ $labels.instance }}: balances and transactions differ; run holdfast-replay on every node"
+      - alert: HoldfastNoRoom
+        # The second half is for nodes of versions without holdfast_ledger_refusing.
+        expr: max(holdfast_ledger_refusing) == 1 or avg(holdfast_ledger_room_short) >= 0.5
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "The ledger's disks are nearly full, and every new call is refused with 503: make room, or archive and trim the log"
+      - alert: HoldfastDiskStalls
+        expr: holdfast_ledger_fault{name="stalled"} == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of node {{ $labels.instance }} finishes no write: mend it, or stop that node"
+      - alert: HoldfastTimeAhead
+        expr: max(holdfast_ledger_clock_seconds) - time() > 300
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The ledger's time is ahead. From ten minutes on, every call is refused: correct the clocks, then run 'holdfastctl cluster set-time'"
+      - alert: HoldfastEdgeRefuses
+        expr: sum by (instance) (rate(holdfast_edge_responses_total{status="503"}[5m])) > 0.5 * sum by (instance) (rate(holdfast_edge_responses_total[5m]))
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Edge {{ $labels.instance }} answers most calls with 503: see its log, and 'holdfastctl status'"
+      - alert: HoldfastNoPrices
+        expr: holdfast_edge_price_version == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Edge {{ $labels.instance }} has no prices, so it refuses every call: run 'holdfastctl price import'"
+      - alert: HoldfastUsageBroken
+        expr: holdfast_ledger_fault{name=~"usage_damaged|usage_failing"} == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The usage store of node {{ $labels.instance }} is damaged or cannot be written: 'holdfastctl status' says what to do"
+      - alert: HoldfastUsageLost
+        expr: delta(holdfast_ledger_usage_gaps[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.instance }} has a new gap in its usage: 'holdfast-replay --usage' closes it"
+      - alert: HoldfastArchiveFails
+        expr: holdfast_ledger_fault{name="unarchived"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.instance }} cannot archive its log: 'holdfastctl status' says why"
       - alert: HoldfastPeerBehind
         expr: holdfast_ledger_peer_lag_entries > 10000
         for: 5m

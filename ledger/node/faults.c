@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/node/faults.h"
+
+#include "ledger/node/node_state.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+const char *fault_word(enum fault which)
+{
+#define X(word) #word,
+    static const char *const words[] = {NODE_FAULTS(X)};
+#undef X
+    return words[which];
+}
+
+void faults_set(struct faults *f, enum fault which, enum fault_weight weight, const char *format,
+                ...)
+{
+    char *text = f->text[which];
+    va_list ap;
+    f->weight[which] = weight;
+    va_start(ap, format);
+    const int n = vsnprintf(text, sizeof f->text[0], format, ap);
+    va_end(ap);
+    if (n < (int)sizeof f->text[0])
+        return;
+    for (size_t end = sizeof f->text[0] - 1; end > 0 && (text[end - 1] & 0x80); end--)
+        text[end - 1] = '\0'; /* half a character would make the status unreadable */
+}
+
+void node_watch_log(struct node *n)
+{
+    const uint64_t stored = pump_last_stored(n->pump);
+    if (stored >= n->view.last)
+        n->stall = (struct stall){0};
+    else if (n->stall.since_ms == 0 || n->stall.stored != stored)
+        n->stall = (struct stall){stored, n->view.now.mono_ms};
+}
+
+void node_faults(const struct node *n, struct faults *out)
+{
+    const uint64_t stalled_ms = n->view.now.mono_ms - n->stall.since_ms;
+    *out = (struct faults){0};
+    if (n->stall.since_ms > 0 && n->stall.stored == pump_last_stored(n->pump) &&
+        stalled_ms >= FAULT_STALLED_MS && !n->quarantine.on)
+        faults_set(out, FAULT_stalled, FAULT_CAUSE,
+                   "its disk has not finished a write for %u s%s: mend the disk, or stop this node",
+                   (unsigned)(stalled_ms / 1000),
+                   n->view.role == PUMP_LEADER ? ", and it leads, so no call is served" : "");
+    if (n->io.faults)
+        n->io.faults(n->io.ctx, out);
+}

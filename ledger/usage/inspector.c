@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/usage/inspector.h"
+
+#include "ledger/usage/db.h"
+
+enum { NICE = 19, STEPS = 1000 /* of SQLite, between two looks at the thread */ };
+
+static int is_stopping(void *arg)
+{
+    struct usage_inspector *i = arg;
+    thread_lock(&i->thread);
+    const bool stopping = i->thread.stopping;
+    thread_unlock(&i->thread);
+    return stopping;
+}
+
+static void inspect(struct usage_inspector *i)
+{
+    sqlite3 *sqlite = NULL;
+    sqlite3_stmt *row = NULL;
+    int rv = sqlite3_open_v2(i->path, &sqlite, SQLITE_OPEN_READONLY | SQLITE_OPEN_NOMUTEX, NULL);
+    if (rv == SQLITE_OK) {
+        sqlite3_progress_handler(sqlite, STEPS, is_stopping, i);
+        rv = sqlite3_prepare_v2(sqlite, "PRAGMA quick_check(1)", -1, &row, NULL);
+    }
+    if (rv == SQLITE_OK)
+        rv = sqlite3_step(row);
+    const char *found = rv == SQLITE_ROW ? (const char *)sqlite3_column_text(row, 0) : NULL;
+    if (found && strcmp(found, "ok") != 0 && !is_stopping(i))
+        i->on_damage(i->ctx, "SQLite's check of the file fails");
+    else if (usage_db_is_damage(rv))
+        i->on_damage(i->ctx, sqlite3_errstr(rv));
+    sqlite3_finalize(row);
+    sqlite3_close(sqlite);
+}
+
+static void run(void *arg)
+{
+    struct usage_inspector *i = arg;
+    while (!is_stopping(i)) {
+        inspect(i);
+        thread_lock(&i->thread);
+        thread_wait_to_stop(&i->thread, USAGE_INSPECT_MS);
+        thread_unlock(&i->thread);
+    }
+}
+
+int usage_inspector_start(struct usage_inspector *i)
+{
+    return thread_start(&i->thread, "usage-check", NICE, run, i);
+}
+
+void usage_inspector_stop(struct usage_inspector *i)
+{
+    thread_stop(&i->thread);
+}
