@@ -64,8 +64,19 @@ void certs_store_remove(const char *dir, const char *name)
         (void)unlink(path);
 }
 
-/* Writes and syncs the temporary file; 0 or a positive errno. */
-static int write_whole(const char *path, const char *text, mode_t mode)
+/* Root renews a key, and a service reads it as another user: as its owner, or by its group. Who may
+ * not give a file away keeps it. Returns the mode for the new file. */
+static mode_t keep_readers(int fd, const char *replaced, mode_t mode)
+{
+    struct stat old;
+    if (lstat(replaced, &old) != 0 || !S_ISREG(old.st_mode) ||
+        fchown(fd, old.st_uid, old.st_gid) != 0)
+        return mode;
+    return (old.st_mode & (S_IRGRP | S_IROTH)) == S_IRGRP ? mode | S_IRGRP : mode;
+}
+
+/* Writes and syncs the temporary file that will be `final`; 0 or a positive errno. */
+static int write_whole(const char *path, const char *final, const char *text, mode_t mode)
 {
     size_t len = strlen(text);
     size_t done = 0;
@@ -80,7 +91,7 @@ static int write_whole(const char *path, const char *text, mode_t mode)
         else if (errno != EINTR)
             code = errno;
     }
-    if (code == 0 && fchmod(fd, mode) != 0) /* open() applied the umask */
+    if (code == 0 && fchmod(fd, keep_readers(fd, final, mode)) != 0) /* open() applied the umask */
         code = errno;
     if (code == 0 && fsync(fd) != 0)
         code = errno;
@@ -102,7 +113,7 @@ int certs_store_write(const char *dir, const char *name, const char *text, mode_
     if ((rc = path_of(path, dir, name, "", error)) != 0 ||
         (rc = path_of(temporary, dir, name, suffix, error)) != 0)
         return rc;
-    code = write_whole(temporary, text, mode);
+    code = write_whole(temporary, path, text, mode);
     if (code != 0) {
         if (code != EEXIST)
             (void)unlink(temporary);

@@ -16,7 +16,8 @@
 int certs_store_folder(const char *dir, struct certs_error *error)
     __attribute__((warn_unused_result));
 
-/* Writes DIR/NAME with that mode. -EEXIST: it exists, and force is false. */
+/* Writes DIR/NAME with that mode. A file that is replaced keeps its owner and group, and a right to
+ * read that only the group had. -EEXIST: it exists, and force is false. */
 int certs_store_write(const char *dir, const char *name, const char *text, mode_t mode, bool force,
                       struct certs_error *error) __attribute__((warn_unused_result));
 
