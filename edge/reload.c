@@ -25,7 +25,8 @@ static int publish(struct edge_reload *r, struct edge_generation *g,
     if (r->stopped)
         return -ECANCELED;
     for (unsigned i = 0; i < r->n_workers; i++) {
-        if ((views[i] = edge_worker_view(r->workers[i], g)) != NULL)
+        views[i] = edge_worker_view(r->workers[i], g);
+        if (views[i] != NULL)
             continue;
         while (i > 0)
             edge_view_free(views[--i]);
