@@ -29,10 +29,12 @@ static int audit_row(struct ctl *c, struct proto_str row, void *ctx)
     const uint32_t number = number_in(entry.after, "active=");
     if (entry.kind != PROTO_CMD_price_import || number == number_in(entry.before, "active="))
         return 0;
-    if (!h->versions && !(h->versions = calloc(number, sizeof *h->versions)))
-        return -ENOMEM;
     if (number == 0 || (h->n > 0 && number >= h->versions[h->n - 1].number))
         return -EBADMSG;
+    if (h->n == 0)
+        h->versions = calloc(number, sizeof *h->versions);
+    if (!h->versions)
+        return -ENOMEM;
     const struct proto_str source = price_without_tag(entry.reason);
     struct price_version *v = &h->versions[h->n++];
     *v = (struct price_version){.number = number,
