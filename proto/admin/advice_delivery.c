@@ -34,9 +34,10 @@ static bool see_courier(struct admin_advice *a, const union admin_row *row)
     const bool waits =
         c->state == PROTO_COURIER_changing && a->op->command == PROTO_CMD_channel_test;
     const char *text = admin_delivery_text(c->state, c->operator);
-    yyjson_mut_obj_add_str(a->doc, a->out, "courier", proto_courier_name(c->state));
-    if (text && (!serves || waits))
+    if (text && (!serves || waits)) {
+        yyjson_mut_obj_add_str(a->doc, a->out, "courier", proto_courier_name(c->state));
         advice_say(a, a->out, "%s", text);
+    }
     return false;
 }
 

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * holdfastctl outbox: alerts that have not arrived yet. What was delivered is in it no more.
  */
-#include "tools/ctl/ctl.h"
+#include "tools/ctl/courier.h"
 
+#include "proto/admin/delivery.h"
 #include "proto/alert.h"
 
 #include <errno.h>
@@ -29,11 +30,33 @@ static int list_row(struct ctl *c, struct proto_str row, void *ctx)
     return 0;
 }
 
+/* There is a courier, so a new item only waits for it. */
+static void explain_waiting(struct ctl *c)
+{
+    size_t i, n;
+    yyjson_mut_val *row, *rows = yyjson_mut_obj_get(c->out, "items");
+    yyjson_mut_arr_foreach(rows, i, n, row)
+    {
+        if (yyjson_mut_equals_str(yyjson_mut_obj_get(row, "state"), "waiting"))
+            yyjson_mut_set_str(yyjson_mut_obj_get(row, "why"),
+                               "it is being sent, or waits for its turn");
+    }
+}
+
 static int list(void *ctx, const struct args *a)
 {
     static const char *const columns[] = {"item",     "alert",        "to",  "state",
                                           "attempts", "next_attempt", "why", NULL};
-    return ctl_org_list(ctx, a, PROTO_QUERY_items, list_row, "items", columns);
+    struct ctl *c = ctx;
+    const int rv = ctl_org_list(c, a, PROTO_QUERY_items, list_row, "items", columns);
+    if (rv != CTL_OK || yyjson_mut_arr_size(yyjson_mut_obj_get(c->out, "items")) == 0)
+        return rv;
+    const struct proto_courier_row courier = ctl_courier_ask(c);
+    if (ctl_courier_fault(&courier))
+        out_text(c, c->out, "notice", admin_delivery_text(courier.state, courier.operator));
+    else if (courier.state != 0)
+        explain_waiting(c);
+    return CTL_OK;
 }
 
 static int retry(void *ctx, const struct args *a)
@@ -80,8 +103,9 @@ static const struct args_command outbox_list = {
     .summary = "Lists alerts that are not delivered yet, and why.",
     .run = list,
     .options = list_options,
-    .notes = "A failed delivery is tried again, at last every hour for a day. Then it is dead, and "
-             "'outbox retry' sends it again.",
+    .notes =
+        "A failed delivery is tried again, at last every hour for a day. Then it is dead. So is "
+        "a message that its receiver has refused for good. 'outbox retry' sends it again.",
     .example = "holdfastctl outbox list --org acme"};
 
 static const struct args_option retry_options[] = {

@@ -4,6 +4,7 @@
 #include "tools/ctl/nodes.h"
 
 #include "proto/base/clock.h"
+#include "tools/ctl/courier.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -92,10 +93,10 @@ static bool is_well(const struct ctl_health *h)
 
 /* "node 2 is unreachable: ...; the clock of node 3 ...". Returns whether all is well. */
 static bool health_out(struct ctl *c, const struct ctl_node *nodes, const struct ctl_node *leader,
-                       struct ctl_health health[LEDGER_NODES_MAX])
+                       const char *undelivered, struct ctl_health health[LEDGER_NODES_MAX])
 {
     const struct cluster_conf *cluster = &c->conf.ledger.cluster;
-    char text[LEDGER_NODES_MAX * (CTL_HEALTH_TEXT + 64) + CTL_CLOCKS_TEXT];
+    char text[LEDGER_NODES_MAX * (CTL_HEALTH_TEXT + 64) + CTL_CLOCKS_TEXT + ADMIN_WHY_MAX];
     char clocks[CTL_CLOCKS_TEXT];
     struct proto_text t = proto_text_over(text, sizeof text);
     bool well = true;
@@ -116,6 +117,11 @@ static bool health_out(struct ctl *c, const struct ctl_node *nodes, const struct
         proto_text_put(&t, clocks);
         well = false;
     }
+    if (undelivered) {
+        proto_text_put(&t, well ? "" : "; ");
+        proto_text_put(&t, undelivered);
+        well = false;
+    }
     out_bool(c, c->out, "all_well", well);
     if (!well)
         out_text(c, c->out, "unwell", text);
@@ -128,7 +134,8 @@ static const char *const columns[] = {
     "clock",        "clock_offset_ms", "build", "note",      "why",        NULL};
 
 /* Returns whether all is well. */
-static bool cluster_out(struct ctl *c, const struct ctl_node *nodes, const struct ctl_node *leader)
+static bool cluster_out(struct ctl *c, const struct ctl_node *nodes, const struct ctl_node *leader,
+                        const struct proto_courier_row *courier)
 {
     const struct cluster_conf *cluster = &c->conf.ledger.cluster;
     struct ctl_health health[LEDGER_NODES_MAX];
@@ -144,7 +151,7 @@ static bool cluster_out(struct ctl *c, const struct ctl_node *nodes, const struc
     } else {
         out_null(c, c->out, "leader");
     }
-    bool well = health_out(c, nodes, leader, health);
+    bool well = health_out(c, nodes, leader, ctl_courier_fault(courier), health);
     if (leader)
         out_bool(c, c->out, "refusing", leader->refusing);
     else
@@ -164,6 +171,7 @@ static bool cluster_out(struct ctl *c, const struct ctl_node *nodes, const struc
         out_bool(c, c->out, "chains_agree", agree);
     else
         out_null(c, c->out, "chains_agree");
+    ctl_courier_out(c, courier);
     yyjson_mut_val *list = out_table(c, "nodes", columns);
     for (unsigned i = 0; i < n; i++)
         node_out(c, out_row(c, list), &cluster->nodes[i], &nodes[i], leader, &health[i]);
@@ -188,20 +196,25 @@ static int status(void *ctx, const struct args *a)
     struct ctl *c = ctx;
     struct ctl_node nodes[LEDGER_NODES_MAX];
     const struct ctl_node *leader;
+    struct proto_courier_row courier;
     bool strict = args_given(a, "strict");
     int rv = ctl_open(c, false);
     uint64_t until_ms = base_mono_ms() + (uint64_t)args_number(a, "wait");
     for (;;) {
+        if (rv == CTL_OK && !c->client) /* a question without an answer has closed it */
+            rv = ctl_open(c, false);
         if (rv == CTL_OK)
             rv = ctl_nodes_ask(c, nodes, c->timeout_ms < ASK_MS ? c->timeout_ms : ASK_MS);
         if (rv != CTL_OK)
             return rv;
         leader = ctl_nodes_leader(nodes, c->conf.ledger.cluster.n_nodes);
-        if ((leader && (!strict || all_well(c, nodes, leader))) || base_mono_ms() >= until_ms)
+        courier = leader ? ctl_courier_ask(c) : (struct proto_courier_row){0};
+        if ((leader && (!strict || (all_well(c, nodes, leader) && !ctl_courier_fault(&courier)))) ||
+            base_mono_ms() >= until_ms)
             break;
         (void)nanosleep(&(struct timespec){.tv_nsec = POLL_NS}, NULL);
     }
-    bool well = cluster_out(c, nodes, leader);
+    bool well = cluster_out(c, nodes, leader, &courier);
     if (!leader)
         return CTL_UNAVAILABLE;
     return well || !strict ? CTL_OK : CTL_UNWELL;
@@ -211,7 +224,7 @@ static const struct args_option options[] = {
     {"wait", "SECONDS",
      .help = "wait for a leader with a majority; with --strict, until all is well",
      ARGS_TIME(1000, 3600000)},
-    {"strict", .help = "end with status 4 if a node is not well"},
+    {"strict", .help = "end with status 4 if a node is not well, or nothing delivers to a channel"},
     {0}};
 const struct args_command cmd_status = {
     .name = "status",
@@ -231,5 +244,7 @@ const struct args_command cmd_status = {
         "usage_lag counts the entries that the node's usage store has yet to take; it takes them "
         "every 5 seconds. usage_gaps counts the times whose usage it lacks. Neither changes the "
         "state. A node that keeps no usage shows neither.\n\n"
+        "courier says whether alerts are delivered: ok, changing, none, gone, revoked, no_mail or "
+        "paused. It is a fault only if channels_unserved is above 0.\n\n"
         "This needs no operator token. Without a leader that has a majority the exit status is 3.",
     .example = "holdfastctl status --wait 20 --strict"};

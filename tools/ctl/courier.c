@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/ctl/courier.h"
+
+#include "proto/admin/delivery.h"
+#include "proto/alert.h"
+
+#include <errno.h>
+
+enum { ASK_MS = 2000 };
+
+static int keep(struct ctl *c, struct proto_str row, void *courier)
+{
+    struct proto_reader r = proto_reader_over(row.p, row.n);
+    (void)c;
+    return proto_courier_row_get(&r, courier) ? 1 : -EBADMSG;
+}
+
+struct proto_courier_row ctl_courier_ask(struct ctl *c)
+{
+    struct proto_courier_row courier = {0};
+    const unsigned timeout_ms = c->timeout_ms;
+    c->timeout_ms = timeout_ms < ASK_MS ? timeout_ms : ASK_MS;
+    if (ctl_query(c, PROTO_QUERY_courier, NULL, 0, false, keep, &courier) != CTL_OK)
+        courier = (struct proto_courier_row){0};
+    c->timeout_ms = timeout_ms;
+    c->error[0] = c->code[0] = '\0';
+    return courier;
+}
+
+const char *ctl_courier_fault(const struct proto_courier_row *courier)
+{
+    return courier->unserved > 0 ? admin_delivery_text(courier->state, true) : NULL;
+}
+
+void ctl_courier_out(struct ctl *c, const struct proto_courier_row *courier)
+{
+    if (courier->state == 0)
+        return;
+    out_text(c, c->out, "courier", proto_courier_name(courier->state));
+    out_uint(c, c->out, "channels_unserved", courier->unserved);
+}
