@@ -144,7 +144,7 @@ test('each_fault_has_its_cause_and_its_fix', async () => {
         endless: /FAILED bound obeyed Stream: at least .* unproven usage reported Stream: closed/,
         unmetered: /ok usage reported Whole answer.* FAILED usage reported Stream: no report/,
         zeros: /FAILED usage reported .* trust_zeros/,
-        unpriced: /ok usage reported .* FAILED price known .* no row unpriced.* replaces the whole catalogue.* price_model in \[route unpriced\]/,
+        unpriced: /ok usage reported .* FAILED price known .* no row unpriced.* price update.* price set.* price_model in \[route unpriced\]/,
     })) {
         assert.match(of[name], expected);
     }
