@@ -4,6 +4,23 @@
  */
 #include "tools/ctl/ctl.h"
 
+#include "proto/base/typed.h"
+
+enum { TOKEN_LEAST = 32, TOKEN_FILE_MAX = 512 };
+
+static int read_token(struct ctl *c, const char *path, struct proto_hash *secret)
+{
+    char why[BASE_TYPED_WHY], *text = base_typed_key_file(path, TOKEN_FILE_MAX, why);
+    if (!text)
+        return ctl_fail(c, CTL_USAGE, "files", "%s: %s", path, why);
+    const bool enough = strlen(text) >= TOKEN_LEAST;
+    proto_key_hash(proto_str_of(text), secret);
+    base_typed_free(text);
+    return enough ? CTL_OK
+                  : ctl_fail(c, CTL_USAGE, "usage", "%s: a token needs at least %d characters",
+                             path, TOKEN_LEAST);
+}
+
 static int make(void *ctx, const struct args *a)
 {
     struct ctl *c = ctx;
@@ -12,12 +29,16 @@ static int make(void *ctx, const struct args *a)
     struct ctl_reply reply;
     s->name = ctl_str(a, "name");
     s->rights = PROTO_SERVICE_MAIL;
+    const char *out = args_text(a, "out"), *from = args_text(a, "from");
+    if (!out == !from)
+        return args_refuse(a, out ? "give --out or --from, not both" : "--out FILE is missing");
     int rv = ctl_open(c, true);
     if (rv == CTL_OK)
-        rv = ctl_new_token(c, args_text(a, "out"), proto_service_make, &s->secret);
+        rv = out ? ctl_new_token(c, out, proto_service_make, &s->secret)
+                 : read_token(c, from, &s->secret);
     if (rv != CTL_OK)
         return rv;
-    out_text(c, c->out, "token_file", args_text(a, "out"));
+    out_text(c, c->out, "token_file", out ? out : from);
     rv = ctl_command(c, &cmd, &reply);
     if (rv != CTL_OK)
         return rv;
@@ -29,7 +50,8 @@ static int make(void *ctx, const struct args *a)
 static const struct args_option make_options[] = {
     {"name", "NAME", .help = "a name of at most 128 bytes", ARGS_TEXT(1, PROTO_NAME_MAX),
      .required = true},
-    {"out", "FILE", .help = "a new file for the token", .required = true},
+    {"out", "FILE", .help = "a new file for the token"},
+    {"from", "FILE", .help = "instead: a file with a token of yours, 32 or more random characters"},
     {0}};
 const struct args_command cmd_service_make = {
     .name = "make",
