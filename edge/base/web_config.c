@@ -61,17 +61,37 @@ static bool is_loopback(const char *host)
            strcmp(host, "localhost") == 0;
 }
 
+/* A container's port that is published on its host's loopback. The url says that browsers come
+ * from there; the edge cannot see it. */
+static int read_forwarded(const struct edge_web_config *c, struct base_conf *conf, bool *forwarded,
+                          char *error)
+{
+    char host[sizeof c->url];
+    uint16_t port;
+    int rc = base_conf_bool(conf, section, "forwarded", forwarded, error);
+    if (rc < 0 || !*forwarded)
+        return rc;
+    if (!c->secure && base_address_split(c->url + strlen("http://"), host, sizeof host, &port) &&
+        is_loopback(host))
+        return 0;
+    return base_conf_fail(conf, section, "forwarded", error,
+                          "it needs a url on loopback, as http://127.0.0.1:7480");
+}
+
 int edge_web_config_read(struct edge_web_config *c, struct base_conf *conf, bool proxied,
                          char error[BASE_CONF_ERROR])
 {
     if (!base_conf_get(conf, section, "listen") && !base_conf_get(conf, section, "url"))
         return 0;
+    bool forwarded = false;
     int rc = base_conf_address(conf, section, "listen", c->host, sizeof c->host, &c->port, error);
     if (rc == 0)
         rc = read_url(c, conf, error);
     if (rc == 0)
         rc = read_tls(c, conf, error);
-    if (rc == 0 && c->tls == NULL && !is_loopback(c->host) && !(proxied && c->secure))
+    if (rc == 0)
+        rc = read_forwarded(c, conf, &forwarded, error);
+    if (rc == 0 && c->tls == NULL && !is_loopback(c->host) && !forwarded && !(proxied && c->secure))
         rc = base_conf_fail(conf, section, "listen", error,
                             "plain HTTP is for loopback only. Give cert and key; or, behind a "
                             "proxy that ends TLS, [edge] trusted_proxies and a url with https");

@@ -350,6 +350,9 @@ test('F37_F47_tls_and_trusted_proxies', async () => {
     writeFileSync(file, plain.replaceAll('listen = 127.0.0.1', 'listen = 0.0.0.0'));
     const check = await run(program('holdfast-edge'), ['--config', file, '--check'], { env: cluster.env, check: false });
     assert.match(check.stderr, /plain HTTP is for loopback only/);
+    writeFileSync(file, plain.replace('[web]\nurl = http://127.0.0.1', '[web]\nforwarded = true\nurl = http://llm.example.com'));
+    const remote = await run(program('holdfast-edge'), ['--config', file, '--check'], { env: cluster.env, check: false });
+    assert.match(remote.stderr, /forwarded.*needs a url on loopback/);
     writeFileSync(file, plain.replace('[edge]', '[edge]\ntrusted_proxies = 127.0.0.1, 10.0.0.0/8')
         .replace('[web]\nurl = http:', '[web]\ncert = certs/edge-1-web.crt\nkey = certs/edge-1-web.key\nurl = https:'));
     await cluster.startEdge(1);
