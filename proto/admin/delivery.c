@@ -5,8 +5,7 @@
 
 #define NOTHING "nothing delivers alerts: "
 #define ASK "; ask the operator of Holdfast"
-#define CHANGING                                                                                   \
-    "messages wait: the courier has just stopped, and no edge has taken its place yet"
+#define CHANGING "messages wait: the courier has just stopped, and no edge has taken its place yet"
 
 /* For an org's user, and for the operator. */
 static const char *const texts[PROTO_COURIER_LAST + 1][2] = {
@@ -20,9 +19,9 @@ static const char *const texts[PROTO_COURIER_LAST + 1][2] = {
     [PROTO_COURIER_gone] = {NOTHING "the courier does not run" ASK,
                             NOTHING "the courier does not run; start an edge with a [courier] "
                                     "section, or look for courier_refused in its log"},
-    [PROTO_COURIER_revoked] = {NOTHING "the courier's token is revoked" ASK,
-                               NOTHING "the courier's token is revoked; put a new one from "
-                                       "'holdfastctl service make' into the token_file of [courier]"},
+    [PROTO_COURIER_revoked] = {NOTHING "the courier's token is revoked" ASK, NOTHING
+                               "the courier's token is revoked; put a new one from "
+                               "'holdfastctl service make' into the token_file of [courier]"},
     [PROTO_COURIER_paused] = {NOTHING "deliveries are paused after a restore" ASK,
                               NOTHING "deliveries are paused after a restore; once the old cluster "
                                       "has ended, run 'holdfastctl outbox resume'"},

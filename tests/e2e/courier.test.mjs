@@ -8,7 +8,7 @@ import { Webhook } from 'standardwebhooks';
 import { Cluster } from './lib/cluster.mjs';
 import { freePorts, program, root } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
-import { WebReceiver, addCourier, addReceivers, environment, receiver, startReceivers, type } from './lib/receivers.mjs';
+import { WebReceiver, addCourier, addReceivers, environment, firstAlert, receiver, startReceivers, type } from './lib/receivers.mjs';
 import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
 import { together } from './lib/together.mjs';
 import { until } from './lib/wait.mjs';
@@ -97,6 +97,17 @@ test('F20_a_mail_says_what_is_spent_until_when_and_what_to_do', async (t) => {
     assert.match(text, /^Calls still work. Once \$0.002 is spent, they are refused. /m);
     assert.match(text, new RegExp(`ask an administrator to raise the limit of budget ${budget}\\.`));
     assert.match(text, /^Spent: \$0.001 of \$0.002\r\nRenews: 1 \w{3} \d{4}, 00:00 UTC\r\n/m);
+});
+
+test('F20_the_recipe_brings_a_first_alert', async (t) => {
+    const { cluster, web, org } = await start(t);
+    await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.001' }) });
+    await channel(org, 'webhook', web.url('/hook'));
+    await type(cluster, firstAlert.before);
+    assert.equal((await post(cluster.edgeUrl(1), (await org.key('k')).api_key, chat('flat'))).status, 200);
+    const [{ json }] = await web.wait('/hook');
+    assert.deepEqual(json.alerts.map(({ label, percent }) => [label, percent]), [['first-alert', 100]]);
+    assert.match((await type(cluster, firstAlert.after)).stdout, /first-alert/);
 });
 
 test('F20_the_documented_receiver_takes_signed_messages_and_no_others', async (t) => {
@@ -289,7 +300,11 @@ test('F20_F45_a_restored_cluster_sends_nothing_until_the_operator_says_so', asyn
     await restored.startEdge(1);
     await restored.edges.get(1).waitLine(/"courier_refused"/);
     assert.equal(web.got.length, 0);
+    const paused = await restored.tryCtl('status', '--strict');
+    assert.equal(paused.status, 4);
+    assert.match(paused.json.unwell, /paused after a restore.*outbox resume/);
     await restored.ctl('outbox', 'resume');
+    await restored.ctl('status', '--strict'); // the courier has yet to ask again, which is no fault
     await web.wait('/hook');
 });
 

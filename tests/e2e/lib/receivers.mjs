@@ -14,10 +14,11 @@ import { until } from './wait.mjs';
 const page = readFileSync(join(root, 'docs/alerts.md'), 'utf8');
 const blocks = (language) => [...page.matchAll(/^```(\w*)\n([^]*?)^```$/gm)]
     .filter((match) => match[1] === language).map((match) => match[2]);
-const [setThresholds, setLine, makeService, addReceivers] = blocks('sh');
+const [setThresholds, setLine, makeService, addReceivers, before, after] = blocks('sh');
 const [section] = blocks('ini');
 const [receiver] = blocks('js');
 export { addReceivers, receiver, setLine, setThresholds };
+export const firstAlert = { before, after };
 
 const login = { user: 'holdfast', password: 'relay-password-7Qx2' };
 /** For edges with a courier. */
