@@ -3,8 +3,8 @@
  */
 #include "ledger/node/consensus.h"
 
-#include "ledger/node/lineage.h"
 #include "ledger/node/answer.h"
+#include "ledger/node/lineage.h"
 #include "ledger/node/node_state.h"
 #include "proto/base/log.h"
 #include "proto/level.h"
@@ -17,6 +17,15 @@ static int save_term(void *ctx, uint64_t term, uint64_t voted_for)
     struct node *n = ctx;
     struct store_why why = {0};
     if (n->io.save_term(n->io.ctx, term, voted_for, &why) != 0)
+        return node_fail(n, NODE_EXIT_FATAL, "term and vote", why.text);
+    return 0;
+}
+
+static int save_standing(void *ctx, uint64_t incarnation, bool gone_back)
+{
+    struct node *n = ctx;
+    struct store_why why = {0};
+    if (n->io.save_standing(n->io.ctx, incarnation, gone_back, &why) != 0)
         return node_fail(n, NODE_EXIT_FATAL, "term and vote", why.text);
     return 0;
 }
@@ -123,6 +132,7 @@ struct pump_io node_pump_io(struct node *n)
 {
     return (struct pump_io){.ctx = n,
                             .save_term = save_term,
+                            .save_standing = n->io.save_standing ? save_standing : NULL,
                             .append = append,
                             .read_entries = read_entries,
                             .send = send_message,

@@ -41,6 +41,7 @@ void node_watch_log(struct node *n)
 void node_faults(const struct node *n, struct faults *out)
 {
     const uint64_t stalled_ms = n->view.now.mono_ms - n->stall.since_ms;
+    const enum gone_back_phase phase = pump_gone_back(n->pump)->phase;
     *out = (struct faults){0};
     if (n->stall.since_ms > 0 && n->stall.stored == pump_last_stored(n->pump) &&
         stalled_ms >= FAULT_STALLED_MS && !n->quarantine.on)
@@ -48,6 +49,14 @@ void node_faults(const struct node *n, struct faults *out)
                    "its disk has not finished a write for %u s%s: mend the disk, or stop this node",
                    (unsigned)(stalled_ms / 1000),
                    n->view.role == PUMP_LEADER ? ", and it leads, so no call is served" : "");
+    if (phase != GONE_BACK_SOUND)
+        faults_set(out, FAULT_gone_back, FAULT_CAUSE,
+                   "it was put back to an old copy of its data, and does not vote until it has "
+                   "caught up. %s",
+                   phase == GONE_BACK_ASKS
+                       ? "It waits for the other nodes: start all of them. If its copy names "
+                         "nodes that have left the cluster, seed it"
+                       : "It waits for a leader's log. If that no longer reaches back, seed it");
     if (n->io.faults)
         n->io.faults(n->io.ctx, out);
 }

@@ -9,7 +9,7 @@
 #include "proto/envelope.h"
 
 /* The worst comes first. */
-#define NODE_FAULTS(X) X(stalled) X(usage_damaged) X(usage_failing) X(unarchived)
+#define NODE_FAULTS(X) X(stalled) X(gone_back) X(usage_damaged) X(usage_failing) X(unarchived)
 
 enum fault {
 #define X(word) FAULT_##word,

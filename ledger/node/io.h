@@ -20,6 +20,8 @@ struct node_io {
     void *ctx;
     /* Durable when it returns 0. */
     int (*save_term)(void *ctx, uint64_t term, uint64_t voted_for, struct store_why *why);
+    /* The same, for what ledger/raft/gone_back.h needs at the next start. May be NULL. */
+    int (*save_standing)(void *ctx, uint64_t incarnation, bool gone_back, struct store_why *why);
     /* The entries stay valid until they are persisted. */
     int (*append)(void *ctx, const struct log_entry *entries, unsigned n);
     /* As log_store_read; *out stays valid until the next call. */

@@ -6,16 +6,18 @@
  *   while both run
  * - where its client port is: a node that has joined is not in the others' cluster.conf
  * - whom it takes for the leader, when that one asks
- * - which migration its log has, if any (ledger/node/lineage.h).
+ * - which migration its log has, if any (ledger/node/lineage.h)
+ * - what it remembers of the other nodes (gone_back.h).
  * Newer programs may append fields; older programs skip them.
  */
 #ifndef HOLDFAST_LEDGER_RAFT_NOTICE_H
 #define HOLDFAST_LEDGER_RAFT_NOTICE_H
 
+#include "ledger/store/witness.h"
 #include "proto/wire.h"
 
 enum {
-    NOTICE_MAX = 256,      /* bytes of a notice that is encoded here */
+    NOTICE_MAX = 512,      /* bytes of a notice that is encoded here */
     NOTICE_TAKE_MAX = 512, /* bytes of a notice that is accepted */
 };
 
@@ -23,6 +25,22 @@ enum notice_flag {
     NOTICE_DISK_SHORT = 1, /* the sender's disk is nearly full */
     NOTICE_DOUBT = 2, /* another node's chain differs, and the sender cannot tell which is right */
     NOTICE_NO_LEDGER = 4, /* the sender has not applied the genesis */
+    NOTICE_GONE_BACK = 8, /* the sender has gone back to an old copy, and has not caught up */
+};
+
+/* The last entry of a log. */
+struct notice_tip {
+    uint64_t index, term;
+};
+
+struct notice_memory {
+    bool given;            /* false: the sender's version has none, and all is 0 */
+    struct notice_tip tip; /* of the sender */
+    /* Of the receiver: */
+    uint64_t incarnation, sequence; /* its last message that the sender has taken */
+    uint64_t acknowledged;          /* in the sender's term, if the sender leads; else 0 */
+    uint64_t held_term;             /* of the entry that its row names; 0: not known */
+    struct witness witness;
 };
 
 struct notice {
@@ -36,8 +54,9 @@ struct notice {
     uint64_t term;    /* of the sender */
     uint64_t asks;    /* number of the sender's newest round, if it leads this term; else 0 */
     uint64_t answers; /* the newest round of the receiver in this term that the sender knows of */
-    /* If b675346 began the log: its last entry, and the id of the migration. Else 0, and not sent. */
+    /* If b675346 began the log: its last entry, and the id of the migration. Else 0. */
     uint64_t migrated, migration;
+    struct notice_memory memory;
 };
 
 /* A binary field of the message's head. */

@@ -30,7 +30,9 @@ static int persisted(struct pump *p, uint64_t first, uint64_t last)
         return 0;
     struct raft_event event = {.type = RAFT_PERSISTED_ENTRIES};
     event.persisted_entries.index = safe;
-    return pump_step(p, &event, NULL);
+    int rv = pump_step(p, &event, NULL);
+    pump_witness_update(p);
+    return rv ? rv : pump_gone_back_check(p);
 }
 
 int pump_persisted(struct pump *p, struct pump_now now, uint64_t first, uint64_t last)
@@ -41,11 +43,17 @@ int pump_persisted(struct pump *p, struct pump_now now, uint64_t first, uint64_t
     return pump_leave(p, persisted(p, first, last));
 }
 
-uint64_t pump_next_timeout(const struct pump *p)
+static uint64_t engine_timeout(const struct pump *p)
 {
     /* The engine may name a time that has passed; one tick a millisecond is enough. */
     uint64_t t = raft_timeout(&p->raft);
     return t > p->ticked_ms ? t : p->ticked_ms + 1;
+}
+
+uint64_t pump_next_timeout(const struct pump *p)
+{
+    const uint64_t ask_ms = p->restarting ? UINT64_MAX : pump_gone_back_due_ms(p);
+    return ask_ms < engine_timeout(p) ? ask_ms : engine_timeout(p);
 }
 
 int pump_tick(struct pump *p, struct pump_now now)
@@ -53,8 +61,10 @@ int pump_tick(struct pump *p, struct pump_now now)
     int rv = pump_enter(p, now);
     if (rv)
         return rv;
-    if (p->restarting || p->now.mono_ms < pump_next_timeout(p))
-        return pump_leave(p, 0);
+    if (!p->restarting && p->now.mono_ms >= pump_gone_back_due_ms(p))
+        rv = pump_gone_back_ask(p);
+    if (rv || p->restarting || p->now.mono_ms < engine_timeout(p))
+        return pump_leave(p, rv);
     p->ticked_ms = p->now.mono_ms;
     struct raft_event event = {.type = RAFT_TIMEOUT};
     return pump_leave(p, pump_step(p, &event, NULL));

@@ -17,6 +17,7 @@
 #define HOLDFAST_LEDGER_RAFT_PUMP_H
 
 #include "ledger/raft/configuration.h"
+#include "ledger/raft/gone_back.h"
 #include "ledger/raft/notice.h"
 #include "ledger/store/log_recovered.h"
 
@@ -50,6 +51,7 @@ enum pump_guard {
     PUMP_GUARD_OLD_REJECTION = 256, /* 7c */
     PUMP_GUARD_BEGIN = 512,         /* 8 */
     PUMP_GUARD_JOINING = 1024,      /* 9 */
+    PUMP_GUARD_GONE_BACK = 2048,    /* gone_back.h: such a node votes */
 };
 
 struct pump_config {
@@ -77,6 +79,8 @@ struct pump_io {
     void *ctx;
     /* Must be durable on return. */
     int (*save_term)(void *ctx, uint64_t term, uint64_t voted_for);
+    /* Must be durable on return. NULL: nobody is found to have gone back (gone_back.h). */
+    int (*save_standing)(void *ctx, uint64_t incarnation, bool gone_back);
     /* Queues a write for the log. The log first drops what it holds from entries[0].index on. The
      * host reports each write by one pump_persisted, in order; until then the entries stay valid.
      * */
@@ -185,6 +189,11 @@ unsigned pump_members(const struct pump *p, struct pump_member out[PUMP_SERVERS_
 bool pump_votes(const struct pump *p);
 /* The configuration applied last, for the checkpoint. */
 const struct log_conf *pump_applied_conf(const struct pump *p);
+
+/* Whether this node has gone back to an old copy of its disk. */
+const struct gone_back *pump_gone_back(const struct pump *p);
+/* What it remembers of the others. The host should keep it for the next start. */
+const struct witness *pump_witness(const struct pump *p);
 
 struct pump_peer {
     uint64_t id;

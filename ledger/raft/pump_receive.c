@@ -165,6 +165,33 @@ static void note_head(struct pump *p, struct peer *peer, const struct message_he
         p->io.on_notice(p->io.ctx, h->from, &h->notice);
 }
 
+/* A node that has gone back may count its starts anew. Our notice tells it how far it had come. */
+static int answer_overtaken(struct pump *p, const struct message *m)
+{
+    const struct raft_message notice = {.type = (enum raft_message_type)MESSAGE_NOTICE,
+                                        .server_id = m->head.from};
+    return pump_witnesses(p) && m->raft.type == RAFT_REQUEST_VOTE ? pump_send_small(p, &notice) : 0;
+}
+
+static int take_body(struct pump *p, struct peer *peer, struct message *m)
+{
+    m->raft.server_address = address_of(p, m->head.from);
+    switch (m->raft.type) {
+    case RAFT_APPEND_ENTRIES:
+        peer->led_ms = p->now.mono_ms;
+        return take_append(p, m);
+    case RAFT_INSTALL_SNAPSHOT: /* no node sends one (guard 7a) */
+        pump_seed_needed(p, p->config.id);
+        return 0;
+    case RAFT_APPEND_ENTRIES_RESULT:
+        return take_append_result(p, peer, &m->raft);
+    case RAFT_REQUEST_VOTE:
+        return take_vote_request(p, &m->raft);
+    default:
+        return guard_late_vote(&p->raft, &m->raft) ? 0 : hand_over(p, &m->raft);
+    }
+}
+
 static int take(struct pump *p, const void *bytes, size_t n)
 {
     struct message *m = &p->message;
@@ -189,26 +216,17 @@ static int take(struct pump *p, const void *bytes, size_t n)
     if (!guard_order(&peer->incarnation_in, &peer->sequence_in, h->incarnation, h->sequence)) {
         p->stats.old_messages++;
         if (!(p->config.disable_guards & PUMP_GUARD_ORDER))
-            return 0;
+            return answer_overtaken(p, m);
     }
     note_head(p, peer, h);
-    if (p->restarting || (unsigned)m->raft.type == MESSAGE_NOTICE)
+    if (p->restarting)
         return 0;
-    m->raft.server_address = address_of(p, h->from);
-    switch (m->raft.type) {
-    case RAFT_APPEND_ENTRIES:
-        peer->led_ms = p->now.mono_ms;
-        return take_append(p, m);
-    case RAFT_INSTALL_SNAPSHOT: /* no node sends one (guard 7a) */
-        pump_seed_needed(p, p->config.id);
-        return 0;
-    case RAFT_APPEND_ENTRIES_RESULT:
-        return take_append_result(p, peer, &m->raft);
-    case RAFT_REQUEST_VOTE:
-        return take_vote_request(p, &m->raft);
-    default:
-        return guard_late_vote(&p->raft, &m->raft) ? 0 : hand_over(p, &m->raft);
-    }
+    rv = pump_gone_back_heard(p, peer, m);
+    if (rv == 0 && (unsigned)m->raft.type != MESSAGE_NOTICE && pump_gone_back_admits(p, &m->raft))
+        rv = take_body(p, peer, m);
+    pump_witness_learn(p, h->from, &h->notice);
+    pump_witness_update(p);
+    return rv ? rv : pump_gone_back_check(p);
 }
 
 int pump_receive(struct pump *p, struct pump_now now, const void *bytes, size_t n)

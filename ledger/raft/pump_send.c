@@ -23,6 +23,7 @@ static void transmit(struct pump *p, uint64_t to, unsigned kind)
                              .clock_us = p->now.wall_us};
     if (p->io.notice)
         p->io.notice(p->io.ctx, to, &h.notice);
+    pump_witness_tell(p, peer, &h.notice);
     size_t n = message_put_head(head, &h, kind);
     p->stats.sent++;
     p->io.send(p->io.ctx, to, head, n, p->body, p->body_len);
@@ -39,7 +40,7 @@ static int encode(struct pump *p, const struct raft_message *m, unsigned n)
     return 0;
 }
 
-static int send_small(struct pump *p, const struct raft_message *m)
+int pump_send_small(struct pump *p, const struct raft_message *m)
 {
     int rv = encode(p, m, 0);
     if (rv == 0)
@@ -54,7 +55,7 @@ int pump_send_notice(struct pump *p, struct pump_now now, uint64_t peer)
     int rv = pump_enter(p, now);
     if (rv)
         return rv;
-    return pump_leave(p, send_small(p, &m));
+    return pump_leave(p, pump_send_small(p, &m));
 }
 
 /* Collects entries from `index` on in p->outgoing: n, or as many as fit into one message, but at
@@ -130,7 +131,7 @@ static int cannot_serve(struct pump *p, struct raft_message *m)
 {
     struct peer *peer = pump_peer_of(p, m->server_id);
     if (p->config.disable_guards & PUMP_GUARD_INSTALL)
-        return send_small(p, m);
+        return pump_send_small(p, m);
     if (!peer || (peer->stand_in_ms && p->now.mono_ms - peer->stand_in_ms < p->config.heartbeat_ms))
         return 0;
     peer->stand_in_ms = pump_stamp_ms(p);
@@ -152,8 +153,10 @@ static int send_message(struct pump *p, struct raft_message *m)
         return cannot_serve(p, m);
     case RAFT_APPEND_ENTRIES:
         return send_append(p, m);
+    case RAFT_REQUEST_VOTE:
+        return pump_may_support(p, pump_tip(p)) ? pump_send_small(p, m) : 0;
     default:
-        return send_small(p, m);
+        return pump_send_small(p, m);
     }
 }
 

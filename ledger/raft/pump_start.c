@@ -117,6 +117,11 @@ static int remember(struct pump *p, const struct log_recovered *r)
     log_range(r, &p->first, &last);
     p->runs.last = last;
     p->incarnation = r->incarnation;
+    p->witness = r->witness;
+    p->gone_back = (struct gone_back){.phase = r->gone_back ? GONE_BACK_ASKS : GONE_BACK_SOUND,
+                                      .starting = pump_witnesses(p),
+                                      .started_ms = p->now.mono_ms,
+                                      .ask_ms = p->now.mono_ms};
     p->applied = p->marker = r->applied_index;
     p->applied_term = r->applied_term;
     p->applied_conf = r->applied_conf;

@@ -2,8 +2,10 @@
  * What a pump remembers, and the functions that its files share. Private to the pump and to the
  * simulators, which look inside. Each file may call those before it:
  *   pump_state.c    errors, the frame of an event, senders, reading entries
+ *   pump_witness.c  what it remembers of the others; whom it may vote for
  *   pump_send.c     messages out
  *   pump_step.c     one raft_step and its effects
+ *   pump_gone_back.c  this node has gone back
  *   pump_start.c    creation, start from disk, end
  *   pump_receive.c  messages in
  *   pump.c          all other events
@@ -37,6 +39,9 @@ struct peer {
     uint64_t seed_told_ms;
     uint64_t stand_in_ms;         /* its last heartbeat in place of an InstallSnapshot */
     uint64_t probed, probed_term; /* guard 7b: the entry it was last asked for, and in which term */
+    bool answered; /* since the start, or since this node was found to have gone back */
+    bool tip_known;
+    struct notice_tip tip;
 };
 
 /* Writes that the log was handed and has not reported, oldest first: a ring, with the block that
@@ -68,6 +73,8 @@ struct pump {
     uint64_t last_change; /* index of the newest configuration in the log */
 
     struct peer peers[PEERS_MAX];
+    struct witness witness;
+    struct gone_back gone_back;
 
     bool busy;       /* inside an event */
     bool applying;   /* inside pump_step's loop over committed entries */
@@ -114,7 +121,34 @@ pump_copy_entries(struct pump *p, const struct log_entry *e, unsigned n);
 __attribute__((warn_unused_result)) int pump_decode_conf(struct pump *p, const void *data, size_t n,
                                                          struct raft_configuration *out);
 
+/* ---- pump_witness.c ---- */
+
+static inline bool pump_witnesses(const struct pump *p)
+{
+    return p->io.save_standing != NULL;
+}
+/* Takes in what a notice says, and what the engine knows. */
+void pump_witness_learn(struct pump *p, uint64_t from, const struct notice *in);
+void pump_witness_update(struct pump *p);
+void pump_witness_tell(struct pump *p, const struct peer *to, struct notice *out);
+struct notice_tip pump_tip(const struct pump *p);
+
+struct pump_roll {
+    unsigned voters, others; /* nodes with a vote; without this one */
+    /* Of the others that have answered: */
+    unsigned answered, gone_back, tips; /* tips: the end of their log is known */
+    uint64_t term;                      /* the highest */
+    struct notice_tip newest;
+};
+struct pump_roll pump_roll_call(struct pump *p);
+/* Whether this node may vote for a node with that log. It may be its own. */
+bool pump_may_support(struct pump *p, struct notice_tip candidate);
+
 /* ---- pump_send.c ---- */
+
+/* Any message but an AppendEntries. */
+__attribute__((warn_unused_result)) int pump_send_small(struct pump *p,
+                                                        const struct raft_message *m);
 
 /* The messages of an update. `request` is the message that they answer, if they answer one. */
 __attribute__((warn_unused_result)) int pump_send_messages(struct pump *p,
@@ -129,5 +163,17 @@ __attribute__((warn_unused_result)) int pump_send_messages(struct pump *p,
  * final. */
 __attribute__((warn_unused_result)) int pump_step(struct pump *p, struct raft_event *event,
                                                   int *refusal);
+
+/* ---- pump_gone_back.c ---- */
+
+/* Before the engine gets a message; then, whether it may get it. */
+__attribute__((warn_unused_result)) int pump_gone_back_heard(struct pump *p, struct peer *peer,
+                                                             const struct message *m);
+bool pump_gone_back_admits(struct pump *p, const struct raft_message *m);
+/* After the engine has made a step: the node may have caught up. */
+__attribute__((warn_unused_result)) int pump_gone_back_check(struct pump *p);
+/* When to ask the others next; UINT64_MAX: never. */
+uint64_t pump_gone_back_due_ms(const struct pump *p);
+__attribute__((warn_unused_result)) int pump_gone_back_ask(struct pump *p);
 
 #endif

@@ -65,6 +65,16 @@ const struct log_conf *pump_applied_conf(const struct pump *p)
     return &p->applied_conf;
 }
 
+const struct gone_back *pump_gone_back(const struct pump *p)
+{
+    return &p->gone_back;
+}
+
+const struct witness *pump_witness(const struct pump *p)
+{
+    return &p->witness;
+}
+
 const char *pump_error(const struct pump *p)
 {
     return p->error;

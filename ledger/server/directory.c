@@ -97,6 +97,12 @@ int server_open_directory(struct server *s, struct log_recovered *recovered)
     rv = data_dir_recover(&s->dir, &s->dir_config, recovered, &why);
     if (rv != 0)
         data_dir_close(&s->dir);
+    witness_read(config->data, &recovered->witness);
+    recovered->gone_back = gone_back_read(config->data);
+    if (recovered->gone_back)
+        base_log(BASE_LOG_ERROR,
+                 "this node had gone back to an old copy of its data, and has not caught up yet",
+                 NULL);
     return rv == 0 ? 0 : refuse(s, rv, why.text);
 }
 
@@ -127,6 +133,14 @@ int server_find_migration(struct server *s)
         return refuse(s, rv, why.text);
     (void)core_machine_expect_migration(s->node.machine, found.migration.last, found.migration.id);
     return 0;
+}
+
+void server_save_witness(const struct server *s)
+{
+    struct store_why why;
+    if (s->witness.n > 0 && witness_write(s->node.config->data, &s->witness, &why) != 0)
+        base_log_seldom(BASE_LOG_WARN, "what is known of the other nodes cannot be saved", why.text,
+                        NULL);
 }
 
 void server_close_directory(struct server *s)

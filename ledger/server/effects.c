@@ -17,6 +17,13 @@ static int save_term(void *ctx, uint64_t term, uint64_t voted_for, struct store_
     return vote_store_save(s->dir.vote, term, voted_for, why);
 }
 
+static int save_standing(void *ctx, uint64_t incarnation, bool gone_back, struct store_why *why)
+{
+    struct server *s = ctx;
+    int rv = gone_back_write(s->node.config->data, gone_back, why);
+    return rv ? rv : vote_store_set_incarnation(s->dir.vote, incarnation, why);
+}
+
 static int append(void *ctx, const struct log_entry *entries, unsigned n)
 {
     struct server *s = ctx;
@@ -57,6 +64,7 @@ static int write_checkpoint(void *ctx, const struct state_changes *changes,
 {
     struct server *s = ctx;
     server_usage_applied(s);
+    s->witness = *pump_witness(s->node.pump);
     int rv = checkpoint_thread_write(s->checkpointer, changes, meta);
     CHECK(rv != -EBUSY); /* one at a time: the node knows when it is done */
     return rv;
@@ -132,6 +140,7 @@ struct node_io server_io(struct server *s)
 {
     return (struct node_io){.ctx = s,
                             .save_term = save_term,
+                            .save_standing = save_standing,
                             .append = append,
                             .read_entries = read_entries,
                             .send = send_message,

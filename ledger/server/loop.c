@@ -88,6 +88,10 @@ void server_finish(struct server *s)
     if (!s->node.failed)
         node_start_checkpoint(&s->node);
     wait_for_checkpoint(s);
+    if (!s->node.failed && s->node.pump) {
+        s->witness = *pump_witness(s->node.pump);
+        server_save_witness(s);
+    }
     mailbox_close(s->mailbox);
     take_events(s);
 }

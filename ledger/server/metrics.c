@@ -24,6 +24,7 @@ struct figures {
     struct view view;
     bool stopping, diverged, room_short, refusing, clock_out;
     bool fault[FAULT_COUNT];
+    uint64_t gone_back;
     uint64_t applied, checkpoint, checkpoint_ms;
     int64_t clock_us, drift;
     uint32_t open_holds, level;
@@ -60,6 +61,7 @@ static void take(const struct node *n, struct figures *f)
                           .diverged = n->quarantine.on,
                           .room_short = n->disk.is_short,
                           .refusing = n->disk.refuses,
+                          .gone_back = pump_gone_back(n->pump)->found,
                           .clock_out =
                               n->clock.verdict == CLOCK_OUT || n->clock.verdict == CLOCK_APART,
                           .applied = at.index,
@@ -147,6 +149,9 @@ static void put_faults(struct metrics_text *t, const struct figures *f)
     metrics_one(t, "holdfast_ledger_refusing", METRICS_GAUGE,
                 "1: this leader refuses new calls, because no majority has room on its disks.",
                 f->refusing);
+    metrics_one(t, "holdfast_ledger_gone_back_total", METRICS_COUNTER,
+                "Times since the start that this node was found to run on an old copy of its data.",
+                (int64_t)f->gone_back);
     metrics_family(t, name, METRICS_GAUGE,
                    "1: the node has this fault; holdfastctl status says what to do.");
     for (unsigned i = 0; i < FAULT_COUNT; i++) {

@@ -33,13 +33,19 @@ void server_on_seed_request(void *ctx, struct net_frame *request)
 {
     struct server *s = ctx;
     const struct seed_standing standing = standing_of(&s->node.view);
-    bool gives = s->seeds && !s->node.quarantine.on; /* a wrong state is given to nobody */
+    /* A node that has gone back cannot vouch for what the asker has acknowledged. */
+    const bool gone_back = pump_gone_back(s->node.pump)->phase != GONE_BACK_SOUND;
+    bool gives =
+        s->seeds && !s->node.quarantine.on && !gone_back; /* a wrong state is given to nobody */
     bool digest;
     uint64_t asker = seed_server_asker(request->bytes, request->len, &digest);
     if (asker > 0 && gives && !s->node.failed && !s->ended)
         node_on_seeding(&s->node, server_now(), asker, digest);
     if (!gives || !seed_server_ask(s->seeds, request, request->bytes, request->len, &standing))
-        refuse(s, request, gives ? "it is busy" : "its own state is wrong");
+        refuse(s, request,
+               gives       ? "it is busy"
+               : gone_back ? "it has gone back to an old copy of its data"
+                           : "its own state is wrong");
 }
 
 /* On the seed thread. */

@@ -34,6 +34,7 @@ struct server {
     struct data_dir_config dir_config;
     struct data_dir dir;
     struct state_reader reader;
+    struct witness witness; /* for the checkpoint under way */
     struct log_page page; /* of the node's last read_entries */
     /* Threads that write to it or read from it. */
     struct log_thread *log;
@@ -69,6 +70,8 @@ __attribute__((warn_unused_result)) int server_open_state(struct server *s,
                                                           struct state_meta *meta);
 /* After node_open: a machine without records learns where the entries of b675346 end. */
 int server_find_migration(struct server *s);
+/* Writes s->witness. A failure is only logged. Any thread. */
+void server_save_witness(const struct server *s);
 void server_close_directory(struct server *s);
 
 /* threads.c */

@@ -18,6 +18,7 @@ static void on_persisted(void *ctx, uint64_t first, uint64_t last)
 static void on_checkpoint_begins(void *ctx)
 {
     struct server *s = ctx;
+    server_save_witness(s);
     if (s->usage)
         usage_keeper_save(s->usage);
 }

@@ -6,6 +6,7 @@
 
 #include "ledger/store/entry.h"
 #include "ledger/store/term_runs.h"
+#include "ledger/store/witness.h"
 
 /* All that consensus needs from the disk at a start. */
 struct log_recovered {
@@ -18,6 +19,8 @@ struct log_recovered {
     uint64_t applied_index; /* where the state store stands; 0: nothing was applied */
     uint64_t applied_term;
     struct log_conf applied_conf; /* in force at applied_index; index 0 if that is 0 */
+    struct witness witness;
+    bool gone_back;
 };
 
 void log_recovered_close(struct log_recovered *r);

@@ -281,3 +281,9 @@ int vote_store_save(struct vote_store *s, uint64_t term, uint64_t voted_for, str
     struct node_vote v = {term, voted_for, s->vote.incarnation};
     return save(s, &v, why);
 }
+
+int vote_store_set_incarnation(struct vote_store *s, uint64_t incarnation, struct store_why *why)
+{
+    const struct node_vote v = {s->vote.term, s->vote.voted_for, incarnation};
+    return save(s, &v, why);
+}

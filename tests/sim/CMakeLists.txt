@@ -26,7 +26,7 @@ set_tests_properties(sim.core_shadow PROPERTIES TIMEOUT 300)
 
 # The whole node. More: bin/holdfast-sim --hours 1; a failing seed prints the command that replays it.
 add_executable(holdfast-sim callers.c campaign.c command.c consensus.c disk.c engine.c events.c
-                            lies.c links.c members.c mutants.c promises.c replica.c seeding.c shadow.c
+                            lies.c links.c members.c mutants.c promises.c replica.c rollback.c seeding.c shadow.c
                             shadow_alerts.c shadow_guardrails.c shadow_hold.c shadow_reserve.c shadow_names.c shadow_outbox.c shadow_logins.c shadow_rates.c shadow_rules.c shadow_zone.c sim_main.c sim_run.c truth.c writes.c)
 target_link_libraries(holdfast-sim PRIVATE holdfast_node holdfast_copy)
 # Mutants stand between shipped objects (mutants.c).

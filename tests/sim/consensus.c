@@ -42,7 +42,7 @@ static unsigned voters_by(const struct engine_view *v, int id, const struct pump
 }
 
 static unsigned durable_copies(const struct engine_view *v, unsigned among, uint64_t index,
-                               uint64_t term, unsigned *voters)
+                               uint64_t term, uint64_t in_term, unsigned *voters)
 {
     unsigned copies = 0;
     *voters = 0;
@@ -50,7 +50,9 @@ static unsigned durable_copies(const struct engine_view *v, unsigned among, uint
         const struct engine_node *n = &v->node[i];
         bool votes = (among >> i & 1) != 0;
         *voters += votes;
-        copies += votes && n->held >= index && n->term_at(n->log, index) == term;
+        const bool had = in_term <= n->lost_term && n->lost_last >= index &&
+                         n->term_at(n->lost_log, index) == term;
+        copies += votes && (had || (n->held >= index && n->term_at(n->log, index) == term));
     }
     return copies;
 }
@@ -68,7 +70,7 @@ static bool commits(struct consensus *c, struct engine_view *v, int id, const st
                              "STATE MACHINE SAFETY: n%d commits entry %" PRIu64 " of term %" PRIu64
                              ", it was of term %" PRIu64,
                              id, i, term, c->term[i]);
-    unsigned copies = durable_copies(v, voters_by(v, id, p), i, term, &voters);
+    unsigned copies = durable_copies(v, voters_by(v, id, p), i, term, pump_term(p), &voters);
     if (i > 1 && copies <= voters / 2)
         return engine_broken(
             v, "DURABILITY: n%d commits entry %" PRIu64 " with %u durable copies of %u", id, i,

@@ -161,6 +161,20 @@ static int save_term(void *ctx, uint64_t term, uint64_t voted_for, struct store_
     return dies ? -EIO : 0;
 }
 
+static int save_standing(void *ctx, uint64_t incarnation, bool gone_back, struct store_why *why)
+{
+    struct sim_node *n = ctx;
+    if (replica_dies(n) || n->full_until_ms > n->w->now_ms) {
+        n->dying = true;
+        return store_why_set(why, -EIO, "simulated");
+    }
+    n->incarnation = incarnation;
+    n->gone_back = gone_back && sim_mutation != SIM_gone_back_forgotten;
+    if (gone_back)
+        rollback_marked(n);
+    return 0;
+}
+
 /* Entries before `first` are in the checkpoint and must not be read again. */
 static void trim(void *ctx, uint64_t first)
 {
@@ -343,6 +357,7 @@ static int write_checkpoint(void *ctx, const struct state_changes *changes,
     struct sim_state *s = merge(n, n->durable, changes, &m);
     sweep(n, s);
     check_sizes(n, s);
+    n->witness = *pump_witness(n->node->pump);
     n->writing = s;
     n->state_told = false;
     n->writing_index = meta->applied_index;
@@ -415,6 +430,7 @@ static int refresh(void *ctx)
 void disk_io(struct node_io *io)
 {
     io->save_term = save_term;
+    io->save_standing = save_standing;
     io->append = append;
     io->read_entries = read_entries;
     io->trim = trim;
@@ -473,8 +489,11 @@ static unsigned confs_of(const struct sim_node *n)
 void disk_recover(struct sim_node *n, struct log_recovered *r)
 {
     const struct sim_state *s = n->durable;
-    *r = (struct log_recovered){
-        .term = n->term, .voted_for = n->vote, .incarnation = ++n->incarnation};
+    *r = (struct log_recovered){.term = n->term,
+                                .voted_for = n->vote,
+                                .incarnation = ++n->incarnation,
+                                .witness = n->witness,
+                                .gone_back = n->gone_back};
     if (s) {
         r->applied_index = s->meta.applied_index;
         r->applied_term = s->meta.applied_term;

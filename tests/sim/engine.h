@@ -17,6 +17,10 @@ struct engine_node {
     uint64_t last; /* last entry on disk */
     uint64_t held; /* the same; if the disk was lost, the last entry before: it is seeded with it */
     uint64_t forgot; /* last entry before its directory was emptied; late messages may name it */
+    /* If its disk was put back: the term and the log that it had. Leaders up to that term may count
+     * what it acknowledged before. */
+    uint64_t lost_term, lost_last;
+    const void *lost_log;
     bool idle;       /* no write is under way */
     uint64_t change; /* newest configuration handed to the log; 0: unknown */
     unsigned voters; /* by that configuration: a bit for each id; 0: unknown */

@@ -39,6 +39,12 @@ static struct engine_view *view(const struct sim_world *w)
             .log = n->log,
             .term_at = term_at};
     }
+    if (w->rollback.lost.log) {
+        struct engine_node *e = &v.node[w->rollback.node->id];
+        e->lost_term = w->rollback.lost.term;
+        e->lost_last = w->rollback.lost.last;
+        e->lost_log = w->rollback.lost.log;
+    }
     return &v;
 }
 

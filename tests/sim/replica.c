@@ -60,7 +60,7 @@ static void send_message(void *ctx, uint64_t peer, const void *head, size_t head
         sim_say(w, "    n%d to n%d: %s", n->id, (int)peer,
                 engine_message_text(head, head_len, body, body_len));
     if (replica_dies(n) || w->links.cut[n->id][peer] || !(n->knows >> peer & 1) ||
-        sim_often(w, w->rate.lose))
+        rollback_isolates(n) || sim_often(w, w->rate.lose))
         return;
     struct ledger_message *m = sim_alloc(w, sizeof *m + head_len + body_len);
     m->from = n->id;
@@ -151,6 +151,8 @@ static unsigned guards_off(void)
         return PUMP_GUARD_COMMIT_MAX;
     case SIM_guard_persisted:
         return PUMP_GUARD_PERSISTED;
+    case SIM_gone_back_votes:
+        return PUMP_GUARD_GONE_BACK;
     default:
         return 0;
     }
@@ -380,7 +382,8 @@ static void on_state(struct sim_node *n, bool done)
 static void on_message(struct sim_node *n, const struct ledger_message *m)
 {
     struct pump_stats before, now;
-    if (n->w->links.cut[m->from][n->id])
+    if (n->w->links.cut[m->from][n->id] ||
+        (rollback_isolates(n) && !rollback_shown_by(n, m->bytes, m->len)))
         return;
     bool shows = lies_shown_by(n, m->bytes, m->len);
     pump_stats(n->node->pump, &before);

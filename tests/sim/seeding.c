@@ -285,6 +285,9 @@ void seeding_lose_disk(struct sim_node *n, const char *what)
     n->lost_last = n->last;
     n->term = n->vote = n->last = 0;
     n->first = 1;
+    n->witness = (struct witness){0};
+    n->gone_back = false;
+    n->replaced = true;
     w->moved = true;
     w->counters.disks_lost++;
     wait_for_seed(n);

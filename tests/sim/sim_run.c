@@ -134,6 +134,7 @@ static void draw_rates(struct sim_world *w)
         w->rate.wipe = 40;
     if (loss >= 40 && loss < 65)
         w->rate.trim = 300;
+    w->rollback.on = loss >= 65 && loss < 80;
 }
 
 static void crash_one(struct sim_world *w, struct sim_node *n, unsigned ms)
@@ -339,7 +340,7 @@ static void heal(struct sim_world *w)
     w->answers_at_heal = w->counters.answers;
     /* A minority may stay down. Nodes with a wrong state may be that minority already. */
     int down = sim_permille(&w->random, 250) && !w->lied && !w->moved && w->rate.trim == 0 &&
-                       !w->members.on
+                       !w->members.on && !w->rollback.on
                    ? any(w)->id
                    : 0;
     sim_say(w, "---- heal; entry %" PRIu64 " is committed; n%d stays down", w->consensus.committed,
@@ -360,7 +361,7 @@ static void heal(struct sim_world *w)
             sim_put(&w->events, w->now_ms + i * 1200, SIM_OPERATOR, 0, 0, NULL);
     if (w->lied || w->moved || w->rate.trim > 0)
         w->end_ms += 6000;
-    if (w->members.on)
+    if (w->members.on || w->rollback.on)
         w->end_ms += 6000;
     if (down) {
         w->over = true;
@@ -486,6 +487,9 @@ static void dispatch(struct sim_world *w, const struct sim_event *e)
     case SIM_MEMBERS:
         members_act(w);
         break;
+    case SIM_ROLLBACK:
+        rollback_act(w);
+        break;
     case SIM_SEED:
         seeding_run(&w->node[e->node]);
         break;
@@ -550,6 +554,8 @@ void sim_run(struct sim_world *w, uint64_t seed)
     draw_rates(w);
     boot(w);
     sim_put(&w->events, 200 + sim_below(&w->random, 3000), SIM_FAULT, 0, 0, NULL);
+    if (w->rollback.on)
+        sim_put(&w->events, 500 + sim_below(&w->random, 2000), SIM_ROLLBACK, 0, 0, NULL);
     run_until(w, UINT64_MAX);
     if (!w->failed && seed % 100 == 74)
         diverge_late(w);
@@ -559,6 +565,7 @@ void sim_run(struct sim_world *w, uint64_t seed)
     if (!members_stranded(w)) {
         promises_liveness(w);
         members_end(w);
+        rollback_end(w);
     }
     lies_end(w);
     if (!w->failed)

@@ -7,7 +7,7 @@
  *   callers.c     edges: calls, retries, reads     promises.c     what consensus must hold
  *   truth.c       what the ledger must hold        mutants.c      bugs to be switched on
  *   lies.c        states that are wrong            seeding.c      lost disks, seeded again
- *   members.c     nodes that join and leave
+ *   members.c     nodes that join and leave        rollback.c     a disk is put back to a copy
  */
 #ifndef HOLDFAST_TESTS_SIM_WORLD_H
 #define HOLDFAST_TESTS_SIM_WORLD_H
@@ -45,6 +45,7 @@ enum sim_event_kind {
     SIM_GONE,     /* a connection was lost; data: the peer */
     SIM_SEED,     /* a node without a disk is seeded */
     SIM_OPERATOR, /* the operator looks for nodes that have stopped */
+    SIM_ROLLBACK, /* the next step of putting a disk back */
     SIM_MEMBERS,  /* the operator who adds and removes nodes acts */
 };
 
@@ -109,6 +110,8 @@ enum sim_mutation {
     X(reply_too_new, 100, "a reply of version 1 has the results of level 2")                       \
     X(seed_any_end, 3000, "a seeding ends before the end of the leader's log")                     \
     X(seed_unverified, 6000, "a seeding does not compare records with a witness")                  \
+    X(gone_back_votes, 1000, "a node that has gone back votes and stands")                         \
+    X(gone_back_forgotten, 3000, "a node forgets at a restart that it has gone back")              \
     X(old_majority, 1000, "a leader counts by the configuration applied last")                     \
     X(joining_votes, 1000, "a leader counts the copy of a node that joins")                        \
     X(hasty_operator, 300, "a removal counts as done before it is committed")                      \
@@ -163,6 +166,9 @@ struct sim_node {
     unsigned voters;      /* bits by id, from the newest configuration in its log; 0: not known */
     /* disk */
     uint64_t term, vote, incarnation;
+    struct witness witness;
+    bool gone_back;
+    bool replaced; /* its disk has been another one: it may be found to have gone back */
     struct sim_entry log[SIM_LOG + 1];
     uint64_t first, last; /* entries before `first` are trimmed; the checkers still know them */
     struct sim_state *seeded;
@@ -298,6 +304,8 @@ struct sim_members {
     X(seedings)                                                                                    \
     X(seedings_resumed)                                                                            \
     X(seedings_in_vain)                                                                            \
+    X(rollbacks)                                                                                   \
+    X(rollbacks_unnoticed)                                                                         \
     X(trims)                                                                                       \
     X(nodes_added)                                                                                 \
     X(nodes_removed)                                                                               \
@@ -323,6 +331,21 @@ struct sim_faults {
         dup_request, lag, gone, depose, room, oom, spoil, trim, wipe;
 };
 
+/* A disk as it was at one moment. */
+struct sim_disk {
+    uint64_t term, vote, incarnation, last;
+    const struct sim_entry *log;
+    const struct sim_state *durable;
+    struct witness witness;
+};
+struct sim_rollback {
+    bool on; /* disks are put back in this run */
+    enum { SIM_NO_COPY, SIM_COPIED, SIM_PUT_BACK, SIM_TOLD } step;
+    struct sim_node *node;
+    struct sim_disk copy, lost; /* what it is put back to; what it had before */
+    uint64_t until_ms;          /* a witness has time to speak */
+};
+
 struct sim_world {
     struct sim_random random;
     struct sim_events events;
@@ -343,6 +366,7 @@ struct sim_world {
     bool harsh;             /* more faults, to test consensus rather than the ledger */
     struct sim_faults rate; /* permille, or per 100,000 for rare ones */
     struct sim_members members;
+    struct sim_rollback rollback;
     struct cluster_conf cluster;
     struct sim_caller caller[SIM_CALLERS];
     unsigned callers;
@@ -460,6 +484,15 @@ unsigned members_wish(struct sim_world *w, int *node);
 void members_answer(struct sim_world *w, unsigned kind, unsigned code);
 bool members_stranded(const struct sim_world *w);
 void members_end(struct sim_world *w);
+
+/* ---- rollback.c ---- */
+void rollback_act(struct sim_world *w);
+/* Whether n waits for a witness. Until then it takes only messages that show its loss, and nobody
+ * hears it. */
+bool rollback_isolates(const struct sim_node *n);
+bool rollback_shown_by(const struct sim_node *n, const void *message, size_t len);
+void rollback_marked(struct sim_node *n); /* it has saved that it has gone back */
+void rollback_end(struct sim_world *w);
 
 /* ---- seeding.c ---- */
 void seeding_begin(struct sim_node *n); /* n has no disk */

@@ -33,6 +33,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of node {{ $labels.instance }} finishes no write: mend it, or stop that node"
+      - alert: HoldfastGoneBack
+        # It often catches up between two scrapes. So this also fires in the first hour of such a start.
+        expr: max by (job, instance) (holdfast_ledger_fault{name="gone_back"}) == 1 or on(job, instance) (holdfast_ledger_gone_back_total > 0 and on(job, instance) time() - process_start_time_seconds < 3600)
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.instance }} was put back to an old copy of its data, which can lose charges. Seed a node instead; 'holdfastctl status' says whether it has caught up"
       - alert: HoldfastTimeAhead
         expr: max(holdfast_ledger_clock_seconds) - time() > 300
         for: 1m
