@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+// `cmake --install` and `tools/package --from` on the build under test. Nothing is installed on this
+// machine. tests/install/roots tries the packages in bare systems.
+import assert from 'node:assert/strict';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, renameSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import test from 'node:test';
+import { program, root, temporary } from '../e2e/lib/place.mjs';
+import { run } from '../e2e/lib/process.mjs';
+import { Machine } from './lib/machine.mjs';
+import { Holdfast } from './lib/use.mjs';
+
+const SHIPPED = ['holdfast-bench', 'holdfast-edge', 'holdfast-hold', 'holdfast-ledger', 'holdfast-mock', 'holdfast-replay', 'holdfastctl'];
+const SLOW = { deadlineMs: 280e3 };
+const build = dirname(dirname(program('holdfastctl')));
+const text = (...path) => readFileSync(join(...path), 'utf8');
+
+/** [{words, options}] of a command and all below it, as --help shows them. */
+async function commandsOf(path, words = []) {
+    const { stdout } = await run(path, [...words, '--help']);
+    const all = [{ words, options: [...stdout.split('\nexit status:')[0].matchAll(/^ {2}(--[a-z0-9-]+)/gm)].map(([, name]) => name), runs: !/^usage: .* COMMAND[^]*\ncommands:/.test(stdout) }];
+    for (const [, name] of (/^commands:\n(.*?)^'/ms.exec(stdout)?.[1] ?? '').matchAll(/^ {2}([a-z-]+)/gm)) {
+        all.push(...await commandsOf(path, [...words, name]));
+    }
+    return all;
+}
+
+/** What bash offers for each line, whose last word is the unfinished one. */
+async function complete(prefix, name, lines) {
+    const script = `. "$1" && f=$(complete -p "$2" | cut -d ' ' -f 3) && shift 2 && for line; do
+        IFS=, read -r -a COMP_WORDS <<<"$line," && COMP_CWORD=$((\${#COMP_WORDS[@]} - 1)) && $f; echo "\${COMPREPLY[*]}"; done`;
+    const { stdout } = await run('bash', ['-c', script, 'bash', join(prefix, 'share/bash-completion/completions', name), name,
+        ...lines.map((words) => [name, ...words].join())]);
+    return stdout.split('\n').slice(0, -1).map((line) => line.split(' ').filter(Boolean));
+}
+
+test('F65_cmake_installs_to_any_prefix', async (t) => {
+    const staged = temporary(t), prefix = join(staged, 'opt/my tools');
+    await run('cmake', ['--install', build, '--prefix', '/opt/my tools', '--component', 'Unspecified'], { env: { DESTDIR: staged }, ...SLOW });
+
+    await t.test('only the shipped programs, with the licence and the manual', () => {
+        assert.deepEqual(readdirSync(join(prefix, 'bin')).sort(), SHIPPED);
+        assert.match(text(prefix, 'share/doc/holdfast/LICENSE'), /Apache License\s+Version 2\.0/);
+        for (const file of ['share/doc/holdfast/docs/packages.md', 'share/holdfast/holdfast-alerts.yml', 'lib/systemd/system/holdfast-prices.timer']) {
+            assert.ok(existsSync(join(prefix, file)), file);
+        }
+    });
+
+    await t.test('the units name the programs where they will be', () => {
+        for (const [unit, name] of [['ledger', 'holdfast-ledger'], ['edge', 'holdfast-edge'], ['prices', 'holdfastctl']]) {
+            const written = text(prefix, `lib/systemd/system/holdfast-${unit}.service`);
+            assert.ok(written.includes(`\nExecStart="/opt/my tools/bin/${name}" `), written);
+            assert.doesNotMatch(written, /\/usr\/local/);
+        }
+    });
+
+    await t.test('man pages and completions have every command and option', async () => {
+        for (const name of SHIPPED) {
+            const page = join(prefix, `share/man/man1/${name}.1`), commands = await commandsOf(join(prefix, 'bin', name));
+            assert.equal((await run('mandoc', ['-T', 'lint', '-W', 'warning', page], { check: false })).stdout.replace(/.*\bdate\b.*\n/, ''), '');
+            const shown = (await run('mandoc', ['-T', 'ascii', '-O', 'width=200', page])).stdout.replaceAll(/.[\b]/g, '');
+            const offered = await complete(prefix, name, commands.map(({ words }) => [...words, '--']));
+            commands.forEach(({ words, options, runs }, i) => {
+                const title = [name, ...words].join(' ');
+                assert.ok(words.length === 0 || shown.includes(`\n   ${title}\n`), title);
+                assert.deepEqual(options.filter((option) => !shown.includes(`\n       ${option}`)), [], title);
+                assert.deepEqual(offered[i].sort(), [...runs ? options : ['--version'], '--help'].sort(), title);
+            });
+        }
+        assert.deepEqual(await complete(prefix, 'holdfastctl', [['bud'], ['org', 'cre'], ['certs', 'issue', '--kind', ''],
+            ['certs', 'issue', '--kind', '=', 'e'], ['key', 'list', '--json', '--or'], ['status', '--config', '']]),
+        [['budget'], ['create'], ['node', 'edge', 'ctl', 'web'], ['edge'], ['--org'], []]);
+    });
+});
+
+test('F65_the_version_follows_the_commit', async (t) => {
+    const dir = temporary(t), source = join(dir, 'source'), out = join(dir, 'commit.c');
+    const git = async (...args) => (await run('git', ['-C', source, '-c', 'user.name=test', '-c', 'user.email=', ...args])).stdout;
+    const said = async (from = source) => {
+        await run('cmake', [`-DSOURCE=${from}`, `-DOUT=${out}`, '-P', join(root, 'cmake/Commit.cmake')]);
+        return /"(.*)"/.exec(text(out))[1];
+    };
+    mkdirSync(join(source, 'below'), { recursive: true });
+    writeFileSync(join(source, 'file'), '');
+    assert.equal(await said(), 'commit unknown');
+    await git('init', '-q');
+    await git('add', 'file');
+    await git('commit', '-qm', 'one');
+    const commit = `commit ${(await git('rev-parse', 'HEAD')).slice(0, 12)}`;
+    assert.equal(await said(), commit);
+    const written = statSync(out).mtimeMs;
+    await said();
+    assert.equal(statSync(out).mtimeMs, written, 'the same commit compiles nothing');
+    appendFileSync(join(source, 'file'), 'more');
+    assert.equal(await said(), `${commit}, with changes`);
+    assert.equal(await said(join(source, 'below')), 'commit unknown', 'a source tree inside another repository');
+});
+
+test('F65_one_command_makes_the_packages', async (t) => {
+    const dir = temporary(t), out = join(dir, 'the packages');
+    await run(join(root, 'tools/package'), ['--from', build, '--out', out, '--no-install'], SLOW);
+    const [deb, tar] = ['.deb', '.tar.gz'].map((end) => readdirSync(out).find((name) => name.endsWith(end)));
+    assert.deepEqual((await run('sha256sum', ['-c', 'SHA256SUMS'], { cwd: out })).stdout.trim().split('\n').sort(), [`${deb}: OK`, `${tar}: OK`].sort());
+
+    await t.test('the .deb needs only its own release of Debian', async () => {
+        const depends = (await run('dpkg-deb', ['-f', join(out, deb), 'Depends'])).stdout.trim().split(', ').map((one) => one.split(' ')[0]);
+        assert.deepEqual(['libc6', 'liblmdb0', 'tzdata', 'ca-certificates'].filter((name) => !depends.includes(name)), []);
+        const files = join(dir, 'deb');
+        await run('dpkg-deb', ['-x', join(out, deb), files]);
+        assert.match(text(files, 'usr/lib/systemd/system/holdfast-edge.service'), /^ExecStart=\/usr\/bin\/holdfast-edge /m);
+        assert.ok(existsSync(join(files, 'usr/lib/holdfast/b675346/bin/holdfast-machine')));
+        if (deb.includes('+deb12')) {
+            assert.deepEqual(depends.filter((name) => /raft|llhttp|yyjson/.test(name)), []);
+            assert.match(text(files, 'usr/share/doc/holdfast/licenses/libraft-dev.txt'), /LGPL/);
+        }
+    });
+
+    const moved = join(dir, 'a new place'), links = join(dir, 'links');
+    await run('tar', ['-xf', join(out, tar), '-C', dir], SLOW);
+    renameSync(join(dir, tar.replace('.tar.gz', '')), moved);
+    mkdirSync(links);
+    SHIPPED.forEach((name) => symlinkSync(join(moved, 'bin', name), join(links, name)));
+
+    await t.test('the tar file has every library but the C library, and their licences', async () => {
+        for (const path of [...SHIPPED.map((name) => join(moved, 'bin', name)), join(moved, 'lib/holdfast/b675346/bin/holdfast-machine')]) {
+            const outside = [...(await run('ldd', [path])).stdout.matchAll(/^\t(\S+) => (.*)/gm)].filter(([, , from]) => !from.startsWith(moved));
+            assert.deepEqual(outside.map(([, name]) => name).filter((name) => !/^lib(c|m|pthread|resolv)\.so/.test(name)), [], path);
+        }
+        const licences = join(moved, 'share/doc/holdfast/licenses');
+        assert.match(text(licences, 'SOURCES.txt'), /^libnettle8\S* +apt-get source nettle=\d/m);
+        assert.ok(existsSync(join(licences, 'libbearssl0.txt')) && existsSync(join(licences, 'common-licenses/LGPL-3')));
+    });
+
+    await t.test('it runs after a move, through links: setup, a call, a refusal, replay, migrate', async (t) => {
+        const holdfast = new Holdfast(new Machine(t, { home: dir }), { bin: links, dir: join(dir, 'my holdfast') });
+        await holdfast.startMock();
+        await holdfast.setUpAndRun('--port', '0', '--web-port', '0', '--ledger-port', '0');
+        await holdfast.callRefusalReplay();
+        await holdfast.stop();
+        await holdfast.migratesOldData(join(dir, 'old'));
+    });
+});
