@@ -15,8 +15,8 @@ const documents = ['README.md', ...readdirSync(join(root, 'docs'), { recursive: 
 const text = (name) => readFileSync(join(root, name), 'utf8');
 
 /** The fenced blocks of a language, in order. */
-function blocks(name, language) {
-    const found = [...text(name).matchAll(/^ *```(\w*)\n([\s\S]*?)^ *```$/gm)];
+function blocks(name, language, from = '') {
+    const found = [...text(name).slice(text(name).indexOf(from)).matchAll(/^ *```(\w*)\n([\s\S]*?)^ *```$/gm)];
     return found.filter((match) => match[1] === language).map((match) => match[2]);
 }
 
@@ -26,17 +26,12 @@ function commandLines(name) {
     return [...blocks(name, 'sh'), ...indented].join('\n').replaceAll(/\\\n/g, ' ').split('\n');
 }
 
-const prices = { 'gpt-4o-mini': {
-    input_cost_per_token: 1.5e-7, output_cost_per_token: 6e-7, max_output_tokens: 16384,
-    litellm_provider: 'openai', mode: 'chat',
-} };
-
 // What differs from a reader's machine: where the provider is, free ports, the key that was printed.
-// Everything else of docs/getting-started.md is run as it stands there, by one shell.
-function gettingStarted(mockUrl) {
-    const page = blocks('docs/getting-started.md', 'sh').filter((block) => !/tools\/setup|holdfast-mock/.test(block));
+// Everything else of the cluster by hand is run as it stands there, by one shell.
+function byHand(mockUrl) {
+    const page = blocks('docs/install.md', 'sh', '## A cluster by hand');
     const changed = (block, from, to) => {
-        assert.ok(block.includes(from), `getting-started.md says ${from} no more:\n${block}`);
+        assert.ok(block.includes(from), `install.md says ${from} no more:\n${block}`);
         return block.replaceAll(from, to);
     };
     const take = (what) => {
@@ -51,7 +46,7 @@ function gettingStarted(mockUrl) {
     const tenant = take('price import');
     const ceiling = take('--limit 0.000001');
     const proof = take('holdfast-replay');
-    assert.equal(page.length, 7, 'every sh block of getting-started.md is run');
+    assert.equal(page.length, 7, 'every sh block of that section is run');
     const log = (n, block) => `{\n${block}} >"$OUT/${n}.txt" 2>&1\n`;
     return [
         'set -eEu',
@@ -60,7 +55,6 @@ function gettingStarted(mockUrl) {
         "trap 'tail -n 20 \"$OUT\"/*.txt' ERR",
         log('init', init),
         log('start', start),
-        'cp "$OUT/prices.json" model_prices.json',
         log('tenant', tenant),
         'EDGE=https://$(sed -n "s/^listen *= *//p" edge-1.conf | head -n 1)',
         "KEY=$(sed -n 's/^api_key *//p' \"$OUT/tenant.txt\")",
@@ -77,15 +71,14 @@ function gettingStarted(mockUrl) {
     ].join('\n');
 }
 
-test('F49_getting_started_as_written_and_the_readme_clients', { timeout: 60_000 }, async (t) => {
+test('F49_a_cluster_by_hand_as_written_and_the_sdks', { timeout: 60_000 }, async (t) => {
     const folder = temporary(t);
     const out = join(folder, 'out');
     mkdirSync(out);
-    writeFileSync(join(out, 'prices.json'), JSON.stringify(prices));
     const mock = new Program(program('holdfast-mock'), ['--port', '0']);
     t.after(() => mock.end());
     const [, mockUrl] = await mock.waitLine(/^holdfast-mock listening on (\S+)/);
-    writeFileSync(join(out, 'script.sh'), gettingStarted(`${mockUrl}/v1`));
+    writeFileSync(join(out, 'script.sh'), byHand(`${mockUrl}/v1`));
     const shell = new Program('bash', [join(out, 'script.sh')], {
         cwd: folder,
         env: {

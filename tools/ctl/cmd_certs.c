@@ -7,6 +7,7 @@
 #include "tools/certs/layout.h"
 #include "tools/certs/revoke.h"
 #include "tools/certs/show.h"
+#include "tools/ctl/setup/owner.h"
 
 #include <time.h>
 
@@ -80,6 +81,8 @@ static int issue(void *ctx, const struct args *a)
     if (rc == 0)
         rc = certs_layout_issue(&o, kind, name, &files, &error);
     int status = report(c, o.dir, rc, &files, &error);
+    for (size_t i = 0; status == CTL_OK && i < files.n; i++)
+        status = owner_give_certificate(c, o.dir, files.name[i]);
     if (status == CTL_OK)
         out_replaced(c, &replaced);
     if (status == CTL_OK && kind == CERTS_KIND_NODE && !is_node_name(name)) {

@@ -51,7 +51,8 @@ static void add_own_hosts(struct setup *s)
 /* *port: the one that --listen names, else 0. */
 static int read_listen(struct setup *s, uint16_t *port)
 {
-    const char *text = args_text(s->a, "listen"), *name;
+    const bool container = args_given(s->a, "container") && !args_given(s->a, "listen");
+    const char *text = container ? "0.0.0.0" : args_text(s->a, "listen"), *name;
     struct in6_addr any;
     if (!base_address_split(text, s->listen, sizeof s->listen, port) ||
         inet_pton(AF_INET6, text, &any) == 1) {
@@ -75,6 +76,7 @@ static int read_listen(struct setup *s, uint16_t *port)
                           name);
     if (s->n_hosts > 0 && reach_is_loopback(s->listen))
         return refuse(s->c, "--host needs --listen: no other machine can reach %s", s->listen);
+    s->forwarded = container && s->n_hosts == 0;
     if (reach_is_any(s->listen))
         add_own_hosts(s);
     else
@@ -115,16 +117,16 @@ static int read_addresses(struct setup *s)
         ports[i] = ports[i] != 0 ? ports[i] : spare[i];
         rv = check_port(s, ports, i);
     }
-    s->plan = (struct init_plan){.nodes = 1,
-                                 .edges = 1,
-                                 .node_host = {"127.0.0.1"},
-                                 .edge_host = s->listen,
-                                 .peer_port = {ports[PEER]},
-                                 .client_port = {ports[CLIENT]},
-                                 .edge_port = {ports[API]},
-                                 .web_port = ports[WEB],
-                                 .plain_http = reach_is_loopback(s->listen) ||
-                                               args_given(s->a, "plain-http")};
+    s->plan =
+        (struct init_plan){.nodes = 1,
+                           .edges = 1,
+                           .node_host = {"127.0.0.1"},
+                           .edge_host = s->listen,
+                           .peer_port = {ports[PEER]},
+                           .client_port = {ports[CLIENT]},
+                           .edge_port = {ports[API]},
+                           .web_port = ports[WEB],
+                           .plain_http = !setup_web_has_tls(s) || args_given(s->a, "plain-http")};
     return rv;
 }
 

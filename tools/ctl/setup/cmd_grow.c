@@ -153,7 +153,7 @@ static int open_edge(struct grow *g, const char *dir, unsigned n)
         return rv;
     return INI_SET(g->c, dir, "edge.conf",
                    {"edge", "listen", address("", listen, g->plan.edge_port[0]).text},
-                   {"tls", "key", key.text}, {"tls", "cert", cert.text},
+                   {"web", "forwarded", NULL}, {"tls", "key", key.text}, {"tls", "cert", cert.text},
                    {"web", "listen", address("", listen, g->plan.web_port).text},
                    {"web", "url", url.text}, {"web", "key", key.text}, {"web", "cert", cert.text});
 }

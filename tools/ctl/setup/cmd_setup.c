@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { START_MS = 60000, POLL_US = 20000, JOIN_MS = 600000 };
+enum { START_MS = 60000, POLL_US = 20000, JOIN_MS = 600000, JOIN_TRY_MS = 1000 };
 
 /* ---- before anything is written ---- */
 
@@ -134,14 +134,24 @@ static int await_leader(struct setup *s)
     return rv;
 }
 
-/* A node that joins copies the whole log. */
+/* A node that joins copies the whole log. Short tries leave room for signals. */
 static int add_node(struct setup *s)
 {
-    const unsigned timeout_ms = s->c->timeout_ms;
-    if (!args_given(s->a, "timeout"))
-        s->c->timeout_ms = JOIN_MS;
-    const int rv = setup_add_node(s);
-    s->c->timeout_ms = timeout_ms;
+    struct ctl *c = s->c;
+    const unsigned timeout_ms = c->timeout_ms;
+    const uint64_t until_ms = base_mono_ms() + (args_given(s->a, "timeout") ? timeout_ms : JOIN_MS);
+    int rv;
+    c->timeout_ms = JOIN_TRY_MS;
+    for (unsigned tries = 0; (rv = setup_add_node(s)) == CTL_UNAVAILABLE; tries++) {
+        if (base_mono_ms() >= until_ms)
+            break;
+        if (tries % 20 == 3)
+            (void)fprintf(stderr, "holdfastctl: waiting. %s\n", c->error);
+        c->error[0] = '\0';
+        if (s->keeper.lock > 0 && (rv = keeper_watch(c, &s->keeper)) != CTL_OK)
+            break;
+    }
+    c->timeout_ms = timeout_ms;
     return rv;
 }
 
@@ -215,7 +225,7 @@ static const struct {
     {open_keeper, ALWAYS},
     {setup_make_data, OPEN},
     {start_node, ALWAYS},
-    {await_leader, OPEN},
+    {await_leader, FOUNDS},
     {setup_load_prices, FOUNDS},
     {setup_make_courier, FOUNDS},
     {setup_make_org, FOUNDS},
@@ -282,6 +292,8 @@ static const struct args_option options[] = {
      .help = "with --listen: a name by which clients reach this machine; may be repeated",
      .repeat = SETUP_HOSTS_MAX / 2},
     {"plain-http", .help = "with --listen: the API without TLS, in a network that you trust"},
+    {"container", .help = "plain HTTP on all addresses, for ports that a container's host "
+                          "publishes on its 127.0.0.1; with --host: TLS"},
     {"port", "N", .help = "of the API; 0: a free one", PORT, .preset = "7406"},
     {"web-port", "N", .help = "of the dashboard; 0: a free one", PORT, .preset = "7480"},
     {"ledger-port", "N", .help = "the node takes this port and the next; 0: free ones", PORT,

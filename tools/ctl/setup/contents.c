@@ -132,20 +132,3 @@ int setup_make_key(struct setup *s)
     (void)snprintf(s->key, sizeof s->key, "%s", setup_text(out, "api_key"));
     return disk_write(s->c, s->place.dir, SETUP_KEY_FILE, s->key, 0600);
 }
-
-int setup_add_node(struct setup *s)
-{
-    yyjson_mut_val *out, *row;
-    char id[24];
-    const char *node = setup_text(s->record, "node");
-    const int rv = SETUP_CALL(s, &out, "cluster", "status");
-    if (rv != CTL_OK)
-        return rv;
-    yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(out, "members"));
-    while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL) {
-        (void)snprintf(id, sizeof id, "%d", yyjson_mut_get_int(yyjson_mut_obj_get(row, "id")));
-        if (strcmp(id, node) == 0 && strcmp(setup_text(row, "role"), "joining") != 0)
-            return CTL_OK;
-    }
-    return SETUP_CALL(s, NULL, "cluster", "add", "--node", node);
-}

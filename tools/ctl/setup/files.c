@@ -16,7 +16,7 @@ static void print_web_url(FILE *f, const struct setup *s)
     char address[SETUP_URL_MAX];
     init_address(address, sizeof address, s->host[0], s->plan.web_port);
     disk_print(f, "\n; The dashboard and the admin API.\n[web]\nurl = %s://%s\n",
-               reach_is_loopback(s->listen) ? "http" : "https", address);
+               setup_web_has_tls(s) ? "https" : "http", address);
 }
 
 static void print_edge(FILE *f, const struct setup *s)
@@ -26,7 +26,10 @@ static void print_edge(FILE *f, const struct setup *s)
     print_web_url(f, s);
     init_address(address, sizeof address, s->listen, s->plan.web_port);
     disk_print(f, "listen = %s\n", address);
-    if (!reach_is_loopback(s->listen))
+    if (s->forwarded)
+        disk_print(
+            f, "; the container's host publishes this port on its loopback\nforwarded = true\n");
+    if (setup_web_has_tls(s))
         disk_print(f, "cert = certs/edge-1-web.crt\nkey = certs/edge-1-web.key\n");
     disk_print(f, "; seals the addresses of alerts\n"
                   "vault = vault.key\n"
@@ -215,7 +218,6 @@ int setup_make_data(struct setup *s)
 {
     const struct disk_path program = disk_path(s->place.bin, "holdfast-ledger");
     const struct disk_path conf = disk_path(s->place.dir, "node.conf");
-    const bool joins = setup_text(s->record, "node")[0] != '\0';
     if (disk_has(s->place.data.text, "node/vote"))
         return CTL_OK;
     int rv = owner_make_folders(s->c, &s->place);
@@ -223,9 +225,9 @@ int setup_make_data(struct setup *s)
         rv = disk_remove(s->c, s->place.data.text, "node");
     if (rv != CTL_OK)
         return rv;
-    return child_need(s->c,
-                      (const char *[]){program.text, "init", "--config", conf.text,
-                                       joins ? "--join" : NULL, NULL},
+    if (setup_text(s->record, "node")[0])
+        return setup_make_joining_data(s);
+    return child_need(s->c, (const char *[]){program.text, "init", "--config", conf.text, NULL},
                       owner_of(&s->place));
 }
 

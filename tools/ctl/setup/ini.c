@@ -22,6 +22,7 @@ static char *with_edit(const char *text, const struct ini_edit *edit)
     const char *from = NULL, *to = NULL; /* what the new line replaces */
     bool inside = false;
     struct disk_text out;
+    FILE *f = disk_text_open(&out);
     for (const char *line = text, *next; *line; line = next) {
         const char *first = line + strspn(line, " \t");
         next = line + strcspn(line, "\n");
@@ -30,11 +31,16 @@ static char *with_edit(const char *text, const struct ini_edit *edit)
             inside = has_word(first + 1, edit->section, "]");
         if (inside && *first == '[' && !from)
             from = to = next;
-        if (inside && has_word(line, edit->key, "=:"))
+        if (inside && edit->key && has_word(line, edit->key, "=:"))
             from = line, to = next;
+        if (!inside && !edit->key)
+            disk_print(f, "%.*s", (int)(next - line), line);
     }
-    FILE *f = disk_text_open(&out);
-    if (from)
+    if (!edit->key)
+        return disk_text_close(&out);
+    if (!edit->value)
+        disk_print(f, "%.*s%s", from ? (int)(from - text) : 0, text, from ? to : text);
+    else if (from)
         disk_print(f, "%.*s%s%s = %s\n%s", (int)(from - text), text, from[-1] == '\n' ? "" : "\n",
                    edit->key, edit->value, to);
     else

@@ -7,7 +7,7 @@
 #include "tools/ctl/setup/disk.h"
 
 struct ini_edit {
-    const char *section, *key, *value;
+    const char *section, *key, *value; /* key NULL: the section is removed; value NULL: the key */
 };
 
 /* Sets each key, up to an edit without a section. A missing key or section is added. The file is

@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0
  * setup --join: the files of this machine come from a folder that `holdfastctl grow` has made.
  */
+#include "proto/base/typed.h"
 #include "tools/ctl/setup/ini.h"
+#include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/setup.h"
 
 #include <dirent.h>
+#include <signal.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 static int refuse_other_flags(struct setup *s)
 {
@@ -47,11 +51,39 @@ static int check_addresses(struct setup *s, const char *dir, const struct cluste
     return rv;
 }
 
-/* A node that is a member has voted. On an empty directory it would have forgotten that. */
-static int check_cluster(struct setup *s, const char *dir, const struct cluster_node *node)
+/* The row of that node in the answer of `cluster status`; NULL: it is no member. */
+static yyjson_mut_val *member(yyjson_mut_val *status, uint32_t id)
 {
-    yyjson_mut_val *out, *row;
-    if (setup_call_at(s, dir, &out, (const char *const[]){"cluster", "status", NULL}) != CTL_OK) {
+    yyjson_mut_val *row;
+    yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(status, "members"));
+    while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
+        if (yyjson_mut_get_uint(yyjson_mut_obj_get(row, "id")) == id)
+            return row;
+    return NULL;
+}
+
+static uint32_t own_id(const struct setup *s)
+{
+    return (uint32_t)strtoul(setup_text(s->record, "node"), NULL, 10);
+}
+
+/* It waits for each node that does not run yet. So the first try is short. */
+static int ask_status(struct setup *s, const char *dir, yyjson_mut_val **status)
+{
+    enum { SHORT_MS = 300 };
+    static const char *const words[] = {"cluster", "status", NULL};
+    const unsigned timeout_ms = s->c->timeout_ms;
+    s->c->timeout_ms = SHORT_MS;
+    const int rv = setup_call_at(s, dir, status, words);
+    s->c->timeout_ms = timeout_ms;
+    s->c->error[0] = '\0';
+    return rv == CTL_OK ? rv : setup_call_at(s, dir, status, words);
+}
+
+/* A node that is a member may have voted. On an empty directory it would have forgotten that. */
+static int check_cluster(struct setup *s, const char *dir, yyjson_mut_val **status)
+{
+    if (ask_status(s, dir, status) != CTL_OK) {
         char cause[CTL_ERROR_MAX];
         memcpy(cause, s->c->error, sizeof cause);
         return ctl_fail(s->c, CTL_UNAVAILABLE, "unavailable",
@@ -59,15 +91,12 @@ static int check_cluster(struct setup *s, const char *dir, const struct cluster_
                         "'holdfastctl grow', and does its firewall let this one in? (%s)",
                         cause);
     }
-    yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(out, "members"));
-    while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
-        if (yyjson_mut_get_uint(yyjson_mut_obj_get(row, "id")) == node->id)
-            return ctl_fail(
-                s->c, CTL_REFUSED, "exists",
-                "node %u is a member already. If its machine was lost, remove it first: "
-                "holdfastctl cluster remove --node %u",
-                node->id, node->id);
-    return CTL_OK;
+    if (!member(*status, own_id(s)))
+        return CTL_OK;
+    return ctl_fail(s->c, CTL_REFUSED, "exists",
+                    "node %u is a member already. If its machine was lost, remove it first: "
+                    "holdfastctl cluster remove --node %u",
+                    own_id(s), own_id(s));
 }
 
 int setup_read_join(struct setup *s)
@@ -80,17 +109,16 @@ int setup_read_join(struct setup *s)
         rv = setup_read_record(s->c, dir, &s->record);
     if (rv != CTL_OK)
         return rv;
-    const uint32_t id = (uint32_t)strtoul(setup_text(s->record, "node"), NULL, 10);
     const struct cluster_node *node =
         cluster_conf_load(&cluster, disk_path(dir, "cluster.conf").text, why) == 0
-            ? cluster_conf_node(&cluster, id)
+            ? cluster_conf_node(&cluster, own_id(s))
             : NULL;
     if (!node || !disk_has(dir, PLACE_PENDING))
         return ctl_fail(s->c, CTL_USAGE, "usage",
                         "--join: %s is not a machine's folder from 'holdfastctl grow' (%s)", dir,
                         why);
     rv = check_addresses(s, dir, node);
-    return rv == CTL_OK ? check_cluster(s, dir, node) : rv;
+    return rv == CTL_OK ? check_cluster(s, dir, &(yyjson_mut_val *){NULL}) : rv;
 }
 
 int setup_copy_join(struct setup *s, const char *draft)
@@ -110,5 +138,90 @@ int setup_copy_join(struct setup *s, const char *draft)
     if (rv == CTL_OK)
         rv = INI_SET(s->c, draft, "edge.conf",
                      {"edge", "state_dir", system ? PLACE_SYSTEM_STATE : "data/edge"});
+    return rv;
+}
+
+/* ---- its data ---- */
+
+/* The other nodes have the same rules of retention as this one. */
+static bool logs_are_trimmed(const struct setup *s)
+{
+    struct base_conf *conf = NULL;
+    char why[BASE_CONF_ERROR];
+    if (base_conf_load(&conf, disk_path(s->place.dir, "node.conf").text, why) != 0)
+        return false;
+    const bool trimmed =
+        base_conf_get(conf, "log", "keep_mb") || base_conf_get(conf, "log", "keep_hours");
+    base_conf_free(conf);
+    return trimmed;
+}
+
+/* Seeding waits for the nodes of cluster.conf. So it gets a copy without those that join later. */
+static int write_seed_confs(struct setup *s, yyjson_mut_val *status)
+{
+    static const char *const names[][2] = {{"cluster.conf", "seed-cluster.conf"},
+                                           {"node.conf", "seed-node.conf"}};
+    const char *dir = s->place.dir;
+    char section[32];
+    int rv = CTL_OK;
+    for (unsigned i = 0; rv == CTL_OK && i < 2; i++) {
+        char why[BASE_TYPED_WHY];
+        char *text =
+            base_typed_read_loose(disk_path(dir, names[i][0]).text, DISK_FILE_MAX, NULL, why);
+        rv = text ? disk_write(s->c, dir, names[i][1], text, 0644)
+                  : ctl_fail(s->c, CTL_USAGE, "files", "%s/%s: %s", dir, names[i][0], why);
+        free(text);
+    }
+    for (uint32_t id = 1; rv == CTL_OK && id <= LEDGER_NODES_MAX; id++) {
+        (void)snprintf(section, sizeof section, "node %u", id);
+        if (id != own_id(s) && !member(status, id))
+            rv = INI_SET(s->c, dir, names[0][1], {.section = section});
+    }
+    return rv == CTL_OK ? INI_SET(s->c, dir, names[1][1], {"node", "cluster", names[0][1]}) : rv;
+}
+
+static int seed(struct setup *s, const char *program, yyjson_mut_val *status)
+{
+    const struct disk_path conf = disk_path(s->place.dir, "seed-node.conf");
+    sigset_t none, blocked;
+    int rv = write_seed_confs(s, status);
+    (void)sigemptyset(&none);
+    (void)sigprocmask(SIG_SETMASK, &none, &blocked); /* it can take long, so Ctrl-C must end it */
+    if (rv == CTL_OK)
+        rv = child_need(s->c, (const char *[]){program, "seed", "--config", conf.text, NULL},
+                        owner_of(&s->place));
+    (void)sigprocmask(SIG_SETMASK, &blocked, NULL);
+    (void)unlink(conf.text);
+    (void)unlink(disk_path(s->place.dir, "seed-cluster.conf").text);
+    return rv;
+}
+
+int setup_make_joining_data(struct setup *s)
+{
+    const struct disk_path program = disk_path(s->place.bin, "holdfast-ledger");
+    const struct disk_path conf = disk_path(s->place.dir, "node.conf");
+    yyjson_mut_val *status = NULL;
+    const int rv = check_cluster(s, s->place.dir, &status);
+    if (rv != CTL_OK)
+        return rv;
+    if (logs_are_trimmed(s))
+        return seed(s, program.text, status);
+    return child_need(s->c,
+                      (const char *[]){program.text, "init", "--join", "--config", conf.text, NULL},
+                      owner_of(&s->place));
+}
+
+/* CTL_UNAVAILABLE: not yet. */
+int setup_add_node(struct setup *s)
+{
+    yyjson_mut_val *status = NULL;
+    int rv = ask_status(s, s->place.dir, &status);
+    yyjson_mut_val *row = rv == CTL_OK ? member(status, own_id(s)) : NULL;
+    if (rv == CTL_OK && (!row || strcmp(setup_text(row, "role"), "joining") == 0))
+        rv = SETUP_CALL(s, NULL, "cluster", "add", "--node", setup_text(s->record, "node"));
+    if (rv == CTL_REFUSED && strcmp(s->c->code, proto_code_name(PROTO_CLUSTER_NOT_READY)) == 0) {
+        (void)sleep(1); /* the leader has answered at once */
+        return CTL_UNAVAILABLE;
+    }
     return rv;
 }

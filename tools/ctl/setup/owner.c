@@ -106,6 +106,15 @@ int owner_give_file(struct ctl *c, const struct place *p, const char *path)
     return give(c, path, of_root ? 0 : user.uid, user.gid, mode);
 }
 
+int owner_give_certificate(struct ctl *c, const char *dir, const char *name)
+{
+    struct place p;
+    if (geteuid() != 0 || !disk_has(dir, "../" PLACE_DONE))
+        return CTL_OK;
+    const int rv = place_find(c, disk_path(dir, "..").text, &p);
+    return rv == CTL_OK ? owner_give_file(c, &p, disk_path(dir, name).text) : rv;
+}
+
 int owner_give_files(struct ctl *c, const struct place *p, const char *dir)
 {
     DIR *d = opendir(dir);

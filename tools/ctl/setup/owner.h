@@ -18,6 +18,8 @@ int owner_make_folders(struct ctl *c, const struct place *p);
 int owner_give_files(struct ctl *c, const struct place *p, const char *dir);
 /* The same for one file of the place. */
 int owner_give_file(struct ctl *c, const struct place *p, const char *path);
+/* The same for DIR/NAME, if `dir` is the folder certs of a setup. */
+int owner_give_certificate(struct ctl *c, const char *dir, const char *name);
 /* Makes the folder for the edge's notes, as the edge's unit does. */
 int owner_make_state(struct ctl *c, const struct place *p);
 

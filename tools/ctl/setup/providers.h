@@ -8,7 +8,11 @@
 #include "tools/ctl/setup/disk.h"
 
 enum provider_id { PROVIDER_OPENAI, PROVIDER_ANTHROPIC, PROVIDER_LOCAL, PROVIDERS };
-enum { PROVIDER_URL_MAX = 251, PROVIDER_KEY_MAX = 4096, PROVIDER_MODELS_MAX = 32 };
+enum {
+    PROVIDER_URL_MAX = 251,
+    PROVIDER_KEY_MAX = 4096 /* with its NUL */,
+    PROVIDER_MODELS_MAX = 32
+};
 
 struct provider_facts {
     const char *name; /* of its section, and of its key's file in keys/ */

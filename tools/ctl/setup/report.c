@@ -141,7 +141,7 @@ static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mu
 {
     struct ctl *c = s->c;
     const bool timer = args_given(s->a, "price-timer");
-    if (s->found != PLACE_INSTALLED && setup_text(s->record, "input")[0])
+    if (s->key[0] && setup_text(s->record, "input")[0])
         add_line(c, notices,
                  "Local models cost $%s for a million tokens of input, and $%s for "
                  "output.",
@@ -152,7 +152,13 @@ static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mu
                  "warns of it until you trust %s.",
                  t->own_ca ? "The API and the dashboard have" : "The dashboard has",
                  setup_text(c->out, "ca"));
-    if (t->any_address)
+    if (s->keeper.lock > 0 && !args_given(s->a, "run") && setup_text(s->record, "node")[0])
+        add_line(c, notices,
+                 "The cluster counts on this node. With two nodes, it serves only while both run.");
+    if (t->forwarded)
+        add_line(c, notices,
+                 "API and dashboard have no TLS. Publish their ports on 127.0.0.1 only.");
+    else if (t->any_address)
         add_line(c, notices,
                  "The edge listens on all addresses. From another machine, put this "
                  "one's name or address into the URLs.");
@@ -187,6 +193,9 @@ static void say_facts(const struct setup *s, yyjson_mut_val *out)
         say("Holdfast is set up in %s.\n\n", s->place.dir);
     if (setup_text(out, "base_url")[0])
         say("  Base URL      %s\n", setup_text(out, "base_url"));
+    if (s->found != PLACE_INSTALLED && setup_text(s->record, "node")[0])
+        say("  Node          %s has joined the cluster, and votes\n",
+            setup_text(s->record, "node"));
     if (s->key[0])
         say("  Key           %s\n                Keep it: it is shown only this once.\n", s->key);
     else

@@ -31,6 +31,7 @@ struct setup {
     char listen[REACH_HOST_MAX];
     char host[SETUP_HOSTS_MAX][REACH_HOST_MAX]; /* how clients call it; the first is printed */
     unsigned n_hosts;
+    bool forwarded; /* clients come through the loopback of a container's host */
     /* Members: org (its UUID), name, budget, timer; of a local server: models, input, output; of a
      * machine that joins: node; flags, as they were given. */
     yyjson_mut_val *record;
@@ -46,6 +47,11 @@ static inline const char *setup_text(yyjson_mut_val *object, const char *key)
     return text ? text : "";
 }
 
+static inline bool setup_web_has_tls(const struct setup *s)
+{
+    return !reach_is_loopback(s->listen) && !s->forwarded;
+}
+
 /* ---- answers.c ---- */
 /* Reads flags and environment, asks, and checks. It writes nothing. */
 setup_step setup_read_answers;
@@ -57,7 +63,9 @@ int setup_read_record(struct ctl *c, const char *dir, yyjson_mut_val **record);
 int setup_write_record(struct ctl *c, const char *dir, yyjson_mut_val *record);
 
 /* ---- join.c: a machine that joins the cluster of another ---- */
-setup_step setup_read_join;
+setup_step setup_read_join, setup_add_node;
+/* Makes the data directory of a node that joins. */
+setup_step setup_make_joining_data;
 /* Puts the files of --join into the draft. */
 int setup_copy_join(struct setup *s, const char *draft);
 
@@ -67,8 +75,7 @@ int setup_copy_join(struct setup *s, const char *draft);
 int setup_call_at(struct setup *s, const char *dir, yyjson_mut_val **out, const char *const *words);
 #define SETUP_CALL(s, out, ...)                                                                    \
     setup_call_at(s, (s)->place.dir, out, (const char *const[]){__VA_ARGS__, NULL})
-setup_step setup_load_prices, setup_make_courier, setup_make_org, setup_make_budget, setup_make_key,
-    setup_add_node;
+setup_step setup_load_prices, setup_make_courier, setup_make_org, setup_make_budget, setup_make_key;
 
 /* ---- stands.c: what the configuration says ---- */
 struct setup_stands {
@@ -76,6 +83,7 @@ struct setup_stands {
     char own_url[SETUP_URL_MAX]; /* as this machine reaches it */
     bool own_ca;                 /* clients must trust certs/web-ca.crt */
     bool any_address;            /* the edge listens on all, and url names loopback */
+    bool forwarded;              /* a container's host must publish its ports on loopback only */
     bool has[PROVIDERS];
     yyjson_mut_val *providers; /* name and base_url of each */
 };

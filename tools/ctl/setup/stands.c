@@ -26,7 +26,7 @@ static int read_urls(struct base_conf *conf, struct setup_stands *out, char *why
     put_url(out->url, cert != NULL, named ? known : own, port);
     out->own_ca = cert && strncmp(cert, "certs/edge-", 11) == 0;
     out->any_address = reach_is_any(host) && !named;
-    return 0;
+    return base_conf_bool(conf, "web", "forwarded", &out->forwarded, why);
 }
 
 static void read_providers(struct ctl *c, struct base_conf *conf, struct setup_stands *out)

@@ -24,6 +24,7 @@ static const struct way {
     {"local-price", "price set MODEL --input DOLLARS --output DOLLARS", "to change a price"},
     {"listen", .what = "listen of [edge] and [web], and beyond loopback [tls]"},
     {"host", .what = "url of [web], and a certificate with that name"},
+    {"container", .what = "listen of [edge] and [web], and forwarded of [web]"},
     {"plain-http", .what = "[tls]"},
     {"port", .what = "listen of [edge]"},
     {"web-port", .what = "listen and url of [web] (url in ctl.conf, too)"},

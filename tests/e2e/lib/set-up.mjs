@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+// A machine for `holdfastctl setup` and `run`: a folder, and a mock provider on loopback.
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { program, temporary } from './place.mjs';
+import { Program, run } from './process.mjs';
+import { chat } from './tenant.mjs';
+import { until } from './wait.mjs';
+
+export const FREE_PORTS = ['--port', '0', '--web-port', '0', '--ledger-port', '0'];
+export const PROVIDER_KEY = 'sk-of-the-provider';
+
+export async function startMock(t, ...args) {
+    const mock = new Program(program('holdfast-mock'), ['--port', '0', ...args]);
+    t.after(() => mock.end());
+    return (await mock.waitLine(/^holdfast-mock listening on (\S+)/))[1];
+}
+
+/** No real provider, and nothing of an installation on this machine. */
+export const environmentFor = (mock) => ({
+    PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}`,
+    OPENAI_API_KEY: '', OPENAI_BASE_URL: `${mock}/v1`, ANTHROPIC_API_KEY: '', ANTHROPIC_BASE_URL: mock,
+    HOLDFAST_PRICES_URL: 'http://127.0.0.1:9/', HOLDFAST_CTL_CONF: '', HOLDFAST_ORG: '', HOLDFAST_ADMIN_URL: '',
+});
+
+/** The children of a process, by the names of their programs. */
+export function childrenOf(pid) {
+    const pids = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean);
+    return Object.fromEntries(pids.map((child) => [readFileSync(`/proc/${child}/comm`, 'utf8').trim(), Number(child)]));
+}
+
+export function isAlive(pid) {
+    try {
+        return !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
+    } catch {
+        return false;
+    }
+}
+
+export class Machine {
+    constructor(t, mock, env = { OPENAI_API_KEY: PROVIDER_KEY }) {
+        this.t = t;
+        this.started = [];
+        t.after(() => Promise.all(this.started.map((each) => each.end())));
+        this.home = temporary(t);
+        this.dir = join(this.home, 'holdfast');
+        this.env = { ...environmentFor(mock), ...env };
+    }
+
+    file(name) {
+        return join(this.dir, name);
+    }
+
+    /** What it prints with --json. */
+    async setup(...args) {
+        this.stands = (await this.trySetup(['--json', ...args], {}, true)).json;
+        this.key = this.stands.api_key ?? this.key;
+        return this.stands;
+    }
+
+    trySetup(args, env = {}, check = false) {
+        return run(program('holdfastctl'), ['setup', '--dir', this.dir, ...args],
+            { cwd: this.home, env: { ...this.env, ...env }, check, deadlineMs: 90_000 });
+    }
+
+    async ctl(...args) {
+        return (await run(program('holdfastctl'), [...args, '--config', this.dir, '--json'], { env: this.env, deadlineMs: 90_000 })).json;
+    }
+
+    start(...args) {
+        this.started.push(new Program(program('holdfastctl'), [...args, '--dir', this.dir], { cwd: this.home, env: this.env }));
+        return this.started.at(-1);
+    }
+
+    /** `holdfastctl run`, once its edge serves. */
+    async run() {
+        const keeper = this.start('run');
+        await this.serves();
+        return keeper;
+    }
+
+    serves() {
+        return until('the edge to serve', async () => (await fetch(`${this.stands.url}/readyz`)).ok);
+    }
+
+    call(model = this.stands.model, more = {}) {
+        return fetch(`${this.stands.base_url}/chat/completions`, { method: 'POST', body: JSON.stringify(chat(model, more)),
+            headers: { authorization: `Bearer ${this.key}`, 'content-type': 'application/json', connection: 'close' } });
+    }
+
+    async shell(script, env = {}) {
+        return (await run('bash', ['-ec', script], { cwd: this.home, env: { ...this.env, ...env } })).stdout;
+    }
+}

@@ -1,0 +1,329 @@
+// SPDX-License-Identifier: Apache-2.0
+// F67: `holdfastctl setup` and `run`, as a user meets them.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, statSync, watch, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import test from 'node:test';
+import { program, root } from './lib/place.mjs';
+import { Program, run } from './lib/process.mjs';
+import { FREE_PORTS, Machine, PROVIDER_KEY, childrenOf, isAlive, startMock } from './lib/set-up.mjs';
+import { chat } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const works = (...words) => spawnSync(words[0], words.slice(1)).status === 0;
+const filesOf = (dir) => Object.fromEntries(readdirSync(dir, { recursive: true })
+    .filter((name) => !name.startsWith('data') && statSync(join(dir, name)).isFile())
+    .map((name) => [name, readFileSync(join(dir, name), 'utf8')]));
+
+test('F67_setup_ends_with_lines_that_work_and_a_second_one_harms_nothing', async (t) => {
+    const mock = await startMock(t, '--api-key', PROVIDER_KEY), claude = await startMock(t, '--strict', 'anthropic');
+    const m = new Machine(t, mock, { OPENAI_API_KEY: `\uFEFF"${PROVIDER_KEY}"\r\n`, ANTHROPIC_API_KEY: 'sk-ant-2', ANTHROPIC_BASE_URL: claude });
+    const first = await m.setup(...FREE_PORTS, '--org', 'Acme; "Labs"', '--budget', '50');
+    assert.deepEqual([first.org_name, first.budget, first.runs_by], ['Acme; "Labs"', '50.00', null]);
+    await assert.rejects(fetch(first.url), 'nothing is left running');
+    assert.equal(statSync(m.file('keys/openai')).mode & 0o777, 0o600);
+    assert.deepEqual(Object.entries(filesOf(m.dir)).filter(([, text]) => text.includes(PROVIDER_KEY) || text.includes(m.key)).map(([name]) => name), ['keys/openai']);
+
+    const keeper = await m.run();
+    assert.match(await m.shell(`${first.curl} -sS --fail-with-body`), /hold fast/);
+    const [base, token] = (await m.shell(`claude() { echo $ANTHROPIC_BASE_URL $ANTHROPIC_AUTH_TOKEN; }\n${first.claude_code.join('\n')}`)).trim().split(' ');
+    assert.match(await (await fetch(`${base}/v1/messages`, { method: 'POST', body: JSON.stringify(chat('claude-haiku-4-5')),
+        headers: { authorization: `Bearer ${token}`, 'anthropic-version': '2023-06-01', 'content-type': 'application/json' } })).text(), /hold fast/);
+    assert.equal(await m.shell(`codex() { echo "$*"; [ "$1" != login ] || cat; }\n${first.codex.join('\n')}`),
+        `login --with-api-key\n${m.key}\n-c openai_base_url=${first.base_url}\n`);
+    assert.match(await (await fetch(first.link)).text(), /<title>Holdfast/);
+    await keeper.waitLine(/courier_on_duty/);
+    await until('both calls in the usage', async () => /openai[^]*anthropic|anthropic[^]*openai/.test(JSON.stringify(await m.ctl('usage', '--by', 'provider'))));
+
+    await m.ctl('budget', 'put', '--budget', 'monthly', '--limit', '0.000001');
+    assert.equal((await m.call()).status, 402);
+    await m.ctl('budget', 'put', '--budget', 'monthly', '--limit', '7');
+    await m.ctl('price', 'set', 'gpt-4o-mini', '--input', '0.2');
+    appendFileSync(m.file('edge.conf'), '; an edit\n');
+    const state = async () => [filesOf(m.dir), await m.ctl('price', 'versions'), (await m.ctl('org', 'list')).orgs.length,
+        (await m.ctl('key', 'list')).keys.length, (await m.ctl('budget', 'list')).budgets.map((b) => b.limit)];
+    const before = await state();
+    m.env.OPENAI_API_KEY = 'sk-another';
+    const second = await m.setup(...FREE_PORTS, '--org', 'other', '--budget', '50');
+    assert.deepEqual([second.existed, second.api_key, second.budget, second.runs_by], [true, null, '7.00', 'run']);
+    assert.deepEqual(second.not_applied.map((row) => row.given), ['--org', '--budget', '$OPENAI_API_KEY']);
+    assert.deepEqual(second.given_before, ['port', 'web-port', 'ledger-port']);
+    await keeper.end();
+    assert.match((await m.trySetup([], {}, true)).stdout, /set up already[^]*key create[^]*holdfastctl run --dir/);
+    await m.run();
+    assert.deepEqual(await state(), before);
+    assert.equal((await m.call()).status, 200);
+    assert.match(await m.shell(second.new_key), /sk-hf-/);
+    await m.shell(second.not_applied[1].how.replace(/^.*: /, '').replace('DOLLARS', '9'));
+    assert.equal((await m.ctl('budget', 'list')).budgets[0].limit, '9.00');
+    assert.ok(!keeper.lines.join('\n').includes(PROVIDER_KEY));
+});
+
+test('F67_a_local_server_with_tls_beyond_loopback', async (t) => {
+    const long = `/models/${'x'.repeat(100)}.gguf`;
+    const mock = await startMock(t, '--models', `nomic-embed,qwen3:8b,a b,${long}`);
+    const m = new Machine(t, mock, {});
+    const stands = await m.setup(...FREE_PORTS, '--local-url', `${mock}/v1/`, '--local-price', '1000,1000', '--listen', '127.0.0.2');
+    assert.equal(stands.model, 'qwen3:8b');
+    assert.match(stands.link, /^https:\/\/127\.0\.0\.2:/);
+    assert.match(stands.claude_code.join('\n'), /NODE_EXTRA_CA_CERTS[^]*ANTHROPIC_MODEL=qwen3:8b/);
+    await m.start('setup', '--run').waitLine(/runs until/);
+    const call = (model) => m.shell(`${stands.curl.replace('qwen3:8b', model)} -sSi`);
+    for (const model of ['qwen3:8b', long, 'pulled-later']) {
+        assert.match(await call(model), /^x-holdfast-request-cost: 0\.019\b/m, model);
+    }
+    assert.match(await m.shell(`curl -sS --cacert ${stands.ca} '${stands.link}'`), /<title>Holdfast/);
+    await m.ctl('budget', 'put', '--budget', 'monthly', '--limit', '0.057');
+    assert.match(await call('pulled-later'), /^HTTP\/1.1 402/);
+});
+
+// A network with only loopback: there the default ports are free, and all addresses are safe.
+const ALONE = ['--map-root-user', '--net', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-ec'];
+const LOOPBACK_UP = `python3 -c 'import fcntl, socket, struct; fcntl.ioctl(socket.socket(), 0x8914, struct.pack("16sH22x", b"lo", 1))'`;
+const notAlone = !works('unshare', ...ALONE, LOOPBACK_UP) && 'no namespaces here';
+
+test('F67_all_addresses_and_the_default_ports', { skip: notAlone }, async (t) => {
+    for (const [flags, api, web] of [['--container', 'http', 'http'], ['--listen 0.0.0.0', 'https', 'https'], ['--listen 0.0.0.0 --plain-http', 'http', 'https']]) {
+        const m = new Machine(t, 'http://127.0.0.1:8400');
+        const { stdout } = await run('unshare', [...ALONE, `${LOOPBACK_UP}
+            exec 3< <(holdfast-mock --port 8400) && read -ru 3
+            exec 4< <(holdfastctl setup --run --dir here ${flags}) && sed '/runs until/q' <&4 | tee said
+            bash -ec "$(sed -n '/^  curl/,/-d /p' said) -sS"
+            curl -sS --cacert here/certs/web-ca.crt "$(grep -o 'http.*#' said)"
+            curl -fsSk '${api}://127.0.0.9:7406/healthz' && curl -fsSk '${web}://127.0.0.9:7480/' >/dev/null`], { cwd: m.home, env: m.env });
+        assert.match(stdout, new RegExp(`${api}://127.0.0.1:7406/v1\\n[^]*${web}://127.0.0.1:7480/#[^]*hold fast[^]*<title>Holdfast`));
+    }
+});
+
+test('F49_getting_started_as_written', { skip: notAlone }, async (t) => {
+    const page = readFileSync(join(root, 'docs/getting-started.md'), 'utf8');
+    const [setup, call, lower, raise, look, replay, quiet, local, open, ...more] = [...page.matchAll(/^```sh\n([^]*?)^```$/gm)].map((match) => match[1]);
+    assert.deepEqual(more, [], 'every block is run');
+    const m = new Machine(t, 'http://127.0.0.1:11434');
+    // A folder stands in for the system's, and `holdfastctl run` for systemd.
+    const { stdout } = await run('unshare', [...ALONE, `${LOOPBACK_UP}
+        sudo() { while [[ $1 != holdfast?* ]]; do shift; done; "$@"; }
+        holdfastctl() { if [ "$1" = setup ]; then set -- "$@" --dir "$HOLDFAST_CTL_CONF"; fi; command holdfastctl "$@"; }
+        exec 3< <(holdfast-mock --port 11434) && read -ru 3
+        export HOLDFAST_CTL_CONF=quiet; ${quiet}
+        export HOLDFAST_CTL_CONF=open; ${open}
+        export HOLDFAST_CTL_CONF=local; ${local.replace(' --run', '')}
+        export HOLDFAST_CTL_CONF=first; KEY=$({ ${setup} } | sed -n 's/^  Key *//p')
+        exec 4< <(holdfastctl run --dir first 2>&1) && grep -q prices_loaded <&4
+        ${call}${lower}${call}${raise}${call}${look}${replay.replace('/var/lib/holdfast', 'first/data')}`],
+    { cwd: m.home, env: m.env, deadlineMs: 90_000 });
+    assert.match(stdout, /acme\n +Budget +\$50[^]*https:\/\/llm.example.com:7406\/v1[^]*cost \$0.20 /);
+    assert.deepEqual(stdout.match(/HTTP\/1.1 \d+/g), ['HTTP/1.1 200', 'HTTP/1.1 402', 'HTTP/1.1 200']);
+    assert.match(stdout, /x-holdfast-request-cost[^]*quorum +yes[^]*gpt-4o-mini +0\.0000[^]*notebook[^]*link +http[^]*internally consistent/);
+});
+
+test('F67_bad_input_is_named_before_anything_is_written', async (t) => {
+    const mock = await startMock(t), m = new Machine(t, mock);
+    const used = new URL(mock).port, none = { OPENAI_API_KEY: '' };
+    writeFileSync(join(m.home, 'two.txt'), 'sk-secret\nsk-second\n');
+    for (const [args, cause, env] of [
+        [[], /no provider.*--preserve-env/, none],
+        [['--port', used], /port \d+: the port is in use. See --port/],
+        [['--ledger-port', String(used - 1)], /the port is in use. See --ledger-port/],
+        [['--port', '17406', '--web-port', '17406'], /both take port 17406|is in use/],
+        [['--listen', 'llm.example.com'], /expected an IP address/],
+        [['--host', 'llm.example.com'], /--host needs --listen/],
+        [[], /OPENAI_API_KEY: the key has a blank/, { OPENAI_API_KEY: 'sk-secret more' }],
+        [[], /OPENAI_API_KEY: the key has a blank/, { OPENAI_API_KEY: 'sk-\uFEFFsecret' }],
+        [[], /a key of Holdfast/, { OPENAI_API_KEY: 'sk-hf-secret' }],
+        [['--openai-key-file', 'two.txt'], /--openai-key-file: .*a line end/],
+        [['--openai-key-file', 'sk-secret'], /--openai-key-file: the file cannot be read/],
+        [['--anthropic-url', mock], /--anthropic-url needs a key/],
+        [['--openai-url', `127.0.0.1:${used}/v1`], /--openai-url: expected a URL with http/],
+        [['--openai-url', 'http://127.0.0.1:99999/v1'], /port .* is not valid/],
+        [[], /OPENAI_BASE_URL: .*lacks its path.*\/v1/, { OPENAI_BASE_URL: mock }],
+        [['--local-url', `${mock}/v1/chat/completions`], /expected the base URL/],
+        [['--local-url', `${mock}/other`], /gives no models \(status 404\).*--local-model/],
+        [['--local-url', `${mock}/v1`, '--local-price', '0,0'], /above 0/],
+        [['--local-price', '1,2'], /needs --local-url/],
+        [['--budget', '$50'], /--budget.*Write no \$/],
+        [['--budget', '0'], /--budget: expected dollars above 0/],
+        [['--budget', 'abc'], /--budget.*abc/],
+        [['--join', m.home], /exclude each other/],
+    ]) {
+        const ports = ['--port', '--web-port', '--ledger-port'].filter((flag) => !args.includes(flag)).flatMap((flag) => [flag, '0']);
+        const { status, stderr } = await m.trySetup([...ports, ...args], env);
+        assert.match(stderr, cause);
+        assert.doesNotMatch(stderr, /secret/);
+        assert.deepEqual([status, existsSync(m.dir)], [2, false], stderr);
+    }
+    m.dir = join(m.home, 'two.txt/below');
+    assert.match((await m.trySetup(FREE_PORTS)).stderr, /cannot use the folder .*below: Not a directory/);
+});
+
+test('F67_setup_never_begins_anew_where_a_part_is_lost', async (t) => {
+    const m = new Machine(t, await startMock(t));
+    await m.setup(...FREE_PORTS);
+    const refused = async (cause) => {
+        const before = readdirSync(m.dir, { recursive: true });
+        const { status, stderr } = await m.trySetup(FREE_PORTS);
+        assert.match(stderr, cause);
+        assert.deepEqual([status, readdirSync(m.dir, { recursive: true })], [2, before]);
+    };
+    renameSync(m.file('data/node'), join(m.home, 'node'));
+    await refused(/has no data/);
+    renameSync(join(m.home, 'node'), m.file('data/node'));
+    rmSync(m.file('cluster.conf'));
+    await refused(/data\/node exists, but .* has no cluster.conf/);
+    readdirSync(m.dir).filter((name) => name !== 'data').forEach((name) => rmSync(m.file(name), { recursive: true }));
+    await refused(/data\/node exists, but .* has no node.conf/);
+    m.dir = m.file('data');
+    await refused(/node exists, but/);
+});
+
+test('F67_a_setup_that_is_killed_is_finished_by_the_next', async (t) => {
+    const mock = await startMock(t);
+    // Each setup is killed at its n-th change of a file. n grows, so the last one is not.
+    for (const step of process.env.HOLDFAST_LONG ? [1, 1, 1, 1, 2, 2, 3, 3, 5] : [2]) {
+        const m = new Machine(t, mock), args = [...FREE_PORTS, '--local-url', `${mock}/v1`];
+        const keys = new Set();
+        let kills = 0;
+        mkdirSync(m.file('data'), { recursive: true });
+        for (let n = 1; !existsSync(m.file('setup.done')); n += step) {
+            let changes = 0;
+            const folders = ['.', 'data', 'data/node/log/00000000000000000001'].map((name) => m.file(name)).filter(existsSync);
+            const setup = m.start('setup', ...args);
+            const watchers = folders.map((folder) => watch(folder, () => ++changes === n && setup.signal('SIGKILL')));
+            const { code } = await setup.exited;
+            watchers.forEach((watcher) => watcher.close());
+            assert.ok(!code, setup.story());
+            kills += code === null;
+            setup.lines.join('\n').match(/sk-hf-[\w-]+/g)?.forEach((key) => keys.add(key));
+        }
+        t.diagnostic(`${kills} kills`);
+        assert.ok(kills >= 3);
+        assert.equal(keys.size, 1);
+        [m.key] = keys;
+        await m.setup();
+        const keeper = await m.run();
+        assert.deepEqual([(await m.call()).status, (await m.call('mock-large')).status], [200, 200]);
+        await keeper.waitLine(/courier_on_duty/);
+        for (const noun of ['org', 'budget', 'key', 'service']) {
+            assert.equal((await m.ctl(noun, 'list'))[`${noun}s`].length, 1, noun);
+        }
+        assert.deepEqual(readdirSync(m.dir).filter((name) => /setup/.test(name)), ['setup.done']);
+        await keeper.end();
+    }
+});
+
+test('F67_the_questions_on_a_terminal', async (t) => {
+    const mock = await startMock(t, '--api-key', PROVIDER_KEY), local = await startMock(t);
+    const m = new Machine(t, mock, { ANTHROPIC_API_KEY: 'sk-not-wanted' });
+    const talk = async (...dialogue) => (await run('python3', [join(root, 'tests/e2e/lib/terminal.py'), JSON.stringify(dialogue),
+        program('holdfastctl'), 'setup', '--dir', m.dir, ...FREE_PORTS], { env: m.env })).json;
+    for (const [keys, status] of [['sk-half\x03', 130], ['\x04', 2]]) {
+        const left = await talk(['key of OpenAI', keys]);
+        assert.deepEqual([left.status, left.echo, existsSync(m.dir)], [status, true, false], left.shown);
+    }
+    const { shown, status, unasked } = await talk(
+        ['key of OpenAI', 'sk-two words\n'], ['has a blank', `${PROVIDER_KEY}\n`],
+        ['Use Anthropic', 'maybe\n'], ['yes or no', 'n\n'], ['key of Anthropic', '\n'],
+        ['URL of a local server', `${local}\n`], ['lacks its path', `${local}/v1\n`], ['Its price', '\n'],
+        ['organisation [main]', 'acme\n'], ['budget', 'abc\n'], ['expected', '$25\n']);
+    assert.deepEqual([status, unasked], [0, []], shown);
+    assert.doesNotMatch(shown, /sk-two|sk-of-the|Provider +anthropic/);
+    assert.match(shown, /Organisation +acme\n +Budget +\$25\.00 a month/);
+    assert.equal((await talk()).status, 0, 'a second setup asks nothing');
+    [m.key] = /sk-hf-[\w-]+/.exec(shown);
+    await m.setup();
+    await m.run();
+    assert.deepEqual([(await m.call()).status, (await m.call('mock-small')).status], [200, 200]);
+});
+
+test('F67_run_keeps_the_programs_running', async (t) => {
+    const mock = await startMock(t), m = new Machine(t, mock);
+    const early = m.start('run');
+    await early.waitLine(/not set up in .*: run 'holdfastctl setup --dir/);
+    await m.setup(...FREE_PORTS);
+    let keeper = await m.run();
+
+    await t.test('a second one says so', async () => {
+        const second = m.start('run');
+        assert.equal((await second.exited).code, 2);
+        assert.match(second.story(), new RegExp(`another holdfastctl \\(process ${keeper.pid}\\) runs`));
+    });
+    await t.test('a program that dies is started again', async () => {
+        for (const name of ['holdfast-edge', 'holdfast-ledger', 'holdfast-edge']) {
+            const pid = childrenOf(keeper.pid)[name];
+            process.kill(pid, 'SIGKILL');
+            await until(`a new ${name}`, () => (childrenOf(keeper.pid)[name] ?? pid) !== pid);
+        }
+        await keeper.waitLine(/holdfast-edge ended by signal 9; next start in 0\.25 s/);
+        await until('a call', async () => (await m.call()).status === 200);
+    });
+    await t.test('SIGHUP is passed on', async () => {
+        appendFileSync(m.file('edge.conf'), '[alias small]\nmodels = gpt-4o-mini\n[route gpt-4o-mini]\nprovider = openai\n');
+        keeper.signal('SIGHUP');
+        await until('the alias', async () => (await m.call('small')).status === 200);
+    });
+    await t.test('SIGTERM lets a call end, and then stops the node', async () => {
+        const answer = await m.call('gpt-4o-mini', { stream: true, metadata: { mock_interval_ms: '30' } });
+        keeper.signal('SIGTERM');
+        assert.match(await answer.text(), /\[DONE\]/);
+        assert.equal((await keeper.exited).code, 0);
+        assert.match(keeper.lines.join('\n'), /"event":"ended","abandoned_holds":0[^]*"event":"stopping"/);
+    });
+    await t.test('when it is killed, no child stays', async () => {
+        keeper = await m.run();
+        const children = Object.values(childrenOf(keeper.pid));
+        assert.equal(children.length, 2);
+        await keeper.kill();
+        await until('the children to end', () => !children.some(isAlive));
+    });
+    const asOne = ['--user', '--map-current-user', '--pid', '--fork', '--kill-child'];
+    await t.test('as process 1', { skip: !works('unshare', ...asOne, 'true') && 'no namespaces here' }, async (t) => {
+        const outer = new Program('unshare', [...asOne, program('holdfastctl'), 'setup', '--run', '--dir', m.dir], { env: m.env });
+        t.after(() => outer.kill());
+        await outer.waitLine(/runs until/);
+        assert.equal((await m.call()).status, 200);
+        process.kill(childrenOf(outer.pid).holdfastctl, 'SIGTERM');
+        assert.equal((await outer.exited).code, 0);
+    });
+    await t.test('a program that refuses its configuration stays down', async () => {
+        appendFileSync(m.file('edge.conf'), 'no_such_key = 1\n');
+        keeper = m.start('run');
+        assert.equal((await keeper.exited).code, 2);
+        assert.equal(keeper.lines.filter((line) => /no_such_key/.test(line)).length, 1);
+        assert.match((await m.trySetup([])).stderr, /holdfast-edge ended with status 2:[^]*no_such_key/);
+    });
+});
+
+// The folders of the system are replaced in a mount namespace, so this machine stays as it is.
+const OWN_SYSTEM = `mount -t tmpfs none /run && mkdir /run/etc /run/work /run/bin /run/home && mount --bind "$BIN" /run/bin
+    mount -t overlay none -o lowerdir=/etc,upperdir=/run/etc,workdir=/run/work /etc && rm -rf /etc/holdfast
+    mount -t tmpfs none /var/lib && mount -t tmpfs none /var/log && chmod 777 /run/home
+    export PATH=/run/bin:$PATH HOME=/run/home XDG_STATE_HOME= && cd /`;
+const hasOwnSystem = process.getuid() === 0 && works('unshare', '--mount', 'bash', '-ec', `BIN=/usr/bin\n${OWN_SYSTEM}\nls /usr/sbin/useradd`);
+
+test('F67_the_usual_folders_of_root_and_of_a_user', { skip: !hasOwnSystem && 'needs root and a mount namespace' }, async (t) => {
+    const m = new Machine(t, await startMock(t));
+    const { stdout } = await run('unshare', ['--mount', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-ec', `exec 2>&1\n${OWN_SYSTEM}
+        user() { setpriv --reuid 65534 --regid 65534 --clear-groups "$@"; }
+        umask 077
+        holdfastctl setup ${FREE_PORTS.join(' ')} | tail -n 1
+        exec 3< <(exec holdfastctl run 2>&1) && grep -q prices_loaded <&3
+        for pid in $(cat /proc/$!/task/$!/children); do echo "child of $(stat -c %U /proc/$pid/)"; done
+        holdfastctl usage >/dev/null && holdfastctl web | cut -c1-4
+        holdfastctl certs issue --out /etc/holdfast/certs --kind edge --name edge-1 --force >/dev/null
+        (cd /etc/holdfast && stat -c '%n %U %a' edge.conf keys/openai operator.token certs/peer-ca.key certs/edge-1.pem /var/lib/holdfast/node /run/holdfast-edge)
+        user holdfastctl usage || user holdfastctl run || true
+        user holdfastctl setup --dir /etc/other || true
+        user holdfastctl setup ${FREE_PORTS.join(' ')} --org own | head -n 1
+        user holdfastctl run >/dev/null 2>&1 &
+        user holdfastctl status --wait 30 >/dev/null && user holdfastctl org show | grep -w name | tr -s ' '`],
+    { env: { ...m.env, BIN: dirname(program('holdfastctl')) }, deadlineMs: 90_000 });
+    assert.deepEqual(stdout.trim().split('\n'), [
+        'holdfastctl run', 'child of holdfast', 'child of holdfast', 'link', 'role',
+        'edge.conf root 644', 'keys/openai holdfast 600', 'operator.token root 600', 'certs/peer-ca.key root 600',
+        'certs/edge-1.pem holdfast 600', '/var/lib/holdfast/node holdfast 700', '/run/holdfast-edge holdfast 700',
+        'holdfastctl: /etc/holdfast/ctl.conf: Permission denied. Use sudo',
+        "holdfastctl: Holdfast is not set up in /run/home/.local/state/holdfast: run 'holdfastctl setup'. For an installation in /etc/holdfast, use sudo",
+        'holdfastctl: cannot write to /etc/other: Permission denied',
+        'Holdfast is set up in /run/home/.local/state/holdfast.', 'name own']);
+});
