@@ -1,0 +1,284 @@
+// SPDX-License-Identifier: Apache-2.0
+// The image, the compose file and the Helm chart, without an engine: their real commands run from the
+// unpacked image, in namespaces. The image is built on a small base that needs no mirror.
+// HOLDFAST_IMAGE_DIR=build/packages takes the one that tools/image has made there.
+import assert from 'node:assert/strict';
+import { cpSync, existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { after, describe } from 'node:test';
+import { Compose, healthy } from './lib/containers/compose.mjs';
+import { Engine, PROVIDER_URL } from './lib/containers/engine.mjs';
+import { buildImage, unpackImage } from './lib/containers/image.mjs';
+import { Kubernetes, objectsOf } from './lib/containers/kubernetes.mjs';
+import { program, root, temporary } from './lib/place.mjs';
+import { run } from './lib/process.mjs';
+import { until } from './lib/wait.mjs';
+
+process.env.PATH = `${root}/build/tools/kubernetes-helm/bin:${root}/build/tools/docker-compose/bin:${process.env.PATH}:/usr/sbin`;
+const CHART = join(root, 'tools/packaging/containers/helm/holdfast');
+const DATA = '/var/lib/holdfast';
+const place = temporary({ after });
+Object.assign(process.env, { HELM_CONFIG_HOME: place, HELM_CACHE_HOME: place, HELM_DATA_HOME: place, DOCKER_CONFIG: place });
+
+const works = async (script) => (await run('sh', ['-c', script], { check: false })).status === 0;
+const lacks = async (name) => !await works(`command -v ${name}`) && `${name} is not installed: tools/setup --tests`;
+const [noHelm, noCompose] = [await lacks('helm'), await lacks('docker-compose')];
+const noImage = await lacks('skopeo') || await lacks('umoci') ||
+    (!await works('unshare --mount --pid --fork --mount-proc --net ip link add bridge0 type bridge') && 'namespaces with other users need root');
+const image = noImage ? null : await unpackImage(process.env.HOLDFAST_IMAGE_DIR ?? await buildImage(place), place);
+const versionOf = (text) => /^holdfastctl (\S+)(?: \(commit (\w+))?/.exec(text).slice(1);
+const [version] = versionOf((await run(program('holdfastctl'), ['--version'])).stdout);
+
+const render = async (...args) => objectsOf((await run('helm', ['template', 'hf', CHART, ...args])).stdout);
+const ctlIn = async (container, ...args) => (await container.exec(['holdfastctl', ...args, '--json'])).json;
+const spent = async (container) => (await ctlIn(container, 'org', 'show', '--org', 'main')).usage_nanos;
+const ask = (engine, base, key, ...options) => engine.host.fetch(`${base}/chat/completions`, '-H', `Authorization: Bearer ${key}`,
+    '--json', JSON.stringify({ model: 'gpt-4o-mini', max_tokens: 16, messages: [{ role: 'user', content: 'Hello' }] }), ...options);
+async function call(...args) {
+    const { status, body } = await ask(...args);
+    assert.equal(status, 200, body);
+}
+const lastProviderKey = async (network) => Object.values(JSON.parse((await network.fetch(new URL('/mock/last', PROVIDER_URL).href)).body).headers)
+    .find((value) => value.startsWith('Bearer '))?.slice('Bearer '.length);
+
+/** The printed link signs a browser in. */
+async function signIn(engine, link, ...options) {
+    const { origin, hash } = new URL(link);
+    const { status, body } = await engine.host.fetch(`${origin}/admin/v1/session/start`, '-H', `Origin: ${origin}`,
+        '--json', JSON.stringify({ token: /\w\w-hf-[\w-]+/.exec(hash)[0] }), ...options);
+    assert.equal(status, 200, body);
+}
+
+/** A backup ends at the node's last checkpoint, so the first one may lack the last second. */
+async function backUp(node, to) {
+    const commit = Math.max(...(await ctlIn(node, 'status')).nodes.map((one) => one.commit_index));
+    await until(`a backup with entry ${commit}`, async () =>
+        Number(/(\d+):[0-9a-f]{64}/.exec((await node.exec(['holdfast-container', 'backup'], { to })).stderr)[1]) >= commit, { everyMs: 200 });
+}
+
+/** No file that the container can see has one of these texts. */
+async function assertSeesNone(container, texts) {
+    const { status, stdout } = await container.exec(['grep', '-RlsF', ...texts.flatMap((text) => ['-e', text]), '/etc/holdfast', DATA], { check: false });
+    assert.equal(stdout, '');
+    assert.notEqual(status, 0);
+}
+/** The operator's token, and a line of each authority's key. */
+const operatorOnly = (dir) => [['operator.token', 0], ['certs/peer-ca.key', 1], ['certs/client-ca.key', 1]]
+    .map(([name, line]) => readFileSync(join(dir, name), 'utf8').split('\n')[line]);
+
+async function oneMachine(t) {
+    const { config } = image;
+    assert.equal(image.name, `holdfast:${version}`);
+    assert.deepEqual(Object.keys(config.Volumes), [DATA]);
+    await run('sha256sum', ['--check', 'SHA256SUMS'], { cwd: join(image.docker, '..') });
+
+    const engine = await Engine.start(t, image, place);
+    const mounts = [[engine.volume(DATA), DATA, 'rw']];
+    const [, commit] = versionOf(await engine.once(['holdfastctl', '--version'], mounts));
+    assert.deepEqual(['version', 'revision', 'licenses'].map((name) => config.Labels[`org.opencontainers.image.${name}`]), [version, commit ?? '', 'Apache-2.0']);
+    async function start(hostname) {
+        const network = await engine.network();
+        await network.startMock();
+        const container = engine.run({ hostname, network, mounts, command: [...config.Entrypoint, '--budget', '5'],
+            env: { OPENAI_API_KEY: 'sk-of-the-provider', OPENAI_BASE_URL: PROVIDER_URL, HOLDFAST_PRICES_URL: 'http://127.0.0.1:9/' } });
+        await healthy(container, config.Healthcheck.Test);
+        const ports = Object.keys(config.ExposedPorts).map((port) => parseInt(port, 10));
+        return { container, published: ports.flatMap((port) => ['--connect-to', `127.0.0.1:${port}:${network.address}:${port}`]) };
+    }
+
+    const first = await start('first');
+    const printed = async (pattern) => (await first.container.process.waitLine(pattern))[0];
+    const [base, key] = [await printed(/http:\/\/127\.0\.0\.1:\d+\/v1/), await printed(/sk-hf-[\w-]+/)];
+    await call(engine, base, key, ...first.published);
+    await signIn(engine, await printed(/https:\S+#\S+/), '--cacert', join(mounts[0][0], 'certs/web-ca.crt'), ...first.published);
+    assert.match(readFileSync(`/proc/${first.container.pid}/status`, 'utf8'), /^Uid:\t7400\t[^]*^NSpid:.*\t1$/m);
+    await ctlIn(first.container, 'org', 'set', '--org', 'main', '--time-zone', 'Europe/Amsterdam');
+    const once = await spent(first.container);
+    assert.ok(once > 0);
+    const backup = join(place, 'one.tar');
+    await backUp(first.container, backup);
+    await first.container.stop();
+
+    const second = await start('second');
+    await call(engine, base, key, ...second.published);
+    assert.equal(await spent(second.container), 2 * once);
+    await second.container.stop();
+
+    await engine.once(['sh', '-c', 'mv data/node data/node.old && holdfast-container new-uuid . && holdfast-container restore'], mounts, { from: backup });
+    const third = await start('third');
+    assert.equal(await spent(third.container), once);
+    await call(engine, base, key, ...third.published);
+}
+
+async function composeFile(t) {
+    const dir = join(place, 'compose');
+    cpSync(join(root, 'tools/packaging/containers/compose'), dir, { recursive: true });
+    const edgeConf = join(dir, 'conf/edge.conf');
+    writeFileSync(edgeConf, readFileSync(edgeConf, 'utf8').replace(/https:\/\/api\S+/g, PROVIDER_URL));
+    const project = (await run('docker-compose', ['config', '--format', 'json'], { cwd: dir, env: { OPENAI_API_KEY: 'sk-of-the-provider' } })).json;
+    const engine = await Engine.start(t, image, place);
+    const compose = new Compose(engine, project);
+    const service = (name) => compose.containers.get(name);
+    async function callBoth(key) {
+        for (const [name, port] of [['edge-1', 7406], ['edge-2', 7407]]) {
+            await service(name).network.startMock();
+            await call(engine, `http://127.0.0.1:${port}/v1`, key, ...compose.published());
+            assert.equal(await lastProviderKey(service(name).network), 'sk-of-the-provider');
+        }
+    }
+
+    await compose.up();
+    const key = (await ctlIn(service('ctl'), 'key', 'create', '--org', 'main', '--label', 'first')).api_key;
+    await callBoth(key);
+    await signIn(engine, /http:[^"\s]+/.exec((await service('ctl').exec(['holdfastctl', 'web'])).stdout)[0], ...compose.published());
+    const secrets = operatorOnly(join(compose.volumes.get('operator'), 'cluster'));
+    await Promise.all(['edge-1', 'edge-2', 'node-1'].map((name) => assertSeesNone(service(name), secrets)));
+    const before = await spent(service('ctl'));
+    const backup = join(place, 'compose.tar');
+    await backUp(service('node-2'), backup);
+    await compose.down();
+
+    // The restore of docs/containers.md.
+    const once = (name, command, from) => engine.once(['holdfast-container', ...command], compose.mountsOf(name), { from, env: project.services[name].environment });
+    await once('files', ['new-uuid', 'cluster']);
+    await once('files', ['volumes']);
+    for (const name of ['node-1', 'node-2', 'node-3']) {
+        compose.volumes.delete(name);
+        await once(name, ['restore'], backup);
+    }
+    await compose.up();
+    assert.equal(await spent(service('ctl')), before);
+    await callBoth(key);
+    assert.equal((await ctlIn(service('ctl'), 'budget', 'list', '--org', 'main')).budgets.length, 1);
+}
+
+async function chartText() {
+    await run('helm', ['lint', '--strict', CHART]);
+    const find = (objects, kind, name) => objects.find((object) => object.kind === kind && object.metadata.name === name);
+    const usual = await render();
+    const nodes = find(usual, 'StatefulSet', 'hf-node');
+    assert.equal(nodes.spec.template.spec.containers[0].image, `holdfast:${version}`);
+    // Without these two, the first start waits for ever.
+    assert.equal(nodes.spec.podManagementPolicy, 'Parallel');
+    assert.equal(find(usual, 'Service', nodes.spec.serviceName).spec.publishNotReadyAddresses, true);
+
+    const changed = await render('--set', 'edge.settings.max_body=8388608,edge.autoscaling.enabled=true', '--is-upgrade');
+    const template = (objects, kind, name) => find(objects, kind, name).spec.template;
+    assert.notDeepEqual(template(changed, 'Deployment', 'hf-edge'), template(usual, 'Deployment', 'hf-edge'));
+    assert.deepEqual(template(changed, 'StatefulSet', 'hf-node'), nodes.spec.template);
+    assert.equal(find(changed, 'Deployment', 'hf-edge').spec.replicas, undefined);
+    assert.equal(find(changed, 'ConfigMap', 'hf-new-ledger').data.until, '');
+    for (const [value, cause] of [['node.count=2', /count/], ['edge.replica=3', /replica/], ['dashboard.url=https://llm.example.com', /needs edge.tlsSecret/]]) {
+        await assert.rejects(render('--set', value), cause);
+    }
+}
+
+async function chartLife(t) {
+    const engine = await Engine.start(t, image, place);
+    const cluster = new Kubernetes(engine);
+    const values = join(place, 'values.json');
+    writeFileSync(values, JSON.stringify({ edge: {
+        config: `[provider openai]\nbase_url = ${PROVIDER_URL}\napi_key_file = ../providers/openai\n[route *]\nprovider = openai\n`,
+        settings: { max_body: 8388608 },
+    } }));
+    const operator = engine.volume(DATA);
+    const script = (...args) => engine.once(['holdfast-container', ...args], [[operator, DATA, 'rw']]);
+    const providers = (key) => [{ kind: 'Secret', metadata: { name: 'holdfast-providers' }, data: { openai: btoa(key) } }];
+    await assert.rejects(script('secrets', 'hf'), /--new makes/);
+    cluster.apply([...objectsOf(await script('secrets', 'hf', '--new')), ...providers('sk-first'), ...await render('-f', values)]);
+    await assert.rejects(script('secrets', 'hf', '--new'), /exists/);
+
+    const set = cluster.get('StatefulSet', 'hf-node');
+    const startAll = (owner) => Promise.all(cluster.podNames(owner).map((name) => cluster.startPod(owner, name)));
+    const startNode = async (name) => cluster.publish(await cluster.startPod(set, name));
+    const allReady = (pods) => Promise.all(pods.map((pod) => pod.ready()));
+    let [nodes, edges, [ctl]] = await Promise.all([set, ...['hf-edge', 'hf-ctl'].map((name) => cluster.get('Deployment', name))].map(startAll));
+    let key;
+    const callEdge = (edge) => call(engine, edge.url('api', '/v1'), key);
+    const callAll = () => Promise.all(edges.map(callEdge));
+
+    await t.test('the first start, with names that come late', async () => {
+        assert.deepEqual([nodes.length, edges.length], [3, 2]);
+        await Promise.all(edges.map((edge) => edge.network.startMock('--latency-ms', '200')));
+        await until('an edge to live without a ledger', () => edges[0].passes('liveness'));
+        assert.equal(await edges[0].passes('readiness'), false);
+        nodes.forEach((pod) => cluster.publish(pod));
+        await allReady([...nodes, ctl, ...edges]);
+        key = (await ctlIn(ctl.container, 'key', 'create', '--org', 'main', '--label', 'first')).api_key;
+        await callAll();
+        await Promise.all([...edges, nodes[0]].map((pod) => assertSeesNone(pod.container, operatorOnly(join(operator, 'hf')))));
+        for (const edge of edges) {
+            assert.equal(readdirSync(join(edge.volumes.get('journal'), 'journal')).length, 1);
+        }
+    });
+
+    await t.test('the leader dies with its volume, and is seeded at another address', async () => {
+        const i = (await ctlIn(ctl.container, 'status')).leader - 1;
+        await nodes[i].delete('kill');
+        await callAll();
+        cluster.deleteClaim(`data-${nodes[i].name}`);
+        nodes[i] = await startNode(nodes[i].name);
+        const prepare = nodes[i].container;
+        await nodes[i].ready();
+        assert.match(await prepare.succeeds(), /verified at entry/);
+    });
+
+    await t.test('a rolling restart loses no call', async () => {
+        let rolling = true;
+        const calls = (async () => {
+            while (rolling) {
+                await callAll();
+            }
+        })();
+        calls.catch(() => {});
+        try {
+            for (const i of [2, 1, 0]) {
+                await nodes[i].delete('stop');
+                nodes[i] = await (await startNode(nodes[i].name)).ready();
+            }
+        } finally {
+            rolling = false;
+        }
+        await calls;
+    });
+
+    await t.test("a provider's new key is used without a restart", async () => {
+        cluster.apply(providers('sk-second'));
+        await until('the new key', async () => {
+            await callEdge(edges[0]);
+            return await lastProviderKey(edges[0].network) === 'sk-second';
+        });
+    });
+
+    await t.test('a node without a majority lives, and is not ready', async () => {
+        await backUp(nodes[0].container, join(place, 'helm.tar'));
+        await Promise.all([...edges, nodes[1], nodes[2]].map((pod) => pod.delete('stop')));
+        assert.deepEqual([await nodes[0].passes('liveness'), await nodes[0].passes('readiness')], [true, false]);
+        await Promise.all([nodes[0], ctl].map((pod) => pod.delete('stop')));
+    });
+
+    await t.test('empty volumes wait for a restore', async () => {
+        [...cluster.claims.keys()].forEach((claim) => cluster.deleteClaim(claim));
+        await script('new-uuid', 'hf');
+        cluster.apply([...objectsOf(await script('secrets', 'hf')), ...await render('-f', values, '--set', 'newLedger=false')]);
+        nodes = await Promise.all(cluster.podNames(set).map(startNode));
+        await nodes[0].container.process.waitLine(/no node has a ledger/);
+        assert.ok(![...cluster.claims.values()].some((dir) => existsSync(join(dir, 'node'))));
+        for (const pod of nodes.slice(0, 2)) {
+            await pod.container.exec(['holdfast-container', 'restore'], { from: join(place, 'helm.tar') });
+        }
+        await allReady(nodes);
+        edges = [await cluster.startPod(cluster.get('Deployment', 'hf-edge'), 'hf-edge-new')];
+        await edges[0].network.startMock();
+        await allReady(edges);
+        await callAll();
+    });
+}
+
+// They mostly wait.
+describe('containers', { concurrency: true }, () => {
+    test('one machine: docker run', { skip: noImage }, oneMachine);
+    test('compose: three nodes and two edges', { skip: noImage || noCompose }, composeFile);
+    test('helm: lint, versions and bad values', { skip: noHelm }, chartText);
+    test('helm: the life of what the chart renders', { skip: noImage || noHelm }, chartLife);
+});

@@ -1,0 +1,104 @@
+{{/* SPDX-License-Identifier: Apache-2.0
+What the parts share. Most take a list: the root, and the part: node, edge or ctl. */}}
+
+{{- define "holdfast.selector" -}}
+app.kubernetes.io/name: holdfast
+app.kubernetes.io/instance: {{ (first .).Release.Name }}
+app.kubernetes.io/component: {{ last . }}
+{{- end }}
+
+{{- define "holdfast.metadata" -}}
+{{- $root := first . -}}
+name: {{ $root.Release.Name }}-{{ last . }}
+namespace: {{ $root.Release.Namespace | quote }}
+labels:
+  {{- include "holdfast.selector" . | nindent 2 }}
+  app.kubernetes.io/version: {{ $root.Chart.AppVersion | quote }}
+  app.kubernetes.io/managed-by: {{ $root.Release.Service }}
+{{- end }}
+
+{{/* The head of a pod. A changed configuration changes its checksum, so the pods are replaced. */}}
+{{- define "holdfast.pod" -}}
+{{- $root := first . -}}
+{{- $values := get $root.Values (last .) -}}
+metadata:
+  labels:
+    {{- include "holdfast.selector" . | nindent 4 }}
+  annotations:
+    checksum/config: {{ include (printf "holdfast.%s.files" (last .)) $root | sha256sum | quote }}
+    {{- with $values.podAnnotations }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  automountServiceAccountToken: false
+  enableServiceLinks: false
+  securityContext:
+    runAsNonRoot: true
+    runAsUser: 7400
+    runAsGroup: 7400
+    fsGroup: 7400
+    fsGroupChangePolicy: OnRootMismatch
+    seccompProfile: {type: RuntimeDefault}
+  {{- with $root.Values.image.pullSecrets }}
+  imagePullSecrets: {{ toJson . }}
+  {{- end }}
+  {{- range $key, $value := pick $values "nodeSelector" "tolerations" "priorityClassName" }}
+  {{- if $value }}
+  {{ $key }}: {{ toJson $value }}
+  {{- end }}
+  {{- end }}
+{{- end }}
+
+{{- define "holdfast.container" -}}
+{{- $root := first . -}}
+{{- $values := get $root.Values (last .) -}}
+image: "{{ $root.Values.image.repository }}:{{ $root.Values.image.tag | default $root.Chart.AppVersion }}"
+imagePullPolicy: {{ $root.Values.image.pullPolicy }}
+command: [holdfast-container]
+terminationMessagePolicy: FallbackToLogsOnError
+resources: {{ toJson $values.resources }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+{{- end }}
+
+{{- define "holdfast.mounts" -}}
+- {name: conf, mountPath: /etc/holdfast/conf, readOnly: true}
+- {name: secret, mountPath: /etc/holdfast/secret, readOnly: true}
+- {name: tmp, mountPath: /tmp}
+{{- end }}
+
+{{/* Takes the root, the part, and the end of its Secret's name. 288 is the mode 0440. */}}
+{{- define "holdfast.volumes" -}}
+{{- $release := (first .).Release.Name -}}
+- name: conf
+  configMap: {name: {{ $release }}-{{ index . 1 }}}
+- name: secret
+  secret: {secretName: {{ $release }}-{{ last . }}, defaultMode: 288}
+- name: tmp
+  emptyDir: {}
+{{- end }}
+
+{{/* A term of anti-affinity: not on a machine that has a pod of this part. */}}
+{{- define "holdfast.apart" -}}
+topologyKey: kubernetes.io/hostname
+labelSelector:
+  matchLabels:
+    {{- include "holdfast.selector" . | nindent 4 }}
+{{- end }}
+
+{{- define "holdfast.spread" -}}
+topologySpreadConstraints:
+  - topologyKey: topology.kubernetes.io/zone
+    maxSkew: 1
+    whenUnsatisfiable: ScheduleAnyway
+    labelSelector:
+      matchLabels:
+        {{- include "holdfast.selector" . | nindent 8 }}
+{{- end }}
+
+{{/* A value for a configuration file. Helm would print 8388608 as 8.388608e+06. */}}
+{{- define "holdfast.text" -}}
+{{ kindIs "string" . | ternary . (toJson .) }}
+{{- end }}

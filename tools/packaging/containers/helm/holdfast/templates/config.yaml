@@ -1,0 +1,27 @@
+{{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
+{{- if not (regexMatch "^[a-z]([-a-z0-9]{0,38}[a-z0-9])?$" .Release.Name) }}
+{{- fail "the release's name must be at most 40 small letters, digits and '-', with a letter first" }}
+{{- end }}
+{{- range $part := list "node" "edge" "ctl" }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "holdfast.metadata" (list $ $part) | nindent 2 }}
+data:
+  {{- include (printf "holdfast.%s.files" $part) $ | nindent 2 }}
+{{- end }}
+{{- /* Until when empty nodes may begin a ledger. An upgrade keeps the time of the install. */}}
+{{- $until := "" }}
+{{- if and .Values.newLedger .Release.IsInstall }}
+{{- $until = dateInZone "2006-01-02T15:04:05Z" (now | dateModify "1h") "UTC" }}
+{{- else if .Values.newLedger }}
+{{- $until = lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-new-ledger" .Release.Name) | dig "data" "until" "" }}
+{{- end }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "holdfast.metadata" (list . "new-ledger") | nindent 2 }}
+data:
+  until: {{ $until | quote }}

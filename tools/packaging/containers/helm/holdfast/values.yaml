@@ -1,0 +1,82 @@
+# SPDX-License-Identifier: Apache-2.0
+# The chart needs three Secrets: RELEASE-nodes, RELEASE-edges and RELEASE-operator.
+# `holdfast-container secrets RELEASE --new` prints them. See docs/containers.md.
+
+image:
+  repository: holdfast # where you have pushed it
+  tag: "" # default: the chart's appVersion
+  pullPolicy: IfNotPresent
+  pullSecrets: [] # [{name: ...}]
+
+# In the hour after `helm install`, nodes that are all empty begin a ledger. Set it to false to
+# restore a backup. A tool that uses `helm template` starts that hour again with each run: there,
+# set it to false after the first start.
+newLedger: true
+
+# A new ledger gets this organisation, with a budget in dollars a month. An empty name: none.
+firstOrg:
+  name: main
+  budget: 100
+
+listenAddress: 0.0.0.0 # "[::]" where pods have IPv6 only
+
+node:
+  count: 3 # 3 or 5, as given to `holdfast-container secrets`. It cannot be changed later.
+  storage:
+    size: 20Gi
+    className: "" # default: the cluster's
+  antiAffinity: required # each node on a machine of its own; `preferred` for a trial on fewer
+  config: "" # more sections of node.conf, as [limits] or [log]
+  resources:
+    requests: {cpu: 500m, memory: 1Gi}
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ""
+
+edge:
+  replicas: 2
+  autoscaling:
+    enabled: false
+    minReplicas: 2
+    maxReplicas: 10
+    cpuPercent: 70
+  # The Secret with the providers' keys. Each entry is a file in ../providers. An empty name: none.
+  providerSecret: holdfast-providers
+  # Providers, routes, aliases and patterns, as in edge.conf.
+  config: |
+    [provider openai]
+    base_url = https://api.openai.com/v1
+    api_key_file = ../providers/openai
+
+    [route *]
+    provider = openai
+  settings: {} # more keys of [edge], as {max_body: 8388608}
+  courier: {} # more keys of [courier], as {smtp: "smtp://mail:587", from: alerts@example.com}
+  workers: 2 # threads of each edge
+  drainSeconds: 120 # how long running calls may go on when a pod is stopped
+  tlsSecret: "" # a Secret of the type kubernetes.io/tls. An empty name: plain HTTP.
+  trustedProxies: [] # addresses or ranges whose X-Forwarded-For counts
+  service:
+    type: ClusterIP
+    port: 7406
+    annotations: {}
+  resources:
+    requests: {cpu: 500m, memory: 256Mi}
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ""
+
+dashboard:
+  # As browsers reach it: https://HOST. It needs edge.tlsSecret or edge.trustedProxies, and makes
+  # the Service RELEASE-dashboard. Without it, only `kubectl port-forward` reaches the dashboard.
+  url: ""
+
+ctl:
+  resources:
+    requests: {cpu: 10m, memory: 32Mi}
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ""
