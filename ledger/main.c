@@ -49,19 +49,19 @@ static bool check_folder(const struct args *args, const char *dir, const char *k
 
 static enum node_exit check(const struct node_config *config, const struct args *args)
 {
-    const struct net_tls_files peer = {.ca_file = config->peer_ca, .cert_file = config->peer_cert};
-    const struct net_tls_files client = {.ca_file = config->client_ca,
-                                         .cert_file = config->client_cert};
-    struct net_revoked *revoked = NULL;
+    struct net_tls_files peer = {.ca_file = config->peer_ca, .cert_file = config->peer_cert};
+    struct net_tls_files client = {.ca_file = config->client_ca, .cert_file = config->client_cert};
     char why[256], message[PATH_MAX + 256];
-    if ((config->revoked && net_revoked_open(&revoked, config->revoked, why) != 0) ||
-        net_tls_check(&peer, config->self->peer_name, why) != 0 ||
-        net_tls_check(&client, config->self->client_name, why) != 0) {
+    bool ok = !config->revoked || net_revoked_open(&peer.revoked, config->revoked, why) == 0;
+    client.revoked = peer.revoked;
+    ok = ok && net_tls_check(&peer, config->self->peer_name, why) == 0 &&
+         net_tls_check(&client, config->self->client_name, why) == 0;
+    net_revoked_close(peer.revoked);
+    if (!ok) {
         (void)snprintf(message, sizeof message, "%s: [tls] %s", args_text(args, "config"), why);
         args_error(args, "config", message);
         return NODE_EXIT_USAGE;
     }
-    net_revoked_close(revoked);
     if (!check_folder(args, config->data, "[node] data") ||
         (config->archive && !check_folder(args, config->archive, "[log] archive")))
         return NODE_EXIT_USAGE;

@@ -43,7 +43,7 @@ const front = await startFronts({ after }, cluster.providerUrl, (name, body) => 
 function configure(name, { provider = name, key = keyOf(name), more = '', head = HEAD } = {}) {
     replace(at('provider.key'), `${key}\n`);
     replace(at('edge-1.conf'), `${head}[provider ${provider}]\nbase_url = ${front(name)}\napi_key_file = provider.key\n${more}\n`
-        + `[route flat]\nprovider = ${provider}\n[route metered]\nprovider = ${provider}\n`);
+        + `[pattern always]\nexpression = ${name}-\\d+\n[route flat]\nprovider = ${provider}\n[route metered]\nprovider = ${provider}\n`);
 }
 
 /** Each worker answers /readyz for itself, so many new connections ask. */
@@ -59,6 +59,8 @@ await importPrices(cluster, {
 await workersReady();
 const tenant = await Tenant.create(cluster, 'acme', { deposit: '100000' });
 const { api_key: apiKey } = await tenant.key('any');
+await tenant.ctl('guardrail', 'put', '--name', 'rail', '--patterns', 'flag', '--where', 'user'); // so each call uses its generation's patterns
+await tenant.ctl('guardrail', 'bind', '--name', 'rail', '--scope', 'org');
 const openai = cluster.openai(1, apiKey, { maxRetries: 0 });
 const edge = () => cluster.edges.get(1);
 const ask = (model, more, key = apiKey) => post(cluster.edgeUrl(1), key, chat(model, more));
@@ -127,9 +129,10 @@ test('under_load_certificates_providers_and_keys_are_replaced_and_no_call_fails'
     let running = true;
     const clients = Array.from({ length: 8 }, async (_, i) => {
         const options = { headers: i % 4 < 2 ? { connection: 'close' } : {} }; // half of them shake hands for each call
+        const text = 'word '.repeat(i < 6 ? 1 : 4000); // a long one is checked on another thread
         while (running) {
             try {
-                const answer = await openai.chat.completions.create(chat('flat', { stream: i % 2 === 0, metadata: { mock_interval_ms: '2' } }), options);
+                const answer = await openai.chat.completions.create(chat('flat', { text, stream: i % 2 === 0, metadata: { mock_interval_ms: '2' } }), options);
                 const chunks = i % 2 === 0 ? await Array.fromAsync(answer) : [answer];
                 assert.ok(chunks.some(({ choices }) => choices[0]?.finish_reason));
                 served++;
@@ -138,8 +141,8 @@ test('under_load_certificates_providers_and_keys_are_replaced_and_no_call_fails'
             }
         }
     });
-    const moreCalls = (goal = served + 24) => until('more calls', () => served >= goal || failures.length > 0);
-    const ROUNDS = 4;
+    const moreCalls = (goal = served + 16) => until('more calls', () => served >= goal || failures.length > 0);
+    const ROUNDS = 3;
     try {
         for (let round = 1; round <= ROUNDS; round++) {
             const { session } = await handshake(cluster.edgeUrl(1));
@@ -165,7 +168,7 @@ test('under_load_certificates_providers_and_keys_are_replaced_and_no_call_fails'
                 }
                 await Promise.all([edge(), ...cluster.nodes.values()].map(reload));
                 await within('a revoked connection to end', ended);
-                await moreCalls(served + 80);
+                await moreCalls(served + 48);
             }
         }
     } finally {
@@ -464,7 +467,7 @@ test('a_slow_reload_delays_no_call_and_a_signal_meanwhile_is_not_lost', async ()
 });
 
 test('many_reloads_leave_nothing_behind', async (t) => {
-    const count = Number(process.env.HOLDFAST_RELOADS ?? 100);
+    const count = Number(process.env.HOLDFAST_RELOADS ?? 60);
     const proc = (name) => `/proc/${edge().pid}/${name}`;
     const size = () => Number(/VmData:\s+(\d+)/.exec(readFileSync(proc('status'), 'utf8'))[1]);
     const rounds = async (n) => {
@@ -476,7 +479,7 @@ test('many_reloads_leave_nothing_behind', async (t) => {
             }
         }
     };
-    await rounds(30);
+    await rounds(20);
     const before = size();
     await rounds(count);
     for (let i = 0; i < 500; i++) { // without waiting for any

@@ -110,6 +110,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in less than three weeks"
+      - alert: HoldfastReloadFailed
+        expr: holdfast_ledger_reload_failed == 1 or holdfast_edge_reload_failed == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refused its new files and uses the old ones: see reload_failed in its log"
       - alert: HoldfastCheckpointsStopped
         expr: holdfast_ledger_checkpoint_age_seconds > 600 and holdfast_ledger_records_changed > 0
         for: 5m
