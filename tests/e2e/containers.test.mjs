@@ -90,7 +90,7 @@ async function oneMachine(t) {
     const printed = async (pattern) => (await first.container.process.waitLine(pattern))[0];
     const [base, key] = [await printed(/http:\/\/127\.0\.0\.1:\d+\/v1/), await printed(/sk-hf-[\w-]+/)];
     await call(engine, base, key, ...first.published);
-    await signIn(engine, await printed(/https:\S+#\S+/), '--cacert', join(mounts[0][0], 'certs/web-ca.crt'), ...first.published);
+    await signIn(engine, await printed(/http:\S+#\S+/), ...first.published);
     assert.match(readFileSync(`/proc/${first.container.pid}/status`, 'utf8'), /^Uid:\t7400\t[^]*^NSpid:.*\t1$/m);
     await ctlIn(first.container, 'org', 'set', '--org', 'main', '--time-zone', 'Europe/Amsterdam');
     const once = await spent(first.container);
