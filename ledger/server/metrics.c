@@ -3,6 +3,7 @@
 
 #include "ledger/server/certificates.h"
 #include "ledger/store/log_store.h"
+#include "proto/alert.h"
 #include "proto/metrics/port.h"
 #include "proto/metrics/process.h"
 #include "proto/net/keyring.h"
@@ -29,6 +30,7 @@ struct figures {
     int64_t clock_us, drift;
     uint32_t open_holds, level;
     struct core_alert_counts alerts;
+    struct core_courier courier;
     unsigned waiting;
     uint64_t answered, changed, cached;
     struct pump_stats pump;
@@ -43,7 +45,7 @@ struct server_metrics {
     struct log_store *log;
     struct metrics_port *port;
     const struct server_certificates *certificates;
-    uint64_t next_ms;                   /* the loop's */
+    uint64_t next_ms; /* the loop's */
     pthread_mutex_t mutex;
     struct figures figures;
 };
@@ -72,6 +74,7 @@ static void take(const struct node *n, struct figures *f)
                           .open_holds = core_machine_open_holds(n->machine),
                           .level = core_machine_level(n->machine),
                           .alerts = core_machine_alerts(n->machine),
+                          .courier = core_machine_courier(n->machine, n->view.now.wall_us),
                           .waiting = intake_waiting(&n->intake),
                           .answered = n->intake.commands,
                           .changed = core_machine_changed(n->machine),
@@ -263,6 +266,14 @@ static void put_alerts(struct metrics_text *t, const struct core_alert_counts *a
                 "Alerts that could not be delivered, and are not tried any more.", a->dead);
 }
 
+static void put_courier(struct metrics_text *t, const struct core_courier *c)
+{
+    metrics_one(t, "holdfast_ledger_courier_up", METRICS_GAUGE, "1 if a courier delivers alerts.",
+                proto_courier_serves(c->state, PROTO_CHANNEL_webhook));
+    metrics_one(t, "holdfast_ledger_channels_unserved", METRICS_GAUGE,
+                "Receivers of alerts that no courier delivers to.", c->unserved);
+}
+
 static void put_state(struct metrics_text *t, const struct figures *f)
 {
     metrics_one(t, "holdfast_ledger_open_holds", METRICS_GAUGE, "Holds that are open.",
@@ -353,6 +364,7 @@ static void write_figures(void *arg, struct metrics_text *t)
         put_holds(t, &f.counters);
         put_state(t, &f);
         put_alerts(t, &f.alerts);
+        put_courier(t, &f.courier);
     }
     put_disk(t, m);
     put_certificates(t, m);

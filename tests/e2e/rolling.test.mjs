@@ -217,6 +217,11 @@ test('F43_old_edges_and_tools_work_at_the_new_level', async (t) => {
 });
 
 test('F43_a_rolling_restart_refuses_nobody', async (t) => {
+    // The channels without a courier did not stop the upgrade. At the new level they are a fault.
+    assert.match((await seenWith(NEW).tryCtl('status', '--strict')).json.unwell, /nothing delivers alerts/);
+    for (const name of ['new-tools', 'old-level', 'old-tools']) {
+        await cluster.ctl('channel', 'delete', '--org', name, '--channel', 'hook');
+    }
     await underLoad(t, 'restarted', async (load) => {
         for (const n of NODES) {
             await restartNode(load, n, NEW);

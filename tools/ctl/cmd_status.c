@@ -151,7 +151,7 @@ static bool cluster_out(struct ctl *c, const struct ctl_node *nodes, const struc
     } else {
         out_null(c, c->out, "leader");
     }
-    bool well = health_out(c, nodes, leader, ctl_courier_fault(courier), health);
+    bool well = health_out(c, nodes, leader, ctl_courier_unwell(c, courier), health);
     if (leader)
         out_bool(c, c->out, "refusing", leader->refusing);
     else
@@ -209,7 +209,8 @@ static int status(void *ctx, const struct args *a)
             return rv;
         leader = ctl_nodes_leader(nodes, c->conf.ledger.cluster.n_nodes);
         courier = leader ? ctl_courier_ask(c) : (struct proto_courier_row){0};
-        if ((leader && (!strict || (all_well(c, nodes, leader) && !ctl_courier_fault(&courier)))) ||
+        if ((leader &&
+             (!strict || (all_well(c, nodes, leader) && !ctl_courier_unwell(c, &courier)))) ||
             base_mono_ms() >= until_ms)
             break;
         (void)nanosleep(&(struct timespec){.tv_nsec = POLL_NS}, NULL);

@@ -38,7 +38,7 @@ static const struct args_exit exits[] = {
     {CTL_REFUSED, "the ledger refused the command"},
     {CTL_USAGE, "the command line or the configuration is wrong"},
     {CTL_UNAVAILABLE, "the ledger is not available, or the outcome is unknown"},
-    {CTL_UNWELL, "status --strict: a node is not well"},
+    {CTL_UNWELL, "status --strict: a node is not well, or alerts are not delivered"},
     {0}};
 
 const struct args_program *ctl_program(void)

@@ -32,10 +32,18 @@ const char *ctl_courier_fault(const struct proto_courier_row *courier)
     return courier->unserved > 0 ? admin_delivery_text(courier->state, true) : NULL;
 }
 
+const char *ctl_courier_unwell(const struct ctl *c, const struct proto_courier_row *courier)
+{
+    const bool counts = c->client && ledger_client_level(c->client) >= PROTO_LEVEL_CREDIT;
+    return counts ? ctl_courier_fault(courier) : NULL;
+}
+
 void ctl_courier_out(struct ctl *c, const struct proto_courier_row *courier)
 {
     if (courier->state == 0)
         return;
     out_text(c, c->out, "courier", proto_courier_name(courier->state));
     out_uint(c, c->out, "channels_unserved", courier->unserved);
+    if (ctl_courier_fault(courier) && !ctl_courier_unwell(c, courier))
+        out_text(c, c->out, "notice", ctl_courier_fault(courier));
 }
