@@ -180,10 +180,10 @@ test('F67_setup_never_begins_anew_where_a_part_is_lost', async (t) => {
 test('F67_a_setup_that_is_killed_is_finished_by_the_next', async (t) => {
     const mock = await startMock(t);
     // Each setup is killed at its n-th change of a file. n grows, so the last one is not.
-    for (const step of process.env.HOLDFAST_LONG ? [1, 1, 1, 1, 2, 2, 3, 3, 5] : [2]) {
+    // HOLDFAST_SETUP_KILLS=200 makes a longer run.
+    for (let kills = 0, step = 1; kills < Number(process.env.HOLDFAST_SETUP_KILLS ?? 5); step = step % 5 + 1) {
         const m = new Machine(t, mock), args = [...FREE_PORTS, '--local-url', `${mock}/v1`];
         const keys = new Set();
-        let kills = 0;
         mkdirSync(m.file('data'), { recursive: true });
         for (let n = 1; !existsSync(m.file('setup.done')); n += step) {
             let changes = 0;
@@ -196,8 +196,6 @@ test('F67_a_setup_that_is_killed_is_finished_by_the_next', async (t) => {
             kills += code === null;
             setup.lines.join('\n').match(/sk-hf-[\w-]+/g)?.forEach((key) => keys.add(key));
         }
-        t.diagnostic(`${kills} kills`);
-        assert.ok(kills >= 3);
         assert.equal(keys.size, 1);
         [m.key] = keys;
         await m.setup();
@@ -326,4 +324,36 @@ test('F67_the_usual_folders_of_root_and_of_a_user', { skip: !hasOwnSystem && 'ne
         "holdfastctl: Holdfast is not set up in /run/home/.local/state/holdfast: run 'holdfastctl setup'. For an installation in /etc/holdfast, use sudo",
         'holdfastctl: cannot write to /etc/other: Permission denied',
         'Holdfast is set up in /run/home/.local/state/holdfast.', 'name own']);
+});
+
+// tests/install has the real systemd. This one notes what it is asked, and runs a unit's command.
+const SYSTEMCTL = `#!/bin/bash
+echo "$*" >>/run/asked
+case $1:$3 in
+is-active:*) [ -e /run/active ] ;;
+enable:*.service)
+    [ -e /run/$3 ] || setsid -f setpriv --reuid holdfast --regid holdfast --clear-groups \\
+        bash -c "$(sed -n 's/^ExecStart=//p' /etc/systemd/system/$3)" >/run/$3 2>&1
+    touch /run/active ;;
+esac`;
+
+test('F67_units_name_the_programs_of_any_prefix', { skip: !hasOwnSystem && 'needs root and a mount namespace' }, async (t) => {
+    const m = new Machine(t, await startMock(t));
+    const { stdout } = await run('unshare', ['--mount', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-ec', `exec 2>&1\n${OWN_SYSTEM}
+        mkdir -p /run/systemd/system /etc/systemd/system /run/path '/run/my prefix/'{bin,lib/systemd/system}
+        echo "$SYSTEMCTL" >/run/path/systemctl && chmod 755 /run/path/systemctl && PATH=/run/path:$PATH
+        rm -f /etc/systemd/system/holdfast-* && mount --bind /run/bin '/run/my prefix/bin'
+        setup() { '/run/my prefix/bin/holdfastctl' setup ${FREE_PORTS.join(' ')} "$@"; }
+        setup || ls /etc/holdfast || true
+        cp "$UNITS"/*.{service,timer} '/run/my prefix/lib/systemd/system'
+        chmod 700 '/run/my prefix' && setup || true
+        chmod 755 '/run/my prefix' && setup --price-timer
+        echo '# mine' >/etc/systemd/system/holdfast-prices.timer && setup >/dev/null
+        grep -h '^Exec.*holdfast\\|^# mine' /etc/systemd/system/holdfast-{edge.service,prices.*}
+        grep enable /run/asked | head -n 3
+        holdfastctl run || true`],
+    { env: { ...m.env, SYSTEMCTL, BIN: dirname(program('holdfastctl')), UNITS: join(root, 'tools/packaging') }, deadlineMs: 90_000 });
+    assert.match(stdout, /holdfast-ledger.service is missing.*\nls: .*No such file.*\n.*other users cannot run them[^]*systemd runs Holdfast, and starts/);
+    assert.match(stdout, /^ExecStart="\/run\/my prefix\/bin\/holdfast-edge" --config [^]*^ExecStart="\/run\/my prefix\/bin\/holdfastctl" price update.*\n# mine$/m);
+    assert.match(stdout, /--now holdfast-ledger.service\n.*--now holdfast-edge.service\n.*--now holdfast-prices.timer\n.*systemd runs Holdfast already/);
 });

@@ -42,8 +42,7 @@ static void add_own_hosts(struct setup *s)
         return;
     for (const struct ifaddrs *i = list; i; i = i->ifa_next)
         if (i->ifa_addr && i->ifa_addr->sa_family == AF_INET &&
-            inet_ntop(AF_INET, &((struct sockaddr_in *)(void *)i->ifa_addr)->sin_addr, name,
-                      sizeof name))
+            inet_ntop(AF_INET, &((struct sockaddr_in *)i->ifa_addr)->sin_addr, name, sizeof name))
             (void)add_host(s, name);
     freeifaddrs(list);
 }
@@ -182,6 +181,11 @@ int setup_read_answers(struct setup *s)
         (void)fprintf(stderr,
                       "This sets Holdfast up in %s.\nEnter takes what stands in brackets.\n\n",
                       s->place.dir);
+    if (rv == CTL_OK && asks && getenv("SUDO_USER") && !getenv("OPENAI_API_KEY") &&
+        !getenv("ANTHROPIC_API_KEY"))
+        (void)fprintf(
+            stderr,
+            "sudo does not pass $OPENAI_API_KEY or $ANTHROPIC_API_KEY on: paste your keys.\n");
     if (rv == CTL_OK)
         rv = providers_read(c, a, asks, &s->providers);
     if (rv == CTL_OK && asks && !args_given(a, "org"))

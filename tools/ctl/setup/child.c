@@ -54,6 +54,7 @@ static void become(const struct child *child, const struct groups *groups, pid_t
 pid_t child_start(const struct child *child)
 {
     const struct groups groups = groups_of(child->user);
+    (void)signal(SIGCHLD, SIG_DFL); /* if it is ignored, waitpid() tells nothing */
     const pid_t parent = getpid(), pid = fork();
     if (pid != 0)
         return pid;

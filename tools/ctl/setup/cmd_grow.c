@@ -244,8 +244,10 @@ static int write_machines(struct grow *g)
     for (unsigned n = 2; rv == CTL_OK && n <= g->plan.nodes; n++)
         if (disk_has(out, numbered("machine-", n, "").text))
             rv = ctl_fail(c, CTL_USAGE, "exists", "%s/machine-%u exists: remove it first", out, n);
-    if (rv == CTL_OK && !disk_has(out, ".") && (rv = disk_folders(c, out)) == CTL_OK)
+    if (rv == CTL_OK && !disk_has(out, ".")) {
+        rv = disk_folders(c, out);
         (void)give_to_caller(out, NULL, 0, NULL);
+    }
     for (unsigned n = 2; rv == CTL_OK && n <= g->plan.nodes; n++) {
         const struct disk_path dir = disk_path(out, numbered("machine-", n, "").text);
         rv = write_machine(g, dir.text, n);

@@ -10,7 +10,13 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { START_MS = 60000, POLL_US = 20000, JOIN_MS = 600000, JOIN_TRY_MS = 1000 };
+enum {
+    START_MS = 60000,
+    START_AGAIN_MS = 15000,
+    POLL_US = 20000,
+    JOIN_MS = 600000,
+    JOIN_TRY_MS = 1000
+};
 
 /* ---- before anything is written ---- */
 
@@ -88,10 +94,11 @@ static int open_keeper(struct setup *s)
 /* Fails if a program has ended, or the time is up. */
 static int pause_for(struct setup *s, uint64_t since_ms, const char *unit, const char *why)
 {
-    if (base_mono_ms() - since_ms > START_MS)
+    const unsigned most_ms = s->found == PLACE_INSTALLED ? START_AGAIN_MS : START_MS;
+    if (base_mono_ms() - since_ms > most_ms)
         return ctl_fail(s->c, CTL_UNAVAILABLE, "unavailable",
-                        "%.*s is not ready after %d s: %s%s%s", (int)strcspn(unit, "."), unit,
-                        START_MS / 1000, why, s->systemd ? ". See: journalctl -u " : "",
+                        "%.*s is not ready after %u s: %s%s%s", (int)strcspn(unit, "."), unit,
+                        most_ms / 1000, why, s->systemd ? ". See: journalctl -u " : "",
                         s->systemd ? unit : "");
     if (s->keeper.lock > 0)
         return keeper_watch(s->c, &s->keeper);
@@ -128,7 +135,8 @@ static int await_leader(struct setup *s)
     int rv;
     while ((rv = SETUP_CALL(s, NULL, "status")) == CTL_UNAVAILABLE) {
         s->c->error[0] = '\0';
-        if ((rv = pause_for(s, since_ms, UNITS_NODE, "the ledger has no leader")) != CTL_OK)
+        rv = pause_for(s, since_ms, UNITS_NODE, "the ledger has no leader");
+        if (rv != CTL_OK)
             break;
     }
     return rv;
@@ -148,7 +156,8 @@ static int add_node(struct setup *s)
         if (tries % 20 == 3)
             (void)fprintf(stderr, "holdfastctl: waiting. %s\n", c->error);
         c->error[0] = '\0';
-        if (s->keeper.lock > 0 && (rv = keeper_watch(c, &s->keeper)) != CTL_OK)
+        rv = s->keeper.lock > 0 ? keeper_watch(c, &s->keeper) : CTL_OK;
+        if (rv != CTL_OK)
             break;
     }
     c->timeout_ms = timeout_ms;
@@ -157,7 +166,12 @@ static int add_node(struct setup *s)
 
 static int start_edge(struct setup *s)
 {
-    return disk_has(s->place.dir, "edge.conf") ? start(s, KEEPER_EDGE, UNITS_EDGE) : CTL_OK;
+    if (!disk_has(s->place.dir, "edge.conf"))
+        return CTL_OK;
+    /* Only the unit gives the edge the variables of providers.env. */
+    const bool checks = s->systemd && !disk_has(s->place.dir, "providers.env");
+    const int rv = checks ? check_program(s, "holdfast-edge", "edge.conf") : CTL_OK;
+    return rv == CTL_OK ? start(s, KEEPER_EDGE, UNITS_EDGE) : rv;
 }
 
 static int await_edge(struct setup *s)
@@ -182,7 +196,12 @@ static int await_again(struct setup *s)
         return ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
     if (cluster.n_nodes > 1 || !disk_has(s->place.dir, "edge.conf"))
         return CTL_OK;
-    return await_edge(s);
+    const int rv = await_edge(s);
+    if (rv == CTL_OK || !args_given(s->a, "run") || strcmp(s->c->code, "unavailable") != 0)
+        return rv;
+    (void)fprintf(stderr, "holdfastctl: warning: %s\n", s->c->error); /* it may become ready yet */
+    s->c->error[0] = '\0';
+    return CTL_OK;
 }
 
 static int start_timer(struct setup *s)

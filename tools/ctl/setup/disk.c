@@ -69,6 +69,19 @@ int disk_rename(struct ctl *c, const char *dir, const char *from, const char *to
     return disk_sync(c, dir);
 }
 
+/* What a killed disk_write() has left. In a container the next process has the same id, and would
+ * meet its own temporary name. */
+static void remove_leftovers(const char *dir, const char *fresh)
+{
+    DIR *d = opendir(dir);
+    for (const struct dirent *e; d && (e = readdir(d)) != NULL;)
+        if (strncmp(e->d_name, fresh, strlen(fresh)) == 0 &&
+            strncmp(e->d_name + strlen(fresh), ".new-", 5) == 0)
+            (void)unlink(disk_path(dir, e->d_name).text);
+    if (d)
+        (void)closedir(d);
+}
+
 int disk_write(struct ctl *c, const char *dir, const char *name, const char *text, mode_t mode)
 {
     struct certs_error why;
@@ -76,6 +89,7 @@ int disk_write(struct ctl *c, const char *dir, const char *name, const char *tex
     char fresh[CERTS_PATH_MAX];
     const bool exists = stat(disk_path(dir, name).text, &old) == 0;
     (void)snprintf(fresh, sizeof fresh, "%s.next", name);
+    remove_leftovers(dir, fresh);
     if (certs_store_write(dir, fresh, text, exists ? old.st_mode & 0777 : mode, true, &why) != 0)
         return ctl_fail(c, CTL_USAGE, "files", "%s", why.text);
     if (exists && geteuid() == 0 && lchown(disk_path(dir, fresh).text, old.st_uid, old.st_gid) != 0)
