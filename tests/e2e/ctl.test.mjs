@@ -336,8 +336,8 @@ test('F12_names_are_labels_and_a_name_of_two_is_never_guessed', async () => {
     assert.equal((await twins[0].ctl('key', 'create', '--label', 'k', '--team', 'same')).team, two.team);
 
     const hook = () => twins[0].ctl('channel', 'put', '--kind', 'webhook', '--to', 'https://example.com', '--label', 'hook');
-    assert.deepEqual([(await hook()).notice, (await hook()).notice],
-        [undefined, '2 channels have this name now: use the number instead']);
+    assert.doesNotMatch((await hook()).notice, /this name/); // it tells that no courier runs
+    assert.match((await hook()).notice, /^2 channels have this name now: use the number instead$/m);
 
     // A name that is another team's number, and an org named like a UUID.
     const three = await twins[0].ctl('team', 'create', '--name', String(two.team));
