@@ -157,8 +157,24 @@ static void note_first_format(const struct job *j, const char *dir, const char *
     (void)fprintf(stderr, "%s: %s. %s\n", j->args->path, why.text, next);
 }
 
+/* Says so if reports lack something. mend: what to do. Writes the member of the JSON object, too. */
+static void note_usage(const struct job *j, const struct backup_manifest *m, bool whole,
+                       const char *mend)
+{
+    if (j->args->json)
+        (void)printf(",\"usage_whole\":%s", whole ? "true" : "false");
+    if (m->no_usage.text[0])
+        (void)fprintf(stderr, "%s: warning: the usage store is not copied: %s\n", j->args->path,
+                      m->no_usage.text);
+    if (whole || !mend)
+        return;
+    if (m->log_first == 1)
+        mend = "Calls from before a migration stay a gap";
+    (void)fprintf(stderr, "%s: warning: reports will have a gap. %s\n", j->args->path, mend);
+}
+
 static void copied(const struct job *j, const char *dir, const struct backup_manifest *m,
-                   const char *next)
+                   const char *next, bool usage_whole, const char *usage_mend)
 {
     char head[HEAD_TEXT], cluster[PROTO_UUID_TEXT], clock[40];
     struct proto_text t = proto_text_over(clock, sizeof clock);
@@ -169,6 +185,7 @@ static void copied(const struct job *j, const char *dir, const struct backup_man
     if (j->args->json)
         put_directory(dir);
     note_first_format(j, dir, next);
+    note_usage(j, m, usage_whole, usage_mend);
     if (j->args->json) {
         (void)printf(",\"cluster\":\"%s\",\"node\":%" PRIu64 ",\"index\":%" PRIu64
                      ",\"term\":%" PRIu64 ",\"time\":\"%s\",\"chain\":\"%s\",\"records\":%" PRIu64
@@ -207,7 +224,12 @@ int cli_backup(void *config, const struct args *args)
         return fail(&job, NODE_EXIT_USAGE, why.text);
     if (rv)
         return failed(&job, rv, &why);
-    copied(&job, to, &m, "To use this backup, restore it, and then run migrate.");
+    copied(
+        &job, to, &m, "To use this backup, restore it, and then run migrate.",
+        backup_usage_is_whole(&m) || m.log_first == 1,
+        node->usage
+            ? "Back up a node without gaps, or keep an archive of the log for 'restore --archive'"
+            : NULL);
     return NODE_EXIT_OK;
 }
 
@@ -230,13 +252,18 @@ int cli_restore(void *config, const struct args *args)
                                            .id = identity_of(node),
                                            .conf = conf,
                                            .conf_len = (size_t)len,
+                                           .usage = node->usage,
+                                           .archive = args_text(args, "archive"),
                                            .segment_bytes = node->segment_bytes};
     int rv = format_check(node->data, &why);
     if (rv == 0)
         rv = restore_make(args_text(args, "from"), &restore, &watch, &m, &why);
     if (rv)
         return failed(&job, rv, &why);
-    copied(&job, node->data, &m, "It is restored; now run migrate.");
+    copied(&job, node->data, &m, "It is restored; now run migrate.", backup_usage_is_whole(&m),
+           node->usage ? "To have them, restore into an empty directory with --archive and an "
+                         "archive of the old log"
+                       : NULL);
     return NODE_EXIT_OK;
 }
 

@@ -79,6 +79,7 @@ static int run(void *ctx, const struct args *args)
     const struct node_config *config = ctx;
     enum node_exit rv = NODE_EXIT_OK;
     sigset_t set;
+    node_config_warn_of_loopback(config);
     if (args_given(args, "check"))
         return check(config, args);
     sigemptyset(&set);
@@ -155,6 +156,7 @@ static const struct args_command backup_command = {
 static const struct args_option restore_options[] = {
     {OPTION_CONFIG},
     {"from", "DIR", .help = "the backup; the same one on every node", .required = true},
+    {"archive", "DIR", .help = "the old log, if restore says that reports would lack something"},
     {OPTION_JSON},
     {OPTION_PROGRESS},
     {0}};
@@ -253,6 +255,7 @@ int main(int argc, char **argv)
         args_error(&args, "config", error);
         rv = NODE_EXIT_USAGE;
     } else {
+        state_store_set_map(config.state_map_bytes);
         rv = args.command->run(&config, &args);
     }
     node_config_close(&config);

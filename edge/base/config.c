@@ -3,6 +3,7 @@
  */
 #include "edge/base/config.h"
 
+#include "proto/base/loopback.h"
 #include "proto/money.h"
 #include "proto/text.h"
 
@@ -124,6 +125,10 @@ static int read_addresses(struct base_conf *conf, struct edge_config *c, char *e
     if (rc == 0 && base_conf_get(conf, "edge", "metrics") != NULL)
         rc = base_conf_address(conf, "edge", "metrics", c->metrics_host, sizeof c->metrics_host,
                                &c->metrics_port, error);
+    if (rc == 0)
+        base_warn_of_loopback("[edge] listen", c->host, c->port, false);
+    if (rc == 0 && c->metrics_host[0] != '\0')
+        base_warn_of_loopback("[edge] metrics", c->metrics_host, c->metrics_port, false);
     return rc;
 }
 

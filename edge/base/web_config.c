@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/base/web_config.h"
 
+#include "proto/base/loopback.h"
 #include "proto/http/server_tls.h"
 
 #include <stdio.h>
@@ -85,6 +86,8 @@ int edge_web_config_read(struct edge_web_config *c, struct base_conf *conf, bool
         return 0;
     bool forwarded = false;
     int rc = base_conf_address(conf, section, "listen", c->host, sizeof c->host, &c->port, error);
+    if (rc == 0)
+        base_warn_of_loopback("[web] listen", c->host, c->port, false);
     if (rc == 0)
         rc = read_url(c, conf, error);
     if (rc == 0)

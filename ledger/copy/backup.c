@@ -5,6 +5,7 @@
 #include "ledger/copy/state_copy.h"
 #include "ledger/store/diverged.h"
 #include "ledger/store/files.h"
+#include "ledger/usage/snapshot.h"
 #include "proto/base/clock.h"
 
 #include <errno.h>
@@ -27,6 +28,18 @@ struct taking {
 
 /* ---- the state ---- */
 
+static void note_state(struct taking *k, const struct state_copy *copy)
+{
+    k->m.records = copy->records;
+    k->m.state_bytes = copy->bytes;
+    k->m.state_sum = copy->sum;
+    k->m.index = copy->meta.applied_index;
+    k->m.term = copy->meta.applied_term;
+    k->m.clock_us = copy->meta.clock_us;
+    k->m.time_us = copy->time_us;
+    k->m.chain = copy->meta.chain;
+}
+
 static int copy_state(struct taking *k, struct store_why *why)
 {
     char dir[PATH_MAX];
@@ -45,15 +58,37 @@ static int copy_state(struct taking *k, struct store_why *why)
     if (rv == 0 && copy.meta.applied_index == 0)
         rv = store_why_set(why, -ENODATA, "%s: nothing has been written to this ledger yet",
                            k->data);
-    k->m.records = copy.records;
-    k->m.state_bytes = copy.bytes;
-    k->m.state_sum = copy.sum;
-    k->m.index = copy.meta.applied_index;
-    k->m.term = copy.meta.applied_term;
-    k->m.clock_us = copy.meta.clock_us;
-    k->m.time_us = copy.time_us;
-    k->m.chain = copy.meta.chain;
+    note_state(k, &copy);
     return rv;
+}
+
+/* ---- the usage ---- */
+
+static int copy_usage(struct taking *k, struct store_why *why)
+{
+    char from[PATH_MAX], to[PATH_MAX];
+    struct usage_snapshot usage;
+    struct state_copy state;
+    if (!copy_watch_report(k->watch, "usage", 0, 0))
+        return store_why_set(why, -ECANCELED, "interrupted");
+    if (access(files_path(k->data, "usage", from), F_OK) != 0 ||
+        usage_snapshot_make(from, files_path(k->partial, "usage", to), &usage, &k->m.no_usage) != 0)
+        return 0; /* money does not depend on reports */
+    int rv = log_store_refresh(k->log, why);
+    if (rv == 0 && usage.index > k->m.index && usage.index > log_store_last(k->log)) {
+        files_remove(to);
+        return store_why_set(&k->m.no_usage, 0, "%s has entries that the log lacks", from);
+    }
+    if (rv == 0 && usage.index > k->m.index) {
+        rv = state_copy_advance(&state, files_path(k->partial, "state", to), k->log, usage.index,
+                                why);
+        note_state(k, &state);
+    }
+    k->m.usage_index = usage.index;
+    k->m.usage_gaps = usage.gaps;
+    return rv ? rv
+              : state_copy_sum(files_path(k->partial, "usage/usage.sqlite", to), &k->m.usage_bytes,
+                               &k->m.usage_sum, why);
 }
 
 /* ---- the log ---- */
@@ -124,6 +159,8 @@ static int fill(struct taking *k, struct store_why *why)
     if (!copy_watch_report(k->watch, "state", 0, state_store_bytes(k->state)))
         return store_why_set(why, -ECANCELED, "interrupted");
     int rv = copy_state(k, why);
+    if (rv == 0)
+        rv = copy_usage(k, why);
     (void)snprintf(path, sizeof path, "%s/log", k->partial);
     if (rv == 0)
         rv = archive_open(&k->files, path, ARCHIVE_WRITE, why);

@@ -7,6 +7,9 @@
  * Until it ends, the pages that the node frees are not reused, so the target should be as fast as
  * the node's disk. The log is read in short transactions. The manifest is written last, after state
  * and log were compared.
+ *
+ * The usage store is copied after the state, so it may have later entries. It cannot go back. So
+ * these entries are applied to the copy of the state. Without a sound store the backup has none.
  */
 #ifndef HOLDFAST_LEDGER_COPY_BACKUP_H
 #define HOLDFAST_LEDGER_COPY_BACKUP_H

@@ -63,6 +63,13 @@ static void put_text(struct proto_text *t, const struct backup_manifest *m)
     line_uint(t, "files", m->log_files);
     line_uint(t, "bytes", m->log_bytes);
     line_hash(t, "link", &m->log_link);
+    if (m->usage_bytes == 0)
+        return;
+    proto_text_put(t, "[usage]\n");
+    line_uint(t, "index", m->usage_index);
+    line_uint(t, "gaps", m->usage_gaps);
+    line_uint(t, "bytes", m->usage_bytes);
+    line_hash(t, "sha256", &m->usage_sum);
 }
 
 static int write_file(const char *path, const char *text, size_t n, struct store_why *why)
@@ -174,6 +181,11 @@ static bool get_fields(struct base_conf *f, struct backup_manifest *m)
               get_uint(f, "log", "files", INT32_MAX, &files) &&
               get_uint(f, "log", "bytes", INT64_MAX, &m->log_bytes) &&
               get_hash(f, "log", "link", &m->log_link);
+    if (ok && base_conf_get(f, "usage", "bytes"))
+        ok = get_uint(f, "usage", "index", (int64_t)m->index, &m->usage_index) &&
+             get_uint(f, "usage", "gaps", INT64_MAX, &m->usage_gaps) &&
+             get_uint(f, "usage", "bytes", INT64_MAX, &m->usage_bytes) &&
+             get_hash(f, "usage", "sha256", &m->usage_sum);
     if (!ok)
         return false;
     m->taken_from.group = (uint16_t)group;

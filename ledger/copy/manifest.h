@@ -6,6 +6,9 @@
  *   BACKUP/MANIFEST
  *   BACKUP/state/data.mdb              the state at `index`, one LMDB file
  *   BACKUP/log/<first index>.hflog     the log up to `index` (ledger/store/log_file.h)
+ *   BACKUP/usage/usage.sqlite          the usage store, if the node has one that is sound
+ *
+ * Programs before 0.4.0 ignore the usage and its section of the manifest. So the format is the same.
  */
 #ifndef HOLDFAST_LEDGER_COPY_MANIFEST_H
 #define HOLDFAST_LEDGER_COPY_MANIFEST_H
@@ -28,7 +31,16 @@ struct backup_manifest {
     unsigned log_files;
     uint64_t log_bytes;         /* of the files, compressed */
     struct proto_hash log_link; /* of the last file; it covers all of them */
+    uint64_t usage_bytes;       /* 0: the backup has no usage, and the next three are 0 */
+    uint64_t usage_index, usage_gaps; /* its last entry, at most `index` */
+    struct proto_hash usage_sum;
+    struct store_why no_usage; /* why the store was not copied; not in the file */
 };
+
+static inline bool backup_usage_is_whole(const struct backup_manifest *m)
+{
+    return m->usage_index == m->index && m->usage_gaps == 0;
+}
 
 /* Makes DIR/MANIFEST, which must not exist, and syncs it. */
 __attribute__((warn_unused_result)) int

@@ -5,6 +5,7 @@
 
 #include "ledger/copy/disk_machine.h"
 #include "ledger/copy/format.h"
+#include "ledger/copy/restore_usage.h"
 #include "ledger/copy/state_copy.h"
 #include "ledger/core/record.h"
 #include "ledger/store/data_dir.h"
@@ -242,6 +243,14 @@ static int fill(struct restoring *k, struct store_why *why)
         rv = copy_log(k, why);
     if (rv == 0)
         rv = add_configuration(k, why);
+    const struct restore_usage usage = {.from = k->from,
+                                        .data = k->config->data,
+                                        .archive = k->config->archive,
+                                        .manifest = &k->m,
+                                        .log = k->log,
+                                        .watch = k->watch};
+    if (rv == 0 && k->config->usage && !k->machine.position_only)
+        rv = restore_usage(&usage, why);
     return rv ? rv : write_origin(k, why);
 }
 

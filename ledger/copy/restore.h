@@ -18,6 +18,8 @@ struct restore_config {
     const void *conf;        /* the servers of its cluster (configuration_encode) */
     size_t conf_len;
     uint64_t segment_bytes; /* of its log; 0: the default */
+    bool usage;             /* the node keeps usage (restore_usage.h) */
+    const char *archive;    /* with the entries before the backup's log; NULL: none */
 };
 
 /* from: a backup. watch may be NULL. -EEXIST: data is not empty. -EINVAL: the new cluster has the

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/copy/state_copy.h"
 
+#include "ledger/copy/disk_machine.h"
+#include "ledger/copy/migrated.h"
 #include "ledger/core/record.h"
+#include "ledger/store/files.h"
 #include "proto/hash.h"
 
 #include <errno.h>
@@ -11,7 +14,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { READ_BYTES = 1 << 20 };
+enum { READ_BYTES = 1 << 20, CHANGED_MAX = 65536 };
 
 static int sum_file(int fd, const char *path, uint64_t *bytes, struct proto_hash *sum,
                     struct store_why *why)
@@ -34,16 +37,22 @@ static int sum_file(int fd, const char *path, uint64_t *bytes, struct proto_hash
     return rv;
 }
 
+int state_copy_sum(const char *path, uint64_t *bytes, struct proto_hash *sum, struct store_why *why)
+{
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0)
+        return store_why_set(why, -errno, "open %s: %s", path, strerror(errno));
+    int rv = sum_file(fd, path, bytes, sum, why);
+    (void)close(fd);
+    return rv;
+}
+
 int state_copy_check(const char *path, uint64_t bytes, const struct proto_hash *sum,
                      struct store_why *why)
 {
     struct proto_hash have;
-    uint64_t have_bytes;
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0)
-        return store_why_set(why, -errno, "open %s: %s", path, strerror(errno));
-    int rv = sum_file(fd, path, &have_bytes, &have, why);
-    (void)close(fd);
+    uint64_t have_bytes = 0;
+    int rv = state_copy_sum(path, &have_bytes, &have, why);
     if (rv == 0 && (have_bytes != bytes || memcmp(&have, sum, sizeof have) != 0))
         rv = store_why_set(why, -EUCLEAN, "%s has another length or another hash", path);
     return rv;
@@ -102,4 +111,43 @@ int state_copy_make(struct state_copy *out, struct state_store *from, const char
         *out = (struct state_copy){.fd = -1};
     }
     return rv;
+}
+
+static int apply_entries(struct disk_machine *m, struct log_store *log, uint64_t last,
+                         struct store_why *why)
+{
+    struct log_page page;
+    struct core_outcome outcome;
+    int rv = 0;
+    log_page_init(&page);
+    while (rv == 0 && m->at.index < last) {
+        rv = whole_log_read(&(struct whole_log){.log = log}, m->at.index + 1, last, &page, why);
+        for (unsigned i = 0; rv == 0 && i < page.n; i++)
+            rv = disk_machine_apply(m, &page.entries[i], &outcome, why);
+        if (rv == 0 && (m->at.index == last || disk_machine_changed(m) >= CHANGED_MAX))
+            rv = disk_machine_checkpoint(m, why);
+    }
+    log_page_close(&page);
+    return rv;
+}
+
+int state_copy_advance(struct state_copy *c, const char *dir, struct log_store *log, uint64_t last,
+                       struct store_why *why)
+{
+    char path[PATH_MAX];
+    struct disk_machine machine;
+    struct disk_machine_config config = {0};
+    *c = (struct state_copy){.fd = -1};
+    int rv = state_store_open(&config.store, dir, STATE_STORE_WRITE, NULL, why);
+    if (rv)
+        return rv;
+    rv = disk_machine_open(&machine, &config, why);
+    if (rv == 0)
+        rv = apply_entries(&machine, log, last, why);
+    disk_machine_close(&machine);
+    state_store_close(config.store);
+    (void)unlink(files_path(dir, "lock.mdb", path));
+    if (rv == 0)
+        rv = state_copy_sum(files_path(dir, "data.mdb", path), &c->bytes, &c->sum, why);
+    return rv ? rv : read_position(c, dir, why);
 }

@@ -4,6 +4,7 @@
 #ifndef HOLDFAST_LEDGER_COPY_STATE_COPY_H
 #define HOLDFAST_LEDGER_COPY_STATE_COPY_H
 
+#include "ledger/store/log_store.h"
 #include "ledger/store/state_store.h"
 
 struct state_copy {
@@ -22,6 +23,15 @@ __attribute__((warn_unused_result)) int state_copy_make(struct state_copy *out,
                                                         struct state_store *from, const char *dir,
                                                         struct store_why *why);
 
+/* Applies the entries of `log` up to `last` to the copy in DIR, and describes it anew; fd is -1. They
+ * must be committed. The file is synced. */
+__attribute__((warn_unused_result)) int state_copy_advance(struct state_copy *c, const char *dir,
+                                                           struct log_store *log, uint64_t last,
+                                                           struct store_why *why);
+
+/* Length and SHA-256 of a file. */
+__attribute__((warn_unused_result)) int
+state_copy_sum(const char *path, uint64_t *bytes, struct proto_hash *sum, struct store_why *why);
 /* Reads a whole file. -EUCLEAN: it has another length or another SHA-256. */
 __attribute__((warn_unused_result)) int state_copy_check(const char *path, uint64_t bytes,
                                                          const struct proto_hash *sum,

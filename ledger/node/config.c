@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/node/config.h"
 
+#include "proto/base/loopback.h"
+
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -84,7 +86,7 @@ static int read_tls(struct base_conf *f, struct node_config *c, char error[BASE_
 
 static int read_limits(struct base_conf *f, struct node_config *c, char error[BASE_CONF_ERROR])
 {
-    int64_t records, changed, segment, room;
+    int64_t records, changed, segment, room, map;
     int rv;
     if ((rv = read_unsigned(f, "raft", "election_timeout_ms", 50, 60000, 500,
                             &c->election_timeout_ms, error)) != 0 ||
@@ -100,6 +102,7 @@ static int read_limits(struct base_conf *f, struct node_config *c, char error[BA
         (rv = read_number(f, "limits", "checkpoint_records", 100, 10000000, 65536, &changed,
                           error)) != 0 ||
         (rv = read_number(f, "limits", "segment_mb", 1, 65536, 1024, &segment, error)) != 0 ||
+        (rv = read_number(f, "limits", "state_map_mb", 0, 1 << 26, 0, &map, error)) != 0 ||
         (rv = read_number(f, "limits", "disk_free_mb", 0, INT64_C(1) << 24, 512, &room, error)) !=
             0 ||
         (rv = read_unsigned(f, "limits", "disk_free_percent", 0, 90, 1, &c->disk_free_percent,
@@ -112,6 +115,7 @@ static int read_limits(struct base_conf *f, struct node_config *c, char error[BA
     c->cache_records = (uint64_t)records;
     c->checkpoint_records = (uint64_t)changed;
     c->segment_bytes = (uint64_t)segment << 20;
+    c->state_map_bytes = (uint64_t)map << 20;
     c->disk_free_bytes = (uint64_t)room << 20;
     return 0;
 }
@@ -166,6 +170,41 @@ int node_config_load(struct node_config *out, const char *path, char error[BASE_
         rv = base_conf_done(f, error);
     base_conf_free(f);
     return rv;
+}
+
+static bool others_are_elsewhere(const struct node_config *c)
+{
+    char host[PROTO_NAME_MAX + 1];
+    uint16_t port;
+    for (unsigned i = 0; i < c->cluster.n_nodes; i++)
+        if (c->cluster.nodes[i].id != c->id &&
+            base_address_split(c->cluster.nodes[i].peer, host, sizeof host, &port) &&
+            !base_is_loopback(host))
+            return true;
+    return false;
+}
+
+/* Several nodes that are all on loopback are so on purpose. A node alone has no peers, but its edges
+ * may be elsewhere. */
+static void warn_of(const struct node_config *c, const char *key, const char *host, uint16_t port)
+{
+    if (!base_is_loopback_name(host))
+        return;
+    const bool elsewhere = others_are_elsewhere(c);
+    if (elsewhere || c->cluster.n_nodes == 1)
+        base_warn_of_loopback(key, host, port, elsewhere);
+}
+
+void node_config_warn_of_loopback(const struct node_config *c)
+{
+    char host[PROTO_NAME_MAX + 1];
+    uint16_t port;
+    if (c->cluster.n_nodes > 1 && base_address_split(c->peer_listen, host, sizeof host, &port))
+        warn_of(c, "[node] peer_listen", host, port);
+    if (base_address_split(c->client_listen, host, sizeof host, &port))
+        warn_of(c, "[node] client_listen", host, port);
+    if (c->metrics_host[0])
+        warn_of(c, "[node] metrics", c->metrics_host, c->metrics_port);
 }
 
 void node_config_close(struct node_config *c)

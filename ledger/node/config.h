@@ -16,6 +16,7 @@
  *             checkpoint_records = 65536 so many changed records start a checkpoint earlier
  *             clock_bound_ms = 500       a leader whose clock is further from the median hands over
  *             segment_mb = 1024          size of a log segment
+ *             state_map_mb = 0           the largest size of the state; 0: as state_store.h says
  *             disk_free_mb = 512         free space that the disk of the data directory must have,
  *             disk_free_percent = 1      or this share of it; the larger one counts (disk_space.h)
  *   [log]     archive = DIR              sealed segments are copied there, compressed
@@ -48,7 +49,7 @@ struct node_config {
     unsigned checkpoint_ms;
     uint64_t checkpoint_records;
     unsigned clock_bound_ms;
-    uint64_t segment_bytes;
+    uint64_t segment_bytes, state_map_bytes;
     char *archive;               /* NULL: the log is not archived */
     uint64_t keep_bytes, keep_s; /* 0: no such rule */
     bool trim_unarchived;
@@ -61,6 +62,8 @@ struct node_config {
 /* Closed even after a failure. */
 __attribute__((warn_unused_result)) int node_config_load(struct node_config *out, const char *path,
                                                          char error[BASE_CONF_ERROR]);
+/* Warns of listeners that are on loopback by accident. It may wait for the resolver. */
+void node_config_warn_of_loopback(const struct node_config *c);
 void node_config_close(struct node_config *c);
 
 #endif

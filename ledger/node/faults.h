@@ -9,7 +9,8 @@
 #include "proto/envelope.h"
 
 /* The worst comes first. */
-#define NODE_FAULTS(X) X(stalled) X(gone_back) X(usage_damaged) X(usage_failing) X(unarchived)
+#define NODE_FAULTS(X)                                                                             \
+    X(stalled) X(gone_back) X(map_full) X(usage_damaged) X(usage_failing) X(unarchived)
 
 enum fault {
 #define X(word) FAULT_##word,

@@ -9,6 +9,7 @@
 #include "proto/client/client.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <sys/statvfs.h>
 
 static int save_term(void *ctx, uint64_t term, uint64_t voted_for, struct store_why *why)
@@ -107,13 +108,19 @@ static void random_bytes(void *ctx, void *p, size_t n)
     base_random(p, n);
 }
 
+/* A map that is full ends the node, as a full disk does. The last tenth is for open calls. */
+static bool map_is_short(const struct server *s)
+{
+    return state_store_bytes(s->dir.state) > state_store_map_bytes(s->dir.state) / 10 * 9;
+}
+
 static int disk_space(void *ctx, uint64_t *free_bytes, uint64_t *total_bytes)
 {
     struct server *s = ctx;
     struct statvfs v;
     if (statvfs(s->node.config->data, &v) != 0)
         return -errno;
-    *free_bytes = (uint64_t)v.f_bavail * v.f_frsize;
+    *free_bytes = map_is_short(s) ? 0 : (uint64_t)v.f_bavail * v.f_frsize;
     *total_bytes = (uint64_t)v.f_blocks * v.f_frsize;
     return 0;
 }
@@ -130,6 +137,12 @@ static void faults(void *ctx, struct faults *f)
     struct store_why why;
     const bool loses = s->node.config->trim_unarchived;
     server_usage_faults(s, f);
+    if (map_is_short(s))
+        faults_set(f, FAULT_map_full, FAULT_CAUSE,
+                   "its state fills its map of %" PRIu64
+                   " MB, which counts as a full disk: raise state_map_mb in [limits], or the limit "
+                   "of the address space (ulimit -v), and start it again",
+                   state_store_map_bytes(s->dir.state) >> 20);
     if (s->archiver && archive_thread_fails(s->archiver, &why))
         faults_set(f, FAULT_unarchived, loses ? FAULT_UNWELL : FAULT_NOTE,
                    "its log %s. Mend the archive, or name a new one in [log]: %s",

@@ -145,7 +145,7 @@ void server_usage_faults(struct server *s, struct faults *f)
         s->usage ? usage_keeper_fault(s->usage, &why) : s->unopened.fault;
     if (fault == USAGE_DAMAGED)
         faults_set(f, FAULT_usage_damaged, FAULT_UNWELL,
-                   "its reports fail. Stop it, delete usage/ in its data directory DIR, run "
+                   "its reports fail. Stop it, move usage/ out of its data directory DIR, run "
                    "'holdfast-replay --data DIR --usage DIR/usage', and start it. Cause: %s",
                    why.text);
     else if (fault == USAGE_FAILING)

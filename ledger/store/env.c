@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/store/env.h"
 
+#include "ledger/store/reader_id.h"
+
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -24,6 +28,7 @@ enum {
     META_READ = META_HEAD + META_FREE_AT + 2 * META_TABLE_SIZE + 16,
     READERS_MAX = 126,
 };
+enum { MB = 1 << 20, GROWTH_MB = 4096 /* that a reader leaves for the writer */ };
 
 int env_errno(int code)
 {
@@ -51,8 +56,14 @@ int env_fail(struct store_why *why, int code, const char *what, const char *dir)
 {
     bool damaged = code == MDB_CORRUPTED || code == MDB_PAGE_NOTFOUND || code == MDB_INVALID ||
                    code == MDB_BAD_DBI || code == MDB_INCOMPATIBLE;
-    return store_why_set(why, env_errno(code), "%s %s: %s%s", what, dir, damaged ? "damaged: " : "",
-                         mdb_strerror(code));
+    const char *mend = code == MDB_MAP_FULL ? ". Its map is full: raise state_map_mb in [limits], "
+                                              "or the limit of the address space (ulimit -v)"
+                       : code == MDB_MAP_RESIZED
+                           ? ". The node has outgrown this reader's map: try again, or raise the "
+                             "limit of the address space (ulimit -v)"
+                           : "";
+    return store_why_set(why, env_errno(code), "%s %s: %s%s%s", what, dir,
+                         damaged ? "damaged: " : "", mdb_strerror(code), mend);
 }
 
 static uint32_t newer_version(const uint8_t *page)
@@ -156,32 +167,82 @@ static int look_at_free_pages(MDB_env *env)
     return rv == MDB_NOTFOUND ? 0 : rv;
 }
 
-int env_open(MDB_env **out, const char *dir, enum env_mode mode, uint64_t map_bytes,
-             unsigned tables, struct store_why *why)
+uint64_t env_address_limit(void)
+{
+    struct rlimit limit;
+    return getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY ? limit.rlim_cur
+                                                                                : 0;
+}
+
+uint64_t env_file_bytes(const char *dir)
+{
+    char path[PATH_MAX];
+    struct stat st;
+    (void)snprintf(path, sizeof path, "%s/data.mdb", dir);
+    return stat(path, &st) == 0 ? (uint64_t)st.st_size : 0;
+}
+
+void env_close(MDB_env *env)
+{
+    reader_id_lend();
+    mdb_env_close(env);
+    reader_id_lent_back();
+}
+
+/* map_bytes 0: the size that the file names. Returns a code of LMDB. */
+static int map_file(MDB_env **out, const char *dir, enum env_mode mode, uint64_t map_bytes,
+                    unsigned tables)
 {
     static const unsigned flags[] = {
         [ENV_WRITE] = MDB_NOTLS, /* never NOSYNC or NOMETASYNC: a commit must be durable */
         [ENV_LIVE] = MDB_NOTLS | MDB_RDONLY,
         [ENV_COPY] = MDB_NOTLS | MDB_RDONLY | MDB_NOLOCK,
     };
+    MDB_env *env = NULL;
+    int rv;
+    reader_id_lend();
+    if ((rv = mdb_env_create(&env)) != 0 || (rv = mdb_env_set_maxdbs(env, tables)) != 0 ||
+        (rv = mdb_env_set_maxreaders(env, READERS_MAX)) != 0 ||
+        (map_bytes > 0 && (rv = mdb_env_set_mapsize(env, map_bytes / MB * MB)) != 0) ||
+        (rv = mdb_env_open(env, dir, flags[mode], 0600)) != 0 ||
+        (mode == ENV_COPY && (rv = look_at_free_pages(env)) != 0))
+        mdb_env_close(env);
+    else
+        *out = env;
+    reader_id_lent_back();
+    return rv;
+}
+
+static int no_address_space(struct store_why *why, const char *dir, uint64_t map_bytes)
+{
+    char limit[64] = "";
+    const uint64_t file_bytes = env_file_bytes(dir);
+    if (env_address_limit() > 0)
+        (void)snprintf(limit, sizeof limit, ", which is %" PRIu64 " MB", env_address_limit() / MB);
+    return store_why_set(why, -ENOMEM,
+                         "open %s: there is no address space for a map of %" PRIu64 " MB. Raise "
+                         "the limit (ulimit -v, or LimitAS of systemd%s), or lower state_map_mb "
+                         "in [limits]",
+                         dir, (file_bytes > map_bytes ? file_bytes : map_bytes) / MB, limit);
+}
+
+int env_open(MDB_env **out, const char *dir, enum env_mode mode, uint64_t map_bytes,
+             unsigned tables, struct store_why *why)
+{
+    const uint64_t limit = env_address_limit();
     int rv = look_at_file(dir, mode, why);
     if (rv)
         return rv;
-    MDB_env *env;
-    rv = mdb_env_create(&env);
+    if (mode != ENV_WRITE)
+        map_bytes = env_file_bytes(dir) + (limit > 0 ? limit / 32 + MB : (uint64_t)GROWTH_MB * MB);
+    rv = mode == ENV_WRITE || limit > 0 ? ENOMEM : map_file(out, dir, mode, 0, tables);
+    if (rv == ENOMEM)
+        rv = map_file(out, dir, mode, map_bytes, tables);
     if (rv)
-        return env_fail(why, rv, "LMDB", dir);
-    if ((rv = mdb_env_set_maxdbs(env, tables)) != 0 ||
-        (rv = mdb_env_set_maxreaders(env, READERS_MAX)) != 0 ||
-        (mode == ENV_WRITE && (rv = mdb_env_set_mapsize(env, map_bytes)) != 0) ||
-        (rv = mdb_env_open(env, dir, flags[mode], 0600)) != 0 ||
-        (mode == ENV_COPY && (rv = look_at_free_pages(env)) != 0)) {
-        mdb_env_close(env);
-        return env_fail(why, rv, "open", dir);
-    }
+        return rv == ENOMEM ? no_address_space(why, dir, map_bytes)
+                            : env_fail(why, rv, "open", dir);
     if (mode == ENV_WRITE)
-        env_sweep_readers(env);
-    *out = env;
+        env_sweep_readers(*out);
     return 0;
 }
 

@@ -18,9 +18,17 @@ enum env_mode {
     ENV_COPY, /* read-only, without a lock file: nobody may be writing */
 };
 
+/* The limit of this process's address space (ulimit -v) in bytes; 0: there is none. */
+uint64_t env_address_limit(void);
+/* Size of DIR/data.mdb; 0: it is not there. */
+uint64_t env_file_bytes(const char *dir);
+
+/* map_bytes: the largest size of the file, for a writer. A reader maps as much as the writer. If
+ * that is not to be had, it maps the file and some room to grow. -ENOMEM: no address space. */
 __attribute__((warn_unused_result)) int env_open(MDB_env **out, const char *dir, enum env_mode mode,
                                                  uint64_t map_bytes, unsigned tables,
                                                  struct store_why *why);
+void env_close(MDB_env *env);
 /* A table of an environment. */
 struct env_table {
     const char *name; /* NULL: the one that needs no name */

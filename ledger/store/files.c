@@ -54,6 +54,29 @@ void files_remove(const char *path)
     (void)nftw(path, remove_one, 16, FTW_DEPTH | FTW_PHYS);
 }
 
+int files_copy(const char *from, const char *to, struct store_why *why)
+{
+    char bytes[1 << 16];
+    const int in = open(from, O_RDONLY | O_CLOEXEC);
+    if (in < 0)
+        return fail(why, "open", from);
+    const int out = open(to, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    int rv = out < 0 ? fail(why, "create", to) : 0;
+    for (ssize_t n; rv == 0 && (n = read(in, bytes, sizeof bytes)) != 0;) {
+        errno = n < 0 ? errno : ENOSPC; /* the cause of a short write */
+        if (n < 0)
+            rv = fail(why, "read", from);
+        else if (write(out, bytes, (size_t)n) != n)
+            rv = fail(why, "write", to);
+    }
+    if (rv == 0 && fsync(out) != 0)
+        rv = fail(why, "sync", to);
+    (void)close(in);
+    if (out >= 0)
+        (void)close(out);
+    return rv;
+}
+
 /* ---- locks ---- */
 int files_lock(const char *dir, const char *name, int flags)
 {

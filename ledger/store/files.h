@@ -16,6 +16,9 @@ const char *files_path(const char *dir, const char *name, char out[PATH_MAX]);
 __attribute__((warn_unused_result)) int files_make_dir(const char *dir, struct store_why *why);
 /* Makes the names in a directory durable, after files were made, renamed or deleted there. */
 __attribute__((warn_unused_result)) int files_sync_dir(const char *dir, struct store_why *why);
+/* Copies a file to a new one of mode 0600, and syncs that. -ENOENT: `from` is not there. */
+__attribute__((warn_unused_result)) int files_copy(const char *from, const char *to,
+                                                   struct store_why *why);
 /* Deletes a file, or a directory with all that is in it. What cannot be deleted stays. */
 void files_remove(const char *path);
 

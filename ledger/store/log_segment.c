@@ -12,9 +12,6 @@
 #include <string.h>
 #include <unistd.h>
 
-/* One transaction may add this much to a segment that is almost full. */
-#define MAP_SLACK (UINT64_C(1) << 30)
-
 void segment_path(const struct log_store *s, uint64_t first, const char *suffix, char out[PATH_MAX])
 {
     (void)snprintf(out, PATH_MAX, "%s/%020" PRIu64 "%s", s->dir, first, suffix);
@@ -52,11 +49,11 @@ int segment_create(struct log_store *s, uint64_t first, struct store_why *why)
         return rv;
     MDB_env *env;
     struct log_segment tables;
-    rv = env_open(&env, fresh, ENV_WRITE, s->segment_bytes + MAP_SLACK, SEGMENT_TABLES, why);
+    rv = env_open(&env, fresh, ENV_WRITE, s->segment_bytes + s->slack_bytes, SEGMENT_TABLES, why);
     if (rv)
         return rv;
     rv = open_tables(env, &tables, true);
-    mdb_env_close(env);
+    env_close(env);
     if (rv)
         return env_fail(why, rv, "create segment", fresh);
     rv = files_sync_dir(fresh, why);
@@ -75,8 +72,9 @@ int segment_open(struct log_store *s, struct log_segment *g, struct store_why *w
         return 0;
     char path[PATH_MAX];
     segment_path(s, g->first, "", path);
-    int rv =
-        env_open(&g->env, path, mode[s->mode], s->segment_bytes + MAP_SLACK, SEGMENT_TABLES, why);
+    const uint64_t file_bytes = env_file_bytes(path); /* the segments may have been larger before */
+    const uint64_t bytes = file_bytes > s->segment_bytes ? file_bytes : s->segment_bytes;
+    int rv = env_open(&g->env, path, mode[s->mode], bytes + s->slack_bytes, SEGMENT_TABLES, why);
     if (rv) {
         g->env = NULL;
         return rv;
@@ -87,7 +85,7 @@ int segment_open(struct log_store *s, struct log_segment *g, struct store_why *w
     else if ((rv = open_tables(g->env, g, false)) != 0)
         rv = env_fail(why, rv == MDB_NOTFOUND ? MDB_CORRUPTED : rv, "log segment", path);
     if (rv) {
-        mdb_env_close(g->env);
+        env_close(g->env);
         g->env = NULL;
         return rv;
     }
@@ -99,7 +97,7 @@ void segment_close(struct log_store *s, struct log_segment *g)
 {
     if (!g->env)
         return;
-    mdb_env_close(g->env);
+    env_close(g->env);
     g->env = NULL;
     s->n_open--;
 }
@@ -252,7 +250,7 @@ void segment_drop(struct log_store *s, unsigned i)
 /* Closes idle environments if too many are open, oldest first. The newest segment stays open. */
 static void close_idle(struct log_store *s)
 {
-    for (unsigned i = 0; i + 1 < s->n && s->n_open > SEGMENTS_OPEN_MAX; i++)
+    for (unsigned i = 0; i + 1 < s->n && s->n_open > s->open_max; i++)
         if (s->segment[i]->pins == 0)
             segment_close(s, s->segment[i]);
 }

@@ -39,6 +39,8 @@ struct log_store {
     char dir[PATH_MAX - 64];
     enum log_store_mode mode;
     uint64_t segment_bytes;
+    uint64_t slack_bytes; /* one transaction may add so much to a segment that is almost full */
+    unsigned open_max;
     pthread_mutex_t mutex;
     struct log_segment **segment; /* in order; the last one is written to */
     unsigned n, cap, n_open;

@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 
 #define SEGMENT_BYTES_DEFAULT (UINT64_C(1) << 30)
+#define SLACK_BYTES (UINT64_C(1) << 30)
 
 static int by_first(const void *a, const void *b)
 {
@@ -75,7 +76,7 @@ static int load(struct log_store *s, struct store_why *why)
             if (g->last < g->first)
                 return store_why_set(why, -EUCLEAN, "%s: segment %" PRIu64 " is empty", s->dir,
                                      g->first);
-            if (s->n_open > SEGMENTS_OPEN_MAX)
+            if (s->n_open > s->open_max)
                 segment_close(s, g);
         }
     }
@@ -115,6 +116,21 @@ static int start(struct log_store *s, struct store_why *why)
     return rv;
 }
 
+/* Under a limit of the address space, the open segments take about a sixth of it. */
+static void fit_address_space(struct log_store *s)
+{
+    const uint64_t limit = env_address_limit();
+    s->slack_bytes = SLACK_BYTES;
+    s->open_max = SEGMENTS_OPEN_MAX;
+    if (limit == 0 || limit / 6 >= (s->open_max + 1) * (s->segment_bytes + s->slack_bytes))
+        return;
+    s->open_max = 2;
+    if (s->segment_bytes > limit / 64)
+        s->segment_bytes = limit / 64;
+    if (s->slack_bytes > limit / 24)
+        s->slack_bytes = limit / 24;
+}
+
 int log_store_open(struct log_store **out, const char *dir, enum log_store_mode mode,
                    const struct log_store_config *config, struct store_why *why)
 {
@@ -124,6 +140,7 @@ int log_store_open(struct log_store **out, const char *dir, enum log_store_mode 
     s->mode = mode;
     s->segment_bytes =
         config && config->segment_bytes ? config->segment_bytes : SEGMENT_BYTES_DEFAULT;
+    fit_address_space(s);
     if (snprintf(s->dir, sizeof s->dir, "%s", dir) >= (int)sizeof s->dir) {
         free(s);
         return store_why_set(why, -ENAMETOOLONG, "path too long: %s", dir);

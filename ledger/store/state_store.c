@@ -37,6 +37,29 @@ struct state_store {
 
 /* ---- open ---- */
 
+static uint64_t map_setting;
+
+void state_store_set_map(uint64_t bytes)
+{
+    map_setting = bytes;
+}
+
+static int open_env(struct state_store *s, enum env_mode mode, uint64_t map_bytes,
+                    struct store_why *why)
+{
+    if (map_bytes > 0 || mode != ENV_WRITE)
+        return env_open(&s->env, s->dir, mode, map_bytes, TABLES, why);
+    const uint64_t limit = env_address_limit(), file_bytes = env_file_bytes(s->dir);
+    const uint64_t least = file_bytes + file_bytes / 4 + (16 << 20);
+    map_bytes = limit > 0 && limit / 4 < MAP_BYTES_DEFAULT ? limit / 4 : MAP_BYTES_DEFAULT;
+    for (;; map_bytes /= 4) {
+        const int rv =
+            env_open(&s->env, s->dir, mode, map_bytes > least ? map_bytes : least, TABLES, why);
+        if (rv != -ENOMEM || map_bytes <= least)
+            return rv;
+    }
+}
+
 static int start(struct state_store *s, uint64_t map_bytes, struct store_why *why)
 {
     static const enum env_mode mode[] = {[STATE_STORE_WRITE] = ENV_WRITE,
@@ -47,7 +70,7 @@ static int start(struct state_store *s, uint64_t map_bytes, struct store_why *wh
     if (stat(s->dir, &st) != 0 && errno == ENOENT && s->mode == STATE_STORE_WRITE)
         rv = files_make_dir(s->dir, why);
     if (rv == 0)
-        rv = env_open(&s->env, s->dir, mode[s->mode], map_bytes, TABLES, why);
+        rv = open_env(s, mode[s->mode], map_bytes, why);
     if (rv) {
         s->env = NULL;
         return rv;
@@ -68,7 +91,7 @@ int state_store_open(struct state_store **out, const char *dir, enum state_store
         return store_why_set(why, -ENOMEM, "no memory, or path too long: %s", dir);
     }
     s->mode = mode;
-    int rv = start(s, config && config->map_bytes ? config->map_bytes : MAP_BYTES_DEFAULT, why);
+    int rv = start(s, config && config->map_bytes ? config->map_bytes : map_setting, why);
     if (rv) {
         state_store_close(s);
         return rv;
@@ -82,7 +105,7 @@ void state_store_close(struct state_store *s)
     if (!s)
         return;
     if (s->env)
-        mdb_env_close(s->env);
+        env_close(s->env);
     free(s);
 }
 
@@ -121,6 +144,13 @@ int state_store_forgets(struct state_store *s)
 uint64_t state_store_bytes(struct state_store *s)
 {
     return env_used_bytes(s->env);
+}
+
+uint64_t state_store_map_bytes(struct state_store *s)
+{
+    MDB_envinfo info = {0};
+    (void)mdb_env_info(s->env, &info);
+    return info.me_mapsize;
 }
 
 uint64_t state_store_records(struct state_store *s)

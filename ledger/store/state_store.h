@@ -25,8 +25,12 @@ struct state_meta {
 struct state_store;
 
 struct state_store_config {
-    uint64_t map_bytes; /* the largest size of the file; takes address space only. 0: 4 TiB */
+    uint64_t map_bytes; /* the largest size of the file; takes address space only. 0: see below */
 };
+
+/* The map of stores that are opened without a size. Call it before any thread is started. 0, as at
+ * first: 4 TiB, or a quarter of the limit of the address space, or what the system gives. */
+void state_store_set_map(uint64_t bytes);
 
 enum state_store_mode {
     STATE_STORE_WRITE,
@@ -38,6 +42,8 @@ __attribute__((warn_unused_result)) int state_store_open(struct state_store **ou
                                                          enum state_store_mode mode,
                                                          const struct state_store_config *config,
                                                          struct store_why *why);
+/* The largest size of the file. */
+uint64_t state_store_map_bytes(struct state_store *s);
 void state_store_close(struct state_store *s);
 /* For a tool's temporary store: checkpoints do not wait for the disk. Never for a node. */
 __attribute__((warn_unused_result)) int state_store_forgets(struct state_store *s);

@@ -63,7 +63,7 @@ static int open_env(struct vote_store *s, enum env_mode mode, struct store_why *
         return rv;
     rv = env_open_tables(s->env, false, &table, 1);
     if (rv) {
-        mdb_env_close(s->env);
+        env_close(s->env);
         s->env = NULL;
         return env_fail(why, rv, "open", s->dir);
     }
@@ -229,7 +229,7 @@ void vote_store_close(struct vote_store *s)
     if (!s)
         return;
     if (s->env)
-        mdb_env_close(s->env);
+        env_close(s->env);
     free(s);
 }
 

@@ -87,6 +87,20 @@ static int64_t read_format(sqlite3 *sqlite)
     return format;
 }
 
+int usage_db_inspect(sqlite3 *sqlite)
+{
+    sqlite3_stmt *row = NULL;
+    int rv = sqlite3_prepare_v2(sqlite, "PRAGMA quick_check(1)", -1, &row, NULL);
+    if (rv == SQLITE_OK)
+        rv = sqlite3_step(row);
+    if (rv == SQLITE_ROW) {
+        const char *found = (const char *)sqlite3_column_text(row, 0);
+        rv = !found ? SQLITE_NOMEM : strcmp(found, "ok") == 0 ? SQLITE_OK : SQLITE_CORRUPT;
+    }
+    sqlite3_finalize(row);
+    return rv;
+}
+
 void usage_db_open(struct usage_db *db, const char *path)
 {
     *db = (struct usage_db){0};

@@ -47,6 +47,8 @@ void usage_db_fail(struct usage_db *db, const char *cause);
 void usage_db_damaged(struct usage_db *db, const char *cause);
 /* Whether this result of SQLite means damage. */
 bool usage_db_is_damage(int rv);
+/* Reads the whole file. SQLITE_OK, SQLITE_CORRUPT, or why it could not be read. */
+int usage_db_inspect(sqlite3 *sqlite);
 /* Commits, or rolls back after a failure. Returns whether all went well. */
 bool usage_db_end(struct usage_db *db);
 

@@ -17,20 +17,13 @@ static int is_stopping(void *arg)
 static void inspect(struct usage_inspector *i)
 {
     sqlite3 *sqlite = NULL;
-    sqlite3_stmt *row = NULL;
     int rv = sqlite3_open_v2(i->path, &sqlite, SQLITE_OPEN_READONLY | SQLITE_OPEN_NOMUTEX, NULL);
     if (rv == SQLITE_OK) {
         sqlite3_progress_handler(sqlite, STEPS, is_stopping, i);
-        rv = sqlite3_prepare_v2(sqlite, "PRAGMA quick_check(1)", -1, &row, NULL);
+        rv = usage_db_inspect(sqlite);
     }
-    if (rv == SQLITE_OK)
-        rv = sqlite3_step(row);
-    const char *found = rv == SQLITE_ROW ? (const char *)sqlite3_column_text(row, 0) : NULL;
-    if (found && strcmp(found, "ok") != 0 && !is_stopping(i))
-        i->on_damage(i->ctx, "SQLite's check of the file fails");
-    else if (usage_db_is_damage(rv))
+    if (usage_db_is_damage(rv) && !is_stopping(i))
         i->on_damage(i->ctx, sqlite3_errstr(rv));
-    sqlite3_finalize(row);
     sqlite3_close(sqlite);
 }
 

@@ -135,3 +135,30 @@ test('F45_a_backup_of_a_trimmed_node_and_its_archive_are_the_whole_history', asy
     assert.equal(json.result, 'proven');
     assert.ok(json.orgs.some((org) => org.name === 'later'));
 });
+
+test('F45_F40_reports_are_whole_after_a_restore_of_a_trimmed_node_and_with_an_archive_of_a_seeded_one', async (t) => {
+    const { nodes } = await cluster.ctl('status');
+    const [sound, seeded] = [0, 1].map((gaps) => nodes.find((node) => Math.sign(node.usage_gaps) === gaps).id);
+    const restored = async (from, ...args) => {
+        const renewed = Cluster.make(t, { nodes: 1, edges: 0, providerUrl: cluster.providerUrl });
+        await renewed.init();
+        const answer = await ledger('restore', renewed, 1, '--from', from, ...args);
+        assert.equal(answer.status, 0, answer.stderr);
+        await renewed.startAll();
+        const gaps = async () => (await renewed.ctl('status')).nodes[0];
+        const { usage_gaps: found } = await until('the usage store', async () => (await gaps()).usage_lag === 0 && gaps());
+        return { whole: answer.json.usage_whole, gaps: found, said: answer.stderr };
+    };
+    const [ofSound, ofSeeded] = [join(place, 'sound'), join(place, 'seeded')];
+    assert.equal((await ledger('backup', cluster, sound, '--to', ofSound)).json.usage_whole, true);
+    assert.deepEqual(await restored(ofSound), { whole: true, gaps: 0, said: '' });
+
+    const taken = await ledger('backup', cluster, seeded, '--to', ofSeeded);
+    assert.match(taken.stderr, /reports will have a gap. Back up a node without gaps/);
+    assert.match((await restored(ofSeeded)).said, /reports will have a gap.*--archive/);
+    await until('an archive that reaches to the backup', async () => {
+        const { json } = await run(program('holdfast-ledger'), ['archive', '--from', archive(sound), '--json']);
+        return json.last + 1 >= taken.json.log_first || !await bench(1);
+    }, { deadlineMs: 60_000 });
+    assert.deepEqual(await restored(ofSeeded, '--archive', archive(sound)), { whole: true, gaps: 0, said: '' });
+});

@@ -2,7 +2,7 @@
 // Backup of a cluster at work, and its restore to a new one (F45): every balance, open hold and
 // command id is there, and replay proves it. What damage does is tested in tests/unit.
 import assert from 'node:assert/strict';
-import { copyFileSync, existsSync, readFileSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync, readdirSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
@@ -113,20 +113,13 @@ test('F45_the_new_cluster_goes_on_where_the_old_one_stood', async () => {
     assert.equal(end.open_holds, before.open_holds);
 });
 
-test('F40_F45_usage_from_before_the_restore_is_a_gap_until_the_stores_are_rebuilt', async () => {
+test('F40_F45_every_restored_node_has_the_usage_from_before_the_restore', async () => {
     const heir = new Tenant(renewed, acme.org);
-    const costs = async (...more) => (await heir.ctl('usage', '--by', 'model', ...more)).usage.map((row) => [row.model, row.cost_nanos]);
-    assert.deepEqual((await heir.ctl('gaps')).gaps.map((gap) => gap.since), [null]);
-    assert.equal((await heir.tryCtl('usage')).json.error.code, 'USAGE_INCOMPLETE');
-    assert.deepEqual(await costs('--partial'), [['flat', PRICE]]);
     for (const n of [1, 2, 3]) {
-        const store = join(renewed.dataDir(n), 'usage');
-        await renewed.endNode(n);
-        rmSync(store, { recursive: true });
-        await run(program('holdfast-replay'), ['--data', renewed.dataDir(n), '--usage', store]);
-        await renewed.startNode(n);
+        await renewed.ctl('cluster', 'transfer', '--to', String(n));
+        const { usage } = await heir.ctl('usage', '--by', 'model');
+        assert.deepEqual(usage.map((row) => [row.model, row.cost_nanos]), [['flat', (await heir.show()).usage_nanos]]);
     }
-    assert.deepEqual(await costs(), [['flat', (await heir.show()).usage_nanos]]);
 });
 
 test('F45_F44_replay_proves_the_new_cluster_after_its_work', async () => {

@@ -76,7 +76,7 @@ test('F40_F48_damage_of_the_usage_store_is_named_and_the_advice_mends_it', async
         db.close();
         return result;
     };
-    const advice = /delete usage\/.*holdfast-replay --data DIR --usage/;
+    const advice = /move usage\/.*holdfast-replay --data DIR --usage/;
     await acme.quiet();
     await acme.ctl('calls'); // the store has them now
 

@@ -27,6 +27,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The ledger's disks are nearly full, and every new call is refused with 503: make room, or archive and trim the log"
+      - alert: HoldfastMapFull
+        expr: holdfast_ledger_fault{name="map_full"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The state of node {{ $labels.instance }} fills its map: raise state_map_mb, or the limit of the address space"
       - alert: HoldfastDiskStalls
         expr: holdfast_ledger_fault{name="stalled"} == 1
         for: 30s

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * LMDB tells the processes of an environment apart by their process ids. Two containers on one
+ * volume may both be process 1, and then the second one cannot read. So LMDB gets a random number
+ * in place of the id. It uses the number only as a name, and as an offset to lock in lock.mdb.
+ *
+ * LMDB has no setting for this. So this file defines getpid() for the whole program. It returns the
+ * true id, except on a thread that is between the two calls below.
+ */
+#ifndef HOLDFAST_LEDGER_STORE_READER_ID_H
+#define HOLDFAST_LEDGER_STORE_READER_ID_H
+
+/* Around the calls of LMDB that create, open and close an environment. */
+void reader_id_lend(void);
+void reader_id_lent_back(void);
+
+#endif
