@@ -216,6 +216,7 @@ async function chartLife(t) {
         const i = (await ctlIn(ctl.container, 'status')).leader - 1;
         await nodes[i].delete('kill');
         await callAll();
+        await nodes[(i + 1) % 3].ready();
         cluster.deleteClaim(`data-${nodes[i].name}`);
         nodes[i] = await startNode(nodes[i].name);
         const prepare = nodes[i].container;
@@ -252,7 +253,8 @@ async function chartLife(t) {
 
     await t.test('a node without a majority lives, and is not ready', async () => {
         await backUp(nodes[0].container, join(place, 'helm.tar'));
-        await Promise.all([...edges, nodes[1], nodes[2]].map((pod) => pod.delete('stop')));
+        await Promise.all(edges.map((pod) => pod.delete('stop')));
+        await Promise.all(nodes.slice(1).map((pod) => pod.delete('kill')));
         assert.deepEqual([await nodes[0].passes('liveness'), await nodes[0].passes('readiness')], [true, false]);
         await Promise.all([nodes[0], ctl].map((pod) => pod.delete('stop')));
     });

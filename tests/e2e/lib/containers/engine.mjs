@@ -94,11 +94,9 @@ class Container {
         return this.succeeds();
     }
 
-    async kill() {
-        if (this.process.exit === null && this.pid) {
-            process.kill(Number(this.pid), 'SIGKILL');
-        }
-        await this.process.exited;
+    /** Process 1 dies with its parent. It holds the output open until then, so this waits for it. */
+    kill() {
+        return this.process.kill();
     }
 }
 
