@@ -160,3 +160,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Alerts about spending do not arrive. 'holdfastctl outbox list' says why; without an edge that has a [courier] section nobody sends them"
+      - alert: HoldfastNoCourier
+        # min: a node that is cut off does not hear of the courier
+        expr: min by (job) (holdfast_ledger_channels_unserved) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Nothing delivers alerts about spending to {{ $value }} channels. 'holdfastctl status' says why, and what to do"
