@@ -214,10 +214,11 @@ static int start_timer(struct setup *s)
 
 static int keep_running(struct setup *s)
 {
+    if (!args_given(s->a, "run"))
+        return CTL_OK; /* the next setup must wait until the programs have stopped */
     (void)close(s->lock);
-    s->lock = -1;
     ctl_close(s->c);
-    return args_given(s->a, "run") ? keeper_keep(s->c, &s->keeper) : CTL_OK;
+    return keeper_keep(s->c, &s->keeper);
 }
 
 /* ---- the steps ---- */
@@ -332,4 +333,4 @@ const struct args_command cmd_setup = {
              "running.\n\n"
              "A second setup finishes one that was interrupted. It changes nothing that stands.",
     .example = "sudo holdfastctl setup\n"
-               "holdfastctl setup --yes --run --local-url http://127.0.0.1:11434/v1 --budget 20"};
+               "holdfastctl setup --yes --run --local-url http://127.0.0.1:11434/v1"};

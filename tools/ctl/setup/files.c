@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The steps that write to the disk: the configuration, the node's data directory, the record.
+ * The steps that write to the disk: the configuration and the node's data directory.
  */
 #include "proto/vault.h"
 #include "tools/ctl/setup/owner.h"
@@ -127,15 +127,6 @@ static int write_new(struct setup *s, const char *draft)
     return rv == CTL_OK ? write_certs(s, draft) : rv;
 }
 
-int setup_write_record(struct ctl *c, const char *dir, yyjson_mut_val *record)
-{
-    char *text = yyjson_mut_val_write(record, YYJSON_WRITE_PRETTY, NULL);
-    const int rv = text ? disk_write(c, dir, PLACE_PENDING, text, 0600)
-                        : ctl_fail(c, CTL_USAGE, "usage", "a flag's value is not UTF-8");
-    free(text);
-    return rv;
-}
-
 /* The folder may not have existed, so another setup may have been quicker. */
 static int lock_new(struct setup *s)
 {
@@ -176,21 +167,6 @@ int setup_write_files(struct setup *s)
 
 /* ---- from the draft to its place ---- */
 
-int setup_read_record(struct ctl *c, const char *dir, yyjson_mut_val **record)
-{
-    const char *name = disk_has(dir, PLACE_PENDING) ? PLACE_PENDING : PLACE_DONE;
-    yyjson_read_err why;
-    *record = yyjson_mut_obj(c->doc);
-    if (!disk_has(dir, name))
-        return CTL_OK;
-    yyjson_doc *doc = yyjson_read_file(disk_path(dir, name).text, 0, NULL, &why);
-    if (!doc)
-        return ctl_fail(c, CTL_USAGE, "files", "cannot read %s/%s: %s", dir, name, why.msg);
-    *record = yyjson_val_mut_copy(c->doc, yyjson_doc_get_root(doc));
-    yyjson_doc_free(doc);
-    return CTL_OK;
-}
-
 int setup_place_files(struct setup *s)
 {
     const char *dir = s->place.dir;
@@ -229,12 +205,4 @@ int setup_make_data(struct setup *s)
         return setup_make_joining_data(s);
     return child_need(s->c, (const char *[]){program.text, "init", "--config", conf.text, NULL},
                       owner_of(&s->place));
-}
-
-int setup_mark_done(struct setup *s)
-{
-    const char *dir = s->place.dir;
-    const int rv =
-        disk_has(dir, PLACE_PENDING) ? disk_rename(s->c, dir, PLACE_PENDING, PLACE_DONE) : CTL_OK;
-    return rv == CTL_OK ? disk_remove(s->c, dir, SETUP_KEY_FILE) : rv;
 }

@@ -9,6 +9,8 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+enum { LOCK_TRIES = 150, LOCK_PAUSE_US = 20000 };
+
 static int make_absolute(struct ctl *c, const char *dir, char out[DISK_DIR_MAX])
 {
     char real[PATH_MAX], cwd[PATH_MAX] = "";
@@ -137,8 +139,12 @@ int place_lock(struct ctl *c, const struct place *p, int *fd)
     *fd = open(p->dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (*fd < 0)
         return disk_fail(c, "open", p->dir);
-    if (flock(*fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
-        return ctl_fail(c, CTL_USAGE, "busy", "another holdfastctl is changing %s", p->dir);
+    /* One that was killed just now may still wait for its disk. */
+    for (unsigned tries = 0; flock(*fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK; tries++) {
+        if (tries == LOCK_TRIES)
+            return ctl_fail(c, CTL_USAGE, "busy", "another holdfastctl is changing %s", p->dir);
+        (void)usleep(LOCK_PAUSE_US);
+    }
     return CTL_OK;
 }
 

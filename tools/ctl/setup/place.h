@@ -14,7 +14,7 @@
 #define PLACE_USER "holdfast"
 #define PLACE_SYSTEM_DATA "/var/lib/holdfast"
 #define PLACE_SYSTEM_STATE "/run/holdfast-edge"
-/* The record of a setup (record.h) has the first name until all is done. */
+/* The record of a setup (setup.h) has the first name until all is done. */
 #define PLACE_PENDING "setup.pending"
 #define PLACE_DONE "setup.done"
 /* The files of a setup are written into the first folder. It gets the second name when they are

@@ -57,7 +57,10 @@ static inline bool setup_web_has_tls(const struct setup *s)
 setup_step setup_read_answers;
 
 /* ---- files.c ---- */
-setup_step setup_write_files, setup_place_files, setup_make_data, setup_mark_done;
+setup_step setup_write_files, setup_place_files, setup_make_data;
+
+/* ---- record.c ---- */
+setup_step setup_mark_done;
 /* Reads the record in that folder into c->doc; an empty object if there is none. */
 int setup_read_record(struct ctl *c, const char *dir, yyjson_mut_val **record);
 int setup_write_record(struct ctl *c, const char *dir, yyjson_mut_val *record);

@@ -65,7 +65,7 @@ static void print_line(FILE *f, const char *line, const char *bin)
         program ? program + quoted + strcspn(program + quoted, quoted ? "\"" : " ") : NULL;
     const char *name = end ? memrchr(program, '/', (size_t)(end - program)) : NULL;
     const char *quote = strchr(bin, ' ') ? "\"" : "";
-    const bool in_home = begins(bin, "/home/") || begins(bin, "/root/");
+    const bool in_home = begins(bin, "/home/") || begins(bin, "/root");
     const bool in_tmp = begins(bin, "/tmp/") || begins(bin, "/var/tmp/");
     if (name && begins(name, "/holdfast"))
         disk_print(f, "%.*s%s%s%.*s%s%s\n", (int)(program - line), line, quote, bin,
