@@ -488,9 +488,9 @@ test('many_reloads_leave_nothing_behind', async (t) => {
     }
     await reached();
     t.diagnostic(`data: ${before} KiB before, ${size()} KiB after ${count} reloads`);
-    // One generation has more than 1 MiB. A sanitizer keeps freed memory, and reports leaks at the exit.
+    // One generation has more than 0.5 MiB. A sanitizer keeps freed memory, and reports leaks at the exit.
     if (!process.env.ASAN_OPTIONS && !process.env.TSAN_OPTIONS) {
-        await until('the memory to be as before', () => size() < before + 64 * 1024);
+        await until('the memory to be as before', () => size() < before + 24 * 1024);
     }
 });
 
