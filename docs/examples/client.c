@@ -36,7 +36,7 @@ static void text(msgpack_packer *p, const char *s)
 static void new_id(unsigned char id[16])
 { /* UUIDv7: the time in ms, then random */
     struct timespec t;
-    clock_gettime(CLOCK_REALTIME, &t);
+    (void)clock_gettime(CLOCK_REALTIME, &t);
     unsigned long long ms = t.tv_sec * 1000ULL + t.tv_nsec / 1000000;
     if (getrandom(id, 16, 0) != 16)
         exit(1);
