@@ -70,6 +70,9 @@ class Container {
 
     /** This machine's number of the container's process 1. */
     get pid() {
+        if (this.process.exit) {
+            throw new Error(this.process.story());
+        }
         return readFileSync(`/proc/${this.process.pid}/task/${this.process.pid}/children`, 'utf8').trim();
     }
 
