@@ -322,4 +322,4 @@ const struct args_command cmd_grow = {
     .notes = "Each new machine gets a node and an edge, with this machine's ports, providers and "
              "operator token. This machine's node moves to the first address when it is restarted. "
              "See docs/grow.md.",
-    .example = "sudo holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --open-edge"};
+    .example = "holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --open-edge"};

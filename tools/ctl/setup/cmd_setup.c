@@ -332,5 +332,5 @@ const struct args_command cmd_setup = {
              "As root it hands the programs to systemd. Otherwise 'holdfastctl run' keeps them "
              "running.\n\n"
              "A second setup finishes one that was interrupted. It changes nothing that stands.",
-    .example = "sudo holdfastctl setup\n"
+    .example = "holdfastctl setup\n"
                "holdfastctl setup --yes --run --local-url http://127.0.0.1:11434/v1"};
