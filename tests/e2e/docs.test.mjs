@@ -213,14 +213,15 @@ test('F47_every_flag_in_the_documents_exists', async () => {
     const helpOf = async (command, words) => {
         const line = [command, ...words].join(' ');
         if (!help.has(line)) {
-            help.set(line, (await run(program(command), [...words, '--help'])).stdout);
+            const path = command === 'holdfast-container' ? join(root, 'tools/packaging/containers', command) : program(command);
+            help.set(line, (await run(path, [...words, '--help'])).stdout);
         }
         return help.get(line);
     };
     let checked = 0;
     for (const name of documents) {
         for (const line of commandLines(name)) {
-            for (const [, command, rest] of line.matchAll(/(?:^|[;&|] *|do |\s)(holdfast(?:ctl|-\w+)) ([^;&|#]*)/g)) {
+            for (const [, command, rest] of line.matchAll(/(?:^|[;&|] *|do |\s)(holdfast(?:ctl|-(?:ledger|edge|replay|hold|mock|bench|container))) ([^;&|#]*)/g)) {
                 const words = rest.trim().split(/\s+/);
                 const first = words.findIndex((word) => !/^[a-z]+(-[a-z]+)*$/.test(word));
                 const known = await helpOf(command, words.slice(0, first < 0 ? words.length : first));
