@@ -90,8 +90,8 @@ static int make_from_log(struct making *k, struct store_why *why)
                                          .cache_records = CACHE_RECORDS};
     int rv = state_store_open(&config.store, files_path(k->r->data, "state.new", scratch),
                               STATE_STORE_WRITE, NULL, why);
-    if (rv == 0 && (rv = state_store_forgets(config.store)) != 0)
-        (void)store_why_set(why, rv, "%s: %s", scratch, strerror(-rv));
+    if (rv == 0 && state_store_forgets(config.store) != 0)
+        rv = store_why_set(why, -EIO, "%s cannot be used as a scratch state", scratch);
     if (rv == 0)
         rv = disk_machine_open(&k->machine, &config, why);
     if (rv == 0)

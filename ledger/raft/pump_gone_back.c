@@ -65,6 +65,15 @@ static bool shows_loss(const struct pump *p, const struct notice *in, const stru
            m->held_term != term_runs_of(&p->runs, row->held);
 }
 
+/* The engine elects a node that is alone, whatever we admit. */
+int pump_gone_back_refuse_alone(struct pump *p)
+{
+    if (p->gone_back.phase == GONE_BACK_SOUND || pump_roll_call(p).others > 0)
+        return 0;
+    return pump_fail(p, "this node has gone back to a copy from when it was the only node: move "
+                        "its data directory away, and seed it");
+}
+
 static int begin_asking(struct pump *p, const struct peer *witness, const struct notice *in,
                         const struct witness_row *row)
 {
@@ -79,6 +88,8 @@ static int begin_asking(struct pump *p, const struct peer *witness, const struct
         p->peers[i].answered = false;
     raise_incarnation(p, in->memory.incarnation);
     int rv = save(p);
+    if (rv == 0)
+        rv = pump_gone_back_refuse_alone(p);
     if (rv == 0 && p->raft.state == RAFT_LEADER)
         rv = enter_term(p, raft_current_term(&p->raft) + 1, witness->id);
     return rv;

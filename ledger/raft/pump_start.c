@@ -182,7 +182,7 @@ static int start(struct pump *p, const struct log_recovered *r)
     if (refusal) /* the engine has freed the entries */
         return pump_fail(p, "consensus engine: %s", raft_strerror(refusal));
     free(event.start.entries);
-    return rv;
+    return rv ? rv : pump_gone_back_refuse_alone(p);
 }
 
 int pump_start(struct pump *p, struct pump_now now, const struct log_recovered *r)

@@ -172,6 +172,8 @@ __attribute__((warn_unused_result)) int pump_gone_back_heard(struct pump *p, str
 bool pump_gone_back_admits(struct pump *p, const struct raft_message *m);
 /* After the engine has made a step: the node may have caught up. */
 __attribute__((warn_unused_result)) int pump_gone_back_check(struct pump *p);
+/* Final, if this node has gone back and its log names no other node with a vote. */
+__attribute__((warn_unused_result)) int pump_gone_back_refuse_alone(struct pump *p);
 /* When to ask the others next; UINT64_MAX: never. */
 uint64_t pump_gone_back_due_ms(const struct pump *p);
 __attribute__((warn_unused_result)) int pump_gone_back_ask(struct pump *p);
