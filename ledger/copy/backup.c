@@ -2,6 +2,7 @@
 #include "ledger/copy/backup.h"
 
 #include "ledger/copy/format.h"
+#include "ledger/copy/restore_usage.h"
 #include "ledger/copy/state_copy.h"
 #include "ledger/store/diverged.h"
 #include "ledger/store/files.h"
@@ -71,7 +72,8 @@ static int copy_usage(struct taking *k, struct store_why *why)
     struct state_copy state;
     if (!copy_watch_report(k->watch, "usage", 0, 0))
         return store_why_set(why, -ECANCELED, "interrupted");
-    if (access(files_path(k->data, "usage", from), F_OK) != 0 ||
+    if ((access(files_path(k->data, "usage", from), F_OK) != 0 &&
+         access(files_path(k->data, RESTORED_USAGE, from), F_OK) != 0) ||
         usage_snapshot_make(from, files_path(k->partial, "usage", to), &usage, &k->m.no_usage) != 0)
         return 0; /* money does not depend on reports */
     int rv = log_store_refresh(k->log, why);

@@ -10,6 +10,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stdio.h>
 
 enum { CHANGED_MAX = 65536, CACHE_RECORDS = 1 << 20 }; /* records of the scratch state in memory */
 
@@ -138,7 +139,7 @@ static int fill(struct making *k, struct store_why *why)
     struct backup_manifest *m = k->r->manifest;
     const bool has_log = whole_log_first(&k->log) == 1;
     const bool copies = m->usage_bytes > 0 && (backup_usage_is_whole(m) || !has_log);
-    (void)files_path(k->r->data, "usage", dir);
+    (void)files_path(k->r->data, RESTORED_USAGE, dir);
     int rv = copies ? copy_store(k->r, dir, why) : 0;
     const bool from_log = !copies || rv == -ENOENT;
     if (rv == -ENOENT) { /* money does not depend on reports */
@@ -172,4 +173,12 @@ int restore_usage(const struct restore_usage *r, struct store_why *why)
     base_buf_close(&k.notes.facts);
     archive_close(k.log.archive);
     return rv;
+}
+
+void restore_usage_adopt(const char *data)
+{
+    char from[PATH_MAX], to[PATH_MAX];
+    if (rename(files_path(data, RESTORED_USAGE, from), files_path(data, "usage", to)) != 0 &&
+        (errno == ENOTEMPTY || errno == EEXIST))
+        files_remove(from);
 }

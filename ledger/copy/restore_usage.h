@@ -2,12 +2,17 @@
  * Gives a restored node its usage store. That is the backup's own, if it is whole. Otherwise it is
  * made from the log, if that begins with entry 1, with the help of an archive or without. Otherwise
  * it is the backup's with its gaps, or none.
+ *
+ * The store waits in DATA/usage.restored until the node starts. Older scripts make DATA/usage with
+ * holdfast-replay after a restore, and that refuses a store that is there.
  */
 #ifndef HOLDFAST_LEDGER_COPY_RESTORE_USAGE_H
 #define HOLDFAST_LEDGER_COPY_RESTORE_USAGE_H
 
 #include "ledger/copy/manifest.h"
 #include "ledger/copy/watch.h"
+
+#define RESTORED_USAGE "usage.restored"
 
 struct restore_usage {
     const char *from, *data; /* the backup, and the new directory */
@@ -22,5 +27,7 @@ struct restore_usage {
  * archive has too few entries. */
 __attribute__((warn_unused_result)) int restore_usage(const struct restore_usage *r,
                                                       struct store_why *why);
+/* At a node's start: the restored store becomes its own, unless it has one. */
+void restore_usage_adopt(const char *data);
 
 #endif

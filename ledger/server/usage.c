@@ -4,6 +4,7 @@
  */
 #include "ledger/server/server_state.h"
 
+#include "ledger/copy/restore_usage.h"
 #include "ledger/core/migration.h"
 #include "ledger/node/answer.h"
 #include "ledger/node/reply.h"
@@ -204,6 +205,7 @@ void server_open_usage(struct server *s)
         .ctx = s,
         .wake = wake,
         .on_page = on_page};
+    restore_usage_adopt(c->data);
     if (!c->usage || (s->usage = usage_keeper_start(&config, &s->unopened.why)) != NULL)
         return;
     s->unopened.fault = errno == EUCLEAN ? USAGE_DAMAGED : USAGE_FAILING;
