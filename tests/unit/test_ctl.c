@@ -31,11 +31,15 @@ static int parse(const char *line, struct args *args)
 static void check_examples(const struct args_command *command)
 {
     struct args args;
-    int rv = parse(command->example, &args);
-    if (rv != ARGS_RUN)
-        fail_msg("the example of '%s' is refused: %s", command->name, command->example);
-    if (command->run)
-        assert_ptr_equal(args.command, command);
+    char lines[1024];
+    (void)snprintf(lines, sizeof lines, "%s", command->example);
+    for (char *rest = lines; rest;) {
+        const char *line = strsep(&rest, "\n");
+        if (parse(line, &args) != ARGS_RUN)
+            fail_msg("the example of '%s' is refused: %s", command->name, line);
+        if (command->run)
+            assert_ptr_equal(args.command, command);
+    }
     for (const struct args_command *const *c = command->commands; c && *c; c++)
         check_examples(*c);
 }
