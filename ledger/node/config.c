@@ -7,6 +7,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+enum { STATE_MAP_MB_MAX = 1 << 26 };
+
 static int read_number(struct base_conf *f, const char *section, const char *key, int64_t min,
                        int64_t max, int64_t def, int64_t *out, char error[BASE_CONF_ERROR])
 {
@@ -102,7 +104,7 @@ static int read_limits(struct base_conf *f, struct node_config *c, char error[BA
         (rv = read_number(f, "limits", "checkpoint_records", 100, 10000000, 65536, &changed,
                           error)) != 0 ||
         (rv = read_number(f, "limits", "segment_mb", 1, 65536, 1024, &segment, error)) != 0 ||
-        (rv = read_number(f, "limits", "state_map_mb", 0, 1 << 26, 0, &map, error)) != 0 ||
+        (rv = read_number(f, "limits", "state_map_mb", 0, STATE_MAP_MB_MAX, 0, &map, error)) != 0 ||
         (rv = read_number(f, "limits", "disk_free_mb", 0, INT64_C(1) << 24, 512, &room, error)) !=
             0 ||
         (rv = read_unsigned(f, "limits", "disk_free_percent", 0, 90, 1, &c->disk_free_percent,
