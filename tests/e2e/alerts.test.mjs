@@ -68,3 +68,33 @@ test('F20_alerts_that_reach_nobody_raise_one_for_the_operator', { skip }, (t) =>
     judge(t, series('dead', '0 3x200'), fires, 20);
     judge(t, [...series('waiting', '0 4x20 0x200'), ...series('dead', '3x220')], { HoldfastAlertsWait: [] }, 20);
 });
+
+test('F48_other_causes_for_which_every_call_is_refused_raise_an_alert', { skip }, (t) => {
+    const edge = (n) => ({ job: 'holdfast-edge', instance: `edge-${n}` });
+    const critical = (labels, summary) => [{ exp_labels: { severity: 'critical', ...labels }, summary }];
+    judge(t, [
+        ['holdfast_ledger_clock_seconds', node(1), '86400x40'],
+        ['holdfast_edge_responses_total', { ...edge(1), status: '503' }, '0+9x40'],
+        ['holdfast_edge_responses_total', { ...edge(2), status: '503' }, '0+1x40'],
+        ['holdfast_edge_responses_total', { ...edge(2), status: '200' }, '0+9x40'],
+        ['holdfast_edge_price_version', edge(1), '0x40'],
+        ['holdfast_edge_price_version', edge(2), '3x40'],
+    ], {
+        HoldfastTimeAhead: critical({}, "The ledger's time is ahead. From ten minutes on, every call is refused: correct the clocks, then run 'holdfastctl cluster set-time'"),
+        HoldfastEdgeRefuses: critical({ instance: 'edge-1' }, "Edge edge-1 answers most calls with 503: see its log, and 'holdfastctl status'"),
+        HoldfastNoPrices: critical(edge(1), "Edge edge-1 has no prices, so it refuses every call: run 'holdfastctl price import'"),
+    });
+});
+
+test('F48_a_node_that_went_back_and_caught_up_between_two_scrapes_raises_an_alert', { skip }, (t) => {
+    judge(t, [1, 2].flatMap((n) => [
+        ['holdfast_ledger_fault', { ...node(n), name: 'gone_back' }, '0x40'],
+        ['holdfast_ledger_gone_back_total', node(n), `${n - 1}x40`],
+        ['process_start_time_seconds', node(n), '0x40'],
+    ]), {
+        HoldfastGoneBack: [{
+            exp_labels: { severity: 'critical', ...node(2) },
+            summary: "Node ledger-2 was put back to an old copy of its data, which can lose charges. Seed a node instead; 'holdfastctl status' says whether it has caught up",
+        }],
+    });
+});
