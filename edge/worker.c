@@ -14,6 +14,7 @@
 #include "edge/exchange/exchange.h"
 #include "edge/mirror/spelling.h"
 #include "edge/serve/cors.h"
+#include "edge/serve/health.h"
 #include "edge/serve/paths.h"
 #include "proto/base/check.h"
 #include "proto/base/log.h"
@@ -203,8 +204,7 @@ static void publish(struct edge_worker *w)
     set(&g->checks, edge_checker_count(w->ctx.checker));
     set(&g->settlements, edge_settlements_count(w->ctx.settlements));
     set(&g->ledger_queue, w->ctx.ledger != NULL ? ledger_client_queued(w->ctx.ledger) : 0);
-    set(&g->price_version, edge_prices_version(w->ctx.prices));
-    set(&g->ledger_answers, edge_prices_ledger_answers(w->ctx.prices));
+    edge_health_publish(&w->ctx);
     set(&g->draining, w->phase != PHASE_SERVE);
     if (w->server == NULL)
         return;
@@ -325,6 +325,7 @@ int edge_worker_new(struct edge_worker **out, const struct edge_config *config,
     }
     w->config = config;
     w->ctx.metrics = metrics;
+    edge_worker_know_all(w, &w->ctx.metrics, 1);
     w->ctx.config = config;
     w->ctx.loop = &w->loop;
     w->ctx.keys = edge_keys_new();
@@ -353,6 +354,12 @@ int edge_worker_new(struct edge_worker **out, const struct edge_config *config,
 uint16_t edge_worker_port(const struct edge_worker *w)
 {
     return w->port;
+}
+
+void edge_worker_know_all(struct edge_worker *w, struct edge_metrics *const *all, unsigned n)
+{
+    w->ctx.workers = all;
+    w->ctx.n_workers = n;
 }
 
 void edge_worker_use_journal(struct edge_worker *w, struct edge_journal_part *part)

@@ -27,6 +27,8 @@ edge_worker_new(struct edge_worker **out, const struct edge_config *config,
                 struct edge_metrics *metrics, struct edge_refusals *refusals, uint16_t port,
                 char error[BASE_CONF_ERROR]);
 uint16_t edge_worker_port(const struct edge_worker *w);
+/* Its /readyz then answers for all workers. all: their metrics. Call it before edge_worker_start. */
+void edge_worker_know_all(struct edge_worker *w, struct edge_metrics *const *all, unsigned n);
 /* Notes its holds there from now on. Call it before edge_worker_start. */
 void edge_worker_use_journal(struct edge_worker *w, struct edge_journal_part *part);
 /* Listens on the port of [web], too. Call it for one worker, before edge_worker_start. */

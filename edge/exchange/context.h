@@ -43,10 +43,12 @@ struct edge_context {
     struct edge_journal_part *journal; /* NULL: nothing is noted */
     TAILQ_HEAD(edge_exchange_list, edge_exchange) exchanges;
     unsigned n_exchanges;
-    unsigned n_lingering;           /* of them, those whose calls go on without a client */
-    size_t body_bytes, body_room;   /* memory of their bodies; how much the server allows */
+    unsigned n_lingering;         /* of them, those whose calls go on without a client */
+    size_t body_bytes, body_room; /* memory of their bodies; how much the server allows */
     struct edge_billed *billed;
     struct edge_metrics *metrics;
+    struct edge_metrics *const *workers; /* the metrics of all of them, with its own */
+    unsigned n_workers;
     struct edge_tallies tallies;
     struct edge_pace slow_checks, listings;
 };

@@ -11,11 +11,25 @@ void edge_health_alive(struct edge_context *ctx, struct http_request *req, const
     edge_reply_json(ctx, req, 200, "{\"status\":\"ok\"}\n", 16);
 }
 
+void edge_health_publish(const struct edge_context *ctx)
+{
+    ctx->metrics->gauges.price_version = edge_prices_version(ctx->prices);
+    ctx->metrics->gauges.ledger_answers = edge_prices_ledger_answers(ctx->prices);
+}
+
+/* The next connection may reach any worker, so the answer is that of the least ready one. */
 void edge_health_ready(struct edge_context *ctx, struct http_request *req, const char *rest)
 {
     char body[128];
-    const bool ledger = edge_prices_ledger_answers(ctx->prices);
-    const uint32_t version = edge_prices_version(ctx->prices);
+    bool ledger = true;
+    uint32_t version = UINT32_MAX;
+    edge_health_publish(ctx);
+    for (unsigned i = 0; i < ctx->n_workers; i++) {
+        const struct edge_gauges *g = &ctx->workers[i]->gauges;
+        const uint32_t its_version = (uint32_t)g->price_version;
+        ledger = ledger && g->ledger_answers != 0;
+        version = its_version < version ? its_version : version;
+    }
     const bool ready = ledger && version > 0;
     (void)rest;
     int n = snprintf(body, sizeof body, "{\"status\":\"%s\",\"ledger\":%s,\"price_version\":%u}\n",

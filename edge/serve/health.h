@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * GET /healthz: the process answers. GET /readyz: calls can be served, that is, there is a price
- * catalogue and the ledger answered the last check; else 503.
+ * GET /healthz: the process answers. GET /readyz: calls can be served, that is, every worker has
+ * a price catalogue, and the ledger answered its last check; else 503.
  */
 #ifndef HOLDFAST_EDGE_SERVE_HEALTH_H
 #define HOLDFAST_EDGE_SERVE_HEALTH_H
@@ -9,6 +9,8 @@
 
 struct http_request;
 
+/* Tells the other workers, by its gauges, whether this one is ready. */
+void edge_health_publish(const struct edge_context *ctx);
 void edge_health_alive(struct edge_context *ctx, struct http_request *req, const char *rest);
 void edge_health_ready(struct edge_context *ctx, struct http_request *req, const char *rest);
 
