@@ -9,6 +9,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <string.h>
 
 static int check_dates(const char *file, enum net_dates_file kind, enum edge_certificates_use use,
                        char *error)
@@ -32,26 +33,68 @@ static int load_ledger(struct net_keyring **out, const struct ledger_conf *conf,
                            BASE_CONF_ERROR);
 }
 
-static int load_authorities(struct fetch_authorities **out, const char *file,
-                            enum edge_certificates_use use, char *error)
+static bool server_has(const struct fetch_server *s, const char *name)
 {
-    const char *fault = file != NULL ? fetch_authorities_read(out, file) : NULL;
-    if (fault == NULL || use != EDGE_CERTIFICATES_RELOAD)
-        return check_dates(file, NET_DATES_AUTHORITIES, use, error);
-    (void)snprintf(error, BASE_CONF_ERROR, "%s: %s", file, fault);
-    return -EINVAL;
+    const char *own = fetch_authorities_name(s->authorities, s->ca_file);
+    const char *of_proxy = fetch_authorities_name(s->proxy.authorities, s->proxy.ca_file);
+    return (own != NULL && strcmp(own, name) == 0) ||
+           (of_proxy != NULL && strcmp(of_proxy, name) == 0);
 }
 
-static int load_server(struct fetch_server *s, enum edge_certificates_use use, char *error)
+/* Whether the edge runs with this very file, or could not read it the last time either. */
+static bool runs_with(const struct edge_config *running, const char *name)
 {
-    const int rc = load_authorities(&s->authorities, s->ca_file, use, error);
-    return rc < 0 ? rc : load_authorities(&s->proxy.authorities, s->proxy.ca_file, use, error);
+    bool has = false;
+    for (unsigned i = 0; !has && i < running->targets.n_providers; i++)
+        has = server_has(&running->targets.providers[i].server, name);
+    for (unsigned i = 0; !has && i < running->guard.n_moderators; i++)
+        has = server_has(&running->guard.moderators[i].provider.server, name);
+    return has;
+}
+
+/* One provider's old fault must not stop the renewal of a certificate, or a new key of another. */
+static int load_authorities(struct fetch_authorities **out, const char *file,
+                            enum edge_certificates_use use, const struct edge_config *running,
+                            char *error)
+{
+    if (file == NULL)
+        return 0;
+    const char *fault = fetch_authorities_read(out, file);
+    if (use == EDGE_CERTIFICATES_RELOAD && runs_with(running, fetch_authorities_name(*out, file)))
+        use = EDGE_CERTIFICATES_START;
+    if (fault == NULL)
+        return check_dates(file, NET_DATES_AUTHORITIES, use, error);
+    char warning[BASE_CONF_ERROR];
+    const bool fails = use == EDGE_CERTIFICATES_RELOAD;
+    (void)snprintf(fails ? error : warning, BASE_CONF_ERROR, "%s: %s", file, fault);
+    if (use == EDGE_CERTIFICATES_START) /* --check has a warning of its own */
+        base_conf_tell(warning);
+    return fails ? -EINVAL : 0;
+}
+
+static int load_server(struct fetch_server *s, enum edge_certificates_use use,
+                       const struct edge_config *running, char *error)
+{
+    const int rc = load_authorities(&s->authorities, s->ca_file, use, running, error);
+    return rc < 0 ? rc
+                  : load_authorities(&s->proxy.authorities, s->proxy.ca_file, use, running, error);
+}
+
+/* The courier reads the file when it needs it. A reload takes nothing from it, so it cannot fail. */
+static int check_courier(const char *file, enum edge_certificates_use use, char *error)
+{
+    struct fetch_authorities *authorities = NULL;
+    const int rc = load_authorities(&authorities, file,
+                                    use == EDGE_CERTIFICATES_RELOAD ? EDGE_CERTIFICATES_START : use,
+                                    NULL, error);
+    fetch_authorities_free(authorities);
+    return rc;
 }
 
 int edge_certificates_load(struct edge_certificates *c, struct edge_config *config,
-                           enum edge_certificates_use use, char error[BASE_CONF_ERROR])
+                           enum edge_certificates_use use, const struct edge_config *running,
+                           char error[BASE_CONF_ERROR])
 {
-    struct fetch_authorities *of_courier = NULL;
     int rc = 0;
     if (config->tls_cert != NULL)
         rc = http_tls_new(&c->api, config->tls_cert, config->tls_key, error, BASE_CONF_ERROR);
@@ -62,13 +105,10 @@ int edge_certificates_load(struct edge_certificates *c, struct edge_config *conf
     if (rc == 0)
         rc = load_ledger(&c->ledger, &config->ledger, use, error);
     for (unsigned i = 0; rc == 0 && i < config->targets.n_providers; i++)
-        rc = load_server(&config->targets.providers[i].server, use, error);
+        rc = load_server(&config->targets.providers[i].server, use, running, error);
     for (unsigned i = 0; rc == 0 && i < config->guard.n_moderators; i++)
-        rc = load_server(&config->guard.moderators[i].provider.server, use, error);
-    if (rc == 0)
-        rc = load_authorities(&of_courier, config->courier.ca_file, use, error);
-    fetch_authorities_free(of_courier); /* the courier reads the file when it needs it */
-    return rc;
+        rc = load_server(&config->guard.moderators[i].provider.server, use, running, error);
+    return rc < 0 ? rc : check_courier(config->courier.ca_file, use, error);
 }
 
 void edge_certificates_close(struct edge_certificates *c)

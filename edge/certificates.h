@@ -19,10 +19,12 @@ enum edge_certificates_use {
 };
 
 /* *c is zero before; close it in either case. The providers in *config get their authorities.
+ * running: for a reload, else NULL. A bad file of authorities that it has already is only logged.
  * 0, or a negative errno with file and cause in `error`. */
 __attribute__((warn_unused_result)) int edge_certificates_load(struct edge_certificates *c,
                                                                struct edge_config *config,
                                                                enum edge_certificates_use use,
+                                                               const struct edge_config *running,
                                                                char error[BASE_CONF_ERROR]);
 void edge_certificates_close(struct edge_certificates *c);
 

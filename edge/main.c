@@ -100,7 +100,7 @@ static int open_workers(struct edge *edge, char error[BASE_CONF_ERROR])
     const unsigned n = worker_count(config);
     if (check_port(config, error) < 0)
         return -EADDRINUSE;
-    if (edge_certificates_load(&reload->certificates, edge->config, EDGE_CERTIFICATES_START,
+    if (edge_certificates_load(&reload->certificates, edge->config, EDGE_CERTIFICATES_START, NULL,
                                error) < 0)
         return -EINVAL;
     edge->config->link.keyring = reload->certificates.ledger;
@@ -117,6 +117,7 @@ static int open_workers(struct edge *edge, char error[BASE_CONF_ERROR])
                             edge->metrics[i], edge->refusals, port, error);
         if (rc < 0)
             return rc;
+        edge_worker_know_all(edge->workers[i], edge->metrics, n);
         port = edge_worker_port(edge->workers[i]); /* the same for all */
         edge->n_workers++;
     }
@@ -296,7 +297,8 @@ static int check_files(struct edge_config *config, const struct args *args)
 {
     struct edge_certificates certificates = {0};
     char why[BASE_CONF_ERROR], message[2 * BASE_CONF_ERROR];
-    const int rc = edge_certificates_load(&certificates, config, EDGE_CERTIFICATES_CHECK, why);
+    const int rc =
+        edge_certificates_load(&certificates, config, EDGE_CERTIFICATES_CHECK, NULL, why);
     edge_certificates_close(&certificates);
     if (rc < 0) {
         snprintf(message, sizeof message, "%s: %s", args_text(args, "config"), why);

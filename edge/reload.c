@@ -50,7 +50,8 @@ static int read_and_publish(struct edge_reload *r, char error[BASE_CONF_ERROR])
     struct edge_generation *g = NULL;
     int rc = edge_config_load(&config, r->path, error);
     if (rc == 0)
-        rc = edge_certificates_load(&certificates, config, EDGE_CERTIFICATES_RELOAD, error);
+        rc = edge_certificates_load(&certificates, config, EDGE_CERTIFICATES_RELOAD,
+                                    r->generation->config, error);
     if (rc == 0) {
         (void)snprintf(error, BASE_CONF_ERROR, "out of memory");
         g = edge_generation_new(config, r->generation, r->n_workers);

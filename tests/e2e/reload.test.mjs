@@ -13,7 +13,7 @@ import { acts, startFronts } from './lib/fronts.mjs';
 import { freePorts, program } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
 import { certificateIn, connectTo, handshake, hangUp, redated, reload, replace } from './lib/reload.mjs';
-import { Tenant, chat, closingComment, importPrices, nanos, post, priced } from './lib/tenant.mjs';
+import { Tenant, chat, closingComment, edgesReady, importPrices, nanos, post, priced } from './lib/tenant.mjs';
 import { until, within } from './lib/wait.mjs';
 
 const cluster = Cluster.make({ after }, { nodes: 3, edges: 1, initArgs: ['--web-port', '0'] });
@@ -46,17 +46,12 @@ function configure(name, { provider = name, key = keyOf(name), more = '', head =
         + `[pattern always]\nexpression = ${name}-\\d+\n[route flat]\nprovider = ${provider}\n[route metered]\nprovider = ${provider}\n`);
 }
 
-/** Each worker answers /readyz for itself, so many new connections ask. */
-const workersReady = () => until('both workers to be ready', async () => (await Promise.all(Array.from({ length: 16 },
-    () => fetch(`${cluster.edgeUrl(1)}/readyz`, { method: 'HEAD', headers: { connection: 'close' } })))).every(({ ok }) => ok));
-
 await issue('web', 'dashboard');
 configure('first');
 await cluster.startAll();
 await importPrices(cluster, {
     flat: priced({ input_cost_per_request: '0.01', max_input_tokens: 1000 }), metered: priced({ input_cost_per_token: '0.001', output_cost_per_token: '0.002' }),
 });
-await workersReady();
 const tenant = await Tenant.create(cluster, 'acme', { deposit: '100000' });
 const { api_key: apiKey } = await tenant.key('any');
 await tenant.ctl('guardrail', 'put', '--name', 'rail', '--patterns', 'flag', '--where', 'user'); // so each call uses its generation's patterns
@@ -307,6 +302,26 @@ test('a_providers_authorities_follow_and_a_bad_file_leaves_the_old_ones', async 
     assert.match((await ask('tls')).body.toString(), /unable to get local issuer/);
 });
 
+test('a_bad_file_of_authorities_that_the_edge_runs_with_stops_no_reload', async (t) => {
+    const good = readFileSync((await makeAuthority(t)).ca, 'utf8');
+    replace(at('expired-ca.crt'), redated(good, 2020, 2021));
+    const more = ['missing', 'expired'].map((name) => `[provider ${name}]\nbase_url = https://127.0.0.1:9/v1\nca = ${name}-ca.crt\n`).join('');
+    const told = () => Promise.all([/config_warning.*missing-ca.crt: No such file/, /certificate_not_valid.*expired-ca.crt/].map((line) => edge().waitLine(line)));
+    configure('started', { more });
+    await cluster.endEdge(1);
+    await cluster.startEdge(1);
+    await edgesReady(cluster);
+    configure('reloaded', { more });
+    await reload(edge());
+    await told();
+    assert.equal((await reached())[0], 'reloaded');
+
+    replace(at('missing-ca.crt'), good);
+    await reload(edge());
+    rmSync(at('missing-ca.crt'));
+    assert.match((await hangUp(edge())).cause, /missing-ca.crt: No such file/, 'a new fault changes nothing');
+});
+
 test('a_target_that_stays_keeps_breaker_habits_and_figures', async () => {
     const targets = (down) => `[provider shaky]\nbase_url = ${front(down)}\napi_key_file = provider.key\n`
         + '[target pair shaky]\nprice_model = flat\n[target pair steady]\npriority = 2\nprice_model = flat\n';
@@ -377,7 +392,7 @@ test('after_a_new_key_a_running_call_hides_the_old_one_and_stored_ids_stay_valid
 
     assert.equal((await cluster.endEdge(1)).code, 0); // a new process knows only the files
     await cluster.startEdge(1);
-    await workersReady();
+    await edgesReady(cluster);
     assert.equal(await goOn(), 'previous_response_not_found');
     replace(at('former.key'), keyOf('store-1'));
     rotate(3, 'former_api_key_file = former.key');
