@@ -70,7 +70,8 @@ static void name_model(struct edge_exchange *x, unsigned code)
             e, e->status, e->type, e->code,
             "The model '%s'%s%s%s has no price and cannot be budgeted. GET /v1/models lists "
             "the models that have one. The operator can add one: holdfastctl price set %s "
-            "--input DOLLARS --output DOLLARS (per million tokens)",
+            "--input DOLLARS --output DOLLARS (per million tokens). Or get today's prices: "
+            "holdfastctl price update",
             own, two ? " (its price_model: '" : "", two ? other : "", two ? "')" : "",
             two ? other : own);
     else

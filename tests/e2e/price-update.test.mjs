@@ -66,7 +66,7 @@ test('the_built_in_prices_serve_calls_and_tell_their_date', async () => {
     assert.equal((await price('import', '--built-in')).at, TABLE_DATE);
     await edgesReady(cluster);
     assert.ok(Number((await call('gpt-4o-mini')).headers['x-holdfast-request-cost']) > 0);
-    assert.match(String((await call('gpt-next')).body), /holdfastctl price set gpt-next/);
+    assert.match(String((await call('gpt-next')).body), /holdfastctl price set gpt-next .*holdfastctl price update"/);
 
     const opus = await pricesOf('claude-opus-5-5@fast+us');
     assert.deepEqual(opus, { input: 8.8, output: 44, cache_read: 0.44, cache_write: 11, cache_write_1h: 17.6, web_search: 10000 });
@@ -242,6 +242,19 @@ test('update_keeps_prices_that_were_set_by_hand', async () => {
     assert.ok(changed((await update('--yes')).json).includes('set'));
 });
 
+test('a_source_that_reads_like_that_of_another_command_is_still_by_hand', async () => {
+    const sources = ['update from the sales team', 'update from https://provider.example/pricing', 'rollback to 2025 prices', 'built-in prices of May, less 10 %'];
+    const map = (input) => Object.fromEntries([...sources.keys(), 'merged', 'other'].map((name) => [`m-${name}`, entry(input, 2)]));
+    await price('import', written(map(1)));
+    for (const [i, source] of sources.entries()) {
+        await price('set', `m-${i}`, '--input', '1.5', '--source', source);
+    }
+    await price('import', written({ 'm-merged': entry(1.5, 2) }), '--merge', '--source', sources[1]);
+    serve(map(1.1));
+    assert.deepEqual(changed((await update('--yes')).json), ['m-other']);
+    assert.equal((await price('versions')).versions[5].source, sources[0]);
+});
+
 test('update_holds_back_what_could_open_the_ceiling', async () => {
     const long = { input_cost_per_token_above_200k_tokens: 8e-6 };
     const limits = { max_input_tokens: 100000, max_output_tokens: 8000 };
@@ -261,6 +274,7 @@ test('update_holds_back_what_could_open_the_ceiling', async () => {
         'mock/half': [undefined, entry(0.1, 8), /input would fall.*compared with half/],
         'half@us': [undefined, entry(0.1, 8), /compared with half/],
         gift: [undefined, entry(0, 0, free), /new model would cost nothing/],
+        finder: [undefined, entry(0, 0, { ...free, search_context_cost_per_query: { low: 0.01 } }), /new model would cost nothing/],
         crumb: [undefined, entry(0.000004, 0.000008), /new model would cost nothing/],
         half: [entry(4, 8), entry(2, 4)],
         cached: [entry(4, 8), entry(4, 8, { cache_read_input_token_cost: 1e-7 })],
@@ -278,10 +292,10 @@ test('update_holds_back_what_could_open_the_ceiling', async () => {
     }
     const { stdout, stderr } = await ctl(['update', '--yes']);
     assert.match(stdout, /^in use, held back:\n +zero: input would fall.*\nheld back:\n/);
-    assert.match(stderr, /warning: doubtful changes of 11 models are held back.*--accept MODEL.*\nnotice: 4 doubtful new rows/);
+    assert.match(stderr, /warning: doubtful changes of 11 models are held back.*--accept MODEL.*\nnotice: 5 doubtful new rows/);
     assert.equal(await version(), json.version);
     assert.deepEqual(changed((await update('--yes', '--accept', 'cheap', '--accept', 'gift')).json), ['cheap', 'gift']);
-    assert.equal((await update('--yes', '--accept-all')).json.changes.length, 13);
+    assert.equal((await update('--yes', '--accept-all')).json.changes.length, 14);
 });
 
 test('a_bad_download_changes_nothing_and_says_why', async () => {

@@ -205,9 +205,11 @@ static int open_file(struct ctl *c, const struct args *a, struct prices *p,
         return ctl_fail(c, CTL_USAGE, "usage", "FILE is missing");
     if (prices_load(p, a->operand, args_given(a, "at") ? args_text(a, "at") : today, why))
         return ctl_fail(c, CTL_USAGE, "catalogue", "%s", why);
-    (void)snprintf(change->source, sizeof change->source, "%s%s",
-                   change->kind == PRICE_EDIT && !args_given(a, "source") ? "merge " : "",
-                   source_of(a));
+    if (change->kind == PRICE_EDIT && args_given(a, "source"))
+        price_name_by_hand(change, "merge ", source_of(a));
+    else
+        (void)snprintf(change->source, sizeof change->source, "%s%s",
+                       change->kind == PRICE_EDIT ? "merge " : "", source_of(a));
     return CTL_OK;
 }
 

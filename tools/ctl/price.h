@@ -78,7 +78,6 @@ struct price_change {
     void *ctx;
     bool works_alone; /* --dry-run needs no ledger */
     bool confirms;    /* it shows the changes first, and needs a yes or --yes */
-    bool quiet;       /* it prints nothing, asks nothing and has no command line */
     char source[PROTO_NAME_MAX + 16];
     /* Set by price_change(). */
     bool dry_run, yes;
@@ -86,16 +85,12 @@ struct price_change {
     struct prices old, next;
     struct price_use use;
 };
-/* a: has the option --dry-run, and --yes if it can ask. NULL if it is quiet. */
+/* a: has the option --dry-run, and --yes if it can ask. */
 int price_change(struct ctl *c, const struct args *a, struct price_change *change);
 
 /* ---- price_built_in.c ---- */
 /* Opens the built-in table, and names the version that it makes. */
 int price_built_in_open(struct ctl *c, struct prices *table, struct price_change *change);
-/* Adds the models of the built-in table that the ledger lacks. No price changes, and without such
- * a model there is no new version. It prints nothing, and leaves c->out as it is.
- * date: gets that of the table. */
-int price_built_in_fill(struct ctl *c, char date[PRICES_AT_MAX]);
 /* Puts the date of built-in prices into c->out, if the active version has them. rows: that version,
  * as the admin API has it. */
 void price_built_in_tell(struct ctl *c, yyjson_mut_val *rows);
@@ -118,6 +113,9 @@ int price_history_read(struct ctl *c, struct price_history *h);
 void price_history_close(struct price_history *h);
 /* The date of the built-in prices, if no catalogue has come after them; else NULL. */
 const char *price_history_built_in(const struct price_history *h);
+/* Names an edit by its --source. The verb stands before a text that would read as the source of
+ * another command: else the next update would not keep these prices. */
+void price_name_by_hand(struct price_change *change, const char *verb, const char *source);
 /* Adds to *out the active rows that are as `price set` or a small `--merge` has made them. */
 int price_by_hand(struct ctl *c, const struct prices *active, struct prices *out);
 

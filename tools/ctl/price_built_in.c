@@ -17,34 +17,6 @@ int price_built_in_open(struct ctl *c, struct prices *table, struct price_change
     return CTL_OK;
 }
 
-/* The options of a model that the ledger has may not fit its prices, so they are left out. */
-static int make_fill(struct ctl *c, struct price_change *change)
-{
-    const struct prices *table = change->ctx;
-    int rv = 0;
-    for (uint32_t i = 0; rv == 0 && i < table->n_rows; i++) {
-        const struct proto_price *row = &table->rows[i].price;
-        if (!prices_find(&change->old, row->model) &&
-            !prices_find(&change->old, prices_without_option(row->model)))
-            rv = prices_put(&change->next, row);
-    }
-    return price_edited(c, rv);
-}
-
-int price_built_in_fill(struct ctl *c, char date[PRICES_AT_MAX])
-{
-    struct prices table;
-    struct price_change change = {
-        .kind = PRICE_EDIT, .make = make_fill, .ctx = &table, .quiet = true};
-    int rv = price_built_in_open(c, &table, &change);
-    if (rv != CTL_OK)
-        return rv;
-    memcpy(date, table.at, PRICES_AT_MAX);
-    rv = price_change(c, NULL, &change);
-    prices_close(&table);
-    return rv;
-}
-
 void price_built_in_age(struct ctl *c, const char *date)
 {
     int64_t us = 0;

@@ -131,7 +131,7 @@ static int carry_out(struct ctl *c, struct price_change *change)
     if (rv == CTL_OK && sends)
         rv = price_send(c, &change->next, change->active + 1, change->source,
                         change->kind != PRICE_REPLACE, &reply);
-    if (rv != CTL_OK || change->quiet)
+    if (rv != CTL_OK)
         return rv;
     if (!tells_first)
         tell(c, change, &n);
@@ -171,7 +171,7 @@ static int read_and_change(struct ctl *c, struct price_change *change, bool *com
                        change->active);
         if (rv == CTL_OK)
             rv = make_next(c, change);
-        if (rv == CTL_OK && !use_read && !change->quiet) {
+        if (rv == CTL_OK && !use_read) {
             price_use_read(c, &change->use);
             use_read = true;
         }
@@ -193,7 +193,7 @@ static int read_and_change(struct ctl *c, struct price_change *change, bool *com
 
 int price_change(struct ctl *c, const struct args *a, struct price_change *change)
 {
-    const bool dry_run = !change->quiet && args_given(a, "dry-run");
+    const bool dry_run = args_given(a, "dry-run");
     const bool may_be_alone = dry_run && change->works_alone;
     change->dry_run = dry_run;
     change->yes = (change->kind != PRICE_EDIT || change->confirms) && args_given(a, "yes");
@@ -215,7 +215,6 @@ int price_change(struct ctl *c, const struct args *a, struct price_change *chang
     }
     if (may_be_alone)
         out_bool(c, c->out, "compared", compared);
-    if (!change->quiet)
-        out_bool(c, c->out, "dry_run", dry_run);
+    out_bool(c, c->out, "dry_run", dry_run);
     return rv;
 }

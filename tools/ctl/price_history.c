@@ -65,16 +65,29 @@ static const char *after(const struct price_version *v, const char *beginning)
     return strncmp(v->source, beginning, n) == 0 ? v->source + n : NULL;
 }
 
+/* --source is free text, and "update from the sales team" is no `price update`. */
+static bool is_update(const struct price_version *v)
+{
+    return after(v, PRICE_UPDATE "https://") || after(v, PRICE_UPDATE "http://");
+}
+
+/* 0: it is no rollback. */
+static uint64_t restored_by(const struct price_version *v)
+{
+    const char *number = after(v, PRICE_ROLLBACK);
+    return number && number[strspn(number, "0123456789")] == '\0' ? strtoul(number, NULL, 10) : 0;
+}
+
 const char *price_history_built_in(const struct price_history *h)
 {
     uint64_t restored = UINT64_MAX;
     for (const struct price_version *v = h->versions; h->n > 0 && v < h->versions + h->n; v++) {
         if (v->number > restored)
             continue;
-        if (after(v, PRICE_BUILT_IN) || after(v, PRICE_UPDATE) || v->whole)
+        if (after(v, PRICE_BUILT_IN) || is_update(v) || v->whole)
             return after(v, PRICE_BUILT_IN);
-        if (after(v, PRICE_ROLLBACK))
-            restored = strtoul(after(v, PRICE_ROLLBACK), NULL, 10);
+        if (restored_by(v) > 0)
+            restored = restored_by(v);
     }
     return NULL;
 }
@@ -83,8 +96,15 @@ const char *price_history_built_in(const struct price_history *h)
 
 static bool is_by_hand(const struct price_version *v)
 {
-    return !v->whole && !after(v, PRICE_BUILT_IN) && !after(v, PRICE_UPDATE) &&
-           !after(v, PRICE_ROLLBACK);
+    return !v->whole && !after(v, PRICE_BUILT_IN) && !is_update(v) && restored_by(v) == 0;
+}
+
+void price_name_by_hand(struct price_change *change, const char *verb, const char *source)
+{
+    struct price_version v = {0};
+    (void)snprintf(v.source, sizeof v.source, "%s", source);
+    (void)snprintf(change->source, sizeof change->source, "%s%s", is_by_hand(&v) ? "" : verb,
+                   source);
 }
 
 /* Adds the rows that an edit has made, and that are still active. */

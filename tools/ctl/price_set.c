@@ -257,9 +257,10 @@ static int set(void *ctx, const struct args *a)
         rv = read_edit(c, a, &s.edit);
     if (rv != CTL_OK)
         return rv;
-    const char *source = args_text(a, "source");
-    (void)snprintf(change.source, sizeof change.source, "%s%s", source ? "" : "set ",
-                   source ? source : s.model);
+    if (args_given(a, "source"))
+        price_name_by_hand(&change, "set ", args_text(a, "source"));
+    else
+        (void)snprintf(change.source, sizeof change.source, "set %s", s.model);
     out_text(c, c->out, "model", s.model);
     return price_change(c, a, &change);
 }

@@ -18,6 +18,14 @@ int prices_keep_pieces(struct proto_price *row, const struct proto_price *old)
     return rv;
 }
 
+/* A call can do without a search and without the cache, so their prices alone set no ceiling. */
+static bool is_extra(unsigned unit)
+{
+    return unit == PROTO_UNIT_web_search || unit == PROTO_UNIT_cache_read ||
+           unit == PROTO_UNIT_audio_cache_read || unit == PROTO_UNIT_cache_write ||
+           unit == PROTO_UNIT_cache_write_1h;
+}
+
 static bool is_free(const struct proto_price *row)
 {
     for (const struct proto_point *e = row->points.e; e < row->points.e + row->points.n; e++)
@@ -25,7 +33,8 @@ static bool is_free(const struct proto_price *row)
             (e->unit == PROTO_UNIT_input || e->unit == PROTO_UNIT_output))
             return true;
     for (const struct proto_point *e = row->points.e; e < row->points.e + row->points.n; e++)
-        if (e->price >= PRICES_TOO_CHEAP && e->class == STANDARD && e->above == 0)
+        if (e->price >= PRICES_TOO_CHEAP && e->class == STANDARD && e->above == 0 &&
+            !is_extra(e->unit))
             return false;
     return true;
 }
