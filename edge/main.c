@@ -235,8 +235,7 @@ static void *wait_for_signals(void *arg)
     return NULL;
 }
 
-/* Waits until all workers have ended, and frees everything. Returns how many holds were not
- * settled. */
+/* Waits until all workers have ended, and frees them. Returns how many holds were not settled. */
 static unsigned join(struct edge *edge, pthread_t waiter)
 {
     unsigned abandoned = 0;
@@ -253,8 +252,6 @@ static unsigned join(struct edge *edge, pthread_t waiter)
     close_journal(edge);
     if (edge->courier != NULL)
         courier_join(edge->courier);
-    edge_reload_close(&edge->reload);
-    curl_global_cleanup();
     return abandoned;
 }
 
@@ -287,7 +284,11 @@ static int serve(struct edge *edge, const char *path)
     say_ready(edge);
     unsigned abandoned = join(edge, waiter);
     base_log(BASE_LOG_INFO, "ended", BASE_I("abandoned_holds", abandoned), NULL);
-    return abandoned > 0 ? EDGE_EXIT_ABANDONED : EXIT_SUCCESS;
+    const int status = abandoned > 0 ? EDGE_EXIT_ABANDONED : EXIT_SUCCESS;
+    if (!edge_reload_close(&edge->reload))
+        _exit(status);
+    curl_global_cleanup();
+    return status;
 }
 
 /* ---- the command line ---- */

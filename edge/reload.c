@@ -8,6 +8,9 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <time.h>
+
+enum { CLOSE_WAIT_S = 2 }; /* at the end, for a reload that still reads */
 
 /* ---- one reload ---- */
 
@@ -144,9 +147,12 @@ void edge_reload_stop(struct edge_reload *r)
     pthread_mutex_unlock(&r->mutex);
 }
 
-void edge_reload_close(struct edge_reload *r)
+bool edge_reload_close(struct edge_reload *r)
 {
-    pthread_join(r->thread, NULL);
+    const struct timespec until = {.tv_sec = time(NULL) + CLOSE_WAIT_S};
+    if (pthread_timedjoin_np(r->thread, NULL, &until) != 0)
+        return false;
     edge_generation_release(r->generation);
     edge_certificates_close(&r->certificates);
+    return true;
 }

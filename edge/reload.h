@@ -44,7 +44,9 @@ void edge_reload_ask(struct edge_reload *r);
 struct edge_generation *edge_reload_newest(struct edge_reload *r);
 /* Any thread; call it before the workers are drained. No reload changes anything afterwards. */
 void edge_reload_stop(struct edge_reload *r);
-/* After edge_reload_stop, when nobody else uses the certificates. Waits for the thread, and frees all. */
-void edge_reload_close(struct edge_reload *r);
+/* After edge_reload_stop, when nobody else uses the certificates. Waits for the thread, and frees all.
+ * False: the thread hangs, as in a pipe or a network drive. It still uses the configuration and the
+ * libraries, so the process must end by _exit(). */
+__attribute__((warn_unused_result)) bool edge_reload_close(struct edge_reload *r);
 
 #endif

@@ -481,6 +481,18 @@ test('a_slow_reload_delays_no_call_and_a_signal_meanwhile_is_not_lost', async ()
     await until('the second reload', async () => (await reached())[0] === 'later');
 });
 
+test('a_reload_that_hangs_in_a_file_does_not_hold_up_the_end', async () => {
+    const opened = await slowFile('provider.key');
+    edge().signal('SIGHUP');
+    const goOn = await opened();
+    edge().signal('SIGTERM');
+    const end = await within('the edge to end', edge().exited).finally(() => goOn().catch(() => {})); // the pipe has no reader
+    assert.deepEqual(end, { code: 0, signal: null });
+    cluster.edges.delete(1);
+    await cluster.startEdge(1);
+    await edgesReady(cluster);
+});
+
 test('many_reloads_leave_nothing_behind', async (t) => {
     const count = Number(process.env.HOLDFAST_RELOADS ?? 60);
     const proc = (name) => `/proc/${edge().pid}/${name}`;
