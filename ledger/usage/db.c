@@ -53,6 +53,8 @@ bool usage_db_is_damage(int rv)
 
 static void check(struct usage_db *db, int rv)
 {
+    if (!db->failed)
+        db->locked = rv == SQLITE_BUSY;
     if (usage_db_is_damage(rv))
         usage_db_damaged(db, sqlite3_errmsg(db->sqlite));
     else if (rv != SQLITE_OK && rv != SQLITE_ROW && rv != SQLITE_DONE)

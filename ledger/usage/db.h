@@ -22,6 +22,7 @@ struct usage_db {
     } statements[USAGE_STATEMENTS_MAX];
     bool failed;
     bool damaged; /* a failure has shown that the file is damaged; this stays set */
+    bool locked;  /* the last statement, or the one that has failed, met another program's lock */
     struct store_why why;
 };
 

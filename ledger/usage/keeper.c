@@ -107,7 +107,7 @@ static void answer(struct usage_keeper *k, struct job *j)
         return;
     while (k->store->at.index < j->index && base_mono_ms() < j->until_ms && drain(k))
         continue;
-    if (k->store->at.index < j->index && k->store->failing)
+    if (k->store->at.index < j->index && k->store->failing && !k->store->locked)
         j->page.code = PROTO_USAGE_OFF;
     else if (k->store->at.index < j->index || base_mono_ms() >= j->until_ms)
         j->page.code = PROTO_USAGE_BUSY;

@@ -189,6 +189,7 @@ bool usage_store_commit(struct usage_store *s)
               USAGE_INT(s->at.index), USAGE_INT(s->at.time_us), USAGE_INT(s->rollup.aged_us),
               USAGE_INT(s->blocks.bytes));
     s->failing = !usage_db_end(&s->db);
+    s->locked = s->db.locked;
     if (!s->failing)
         return true;
     s->at.index = 0; /* if the position cannot be read either */

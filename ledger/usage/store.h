@@ -34,6 +34,7 @@ struct usage_store {
     struct usage_mark at;
     uint64_t gaps;
     bool failing;                   /* the last commit has failed */
+    bool locked;                    /* that was because of another program's lock, which may end */
     struct base_buf opened, places; /* the calls that this transaction has opened; their index */
     int lock;
 };
