@@ -30,19 +30,6 @@ static int list_row(struct ctl *c, struct proto_str row, void *ctx)
     return 0;
 }
 
-/* There is a courier, so a new item only waits for it. */
-static void explain_waiting(struct ctl *c)
-{
-    size_t i, n;
-    yyjson_mut_val *row, *rows = yyjson_mut_obj_get(c->out, "items");
-    yyjson_mut_arr_foreach(rows, i, n, row)
-    {
-        if (yyjson_mut_equals_str(yyjson_mut_obj_get(row, "state"), "waiting"))
-            yyjson_mut_set_str(yyjson_mut_obj_get(row, "why"),
-                               "it is being sent, or waits for its turn");
-    }
-}
-
 static int list(void *ctx, const struct args *a)
 {
     static const char *const columns[] = {"item",     "alert",        "to",  "state",
@@ -54,8 +41,6 @@ static int list(void *ctx, const struct args *a)
     const struct proto_courier_row courier = ctl_courier_ask(c);
     if (ctl_courier_fault(&courier))
         out_text(c, c->out, "notice", admin_delivery_text(courier.state, courier.operator));
-    else if (courier.state != 0)
-        explain_waiting(c);
     return CTL_OK;
 }
 
