@@ -24,7 +24,7 @@
  *
  * After each start a node gives a witness time to speak. Until it hears a leader, it votes only when
  * all others have answered or GONE_BACK_WAIT has passed. Up to GONE_BACK_CARE it supports only the
- * newest log that it has heard of. Both only delay an election.
+ * newest log among the nodes that still answer. Both only delay an election.
  *
  * The question is a request for a pre-vote with an empty log. Every version answers it.
  */
@@ -35,6 +35,7 @@
 #include <stdint.h>
 
 enum { GONE_BACK_WAIT = 4, GONE_BACK_CARE = 10 }; /* election timeouts after a start */
+enum { GONE_BACK_SILENT = 2 };                    /* election timeouts without a message */
 
 enum gone_back_phase { GONE_BACK_SOUND, GONE_BACK_ASKS, GONE_BACK_CATCHES_UP };
 

@@ -195,7 +195,7 @@ uint64_t pump_gone_back_due_ms(const struct pump *p)
 {
     const struct gone_back *g = &p->gone_back;
     const uint64_t until_ms =
-        g->started_ms + (uint64_t)GONE_BACK_WAIT * p->config.election_timeout_ms;
+        g->started_ms + (uint64_t)GONE_BACK_CARE * p->config.election_timeout_ms;
     const bool asks = g->phase == GONE_BACK_SOUND ? g->starting && g->ask_ms < until_ms
                                                   : g->goal_term != raft_current_term(&p->raft);
     return asks ? g->ask_ms : UINT64_MAX;

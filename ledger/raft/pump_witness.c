@@ -120,7 +120,11 @@ struct pump_roll pump_roll_call(struct pump *p)
         roll.tips += peer->tip_known;
         if (peer->term > roll.term)
             roll.term = peer->term;
-        if (is_newer(peer->tip, roll.newest))
+        /* A sound node does not wait for one that has fallen silent. */
+        const bool counts = p->gone_back.phase != GONE_BACK_SOUND ||
+                            p->now.mono_ms - peer->heard_ms <=
+                                (uint64_t)GONE_BACK_SILENT * p->config.election_timeout_ms;
+        if (counts && is_newer(peer->tip, roll.newest))
             roll.newest = peer->tip;
     }
     return roll;
