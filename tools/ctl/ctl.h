@@ -94,8 +94,10 @@ int ctl_ask(struct ctl *c, const struct proto_query *query, bool stale, ctl_row 
 int ctl_ask_page(struct ctl *c, struct proto_query *query, bool stale, ctl_row *fn, void *ctx);
 
 /* ---- resolve.c ---- from names to ids. All open the connection. */
-/* Of --org, or else $HOLDFAST_ORG, or else ctl.conf. */
+/* Of --org, or else $HOLDFAST_ORG, or else ctl.conf if that is the only org. */
 int ctl_org(struct ctl *c, const struct args *a, struct proto_uuid *org);
+/* The same, for a command that changes nothing: it takes that of ctl.conf among several, too. */
+int ctl_org_to_read(struct ctl *c, const struct args *a, struct proto_uuid *org);
 /* The number of a team, key, budget ... */
 int ctl_named(struct ctl *c, const struct proto_uuid *org, enum admin_kind kind, const char *text,
               uint32_t *number);

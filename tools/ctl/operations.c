@@ -51,7 +51,7 @@ static int read_org(struct ctl *c, const struct args *a, const struct admin_oper
     if (group && args_given(a, "org"))
         return ctl_fail(c, CTL_USAGE, "usage", "--org and --group exclude each other");
     if (op->org == ADMIN_ORG_NAMED || (op->org == ADMIN_ORG_OR_GROUP && !group))
-        return ctl_org(c, a, org);
+        return op->command ? ctl_org(c, a, org) : ctl_org_to_read(c, a, org);
     if (op->org == ADMIN_ORG_NEW && args_given(a, "uuid"))
         (void)proto_uuid_parse(ctl_str(a, "uuid"), org);
     else if (op->org == ADMIN_ORG_NEW)

@@ -6,6 +6,7 @@
 #include "proto/admin/lookup.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 static int lookup_row(struct ctl *c, struct proto_str row, void *ctx)
@@ -25,7 +26,50 @@ static int look_up(struct ctl *c, const struct proto_uuid *org, enum admin_kind 
     return code ? ctl_fail(c, CTL_REFUSED, code, "%s", why) : rv;
 }
 
-int ctl_org(struct ctl *c, const struct args *a, struct proto_uuid *org)
+struct orgs {
+    const struct proto_uuid *preset;
+    char name[PROTO_NAME_MAX + 1]; /* of that one */
+    bool others;
+};
+
+static int note_org(struct ctl *c, struct proto_str row, void *ctx)
+{
+    struct orgs *orgs = ctx;
+    struct proto_org_row org;
+    struct proto_reader r = proto_reader_over(row.p, row.n);
+    (void)c;
+    if (!proto_org_row_get(&r, &org))
+        return -EBADMSG;
+    if (proto_uuid_eq(&org.org, orgs->preset))
+        (void)snprintf(orgs->name, sizeof orgs->name, "%.*s", (int)org.name.n, org.name.p);
+    else
+        orgs->others = true;
+    return orgs->others && orgs->name[0];
+}
+
+/* Setup writes the org of ctl.conf, so its user may not know of it. Among several orgs, a missing
+ * --org is more likely a slip than a choice. */
+static int check_preset(struct ctl *c, const struct proto_uuid *org, bool changes)
+{
+    struct orgs orgs = {.preset = org};
+    const int rv = ctl_query(c, PROTO_QUERY_orgs, NULL, 0, false, note_org, &orgs);
+    if (rv == CTL_REFUSED) { /* the credential is of one org, and reaches no other */
+        c->error[0] = '\0';
+        return CTL_OK;
+    }
+    if (rv != CTL_OK || !orgs.others || !orgs.name[0])
+        return rv;
+    if (changes)
+        return ctl_fail(c, CTL_USAGE, "usage",
+                        "--org NAME|UUID is missing: there are other organisations than '%s' "
+                        "('org list' shows all). Or set HOLDFAST_ORG",
+                        orgs.name);
+    (void)fprintf(stderr, "notice: this is the organisation '%s' alone; --org names another\n",
+                  orgs.name);
+    return CTL_OK;
+}
+
+static int find_org(struct ctl *c, const struct args *a, bool changes, struct proto_uuid *org)
 {
     const char *text = args_text(a, "org");
     if (!text)
@@ -41,14 +85,24 @@ int ctl_org(struct ctl *c, const struct args *a, struct proto_uuid *org)
     struct admin_lookup l;
     rv = look_up(c, NULL, ADMIN_UUID, text, &l);
     *org = l.org;
-    return rv;
+    return rv == CTL_OK && !named ? check_preset(c, org, changes) : rv;
+}
+
+int ctl_org(struct ctl *c, const struct args *a, struct proto_uuid *org)
+{
+    return find_org(c, a, true, org);
+}
+
+int ctl_org_to_read(struct ctl *c, const struct args *a, struct proto_uuid *org)
+{
+    return find_org(c, a, false, org);
 }
 
 int ctl_org_list(struct ctl *c, const struct args *a, unsigned kind, ctl_row *fn, const char *key,
                  const char *const *columns)
 {
     struct proto_uuid org;
-    int rv = ctl_org(c, a, &org);
+    int rv = ctl_org_to_read(c, a, &org);
     return rv ? rv : ctl_query(c, kind, &org, 0, false, fn, out_table(c, key, columns));
 }
 
