@@ -83,6 +83,10 @@ static void name_budget(struct proto_text *t, const struct edge_error *e)
     const struct proto_refused *r = &e->budget;
     put_scope(t, r->scope);
     const char *name = r->instance.n > 0 ? e->instance : e->label;
+    /* "Organisation 'monthly' monthly budget" would read as the organisation's name. */
+    if (r->scope == PROTO_SCOPE_org && r->window != PROTO_WINDOW_absolute &&
+        strcmp(name, proto_window_name(r->window)) == 0)
+        name = "";
     if (*name != '\0') {
         proto_text_put(t, " '");
         proto_text_put(t, name);
