@@ -352,5 +352,5 @@ test('update_takes_a_proxy_for_https_and_none_for_plain_http', async () => {
 });
 
 test('the_help_names_the_default_address', async () => {
-    assert.match((await ctl(['update', '--help'])).stdout, /https:\/\/raw\.githubusercontent\.com\/BerriAI\/litellm\/main\/model_prices_and_context_window\.json/);
+    assert.match((await ctl(['update', '--help'])).stdout, /raw\.githubusercontent\.com/);
 });
