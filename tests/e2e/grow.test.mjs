@@ -80,12 +80,18 @@ test('F67_growing_refuses_what_is_unsafe_and_seeds_where_the_log_is_trimmed', as
     assert.match((await second.trySetup(folder(2))).stderr, /the cluster does not answer/);
     assert.ok(!existsSync(second.dir));
 
+    const alone = new Machine(t, await startMock(t));
+    await alone.setup(...FREE_PORTS);
+    await assert.rejects(alone.setup(...folder(2)), /has another node than that of .*machine-2, so this machine has not joined/);
+
     await first.run();
     assert.equal((await first.call()).status, 200, 'the first edge is as it was');
     const keeper = second.start('setup', '--run', ...folder(2));
     await keeper.waitLine(/runs until/);
     await third.start('setup', '--run', ...folder(3)).waitLine(/runs until/);
     assert.ok(!existsSync(third.file('data/node/log/00000000000000000001')), 'a seeded log begins later');
+    assert.equal((await second.trySetup(folder(2))).status, 0, 'the same join again');
+    assert.match((await second.trySetup(folder(3))).stderr, /has another node/);
     await keeper.end();
     second.dir = join(second.home, 'empty');
     assert.match((await second.trySetup(folder(2))).stderr, /node 2 is a member already/);

@@ -37,7 +37,9 @@ test('F67_setup_ends_with_lines_that_work_and_a_second_one_harms_nothing', async
     await until('both calls in the usage', async () => /openai[^]*anthropic|anthropic[^]*openai/.test(JSON.stringify(await m.ctl('usage', '--by', 'provider'))));
 
     await m.ctl('budget', 'put', '--budget', 'monthly', '--limit', '0.000001');
-    assert.equal((await m.call()).status, 402);
+    const refusal = await m.call();
+    assert.equal(refusal.status, 402);
+    assert.match((await refusal.json()).error.message, /^Organisation monthly budget of /);
     await m.ctl('budget', 'put', '--budget', 'monthly', '--limit', '7');
     await m.ctl('price', 'set', 'gpt-4o-mini', '--input', '0.2');
     appendFileSync(m.file('edge.conf'), '; an edit\n');
@@ -58,6 +60,44 @@ test('F67_setup_ends_with_lines_that_work_and_a_second_one_harms_nothing', async
     await m.shell(second.not_applied[1].how.replace(/^.*: /, '').replace('DOLLARS', '9'));
     assert.equal((await m.ctl('budget', 'list')).budgets[0].limit, '9.00');
     assert.ok(!keeper.lines.join('\n').includes(PROVIDER_KEY));
+});
+
+test('F67_among_several_orgs_a_change_must_name_its_org', async (t) => {
+    const m = new Machine(t, await startMock(t));
+    await m.setup(...FREE_PORTS);
+    await m.run();
+    const ctl = (line, env = {}) => run(program('holdfastctl'), [...line.split(' '), '--config', m.dir], { env: { ...m.env, ...env }, check: false });
+    assert.equal((await ctl('budget list')).stderr, '');
+    const { api_key: key } = await m.ctl('key', 'create', '--label', 'second');
+    await m.ctl('org', 'create', '--name', 'other');
+    for (const line of ['deposit --amount 5', 'org pause', 'org set --credit-line 1', 'budget put --budget 1 --limit 900',
+        'key revoke --key 1', 'hold release --key 1 --reason x', 'outbox retry', 'web --role admin']) {
+        const { status, stderr } = await ctl(line);
+        assert.match(stderr, /--org NAME\|UUID is missing: there are other organisations than 'main'/, line);
+        assert.equal(status, 2, line);
+    }
+    const read = await ctl('budget list --csv');
+    assert.match(read.stdout, /100\.00/);
+    assert.match(read.stderr, /organisation 'main' alone/);
+    writeFileSync(join(m.home, 'key'), key);
+    assert.doesNotMatch((await ctl(`org show --token-file ${m.home}/key`)).stderr, /alone|missing/);
+    assert.equal((await m.ctl('web')).role, 'operator');
+    assert.match((await ctl('audit --group')).stdout, /price/);
+    assert.equal((await ctl('org pause --org other')).status, 0);
+    assert.equal((await ctl('org resume', { HOLDFAST_ORG: 'other' })).status, 0);
+    assert.equal((await m.call()).status, 200);
+});
+
+test('F67_the_printed_lines_keep_odd_names', async (t) => {
+    const mock = await startMock(t, '--models', 'models\\qwen$1`x`%s.gguf'), m = new Machine(t, mock, {});
+    m.dir = join(m.home, `a b'$%#;"`);
+    const stands = await m.setup(...FREE_PORTS, '--local-url', `${mock}/v1`);
+    await m.run();
+    assert.match(await m.shell(`${stands.curl} -sS --fail-with-body`), /hold fast/);
+    // The variable that setup advises counts for setup, too: else it would begin a second ledger.
+    for (const name of ['', '/ctl.conf']) {
+        assert.match(await m.shell(`${stands.notices.at(-1).replace(/^.*: /, '')}${name}; holdfastctl setup --join none 2>&1 || true`), /a b'.* has another node/);
+    }
 });
 
 test('F67_a_local_server_with_tls_beyond_loopback', async (t) => {
@@ -91,8 +131,10 @@ test('F67_all_addresses_and_the_default_ports', { skip: notAlone }, async (t) =>
             exec 4< <(holdfastctl setup --run --dir here ${flags}) && sed '/runs until/q' <&4 | tee said
             bash -ec "$(sed -n '/^  curl/,/-d /p' said) -sS"
             curl -sS --cacert here/certs/web-ca.crt "$(grep -o 'http.*#' said)"
+            holdfastctl setup --dir here ${flags} | grep -c '/#/join/' | sed 's/^/links again: /'
             curl -fsSk '${api}://127.0.0.9:7406/healthz' && curl -fsSk '${web}://127.0.0.9:7480/' >/dev/null`], { cwd: m.home, env: m.env });
         assert.match(stdout, new RegExp(`${api}://127.0.0.1:7406/v1\\n[^]*${web}://127.0.0.1:7480/#[^]*hold fast[^]*<title>Holdfast`));
+        assert.match(stdout, flags === '--container' ? /until the container is stopped[^]*links again: 0/ : /Ctrl-C[^]*links again: 1/);
     }
 });
 
@@ -124,6 +166,7 @@ test('F67_bad_input_is_named_before_anything_is_written', async (t) => {
     writeFileSync(join(m.home, 'two.txt'), 'sk-secret\nsk-second\n');
     for (const [args, cause, env] of [
         [[], /no provider.*--preserve-env/, none],
+        [['--container', '--listen', '127.0.0.1'], /no provider: start the container with -e OPENAI_API_KEY/, none],
         [['--port', used], /port \d+: the port is in use. See --port/],
         [['--ledger-port', String(used - 1)], /the port is in use. See --ledger-port/],
         [['--port', '17406', '--web-port', '17406'], /both take port 17406|is in use/],
@@ -159,16 +202,19 @@ test('F67_bad_input_is_named_before_anything_is_written', async (t) => {
 
 test('F67_setup_never_begins_anew_where_a_part_is_lost', async (t) => {
     const m = new Machine(t, await startMock(t));
-    await m.setup(...FREE_PORTS);
     const refused = async (cause) => {
         const before = readdirSync(m.dir, { recursive: true });
         const { status, stderr } = await m.trySetup(FREE_PORTS);
         assert.match(stderr, cause);
         assert.deepEqual([status, readdirSync(m.dir, { recursive: true })], [2, before]);
     };
-    renameSync(m.file('data/node'), join(m.home, 'node'));
-    await refused(/has no data/);
-    renameSync(join(m.home, 'node'), m.file('data/node'));
+    // The first setup cannot print, so it stays unfinished. Its ledger has run.
+    for (const output of ['/dev/full || test -e holdfast/setup.pending', '/dev/null']) {
+        await m.shell(`holdfastctl setup --dir holdfast ${FREE_PORTS.join(' ')} >${output}`);
+        renameSync(m.file('data/node'), join(m.home, 'node'));
+        await refused(/has no data/);
+        renameSync(join(m.home, 'node'), m.file('data/node'));
+    }
     rmSync(m.file('cluster.conf'));
     await refused(/data\/node exists, but .* has no cluster.conf/);
     readdirSync(m.dir).filter((name) => name !== 'data').forEach((name) => rmSync(m.file(name), { recursive: true }));
@@ -235,7 +281,7 @@ test('F67_the_questions_on_a_terminal', async (t) => {
 });
 
 test('F67_run_keeps_the_programs_running', async (t) => {
-    const mock = await startMock(t), m = new Machine(t, mock);
+    const mock = await startMock(t), m = new Machine(t, mock, { OPENAI_API_KEY: PROVIDER_KEY, HOLDFAST_TOKEN: 'of-an-admin' });
     const early = m.start('run');
     await early.waitLine(/not set up in .*: run 'holdfastctl setup --dir/);
     await m.setup(...FREE_PORTS);
@@ -245,6 +291,10 @@ test('F67_run_keeps_the_programs_running', async (t) => {
         const second = m.start('run');
         assert.equal((await second.exited).code, 2);
         assert.match(second.story(), new RegExp(`another holdfastctl \\(process ${keeper.pid}\\) runs`));
+    });
+    await t.test('only the edge gets the keys of the environment, and none a token', () => {
+        const secretsOf = (name) => readFileSync(`/proc/${childrenOf(keeper.pid)[name]}/environ`, 'utf8').match(/sk-of-the-provider|of-an-admin/g);
+        assert.deepEqual([secretsOf('holdfast-ledger'), secretsOf('holdfast-edge')], [null, [PROVIDER_KEY]]);
     });
     await t.test('a program that dies is started again', async () => {
         for (const name of ['holdfast-edge', 'holdfast-ledger', 'holdfast-edge']) {
@@ -305,6 +355,7 @@ test('F67_the_usual_folders_of_root_and_of_a_user', { skip: !hasOwnSystem && 'ne
         user() { setpriv --reuid 65534 --regid 65534 --clear-groups "$@"; }
         umask 077
         holdfastctl setup ${FREE_PORTS.join(' ')} | tail -n 1
+        (cd /var/lib && echo text >of-root && ln -f of-root holdfast/run.lock && { timeout 20 holdfastctl run || true; } && stat -c %U of-root && rm holdfast/run.lock)
         exec 3< <(exec holdfastctl run 2>&1) && grep -q prices_loaded <&3
         for pid in $(cat /proc/$!/task/$!/children); do echo "child of $(stat -c %U /proc/$pid/)"; done
         holdfastctl usage >/dev/null && holdfastctl web | cut -c1-4
@@ -317,13 +368,25 @@ test('F67_the_usual_folders_of_root_and_of_a_user', { skip: !hasOwnSystem && 'ne
         user holdfastctl status --wait 30 >/dev/null && user holdfastctl org show | grep -w name | tr -s ' '`],
     { env: { ...m.env, BIN: dirname(program('holdfastctl')) }, deadlineMs: 90_000 });
     assert.deepEqual(stdout.trim().split('\n'), [
-        'holdfastctl run', 'child of holdfast', 'child of holdfast', 'link', 'role',
+        'holdfastctl run', 'holdfastctl: /var/lib/holdfast/run.lock is not an empty file: remove it', 'root', 'child of holdfast', 'child of holdfast', 'link', 'role',
         'edge.conf root 644', 'keys/openai holdfast 600', 'operator.token root 600', 'certs/peer-ca.key root 600',
         'certs/edge-1.pem holdfast 600', '/var/lib/holdfast/node holdfast 700', '/run/holdfast-edge holdfast 700',
         'holdfastctl: /etc/holdfast/ctl.conf: Permission denied. Use sudo',
         "holdfastctl: Holdfast is not set up in /run/home/.local/state/holdfast: run 'holdfastctl setup'. For an installation in /etc/holdfast, use sudo",
         'holdfastctl: cannot write to /etc/other: Permission denied',
         'Holdfast is set up in /run/home/.local/state/holdfast.', 'name own']);
+});
+
+test('F67_a_system_joins_and_its_programs_cannot_change_their_environment', { skip: !hasOwnSystem && 'needs root and a mount namespace' }, async (t) => {
+    const m = new Machine(t, await startMock(t));
+    const { stdout } = await run('unshare', ['--mount', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-ec', `${OWN_SYSTEM}
+        cd /run/home && holdfastctl setup --dir first ${FREE_PORTS.join(' ')} >/dev/null && echo A=b >first/providers.env
+        holdfastctl grow --dir first --hosts 127.0.0.1,127.0.0.2,127.0.0.3 >/dev/null
+        holdfastctl run --dir first >/dev/null 2>&1 &
+        holdfastctl status --config first --wait 30 >/dev/null && holdfastctl setup --join machine-2 >/dev/null
+        cd /etc/holdfast && stat -c '%n %U %a' providers.env operator.token keys/openai`],
+    { env: { ...m.env, BIN: dirname(program('holdfastctl')) }, deadlineMs: 90_000 });
+    assert.equal(stdout, 'providers.env root 600\noperator.token root 600\nkeys/openai holdfast 600\n');
 });
 
 // tests/install has the real systemd. This one notes what it is asked, and runs a unit's command.

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/setup/child.h"
 
+#include "tools/ctl/setup/providers.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <grp.h>
 #include <pwd.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -47,6 +50,10 @@ static void become(const struct child *child, const struct groups *groups, pid_t
     /* After setuid(), which clears it. The parent may have ended before. */
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent)
         return;
+    (void)unsetenv("HOLDFAST_TOKEN");
+    for (enum provider_id id = 0; !child->keys && id < PROVIDERS; id++)
+        if (provider_facts[id].key_variable)
+            (void)unsetenv(provider_facts[id].key_variable);
     (void)sigprocmask(SIG_SETMASK, &blocked, NULL);
     (void)execvp(child->argv[0], (char *const *)child->argv);
 }

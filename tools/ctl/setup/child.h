@@ -22,6 +22,7 @@ struct child {
     struct child_user user;
     int out, err; /* its standard output and error */
     int lock;     /* a descriptor that it keeps open; 0: none */
+    bool keys;    /* it gets the providers' keys that this process has in its environment */
 };
 
 /* Its process id; -1: errno says why there is none. */

@@ -199,6 +199,7 @@ static int write_record(struct grow *g, const char *dir, unsigned n)
     if (rv != CTL_OK)
         return rv;
     (void)yyjson_mut_obj_remove_key(record, "timer");
+    (void)yyjson_mut_obj_remove_key(record, "has_data");
     out_text(g->c, record, "node", numbered("", n, "").text);
     return setup_write_record(g->c, dir, record);
 }
@@ -280,7 +281,7 @@ static int run(void *ctx, const struct args *a)
     struct ctl *c = ctx;
     int lock = -1;
     g = (struct grow){.c = c, .a = a};
-    int rv = place_find(c, args_text(a, "dir") ? args_text(a, "dir") : c->config, &g.place);
+    int rv = place_find(c, args_text(a, "dir"), &g.place);
     if (rv == CTL_OK)
         rv = place_need_installed(c, &g.place);
     if (rv == CTL_OK && !disk_has(g.place.dir, "certs/peer-ca.key"))

@@ -10,7 +10,7 @@ static int run(void *ctx, const struct args *a)
     struct ctl *c = ctx;
     struct place place;
     struct keeper keeper = {0};
-    int rv = place_find(c, args_text(a, "dir") ? args_text(a, "dir") : c->config, &place);
+    int rv = place_find(c, args_text(a, "dir"), &place);
     if (rv == CTL_OK)
         rv = place_need_installed(c, &place);
     if (rv == CTL_OK && units_active(&place))

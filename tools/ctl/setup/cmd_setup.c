@@ -23,12 +23,11 @@ enum {
 static int look(struct setup *s)
 {
     struct ctl *c = s->c;
-    const char *dir = args_text(s->a, "dir");
     if (args_given(s->a, "url") || args_given(s->a, "id") || args_given(s->a, "token-file"))
         return ctl_fail(c, CTL_USAGE, "usage",
                         "setup takes no --url, --id or --token-file. A "
                         "provider's URL goes into --local-url or the like");
-    int rv = place_find(c, dir ? dir : c->config, &s->place);
+    int rv = place_find(c, args_text(s->a, "dir"), &s->place);
     if (rv == CTL_OK && access(s->place.dir, R_OK) == 0 && disk_has(s->place.dir, "."))
         rv = place_lock(c, &s->place, &s->lock);
     if (rv == CTL_OK)
@@ -60,6 +59,11 @@ static int read_wishes(struct setup *s)
     return args_given(s->a, "join") ? setup_read_join(s) : setup_read_answers(s);
 }
 
+static int read_record(struct setup *s)
+{
+    return setup_read_record(s->c, s->place.dir, &s->record);
+}
+
 /* An empty ledger must not take the place of one that was lost. */
 static int check_data(struct setup *s)
 {
@@ -68,7 +72,7 @@ static int check_data(struct setup *s)
     if (base_conf_load(&conf, disk_path(s->place.dir, "node.conf").text, why) != 0)
         return ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
     int rv = base_conf_path_of(conf, "node", "data", true, &data, why) == 0
-                 ? setup_read_record(s->c, s->place.dir, &s->record)
+                 ? CTL_OK
                  : ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
     if (rv == CTL_OK && !disk_has(data, "vote"))
         rv = ctl_fail(s->c, CTL_USAGE, "exists",
@@ -230,6 +234,8 @@ enum when {
     FOUNDS,    /* open, and this is the first machine of its cluster */
     JOINS,     /* open, and it is a further one */
     INSTALLED, /* finished before */
+    HAD_DATA,  /* installed, or an earlier run has made the node's data */
+    LACKS_DATA,
 };
 
 static const struct {
@@ -238,12 +244,14 @@ static const struct {
 } steps[] = {
     {look, ALWAYS},
     {check_machine, ALWAYS},
-    {check_data, INSTALLED},
     {read_wishes, NEW},
     {setup_write_files, NEW},
     {setup_place_files, OPEN},
+    {read_record, ALWAYS},
+    {setup_check_join, ALWAYS},
+    {check_data, HAD_DATA},
     {open_keeper, ALWAYS},
-    {setup_make_data, OPEN},
+    {setup_make_data, LACKS_DATA},
     {start_node, ALWAYS},
     {await_leader, FOUNDS},
     {setup_load_prices, FOUNDS},
@@ -264,9 +272,11 @@ static const struct {
 static bool is_due(const struct setup *s, enum when when)
 {
     const bool open = s->found != PLACE_INSTALLED, joins = setup_text(s->record, "node")[0] != '\0';
-    const bool due[] = {
-        [ALWAYS] = true,           [NEW] = s->found == PLACE_NOTHING, [OPEN] = open,
-        [FOUNDS] = open && !joins, [JOINS] = open && joins,           [INSTALLED] = !open};
+    const bool data = !open || yyjson_mut_get_bool(yyjson_mut_obj_get(s->record, "has_data"));
+    const bool due[] = {[ALWAYS] = true,         [NEW] = s->found == PLACE_NOTHING,
+                        [OPEN] = open,           [FOUNDS] = open && !joins,
+                        [JOINS] = open && joins, [INSTALLED] = !open,
+                        [HAD_DATA] = data,       [LACKS_DATA] = !data};
     return due[when];
 }
 

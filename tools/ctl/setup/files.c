@@ -182,15 +182,13 @@ int setup_place_files(struct setup *s)
         free(names[i]);
     }
     free((void *)names);
-    if (rv == CTL_OK)
-        rv = disk_remove(s->c, dir, PLACE_WRITTEN);
-    return rv == CTL_OK ? setup_read_record(s->c, dir, &s->record) : rv;
+    return rv == CTL_OK ? disk_remove(s->c, dir, PLACE_WRITTEN) : rv;
 }
 
 /* ---- the data ---- */
 
 /* A node's directory gets its vote last. Without one, no node has ever run on it. */
-int setup_make_data(struct setup *s)
+static int make_data(struct setup *s)
 {
     const struct disk_path program = disk_path(s->place.bin, "holdfast-ledger");
     const struct disk_path conf = disk_path(s->place.dir, "node.conf");
@@ -205,4 +203,12 @@ int setup_make_data(struct setup *s)
         return setup_make_joining_data(s);
     return child_need(s->c, (const char *[]){program.text, "init", "--config", conf.text, NULL},
                       owner_of(&s->place));
+}
+
+/* From here on the ledger can be used, even if this setup never ends. */
+int setup_make_data(struct setup *s)
+{
+    const int rv = make_data(s);
+    out_bool(s->c, s->record, "has_data", true);
+    return rv == CTL_OK ? setup_write_record(s->c, s->place.dir, s->record) : rv;
 }

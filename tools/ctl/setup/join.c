@@ -121,6 +121,29 @@ int setup_read_join(struct setup *s)
     return rv == CTL_OK ? check_cluster(s, dir, &(yyjson_mut_val *){NULL}) : rv;
 }
 
+/* Else a machine with a ledger of its own would seem to have joined. The folder may be gone. */
+int setup_check_join(struct setup *s)
+{
+    struct cluster_conf own, wanted;
+    char why[BASE_CONF_ERROR];
+    yyjson_mut_val *record;
+    const char *dir = args_text(s->a, "join");
+    if (!dir || s->found == PLACE_NOTHING)
+        return CTL_OK;
+    bool same = own_id(s) != 0;
+    if (same && cluster_conf_load(&wanted, disk_path(dir, "cluster.conf").text, why) == 0)
+        same = cluster_conf_load(&own, disk_path(s->place.dir, "cluster.conf").text, why) == 0 &&
+               proto_uuid_eq(&own.uuid, &wanted.uuid) &&
+               setup_read_record(s->c, dir, &record) == CTL_OK &&
+               strcmp(setup_text(record, "node"), setup_text(s->record, "node")) == 0;
+    if (same)
+        return CTL_OK;
+    return ctl_fail(s->c, CTL_USAGE, "exists",
+                    "--join: %s has another node than that of %s, so this machine has not joined. "
+                    "If nothing needs that node, stop it, and move its configuration and %s away",
+                    s->place.dir, dir, s->place.data.text);
+}
+
 int setup_copy_join(struct setup *s, const char *draft)
 {
     const char *dir = args_text(s->a, "join");

@@ -11,6 +11,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -51,10 +52,23 @@ static struct flock lock_of(off_t byte)
     return (struct flock){.l_type = F_WRLCK, .l_whence = SEEK_SET, .l_start = byte, .l_len = 1};
 }
 
+/* Root opens it in a folder of the programs' user, where the name may lead to any file. */
+static int open_lock(const struct place *p, int flags)
+{
+    struct stat st;
+    const int fd = open(disk_path(p->data.text, "run.lock").text,
+                        flags | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600);
+    if (fd < 0 || (fstat(fd, &st) == 0 && S_ISREG(st.st_mode) && st.st_size == 0))
+        return fd;
+    (void)close(fd);
+    errno = EEXIST;
+    return -1;
+}
+
 bool keeper_is_taken(const struct place *p)
 {
     struct flock lock = lock_of(0);
-    const int fd = open(disk_path(p->data.text, "run.lock").text, O_RDONLY | O_CLOEXEC);
+    const int fd = open_lock(p, O_RDONLY);
     const bool taken = fd >= 0 && fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
     if (fd >= 0)
         (void)close(fd);
@@ -87,11 +101,14 @@ int keeper_open(struct ctl *c, struct keeper *k, const struct place *p, bool qui
     const sigset_t set = awaited();
     const struct disk_path path = disk_path(p->data.text, "run.lock");
     const struct child_user user = owner_of(p);
-    const int fd = open(path.text, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
+    const int made = open_lock(p, O_RDWR | O_CREAT | O_EXCL);
+    const int fd = made < 0 && errno == EEXIST ? open_lock(p, O_RDWR) : made;
+    if (fd < 0 && errno == EEXIST)
+        return ctl_fail(c, CTL_USAGE, "files", "%s is not an empty file: remove it", path.text);
     if (fd < 0)
         return disk_fail(c, "open", path.text);
     *k = (struct keeper){.place = p, .lock = fd, .json = c->json};
-    if (user.other && fchown(fd, user.uid, user.gid) != 0)
+    if (made >= 0 && user.other && fchown(fd, user.uid, user.gid) != 0)
         return disk_fail(c, "set the owner of", path.text);
     int rv = take_locks(c, p, fd);
     if (rv == CTL_OK)
@@ -142,7 +159,8 @@ void keeper_start(struct keeper *k, enum keeper_part part)
                                 .user = owner_of(k->place),
                                 .out = k->captured > 0 || k->json ? err : STDOUT_FILENO,
                                 .err = err,
-                                .lock = k->lock};
+                                .lock = k->lock,
+                                .keys = part == KEEPER_EDGE};
     k->child[part].started_ms = base_mono_ms();
     k->child[part].again_ms = 0;
     k->child[part].pid = child_start(&child);

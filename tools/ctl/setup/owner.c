@@ -89,8 +89,8 @@ static bool is_any(const char *name, const char *const *patterns)
 int owner_give_file(struct ctl *c, const struct place *p, const char *path)
 {
     static const char *const no_secret[] = {"*.conf", "*.crt", "revoked.txt", NULL};
-    static const char *const of_operator[] = {"operator.token", "ctl*.pem", "*-ca.key", "setup.*",
-                                              NULL};
+    static const char *const of_operator[] = {"operator.token", "ctl*.pem", "*-ca.key",
+                                              "setup.*",        "*.env",    NULL};
     struct stat st;
     const char *name = strrchr(path, '/') + 1;
     const struct child_user user = owner_of(p);

@@ -33,9 +33,25 @@ static bool is_same(const char *dir, const char *other)
     return strcmp(dir, realpath(other, real) ? real : other) == 0;
 }
 
+/* --config and $HOLDFAST_CTL_CONF name a ctl.conf, or its folder. "": there is none. */
+static struct disk_path folder_of(const char *conf)
+{
+    struct disk_path dir;
+    const char *slash = conf ? strrchr(conf, '/') : NULL, *name = slash ? slash + 1 : conf;
+    if (!conf || strcmp(name, "ctl.conf") != 0)
+        (void)snprintf(dir.text, sizeof dir.text, "%s", conf ? conf : "");
+    else
+        (void)snprintf(dir.text, sizeof dir.text, "%.*s.", (int)(name - conf), conf);
+    return dir;
+}
+
 int place_find(struct ctl *c, const char *dir, struct place *p)
 {
     char own[PATH_MAX], self[PATH_MAX];
+    const struct disk_path named = folder_of(c->config ? c->config : getenv("HOLDFAST_CTL_CONF"));
+    if (!dir && named.text[0] &&
+        (c->config || disk_has(named.text, PLACE_DONE) || disk_has(named.text, PLACE_PENDING)))
+        dir = named.text;
     const bool has_own = ctl_conf_user_dir(own);
     const bool system_only =
         disk_has(CTL_CONF_SYSTEM_DIR, "cluster.conf") && !(has_own && disk_has(own, "."));
@@ -187,10 +203,10 @@ struct disk_path place_command(const struct place *p, const char *words)
                                      : place_quoted(disk_path(p->bin, "holdfastctl").text).text);
     proto_text_put(&t, " ");
     proto_text_put(&t, words);
-    const char *named = getenv("HOLDFAST_CTL_CONF");
-    const bool is_named =
-        named && (is_same(p->dir, named) || is_same(disk_path(p->dir, "ctl.conf").text, named));
-    if (!p->usual && (takes_dir || !is_named)) {
+    const struct disk_path named = folder_of(getenv("HOLDFAST_CTL_CONF"));
+    const bool is_named = named.text[0] && is_same(p->dir, named.text);
+    const bool is_default = p->usual && (is_named || !named.text[0]);
+    if (!is_default && (takes_dir || !is_named)) {
         proto_text_put(&t, takes_dir ? " --dir " : " --config ");
         proto_text_put(&t, place_quoted(p->dir).text);
     }

@@ -41,7 +41,8 @@ enum place_holds {
     PLACE_INSTALLED,
 };
 
-/* dir: of --dir, or NULL. It writes nothing. */
+/* dir: of --dir. NULL: that of --config, else that of $HOLDFAST_CTL_CONF if a setup has been there,
+ * else the default. It writes nothing. */
 int place_find(struct ctl *c, const char *dir, struct place *p);
 /* Fails if the place has a part of an installation that a new one would harm or hide. */
 int place_inspect(struct ctl *c, const struct place *p, enum place_holds *holds);

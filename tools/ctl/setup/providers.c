@@ -298,6 +298,9 @@ int providers_read(struct ctl *c, const struct args *a, bool asks, struct provid
     }
     if (rv != CTL_OK || any)
         return rv;
+    if (args_given(a, "container"))
+        return refuse(c, "no provider: start the container with -e OPENAI_API_KEY or "
+                         "-e ANTHROPIC_API_KEY, or give --local-url behind the image's name");
     return refuse(c, "no provider: set $OPENAI_API_KEY or $ANTHROPIC_API_KEY, or give --local-url. "
                      "sudo drops these variables, unless you call it as "
                      "'sudo --preserve-env=OPENAI_API_KEY,ANTHROPIC_API_KEY'");

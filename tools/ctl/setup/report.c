@@ -5,6 +5,7 @@
 #include "tools/ctl/setup/setup.h"
 
 #include <stdarg.h>
+#include <stdlib.h>
 
 #define CA_COPY "holdfast-ca.crt"
 
@@ -48,9 +49,11 @@ static void ask_ledger(struct setup *s, yyjson_mut_val *notices)
             !yyjson_mut_obj_get(c->out, "budget"))
             out_money(c, c->out, "budget",
                       yyjson_mut_get_sint(yyjson_mut_obj_get(row, "limit_nanos")));
-    if (rv == CTL_OK && org[0])
+    /* Each start of a container would put an admin's link into its log. */
+    const bool links = org[0] && !(s->found == PLACE_INSTALLED && args_given(s->a, "container"));
+    if (rv == CTL_OK && links)
         rv = SETUP_CALL(s, &out, "web", "--org", org, "--expires", "1h");
-    if (rv == CTL_OK && org[0])
+    if (rv == CTL_OK && links)
         out_text(c, c->out, "link", setup_text(out, "link"));
     if (rv != CTL_OK)
         add_line(c, notices, "The ledger could not be asked. %s", c->error);
@@ -78,14 +81,17 @@ static void add_curl(struct setup *s, const struct setup_stands *t, const char *
                             ? provider_facts[PROVIDER_ANTHROPIC].example_model
                             : local_model(s);
     const struct disk_path url = place_quoted(disk_path(t->url, "v1/chat/completions").text);
+    char *in_json = yyjson_mut_val_write(yyjson_mut_str(s->c->doc, model), 0, NULL);
     out_text(s->c, s->c->out, "model", model);
     (void)snprintf(line, sizeof line,
                    "curl %s%s%s \\\n"
                    "  -H \"Authorization: Bearer %s\" \\\n"
                    "  -H 'Content-Type: application/json' \\\n"
-                   "  -d '{\"model\":\"%s\",\"messages\":[{\"role\":\"user\",\"content\":\"Say "
+                   "  -d '{\"model\":%s,\"messages\":[{\"role\":\"user\",\"content\":\"Say "
                    "hello.\"}]}'",
-                   url.text, t->own_ca ? " --cacert " : "", t->own_ca ? ca : "", key, model);
+                   url.text, t->own_ca ? " --cacert " : "", t->own_ca ? ca : "", key,
+                   in_json ? in_json : "\"MODEL\"");
+    free(in_json);
     out_text(s->c, s->c->out, "curl", line);
 }
 
@@ -237,6 +243,8 @@ static void say_all(const struct setup *s, yyjson_mut_val *out)
         say("\nThe dashboard (the link works once, within an hour):\n  %s\n"
             "  For another link: %s\n",
             setup_text(out, "link"), place_command(&s->place, "web").text);
+    else
+        say("\nFor a link to the dashboard: %s\n", place_command(&s->place, "web").text);
     yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(out, "notices"));
     while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
         say("%s%s\n", rows.idx == 1 ? "\n" : "", yyjson_mut_get_str(row));
@@ -251,7 +259,8 @@ static void say_all(const struct setup *s, yyjson_mut_val *out)
     if (strcmp(runs, "systemd") == 0)
         say("\nsystemd runs Holdfast, and starts it at each boot.\n");
     else if (args_given(s->a, "run"))
-        say("\nHoldfast runs until you press Ctrl-C.\n");
+        say("\nHoldfast runs until %s.\n",
+            args_given(s->a, "container") ? "the container is stopped" : "you press Ctrl-C");
     else if (runs[0])
         say("\n'holdfastctl run' is running it.\n");
     else

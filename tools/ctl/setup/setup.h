@@ -33,7 +33,7 @@ struct setup {
     unsigned n_hosts;
     bool forwarded; /* clients come through the loopback of a container's host */
     /* Members: org (its UUID), name, budget, timer; of a local server: models, input, output; of a
-     * machine that joins: node; flags, as they were given. */
+     * machine that joins: node; flags, as they were given; has_data, once the node has had them. */
     yyjson_mut_val *record;
     char key[PROTO_KEY_TEXT_LEN + 1]; /* "": this run shows none */
 };
@@ -67,6 +67,8 @@ int setup_write_record(struct ctl *c, const char *dir, yyjson_mut_val *record);
 
 /* ---- join.c: a machine that joins the cluster of another ---- */
 setup_step setup_read_join, setup_add_node;
+/* Fails if --join is given where another node is set up. */
+setup_step setup_check_join;
 /* Makes the data directory of a node that joins. */
 setup_step setup_make_joining_data;
 /* Puts the files of --join into the draft. */
