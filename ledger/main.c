@@ -72,6 +72,23 @@ static enum node_exit check(const struct node_config *config, const struct args 
     return NODE_EXIT_OK;
 }
 
+/* What root writes, a node that runs as another user cannot read. That user owns the data
+ * directory, or the folder in which it is made. */
+static void warn_of_owner(const struct args *args, const char *data)
+{
+    char path[PATH_MAX];
+    struct stat owner, st;
+    (void)snprintf(path, sizeof path, "%s/..", data);
+    if (geteuid() != 0 || stat(data, &owner) != 0 || (owner.st_uid == 0 && stat(path, &owner) != 0))
+        return;
+    (void)snprintf(path, sizeof path, "%s/state", data);
+    if (owner.st_uid != 0 && stat(path, &st) == 0 && st.st_uid == 0)
+        (void)fprintf(stderr,
+                      "%s: warning: these data belong to root, but their folder to another user. "
+                      "If the node runs as that user, first run: chown -R %u:%u %s\n",
+                      args->path, (unsigned)owner.st_uid, (unsigned)owner.st_gid, data);
+}
+
 /* ---- the node ---- */
 
 static int run(void *ctx, const struct args *args)
@@ -214,9 +231,8 @@ static const struct args_command rebuild_command = {
     .example = "holdfast-ledger rebuild --config node-1.conf"};
 
 static const struct args_command *const commands[] = {
-    &init_command, &backup_command,  &restore_command,
-    &seed_command, &archive_command, &rebuild_command,
-    &migrate_command, &prepare_command, NULL};
+    &init_command,    &backup_command,  &restore_command, &seed_command, &archive_command,
+    &rebuild_command, &migrate_command, &prepare_command, NULL};
 static const struct args_option run_options[] = {
     {OPTION_CONFIG},
     {"check", .help = "read configuration and certificates, say what is wrong, and exit"},
@@ -257,6 +273,8 @@ int main(int argc, char **argv)
     } else {
         state_store_set_map(config.state_map_bytes);
         rv = args.command->run(&config, &args);
+        if (rv == NODE_EXIT_OK && config.data && args.command != &program.command)
+            warn_of_owner(&args, config.data);
     }
     node_config_close(&config);
     return rv;

@@ -123,8 +123,9 @@ static int check_sum(const char *path, struct store_why *why)
     struct proto_hash want, have;
     FILE *f = fopen(path, "rbe");
     if (!f)
-        return store_why_set(why, -errno, "%s: %s: not a backup, or an interrupted one", path,
-                             strerror(errno));
+        return store_why_set(why, -errno, "%s: %s: %s", path, strerror(errno),
+                             errno == EACCES ? "this user may not read the backup"
+                                             : "not a backup, or an interrupted one");
     size_t n = fread(text, 1, TEXT_MAX, f);
     (void)fclose(f);
     text[n] = '\0';

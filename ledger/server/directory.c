@@ -2,9 +2,9 @@
  * The data directory: made by `init`, opened and checked at each start.
  */
 #include "ledger/copy/migrated.h"
-#include "ledger/store/files.h"
 #include "ledger/server/server.h"
 #include "ledger/server/server_state.h"
+#include "ledger/store/files.h"
 
 #include "ledger/copy/format.h"
 #include "ledger/store/diverged.h"
@@ -12,8 +12,8 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <unistd.h>
 #include <string.h>
+#include <unistd.h>
 
 struct node_identity server_identity(const struct node_config *config)
 {
@@ -85,6 +85,10 @@ int server_open_directory(struct server *s, struct log_recovered *recovered)
     const struct node_config *config = s->node.config;
     const struct node_identity id = server_identity(config);
     struct store_why why = {0};
+    if (access(config->data, X_OK) != 0 && errno == EACCES) /* else it would seem to be marked */
+        return refuse(s, -EACCES,
+                      "Permission denied. If another user has made these data, give them to the "
+                      "node's user with 'chown -R'");
     int rv = format_check(config->data, &why); /* first: such data must not be rebuilt */
     if (rv != 0)
         return refuse(s, rv, why.text);
