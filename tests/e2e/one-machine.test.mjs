@@ -268,7 +268,7 @@ test('F67_the_questions_on_a_terminal', async (t) => {
     const { shown, status, unasked } = await talk(
         ['key of OpenAI', 'sk-two words\n'], ['has a blank', `${PROVIDER_KEY}\n`],
         ['Use Anthropic', 'maybe\n'], ['yes or no', 'n\n'], ['key of Anthropic', '\n'],
-        ['URL of a local server', `${local}\n`], ['lacks its path', `${local}/v1\n`], ['Its price', '\n'],
+        ['URL of a local server', `${local}\n`], ['lacks its path', `${local}/v1\n`], ['Price of local models', '\n'],
         ['organisation [main]', 'acme\n'], ['budget', 'abc\n'], ['expected', '$25\n']);
     assert.deepEqual([status, unasked], [0, []], shown);
     assert.doesNotMatch(shown, /sk-two|sk-of-the|Provider +anthropic/);
@@ -374,6 +374,7 @@ test('F67_the_usual_folders_of_root_and_of_a_user', { skip: !hasOwnSystem && 'ne
         'holdfastctl: /etc/holdfast/ctl.conf: Permission denied. Use sudo',
         "holdfastctl: Holdfast is not set up in /run/home/.local/state/holdfast: run 'holdfastctl setup'. For an installation in /etc/holdfast, use sudo",
         'holdfastctl: cannot write to /etc/other: Permission denied',
+        'holdfastctl: warning: this makes a second installation, in /run/home/.local/state/holdfast. For an installation in /etc/holdfast, use sudo',
         'Holdfast is set up in /run/home/.local/state/holdfast.', 'name own']);
 });
 

@@ -181,11 +181,9 @@ int setup_read_answers(struct setup *s)
         (void)fprintf(stderr,
                       "This sets Holdfast up in %s.\nEnter takes what stands in brackets.\n\n",
                       s->place.dir);
-    if (rv == CTL_OK && asks && getenv("SUDO_USER") && !getenv("OPENAI_API_KEY") &&
-        !getenv("ANTHROPIC_API_KEY"))
-        (void)fprintf(
-            stderr,
-            "sudo does not pass $OPENAI_API_KEY or $ANTHROPIC_API_KEY on: paste your keys.\n");
+    if (rv == CTL_OK && s->place.usual && place_sudo_hint()[0])
+        (void)fprintf(stderr, "holdfastctl: warning: this makes a second installation, in %s%s\n",
+                      s->place.dir, place_sudo_hint());
     if (rv == CTL_OK)
         rv = providers_read(c, a, asks, &s->providers);
     if (rv == CTL_OK && asks && !args_given(a, "org"))

@@ -4,6 +4,7 @@
 #include "tools/ctl/setup/providers.h"
 
 #include "proto/base/typed.h"
+#include "proto/net/pem.h"
 #include "tools/ctl/setup/ask.h"
 #include "tools/ctl/setup/reach.h"
 
@@ -17,6 +18,7 @@ const struct provider_facts provider_facts[PROVIDERS] = {
      "anthropic-key-file", "ANTHROPIC_BASE_URL", "ANTHROPIC_API_KEY", "claude-haiku-4-5"},
     {"local", "the local server", NULL, "local-url", "local-key-file", NULL, NULL, NULL}};
 
+#define LOCAL_AUTHORITIES "local-ca.crt"
 #define refuse(c, ...) ctl_fail(c, CTL_USAGE, "usage", __VA_ARGS__)
 
 /* Puts where the value came from before the error. */
@@ -156,8 +158,12 @@ static int read_cloud(struct ctl *c, const struct args *a, bool asks, bool named
         rv = ask_yes(c, question, &wanted);
     if (rv == CTL_OK && wanted)
         rv = read_key(c, a, p);
+    const bool lacks = rv == CTL_OK && asks && !p->key[0] && (!named || args_given(a, f->url_flag));
+    if (lacks && getenv("SUDO_USER") && !variable(f->key_variable))
+        (void)fprintf(stderr, "sudo does not pass $%s on. If you have a key, paste it.\n",
+                      f->key_variable);
     (void)snprintf(question, sizeof question, "API key of %s (it is not shown)", f->title);
-    if (rv == CTL_OK && asks && !p->key[0] && (!named || args_given(a, f->url_flag)))
+    if (lacks)
         rv = ask_line(c, (struct ask){question, .secret = true, .take = take_key, .ctx = p});
     if (rv == CTL_OK)
         rv = read_url(c, a, p);
@@ -205,14 +211,32 @@ static int take_price(struct ctl *c, const char *text, void *ctx)
     return CTL_OK;
 }
 
+/* The edge does not read $SSL_CERT_FILE, so it gets a copy. A copy gets no updates, so the system's
+ * authorities are tried first. */
+static char *get_models(struct providers *p, char why[REACH_WHY_MAX])
+{
+    const struct provider *local = &p->one[PROVIDER_LOCAL];
+    const struct disk_path url = disk_path(local->url, "models");
+    bool untrusted = false;
+    struct reach_get get = {url.text, local->key[0] ? local->key : NULL, .untrusted = &untrusted};
+    char *text = reach_get(get, why);
+    get.authorities = untrusted ? variable("SSL_CERT_FILE") : NULL;
+    if (get.authorities)
+        text = reach_get(get, why);
+    if (untrusted)
+        (void)snprintf(why, REACH_WHY_MAX,
+                       "its certificate is not trusted, or is for another name; $SSL_CERT_FILE "
+                       "can name the file of its authority");
+    else
+        p->authorities = get.authorities;
+    return text;
+}
+
 /* Asks the server for its models. vLLM and llama.cpp name themselves as their owner. */
 static void list_models(struct ctl *c, struct providers *p, char why[REACH_WHY_MAX])
 {
     static const char *const kinds[] = {"vllm", "llamacpp"};
-    const struct provider *local = &p->one[PROVIDER_LOCAL];
-    char *text = reach_get((struct reach_get){.url = disk_path(local->url, "models").text,
-                                              .key = local->key[0] ? local->key : NULL},
-                           why);
+    char *text = get_models(p, why);
     if (!text)
         return;
     (void)snprintf(why, REACH_WHY_MAX, "its answer names none");
@@ -275,8 +299,9 @@ static int read_local(struct ctl *c, const struct args *a, bool asks, bool named
     if (rv == CTL_OK)
         rv = read_models(c, a, asks, p);
     if (rv == CTL_OK && asks && !args_given(a, "local-price"))
-        rv = ask_line(c, (struct ask){"Its price: dollars for a million tokens of input,output",
-                                      args_text(a, "local-price"), .take = take_price, .ctx = p});
+        rv = ask_line(
+            c, (struct ask){"Price of local models, in dollars for a million tokens: input,output",
+                            args_text(a, "local-price"), .take = take_price, .ctx = p});
     return rv;
 }
 
@@ -308,6 +333,15 @@ int providers_read(struct ctl *c, const struct args *a, bool asks, struct provid
 
 /* ---- what is written ---- */
 
+static int write_authorities(struct ctl *c, const char *file, const char *dir)
+{
+    char why[BASE_TYPED_WHY], *pem = pem_text_read(file, DISK_FILE_MAX, why);
+    const int rv = pem ? disk_write(c, dir, LOCAL_AUTHORITIES, pem, 0644)
+                       : ctl_fail(c, CTL_USAGE, "files", "$SSL_CERT_FILE: %s: %s", file, why);
+    base_typed_free(pem);
+    return rv;
+}
+
 int providers_write_keys(struct ctl *c, const struct providers *p, const char *dir)
 {
     const struct disk_path keys = disk_path(dir, "keys");
@@ -319,7 +353,7 @@ int providers_write_keys(struct ctl *c, const struct providers *p, const char *d
             rv = disk_write(c, keys.text, provider_facts[id].name, line, 0600);
     }
     explicit_bzero(line, sizeof line);
-    return rv;
+    return rv == CTL_OK && p->authorities ? write_authorities(c, p->authorities, keys.text) : rv;
 }
 
 void providers_print(FILE *f, const struct providers *p)
@@ -338,6 +372,8 @@ void providers_print(FILE *f, const struct providers *p)
             disk_print(f, "kind = %s\n", kind);
         if (p->one[id].key[0])
             disk_print(f, "api_key_file = keys/%s\n", name);
+        if (id == PROVIDER_LOCAL && p->authorities)
+            disk_print(f, "ca = keys/" LOCAL_AUTHORITIES "\n");
     }
     disk_print(f, "\n; Which provider serves which model; * takes every other one.");
     for (unsigned i = 0; i < p->n_models; i++)

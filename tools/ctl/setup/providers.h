@@ -34,7 +34,8 @@ struct providers {
         char url[PROVIDER_URL_MAX], key[PROVIDER_KEY_MAX];
     } one[PROVIDERS];
     /* of the local server */
-    const char *kind; /* NULL: the edge guesses it */
+    const char *kind;        /* NULL: the edge guesses it */
+    const char *authorities; /* the file that its certificate needs; NULL: the system's will do */
     char model[PROVIDER_MODELS_MAX][PROTO_NAME_MAX + 1];
     unsigned n_models;
     char input[PROTO_MONEY_TEXT_MAX], output[PROTO_MONEY_TEXT_MAX]; /* for a million tokens */
@@ -42,7 +43,7 @@ struct providers {
 
 /* asks: what flags and environment leave open is asked. It writes nothing. Wipe *p afterwards. */
 int providers_read(struct ctl *c, const struct args *a, bool asks, struct providers *p);
-/* Writes the files in DIR/keys. */
+/* Writes the files in DIR/keys: the keys, and the authorities of the local server. */
 int providers_write_keys(struct ctl *c, const struct providers *p, const char *dir);
 void providers_print(FILE *f, const struct providers *p);
 

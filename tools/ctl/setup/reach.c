@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/setup/reach.h"
 
+#include "proto/base/shipped.h"
 #include "tools/ctl/libcurl.h"
 #include "tools/ctl/setup/disk.h"
 
@@ -87,6 +88,9 @@ char *reach_get(struct reach_get get, char why[REACH_WHY_MAX])
     (void)libcurl.easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, get.own ? 0L : 2L);
     (void)libcurl.easy_setopt(handle, CURLOPT_WRITEFUNCTION, on_bytes);
     (void)libcurl.easy_setopt(handle, CURLOPT_WRITEDATA, disk_text_open(&body));
+    const char *authorities = get.authorities ? get.authorities : base_shipped_authorities();
+    if (authorities)
+        libcurl_trust(handle, authorities);
     if (get.key) {
         (void)libcurl.easy_setopt(handle, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
         (void)libcurl.easy_setopt(handle, CURLOPT_XOAUTH2_BEARER, get.key);
@@ -95,6 +99,8 @@ char *reach_get(struct reach_get get, char why[REACH_WHY_MAX])
     (void)libcurl.easy_getinfo(handle, CURLINFO_RESPONSE_CODE, &status);
     libcurl.easy_cleanup(handle);
     char *text = disk_text_close(&body);
+    if (get.untrusted)
+        *get.untrusted = code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CACERT_BADFILE;
     if (code == CURLE_OK && status == 200)
         return text;
     free(text);

@@ -23,6 +23,8 @@ struct reach_get {
     const char *url;
     const char *key; /* sent as a bearer token; NULL: none */
     bool own;        /* this machine's edge, to which nothing is told: any certificate will do */
+    const char *authorities; /* a PEM file; NULL: the system's */
+    bool *untrusted;         /* set to whether the server's certificate was refused; may be NULL */
 };
 /* The body of an answer with status 200, to be freed. NULL: `why` has the cause. It uses no proxy,
  * and takes at most 5 seconds. */

@@ -11,25 +11,27 @@ static const struct way {
     const char *flag;
     const char *command; /* NULL: `what` is edited in edge.conf */
     const char *what;
+    bool reloads; /* the edit needs no restart */
 } ways[] = {
-    {"org", "org create --name NAME --credit-line unlimited", "to add an organisation"},
-    {"budget", "budget put --budget 1 --limit DOLLARS", "to change it"},
-    {"openai-url", .what = "base_url of [provider openai]"},
-    {"anthropic-url", .what = "base_url of [provider anthropic]"},
-    {"local-url", .what = "base_url of [provider local]"},
-    {"openai-key-file", .what = "api_key_file of [provider openai]"},
-    {"anthropic-key-file", .what = "api_key_file of [provider anthropic]"},
-    {"local-key-file", .what = "api_key_file of [provider local]"},
-    {"local-model", .what = "a [route MODEL] with provider = local"},
-    {"local-price", "price set MODEL --input DOLLARS --output DOLLARS", "to change a price"},
+    {"org", "org create --name NAME --credit-line unlimited", .what = "to add an organisation"},
+    {"budget", "budget put --budget 1 --limit DOLLARS", .what = "to change it"},
+    {"openai-url", .what = "base_url of [provider openai]", .reloads = true},
+    {"anthropic-url", .what = "base_url of [provider anthropic]", .reloads = true},
+    {"local-url", .what = "base_url of [provider local]", .reloads = true},
+    {"openai-key-file", .what = "api_key_file of [provider openai]", .reloads = true},
+    {"anthropic-key-file", .what = "api_key_file of [provider anthropic]", .reloads = true},
+    {"local-key-file", .what = "api_key_file of [provider local]", .reloads = true},
+    {"local-model", .what = "a [route MODEL] with provider = local", .reloads = true},
+    {"local-price", "price set MODEL --input DOLLARS --output DOLLARS",
+     .what = "to change a price"},
     {"listen", .what = "listen of [edge] and [web], and beyond loopback [tls]"},
     {"host", .what = "url of [web], and a certificate with that name"},
     {"container", .what = "listen of [edge] and [web], and forwarded of [web]"},
     {"plain-http", .what = "[tls]"},
     {"port", .what = "listen of [edge]"},
     {"web-port", .what = "listen and url of [web] (url in ctl.conf, too)"},
-    {"ledger-port", "status", "the node's ports are in cluster.conf; to see them"},
-    {"join", "cluster status", "this machine has a node already; to see its cluster"},
+    {"ledger-port", "status", .what = "the node's ports are in cluster.conf; to see them"},
+    {"join", "cluster status", .what = "this machine has a node already; to see its cluster"},
 };
 
 static struct disk_path values_of(const struct setup *s, const char *flag)
@@ -118,8 +120,8 @@ void setup_list_unapplied(struct setup *s)
             disk_print(disk_text_open(&how), "%s: %s", w->what,
                        place_command(&s->place, w->command).text);
         else
-            disk_print(disk_text_open(&how), "in %s/edge.conf, edit %s. Then restart the edge",
-                       s->place.dir, w->what);
+            disk_print(disk_text_open(&how), "in %s/edge.conf, edit %s. Then %s the edge",
+                       s->place.dir, w->what, w->reloads ? "reload" : "restart");
         add(s, list, "--", w->flag, &how);
     }
     for (enum provider_id id = 0; id < PROVIDERS; id++)
