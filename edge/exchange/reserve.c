@@ -56,6 +56,16 @@ enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_re
 
 /* ---- the ledger's answer ---- */
 
+/* Other gateways take the provider as a part of the model's name. */
+static void name_plain_model(struct edge_error *e, const char *model)
+{
+    const size_t n = strlen(e->message);
+    if (strncmp(model, "openai/", 7) == 0 || strncmp(model, "anthropic/", 10) == 0)
+        (void)snprintf(e->message + n, sizeof e->message - n,
+                       ". If the provider knows it as '%s', send that name",
+                       strchr(model, '/') + 1);
+}
+
 /* Says which model was refused, and its name in the price catalogue if that is another. */
 static void name_model(struct edge_exchange *x, unsigned code)
 {
@@ -77,6 +87,8 @@ static void name_model(struct edge_exchange *x, unsigned code)
     else
         edge_error_set(e, e->status, e->type, e->code, "The key may not use the model '%s'%s%s%s.",
                        own, two ? " (in the catalogue '" : "", two ? other : "", two ? "')" : "");
+    if (code == PROTO_MODEL_UNPRICED && !two)
+        name_plain_model(e, own);
     e->param = "model";
     e->ledger_index = index;
 }

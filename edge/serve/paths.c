@@ -99,8 +99,12 @@ static void refuse_path(struct edge_context *ctx, struct http_request *req, cons
                        "%.256s is not served: %s.", path, why);
     else
         edge_error_set(&error, 404, "invalid_request_error", "unknown_url",
-                       "Unknown request URL: %s %.256s. Served are POST %s, and GET /v1/models.",
-                       http_request_method_name(req), path, served);
+                       "Unknown request URL: %s %.256s. Served are POST %s, and GET /v1/models.%s",
+                       http_request_method_name(req), path, served,
+                       strncmp(path, "/v1/", 4) == 0
+                           ? ""
+                           : " GET /readyz tells whether calls are served. For the dashboard, "
+                             "'holdfastctl web' prints a link.");
     edge_reply_error(ctx, req, &error, NULL);
 }
 

@@ -60,7 +60,11 @@ static int read_key(struct base_conf *conf, const char *section, char **key, cha
     int rc = base_conf_path_of(conf, section, "api_key_file", false, &file, error);
     if (rc < 0)
         return rc;
-    if (variable != NULL && file != NULL) {
+    if (base_conf_get(conf, section, "api_key") != NULL) {
+        rc = base_conf_fail(
+            conf, section, "api_key", error,
+            "a key is not written here. Put it into a file, and name that in api_key_file");
+    } else if (variable != NULL && file != NULL) {
         rc = base_conf_fail(conf, section, "api_key_env", error,
                             "give either api_key_env or api_key_file");
     } else if (variable != NULL) {

@@ -167,7 +167,8 @@ bool admin_budget_complete(struct admin_reader *r, void *body)
     proto_budget_put_merge(b, &asked);
     if (b->scope == 0)
         return admin_refuse(r, "scope",
-                            " is missing: a new budget needs a template, or a scope and a limit");
+                            " is missing: a new budget needs a template, or a scope and a limit. "
+                            "To change a budget, name it");
     drop_former_mode(r, b);
     if (!read_soft_limit(r, b) || !check_mode(r, b) || !read_subject(r, former_scope, b))
         return false;

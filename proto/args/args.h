@@ -91,8 +91,15 @@ struct args_command {
     const struct args_exit *exits;              /* NULL: the program's */
 };
 
+/* A command or "--option" that people try although the program lacks it. */
+struct args_elsewhere {
+    const char *word; /* NULL ends a table */
+    const char *advice;
+};
+
 struct args_program {
-    struct args_command command; /* its name is the program's */
+    struct args_command command;            /* its name is the program's */
+    const struct args_elsewhere *elsewhere; /* NULL: none */
     const char *version;
     const struct args_option *common; /* options of every command; NULL: none */
     const struct args_exit *exits;

@@ -83,9 +83,19 @@ static int find_known(const struct args *a, const char *name)
 
 /* ---- options ---- */
 
+static const char *advice_for(const struct args *a, const char *word)
+{
+    for (const struct args_elsewhere *e = a->program->elsewhere; e && e->word; e++)
+        if (strcmp(e->word, word) == 0)
+            return e->advice;
+    return NULL;
+}
+
 static int unknown_option(const struct args *a, const char *word)
 {
     const struct args_option *o;
+    if (advice_for(a, word))
+        return args_refuse(a, "unknown option: %s (%s)", word, advice_for(a, word));
     struct near near = near_to(word + strspn(word, "-"));
     for (unsigned i = 0; (o = option_at(a, i)); i++)
         near_try(&near, o->name);
@@ -252,6 +262,8 @@ static int unknown_command(const struct args *a, const char *word)
 {
     if (check_pasted(a, word) != ARGS_RUN)
         return ARGS_WRONG;
+    if (a->command == &a->program->command && advice_for(a, word))
+        return args_refuse(a, "unknown command: %s (%s)", word, advice_for(a, word));
     struct near near = near_to(word);
     for (const struct args_command *const *c = a->command->commands; *c; c++)
         near_try(&near, (*c)->name);

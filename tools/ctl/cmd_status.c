@@ -112,6 +112,7 @@ static bool health_out(struct ctl *c, const struct ctl_node *nodes, const struct
         proto_text_put(&t, health[i].text);
         well = false;
     }
+    proto_text_put(&t, ctl_nodes_start_hint(c, nodes));
     if (!ctl_clocks_well(nodes, cluster->n_nodes, clocks)) {
         proto_text_put(&t, well ? "" : "; ");
         proto_text_put(&t, clocks);

@@ -41,12 +41,25 @@ static const struct args_exit exits[] = {
     {CTL_UNWELL, "status --strict: a node is not well, or alerts are not delivered"},
     {0}};
 
+static const struct args_elsewhere elsewhere[] = {
+    {"start", "use 'systemctl start holdfast-ledger holdfast-edge', or 'holdfastctl run'"},
+    {"stop", "use 'systemctl stop holdfast-edge holdfast-ledger', or end 'holdfastctl run'"},
+    {"restart", "use 'systemctl restart holdfast-edge', or start 'holdfastctl run' again"},
+    {"reload", "use 'systemctl reload holdfast-edge', or send SIGHUP to 'holdfastctl run'"},
+    {"backup", "see 'holdfast-ledger backup --help'"},
+    {"restore", "see 'holdfast-ledger restore --help'"},
+    {"provider", "providers are sections of edge.conf: edit it, and reload the edge"},
+    {"version", "use --version"},
+    {"--dir", "here --config names the folder of a setup"},
+    {0}};
+
 const struct args_program *ctl_program(void)
 {
     static const struct args_command *commands[ADMIN_NOUNS_MAX + sizeof by_hand / sizeof *by_hand];
     static const struct args_program program = {
         .version = HOLDFAST_VERSION,
         .common = common,
+        .elsewhere = elsewhere,
         .exits = exits,
         .strict = true,
         .command = {.name = "holdfastctl",

@@ -160,20 +160,22 @@ static void on_answer(void *arg, const struct ledger_answer *a)
     }
 }
 
-/* Explains why there is no answer: ": no leader, 1 of 3 nodes reachable". "": there is a leader. */
-static void no_leader(struct ctl *c, char out[80])
+/* Explains why there is no answer: ": no leader, 1 of 3 nodes reachable". "": there is a leader.
+ * Returns the end of the message. */
+static const char *no_leader(struct ctl *c, char out[80])
 {
     struct ctl_node nodes[LEDGER_NODES_MAX];
     unsigned reachable = 0;
     out[0] = '\0';
     if (!c->client || ctl_nodes_ask(c, nodes, ASK_NODES_MS) != CTL_OK)
-        return;
+        return "";
     const unsigned n = c->conf.ledger.cluster.n_nodes;
     if (ctl_nodes_leader(nodes, n))
-        return;
+        return "";
     for (unsigned i = 0; i < n; i++)
         reachable += nodes[i].reachable;
     snprintf(out, 80, ": no leader, %u of %u nodes reachable", reachable, n);
+    return ctl_nodes_start_hint(c, nodes);
 }
 
 /* Waits for the answer. Every other outcome becomes an error. */
@@ -188,8 +190,9 @@ static int finish(struct ctl *c, int submitted, struct waiting *w, bool command)
     }
     const char *sep = w->detail[0] ? ": " : "";
     char leaderless[80] = "";
+    const char *hint = "";
     if (w->outcome == LEDGER_UNKNOWN || w->outcome == LEDGER_UNAVAILABLE)
-        no_leader(c, leaderless);
+        hint = no_leader(c, leaderless);
     switch (w->outcome) {
     case LEDGER_ANSWERED:
         if (w->bad_row)
@@ -209,8 +212,8 @@ static int finish(struct ctl *c, int submitted, struct waiting *w, bool command)
     case LEDGER_UNAVAILABLE:
         break;
     }
-    return ctl_fail(c, CTL_UNAVAILABLE, "unavailable", "the ledger is not available%s%s%s",
-                    leaderless, sep, w->detail);
+    return ctl_fail(c, CTL_UNAVAILABLE, "unavailable", "the ledger is not available%s%s%s%s",
+                    leaderless, sep, w->detail, hint);
 }
 
 struct inquiry {

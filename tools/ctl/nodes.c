@@ -178,3 +178,13 @@ const struct ctl_node *ctl_nodes_leader(const struct ctl_node *nodes, unsigned n
                   nodes[i].s.term == leader->s.term && votes(leader, nodes[i].s.id);
     return follow > voters / 2 ? leader : NULL;
 }
+
+const char *ctl_nodes_start_hint(const struct ctl *c, const struct ctl_node *nodes)
+{
+    const struct cluster_conf *cluster = &c->conf.ledger.cluster;
+    if (cluster->n_nodes != 1 || nodes[0].reachable ||
+        !strstr(nodes[0].detail, "connection refused"))
+        return "";
+    return ". Is it running? Start it with 'systemctl start holdfast-ledger holdfast-edge', or "
+           "with 'holdfastctl run'";
+}

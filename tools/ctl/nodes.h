@@ -53,6 +53,9 @@ enum {
         600, /* the ledger refuses calls of edges whose clocks are behind by more */
 };
 
+/* The end of a message: how to start the node of a ledger of one, if it is down. Else "". */
+const char *ctl_nodes_start_hint(const struct ctl *c, const struct ctl_node *nodes);
+
 /* The state of a node: a word for machines, and the reason for people ("": it is ok). */
 struct ctl_health {
     const char *word;
