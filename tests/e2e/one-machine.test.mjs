@@ -247,7 +247,7 @@ test('F67_a_setup_that_is_killed_is_finished_by_the_next', async (t) => {
         await m.setup();
         const keeper = await m.run();
         assert.deepEqual([(await m.call()).status, (await m.call('mock-large')).status], [200, 200]);
-        await keeper.waitLine(/courier_on_duty/);
+        assert.equal((await m.ctl('whoami', '--token-file', m.file('courier.token'))).role, 'service');
         for (const noun of ['org', 'budget', 'key', 'service']) {
             assert.equal((await m.ctl(noun, 'list'))[`${noun}s`].length, 1, noun);
         }
