@@ -5,7 +5,8 @@
  * Finding it (pump_witness.c). Each node remembers of every other one the highest term, and the last
  * committed entry that it had stored. No crash and no truncation takes these from a node. The rows
  * travel in every notice, so followers learn what the leader knows. A node compares its own row with
- * its disk before it acts on the message.
+ * its disk before it acts on the message. A node that was removed is no witness: it may remember an
+ * earlier member with the same id. A node that joins knows the members only from the leader's rows.
  *
  * Coming back (pump_gone_back.c):
  *

@@ -47,12 +47,20 @@ static int enter_term(struct pump *p, uint64_t term, uint64_t peer)
 
 /* ---- what a message shows ---- */
 
-static struct witness_row own_row(const struct pump *p, const struct notice *in)
+static struct witness_row own_row(const struct pump *p, uint64_t from, const struct notice *in)
 {
+    if (pump_witness_is_removed(p, from))
+        return (struct witness_row){0};
     for (unsigned i = 0; i < in->memory.witness.n; i++)
         if (in->memory.witness.row[i].id == p->config.id)
             return in->memory.witness.row[i];
     return (struct witness_row){0};
+}
+
+static bool is_from_leader(const struct pump *p, const struct message *m)
+{
+    return m->raft.type == RAFT_APPEND_ENTRIES &&
+           m->raft.append_entries.term >= raft_current_term(&p->raft);
 }
 
 static bool shows_loss(const struct pump *p, const struct notice *in, const struct witness_row *row)
@@ -125,7 +133,7 @@ static void note_leader(struct pump *p, const struct message *m)
 {
     struct gone_back *g = &p->gone_back;
     const struct raft_append_entries *a = &m->raft.append_entries;
-    if (m->raft.type != RAFT_APPEND_ENTRIES || a->term < raft_current_term(&p->raft))
+    if (!is_from_leader(p, m))
         return;
     g->starting = false;
     if (g->phase != GONE_BACK_CATCHES_UP || a->term == g->goal_term)
@@ -139,10 +147,12 @@ int pump_gone_back_heard(struct pump *p, struct peer *peer, const struct message
 {
     struct gone_back *g = &p->gone_back;
     const struct notice *in = &m->head.notice;
-    const struct witness_row row = own_row(p, in);
     int rv = 0;
     if (!pump_witnesses(p))
         return 0;
+    if (is_from_leader(p, m))
+        pump_witness_list(p, peer->id, in);
+    const struct witness_row row = own_row(p, peer->id, in);
     /* A node with an empty log knows no members that it could ask. It is judged when it has some. */
     if (g->phase == GONE_BACK_SOUND && p->runs.last > 0 && shows_loss(p, in, &row)) {
         rv = begin_asking(p, peer, in, &row);

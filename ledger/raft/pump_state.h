@@ -74,6 +74,8 @@ struct pump {
 
     struct peer peers[PEERS_MAX];
     struct witness witness;
+    uint64_t listed[WITNESS_ROWS + 1]; /* the members, by the leader that was heard last */
+    unsigned n_listed;                 /* 0: not known, or this node leads */
     struct gone_back gone_back;
 
     bool busy;       /* inside an event */
@@ -127,6 +129,10 @@ static inline bool pump_witnesses(const struct pump *p)
 {
     return p->io.save_standing != NULL;
 }
+/* Takes the members from the notice of a leader. */
+void pump_witness_list(struct pump *p, uint64_t leader, const struct notice *in);
+/* Whether the leader that was heard last does not count this node among the members. */
+bool pump_witness_is_removed(const struct pump *p, uint64_t id);
 /* Takes in what a notice says, and what the engine knows. */
 void pump_witness_learn(struct pump *p, uint64_t from, const struct notice *in);
 void pump_witness_update(struct pump *p);

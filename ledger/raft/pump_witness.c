@@ -22,6 +22,23 @@ static bool is_other_member(const struct pump *p, uint64_t id)
     return false;
 }
 
+void pump_witness_list(struct pump *p, uint64_t leader, const struct notice *in)
+{
+    p->n_listed = 0;
+    for (unsigned i = 0; i < in->memory.witness.n; i++)
+        p->listed[p->n_listed++] = in->memory.witness.row[i].id;
+    if (in->memory.given)
+        p->listed[p->n_listed++] = leader;
+}
+
+bool pump_witness_is_removed(const struct pump *p, uint64_t id)
+{
+    for (unsigned i = 0; i < p->n_listed; i++)
+        if (p->listed[i] == id)
+            return false;
+    return p->n_listed > 0;
+}
+
 /* `held` is cut to what is applied here. So a row names only entries that this node can give. */
 static void remember(struct pump *p, struct witness_row told)
 {
@@ -46,6 +63,8 @@ void pump_witness_update(struct pump *p)
     for (unsigned i = w->n; i-- > 0;) /* a node that was removed may join again with nothing */
         if (!is_other_member(p, w->row[i].id))
             w->row[i] = w->row[--w->n];
+    if (p->raft.state == RAFT_LEADER)
+        p->n_listed = 0;
     for (unsigned i = 0; p->raft.state == RAFT_LEADER && i < c->n; i++) {
         raft_index match;
         if (raft_match_index(&p->raft, c->servers[i].id, &match) == 0)
@@ -55,6 +74,8 @@ void pump_witness_update(struct pump *p)
 
 void pump_witness_learn(struct pump *p, uint64_t from, const struct notice *in)
 {
+    if (!is_other_member(p, from) || pump_witness_is_removed(p, from))
+        return;
     remember(p, (struct witness_row){from, in->term, in->applied});
     for (unsigned i = 0; i < in->memory.witness.n; i++)
         remember(p, in->memory.witness.row[i]);
