@@ -8,6 +8,7 @@
 #include "ledger/copy/seed_client.h"
 #include "ledger/node/exit.h"
 #include "ledger/raft/pump.h"
+#include "ledger/store/state_store.h"
 #include "proto/base/clock.h"
 #include "proto/text.h"
 
@@ -168,7 +169,10 @@ static void note_usage(const struct job *j, const struct backup_manifest *m, boo
                       m->no_usage.text);
     if (whole || !mend)
         return;
-    if (m->log_first == 1)
+    if (m->log_first == 1 && m->usage_index == 0 && m->no_usage.text[0])
+        mend = "To close it, run 'holdfast-replay --data DIR --usage DIR/usage' before the node "
+               "starts";
+    else if (m->log_first == 1)
         mend = "Calls from before a migration stay a gap";
     (void)fprintf(stderr, "%s: warning: reports will have a gap. %s\n", j->args->path, mend);
 }
@@ -219,6 +223,7 @@ int cli_backup(void *config, const struct args *args)
     const struct node_identity id = identity_of(node);
     const struct copy_watch watch = {&job, on_progress};
     const char *to = args_text(args, "to");
+    state_store_set_map(0); /* the setting is for the node's state, not for this copy of it */
     int rv = backup_take(node->data, to, &id, &watch, &m, &why);
     if (rv == -EEXIST) /* the directory that --to names */
         return fail(&job, NODE_EXIT_USAGE, why.text);

@@ -172,7 +172,13 @@ int restore_usage(const struct restore_usage *r, struct store_why *why)
     usage_store_free(k.store);
     base_buf_close(&k.notes.facts);
     archive_close(k.log.archive);
-    return rv;
+    if (rv == 0 || rv == -ECANCELED || rv == -EUCLEAN || r->archive)
+        return rv;
+    char dir[PATH_MAX]; /* for lack of room, say. Money does not depend on reports */
+    files_remove(files_path(r->data, RESTORED_USAGE, dir));
+    r->manifest->no_usage = *why;
+    r->manifest->usage_index = 0;
+    return 0;
 }
 
 void restore_usage_adopt(const char *data)

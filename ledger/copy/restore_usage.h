@@ -23,8 +23,8 @@ struct restore_usage {
 };
 
 /* Sets manifest->usage_index and usage_gaps to what the node has. If the backup's store is missing,
- * no_usage says so. -EUCLEAN: it is damaged, or the archive is of another history. -ERANGE: the
- * archive has too few entries. */
+ * or none can be made without an archive, no_usage says so. -EUCLEAN: it is damaged, or the archive
+ * is of another history. -ERANGE: the archive has too few entries. */
 __attribute__((warn_unused_result)) int restore_usage(const struct restore_usage *r,
                                                       struct store_why *why);
 /* At a node's start: the restored store becomes its own, unless it has one. */

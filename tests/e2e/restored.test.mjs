@@ -42,10 +42,11 @@ async function backup(through = [], node = cluster) {
 }
 
 /** A new cluster of one node. Returns it, and what restore said. */
-async function restore(t, from, { through = [], of = cluster, bin } = {}) {
+async function restore(t, from, { through = [], of = cluster, bin, settings = '' } = {}) {
     const renewed = Cluster.make(t, { nodes: 1, edges: 0, providerUrl: cluster.providerUrl, bin });
     await renewed.init();
     copyFileSync(join(of.dir, files.operatorToken), join(renewed.dir, files.operatorToken));
+    appendFileSync(join(renewed.dir, 'node-1.conf'), settings);
     const [first, ...rest] = [...through, renewed.program('holdfast-ledger')];
     const answer = await run(first, [...rest, 'restore', '--config', join(renewed.dir, 'node-1.conf'), '--from', from, '--json'],
         { check: false });
@@ -147,6 +148,23 @@ test('F45_all_works_under_a_limit_of_the_address_space', { skip: noLimit }, asyn
         assert.equal(status, 1);
         assert.match(stderr, /no address space for a map of 100000 MB.*ulimit -v.*1953 MB.*state_map_mb/);
     });
+});
+
+test('F45_neither_backup_nor_restore_fails_for_the_room_that_reports_need', { skip: noLimit }, async (t) => {
+    const usual = readFileSync(conf, 'utf8');
+    await restart([], () => appendFileSync(conf, '\n[limits]\nstate_map_mb = 100000\ncheckpoint_ms = 60000\n'));
+    await acme.ctl('deposit', '--amount', '1');
+    await acme.ctl('usage'); // the usage store is ahead, so backup writes to its copy of the state
+    const taken = await backup(LIMITED).finally(() => restart([], () => writeFileSync(conf, usual)));
+
+    rmSync(join(taken.to, 'usage'), { recursive: true });
+    const { renewed, status, stderr, json } = await restore(t, taken.to,
+        { through: LIMITED, settings: '\n[limits]\nstate_map_mb = 1100\n' }); // no room for a second state
+    assert.equal(status, 0, JSON.stringify(json));
+    assert.equal(json.usage_whole, false);
+    assert.match(stderr, /no address space[^]*reports will have a gap.*holdfast-replay/);
+    assert.equal((await renewed.replay(1, '--usage', join(renewed.dataDir(1), 'usage'))).status, 0);
+    await isWhole({ renewed, status, stderr, json: { usage_whole: true } });
 });
 
 test('F43_F51_a_map_that_is_nearly_full_refuses_new_work_and_says_why', async () => {
