@@ -4,7 +4,8 @@
  * in place of the id. It uses the number only as a name, and as an offset to lock in lock.mdb.
  *
  * LMDB has no setting for this. So this file defines getpid() for the whole program. It returns the
- * true id, except on a thread that is between the two calls below.
+ * true id, except on a thread that is between the two calls below. So nothing else may run there
+ * that needs the id, such as a log line or kill().
  */
 #ifndef HOLDFAST_LEDGER_STORE_READER_ID_H
 #define HOLDFAST_LEDGER_STORE_READER_ID_H

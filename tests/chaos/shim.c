@@ -79,7 +79,7 @@ __attribute__((destructor)) static void say_calls(void)
 static void count(bool name)
 {
     if (counting && (name || !names_only) && atomic_fetch_add(&calls, 1) + 1 == die_at)
-        (void)kill(getpid(), SIGKILL);
+        (void)raise(SIGKILL); /* not by getpid(): see ledger/store/reader_id.h */
 }
 
 static void count_write(int fd)
