@@ -80,16 +80,21 @@ test('F43_what_is_not_safe_is_refused_with_its_reason', async () => {
 });
 
 test('F43_a_fourth_node_joins_online', async (t) => {
-    await until('the change to be accepted', async () => { // the node does not run yet
-        const { json } = await cluster.tryCtl('cluster', 'add', '--node', '4', '--timeout', '1');
-        return json.error.code === 'not_yet' && /has no vote yet/.test(json.error.message);
-    });
-    await join_(4); // where it is, the others learn from the log
+    const add = async (seconds) => (await cluster.tryCtl('cluster', 'add', '--node', '4', '--timeout', seconds)).json;
+    for (const what of ['the change to be accepted', 'the repeated command to wait, too']) { // the node does not run yet
+        await until(what, async () => {
+            const { error } = await add('1');
+            return error.code === 'not_yet' && /has no vote yet/.test(error.message);
+        });
+    }
     const before = performance.now();
-    const done = await cluster.ctl('cluster', 'add', '--node', '4', '--timeout', '60');
+    const [done] = await Promise.all([add('60'), join_(4)]); // where it is, the others learn from the log
     t.diagnostic(`joined in ${Math.round(performance.now() - before)} ms`);
-    assert.equal(done.node, 4);
-    assert.equal(done.index, undefined); // nothing was changed once more
+    if (done.error) { // it had its vote before the command looked
+        await until('the change to end', async () => /node 4 is in the cluster already/.test((await add('1')).error.message));
+    } else {
+        assert.deepEqual([done.node, done.index], [4, undefined]); // nothing was changed once more
+    }
     assert.deepEqual(await members(), { 1: 'voter', 2: 'voter', 3: 'voter', 4: 'voter' });
     await refusal(/node 4 is in the cluster already/, 'add', '--node', '4');
     await load.servedMore(20);
