@@ -21,14 +21,14 @@ test('F43_a_node_that_joins_again_is_not_accused_by_one_that_was_removed', async
     const { leader } = await nodesAgree(cluster);
     const [again, removed] = [1, 2, 3].filter((n) => n !== leader);
     const change = (what, n, seconds) => cluster.tryCtl('cluster', what, '--node', String(n), '--timeout', String(seconds));
+    const remove = (n) => until(`node ${n} to be removed`, async () => (await change('remove', n, 60)).status === 0);
 
     await cluster.endNode(removed); // so it never hears of its removal
-    for (const n of [removed, again]) {
-        await until(`node ${n} to be removed`, async () => (await change('remove', n, 60)).status === 0);
-    }
+    await remove(removed);
+    await cluster.startNode(removed);
+    await remove(again);
     await cluster.endNode(again);
     rmSync(cluster.dataDir(again), { recursive: true });
-    await cluster.startNode(removed);
     await until('the change to be accepted', async () => (await change('add', again, 1)).json.error.code === 'not_yet');
     assert.equal((await cluster.ledger('init', again, '--join')).status, 0);
     await cluster.startNode(again);
