@@ -87,8 +87,10 @@ static void want_org(struct core_machine *m, struct plan *p)
 static void fetch_org(struct core_machine *m, struct plan *p)
 {
     fetch(m, &p->org);
-    if (p->org.r)
-        core_fetch_lines((const uint8_t *)p->org.r + VALUE_BYTES, ORG_BYTES);
+    if (!p->org.r)
+        return;
+    core_fetch_lines((const uint8_t *)p->org.r + VALUE_BYTES, ORG_BYTES);
+    __builtin_prefetch((const uint8_t *)(p->org.r + 1) + offsetof(struct core_org, drawn), 1);
 }
 
 static void want_key(struct core_machine *m, struct plan *p, uint32_t number)

@@ -169,12 +169,11 @@ static bool zone_fits(const struct core_zone *z, size_t vlen)
 
 bool core_record_fits(unsigned table, const void *value, size_t vlen)
 {
-    vlen = core_record_whole(table, vlen);
     switch (table) {
     case CORE_TABLE_group:
         return vlen == sizeof(struct core_group);
     case CORE_TABLE_org:
-        return vlen == sizeof(struct core_org);
+        return core_record_whole(table, vlen) == sizeof(struct core_org);
     case CORE_TABLE_org_number:
         return vlen == sizeof(struct proto_uuid);
     case CORE_TABLE_cred:
@@ -189,7 +188,7 @@ bool core_record_fits(unsigned table, const void *value, size_t vlen)
     case CORE_TABLE_rules:
         return vlen == sizeof(struct core_rules);
     case CORE_TABLE_guardrail:
-        return vlen == sizeof(struct core_guardrail);
+        return core_record_whole(table, vlen) == sizeof(struct core_guardrail);
     case CORE_TABLE_binding:
         return vlen == sizeof(struct core_binding);
     case CORE_TABLE_binding_index:
