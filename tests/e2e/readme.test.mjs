@@ -29,8 +29,9 @@ test('F49_F67_the_readme_leads_to_a_call_and_a_refusal', async (t) => {
     };
     const mock = start(line('holdfast-mock --port').replace('8400 &', '0'));
     const [, mockUrl] = await mock.waitLine(/^holdfast-mock listening on (\S+)/);
-    const setup = start(`${line('setup --local-url').replace('http://127.0.0.1:8400', mockUrl)} \\
-        --yes --run --dir "$HOLDFAST_CTL_CONF" --port 0 --web-port 0 --ledger-port 0`);
+    // These flags go first. A comment in the line would hide later ones, and root would set up this machine.
+    const setup = start(line('setup --local-url').replace('http://127.0.0.1:8400', mockUrl)
+        .replace('setup', 'setup --yes --run --dir "$HOLDFAST_CTL_CONF" --port 0 --web-port 0 --ledger-port 0'));
     const [, edge] = await setup.waitLine(/Base URL +(\S+)/);
     const [KEY] = await setup.waitLine(/sk-hf-\S+/);
     const type = async (command) => (await run('bash', ['-ec', command], { env: { ...env, KEY } })).stdout;
