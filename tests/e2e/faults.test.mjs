@@ -105,7 +105,7 @@ test('F40_F48_a_usage_store_that_cannot_be_written_is_named_until_it_can', async
     const lock = new DatabaseSync(store);
     lock.exec('PRAGMA busy_timeout = 20000; BEGIN IMMEDIATE');
     await until('calls to be served', async () => await call() === 200);
-    assert.equal((await acme.tryCtl('usage')).status, 1);
+    assert.equal((await acme.tryCtl('usage')).status, 3); // busy: a lock may end
     await unwell('usage_failing', /database is locked/, 'HoldfastUsageBroken');
     lock.close();
     await acme.ctl('usage');
