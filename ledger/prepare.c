@@ -82,22 +82,34 @@ static bool ask_node(struct prepare *p, uint64_t node, struct proto_seed_answer 
     return false;
 }
 
+/* A leader that has lost its followers says for a moment that it leads. So seeding begins only if it
+ * has the nodes that it needs. Else it would close the peer port and occupy the directory in vain. */
 static enum step ask_others(struct prepare *p)
 {
-    uint64_t used = 0; /* a node that has been in an election */
-    bool all_answer = true;
+    const unsigned needed = seed_nodes_needed(p->client.n);
+    uint64_t leader = 0, used = 0; /* used: a node that has been in an election */
+    unsigned answers = 0, ledgers = 0;
     for (unsigned i = 0; i < p->client.n; i++) {
         struct proto_seed_answer a;
         if (!ask_node(p, p->client.node[i], &a))
-            all_answer = false;
-        else if (a.firm)
-            return STEP_SEED;
-        else if (a.term > 1 || a.last > 1)
+            continue;
+        answers++;
+        ledgers += a.code == SEED_OK;
+        if (a.firm)
+            leader = a.node;
+        if (a.term > 1 || a.last > 1)
             used = a.node;
+        if (leader && ledgers >= needed)
+            return STEP_SEED;
     }
-    if (!all_answer)
+    if (answers < p->client.n)
         return STEP_WAIT;
-    if (used)
+    if (leader)
+        (void)store_why_set(&p->why, -EAGAIN,
+                            "node %" PRIu64 " leads, but only %u of %u other nodes have the "
+                            "ledger; seeding needs %u",
+                            leader, ledgers, p->client.n, needed);
+    else if (used)
         (void)store_why_set(&p->why, -EAGAIN,
                             "node %" PRIu64 " has a ledger, but no node leads. If a majority has "
                             "lost its data, restore a backup",

@@ -3,7 +3,8 @@
  * decide it. A container runs it before each start of its node. Main thread.
  *
  *   the directory is a node's             nothing is done
- *   another node leads                    this one is seeded
+ *   another node leads, and a majority    this one is seeded
+ *   has the ledger
  *   ALL other nodes say that they are     a new ledger begins, if --new-until has not passed
  *   empty or were never in an election
  *   anything else                         it waits

@@ -17,6 +17,14 @@ enum {
 
 /* ---- the cluster ---- */
 
+/* As many as a majority. Then one of every majority in which this node may have taken part is among
+ * them, and they are enough to copy from and to compare with. */
+unsigned seed_nodes_needed(unsigned n_others)
+{
+    const unsigned majority = (n_others + 1) / 2 + 1;
+    return majority < n_others ? majority : n_others;
+}
+
 static void note_answer(struct seed_run *r, uint64_t node, uint64_t commit)
 {
     unsigned at = r->n_there++;
@@ -32,10 +40,7 @@ static void note_answer(struct seed_run *r, uint64_t node, uint64_t commit)
 static bool ask_cluster(struct seed_run *r, struct store_why *why)
 {
     const struct seed_config *c = r->config;
-    /* As many as a majority. Then one of every majority in which this node may have taken part is
-     * among them, and they are enough to copy from and to compare with. */
-    unsigned majority = (c->n_others + 1) / 2 + 1;
-    unsigned enough = majority < c->n_others ? majority : c->n_others;
+    const unsigned enough = seed_nodes_needed(c->n_others);
     uint64_t leader_term = 0;
     r->n_there = 0;
     r->term = r->log_end = r->facts.leader = 0;

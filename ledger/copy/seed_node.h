@@ -68,6 +68,9 @@ struct seed_facts {
     bool resumed;
 };
 
+/* How many of the other nodes must have the ledger and answer. */
+unsigned seed_nodes_needed(unsigned n_others);
+
 /* -EEXIST: the directory is a node's already, or holds something else. -EAGAIN: there is no leader,
  * too few nodes answer, or one stopped answering: run it again. -ECANCELED: interrupted, or given
  * up: run it again. -EUCLEAN: the nodes contradict each other; all that was fetched is deleted.

@@ -49,16 +49,9 @@ function putBack(n) {
     renameSync(copy, cluster.dataDir(n));
 }
 
-async function lead(n) {
-    await until(`node ${n} to lead`, async () => {
-        await cluster.tryCtl('cluster', 'transfer', '--to', String(n));
-        return await cluster.leader() === n;
-    });
-}
-
 test('F43_F51_a_node_that_has_gone_back_elects_no_leader_that_lacks_a_charge', async () => {
     await takeCopy(2);
-    await lead(1);
+    await cluster.lead(1);
     await cluster.killNode(3);
     const charged = await charge(); // nodes 1 and 2 have it
     await cluster.killNode(2);
@@ -90,7 +83,7 @@ test('F43_F51_a_node_that_has_gone_back_elects_no_leader_that_lacks_a_charge', a
 
 test('F43_F51_followers_remember_it_across_their_restart_and_a_change_of_leader', async () => {
     await takeCopy(2);
-    await lead(1);
+    await cluster.lead(1);
     const charged = await charge();
     await nodesAgree(cluster);
     await until('a round of heartbeats', () => acme.show()); // it tells node 3 what node 2 has
@@ -111,7 +104,7 @@ test('F43_F51_if_most_nodes_have_gone_back_the_newest_log_leads', async () => {
     await Promise.all([1, 2, 3].map((n) => cluster.endNode(n)));
     [2, 3].forEach((n) => cpSync(cluster.dataDir(n), `${copy}-${n}`, { recursive: true }));
     await Promise.all([1, 2, 3].map((n) => cluster.startNode(n)));
-    await lead(1);
+    await cluster.lead(1);
     const charged = await charge();
     await nodesAgree(cluster);
     for (const n of [2, 3]) {

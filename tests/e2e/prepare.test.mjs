@@ -68,8 +68,8 @@ test('a service takes a token that was made before the cluster', async (t) => {
 });
 
 test('two empty nodes do not outvote the one that has the ledger, and see a directory come back', async () => {
-    await cluster.killNode(2);
-    await cluster.killNode(3);
+    await cluster.lead(1); // for a moment it still says that it leads
+    await Promise.all([2, 3].map((n) => cluster.killNode(n)));
     const kept = `${cluster.dataDir(2)}.kept`;
     renameSync(cluster.dataDir(2), kept);
     lose(3);

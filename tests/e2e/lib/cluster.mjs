@@ -145,6 +145,14 @@ export class Cluster {
         return until('a leader', async () => (await this.ctl('status')).leader, options);
     }
 
+    /** Makes node n the leader. */
+    async lead(n) {
+        await until(`node ${n} to lead`, async () => {
+            await this.tryCtl('cluster', 'transfer', '--to', String(n));
+            return await this.leader() === n;
+        });
+    }
+
     /** What holdfastctl says, parsed; a status other than 0 is an error. */
     async ctl(...args) {
         const call = programs.ctl(this, args);
