@@ -7,7 +7,7 @@ PROTO_DEFINE(usage)
 PROTO_DEFINE(allowed)
 PROTO_DEFINE(report)
 PROTO_DEFINE(counted)
-#define X(number, name, hot) PROTO_DEFINE(name)
+#define X(number, name, ...) PROTO_DEFINE(name)
 PROTO_COMMANDS(X)
 #undef X
 
@@ -21,7 +21,7 @@ bool proto_command_put(struct proto_writer *w, const struct proto_command *c)
     proto_put_array(w, 2);
     proto_command_head_put(w, &c->head);
     switch (c->head.kind) {
-#define X(number, name, hot)                                                                       \
+#define X(number, name, ...)                                                                       \
     case number:                                                                                   \
         proto_##name##_put(w, &c->body.name);                                                      \
         break;
@@ -36,7 +36,7 @@ bool proto_command_put(struct proto_writer *w, const struct proto_command *c)
 static bool get_body(struct proto_reader *r, struct proto_command *c)
 {
     switch (c->head.kind) {
-#define X(number, name, hot)                                                                       \
+#define X(number, name, ...)                                                                       \
     case number:                                                                                   \
         return proto_##name##_get(r, &c->body.name);
         PROTO_COMMANDS(X)
@@ -86,7 +86,7 @@ bool proto_command_seal(uint8_t *p, size_t n, const char **error)
      * old length, so every field is written where it was. */
     proto_command_head_seal(&c.head);
     switch (c.head.kind) {
-#define X(number, name, hot)                                                                       \
+#define X(number, name, ...)                                                                       \
     case number:                                                                                   \
         proto_##name##_seal(&c.body.name);                                                         \
         break;
@@ -112,7 +112,7 @@ void proto_command_print(struct proto_text *t, const struct proto_command *c)
     proto_command_head_print(t, &c->head);
     proto_text_put(t, ",\"body\":");
     switch (c->head.kind) {
-#define X(number, name, hot)                                                                       \
+#define X(number, name, ...)                                                                       \
     case number:                                                                                   \
         proto_##name##_print(t, &c->body.name);                                                    \
         break;
@@ -127,7 +127,7 @@ void proto_command_print(struct proto_text *t, const struct proto_command *c)
 const char *proto_command_name(unsigned kind)
 {
     switch (kind) {
-#define X(number, name, hot)                                                                       \
+#define X(number, name, ...)                                                                       \
     case number:                                                                                   \
         return #name;
         PROTO_COMMANDS(X)
@@ -140,7 +140,7 @@ const char *proto_command_name(unsigned kind)
 bool proto_command_hot(unsigned kind)
 {
     switch (kind) {
-#define X(number, name, hot)                                                                       \
+#define X(number, name, hot, ...)                                                                  \
     case number:                                                                                   \
         return hot;
         PROTO_COMMANDS(X)
@@ -148,4 +148,13 @@ bool proto_command_hot(unsigned kind)
     default:
         return false;
     }
+}
+
+bool proto_command_grows(unsigned kind)
+{
+    enum { DISK_refused, DISK_passes };
+#define X(number, name, hot, right, level, disk) [number] = DISK_##disk,
+    static const uint8_t disk[PROTO_CMD_MAX] = {PROTO_COMMANDS(X)};
+#undef X
+    return kind >= PROTO_CMD_MAX || disk[kind] == DISK_refused;
 }

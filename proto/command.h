@@ -575,68 +575,75 @@ PROTO_DECLARE(session_end)
 #define PROTO_FIELDS_org_open(F) F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(org_open)
 
-/* X(kind, name, hot). hot: sent for every call, or every few seconds. These commands get no audit record, and their ids
- * are remembered for a shorter time. */
+/* X(kind, name, hot, right, level, disk)
+ *   hot    sent for every call, or every few seconds. These commands get no audit record, and their
+ *          ids are remembered for a shorter time
+ *   right  that the sender needs (role.h); `none`: the first command, and those with a hold's
+ *          token. ledger/core/authority.c narrows org_set, token_create and the commands of sessions
+ *   level  the first feature level that has it, without PROTO_LEVEL_ (level.h)
+ *   disk   what the leader does with it when disks are nearly full. New work is `refused`. A command
+ *          `passes` if it ends or extends what is open, tells what was written, stops spending, or
+ *          mends the cluster. So does signing in: the kill switch is in the dashboard, too */
 #define PROTO_COMMANDS(X)                                                                          \
-    X(1, genesis, 0)                                                                               \
-    X(2, org_create, 0)                                                                            \
-    X(3, org_set, 0)                                                                               \
-    X(4, org_pause, 0)                                                                             \
-    X(5, org_resume, 0)                                                                            \
-    X(10, team_create, 0)                                                                          \
-    X(11, team_delete, 0)                                                                          \
-    X(20, key_create, 0)                                                                           \
-    X(21, key_revoke, 0)                                                                           \
-    X(22, key_rotate, 0)                                                                           \
-    X(23, key_set, 0)                                                                              \
-    X(24, customer_block, 0)                                                                       \
-    X(25, customer_unblock, 0)                                                                     \
-    X(30, deposit, 0)                                                                              \
-    X(31, grant, 0)                                                                                \
-    X(32, refund, 0)                                                                               \
-    X(33, adjust, 0)                                                                               \
-    X(34, chargeback, 0)                                                                           \
-    X(40, budget_put, 0)                                                                           \
-    X(41, budget_delete, 0)                                                                        \
-    X(42, limit_put, 0)                                                                            \
-    X(43, limit_delete, 0)                                                                         \
-    X(44, budget_raise, 0)                                                                         \
-    X(45, guardrail_put, 0)                                                                        \
-    X(46, guardrail_delete, 0)                                                                     \
-    X(47, guardrail_bind, 0)                                                                       \
-    X(48, prompt_put, 0)                                                                           \
-    X(50, price_import, 0)                                                                         \
-    X(60, reserve, 1)                                                                              \
-    X(61, settle, 1)                                                                               \
-    X(62, release, 1)                                                                              \
-    X(63, extend, 1)                                                                               \
-    X(64, hold_end, 0)                                                                             \
-    X(65, tally, 1)                                                                                \
-    X(70, feature_level, 0)                                                                        \
-    X(71, cluster_transfer, 0)                                                                     \
-    X(72, cluster_add, 0)                                                                          \
-    X(73, cluster_remove, 0)                                                                       \
-    X(74, cluster_set_time, 0)                                                                     \
-    X(75, operator_rotate, 0)                                                                      \
-    X(80, service_make, 0)                                                                         \
-    X(81, service_revoke, 0)                                                                       \
-    X(82, channel_put, 0)                                                                          \
-    X(83, channel_delete, 0)                                                                       \
-    X(84, channel_confirm, 0)                                                                      \
-    X(85, channel_test, 0)                                                                         \
-    X(86, outbox_lease, 1)                                                                         \
-    X(87, outbox_report, 1)                                                                        \
-    X(88, outbox_retry, 0)                                                                         \
-    X(89, outbox_resume, 0)                                                                        \
-    X(90, token_create, 0)                                                                         \
-    X(91, token_revoke, 0)                                                                         \
-    X(92, link_make, 0)                                                                            \
-    X(93, session_start, 0)                                                                        \
-    X(94, session_end, 0)                                                                          \
-    X(95, org_open, 0)
+    X(1, genesis, 0, none, FIRST, refused)                                                         \
+    X(2, org_create, 0, operate, FIRST, refused)                                                   \
+    X(3, org_set, 0, manage, FIRST, refused)                                                       \
+    X(4, org_pause, 0, manage, FIRST, passes)                                                      \
+    X(5, org_resume, 0, manage, FIRST, passes)                                                     \
+    X(10, team_create, 0, manage, FIRST, refused)                                                  \
+    X(11, team_delete, 0, manage, FIRST, passes)                                                   \
+    X(20, key_create, 0, manage, FIRST, refused)                                                   \
+    X(21, key_revoke, 0, manage, FIRST, passes)                                                    \
+    X(22, key_rotate, 0, manage, FIRST, passes)                                                    \
+    X(23, key_set, 0, manage, FIRST, refused)                                                      \
+    X(24, customer_block, 0, manage, FIRST, passes)                                                \
+    X(25, customer_unblock, 0, manage, FIRST, refused)                                             \
+    X(30, deposit, 0, operate, FIRST, refused)                                                     \
+    X(31, grant, 0, operate, FIRST, refused)                                                       \
+    X(32, refund, 0, operate, FIRST, refused)                                                      \
+    X(33, adjust, 0, operate, FIRST, refused)                                                      \
+    X(34, chargeback, 0, operate, FIRST, refused)                                                  \
+    X(40, budget_put, 0, manage, FIRST, refused)                                                   \
+    X(41, budget_delete, 0, manage, FIRST, passes)                                                 \
+    X(42, limit_put, 0, manage, FIRST, refused)                                                    \
+    X(43, limit_delete, 0, manage, FIRST, refused)                                                 \
+    X(44, budget_raise, 0, manage, FIRST, refused)                                                 \
+    X(45, guardrail_put, 0, manage, FIRST, refused)                                                \
+    X(46, guardrail_delete, 0, manage, FIRST, refused)                                             \
+    X(47, guardrail_bind, 0, manage, FIRST, refused)                                               \
+    X(48, prompt_put, 0, manage, FIRST, refused)                                                   \
+    X(50, price_import, 0, host, FIRST, refused)                                                   \
+    X(60, reserve, 1, call, FIRST, refused)                                                        \
+    X(61, settle, 1, none, FIRST, passes)                                                          \
+    X(62, release, 1, none, FIRST, passes)                                                         \
+    X(63, extend, 1, call, FIRST, passes)                                                          \
+    X(64, hold_end, 0, operate, FIRST, refused)                                                    \
+    X(65, tally, 1, call, FIRST, refused)                                                          \
+    X(70, feature_level, 0, host, FIRST, passes)                                                   \
+    X(71, cluster_transfer, 0, host, FIRST, passes)                                                \
+    X(72, cluster_add, 0, host, FIRST, passes)                                                     \
+    X(73, cluster_remove, 0, host, FIRST, passes)                                                  \
+    X(74, cluster_set_time, 0, host, FIRST, passes)                                                \
+    X(75, operator_rotate, 0, host, FIRST, passes)                                                 \
+    X(80, service_make, 0, host, FIRST, refused)                                                   \
+    X(81, service_revoke, 0, operate, FIRST, passes)                                               \
+    X(82, channel_put, 0, manage, FIRST, refused)                                                  \
+    X(83, channel_delete, 0, manage, FIRST, passes)                                                \
+    X(84, channel_confirm, 0, manage, FIRST, refused)                                              \
+    X(85, channel_test, 0, manage, FIRST, refused)                                                 \
+    X(86, outbox_lease, 1, deliver, FIRST, passes)                                                 \
+    X(87, outbox_report, 1, deliver, FIRST, passes)                                                \
+    X(88, outbox_retry, 0, manage, FIRST, refused)                                                 \
+    X(89, outbox_resume, 0, host, FIRST, refused)                                                  \
+    X(90, token_create, 0, access, FIRST, refused)                                                 \
+    X(91, token_revoke, 0, access, FIRST, passes)                                                  \
+    X(92, link_make, 0, host, FIRST, passes)                                                       \
+    X(93, session_start, 0, session, FIRST, passes)                                                \
+    X(94, session_end, 0, session, FIRST, passes)                                                  \
+    X(95, org_open, 0, operate, FIRST, passes)
 
 enum proto_command_kind {
-#define X(number, name, hot) PROTO_CMD_##name = number,
+#define X(number, name, ...) PROTO_CMD_##name = number,
     PROTO_COMMANDS(X)
 #undef X
         PROTO_CMD_MAX = 96
@@ -645,7 +652,7 @@ enum proto_command_kind {
 struct proto_command {
     struct proto_command_head head;
     union {
-#define X(number, name, hot) struct proto_##name name;
+#define X(number, name, ...) struct proto_##name name;
         PROTO_COMMANDS(X)
 #undef X
     } body;
@@ -672,5 +679,7 @@ static inline bool proto_command_cluster(unsigned kind)
 }
 const char *proto_command_name(unsigned kind); /* "?" for none */
 bool proto_command_hot(unsigned kind);
+/* Whether it is new work, which is refused when disks are nearly full. */
+bool proto_command_grows(unsigned kind);
 
 #endif

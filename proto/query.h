@@ -3,8 +3,7 @@
  * answer is [code, next, [row, ...]]; each row is a bin that holds the message named in
  * PROTO_QUERIES.
  *
- * A query reads one org (head.org) or none. role.h says who may read what.
- * Prices, totals and the courier's state need no credential.
+ * A query reads one org (head.org) or none.
  *
  * of, name: which record the query is about, if it is about one.
  *
@@ -33,39 +32,43 @@ enum {
     F(STR, name, PROTO_NAME_MAX)
 PROTO_DECLARE(query_head)
 
-/* X(number, name, row) */
+/* X(number, name, row, right, also). The asker needs one of the two rights (role.h); `none`, twice:
+ * no credential. With only the right `call`, a key gets the rows about itself. */
 #define PROTO_QUERIES(X)                                                                           \
-    X(1, whoami, identity)    /* whose credential head.cred is */                                  \
-    X(2, orgs, org_row)       /* for the operator; after: number of orgs read so far */            \
-    X(3, teams, team_row)     /* of head.org */                                                    \
-    X(4, keys, key_row)       /* of head.org */                                                    \
-    X(5, budgets, budget_row) /* of head.org, with the current counter */                          \
-    X(6, prices, price) /* after: a row's number; its upper 32 bits: a version, 0: the active */   \
-    X(7, audit, audit_row)   /* of head.org; none: of the cluster. of 1: the latest first */       \
-    X(8, totals, totals_row) /* one row: versions and counts */                                    \
-    X(9, holds, hold_row) /* of head.org, which the operator may end; one page. after: the key  \
-                                 whose holds are wanted; 0: of all */  \
-    X(10, limits, limit_row)     /* of head.org */                                                 \
-    X(11, budget, budget_row)    /* number `of`, and what `name` has spent of it */                \
-    X(12, rules, rules_row)      /* one row: what edges decide by for the asking key */            \
-    X(13, services, service_row) /* for the operator */                                            \
-    X(14, channels, channel_row) /* of head.org */                                                 \
-    X(15, alerts, alert_row) /* of head.org, the latest first; after: number of the last one */    \
-    X(16, outbox, item_row)  /* items that are due, of all orgs; for a service */                  \
-    X(17, items, item_row)   /* all items of head.org, waiting or dead */                          \
-    X(18, guardrails, guardrail_row) /* of head.org; only the one called `name`, if given */       \
-    X(19, bindings, binding_row)     /* who in head.org has a guardrail */                         \
-    X(20, prompts, binding_row)      /* who in head.org has a prompt */                            \
-    X(21, tokens, token_row)         /* admin tokens of head.org */                                \
-    X(22, customers, customer_row)   /* of head.org that are blocked */                            \
-    X(23, courier, courier_row)      /* one row */                                                 \
-    X(40, usage, usage_row)          /* sums. From here on they have a body: usage.h */            \
-    X(41, calls, call_row)           /* the latest first; after: an id */                          \
-    X(42, facts, call_row)           /* the oldest first */                                        \
-    X(43, live, live_row)            /* one row */                                                 \
-    X(44, gaps, gap_row)             /* one page */
+    X(1, whoami, identity, identify, none) /* whose credential head.cred is */                     \
+    X(2, orgs, org_row, read, none)        /* after: number of orgs read so far */                 \
+    X(3, teams, team_row, read, none)      /* of head.org */                                       \
+    X(4, keys, key_row, read, call)        /* of head.org */                                       \
+    X(5, budgets, budget_row, read, call)  /* of head.org, with the current counter */             \
+    /* after: a row's number; its upper 32 bits: a version, 0: the active */                       \
+    X(6, prices, price, none, none)                                                                \
+    /* of head.org; none: of the cluster. of 1: the latest first */                                \
+    X(7, audit, audit_row, audit, none)                                                            \
+    X(8, totals, totals_row, none, none) /* one row: versions and counts */                        \
+    /* of head.org, which the operator may end; one page. after: only of this key; 0: all */       \
+    X(9, holds, hold_row, read, none)                                                              \
+    X(10, limits, limit_row, read, none)  /* of head.org */                                        \
+    X(11, budget, budget_row, read, call) /* number `of`, and what `name` has spent of it */       \
+    X(12, rules, rules_row, call, none)   /* one row: what edges decide by for the asking key */   \
+    X(13, services, service_row, operate, none)                                                    \
+    X(14, channels, channel_row, read, none) /* of head.org */                                     \
+    /* of head.org, the latest first; after: number of the last one */                             \
+    X(15, alerts, alert_row, read, none)                                                           \
+    X(16, outbox, item_row, deliver, none)       /* items that are due, of all orgs */             \
+    X(17, items, item_row, read, deliver)        /* all items of head.org, waiting or dead */      \
+    X(18, guardrails, guardrail_row, read, none) /* of head.org; only `name`, if given */          \
+    X(19, bindings, binding_row, read, none)     /* who in head.org has a guardrail */             \
+    X(20, prompts, binding_row, read, none)      /* who in head.org has a prompt */                \
+    X(21, tokens, token_row, access, none)       /* admin tokens of head.org */                    \
+    X(22, customers, customer_row, read, none)   /* of head.org that are blocked */                \
+    X(23, courier, courier_row, none, none)      /* one row */                                     \
+    X(40, usage, usage_row, read, none)          /* sums. From here on with a body: usage.h */     \
+    X(41, calls, call_row, read, none)           /* the latest first; after: an id */              \
+    X(42, facts, call_row, read, none)           /* the oldest first */                            \
+    X(43, live, live_row, read, none)            /* one row */                                     \
+    X(44, gaps, gap_row, read, none)             /* one page */
 
-#define X(number, name, row) PROTO_QUERY_##name = number,
+#define X(number, name, ...) PROTO_QUERY_##name = number,
 enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 44 };
 #undef X
 

@@ -33,7 +33,7 @@ static bool put_row(struct proto_writer *w, unsigned query, struct proto_str row
     if (query == PROTO_QUERY_rules && w->level < PROTO_LEVEL_GUARDS)
         return put_early_rules(w, &r);
     switch (query) {
-#define X(number, name, message)                                                                   \
+#define X(number, name, message, ...)                                                              \
     case number: {                                                                                 \
         struct proto_##message v;                                                                  \
         if (!proto_##message##_get(&r, &v))                                                        \

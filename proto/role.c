@@ -4,77 +4,30 @@
 #include "proto/query.h"
 
 enum {
-    KEY = 1 << PROTO_ROLE_key,
-    SERVICE = 1 << PROTO_ROLE_service,
-    ADMIN = 1 << PROTO_ROLE_admin,
-    VIEWER = 1 << PROTO_ROLE_viewer,
+    VIEWER = PROTO_RIGHT_identify | PROTO_RIGHT_session | PROTO_RIGHT_read | PROTO_RIGHT_audit,
+    NOT_IN_A_BROWSER = PROTO_RIGHT_call | PROTO_RIGHT_deliver | PROTO_RIGHT_host,
 };
 
-/* ledger/core/authority.c narrows org_set, token_create and the commands of sessions. */
-static const uint8_t senders[PROTO_CMD_MAX] = {
-    [PROTO_CMD_reserve] = KEY,
-    [PROTO_CMD_extend] = KEY,
-    [PROTO_CMD_tally] = KEY,
-    [PROTO_CMD_outbox_lease] = SERVICE,
-    [PROTO_CMD_outbox_report] = SERVICE,
-    [PROTO_CMD_session_start] = ADMIN | VIEWER,
-    [PROTO_CMD_session_end] = ADMIN | VIEWER,
-    [PROTO_CMD_org_set] = ADMIN,
-    [PROTO_CMD_org_pause] = ADMIN,
-    [PROTO_CMD_org_resume] = ADMIN,
-    [PROTO_CMD_team_create] = ADMIN,
-    [PROTO_CMD_team_delete] = ADMIN,
-    [PROTO_CMD_key_create] = ADMIN,
-    [PROTO_CMD_key_revoke] = ADMIN,
-    [PROTO_CMD_key_rotate] = ADMIN,
-    [PROTO_CMD_key_set] = ADMIN,
-    [PROTO_CMD_customer_block] = ADMIN,
-    [PROTO_CMD_customer_unblock] = ADMIN,
-    [PROTO_CMD_budget_put] = ADMIN,
-    [PROTO_CMD_budget_delete] = ADMIN,
-    [PROTO_CMD_budget_raise] = ADMIN,
-    [PROTO_CMD_limit_put] = ADMIN,
-    [PROTO_CMD_limit_delete] = ADMIN,
-    [PROTO_CMD_guardrail_put] = ADMIN,
-    [PROTO_CMD_guardrail_delete] = ADMIN,
-    [PROTO_CMD_guardrail_bind] = ADMIN,
-    [PROTO_CMD_prompt_put] = ADMIN,
-    [PROTO_CMD_channel_put] = ADMIN,
-    [PROTO_CMD_channel_delete] = ADMIN,
-    [PROTO_CMD_channel_confirm] = ADMIN,
-    [PROTO_CMD_channel_test] = ADMIN,
-    [PROTO_CMD_outbox_retry] = ADMIN,
-    [PROTO_CMD_token_create] = ADMIN,
-    [PROTO_CMD_token_revoke] = ADMIN,
+static const uint32_t rights_of[PROTO_ROLE_LAST + 1] = {
+    [PROTO_ROLE_operator] = UINT32_MAX,
+    [PROTO_ROLE_key] = PROTO_RIGHT_identify | PROTO_RIGHT_call,
+    [PROTO_ROLE_service] = PROTO_RIGHT_identify | PROTO_RIGHT_deliver,
+    [PROTO_ROLE_admin] = VIEWER | PROTO_RIGHT_manage | PROTO_RIGHT_access,
+    [PROTO_ROLE_viewer] = VIEWER,
 };
 
-/* A key gets only the rows about itself. */
-static const uint8_t readers[PROTO_QUERY_LAST + 1] = {
-    [PROTO_QUERY_whoami] = ADMIN | VIEWER | KEY | SERVICE,
-    [PROTO_QUERY_keys] = ADMIN | VIEWER | KEY,
-    [PROTO_QUERY_budgets] = ADMIN | VIEWER | KEY,
-    [PROTO_QUERY_budget] = ADMIN | VIEWER | KEY,
-    [PROTO_QUERY_rules] = KEY,
-    [PROTO_QUERY_orgs] = ADMIN | VIEWER,
-    [PROTO_QUERY_teams] = ADMIN | VIEWER,
-    [PROTO_QUERY_audit] = ADMIN | VIEWER,
-    [PROTO_QUERY_holds] = ADMIN | VIEWER,
-    [PROTO_QUERY_limits] = ADMIN | VIEWER,
-    [PROTO_QUERY_channels] = ADMIN | VIEWER,
-    [PROTO_QUERY_alerts] = ADMIN | VIEWER,
-    [PROTO_QUERY_guardrails] = ADMIN | VIEWER,
-    [PROTO_QUERY_bindings] = ADMIN | VIEWER,
-    [PROTO_QUERY_prompts] = ADMIN | VIEWER,
-    [PROTO_QUERY_customers] = ADMIN | VIEWER,
-    [PROTO_QUERY_usage] = ADMIN | VIEWER,
-    [PROTO_QUERY_calls] = ADMIN | VIEWER,
-    [PROTO_QUERY_facts] = ADMIN | VIEWER,
-    [PROTO_QUERY_live] = ADMIN | VIEWER,
-    [PROTO_QUERY_gaps] = ADMIN | VIEWER,
-    [PROTO_QUERY_tokens] = ADMIN,
-    [PROTO_QUERY_items] = ADMIN | VIEWER | SERVICE,
-    [PROTO_QUERY_outbox] = SERVICE,
-};
+/* A number without a row has 0 in both tables, so no role has its right. */
+#define X(number, name, hot, right, level, disk) [number] = PROTO_RIGHT_##right,
+static const uint32_t to_send[PROTO_CMD_MAX] = {PROTO_COMMANDS(X)};
+#undef X
+#define X(number, name, row, right, also) [number] = PROTO_RIGHT_##right | PROTO_RIGHT_##also,
+static const uint32_t to_read[PROTO_QUERY_LAST + 1] = {PROTO_QUERIES(X)};
+#undef X
+
+static bool has_one_of(unsigned role, uint32_t rights)
+{
+    return role <= PROTO_ROLE_LAST && (rights_of[role] & rights) != 0;
+}
 
 const char *proto_role_name(unsigned role)
 {
@@ -88,19 +41,24 @@ bool proto_role_may(unsigned role, unsigned kind)
 {
     if (role == PROTO_ROLE_operator)
         return kind != PROTO_CMD_reserve; /* a hold needs a key, whose budgets apply */
-    return kind < PROTO_CMD_MAX && (senders[kind] >> role & 1);
+    return kind < PROTO_CMD_MAX && has_one_of(role, to_send[kind]);
 }
 
 bool proto_role_may_read(unsigned role, unsigned kind)
 {
-    return role == PROTO_ROLE_operator || (kind <= PROTO_QUERY_LAST && (readers[kind] >> role & 1));
+    return role == PROTO_ROLE_operator ||
+           (kind <= PROTO_QUERY_LAST && has_one_of(role, to_read[kind]));
+}
+
+bool proto_query_public(unsigned kind)
+{
+#define X(number, name, row, right, also) [number] = PROTO_RIGHT_##right == PROTO_RIGHT_none,
+    static const bool public[PROTO_QUERY_LAST + 1] = {PROTO_QUERIES(X)};
+#undef X
+    return kind <= PROTO_QUERY_LAST && public[kind];
 }
 
 bool proto_needs_operator_token(unsigned kind)
 {
-    return proto_command_cluster(kind) || kind == PROTO_CMD_operator_rotate ||
-           kind == PROTO_CMD_link_make || kind == PROTO_CMD_service_make ||
-           kind == PROTO_CMD_price_import || proto_command_hot(kind) ||
-
-           kind == PROTO_CMD_outbox_resume;
+    return kind < PROTO_CMD_MAX && (to_send[kind] & NOT_IN_A_BROWSER) != 0;
 }

@@ -11,7 +11,7 @@
 #include <errno.h>
 
 static const struct core_handler *const handlers[PROTO_CMD_MAX] = {
-#define X(number, name, hot) [number] = &core_handle_##name,
+#define X(number, name, ...) [number] = &core_handle_##name,
     PROTO_COMMANDS(X)
 #undef X
 };

@@ -49,7 +49,7 @@ struct core_handler {
     bool own_record; /* finds its earlier outcome itself when it is sent again */
 };
 
-#define X(number, name, hot) extern const struct core_handler core_handle_##name;
+#define X(number, name, ...) extern const struct core_handler core_handle_##name;
 PROTO_COMMANDS(X)
 #undef X
 

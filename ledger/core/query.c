@@ -405,9 +405,8 @@ static enum proto_code may_read(struct page *p)
 {
     const struct proto_query_head *q = p->q;
     enum proto_code code = PROTO_OK;
-    if (q->kind == PROTO_QUERY_prices || q->kind == PROTO_QUERY_totals ||
-        q->kind == PROTO_QUERY_courier)
-        return PROTO_OK; /* for everybody */
+    if (proto_query_public(q->kind))
+        return PROTO_OK;
     p->who = core_authority_of(p->m, &q->cred);
     if (p->who.role == PROTO_ROLE_none)
         return PROTO_UNAUTHENTICATED;

@@ -103,7 +103,7 @@ enum proto_code node_admit(void *ctx, const struct request_command *c, const cha
     unsigned kind = proto_command_kind(c->p, c->n);
     n->reason[0] = '\0';
     *reason = n->reason;
-    if (n->disk.refuses && disk_space_grows(kind))
+    if (n->disk.refuses && proto_command_grows(kind))
         return PROTO_NO_ROOM;
     const uint32_t needed = level_needed(n, c, kind);
     if (needed > core_machine_level(n->machine)) {

@@ -67,37 +67,3 @@ uint64_t disk_space_heir(struct disk_space *d, const struct view *v)
     d->handover_ms = v->now.mono_ms + DISK_SPACE_HANDOVER_MS;
     return best->id;
 }
-
-bool disk_space_grows(unsigned kind)
-{
-    switch (kind) {
-    case PROTO_CMD_settle: /* these end or extend what is open */
-    case PROTO_CMD_release:
-    case PROTO_CMD_extend:
-    case PROTO_CMD_org_pause: /* an operator must be able to stop spending */
-    case PROTO_CMD_org_resume:
-    case PROTO_CMD_key_revoke:
-    case PROTO_CMD_key_rotate:
-    case PROTO_CMD_customer_block:
-    case PROTO_CMD_token_revoke:
-    case PROTO_CMD_link_make: /* the kill switch is in the dashboard, too */
-    case PROTO_CMD_session_start:
-    case PROTO_CMD_session_end:
-    case PROTO_CMD_org_open:
-    case PROTO_CMD_operator_rotate:
-    case PROTO_CMD_team_delete:
-    case PROTO_CMD_budget_delete:
-    case PROTO_CMD_cluster_transfer:
-    case PROTO_CMD_cluster_add: /* a node with a larger disk is the remedy */
-    case PROTO_CMD_cluster_remove:
-    case PROTO_CMD_cluster_set_time:
-    case PROTO_CMD_feature_level:
-    case PROTO_CMD_service_revoke:
-    case PROTO_CMD_channel_delete:
-    case PROTO_CMD_outbox_lease: /* what was written must still be told */
-    case PROTO_CMD_outbox_report:
-        return false;
-    default:
-        return true;
-    }
-}

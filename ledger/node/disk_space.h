@@ -36,7 +36,5 @@ void disk_space_judge(struct disk_space *d, const struct view *v);
 /* The node that should lead instead of this one, because this disk is short: a voter with space and
  * with every committed entry. 0: none, or no handover is due. */
 uint64_t disk_space_heir(struct disk_space *d, const struct view *v);
-/* Whether a command of this kind is new work, which may be refused. */
-bool disk_space_grows(unsigned kind);
 
 #endif

@@ -13,8 +13,7 @@
  *     NUMBER is one of ADMIN_KINDS below. A kind that does not fit the member does not compile.
  *     Rules follow the help: .must, .preset, .words, .min, .max.
  *  3. Add a row to the operations at the end of that file.
- *  4. If others than the operator may use it, say so in proto/role.c. Add its line to
- *     tests/e2e/admin.test.mjs, and print the docs again as that test says.
+ *  4. Add its line to tests/e2e/admin.test.mjs, and print the docs again as that test says.
  * Now `holdfastctl limit put --rpm 5` works, with help, checks, --json and names for numbers. What
  * only people need (a notice, a check before) goes into tools/ctl/notice.c.
  */
@@ -248,7 +247,7 @@ const char *admin_value_name(const struct admin_field *f); /* as in "DOLLARS"; N
 
 /* A row of any query. */
 union admin_row {
-#define X(number, name, row) struct proto_##row name;
+#define X(number, name, row, ...) struct proto_##row name;
     PROTO_QUERIES(X)
 #undef X
 };

@@ -16,7 +16,7 @@ bool admin_row_get(unsigned query, struct proto_str bytes, union admin_row *row)
 {
     struct proto_reader r = proto_reader_over(bytes.p, bytes.n);
     switch (query) {
-#define X(number, name, message)                                                                   \
+#define X(number, name, message, ...)                                                              \
     case PROTO_QUERY_##name:                                                                       \
         return proto_##message##_get(&r, &row->name);
         PROTO_QUERIES(X)

@@ -106,7 +106,7 @@ FILL_DEFINE(allowed)
 FILL_DEFINE(report)
 FILL_DEFINE(rate)
 FILL_DEFINE(command_head)
-#define X(number, name, hot) FILL_DEFINE(name)
+#define X(number, name, ...) FILL_DEFINE(name)
 PROTO_COMMANDS(X)
 #undef X
 #define X(number, name) FILL_DEFINE(name)
@@ -117,7 +117,7 @@ FILL_DEFINE(query_head)
 static inline void fill_command(struct fuzz_source *s, struct proto_command *c)
 {
     static const uint8_t kinds[] = {
-#define X(number, name, hot) number,
+#define X(number, name, ...) number,
         PROTO_COMMANDS(X)
 #undef X
     };
@@ -125,7 +125,7 @@ static inline void fill_command(struct fuzz_source *s, struct proto_command *c)
     fill_command_head(s, &c->head);
     c->head.kind = kinds[fuzz_byte(s) % sizeof kinds];
     switch (c->head.kind) {
-#define X(number, name, hot)                                                                       \
+#define X(number, name, ...)                                                                       \
     case number:                                                                                   \
         fill_##name(s, &c->body.name);                                                             \
         break;

@@ -62,7 +62,7 @@ static void query(const uint8_t *p, size_t n)
 /* Tries the bytes as a row of each kind. */
 static void row(struct proto_str bytes)
 {
-#define X(number, name, row)                                                                       \
+#define X(number, name, row, ...)                                                                  \
     {                                                                                              \
         struct proto_##row v;                                                                      \
         struct proto_reader r = proto_reader_over(bytes.p, bytes.n);                               \

@@ -61,11 +61,11 @@ int main(void)
     CORE_GROWN(X)
 #undef X
     print_messages();
-#define X(number, name, hot)                                                                       \
+#define X(number, name, hot, ...)                                                                  \
     printf("command %d %s hot %d level %u\n", number, #name, hot, (unsigned)proto_level_of(number));
     PROTO_COMMANDS(X)
 #undef X
-#define X(number, name, row) printf("query %d %s row %s\n", number, #name, #row);
+#define X(number, name, row, ...) printf("query %d %s row %s\n", number, #name, #row);
     PROTO_QUERIES(X)
 #undef X
 #define X(number, name, fallback, is_input)                                                        \

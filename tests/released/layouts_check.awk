@@ -45,7 +45,7 @@ FNR == NR {
 BEGIN {
     how["field"] = "F(LEVEL, ...) before it"
     how["struct"] = "a row in CORE_GROWN"
-    how["command"] = "in proto_level_of"
+    how["command"] = "in its row of PROTO_COMMANDS"
 }
 
 END {

@@ -97,11 +97,11 @@ static void F43_a_short_leader_finds_an_heir_with_space(void **state)
 static void F43_what_ends_open_work_is_never_refused_for_space(void **state)
 {
     (void)state;
-    assert_true(disk_space_grows(PROTO_CMD_reserve));
-    assert_true(disk_space_grows(PROTO_CMD_price_import));
-    assert_false(disk_space_grows(PROTO_CMD_settle));
-    assert_false(disk_space_grows(PROTO_CMD_release));
-    assert_false(disk_space_grows(PROTO_CMD_org_pause));
+    assert_true(proto_command_grows(PROTO_CMD_reserve));
+    assert_true(proto_command_grows(PROTO_CMD_price_import));
+    assert_false(proto_command_grows(PROTO_CMD_settle));
+    assert_false(proto_command_grows(PROTO_CMD_release));
+    assert_false(proto_command_grows(PROTO_CMD_org_pause));
 }
 
 int main(void)
