@@ -6,6 +6,7 @@
 #include "ledger/core/binding.h"
 #include "ledger/core/budget_write.h"
 #include "ledger/core/limit.h"
+#include "ledger/core/page.h"
 
 static bool public_is_valid(struct proto_str s)
 {
@@ -300,3 +301,35 @@ static void operator_run(struct core_machine *m, struct core_command *x)
 
 const struct core_handler core_handle_operator_rotate = {
     .check = operator_check, .run = operator_run, .org = CORE_ORG_NONE};
+
+/* ---- queries ---- */
+static bool key_row(struct page *p, uint32_t number)
+{
+    const struct core_apikey *key = core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, number);
+    if (!key)
+        return true;
+    struct proto_key_row v = {.key = number,
+                              .team = key->team,
+                              .public = core_str(key->public, key->public_n),
+                              .label = core_str(key->label, key->label_n),
+                              .env = core_str(key->env, key->env_n),
+                              .revoked = key->revoked,
+                              .expires_us = key->expires_us,
+                              .created_us = key->created_us,
+                              .spent = key->spent,
+                              .team_name = core_page_name(p, PROTO_SCOPE_team, key->team)};
+    core_authority_models(key, &v.models.n, v.models.e);
+    if (!key->revoked && core_now_us(p->m) < key->overlap_us)
+        v.overlap_us = key->overlap_us;
+    RETURN_ROW(p, key_row, &v)
+}
+
+static void read_keys(struct page *p)
+{
+    if (p->who.role == PROTO_ROLE_key)
+        (void)key_row(p, p->who.key);
+    else
+        core_page_list(p, p->org->keys, key_row);
+}
+
+const struct core_reader core_read_keys = {.rows = read_keys};

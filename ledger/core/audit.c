@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/audit.h"
 
+#include "ledger/core/page.h"
+
 /* A text that did not fit may end inside a character, which would make its row unreadable. */
 static size_t whole_characters(const struct proto_text *t)
 {
@@ -39,3 +41,33 @@ void core_audit_write(struct core_machine *m, struct core_command *x)
     if (reason > 0)
         memcpy(a->text + before + after, x->reason.p, reason);
 }
+
+/* ---- queries ---- */
+static bool audit_row(struct page *p, uint32_t number)
+{
+    const struct core_audit *a = core_get_numbered(p->m, CORE_TABLE_audit, &p->q->org, number);
+    if (!a)
+        return true;
+    const struct core_token *t = core_get_numbered(p->m, CORE_TABLE_token, &p->q->org, a->token);
+    struct proto_audit_row v = {.number = number,
+                                .who = t ? core_str(t->label, t->label_n) : core_str("", 0),
+                                .index = a->index,
+                                .time_us = a->time_us,
+                                .kind = a->kind,
+                                .role = a->role,
+                                .actor = core_str((const char *)a->actor, sizeof a->actor),
+                                .ip = core_str((const char *)a->ip, a->ip_n),
+                                .before = core_str(a->text, a->before_n),
+                                .after = core_str(a->text + a->before_n, a->after_n),
+                                .reason =
+                                    core_str(a->text + a->before_n + a->after_n, a->reason_n)};
+    RETURN_ROW(p, audit_row, &v)
+}
+
+static void read_audit(struct page *p)
+{
+    const uint32_t last = p->org ? p->org->audits : p->m->group.audits;
+    (p->q->of ? core_page_list_back : core_page_list)(p, last, audit_row);
+}
+
+const struct core_reader core_read_audit = {.rows = read_audit, .any_org = true};

@@ -6,6 +6,7 @@
 #include "ledger/core/courier.h"
 #include "ledger/core/handler.h"
 #include "ledger/core/outbox.h"
+#include "ledger/core/page.h"
 
 static struct core_channel *channel_get(struct core_machine *m, struct core_command *x,
                                         uint32_t number)
@@ -177,3 +178,43 @@ static void test_run(struct core_machine *m, struct core_command *x)
 }
 
 const struct core_handler core_handle_channel_test = {.run = test_run};
+
+/* ---- queries ---- */
+static uint8_t channel_state(struct page *p, const struct core_channel *c,
+                             const struct core_outbox_item *failed)
+{
+    if (!proto_courier_serves(core_courier_state(p->m, p->m->at.clock_us), c->kind))
+        return PROTO_CHANNEL_STATE_unserved;
+    if (failed)
+        return failed->dead ? PROTO_CHANNEL_STATE_given_up : PROTO_CHANNEL_STATE_failing;
+    return c->confirmed ? PROTO_CHANNEL_STATE_active : PROTO_CHANNEL_STATE_unconfirmed;
+}
+
+static bool channel_row(struct page *p, uint32_t number, const struct core_channel *c)
+{
+    const struct core_outbox_item *failed =
+        c->failed_item ? core_get_numbered(p->m, CORE_TABLE_item, &p->q->org, c->failed_item)
+                       : NULL;
+    struct proto_channel_row v = {.channel = number,
+                                  .kind = c->kind,
+                                  .label = core_str(c->label, c->label_n),
+                                  .hint = core_str(c->hint, c->hint_n),
+                                  .confirmed = c->confirmed,
+                                  .created_us = c->created_us,
+                                  .state = channel_state(p, c, failed),
+                                  .failure = failed ? core_str(failed->note, failed->note_n)
+                                                    : core_str("", 0)};
+    RETURN_ROW(p, channel_row, &v)
+}
+
+static void channels(struct page *p) /* they fit a page */
+{
+    const struct core_channel *c;
+    for (uint32_t i = p->org->first_channel; i != 0; i = c->next) {
+        c = core_get_numbered(p->m, CORE_TABLE_channel, &p->q->org, i);
+        if (!c || !channel_row(p, i, c))
+            return;
+    }
+}
+
+const struct core_reader core_read_channels = {.rows = channels};

@@ -2,6 +2,7 @@
 #include "ledger/core/cluster.h"
 
 #include "ledger/core/handler.h"
+#include "ledger/core/page.h"
 #include "proto/level.h"
 
 #include <errno.h>
@@ -158,3 +159,29 @@ static void set_time_run(struct core_machine *m, struct core_command *x)
 
 const struct core_handler core_handle_cluster_set_time = {
     .check = set_time_check, .run = set_time_run, .org = CORE_ORG_NONE};
+
+/* ---- queries ---- */
+static bool totals_row(struct page *p)
+{
+    const struct core_machine *m = p->m;
+    const struct core_group *g = &m->group;
+    struct proto_totals_row v = {.cluster = g->cluster,
+                                 .price_version = g->price_version,
+                                 .price_rows = g->price_rows,
+                                 .orgs = g->orgs,
+                                 .open_holds = g->open_holds,
+                                 .settled = g->settled,
+                                 .refused = g->refused,
+                                 .unconfirmed_holds = m->expiry.n - g->open_holds,
+                                 .clock_us = core_now_us(m),
+                                 .applied_index = m->at.index,
+                                 .chain = m->at.chain};
+    RETURN_ROW(p, totals_row, &v)
+}
+
+static void read_totals(struct page *p)
+{
+    (void)totals_row(p);
+}
+
+const struct core_reader core_read_totals = {.rows = read_totals, .log_time = true};

@@ -2,6 +2,7 @@
 #include "ledger/core/courier.h"
 
 #include "ledger/core/account.h"
+#include "ledger/core/page.h"
 
 #define SECOND_US INT64_C(1000000)
 
@@ -91,3 +92,21 @@ struct core_courier core_machine_courier(struct core_machine *m, int64_t now_us)
 {
     return core_courier_at(m, now_us > core_now_us(m) ? core_on_clock(m, now_us) : m->at.clock_us);
 }
+
+/* ---- queries ---- */
+static bool courier_row(struct page *p)
+{
+    const struct core_courier c = core_courier_at(p->m, p->m->at.clock_us);
+    struct proto_courier_row v = {.state = (uint8_t)c.state,
+                                  .unserved = proto_uuid_none(&p->q->org) ? c.unserved : 0,
+                                  .operator= core_authority_of(p->m, &p->q->cred).role ==
+                                      PROTO_ROLE_operator};
+    RETURN_ROW(p, courier_row, &v)
+}
+
+static void read_courier(struct page *p)
+{
+    (void)courier_row(p);
+}
+
+const struct core_reader core_read_courier = {.rows = read_courier};

@@ -3,6 +3,7 @@
 
 #include "ledger/core/handler.h"
 #include "ledger/core/name.h"
+#include "ledger/core/page.h"
 
 static uint32_t *number_of(struct core_machine *m, const struct proto_uuid *org,
                            struct proto_str name)
@@ -80,3 +81,20 @@ static void unblock_run(struct core_machine *m, struct core_command *x)
 
 const struct core_handler core_handle_customer_block = {.check = check, .run = block_run};
 const struct core_handler core_handle_customer_unblock = {.check = check, .run = unblock_run};
+
+/* ---- queries ---- */
+static bool customer_row(struct page *p, uint32_t number)
+{
+    const struct core_blocked *b = core_get_numbered(p->m, CORE_TABLE_blocked, &p->q->org, number);
+    if (!b)
+        return true;
+    struct proto_customer_row v = {.name = core_str(b->name, b->name_n), .since_us = b->since_us};
+    RETURN_ROW(p, customer_row, &v)
+}
+
+static void read_customers(struct page *p)
+{
+    core_page_list(p, p->org->blocked, customer_row);
+}
+
+const struct core_reader core_read_customers = {.rows = read_customers};

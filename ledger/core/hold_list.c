@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/hold_list.h"
 
+#include "ledger/core/hold.h"
+#include "ledger/core/page.h"
+
 static bool sooner(const struct core_open_hold *a, const struct core_open_hold *b)
 {
     if (a->deadline_us != b->deadline_us)
@@ -27,3 +30,28 @@ uint32_t core_hold_list(struct core_machine *m, const struct proto_uuid *org, ui
     }
     return n;
 }
+
+/* ---- queries ---- */
+static bool hold_row(struct page *p, const struct proto_uuid *id, const struct core_hold *h)
+{
+    struct proto_hold_row v = {.hold = *id,
+                               .amount = core_hold_amount(h),
+                               .key = h->key,
+                               .label = core_page_name(p, PROTO_SCOPE_key, h->key),
+                               .created_us = core_time_of_day(p->m, h->created_us),
+                               .end_us = core_time_of_day(p->m, h->end_us)};
+    RETURN_ROW(p, hold_row, &v)
+}
+
+static void list_holds(struct page *p)
+{
+    const struct core_open_hold *list[PROTO_ANSWER_ROWS];
+    uint32_t n = core_hold_list(p->m, &p->q->org, p->after, list, PROTO_ANSWER_ROWS);
+    for (uint32_t i = 0; i < n && p->m->failed == 0; i++) {
+        const struct core_hold *h = core_hold_get(p->m, &p->q->org, &list[i]->id);
+        if (!h || !hold_row(p, &list[i]->id, h))
+            return;
+    }
+}
+
+const struct core_reader core_read_holds = {.rows = list_holds};

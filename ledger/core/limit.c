@@ -6,6 +6,7 @@
 
 #include "ledger/core/budget_write.h"
 #include "ledger/core/name.h"
+#include "ledger/core/page.h"
 #include "ledger/core/rate.h"
 
 /* Whom a command is about. */
@@ -243,3 +244,35 @@ void core_limit_delete_team(struct core_machine *m, struct core_command *x, uint
     if (is_there(&p))
         drop(m, x, &w, &p);
 }
+
+/* ---- queries ---- */
+static bool limit_row(struct page *p, uint32_t number)
+{
+    const struct core_limit_subject *s;
+    const struct core_limit *l = core_limit_numbered(p->m, &p->q->org, p->org, number, &s);
+    if (!l)
+        return true;
+    const struct core_rate_ref ref = {
+        s->scope, s->scope == PROTO_SCOPE_customer ? number : s->subject, {{0}}};
+    const struct core_rate_use use = core_rate_used(p->m, &p->q->org, p->org, &ref);
+    struct proto_limit_row v = {.scope = s->scope,
+                                .subject = s->subject,
+                                .selector = core_str(s->selector, s->selector_n),
+                                .name = core_name_of(p->m, &p->q->org, s->scope, s->subject,
+                                                     core_str(s->selector, s->selector_n)),
+                                .rpm = l->rpm,
+                                .tpm = l->tpm,
+                                .parallel = l->parallel,
+                                .strict = l->strict,
+                                .calls = use.calls,
+                                .tokens = use.tokens,
+                                .open = use.open};
+    RETURN_ROW(p, limit_row, &v)
+}
+
+static void read_limits(struct page *p)
+{
+    core_page_list(p, p->org->limits, limit_row);
+}
+
+const struct core_reader core_read_limits = {.rows = read_limits};

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/page.h"
 
+#include "ledger/core/name.h"
+
 #include <errno.h>
 
 bool core_page_add(struct page *p, const struct proto_writer *row)
@@ -14,4 +16,31 @@ bool core_page_add(struct page *p, const struct proto_writer *row)
     proto_put_bin(&p->rows, row->base, row->n);
     p->n++;
     return true;
+}
+
+void core_page_list(struct page *p, uint32_t last, core_page_row *row)
+{
+    for (uint32_t i = p->after; i < last && p->m->failed == 0; i++) {
+        if (!row(p, i + 1)) {
+            p->next = i;
+            return;
+        }
+    }
+}
+
+void core_page_list_back(struct page *p, uint32_t last, core_page_row *row)
+{
+    if (p->q->after != 0 && p->q->after <= last)
+        last = (uint32_t)p->q->after - 1;
+    for (uint32_t i = last; i > 0 && p->m->failed == 0; i--) {
+        if (!row(p, i)) {
+            p->next = i + 1;
+            return;
+        }
+    }
+}
+
+struct proto_str core_page_name(struct page *p, unsigned scope, uint32_t subject)
+{
+    return core_name_of(p->m, &p->q->org, scope, subject, core_str("", 0));
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * An answer to a query while its rows are collected. For the files that make rows.
+ * What answers a query. To add one: a row in PROTO_QUERIES (proto/query.h), and a
+ * `const struct core_reader core_read_NAME` in the file of its noun. query.c calls it.
  */
 #ifndef HOLDFAST_LEDGER_CORE_PAGE_H
 #define HOLDFAST_LEDGER_CORE_PAGE_H
@@ -21,8 +22,27 @@ struct page {
     enum proto_code code;
 };
 
+struct core_reader {
+    /* Adds the rows, or sets p->code. The asker's rights are checked before. It changes no record. */
+    void (*rows)(struct page *p);
+    bool any_org;  /* the query need not name an org */
+    bool log_time; /* it reads at the time of the last entry, not at the present time */
+};
+
+#define X(number, name, ...) extern const struct core_reader core_read_##name;
+PROTO_QUERIES(X)
+#undef X
+
 /* false: the page is full. */
 bool core_page_add(struct page *p, const struct proto_writer *row);
+/* Adds the row of a number, if it has one. false: the page is full. */
+typedef bool core_page_row(struct page *p, uint32_t number);
+/* Adds the rows with numbers after p->after up to `last`, until the page is full. */
+void core_page_list(struct page *p, uint32_t last, core_page_row *row);
+/* The same from `last` down. */
+void core_page_list_back(struct page *p, uint32_t last, core_page_row *row);
+/* Of a team or key of the query's org. */
+struct proto_str core_page_name(struct page *p, unsigned scope, uint32_t subject);
 
 /* Encodes a row, adds it and returns; false: the page is full. */
 #define RETURN_ROW(p, message, row)                                                                \
@@ -32,12 +52,5 @@ bool core_page_add(struct page *p, const struct proto_writer *row);
         proto_##message##_put(&w, row);                                                            \
         return core_page_add(p, &w);                                                               \
     }
-
-/* The rows of services, channels, alerts, and of the outbox. */
-void core_page_alerts(struct page *p);
-/* page_rules.c: each adds one row, or none. false: the page is full. */
-bool core_page_guardrail(struct page *p, uint32_t number);
-bool core_page_binding(struct page *p, uint32_t number);
-bool core_page_rules(struct page *p);
 
 #endif

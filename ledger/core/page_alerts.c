@@ -1,81 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/account.h"
 #include "ledger/core/alert.h"
-#include "ledger/core/courier.h"
 #include "ledger/core/outbox.h"
 #include "ledger/core/page.h"
-
-static bool service_row(struct page *p, uint32_t number)
-{
-    struct core_key k;
-    core_key_number(&k, CORE_TABLE_service, number);
-    const struct core_service *s = core_get(p->m, &k);
-    if (!s)
-        return true;
-    struct proto_service_row v = {.service = number,
-                                  .name = core_str(s->name, s->name_n),
-                                  .rights = s->rights,
-                                  .revoked = s->revoked,
-                                  .created_us = s->created_us};
-    RETURN_ROW(p, service_row, &v)
-}
-
-static void services(struct page *p)
-{
-    for (uint32_t i = p->after; i < p->m->group.services && p->m->failed == 0; i++) {
-        if (!service_row(p, i + 1)) {
-            p->next = i;
-            return;
-        }
-    }
-}
-
-static bool courier_row(struct page *p)
-{
-    const struct core_courier c = core_courier_at(p->m, p->m->at.clock_us);
-    struct proto_courier_row v = {.state = (uint8_t)c.state,
-                                  .unserved = proto_uuid_none(&p->q->org) ? c.unserved : 0,
-                                  .operator= core_authority_of(p->m, &p->q->cred).role ==
-                                      PROTO_ROLE_operator};
-    RETURN_ROW(p, courier_row, &v)
-}
-
-static uint8_t channel_state(struct page *p, const struct core_channel *c,
-                             const struct core_outbox_item *failed)
-{
-    if (!proto_courier_serves(core_courier_state(p->m, p->m->at.clock_us), c->kind))
-        return PROTO_CHANNEL_STATE_unserved;
-    if (failed)
-        return failed->dead ? PROTO_CHANNEL_STATE_given_up : PROTO_CHANNEL_STATE_failing;
-    return c->confirmed ? PROTO_CHANNEL_STATE_active : PROTO_CHANNEL_STATE_unconfirmed;
-}
-
-static bool channel_row(struct page *p, uint32_t number, const struct core_channel *c)
-{
-    const struct core_outbox_item *failed =
-        c->failed_item ? core_get_numbered(p->m, CORE_TABLE_item, &p->q->org, c->failed_item)
-                       : NULL;
-    struct proto_channel_row v = {.channel = number,
-                                  .kind = c->kind,
-                                  .label = core_str(c->label, c->label_n),
-                                  .hint = core_str(c->hint, c->hint_n),
-                                  .confirmed = c->confirmed,
-                                  .created_us = c->created_us,
-                                  .state = channel_state(p, c, failed),
-                                  .failure = failed ? core_str(failed->note, failed->note_n)
-                                                    : core_str("", 0)};
-    RETURN_ROW(p, channel_row, &v)
-}
-
-static void channels(struct page *p) /* they fit a page */
-{
-    const struct core_channel *c;
-    for (uint32_t i = p->org->first_channel; i != 0; i = c->next) {
-        c = core_get_numbered(p->m, CORE_TABLE_channel, &p->q->org, i);
-        if (!c || !channel_row(p, i, c))
-            return;
-    }
-}
 
 static struct proto_alert_row alert_fields(uint32_t number, const struct core_alert *a)
 {
@@ -182,25 +109,6 @@ static void due_items(struct page *p)
     }
 }
 
-void core_page_alerts(struct page *p)
-{
-    switch (p->q->kind) {
-    case PROTO_QUERY_services:
-        services(p);
-        break;
-    case PROTO_QUERY_courier:
-        (void)courier_row(p);
-        break;
-    case PROTO_QUERY_outbox:
-        due_items(p);
-        break;
-    case PROTO_QUERY_channels:
-        channels(p);
-        break;
-    case PROTO_QUERY_alerts:
-        alerts(p);
-        break;
-    default:
-        items(p);
-    }
-}
+const struct core_reader core_read_alerts = {.rows = alerts};
+const struct core_reader core_read_items = {.rows = items};
+const struct core_reader core_read_outbox = {.rows = due_items, .any_org = true, .log_time = true};

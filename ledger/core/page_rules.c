@@ -47,7 +47,7 @@ static struct proto_str prompt_of(struct page *p, const struct core_binding *b,
     return core_long_text_get(p->m, owner, &b->prompt, texts);
 }
 
-bool core_page_guardrail(struct page *p, uint32_t number)
+static bool guardrail_row(struct page *p, uint32_t number)
 {
     struct proto_writer texts = proto_writer_over(p->m->texts, PROTO_ANSWER_MAX);
     const struct core_guardrail *g = guardrail(p, number);
@@ -57,7 +57,7 @@ bool core_page_guardrail(struct page *p, uint32_t number)
     RETURN_LONG_ROW(p, guardrail_row, &v)
 }
 
-bool core_page_binding(struct page *p, uint32_t number)
+static bool binding_row(struct page *p, uint32_t number)
 {
     struct proto_writer texts = proto_writer_over(p->m->texts, PROTO_ANSWER_MAX);
     const struct core_binding *b = binding(p, number);
@@ -87,7 +87,7 @@ static void add_guardrails(struct page *p, const uint32_t *bindings, struct prot
     }
 }
 
-bool core_page_rules(struct page *p)
+static bool rules_row(struct page *p)
 {
     struct proto_writer texts = proto_writer_over(p->m->texts, PROTO_ANSWER_MAX);
     const struct core_rules *s = core_rules_get(p->m, &p->q->org);
@@ -110,3 +110,28 @@ bool core_page_rules(struct page *p)
     add_guardrails(p, bindings, &v, &texts);
     RETURN_LONG_ROW(p, rules_row, &v)
 }
+
+static void read_guardrails(struct page *p)
+{
+    core_page_list(p, CORE_GUARDRAILS_MAX, guardrail_row);
+    if (p->n == 0 && p->q->name.n > 0)
+        p->code = PROTO_GUARDRAIL_UNKNOWN;
+}
+
+const struct core_reader core_read_guardrails = {.rows = read_guardrails};
+
+static void read_bindings(struct page *p)
+{
+    const struct core_rules *rules = core_rules_get(p->m, &p->q->org);
+    core_page_list(p, rules ? rules->bindings : 0, binding_row);
+}
+
+const struct core_reader core_read_bindings = {.rows = read_bindings};
+const struct core_reader core_read_prompts = {.rows = read_bindings};
+
+static void read_rules(struct page *p)
+{
+    (void)rules_row(p);
+}
+
+const struct core_reader core_read_rules = {.rows = read_rules};

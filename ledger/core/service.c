@@ -3,6 +3,7 @@
  * credential's record names no org, and the service's number instead of a key's.
  */
 #include "ledger/core/handler.h"
+#include "ledger/core/page.h"
 
 static void print_service(struct proto_text *t, uint32_t number, const struct core_service *s)
 {
@@ -76,3 +77,26 @@ static void revoke_run(struct core_machine *m, struct core_command *x)
 }
 
 const struct core_handler core_handle_service_revoke = {.run = revoke_run, .org = CORE_ORG_NONE};
+
+/* ---- queries ---- */
+static bool service_row(struct page *p, uint32_t number)
+{
+    struct core_key k;
+    core_key_number(&k, CORE_TABLE_service, number);
+    const struct core_service *s = core_get(p->m, &k);
+    if (!s)
+        return true;
+    struct proto_service_row v = {.service = number,
+                                  .name = core_str(s->name, s->name_n),
+                                  .rights = s->rights,
+                                  .revoked = s->revoked,
+                                  .created_us = s->created_us};
+    RETURN_ROW(p, service_row, &v)
+}
+
+static void read_services(struct page *p)
+{
+    core_page_list(p, p->m->group.services, service_row);
+}
+
+const struct core_reader core_read_services = {.rows = read_services, .any_org = true};

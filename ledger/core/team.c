@@ -5,6 +5,7 @@
 #include "ledger/core/binding.h"
 #include "ledger/core/budget_write.h"
 #include "ledger/core/limit.h"
+#include "ledger/core/page.h"
 
 static void print_team(struct proto_text *t, uint32_t number, struct proto_str name)
 {
@@ -68,3 +69,24 @@ static void delete_run(struct core_machine *m, struct core_command *x)
 }
 
 const struct core_handler core_handle_team_delete = {.run = delete_run};
+
+/* ---- queries ---- */
+static bool team_row(struct page *p, uint32_t number)
+{
+    const struct core_team *t = core_get_numbered(p->m, CORE_TABLE_team, &p->q->org, number);
+    if (!t)
+        return true;
+    struct proto_team_row v = {.team = number,
+                               .name = core_str(t->name, t->name_n),
+                               .deleted = t->deleted,
+                               .keys = t->keys,
+                               .created_us = t->created_us};
+    RETURN_ROW(p, team_row, &v)
+}
+
+static void read_teams(struct page *p)
+{
+    core_page_list(p, p->org->teams, team_row);
+}
+
+const struct core_reader core_read_teams = {.rows = read_teams};

@@ -3,6 +3,7 @@
  */
 #include "ledger/core/handler.h"
 #include "ledger/core/login.h"
+#include "ledger/core/page.h"
 
 static void print_token(struct proto_text *t, uint32_t number, const struct core_token *token)
 {
@@ -81,3 +82,26 @@ static void revoke_run(struct core_machine *m, struct core_command *x)
 }
 
 const struct core_handler core_handle_token_revoke = {.run = revoke_run};
+
+/* ---- queries ---- */
+static bool token_row(struct page *p, uint32_t number)
+{
+    const struct core_token *t = core_get_numbered(p->m, CORE_TABLE_token, &p->q->org, number);
+    if (!t)
+        return true;
+    struct proto_token_row v = {.token = number,
+                                .public = core_str(t->public, t->public_n),
+                                .label = core_str(t->label, t->label_n),
+                                .role = t->role,
+                                .revoked = t->revoked,
+                                .expires_us = t->expires_us,
+                                .created_us = t->created_us};
+    RETURN_ROW(p, token_row, &v)
+}
+
+static void read_tokens(struct page *p)
+{
+    core_page_list(p, p->org->tokens, token_row);
+}
+
+const struct core_reader core_read_tokens = {.rows = read_tokens};
