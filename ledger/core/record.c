@@ -6,7 +6,7 @@
 #include "proto/base/check.h"
 
 const struct core_table_facts core_tables[256] = {
-#define X(number, name, key, life) [number] = {#name, CORE_KEY_##key, CORE_LIFE_##life},
+#define X(number, name, key, life, ...) [number] = {#name, CORE_KEY_##key, CORE_LIFE_##life},
     CORE_TABLES(X)
 #undef X
 };
@@ -144,7 +144,7 @@ static bool audit_fits(const struct core_audit *a, size_t vlen)
            vlen == sizeof *a + a->before_n + a->after_n + a->reason_n;
 }
 
-static bool apikey_fits(const struct core_apikey *k, size_t vlen)
+static bool key_fits(const struct core_apikey *k, size_t vlen)
 {
     return vlen >= sizeof *k && vlen == sizeof *k + k->models_bytes &&
            k->public_n <= PROTO_PUBLIC_MAX && k->label_n <= PROTO_NAME_MAX &&
@@ -167,86 +167,17 @@ static bool zone_fits(const struct core_zone *z, size_t vlen)
            z->offsets_n <= PROTO_OFFSETS_MAX && z->offsets_n % PROTO_ZONE_ENTRY == 0;
 }
 
+#define FITS_fixed(name, type) (core_record_whole(CORE_TABLE_##name, vlen) == sizeof(type))
+#define FITS_checked(name, type) name##_fits(value, vlen)
+
 bool core_record_fits(unsigned table, const void *value, size_t vlen)
 {
     switch (table) {
-    case CORE_TABLE_group:
-        return vlen == sizeof(struct core_group);
-    case CORE_TABLE_org:
-        return core_record_whole(table, vlen) == sizeof(struct core_org);
-    case CORE_TABLE_org_number:
-        return vlen == sizeof(struct proto_uuid);
-    case CORE_TABLE_cred:
-    case CORE_TABLE_public:
-        return vlen == sizeof(struct core_cred);
-    case CORE_TABLE_team:
-        return vlen == sizeof(struct core_team);
-    case CORE_TABLE_key:
-        return apikey_fits(value, vlen);
-    case CORE_TABLE_budget:
-        return vlen == sizeof(struct core_budget);
-    case CORE_TABLE_rules:
-        return vlen == sizeof(struct core_rules);
-    case CORE_TABLE_guardrail:
-        return core_record_whole(table, vlen) == sizeof(struct core_guardrail);
-    case CORE_TABLE_binding:
-        return vlen == sizeof(struct core_binding);
-    case CORE_TABLE_binding_index:
-        return vlen == sizeof(uint32_t);
-    case CORE_TABLE_piece:
-        return vlen == CORE_PIECE_BYTES;
-    case CORE_TABLE_budget_index:
-        return budget_index_fits(value, vlen);
-    case CORE_TABLE_limit_index:
-        return vlen == sizeof(struct core_limit_index);
-    case CORE_TABLE_counter:
-        return vlen == sizeof(struct core_counter);
-    case CORE_TABLE_name:
-        return name_fits(value, vlen);
-    case CORE_TABLE_limit:
-        return vlen == sizeof(struct core_limit);
-    case CORE_TABLE_limit_number:
-        return vlen == sizeof(struct core_limit_subject);
-    case CORE_TABLE_rate:
-        return vlen == sizeof(struct core_rate);
-    case CORE_TABLE_steps:
-        return vlen == sizeof(struct core_rate_steps);
-    case CORE_TABLE_hold:
-        return hold_fits(value, vlen);
-    case CORE_TABLE_refused:
-    case CORE_TABLE_closed:
-        return vlen == sizeof(struct core_closed);
-    case CORE_TABLE_command:
-        return vlen == sizeof(struct core_done);
-    case CORE_TABLE_reference:
-        return vlen == sizeof(struct core_reference);
-    case CORE_TABLE_price:
-        return price_fits(value, vlen);
-    case CORE_TABLE_blocked_name:
-    case CORE_TABLE_price_model:
-        return vlen == sizeof(uint32_t);
-    case CORE_TABLE_audit:
-        return audit_fits(value, vlen);
-    case CORE_TABLE_idempotency:
-        return vlen == sizeof(struct core_idempotency);
-    case CORE_TABLE_token:
-        return vlen == sizeof(struct core_token);
-    case CORE_TABLE_login:
-        return vlen == sizeof(struct core_login);
-    case CORE_TABLE_blocked:
-        return vlen == sizeof(struct core_blocked);
-    case CORE_TABLE_service:
-        return vlen == sizeof(struct core_service);
-    case CORE_TABLE_channel:
-        return vlen == sizeof(struct core_channel);
-    case CORE_TABLE_alert:
-        return vlen == sizeof(struct core_alert);
-    case CORE_TABLE_zone:
-        return zone_fits(value, vlen);
-    case CORE_TABLE_migration:
-        return vlen == sizeof(struct core_migration);
-    case CORE_TABLE_item:
-        return vlen == sizeof(struct core_outbox_item);
+#define X(number, name, key, life, type, size, expiry)                                             \
+    case number:                                                                                   \
+        return FITS_##size(name, type);
+        CORE_TABLES(X)
+#undef X
     default:
         return false;
     }

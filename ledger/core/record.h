@@ -19,11 +19,15 @@
 
 _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored little-endian");
 
-/* X(number, name, key, life)
+/* X(number, name, key, life, value, size, expiry)
  *   number  stands in the store: never use one again
  *   key     what follows the table's byte: `org` an org's UUID, `hold` a hold's id and its org,
  *           `other` anything else
  *   life    `lasting`, or `brief` where each command makes some (cache.h keeps these apart)
+ *   value   its type
+ *   size    `fixed`, or `checked` by NAME_fits in record.c, if lengths in the value must be right
+ *   expiry  when it may be deleted: `never`, `by_time` after its keep_until_us, or `by_rule` of
+ *           NAME_dead in retention.c
  *
  *   group         -                                   one record: the machine as a whole
  *   org           org
@@ -66,48 +70,48 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   migration     -                                   one record, if b675346 began the log
  *   closed        hold id, org                        settled or released: kept for days */
 #define CORE_TABLES(X)                                                                             \
-    X(1, group, other, lasting)                                                                    \
-    X(2, org, org, lasting)                                                                        \
-    X(3, org_number, other, lasting)                                                               \
-    X(4, cred, other, lasting)                                                                     \
-    X(5, public, other, lasting)                                                                   \
-    X(6, team, org, lasting)                                                                       \
-    X(7, key, org, lasting)                                                                        \
-    X(8, budget, org, lasting)                                                                     \
-    X(9, budget_index, org, lasting)                                                               \
-    X(10, counter, org, lasting)                                                                   \
-    X(11, hold, hold, brief)                                                                       \
-    X(12, refused, hold, brief)                                                                    \
-    X(13, command, org, brief)                                                                     \
-    X(14, reference, org, brief)                                                                   \
-    X(15, price, other, lasting)                                                                   \
-    X(16, price_model, other, lasting)                                                             \
-    X(17, audit, org, brief)                                                                       \
-    X(18, idempotency, org, brief)                                                                 \
-    X(19, limit_index, org, lasting)                                                               \
-    X(20, limit, org, lasting)                                                                     \
-    X(21, limit_number, org, lasting)                                                              \
-    X(22, rate, org, brief)                                                                        \
-    X(23, name, org, lasting)                                                                      \
-    X(24, rules, org, lasting)                                                                     \
-    X(25, steps, other, lasting)                                                                   \
-    X(26, guardrail, org, lasting)                                                                 \
-    X(27, binding, org, lasting)                                                                   \
-    X(28, binding_index, org, lasting)                                                             \
-    X(29, piece, org, lasting)                                                                     \
-    X(30, service, other, lasting)                                                                 \
-    X(31, channel, org, lasting)                                                                   \
-    X(32, alert, org, brief)                                                                       \
-    X(33, item, org, brief)                                                                        \
-    X(34, token, org, lasting)                                                                     \
-    X(35, login, other, lasting)                                                                   \
-    X(36, blocked, org, lasting)                                                                   \
-    X(37, blocked_name, org, lasting)                                                              \
-    X(38, zone, other, lasting)                                                                    \
-    X(59, migration, other, lasting)                                                               \
-    X(60, closed, hold, brief)
+    X(1, group, other, lasting, struct core_group, fixed, never)                                   \
+    X(2, org, org, lasting, struct core_org, fixed, never)                                         \
+    X(3, org_number, other, lasting, struct proto_uuid, fixed, never)                              \
+    X(4, cred, other, lasting, struct core_cred, fixed, never)                                     \
+    X(5, public, other, lasting, struct core_cred, fixed, never)                                   \
+    X(6, team, org, lasting, struct core_team, fixed, never)                                       \
+    X(7, key, org, lasting, struct core_apikey, checked, never)                                    \
+    X(8, budget, org, lasting, struct core_budget, fixed, never)                                   \
+    X(9, budget_index, org, lasting, struct core_budget_index, checked, never)                     \
+    X(10, counter, org, lasting, struct core_counter, fixed, by_rule)                              \
+    X(11, hold, hold, brief, struct core_hold, checked, by_rule)                                   \
+    X(12, refused, hold, brief, struct core_closed, fixed, by_time)                                \
+    X(13, command, org, brief, struct core_done, fixed, by_time)                                   \
+    X(14, reference, org, brief, struct core_reference, fixed, never)                              \
+    X(15, price, other, lasting, struct core_price, checked, never)                                \
+    X(16, price_model, other, lasting, uint32_t, fixed, never)                                     \
+    X(17, audit, org, brief, struct core_audit, checked, never)                                    \
+    X(18, idempotency, org, brief, struct core_idempotency, fixed, by_time)                        \
+    X(19, limit_index, org, lasting, struct core_limit_index, fixed, never)                        \
+    X(20, limit, org, lasting, struct core_limit, fixed, never)                                    \
+    X(21, limit_number, org, lasting, struct core_limit_subject, fixed, never)                     \
+    X(22, rate, org, brief, struct core_rate, fixed, by_rule)                                      \
+    X(23, name, org, lasting, struct core_name, checked, by_time)                                  \
+    X(24, rules, org, lasting, struct core_rules, fixed, never)                                    \
+    X(25, steps, other, lasting, struct core_rate_steps, fixed, by_rule)                           \
+    X(26, guardrail, org, lasting, struct core_guardrail, fixed, never)                            \
+    X(27, binding, org, lasting, struct core_binding, fixed, never)                                \
+    X(28, binding_index, org, lasting, uint32_t, fixed, never)                                     \
+    X(29, piece, org, lasting, uint8_t[CORE_PIECE_BYTES], fixed, never)                            \
+    X(30, service, other, lasting, struct core_service, fixed, never)                              \
+    X(31, channel, org, lasting, struct core_channel, fixed, never)                                \
+    X(32, alert, org, brief, struct core_alert, fixed, by_time)                                    \
+    X(33, item, org, brief, struct core_outbox_item, fixed, never)                                 \
+    X(34, token, org, lasting, struct core_token, fixed, never)                                    \
+    X(35, login, other, lasting, struct core_login, fixed, by_rule)                                \
+    X(36, blocked, org, lasting, struct core_blocked, fixed, never)                                \
+    X(37, blocked_name, org, lasting, uint32_t, fixed, never)                                      \
+    X(38, zone, other, lasting, struct core_zone, checked, never)                                  \
+    X(59, migration, other, lasting, struct core_migration, fixed, never)                          \
+    X(60, closed, hold, brief, struct core_closed, fixed, by_time)
 
-#define X(number, name, key, life) CORE_TABLE_##name = number,
+#define X(number, name, ...) CORE_TABLE_##name = number,
 enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 60 };
 #undef X
 
