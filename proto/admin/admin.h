@@ -36,8 +36,6 @@ enum {
 };
 
 /* X(kind, value): what a member holds, and what the help calls its value. On the right is its JSON.
- * From TEAM to SERVICE they are numbers; requests may also have a name, which the reader's `find`
- * looks up.
  * SUBJECT stands for the members scope, subject and selector of a message (struct admin_subject). */
 #define ADMIN_KINDS(X)                                                                             \
     X(NUMBER, "NUMBER")       /* 12 */                                                             \
@@ -58,13 +56,18 @@ enum {
     X(HEX, NULL)              /* "01ff"; only in answers, as IP */                                 \
     X(IP, NULL)               /* "127.0.0.1" */                                                    \
     X(SECRET, "TEXT")         /* "text", of which the ledger gets the hash */                      \
+    ADMIN_NOUN_KINDS(X)                                                                            \
+    X(SUBJECT, "WHICH")       /* a team or key as above, or a name, by the scope */
+/* Numbers of records. A request may also have a name, which the reader's `find` looks up by the
+ * kind's row in lookup.c. */
+#define ADMIN_NOUN_KINDS(X)                                                                        \
     X(TEAM, "NAME|NUMBER")    /* 2 or "research" */                                                \
     X(KEY, "KEY")             /* 3, "notebook" or "a1b2c3d4e5f6" */                                \
     X(CHANNEL, "NAME|NUMBER") /* 2 or "finance" */                                                 \
     X(BUDGET, "NAME|NUMBER")  /* 4 or "each customer" */                                           \
     X(TOKEN, "NAME|NUMBER")   /* 1 or "terraform" */                                               \
-    X(SERVICE, "NAME|NUMBER") /* 1 or "courier" */                                                 \
-    X(SUBJECT, "WHICH")       /* a team or key as above, or a name, by the scope */
+    X(SERVICE, "NAME|NUMBER") /* 1 or "courier" */
+#define ADMIN_CASE(kind, value) case ADMIN_##kind:
 
 #define X(kind, value) ADMIN_##kind,
 enum admin_kind { ADMIN_KINDS(X) ADMIN_KIND_LAST = ADMIN_SUBJECT };

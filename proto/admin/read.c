@@ -381,12 +381,7 @@ bool admin_read_value(struct admin_reader *r, const struct admin_field *f, yyjso
         return read_code(r, s, to);
     case ADMIN_NAMED:
         return read_word(r, f, s, to);
-    case ADMIN_TEAM:
-    case ADMIN_KEY:
-    case ADMIN_CHANNEL:
-    case ADMIN_TOKEN:
-    case ADMIN_SERVICE:
-    case ADMIN_BUDGET:
+        ADMIN_NOUN_KINDS(ADMIN_CASE)
         return read_named(r, f->kind, v, s, to);
     case ADMIN_SUBJECT:
         return read_subject(r, f, v, s, body);

@@ -94,12 +94,7 @@ void admin_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_fie
     yyjson_mut_val *v = NULL;
     switch (f->kind) {
     case ADMIN_NUMBER:
-    case ADMIN_TEAM:
-    case ADMIN_KEY:
-    case ADMIN_CHANNEL:
-    case ADMIN_TOKEN:
-    case ADMIN_SERVICE:
-    case ADMIN_BUDGET:
+        ADMIN_NOUN_KINDS(ADMIN_CASE)
         v = yyjson_mut_uint(doc, number_of(f, at) / (f->unit ? f->unit : 1));
         break;
     case ADMIN_SPAN:
