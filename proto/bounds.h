@@ -39,6 +39,14 @@ enum {
     CORE_CHANNELS_MAX = 20,    /* of an org */
     CORE_ALERTS_MAX = 1000,    /* of an org on one day (UTC); further ones are left out */
     CORE_ITEMS_MAX = 20000,    /* of an org, waiting or dead. Further alerts are listed, not sent */
+    CORE_USERS_MAX = 100000,   /* of an org; removed ones do not count */
+    CORE_PERSONAL_KEYS_MAX = 20, /* of a user; revoked ones do not count */
+    CORE_USER_SESSIONS = 10,     /* a further one ends the oldest */
+    CORE_USER_CHANGES_MAX = 100, /* by a member or viewer in one hour */
+    CORE_INVITES_MAX = 1000, /* that an org tries on one day (UTC); the operator's do not count */
+    CORE_FIRST_INVITES_MAX =
+        20,                  /* the same for an org that has signed up, until it has a deposit */
+    CORE_PASSWORD_TRIES = 5, /* wrong ones; then passwords are blocked */
 };
 
 #endif

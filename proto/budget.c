@@ -45,6 +45,38 @@ unsigned proto_mode_parse(struct proto_str s)
     return number(modes, PROTO_MODE_LAST, s);
 }
 
+static bool matches_whole(struct proto_str pattern, const char *p, const char *end)
+{
+    const char *retry = NULL; /* where the text of the last `*` ends */
+    uint32_t i = 0, after_star = 0;
+    while (p < end) {
+        if (i < pattern.n && pattern.p[i] == '*') {
+            after_star = ++i;
+            retry = p;
+        } else if (i < pattern.n && pattern.p[i] == *p) {
+            i++;
+            p++;
+        } else if (retry) {
+            i = after_star;
+            p = ++retry;
+        } else {
+            return false;
+        }
+    }
+    while (i < pattern.n && pattern.p[i] == '*')
+        i++;
+    return i == pattern.n;
+}
+
+bool proto_model_matches(struct proto_str pattern, struct proto_str model)
+{
+    for (uint32_t i = 0; i < model.n; i++)
+        if ((i == 0 || model.p[i - 1] == '/') &&
+            matches_whole(pattern, model.p + i, model.p + model.n))
+            return true;
+    return false;
+}
+
 #define DOLLAR INT64_C(1000000000)
 
 const struct proto_template *proto_template_find(struct proto_str name)

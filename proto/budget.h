@@ -17,7 +17,8 @@
     X(6, customer)                                                                                 \
     X(7, user)                                                                                     \
     X(8, key)                                                                                      \
-    X(9, session)
+    X(9, session)                                                                                  \
+    X(10, member) /* all personal keys of a user */
 
 /* Shortest first after absolute. */
 #define PROTO_WINDOWS(X)                                                                           \
@@ -40,7 +41,7 @@
     X(enterprise, monthly, 1000, 0, hard_block)
 
 #define X(number, name) PROTO_SCOPE_##name = number,
-enum proto_scope { PROTO_SCOPES(X) PROTO_SCOPE_LAST = 9 };
+enum proto_scope { PROTO_SCOPES(X) PROTO_SCOPE_LAST = 10 };
 #undef X
 #define X(number, name) PROTO_WINDOW_##name = number,
 enum proto_window { PROTO_WINDOWS(X) PROTO_WINDOW_LAST = 5 };
@@ -56,6 +57,10 @@ const char *proto_mode_name(unsigned mode);
 unsigned proto_scope_parse(struct proto_str s);
 unsigned proto_window_parse(struct proto_str s);
 unsigned proto_mode_parse(struct proto_str s);
+
+/* Whether a budget with this pattern counts the model. `*` stands for any text. The pattern is
+ * compared with the whole name, and with what follows each `/` in it. */
+bool proto_model_matches(struct proto_str pattern, struct proto_str model);
 
 struct proto_template {
     const char *name;

@@ -86,13 +86,42 @@
       "the node lacks a part of that time (see `gaps`), or its single calls: `partial` gives the " \
       "rest")                                                                                      \
     X(58, CUSTOMER_BLOCKED, 403, "customer_blocked", "the customer is blocked")                    \
-    X(59, ORG_NOT_OPEN, 403, "permission_error", "the session has not opened this organisation")
+    X(59, ORG_NOT_OPEN, 403, "permission_error", "the session has not opened this organisation")   \
+    X(60, NOT_FRESH, 403, "not_fresh",                                                             \
+      "sign in again: this change needs a sign-in of the last 15 minutes")                         \
+    X(61, LAST_OWNER, 409, "last_owner",                                                           \
+      "an organisation keeps its last owner: make another member an owner first")                  \
+    X(62, MEMBER_UNKNOWN, 404, "member_unknown", "no such member")                                 \
+    X(63, HAS_ORG, 409, "has_org",                                                                 \
+      "this person is in another organisation, and must leave it first")                           \
+    X(64, ALREADY_MEMBER, 409, "already_member", "this person is a member already")                \
+    X(65, INVITE_PENDING, 409, "invite_pending", "the address has a pending invitation")           \
+    X(66, INVITE_ENDED, 410, "invite_ended",                                                       \
+      "the invitation was used, revoked or replaced, or it has expired")                           \
+    X(67, SIGN_IN_FAILED, 401, "sign_in_failed", "the address or the password is wrong")           \
+    X(68, SIGN_IN_BLOCKED, 429, "sign_in_blocked",                                                 \
+      "too many wrong passwords: wait, or sign in with a link")                                    \
+    X(69, SSO_REQUIRED, 403, "sso_required", "this needs a sign-in with SSO")                      \
+    X(70, SSO_NO_RULE, 403, "sso_no_rule", "no rule for SSO gives this person a role")             \
+    X(71, NOT_INVITED, 403, "not_invited", "this person needs an invitation")                      \
+    X(72, IDENTITY_TAKEN, 409, "identity_taken", "this SSO identity belongs to another member")    \
+    X(73, VAULT_DIFFERS, 409, "vault_differs",                                                     \
+      "this program has another vault.key than the one that sealed the addresses")                 \
+    X(74, VAULT_UNSET, 409, "vault_unset",                                                         \
+      "the ledger knows no vault yet: the operator must invite the first person, or start an "     \
+      "edge "                                                                                      \
+      "with [people]")                                                                             \
+    X(75, ORG_DELETED, 410, "org_deleted", "the organisation was deleted")                         \
+    X(76, KEY_STOPPED, 401, "authentication_error",                                                \
+      "this personal key is stopped: its member is a viewer, is in another team, or must sign in " \
+      "with SSO again")                                                                            \
+    X(77, NAME_DIFFERS, 409, "name_differs", "that is not the name of the organisation")
 
 enum proto_code {
 #define X(number, name, http, type, text) PROTO_##name = number,
     PROTO_CODES(X)
 #undef X
-        PROTO_CODE_COUNT = 60
+        PROTO_CODE_COUNT = 78
 };
 
 /* Static text; "?" for an unknown number. */

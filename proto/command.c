@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/command.h"
 
+#include "proto/budget.h"
+
 PROTO_DEFINE(command_head)
 PROTO_DEFINE(candidate)
 PROTO_DEFINE(usage)
@@ -58,11 +60,28 @@ bool proto_command_get(const void *p, size_t n, struct proto_command *c, const c
     return ok;
 }
 
+/* The level that a new value of an old field needs; 0: the command has none. */
+static uint32_t level_of_values(const struct proto_command *c)
+{
+    const struct proto_budget_put *b = &c->body.budget_put;
+    switch (c->head.kind) {
+    case PROTO_CMD_guardrail_put:
+        return c->body.guardrail_put.moderation == PROTO_ACTION_redact ? PROTO_LEVEL_GUARDS : 0;
+    case PROTO_CMD_service_make:
+        return c->body.service_make.rights & PROTO_SERVICE_PEOPLE ? PROTO_LEVEL_PEOPLE : 0;
+    case PROTO_CMD_budget_put: /* a partial one is checked when it runs, as it always was */
+        return b->scope == PROTO_SCOPE_member && (b->budget == 0 || b->given == 0)
+                   ? PROTO_LEVEL_PEOPLE
+                   : 0;
+    default:
+        return 0;
+    }
+}
+
 uint32_t proto_command_level(const struct proto_command *c)
 {
-    const bool redacts = c->head.kind == PROTO_CMD_guardrail_put &&
-                         c->body.guardrail_put.moderation == PROTO_ACTION_redact;
-    const uint32_t of_kind = redacts ? PROTO_LEVEL_GUARDS : proto_level_of(c->head.kind);
+    const uint32_t of_values = level_of_values(c);
+    const uint32_t of_kind = of_values != 0 ? of_values : proto_level_of(c->head.kind);
     return c->fields_level > of_kind ? c->fields_level : of_kind;
 }
 

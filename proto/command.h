@@ -14,6 +14,7 @@
 #include "proto/alert.h"
 #include "proto/fields.h"
 #include "proto/guardrail.h"
+#include "proto/people.h"
 #include "proto/role.h"
 #include "proto/units.h"
 #include "proto/zone.h"
@@ -25,6 +26,7 @@ enum {
     PROTO_MAX_candidate = 4,
     PROTO_MAX_usage = PROTO_UNIT_COUNT,
     PROTO_MAX_allowed = 16,
+    PROTO_PATTERNS_BYTES = 504, /* of a budget's models */
     PROTO_ALERTS_MAX = 8,
     PROTO_SEALED_MAX = 1024, /* a channel's address, sealed by the vault */
     PROTO_MAX_report = 8,
@@ -145,7 +147,9 @@ PROTO_DECLARE(team_delete)
 /* public: the part of `sk-hf-<public>-<secret>` that may be logged. secret: SHA-256 of the whole
  * text. expires_us: 0: never. models: that the key may use; empty: all.
  * window, budget: the key gets a budget of mode hard_block with this limit; window 0: none. Both are
- * made, or neither. */
+ * made, or neither.
+ * personal: it is a personal key of the sender, as every key is that a member makes. member: it is
+ * one of this user. Such a key is in its user's team: `team` must be 0 or that one. */
 #define PROTO_FIELDS_key_create(F)                                                                 \
     F(U32, team, 0)                                                                                \
     F(STR, public, PROTO_PUBLIC_MAX)                                                               \
@@ -155,7 +159,10 @@ PROTO_DECLARE(team_delete)
     F(I64, expires_us, 0)                                                                          \
     F(LIST, models, allowed)                                                                       \
     F(U8, window, 0)                                                                               \
-    F(I64, budget, 0)
+    F(I64, budget, 0)                                                                              \
+    F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
+    F(BOOL, personal, 0)                                                                           \
+    F(U32, member, 0)
 PROTO_DECLARE(key_create)
 #define PROTO_FIELDS_key_revoke(F)                                                                 \
     F(U32, key, 0)                                                                                 \
@@ -206,7 +213,8 @@ PROTO_DECLARE(chargeback)
     F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(adjust)
 /* scope, window, mode: enums of budget.h.
- * subject: the team's or key's number for those scopes, otherwise 0.
+ * subject: the team's, key's or member's number for those scopes, otherwise 0. The scope member may
+ *     have the selector `*` instead: the default of each member (ledger/core/budget_member.h).
  * selector: the name, for the scopes customer, user, agent, session, model and env. `*`: any name;
  *     each has its own counter.
  * budget: its number; 0: a new one.
@@ -221,7 +229,9 @@ PROTO_DECLARE(adjust)
  * counted: encoded proto_counted messages, one after the other: what was spent from counted_since_us
  *     on. Each counter of the present window is raised to at least its amount. Nothing is raised if the
  *     window began after that time, nor for a name that would share a counter (ledger/core/name.h).
- *     Both fields count whatever `given` says.
+ *     Both fields count whatever `given` says. A member's name is the number in decimal.
+ * models: it counts only calls of these (proto_model_matches); empty: all. At most
+ *     PROTO_PATTERNS_BYTES, with one more byte for each.
  * A budget that exists changes in the fields that are `given` (fields.h). */
 #define PROTO_NO_LIMIT INT64_MAX
 #define PROTO_FIELDS_budget_put(F)                                                                 \
@@ -242,7 +252,9 @@ PROTO_DECLARE(adjust)
     F(U32, given, 0)                                                                               \
     F(LEVEL, counts, PROTO_LEVEL_COUNTED)                                                          \
     F(BIN, counted, PROTO_COUNTED_MAX)                                                             \
-    F(I64, counted_since_us, 0)
+    F(I64, counted_since_us, 0)                                                                    \
+    F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
+    F(LIST, models, allowed)
 PROTO_DECLARE(budget_put)
 #define PROTO_FIELDS_budget_delete(F)                                                              \
     F(U32, budget, 0)                                                                              \
@@ -485,7 +497,11 @@ PROTO_DECLARE(cluster_set_time)
 
 /* ---- alerts, and how they are told (F19, F20) ---- */
 /* A service is an edge that does more than serve calls. secret: SHA-256 of its token. */
-enum proto_service_right { PROTO_SERVICE_MAIL = 1, PROTO_SERVICE_RIGHTS = 1 /* all of them */ };
+enum proto_service_right {
+    PROTO_SERVICE_MAIL = 1,
+    PROTO_SERVICE_RIGHTS = 1, /* all before PROTO_LEVEL_PEOPLE */
+    PROTO_SERVICE_PEOPLE = 2,
+};
 #define PROTO_FIELDS_service_make(F)                                                               \
     F(STR, name, PROTO_NAME_MAX)                                                                   \
     F(U32, rights, 0)                                                                              \
@@ -592,9 +608,9 @@ PROTO_DECLARE(org_open)
     X(5, org_resume, 0, manage, FIRST, passes)                                                     \
     X(10, team_create, 0, manage, FIRST, refused)                                                  \
     X(11, team_delete, 0, manage, FIRST, passes)                                                   \
-    X(20, key_create, 0, manage, FIRST, refused)                                                   \
-    X(21, key_revoke, 0, manage, FIRST, passes)                                                    \
-    X(22, key_rotate, 0, manage, FIRST, passes)                                                    \
+    X(20, key_create, 0, keys, FIRST, refused)                                                     \
+    X(21, key_revoke, 0, keys, FIRST, passes)                                                      \
+    X(22, key_rotate, 0, keys, FIRST, passes)                                                      \
     X(23, key_set, 0, manage, FIRST, refused)                                                      \
     X(24, customer_block, 0, manage, FIRST, passes)                                                \
     X(25, customer_unblock, 0, manage, FIRST, refused)                                             \
@@ -640,14 +656,41 @@ PROTO_DECLARE(org_open)
     X(92, link_make, 0, host, FIRST, passes)                                                       \
     X(93, session_start, 0, session, FIRST, passes)                                                \
     X(94, session_end, 0, session, FIRST, passes)                                                  \
-    X(95, org_open, 0, operate, FIRST, passes)
+    X(95, org_open, 0, operate, FIRST, passes)                                                     \
+    X(100, invite_make, 0, access, PEOPLE, refused)                                                \
+    X(101, invite_revoke, 0, access, PEOPLE, passes)                                               \
+    X(102, invite_accept, 0, session, PEOPLE, passes)                                              \
+    X(103, member_set, 0, access, PEOPLE, passes)                                                  \
+    X(104, member_remove, 0, access, PEOPLE, passes)                                               \
+    X(105, member_leave, 0, account, PEOPLE, passes)                                               \
+    X(106, member_link, 0, host, PEOPLE, passes)                                                   \
+    X(107, account_set, 0, account, PEOPLE, refused)                                               \
+    X(108, password_set, 0, account, PEOPLE, passes)                                               \
+    X(109, sessions_end, 0, account, PEOPLE, passes)                                               \
+    X(110, people_set, 0, access, PEOPLE, refused)                                                 \
+    X(111, org_delete, 0, own, PEOPLE, passes)                                                     \
+    X(112, link_ask, 1, people, PEOPLE, passes)                                                    \
+    X(113, password_use, 0, people, PEOPLE, passes)                                                \
+    X(114, sso_use, 0, people, PEOPLE, passes)                                                     \
+    X(115, org_found, 0, people, PEOPLE, refused)                                                  \
+    X(116, vault_check, 0, people, PEOPLE, passes)                                                 \
+    X(117, vault_replace, 0, host, PEOPLE, passes)
 
 enum proto_command_kind {
 #define X(number, name, ...) PROTO_CMD_##name = number,
     PROTO_COMMANDS(X)
 #undef X
-        PROTO_CMD_MAX = 96
+        PROTO_CMD_MAX = 118
 };
+
+/* The column `level`; PROTO_LEVEL_FIRST for an unknown kind. Ask proto_level_of, which tests replace. */
+static inline uint32_t proto_command_first_level(unsigned kind)
+{
+#define X(number, name, hot, right, level, disk) [number] = PROTO_LEVEL_##level,
+    static const uint16_t levels[PROTO_CMD_MAX] = {PROTO_COMMANDS(X)};
+#undef X
+    return kind < PROTO_CMD_MAX && levels[kind] != 0 ? levels[kind] : PROTO_LEVEL_FIRST;
+}
 
 struct proto_command {
     struct proto_command_head head;

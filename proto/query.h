@@ -34,46 +34,62 @@ PROTO_DECLARE(query_head)
 
 /* X(number, name, row, right, also). The asker needs one of the two rights (role.h); `none`, twice:
  * no credential. With only the right `call`, a key gets the rows about itself. */
-#define PROTO_QUERIES(X)                                                                           \
-    X(1, whoami, identity, identify, none) /* whose credential head.cred is */                     \
-    X(2, orgs, org_row, read, none)        /* after: number of orgs read so far */                 \
-    X(3, teams, team_row, read, none)      /* of head.org */                                       \
-    X(4, keys, key_row, read, call)        /* of head.org */                                       \
-    X(5, budgets, budget_row, read, call)  /* of head.org, with the current counter */             \
-    /* after: a row's number; its upper 32 bits: a version, 0: the active */                       \
-    X(6, prices, price, none, none)                                                                \
-    /* of head.org; none: of the cluster. of 1: the latest first */                                \
-    X(7, audit, audit_row, audit, none)                                                            \
-    X(8, totals, totals_row, none, none) /* one row: versions and counts */                        \
-    /* of head.org, which the operator may end; one page. after: only of this key; 0: all */       \
-    X(9, holds, hold_row, read, none)                                                              \
-    X(10, limits, limit_row, read, none)  /* of head.org */                                        \
-    X(11, budget, budget_row, read, call) /* number `of`, and what `name` has spent of it */       \
-    X(12, rules, rules_row, call, none)   /* one row: what edges decide by for the asking key */   \
-    X(13, services, service_row, operate, none)                                                    \
-    X(14, channels, channel_row, read, none) /* of head.org */                                     \
-    /* of head.org, the latest first; after: number of the last one */                             \
-    X(15, alerts, alert_row, read, none)                                                           \
-    X(16, outbox, item_row, deliver, none)       /* items that are due, of all orgs */             \
-    X(17, items, item_row, read, deliver)        /* all items of head.org, waiting or dead */      \
-    X(18, guardrails, guardrail_row, read, none) /* of head.org; only `name`, if given */          \
-    X(19, bindings, binding_row, read, none)     /* who in head.org has a guardrail */             \
-    X(20, prompts, binding_row, read, none)      /* who in head.org has a prompt */                \
-    X(21, tokens, token_row, access, none)       /* admin tokens of head.org */                    \
-    X(22, customers, customer_row, read, none)   /* of head.org that are blocked */                \
-    X(23, courier, courier_row, none, none)      /* one row */                                     \
-    X(40, usage, usage_row, read, none)          /* sums. From here on with a body: usage.h */     \
-    X(41, calls, call_row, read, none)           /* the latest first; after: an id */              \
-    X(42, facts, call_row, read, none)           /* the oldest first */                            \
-    X(43, live, live_row, read, none)            /* one row */                                     \
-    X(44, gaps, gap_row, read, none)             /* one page */
+#define PROTO_QUERIES(X)                                                                             \
+    X(1, whoami, identity, identify, none) /* whose credential head.cred is */                       \
+    X(2, orgs, org_row, read, people)      /* after: number of orgs read so far */                   \
+    X(3, teams, team_row, read, people)    /* of head.org */                                         \
+    X(4, keys, key_row, read, call)        /* of head.org; of: only this member's live ones */       \
+    /* of head.org, with the current counter; of: only those that bind this member */                \
+    X(5, budgets, budget_row, read, call)                                                            \
+    /* after: a row's number; its upper 32 bits: a version, 0: the active */                         \
+    X(6, prices, price, none, none)                                                                  \
+    /* of head.org; none: of the cluster. of 1: the latest first */                                  \
+    X(7, audit, audit_row, audit, none)                                                              \
+    X(8, totals, totals_row, none, none) /* one row: versions and counts */                          \
+    /* of head.org, which the operator may end; one page. after: only of this key; 0: all */         \
+    X(9, holds, hold_row, read, none)                                                                \
+    X(10, limits, limit_row, read, none)  /* of head.org */                                          \
+    X(11, budget, budget_row, read, call) /* number `of`, and what `name` has spent of it */         \
+    X(12, rules, rules_row, call, none)   /* one row: what edges decide by for the asking key */     \
+    X(13, services, service_row, operate, none)                                                      \
+    X(14, channels, channel_row, read, none) /* of head.org */                                       \
+    /* of head.org, the latest first; after: number of the last one */                               \
+    X(15, alerts, alert_row, read, none)                                                             \
+    /* items that are due, of all orgs: those of alerts; of 1: and of invitations */                 \
+    X(16, outbox, item_row, deliver, none)                                                           \
+    X(17, items, item_row, read, deliver)        /* all items of head.org, waiting or dead */        \
+    X(18, guardrails, guardrail_row, read, none) /* of head.org; only `name`, if given */            \
+    X(19, bindings, binding_row, read, none)     /* who in head.org has a guardrail */               \
+    X(20, prompts, binding_row, read, none)      /* who in head.org has a prompt */                  \
+    X(21, tokens, token_row, access, none)       /* admin tokens of head.org */                      \
+    X(22, customers, customer_row, read, none)   /* of head.org that are blocked */                  \
+    X(23, courier, courier_row, none, none)      /* one row */                                       \
+    /* of head.org, also removed ones. One or none by `of`, or by its address id in hex as `name` */ \
+    X(24, members, member_row, read, none)                                                           \
+    /* of head.org, the latest first; of 1: only of the last PROTO_INVITE_DAYS_MAX. With `name` as \
+     * above: that address's latest one */ \
+    X(25, invites, invite_row, access, none)                                                         \
+    X(26, people, people_row, read, none)       /* one row: the settings of head.org */              \
+    X(27, sessions, session_row, account, none) /* of the asking user */                             \
+    /* A key must ask for its own number in `usage` and `calls`. */                                  \
+    X(40, usage, usage_row, read, call) /* sums. From here on with a body: usage.h */                \
+    X(41, calls, call_row, read, call)  /* the latest first; after: an id */                         \
+    X(42, facts, call_row, read, none)  /* the oldest first */                                       \
+    X(43, live, live_row, read, none)   /* one row */                                                \
+    X(44, gaps, gap_row, read, none)    /* one page */
 
 #define X(number, name, ...) PROTO_QUERY_##name = number,
 enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 44 };
 #undef X
 
 /* operator: then org, team and key are none. models: that the key may use; empty: all.
- * label: of the key or admin token. expires_us: of the credential; 0: never. */
+ * label: of the key or admin token. expires_us: of the credential; 0: never.
+ * rights: enum proto_right. gives: the highest role that it may give to a user; 0: none.
+ * member: the user whose session or personal key it is; address, name: sealed (people.h).
+ * method: enum proto_sign_in. fresh_us: the session is fresh until then; 0: it is none.
+ * password, sso: the user has one; an SSO identity. stop: enum proto_key_stop, of the user's keys.
+ * invite: the credential is the link of an invitation in this enum proto_invite_state. If that is
+ * pending, role, team and address are those of the invitation. */
 #define PROTO_FIELDS_identity(F)                                                                   \
     F(BOOL, operator, 0)                                                                           \
     F(UUID, org, 0)                                                                                \
@@ -84,14 +100,30 @@ enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 44 };
     F(BOOL, paused, 0)                                                                             \
     F(LIST, models, allowed)                                                                       \
     F(U8, role, 0)                                                                                 \
-    F(I64, expires_us, 0)
+    F(I64, expires_us, 0)                                                                          \
+    F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
+    F(U32, rights, 0)                                                                              \
+    F(U8, gives, 0)                                                                                \
+    F(STR, title, PROTO_NAME_MAX)                                                                  \
+    F(STR, team_name, PROTO_NAME_MAX)                                                              \
+    F(U32, member, 0)                                                                              \
+    F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \
+    F(BIN, name, PROTO_SEALED_NAME_MAX)                                                            \
+    F(U8, method, 0)                                                                               \
+    F(I64, fresh_us, 0)                                                                            \
+    F(BOOL, password, 0)                                                                           \
+    F(BOOL, sso, 0)                                                                                \
+    F(BOOL, sso_only, 0)                                                                           \
+    F(U8, stop, 0)                                                                                 \
+    F(U8, invite, 0)
 PROTO_DECLARE(identity)
 
 /* number: its place in the list of orgs. settled, refused: numbers of calls. overrun_today: what
  * calls have cost beyond their budgets. The amounts from `available` on are the balances of the
  * org's accounts. zone, offsets: as in org_set. With them, utc_offset has the whole hours of the
  * present offset. drawn: what it owes on its credit line. credit_left: what it may still draw.
- * uncapped: its line is unlimited, and no budget of the whole org refuses calls. */
+ * uncapped: its line is unlimited, and no budget of the whole org refuses calls.
+ * title: as in people_set. A deleted org is `paused`, too. */
 #define PROTO_FIELDS_org_row(F)                                                                    \
     F(U32, number, 0)                                                                              \
     F(UUID, org, 0)                                                                                \
@@ -132,7 +164,10 @@ PROTO_DECLARE(identity)
     F(I64, credit_line, 0)                                                                         \
     F(I64, drawn, 0)                                                                               \
     F(I64, credit_left, 0)                                                                         \
-    F(BOOL, uncapped, 0)
+    F(BOOL, uncapped, 0)                                                                           \
+    F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
+    F(STR, title, PROTO_NAME_MAX)                                                                  \
+    F(BOOL, deleted, 0)
 PROTO_DECLARE(org_row)
 
 #define PROTO_FIELDS_team_row(F)                                                                   \
@@ -144,7 +179,8 @@ PROTO_DECLARE(org_row)
 PROTO_DECLARE(team_row)
 
 /* spent: all that its calls were charged; adjustments are not taken off. overlap_us: until then
- * its former secret works, too; 0: it does not. */
+ * its former secret works, too; 0: it does not. member, address: whose personal key it is; 0: it is
+ * shared. stop: enum proto_key_stop. */
 #define PROTO_FIELDS_key_row(F)                                                                    \
     F(U32, key, 0)                                                                                 \
     F(U32, team, 0)                                                                                \
@@ -157,9 +193,14 @@ PROTO_DECLARE(team_row)
     F(LIST, models, allowed)                                                                       \
     F(I64, spent, 0)                                                                               \
     F(STR, team_name, PROTO_NAME_MAX)                                                              \
-    F(I64, overlap_us, 0)
+    F(I64, overlap_us, 0)                                                                          \
+    F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
+    F(U32, member, 0)                                                                              \
+    F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \
+    F(U8, stop, 0)
 PROTO_DECLARE(key_row)
 
+/* member, address: the user who made it. stopped: it does not work, as that user is no admin now. */
 #define PROTO_FIELDS_token_row(F)                                                                  \
     F(U32, token, 0)                                                                               \
     F(STR, public, PROTO_PUBLIC_MAX)                                                               \
@@ -167,7 +208,11 @@ PROTO_DECLARE(key_row)
     F(U8, role, 0)                                                                                 \
     F(BOOL, revoked, 0)                                                                            \
     F(I64, expires_us, 0)                                                                          \
-    F(I64, created_us, 0)
+    F(I64, created_us, 0)                                                                          \
+    F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
+    F(U32, member, 0)                                                                              \
+    F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \
+    F(BOOL, stopped, 0)
 PROTO_DECLARE(token_row)
 
 #define PROTO_FIELDS_customer_row(F)                                                               \
@@ -179,7 +224,8 @@ PROTO_DECLARE(customer_row)
  * query `budget` tells that of one name. raised: the limits of this window are higher by that much.
  * left: PROTO_NO_LIMIT if there is no limit. name: whose budget it is, or whose counter.
  * shared: new names share it, this one among them.
- * key_revoked: it is the budget of a revoked key. */
+ * key_revoked: it is the budget of a revoked key. member, address: whose budget or counter it is. The
+ * query `budget` takes a member's number in decimal as the name. */
 #define PROTO_FIELDS_budget_row(F)                                                                 \
     F(U32, budget, 0)                                                                              \
     F(U32, generation, 0)                                                                          \
@@ -205,7 +251,11 @@ PROTO_DECLARE(customer_row)
     F(U32, rpm, 0)                                                                                 \
     F(BIN, alerts, PROTO_ALERTS_MAX)                                                               \
     F(LEVEL, revoked_keys, PROTO_LEVEL_REVOKED_KEYS)                                               \
-    F(BOOL, key_revoked, 0)
+    F(BOOL, key_revoked, 0)                                                                        \
+    F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
+    F(LIST, models, allowed)                                                                       \
+    F(U32, member, 0)                                                                              \
+    F(BIN, address, PROTO_SEALED_ADDRESS_MAX)
 PROTO_DECLARE(budget_row)
 
 /* bound: to how many of the org, its teams and its keys. */
@@ -285,8 +335,8 @@ PROTO_DECLARE(channel_row)
  * name: of the team, key or customer whose money it is.
  * percent: the threshold that was reached. refused: a call was refused before 100 % was spent.
  * spent: or the balance, for low_balance. limit: or the line below which it is low.
- * last: no more alerts are written on this day. */
-#define PROTO_FIELDS_alert_row(F)                                                                  \
+ * last: no more alerts are written on this day. address: of the member whose budget it is. */
+#define PROTO_ALERT_FIELDS(F)                                                                      \
     F(U32, alert, 0)                                                                               \
     F(U8, kind, 0)                                                                                 \
     F(I64, time_us, 0)                                                                             \
@@ -302,11 +352,19 @@ PROTO_DECLARE(channel_row)
     F(I64, spent, 0)                                                                               \
     F(I64, limit, 0)                                                                               \
     F(BOOL, last, 0)
+#define PROTO_FIELDS_alert_row(F)                                                                  \
+    PROTO_ALERT_FIELDS(F)                                                                          \
+    F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
+    F(BIN, address, PROTO_SEALED_ADDRESS_MAX)
 PROTO_DECLARE(alert_row)
 
 /* An alert on its way to a channel. item: unique in the cluster. attempts: that have failed.
  * dead: it is not tried any more. due_us: next attempt. note: of the last attempt. sealed: only for
- * a service. mode: of the alert's budget as it is now; 0: it is about none. */
+ * a service. mode: of the alert's budget as it is now; 0: it is about none.
+ * title: of the org.
+ * invite: not 0: the item is the mail of this invitation, and the alert's fields are 0. `sealed` is the
+ * invitee's address; role and seed are as in invite_make. address, inviter: the sealed address and name
+ * of the user who made it, if any. */
 #define PROTO_FIELDS_item_row(F)                                                                   \
     F(U32, item, 0)                                                                                \
     F(UUID, org, 0)                                                                                \
@@ -321,11 +379,21 @@ PROTO_DECLARE(alert_row)
     F(STR, hint, PROTO_NAME_MAX)                                                                   \
     F(BIN, sealed, PROTO_SEALED_MAX)                                                               \
     F(U8, mode, 0)                                                                                 \
-    PROTO_FIELDS_alert_row(F)
+    PROTO_ALERT_FIELDS(F)                                                                          \
+    F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
+    F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \
+    F(STR, title, PROTO_NAME_MAX)                                                                  \
+    F(U32, invite, 0)                                                                              \
+    F(U8, role, 0)                                                                                 \
+    F(HASH, seed, 0)                                                                               \
+    F(I64, expires_us, 0)                                                                          \
+    F(BIN, inviter, PROTO_SEALED_NAME_MAX)
 PROTO_DECLARE(item_row)
 
 /* An administrative command. actor: the first 8 bytes of the credential's hash, as the log holds
- * it. before, after: the changed record, as text. who: the label of the admin token that it came from. */
+ * it. before, after: the changed record, as text. who: the label of the admin token that it came from.
+ * member, address: the user who sent it, or who made that token. about: the address of the member or
+ * invitation that `before` or `after` begins with. */
 #define PROTO_FIELDS_audit_row(F)                                                                  \
     F(U32, number, 0)                                                                              \
     F(U64, index, 0)                                                                               \
@@ -337,7 +405,11 @@ PROTO_DECLARE(item_row)
     F(STR, before, PROTO_REASON_MAX)                                                               \
     F(STR, after, PROTO_REASON_MAX)                                                                \
     F(STR, reason, PROTO_REASON_MAX)                                                               \
-    F(STR, who, PROTO_NAME_MAX)
+    F(STR, who, PROTO_NAME_MAX)                                                                    \
+    F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
+    F(U32, member, 0)                                                                              \
+    F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \
+    F(BIN, about, PROTO_SEALED_ADDRESS_MAX)
 PROTO_DECLARE(audit_row)
 
 /* The whole state machine. */

@@ -4,14 +4,23 @@
 #include "proto/query.h"
 #include "proto/result.h"
 
-/* A client of level 1 cannot decode a result with a later code or shape. */
-_Static_assert(PROTO_CODE_COUNT == 60,
-               "proto_reshape_result must replace a new code by an old one");
+/* A client cannot decode a result with a later code or shape. */
+_Static_assert(PROTO_CODE_COUNT == 78, "old_code must replace a new code by an old one");
+
+static uint16_t old_code(const struct proto_writer *w, uint16_t code)
+{
+    if (code < PROTO_NOT_FRESH || w->level == 0 || w->level >= PROTO_LEVEL_PEOPLE)
+        return code;
+    return code == PROTO_KEY_STOPPED ? PROTO_KEY_REVOKED : PROTO_FORBIDDEN;
+}
 
 bool proto_reshape_result(struct proto_writer *w, struct proto_str result)
 {
     struct proto_result v;
-    return proto_result_get(result.p, result.n, &v, NULL) && proto_result_put(w, &v);
+    if (!proto_result_get(result.p, result.n, &v, NULL))
+        return false;
+    v.code = old_code(w, v.code);
+    return proto_result_put(w, &v);
 }
 
 /* An edge of an earlier level cannot redact what a moderator finds. It must not let that pass. */
@@ -70,7 +79,7 @@ bool proto_reshape_answer(struct proto_writer *w, unsigned query, struct proto_s
     struct proto_answer a;
     struct proto_str row;
     bool ok = proto_answer_get(answer.p, answer.n, &a, NULL) &&
-              proto_answer_put(w, a.code, a.next, a.n, "", 0);
+              proto_answer_put(w, old_code(w, a.code), a.next, a.n, "", 0);
     for (uint32_t i = 0; ok && i < a.n; i++)
         ok = proto_answer_row(&a, &row) && put_bin_of_row(w, query, row);
     return ok;

@@ -42,7 +42,10 @@ enum { PROTO_MAX_rate = 2 };
     F(U32, left, 0)
 PROTO_DECLARE(rate)
 /* candidate: index of the accepted one. key, team: numbers in the org. rates: of the limits that
- * count a new call, the one of each kind with the least left. */
+ * count a new call, the one of each kind with the least left.
+ * budget: of the budgets of the key and of its member that can refuse the call, the one with the least
+ * left; 0: there is none. left: of its limit, before this hold. reset_us: 0: never. Like `rates`, they
+ * are only in the first answer to a reserve. */
 #define PROTO_FIELDS_reserved(F)                                                                   \
     F(UUID, org, 0)                                                                                \
     F(U32, team, 0)                                                                                \
@@ -54,7 +57,12 @@ PROTO_DECLARE(rate)
     F(I64, available, 0)                                                                           \
     F(I64, promo, 0)                                                                               \
     F(I64, held, 0)                                                                                \
-    F(LIST, rates, rate)
+    F(LIST, rates, rate)                                                                           \
+    F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
+    F(U32, budget, 0)                                                                              \
+    F(I64, limit, 0)                                                                               \
+    F(I64, left, 0)                                                                                \
+    F(I64, reset_us, 0)
 PROTO_DECLARE(reserved)
 /* LIMIT_..., REQUEST_EXCEEDS_LIMIT: the limit that refuses; of several, the one with the longest
  * wait. scope, subject: as in `refused`. instance: the team's name, the key's label, or the name that
@@ -73,7 +81,7 @@ PROTO_DECLARE(reserved)
     F(U32, budget, 0)
 PROTO_DECLARE(limited)
 /* The budget that refuses; of several, the one with the least headroom.
- * subject: the team's or key's number, or 0.
+ * subject: the team's, key's or member's number, or 0.
  * instance: the name whose counter is full, if the scope has names.
  * shared: it is the counter that new names share after too many of them; instance is empty.
  * unconfirmed: the part of `held` whose holds' deadlines have passed.

@@ -4,16 +4,20 @@
 #include "proto/query.h"
 
 enum {
-    VIEWER = PROTO_RIGHT_identify | PROTO_RIGHT_session | PROTO_RIGHT_read | PROTO_RIGHT_audit,
+    READER = PROTO_RIGHT_identify | PROTO_RIGHT_session | PROTO_RIGHT_read,
+    AUDITOR = PROTO_RIGHT_audit | PROTO_RIGHT_export,
+    ADMIN = READER | AUDITOR | PROTO_RIGHT_keys | PROTO_RIGHT_manage | PROTO_RIGHT_access,
     NOT_IN_A_BROWSER = PROTO_RIGHT_call | PROTO_RIGHT_deliver | PROTO_RIGHT_host,
 };
 
 static const uint32_t rights_of[PROTO_ROLE_LAST + 1] = {
-    [PROTO_ROLE_operator] = UINT32_MAX,
+    [PROTO_ROLE_operator] = ADMIN | PROTO_RIGHT_own | PROTO_RIGHT_operate | NOT_IN_A_BROWSER,
     [PROTO_ROLE_key] = PROTO_RIGHT_identify | PROTO_RIGHT_call,
     [PROTO_ROLE_service] = PROTO_RIGHT_identify | PROTO_RIGHT_deliver,
-    [PROTO_ROLE_admin] = VIEWER | PROTO_RIGHT_manage | PROTO_RIGHT_access,
-    [PROTO_ROLE_viewer] = VIEWER,
+    [PROTO_ROLE_admin] = ADMIN,
+    [PROTO_ROLE_viewer] = READER | AUDITOR,
+    [PROTO_ROLE_owner] = ADMIN | PROTO_RIGHT_own,
+    [PROTO_ROLE_member] = READER | PROTO_RIGHT_keys,
 };
 
 /* A number without a row has 0 in both tables, so no role has its right. */
@@ -24,11 +28,6 @@ static const uint32_t to_send[PROTO_CMD_MAX] = {PROTO_COMMANDS(X)};
 static const uint32_t to_read[PROTO_QUERY_LAST + 1] = {PROTO_QUERIES(X)};
 #undef X
 
-static bool has_one_of(unsigned role, uint32_t rights)
-{
-    return role <= PROTO_ROLE_LAST && (rights_of[role] & rights) != 0;
-}
-
 const char *proto_role_name(unsigned role)
 {
 #define X(number, name) [number] = #name,
@@ -37,17 +36,60 @@ const char *proto_role_name(unsigned role)
     return role <= PROTO_ROLE_LAST ? names[role] : "?";
 }
 
+const char *proto_right_name(unsigned bit)
+{
+#define X(number, name) [number] = #name,
+    static const char *const names[] = {PROTO_RIGHTS(X)};
+#undef X
+    return bit < sizeof names / sizeof *names ? names[bit] : "?";
+}
+
+unsigned proto_role_rank(unsigned role)
+{
+    static const uint8_t ranks[PROTO_ROLE_LAST + 1] = {[PROTO_ROLE_viewer] = 1,
+                                                       [PROTO_ROLE_member] = 2,
+                                                       [PROTO_ROLE_admin] = 3,
+                                                       [PROTO_ROLE_owner] = 4};
+    return role <= PROTO_ROLE_LAST ? ranks[role] : 0;
+}
+
+uint32_t proto_role_rights(unsigned role)
+{
+    return role <= PROTO_ROLE_LAST ? rights_of[role] : 0;
+}
+
+/* A viewer's token is for an auditor or for finance. A user with that role only looks. */
+uint32_t proto_user_rights(unsigned role)
+{
+    return PROTO_RIGHT_account | (role == PROTO_ROLE_viewer ? READER : proto_role_rights(role));
+}
+
+uint32_t proto_login_rights(uint32_t rights)
+{
+    return rights & ~(uint32_t)NOT_IN_A_BROWSER;
+}
+
+bool proto_rights_send(uint32_t rights, unsigned kind)
+{
+    if (kind == PROTO_CMD_reserve && (rights & PROTO_RIGHT_host))
+        return false; /* a hold needs a key, whose budgets apply */
+    return kind < PROTO_CMD_MAX && (rights & to_send[kind]) != 0;
+}
+
+bool proto_rights_read(uint32_t rights, unsigned kind)
+{
+    return kind <= PROTO_QUERY_LAST && (rights & to_read[kind]) != 0;
+}
+
 bool proto_role_may(unsigned role, unsigned kind)
 {
-    if (role == PROTO_ROLE_operator)
-        return kind != PROTO_CMD_reserve; /* a hold needs a key, whose budgets apply */
-    return kind < PROTO_CMD_MAX && has_one_of(role, to_send[kind]);
+    return proto_rights_send(proto_role_rights(role), kind);
 }
 
 bool proto_role_may_read(unsigned role, unsigned kind)
 {
-    return role == PROTO_ROLE_operator ||
-           (kind <= PROTO_QUERY_LAST && has_one_of(role, to_read[kind]));
+    return proto_rights_read(proto_role_rights(role), kind) ||
+           (role == PROTO_ROLE_operator && proto_query_public(kind));
 }
 
 bool proto_query_public(unsigned kind)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Who may send which command and ask which query (F36). A role has rights, and each row of
+ * Who may send which command and ask which query (F33, F36). A credential has rights, and each row of
  * PROTO_COMMANDS and PROTO_QUERIES names the right that it needs. The state machine decides by the
  * functions here, and the docs are printed from them.
  */
@@ -7,35 +7,64 @@
 #define HOLDFAST_PROTO_ROLE_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 /* X(number, name). The log holds the numbers: never reuse one.
  *   operator  runs the cluster
  *   key       an API key: makes calls, and reads about itself
- *   service   an edge that delivers alerts
+ *   service   an edge that delivers alerts, or signs people in
  *   admin     manages one org, but not its money nor the operator's settings for it
- *   viewer    reads one org */
-#define PROTO_ROLES(X) X(0, none) X(1, operator) X(2, key) X(3, service) X(4, admin) X(5, viewer)
+ *   viewer    reads one org
+ *   owner     an admin who also appoints owners, and can delete the org. Only a user
+ *   member    reads one org, and has personal keys. Only a user */
+#define PROTO_ROLES(X)                                                                             \
+    X(0, none)                                                                                     \
+    X(1, operator) X(2, key) X(3, service) X(4, admin) X(5, viewer) X(6, owner) X(7, member)
 
 #define X(number, name) PROTO_ROLE_##name = number,
-enum proto_role { PROTO_ROLES(X) PROTO_ROLE_LAST = 5 };
+enum proto_role { PROTO_ROLES(X) PROTO_ROLE_LAST = 7 };
 #undef X
 
+/* X(bit, name). `whoami` tells the bits: never reuse one. A browser's session sends no command that
+ * needs call, deliver, host or people, not even the operator's. */
+#define PROTO_RIGHTS(X)                                                                            \
+    X(0, identify) /* ask whose credential it is */                                                \
+    X(1, session)  /* start and end a browser's session */                                         \
+    X(2, read)     /* an org's keys, members, budgets, rules and usage */                          \
+    X(3, audit)    /* read the audit trail */                                                      \
+    X(4, manage)   /* change all keys, teams, budgets, limits, rules, alerts; pause */             \
+    X(5, access)   /* members, invitations, admin tokens, settings */                              \
+    X(6, operate)  /* make orgs, move their money, end holds */                                    \
+    X(7, call)     /* hold money for calls */                                                      \
+    X(8, deliver)  /* work the outbox */                                                           \
+    X(9, host)     /* the cluster, prices, and credentials that are not an org's */                \
+    X(10, account) /* a user's own name, password and sessions; leave */                           \
+    X(11, keys)    /* make, rotate and revoke keys; without `manage` only one's own */             \
+    X(12, export)  /* download whole lists. That is only a format, so an edge checks it */         \
+    X(13, own)     /* delete the org */                                                            \
+    X(14, people)  /* sign people in */
+
+#define X(bit, name) PROTO_RIGHT_##name = 1 << (bit),
 enum proto_right {
-    PROTO_RIGHT_none = 0,          /* in a row: no role decides about it */
-    PROTO_RIGHT_identify = 1 << 0, /* ask whose credential it is */
-    PROTO_RIGHT_session = 1 << 1,  /* start and end a browser's session */
-    PROTO_RIGHT_read = 1 << 2,     /* an org's keys, budgets, rules and usage */
-    PROTO_RIGHT_audit = 1 << 3,    /* read the audit trail */
-    PROTO_RIGHT_manage = 1 << 4,   /* change keys, teams, budgets, limits, rules, alerts; pause */
-    PROTO_RIGHT_access = 1 << 5,   /* list, make and revoke admin tokens */
-    PROTO_RIGHT_operate = 1 << 6,  /* make orgs, move their money, end holds */
-    /* A browser's session sends no command that needs one of these, not even the operator's. */
-    PROTO_RIGHT_call = 1 << 7,    /* hold money for calls */
-    PROTO_RIGHT_deliver = 1 << 8, /* work the outbox */
-    PROTO_RIGHT_host = 1 << 9,    /* the cluster, prices, and credentials that are not an org's */
+    PROTO_RIGHT_none = 0 /* in a row: no right decides about it */,
+    PROTO_RIGHTS(X)
 };
+#undef X
 
 const char *proto_role_name(unsigned role); /* "?" for an unknown number */
+const char *proto_right_name(unsigned bit); /* the same */
+/* 1 to 4 for viewer, member, admin and owner, the roles of users; 0 for all others. */
+unsigned proto_role_rank(unsigned role);
+
+/* The rights of a token or link with this role; of a service: one that delivers. */
+uint32_t proto_role_rights(unsigned role);
+uint32_t proto_user_rights(unsigned role);
+/* Those of them that a login (ledger/core/login.h) can use. */
+uint32_t proto_login_rights(uint32_t rights);
+bool proto_rights_send(uint32_t rights, unsigned command_kind);
+bool proto_rights_read(uint32_t rights, unsigned query_kind);
+
+/* The same by proto_role_rights. */
 bool proto_role_may(unsigned role, unsigned command_kind);
 bool proto_role_may_read(unsigned role, unsigned query_kind);
 bool proto_query_public(unsigned query_kind); /* it needs no credential */

@@ -116,3 +116,52 @@ void vault_secret(const struct vault *v, const struct proto_uuid *command,
                       sizeof mac, sodium_base64_VARIANT_ORIGINAL);
     sodium_memzero(mac, sizeof mac);
 }
+
+/* ---- people ---- */
+
+static const struct proto_str nothing = {"", 0};
+
+static struct proto_str bytes_of(const struct proto_hash *h)
+{
+    return (struct proto_str){(const char *)h->b, sizeof h->b};
+}
+
+void vault_proof(const struct vault *v, struct proto_hash *out)
+{
+    derive(v, "proof", nothing, nothing, out->b);
+}
+
+void vault_address_id(const struct vault *v, struct proto_str address, struct proto_hash *out)
+{
+    derive(v, "address", address, nothing, out->b);
+}
+
+void vault_identity_id(const struct vault *v, struct proto_str issuer, struct proto_str subject,
+                       struct proto_hash *out)
+{
+    struct proto_hash of_issuer; /* has a fixed length, so no two pairs give the same bytes */
+    derive(v, "issuer", issuer, nothing, of_issuer.b);
+    derive(v, "identity", bytes_of(&of_issuer), subject, out->b);
+}
+
+void vault_link_seed(const struct vault *v, const struct proto_uuid *org,
+                     const struct proto_uuid *command, const struct proto_hash *person,
+                     struct proto_hash *out)
+{
+    const struct proto_uuid ids[2] = {*org, *command};
+    derive(v, "seed", (struct proto_str){(const char *)ids, sizeof ids}, bytes_of(person), out->b);
+}
+
+void vault_link(const struct vault *v, const struct proto_hash *seed,
+                char out[PROTO_OPERATOR_TEXT_LEN + 1])
+{
+    uint8_t mac[crypto_auth_hmacsha256_BYTES];
+    derive(v, "link", bytes_of(seed), nothing, mac);
+    proto_web_make(mac, out);
+    sodium_memzero(mac, sizeof mac);
+}
+
+void vault_for(const struct vault *v, const char *use, struct vault *out)
+{
+    derive(v, "vault", proto_str_of(use), nothing, out->key);
+}

@@ -10,7 +10,7 @@
 #ifndef HOLDFAST_PROTO_VAULT_H
 #define HOLDFAST_PROTO_VAULT_H
 
-#include "proto/types.h"
+#include "proto/key.h"
 
 enum {
     VAULT_SEALED_MAX = 1024,
@@ -47,5 +47,22 @@ void vault_code(const struct vault *v, struct proto_str sealed, char out[VAULT_C
  * the webhook gives the same secret again. */
 void vault_secret(const struct vault *v, const struct proto_uuid *command,
                   char out[VAULT_SECRET_TEXT]);
+
+/* ---- people (people.h) ---- */
+/* Shows the ledger that the sender has this vault. It tells nothing about the key. */
+void vault_proof(const struct vault *v, struct proto_hash *out);
+void vault_address_id(const struct vault *v, struct proto_str address, struct proto_hash *out);
+void vault_identity_id(const struct vault *v, struct proto_str issuer, struct proto_str subject,
+                       struct proto_hash *out);
+/* For invite_make: the seed of its link. A repeated command has the same. */
+void vault_link_seed(const struct vault *v, const struct proto_uuid *org,
+                     const struct proto_uuid *command, const struct proto_hash *person,
+                     struct proto_hash *out);
+/* The secret of an invitation's link, as "wb-hf-...". */
+void vault_link(const struct vault *v, const struct proto_hash *seed,
+                char out[PROTO_OPERATOR_TEXT_LEN + 1]);
+/* The vault for another use. What one seals, the other cannot open. So a sealed address can never
+ * pass as a cookie or a link. */
+void vault_for(const struct vault *v, const char *use, struct vault *out);
 
 #endif

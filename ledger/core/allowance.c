@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/allowance.h"
 
+#include "ledger/core/invitation.h"
+#include "ledger/core/user.h"
+
 static uint32_t hour(const struct core_machine *m)
 {
     return (uint32_t)(m->at.clock_us / INT64_C(3600000000));
@@ -22,11 +25,31 @@ static struct core_token *token(struct core_machine *m, const struct core_comman
     return core_get_numbered(m, CORE_TABLE_token, &x->org_id, number);
 }
 
+static bool counts_for_org(const struct core_command *x)
+{
+    return x->who.role == PROTO_ROLE_admin || x->who.role == PROTO_ROLE_owner;
+}
+
+static uint16_t own_changes(const struct core_machine *m, const struct core_user *u)
+{
+    return u->changes_hour == hour(m) ? u->changes : 0;
+}
+
+static bool has_other_session(const struct core_user *u, const struct core_login *own)
+{
+    for (unsigned i = 0; i < CORE_USER_SESSIONS; i++)
+        if (u->session[i].serial != 0 && u->session[i].serial != own->serial)
+            return true;
+    return false;
+}
+
 /* Each thing can be stopped only once, so these commands have a bound, too. */
 static bool stops_something(struct core_machine *m, const struct core_command *x)
 {
     const struct core_apikey *key;
     const struct core_token *t;
+    const struct core_invite *invite;
+    const struct core_user *u;
     switch (x->c->head.kind) {
     case PROTO_CMD_org_pause:
         return !x->org->paused;
@@ -36,6 +59,17 @@ static bool stops_something(struct core_machine *m, const struct core_command *x
     case PROTO_CMD_token_revoke:
         t = token(m, x, x->c->body.token_revoke.token);
         return t && !t->revoked;
+    case PROTO_CMD_invite_revoke:
+        invite = core_invite_get(m, &x->org_id, x->c->body.invite_revoke.invite);
+        return invite && invite->state == PROTO_INVITE_pending;
+    case PROTO_CMD_member_remove:
+        u = core_user_live(m, &x->org_id, x->c->body.member_remove.member);
+        return u && (u->role != PROTO_ROLE_owner || core_people_get(m, &x->org_id)->owners > 1);
+    case PROTO_CMD_sessions_end:
+        u = core_user_get(m, &x->org_id, x->who.user);
+        return u && x->c->body.sessions_end.session == 0 && has_other_session(u, x->who.login);
+    case PROTO_CMD_member_leave:
+        return x->who.role != PROTO_ROLE_owner;
     default:
         return x->c->head.kind == PROTO_CMD_session_end;
     }
@@ -45,11 +79,15 @@ enum proto_code core_allowance_check(struct core_machine *m, const struct core_c
 {
     if (x->who.login->kind == CORE_LOGIN_USED_LINK)
         return PROTO_UNAUTHENTICATED;
+    if (x->who.login->kind == CORE_LOGIN_INVITE)
+        return core_invite_refusal(m, &x->org_id, x->who.login->serial, false);
     if (x->c->head.kind == PROTO_CMD_session_start) {
         const struct core_token *t = token(m, x, x->who.login->token);
         return t && sessions(m, t) >= CORE_SESSIONS_MAX ? PROTO_QUOTA_EXCEEDED : PROTO_OK;
     }
-    const bool used_up = x->who.role == PROTO_ROLE_admin && changes(m, x->org) >= CORE_CHANGES_MAX;
+    const struct core_user *u = core_user_get(m, &x->org_id, x->who.user);
+    const bool used_up = counts_for_org(x) ? changes(m, x->org) >= CORE_CHANGES_MAX
+                                           : u && own_changes(m, u) >= CORE_USER_CHANGES_MAX;
     return used_up && !stops_something(m, x) ? PROTO_LIMIT_REQUESTS : PROTO_OK;
 }
 
@@ -67,11 +105,26 @@ static void count_session(struct core_machine *m, const struct core_command *x)
     }
 }
 
+/* u may be NULL. */
+static void count_own(struct core_machine *m, struct core_user *u)
+{
+    if (!u || own_changes(m, u) >= CORE_USER_CHANGES_MAX)
+        return;
+    u->changes = (uint16_t)(own_changes(m, u) + 1);
+    u->changes_hour = hour(m);
+    core_touch(m, u);
+}
+
 void core_allowance_use(struct core_machine *m, const struct core_command *x)
 {
+    struct core_user *u = core_user_get(m, &x->org_id, x->who.user);
+    if (x->who.login->kind == CORE_LOGIN_INVITE)
+        return;
     if (x->c->head.kind == PROTO_CMD_session_start) {
         count_session(m, x);
-    } else if (x->who.role == PROTO_ROLE_admin && changes(m, x->org) < CORE_CHANGES_MAX) {
+    } else if (!counts_for_org(x)) {
+        count_own(m, u);
+    } else if (changes(m, x->org) < CORE_CHANGES_MAX) {
         x->org->changes = (uint16_t)(changes(m, x->org) + 1);
         x->org->changes_hour = hour(m);
         core_touch(m, x->org);

@@ -2,7 +2,8 @@
  * How often a login may act. Its commands cost no money, but they stay on every disk.
  *
  * A link signs in once, and an admin token CORE_SESSIONS_MAX times a day. All admins of an org share
- * CORE_CHANGES_MAX other commands an hour. A thief can use these up, so what stops him is always
+ * CORE_CHANGES_MAX other commands an hour, and so do its owners. Each member and viewer
+ * has CORE_USER_CHANGES_MAX. A thief can use these up, so what stops him is always
  * allowed. A refusal here leaves no record, and a trial tells it.
  */
 #ifndef HOLDFAST_LEDGER_CORE_ALLOWANCE_H

@@ -3,10 +3,14 @@
  * its text. A revoked key stays as a tombstone, and a secret that a key ever had is never given to
  * another key.
  */
+#include "ledger/core/apikey.h"
+
 #include "ledger/core/binding.h"
 #include "ledger/core/budget_write.h"
 #include "ledger/core/limit.h"
+#include "ledger/core/models.h"
 #include "ledger/core/page.h"
+#include "ledger/core/user.h"
 
 static bool public_is_valid(struct proto_str s)
 {
@@ -42,6 +46,11 @@ static void index_key(struct core_machine *m, const struct core_command *x, uint
 /* ---- the record ---- */
 static void print_key(struct proto_text *t, uint32_t number, const struct core_apikey *key)
 {
+    if (key->user != 0) { /* first, so that audit.c finds the address */
+        proto_text_put(t, "member=");
+        proto_text_uint(t, key->user);
+        proto_text_put(t, " ");
+    }
     proto_text_put(t, "key=");
     proto_text_uint(t, number);
     proto_text_put(t, " public=");
@@ -67,18 +76,6 @@ static void print_key(struct proto_text *t, uint32_t number, const struct core_a
     }
 }
 
-static size_t pack_models(const struct proto_key_set *c, uint8_t *out)
-{
-    size_t n = 0;
-    for (uint32_t i = 0; i < c->models.n; i++) {
-        struct proto_str model = c->models.e[i].model;
-        out[n++] = (uint8_t)model.n;
-        memcpy(out + n, model.p, model.n);
-        n += model.n;
-    }
-    return n;
-}
-
 static void set_secret(struct core_apikey *key, const struct proto_hash *secret,
                        struct proto_str public)
 {
@@ -93,7 +90,7 @@ static void store_key(struct core_machine *m, struct core_command *x,
                       const struct core_apikey *head, const struct proto_key_set *c)
 {
     uint8_t models[PROTO_MAX_allowed * (1 + PROTO_NAME_MAX)];
-    size_t n = pack_models(c, models);
+    size_t n = core_models_pack(c->models.n, c->models.e, models);
     struct core_key k;
     core_key_org_number(&k, CORE_TABLE_key, &x->org_id, c->key);
     struct core_apikey *key = core_put(m, &k, sizeof *key + n);
@@ -130,16 +127,66 @@ static enum proto_code create_check(const struct proto_command *c)
                          settings_are_valid(k->expires_us, k->models.n, k->models.e));
 }
 
+static bool manages_keys(const struct core_command *x)
+{
+    return (x->who.rights & PROTO_RIGHT_manage) != 0;
+}
+
+static enum proto_code create_may(struct core_machine *m, const struct core_command *x)
+{
+    const struct proto_key_create *c = &x->c->body.key_create;
+    (void)m;
+    return manages_keys(x) || (c->window == 0 && (c->member == 0 || c->member == x->who.user))
+               ? PROTO_OK
+               : PROTO_FORBIDDEN;
+}
+
+/* Finds the team of the new key, and its user if it is a personal one. */
+static enum proto_code find_holder(struct core_machine *m, const struct core_command *x,
+                                   struct core_apikey *head)
+{
+    const struct proto_key_create *c = &x->c->body.key_create;
+    head->team = c->team; /* 0: the key has no team */
+    if (core_team_if_live(m, &x->org_id, c->team) != c->team)
+        return PROTO_TEAM_UNKNOWN;
+    if (!c->personal && c->member == 0 && manages_keys(x))
+        return PROTO_OK;
+    head->user = c->member != 0 ? c->member : x->who.user;
+    const struct core_user *u = core_user_live(m, &x->org_id, head->user);
+    if (!u)
+        return PROTO_MEMBER_UNKNOWN;
+    head->team = core_team_if_live(m, &x->org_id, u->team);
+    if (u->role == PROTO_ROLE_viewer || (c->team != 0 && c->team != head->team))
+        return PROTO_FORBIDDEN;
+    return u->keys_n < CORE_PERSONAL_KEYS_MAX ? PROTO_OK : PROTO_QUOTA_EXCEEDED;
+}
+
+static void count_key(struct core_machine *m, struct core_command *x, uint32_t number,
+                      const struct core_apikey *key)
+{
+    struct core_team *team =
+        key->team ? core_get_numbered(m, CORE_TABLE_team, &x->org_id, key->team) : NULL;
+    struct core_user *u = core_user_get(m, &x->org_id, key->user);
+    x->org->live_keys++;
+    core_touch(m, x->org);
+    if (team) {
+        team->keys++;
+        core_touch(m, team);
+    }
+    if (u) {
+        u->keys[u->keys_n++] = number;
+        core_touch(m, u);
+    }
+}
+
 static void create_run(struct core_machine *m, struct core_command *x)
 {
     const struct proto_key_create *c = &x->c->body.key_create;
-    struct core_team *team = NULL;
-    if (c->team != 0) { /* 0: the key has no team */
-        team = core_get_numbered(m, CORE_TABLE_team, &x->org_id, c->team);
-        if (!team || team->deleted) {
-            core_answer(x, PROTO_TEAM_UNKNOWN);
-            return;
-        }
+    struct core_apikey head = {.created_us = core_now_us(m)};
+    const enum proto_code code = find_holder(m, x, &head);
+    if (code != PROTO_OK) {
+        core_answer(x, code);
+        return;
     }
     if (is_taken(m, &c->secret, c->public)) {
         core_answer(x, PROTO_KEY_EXISTS);
@@ -149,16 +196,10 @@ static void create_run(struct core_machine *m, struct core_command *x)
         core_answer(x, PROTO_QUOTA_EXCEEDED);
         return;
     }
-    if (c->window != 0 && !core_budget_of_key_fits(m, x))
+    if (c->window != 0 && !core_budget_of_key_fits(m, x, head.team))
         return;
     uint32_t number = ++x->org->keys;
-    x->org->live_keys++;
-    core_touch(m, x->org);
-    if (team) {
-        team->keys++;
-        core_touch(m, team);
-    }
-    struct core_apikey head = {.team = c->team, .created_us = core_now_us(m)};
+    count_key(m, x, number, &head);
     struct proto_key_set settings = {
         .key = number, .label = c->label, .env = c->env, .expires_us = c->expires_us};
     settings.models.n = c->models.n;
@@ -171,7 +212,8 @@ static void create_run(struct core_machine *m, struct core_command *x)
     core_answer_created(x, number);
 }
 
-const struct core_handler core_handle_key_create = {.check = create_check, .run = create_run};
+const struct core_handler core_handle_key_create = {
+    .check = create_check, .may = create_may, .run = create_run};
 
 /* The key, if it was not revoked; else NULL, and the command is answered. */
 static struct core_apikey *live_key(struct core_machine *m, struct core_command *x, uint32_t number)
@@ -212,14 +254,38 @@ static void set_run(struct core_machine *m, struct core_command *x)
 const struct core_handler core_handle_key_set = {.check = set_check, .run = set_run};
 
 /* ---- revoke, rotate ---- */
-static void revoke_run(struct core_machine *m, struct core_command *x)
+static enum proto_code own_key_may(struct core_machine *m, const struct core_command *x)
 {
-    uint32_t number = x->c->body.key_revoke.key;
-    struct core_apikey *key = live_key(m, x, number);
-    x->reason = x->c->body.key_revoke.reason;
+    const struct proto_command *c = x->c;
+    if (manages_keys(x))
+        return PROTO_OK;
+    const struct core_apikey *key = core_get_numbered(
+        m, CORE_TABLE_key, &x->org_id,
+        c->head.kind == PROTO_CMD_key_revoke ? c->body.key_revoke.key : c->body.key_rotate.key);
+    return !key || key->user == x->who.user ? PROTO_OK : PROTO_FORBIDDEN;
+}
+
+static void take_from_user(struct core_machine *m, struct core_user *u, uint32_t number,
+                           const struct core_apikey *key)
+{
+    unsigned n = 0;
+    for (unsigned i = 0; i < u->keys_n; i++)
+        if (u->keys[i] != number)
+            u->keys[n++] = u->keys[i];
+    memset(u->keys + n, 0, (u->keys_n - n) * sizeof *u->keys);
+    u->keys_n = (uint8_t)n;
+    u->spent = core_add_capped(u->spent, key->spent);
+    core_touch(m, u);
+}
+
+void core_apikey_revoke(struct core_machine *m, struct core_command *x, uint32_t number)
+{
+    struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, &x->org_id, number);
     if (!key)
         return;
-    print_key(&x->before, number, key);
+    struct core_user *u = core_user_get(m, &x->org_id, key->user);
+    if (u)
+        take_from_user(m, u, number, key);
     key->revoked = 1;
     core_touch(m, key);
     x->org->live_keys--;
@@ -235,11 +301,22 @@ static void revoke_run(struct core_machine *m, struct core_command *x)
         core_budget_free_key(m, x, number);
         core_limit_free_key(m, x, key);
     }
+}
+
+static void revoke_run(struct core_machine *m, struct core_command *x)
+{
+    uint32_t number = x->c->body.key_revoke.key;
+    struct core_apikey *key = live_key(m, x, number);
+    x->reason = x->c->body.key_revoke.reason;
+    if (!key)
+        return;
+    print_key(&x->before, number, key);
+    core_apikey_revoke(m, x, number);
     proto_text_put(&x->after, "revoked");
     core_answer(x, PROTO_OK);
 }
 
-const struct core_handler core_handle_key_revoke = {.run = revoke_run};
+const struct core_handler core_handle_key_revoke = {.may = own_key_may, .run = revoke_run};
 
 static enum proto_code rotate_check(const struct proto_command *c)
 {
@@ -279,7 +356,8 @@ static void rotate_run(struct core_machine *m, struct core_command *x)
     core_answer_created(x, c->key);
 }
 
-const struct core_handler core_handle_key_rotate = {.check = rotate_check, .run = rotate_run};
+const struct core_handler core_handle_key_rotate = {
+    .check = rotate_check, .may = own_key_may, .run = rotate_run};
 
 /* ---- the operator ---- */
 static enum proto_code operator_check(const struct proto_command *c)
@@ -321,13 +399,27 @@ static bool key_row(struct page *p, uint32_t number)
     core_authority_models(key, &v.models.n, v.models.e);
     if (!key->revoked && core_now_us(p->m) < key->overlap_us)
         v.overlap_us = key->overlap_us;
+    const struct core_user *u = core_user_get(p->m, &p->q->org, key->user);
+    if (u) {
+        v.member = key->user;
+        v.address = core_address_of(p->m, &p->q->org, &u->person);
+        v.stop = key->revoked ? 0 : (uint8_t)core_user_key_stop(p->m, &p->q->org, u, key);
+    }
     RETURN_ROW(p, key_row, &v)
+}
+
+static void list_personal(struct page *p, const struct core_user *u)
+{
+    for (unsigned i = 0; u && i < u->keys_n; i++)
+        (void)key_row(p, u->keys[i]);
 }
 
 static void read_keys(struct page *p)
 {
     if (p->who.role == PROTO_ROLE_key)
         (void)key_row(p, p->who.key);
+    else if (p->q->of != 0)
+        list_personal(p, core_user_get(p->m, &p->q->org, p->q->of));
     else
         core_page_list(p, p->org->keys, key_row);
 }

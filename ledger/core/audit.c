@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/audit.h"
 
+#include "ledger/core/invitation.h"
 #include "ledger/core/page.h"
+#include "ledger/core/user.h"
 
 /* A text that did not fit may end inside a character, which would make its row unreadable. */
 static size_t whole_characters(const struct proto_text *t)
@@ -32,6 +34,7 @@ void core_audit_write(struct core_machine *m, struct core_command *x)
     a->kind = head->kind;
     a->role = (uint8_t)x->who.role;
     a->token = x->who.login ? x->who.login->token : 0;
+    base_put_be(a->user, core_authority_person(m, &x->who), sizeof a->user);
     a->ip_n = (uint8_t)head->ip.n;
     memcpy(a->actor, head->cred.b, sizeof a->actor);
     if (head->ip.n > 0)
@@ -43,6 +46,26 @@ void core_audit_write(struct core_machine *m, struct core_command *x)
 }
 
 /* ---- queries ---- */
+/* The number behind `prefix`, if the text begins with that; else 0. */
+static uint32_t number_after(struct proto_str text, const char *prefix)
+{
+    const size_t n = strlen(prefix);
+    uint32_t number = 0;
+    if (text.n < n || memcmp(text.p, prefix, n) != 0)
+        return 0;
+    for (size_t i = n; i < text.n && text.p[i] >= '0' && text.p[i] <= '9'; i++)
+        number = number * 10 + (uint32_t)(text.p[i] - '0');
+    return number;
+}
+
+static struct proto_str address_in(struct page *p, struct proto_str text)
+{
+    const struct proto_uuid *org = &p->q->org;
+    const struct core_invite *invite = core_invite_get(p->m, org, number_after(text, "invite="));
+    return invite ? core_address_of(p->m, org, &invite->person)
+                  : core_user_address(p->m, org, number_after(text, "member="));
+}
+
 static bool audit_row(struct page *p, uint32_t number)
 {
     const struct core_audit *a = core_get_numbered(p->m, CORE_TABLE_audit, &p->q->org, number);
@@ -61,6 +84,11 @@ static bool audit_row(struct page *p, uint32_t number)
                                 .after = core_str(a->text + a->before_n, a->after_n),
                                 .reason =
                                     core_str(a->text + a->before_n + a->after_n, a->reason_n)};
+    v.member = (uint32_t)base_get_be(a->user, sizeof a->user);
+    v.address = core_user_address(p->m, &p->q->org, v.member);
+    v.about = address_in(p, v.after);
+    if (v.about.n == 0)
+        v.about = address_in(p, v.before);
     RETURN_ROW(p, audit_row, &v)
 }
 

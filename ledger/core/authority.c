@@ -2,12 +2,36 @@
 #include "ledger/core/authority.h"
 
 #include "ledger/core/login.h"
+#include "ledger/core/models.h"
+#include "ledger/core/user.h"
 
-static struct core_authority of_login(struct core_login *login)
+static struct core_authority of_login(struct core_machine *m, struct core_login *login)
 {
     if (!login)
         return (struct core_authority){.role = PROTO_ROLE_none};
-    return (struct core_authority){.role = login->role, .org = login->org, .login = login};
+    const struct core_user *u = core_user_get(m, &login->org, login->user);
+    struct core_authority who = {
+        .role = u ? u->role : login->role, .org = login->org, .user = login->user, .login = login};
+    if (login->kind != CORE_LOGIN_TOKEN && login->kind != CORE_LOGIN_SESSION)
+        who.rights =
+            PROTO_RIGHT_session | (login->kind == CORE_LOGIN_INVITE ? PROTO_RIGHT_identify : 0);
+    else
+        who.rights = u ? proto_user_rights(who.role) : proto_role_rights(who.role);
+    return who;
+}
+
+static struct core_authority of_service(struct core_machine *m, uint32_t number)
+{
+    struct core_key k;
+    core_key_number(&k, CORE_TABLE_service, number);
+    const struct core_service *service = core_get(m, &k);
+    if (!service)
+        return (struct core_authority){.role = PROTO_ROLE_none};
+    return (struct core_authority){
+        .role = PROTO_ROLE_service,
+        .rights = PROTO_RIGHT_identify |
+                  (service->rights & PROTO_SERVICE_MAIL ? PROTO_RIGHT_deliver : 0) |
+                  (service->rights & PROTO_SERVICE_PEOPLE ? PROTO_RIGHT_people : 0)};
 }
 
 struct core_authority core_authority_of(struct core_machine *m, const struct proto_hash *cred)
@@ -17,21 +41,18 @@ struct core_authority core_authority_of(struct core_machine *m, const struct pro
         return who;
     if (memcmp(cred->b, m->group.operator_hash.b, sizeof cred->b) == 0) {
         who.role = PROTO_ROLE_operator;
+        who.rights = proto_role_rights(who.role);
         return who;
     }
     struct core_key k;
     core_key_bytes(&k, CORE_TABLE_cred, cred->b, sizeof cred->b);
     const struct core_cred *found = core_get(m, &k);
     if (!found)
-        return of_login(core_login_valid(m, cred));
-    if (proto_uuid_none(&found->org)) {
-        core_key_number(&k, CORE_TABLE_service, found->key);
-        const struct core_service *service = core_get(m, &k);
-        if (service && (service->rights & PROTO_SERVICE_MAIL))
-            who.role = PROTO_ROLE_service;
-        return who;
-    }
+        return of_login(m, core_login_valid(m, cred));
+    if (proto_uuid_none(&found->org))
+        return of_service(m, found->key);
     who.role = PROTO_ROLE_key;
+    who.rights = PROTO_RIGHT_identify | PROTO_RIGHT_call;
     who.org = found->org;
     who.key = found->key;
     who.stale = found->stale;
@@ -58,13 +79,18 @@ static bool login_may(const struct core_machine *m, const struct core_login *log
 {
     if (is_link(login))
         return c->head.kind == PROTO_CMD_session_start;
+    if (login->kind == CORE_LOGIN_INVITE)
+        return c->head.kind == PROTO_CMD_invite_accept;
     switch (c->head.kind) {
+    case PROTO_CMD_invite_accept:
+        return false;
     case PROTO_CMD_session_start: /* a session cannot prolong itself */
         return login->kind == CORE_LOGIN_TOKEN;
     case PROTO_CMD_session_end:
         return login->kind == CORE_LOGIN_SESSION;
     case PROTO_CMD_token_create: /* else a stolen token or cookie could outlive its own end */
-        return login->token == 0 && m->at.clock_us < login->made_us + CORE_FRESH_US;
+        return login->user != 0 /* token.c says NOT_FRESH */ ||
+               (login->token == 0 && m->at.clock_us < login->made_us + CORE_FRESH_US);
     case PROTO_CMD_org_set: /* the other settings are the operator's terms */
         return login->role == PROTO_ROLE_operator ||
                c->body.org_set.given == 1u << offsetof(struct proto_org_set_nth, low_balance);
@@ -77,19 +103,62 @@ bool core_authority_may(const struct core_machine *m, const struct core_authorit
                         const struct proto_command *c)
 {
     const unsigned kind = c->head.kind;
-    if (!proto_role_may(who->role, kind))
+    if (!proto_rights_send(who->rights, kind))
         return false;
     if (who->login)
         return login_may(m, who->login, c);
     return kind != PROTO_CMD_session_start && kind != PROTO_CMD_session_end &&
-           kind != PROTO_CMD_org_open;
+           kind != PROTO_CMD_org_open && kind != PROTO_CMD_invite_accept;
 }
 
 bool core_authority_may_read(const struct core_authority *who, unsigned kind)
 {
-    if (who->login && (is_link(who->login) || kind == PROTO_QUERY_outbox))
+    if (who->login && kind == PROTO_QUERY_outbox)
         return false;
-    return proto_role_may_read(who->role, kind);
+    return proto_rights_read(who->rights, kind);
+}
+
+uint32_t core_authority_person(struct core_machine *m, const struct core_authority *who)
+{
+    const struct core_token *t =
+        who->login && who->login->token != 0
+            ? core_get_numbered(m, CORE_TABLE_token, &who->org, who->login->token)
+            : NULL;
+    return t ? t->user : who->user;
+}
+
+enum proto_role core_authority_gives(const struct core_authority *who)
+{
+    if (!(who->rights & PROTO_RIGHT_access))
+        return PROTO_ROLE_none;
+    if (who->role == PROTO_ROLE_operator)
+        return PROTO_ROLE_owner;
+    return who->user != 0 ? who->role : PROTO_ROLE_member;
+}
+
+enum proto_code core_authority_fresh(const struct core_machine *m, const struct core_authority *who)
+{
+    if (who->login && who->login->token != 0)
+        return PROTO_FORBIDDEN;
+    return !who->login || m->at.clock_us < who->login->made_us + CORE_FRESH_US ? PROTO_OK
+                                                                               : PROTO_NOT_FRESH;
+}
+
+enum proto_code core_authority_may_give(const struct core_machine *m,
+                                        const struct core_authority *who, unsigned role)
+{
+    if (!core_authority_manages(who, role))
+        return PROTO_FORBIDDEN;
+    return role == PROTO_ROLE_owner || role == PROTO_ROLE_admin ? core_authority_fresh(m, who)
+                                                                : PROTO_OK;
+}
+
+/* ---- keys ---- */
+static bool is_stopped(struct core_machine *m, const struct proto_uuid *org,
+                       const struct core_apikey *key)
+{
+    const struct core_user *u = core_user_get(m, org, key->user);
+    return !u || core_user_key_stop(m, org, u, key) != 0;
 }
 
 static bool is_replaced(const struct core_machine *m, const struct core_apikey *key, uint32_t stale)
@@ -107,6 +176,8 @@ struct core_apikey *core_authority_key(struct core_machine *m, const struct core
         *code = PROTO_KEY_REVOKED;
     else if (key->expires_us != 0 && core_now_us(m) >= key->expires_us)
         *code = PROTO_KEY_EXPIRED;
+    else if (key->user != 0 && is_stopped(m, &who->org, key))
+        *code = PROTO_KEY_STOPPED;
     else
         return key;
     return NULL;
@@ -114,7 +185,5 @@ struct core_apikey *core_authority_key(struct core_machine *m, const struct core
 
 void core_authority_models(const struct core_apikey *key, uint32_t *n, struct proto_allowed *e)
 {
-    const uint8_t *q = key->allowed, *end = q + key->models_bytes;
-    for (*n = 0; *n < PROTO_MAX_allowed && q < end && end - q > q[0]; q += 1 + q[0])
-        e[(*n)++].model = core_str((const char *)q + 1, q[0]);
+    *n = core_models_unpack(key->allowed, key->models_bytes, e);
 }

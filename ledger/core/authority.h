@@ -10,7 +10,9 @@
 struct core_authority {
     enum proto_role role;
     struct proto_uuid org; /* the only one that it may name; none: any */
+    uint32_t rights;       /* enum proto_right */
     uint32_t key;
+    uint32_t user;            /* whose session or link it is; 0: no user's */
     uint32_t stale;           /* as in struct core_cred */
     struct core_login *login; /* NULL: it is none (login.h) */
 };
@@ -21,6 +23,22 @@ bool core_secret_taken(struct core_machine *m, const struct proto_hash *secret);
 bool core_authority_may(const struct core_machine *m, const struct core_authority *who,
                         const struct proto_command *c);
 bool core_authority_may_read(const struct core_authority *who, unsigned query_kind);
+/* The user who stands behind it: its own, or the maker of its admin token. 0: none. */
+uint32_t core_authority_person(struct core_machine *m, const struct core_authority *who);
+/* The highest role that it may give to a user, or take away; none: it manages no users. */
+enum proto_role core_authority_gives(const struct core_authority *who);
+static inline bool core_authority_manages(const struct core_authority *who, unsigned role)
+{
+    return proto_role_rank(role) <= proto_role_rank(core_authority_gives(who));
+}
+/* OK for the operator token, and for a session in its first CORE_FRESH_US. What comes from an admin
+ * token is never fresh: FORBIDDEN. */
+enum proto_code core_authority_fresh(const struct core_machine *m,
+                                     const struct core_authority *who);
+/* Whether it manages the role, and is fresh if that is admin or owner. */
+enum proto_code core_authority_may_give(const struct core_machine *m,
+                                        const struct core_authority *who, unsigned role);
+
 /* The record of a key that may be used now; else NULL, and *code says why. */
 struct core_apikey *core_authority_key(struct core_machine *m, const struct core_authority *who,
                                        enum proto_code *code);

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/budget_check.h"
 
+#include "ledger/core/budget_member.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/counter.h"
 #include "ledger/core/hold.h"
+#include "ledger/core/models.h"
 #include "ledger/core/name.h"
 #include "ledger/core/threshold.h"
+#include "ledger/core/user.h"
 
 #include <errno.h>
 
@@ -24,20 +27,50 @@ bool core_budget_is_shared(const struct core_counter_ref *ref)
 static bool is_own(const struct core_counter_ref *ref)
 {
     static const struct core_short_hash no_instance;
-    return !core_short_hash_eq(&ref->instance, &no_instance) && !core_budget_is_shared(ref);
+    return !core_short_hash_eq(&ref->instance, &no_instance) && !core_budget_is_shared(ref) &&
+           !core_is_member_instance(&ref->instance);
 }
 
 /* ---- which ones apply ---- */
-void core_budget_find(struct core_machine *m, const struct proto_uuid *org_id,
-                      const struct core_org *org, struct core_budget *b, struct proto_str name,
-                      struct core_budget_match *match)
+static inline void begin_match(struct core_machine *m, const struct core_org *org,
+                               struct core_budget *b, struct proto_str name,
+                               struct core_budget_match *match)
 {
-    name = core_name_plain(m, name);
     *match = (struct core_budget_match){.budget = b, .instance = name};
     match->window = core_budget_window(m, org, b);
     match->ref.budget = b->number;
     match->ref.generation = b->generation;
     match->ref.start_us = match->window.start_us;
+}
+
+static inline void end_match(struct core_machine *m, const struct proto_uuid *org_id,
+                             const struct core_org *org, struct core_budget_match *match)
+{
+    if (m->group.times_set != 0 && core_counter_lacks(m, org, match->budget, match->counter))
+        match->ahead = core_counter_ahead(m, org_id, org, match->budget, &match->ref, false);
+}
+
+void core_budget_find_member(struct core_machine *m, const struct proto_uuid *org_id,
+                             const struct core_org *org, struct core_budget *b, uint32_t user,
+                             struct core_budget_match *match)
+{
+    begin_match(m, org, b, no_name, match);
+    if (b->wildcard)
+        match->ref.instance = core_member_instance(user);
+    match->counter = core_counter_get(m, org_id, &match->ref);
+    end_match(m, org_id, org, match);
+}
+
+void core_budget_find(struct core_machine *m, const struct proto_uuid *org_id,
+                      const struct core_org *org, struct core_budget *b, struct proto_str name,
+                      struct core_budget_match *match)
+{
+    name = core_name_plain(m, name);
+    if (b->scope == PROTO_SCOPE_member) {
+        core_budget_find_member(m, org_id, org, b, core_member_named(name), match);
+        return;
+    }
+    begin_match(m, org, b, name, match);
     if (b->wildcard) {
         struct proto_hash h;
         proto_sha256_of(name.p, name.n, &h);
@@ -49,21 +82,43 @@ void core_budget_find(struct core_machine *m, const struct proto_uuid *org_id,
         match->ref.instance = shared;
         match->counter = core_counter_get(m, org_id, &match->ref);
     }
-    if (m->group.times_set != 0 && core_counter_lacks(m, org, b, match->counter))
-        match->ahead = core_counter_ahead(m, org_id, org, b, &match->ref, false);
+    end_match(m, org_id, org, match);
+}
+
+static bool counts_model(const struct core_budget *b, const struct proto_candidate *c)
+{
+    struct proto_allowed patterns[PROTO_MAX_allowed];
+    for (uint32_t i = core_models_of_budget(b, patterns); i > 0; i--) {
+        const struct proto_str p = patterns[i - 1].model;
+        if (proto_model_matches(p, c->model) || proto_model_matches(p, c->alias) ||
+            proto_model_matches(p, c->price))
+            return true;
+    }
+    return false;
+}
+
+/* A budget for some models is found when the model is known, in a second look at the scopes. */
+static bool is_due(const struct core_budget *b, struct core_budget_matches *matches)
+{
+    if (b->models_bytes == 0)
+        return !matches->again;
+    matches->narrowed = true;
+    return matches->model && counts_model(b, matches->model);
 }
 
 static void add_budget(struct core_machine *m, const struct core_subject *s, uint32_t number,
                        struct proto_str name, struct core_budget_matches *matches)
 {
     struct core_budget *b = core_get_numbered(m, CORE_TABLE_budget, &s->org_id, number);
-    if (!b || b->deleted)
+    if (!b || b->deleted || !is_due(b, matches))
         return;
-    if (matches->n == CORE_HOLD_COUNTERS) {
+    if (matches->n == CORE_HOLD_COUNTERS)
         matches->overflow = true;
-        return;
-    }
-    core_budget_find(m, &s->org_id, s->org, b, name, &matches->e[matches->n++]);
+    else if (b->scope == PROTO_SCOPE_member)
+        core_budget_find_member(m, &s->org_id, s->org, b, s->apikey->user,
+                                &matches->e[matches->n++]);
+    else
+        core_budget_find(m, &s->org_id, s->org, b, name, &matches->e[matches->n++]);
 }
 
 static void add_indexed(struct core_machine *m, const struct core_subject *s, uint8_t scope,
@@ -96,11 +151,28 @@ static void add_numbered(struct core_machine *m, const struct core_subject *s, u
         add_indexed(m, s, scope, false, subject, no_name, matches);
 }
 
-void core_budget_match(struct core_machine *m, const struct core_subject *s,
-                       struct core_budget_matches *matches)
+static void add_of_member(struct core_machine *m, const struct core_subject *s,
+                          struct core_budget_matches *matches)
 {
-    matches->n = 0;
-    matches->overflow = matches->running = false;
+    const uint32_t user = s->apikey->user;
+    const struct core_user *u = core_user_get(m, &s->org_id, user);
+    const struct core_budget_index *defaults = core_member_budgets(m, &s->org_id, 0);
+    const bool has_own = u && u->budgets > 0;
+    if (has_own)
+        add_indexed(m, s, PROTO_SCOPE_member, false, user, no_name, matches);
+    for (uint32_t i = 0; defaults && i < defaults->n; i++) {
+        const uint32_t number = defaults->budget[i];
+        const struct core_budget *b =
+            has_own ? core_get_numbered(m, CORE_TABLE_budget, &s->org_id, number) : NULL;
+        if (!b || !core_budget_is_replaced(m, &s->org_id, b, user))
+            add_budget(m, s, number, no_name, matches);
+    }
+}
+
+/* All scopes but `model`. */
+static void add_of_caller(struct core_machine *m, const struct core_subject *s,
+                          struct core_budget_matches *matches)
+{
     add_numbered(m, s, PROTO_SCOPE_org, 0, matches);
     if (s->team != 0)
         add_numbered(m, s, PROTO_SCOPE_team, s->team, matches);
@@ -110,6 +182,17 @@ void core_budget_match(struct core_machine *m, const struct core_subject *s,
     add_named(m, s, PROTO_SCOPE_customer, s->customer, matches);
     add_named(m, s, PROTO_SCOPE_user, s->user, matches);
     add_named(m, s, PROTO_SCOPE_session, s->session, matches);
+    if (s->apikey->user != 0)
+        add_of_member(m, s, matches);
+}
+
+void core_budget_match(struct core_machine *m, const struct core_subject *s,
+                       struct core_budget_matches *matches)
+{
+    matches->n = 0;
+    matches->overflow = matches->running = matches->narrowed = matches->again = false;
+    matches->model = NULL;
+    add_of_caller(m, s, matches);
     matches->any_model = matches->n;
 }
 
@@ -121,19 +204,31 @@ static bool is_other_name(const struct core_machine *m, struct proto_str other,
            !proto_str_eq(other, core_name_plain(m, name));
 }
 
+static void add_of_model(struct core_machine *m, const struct core_subject *s,
+                         const struct proto_candidate *model, struct core_budget_matches *matches)
+{
+    add_named(m, s, PROTO_SCOPE_model, model->model, matches);
+    if (is_other_name(m, model->alias, model->model)) /* a `*` budget has counted it already */
+        add_indexed(m, s, PROTO_SCOPE_model, false, 0, model->alias, matches);
+    if (is_other_name(m, model->price, model->model) && !proto_str_eq(model->price, model->alias))
+        add_indexed(m, s, PROTO_SCOPE_model, false, 0, model->price, matches);
+}
+
 void core_budget_match_model(struct core_machine *m, const struct core_subject *s,
                              const struct proto_candidate *model,
                              struct core_budget_matches *matches)
 {
     matches->n = matches->any_model;
     matches->overflow = false;
-    add_named(m, s, PROTO_SCOPE_model, model->model, matches);
-    if (s->org->budgets_in_scope[PROTO_SCOPE_model] == 0)
-        return;
-    if (is_other_name(m, model->alias, model->model)) /* a `*` budget has counted it already */
-        add_indexed(m, s, PROTO_SCOPE_model, false, 0, model->alias, matches);
-    if (is_other_name(m, model->price, model->model) && !proto_str_eq(model->price, model->alias))
-        add_indexed(m, s, PROTO_SCOPE_model, false, 0, model->price, matches);
+    matches->model = model;
+    if (s->org->budgets_in_scope[PROTO_SCOPE_model] != 0)
+        add_of_model(m, s, model, matches);
+    if (matches->narrowed) {
+        matches->again = true;
+        add_of_caller(m, s, matches);
+        matches->again = false;
+    }
+    matches->model = NULL;
 }
 
 void core_budget_match_hold(struct core_machine *m, const struct proto_uuid *org_id,
@@ -215,7 +310,8 @@ static bool tighter(const struct core_budget_match *a, const struct core_budget_
 struct proto_str core_budget_instance(const struct core_budget_match *match)
 {
     const struct core_budget *b = match->budget;
-    if (core_budget_is_shared(&match->ref)) /* the counter is not this caller's */
+    if (core_budget_is_shared(&match->ref) /* the counter is not this caller's */ ||
+        b->scope == PROTO_SCOPE_member)
         return no_name;
     return b->wildcard ? match->instance : core_str(b->selector, b->selector_n);
 }
@@ -237,7 +333,7 @@ static enum proto_code refuse(struct core_machine *m, const struct core_budget_m
         .org = *org,
         .budget = match->ref.budget,
         .scope = b->scope,
-        .subject = b->subject,
+        .subject = core_budget_subject(b, &match->ref),
         .instance = core_name_of(m, org, b->scope, b->subject, core_budget_instance(match)),
         .shared = core_budget_is_shared(&match->ref),
         .label = core_str(b->label, b->label_n),
@@ -269,6 +365,23 @@ enum proto_code core_budget_check(struct core_machine *m, const struct core_budg
             tightest = match;
     }
     return tightest ? refuse(m, tightest, org, amount, r) : PROTO_OK;
+}
+
+struct core_budget_left core_budget_left(const struct core_budget_matches *matches)
+{
+    const struct core_budget_match *tightest = NULL;
+    for (uint32_t i = 0; i < matches->n; i++) {
+        const struct core_budget_match *match = &matches->e[i];
+        const struct core_budget *b = match->budget;
+        if ((b->scope == PROTO_SCOPE_key || b->scope == PROTO_SCOPE_member) && blocks(b) &&
+            b->limit != PROTO_NO_LIMIT && (!tightest || tighter(match, tightest)))
+            tightest = match;
+    }
+    if (!tightest)
+        return (struct core_budget_left){0};
+    const int64_t left = headroom(tightest), end_us = tightest->window.end_us;
+    return (struct core_budget_left){tightest->ref.budget, core_budget_limit(tightest),
+                                     left > 0 ? left : 0, end_us == INT64_MAX ? 0 : end_us};
 }
 
 bool core_budget_above_soft(const struct core_budget_match *match, int64_t amount)

@@ -30,6 +30,9 @@ struct core_budget_matches {
     uint32_t n;
     uint32_t any_model; /* the first ones apply whatever the model is */
     bool overflow;      /* there are more than CORE_HOLD_COUNTERS */
+    bool narrowed;      /* some were passed that count only some models */
+    bool again;         /* only those are looked for */
+    const struct proto_candidate *model; /* while its budgets are looked for; else NULL */
     bool running;       /* they are of an open hold, not of a new one */
     struct core_budget_match e[CORE_HOLD_COUNTERS];
 };
@@ -38,6 +41,10 @@ struct core_budget_matches {
 void core_budget_find(struct core_machine *m, const struct proto_uuid *org_id,
                       const struct core_org *org, struct core_budget *b, struct proto_str name,
                       struct core_budget_match *match);
+/* The same for a budget of the scope member. */
+void core_budget_find_member(struct core_machine *m, const struct proto_uuid *org_id,
+                             const struct core_org *org, struct core_budget *b, uint32_t user,
+                             struct core_budget_match *match);
 /* Whether it is the counter that new names share (name.h). */
 bool core_budget_is_shared(const struct core_counter_ref *ref);
 /* The name that a refusal gives; empty if several names share the counter, or there is none. */
@@ -65,6 +72,12 @@ void core_budget_match_hold(struct core_machine *m, const struct proto_uuid *org
 enum proto_code core_budget_check(struct core_machine *m, const struct core_budget_matches *matches,
                                   const struct proto_uuid *org, int64_t amount,
                                   struct proto_result *r);
+/* The fields of that name in proto_reserved. */
+struct core_budget_left {
+    uint32_t budget;
+    int64_t limit, left, reset_us;
+};
+struct core_budget_left core_budget_left(const struct core_budget_matches *matches);
 /* x is refused. If x->r names one of these budgets as the cause, people may be told (threshold.h). */
 void core_budget_tell_refusal(struct core_machine *m, struct core_command *x,
                               const struct core_budget_matches *matches);

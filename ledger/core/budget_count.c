@@ -2,6 +2,7 @@
 #include "ledger/core/budget_count.h"
 
 #include "ledger/core/budget_check.h"
+#include "ledger/core/budget_member.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/name.h"
 #include "ledger/core/threshold.h"
@@ -54,4 +55,27 @@ void core_budget_count(struct core_machine *m, struct core_command *x, struct co
         added = core_add_capped(added, raise_counter(m, x, b, &c));
     proto_text_put(&x->after, " counted=");
     proto_text_money(&x->after, added);
+}
+
+void core_budget_carry(struct core_machine *m, struct core_command *x, struct core_budget *own,
+                       bool to_own)
+{
+    const bool is_own = own->scope == PROTO_SCOPE_member && !own->wildcard;
+    const struct core_budget_index *defaults =
+        is_own ? core_member_budgets(m, &x->org_id, 0) : NULL;
+    for (uint32_t i = 0; defaults && i < defaults->n; i++) {
+        struct core_budget *b =
+            core_get_numbered(m, CORE_TABLE_budget, &x->org_id, defaults->budget[i]);
+        struct core_budget_match from, to;
+        if (!b || b->window != own->window || !core_budget_replaces(own, b))
+            continue;
+        core_budget_find_member(m, &x->org_id, x->org, to_own ? b : own, own->subject, &from);
+        core_budget_find_member(m, &x->org_id, x->org, to_own ? own : b, own->subject, &to);
+        const int64_t missing = core_budget_spent(&from) - core_budget_spent(&to);
+        if (missing <= 0)
+            continue;
+        struct core_counter *counter = core_budget_use(m, &x->org_id, &to);
+        counter->spent += missing;
+        counter->revision = 0; /* the next reserve looks at its thresholds */
+    }
 }

@@ -3,7 +3,9 @@
  * The raise stands in the window's counter. So calls that began under it may end under it.
  */
 #include "ledger/core/budget_check.h"
+#include "ledger/core/budget_member.h"
 #include "ledger/core/handler.h"
+#include "ledger/core/user.h"
 
 static enum proto_code raise_check(const struct proto_command *c)
 {
@@ -12,6 +14,11 @@ static enum proto_code raise_check(const struct proto_command *c)
 
 static void print_raise(struct proto_text *t, const struct core_budget_match *match)
 {
+    if (match->budget->scope == PROTO_SCOPE_member) { /* first, so that audit.c finds the address */
+        proto_text_put(t, "member=");
+        proto_text_uint(t, core_budget_subject(match->budget, &match->ref));
+        proto_text_put(t, " ");
+    }
     proto_text_put(t, "budget=");
     proto_text_uint(t, match->ref.budget);
     if (match->instance.n > 0) {
@@ -38,6 +45,10 @@ static void raise_run(struct core_machine *m, struct core_command *x)
     }
     if ((b->wildcard != 0) != (c->name.n > 0)) {
         core_answer(x, PROTO_MALFORMED);
+        return;
+    }
+    if (core_budget_is_default(b) && !core_user_live(m, &x->org_id, core_member_named(c->name))) {
+        core_answer(x, PROTO_MEMBER_UNKNOWN);
         return;
     }
     core_budget_find(m, &x->org_id, x->org, b, c->name, &match);

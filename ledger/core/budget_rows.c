@@ -2,20 +2,46 @@
  * The queries `budgets` and `budget`: budgets with what they have counted.
  */
 #include "ledger/core/budget_check.h"
+#include "ledger/core/budget_member.h"
+#include "ledger/core/models.h"
 #include "ledger/core/name.h"
 #include "ledger/core/page.h"
+#include "ledger/core/user.h"
 
-/* name: whose counter is shown, if the budget has one for each. */
-static bool budget_row_of(struct page *p, uint32_t number, struct proto_str name)
+/* The user whose personal key asks; 0: none. */
+static uint32_t asking_user(struct page *p)
+{
+    const struct core_apikey *key = core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, p->who.key);
+    return key ? key->user : 0;
+}
+
+static bool binds_member(struct page *p, const struct core_budget *b, uint32_t user)
+{
+    if (b->scope != PROTO_SCOPE_member || b->deleted || user == 0)
+        return false;
+    return b->wildcard ? !core_budget_is_replaced(p->m, &p->q->org, b, user) : b->subject == user;
+}
+
+/* name, user: whose counter is shown, if the budget has one for each. */
+static bool budget_row_of(struct page *p, uint32_t number, struct proto_str name, uint32_t user)
 {
     struct core_budget *b = core_get_numbered(p->m, CORE_TABLE_budget, &p->q->org, number);
     struct core_budget_match found;
     if (!b)
         return true;
-    if (p->who.role == PROTO_ROLE_key && (b->scope != PROTO_SCOPE_key || b->subject != p->who.key))
-        return true;
-    core_budget_find(p->m, &p->q->org, p->org, b, name, &found);
-    const bool counts = !b->wildcard || name.n > 0;
+    if (p->who.role == PROTO_ROLE_key) {
+        user = asking_user(p);
+        if ((b->scope != PROTO_SCOPE_key || b->subject != p->who.key) && !binds_member(p, b, user))
+            return true;
+    }
+    const bool personal = b->scope == PROTO_SCOPE_member;
+    if (personal) {
+        name = core_str("", 0);
+        core_budget_find_member(p->m, &p->q->org, p->org, b, user, &found);
+    } else {
+        core_budget_find(p->m, &p->q->org, p->org, b, name, &found);
+    }
+    const bool counts = !b->wildcard || (personal ? user != 0 : name.n > 0);
     struct proto_budget_row v = {
         .budget = number,
         .generation = b->generation,
@@ -46,6 +72,9 @@ static bool budget_row_of(struct page *p, uint32_t number, struct proto_str name
             core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, b->subject);
         v.key_revoked = key && key->revoked;
     }
+    v.models.n = core_models_of_budget(b, v.models.e);
+    v.member = personal ? core_budget_subject(b, &found.ref) : 0;
+    v.address = core_user_address(p->m, &p->q->org, v.member);
     if (v.limit != PROTO_NO_LIMIT)
         v.left = core_add_capped(v.limit, v.raised) - v.spent - v.held;
     else
@@ -57,19 +86,35 @@ static bool budget_row_of(struct page *p, uint32_t number, struct proto_str name
 
 static bool budget_row(struct page *p, uint32_t number)
 {
-    return budget_row_of(p, number, core_str("", 0));
+    return budget_row_of(p, number, core_str("", 0), 0);
+}
+
+static void list_binding(struct page *p, const struct core_budget_index *index, uint32_t user)
+{
+    for (uint32_t i = 0; index && i < index->n; i++) {
+        const struct core_budget *b =
+            core_get_numbered(p->m, CORE_TABLE_budget, &p->q->org, index->budget[i]);
+        if (b && binds_member(p, b, user))
+            (void)budget_row_of(p, b->number, core_str("", 0), user);
+    }
 }
 
 static void read_budgets(struct page *p)
 {
-    core_page_list(p, p->org->budgets, budget_row);
+    const uint32_t user = p->q->of;
+    if (user == 0 || p->who.role == PROTO_ROLE_key) {
+        core_page_list(p, p->org->budgets, budget_row);
+    } else if (core_user_get(p->m, &p->q->org, user)) {
+        list_binding(p, core_member_budgets(p->m, &p->q->org, user), user);
+        list_binding(p, core_member_budgets(p->m, &p->q->org, 0), user);
+    }
 }
 
 const struct core_reader core_read_budgets = {.rows = read_budgets};
 
 static void read_budget(struct page *p)
 {
-    (void)budget_row_of(p, p->q->of, p->q->name);
+    (void)budget_row_of(p, p->q->of, p->q->name, core_member_named(p->q->name));
     if (p->n == 0)
         p->code = PROTO_BUDGET_UNKNOWN;
 }

@@ -5,8 +5,10 @@
 #include "ledger/core/calendar.h"
 #include "ledger/core/counter.h"
 #include "ledger/core/limit_index.h"
+#include "ledger/core/models.h"
 #include "ledger/core/name.h"
 #include "ledger/core/rules.h"
+#include "ledger/core/user.h"
 
 #include <errno.h>
 
@@ -68,10 +70,11 @@ static void index_remove(struct core_machine *m, struct core_command *x,
 
 /* ---- parents and children ----
  * The org's budgets are the parents of all others, and a team's are parents of its keys' budgets. A
- * budget must not allow more than a parent whose window is at least as long. */
+ * budget must not allow more than a parent whose window is at least as long. One for some models is no
+ * parent. */
 static bool is_ceiling(const struct core_budget *b)
 {
-    return b->mode != PROTO_MODE_alert_only && b->limit != PROTO_NO_LIMIT;
+    return b->mode != PROTO_MODE_alert_only && b->limit != PROTO_NO_LIMIT && b->models_bytes == 0;
 }
 
 /* The lowest-numbered budget of a parent that allows less than b. */
@@ -164,6 +167,20 @@ static struct proto_str downgrade_of(const struct core_budget *b)
     return core_str(b ? b->downgrade : "", b ? b->downgrade_n : 0);
 }
 
+static void count_in_scope(struct core_machine *m, struct core_command *x,
+                           const struct core_budget *b, int more)
+{
+    if (b->scope != PROTO_SCOPE_member) {
+        x->org->budgets_in_scope[b->scope] = (uint16_t)(x->org->budgets_in_scope[b->scope] + more);
+        return;
+    }
+    struct core_user *u = core_user_get(m, &x->org_id, b->subject);
+    if (u) {
+        u->budgets = (uint8_t)(u->budgets + more);
+        core_touch(m, u);
+    }
+}
+
 /* `to` counts in the place of `from`. Each may be NULL. */
 static void recount(struct core_machine *m, struct core_command *x, const struct core_budget *from,
                     const struct core_budget *to)
@@ -171,11 +188,11 @@ static void recount(struct core_machine *m, struct core_command *x, const struct
     core_rules_change(m, x, downgrade_of(from), downgrade_of(to));
     if (from) {
         x->org->live_budgets--;
-        x->org->budgets_in_scope[from->scope]--;
+        count_in_scope(m, x, from, -1);
     }
     if (to) {
         x->org->live_budgets++;
-        x->org->budgets_in_scope[to->scope]++;
+        count_in_scope(m, x, to, 1);
     }
     core_touch(m, x->org);
 }
@@ -200,6 +217,8 @@ static bool scope_is_valid(const struct proto_budget_put *b)
         return false;
     if (b->scope == PROTO_SCOPE_team || b->scope == PROTO_SCOPE_key)
         return b->subject != 0 && b->selector.n == 0;
+    if (b->scope == PROTO_SCOPE_member)
+        return proto_str_eq(b->selector, proto_str_of(b->subject != 0 ? "" : "*"));
     return b->subject == 0 && (b->selector.n > 0) == (b->scope != PROTO_SCOPE_org);
 }
 
@@ -211,6 +230,17 @@ static bool mode_is_valid(const struct proto_budget_put *b)
     return b->mode >= 1 && b->mode <= PROTO_MODE_LAST && (b->downgrade_to.n > 0) == downgrades &&
            (b->rpm > 0) == throttles && (b->soft_limit > 0 || !throttles) &&
            (b->limit != PROTO_NO_LIMIT || throttles);
+}
+
+static bool models_are_valid(const struct proto_budget_put *b)
+{
+    size_t bytes = 0;
+    for (uint32_t i = 0; i < b->models.n; i++) {
+        if (b->models.e[i].model.n == 0)
+            return false;
+        bytes += 1 + b->models.e[i].model.n;
+    }
+    return bytes <= PROTO_PATTERNS_BYTES;
 }
 
 static enum proto_code settings_check(const struct proto_budget_put *b)
@@ -235,6 +265,8 @@ static bool is_partial(const struct proto_budget_put *b)
 static enum proto_code put_check(const struct proto_command *c)
 {
     const struct proto_budget_put *b = &c->body.budget_put;
+    if (!models_are_valid(b))
+        return PROTO_MALFORMED;
     return is_partial(b) ? PROTO_OK : settings_check(b); /* put_run checks the whole budget */
 }
 
@@ -281,6 +313,16 @@ static void fill(struct core_budget *b, const struct proto_budget_put *c)
     memcpy(b->downgrade, c->downgrade_to.p, c->downgrade_to.n);
 }
 
+/* A sender that knows no models must not take them from a budget. */
+static void fill_models(struct core_budget *b, const struct proto_budget_put *c)
+{
+    if (is_partial(c) ? !proto_is_given(c->given, offsetof(struct proto_budget_put_nth, models))
+                      : c->models.n == 0)
+        return;
+    memset(b->models, 0, sizeof b->models);
+    b->models_bytes = core_models_pack(c->models.n, c->models.e, b->models);
+}
+
 static bool same_subject(const struct core_budget *a, const struct core_budget *b)
 {
     return a->scope == b->scope && a->subject == b->subject && a->selector_n == b->selector_n &&
@@ -296,14 +338,13 @@ enum proto_code core_budget_scope_check(struct core_machine *m, const struct pro
     }
     if (scope == PROTO_SCOPE_key)
         return core_get_numbered(m, CORE_TABLE_key, org, subject) ? PROTO_OK : PROTO_KEY_UNKNOWN;
+    if (scope == PROTO_SCOPE_member && subject != 0)
+        return core_user_live(m, org, subject) ? PROTO_OK : PROTO_MEMBER_UNKNOWN;
     return PROTO_OK;
 }
 
-static void print_budget(struct proto_text *t, const struct core_budget *b)
+static void print_scope(struct proto_text *t, const struct core_budget *b)
 {
-    proto_text_put(t, "budget=");
-    proto_text_uint(t, b->number);
-    proto_text_put(t, " ");
     proto_text_put(t, proto_scope_name(b->scope));
     if (b->subject) {
         proto_text_put(t, "=");
@@ -311,6 +352,20 @@ static void print_budget(struct proto_text *t, const struct core_budget *b)
     } else if (b->selector_n) {
         proto_text_put(t, "=");
         proto_text_json(t, core_str(b->selector, b->selector_n));
+    }
+}
+
+static void print_budget(struct proto_text *t, const struct core_budget *b)
+{
+    if (b->scope == PROTO_SCOPE_member) { /* first, so that audit.c finds the address */
+        print_scope(t, b);
+        proto_text_put(t, " ");
+    }
+    proto_text_put(t, "budget=");
+    proto_text_uint(t, b->number);
+    if (b->scope != PROTO_SCOPE_member) {
+        proto_text_put(t, " ");
+        print_scope(t, b);
     }
     proto_text_put(t, " ");
     proto_text_put(t, proto_window_name(b->window));
@@ -330,6 +385,11 @@ static void print_budget(struct proto_text *t, const struct core_budget *b)
     if (b->rpm) {
         proto_text_put(t, " rpm=");
         proto_text_uint(t, b->rpm);
+    }
+    struct proto_allowed models[PROTO_MAX_allowed];
+    for (uint32_t i = 0, n = core_models_of_budget(b, models); i < n; i++) {
+        proto_text_put(t, i ? "," : " models=");
+        proto_text_json(t, models[i].model);
     }
 }
 
@@ -406,6 +466,8 @@ static void store(struct core_machine *m, struct core_command *x, struct core_bu
     struct core_key k;
     bool same = old && same_subject(old, b);
     const struct core_budget *counted = if_counted(m, x, b);
+    if (old)
+        core_budget_carry(m, x, old, false);
     recount(m, x, if_counted(m, x, old), counted);
     if (old && !same) {
         index_remove(m, x, old);
@@ -425,6 +487,7 @@ static void store(struct core_machine *m, struct core_command *x, struct core_bu
     if (!same)
         index_add(m, x, old);
     index_limit(m, x, old, counted != NULL);
+    core_budget_carry(m, x, old, true);
 }
 
 static void put_run(struct core_machine *m, struct core_command *x)
@@ -446,12 +509,15 @@ static void put_run(struct core_machine *m, struct core_command *x)
     if (is_partial(c)) {
         now = settings(old);
         proto_budget_put_merge(&now, c);
-        code = settings_check(&now);
+        const bool early =
+            now.scope == PROTO_SCOPE_member && core_machine_level(m) < PROTO_LEVEL_PEOPLE;
+        code = early ? PROTO_MALFORMED : settings_check(&now);
     }
     if (!proto_str_eq(now.selector,
                       core_str(b.selector, b.selector_n))) /* else it keeps its counters */
         now.selector = core_name_plain(m, now.selector);
     fill(&b, &now);
+    fill_models(&b, c);
     if (code == PROTO_OK)
         code = core_budget_count_check(x, &b);
     if (code == PROTO_OK)
@@ -489,12 +555,11 @@ static struct core_budget of_key(const struct core_command *x, uint32_t key)
     return b;
 }
 
-bool core_budget_of_key_fits(struct core_machine *m, struct core_command *x)
+bool core_budget_of_key_fits(struct core_machine *m, struct core_command *x, uint32_t team)
 {
     const struct core_budget b = of_key(x, 0);
-    const struct core_budget *conflict =
-        lower_number(lower_parent(m, x, &b, PROTO_SCOPE_org, 0),
-                     lower_parent(m, x, &b, PROTO_SCOPE_team, x->c->body.key_create.team));
+    const struct core_budget *conflict = lower_number(
+        lower_parent(m, x, &b, PROTO_SCOPE_org, 0), lower_parent(m, x, &b, PROTO_SCOPE_team, team));
     if (is_full(x->org))
         core_answer(x, PROTO_QUOTA_EXCEEDED);
     else if (conflict)
@@ -515,6 +580,7 @@ void core_budget_of_key_make(struct core_machine *m, struct core_command *x, uin
 /* ---- delete ---- */
 static void delete_budget(struct core_machine *m, struct core_command *x, struct core_budget *b)
 {
+    core_budget_carry(m, x, b, false);
     index_remove(m, x, b);
     recount(m, x, if_counted(m, x, b), NULL);
     b->deleted = 1;
@@ -522,12 +588,13 @@ static void delete_budget(struct core_machine *m, struct core_command *x, struct
     index_limit(m, x, b, false);
 }
 
-uint32_t core_budget_delete_team(struct core_machine *m, struct core_command *x, uint32_t team)
+uint32_t core_budget_delete_all(struct core_machine *m, struct core_command *x, uint8_t scope,
+                                uint32_t subject)
 {
-    const struct core_budget of_team = {.scope = PROTO_SCOPE_team, .subject = team};
+    const struct core_budget whose = {.scope = scope, .subject = subject};
     const struct core_budget_index *index;
     uint32_t n = 0;
-    while (n < CORE_BUDGETS_PER_SUBJECT && (index = index_get(m, &x->org_id, &of_team)) != NULL) {
+    while (n < CORE_BUDGETS_PER_SUBJECT && (index = index_get(m, &x->org_id, &whose)) != NULL) {
         struct core_budget *b = budget_get(m, &x->org_id, index->budget[0]);
         if (!b) {
             core_fail(m, -EIO, "the index of budgets names one that does not exist");

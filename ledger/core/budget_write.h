@@ -7,7 +7,7 @@
 
 #include "ledger/core/handler.h"
 
-/* Whether the team or key exists; other scopes have no such subject. */
+/* Whether the team, key or member exists; other scopes have no such subject. */
 enum proto_code core_budget_scope_check(struct core_machine *m, const struct proto_uuid *org,
                                         uint8_t scope, uint32_t subject);
 /* Whether a budget or limit of this subject uses up the org's quota. One of a revoked key does not,
@@ -17,9 +17,10 @@ bool core_budget_scope_counts(struct core_machine *m, const struct proto_uuid *o
 /* The budgets of this key have counted until now. */
 void core_budget_free_key(struct core_machine *m, struct core_command *x, uint32_t key);
 /* The budget of the key_create in x. _fits comes before the key is made; false: x is answered. */
-bool core_budget_of_key_fits(struct core_machine *m, struct core_command *x);
+bool core_budget_of_key_fits(struct core_machine *m, struct core_command *x, uint32_t team);
 void core_budget_of_key_make(struct core_machine *m, struct core_command *x, uint32_t key);
-/* Deletes the budgets of a team that is being deleted. Returns how many there were. */
-uint32_t core_budget_delete_team(struct core_machine *m, struct core_command *x, uint32_t team);
+/* Deletes the budgets of a team or member that goes. Returns how many there were. */
+uint32_t core_budget_delete_all(struct core_machine *m, struct core_command *x, uint8_t scope,
+                                uint32_t subject);
 
 #endif

@@ -6,6 +6,7 @@
 #include "ledger/core/call.h"
 #include "ledger/core/overrun.h"
 #include "ledger/core/rate.h"
+#include "ledger/core/user.h"
 #include "proto/money.h"
 
 static int64_t least(int64_t a, int64_t b)
@@ -126,6 +127,11 @@ static void count_for_key(const struct payment *p, int64_t spent)
         return;
     key->spent = core_add_capped(key->spent, spent);
     core_touch(p->m, key);
+    struct core_user *u = key->revoked ? core_user_get(p->m, p->org_id, key->user) : NULL;
+    if (u) { /* it has taken over the sum of the key */
+        u->spent = core_add_capped(u->spent, spent);
+        core_touch(p->m, u);
+    }
 }
 
 static void tell(const struct payment *p)

@@ -21,11 +21,13 @@ static bool answer_extended(struct core_machine *m, struct core_command *x)
     return true;
 }
 
-/* All sessions of a token share its ids. So a retry after a new sign-in does not run again. */
+/* All sessions of a token share its ids. So a retry after a new sign-in does not run again.
+ * The org is the one that the command came with: a sign-in finds another while it runs. */
 static void command_key(struct core_key *k, const struct core_command *x)
 {
     const struct proto_command_head *head = &x->c->head;
-    core_key_command(k, &x->org_id, x->who.login ? &x->who.login->root : &head->cred, &head->id);
+    const struct proto_uuid *org = proto_uuid_none(&x->who.org) ? &head->org : &x->who.org;
+    core_key_command(k, org, x->who.login ? &x->who.login->root : &head->cred, &head->id);
 }
 
 bool core_dedup_find(struct core_machine *m, struct core_command *x)

@@ -73,7 +73,9 @@ static enum proto_code find_sender(struct core_machine *m, struct core_command *
         return PROTO_UNAUTHENTICATED;
     if (!core_authority_may(m, &x->who, x->c))
         return PROTO_FORBIDDEN;
-    return find_org(m, x);
+    const struct core_handler *handler = handlers[x->c->head.kind];
+    const enum proto_code code = find_org(m, x);
+    return code == PROTO_OK && handler->may ? handler->may(m, x) : code;
 }
 
 /* ---- carrying it out ---- */
@@ -100,7 +102,7 @@ static void run_once(struct core_machine *m, struct core_command *x)
         core_allowance_use(m, x);
     if (!x->unrecorded && !x->trial)
         core_dedup_record(m, x);
-    if (x->r->code == PROTO_OK && !proto_command_hot(kind))
+    if ((x->r->code == PROTO_OK || x->audited) && !proto_command_hot(kind))
         core_audit_write(m, x);
 }
 

@@ -47,7 +47,7 @@ static enum proto_code decide(struct core_machine *m, struct core_command *x,
     const struct proto_extend *c = &x->c->body.extend;
     struct core_short_hash token = core_short_hash_of(&c->token);
     if (x->org->paused)
-        return PROTO_PAUSED;
+        return x->org->paused == CORE_ORG_DELETED ? PROTO_KEY_REVOKED : PROTO_PAUSED;
     if (!h)
         return core_closed_get(m, &x->org_id, &c->hold) ? PROTO_HOLD_CLOSED : PROTO_HOLD_UNKNOWN;
     if (!core_short_hash_eq(&h->token, &token))

@@ -20,6 +20,7 @@ struct core_command {
     struct core_short_hash digest; /* of the bytes; not set for settle and release */
     struct proto_result *r;
     bool unrecorded; /* nothing was decided: the same id may come again */
+    bool audited;    /* it is refused, but has changed something: the audit trail shows it */
     bool trial;      /* only find out whether it is refused; change nothing (core_machine_trial) */
     bool idle;       /* in a trial: no earlier reserve waits */
     bool changes;    /* the answer of a trial: it is not refused, so it would change the state */
@@ -40,6 +41,9 @@ struct core_handler {
     /* Whether the values are right by themselves: OK, MALFORMED or AMOUNT_INVALID. Looks at nothing
      * but the command. NULL: all values are. */
     enum proto_code (*check)(const struct proto_command *c);
+    /* Narrows the right of its row by what the command is about: OK, or the refusal, which leaves no
+     * record. Changes nothing. NULL: the right is enough. */
+    enum proto_code (*may)(struct core_machine *m, const struct core_command *x);
     /* Decides everything first, then changes the state. So a refusal changes nothing but the record
      * of the refusal. Fills in x->r. Those of hot commands obey x->trial; no other one is called in
      * a trial. */

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/login.h"
 
+#include "ledger/core/user.h"
+
 struct core_login *core_login_get(struct core_machine *m, const struct proto_hash *cred)
 {
     struct core_key k;
@@ -9,17 +11,49 @@ struct core_login *core_login_get(struct core_machine *m, const struct proto_has
     return login && m->at.clock_us < login->until_us ? login : NULL;
 }
 
+bool core_token_vouched(struct core_machine *m, const struct proto_uuid *org, uint32_t number,
+                        const struct core_token *t)
+{
+    const struct core_user *u = core_user_get(m, org, t->user);
+    return t->user == 0 || (core_user_vouches(u) && number > u->tokens_before);
+}
+
+static bool comes_from_operator(const struct core_machine *m, const struct core_login *login)
+{
+    return memcmp(&login->root, &m->group.operator_hash, sizeof login->root) == 0;
+}
+
+static bool user_keeps(struct core_machine *m, const struct core_login *login)
+{
+    const struct core_user *u = core_user_live(m, &login->org, login->user);
+    if (!u)
+        return false;
+    if (login->kind == CORE_LOGIN_SESSION)
+        return u->session[login->serial % CORE_USER_SESSIONS].serial == login->serial;
+    if (login->method == PROTO_SIGN_IN_operator)
+        return u->link[1] == login->serial && comes_from_operator(m, login);
+    return u->link[0] == login->serial && !core_user_needs_sso(m, &login->org, u);
+}
+
+static bool is_valid(struct core_machine *m, const struct core_login *login)
+{
+    if (!proto_uuid_none(&login->org) && core_org_is_deleted(m, &login->org))
+        return false;
+    if (login->kind == CORE_LOGIN_INVITE)
+        return true; /* it can tell its state, whatever that is */
+    if (login->user != 0)
+        return user_keeps(m, login);
+    if (login->token == 0)
+        return comes_from_operator(m, login);
+    const struct core_token *t = core_get_numbered(m, CORE_TABLE_token, &login->org, login->token);
+    return t && !t->revoked && (t->expires_us == 0 || core_now_us(m) < t->expires_us) &&
+           core_token_vouched(m, &login->org, login->token, t);
+}
+
 struct core_login *core_login_valid(struct core_machine *m, const struct proto_hash *cred)
 {
     struct core_login *login = core_login_get(m, cred);
-    if (!login)
-        return NULL;
-    if (login->token == 0)
-        return memcmp(&login->root, &m->group.operator_hash, sizeof login->root) == 0 ? login
-                                                                                      : NULL;
-    const struct core_token *t = core_get_numbered(m, CORE_TABLE_token, &login->org, login->token);
-    return t && !t->revoked && (t->expires_us == 0 || core_now_us(m) < t->expires_us) ? login
-                                                                                      : NULL;
+    return login && is_valid(m, login) ? login : NULL;
 }
 
 void core_login_put(struct core_machine *m, const struct proto_hash *cred,

@@ -4,7 +4,15 @@
  *   operator token --link_make--> link --session_start, once--> session
  *   operator token --token_create--> admin token --session_start--> session
  *
- * Each is valid only while the token that it comes from is. So revoking an admin token ends its
+ *   member_link, link_ask --> a user's link --session_start, once--> a user's session
+ *   invite_make --> an invitation's link --invite_accept, once--> a user's session
+ *   password_use, sso_use, org_found --> a user's session --token_create--> admin token
+ *
+ * A user's login has the role that the user has now. It is valid while the user's record has its
+ * serial. An admin token that a user made is valid while that user is an owner or admin. No login of
+ * a deleted org is valid.
+ *
+ * Each of the others is valid only while the token that it comes from is. So revoking an admin token ends its
  * sessions, and replacing the operator token ends all links and their sessions.
  */
 #ifndef HOLDFAST_LEDGER_CORE_LOGIN_H
@@ -14,14 +22,17 @@
 
 #define CORE_SESSION_US INT64_C(43200000000)         /* 12 hours */
 #define CORE_OPERATOR_SESSION_US INT64_C(3600000000) /* 1 hour */
-#define CORE_FRESH_US INT64_C(900000000) /* so long a link's session may make admin tokens */
+#define CORE_FRESH_US INT64_C(900000000)             /* so long a session is fresh (authority.h) */
 
 /* NULL: there is none, or its own time is over. */
 struct core_login *core_login_get(struct core_machine *m, const struct proto_hash *cred);
-/* The same, and NULL if the token that it comes from is not valid. */
+/* The same, and NULL if what it comes from is not valid. */
 struct core_login *core_login_valid(struct core_machine *m, const struct proto_hash *cred);
 void core_login_put(struct core_machine *m, const struct proto_hash *cred,
                     const struct core_login *login);
+/* Whether the admin token's maker, if that is a user, still stands behind it. */
+bool core_token_vouched(struct core_machine *m, const struct proto_uuid *org, uint32_t number,
+                        const struct core_token *t);
 bool core_login_has_opened(const struct core_login *login, const struct core_org *org);
 
 #endif

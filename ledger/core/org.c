@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The genesis, organisations, and their kill switch.
  */
+#include "ledger/core/org.h"
+
 #include "ledger/core/account.h"
 #include "ledger/core/audit.h"
 #include "ledger/core/calendar.h"
@@ -51,11 +53,16 @@ static const struct proto_org_create *fields(const struct proto_command *c)
 
 PROTO_DEFINE_MERGE(org_create)
 
+static struct proto_org_create defaults(struct proto_str name)
+{
+    return (struct proto_org_create){
+        .name = name, .billing_day = 1, .overrun_limit = PROTO_OVERRUN_LIMIT};
+}
+
 /* The settings of a new org, as far as the command does not give them. */
 static struct proto_org_create new_org(const struct proto_command *c)
 {
-    struct proto_org_create s = {
-        .name = core_str("", 0), .billing_day = 1, .overrun_limit = PROTO_OVERRUN_LIMIT};
+    struct proto_org_create s = defaults(core_str("", 0));
     proto_org_create_merge(&s, fields(c));
     return s;
 }
@@ -177,24 +184,35 @@ static struct proto_org_create settings(const struct core_org *o)
                                      .utc_offset = o->utc_offset};
 }
 
-static void create_run(struct core_machine *m, struct core_command *x)
+static void make(struct core_machine *m, struct core_command *x, const struct proto_org_create *s)
 {
-    const struct proto_org_create s = new_org(x->c);
     struct core_key k;
-    if (core_org_get(m, &x->org_id)) {
-        core_answer(x, PROTO_ORG_EXISTS);
-        return;
-    }
     core_key_org(&k, &x->org_id);
     x->org = core_put(m, &k, sizeof *x->org);
     x->org->number = ++m->group.orgs;
     x->org->created_us = core_now_us(m);
-    core_calendar_start(m, x->org, &s);
-    fill_org(x->org, &s);
-    x->org->low_told = s.low_balance > 0; /* nobody need hear that it begins with nothing */
+    core_calendar_start(m, x->org, s);
+    fill_org(x->org, s);
+    x->org->low_told = s->low_balance > 0; /* nobody need hear that it begins with nothing */
     core_key_number(&k, CORE_TABLE_org_number, x->org->number);
     struct proto_uuid *id = core_put(m, &k, sizeof *id);
     *id = x->org_id;
+}
+
+void core_org_make(struct core_machine *m, struct core_command *x, struct proto_str name)
+{
+    const struct proto_org_create s = defaults(name);
+    make(m, x, &s);
+}
+
+static void create_run(struct core_machine *m, struct core_command *x)
+{
+    const struct proto_org_create s = new_org(x->c);
+    if (core_org_get(m, &x->org_id)) {
+        core_answer(x, PROTO_ORG_EXISTS);
+        return;
+    }
+    make(m, x, &s);
     print_org(m, &x->after, x->org);
     core_answer_created(x, x->org->number);
 }
@@ -223,6 +241,10 @@ const struct core_handler core_handle_org_set = {.check = org_check, .run = set_
 /* ---- the kill switch ---- */
 static void set_paused(struct core_machine *m, struct core_command *x, uint8_t paused)
 {
+    if (x->org->paused == CORE_ORG_DELETED) {
+        core_answer(x, PROTO_ORG_DELETED);
+        return;
+    }
     proto_text_put(&x->before, x->org->paused ? "paused" : "running");
     x->org->paused = paused;
     if (x->who.role == PROTO_ROLE_operator)

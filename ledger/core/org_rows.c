@@ -6,6 +6,7 @@
 #include "ledger/core/credit.h"
 #include "ledger/core/overrun.h"
 #include "ledger/core/page.h"
+#include "ledger/core/user.h"
 
 /* Whether a budget of the whole org refuses calls when it is full. */
 static bool has_hard_budget(struct page *p, const struct proto_uuid *org)
@@ -16,7 +17,8 @@ static bool has_hard_budget(struct page *p, const struct proto_uuid *org)
     for (uint32_t i = 0; index && i < index->n; i++) {
         const struct core_budget *b =
             core_get_numbered(p->m, CORE_TABLE_budget, org, index->budget[i]);
-        if (b && b->mode != PROTO_MODE_alert_only && b->limit != PROTO_NO_LIMIT)
+        if (b && b->mode != PROTO_MODE_alert_only && b->limit != PROTO_NO_LIMIT &&
+            b->models_bytes == 0)
             return true;
     }
     return false;
@@ -30,6 +32,8 @@ static bool org_row(struct page *p, const struct proto_uuid *id, const struct co
                               .org = *id,
                               .name = core_str(o->name, o->name_n),
                               .paused = o->paused,
+                              .deleted = o->paused == CORE_ORG_DELETED,
+                              .title = core_people_title(p->m, id),
                               .billing_day = o->billing_day,
                               .fee_ppm = o->fee_ppm,
                               .allow_unpriced = o->allow_unpriced,

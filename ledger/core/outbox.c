@@ -2,8 +2,8 @@
 #include "ledger/core/outbox.h"
 
 #include "ledger/core/account.h"
-#include "ledger/core/alert.h"
 #include "ledger/core/handler.h"
+#include "ledger/core/job.h"
 #include "proto/base/bytes.h"
 
 #include <errno.h>
@@ -33,25 +33,37 @@ static struct core_open_hold entry(const struct proto_uuid *org, uint32_t number
     return o;
 }
 
-void core_outbox_add(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
-                     uint32_t alert, uint32_t channel)
+static uint32_t add(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
+                    struct core_outbox_item job)
 {
     if (org->items >= CORE_ITEMS_MAX || m->group.items == UINT32_MAX)
-        return;
+        return 0;
     if (core_expiry_queue_grow(&m->outbox)) {
         core_fail(m, -ENOMEM, "no memory for the outbox");
-        return;
+        return 0;
     }
     struct core_key k;
     core_key_org_number(&k, CORE_TABLE_item, org_id, ++m->group.items);
     struct core_outbox_item *item = core_put(m, &k, sizeof *item);
+    *item = job;
     item->due_us = m->at.clock_us;
-    item->alert = alert;
-    item->channel = channel;
     struct core_open_hold o = entry(org_id, m->group.items, item);
     core_expiry_queue_add(&m->outbox, &o);
     org->items++;
     core_touch(m, org);
+    return m->group.items;
+}
+
+void core_outbox_add(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
+                     uint32_t alert, uint32_t channel)
+{
+    (void)add(m, org_id, org, (struct core_outbox_item){.alert = alert, .channel = channel});
+}
+
+uint32_t core_outbox_add_job(struct core_machine *m, const struct proto_uuid *org_id,
+                             struct core_org *org, enum core_item_kind kind, uint32_t subject)
+{
+    return add(m, org_id, org, (struct core_outbox_item){.kind = (uint8_t)kind, .alert = subject});
 }
 
 int core_outbox_restore(struct core_machine *m, const uint8_t *key, size_t klen, const void *value,
@@ -106,6 +118,14 @@ static void drop(struct core_machine *m, struct core_org *org, uint32_t number,
     core_drop(m, item);
     org->items--;
     core_touch(m, org);
+}
+
+void core_outbox_cancel(struct core_machine *m, const struct proto_uuid *org_id,
+                        struct core_org *org, uint32_t number)
+{
+    struct core_outbox_item *item = item_get(m, org_id, number);
+    if (item)
+        drop(m, org, number, item);
 }
 
 /* ---- lists ---- */
@@ -238,7 +258,7 @@ static void answer_leased(struct core_machine *m, struct core_command *x, enum p
         (struct proto_leased){g->outbox_holder, core_time_of_day(m, g->outbox_until_us)};
 }
 
-/* Deletes items whose alerts are forgotten, too old to be told. */
+/* Deletes items that are not needed any more. */
 static void forget(struct core_machine *m)
 {
     for (unsigned i = 0; i < FORGET_PER_LEASE && m->failed == 0; i++) {
@@ -249,7 +269,7 @@ static void forget(struct core_machine *m)
         const uint32_t number = (uint32_t)o->index;
         struct core_outbox_item *item = item_get(m, &org_id, number);
         struct core_org *org = core_org_get(m, &org_id);
-        if (!item || !org || core_alert_get(m, &org_id, item->alert))
+        if (!item || !org || !core_job_of(item)->ends(m, &org_id, item))
             return;
         drop(m, org, number, item);
     }
@@ -306,30 +326,23 @@ static enum proto_code report_check(const struct proto_command *c)
     return core_valid_if(v->reports.n > 0 && v->holder != 0);
 }
 
+static bool gives_up(const struct core_outbox_item *item, const struct proto_report *r)
+{
+    return r->outcome == PROTO_OUTCOME_DEAD || item->attempts >= PAUSES + HOURLY_ATTEMPTS;
+}
+
 static void put_off(struct core_machine *m, const struct proto_uuid *org, uint32_t number,
                     struct core_outbox_item *item, const struct proto_report *r)
 {
+    const bool dead = gives_up(item, r);
     uint32_t failed = ++item->attempts;
-    bool dead = r->outcome == PROTO_OUTCOME_DEAD || failed > PAUSES + HOURLY_ATTEMPTS;
-    const struct core_alert *a = core_alert_get(m, org, item->alert);
     int64_t pause_us = (failed <= PAUSES ? pauses[failed - 1] : 3600) * SECOND_US;
-    int64_t forgotten_us = a ? a->keep_until_us : m->at.clock_us;
     item->note_n = (uint8_t)r->note.n;
     memset(item->note, 0, sizeof item->note);
     memcpy(item->note, r->note.p, r->note.n);
     set_dead(m, item, dead);
-    schedule(m, number, item, dead ? forgotten_us + 1 : m->at.clock_us + pause_us);
-}
-
-static void note_attempt(struct core_machine *m, const struct proto_uuid *org, uint32_t channel,
-                         const struct proto_report *r)
-{
-    struct core_channel *c = core_get_numbered(m, CORE_TABLE_channel, org, channel);
-    const uint32_t failed_item = r->outcome == PROTO_OUTCOME_DONE ? 0 : r->item;
-    if (c && c->failed_item != failed_item) {
-        c->failed_item = failed_item;
-        core_touch(m, c);
-    }
+    schedule(m, number, item,
+             dead ? core_job_of(item)->kept_until(m, org, item) + 1 : m->at.clock_us + pause_us);
 }
 
 static void report_one(struct core_machine *m, const struct proto_report *r)
@@ -342,9 +355,9 @@ static void report_one(struct core_machine *m, const struct proto_report *r)
     struct core_org *org = core_org_get(m, &org_id);
     if (!item || !org)
         return;
-    if (core_machine_level(m) >= PROTO_LEVEL_CREDIT)
-        note_attempt(m, &org_id, item->channel, r);
-    if (r->outcome == PROTO_OUTCOME_DONE)
+    const struct core_job *job = core_job_of(item);
+    job->note(m, &org_id, item, r, gives_up(item, r));
+    if (r->outcome == PROTO_OUTCOME_DONE || (gives_up(item, r) && !job->kept_until))
         drop(m, org, r->item, item);
     else if (!item->dead)
         put_off(m, &org_id, r->item, item, r);

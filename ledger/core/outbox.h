@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The outbox: alerts on their way to channels, an item for each (F20). One courier at a time has the
- * lease. It reads what is due, delivers it, and reports.
+ * The outbox: jobs for a courier, an item for each (F20). A job is an alert on its way to a channel, or
+ * the mail of an invitation. One courier at a time has the lease. It reads what is due, delivers it,
+ * and reports. The kind of an item says how long it is kept: an invitation's is never kept dead.
  *
  *   add --> waiting --done--> gone
  *           |  ^  |
@@ -21,6 +22,11 @@
 /* Adds an item, if the org has room for one. */
 void core_outbox_add(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                      uint32_t alert, uint32_t channel);
+/* The same for another kind. Returns the item's number; 0: there is no room. */
+uint32_t core_outbox_add_job(struct core_machine *m, const struct proto_uuid *org_id,
+                             struct core_org *org, enum core_item_kind kind, uint32_t subject);
+void core_outbox_cancel(struct core_machine *m, const struct proto_uuid *org_id,
+                        struct core_org *org, uint32_t number);
 /* The channel is deleted, and all its items. */
 void core_outbox_drop_channel(struct core_machine *m, const struct proto_uuid *org_id,
                               struct core_org *org, uint32_t channel);

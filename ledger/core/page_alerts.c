@@ -1,12 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/account.h"
 #include "ledger/core/alert.h"
+#include "ledger/core/invitation.h"
 #include "ledger/core/outbox.h"
 #include "ledger/core/page.h"
+#include "ledger/core/user.h"
 
-static struct proto_alert_row alert_fields(uint32_t number, const struct core_alert *a)
+static struct proto_alert_row alert_fields(struct page *p, const struct proto_uuid *org,
+                                           uint32_t number, const struct core_alert *a)
 {
+    const uint32_t user = a->scope == PROTO_SCOPE_member ? a->subject : 0;
     return (struct proto_alert_row){.alert = number,
+                                    .address = core_user_address(p->m, org, user),
                                     .kind = a->kind,
                                     .time_us = a->time_us,
                                     .budget = a->budget,
@@ -25,7 +30,7 @@ static struct proto_alert_row alert_fields(uint32_t number, const struct core_al
 
 static bool alert_row(struct page *p, uint32_t number, const struct core_alert *a)
 {
-    struct proto_alert_row v = alert_fields(number, a);
+    struct proto_alert_row v = alert_fields(p, &p->q->org, number, a);
     RETURN_ROW(p, alert_row, &v)
 }
 
@@ -46,11 +51,41 @@ static void alerts(struct page *p)
     }
 }
 
+/* Only a courier that has asked for them gets the mails of invitations. */
+static bool invite_item_row(struct page *p, const struct core_outbox_ref *i,
+                            const struct core_org *org, const struct core_outbox_item *item)
+{
+    const struct core_invite *invite = core_invite_get(p->m, &i->org, item->alert);
+    if (p->q->kind != PROTO_QUERY_outbox || p->q->of != 1 || !invite ||
+        core_invite_state(p->m, &i->org, item->alert) != PROTO_INVITE_pending)
+        return true;
+    const struct core_user *maker = core_user_get(p->m, &i->org, invite->user);
+    const struct proto_item_row v = {
+        .item = i->number,
+        .org = i->org,
+        .org_name = core_str(org->name, org->name_n),
+        .title = core_people_title(p->m, &i->org),
+        .attempts = item->attempts,
+        .due_us = core_time_of_day(p->m, item->due_us),
+        .note = core_str(item->note, item->note_n),
+        .channel_kind = PROTO_CHANNEL_email,
+        .sealed = core_address_of(p->m, &i->org, &invite->person),
+        .invite = item->alert,
+        .role = invite->role,
+        .seed = invite->seed,
+        .expires_us = core_time_of_day(p->m, invite->until_us),
+        .address = core_user_address(p->m, &i->org, invite->user),
+        .inviter = maker ? core_str((const char *)maker->name, maker->name_n) : core_str("", 0)};
+    RETURN_ROW(p, item_row, &v)
+}
+
 static bool item_row(struct page *p, const struct core_outbox_ref *i)
 {
     const struct core_outbox_item *item =
         core_get_numbered(p->m, CORE_TABLE_item, &i->org, i->number);
     const struct core_org *org = core_org_get(p->m, &i->org);
+    if (item && org && item->kind == CORE_ITEM_INVITE)
+        return invite_item_row(p, i, org, item);
     const struct core_alert *a = item ? core_alert_get(p->m, &i->org, item->alert) : NULL;
     const struct core_channel *c =
         item ? core_get_numbered(p->m, CORE_TABLE_channel, &i->org, item->channel) : NULL;
@@ -58,7 +93,7 @@ static bool item_row(struct page *p, const struct core_outbox_ref *i)
         return true;
     const struct core_budget *b =
         a->budget != 0 ? core_get_numbered(p->m, CORE_TABLE_budget, &i->org, a->budget) : NULL;
-    const struct proto_alert_row alert = alert_fields(item->alert, a);
+    const struct proto_alert_row alert = alert_fields(p, &i->org, item->alert, a);
     struct proto_item_row v = {.item = i->number,
                                .org = i->org,
                                .org_name = core_str(org->name, org->name_n),
@@ -71,11 +106,13 @@ static bool item_row(struct page *p, const struct core_outbox_ref *i)
                                .channel_label = core_str(c->label, c->label_n),
                                .hint = core_str(c->hint, c->hint_n),
                                .sealed = core_str("", 0),
-                               .mode = b ? b->mode : 0};
+                               .mode = b ? b->mode : 0,
+                               .address = alert.address,
+                               .title = core_people_title(p->m, &i->org)};
     if (p->q->kind == PROTO_QUERY_outbox)
         v.sealed = core_str((const char *)c->sealed, c->sealed_n);
 #define X(type, name, bound) v.name = alert.name;
-    PROTO_FIELDS_alert_row(X)
+    PROTO_ALERT_FIELDS(X)
 #undef X
         RETURN_ROW(p, item_row, &v)
 }

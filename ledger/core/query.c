@@ -19,7 +19,9 @@ static const struct core_reader *const readers[PROTO_QUERY_LAST + 1] = {
 #undef X
 };
 
-static enum proto_code may_read(struct page *p, const struct core_reader *reader)
+/* usage_key: the only key whose usage the query asks for. */
+static enum proto_code may_read(struct page *p, const struct core_reader *reader,
+                                uint32_t usage_key)
 {
     const struct proto_query_head *q = p->q;
     enum proto_code code = PROTO_OK;
@@ -41,6 +43,11 @@ static enum proto_code may_read(struct page *p, const struct core_reader *reader
     p->org = core_org_get(p->m, &q->org);
     if (!p->org)
         return PROTO_ORG_UNKNOWN;
+    if (p->who.role == PROTO_ROLE_key && p->org->paused == CORE_ORG_DELETED)
+        return PROTO_KEY_REVOKED;
+    if (p->who.role == PROTO_ROLE_key && proto_query_about_usage(q->kind) &&
+        usage_key != p->who.key)
+        return PROTO_FORBIDDEN;
     const bool must_open = p->who.role == PROTO_ROLE_operator && p->who.login;
     return must_open && !core_login_has_opened(p->who.login, p->org) ? PROTO_ORG_NOT_OPEN
                                                                      : PROTO_OK;
@@ -52,7 +59,7 @@ static void refuse_unknown(struct page *p)
 }
 
 /* Replicated time stands still while no entry comes. Sessions and budget windows end all the same. */
-static void answer(struct page *p, int64_t now_us)
+static void answer(struct page *p, uint32_t usage_key, int64_t now_us)
 {
     static const struct core_reader unknown = {.rows = refuse_unknown};
     const struct core_reader *reader = readers[p->q->kind] ? readers[p->q->kind] : &unknown;
@@ -61,7 +68,7 @@ static void answer(struct page *p, int64_t now_us)
     if (now_us > core_now_us(m) && !reader->log_time)
         m->at.clock_us = core_on_clock(m, now_us);
     p->after = p->q->after < UINT32_MAX ? (uint32_t)p->q->after : UINT32_MAX;
-    p->code = may_read(p, reader);
+    p->code = may_read(p, reader, usage_key);
     if (p->code == PROTO_OK && reader->rows)
         reader->rows(p);
     m->at.clock_us = clock_us;
@@ -70,7 +77,7 @@ static void answer(struct page *p, int64_t now_us)
 int core_machine_query(struct core_machine *m, const void *query, size_t n, int64_t now_us,
                        struct proto_writer *w)
 {
-    struct proto_query q;
+    struct proto_query q = {0};
     if (m->failed)
         return m->failed;
     struct page p = {.m = m, .q = &q.head, .code = PROTO_OK};
@@ -80,7 +87,7 @@ int core_machine_query(struct core_machine *m, const void *query, size_t n, int6
     else if (!m->group.initialised && q.head.kind != PROTO_QUERY_totals)
         p.code = PROTO_NOT_INITIALISED;
     else
-        answer(&p, now_us);
+        answer(&p, q.usage.key, now_us);
     if (m->failed == 0 &&
         !proto_answer_put(w, (uint16_t)p.code, p.next, p.n, p.rows.base, p.rows.n))
         core_fail(m, -EOVERFLOW, "an answer does not fit its bound");

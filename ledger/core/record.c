@@ -167,6 +167,30 @@ static bool zone_fits(const struct core_zone *z, size_t vlen)
            z->offsets_n <= PROTO_OFFSETS_MAX && z->offsets_n % PROTO_ZONE_ENTRY == 0;
 }
 
+static bool people_fits(const struct core_people *p, size_t vlen)
+{
+    return vlen == sizeof *p && p->title_n <= PROTO_NAME_MAX;
+}
+
+static bool user_fits(const struct core_user *u, size_t vlen)
+{
+    bool fits =
+        vlen == sizeof *u && u->keys_n <= CORE_PERSONAL_KEYS_MAX && u->name_n <= sizeof u->name;
+    for (unsigned i = 0; fits && i < CORE_USER_SESSIONS; i++)
+        fits = u->session[i].ip_n <= PROTO_IP_MAX;
+    return fits;
+}
+
+static bool address_fits(const struct core_address *a, size_t vlen)
+{
+    return vlen == sizeof *a && a->sealed_n <= sizeof a->sealed;
+}
+
+static bool invite_fits(const struct core_invite *i, size_t vlen)
+{
+    return vlen == sizeof *i && i->note_n <= PROTO_NAME_MAX;
+}
+
 #define FITS_fixed(name, type) (core_record_whole(CORE_TABLE_##name, vlen) == sizeof(type))
 #define FITS_checked(name, type) name##_fits(value, vlen)
 

@@ -67,6 +67,14 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   blocked       org, number                        a blocked customer (customer.h)
  *   blocked_name  org, name -> number
  *   zone          number of an org                    its time zone (calendar.h)
+ *   people        org                                 settings and counts of its users (user.h)
+ *   user          org, number
+ *   address       org, address id                     the sealed address, its user and invitation
+ *   person        address id                          -> org, user: so a person has one org
+ *   identity      id of an SSO identity               -> org, user
+ *   invite        org, number                         an invitation (invitation.h)
+ *   attempt       2 bytes of an address id            wrong passwords, and the last mail (sign_in.c)
+ *   site          -                                   one record: the vault, sign-ups (site.h)
  *   migration     -                                   one record, if b675346 began the log
  *   closed        hold id, org                        settled or released: kept for days */
 #define CORE_TABLES(X)                                                                             \
@@ -108,6 +116,14 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(36, blocked, org, lasting, struct core_blocked, fixed, never)                                \
     X(37, blocked_name, org, lasting, uint32_t, fixed, never)                                      \
     X(38, zone, other, lasting, struct core_zone, checked, never)                                  \
+    X(39, people, org, lasting, struct core_people, checked, never)                                \
+    X(40, user, org, lasting, struct core_user, checked, never)                                    \
+    X(41, address, org, lasting, struct core_address, checked, never)                              \
+    X(42, person, other, lasting, struct core_user_ref, fixed, never)                              \
+    X(43, identity, other, lasting, struct core_user_ref, fixed, never)                            \
+    X(44, invite, org, lasting, struct core_invite, checked, never)                                \
+    X(45, attempt, other, lasting, struct core_attempt, fixed, never)                              \
+    X(46, site, other, lasting, struct core_site, fixed, never)                                    \
     X(59, migration, other, lasting, struct core_migration, fixed, never)                          \
     X(60, closed, hold, brief, struct core_closed, fixed, by_time)
 
@@ -257,6 +273,7 @@ struct core_limited {
     uint8_t pad[4];
 };
 
+enum { CORE_ORG_DELETED = 2 }; /* a final value of core_org.paused */
 struct core_org {
     int64_t account[CORE_ACCOUNTS];
     /* Sum of the transfers into available, promo and held, less those out of them. Kept apart from
@@ -292,8 +309,8 @@ struct core_org {
     uint32_t items;                          /* in the outbox */
     uint32_t tokens, live_tokens;            /* admin tokens: the last number given out; how many */
     uint32_t max_rpm, max_tpm, max_parallel; /* the operator's; 0: none */
-    uint16_t
-        budgets_in_scope[PROTO_SCOPE_LAST + 1]; /* live ones; a scope with 0 is not looked up */
+    /* Live ones; a scope with 0 is not looked up. Those of members are counted in core_user. */
+    uint16_t budgets_in_scope[PROTO_SCOPE_session + 1];
     uint16_t times_set;                         /* group.times_set when `kept` was written */
     uint16_t limit_scopes; /* on calls and tokens: a bit for each scope that has had any; 0: none */
     uint8_t billing_day, paused, allow_unpriced, allow_unbounded;
@@ -349,7 +366,7 @@ struct core_apikey {
     uint32_t scarce_holds; /* its open holds that are `scarce` */
     int64_t overlap_us;    /* until then the secret that the last rotation replaced works, too */
     uint32_t rotations;
-    uint8_t pad[4];
+    uint32_t user; /* whose personal key it is; 0: it is shared */
     char public[PROTO_PUBLIC_MAX];
     char label[PROTO_NAME_MAX];
     char env[PROTO_NAME_MAX];
@@ -372,6 +389,8 @@ struct core_budget {
     char selector[PROTO_NAME_MAX];
     char label[PROTO_NAME_MAX];
     char downgrade[PROTO_NAME_MAX]; /* the cheaper model of auto_downgrade */
+    uint64_t models_bytes;          /* 0: it counts all models */
+    uint8_t models[PROTO_PATTERNS_BYTES]; /* for each pattern a length byte and the text */
 };
 
 /* The models that auto_downgrade budgets of the org name, and how many budgets name each; 0: the
@@ -576,7 +595,7 @@ struct core_token {
     int64_t created_us, expires_us;
     uint32_t sessions, sessions_day; /* started on this day, counted from 1970 */
     uint8_t role, revoked, public_n, label_n;
-    uint8_t pad[4];
+    uint32_t user; /* who made it; 0: no user */
     char public[PROTO_PUBLIC_MAX];
     char label[PROTO_NAME_MAX];
 };
@@ -585,7 +604,8 @@ enum core_login_kind {
     CORE_LOGIN_TOKEN = 1,
     CORE_LOGIN_LINK,
     CORE_LOGIN_USED_LINK,
-    CORE_LOGIN_SESSION
+    CORE_LOGIN_SESSION,
+    CORE_LOGIN_INVITE
 };
 struct core_login {
     struct proto_uuid org;     /* none: the role is operator */
@@ -593,8 +613,95 @@ struct core_login {
     int64_t made_us, until_us; /* on the clock */
     uint32_t token;            /* number of that admin token; 0: it comes from the operator's */
     uint32_t opened[CORE_OPENED_MAX]; /* numbers of orgs, the latest first */
-    uint8_t kind, role;
+    uint8_t kind, role;               /* role: none for a user, whose record has it */
+    uint8_t method;                   /* of a user's link or session: enum proto_sign_in */
+    uint8_t pad[1];
+    uint32_t user;   /* whose link or session it is; 0: no user's */
+    uint32_t serial; /* its number among those of the user, or the invitation's number */
+};
+
+/* ---- people ---- */
+struct core_people {
+    uint32_t users, invites;                /* the last number given out */
+    uint32_t live_users, owners, sso_users; /* how many there are */
+    uint32_t invites_today, invites_day;    /* tried on this day, counted from 1970 */
+    uint16_t key_days;                      /* these four as in people_set */
+    uint8_t invite_days, sso_only, title_n;
+    uint8_t signed_up; /* org_found has made the org */
+    uint8_t pad[6];
+    char title[PROTO_NAME_MAX];
+};
+
+struct core_user_session {
+    int64_t made_us; /* on the clock */
+    uint32_t serial; /* 0: the place is free */
+    uint8_t method, ip_n;
     uint8_t pad[2];
+    uint8_t ip[PROTO_IP_MAX];
+};
+
+/* The audit record has 24 bits for a user's number. */
+enum { CORE_USER_NUMBER_MAX = 0xffffff };
+struct core_user {
+    /* What each call with a personal key reads comes first. */
+    uint32_t team;
+    uint8_t role;    /* 0: removed */
+    uint8_t sso;     /* has an identity */
+    uint8_t no_rule; /* as the stop of that name (proto/people.h) */
+    uint8_t budgets; /* own ones */
+    int64_t sso_us;  /* on the clock: last sign-in by SSO */
+    int64_t joined_us, signed_in_us;
+    int64_t mailed_us; /* on the clock: last mail that link_ask allowed */
+    int64_t spent;     /* by the personal keys that were revoked */
+    struct proto_hash person, identity, password;
+    /* The org's last numbers when the user joined. What was made before stays dead. */
+    uint32_t tokens_before, invites_before;
+    uint32_t sessions, links; /* the last serial given out */
+    uint32_t link[2];         /* serials of the valid ones: by mail, from the operator */
+    uint32_t changes_hour;
+    uint16_t changes; /* in that hour (allowance.h) */
+    uint8_t keys_n, name_n;
+    uint32_t keys[CORE_PERSONAL_KEYS_MAX];
+    struct core_user_session session[CORE_USER_SESSIONS]; /* by serial, modulo their number */
+    uint8_t name[PROTO_SEALED_NAME_MAX];
+};
+
+struct core_address {
+    uint32_t user;   /* also a removed one; 0: there never was one */
+    uint32_t invite; /* the latest one */
+    uint16_t sealed_n;
+    uint8_t sealed[PROTO_SEALED_ADDRESS_MAX];
+};
+
+struct core_user_ref {
+    struct proto_uuid org;
+    uint32_t user;
+    uint8_t pad[4];
+};
+
+struct core_invite {
+    struct proto_hash person, seed;
+    int64_t created_us, until_us; /* on the clock */
+    uint32_t team;
+    uint32_t user, token; /* who made it, as in core_audit */
+    uint32_t item;        /* its mail in the outbox; 0: none */
+    uint8_t role, state, mail, note_n;
+    uint8_t by_operator;
+    uint8_t pad[3];
+    char note[PROTO_NAME_MAX];
+};
+
+/* Times on the clock. */
+struct core_attempt {
+    int64_t failed_us; /* the last wrong password */
+    int64_t mailed_us; /* the last mail for signing up */
+    uint32_t failures;
+    uint8_t pad[4];
+};
+
+struct core_site {
+    struct proto_hash vault;
+    uint32_t sign_ups, sign_ups_day; /* on this day, counted from 1970 */
 };
 
 struct core_blocked {
@@ -627,12 +734,15 @@ struct core_alert {
     char name[PROTO_NAME_MAX];
 };
 
+enum core_item_kind { CORE_ITEM_ALERT, CORE_ITEM_INVITE };
 struct core_outbox_item {
     int64_t due_us; /* on the clock; dead: when its alert is forgotten */
-    uint32_t alert, channel;
+    uint32_t alert; /* its subject: the number of an alert, or of an invitation */
+    uint32_t channel;  /* of an alert */
     uint32_t attempts; /* that have failed */
     uint8_t dead, note_n;
-    uint8_t pad[2];
+    uint8_t kind; /* enum core_item_kind */
+    uint8_t pad[1];
     char note[PROTO_NAME_MAX];
 };
 
@@ -651,7 +761,7 @@ struct core_audit {
     int64_t time_us;
     uint16_t before_n, after_n, reason_n;
     uint8_t kind, role, ip_n;
-    uint8_t pad[3];
+    uint8_t user[3]; /* big-endian: who sent it, or made that token; 0: no user */
     uint32_t token; /* the admin token that it came from; 0: none */
     uint8_t actor[8];
     uint8_t ip[PROTO_IP_MAX];
@@ -664,6 +774,8 @@ struct core_audit {
  * nodes store equal bytes, and older programs can read them until the level is raised.
  * A record with a tail (key, hold, price, audit) cannot grow: it gets a second table. */
 #define CORE_GROWN(X)                                                                              \
+    X(budget, core_budget, PROTO_LEVEL_PEOPLE, 456)                                                \
+    X(login, core_login, PROTO_LEVEL_PEOPLE, 136)                                                  \
     X(org, core_org, PROTO_LEVEL_CREDIT, 560)                                                      \
     X(guardrail, core_guardrail, PROTO_LEVEL_GUARDS, 288)                                          \
     X(org, core_org, PROTO_LEVEL_REVOKED_KEYS, 552)
@@ -696,7 +808,7 @@ _Static_assert(sizeof(struct core_zone) == 1096, "zone record");
 _Static_assert(sizeof(struct core_cred) == 24, "cred record");
 _Static_assert(sizeof(struct core_team) == 208, "team record");
 _Static_assert(sizeof(struct core_apikey) == 424, "key record");
-_Static_assert(sizeof(struct core_budget) == 456, "budget record");
+_Static_assert(sizeof(struct core_budget) == 968, "budget record");
 _Static_assert(sizeof(struct core_rules) == 408, "rules record");
 _Static_assert(sizeof(struct core_guardrail) == 296, "guardrail record");
 _Static_assert(sizeof(struct core_binding) == 24, "binding record");
@@ -719,7 +831,14 @@ _Static_assert(sizeof(struct core_price) == 144, "price record");
 _Static_assert(sizeof(struct core_audit) == 56, "audit record");
 _Static_assert(sizeof(struct core_service) == 176, "service record");
 _Static_assert(sizeof(struct core_token) == 176, "token record");
-_Static_assert(sizeof(struct core_login) == 136, "login record");
+_Static_assert(sizeof(struct core_login) == 144, "login record");
+_Static_assert(sizeof(struct core_people) == 168, "people record");
+_Static_assert(sizeof(struct core_user) == 744, "user record");
+_Static_assert(sizeof(struct core_address) == 304, "address record");
+_Static_assert(sizeof(struct core_user_ref) == 24, "person and identity records");
+_Static_assert(sizeof(struct core_invite) == 232, "invite record");
+_Static_assert(sizeof(struct core_attempt) == 24, "attempt record");
+_Static_assert(sizeof(struct core_site) == 40, "site record");
 _Static_assert(sizeof(struct core_blocked) == 144, "blocked record");
 _Static_assert(sizeof(struct core_channel) == 1320, "channel record");
 _Static_assert(sizeof(struct core_alert) == 312, "alert record");

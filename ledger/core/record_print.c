@@ -171,6 +171,15 @@ static void print_apikey(struct proto_text *t, const struct core_apikey *k)
     print_limited(t, &k->limited);
 }
 
+static void print_user(struct proto_text *t, const struct core_user *u)
+{
+    proto_text_put(t, " role=");
+    proto_text_put(t, proto_role_name(u->role));
+    number(t, "team", u->team);
+    number(t, "keys", u->keys_n);
+    number(t, "sessions", u->sessions);
+}
+
 static void print_value(struct proto_text *t, unsigned table, const void *value)
 {
     const struct core_team *team = value;
@@ -196,6 +205,9 @@ static void print_value(struct proto_text *t, unsigned table, const void *value)
         break;
     case CORE_TABLE_key:
         print_apikey(t, value);
+        break;
+    case CORE_TABLE_user:
+        print_user(t, value);
         break;
     case CORE_TABLE_budget:
         print_budget(t, value);

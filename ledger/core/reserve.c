@@ -259,7 +259,7 @@ static enum proto_code decide(struct core_machine *m, struct core_command *x, st
     const struct proto_reserve *c = &x->c->body.reserve;
     enum proto_code code = PROTO_OK;
     if (x->org->paused)
-        return PROTO_PAUSED;
+        return x->org->paused == CORE_ORG_DELETED ? PROTO_KEY_REVOKED : PROTO_PAUSED;
     a->key = core_authority_key(m, &x->who, &code);
     if (!a->key)
         return code;
@@ -320,6 +320,14 @@ static void tell_refused(struct core_machine *m, const struct core_command *x)
     core_call_refused(m, x, &call);
 }
 
+static void answer_left(const struct core_budget_left *left, struct proto_reserved *r)
+{
+    r->budget = left->budget;
+    r->limit = left->limit;
+    r->left = left->left;
+    r->reset_us = left->reset_us;
+}
+
 static void admit(struct core_machine *m, struct core_command *x, struct admission *a)
 {
     const struct proto_reserve *c = &x->c->body.reserve;
@@ -345,6 +353,7 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
     h->candidate = (uint8_t)a->chosen;
     h->state = CORE_HOLD_OPEN;
     h->grows = (c->flags & PROTO_RESERVE_GROWS) != 0;
+    const struct core_budget_left left = core_budget_left(&a->budgets);
     core_budget_hold(m, &a->subject, &a->budgets, amount, h);
     if (a->rates.n > 0)
         core_rate_hold(m, &a->subject, &a->rates, &a->call, h);
@@ -364,6 +373,8 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
                                .id = *id};
     core_expiry_queue_add(&m->expiry, &o);
     core_answer_held(m, x, h, amount);
+    if (left.budget != 0 && m->group.level >= PROTO_LEVEL_PEOPLE)
+        answer_left(&left, &x->r->body.reserved);
     if (a->rates.n > 0)
         core_rate_answer(&a->rates, &x->r->body.reserved);
     if (a->replaced) {

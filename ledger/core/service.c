@@ -18,7 +18,8 @@ static void print_service(struct proto_text *t, uint32_t number, const struct co
 static enum proto_code make_check(const struct proto_command *c)
 {
     const struct proto_service_make *v = &c->body.service_make;
-    return core_valid_if(v->name.n > 0 && v->rights != 0 && v->rights <= PROTO_SERVICE_RIGHTS &&
+    return core_valid_if(v->name.n > 0 && v->rights != 0 &&
+                         v->rights <= (PROTO_SERVICE_MAIL | PROTO_SERVICE_PEOPLE) &&
                          !proto_hash_none(&v->secret));
 }
 

@@ -2,8 +2,17 @@
  * One-time links, and the sessions of browsers (login.h). authority.c has checked that the sender
  * has the right kind of login, and allowance.c that it is not used up.
  */
-#include "ledger/core/handler.h"
+#include "ledger/core/session.h"
+
 #include "ledger/core/login.h"
+#include "ledger/core/user.h"
+
+/* As later lines of the audit trail show it. */
+static void print_actor(struct proto_text *t, const struct proto_hash *secret)
+{
+    proto_text_put(t, " actor=");
+    proto_text_hex(t, secret->b, sizeof((struct core_audit *)0)->actor);
+}
 
 static void add_login(struct core_machine *m, struct core_command *x,
                       const struct proto_hash *secret, const struct core_login *login)
@@ -11,9 +20,66 @@ static void add_login(struct core_machine *m, struct core_command *x,
     core_login_put(m, secret, login);
     proto_text_put(&x->after, "role=");
     proto_text_put(&x->after, proto_role_name(login->role));
-    proto_text_put(&x->after, " actor="); /* as later lines of the audit trail show it */
-    proto_text_hex(&x->after, secret->b, sizeof((struct core_audit *)0)->actor);
+    print_actor(&x->after, secret);
     core_answer(x, PROTO_OK);
+}
+
+/* ---- of users ---- */
+/* All logins of a user share their command ids (dedup.c). */
+static struct proto_hash root_of(uint32_t user)
+{
+    struct proto_hash root = {{0}};
+    base_put_be(root.b, user, sizeof user);
+    return root;
+}
+
+void core_session_of_user(struct core_machine *m, struct core_command *x, uint32_t number,
+                          struct core_user *u, unsigned method, const struct proto_hash *secret)
+{
+    const struct proto_str ip = x->c->head.ip;
+    const uint32_t serial = ++u->sessions;
+    struct core_user_session *s = &u->session[serial % CORE_USER_SESSIONS];
+    *s = (struct core_user_session){.made_us = m->at.clock_us,
+                                    .serial = serial,
+                                    .method = (uint8_t)method,
+                                    .ip_n = (uint8_t)ip.n};
+    if (ip.n > 0)
+        memcpy(s->ip, ip.p, ip.n);
+    u->signed_in_us = core_now_us(m);
+    core_touch(m, u);
+    core_login_put(m, secret,
+                   &(struct core_login){.kind = CORE_LOGIN_SESSION,
+                                        .org = x->org_id,
+                                        .root = root_of(number),
+                                        .until_us = m->at.clock_us + CORE_SESSION_US,
+                                        .method = (uint8_t)method,
+                                        .user = number,
+                                        .serial = serial});
+    x->who.role = u->role;
+    x->who.user = number;
+    x->unrecorded = false;
+    core_user_print(&x->after, number, u);
+    proto_text_put(&x->after, " by=");
+    proto_text_put(&x->after, proto_sign_in_name(method));
+    print_actor(&x->after, secret);
+    core_answer_created(x, number);
+}
+
+void core_link_of_user(struct core_machine *m, const struct core_user_ref *ref, struct core_user *u,
+                       unsigned method, const struct proto_hash *secret, uint32_t ttl_s)
+{
+    const bool operators = method == PROTO_SIGN_IN_operator;
+    u->link[operators] = ++u->links;
+    core_touch(m, u);
+    core_login_put(
+        m, secret,
+        &(struct core_login){.kind = CORE_LOGIN_LINK,
+                             .org = ref->org,
+                             .root = operators ? m->group.operator_hash : root_of(ref->user),
+                             .until_us = m->at.clock_us + ttl_s * INT64_C(1000000),
+                             .method = (uint8_t)method,
+                             .user = ref->user,
+                             .serial = u->links});
 }
 
 /* ---- links ---- */
@@ -59,6 +125,11 @@ static void start_run(struct core_machine *m, struct core_command *x)
         core_answer(x, PROTO_KEY_EXISTS);
         return;
     }
+    struct core_user *u = core_user_get(m, &x->org_id, from->user);
+    if (u) {
+        core_session_of_user(m, x, from->user, u, from->method, secret);
+        return;
+    }
     session.kind = CORE_LOGIN_SESSION;
     session.until_us =
         m->at.clock_us +
@@ -74,6 +145,11 @@ static void end_run(struct core_machine *m, struct core_command *x)
     x->reason = x->c->body.session_end.reason;
     x->who.login->until_us = m->at.clock_us;
     core_touch(m, x->who.login);
+    struct core_user *u = core_user_get(m, &x->org_id, x->who.user);
+    if (u) {
+        u->session[x->who.login->serial % CORE_USER_SESSIONS] = (struct core_user_session){0};
+        core_touch(m, u);
+    }
     core_answer(x, PROTO_OK);
 }
 

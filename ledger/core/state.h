@@ -93,5 +93,10 @@ static inline int64_t core_time_of_day(const struct core_machine *m, int64_t clo
 {
     return clock_us == INT64_MAX ? clock_us : clock_us - m->group.behind_us;
 }
+/* Counted from 1970, for limits of a day. */
+static inline uint32_t core_clock_day(const struct core_machine *m)
+{
+    return (uint32_t)(m->at.clock_us / INT64_C(86400000000));
+}
 
 #endif

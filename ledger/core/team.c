@@ -61,7 +61,7 @@ static void delete_run(struct core_machine *m, struct core_command *x)
     print_team(&x->before, number, core_str(t->name, t->name_n));
     core_limit_delete_team(m, x, number);
     core_binding_delete(m, x, PROTO_SCOPE_team, number);
-    uint32_t budgets = core_budget_delete_team(m, x, number);
+    uint32_t budgets = core_budget_delete_all(m, x, PROTO_SCOPE_team, number);
     proto_text_put(&x->after, budgets > 0 ? "deleted, budgets=" : "deleted");
     if (budgets > 0)
         proto_text_uint(&x->after, budgets);

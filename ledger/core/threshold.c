@@ -3,6 +3,7 @@
 
 #include "ledger/core/account.h"
 #include "ledger/core/alert.h"
+#include "ledger/core/budget_member.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/name.h"
 
@@ -104,7 +105,7 @@ static void write_alert(struct core_machine *m, const struct proto_uuid *org_id,
     struct core_alert a = {.kind = PROTO_ALERT_budget,
                            .budget = b->number,
                            .scope = b->scope,
-                           .subject = b->subject,
+                           .subject = core_budget_subject(b, ref),
                            .window = b->window,
                            .reset_us = end_us == INT64_MAX ? 0 : end_us,
                            .percent = (uint8_t)percent,

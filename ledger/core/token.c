@@ -4,6 +4,7 @@
 #include "ledger/core/handler.h"
 #include "ledger/core/login.h"
 #include "ledger/core/page.h"
+#include "ledger/core/user.h"
 
 static void print_token(struct proto_text *t, uint32_t number, const struct core_token *token)
 {
@@ -26,6 +27,11 @@ static enum proto_code create_check(const struct proto_command *c)
                          v->label.n > 0 && v->expires_us >= 0 && !proto_hash_none(&v->secret));
 }
 
+static enum proto_code create_may(struct core_machine *m, const struct core_command *x)
+{
+    return core_authority_fresh(m, &x->who);
+}
+
 static void create_run(struct core_machine *m, struct core_command *x)
 {
     const struct proto_token_create *v = &x->c->body.token_create;
@@ -46,6 +52,7 @@ static void create_run(struct core_machine *m, struct core_command *x)
     *token = (struct core_token){.created_us = core_now_us(m),
                                  .expires_us = v->expires_us,
                                  .role = v->role,
+                                 .user = x->who.user,
                                  .public_n = (uint8_t)v->public.n,
                                  .label_n = (uint8_t)v->label.n};
     memcpy(token->public, v->public.p, v->public.n);
@@ -61,7 +68,8 @@ static void create_run(struct core_machine *m, struct core_command *x)
     core_answer_created(x, number);
 }
 
-const struct core_handler core_handle_token_create = {.check = create_check, .run = create_run};
+const struct core_handler core_handle_token_create = {
+    .check = create_check, .may = create_may, .run = create_run};
 
 static void revoke_run(struct core_machine *m, struct core_command *x)
 {
@@ -95,7 +103,11 @@ static bool token_row(struct page *p, uint32_t number)
                                 .role = t->role,
                                 .revoked = t->revoked,
                                 .expires_us = t->expires_us,
-                                .created_us = t->created_us};
+                                .created_us = t->created_us,
+                                .member = t->user,
+                                .address = core_user_address(p->m, &p->q->org, t->user),
+                                .stopped = !t->revoked &&
+                                           !core_token_vouched(p->m, &p->q->org, number, t)};
     RETURN_ROW(p, token_row, &v)
 }
 

@@ -2,8 +2,10 @@
  * The query `whoami`: whose credential it is.
  */
 #include "ledger/core/account.h"
+#include "ledger/core/invitation.h"
 #include "ledger/core/login.h"
 #include "ledger/core/page.h"
+#include "ledger/core/user.h"
 
 static void login_identity(struct page *p, struct proto_identity *v)
 {
@@ -18,20 +20,89 @@ static void login_identity(struct page *p, struct proto_identity *v)
     v->expires_us = end_us == INT64_MAX ? 0 : end_us;
 }
 
+static void add_team(struct page *p, uint32_t team, struct proto_identity *v)
+{
+    v->team = core_team_if_live(p->m, &p->who.org, team);
+    v->team_name = core_machine_name(p->m, &p->who.org, PROTO_SCOPE_team, v->team);
+}
+
+static void user_identity(struct page *p, const struct core_user *u, struct proto_identity *v)
+{
+    add_team(p, u->team, v);
+    v->member = p->who.user;
+    v->address = core_address_of(p->m, &p->who.org, &u->person);
+    v->name = core_str((const char *)u->name, u->name_n);
+    v->method = p->who.login->method;
+    v->password = !proto_hash_none(&u->password);
+    v->sso = u->sso;
+    v->stop = (uint8_t)core_user_stop(p->m, &p->who.org, u);
+}
+
+static void invite_identity(struct page *p, struct proto_identity *v)
+{
+    const uint32_t number = p->who.login->serial;
+    const struct core_invite *invite = core_invite_get(p->m, &p->who.org, number);
+    if (!invite)
+        return;
+    v->invite = (uint8_t)core_invite_state(p->m, &p->who.org, number);
+    v->expires_us = core_time_of_day(p->m, invite->until_us);
+    v->sso_only = v->sso_only && !invite->by_operator;
+    if (v->invite != PROTO_INVITE_pending)
+        return;
+    add_team(p, invite->team, v);
+    v->address = core_address_of(p->m, &p->who.org, &invite->person);
+}
+
+static void people_identity(struct page *p, struct proto_identity *v)
+{
+    const struct core_login *login = p->who.login;
+    const struct core_user *u = core_user_get(p->m, &login->org, login->user);
+    v->rights = proto_login_rights(v->rights);
+    v->sso_only = core_people_get(p->m, &login->org)->sso_only;
+    if (login->kind == CORE_LOGIN_SESSION && login->token == 0)
+        v->fresh_us = core_time_of_day(p->m, login->made_us + CORE_FRESH_US);
+    if (u)
+        user_identity(p, u, v);
+    else if (login->kind == CORE_LOGIN_INVITE)
+        invite_identity(p, v);
+}
+
+/* The edge tells the caller why a personal key is stopped. */
+static void personal_identity(struct page *p, struct proto_identity *v)
+{
+    const struct core_apikey *key =
+        core_get_numbered(p->m, CORE_TABLE_key, &p->who.org, p->who.key);
+    const struct core_user *u = key ? core_user_get(p->m, &p->who.org, key->user) : NULL;
+    if (!u || (p->code != PROTO_OK && p->code != PROTO_KEY_STOPPED))
+        return;
+    v->member = key->user;
+    v->address = core_address_of(p->m, &p->who.org, &u->person);
+    v->stop = (uint8_t)core_user_key_stop(p->m, &p->who.org, u, key);
+}
+
 static bool whoami_row(struct page *p)
 {
     struct proto_identity v = {.operator= p->who.role == PROTO_ROLE_operator,
                                .role = (uint8_t)p->who.role,
+                               .rights = p->who.rights,
+                               .gives = (uint8_t)core_authority_gives(&p->who),
                                .org = p->who.org};
     const struct core_org *org = core_org_get(p->m, &p->who.org);
     v.org_name = v.label = core_str("", 0);
-    if (p->who.login)
+    if (p->who.login) {
         login_identity(p, &v);
+        people_identity(p, &v);
+    }
     if (p->who.role == PROTO_ROLE_key) {
         const struct core_apikey *key = core_authority_key(p->m, &p->who, &p->code);
-        if (!key) /* revoked or expired: with the org the edge can still end the key's holds */
+        if (org && org->paused == CORE_ORG_DELETED)
+            p->code = PROTO_KEY_REVOKED;
+        personal_identity(p, &v);
+        if (!key ||
+            p->code !=
+                PROTO_OK) /* revoked or expired: with the org the edge can still end the key's holds */
             RETURN_ROW(p, identity, &v)
-        v.team = key->team;
+        add_team(p, key->team, &v);
         v.key = p->who.key;
         v.label = core_str(key->label, key->label_n);
         v.expires_us = key->expires_us;
@@ -40,6 +111,7 @@ static bool whoami_row(struct page *p)
     if (org) {
         v.org_name = core_str(org->name, org->name_n);
         v.paused = org->paused;
+        v.title = core_people_title(p->m, &p->who.org);
     }
     RETURN_ROW(p, identity, &v)
 }

@@ -11,7 +11,7 @@ enum { LEVEL_OF_TRANSFER = PROTO_LEVEL_LATEST + 1 };
 
 uint32_t proto_level_of(unsigned kind)
 {
-    return kind == PROTO_CMD_cluster_transfer ? LEVEL_OF_TRANSFER : PROTO_LEVEL_FIRST;
+    return kind == PROTO_CMD_cluster_transfer ? LEVEL_OF_TRANSFER : proto_command_first_level(kind);
 }
 
 #endif

@@ -27,7 +27,7 @@ LC_ALL=C readelf --debug-dump=info "$work/layouts" |
     awk -f "$here/layouts_dwarf.awk" \
         -v structs="$records core_migration journal_head journal_record usage_fact" \
         -v enums='^(proto_|seed_|journal_|core_(table|account|.*_state|login_kind)$)' \
-        -v not_enums='^proto_(command_kind|query_kind|right|unit)$' \
+        -v not_enums='^proto_(command_kind|query_kind|unit)$' \
         "$work/lists" - >>"$work/today"
 if [ "$mode" = --print ]; then
     cat "$work/today"

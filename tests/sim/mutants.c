@@ -385,8 +385,9 @@ WRAP(bool, proto_reshape_result, struct proto_writer *w, struct proto_str result
 /* The simulated history: which level has brought which command. */
 WRAP(uint32_t, proto_level_of, unsigned kind)
 {
-    (void)__real_proto_level_of;
-    return kind == PROTO_CMD_extend ? 2 : kind == PROTO_CMD_cluster_transfer ? 3 : 1;
+    return kind == PROTO_CMD_extend             ? 2
+           : kind == PROTO_CMD_cluster_transfer ? 3
+                                                : __real_proto_level_of(kind);
 }
 
 WRAP(enum proto_code, node_admit, void *ctx, const struct request_command *c, const char **reason)

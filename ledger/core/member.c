@@ -1,0 +1,186 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * What admins do to members: change role and team, remove; the operator: a link. A member can leave.
+ */
+#include "ledger/core/apikey.h"
+#include "ledger/core/budget_write.h"
+#include "ledger/core/invite.h"
+#include "ledger/core/session.h"
+#include "ledger/core/user.h"
+
+static bool is_last_owner(struct core_machine *m, const struct core_command *x,
+                          const struct core_user *u)
+{
+    return u->role == PROTO_ROLE_owner && core_people_get(m, &x->org_id)->owners == 1;
+}
+
+/* ---- set ---- */
+PROTO_DEFINE_MERGE(member_set)
+
+static struct proto_member_set wanted(const struct core_command *x, const struct core_user *u)
+{
+    struct proto_member_set now = {.role = u->role, .team = u->team};
+    proto_member_set_merge(&now, &x->c->body.member_set);
+    return now;
+}
+
+static enum proto_code set_check(const struct proto_command *c)
+{
+    const struct proto_member_set *v = &c->body.member_set;
+    return core_valid_if(v->given != 0 &&
+                         (proto_role_rank(v->role) > 0 ||
+                          !proto_is_given(v->given, offsetof(struct proto_member_set_nth, role))));
+}
+
+static enum proto_code set_may(struct core_machine *m, const struct core_command *x)
+{
+    const struct core_user *u = core_user_live(m, &x->org_id, x->c->body.member_set.member);
+    if (!u)
+        return PROTO_OK;
+    const struct proto_member_set now = wanted(x, u);
+    const unsigned higher =
+        proto_role_rank(now.role) > proto_role_rank(u->role) ? now.role : u->role;
+    if (!core_authority_manages(&x->who, higher))
+        return PROTO_FORBIDDEN;
+    if (now.detach_sso)
+        return core_authority_fresh(m, &x->who);
+    return now.role != u->role ? core_authority_may_give(m, &x->who, higher) : PROTO_OK;
+}
+
+static void set_run(struct core_machine *m, struct core_command *x)
+{
+    const struct proto_member_set *v = &x->c->body.member_set;
+    struct core_user *u = core_user_live(m, &x->org_id, v->member);
+    x->reason = v->reason;
+    if (!u) {
+        core_answer(x, PROTO_MEMBER_UNKNOWN);
+        return;
+    }
+    const struct proto_member_set now = wanted(x, u);
+    if (now.team != u->team && core_team_if_live(m, &x->org_id, now.team) != now.team) {
+        core_answer(x, PROTO_TEAM_UNKNOWN);
+        return;
+    }
+    if (now.role != u->role && is_last_owner(m, x, u)) {
+        core_answer(x, PROTO_LAST_OWNER);
+        return;
+    }
+    core_user_print(&x->before, v->member, u);
+    u->team = now.team;
+    core_user_set_role(m, &x->org_id, u, now.role);
+    if (now.detach_sso)
+        core_user_set_identity(m, &x->org_id, v->member, u, NULL);
+    if (now.sign_out)
+        core_user_sign_out(m, u, 0);
+    core_user_print(&x->after, v->member, u);
+    proto_text_put(&x->after, now.sign_out ? " signed_out" : "");
+    core_answer(x, PROTO_OK);
+}
+
+const struct core_handler core_handle_member_set = {
+    .check = set_check, .may = set_may, .run = set_run};
+
+/* ---- remove, leave ---- */
+static void take_all(struct core_machine *m, struct core_command *x, uint32_t number,
+                     struct core_user *u)
+{
+    proto_text_put(&x->after, " keys_revoked=");
+    proto_text_uint(&x->after, u->keys_n);
+    for (unsigned i = u->keys_n; i > 0; i--)
+        core_apikey_revoke(m, x, u->keys[i - 1]);
+    (void)core_budget_delete_all(m, x, PROTO_SCOPE_member, number);
+    core_user_sign_out(m, u, 0);
+    core_user_set_identity(m, &x->org_id, number, u, NULL);
+    core_user_set_role(m, &x->org_id, u, 0);
+    u->password = (struct proto_hash){{0}};
+    u->team = 0;
+}
+
+/* An invitation that has come since the removal needs the address, so it ends, too. */
+static void erase_address(struct core_machine *m, struct core_command *x, struct core_user *u)
+{
+    struct core_address *address = core_address_get(m, &x->org_id, &u->person);
+    if (address) {
+        core_invite_end(m, x, address->invite, PROTO_INVITE_revoked);
+        core_drop(m, address);
+    }
+    u->person = (struct proto_hash){{0}};
+    core_user_set_name(m, u, core_str("", 0));
+    proto_text_put(&x->after, " erased");
+}
+
+static void remove_user(struct core_machine *m, struct core_command *x, uint32_t number, bool erase)
+{
+    struct core_user *u = core_user_get(m, &x->org_id, number);
+    if (!u || (u->role == 0 && (!erase || proto_hash_none(&u->person)))) {
+        core_answer(x, PROTO_MEMBER_UNKNOWN);
+        return;
+    }
+    if (is_last_owner(m, x, u) && x->org->paused != CORE_ORG_DELETED) {
+        core_answer(x, PROTO_LAST_OWNER);
+        return;
+    }
+    core_user_print(&x->before, number, u);
+    proto_text_put(&x->after, "removed");
+    if (u->role != 0)
+        take_all(m, x, number, u);
+    if (erase)
+        erase_address(m, x, u);
+    core_answer(x, PROTO_OK);
+}
+
+static enum proto_code remove_may(struct core_machine *m, const struct core_command *x)
+{
+    const struct core_user *u = core_user_live(m, &x->org_id, x->c->body.member_remove.member);
+    return u ? core_authority_may_give(m, &x->who, u->role) : PROTO_OK;
+}
+
+static void remove_run(struct core_machine *m, struct core_command *x)
+{
+    const struct proto_member_remove *v = &x->c->body.member_remove;
+    x->reason = v->reason;
+    remove_user(m, x, v->member, v->erase);
+}
+
+const struct core_handler core_handle_member_remove = {.may = remove_may, .run = remove_run};
+
+static enum proto_code leave_may(struct core_machine *m, const struct core_command *x)
+{
+    return x->who.rights & PROTO_RIGHT_access ? core_authority_fresh(m, &x->who) : PROTO_OK;
+}
+
+static void leave_run(struct core_machine *m, struct core_command *x)
+{
+    x->reason = x->c->body.member_leave.reason;
+    remove_user(m, x, x->who.user, x->c->body.member_leave.erase);
+}
+
+const struct core_handler core_handle_member_leave = {.may = leave_may, .run = leave_run};
+
+/* ---- the operator's link ---- */
+static enum proto_code link_check(const struct proto_command *c)
+{
+    const struct proto_member_link *v = &c->body.member_link;
+    return core_valid_if(v->ttl_s > 0 && v->ttl_s <= PROTO_LINK_MAX_S &&
+                         !proto_hash_none(&v->secret));
+}
+
+static void link_run(struct core_machine *m, struct core_command *x)
+{
+    const struct proto_member_link *v = &x->c->body.member_link;
+    const struct core_user_ref ref = {.org = x->org_id, .user = v->member};
+    struct core_user *u = core_user_live(m, &x->org_id, v->member);
+    if (x->org->paused == CORE_ORG_DELETED) {
+        core_answer(x, PROTO_ORG_DELETED);
+    } else if (!u) {
+        core_answer(x, PROTO_MEMBER_UNKNOWN);
+    } else if (core_secret_taken(m, &v->secret)) {
+        core_answer(x, PROTO_KEY_EXISTS);
+    } else {
+        core_link_of_user(m, &ref, u, PROTO_SIGN_IN_operator, &v->secret, v->ttl_s);
+        core_user_print(&x->after, v->member, u);
+        proto_text_put(&x->after, " link_shown");
+        core_answer(x, PROTO_OK);
+    }
+}
+
+const struct core_handler core_handle_member_link = {.check = link_check, .run = link_run};

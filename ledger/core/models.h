@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A list of models as keys and budgets store it: for each a length byte and the text.
+ */
+#ifndef HOLDFAST_LEDGER_CORE_MODELS_H
+#define HOLDFAST_LEDGER_CORE_MODELS_H
+
+#include "ledger/core/record.h"
+
+/* Returns the number of bytes. */
+static inline size_t core_models_pack(uint32_t n, const struct proto_allowed *e, uint8_t *out)
+{
+    size_t bytes = 0;
+    for (uint32_t i = 0; i < n; i++) {
+        out[bytes++] = (uint8_t)e[i].model.n;
+        memcpy(out + bytes, e[i].model.p, e[i].model.n);
+        bytes += e[i].model.n;
+    }
+    return bytes;
+}
+
+/* Gives views, and returns their number. */
+static inline uint32_t core_models_unpack(const uint8_t *p, size_t bytes,
+                                          struct proto_allowed e[PROTO_MAX_allowed])
+{
+    const uint8_t *end = p + bytes;
+    uint32_t n = 0;
+    for (; n < PROTO_MAX_allowed && p < end && end - p > p[0]; p += 1 + p[0])
+        e[n++].model = core_str((const char *)p + 1, p[0]);
+    return n;
+}
+
+static inline uint32_t core_models_of_budget(const struct core_budget *b,
+                                             struct proto_allowed e[PROTO_MAX_allowed])
+{
+    return core_models_unpack(b->models, b->models_bytes <= sizeof b->models ? b->models_bytes : 0,
+                              e);
+}
+
+#endif
