@@ -78,6 +78,12 @@ struct admin_call {
     uint16_t refused;         /* the code of one that waits for its cause */
 };
 
+/* NULL: the edge has none. */
+static inline const struct vault *admin_call_vault(const struct admin_call *c)
+{
+    return c->port->config->web.has_vault ? &c->port->config->web.vault : NULL;
+}
+
 /* ---- call.c ---- */
 /* NULL: no memory, and the request is answered. */
 struct admin_call *admin_call_new(struct edge_admin *port, struct http_request *req);
@@ -113,8 +119,17 @@ const char *admin_input_take(struct admin_call *c, const char *name);
 /* ---- session.c ---- */
 /* Reads the bearer token or the cookie. false: the call has failed. */
 bool admin_credential_read(struct admin_call *c);
+/* Whether a browser says that our own page asks. false: the call has failed. */
+bool admin_origin_check(struct admin_call *c);
+/* Makes a session's secret for c->command, whose field `hash` is, and sends the command. If the ledger
+ * accepts it, the answer sets the cookie. */
+void admin_session_submit(struct admin_call *c, struct proto_hash *hash);
 void admin_session_start(struct admin_call *c);
 void admin_session_end(struct admin_call *c);
+
+/* ---- invitation.c ---- */
+void admin_invitation_show(struct admin_call *c);
+void admin_invitation_accept(struct admin_call *c);
 
 /* ---- report.c ---- */
 /* Sends c->query, after what a report or a download needs first. */

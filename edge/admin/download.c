@@ -34,7 +34,8 @@ static void begin(struct admin_call *c, const struct admin_export *e)
 static bool write_page(struct admin_call *c, struct proto_answer *answer, size_t *queued)
 {
     const struct admin_export e = {c->format, c->op, &c->query,
-                                   admin_is_report(c->op) ? &c->report.period : NULL};
+                                   admin_is_report(c->op) ? &c->report.period : NULL,
+                                   admin_call_vault(c)};
     struct base_buf lines = {0};
     struct proto_str row;
     bool ok = c->streaming || admin_export_head(&e, &lines);

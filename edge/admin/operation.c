@@ -44,7 +44,7 @@ static void on_page(struct admin_call *c, const struct ledger_answer *a)
         if (!next_row(c, a, &row))
             return;
         yyjson_mut_val *to = op->rows ? yyjson_mut_arr_add_obj(c->doc, list) : c->out;
-        admin_write_row(c->doc, to, op, &c->query, &row);
+        admin_write_row(c->doc, to, op, &c->query, &row, admin_call_vault(c));
     }
     if (admin_is_report(op))
         admin_period_write(&c->report.period, c->doc, c->out, op);
@@ -130,6 +130,12 @@ static void on_names(struct admin_call *c, const struct ledger_answer *a)
     read_request(c);
 }
 
+static void look_up(struct admin_call *c)
+{
+    c->query = (struct proto_query){.head = {.kind = c->lookup.query, .name = c->lookup.name}};
+    admin_call_ask(c, on_names);
+}
+
 static bool find(void *ctx, enum admin_kind kind, struct proto_str text, uint32_t *number)
 {
     struct admin_call *c = ctx;
@@ -173,7 +179,9 @@ static void read_request(struct admin_call *c)
                                       .budget = find_budget,
                                       .ctx = c,
                                       .head = &c->command.head,
-                                      .vault = web->has_vault ? &web->vault : NULL};
+                                      .vault = admin_call_vault(c),
+                                      .web_url = web->url,
+                                      .shows_links = web->show_links};
     c->n_used = c->wanted_budget = 0;
     c->query = (struct proto_query){.head = {.kind = op->query, .after = c->after}};
     c->command.head.kind = op->command;
@@ -193,7 +201,7 @@ static void read_request(struct admin_call *c)
     else if (c->wanted_budget != 0)
         ask(c, PROTO_QUERY_budget, c->wanted_budget, on_budget);
     else if (c->n_found < ADMIN_CALL_NAMES)
-        ask(c, c->lookup.query, 0, on_names);
+        look_up(c);
     else
         admin_call_fail_field(c, c->reader.member, ": too many names; give its number");
 }
@@ -221,7 +229,7 @@ static void on_identity(struct admin_call *c, const struct ledger_answer *a)
     } else if (admin_lookup_begin(&c->lookup, ADMIN_UUID, proto_str_of(c->org_text))) {
         *org = c->lookup.org;
     } else {
-        ask(c, c->lookup.query, 0, on_names);
+        look_up(c);
         return;
     }
     if (c->op->org == ADMIN_ORG_NAMED && proto_uuid_none(org))

@@ -42,6 +42,8 @@ static struct route find_route(struct admin_call *c, const char *path)
     static const struct route beside_table[] = {
         {"/admin/v1/session/start", "POST", admin_session_start},
         {"/admin/v1/session/end", "POST", admin_session_end},
+        {"/admin/v1/invite/show", "POST", admin_invitation_show},
+        {"/admin/v1/invite/accept", "POST", admin_invitation_accept},
         {"/admin/v1/operations", "GET", serve_operations},
         {"/admin/v1/uuid", "GET", serve_uuid},
     };

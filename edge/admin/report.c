@@ -23,7 +23,7 @@ static bool first_row(struct admin_call *c, const struct ledger_answer *a, union
 struct proto_str admin_report_keep(struct admin_call *c, struct proto_str name)
 {
     const char *copy = yyjson_mut_get_str(yyjson_mut_strncpy(c->doc, name.p, name.n));
-    return proto_str_of(copy ? copy : "");
+    return copy ? (struct proto_str){copy, name.n} : proto_str_of("");
 }
 
 static void ask_list(struct admin_call *c)

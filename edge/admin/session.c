@@ -36,7 +36,7 @@ static const char *find_cookie(const struct admin_call *c)
     return "";
 }
 
-static bool check_origin(struct admin_call *c)
+bool admin_origin_check(struct admin_call *c)
 {
     const char *site = http_request_header(c->req, "sec-fetch-site");
     const char *origin = http_request_header(c->req, "origin"), *own = c->port->config->web.url;
@@ -62,7 +62,7 @@ bool admin_credential_read(struct admin_call *c)
     if (!(bearer ? begins(text, "ad-hf-") || begins(text, "sk-hf-") : begins(text, "wb-hf-")))
         return refuse_credential(c, text, "sign in, or send 'Authorization: Bearer ad-hf-...'");
     proto_key_hash((struct proto_str){text, (uint32_t)strcspn(text, "; ")}, &c->command.head.cred);
-    return bearer || check_origin(c);
+    return bearer || admin_origin_check(c);
 }
 
 static void on_started(struct admin_call *c, const struct ledger_answer *a)
@@ -74,27 +74,32 @@ static void on_started(struct admin_call *c, const struct ledger_answer *a)
 }
 
 /* The session's secret is made here. Nobody can bring one along. */
+void admin_session_submit(struct admin_call *c, struct proto_hash *hash)
+{
+    uint8_t random[32];
+    char secret[PROTO_OPERATOR_TEXT_LEN + 1];
+    base_random(random, sizeof random);
+    proto_web_make(random, secret);
+    set_cookie(c, secret);
+    proto_key_hash(proto_str_of(secret), hash);
+    explicit_bzero(random, sizeof random);
+    explicit_bzero(secret, sizeof secret);
+    admin_call_submit(c, on_started);
+}
+
 void admin_session_start(struct admin_call *c)
 {
     const char *token = yyjson_mut_get_str(yyjson_mut_obj_get(c->body, "token"));
-    uint8_t random[32];
-    char secret[PROTO_OPERATOR_TEXT_LEN + 1];
-    if (!check_origin(c))
+    if (!admin_origin_check(c))
         return;
     if (token == NULL || !(begins(token, "ad-hf-") || begins(token, "wb-hf-"))) {
         refuse_credential(c, token != NULL ? token : "",
                           "this is no admin token and no sign-in link");
         return;
     }
-    base_random(random, sizeof random);
-    proto_web_make(random, secret);
-    set_cookie(c, secret);
     c->command.head.kind = PROTO_CMD_session_start;
     proto_key_hash(proto_str_of(token), &c->command.head.cred);
-    proto_key_hash(proto_str_of(secret), &c->command.body.session_start.secret);
-    explicit_bzero(random, sizeof random);
-    explicit_bzero(secret, sizeof secret);
-    admin_call_submit(c, on_started);
+    admin_session_submit(c, &c->command.body.session_start.secret);
 }
 
 static void on_ended(struct admin_call *c, const struct ledger_answer *a)

@@ -16,6 +16,7 @@ struct edge_web_config {
     bool secure;          /* it begins with https */
     struct http_tls *tls; /* NULL: plain HTTP */
     char *cert_file;      /* NULL: the same */
+    bool show_links;      /* whoever invites sees the link */
     bool has_vault;
     struct vault vault;
 };

@@ -56,17 +56,20 @@ enum {
     X(HEX, NULL)              /* "01ff"; only in answers, as IP */                                 \
     X(IP, NULL)               /* "127.0.0.1" */                                                    \
     X(SECRET, "TEXT")         /* "text", of which the ledger gets the hash */                      \
+    X(SEALED, NULL)           /* only in answers: the text that the vault opens, or null */        \
     ADMIN_NOUN_KINDS(X)                                                                            \
-    X(SUBJECT, "WHICH")       /* a team or key as above, or a name, by the scope */
+    X(SUBJECT, "WHICH") /* a team or key as above, or a name, by the scope */
 /* Numbers of records. A request may also have a name, which the reader's `find` looks up by the
  * kind's row in lookup.c. */
 #define ADMIN_NOUN_KINDS(X)                                                                        \
-    X(TEAM, "NAME|NUMBER")    /* 2 or "research" */                                                \
-    X(KEY, "KEY")             /* 3, "notebook" or "a1b2c3d4e5f6" */                                \
-    X(CHANNEL, "NAME|NUMBER") /* 2 or "finance" */                                                 \
-    X(BUDGET, "NAME|NUMBER")  /* 4 or "each customer" */                                           \
-    X(TOKEN, "NAME|NUMBER")   /* 1 or "terraform" */                                               \
-    X(SERVICE, "NAME|NUMBER") /* 1 or "courier" */
+    X(TEAM, "NAME|NUMBER")      /* 2 or "research" */                                              \
+    X(KEY, "KEY")               /* 3, "notebook" or "a1b2c3d4e5f6" */                              \
+    X(CHANNEL, "NAME|NUMBER")   /* 2 or "finance" */                                               \
+    X(BUDGET, "NAME|NUMBER")    /* 4 or "each customer" */                                         \
+    X(TOKEN, "NAME|NUMBER")     /* 1 or "terraform" */                                             \
+    X(SERVICE, "NAME|NUMBER")   /* 1 or "courier" */                                               \
+    X(MEMBER, "ADDRESS|NUMBER") /* 7 or "ann@example.com" */                                       \
+    X(INVITE, "ADDRESS|NUMBER") /* the same: an address stands for its latest invitation */
 #define ADMIN_CASE(kind, value) case ADMIN_##kind:
 
 #define X(kind, value) ADMIN_##kind,
@@ -127,6 +130,9 @@ struct admin_field {
 #define ADMIN_FIT_CHANNEL(m) ADMIN_FIT_TEAM(m)
 #define ADMIN_FIT_SERVICE(m) ADMIN_FIT_TEAM(m)
 #define ADMIN_FIT_BUDGET(m) ADMIN_FIT_TEAM(m)
+#define ADMIN_FIT_MEMBER(m) ADMIN_FIT_TEAM(m)
+#define ADMIN_FIT_INVITE(m) ADMIN_FIT_TEAM(m)
+#define ADMIN_FIT_SEALED(m) ADMIN_FIT_TEXT(m)
 #define ADMIN_FIT_NUMBERS(m) ADMIN_FIT_TEXT(m)
 #define ADMIN_FIT_SECRET(m) _Generic((m), struct proto_hash : sizeof(m))
 #define ADMIN_FIT_SUBJECT(m) _Generic((m), uint32_t : sizeof(m))
@@ -169,6 +175,7 @@ struct admin_operation {
     /* Finishes the message when its fields are read: secrets, defaults, rules over several fields.
  * false: refused. NULL: there is nothing to do. */
     bool (*complete)(struct admin_reader *r, void *body);
+    const char *makes;               /* what the answer calls the new number; NULL: the noun */
     const char *shows;               /* what the answer calls the secret that `complete` makes */
     const struct admin_field *tells; /* members of the message that the answer always has */
     struct {                         /* what is so after a command, as "paused": true */
@@ -217,7 +224,10 @@ struct admin_reader {
     const struct proto_command_head *head; /* with id and org */
     const struct vault *vault;             /* NULL: there is none */
     bool options;                          /* messages name members as options: --since */
+    const char *web_url;                   /* of the dashboard, for links; NULL or "": not known */
+    bool shows_links;                      /* whoever invites may see the link */
     /* Set by admin_read(). */
+    struct proto_str link; /* for the answer; empty: none */
     yyjson_mut_doc *doc;
     yyjson_mut_val *object;
     uint32_t given;
@@ -262,6 +272,9 @@ const struct admin_field *admin_answer(unsigned shape);
 /* Adds a member of the message to a JSON object. Texts are copied. */
 void admin_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_field *f,
                  const void *message);
+/* The same for a list of members. vault: opens those that are SEALED; NULL: there is none. */
+void admin_write_fields(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_field *fields,
+                        const void *message, const struct vault *vault);
 /* Whether the rows of this query have the member. */
 static inline bool admin_shown(const struct admin_field *f, const struct proto_query *q)
 {
@@ -269,7 +282,8 @@ static inline bool admin_shown(const struct admin_field *f, const struct proto_q
 }
 /* Adds all members of a row. */
 void admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_operation *op,
-                     const struct proto_query *q, const union admin_row *row);
+                     const struct proto_query *q, const union admin_row *row,
+                     const struct vault *vault);
 /* Adds what a command has done: what was made, what was given, what is so now, the ledger's answer.
  * r: that has read the command. */
 void admin_write_change(yyjson_mut_val *to, const struct admin_reader *r,

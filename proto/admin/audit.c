@@ -17,6 +17,9 @@ static const struct admin_field row[] = {
     ADMIN_COLUMN(audit_row, before, TEXT),
     ADMIN_COLUMN(audit_row, after, TEXT),
     ADMIN_COLUMN(audit_row, reason, TEXT),
+    ADMIN_DETAIL(audit_row, member, NUMBER),
+    ADMIN(audit_row, "email", address, SEALED, NULL),
+    ADMIN_COLUMN(audit_row, about, SEALED),
     {0}};
 
 static bool complete(struct admin_reader *r, void *body)

@@ -30,6 +30,13 @@ static const struct admin_field row[] = {
     ADMIN_DETAIL(budget_row, shared, SWITCH),
     ADMIN_COLUMN(budget_row, deleted, SWITCH),
     ADMIN_DETAIL(budget_row, key_revoked, SWITCH),
+    ADMIN_COLUMN(budget_row, models, MODELS),
+    ADMIN_DETAIL(budget_row, member, NUMBER),
+    ADMIN(budget_row, "email", address, SEALED, NULL),
+    {0}};
+static const struct admin_field list[] = {
+    ADMIN(query_head, "member", of, MEMBER,
+          "only those that bind this member, with the member's counters"),
     {0}};
 
 static const struct admin_field show[] = {
@@ -58,7 +65,7 @@ static const struct admin_operation operations[] = {
               "'budget list' shows name and number.",
      .example = "--scope team --subject research --limit 200"},
     {"list", "Lists the budgets with the counters of their current windows.",
-     .query = PROTO_QUERY_budgets, .row = row, .rows = "budgets",
+     .query = PROTO_QUERY_budgets, .fields = list, .row = row, .rows = "budgets",
      .notes = "'budget show' has also the soft limit, the cheaper model and when alerts come."},
     {"show", "Shows what is left of a budget, also for one name under a budget with subject *.",
      .query = PROTO_QUERY_budget, .fields = show, .row = row,

@@ -22,7 +22,7 @@ const struct admin_field admin_budget_put[] = {
           .name_of = proto_scope_name, .words = ADMIN_WORDS(PROTO_SCOPES)),
     ADMIN_ASIDE(
         "subject", SUBJECT,
-        "the team, the key, or the name; instead of a name, * gives each name its own counter"),
+        "the team, the key, the member, or the name; * gives each member or name its own counter"),
     ADMIN(budget_put, "window", window, NAMED,
           "when the counter begins again at zero (default:\tmonthly)", .name_of = proto_window_name,
           .words = ADMIN_WORDS(PROTO_WINDOWS)),
@@ -47,6 +47,8 @@ const struct admin_field admin_budget_put[] = {
     ADMIN_ASIDE("count_spent", FLAG,
                 "count what the usage store knows of the present window, too; without it a new "
                 "budget begins at zero"),
+    ADMIN(budget_put, "models", models, MODELS,
+          "count only these models; * in a name stands for any text (default:\t*, all)"),
     {0}};
 
 PROTO_DEFINE_MERGE(budget_put)

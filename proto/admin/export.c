@@ -128,7 +128,7 @@ bool admin_export_row(const struct admin_export *e, struct proto_str bytes, stru
     yyjson_mut_val *object = yyjson_mut_obj(doc);
     bool ok = object && admin_row_get(e->op->query, bytes, &row);
     if (ok) {
-        admin_write_row(doc, object, e->op, e->query, &row);
+        admin_write_row(doc, object, e->op, e->query, &row, e->vault);
         ok = admin_export_object(e, object, out);
     }
     yyjson_mut_doc_free(doc);

@@ -22,6 +22,7 @@ struct admin_export {
     const struct admin_operation *op;
     const struct proto_query *query;
     const struct admin_period *period; /* of a report; NULL: none */
+    const struct vault *vault;         /* opens addresses; NULL: there is none */
 };
 
 /* Each adds its line to `out`; NDJSON has no head. False: no room, or the row is damaged. */

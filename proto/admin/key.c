@@ -22,6 +22,9 @@ static const struct admin_field create[] = {
           "what it may spend in a window; the key never works without this budget"),
     ADMIN(key_create, "window", window, NAMED, "of that budget (default:\tmonthly)",
           .name_of = proto_window_name, .words = ADMIN_WORDS(PROTO_WINDOWS)),
+    ADMIN(key_create, "personal", personal, FLAG,
+          "it is your own, and your budgets as a member count it; a member's key always is"),
+    ADMIN(key_create, "member", member, MEMBER, "it is a personal key of this member"),
     {0}};
 static const struct admin_field set[] = {WHICH(key_set), SETTINGS(key_set, false), {0}};
 
@@ -38,7 +41,12 @@ static const struct admin_field row[] = {
     ADMIN(key_row, "created", created_us, TIME, NULL, .detail = true),
     ADMIN(key_row, "overlap_ends", overlap_us, TIME, NULL, .detail = true),
     ADMIN_COLUMN(key_row, models, MODELS),
+    ADMIN_DETAIL(key_row, member, NUMBER),
+    ADMIN(key_row, "email", address, SEALED, NULL),
+    ADMIN(key_row, "stopped", stop, NAMED, NULL, .name_of = proto_key_stop_name, .detail = true),
     {0}};
+static const struct admin_field list[] = {
+    ADMIN(query_head, "member", of, MEMBER, "only the personal keys of this member"), {0}};
 
 static const struct admin_field rotate[] = {
     WHICH(key_rotate),
@@ -88,7 +96,7 @@ static const struct admin_operation operations[] = {
          "The ledger stores only a hash of the key. A lost key cannot be shown again: rotate it.",
      .example = "--label notebook --budget 50"},
     {"list", "Lists the keys of an organisation by their public parts.", .query = PROTO_QUERY_keys,
-     .row = row, .rows = "keys"},
+     .fields = list, .row = row, .rows = "keys"},
     {"set", "Changes what is given of a key. Its text stays as it is.", ADMIN_CHANGE(key_set),
      .fields = set, .example = "--key notebook --models gpt-4o-mini"},
     {"revoke", "Ends a key at once.", .command = PROTO_CMD_key_revoke, .fields = revoke,

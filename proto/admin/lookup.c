@@ -10,7 +10,7 @@
 static const struct kind {
     const char *what, *unknown;
     uint8_t query;
-    size_t number, name, dead; /* members of its rows; dead 0: it has none */
+    size_t number, name, dead; /* members of its rows; 0: it has none */
 } kinds[] = {
 #define KIND(row, number, name, dead)                                                              \
     offsetof(struct proto_##row, number), offsetof(struct proto_##row, name),                      \
@@ -26,6 +26,10 @@ static const struct kind {
                     0},
     [ADMIN_SERVICE] = {"service", "NOT_FOUND", PROTO_QUERY_services,
                        KIND(service_row, service, name, revoked)},
+    [ADMIN_MEMBER] = {"member", "MEMBER_UNKNOWN", PROTO_QUERY_members,
+                      offsetof(struct proto_member_row, member), 0, 0},
+    [ADMIN_INVITE] = {"invite", "NOT_FOUND", PROTO_QUERY_invites,
+                      offsetof(struct proto_invite_row, invite), 0, 0},
     [ADMIN_CHANNEL] = {"channel", "NOT_FOUND", PROTO_QUERY_channels,
                        offsetof(struct proto_channel_row, channel),
                        offsetof(struct proto_channel_row, label), 0},
@@ -57,6 +61,10 @@ bool admin_lookup_begin(struct admin_lookup *l, enum admin_kind kind, struct pro
     if (text.n > 0 && text.p[0] == '#')
         l->number = number_of(text.p + 1, text.n - 1);
     l->same_number = number_of(text.p, text.n);
+    if (kind == ADMIN_MEMBER || kind == ADMIN_INVITE) { /* the ledger finds an address itself */
+        l->number = l->number != 0 ? l->number : l->same_number;
+        l->name = text;
+    }
     return l->number != 0;
 }
 
@@ -99,6 +107,10 @@ bool admin_lookup_row(struct admin_lookup *l, struct proto_str bytes)
         return false;
     const char *at = (const char *)&row;
     const uint32_t number = *(const uint32_t *)(const void *)(at + k->number);
+    if (l->name.n > 0) {
+        hit(l, &row, number);
+        return true;
+    }
     const bool dead = k->dead != 0 && *(const bool *)(const void *)(at + k->dead);
     const struct proto_str name = *(const struct proto_str *)(const void *)(at + k->name);
     const bool public = l->kind == ADMIN_KEY && proto_str_eq(row.keys.public, l->want);

@@ -19,6 +19,7 @@ struct admin_lookup {
     uint8_t query;
     const char *what; /* as "team" */
     struct proto_str want;
+    struct proto_str name; /* for the query: the id of an address. Else empty */
     unsigned hits;
     bool exact;                     /* the hits have the name as it is typed, with all its blanks */
     struct proto_uuid org;          /* the result, for orgs */

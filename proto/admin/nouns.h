@@ -8,6 +8,10 @@
 
 #define ADMIN_NOUNS(X)                                                                             \
     X(org)                                                                                         \
+    X(settings)                                                                                    \
+    X(members)                                                                                     \
+    X(invite)                                                                                      \
+    X(account)                                                                                     \
     X(team)                                                                                        \
     X(key)                                                                                         \
     X(customer)                                                                                    \
@@ -42,6 +46,8 @@ ADMIN_NOUNS(X)
 #define ADMIN_WORD(number, name) "|" #name
 #define ADMIN_WORDS(list) &(list(ADMIN_WORD))[1]
 
+#define ADMIN_USER_ROLES "owner|admin|member|viewer"
+
 /* ---- for `complete` ---- */
 static inline yyjson_mut_val *admin_member(const struct admin_reader *r, const char *name)
 {
@@ -64,5 +70,8 @@ void admin_make_secret(struct admin_reader *r,
 /* budget_put.c */
 extern const struct admin_field admin_budget_put[];
 bool admin_budget_complete(struct admin_reader *r, void *body);
+/* invite.c */
+extern const struct admin_field admin_invite_make[];
+bool admin_invite_complete(struct admin_reader *r, void *body);
 
 #endif

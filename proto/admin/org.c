@@ -90,10 +90,17 @@ static const struct admin_field row[] = {
     ADMIN_COLUMN(org_row, drawn, MONEY),
     ADMIN_DETAIL(org_row, credit_left, MONEY),
     ADMIN_DETAIL(org_row, uncapped, SWITCH),
+    ADMIN_DETAIL(org_row, title, TEXT),
+    ADMIN_DETAIL(org_row, deleted, SWITCH),
     {0}};
 
 static const struct admin_field pause[] = {ADMIN_REASON(org_pause), {0}};
 static const struct admin_field resume[] = {ADMIN_REASON(org_resume), {0}};
+static const struct admin_field delete[] = {
+    ADMIN(org_delete, "confirm", name, TEXT, "the name or the title of the organisation, once more",
+          .must = true),
+    ADMIN_REASON(org_delete),
+    {0}};
 
 static const struct admin_operation operations[] = {
     {"create", "Makes an organisation and prints its UUID.", ADMIN_CHANGE(org_create),
@@ -112,11 +119,33 @@ static const struct admin_operation operations[] = {
      .example = "--reason leaked"},
     {"resume", "Accepts calls of the organisation again.", .command = PROTO_CMD_org_resume,
      .fields = resume, .now = {"paused", false}},
+    {"delete", "Ends an organisation for good: all its keys, tokens and sessions are refused.",
+     .command = PROTO_CMD_org_delete, .fields = delete, .now = {"deleted", true},
+     .notes = "Running calls are still charged. Its money and history stay for the operator. Its "
+              "members can join other organisations.",
+     .example = "--confirm acme"},
     {0}};
 const struct admin_noun admin_org = {"org", "Manages organisations.", operations};
 
+static bool is_about_people(const struct proto_command *c)
+{
+    switch (c->head.kind) {
+    case PROTO_CMD_key_create:
+        return c->body.key_create.personal || c->body.key_create.member != 0;
+    case PROTO_CMD_budget_put:
+        return c->body.budget_put.scope == PROTO_SCOPE_member || c->body.budget_put.models.n > 0;
+    case PROTO_CMD_service_make:
+        return (c->body.service_make.rights & PROTO_SERVICE_PEOPLE) != 0;
+    default:
+        return proto_command_first_level(c->head.kind) == PROTO_LEVEL_PEOPLE;
+    }
+}
+
 const char *admin_too_early(const struct proto_command *c, uint32_t level)
 {
+    if (level < PROTO_LEVEL_PEOPLE && is_about_people(c))
+        return "members, personal keys and budgets for some models need feature level 5: run "
+               "'holdfastctl cluster upgrade'";
     if (c->head.kind != PROTO_CMD_org_create && c->head.kind != PROTO_CMD_org_set)
         return NULL;
     if (c->body.org_set.credit_line > 0 && level < PROTO_LEVEL_CREDIT)
@@ -141,6 +170,19 @@ static const struct admin_field identity[] = {
     ADMIN_COLUMN(identity, paused, SWITCH),
     ADMIN_COLUMN(identity, models, MODELS),
     ADMIN(identity, "expires", expires_us, TIME, NULL),
+    ADMIN(identity, "rights", rights, SET, NULL, .name_of = proto_right_name),
+    ADMIN(identity, "gives", gives, NAMED, NULL, .name_of = proto_role_name),
+    ADMIN_COLUMN(identity, title, TEXT),
+    ADMIN_COLUMN(identity, team_name, TEXT),
+    ADMIN_COLUMN(identity, member, NUMBER),
+    ADMIN(identity, "email", address, SEALED, NULL),
+    ADMIN_COLUMN(identity, name, SEALED),
+    ADMIN(identity, "method", method, NAMED, NULL, .name_of = proto_sign_in_name),
+    ADMIN(identity, "fresh_until", fresh_us, TIME, NULL),
+    ADMIN_COLUMN(identity, password, SWITCH),
+    ADMIN_COLUMN(identity, sso, SWITCH),
+    ADMIN_COLUMN(identity, sso_only, SWITCH),
+    ADMIN(identity, "keys_stopped", stop, NAMED, NULL, .name_of = proto_key_stop_name),
     {0}};
 static const struct admin_operation whoami[] = {
     {.summary = "Shows whose credential this is, and its role.",

@@ -4,6 +4,7 @@
 #include "proto/admin/nouns.h"
 
 #include "proto/admin/lines.h"
+#include "proto/admin/person.h"
 #include "proto/args/args.h"
 #include "proto/base/clock.h"
 #include "proto/budget.h"
@@ -34,29 +35,6 @@ __attribute__((format(printf, 2, 3))) static bool expect(struct admin_reader *r,
     (void)vsnprintf(r->expected, sizeof r->expected, format, list);
     va_end(list);
     return false;
-}
-
-bool admin_refuse(struct admin_reader *r, const char *member, const char *why, ...)
-{
-    va_list list;
-    va_start(list, why);
-    (void)vsnprintf(r->why, sizeof r->why, why, list);
-    va_end(list);
-    r->member = member;
-    return false;
-}
-
-struct proto_str admin_text(yyjson_mut_val *v)
-{
-    if (!yyjson_mut_is_str(v))
-        return proto_str_of("");
-    return (struct proto_str){yyjson_mut_get_str(v), (uint32_t)yyjson_mut_get_len(v)};
-}
-
-bool admin_keep(struct admin_reader *r, const void *bytes, size_t n, struct proto_str *copy)
-{
-    *copy = admin_text(yyjson_mut_strncpy(r->doc, bytes, n));
-    return copy->n == n || admin_refuse(r, r->member, ": out of memory");
 }
 
 /* ---- words ---- */
@@ -295,6 +273,9 @@ static bool read_named(struct admin_reader *r, enum admin_kind kind, yyjson_mut_
         return expect(r, kind == ADMIN_KEY ? "a key's label, number or public part"
                                            : "a name or a number");
     r->expected[0] = '\0';
+    if ((kind == ADMIN_MEMBER || kind == ADMIN_INVITE) &&
+        s.p[strspn(s.p, "#0123456789 ")] != '\0' && !admin_address_id(r, r->member, s, &s))
+        return !r->find && expect(r, "an e-mail address or a number");
     return !r->find || r->find(r->ctx, kind, s, to);
 }
 
@@ -308,6 +289,9 @@ static bool read_subject(struct admin_reader *r, const struct admin_field *f, yy
         return read_named(r, ADMIN_TEAM, v, s, &to->subject);
     case PROTO_SCOPE_key:
         return read_named(r, ADMIN_KEY, v, s, &to->subject);
+    case PROTO_SCOPE_member:
+        return is_one_of("*", s) ? read_text(r, f, v, proto_str_of("*"), &to->selector)
+                                 : read_named(r, ADMIN_MEMBER, v, s, &to->subject);
     default:
         return (!r->find && yyjson_mut_is_uint(v)) || read_text(r, f, v, s, &to->selector);
     }
@@ -395,6 +379,7 @@ bool admin_read_value(struct admin_reader *r, const struct admin_field *f, yyjso
         return read_span(r, f, s, to);
     case ADMIN_NUMBERS:
         return read_percentages(r, v, to);
+    case ADMIN_SEALED:
     case ADMIN_HEX:
     case ADMIN_IP:
         break;
@@ -451,6 +436,7 @@ bool admin_read(struct admin_reader *r, const struct admin_operation *op, yyjson
     r->doc = doc;
     r->object = object;
     r->given = 0;
+    r->link = proto_str_of("");
     r->why[0] = r->secret[0] = '\0';
     if (!check_names(r, op))
         return false;

@@ -9,6 +9,7 @@
 #include "proto/budget.h"
 #include "proto/money.h"
 #include "proto/result.h"
+#include "proto/vault.h"
 
 #include <stdio.h>
 
@@ -139,6 +140,9 @@ void admin_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_fie
         proto_uuid_print(at, text);
         v = proto_uuid_none(at) ? yyjson_mut_null(doc) : yyjson_mut_strcpy(doc, text);
         break;
+    case ADMIN_SEALED:
+        v = yyjson_mut_null(doc);
+        break;
     case ADMIN_SECRET:
         return;
     case ADMIN_NUMBERS:
@@ -165,8 +169,27 @@ void admin_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_fie
     add(doc, to, f->name, v);
 }
 
+static void write_opened(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_field *f,
+                         const void *message, const struct vault *vault)
+{
+    const struct proto_str *sealed = (const void *)((const char *)message + f->at);
+    char text[VAULT_TEXT_MAX + 1];
+    if (f->kind == ADMIN_SEALED && vault && vault_open(vault, *sealed, text))
+        add(doc, to, f->name, yyjson_mut_strcpy(doc, text));
+    else
+        admin_write(doc, to, f, message);
+}
+
+void admin_write_fields(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_field *fields,
+                        const void *message, const struct vault *vault)
+{
+    for (const struct admin_field *f = fields; f && f->name; f++)
+        write_opened(doc, to, f, message, vault);
+}
+
 void admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_operation *op,
-                     const struct proto_query *q, const union admin_row *row)
+                     const struct proto_query *q, const union admin_row *row,
+                     const struct vault *vault)
 {
     if (op->query == PROTO_QUERY_prices) {
         admin_price_write_row(doc, to, &row->prices);
@@ -174,7 +197,7 @@ void admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin
     }
     for (const struct admin_field *f = op->row; f->name; f++)
         if (admin_shown(f, q))
-            admin_write(doc, to, f, row);
+            write_opened(doc, to, f, row, vault);
     if (op->query == PROTO_QUERY_orgs)
         admin_zone_write_row(doc, to, &row->orgs, op->rows == NULL);
 }
@@ -205,14 +228,16 @@ void admin_write_change(yyjson_mut_val *to, const struct admin_reader *r,
 {
     yyjson_mut_doc *doc = r->doc;
     if (result->shape == PROTO_SHAPE_created && op->org != ADMIN_ORG_NEW)
-        add(doc, to, noun->name, yyjson_mut_uint(doc, result->body.created.number));
+        add(doc, to, op->makes ? op->makes : noun->name,
+            yyjson_mut_uint(doc, result->body.created.number));
     for (const struct admin_field *f = op->fields; f && f->name; f++)
         if (!f->aside && (f->preset || yyjson_mut_obj_get(r->object, f->name)))
             admin_write(doc, to, f, &command->body);
     if (op->command == PROTO_CMD_org_create || op->command == PROTO_CMD_org_set)
         admin_zone_write_change(doc, to, &command->body.org_set);
-    for (const struct admin_field *f = op->tells; f && f->name; f++)
-        admin_write(doc, to, f, &command->body);
+    admin_write_fields(doc, to, op->tells, &command->body, r->vault);
+    if (r->link.n > 0)
+        add(doc, to, "link", text_value(doc, r->link));
     if (r->secret[0] != '\0')
         add(doc, to, op->shows, yyjson_mut_strcpy(doc, r->secret));
     for (const struct admin_field *f = admin_answer(result->shape); f && f->name; f++)

@@ -28,7 +28,9 @@ static int make(void *ctx, const struct args *a)
     struct proto_service_make *s = &cmd.body.service_make;
     struct ctl_reply reply;
     s->name = ctl_str(a, "name");
-    s->rights = PROTO_SERVICE_MAIL;
+    const struct proto_str rights = ctl_str(a, "rights");
+    s->rights = (proto_str_eq(rights, proto_str_of("people")) ? 0 : PROTO_SERVICE_MAIL) |
+                (proto_str_eq(rights, proto_str_of("mail")) ? 0 : PROTO_SERVICE_PEOPLE);
     const char *out = args_text(a, "out"), *from = args_text(a, "from");
     if (!out == !from)
         return args_refuse(a, out ? "give --out or --from, not both" : "--out FILE is missing");
@@ -50,6 +52,9 @@ static int make(void *ctx, const struct args *a)
 static const struct args_option make_options[] = {
     {"name", "NAME", .help = "a name of at most 128 bytes", ARGS_TEXT(1, PROTO_NAME_MAX),
      .required = true},
+    {"rights", "mail|people|both",
+     .help = "mail: deliver alerts and invitations; people: sign people in", ARGS_WORD,
+     .preset = "mail"},
     {"out", "FILE", .help = "a new file for the token"},
     {"from", "FILE", .help = "instead: a file with a token of yours, 32 or more random characters"},
     {0}};

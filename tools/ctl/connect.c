@@ -95,8 +95,18 @@ int ctl_open(struct ctl *c, bool with_token)
     return CTL_OK;
 }
 
+const struct vault *ctl_vault(struct ctl *c)
+{
+    char why[VAULT_ERROR];
+    if (c->vault_state == 0 && c->conf.vault_file)
+        c->vault_state = vault_read(&c->vault, c->conf.vault_file, why) == 0 ? 1 : -1;
+    return c->vault_state > 0 ? &c->vault : NULL;
+}
+
 void ctl_close(struct ctl *c)
 {
+    vault_wipe(&c->vault);
+    c->vault_state = 0;
     if (c->client)
         ledger_client_free(c->client);
     ctl_conf_close(&c->conf);

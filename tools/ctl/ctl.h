@@ -17,6 +17,7 @@
 #include "proto/client/ctl_conf.h"
 #include "proto/key.h"
 #include "proto/money.h"
+#include "proto/vault.h"
 
 #include <yyjson.h>
 
@@ -54,6 +55,8 @@ struct ctl {
     struct proto_hash cred;
     uint8_t ip[PROTO_IP_MAX];
     uint32_t ip_n;
+    struct vault vault; /* see ctl_vault */
+    int vault_state;    /* 0: not read yet; 1: read; -1: there is none */
     /* what main prints */
     yyjson_mut_doc *doc;
     yyjson_mut_val *out;
@@ -83,6 +86,8 @@ static inline struct proto_str ctl_str(const struct args *a, const char *name)
 /* Reads the configuration and starts the client. with_token: the operator's token is needed. */
 int ctl_open(struct ctl *c, bool with_token);
 void ctl_close(struct ctl *c);
+/* The vault of the configuration, once that is read. NULL: it names none, or that cannot be read. */
+const struct vault *ctl_vault(struct ctl *c);
 /* Fills id, credential and address of the head, sends, waits. CTL_OK only for PROTO_OK. */
 int ctl_command(struct ctl *c, struct proto_command *command, struct ctl_reply *reply);
 /* Every page, row by row. org NULL: none. stale: any node may answer. */

@@ -152,6 +152,7 @@ static int read_message(struct request *r, const struct admin_operation *op, yyj
     r->reader.find = r->org ? find : NULL;
     r->reader.budget = find_budget;
     r->reader.ctx = r;
+    r->reader.vault = r->org ? ctl_vault(r->c) : NULL;
     r->reader.options = true;
     if (admin_read(&r->reader, op, r->c->doc, object, body))
         return CTL_OK;
@@ -165,20 +166,16 @@ static int read_command(struct request *r, const struct verb *verb, yyjson_mut_v
                         struct proto_command *cmd)
 {
     struct ctl *c = r->c;
-    struct vault vault;
     char why[VAULT_ERROR];
-    const bool seals = verb->seals && c->conf.vault_file;
-    if (seals && vault_read(&vault, c->conf.vault_file, why) < 0)
+    if (verb->seals && c->conf.vault_file && vault_read(&c->vault, c->conf.vault_file, why) < 0)
         return ctl_fail(c, CTL_USAGE, "config", "%s", why);
     if (proto_uuid_none(&c->command_id))
         ledger_new_id(&c->command_id);
     cmd->head =
         (struct proto_command_head){.kind = verb->op->command, .id = c->command_id, .org = *r->org};
-    r->reader = (struct admin_reader){.head = &cmd->head, .vault = seals ? &vault : NULL};
-    int rv = read_message(r, verb->op, object, &cmd->body);
-    r->reader.vault = NULL;
-    vault_wipe(&vault);
-    return rv;
+    r->reader =
+        (struct admin_reader){.head = &cmd->head, .web_url = c->conf.web_url, .shows_links = true};
+    return read_message(r, verb->op, object, &cmd->body);
 }
 
 static int skip_row(struct ctl *c, struct proto_str row, void *ctx)

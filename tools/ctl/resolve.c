@@ -21,7 +21,10 @@ static int look_up(struct ctl *c, const struct proto_uuid *org, enum admin_kind 
     char why[ADMIN_WHY_MAX];
     if (admin_lookup_begin(l, kind, proto_str_of(text)))
         return CTL_OK;
-    int rv = ctl_query(c, l->query, org, 0, false, lookup_row, l);
+    struct proto_query q = {.head = {.kind = l->query, .name = l->name}};
+    if (org)
+        q.head.org = *org;
+    int rv = ctl_ask(c, &q, false, lookup_row, l);
     const char *code = rv == CTL_OK ? admin_lookup_end(l, why) : NULL;
     return code ? ctl_fail(c, CTL_REFUSED, code, "%s", why) : rv;
 }

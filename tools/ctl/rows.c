@@ -24,7 +24,7 @@ static int add_row(struct ctl *c, struct proto_str bytes, void *ctx)
     if (!admin_row_get(l->op->query, bytes, &row))
         return -EBADMSG;
     yyjson_mut_val *to = l->rows ? out_row(c, l->rows) : c->out;
-    admin_write_row(c->doc, to, l->op, l->query, &row);
+    admin_write_row(c->doc, to, l->op, l->query, &row, ctl_vault(c));
     return !l->rows || --l->left == 0;
 }
 
@@ -38,8 +38,9 @@ static void print_lines(struct base_buf *lines)
 static int print_row(struct ctl *c, struct proto_str bytes, void *ctx)
 {
     struct listing *l = ctx;
-    if (!admin_export_row(&(struct admin_export){c->format, l->op, l->query, l->period}, bytes,
-                          &l->lines))
+    if (!admin_export_row(
+            &(struct admin_export){c->format, l->op, l->query, l->period, ctl_vault(c)}, bytes,
+            &l->lines))
         return -EBADMSG;
     print_lines(&l->lines);
     return --l->left == 0 || ferror(stdout);
@@ -48,8 +49,8 @@ static int print_row(struct ctl *c, struct proto_str bytes, void *ctx)
 /* A query that is refused prints nothing, not even the head. */
 static int print_rows(struct ctl *c, struct listing *l)
 {
-    CHECK(admin_export_head(&(struct admin_export){c->format, l->op, l->query, l->period},
-                            &l->lines));
+    CHECK(admin_export_head(
+        &(struct admin_export){c->format, l->op, l->query, l->period, ctl_vault(c)}, &l->lines));
     int rv = ctl_ask(c, l->query, false, print_row, l);
     if (rv == CTL_OK)
         print_lines(&l->lines);

@@ -39,7 +39,8 @@ static int add_row(struct ctl *c, struct proto_str bytes, void *ctx)
     union admin_row row;
     if (!admin_row_get(l->op->query, bytes, &row))
         return -EBADMSG;
-    admin_write_row(c->doc, out_row(c, l->rows), l->op, &(struct proto_query){0}, &row);
+    admin_write_row(c->doc, out_row(c, l->rows), l->op, &(struct proto_query){0}, &row,
+                    ctl_vault(c));
     return 0;
 }
 

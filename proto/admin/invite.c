@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Invitations. `member invite` makes one.
+ */
+#include "proto/admin/nouns.h"
+
+#include "proto/address.h"
+#include "proto/admin/person.h"
+
+const struct admin_field admin_invite_make[] = {
+    ADMIN_ASIDE("email", TEXT, "the person's e-mail address", .must = true),
+    ADMIN(invite_make, "role", role, NAMED, "what the person may do", .name_of = proto_role_name,
+          .words = ADMIN_USER_ROLES, .preset = "member"),
+    ADMIN(invite_make, "team", team, TEAM, "the person's team (default:\tnone)"),
+    ADMIN(invite_make, "expires_in", ttl_s, SPAN,
+          "how long the link works (default:\tthe setting invite_days)",
+          .max = PROTO_INVITE_DAYS_MAX * 86400),
+    ADMIN(invite_make, "mail", mail, SWITCH, "a courier mails the link", .preset = "yes"),
+    ADMIN(invite_make, "keep", keep, FLAG, "do not replace a pending invitation of this address"),
+    {0}};
+
+bool admin_invite_complete(struct admin_reader *r, void *body)
+{
+    struct proto_invite_make *v = body;
+    char address[PROTO_ADDRESS_MAX + 1], secret[PROTO_OPERATOR_TEXT_LEN + 1];
+    struct address_sealed sealed;
+    const char *why = address_read(admin_text(admin_member(r, "email")), address);
+    if (why)
+        return admin_refuse(r, "email", ": %s", why);
+    if (!r->find)
+        return true;
+    if (!admin_needs_vault(r, "email"))
+        return false;
+    if (!v->mail && !r->shows_links)
+        return admin_refuse(r, "mail", ": this edge shows no links, so nobody would get this one");
+    address_seal(r->vault, &r->head->id, address, &sealed);
+    v->vault = sealed.vault;
+    v->person = sealed.person;
+    v->shown = r->shows_links;
+    vault_link_seed(r->vault, &r->head->org, &r->head->id, &v->person, &v->seed);
+    vault_link(r->vault, &v->seed, secret);
+    proto_key_hash(proto_str_of(secret), &v->secret);
+    const bool done = admin_keep(r, sealed.bytes, sealed.n, &v->address) &&
+                      (!v->shown || admin_show_link(r, "email", "invite", secret));
+    explicit_bzero(secret, sizeof secret);
+    return done;
+}
+
+static const struct admin_field list[] = {ADMIN_ASIDE("all", FLAG, "also those that have ended"),
+                                          {0}};
+
+static bool complete_list(struct admin_reader *r, void *body)
+{
+    struct proto_query_head *q = body;
+    q->of = !yyjson_mut_get_bool(admin_member(r, "all"));
+    return true;
+}
+
+static const struct admin_field row[] = {
+    ADMIN_COLUMN(invite_row, invite, NUMBER),
+    ADMIN(invite_row, "email", address, SEALED, NULL),
+    ADMIN(invite_row, "role", role, NAMED, NULL, .name_of = proto_role_name),
+    ADMIN_DETAIL(invite_row, team, NUMBER),
+    ADMIN_COLUMN(invite_row, team_name, TEXT),
+    ADMIN(invite_row, "state", state, NAMED, NULL, .name_of = proto_invite_state_name),
+    ADMIN(invite_row, "mail", mail, NAMED, NULL, .name_of = proto_mail_state_name),
+    ADMIN(invite_row, "mail_failure", note, TEXT, NULL),
+    ADMIN(invite_row, "invited_by", maker_address, SEALED, NULL),
+    ADMIN(invite_row, "created", created_us, TIME, NULL, .detail = true),
+    ADMIN(invite_row, "expires", expires_us, TIME, NULL),
+    {0}};
+
+static const struct admin_field revoke[] = {
+    ADMIN(invite_revoke, "invite", invite, INVITE, "the invitation", .must = true),
+    ADMIN_REASON(invite_revoke),
+    {0}};
+
+static const struct admin_operation operations[] = {
+    {"list", "Lists the pending invitations, the latest first.", .query = PROTO_QUERY_invites,
+     .fields = list, .complete = complete_list, .row = row, .rows = "invites"},
+    {"revoke", "Ends an invitation: its link works no more.", .command = PROTO_CMD_invite_revoke,
+     .fields = revoke, .now = {"revoked", true}, .example = "--invite ann@example.com"},
+    {0}};
+const struct admin_noun admin_invite = {"invite", "Manages invitations; 'member invite' makes one.",
+                                        operations};

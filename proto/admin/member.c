@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The members of an org.
+ */
+#include "proto/admin/nouns.h"
+
+#include "proto/admin/person.h"
+#include "proto/base/random.h"
+
+#define WHICH(message, field) ADMIN(message, "member", field, MEMBER, "the member", .must = true)
+
+static const struct admin_field row[] = {
+    ADMIN_COLUMN(member_row, member, NUMBER),
+    ADMIN(member_row, "email", address, SEALED, NULL),
+    ADMIN_COLUMN(member_row, name, SEALED),
+    ADMIN(member_row, "role", role, NAMED, NULL, .name_of = proto_role_name),
+    ADMIN_DETAIL(member_row, removed, SWITCH),
+    ADMIN_DETAIL(member_row, team, NUMBER),
+    ADMIN_COLUMN(member_row, team_name, TEXT),
+    ADMIN_COLUMN(member_row, keys, NUMBER),
+    ADMIN(member_row, "keys_stopped", stop, NAMED, NULL, .name_of = proto_key_stop_name,
+          .detail = true),
+    ADMIN_COLUMN(member_row, spent, MONEY),
+    ADMIN_COLUMN(member_row, sso, SWITCH),
+    ADMIN(member_row, "joined", joined_us, TIME, NULL, .detail = true),
+    ADMIN(member_row, "signed_in", signed_in_us, TIME, NULL),
+    {0}};
+
+static const struct admin_field show[] = {WHICH(query_head, of), {0}};
+static const struct admin_field invited[] = {ADMIN(invite_make, "email", address, SEALED, NULL),
+                                             {0}};
+
+static const struct admin_field set[] = {
+    WHICH(member_set, member),
+    ADMIN(member_set, "role", role, NAMED, "what the member may do", .name_of = proto_role_name,
+          .words = ADMIN_USER_ROLES),
+    ADMIN(member_set, "team", team, TEAM, "the member's team"),
+    ADMIN_ASIDE("no_team", FLAG, "takes the member out of the team"),
+    ADMIN(member_set, "detach_sso", detach_sso, FLAG, "forgets the member's SSO identity"),
+    ADMIN(member_set, "sign_out", sign_out, FLAG, "ends all sessions of the member"),
+    ADMIN_REASON(member_set),
+    {0}};
+
+static bool complete_set(struct admin_reader *r, void *body)
+{
+    (void)body;
+    if (!yyjson_mut_get_bool(admin_member(r, "no_team")))
+        return true;
+    r->given |= 1u << offsetof(struct proto_member_set_nth, team);
+    return !admin_member(r, "team") || admin_refuse(r, "no_team", " contradicts the team");
+}
+
+static const struct admin_field removal[] = {
+    WHICH(member_remove, member),
+    ADMIN(member_remove, "erase", erase, FLAG, "also drops the address and the name"),
+    ADMIN_REASON(member_remove),
+    {0}};
+
+static const struct admin_field link[] = {WHICH(member_link, member),
+                                          ADMIN(member_link, "expires_in", ttl_s, SPAN,
+                                                "how long the link can be opened",
+                                                .max = PROTO_LINK_MAX_S, .preset = "20m"),
+                                          {0}};
+
+static bool complete_link(struct admin_reader *r, void *body)
+{
+    struct proto_member_link *v = body;
+    uint8_t random[32];
+    char secret[PROTO_OPERATOR_TEXT_LEN + 1];
+    if (!r->find)
+        return true;
+    base_random(random, sizeof random);
+    proto_web_make(random, secret);
+    proto_key_hash(proto_str_of(secret), &v->secret);
+    const bool shown = admin_show_link(r, "member", "join", secret);
+    explicit_bzero(random, sizeof random);
+    explicit_bzero(secret, sizeof secret);
+    return shown;
+}
+
+static const struct admin_operation operations[] = {
+    {"invite", "Invites a person by mail.", .command = PROTO_CMD_invite_make,
+     .fields = admin_invite_make, .complete = admin_invite_complete, .makes = "invite",
+     .tells = invited,
+     .notes = "The link works once, for whoever opens it. Inviting again replaces it.",
+     .example = "--email ann@example.com --role admin"},
+    {"list", "Lists the members of an organisation.", .query = PROTO_QUERY_members, .row = row,
+     .rows = "members"},
+    {"show", "Shows one member.", .query = PROTO_QUERY_members, .fields = show, .row = row,
+     .example = "--member ann@example.com"},
+    {"set", "Changes a member's role or team.", ADMIN_CHANGE(member_set), .fields = set,
+     .complete = complete_set,
+     .notes = "The change acts at once. The personal keys of a viewer stop, and so do those of "
+              "another team than the member's.",
+     .example = "--member ann@example.com --role viewer"},
+    {"remove", "Removes a member, and revokes the member's personal keys.",
+     .command = PROTO_CMD_member_remove, .fields = removal, .now = {"removed", true},
+     .example = "--member ann@example.com"},
+    {"link", "Prints a link that signs a member in, without mail.",
+     .command = PROTO_CMD_member_link, .fields = link, .complete = complete_link,
+     .notes = "It needs the operator token. The link works once, for whoever opens it. The audit "
+              "trail shows that it was made.",
+     .example = "--member ann@example.com"},
+    {0}};
+const struct admin_noun admin_members = {"member", "Manages the people of an organisation.",
+                                         operations};

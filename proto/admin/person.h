@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * People in requests and answers: their addresses, names and links. All of it needs the vault. Private
+ * to proto/admin.
+ */
+#ifndef HOLDFAST_PROTO_ADMIN_PERSON_H
+#define HOLDFAST_PROTO_ADMIN_PERSON_H
+
+#include "proto/admin/admin.h"
+
+/* Each returns false if the request is refused. member: the one that a refusal names. */
+bool admin_needs_vault(struct admin_reader *r, const char *member);
+/* The id of a typed address in hex, as the queries `members` and `invites` take it. Without `find`
+ * the address is only checked. */
+bool admin_address_id(struct admin_reader *r, const char *member, struct proto_str typed,
+                      struct proto_str *hex);
+/* Seals a person's name; an empty one stays empty. */
+bool admin_seal_name(struct admin_reader *r, const char *member, struct proto_str *name);
+/* Sets r->link to the dashboard's page `page` with this secret. */
+bool admin_show_link(struct admin_reader *r, const char *member, const char *page,
+                     const char *secret);
+
+#endif

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * What every part that reads a request needs: refusing it, and its texts.
+ */
+#include "proto/admin/nouns.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+bool admin_refuse(struct admin_reader *r, const char *member, const char *why, ...)
+{
+    va_list list;
+    va_start(list, why);
+    (void)vsnprintf(r->why, sizeof r->why, why, list);
+    va_end(list);
+    r->member = member;
+    return false;
+}
+
+struct proto_str admin_text(yyjson_mut_val *v)
+{
+    if (!yyjson_mut_is_str(v))
+        return proto_str_of("");
+    return (struct proto_str){yyjson_mut_get_str(v), (uint32_t)yyjson_mut_get_len(v)};
+}
+
+bool admin_keep(struct admin_reader *r, const void *bytes, size_t n, struct proto_str *copy)
+{
+    *copy = admin_text(yyjson_mut_strncpy(r->doc, bytes, n));
+    return copy->n == n || admin_refuse(r, r->member, ": out of memory");
+}

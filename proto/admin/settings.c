@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The settings that an org's own admins choose. The operator's terms are in org.c.
+ */
+#include "proto/admin/nouns.h"
+
+static const struct admin_field set[] = {
+    ADMIN(people_set, "title", title, TEXT, "what pages and mails call the organisation"),
+    ADMIN(people_set, "invite_days", invite_days, NUMBER, "how long invitations work, at first 7",
+          .min = 1, .max = PROTO_INVITE_DAYS_MAX),
+    ADMIN(people_set, "key_days", key_days, NUMBER,
+          "personal keys stop so long after their member's last sign-in by SSO, at first 30",
+          .min = 1, .max = PROTO_KEY_DAYS_MAX),
+    ADMIN(people_set, "sso_only", sso_only, SWITCH,
+          "nobody signs in by password or mailed link; only a session from SSO can turn it on"),
+    {0}};
+
+static const struct admin_field row[] = {ADMIN_COLUMN(people_row, title, TEXT),
+                                         ADMIN_COLUMN(people_row, invite_days, NUMBER),
+                                         ADMIN_COLUMN(people_row, key_days, NUMBER),
+                                         ADMIN_COLUMN(people_row, sso_only, SWITCH),
+                                         ADMIN_COLUMN(people_row, members, NUMBER),
+                                         ADMIN_COLUMN(people_row, owners, NUMBER),
+                                         ADMIN_COLUMN(people_row, without_sso, NUMBER),
+                                         ADMIN_COLUMN(people_row, invites_left, NUMBER),
+                                         {0}};
+
+static const struct admin_operation operations[] = {
+    {"show", "Shows the settings, and how many members there are.", .query = PROTO_QUERY_people,
+     .row = row},
+    {"set", "Changes the settings that are given.", ADMIN_CHANGE(people_set), .fields = set,
+     .example = "--invite-days 14"},
+    {0}};
+const struct admin_noun admin_settings = {
+    "settings", "Manages an organisation's title and its rules for people.", operations};
