@@ -6,7 +6,7 @@ add_library(holdfast_edge STATIC
     admin/call.c admin/download.c admin/input.c admin/operation.c admin/port.c admin/session.c
     admin/report.c admin/advice.c admin/share.c admin/invitation.c
     base/config.c base/guard_config.c base/metrics.c base/metrics_print.c base/sender.c
-    base/web_config.c
+    base/web_config.c base/people_config.c
     cost/billed.c cost/cover.c cost/density.c cost/habits.c cost/output.c cost/profile.c
     courier/address.c courier/config.c courier/courier.c courier/letter.c courier/mail.c
     courier/gather.c courier/parcel.c courier/secrets.c courier/verdict.c
@@ -31,6 +31,7 @@ add_library(holdfast_edge STATIC
     journal/file.c journal/journal.c journal/leftover.c
     mirror/keys.c mirror/listed.c mirror/price_table.c mirror/prices.c mirror/refusals.c
     mirror/rules.c mirror/spelling.c
+    people/people.c people/service.c
     serve/door.c serve/health.c serve/identity.c serve/model_facts.c serve/models.c serve/paths.c
     serve/reply.c
     settle/settlement.c settle/tally.c

@@ -13,6 +13,7 @@
 #include "edge/admin/port.h"
 #include "edge/exchange/exchange.h"
 #include "edge/mirror/spelling.h"
+#include "edge/people/people.h"
 #include "edge/serve/cors.h"
 #include "edge/serve/health.h"
 #include "edge/serve/paths.h"
@@ -177,6 +178,7 @@ static void advance(struct edge_worker *w)
     uint64_t now_ms = uv_now(&w->loop);
     bool over = now_ms >= w->phase_until_ms || atomic_load(&w->stops) > 1;
     if (w->phase == PHASE_DRAIN && ((w->drained && edge_admin_is_idle(&w->admin)) || over)) {
+        people_close(&w->admin);
         edge_admin_close(&w->admin);
         http_server_close(w->server, NULL, NULL); /* cuts the clients that are left */
         w->server = NULL;
@@ -370,7 +372,8 @@ void edge_worker_use_journal(struct edge_worker *w, struct edge_journal_part *pa
 int edge_worker_serve_web(struct edge_worker *w, char error[BASE_CONF_ERROR])
 {
     w->admin.config = w->config;
-    return edge_admin_open(&w->admin, &w->loop, error);
+    const int rc = edge_admin_open(&w->admin, &w->loop, error);
+    return rc < 0 ? rc : people_open(&w->admin, &w->loop, error);
 }
 
 void edge_worker_check_spelling(struct edge_worker *w)
@@ -399,6 +402,7 @@ unsigned edge_worker_join(struct edge_worker *w)
 void edge_worker_free(struct edge_worker *w)
 {
     uv_loop_close(&w->loop);
+    people_free(&w->admin);
     edge_keys_free(w->ctx.keys);
     edge_scanner_free(w->ctx.scanner);
     edge_keys_free(w->ctx.cleared);

@@ -39,6 +39,7 @@ static void send_json(struct admin_call *c, int status)
         {"X-Content-Type-Options", "nosniff"},
         {"Cross-Origin-Resource-Policy", "same-origin"},
         {"WWW-Authenticate", status == 401 ? "Bearer" : NULL},
+        {"Retry-After", c->retry_after[0] != '\0' ? c->retry_after : NULL},
         {"Allow", status == 405 ? c->method : NULL},
         {"Set-Cookie", status == 200 && c->cookie[0] != '\0' ? c->cookie : NULL}};
     size_t n;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * One request to /admin/v1. The edge decides no right: it passes on the hash of the credential, and the
- * ledger checks each query and command. Private to edge/admin.
+ * ledger checks each query and command. Private to edge/admin and edge/people.
  *
  * A call waits for at most one answer of the ledger. It ends with exactly one admin_call_reply or
  * admin_call_fail, which frees it; also if the client has left.
@@ -56,6 +56,7 @@ struct admin_call {
     admin_step *then;
     bool opened;                   /* org_open was sent */
     char cookie[ADMIN_COOKIE_MAX]; /* for Set-Cookie; "": none */
+    char retry_after[12];          /* seconds, for Retry-After; the same */
 
     /* of an operation */
     const struct admin_noun *noun;
@@ -121,8 +122,9 @@ const char *admin_input_take(struct admin_call *c, const char *name);
 bool admin_credential_read(struct admin_call *c);
 /* Whether a browser says that our own page asks. false: the call has failed. */
 bool admin_origin_check(struct admin_call *c);
-/* Makes a session's secret for c->command, whose field `hash` is, and sends the command. If the ledger
- * accepts it, the answer sets the cookie. */
+/* Makes a session's secret for c->command, whose field `hash` is. An answer 200 sets the cookie. */
+void admin_session_make(struct admin_call *c, struct proto_hash *hash);
+/* The same; then it sends the command, and answers. */
 void admin_session_submit(struct admin_call *c, struct proto_hash *hash);
 void admin_session_start(struct admin_call *c);
 void admin_session_end(struct admin_call *c);

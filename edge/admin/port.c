@@ -32,14 +32,9 @@ static void serve_operations(struct admin_call *c)
         admin_call_ask(c, on_known);
 }
 
-struct route {
-    const char *path, *method;
-    void (*serve)(struct admin_call *c); /* NULL: no such path */
-};
-
-static struct route find_route(struct admin_call *c, const char *path)
+static struct admin_route find_route(struct admin_call *c, const char *path)
 {
-    static const struct route beside_table[] = {
+    static const struct admin_route beside_table[] = {
         {"/admin/v1/session/start", "POST", admin_session_start},
         {"/admin/v1/session/end", "POST", admin_session_end},
         {"/admin/v1/invite/show", "POST", admin_invitation_show},
@@ -51,14 +46,18 @@ static struct route find_route(struct admin_call *c, const char *path)
     for (size_t i = 0; i < sizeof beside_table / sizeof *beside_table; i++)
         if (strcmp(beside_table[i].path, path) == 0)
             return beside_table[i];
+    for (const struct admin_route *r = c->port->more_routes; r != NULL && r->path != NULL; r++)
+        if (strcmp(r->path, path) == 0)
+            return *r;
     for (size_t i = 0; (c->noun = admin_nouns[i]) != NULL; i++) {
         for (c->op = c->noun->operations; c->op->summary != NULL; c->op++) {
             admin_path(c->noun, c->op, its);
             if (strcmp(its, path) == 0)
-                return (struct route){path, c->op->command ? "POST" : "GET", admin_operation_run};
+                return (struct admin_route){path, c->op->command ? "POST" : "GET",
+                                            admin_operation_run};
         }
     }
-    return (struct route){0};
+    return (struct admin_route){0};
 }
 
 static void on_request(void *context, struct http_request *req)
@@ -68,7 +67,7 @@ static void on_request(void *context, struct http_request *req)
     struct admin_call *c = admin_call_new(context, req);
     if (c == NULL)
         return;
-    const struct route route = find_route(c, http_request_path(req));
+    const struct admin_route route = find_route(c, http_request_path(req));
     c->method = route.method;
     if (route.serve == NULL)
         admin_call_fail(c, 404, "unknown_path", "no such path: GET /admin/v1/operations lists all");

@@ -11,9 +11,16 @@
 
 #include <sys/queue.h>
 
+struct admin_call;
 struct http_server;
+struct people;
 
 enum { EDGE_ADMIN_CONNECTIONS = 256 };
+
+struct admin_route {
+    const char *path, *method;
+    void (*serve)(struct admin_call *c); /* NULL: no such path */
+};
 
 struct edge_admin {
     const struct edge_config *config;
@@ -22,6 +29,9 @@ struct edge_admin {
     struct http_server *server;     /* NULL: it is not open */
     TAILQ_HEAD(, admin_call) calls; /* under way */
     struct admin_shelf shelf;
+    /* edge/people sets both */
+    const struct admin_route *more_routes; /* ends with a row of zeros */
+    struct people *people;
 };
 
 /* port->config is set. 0, or a negative errno with the cause in error. */

@@ -74,7 +74,7 @@ static void on_started(struct admin_call *c, const struct ledger_answer *a)
 }
 
 /* The session's secret is made here. Nobody can bring one along. */
-void admin_session_submit(struct admin_call *c, struct proto_hash *hash)
+void admin_session_make(struct admin_call *c, struct proto_hash *hash)
 {
     uint8_t random[32];
     char secret[PROTO_OPERATOR_TEXT_LEN + 1];
@@ -84,6 +84,11 @@ void admin_session_submit(struct admin_call *c, struct proto_hash *hash)
     proto_key_hash(proto_str_of(secret), hash);
     explicit_bzero(random, sizeof random);
     explicit_bzero(secret, sizeof secret);
+}
+
+void admin_session_submit(struct admin_call *c, struct proto_hash *hash)
+{
+    admin_session_make(c, hash);
     admin_call_submit(c, on_started);
 }
 

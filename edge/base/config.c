@@ -245,7 +245,8 @@ static bool is_fixed(const char *section, const char *key)
 {
     if (strcmp(section, "ledger") == 0 || strcmp(section, "web") == 0)
         return strcmp(key, "cert") != 0 && strcmp(key, "key") != 0 && strcmp(key, "ca") != 0;
-    return strcmp(section, "edge") == 0 || strcmp(section, "courier") == 0;
+    return strcmp(section, "edge") == 0 || strcmp(section, "courier") == 0 ||
+           strcmp(section, "people") == 0;
 }
 
 static int note_fixed(struct base_conf *conf, struct edge_config *c, char *error)
@@ -338,6 +339,8 @@ static int read_all(struct base_conf *conf, struct edge_config *c, char *error)
     if (rc == 0)
         rc = edge_web_config_read(&c->web, conf, c->trusted_proxies.n > 0, error);
     if (rc == 0)
+        rc = edge_people_config_read(&c->people, conf, &c->web, c->courier.smtp != NULL, error);
+    if (rc == 0)
         rc = base_conf_done(conf, error);
     if (rc == 0)
         rc = note_fixed(conf, c, error);
@@ -382,6 +385,7 @@ void edge_config_free(struct edge_config *c)
     base_buf_close(&c->fixed);
     courier_config_close(&c->courier);
     edge_web_config_close(&c->web);
+    edge_people_config_close(&c->people);
     edge_origins_close(&c->origins);
     free(c->state_dir);
     free(c->tls_cert);

@@ -7,6 +7,7 @@
 
 #include "edge/base/guard_config.h"
 #include "edge/base/origins.h"
+#include "edge/base/people_config.h"
 #include "edge/base/web_config.h"
 #include "edge/courier/config.h"
 #include "edge/target/targets.h"
@@ -81,6 +82,7 @@ struct edge_config {
     struct edge_guard_config guard;
     struct courier_config courier;
     struct edge_web_config web;
+    struct edge_people_config people;
     struct base_buf fixed; /* "[edge] listen\0VALUE\0" for each key that needs a restart */
 };
 
