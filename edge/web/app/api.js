@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // The admin API. The session is a cookie that no script can read.
 import { capital } from './format.js';
-import { queryString, route } from './route.js';
+import { queryString, refresh, route } from './route.js';
 
 const TIMEOUT_MS = 15_000;
 const NOTICED_MAX = 2048; // limits and blocks; further ones are shown without notices
 
 export class ApiError extends Error {
-    /** status 0: no answer came. */
-    constructor(status, message) {
+    /** status 0: no answer came. code: as the API names it, such as 'NOT_FRESH'. */
+    constructor(status, message, code) {
         super(capital(message).replace(/\.?$/, '.'));
         this.status = status;
+        this.code = code;
     }
 }
 
@@ -28,7 +29,10 @@ async function request(address, options, ifSilent) {
         throw new ApiError(0, ifSilent);
     }
     if (!response.ok) {
-        throw new ApiError(response.status, answer.error?.message ?? `error ${response.status}`);
+        if (response.status === 403 && options.method === 'POST') {
+            refresh(); // the person may have lost a right
+        }
+        throw new ApiError(response.status, answer.error?.message ?? `error ${response.status}`, answer.error?.code);
     }
     return answer;
 }

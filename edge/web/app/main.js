@@ -1,44 +1,74 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows the page that the address names, and keeps it fresh while the tab is visible.
-// A page is an async function from { org, query, mayChange } to elements. It keeps no state.
+// A page is an async function from { org, query, me, can, mayChange } to elements. It keeps no state.
+// me is the answer of `whoami`. can('keys') tells whether the person has a right; mayChange is can('manage').
 import { ApiError, NO_ORG, get } from './api.js';
 import { orgsPage } from './pages/orgs.js';
 import { joinPage, signInPage } from './pages/sign-in.js';
+import { aRole, canOf, rightsOf } from './rights.js';
 import { route } from './route.js';
-import { PAGES, alone, closeMenu, shell } from './shell.js';
+import { PAGES, alone, closeMenu, mayOpen, shell } from './shell.js';
 import { update } from './ui/dom.js';
-import { toast } from './ui/form.js';
+import { closeForbidden, toast } from './ui/form.js';
 import { banner, heading } from './ui/parts.js';
 import { setZone } from './zone.js';
 
 const REFRESH_MS = 1500;
 const ORGS = { title: 'Organisations', render: orgsPage };
 const UNKNOWN = { title: 'Not found', render: () => heading('No such page', 'Choose one from the menu.') };
+const FORBIDDEN = { title: 'Not allowed', render: () => heading('Not for your role', 'An owner or an admin can give you another role.') };
 
 const app = document.getElementById('app');
 let shown = {}; // { me, org, page, content, hash }
 let latest = 0; // of several loads under way, only the latest may show its result
 let timer;
 
+function pageFor(me, name) {
+    const page = PAGES.find((one) => one.name === name) ?? UNKNOWN;
+    return mayOpen(me, page) ? page : FORBIDDEN;
+}
+
+/** Who can make keys but manages nothing has come for a key. */
+function goHome(me) {
+    if (location.hash.length <= '#/'.length && canOf(me)('keys') && !canOf(me)('manage')) {
+        history.replaceState(null, '', '#/my-keys');
+    }
+}
+
 /** Fills `view` step by step, so that after an error it has what did load. */
 async function load(view) {
+    const me = await get('whoami', NO_ORG);
+    if (me.role !== view.me?.role) {
+        view.content = undefined; // its actions were those of the other role
+    }
+    goHome(me);
+    Object.assign(view, { me, hash: location.hash });
     const { page, query } = route();
-    view.me ??= await get('whoami', NO_ORG);
-    if (view.me.role === 'operator' && !query.org) {
+    if (me.role === 'operator' && !query.org) {
         Object.assign(view, { page: ORGS, org: null });
     } else {
-        view.page = PAGES.find(({ name }) => name === page) ?? UNKNOWN;
-        view.org = await get('org/show');
+        view.page = pageFor(me, page);
+        const org = await get('org/show');
+        view.org = { ...org, title: org.title || me.title || org.name };
         setZone(view.org);
     }
-    view.content = await view.page.render({ org: view.org, query, mayChange: view.me.role !== 'viewer' });
+    const can = canOf(me);
+    view.content = await view.page.render({ org: view.org, query, me, can, mayChange: can('manage') });
+}
+
+function tellNewRole(before, me) {
+    if (before && before.member === me.member && before.role !== me.role) {
+        const lost = rightsOf(before).filter((right) => !canOf(me)(right));
+        closeForbidden(lost);
+        toast(`You are now ${aRole(me.role)}.${lost.length > 0 ? ' What this role may not do is no longer shown.' : ''}`);
+    }
 }
 
 function draw(view, error) {
     const stale = view.content ? ' The figures below may be out of date.' : '';
     const problem = error && banner('warn', error.message + stale);
     const elements = view.me ? shell(view, problem) : alone(problem);
-    document.title = [view.page?.title, view.org?.name, 'Holdfast'].filter(Boolean).join(' · ');
+    document.title = [view.page?.title, view.org?.title, 'Holdfast'].filter(Boolean).join(' · ');
     if (view.page && view.page === shown.page) {
         update(app, elements);
     } else {
@@ -49,7 +79,7 @@ function draw(view, error) {
     shown = view;
 }
 
-const closeDialog = () => document.querySelector('dialog')?.close();
+const closeDialog = () => document.querySelectorAll('dialog').forEach((dialog) => dialog.close());
 
 function drawSignedOut(content) {
     closeDialog();
@@ -79,6 +109,7 @@ async function show() {
     if (error && !(error instanceof ApiError)) {
         reportError(error);
     }
+    tellNewRole(shown.me, view.me);
     draw(view, error);
     if (!document.hidden && !route().query.frozen) { // a slow server is asked less often
         timer = setTimeout(show, Math.max(REFRESH_MS, 3 * (performance.now() - began)));

@@ -15,13 +15,14 @@ import { modelsPage } from './pages/models.js';
 import { overviewPage, pausedBanner } from './pages/overview.js';
 import { teamsPage } from './pages/teams.js';
 import { usagePage } from './pages/usage.js';
+import { canOf } from './rights.js';
 import { link } from './route.js';
 import { h } from './ui/dom.js';
 import { icon } from './ui/icons.js';
 import { withNameFilters } from './ui/names.js';
 import { button } from './ui/parts.js';
 
-/** In the order of the menu. A page with a `group` begins one. */
+/** In the order of the menu. A page with a `group` begins one. needs: the rights without which it is absent. */
 export const PAGES = [
     { name: 'overview', title: 'Overview', render: overviewPage, group: 'Spend' },
     { name: 'teams', title: 'Teams', render: teamsPage },
@@ -33,10 +34,12 @@ export const PAGES = [
     { name: 'keys', title: 'API keys', render: keysPage },
     { name: 'limits', title: 'Rate limits', render: limitsPage },
     { name: 'guardrails', title: 'Guardrails', render: guardrailsPage },
-    { name: 'access', title: 'Access', render: accessPage, notFor: 'viewer' },
+    { name: 'access', title: 'Access', render: accessPage, needs: ['access'] },
     { name: 'alerts', title: 'Alerts', render: alertsPage, group: 'History' },
-    { name: 'audit', title: 'Audit log', render: auditPage },
+    { name: 'audit', title: 'Audit log', render: auditPage, needs: ['audit'] },
 ];
+
+export const mayOpen = (me, page) => canOf(me)(...page.needs ?? []);
 
 let menuOpen = false; // on narrow screens
 
@@ -55,22 +58,28 @@ const brand = (note, ...more) => h('div.brand',
     h('img', { src: '/web/logo.svg', alt: '', width: 32, height: 32 }),
     h('div', h('strong', 'Holdfast'), h('div.note', note)), more);
 
-const menuItem = (page, current) => [
-    page.group && h('p', page.group),
+const groupOf = (page) => PAGES.slice(0, PAGES.indexOf(page) + 1).findLast(({ group }) => group).group;
+
+const menu = (pages, current) => pages.map((page, i) => [
+    (i === 0 || groupOf(page) !== groupOf(pages[i - 1])) && h('p', groupOf(page)),
     h('a', { href: link(page.name), 'aria-current': page === current && 'page' }, icon(page.name), page.title),
-];
+]);
+
+const person = (me) => h('div',
+    Boolean(me.member) && h('p.name', me.name || me.email),
+    h('p.note', [capital(me.role), me.label || me.team_name].filter(Boolean).join(' · ')));
 
 export const alone = (content) => h('main.alone', brand(), content);
 
 export const shell = ({ me, org, page, content }, problem) => h('div.shell',
     h('header.side', h('div',
         button('Skip to the page', () => document.querySelector('h1')?.focus(), 'skip'),
-        brand(org?.name, h('button.button', { 'aria-expanded': String(menuOpen), onclick: toggleMenu }, icon('menu'), 'Menu')),
-        h('nav', org && PAGES.map((one) => one.notFor !== me.role && menuItem(one, page))),
+        brand(org?.title, h('button.button', { 'aria-expanded': String(menuOpen), onclick: toggleMenu }, icon('menu'), 'Menu')),
+        h('nav', org && menu(PAGES.filter((one) => mayOpen(me, one)), page)),
         h('div.account',
-            h('p.note', [capital(me.role), me.label].filter(Boolean).join(' · ')),
+            person(me),
             me.role === 'operator' && h('a', { href: '#/' }, 'All organisations'),
             h('button.plain', { onclick: signOut }, 'Sign out')))),
     h('main',
-        h('div.notices', problem, org?.paused && pausedBanner(org, me.role !== 'viewer')),
+        h('div.notices', problem, org?.paused && pausedBanner(org, canOf(me)('manage'))),
         h('div.page', content)));

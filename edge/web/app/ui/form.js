@@ -124,8 +124,11 @@ function dialog(title, about, content) {
     return element;
 }
 
-/** A form in a dialog. done: the message afterwards, or a function that gets the answer of `send`. */
-export function ask({ title, about, send, done, ...rest }) {
+/**
+ * A form in a dialog. done: the message afterwards, or a function that gets the answer of `send`.
+ * needs: the right without which the dialog closes. By default it closes when any right is lost.
+ */
+export function ask({ title, about, send, done, needs = '', ...rest }) {
     const element = dialog(title, about, form({
         ...rest,
         cancel: () => element.close(),
@@ -136,6 +139,16 @@ export function ask({ title, about, send, done, ...rest }) {
             return typeof done === 'string' ? toast(done) : done(answer);
         },
     }));
+    element.dataset.needs = needs;
+}
+
+/** Closes the forms that need one of these rights. A secret that is shown only once stays. */
+export function closeForbidden(lost) {
+    for (const element of document.querySelectorAll('dialog[data-needs]')) {
+        if (lost.some((right) => [right, ''].includes(element.dataset.needs))) {
+            element.close();
+        }
+    }
 }
 
 export function tell(title, about, ...content) {
