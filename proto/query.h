@@ -39,7 +39,7 @@ PROTO_DECLARE(query_head)
     X(2, orgs, org_row, read, people)      /* after: number of orgs read so far */                   \
     X(3, teams, team_row, read, people)    /* of head.org */                                         \
     X(4, keys, key_row, read, call)        /* of head.org; of: only this member's live ones */       \
-    /* of head.org, with the current counter; of: only those that bind this member */                \
+    /* of head.org, with the current counter; of: only those that bind this member; see below */     \
     X(5, budgets, budget_row, read, call)                                                            \
     /* after: a row's number; its upper 32 bits: a version, 0: the active */                         \
     X(6, prices, price, none, none)                                                                  \
@@ -71,12 +71,17 @@ PROTO_DECLARE(query_head)
     X(25, invites, invite_row, access, none)                                                         \
     X(26, people, people_row, read, none)       /* one row: the settings of head.org */              \
     X(27, sessions, session_row, account, none) /* of the asking user */                             \
+    /* one row, of which only the name and the calendar are set: what a key's reports need */        \
+    X(29, calendar, org_row, read, call)                                                             \
     /* A key must ask for its own number in `usage` and `calls`. */                                  \
     X(40, usage, usage_row, read, call) /* sums. From here on with a body: usage.h */                \
     X(41, calls, call_row, read, call)  /* the latest first; after: an id */                         \
     X(42, facts, call_row, read, none)  /* the oldest first */                                       \
     X(43, live, live_row, read, none)   /* one row */                                                \
     X(44, gaps, gap_row, read, none)    /* one page */
+
+/* As `of` in a key's query `budgets`: only those that bind it now. That costs the same in every org. */
+enum { PROTO_BUDGETS_BINDING = 1 };
 
 #define X(number, name, ...) PROTO_QUERY_##name = number,
 enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 44 };

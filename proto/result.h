@@ -86,7 +86,7 @@ PROTO_DECLARE(limited)
  * shared: it is the counter that new names share after too many of them; instance is empty.
  * unconfirmed: the part of `held` whose holds' deadlines have passed.
  * needed: the amount that did not fit. reset_us: end of the window; 0: it has none.
- * status: HTTP status that the budget sets, 402 or 429. */
+ * status: HTTP status that the budget sets, 402 or 429. narrowed: it counts only some models. */
 #define PROTO_FIELDS_refused(F)                                                                    \
     F(UUID, org, 0)                                                                                \
     F(U32, budget, 0)                                                                              \
@@ -102,7 +102,9 @@ PROTO_DECLARE(limited)
     F(I64, limit, 0)                                                                               \
     F(I64, needed, 0)                                                                              \
     F(I64, reset_us, 0)                                                                            \
-    F(U16, status, 0)
+    F(U16, status, 0)                                                                              \
+    F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
+    F(BOOL, narrowed, 0)
 PROTO_DECLARE(refused)
 /* INSUFFICIENT_CREDIT, CREDIT_IN_FLIGHT, CREDIT_UNCONFIRMED: the amount needed, and the balances.
  * unconfirmed: the part of `held` whose holds' deadlines have passed. */

@@ -12,7 +12,7 @@ enum {
 
 static const uint32_t rights_of[PROTO_ROLE_LAST + 1] = {
     [PROTO_ROLE_operator] = ADMIN | PROTO_RIGHT_own | PROTO_RIGHT_operate | NOT_IN_A_BROWSER,
-    [PROTO_ROLE_key] = PROTO_RIGHT_identify | PROTO_RIGHT_call,
+    [PROTO_ROLE_key] = PROTO_RIGHT_identify | PROTO_RIGHT_call | PROTO_RIGHT_export,
     [PROTO_ROLE_service] = PROTO_RIGHT_identify | PROTO_RIGHT_deliver,
     [PROTO_ROLE_admin] = ADMIN,
     [PROTO_ROLE_viewer] = READER | AUDITOR,

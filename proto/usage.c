@@ -14,7 +14,7 @@ const char *proto_dimension_name(unsigned dimension)
 #define X(name) #name,
     static const char *const names[] = {"?", "team", "key", PROTO_USAGE_NAMES(X)};
 #undef X
-    return NAME_OF(names, dimension);
+    return dimension == PROTO_BY_member ? "member" : NAME_OF(names, dimension);
 }
 
 const char *proto_step_name(unsigned step)
@@ -34,7 +34,9 @@ static unsigned column_of(unsigned dimension)
 {
     if (dimension == PROTO_BY_key)
         return PROTO_BY(team) | PROTO_BY(key);
-    return dimension > 0 && dimension < PROTO_BY_time ? 1u << dimension : 0;
+    return (dimension > 0 && dimension < PROTO_BY_time) || dimension == PROTO_BY_member
+               ? 1u << dimension
+               : 0;
 }
 
 unsigned proto_usage_columns(const struct proto_usage_query *q)

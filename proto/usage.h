@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_PROTO_USAGE_H
 #define HOLDFAST_PROTO_USAGE_H
 
-#include "proto/fields.h"
+#include "proto/people.h"
 
 /* What usage is told by, beside team and key. */
 #define PROTO_USAGE_NAMES(X) X(customer) X(user) X(agent) X(session) X(env) X(model) X(provider)
@@ -18,6 +18,7 @@ enum proto_dimension {
 #undef X
         PROTO_BY_time, /* this one and the next are columns of an answer, but no values of `by` */
     PROTO_BY_other,
+    PROTO_BY_member, /* a value of `by` again: whose personal key has called */
 };
 #define PROTO_BY(name) (1u << PROTO_BY_##name)
 
@@ -54,7 +55,7 @@ const char *proto_event_name(unsigned event);
  * since_us, until_us: from this time on, and before that one; 0: no bound.
  * by, also_by: a row for each value of these dimensions. step: and for each such span of time.
  * top: so many values get their own rows, those that spent most; 0: all.
- * partial: answer also if the node lacks a part of that time. */
+ * partial: answer also if the node lacks a part of that time. member: only this one's personal keys. */
 #define PROTO_FIELDS_usage_query(F)                                                                \
     PROTO_USAGE_WHO(F)                                                                             \
     F(I64, since_us, 0)                                                                            \
@@ -65,7 +66,9 @@ const char *proto_event_name(unsigned event);
     F(U32, top, 0)                                                                                 \
     F(U8, event, 0)                                                                                \
     F(BOOL, failed, 0)                                                                             \
-    F(BOOL, partial, 0)
+    F(BOOL, partial, 0)                                                                            \
+    F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
+    F(U32, member, 0)
 PROTO_DECLARE(usage_query)
 /* The PROTO_BY() of each column that tells the rows of its answer apart. */
 unsigned proto_usage_columns(const struct proto_usage_query *q);
@@ -89,14 +92,17 @@ unsigned proto_usage_columns(const struct proto_usage_query *q);
     F(I64, output_tokens, 0)                                                                       \
     F(I64, first_byte_ms, 0)
 
-/* other: the sum of all that is not among the `top`. */
+/* other: the sum of all that is not among the `top`. member, address: of the key; 0: it is shared. */
 #define PROTO_FIELDS_usage_row(F)                                                                  \
     PROTO_USAGE_FIGURES(F)                                                                         \
     F(I64, mean_ms, 0)                                                                             \
     F(I64, p50_ms, 0)                                                                              \
     F(I64, p95_ms, 0)                                                                              \
     F(I64, p99_ms, 0)                                                                              \
-    F(BOOL, other, 0)
+    F(BOOL, other, 0)                                                                              \
+    F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
+    F(U32, member, 0)                                                                              \
+    F(BIN, address, PROTO_SEALED_ADDRESS_MAX)
 PROTO_DECLARE(usage_row)
 
 /* One event of a call. id: the same on every node; it rises with the log. */
@@ -110,7 +116,10 @@ PROTO_DECLARE(usage_row)
     F(STR, reason, PROTO_NAME_MAX)                                                                 \
     F(U32, took_ms, 0)                                                                             \
     F(BOOL, estimated, 0)                                                                          \
-    F(BOOL, late, 0)
+    F(BOOL, late, 0)                                                                               \
+    F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
+    F(U32, member, 0)                                                                              \
+    F(BIN, address, PROTO_SEALED_ADDRESS_MAX)
 PROTO_DECLARE(call_row)
 
 /* The last 60 seconds. negative_attempts: refused because the balance was too small. */

@@ -39,6 +39,7 @@ struct admin_report {
     admin_step *then;
     struct admin_period period; /* of usage, calls and facts */
     struct admin_file_names names;
+    uint32_t own_key; /* the number of the API key that asks; 0: it is none */
 };
 
 struct admin_call {

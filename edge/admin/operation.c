@@ -214,6 +214,7 @@ static void on_identity(struct admin_call *c, const struct ledger_answer *a)
     if (!next_row(c, a, &row))
         return;
     admin_cause_row(&c->cause, NULL, PROTO_QUERY_whoami, &row);
+    c->report.own_key = row.whoami.key;
     c->report.names.org = admin_report_keep(c, row.whoami.org_name);
     if (!admin_share_of_org(c, &row.whoami)) {
         admin_call_busy(c);

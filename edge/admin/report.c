@@ -104,7 +104,7 @@ static void ask_org(struct admin_call *c, const struct proto_usage_row *found)
         c->format != 0 && c->report.names.org.n == 0 && !proto_uuid_none(&c->command.head.org);
     admin_query_trim(&c->report.query, ledger_client_level(c->port->ledger), found);
     if (admin_is_report(c->op) || lacks_name)
-        ask(c, PROTO_QUERY_orgs, 0, on_org);
+        ask(c, c->report.own_key ? PROTO_QUERY_calendar : PROTO_QUERY_orgs, 0, on_org);
     else
         ask_list(c);
 }
@@ -117,6 +117,8 @@ static void on_probe(struct admin_call *c, const struct ledger_answer *a)
 
 void admin_report_begin(struct admin_call *c, admin_step *then)
 {
+    if (c->query.usage.key == 0)
+        c->query.usage.key = c->report.own_key;
     c->report.query = c->query;
     c->report.then = then;
     if (admin_query_probe(&c->report.query, ledger_client_level(c->port->ledger), &c->query))

@@ -51,6 +51,9 @@ static int read_prefix(struct base_conf *conf, struct edge_field_names *f, char 
                   {"max-output", f->max_output},
                   {"settlement", f->settlement},
                   {"downgraded-from", f->downgraded_from},
+                  {"budget-left", f->budget_left},
+                  {"budget-limit", f->budget_limit},
+                  {"budget-reset", f->budget_reset},
                   {"user", f->user},
                   {"agent", f->agent},
                   {"env", f->env}};
@@ -71,9 +74,10 @@ static int read_prefix(struct base_conf *conf, struct edge_field_names *f, char 
 /* A page reads only the fields that an answer names, and a few standard ones such as its type. */
 static void list_exposed(struct edge_field_names *f)
 {
-    const char *const ours[] = {f->cost,       f->receipt,    f->hold,
-                                f->model,      f->max_output, f->tries,
-                                f->settlement, f->guardrail,  f->downgraded_from};
+    const char *const ours[] = {f->cost,        f->receipt,      f->hold,
+                                f->model,       f->max_output,   f->tries,
+                                f->settlement,  f->guardrail,    f->downgraded_from,
+                                f->budget_left, f->budget_limit, f->budget_reset};
     struct proto_text t = proto_text_over(f->exposed, sizeof f->exposed);
     for (size_t i = 0; i < sizeof ours / sizeof *ours; i++) {
         proto_text_put(&t, ours[i]);

@@ -70,7 +70,9 @@ int64_t edge_error_left(const struct edge_error *e)
 /* "Team" */
 static void put_scope(struct proto_text *t, unsigned scope)
 {
-    const char *name = scope == PROTO_SCOPE_org ? "organisation" : proto_scope_name(scope);
+    const char *name = scope == PROTO_SCOPE_org      ? "organisation"
+                       : scope == PROTO_SCOPE_member ? "your personal"
+                                                     : proto_scope_name(scope);
     bool small = name[0] >= 'a' && name[0] <= 'z';
     char first[2] = {(char)(small ? name[0] - 'a' + 'A' : name[0]), '\0'};
     proto_text_put(t, first);
@@ -91,7 +93,7 @@ static void name_budget(struct proto_text *t, const struct edge_error *e)
         proto_text_put(t, " '");
         proto_text_put(t, name);
         proto_text_put(t, "'");
-    } else if (r->subject != 0) {
+    } else if (r->subject != 0 && r->scope != PROTO_SCOPE_member) {
         proto_text_put(t, " ");
         proto_text_uint(t, r->subject);
     }
@@ -102,6 +104,7 @@ static void name_budget(struct proto_text *t, const struct edge_error *e)
     }
     put_dollars(t, "budget of ", r->limit);
     proto_text_put(t, r->shared ? " (shared by new names)" : "");
+    proto_text_put(t, r->narrowed ? " for certain models" : "");
 }
 
 /* " Lower max_tokens, wait until ..., or ask an administrator to raise the limit." */
@@ -146,6 +149,8 @@ static void refuse_budget(struct edge_error *e, unsigned code, const struct prot
         proto_text_put(&t, ".");
         put_remedies(&t, left >= 1000, r->reset_us);
     }
+    if (r->narrowed)
+        proto_text_put(&t, " Other models do not count towards this budget.");
     if (r->status == 402 || r->status == 429)
         e->status = r->status;
 }
@@ -190,7 +195,9 @@ static void name_limit(struct proto_text *t, const struct edge_error *e)
 {
     const struct proto_limited *l = &e->limit;
     put_scope(t, l->scope);
-    if (l->instance.n > 0) {
+    if (l->scope == PROTO_SCOPE_member) {
+        proto_text_put(t, " use");
+    } else if (l->instance.n > 0) {
         proto_text_put(t, " '");
         proto_text_put(t, e->instance);
         proto_text_put(t, "'");

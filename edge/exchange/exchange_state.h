@@ -214,6 +214,10 @@ struct edge_exchange {
         uint32_t n;
         struct proto_rate e[PROTO_MAX_rate];
     } rates;            /* limits on calls and tokens that count this call */
+    struct exchange_budget {
+        bool known;
+        int64_t limit, left, reset_us;
+    } budget;           /* the tightest one of the key and its member, before the last hold */
     uint64_t permit_ms; /* when the ledger was last asked about the key */
     unsigned barred;    /* why the call must end; PROTO_OK: it need not */
     uint64_t barred_index;
@@ -391,12 +395,12 @@ bool exchange_refused_lately(struct edge_exchange *x);
 /* The ledger has decided: other calls need not ask, or may ask again. */
 void exchange_note_limits(struct edge_exchange *x, const struct ledger_answer *a);
 /* Header fields that tell the client of its limits. */
-enum { EXCHANGE_LIMIT_FIELDS = 3 * PROTO_MAX_rate };
+enum { EXCHANGE_LIMIT_FIELDS = 3 * PROTO_MAX_rate + 3 };
 struct exchange_limit_fields {
     uint32_t n;
     struct exchange_limit_field {
         const char *name;
-        char value[24];
+        char value[32];
     } e[EXCHANGE_LIMIT_FIELDS];
 };
 void exchange_limit_fields(const struct edge_exchange *x, struct exchange_limit_fields *f);

@@ -4,6 +4,8 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "proto/budget.h"
+
 enum { WHOLE_S = 61 }; /* after its last call a limit is whole again */
 
 /* Of each of the call's answers so many. */
@@ -132,10 +134,39 @@ static void add_rate(struct exchange_limit_fields *f, const struct proto_rate *r
     proto_text_put(&t, "s");
 }
 
+/* A whole answer counts its own cost. A stream's head is sent before that is known. */
+static struct exchange_budget tightest_budget(const struct edge_exchange *x)
+{
+    const struct proto_refused *r = &x->error.budget;
+    struct exchange_budget b = x->budget;
+    if (x->error.has_budget && (r->scope == PROTO_SCOPE_key || r->scope == PROTO_SCOPE_member))
+        return (struct exchange_budget){true, r->limit, edge_error_left(&x->error), r->reset_us};
+    b.left = b.left > x->hold.charged_nanos ? b.left - x->hold.charged_nanos : 0;
+    return b;
+}
+
+static void add_budget(const struct edge_exchange *x, struct exchange_limit_fields *f)
+{
+    const struct edge_field_names *names = &x->ctx->config->fields;
+    const struct exchange_budget b = tightest_budget(x);
+    if (!b.known)
+        return;
+    struct proto_text t = add(f, names->budget_left);
+    proto_text_money(&t, b.left);
+    t = add(f, names->budget_limit);
+    proto_text_money(&t, b.limit);
+    if (b.reset_us == 0)
+        return;
+    t = add(f, names->budget_reset);
+    proto_text_time(&t, b.reset_us);
+}
+
 void exchange_limit_fields(const struct edge_exchange *x, struct exchange_limit_fields *f)
 {
     const struct proto_limited *l = &x->error.limit;
     f->n = 0;
+    if (x->budget.known || x->error.has_budget)
+        add_budget(x, f);
     if (!x->error.has_limit) {
         for (uint32_t i = 0; i < x->rates.n; i++)
             add_rate(f, &x->rates.e[i], WHOLE_S);

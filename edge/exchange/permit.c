@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A running call ends soon after its key was revoked or its organisation was paused (F21, F38). An
+ * A running call ends soon after its key was revoked or stopped, or its org was paused (F21, F38). An
  * extend is refused then. But not every hold grows, so the ledger is also asked: once in ASK_MS for
  * each key with running calls.
  */
@@ -26,8 +26,8 @@ static unsigned verdict(const struct ledger_answer *a)
     struct proto_identity who;
     if (a->outcome != LEDGER_ANSWERED || a->answer == NULL)
         return PROTO_OK;
-    if (a->answer->code == PROTO_KEY_REVOKED)
-        return PROTO_KEY_REVOKED;
+    if (a->answer->code == PROTO_KEY_REVOKED || a->answer->code == PROTO_KEY_STOPPED)
+        return a->answer->code;
     if (a->answer->code != PROTO_OK || !proto_answer_row(a->answer, &bytes))
         return PROTO_OK;
     struct proto_reader r = proto_reader_over(bytes.p, bytes.n);

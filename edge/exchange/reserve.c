@@ -207,6 +207,7 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     x->org = x->room.org = r->org;
     x->rates.n = r->rates.n;
     memcpy(x->rates.e, r->rates.e, sizeof x->rates.e);
+    x->budget = (struct exchange_budget){r->budget != 0, r->limit, r->left, r->reset_us};
     edge_note_held(x->note, &x->org);
     x->hold.index = a->index;
     edge_metrics_hold(x->ctx->metrics, EDGE_HOLD_RESERVED);

@@ -6,6 +6,7 @@
 #include "edge/serve/cors.h"
 #include "edge/serve/door.h"
 #include "edge/serve/health.h"
+#include "edge/serve/key_info.h"
 #include "edge/serve/models.h"
 #include "edge/serve/reply.h"
 #include "proto/http/request.h"
@@ -21,7 +22,7 @@ static const struct {
 } paths[] = {
     {"/v1/models", READ, edge_models_list},     {"/v1/models/", READ, edge_models_get},
     {"/v1/model/info", READ, edge_models_info}, {"/healthz", READ, edge_health_alive},
-    {"/readyz", READ, edge_health_ready},
+    {"/readyz", READ, edge_health_ready},       {"/v1/key", READ, edge_key_info},
 };
 
 /* False: the request is answered with 405. */

@@ -52,7 +52,7 @@ struct core_authority core_authority_of(struct core_machine *m, const struct pro
     if (proto_uuid_none(&found->org))
         return of_service(m, found->key);
     who.role = PROTO_ROLE_key;
-    who.rights = PROTO_RIGHT_identify | PROTO_RIGHT_call;
+    who.rights = PROTO_RIGHT_identify | PROTO_RIGHT_call | PROTO_RIGHT_export;
     who.org = found->org;
     who.key = found->key;
     who.stale = found->stale;

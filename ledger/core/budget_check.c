@@ -344,7 +344,8 @@ static enum proto_code refuse(struct core_machine *m, const struct core_budget_m
         .limit = limit,
         .needed = amount,
         .reset_us = match->window.end_us == INT64_MAX ? 0 : match->window.end_us,
-        .status = b->status};
+        .status = b->status,
+        .narrowed = b->models_bytes != 0};
     return code;
 }
 

@@ -99,10 +99,22 @@ static void list_binding(struct page *p, const struct core_budget_index *index, 
     }
 }
 
+static void list_of_key(struct page *p)
+{
+    struct core_key k;
+    core_key_budget_index(&k, &p->q->org, PROTO_SCOPE_key, false, p->who.key, core_str("", 0));
+    const struct core_budget_index *index = core_get(p->m, &k);
+    for (uint32_t i = 0; index && i < index->n; i++)
+        (void)budget_row(p, index->budget[i]);
+}
+
 static void read_budgets(struct page *p)
 {
-    const uint32_t user = p->q->of;
-    if (user == 0 || p->who.role == PROTO_ROLE_key) {
+    const bool of_key = p->who.role == PROTO_ROLE_key && p->q->of != 0;
+    const uint32_t user = of_key ? asking_user(p) : p->q->of;
+    if (of_key)
+        list_of_key(p);
+    if (p->q->of == 0) {
         core_page_list(p, p->org->budgets, budget_row);
     } else if (core_user_get(p->m, &p->q->org, user)) {
         list_binding(p, core_member_budgets(p->m, &p->q->org, user), user);

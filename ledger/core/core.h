@@ -238,6 +238,14 @@ __attribute__((warn_unused_result)) int core_machine_query(struct core_machine *
 struct proto_str core_machine_name(struct core_machine *m, const struct proto_uuid *org,
                                    unsigned scope, uint32_t number);
 
+/* The last number that the org has given to a key. */
+uint32_t core_machine_keys(struct core_machine *m, const struct proto_uuid *org);
+/* The user whose personal key it is; 0: it is shared. */
+uint32_t core_machine_key_user(struct core_machine *m, const struct proto_uuid *org, uint32_t key);
+/* A user's sealed address; empty: there is none. Valid as a name is. */
+struct proto_str core_machine_address(struct core_machine *m, const struct proto_uuid *org,
+                                      uint32_t user);
+
 /* ---- checkpoints ----
  * changes: visits every record that changed since the last call; value NULL: it was deleted. The
  * host writes them, and calls written() when the checkpoint is durable. Until then they stay in

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The query `orgs`: the settings and the balances of an org.
+ * The queries `orgs` and `calendar`: the settings and the balances of an org.
  */
 #include "ledger/core/account.h"
 #include "ledger/core/calendar.h"
@@ -95,3 +95,23 @@ static void read_orgs(struct page *p)
 }
 
 const struct core_reader core_read_orgs = {.rows = read_orgs, .any_org = true};
+
+static bool calendar_row(struct page *p)
+{
+    const struct core_org *o = p->org;
+    const struct core_zone *z = core_org_zone(p->m, o);
+    const struct proto_org_row v = {.org = p->q->org,
+                                    .name = core_str(o->name, o->name_n),
+                                    .billing_day = o->billing_day,
+                                    .utc_offset = core_org_minutes(p->m, o) / 60,
+                                    .zone = core_str(z ? z->name : "", z ? z->name_n : 0),
+                                    .offsets = core_str(z ? z->offsets : "", z ? z->offsets_n : 0)};
+    RETURN_ROW(p, org_row, &v)
+}
+
+static void read_calendar(struct page *p)
+{
+    (void)calendar_row(p);
+}
+
+const struct core_reader core_read_calendar = {.rows = read_calendar};

@@ -122,6 +122,24 @@ struct proto_str core_user_address(struct core_machine *m, const struct proto_uu
     return u ? core_address_of(m, org, &u->person) : core_str("", 0);
 }
 
+uint32_t core_machine_keys(struct core_machine *m, const struct proto_uuid *org)
+{
+    const struct core_org *o = core_org_get(m, org);
+    return o ? o->keys : 0;
+}
+
+uint32_t core_machine_key_user(struct core_machine *m, const struct proto_uuid *org, uint32_t key)
+{
+    const struct core_apikey *k = key != 0 ? core_get_numbered(m, CORE_TABLE_key, org, key) : NULL;
+    return k ? k->user : 0;
+}
+
+struct proto_str core_machine_address(struct core_machine *m, const struct proto_uuid *org,
+                                      uint32_t user)
+{
+    return core_user_address(m, org, user);
+}
+
 /* ---- what a user may use ---- */
 unsigned core_user_stop(struct core_machine *m, const struct proto_uuid *org,
                         const struct core_user *u)

@@ -13,6 +13,7 @@
 #include "proto/budget.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <sys/statvfs.h>
 
 enum { DISK_MARGIN = 128 << 20 }; /* usage stops growing so much sooner than the ledger */
@@ -38,10 +39,15 @@ static bool put_labelled(struct core_machine *m, const struct proto_query_head *
     } else if (q->kind == PROTO_QUERY_usage && proto_usage_row_get(&r, &sum)) {
         sum.team_name = core_machine_name(m, &q->org, PROTO_SCOPE_team, sum.team);
         sum.key_label = core_machine_name(m, &q->org, PROTO_SCOPE_key, sum.key);
+        if (sum.key != 0)
+            sum.member = core_machine_key_user(m, &q->org, sum.key);
+        sum.address = core_machine_address(m, &q->org, sum.member);
         proto_usage_row_put(w, &sum);
     } else if (q->kind != PROTO_QUERY_usage && proto_call_row_get(&r, &call)) {
         call.team_name = core_machine_name(m, &q->org, PROTO_SCOPE_team, call.team);
         call.key_label = core_machine_name(m, &q->org, PROTO_SCOPE_key, call.key);
+        call.member = core_machine_key_user(m, &q->org, call.key);
+        call.address = core_machine_address(m, &q->org, call.member);
         proto_call_row_put(w, &call);
     }
     return w->n > 0;
@@ -93,11 +99,11 @@ static void answer_live(struct server *s, struct request *r, const struct proto_
     base_buf_close(&page.rows);
 }
 
-/* Whoever may read an org's usage may read its row. Without one, the zone is UTC. */
+/* Whoever may read an org's usage may read its calendar. Without one, the zone is UTC. */
 static void read_zone(struct node *n, const struct proto_query_head *asked, struct usage_zone *zone)
 {
     const struct proto_query q = {
-        .head = {.kind = PROTO_QUERY_orgs, .org = asked->org, .cred = asked->cred}};
+        .head = {.kind = PROTO_QUERY_calendar, .org = asked->org, .cred = asked->cred}};
     uint8_t bytes[PROTO_QUERY_MAX];
     struct proto_writer query = proto_writer_over(bytes, sizeof bytes);
     struct proto_writer w = proto_writer_over(n->answer, PROTO_ANSWER_MAX);
@@ -113,6 +119,27 @@ static void read_zone(struct node *n, const struct proto_query_head *asked, stru
         usage_zone_set(zone, org.offsets, org.utc_offset);
 }
 
+/* False: no memory, or too many wait. */
+static bool ask_store(struct server *s, struct request *r, const struct proto_query *q,
+                      const struct usage_zone *zone)
+{
+    struct core_machine *m = s->node.machine;
+    struct usage_members members = {0};
+    const bool later_page = q->head.kind == PROTO_QUERY_usage && q->head.after != 0;
+    if (usage_asks_members(&q->usage) && !later_page) {
+        members.keys = core_machine_keys(m, &q->head.org);
+        members.of_key = calloc(members.keys + (size_t)1, sizeof *members.of_key);
+        if (!members.of_key)
+            return false;
+        for (uint32_t i = 0; i < members.keys; i++)
+            members.of_key[i] = core_machine_key_user(m, &q->head.org, i + 1);
+    }
+    if (usage_keeper_ask(s->usage, r->query, zone, &members, r, s->node.view.now.mono_ms))
+        return true;
+    free(members.of_key);
+    return false;
+}
+
 void server_usage_query(void *ctx, struct request *r, const struct proto_query *q)
 {
     struct server *s = ctx;
@@ -124,7 +151,7 @@ void server_usage_query(void *ctx, struct request *r, const struct proto_query *
         answer_live(s, r, q);
     else if (!s->usage)
         on_page(s, r, q, &(struct usage_page){.code = PROTO_USAGE_OFF});
-    else if (!usage_keeper_ask(s->usage, r->query, &zone, r, s->node.view.now.mono_ms))
+    else if (!ask_store(s, r, q, &zone))
         on_page(s, r, q, &(struct usage_page){.code = PROTO_USAGE_BUSY});
 }
 

@@ -97,7 +97,7 @@ static bool answer_middle(struct usage_keeper *k, struct job *j)
     if (j->page.next != 0 || sums)
         return true;
     base_buf_close(&j->page.rows);
-    j->page = (struct usage_page){0};
+    j->page = (struct usage_page){.members = j->page.members};
     return false;
 }
 
@@ -188,7 +188,7 @@ static unsigned waiting_of(const struct usage_keeper *k, const struct proto_uuid
 }
 
 bool usage_keeper_ask(struct usage_keeper *k, struct proto_str query, const struct usage_zone *zone,
-                      void *asker, uint64_t now_ms)
+                      const struct usage_members *members, void *asker, uint64_t now_ms)
 {
     struct job *j = &k->jobs[k->asked % USAGE_QUERIES_MAX];
     if (k->asked - k->collected == USAGE_QUERIES_MAX || query.n > sizeof j->bytes)
@@ -198,6 +198,7 @@ bool usage_keeper_ask(struct usage_keeper *k, struct proto_str query, const stru
     if (!proto_query_get(memcpy(j->bytes, query.p, query.n), query.n, &j->query, NULL) ||
         waiting_of(k, &j->query.head.org) == USAGE_QUERIES_MAX / 2)
         return false;
+    j->page.members = *members;
     k->asked++;
     wake(k, false);
     return true;
@@ -211,12 +212,18 @@ static void complete(struct usage_keeper *k, struct job *j, const struct usage_p
         k->config.on_page(k->config.ctx, asker, &j->query, page);
 }
 
+static void close_page(struct usage_page *page)
+{
+    base_buf_close(&page->rows);
+    free(page->members.of_key);
+}
+
 void usage_keeper_collect(struct usage_keeper *k, uint64_t now_ms)
 {
     for (; k->collected < k->done; k->collected++) {
         struct job *j = &k->jobs[k->collected % USAGE_QUERIES_MAX];
         complete(k, j, &j->page);
-        base_buf_close(&j->page.rows);
+        close_page(&j->page);
     }
     for (uint64_t i = k->collected; i < k->asked; i++) {
         struct job *j = &k->jobs[i % USAGE_QUERIES_MAX];
@@ -252,8 +259,8 @@ enum usage_fault usage_keeper_fault(struct usage_keeper *k, struct store_why *wh
 
 static void free_keeper(struct usage_keeper *k)
 {
-    for (; k->collected < k->done; k->collected++)
-        base_buf_close(&k->jobs[k->collected % USAGE_QUERIES_MAX].page.rows);
+    for (; k->collected < k->asked; k->collected++)
+        close_page(&k->jobs[k->collected % USAGE_QUERIES_MAX].page);
     base_buf_close(&k->notes.facts);
     usage_reports_close(&k->reports);
     usage_spool_close(&k->spool);

@@ -46,9 +46,10 @@ void usage_keeper_skipped(struct usage_keeper *k, struct usage_mark at);
 /* Makes those durable. Call it before a checkpoint is written; any thread. */
 void usage_keeper_save(struct usage_keeper *k);
 
-/* query: encoded. It is copied, as is the zone of its org. False: too many wait. */
+/* query: encoded. It is copied, as is the zone of its org. False: too many wait.
+ * Else the keeper frees the members. */
 bool usage_keeper_ask(struct usage_keeper *k, struct proto_str query, const struct usage_zone *zone,
-                      void *asker, uint64_t now_ms);
+                      const struct usage_members *members, void *asker, uint64_t now_ms);
 /* now_ms UINT64_MAX: ends all queries. */
 void usage_keeper_collect(struct usage_keeper *k, uint64_t now_ms);
 

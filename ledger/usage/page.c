@@ -93,7 +93,7 @@ static void read_sums(struct usage_page *p, struct usage_store *s, struct usage_
         return;
     }
     if (q->head.after == 0)
-        p->code = usage_report(&s->rollup, q, zone, &k->rows);
+        p->code = usage_report(&s->rollup, q, zone, &p->members, &k->rows);
     const size_t next = copy_rows(p, &k->rows, q->head.after % USAGE_REPORT_BYTES);
     p->next = p->code == PROTO_OK && next < k->rows.end ? k->name + next : 0;
     k->used = p->next ? ++all->uses : 0;
@@ -148,7 +148,8 @@ static bool on_fact(void *ctx, const struct usage_fact *f)
     struct usage_who who;
     usage_who_unpack(&who, usage_fact_who(f));
     if ((!l->q->event || f->event == l->q->event) && (!l->q->failed || f->status >= 400) &&
-        usage_who_matches(&who, &l->wanted))
+        usage_who_matches(&who, &l->wanted) &&
+        (!l->q->member || usage_member_of(&l->page->members, f->key) == l->q->member))
         add_call(l->page, f, &who);
     if (is_full(l->page) || ++l->seen == USAGE_PAGE_FACTS)
         l->page->next = f->id;
@@ -198,11 +199,16 @@ static bool meets_gap(struct usage_db *db, const struct proto_query *q)
 
 /* ---- any of them ---- */
 
+static bool is_dimension(unsigned by)
+{
+    return by < PROTO_BY_time || by == PROTO_BY_member;
+}
+
 static bool is_valid(const struct proto_query *q)
 {
     const struct proto_usage_query *u = &q->usage;
     return u->since_us >= 0 && u->since_us <= u->until_us && u->until_us <= USAGE_NEVER_US &&
-           u->by < PROTO_BY_time && u->also_by < PROTO_BY_time && u->step <= PROTO_STEP_DAY &&
+           is_dimension(u->by) && is_dimension(u->also_by) && u->step <= PROTO_STEP_DAY &&
            q->head.after <= INT64_MAX;
 }
 

@@ -19,6 +19,7 @@ enum {
 };
 
 struct usage_page {
+    struct usage_members members; /* given by the caller */
     enum proto_code code;
     uint32_t n;
     uint64_t next;
@@ -35,7 +36,7 @@ struct usage_reports {
 };
 void usage_reports_close(struct usage_reports *reports);
 
-/* page: all zero. zone: the org's. The caller closes its rows. */
+/* page: all zero but its members. zone: the org's. The caller closes its rows. */
 void usage_page_read(struct usage_page *page, struct usage_store *store,
                      struct usage_reports *reports, const struct proto_query *query,
                      const struct usage_zone *zone);

@@ -24,6 +24,8 @@ struct report {
     const struct proto_usage_query *q;
     struct usage_who wanted;
     unsigned columns, filters;
+    const struct usage_members *members;
+    bool by_member;            /* and not by key: a group has the member in the place of the key */
     struct usage_table groups; /* struct group -> its sum */
     struct usage_table ranks;  /* struct group without a time -> its first figures */
     struct base_buf rank_of;   /* for each row its number there, or UNWANTED; uint32_t */
@@ -53,9 +55,16 @@ static bool read_who(struct report *r, struct usage_who *who, struct proto_str p
                      struct proto_str sum)
 {
     usage_who_unpack(who, packed);
+    const uint32_t member = usage_member_of(r->members, who->key);
+    if (r->q->member != 0 && member != r->q->member)
+        return false;
     if (!r->q->partial && hides(r, who) && !usage_sum_only_refusals(sum))
         r->code = PROTO_USAGE_INCOMPLETE;
-    return r->filters == 0 || usage_who_matches(who, &r->wanted);
+    if (r->filters != 0 && !usage_who_matches(who, &r->wanted))
+        return false;
+    if (r->by_member)
+        who->key = member;
+    return true;
 }
 
 /* who NULL: the others. */
@@ -196,7 +205,8 @@ static bool write_row(const struct report *r, uint32_t group, struct base_buf *r
     struct proto_usage_row row = {.time_us = g->time_us,
                                   .other = g->other,
                                   .team = who.team,
-                                  .key = who.key,
+                                  .key = r->by_member ? 0 : who.key,
+                                  .member = r->by_member ? who.key : 0,
                                   PROTO_USAGE_NAMES(X)};
 #undef X
     usage_sum_show(usage_table_value(&r->groups, group), &row);
@@ -223,14 +233,20 @@ static bool write_time(int64_t time_us, struct base_buf *rows)
 }
 
 enum proto_code usage_report(struct usage_rollup *rollup, const struct proto_query *q,
-                             const struct usage_zone *zone, struct base_buf *rows)
+                             const struct usage_zone *zone, const struct usage_members *members,
+                             struct base_buf *rows)
 {
+    const unsigned asked = proto_usage_columns(&q->usage);
+    const unsigned of_keys = usage_asks_members(&q->usage) ? PROTO_BY(team) | PROTO_BY(key) : 0;
     struct report r = {.q = &q->usage,
-                       .columns = proto_usage_columns(&q->usage) & (PROTO_BY(time) - 1),
+                       .members = members,
+                       .by_member = (asked & PROTO_BY(member)) && !(asked & PROTO_BY(key)),
+                       .columns = asked & (PROTO_BY(time) - 1),
                        .until_ms = processor_ms() + USAGE_REPORT_MS};
+    r.columns |= r.by_member ? PROTO_BY(key) : 0;
     r.filters = usage_who_wanted(&r.wanted, r.q);
     struct usage_reading reading = {.org = &q->head.org,
-                                    .columns = r.columns | r.filters,
+                                    .columns = r.columns | r.filters | of_keys,
                                     .step = r.q->step,
                                     .since_us = r.q->since_us,
                                     .until_us = r.q->until_us,

@@ -149,11 +149,13 @@ bool admin_query_has_blanks(const struct proto_query *q)
 bool admin_query_probe(const struct proto_query *q, uint32_t level, struct proto_query *probe)
 {
 #define X(name) .name = q->usage.name,
-    *probe = (struct proto_query){.head = {.kind = PROTO_QUERY_usage, .org = q->head.org},
-                                  .usage = {.since_us = q->usage.since_us,
-                                            .until_us = q->usage.until_us,
-                                            .partial = true,
-                                            PROTO_USAGE_NAMES(X)}};
+    *probe =
+        (struct proto_query){.head = {.kind = PROTO_QUERY_usage, .org = q->head.org},
+                             .usage = {.key = q->usage.key, /* a key may ask only about itself */
+                                       .since_us = q->usage.since_us,
+                                       .until_us = q->usage.until_us,
+                                       .partial = true,
+                                       PROTO_USAGE_NAMES(X)}};
 #undef X
     return level >= PROTO_LEVEL_BLANKS && proto_query_about_usage(q->head.kind) &&
            admin_query_has_blanks(q);

@@ -87,7 +87,8 @@ bool admin_period_query(const struct proto_query *report, struct proto_query *qu
 {
     *query = (struct proto_query){
         .head = {.kind = PROTO_QUERY_usage, .org = report->head.org, .of = PROTO_USAGE_PERIOD},
-        .usage = {.since_us = report->usage.since_us,
+        .usage = {.key = report->usage.key, /* a key may ask only about itself */
+                  .since_us = report->usage.since_us,
                   .until_us = report->usage.until_us,
                   .partial = true}};
     return report->head.kind == PROTO_QUERY_usage &&

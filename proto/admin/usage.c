@@ -18,10 +18,11 @@
             "instead of these two: a calendar month in the organisation's time zone, as 2026-11"), \
         ASK("team", team, TEAM, "only calls of this team"),                                        \
         ASK("key", key, KEY, "only calls of this key"),                                            \
+        ASK("member", member, MEMBER, "only calls of this member's personal keys"),                \
         PROTO_USAGE_NAMES(ONLY)                                                                    \
             ASK("partial", partial, FLAG, "answer also if the node lacks a part of that time")
 #define DIMENSIONS                                                                                 \
-    .words = "team|key|customer|user|agent|session|env|model|provider",                            \
+    .words = "team|key|customer|user|agent|session|env|model|provider|member",                     \
     .name_of = proto_dimension_name
 
 /* ---- sums ---- */
@@ -42,6 +43,8 @@ static const struct admin_field usage_row[] = {
     ADMIN(usage_row, "team_number", team, NUMBER, NULL, .column = PROTO_BY(team), .detail = true),
     ADMIN(usage_row, "key", key_label, TEXT, NULL, .column = PROTO_BY(key)),
     ADMIN(usage_row, "key_number", key, NUMBER, NULL, .column = PROTO_BY(key), .detail = true),
+    ADMIN(usage_row, "email", address, SEALED, NULL, .column = PROTO_BY(member)),
+    ADMIN(usage_row, "member", member, NUMBER, NULL, .column = PROTO_BY(member), .detail = true),
     PROTO_USAGE_NAMES(BY) /* customer to provider */
     ADMIN(usage_row, "other", other, SWITCH, NULL, .column = PROTO_BY(other)),
     ADMIN_COLUMN(usage_row, spent, MONEY),
@@ -62,7 +65,7 @@ static const struct admin_field usage_row[] = {
     {0}};
 
 static const struct admin_operation usage[] = {
-    {.summary = "Adds up spend, calls, tokens and latency: by team, key, customer, model and more.",
+    {.summary = "Adds up spend, calls, tokens and latency: by team, member, key, model and more.",
      .query = PROTO_QUERY_usage,
      .fields = usage_fields,
      .complete = admin_period_complete,
@@ -117,6 +120,8 @@ static const struct admin_field call_row[] = {
     ADMIN_DETAIL(call_row, first_byte_ms, NUMBER),
     ADMIN_DETAIL(call_row, estimated, SWITCH),
     ADMIN_DETAIL(call_row, late, SWITCH),
+    ADMIN_DETAIL(call_row, member, NUMBER),
+    ADMIN(call_row, "email", address, SEALED, NULL, .detail = true),
     {0}};
 
 static const struct admin_operation calls[] = {{.summary = "Lists single calls, the latest first.",

@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * It asks the ledger three things in turn: whoami, keys, budgets. The ledger gives a key only the rows
+ * about itself.
+ */
+#include "edge/serve/key_info.h"
+
+#include "edge/serve/identity.h"
+#include "edge/serve/reply.h"
+#include "edge/stage/stage.h"
+#include "proto/admin/admin.h"
+#include "proto/budget.h"
+#include "proto/http/response.h"
+
+#include <stdlib.h>
+
+enum { WAIT_MS = 5000, PACE_MS = 2 /* an org gets 500 answers a second from a worker */ };
+
+struct info {
+    struct edge_context *ctx;
+    struct http_request *req;
+    struct proto_query query;
+    yyjson_mut_doc *doc;
+    yyjson_mut_val *out, *budgets;
+};
+
+static const struct admin_field of_key[] = {ADMIN_COLUMN(key_row, key, NUMBER),
+                                            ADMIN_COLUMN(key_row, label, TEXT),
+                                            ADMIN(key_row, "team", team_name, TEXT, NULL),
+                                            ADMIN_COLUMN(key_row, member, NUMBER),
+                                            ADMIN_COLUMN(key_row, models, MODELS),
+                                            ADMIN(key_row, "expires", expires_us, TIME, NULL),
+                                            ADMIN_COLUMN(key_row, spent, MONEY),
+                                            {0}};
+static const struct admin_field of_budget[] = {
+    ADMIN_COLUMN(budget_row, budget, NUMBER),
+    ADMIN(budget_row, "scope", scope, NAMED, NULL, .name_of = proto_scope_name),
+    ADMIN_COLUMN(budget_row, label, TEXT),
+    ADMIN_COLUMN(budget_row, models, MODELS),
+    ADMIN(budget_row, "mode", mode, NAMED, NULL, .name_of = proto_mode_name),
+    ADMIN(budget_row, "window", window, NAMED, NULL, .name_of = proto_window_name),
+    ADMIN_COLUMN(budget_row, limit, MONEY),
+    ADMIN_COLUMN(budget_row, raised, MONEY),
+    ADMIN_COLUMN(budget_row, spent, MONEY),
+    ADMIN_COLUMN(budget_row, held, MONEY),
+    ADMIN_COLUMN(budget_row, left, MONEY),
+    ADMIN(budget_row, "reset", reset_us, TIME, NULL),
+    {0}};
+
+/* error NULL: it succeeds. */
+static void finish(struct info *i, const struct edge_error *error)
+{
+    size_t n;
+    char *text = error ? NULL : yyjson_mut_val_write(i->out, 0, &n);
+    if (error)
+        edge_reply_error(i->ctx, i->req, error, NULL);
+    else if (text)
+        edge_reply_json(i->ctx, i->req, 200, text, n);
+    else
+        http_abort(i->req);
+    free(text);
+    yyjson_mut_doc_free(i->doc);
+    free(i);
+}
+
+static void ask(struct info *i, uint8_t kind, void (*then)(void *, const struct ledger_answer *))
+{
+    struct edge_error error;
+    i->query.head.kind = kind;
+    if (ledger_client_query(i->ctx->ledger, &i->query, false, WAIT_MS, then, i) >= 0)
+        return;
+    edge_error_of_ledger(&error, LEDGER_UNAVAILABLE);
+    finish(i, &error);
+}
+
+/* False: there are no rows to read, and the request is answered. */
+static bool has_rows(struct info *i, const struct ledger_answer *a)
+{
+    struct edge_error error;
+    if (a->outcome != LEDGER_ANSWERED || a->answer == NULL)
+        edge_error_of_ledger(&error, a->outcome);
+    else if (a->answer->code != PROTO_OK)
+        edge_error_of_code(&error, a->answer->code);
+    else
+        return true;
+    finish(i, &error);
+    return false;
+}
+
+static bool next_row(const struct info *i, const struct ledger_answer *a, union admin_row *row)
+{
+    struct proto_str bytes;
+    return proto_answer_row(a->answer, &bytes) && admin_row_get(i->query.head.kind, bytes, row);
+}
+
+static void on_budgets(void *arg, const struct ledger_answer *a)
+{
+    struct info *i = arg;
+    union admin_row row;
+    if (!has_rows(i, a))
+        return;
+    for (uint32_t k = 0; k < a->answer->n && next_row(i, a, &row); k++)
+        if (!row.budgets.deleted)
+            admin_write_fields(i->doc, yyjson_mut_arr_add_obj(i->doc, i->budgets), of_budget, &row,
+                               NULL);
+    finish(i, NULL);
+}
+
+static void on_key(void *arg, const struct ledger_answer *a)
+{
+    struct info *i = arg;
+    union admin_row row;
+    if (!has_rows(i, a))
+        return;
+    if (next_row(i, a, &row))
+        admin_write_fields(i->doc, i->out, of_key, &row, NULL);
+    i->budgets = yyjson_mut_obj_add_arr(i->doc, i->out, "budgets");
+    i->query.head.of = PROTO_BUDGETS_BINDING;
+    ask(i, PROTO_QUERY_budgets, on_budgets);
+}
+
+static void on_identity(void *arg, const struct ledger_answer *a)
+{
+    struct info *i = arg;
+    const uint64_t now_ms = uv_now(i->ctx->loop);
+    struct edge_error error;
+    struct proto_identity who;
+    if (!edge_identity_read(a, &who, &error)) {
+        finish(i, &error);
+    } else if (edge_pace_too_fast(&i->ctx->listings, &who.org, now_ms)) {
+        edge_error_set(&error, 503, "server_error", "overloaded",
+                       "This organisation asks about its keys too often.");
+        error.retry_after_s = 1;
+        finish(i, &error);
+    } else {
+        edge_pace_use(&i->ctx->listings, &who.org, now_ms, PACE_MS);
+        i->query.head.org = who.org;
+        ask(i, PROTO_QUERY_keys, on_key);
+    }
+}
+
+void edge_key_info(struct edge_context *ctx, struct http_request *req, const char *rest)
+{
+    struct edge_error error;
+    struct edge_request request = {.http = req};
+    (void)rest;
+    if (!edge_key_read(&request, &error)) {
+        edge_reply_error(ctx, req, &error, NULL);
+        return;
+    }
+    struct info *i = malloc(sizeof *i);
+    if (i == NULL) {
+        http_abort(req);
+        return;
+    }
+    *i = (struct info){
+        .ctx = ctx, .req = req, .query.head.cred = request.cred, .doc = yyjson_mut_doc_new(NULL)};
+    i->out = yyjson_mut_obj(i->doc);
+    ask(i, PROTO_QUERY_whoami, on_identity);
+}
