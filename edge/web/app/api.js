@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The admin API. The session is a cookie that no script can read.
 import { capital } from './format.js';
-import { queryString, refresh, route } from './route.js';
+import { queryString, route } from './route.js';
 
 const TIMEOUT_MS = 15_000;
 const NOTICED_MAX = 2048; // limits and blocks; further ones are shown without notices
@@ -12,8 +12,12 @@ export class ApiError extends Error {
         super(capital(message).replace(/\.?$/, '.'));
         this.status = status;
         this.code = code;
+        this.isRefusal = status >= 400 && status < 500 && status !== 429; // the same request would fail again
     }
 }
+
+/** Set by main.js. notFresh resolves to whether the person has signed in again. */
+export const onRefusal = { forbidden() {}, notFresh: async () => false };
 
 /** Only an operator's address names an organisation. For all others the session does. */
 export const url = (path, query) => `/admin/v1/${path}${queryString({ org: route().query.org, ...query })}`;
@@ -30,7 +34,7 @@ async function request(address, options, ifSilent) {
     }
     if (!response.ok) {
         if (response.status === 403 && options.method === 'POST') {
-            refresh(); // the person may have lost a right
+            onRefusal.forbidden();
         }
         throw new ApiError(response.status, answer.error?.message ?? `error ${response.status}`, answer.error?.code);
     }
@@ -39,9 +43,21 @@ async function request(address, options, ifSilent) {
 
 export const get = (path, query) => request(url(path, query), {}, 'Holdfast does not answer.');
 
-export const post = (path, body = {}, query = {}) => request(url(path, query),
+export const postOnce = (path, body = {}, query = {}) => request(url(path, query),
     { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) },
     'Holdfast did not answer. Check whether the change was made before you try again.');
+
+/** A change that needs a fresh session is sent again after the person has signed in again. */
+export async function post(path, body, query) {
+    try {
+        return await postOnce(path, body, query);
+    } catch (error) {
+        if (error.code === 'NOT_FRESH' && await onRefusal.notFresh()) {
+            return postOnce(path, body, query);
+        }
+        throw error;
+    }
+}
 
 /** All rows of a list, in one request. */
 export const getAll = (path, query) => get(path, { ...query, format: 'ndjson' });

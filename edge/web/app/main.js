@@ -2,18 +2,25 @@
 // Shows the page that the address names, and keeps it fresh while the tab is visible.
 // A page is an async function from { org, query, me, can, mayChange } to elements. It keeps no state.
 // me is the answer of `whoami`. can('keys') tells whether the person has a right; mayChange is can('manage').
-import { ApiError, NO_ORG, get } from './api.js';
+import { ApiError, NO_ORG, get, onRefusal } from './api.js';
+import { invitePage } from './pages/invite.js';
 import { orgsPage } from './pages/orgs.js';
 import { joinPage, signInPage } from './pages/sign-in.js';
+import { signUpPage } from './pages/sign-up.js';
+import { ssoPage } from './pages/sso.js';
 import { aRole, canOf, rightsOf } from './rights.js';
 import { route } from './route.js';
-import { PAGES, alone, closeMenu, mayOpen, shell } from './shell.js';
+import { ACCOUNT, PAGES, alone, closeMenu, mayOpen, shell } from './shell.js';
+import { signInAgain } from './ui/again.js';
 import { update } from './ui/dom.js';
 import { closeForbidden, toast } from './ui/form.js';
-import { banner, heading } from './ui/parts.js';
+import { banner, button, heading } from './ui/parts.js';
+import { sheet } from './ui/ways.js';
 import { setZone } from './zone.js';
 
 const REFRESH_MS = 1500;
+// These need no session, and are drawn once. Each gets the rest of the address.
+const ENTRANCES = new Map([['join', joinPage], ['invite', invitePage], ['sign-up', signUpPage], ['sso', ssoPage]]);
 const ORGS = { title: 'Organisations', render: orgsPage };
 const UNKNOWN = { title: 'Not found', render: () => heading('No such page', 'Choose one from the menu.') };
 const FORBIDDEN = { title: 'Not allowed', render: () => heading('Not for your role', 'An owner or an admin can give you another role.') };
@@ -24,7 +31,7 @@ let latest = 0; // of several loads under way, only the latest may show its resu
 let timer;
 
 function pageFor(me, name) {
-    const page = PAGES.find((one) => one.name === name) ?? UNKNOWN;
+    const page = [...PAGES, ACCOUNT].find((one) => one.name === name) ?? UNKNOWN;
     return mayOpen(me, page) ? page : FORBIDDEN;
 }
 
@@ -57,7 +64,9 @@ async function load(view) {
 }
 
 function tellNewRole(before, me) {
-    if (before && before.member === me.member && before.role !== me.role) {
+    if (before && (before.org !== me.org || before.member !== me.member)) { // somebody else has signed in, in another tab
+        closeDialog();
+    } else if (before && before.role !== me.role) {
         const lost = rightsOf(before).filter((right) => !canOf(me)(right));
         closeForbidden(lost);
         toast(`You are now ${aRole(me.role)}.${lost.length > 0 ? ' What this role may not do is no longer shown.' : ''}`);
@@ -81,18 +90,22 @@ function draw(view, error) {
 
 const closeDialog = () => document.querySelectorAll('dialog').forEach((dialog) => dialog.close());
 
-function drawSignedOut(content) {
+async function drawSignedOut(page, mine) {
     closeDialog();
     shown = {};
-    document.title = 'Sign in · Holdfast';
-    app.replaceChildren(alone(content));
+    const content = await page.catch((error) => sheet('This page did not load', error.message, button('Try again', show)));
+    if (mine === latest) {
+        app.classList.remove('loading');
+        app.replaceChildren(alone(content));
+        document.title = `${app.querySelector('h1').textContent} · Holdfast`;
+    }
 }
 
 async function show() {
     const mine = ++latest;
     clearTimeout(timer);
-    if (route().page === 'join') {
-        drawSignedOut(joinPage(route().rest));
+    if (ENTRANCES.has(route().page)) {
+        drawSignedOut(ENTRANCES.get(route().page)(route().rest), mine);
         return;
     }
     const began = performance.now();
@@ -103,7 +116,7 @@ async function show() {
     }
     app.classList.remove('loading');
     if (error?.status === 401) {
-        drawSignedOut(signInPage({ ended: Boolean(shown.me) }));
+        drawSignedOut(signInPage({ ended: Boolean(shown.me) }), mine);
         return;
     }
     if (error && !(error instanceof ApiError)) {
@@ -123,6 +136,8 @@ addEventListener('hashchange', () => {
     show();
 });
 addEventListener('refresh', show);
+onRefusal.forbidden = () => shown.me && show(); // the person may have lost a right
+onRefusal.notFresh = signInAgain;
 addEventListener('unhandledrejection', ({ reason }) => toast(reason.message)); // a button's request failed
 document.addEventListener('visibilitychange', () => !document.hidden && shown.hash !== undefined && show());
 show();

@@ -7,6 +7,7 @@
  * @property {string[]} [rights]
  * @property {string} gives the highest role that this person can give
  * @property {string} label of an admin token
+ * @property {string | null} org
  * @property {string} org_name
  * @property {string} title
  * @property {string} team_name
@@ -14,10 +15,19 @@
  * @property {string} email
  * @property {string} name
  * @property {string} method how the session began
+ * @property {string | null} fresh_until null: a session from an admin token
  * @property {boolean} password
  * @property {boolean} sso
  * @property {boolean} sso_only
  */
+
+/** @type {Record<string, string>} */
+export const ROLE_MAY = {
+    viewer: 'Sees spend, budgets and keys, and changes nothing.',
+    member: 'Sees spend and budgets, and makes personal keys.',
+    admin: 'Manages keys, budgets, rules and people.',
+    owner: 'Manages everything, and can delete the organisation.',
+};
 
 // Below feature level 5 the ledger tells only the role.
 const OF_VIEWER = ['read', 'audit', 'export'];

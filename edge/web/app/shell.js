@@ -3,6 +3,7 @@
 import { NO_ORG, post } from './api.js';
 import { capital } from './format.js';
 import { accessPage } from './pages/access.js';
+import { accountPage } from './pages/account.js';
 import { alertsPage } from './pages/alerts.js';
 import { auditPage } from './pages/audit.js';
 import { budgetsPage } from './pages/budgets.js';
@@ -13,6 +14,7 @@ import { keysPage } from './pages/keys.js';
 import { limitsPage } from './pages/limits.js';
 import { modelsPage } from './pages/models.js';
 import { overviewPage, pausedBanner } from './pages/overview.js';
+import { settingsPage } from './pages/settings.js';
 import { teamsPage } from './pages/teams.js';
 import { usagePage } from './pages/usage.js';
 import { canOf } from './rights.js';
@@ -21,6 +23,7 @@ import { h } from './ui/dom.js';
 import { icon } from './ui/icons.js';
 import { withNameFilters } from './ui/names.js';
 import { button } from './ui/parts.js';
+import { leave } from './ui/ways.js';
 
 /** In the order of the menu. A page with a `group` begins one. needs: the rights without which it is absent. */
 export const PAGES = [
@@ -35,9 +38,12 @@ export const PAGES = [
     { name: 'limits', title: 'Rate limits', render: limitsPage },
     { name: 'guardrails', title: 'Guardrails', render: guardrailsPage },
     { name: 'access', title: 'Access', render: accessPage, needs: ['access'] },
+    { name: 'settings', title: 'Settings', render: settingsPage, needs: ['access'] },
     { name: 'alerts', title: 'Alerts', render: alertsPage, group: 'History' },
     { name: 'audit', title: 'Audit log', render: auditPage, needs: ['audit'] },
 ];
+
+export const ACCOUNT = { name: 'account', title: 'Account', render: accountPage, needs: ['account'] };
 
 export const mayOpen = (me, page) => canOf(me)(...page.needs ?? []);
 
@@ -52,7 +58,7 @@ function toggleMenu({ currentTarget }) {
     currentTarget.setAttribute('aria-expanded', menuOpen);
 }
 
-const signOut = () => post('session/end', {}, NO_ORG).then(() => location.replace('/'));
+const signOut = () => post('session/end', {}, NO_ORG).then(() => leave());
 
 const brand = (note, ...more) => h('div.brand',
     h('img', { src: '/web/logo.svg', alt: '', width: 32, height: 32 }),
@@ -78,6 +84,7 @@ export const shell = ({ me, org, page, content }, problem) => h('div.shell',
         h('nav', org && menu(PAGES.filter((one) => mayOpen(me, one)), page)),
         h('div.account',
             person(me),
+            mayOpen(me, ACCOUNT) && h('a', { href: link('account'), 'aria-current': page === ACCOUNT && 'page' }, 'Account'),
             me.role === 'operator' && h('a', { href: '#/' }, 'All organisations'),
             h('button.plain', { onclick: signOut }, 'Sign out')))),
     h('main',

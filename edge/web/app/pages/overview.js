@@ -11,6 +11,7 @@ import { ask, reasonField, typeToConfirm } from '../ui/form.js';
 import { icon } from '../ui/icons.js';
 import { badge, banner, bar, button, card, empty, figure, heading } from '../ui/parts.js';
 import { budgetName, fullest, meter } from './budgets.js';
+import { welcomeCard } from './welcome.js';
 
 const TOP = 6;
 const BUDGETS_SHOWN = 4;
@@ -80,7 +81,7 @@ async function reports(period) {
     return { total: totalOf(models), models, customers, chart, problem };
 }
 
-export async function overviewPage({ org, mayChange }) {
+export async function overviewPage({ org, me, mayChange }) {
     const period = periodOf(org);
     const [{ total, models, customers, chart, problem }, live, budgets] =
         await Promise.all([reports(period).catch(asProblem), get('live').catch(asProblem), list('budget')]);
@@ -88,7 +89,7 @@ export async function overviewPage({ org, mayChange }) {
         heading('Overview', `What ${org.name} spends on AI models.`, period.picker,
             mayChange && !org.paused && button([icon('pause'), 'Pause all calls'], () => pause(org), 'caution')),
         problem,
-        creditBanner(org) || (!problem && firstStep(org)),
+        (me.role === 'owner' && welcomeCard(org)) || creditBanner(org) || (!problem && firstStep(org)),
         h('dl.figures',
             total && figure('Spent', money(total.spent_nanos), period.elapsed && total.spent_nanos > 1e9
                 ? `On pace for ${wholeDollars(total.spent_nanos / period.elapsed)} by ${day(period.times.at(-1))}` : period.title),

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// The two ways in: an admin token, or a link that works once.
+// The ways in: SSO, a password, an admin token, or a link that works once.
 import { NO_ORG, post } from '../api.js';
 import { refresh } from '../route.js';
 import { h } from '../ui/dom.js';
 import { form, textField } from '../ui/form.js';
-import { card } from '../ui/parts.js';
+import { eitherOf, emailField, enter, goToSso, passwordField, sheet, sheetFoot, ssoButtons, takeSecret, toSignIn, turnTo, waysIn } from '../ui/ways.js';
 
 const LOOPBACK = ['localhost', '127.0.0.1', '[::1]'];
 
@@ -16,30 +16,78 @@ async function startSession(token, ifRefused) {
     }
 }
 
-export const signInPage = ({ ended }) => card({},
-    h('h1', 'Sign in'),
-    h('p.muted', ended ? 'Your session has ended.' : 'See and control what your organisation spends on AI.'),
-    form({
-        fields: textField('token', 'Admin token', {
-            type: 'password', required: true, autocomplete: 'current-password', placeholder: 'ad-hf-…',
-            hint: ['No token? Whoever runs Holdfast can make you a link with ', h('code', 'holdfastctl web'), '.'],
-        }),
-        submit: 'Sign in',
-        send: ({ token }) => startSession(token, 'This is no valid admin token. An API key does not work here.').then(refresh),
-    }));
+const tokenForm = () => form({
+    fields: textField('token', 'Admin token', {
+        type: 'password', required: true, autocomplete: 'current-password', placeholder: 'ad-hf-…',
+        hint: ['No token? Whoever runs Holdfast can make you a link with ', h('code', 'holdfastctl web'), '.'],
+    }),
+    submit: 'Sign in',
+    send: ({ token }) => startSession(token.trim(), 'This is no valid admin token. An API key does not work here.').then(refresh),
+});
 
-export function joinPage(token) {
-    const join = form({
-        submit: 'Open the dashboard',
-        async send() {
-            await startSession(token, 'This link was used already, or is too old. “holdfastctl web” makes a new one.');
-            location.replace('#/');
+const passwordForm = () => form({
+    fields: [emailField(), passwordField()],
+    submit: 'Sign in',
+    send: (values) => post('sign-in/password', values, NO_ORG).then(refresh),
+});
+
+/** A button to another step, which gets the address that was typed. */
+const step = (text, next) => h('button.plain', {
+    type: 'button', onclick: ({ target }) => turnTo(target, next(document.querySelector('[name=email]')?.value)),
+}, text);
+
+const back = (ways) => sheetFoot(step('Back to sign in', () => firstStep(ways)));
+
+function linkStep(ways, typed) {
+    const ask = form({
+        fields: emailField({ value: typed }),
+        submit: 'Mail me a link',
+        async send({ email }) {
+            await post('sign-in/link', { email }, NO_ORG);
+            turnTo(ask, sheet('Check your mail', ['If ', h('strong', email), ' has an account, a link is on its way. It works once, for 20 minutes.'],
+                h('p.note', 'No mail? Look in the spam folder. You can ask again after 5 minutes.'), back(ways)));
         },
     });
-    // Scanners of mail and chat open links, so it takes a click. No scanner reaches loopback.
-    if (LOOPBACK.includes(location.hostname)) {
-        queueMicrotask(() => join.requestSubmit());
+    return sheet('Sign in with a link', 'You need no password. Once you are in, you can set a new one.', ask, back(ways));
+}
+
+const forgotStep = (ways) => sheet('Forgot your password?',
+    ['Ask whoever runs Holdfast for a sign-in link. ', h('code', 'holdfastctl member link'), ' makes one. Then set a new password on the page Account.'],
+    back(ways));
+
+function firstStep(ways, note) {
+    const forPeople = eitherOf(ssoButtons(ways, (name) => goToSso({ name })), ways.password && passwordForm());
+    const about = note || 'See and control what your organisation spends on AI.';
+    if (forPeople.length === 0) {
+        return sheet('Sign in', about, tokenForm());
     }
-    return card({}, h('h1', 'Welcome'),
-        h('p.muted', 'This link signs you in, once. You can also ', h('a', { href: '#/' }, 'go on without it'), '.'), join);
+    return sheet('Sign in', about, forPeople, sheetFoot(
+        ways.link ? step('No password? Mail me a link', (typed) => linkStep(ways, typed)) : step('Forgot your password?', () => forgotStep(ways)),
+        step('Use an admin token', () => sheet('Sign in', 'With a token from the page Access.', tokenForm(), back(ways))),
+        ways.sign_up && h('p.muted', 'New here? ', h('a', { href: '#/sign-up' }, 'Create an organisation'))));
+}
+
+export async function signInPage({ ended }) {
+    const ways = await waysIn();
+    if (ended) {
+        return firstStep(ways, 'Your session has ended.');
+    }
+    const farewell = sessionStorage.getItem('farewell');
+    sessionStorage.removeItem('farewell');
+    return firstStep(ways, farewell);
+}
+
+export async function joinPage(secret) {
+    const token = takeSecret('join', secret);
+    const ways = await waysIn();
+    const advice = ways.link ? 'You can ask for a new one on the sign-in page.' : 'Whoever runs Holdfast can make a new one.';
+    const join = form({
+        submit: 'Open the dashboard',
+        send: () => startSession(token, `This link was used already, or is too old. ${advice}`).then(() => enter()),
+    });
+    // Scanners of mail and chat open links, so it takes a click. A link to loopback that was not mailed meets no scanner.
+    if (LOOPBACK.includes(location.hostname) && !ways.link) {
+        setTimeout(() => join.requestSubmit());
+    }
+    return sheet('Welcome', 'This link signs you in, once.', join, sheetFoot(toSignIn('Go on without it')));
 }

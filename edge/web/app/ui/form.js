@@ -59,12 +59,15 @@ export function onlyIf(condition, ...fields) {
 
 /** The values by name. An empty field is undefined. */
 function valuesOf(element) {
-    const read = ({ type, checked, value, elements }) => {
+    const read = ({ type, checked, value, elements, autocomplete }) => {
         if (type === 'fieldset') {
             return [...elements].filter((box) => box.checked).map((box) => box.value);
         }
         if (type === 'checkbox') {
             return checked;
+        }
+        if (autocomplete?.endsWith('-password')) { // spaces count
+            return value || undefined;
         }
         return (type === 'number' ? Number(value) : value.trim()) || undefined;
     };
@@ -116,7 +119,7 @@ export function form({ fields, submit, style = 'primary', send, cancel }) {
     return element;
 }
 
-function dialog(title, about, content) {
+export function dialog(title, about, content) {
     const element = h('dialog', { 'aria-label': title }, h('h2', title), about && h('p.muted', about), content);
     element.onclose = () => element.remove();
     document.body.append(element);

@@ -16,6 +16,7 @@ const PATHS = {
     access: 'M4 9h12v8H4zM6.5 9V6.5a3.5 3.5 0 0 1 7 0V9',
     alerts: 'M3.5 14h13L15 11V8a5 5 0 0 0-10 0v3zM8.5 17h3',
     audit: 'M4 2.5h12v15H4zM7 7h6M7 10h6M7 13h3',
+    settings: 'M3 6h8M15 6h2M3 14h2M9 14h8M15 6a2 2 0 1 1-4 0a2 2 0 0 1 4 0M9 14a2 2 0 1 1-4 0a2 2 0 0 1 4 0',
     pause: 'M7 4v12M13 4v12',
     plus: 'M10 4v12M4 10h12',
     download: 'M10 3v10M6 9l4 4l4-4M4 17h12',

@@ -23,6 +23,10 @@ export const named = (name, note) => h('div', h('div.name', name), note && h('di
 export const empty = (title, advice) => h('div.empty', h('p.name', title), h('p.muted', advice));
 export const banner = (tone, text, action) => h(`div.banner.${tone}`, { role: 'alert' }, h('p', text), action);
 
+/** A row of a card: what it is about, how it stands, and the buttons that change it. */
+export const setting = (label, value, note, ...actions) => h('div.setting',
+    h('div.muted', label), named(value, note), h('div.actions', actions));
+
 export const button = (text, onclick, style = '') => h(`button.button.${style}`, { type: 'button', onclick }, text);
 export const addButton = (text, onclick, style = 'primary') => button([icon('plus'), text], onclick, style);
 

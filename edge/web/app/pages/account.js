@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+// A user's own account: the name, the ways to sign in, the sessions, and leaving.
+import { NO_ORG, get, post } from '../api.js';
+import { capital, minute } from '../format.js';
+import { ROLE_MAY } from '../rights.js';
+import { refresh } from '../route.js';
+import { ask, checkField, choiceField, toast } from '../ui/form.js';
+import { badge, banner, button, card, heading, named, rowActions, setting, table } from '../ui/parts.js';
+import { enter, goToSso, leave, nameField, newPasswordField, waysIn, whosePassword } from '../ui/ways.js';
+
+/**
+ * @typedef {import('../rights.js').Me} Me
+ * @typedef {import('../ui/ways.js').Ways} Ways
+ * @typedef {{session: number, method: string, ip: string, started: string, expires: string, current: boolean}} Session
+ */
+
+const needs = 'account';
+/** @type {Record<string, string>} */
+const METHODS = {
+    mail: 'Mailed link', operator: 'Link from the operator', password: 'Password', sso: 'SSO', invitation: 'Invitation', sign_up: 'Sign-up',
+};
+
+/**
+ * For a new user. The account exists already, so a password that cannot be set must not stop here.
+ * @param {string | undefined} password
+ */
+export async function enterWithPassword(password) {
+    const error = password && await post('account/password', { password }, NO_ORG).then(() => null, (thrown) => thrown);
+    if (error) {
+        toast(`You are in, but your password is not set. ${error.message}`);
+    }
+    enter(error ? '#/account' : '#/');
+}
+
+/** @param {Me} me */
+const rename = (me) => ask({
+    title: 'Your name', fields: nameField({ value: me.name, required: true }), submit: 'Save', needs,
+    send: (/** @type {object} */ values) => post('account/set', values),
+    done: 'Name saved.',
+});
+
+/** @param {Me} me */
+const setPassword = (me) => ask({
+    title: me.password ? 'Change your password' : 'Set a password',
+    about: 'This signs you out everywhere else.',
+    fields: [whosePassword(me.email), newPasswordField('New password', true)],
+    submit: 'Save password', needs,
+    send: (/** @type {object} */ values) => post('account/password', values),
+    done: 'Password saved.',
+});
+
+const removePassword = () => ask({
+    title: 'Remove your password?',
+    about: 'You then sign in by a mailed link. This signs you out everywhere else.',
+    submit: 'Remove password', style: 'danger', needs,
+    send: () => post('account/password', { password: '' }),
+    done: 'Password removed.',
+});
+
+/** @param {Ways} ways */
+const attach = ({ sso }) => ask({
+    title: 'Sign in by SSO from now on?',
+    about: 'You go to your identity provider and come back. After that, your password and mailed links no longer work.',
+    fields: sso.length > 1 && choiceField('name', 'Identity provider', sso.map(({ name, label }) => [name, label])),
+    submit: sso.length > 1 ? 'Continue' : `Continue with ${sso[0].label}`, needs,
+    send: ({ name = sso[0].name }) => goToSso({ name, attach: true }),
+    done: () => {},
+});
+
+/** @param {number} [session] by default all others */
+async function endSessions(session) {
+    await post('account/end', { session });
+    refresh();
+    toast(session ? 'Session ended.' : 'All other sessions have ended.');
+}
+
+/** @param {string} title */
+const leaveOrg = (title) => ask({
+    title: `Leave ${title}?`,
+    about: 'You are signed out, and your personal keys stop for good. To come back you need a new invitation.',
+    fields: checkField('erase', 'Also erase my address and name from its pages and audit log', false),
+    submit: 'Leave the organisation', style: 'danger', needs,
+    send: (/** @type {object} */ values) => post('account/leave', values),
+    done: () => leave(`You have left ${title}.`),
+});
+
+/**
+ * Tells a person who could not come back after this session.
+ * @param {Me} me
+ * @param {Ways} ways
+ */
+function lockedOutBanner(me, ways) {
+    const bySso = me.sso || me.sso_only;
+    if (bySso ? me.sso && ways.sso.length > 0 : ways.link || (ways.password && me.password)) {
+        return false;
+    }
+    const advice = (!me.sso && bySso && ways.sso.length > 0 && 'Connect SSO now: your organisation allows nothing else.')
+        || (!bySso && ways.password && 'Set a password now.') || 'Whoever runs Holdfast must make you a new link each time.';
+    return banner('warn', `You have no way to sign in again when this session ends. ${advice}`, null);
+}
+
+/**
+ * @param {Me} me
+ * @param {Ways} ways
+ */
+function passwordSetting(me, ways) {
+    if (me.sso || me.sso_only) {
+        return setting('Password', 'Not used', me.sso ? 'You sign in by SSO.' : 'Your organisation allows only SSO.');
+    }
+    if (!ways.password) {
+        return setting('Password', 'Not available', 'Whoever runs Holdfast has not switched passwords on.');
+    }
+    return setting('Password', me.password ? 'Set' : 'Not set', ways.link && 'You can always sign in by a mailed link.',
+        me.password && ways.link && button('Remove password', removePassword),
+        button(me.password ? 'Change password' : 'Set a password', () => setPassword(me)));
+}
+
+/** @param {Session[]} sessions */
+const sessionsCard = (sessions) => card({
+    title: 'Sessions', about: 'The browsers in which you are signed in.', action: sessions.length > 1 && button('End all others', () => endSessions()),
+}, table([
+    ['Began', (/** @type {Session} */ one) => named([minute(one.started), ' ', one.current && badge('This browser', 'good')], null)],
+    ['By', (/** @type {Session} */ one) => METHODS[one.method]],
+    ['From', (/** @type {Session} */ one) => one.ip],
+    ['Ends', (/** @type {Session} */ one) => minute(one.expires)],
+    ['Actions', (/** @type {Session} */ one) => !one.current
+        && rowActions(`the session of ${minute(one.started)}`, { End: () => endSessions(one.session) }), 'buttons'],
+], sessions));
+
+/** @param {{org: {title: string}, me: Me}} context */
+export async function accountPage({ org, me }) {
+    const [ways, { sessions }] = await Promise.all([waysIn(), get('account/sessions')]);
+    return [
+        heading('Account', `Who you are in ${org.title}, and how you sign in.`),
+        lockedOutBanner(me, ways),
+        card({ title: 'Profile' },
+            setting('Name', me.name || 'Not set', null, button('Change name', () => rename(me))),
+            setting('Email address', me.email, null),
+            setting('Role', [capital(me.role), me.team_name && ` in the team ${me.team_name}`], ROLE_MAY[me.role])),
+        card({ title: 'Signing in' }, passwordSetting(me, ways),
+            (me.sso || ways.sso.length > 0) && setting('SSO', me.sso ? 'Connected' : 'Not connected', 'Sign in with the account of your company.',
+                !me.sso && button('Connect SSO', () => attach(ways)))),
+        sessionsCard(sessions),
+        card({}, setting('Leave', `Leave ${org.title}`, 'Your personal keys stop. You can then join another organisation.',
+            button('Leave', () => leaveOrg(org.title), 'caution'))),
+    ];
+}

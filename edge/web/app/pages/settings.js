@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+// What an organisation's own admins choose, what Holdfast stores, and deleting the organisation.
+import { get, post } from '../api.js';
+import { count, plural } from '../format.js';
+import { link } from '../route.js';
+import { h } from '../ui/dom.js';
+import { ask, numberField, reasonField, textField, toast, typeToConfirm } from '../ui/form.js';
+import { banner, button, card, heading, setting } from '../ui/parts.js';
+import { leave, waysIn } from '../ui/ways.js';
+
+/**
+ * @typedef {import('../rights.js').Me} Me
+ * @typedef {{invite_days: number, key_days: number, sso_only: boolean, members: number, without_sso: number}} Settings
+ * @typedef {{name: string, title: string, deleted: boolean}} Org
+ */
+
+const needs = 'access';
+
+/**
+ * A button that opens a form with one setting.
+ * @param {string} title
+ * @param {() => Element} field
+ */
+const change = (title, field) => h('button.button', {
+    type: 'button',
+    'aria-label': title,
+    onclick: () => ask({
+        title, fields: field(), submit: 'Save', needs, done: 'Saved.',
+        send: (/** @type {object} */ values) => post('settings/set', values),
+    }),
+}, 'Change');
+
+/** @param {Settings} settings */
+const requireSso = ({ without_sso }) => ask({
+    title: 'Allow only SSO?',
+    about: 'Passwords and mailed links then work for nobody. Admin tokens and links from the operator still work.',
+    fields: without_sso > 0 && banner('warn', `${plural(without_sso, 'member')} ${without_sso === 1 ? 'has' : 'have'} not connected SSO. `
+        + 'When their sessions end, they cannot sign in until the operator makes them a link. Ask them to connect SSO on the page Account first.', null),
+    submit: 'Allow only SSO', style: without_sso > 0 ? 'danger' : 'primary', needs,
+    send: () => post('settings/set', { sso_only: true }),
+    done: 'Everybody must now sign in by SSO.',
+});
+
+const allowPasswords = () => ask({
+    title: 'Allow passwords and links?',
+    about: 'Members who have connected SSO must still use it.',
+    submit: 'Allow them', needs,
+    send: () => post('settings/set', { sso_only: false }),
+    done: 'Passwords and mailed links work again.',
+});
+
+/**
+ * @param {Settings} settings
+ * @param {Me} me
+ */
+function ssoSetting(settings, me) {
+    if (settings.sso_only) {
+        return setting('Only SSO', 'On', `Members without SSO, who cannot sign in: ${count(settings.without_sso)}.`,
+            me.fresh_until && button('Switch off', allowPasswords));
+    }
+    const bySso = me.method === 'sso';
+    return setting('Only SSO', 'Off', `Members without SSO: ${count(settings.without_sso)} of ${count(settings.members)}.`
+        + (bySso ? '' : ' To switch this on, sign in by SSO yourself.'), bySso && button('Switch on', () => requireSso(settings)));
+}
+
+/**
+ * @param {Org} org
+ * @param {Me} me
+ */
+const deleteOrg = ({ title }, me) => ask({
+    title: `Delete ${title}?`,
+    about: 'This cannot be undone. All its keys and tokens stop at once, and everybody is signed out. Calls that are running are still charged. '
+        + 'The operator keeps its money and history.',
+    fields: [typeToConfirm(title), reasonField()],
+    submit: 'Delete for good', style: 'danger', needs: 'own',
+    send: (/** @type {object} */ values) => post('org/delete', { ...values, confirm: title }),
+    done: () => (me.member ? leave : toast)(`${title} is deleted.`),
+});
+
+const dataCard = () => card({ title: 'What Holdfast stores', about: 'This is the same for every organisation.' },
+    setting('Prompts and answers', 'Never stored', ['They only pass through to the provider, whose own terms apply. The system prompts that you add under ',
+        h('a', { href: link('guardrails') }, 'Guardrails'), ' are settings, and are stored.']),
+    setting('Single calls', 'Listed until their space is needed', 'Time, key, model, tokens, cost, and names such as the customer. '
+        + 'The operator sets the space, by default 2 GiB for all organisations. The ledger’s log and its backups can keep them longer.'),
+    setting('Sums of usage', 'Kept for ever by day', 'By hour for 60 days, and by minute for 6 hours.'));
+
+/** @param {{org: Org, me: Me, can: (right: string) => boolean}} context */
+export async function settingsPage({ org, me, can }) {
+    const [settings, ways] = await Promise.all([get('settings/show'), waysIn()]);
+    const hasSso = ways.sso.length > 0 || settings.sso_only || settings.without_sso < settings.members;
+    return [
+        heading('Settings', 'The name of your organisation, and its rules for people.'),
+        card({ title: 'Organisation' },
+            setting('Title', org.title, ['Pages and mails show it. Commands and scripts use the name ', h('code', org.name), '.'],
+                change('Change the title', () => textField('title', 'Title', { value: org.title, required: true }))),
+            setting('Invitations', `Work for ${plural(settings.invite_days, 'day')}`, 'A change applies to new invitations.',
+                change('Change how long invitations work', () => numberField('invite_days', 'Days', { value: settings.invite_days, max: 30, required: true })))),
+        hasSso && card({ title: 'Single sign-on' }, ssoSetting(settings, me),
+            setting('Personal keys', `Stop ${plural(settings.key_days, 'day')} after the last sign-in`,
+                'Only for members with SSO, until they sign in again. So who leaves your company loses the keys.',
+                change('Change when personal keys stop', () => numberField('key_days', 'Days', { value: settings.key_days, max: 3650, required: true })))),
+        dataCard(),
+        can('own') && !org.deleted && card({}, setting('Delete', `Delete ${org.title}`, 'All its keys, tokens and sessions stop for good.',
+            button('Delete the organisation', () => deleteOrg(org, me), 'caution'))),
+    ];
+}
