@@ -85,6 +85,7 @@ const withLabel = (element, message) => message.replace(/^\w+(?=: expected)/,
 /**
  * If send(values, changes) throws, the form shows why and keeps what was typed.
  * A form that edits a record sends only the changes. So it undoes nothing that others have set.
+ * @param {{fields?: unknown, submit: string, style?: string, send: Function, cancel?: Function}} parts
  */
 export function form({ fields, submit, style = 'primary', send, cancel }) {
     const problem = h('p.problem', { role: 'alert' });
@@ -130,6 +131,7 @@ export function dialog(title, about, content) {
 /**
  * A form in a dialog. done: the message afterwards, or a function that gets the answer of `send`.
  * needs: the right without which the dialog closes. By default it closes when any right is lost.
+ * @param {{title: string, about?: unknown, fields?: unknown, submit: string, style?: string, send: Function, done: string | Function, needs?: string}} parts
  */
 export function ask({ title, about, send, done, needs = '', ...rest }) {
     const element = dialog(title, about, form({

@@ -12,6 +12,7 @@ export const heading = (title, about, ...actions) => h('div.heading',
     h('div', h('h1', { tabindex: -1 }, title), h('p.muted', about)),
     h('div.actions', actions));
 
+/** @type {(head: {title?: unknown, about?: unknown, action?: unknown}, ...content: unknown[]) => HTMLElement} */
 export const card = ({ title, about, action }, ...content) => h('section.card',
     title && h('div.card-head', h('div', h('h2', title), about && h('p.muted', about)), action),
     content);
