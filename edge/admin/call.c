@@ -41,7 +41,8 @@ static void send_json(struct admin_call *c, int status)
         {"WWW-Authenticate", status == 401 ? "Bearer" : NULL},
         {"Retry-After", c->retry_after[0] != '\0' ? c->retry_after : NULL},
         {"Allow", status == 405 ? c->method : NULL},
-        {"Set-Cookie", status == 200 && c->cookie[0] != '\0' ? c->cookie : NULL}};
+        {"Set-Cookie", status == 200 && c->cookie[0] != '\0' ? c->cookie : NULL},
+        {"Set-Cookie", status == 200 && c->other_cookie[0] != '\0' ? c->other_cookie : NULL}};
     size_t n;
     char *text = yyjson_mut_val_write(c->out, 0, &n);
     if (text != NULL) {
@@ -62,6 +63,8 @@ void admin_call_reply(struct admin_call *c, int status)
     else
         http_abort(c->req);
     TAILQ_REMOVE(&c->port->calls, c, link);
+    if (c->release != NULL)
+        c->release(c->own);
     yyjson_mut_doc_free(c->doc);
     explicit_bzero(c, sizeof *c);
     free(c);

@@ -17,7 +17,7 @@
 
 enum {
     ADMIN_CALL_NAMES = 4, /* in one request */
-    ADMIN_COOKIE_MAX = 160,
+    ADMIN_COOKIE_MAX = 320,
     ADMIN_CALLS_MAX = 32, /* of a party; further ones get 429 */
 };
 
@@ -57,7 +57,11 @@ struct admin_call {
     admin_step *then;
     bool opened;                   /* org_open was sent */
     char cookie[ADMIN_COOKIE_MAX]; /* for Set-Cookie; "": none */
+    char other_cookie[ADMIN_COOKIE_MAX];
     char retry_after[12];          /* seconds, for Retry-After; the same */
+    /* What a route keeps between its steps. `release` frees it with the call, unless it is NULL. */
+    void *own;
+    void (*release)(void *own);
 
     /* of an operation */
     const struct admin_noun *noun;
@@ -119,6 +123,11 @@ bool admin_input_read(struct admin_call *c);
 const char *admin_input_take(struct admin_call *c, const char *name);
 
 /* ---- session.c ---- */
+/* A cookie for Set-Cookie. life_s 0: until the browser ends. value "" with life_s 0: deletes it. */
+void admin_cookie_print(const struct admin_call *c, const char *name, const char *value,
+                        unsigned life_s, char out[ADMIN_COOKIE_MAX]);
+/* Its value, and the rest of the field Cookie. "": there is none. */
+const char *admin_cookie_find(const struct admin_call *c, const char *name);
 /* Reads the bearer token or the cookie. false: the call has failed. */
 bool admin_credential_read(struct admin_call *c);
 /* Whether a browser says that our own page asks. false: the call has failed. */

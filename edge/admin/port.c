@@ -62,7 +62,8 @@ static struct admin_route find_route(struct admin_call *c, const char *path)
 
 static void on_request(void *context, struct http_request *req)
 {
-    if (edge_web_file_reply(req))
+    const struct edge_admin *port = context;
+    if (edge_web_file_reply(req) || (port->more_pages != NULL && port->more_pages(req)))
         return;
     struct admin_call *c = admin_call_new(context, req);
     if (c == NULL)

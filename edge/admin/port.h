@@ -12,6 +12,7 @@
 #include <sys/queue.h>
 
 struct admin_call;
+struct http_request;
 struct http_server;
 struct people;
 
@@ -29,8 +30,9 @@ struct edge_admin {
     struct http_server *server;     /* NULL: it is not open */
     TAILQ_HEAD(, admin_call) calls; /* under way */
     struct admin_shelf shelf;
-    /* edge/people sets both */
+    /* edge/people sets these */
     const struct admin_route *more_routes; /* ends with a row of zeros */
+    bool (*more_pages)(struct http_request *req); /* true: it has answered */
     struct people *people;
 };
 

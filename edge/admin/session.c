@@ -12,28 +12,40 @@ static bool begins(const char *text, const char *with)
     return strncmp(text, with, strlen(with)) == 0;
 }
 
-static const char *cookie_name(const struct admin_call *c)
+static const char session_cookie[] = "holdfast";
+
+static const char *cookie_prefix(const struct admin_call *c)
 {
-    return c->port->config->web.secure ? "__Host-holdfast=" : "holdfast=";
+    return c->port->config->web.secure ? "__Host-" : "";
+}
+
+void admin_cookie_print(const struct admin_call *c, const char *name, const char *value,
+                        unsigned life_s, char out[ADMIN_COOKIE_MAX])
+{
+    char life[24] = "";
+    if (life_s != 0 || value[0] == '\0')
+        (void)snprintf(life, sizeof life, "; Max-Age=%u", life_s);
+    (void)snprintf(out, ADMIN_COOKIE_MAX, "%s%s=%s; Path=/; HttpOnly; SameSite=Strict%s%s",
+                   cookie_prefix(c), name, value, c->port->config->web.secure ? "; Secure" : "",
+                   life);
+}
+
+const char *admin_cookie_find(const struct admin_call *c, const char *name)
+{
+    char start[ADMIN_COOKIE_MAX];
+    (void)snprintf(start, sizeof start, "%s%s=", cookie_prefix(c), name);
+    for (const char *p = http_request_header(c->req, "cookie"); p != NULL; p = strchr(p, ';')) {
+        p += strspn(p, "; ");
+        if (begins(p, start))
+            return p + strlen(start);
+    }
+    return "";
 }
 
 /* "": deletes it. */
 static void set_cookie(struct admin_call *c, const char *secret)
 {
-    (void)snprintf(c->cookie, sizeof c->cookie, "%s%s; Path=/; HttpOnly; SameSite=Strict%s%s",
-                   cookie_name(c), secret, c->port->config->web.secure ? "; Secure" : "",
-                   secret[0] != '\0' ? "" : "; Max-Age=0");
-}
-
-/* "": there is none. */
-static const char *find_cookie(const struct admin_call *c)
-{
-    for (const char *p = http_request_header(c->req, "cookie"); p != NULL; p = strchr(p, ';')) {
-        p += strspn(p, "; ");
-        if (begins(p, cookie_name(c)))
-            return p + strlen(cookie_name(c));
-    }
-    return "";
+    admin_cookie_print(c, session_cookie, secret, 0, c->cookie);
 }
 
 bool admin_origin_check(struct admin_call *c)
@@ -58,7 +70,8 @@ bool admin_credential_read(struct admin_call *c)
 {
     const char *field = http_request_header(c->req, "authorization");
     const bool bearer = field != NULL && strncasecmp(field, "bearer ", 7) == 0;
-    const char *text = bearer ? field + 7 + strspn(field + 7, " ") : find_cookie(c);
+    const char *text =
+        bearer ? field + 7 + strspn(field + 7, " ") : admin_cookie_find(c, session_cookie);
     if (!(bearer ? begins(text, "ad-hf-") || begins(text, "sk-hf-") : begins(text, "wb-hf-")))
         return refuse_credential(c, text, "sign in, or send 'Authorization: Bearer ad-hf-...'");
     proto_key_hash((struct proto_str){text, (uint32_t)strcspn(text, "; ")}, &c->command.head.cred);

@@ -250,7 +250,7 @@ static bool is_fixed(const char *section, const char *key)
     if (strcmp(section, "ledger") == 0 || strcmp(section, "web") == 0)
         return strcmp(key, "cert") != 0 && strcmp(key, "key") != 0 && strcmp(key, "ca") != 0;
     return strcmp(section, "edge") == 0 || strcmp(section, "courier") == 0 ||
-           strcmp(section, "people") == 0;
+           strcmp(section, "people") == 0 || base_conf_name(section, "sso") != NULL;
 }
 
 static int note_fixed(struct base_conf *conf, struct edge_config *c, char *error)
@@ -345,6 +345,8 @@ static int read_all(struct base_conf *conf, struct edge_config *c, char *error)
     if (rc == 0)
         rc = edge_people_config_read(&c->people, conf, &c->web, c->courier.smtp != NULL, error);
     if (rc == 0)
+        rc = sso_config_read(&c->sso, conf, c->people.enabled ? c->web.url : NULL, error);
+    if (rc == 0)
         rc = base_conf_done(conf, error);
     if (rc == 0)
         rc = note_fixed(conf, c, error);
@@ -390,6 +392,7 @@ void edge_config_free(struct edge_config *c)
     courier_config_close(&c->courier);
     edge_web_config_close(&c->web);
     edge_people_config_close(&c->people);
+    sso_config_close(&c->sso);
     edge_origins_close(&c->origins);
     free(c->state_dir);
     free(c->tls_cert);

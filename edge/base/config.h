@@ -10,6 +10,7 @@
 #include "edge/base/people_config.h"
 #include "edge/base/web_config.h"
 #include "edge/courier/config.h"
+#include "edge/people/sso_config.h"
 #include "edge/target/targets.h"
 #include "proto/client/cluster_conf.h"
 
@@ -84,6 +85,7 @@ struct edge_config {
     struct courier_config courier;
     struct edge_web_config web;
     struct edge_people_config people;
+    struct sso_config sso;
     struct base_buf fixed; /* "[edge] listen\0VALUE\0" for each key that needs a restart */
 };
 

@@ -2,6 +2,7 @@
 #include "edge/people/people.h"
 
 #include "edge/people/service.h"
+#include "edge/people/sso.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -13,13 +14,15 @@ static void serve_methods(struct admin_call *c)
     yyjson_mut_obj_add_bool(c->doc, c->out, "password", on);
     yyjson_mut_obj_add_bool(c->doc, c->out, "link", on && config->courier.smtp != NULL);
     yyjson_mut_obj_add_bool(c->doc, c->out, "sign_up", config->people.sign_up);
-    yyjson_mut_obj_add_arr(c->doc, c->out, "sso");
+    sso_list(c);
     yyjson_mut_obj_add_bool(c->doc, c->out, "mail_links_shown", config->web.show_links);
     admin_call_reply(c, 200);
 }
 
 static const struct admin_route routes[] = {
     {"/admin/v1/sign-in/methods", "GET", serve_methods},
+    {"/admin/v1/sso/start", "POST", sso_start},
+    {"/admin/v1/sso/finish", "POST", sso_finish},
     {0},
 };
 
@@ -34,12 +37,14 @@ int people_open(struct edge_admin *port, uv_loop_t *loop, char error[BASE_CONF_E
     p->cred = port->config->people.cred;
     port->people = p;
     port->more_routes = routes;
-    return 0;
+    port->more_pages = sso_callback_reply;
+    return sso_open(p);
 }
 
 void people_close(struct edge_admin *port)
 {
-    (void)port;
+    if (port->people != NULL)
+        sso_close(port->people);
 }
 
 void people_free(struct edge_admin *port)

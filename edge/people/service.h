@@ -11,6 +11,7 @@
 struct people {
     struct edge_admin *port;
     uv_loop_t *loop;
+    struct sso *sso;        /* NULL: there is no section [sso] */
     struct proto_hash cred; /* of the service */
 };
 

@@ -53,7 +53,7 @@ static int read_url(struct base_conf *conf, const char *section, char **base_url
     return *base_url != NULL ? 0 : -ENOMEM;
 }
 
-static bool is_loopback(const char *url)
+bool edge_url_is_loopback(const char *url)
 {
     char host[64];
     struct in_addr v4;
@@ -82,7 +82,7 @@ int edge_connection_check(const struct fetch_server *server, struct base_conf *c
         return base_conf_fail(conf, section, "base_url", error,
                               "http:// would show the API key to the proxy in clear text: use "
                               "https://, or set allow_plain_http = true if you trust the proxy");
-    if (is_loopback(server->base_url))
+    if (edge_url_is_loopback(server->base_url))
         return 0;
     return base_conf_fail(conf, section, "base_url", error,
                           "http:// would send the API key over the network in clear text: use "
@@ -200,16 +200,21 @@ static int read_timeouts(struct base_conf *conf, const char *section, struct fet
     return base_conf_ints(conf, section, numbers, sizeof numbers / sizeof *numbers, error);
 }
 
+int edge_connection_read_way(struct fetch_server *server, struct base_conf *conf,
+                             const char *section, char error[BASE_CONF_ERROR])
+{
+    const int rc = base_conf_path_of(conf, section, "ca", false, &server->ca_file, error);
+    return rc == 0 ? read_proxy(conf, section, &server->proxy, error) : rc;
+}
+
 int edge_connection_read(struct fetch_server *server, struct base_conf *conf, const char *section,
                          char error[BASE_CONF_ERROR])
 {
     int rc = read_url(conf, section, &server->base_url, error);
     if (rc == 0)
-        rc = base_conf_path_of(conf, section, "ca", false, &server->ca_file, error);
-    if (rc == 0)
         rc = base_conf_bool(conf, section, "http2", &server->http2, error);
     if (rc == 0)
-        rc = read_proxy(conf, section, &server->proxy, error);
+        rc = edge_connection_read_way(server, conf, section, error);
     return rc == 0 ? read_timeouts(conf, section, server, error) : rc;
 }
 

@@ -13,6 +13,13 @@ __attribute__((warn_unused_result)) int edge_connection_read(struct fetch_server
                                                              struct base_conf *conf,
                                                              const char *section,
                                                              char error[BASE_CONF_ERROR]);
+/* The same for only the authorities and the proxy. */
+__attribute__((warn_unused_result)) int edge_connection_read_way(struct fetch_server *server,
+                                                                 struct base_conf *conf,
+                                                                 const char *section,
+                                                                 char error[BASE_CONF_ERROR]);
+/* url has "://" and no login. No name is resolved. */
+bool edge_url_is_loopback(const char *url);
 /* Refuses a credential that would cross the network in clear text. */
 __attribute__((warn_unused_result)) int edge_connection_check(const struct fetch_server *server,
                                                               struct base_conf *conf,

@@ -45,7 +45,6 @@ static char *read_secret(const char *path, char why[BASE_TYPED_WHY])
     return key;
 }
 
-/* Sets *key, or leaves it NULL if neither api_key_env nor api_key_file is given. */
 /* As a line of a .env file. Padding of base64 is at a key's end. */
 static bool is_assignment(const char *key)
 {
@@ -53,37 +52,40 @@ static bool is_assignment(const char *key)
     return n > 0 && key[n] == '=' && key[n + 1] != '=' && key[n + 1] != '\0';
 }
 
-static int read_key(struct base_conf *conf, const char *section, char **key, char *error)
+int edge_secret_read(struct base_conf *conf, const char *section, const char *name, char **key,
+                     char error[BASE_CONF_ERROR])
 {
-    const char *variable = base_conf_get(conf, section, "api_key_env");
+    char of_env[32], of_file[32];
+    (void)snprintf(of_env, sizeof of_env, "%s_env", name);
+    (void)snprintf(of_file, sizeof of_file, "%s_file", name);
+    const char *variable = base_conf_get(conf, section, of_env);
     char *file, why[BASE_TYPED_WHY];
-    int rc = base_conf_path_of(conf, section, "api_key_file", false, &file, error);
+    int rc = base_conf_path_of(conf, section, of_file, false, &file, error);
     if (rc < 0)
         return rc;
-    if (base_conf_get(conf, section, "api_key") != NULL) {
-        rc = base_conf_fail(
-            conf, section, "api_key", error,
-            "a key is not written here. Put it into a file, and name that in api_key_file");
+    if (base_conf_get(conf, section, name) != NULL) {
+        rc = base_conf_fail(conf, section, name, error,
+                            "a key is not written here. Put it into a file, and name that in %s",
+                            of_file);
     } else if (variable != NULL && file != NULL) {
-        rc = base_conf_fail(conf, section, "api_key_env", error,
-                            "give either api_key_env or api_key_file");
+        rc = base_conf_fail(conf, section, of_env, error, "give either %s or %s", of_env, of_file);
     } else if (variable != NULL) {
         const char *value = getenv(variable);
         /* People paste the key here. It must not get into a log. */
         const bool is_name =
             variable[strspn(variable, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_")] == '\0';
         if (value == NULL)
-            rc = base_conf_fail(conf, section, "api_key_env", error, "%s is not in the environment",
+            rc = base_conf_fail(conf, section, of_env, error, "%s is not in the environment",
                                 is_name ? variable
                                         : "the variable that it names (not the key itself)");
         else if ((*key = base_typed_key(value, why)) == NULL)
-            rc = base_conf_fail(conf, section, "api_key_env", error, "%s", why);
+            rc = base_conf_fail(conf, section, of_env, error, "%s", why);
     } else if (file != NULL) {
         *key = read_secret(file, why);
         if (*key == NULL)
-            rc = base_conf_fail(conf, section, "api_key_file", error, "%s: %s", file, why);
+            rc = base_conf_fail(conf, section, of_file, error, "%s: %s", file, why);
         else if (is_assignment(*key))
-            base_conf_warn(conf, section, "api_key_file",
+            base_conf_warn(conf, section, of_file,
                            "the file has the form NAME=VALUE, and all of it is sent as the key");
     }
     free(file);
@@ -154,7 +156,7 @@ static int read_credential(struct base_conf *conf, const char *section, struct e
     char *key = NULL;
     if (field == NULL)
         return -EINVAL;
-    int rc = read_key(conf, section, &key, error);
+    int rc = edge_secret_read(conf, section, "api_key", &key, error);
     if (rc < 0 || key == NULL)
         return rc;
     const char *fault = fault_of(key);

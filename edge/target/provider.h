@@ -70,4 +70,10 @@ __attribute__((warn_unused_result)) int edge_provider_output_field(struct base_c
                                                                    enum edge_bound_member *member,
                                                                    char error[BASE_CONF_ERROR]);
 
+/* Reads a secret by the key NAME_env or NAME_file. *key stays NULL if neither is given; else free it
+ * with base_typed_free. */
+__attribute__((warn_unused_result)) int edge_secret_read(struct base_conf *conf,
+                                                         const char *section, const char *name,
+                                                         char **key, char error[BASE_CONF_ERROR]);
+
 #endif

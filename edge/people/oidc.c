@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/people/oidc.h"
+
+#include "edge/dialect/json.h"
+#include "edge/target/connection.h"
+#include "proto/hash.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* ---- texts ---- */
+
+bool oidc_url_valid(const char *url, bool plain)
+{
+    if (strncmp(url, "https://", 8) != 0 &&
+        !(plain && strncmp(url, "http://", 7) == 0 && edge_url_is_loopback(url)))
+        return false;
+    for (const char *p = url; *p != '\0'; p++)
+        if (*p <= ' ' || *p > '~' || *p == '#' || *p == '\\')
+            return false;
+    const char *host = strstr(url, "://") + 3;
+    const size_t n = strcspn(host, "/?");
+    return n > 0 && memchr(host, '@', n) == NULL && strlen(url) <= OIDC_URL_MAX;
+}
+
+void oidc_put_escaped(struct proto_text *t, const char *text)
+{
+    static const char plain[] =
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
+    for (; *text != '\0'; text++) {
+        char escaped[4];
+        (void)snprintf(escaped, sizeof escaped, strchr(plain, *text) != NULL ? "%c" : "%%%02X",
+                       (unsigned char)*text);
+        proto_text_put(t, escaped);
+    }
+}
+
+static void put_base64(struct proto_text *t, const void *bytes, size_t n, int variant)
+{
+    const size_t size = sodium_base64_encoded_len(n, variant); /* with the NUL */
+    t->full = t->full || size > t->cap - t->n;
+    if (!t->full)
+        t->n += strlen(sodium_bin2base64(t->base + t->n, size, bytes, n, variant));
+}
+
+void oidc_put_base64url(struct proto_text *t, const void *bytes, size_t n)
+{
+    put_base64(t, bytes, n, sodium_base64_VARIANT_URLSAFE_NO_PADDING);
+}
+
+/* before: as "&name=". */
+static void put_parameter(struct proto_text *t, const char *before, const char *value)
+{
+    proto_text_put(t, before);
+    oidc_put_escaped(t, value);
+}
+
+static bool is(yyjson_val *value, const char *text)
+{
+    return yyjson_equals_str(value, text);
+}
+
+static bool lists(yyjson_val *array, const char *text)
+{
+    size_t i, n;
+    yyjson_val *item;
+    yyjson_arr_foreach(array, i, n, item)
+    {
+        if (is(item, text))
+            return true;
+    }
+    return false;
+}
+
+/* ---- discovery ---- */
+
+void oidc_put_discovery_url(struct proto_text *t, const struct oidc_client *client)
+{
+    const size_t n = strlen(client->issuer);
+    proto_text_raw(t, client->issuer, n - (client->issuer[n - 1] == '/'));
+    proto_text_put(t, "/.well-known/openid-configuration");
+}
+
+/* Google documents both spellings. */
+bool oidc_is_issuer(const struct oidc_client *client, yyjson_val *value)
+{
+    return is(value, client->issuer) ||
+           (is(value, "accounts.google.com") &&
+            strcmp(client->issuer, "https://accounts.google.com") == 0);
+}
+
+static bool read_endpoint(const struct oidc_client *client, yyjson_val *value,
+                          char out[OIDC_URL_MAX + 1])
+{
+    const char *url = yyjson_get_str(value);
+    if (url == NULL || !oidc_url_valid(url, !oidc_url_valid(client->issuer, false)))
+        return false;
+    memcpy(out, url, strlen(url) + 1);
+    return true;
+}
+
+const char *oidc_discovery_read(const struct oidc_client *client, yyjson_val *document,
+                                struct oidc_endpoints *out)
+{
+    struct oidc_endpoints at = {0};
+    yyjson_val *userinfo = yyjson_obj_get(document, "userinfo_endpoint");
+    yyjson_val *methods = yyjson_obj_get(document, "token_endpoint_auth_methods_supported");
+    if (!read_endpoint(client, yyjson_obj_get(document, "authorization_endpoint"),
+                       at.authorization))
+        return "its authorization_endpoint is no https URL";
+    if (!read_endpoint(client, yyjson_obj_get(document, "token_endpoint"), at.token))
+        return "its token_endpoint is no https URL";
+    if (edge_json_given(userinfo) && !read_endpoint(client, userinfo, at.userinfo))
+        return "its userinfo_endpoint is no https URL";
+    at.post = yyjson_arr_size(methods) > 0 && !lists(methods, "client_secret_basic");
+    if (at.post && !lists(methods, "client_secret_post"))
+        return "it takes neither client_secret_basic nor client_secret_post";
+    *out = at;
+    return NULL;
+}
+
+/* ---- requests ---- */
+
+void oidc_put_authorization_url(struct proto_text *t, const struct oidc_client *client,
+                                const struct oidc_endpoints *at, const struct oidc_secrets *s)
+{
+    struct proto_hash challenge;
+    proto_sha256_of(s->verifier, strlen(s->verifier), &challenge);
+    proto_text_put(t, at->authorization);
+    proto_text_put(t, strchr(at->authorization, '?') != NULL ? "&" : "?");
+    put_parameter(t, "response_type=code&client_id=", client->id);
+    put_parameter(t, "&redirect_uri=", client->redirect);
+    put_parameter(t, "&scope=", client->scopes);
+    put_parameter(t, "&state=", s->state);
+    put_parameter(t, "&nonce=", s->nonce);
+    proto_text_put(t, "&code_challenge_method=S256&code_challenge=");
+    oidc_put_base64url(t, challenge.b, sizeof challenge.b);
+}
+
+/* RFC 6749, section 2.3.1: both parts are percent-encoded first. */
+static void put_basic(struct proto_text *field, const struct oidc_client *client)
+{
+    char login[2 * (3 * OIDC_TEXT_MAX + 1)];
+    struct proto_text t = proto_text_over(login, sizeof login);
+    put_parameter(&t, "", client->id);
+    put_parameter(&t, ":", client->secret);
+    proto_text_put(field, "Authorization: Basic ");
+    put_base64(field, login, t.n, sodium_base64_VARIANT_ORIGINAL);
+    explicit_bzero(login, sizeof login);
+}
+
+void oidc_put_token_request(struct proto_text *body, struct proto_text *field,
+                            const struct oidc_client *client, const struct oidc_endpoints *at,
+                            const struct oidc_secrets *s, const char *code)
+{
+    put_parameter(body, "grant_type=authorization_code&code=", code);
+    put_parameter(body, "&redirect_uri=", client->redirect);
+    put_parameter(body, "&code_verifier=", s->verifier);
+    if (at->post) {
+        put_parameter(body, "&client_id=", client->id);
+        put_parameter(body, "&client_secret=", client->secret);
+    } else {
+        put_basic(field, client);
+    }
+}
+
+/* ---- the ID token ---- */
+
+yyjson_doc *oidc_token_claims(struct proto_str jwt)
+{
+    const char *dot = jwt.n > 0 ? memchr(jwt.p, '.', jwt.n) : NULL;
+    const char *end = dot != NULL ? memchr(dot + 1, '.', (size_t)(jwt.p + jwt.n - dot - 1)) : NULL;
+    char *json = end != NULL ? malloc(jwt.n) : NULL;
+    yyjson_doc *doc = NULL;
+    size_t n;
+    if (json != NULL &&
+        sodium_base642bin((uint8_t *)json, jwt.n, dot + 1, (size_t)(end - dot - 1), "=", &n, NULL,
+                          sodium_base64_VARIANT_URLSAFE_NO_PADDING) == 0)
+        doc = yyjson_read(json, n, 0);
+    free(json);
+    return doc;
+}
+
+const char *oidc_token_check(const struct oidc_client *client, yyjson_val *claims,
+                             const char *nonce, int64_t now_s)
+{
+    yyjson_val *audience = yyjson_obj_get(claims, "aud"), *party = yyjson_obj_get(claims, "azp");
+    const struct proto_str subject = edge_json_str(yyjson_obj_get(claims, "sub"));
+    if (!oidc_is_issuer(client, yyjson_obj_get(claims, "iss")))
+        return "the ID token is from another issuer (iss)";
+    if (!is(audience, client->id) && !lists(audience, client->id))
+        return "the ID token is for another client (aud)";
+    if ((party != NULL || yyjson_arr_size(audience) > 1) && !is(party, client->id))
+        return "the ID token was given to another client (azp)";
+    if (yyjson_get_num(yyjson_obj_get(claims, "exp")) <= (double)(now_s - OIDC_SKEW_S))
+        return "the ID token has expired (exp), or a clock is wrong";
+    if (!is(yyjson_obj_get(claims, "nonce"), nonce))
+        return "the ID token is of another sign-in (nonce)";
+    if (subject.n == 0 || subject.n > OIDC_SUBJECT_MAX)
+        return "the ID token names no person (sub)";
+    return NULL;
+}

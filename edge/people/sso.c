@@ -1,0 +1,256 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/people/sso.h"
+
+#include "edge/dialect/json.h"
+#include "edge/people/sso_use.h"
+#include "proto/base/clock.h"
+#include "proto/http/response.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+static const char cookie[] = "holdfast-sso";
+
+static int64_t now_s(void)
+{
+    return base_wall_us() / 1000000;
+}
+
+/* NULL: the body has no such string. */
+static const char *given(const struct admin_call *c, const char *name)
+{
+    return yyjson_mut_get_str(yyjson_mut_obj_get(c->body, name));
+}
+
+int sso_open(struct people *p)
+{
+    const unsigned n = p->port->config->sso.n;
+    if (n == 0)
+        return 0;
+    struct sso *sso = calloc(1, sizeof *sso + n * sizeof *sso->known);
+    if (sso == NULL || fetch_new(&sso->fetcher, p->loop, SSO_REQUESTS_MAX) < 0) {
+        free(sso);
+        return -ENOMEM;
+    }
+    p->sso = sso;
+    return 0;
+}
+
+void sso_close(struct people *p)
+{
+    if (p->sso == NULL)
+        return;
+    sso_visits_end(p->port);
+    fetch_close(p->sso->fetcher, NULL, NULL);
+    free(p->sso);
+    p->sso = NULL;
+}
+
+void sso_list(struct admin_call *c)
+{
+    const struct sso_config *config = &c->port->config->sso;
+    yyjson_mut_val *list = yyjson_mut_obj_add_arr(c->doc, c->out, "sso");
+    for (unsigned i = 0; i < config->n; i++) {
+        yyjson_mut_val *row = yyjson_mut_arr_add_obj(c->doc, list);
+        yyjson_mut_obj_add_str(c->doc, row, "name", config->section[i]->name);
+        yyjson_mut_obj_add_str(c->doc, row, "label", config->section[i]->label);
+    }
+}
+
+/* ---- start ---- */
+
+static void send_to_provider(struct sso_visit *v)
+{
+    struct admin_call *c = v->call;
+    char sealed[SSO_FLOW_TEXT];
+    struct proto_text url = proto_text_over(v->body, sizeof v->body);
+    memcpy(v->flow.name, v->section->name, sizeof v->flow.name);
+    base_random(v->flow.random, sizeof v->flow.random);
+    sso_flow_secrets(&v->flow, &v->secrets);
+    sso_flow_seal(&v->flow, admin_call_vault(c), now_s(), sealed);
+    admin_cookie_print(c, cookie, sealed, SSO_FLOW_S, c->other_cookie);
+    oidc_put_authorization_url(&url, &v->section->client, &v->at, &v->secrets);
+    yyjson_mut_obj_add_str(c->doc, c->out, "url", url.base);
+    admin_call_reply(c, 200);
+}
+
+/* The ledger decides at the finish. This only spares the person the way to the provider. */
+static void on_known(struct admin_call *c, const struct ledger_answer *a)
+{
+    struct sso_visit *v = c->own;
+    struct proto_str bytes;
+    union admin_row row;
+    if (proto_answer_row(a->answer, &bytes) && admin_row_get(PROTO_QUERY_whoami, bytes, &row) &&
+        (v->flow.purpose == SSO_ACCEPT
+             ? row.whoami.invite == PROTO_INVITE_pending
+             : row.whoami.member != 0 && row.whoami.fresh_us > base_wall_us()))
+        sso_visit_discover(v, send_to_provider);
+    else
+        sso_refuse_attaching(c, v->flow.purpose);
+}
+
+static void ask_who(struct sso_visit *v, enum sso_purpose purpose)
+{
+    v->flow.purpose = (uint8_t)purpose;
+    v->flow.attach = v->call->command.head.cred;
+    v->call->query.head.kind = PROTO_QUERY_whoami;
+    admin_call_ask(v->call, on_known);
+}
+
+void sso_start(struct admin_call *c)
+{
+    struct sso_visit *v = people_call_begin(c) ? sso_visit_begin(c, given(c, "name")) : NULL;
+    if (v == NULL)
+        return;
+    const char *invite = given(c, "invite");
+    if (yyjson_mut_is_true(yyjson_mut_obj_get(c->body, "attach"))) {
+        if (admin_credential_read(c))
+            ask_who(v, SSO_ATTACH);
+    } else if (invite != NULL) {
+        proto_key_hash(proto_str_of(invite), &c->command.head.cred);
+        ask_who(v, SSO_ACCEPT);
+    } else {
+        sso_visit_discover(v, send_to_provider);
+    }
+}
+
+/* ---- the callback ---- */
+
+static bool has_state_of(const char *query, const char *name)
+{
+    const size_t n = strlen(name);
+    for (const char *p = query; p != NULL; p = strchr(p, '&')) {
+        p += *p == '&';
+        if (strncmp(p, "state=", 6) == 0)
+            return strncmp(p + 6, name, n) == 0 && p[6 + n] == '.';
+    }
+    return false;
+}
+
+/* Each section has its own URL, and the state names the section. So one org's provider cannot get
+ * the code that another one has issued (RFC 9700, section 4.4.2.2). */
+bool sso_callback_reply(struct http_request *req)
+{
+    const char *path = http_request_path(req), *query = http_request_query(req);
+    if (http_request_method(req) != HTTP_METHOD_GET ||
+        strncmp(path, SSO_CALLBACK, strlen(SSO_CALLBACK)) != 0)
+        return false;
+    char location[OIDC_MESSAGE_MAX];
+    struct proto_text t = proto_text_over(location, sizeof location);
+    proto_text_put(&t, "/#/sso/");
+    const bool passes = has_state_of(query, path + strlen(SSO_CALLBACK)) &&
+                        3 * strlen(query) < sizeof location - t.n;
+    oidc_put_escaped(&t, passes ? query : "error=invalid_request&state=none");
+    const struct http_header headers[] = {
+        {"Location", location}, {"Cache-Control", "no-store"}, {"Referrer-Policy", "no-referrer"}};
+    http_reply(req, 303, headers, sizeof headers / sizeof *headers, "", 0);
+    return true;
+}
+
+/* ---- finish ---- */
+
+static void use_claims(struct sso_visit *v, yyjson_val *userinfo)
+{
+    const struct sso_claims claims = {yyjson_doc_get_root(v->token), userinfo};
+    vault_identity_id(admin_call_vault(v->call), proto_str_of(v->section->client.issuer),
+                      edge_json_str(yyjson_obj_get(claims.token, "sub")), &v->identity);
+    sso_person_read(&v->section->rules, &claims, &v->person);
+    sso_use(v);
+}
+
+static void on_userinfo(struct sso_visit *v)
+{
+    yyjson_val *userinfo = yyjson_doc_get_root(v->answer), *token = yyjson_doc_get_root(v->token);
+    if (proto_str_eq(edge_json_str(yyjson_obj_get(userinfo, "sub")),
+                     edge_json_str(yyjson_obj_get(token, "sub"))))
+        use_claims(v, userinfo);
+    else
+        sso_visit_fail(v, 403, "sso_refused", "the provider's UserInfo is of another person (sub)");
+}
+
+/* If UserInfo fails, so does the sign-in. Without it, a missing claim could stop the user's keys. */
+static void ask_userinfo(struct sso_visit *v, struct proto_str access)
+{
+    struct proto_text field = proto_text_over(v->body, sizeof v->body);
+    bool valid = access.n > 0;
+    for (uint32_t i = 0; i < access.n; i++)
+        valid = valid && access.p[i] >= ' ' && access.p[i] <= '~';
+    proto_text_put(&field, "Authorization: Bearer ");
+    proto_text_raw(&field, valid ? access.p : "", valid ? access.n : 0);
+    if (valid && !field.full)
+        sso_visit_fetch(v, "UserInfo endpoint", v->at.userinfo, field.base, false, on_userinfo);
+    else
+        sso_visit_fail(v, 502, "sso_provider", "the provider gave no access token for UserInfo");
+}
+
+static void on_tokens(struct sso_visit *v)
+{
+    yyjson_val *tokens = yyjson_doc_get_root(v->answer);
+    v->token = oidc_token_claims(edge_json_str(yyjson_obj_get(tokens, "id_token")));
+    const struct sso_claims claims = {.token = yyjson_doc_get_root(v->token)};
+    const char *why = v->token == NULL ? "the provider gave no ID token, or an encrypted one"
+                                       : oidc_token_check(&v->section->client, claims.token,
+                                                          v->secrets.nonce, now_s());
+    if (why != NULL)
+        sso_visit_fail(v, 403, "sso_refused", "%s", why);
+    else if (v->at.userinfo[0] != '\0' && sso_claims_lack(&v->section->rules, &claims))
+        ask_userinfo(v, edge_json_str(yyjson_obj_get(tokens, "access_token")));
+    else
+        use_claims(v, NULL);
+}
+
+static void redeem_code(struct sso_visit *v)
+{
+    char line[OIDC_MESSAGE_MAX];
+    struct proto_text body = proto_text_over(v->body, sizeof v->body);
+    struct proto_text field = proto_text_over(line, sizeof line);
+    oidc_put_token_request(&body, &field, &v->section->client, &v->at, &v->secrets,
+                           given(v->call, "code"));
+    sso_visit_fetch(v, "token endpoint", v->at.token, field.n > 0 ? line : NULL, true, on_tokens);
+    explicit_bzero(line, sizeof line);
+}
+
+/* The visit of the flow in the cookie. NULL: the call has failed. */
+static struct sso_visit *resume(struct admin_call *c)
+{
+    struct sso_flow flow;
+    struct oidc_secrets secrets;
+    const char *text = admin_cookie_find(c, cookie), *state = given(c, "state");
+    const bool open = sso_flow_open(&flow, admin_call_vault(c), now_s(),
+                                    (struct proto_str){text, (uint32_t)strcspn(text, "; ")});
+    if (open)
+        sso_flow_secrets(&flow, &secrets);
+    if (!open || state == NULL || strcmp(state, secrets.state) != 0) {
+        admin_call_fail(c, 403, "sso_state",
+                        "this sign-in began more than %d minutes ago, in another browser, or "
+                        "before a newer one. Sign in again",
+                        SSO_FLOW_S / 60);
+        return NULL;
+    }
+    struct sso_visit *v = sso_visit_begin(c, flow.name);
+    if (v != NULL) {
+        v->flow = flow;
+        v->secrets = secrets;
+        admin_cookie_print(c, cookie, "", 0, c->other_cookie);
+    }
+    return v;
+}
+
+void sso_finish(struct admin_call *c)
+{
+    char error[SSO_QUOTE_MAX], detail[SSO_QUOTE_MAX];
+    struct sso_visit *v = people_call_begin(c) ? resume(c) : NULL;
+    if (v == NULL)
+        return;
+    const char *code = given(c, "code"), *issuer = given(c, "iss");
+    sso_quote(given(c, "error_description"), detail);
+    if (issuer != NULL && strcmp(issuer, v->section->client.issuer) != 0) /* RFC 9207 */
+        sso_visit_fail(v, 403, "sso_refused", "the answer is from another issuer (iss)");
+    else if (given(c, "error") != NULL)
+        admin_call_fail(c, 403, "sso_denied", "the provider did not sign you in (%s)%s%s",
+                        sso_quote(given(c, "error"), error), detail[0] != '\0' ? ": " : "", detail);
+    else if (code == NULL || strlen(code) > OIDC_CODE_MAX)
+        admin_call_fail_field(c, "code", ": expected a text of at most 4096 bytes");
+    else
+        sso_visit_discover(v, redeem_code);
+}
