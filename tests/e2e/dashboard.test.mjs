@@ -4,9 +4,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test, { after, afterEach } from 'node:test';
-import axe from 'axe-core';
 import { Cluster } from './lib/cluster.mjs';
-import { DESKTOP, PHONE, WITH_DASHBOARD, companyCalls, launchBrowser, makeCompany, pageTitles, titled, visit } from './lib/dashboard.mjs';
+import { DESKTOP, PHONE, WITH_DASHBOARD, assertAccessible, companyCalls, launchBrowser, makeCompany, pageTitles, titled, visit } from './lib/dashboard.mjs';
 import { Tenant, chat, nanos, post } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -57,23 +56,11 @@ async function secretOf(button, fields) {
     return secret;
 }
 
-async function assertAccessible() {
-    if (!await page.evaluate('Boolean(window.axe)')) {
-        await page.evaluate(axe.source);
-    }
-    const findings = await page.evaluate(async () => {
-        const { violations } = await window.axe.run({ preload: false, resultTypes: ['violations'] });
-        const { scrollWidth, clientWidth } = document.documentElement;
-        return violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`).concat(scrollWidth > clientWidth ? 'too wide' : []);
-    });
-    assert.deepEqual(findings, [], `${await page.title()}: ${findings}`);
-}
-
 test('F46_a_link_signs_in_and_no_script_can_read_the_session_or_write_html', async () => {
     const response = await page.goto(cluster.made.web);
     assert.match(response.headers()['content-security-policy'], /^default-src 'none'; script-src 'self';/);
     await titled(page, 'Sign in');
-    await assertAccessible();
+    await assertAccessible(page);
     await page.goto((await acme.ctl('web')).link);
     await shows('No calls yet');
     assert.doesNotMatch(page.url(), /join/);
@@ -167,7 +154,7 @@ test('F46_budgets_limits_guardrails_and_alerts_are_set_by_forms', async () => {
     await visit(page, 'Budgets');
     await send('New budget', { 'Applies to': 'Key', 'Which key': 'forms', 'Limit ($)': '5000' });
     await dialog.locator('.problem:not(:empty)').waitFor(); // more than the organisation has
-    await assertAccessible();
+    await assertAccessible(page);
     await press('Cancel');
     await act('New budget', { 'Applies to': 'Key', 'Which key': 'forms', 'Limit ($)': '5' });
     await act('Edit Key forms', { 'Limit ($)': '0.000001' });
@@ -205,7 +192,7 @@ test('F46_fine_options_and_system_prompts_are_set_by_forms', async () => {
         await dialog.getByLabel('Web addresses').check();
         await dialog.getByLabel('Put hidden values back').selectOption('Nowhere');
         await dialog.getByLabel('Moderator', { exact: true }).fill('llama');
-        await assertAccessible();
+        await assertAccessible(page);
     });
     const { where, pii_kinds, restore, moderator, ...fine } = await acme.ctl('guardrail', 'show', '--name', 'fine');
     assert.deepEqual([fine.spare_examples, fine.moderate_answers, fine.moderation], [true, true, 'redact']);
@@ -263,7 +250,7 @@ test('F46_every_page_passes_axe_wide_and_light_and_narrow_and_dark', async () =>
         await page.setViewportSize(viewport);
         for (const title of await pageTitles(page)) {
             await visit(page, title);
-            await assertAccessible();
+            await assertAccessible(page);
         }
     }
 });
@@ -316,7 +303,7 @@ test('F46_the_operator_chooses_an_org_and_the_link_works_once', async () => {
     const { link } = await cluster.ctl('web');
     await page.goto(link);
     await titled(page, 'Organisations');
-    await assertAccessible();
+    await assertAccessible(page);
     await row('acme').getByRole('link').click();
     await titled(page, 'Overview');
     await visit(page, 'API keys');

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The quickstart's made-up company on a cluster, and its dashboard in Debian's Chromium.
+import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
+import axe from 'axe-core';
 import { chromium } from 'playwright-core';
 import { program, root } from './place.mjs';
 import { run } from './process.mjs';
@@ -45,4 +47,17 @@ export async function visit(page, title) {
     await page.locator('nav').getByText(title, { exact: true }).click();
     await titled(page, title);
     await page.locator('#app:not(.loading)').waitFor();
+}
+
+/** No finding of axe-core, and nothing wider than the window. */
+export async function assertAccessible(page) {
+    if (!await page.evaluate('Boolean(window.axe)')) {
+        await page.evaluate(axe.source);
+    }
+    const findings = await page.evaluate(async () => {
+        const { violations } = await window.axe.run({ preload: false, resultTypes: ['violations'] });
+        const { scrollWidth, clientWidth } = document.documentElement;
+        return violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`).concat(scrollWidth > clientWidth ? 'too wide' : []);
+    });
+    assert.deepEqual(findings, [], `${await page.title()}: ${findings}`);
 }
