@@ -10,7 +10,7 @@ add_library(holdfast_edge STATIC
     cost/billed.c cost/cover.c cost/density.c cost/habits.c cost/output.c cost/profile.c
     courier/address.c courier/config.c courier/courier.c courier/letter.c courier/mail.c
     courier/gather.c courier/parcel.c courier/secrets.c courier/verdict.c
-    courier/slack.c courier/teams.c courier/webhook.c
+    courier/invitation.c courier/reading.c courier/smtp.c courier/slack.c courier/teams.c courier/webhook.c
     dialect/amend.c dialect/anthropic.c dialect/anthropic_error.c dialect/audio.c dialect/body.c
     dialect/bound.c dialect/call.c dialect/chat.c dialect/compat.c dialect/completions.c
     dialect/data.c dialect/dialect.c dialect/edit.c dialect/embeddings.c dialect/error.c

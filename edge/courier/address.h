@@ -29,4 +29,12 @@ bool address_is_listed(const struct address_list *l, const struct sockaddr *addr
 bool address_list_has(const struct address_list *l, const uint8_t a[16]);
 bool address_is_public(const struct sockaddr *address);
 
+/* An address or a URL stands in header fields, which a line end would let it leave. */
+static inline bool address_is_one_word(const char *text)
+{
+    while ((unsigned char)*text > ' ' && *text != 0x7f)
+        text++;
+    return *text == '\0';
+}
+
 #endif

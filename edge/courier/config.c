@@ -104,6 +104,28 @@ static int read_mail(struct base_conf *conf, struct courier_config *c, char *err
     return read_from(conf, c, error);
 }
 
+/* [web] checks its own. */
+static int read_url(struct base_conf *conf, struct courier_config *c, char *error)
+{
+    if (base_conf_get(conf, section, "url") == NULL) {
+        const char *of_web = base_conf_get(conf, "web", "url");
+        snprintf(c->url, sizeof c->url, "%s", of_web != NULL ? of_web : "");
+        return 0;
+    }
+    const int rc = base_conf_text(conf, section, "url", c->url, sizeof c->url, error);
+    if (rc < 0)
+        return rc;
+    char *host = strncmp(c->url, "https://", 8) == 0  ? c->url + 8
+                 : strncmp(c->url, "http://", 7) == 0 ? c->url + 7
+                                                      : NULL;
+    const size_t n = host != NULL ? strcspn(host, "/?#@ ") : 0;
+    if (n == 0 || (host[n] != '\0' && strcmp(host + n, "/") != 0))
+        return base_conf_fail(conf, section, "url", error,
+                              "expected the url of [web], as https://holdfast.example.com");
+    host[n] = '\0';
+    return 0;
+}
+
 static int read_receivers(struct base_conf *conf, struct courier_config *c, char *error)
 {
     const char *allowed = base_conf_get(conf, section, "allowed");
@@ -136,6 +158,8 @@ int courier_config_read(struct courier_config *c, struct base_conf *conf,
         rc = read_secret(conf, c, "vault", true, courier_read_vault, &c->files.vault, error);
     if (rc == 0)
         rc = read_mail(conf, c, error);
+    if (rc == 0)
+        rc = read_url(conf, c, error);
     if (rc == 0)
         rc = read_receivers(conf, c, error);
     return rc;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The section [courier]. An edge without it delivers no alerts.
+ * The section [courier]. An edge without it delivers no alerts and no invitations.
  *
  *   token_file = courier.token    that 'holdfastctl service make' wrote
  *   vault = vault.key
@@ -9,6 +9,7 @@
  *   smtp_password_env = SMTP_PASSWORD          or smtp_password_file
  *   smtp_plain = true                          no TLS, for a relay on this machine
  *   from = Holdfast <alerts@example.com>
+ *   url = https://holdfast.example.com         of the dashboard, for links; default: that of [web]
  *   allowed = 10.1.0.0/16, 127.0.0.1           private addresses that webhooks may use, also by http
  *   ca = ca.crt                                authorities of receivers; without it the system's
  *   timeout_ms = 10000                         of one attempt
@@ -29,6 +30,7 @@ struct courier_config {
     bool smtp_plain;
     char *from;         /* as people see it */
     char *from_address; /* "alerts@example.com" */
+    char url[256];      /* "": not known */
     struct address_list allowed;
     char *ca_file;
     int64_t timeout_ms;

@@ -8,6 +8,8 @@
  * So a channel gets one message at a time, and waits for no other channel. Mail and HTTP each have a
  * lane with its own limits. If a lane is full, a parcel is emptied and keeps its place in the list:
  * channels take turns, and what is sent was read just before.
+ *
+ * Each invitation is a parcel of its own, in a third lane. So a thousand of them delay no alert.
  */
 #include "edge/courier/courier.h"
 
@@ -26,9 +28,9 @@ enum {
     TICK_MS = 100,
     READ_MS = 500,      /* between two questions what is due */
     REFUSED_MS = 10000, /* after a refusal of the lease that waiting does not end */
-    LEDGER_MS = 5000,   /* for an answer of the ledger */
     MAILS_MAX = 64,     /* under way at once; each has a thread */
     POSTS_MAX = 1024,   /* the same for webhooks, Slack and Teams */
+    INVITES_MAX = 8,    /* and for invitations. Relays limit the connections of a client */
     PARCELS_MAX = 4096, /* of a lane; further channels stay in the ledger until there is room */
     LEASE_TIMEOUTS = 3, /* the lease lasts as long as so many attempts */
 };
@@ -54,7 +56,8 @@ struct courier {
     uint64_t read_at_ms;
     uint64_t stop_until_ms;
     TAILQ_HEAD(, parcel) parcels;
-    struct lane mails, posts;
+    struct lane mails, posts, invites;
+    struct reading due;
     struct gather gather;
 };
 
@@ -64,17 +67,14 @@ static int submit(struct courier *c, struct proto_command *command, ledger_done 
 {
     ledger_new_id(&command->head.id);
     command->head.cred = c->sender.secrets.cred;
-    return ledger_client_submit(c->ledger, command, LEDGER_MS, false, done, arg);
+    return ledger_client_submit(c->ledger, command, COURIER_LEDGER_MS, false, done, arg);
 }
 
-static int query(struct courier *c, unsigned kind, const struct proto_uuid *org, uint64_t after,
-                 ledger_done *done, void *arg)
+static struct reading reading_of(struct courier *c, uint8_t kind)
 {
-    struct proto_query q = {
-        .head = {.kind = (uint8_t)kind, .cred = c->sender.secrets.cred, .after = after}};
-    if (org != NULL)
-        q.head.org = *org;
-    return ledger_client_query(c->ledger, &q, false, LEDGER_MS, done, arg);
+    return (struct reading){.ledger = c->ledger,
+                            .closing = &c->closing,
+                            .query = {.kind = kind, .cred = c->sender.secrets.cred}};
 }
 
 static void renew_secrets(struct courier *c)
@@ -146,17 +146,17 @@ static void ask_lease(struct courier *c, uint64_t ttl_ms)
 
 /* ---- parcels ---- */
 
-static struct lane *lane_of(struct courier *c, bool is_mail)
+static struct lane *lane_of(struct courier *c, const struct parcel *p)
 {
-    return is_mail ? &c->mails : &c->posts;
+    return p->invite != 0 ? &c->invites : p->is_mail ? &c->mails : &c->posts;
 }
 
 static void drop(struct courier *c, struct parcel *p)
 {
     if (p->state == PARCEL_GATHERING || p->state == PARCEL_SENDING)
-        lane_of(c, p->is_mail)->under_way--;
+        lane_of(c, p)->under_way--;
     TAILQ_REMOVE(&c->parcels, p, all);
-    lane_of(c, p->is_mail)->parcels--;
+    lane_of(c, p)->parcels--;
     parcel_free(p);
 }
 
@@ -164,6 +164,8 @@ static void drop(struct courier *c, struct parcel *p)
 static void retire(struct parcel *p)
 {
     p->state = PARCEL_OVER;
+    if (p->invite != 0) /* a read gives only the first few of an org */
+        p->courier->read_at_ms = 0;
     if (!p->courier->reading)
         drop(p->courier, p);
 }
@@ -201,9 +203,14 @@ static void report(struct parcel *p)
 
 static void on_delivered(struct parcel *p)
 {
-    lane_of(p->courier, p->is_mail)->under_way--;
+    lane_of(p->courier, p)->under_way--;
     p->state = PARCEL_REPORTING;
-    if (p->verdict.outcome == PROTO_OUTCOME_DONE)
+    if (p->invite != 0 && p->verdict.outcome == PROTO_OUTCOME_DONE)
+        base_log(BASE_LOG_INFO, "invitation_mailed", BASE_I("item", p->rows[0].item), NULL);
+    else if (p->invite != 0)
+        base_log_seldom(BASE_LOG_WARN, "invitation_not_mailed", p->verdict.note,
+                        BASE_I("item", p->rows[0].item), NULL);
+    else if (p->verdict.outcome == PROTO_OUTCOME_DONE)
         base_log(BASE_LOG_INFO, "alert_delivered", BASE_I("item", p->rows[0].item),
                  BASE_I("alerts", p->n),
                  BASE_S("kind", proto_channel_name(p->rows[0].channel_kind)), NULL);
@@ -225,50 +232,28 @@ static void send_parcel(struct courier *c, struct parcel *p)
     parcel_send(p, &c->sender, on_delivered);
 }
 
-/* Decodes the rows of a page. */
-static bool next_row(const struct ledger_answer *a, struct proto_item_row *r)
-{
-    struct proto_str row;
-    if (!proto_answer_row(a->answer, &row))
-        return false;
-    struct proto_reader in = proto_reader_over(row.p, row.n);
-    return proto_item_row_get(&in, r);
-}
-
-static bool has_rows(const struct ledger_answer *a)
-{
-    return a->outcome == LEDGER_ANSWERED && a->answer->code == PROTO_OK;
-}
-
-/* ---- after an outage ---- */
-
-static void on_gathered(void *arg, const struct ledger_answer *a)
+static void on_gathered(void *arg)
 {
     struct parcel *p = arg;
-    struct courier *c = p->courier;
-    struct proto_item_row r;
-    if (c->closing)
-        return;
-    for (uint32_t i = 0; has_rows(a) && i < a->answer->n && next_row(a, &r); i++)
-        if (r.channel == p->channel && !r.dead && gather_is_old(&r) && !parcel_has(p, r.item) &&
-            parcel_add(p, &r, false) < 0)
-            break;
-    if (!has_rows(a) || a->answer->next == 0 || p->n == PARCEL_ITEMS_MAX ||
-        query(c, PROTO_QUERY_items, &p->org, a->answer->next, on_gathered, p) < 0)
-        send_parcel(c, p);
+    send_parcel(p->courier, p);
 }
 
 static void begin_delivery(struct courier *c, struct parcel *p)
 {
-    lane_of(c, p->is_mail)->under_way++;
+    lane_of(c, p)->under_way++;
     p->state = PARCEL_GATHERING;
-    if (!gather_is_old(&p->rows[0]) || query(c, PROTO_QUERY_items, &p->org, 0, on_gathered, p) < 0)
+    p->backlog = reading_of(c, PROTO_QUERY_items);
+    p->backlog.query.org = p->org;
+    p->backlog.on_row = gather_backlog;
+    p->backlog.on_end = on_gathered;
+    p->backlog.arg = p;
+    if (!gather_is_old(&p->rows[0]) || !reading_begin(&p->backlog))
         send_parcel(c, p);
 }
 
 /* ---- what is due ---- */
 
-/* The channel's parcel, or a new one. NULL: there is no room. */
+/* The parcel of the channel or invitation, or a new one. NULL: there is no room. */
 static struct parcel *parcel_of(struct courier *c, const struct proto_item_row *r)
 {
     const bool is_mail = r->channel_kind == PROTO_CHANNEL_email;
@@ -276,34 +261,40 @@ static struct parcel *parcel_of(struct courier *c, const struct proto_item_row *
     TAILQ_FOREACH(p, &c->parcels, all)
     {
         /* A channel may be replaced by one of another kind. */
-        if (p->channel == r->channel && proto_uuid_eq(&p->org, &r->org))
+        if (p->channel == r->channel && p->invite == r->invite && proto_uuid_eq(&p->org, &r->org))
             return p->is_mail == is_mail ? p : NULL;
     }
-    p = lane_of(c, is_mail)->parcels < PARCELS_MAX ? parcel_new(r) : NULL;
-    if (p != NULL) {
-        p->courier = c;
-        TAILQ_INSERT_TAIL(&c->parcels, p, all);
-        lane_of(c, is_mail)->parcels++;
+    p = parcel_new(r);
+    if (p == NULL)
+        return NULL;
+    if (lane_of(c, p)->parcels == PARCELS_MAX) {
+        parcel_free(p);
+        return NULL;
     }
+    p->courier = c;
+    TAILQ_INSERT_TAIL(&c->parcels, p, all);
+    lane_of(c, p)->parcels++;
     return p;
 }
 
-static void take(struct courier *c, const struct proto_item_row *r)
+static bool take(void *arg, const struct proto_item_row *r)
 {
+    struct courier *c = arg;
     struct parcel *p = parcel_of(c, r);
     if (p != NULL && p->state == PARCEL_FILLING && (p->n == 0 || gather_belongs(&p->rows[0], r)) &&
         !gather_holds_back(&c->gather, r, uv_now(&c->loop)))
         (void)!parcel_add(p, r, true); /* if there is no room: next time */
+    return true;
 }
 
-static void end_read(struct courier *c)
+static void end_read(void *arg)
 {
+    struct courier *c = arg;
     struct parcel *p, *next;
     bool renewed = false;
     c->reading = false;
-    c->read_at_ms = uv_now(&c->loop) + READ_MS;
     for (p = TAILQ_FIRST(&c->parcels); p != NULL; p = next) {
-        const struct lane *lane = lane_of(c, p->is_mail);
+        const struct lane *lane = lane_of(c, p);
         next = TAILQ_NEXT(p, all);
         if (p->state == PARCEL_OVER || p->n == 0) {
             drop(c, p);
@@ -318,17 +309,15 @@ static void end_read(struct courier *c)
     }
 }
 
-static void on_page(void *arg, const struct ledger_answer *a)
+static void begin_read(struct courier *c)
 {
-    struct courier *c = arg;
-    struct proto_item_row r;
-    if (c->closing)
-        return;
-    for (uint32_t i = 0; has_rows(a) && i < a->answer->n && next_row(a, &r); i++)
-        take(c, &r);
-    if (!has_rows(a) || a->answer->next == 0 ||
-        query(c, PROTO_QUERY_outbox, NULL, a->answer->next, on_page, c) < 0)
-        end_read(c);
+    c->due = reading_of(c, PROTO_QUERY_outbox);
+    c->due.query.of = ledger_client_level(c->ledger) >= PROTO_LEVEL_PEOPLE;
+    c->due.on_row = take;
+    c->due.on_end = end_read;
+    c->due.arg = c;
+    c->read_at_ms = uv_now(&c->loop) + READ_MS;
+    c->reading = reading_begin(&c->due);
 }
 
 /* ---- life ---- */
@@ -360,7 +349,7 @@ static bool has_work(const struct courier *c)
 static void stop(struct courier *c, uint64_t now_ms)
 {
     if (c->stop_until_ms == 0)
-        c->stop_until_ms = now_ms + (uint64_t)c->sender.config->timeout_ms + LEDGER_MS;
+        c->stop_until_ms = now_ms + (uint64_t)c->sender.config->timeout_ms + COURIER_LEDGER_MS;
     if (atomic_load(&c->stops) > 1 || now_ms > c->stop_until_ms) {
         close_all(c);
     } else if (!has_work(c) && !c->asking && !c->reading) {
@@ -384,7 +373,7 @@ static void on_tick(uv_timer_t *tick)
     if (!c->asking && now_ms >= c->ask_at_ms)
         ask_lease(c, lease_ms(c));
     if (!c->reading && now_ms >= c->read_at_ms && may_send(c))
-        c->reading = query(c, PROTO_QUERY_outbox, NULL, 0, on_page, c) == 0;
+        begin_read(c);
 }
 
 static void run(void *arg)
@@ -406,6 +395,7 @@ int courier_start(struct courier **out, const struct courier_config *config,
         .loop = &c->loop, .config = config, .secrets = config->secrets, .cluster = link->cluster};
     c->mails.under_way_max = MAILS_MAX;
     c->posts.under_way_max = POSTS_MAX;
+    c->invites.under_way_max = INVITES_MAX;
     c->tick.data = c;
     own.loop = &c->loop;
     TAILQ_INIT(&c->parcels);

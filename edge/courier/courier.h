@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Delivers alerts (F20). The ledger writes them into its outbox; of all edges with a [courier]
+ * Delivers alerts (F20) and mails invitations (F34). The ledger writes them into its outbox; of all edges with a [courier]
  * section, one at a time has the lease to deliver them. It has a thread of its own, so a receiver
  * that hangs never delays a call.
  *

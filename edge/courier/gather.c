@@ -9,7 +9,7 @@ enum { QUIET_MS = 60000 }; /* between the first alert of a budget and the next m
 
 bool gather_is_old(const struct proto_item_row *r)
 {
-    return r->kind != PROTO_ALERT_confirm && base_wall_us() - r->time_us > OLD_US;
+    return r->invite == 0 && r->kind != PROTO_ALERT_confirm && base_wall_us() - r->time_us > OLD_US;
 }
 
 bool gather_belongs(const struct proto_item_row *first, const struct proto_item_row *r)
@@ -31,6 +31,14 @@ bool gather_holds_back(const struct gather *g, const struct proto_item_row *r, u
             return true;
     }
     return false;
+}
+
+bool gather_backlog(void *parcel, const struct proto_item_row *r)
+{
+    struct parcel *p = parcel;
+    if (r->channel != p->channel || r->dead || !gather_is_old(r) || parcel_has(p, r->item))
+        return true;
+    return parcel_add(p, r, false) == 0 && p->n < PARCEL_ITEMS_MAX;
 }
 
 void gather_note_sent(struct gather *g, const struct proto_item_row *first, uint64_t now_ms)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Which alerts go into one message. No I/O.
+ * Which alerts go into one message.
  *
  * - Alerts of one budget. After the first, the others wait until a minute has passed, unless they tell
  *   of a higher percentage.
@@ -8,7 +8,7 @@
 #ifndef HOLDFAST_EDGE_COURIER_GATHER_H
 #define HOLDFAST_EDGE_COURIER_GATHER_H
 
-#include "proto/query.h"
+#include "edge/courier/parcel.h"
 
 enum {
     GATHER_TOLD_MAX = 1024
@@ -29,6 +29,8 @@ bool gather_is_old(const struct proto_item_row *r);
 bool gather_belongs(const struct proto_item_row *first, const struct proto_item_row *r);
 /* Whether r waits for the next message about its budget. */
 bool gather_holds_back(const struct gather *g, const struct proto_item_row *r, uint64_t now_ms);
+/* For a reading of all items of an org, into a parcel that begins with an old alert. */
+bool gather_backlog(void *parcel, const struct proto_item_row *r);
 /* A message that begins with `first` is sent. */
 void gather_note_sent(struct gather *g, const struct proto_item_row *first, uint64_t now_ms);
 

@@ -9,15 +9,16 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <time.h>
+#include <utf8proc.h>
 
-enum { TIME_TEXT = 40, MONEY_TEXT = PROTO_MONEY_TEXT_MAX + 8 };
+enum { MONEY_TEXT = PROTO_MONEY_TEXT_MAX + 8 };
 
-static char *time_text(int64_t us, char out[TIME_TEXT])
+char *letter_time(int64_t us, char out[LETTER_TIME])
 {
     const time_t seconds = (time_t)(us / 1000000);
     struct tm tm;
     if (gmtime_r(&seconds, &tm) == NULL ||
-        strftime(out, TIME_TEXT, "%-d %b %Y, %H:%M UTC", &tm) == 0)
+        strftime(out, LETTER_TIME, "%-d %b %Y, %H:%M UTC", &tm) == 0)
         return strcpy(out, "?");
     return out;
 }
@@ -41,8 +42,7 @@ static char *dollars(int64_t nanos, char out[MONEY_TEXT])
     return out;
 }
 
-__attribute__((format(printf, 3, 4))) static void fact(struct letter_note *n, const char *name,
-                                                       const char *format, ...)
+void letter_fact(struct letter_note *n, const char *name, const char *format, ...)
 {
     va_list list;
     struct letter_fact *f = &n->fact[n->n++];
@@ -50,6 +50,55 @@ __attribute__((format(printf, 3, 4))) static void fact(struct letter_note *n, co
     va_start(list, format);
     vsnprintf(f->value, sizeof f->value, format, list);
     va_end(list);
+}
+
+struct letter_note *letter_begin(struct letter *l)
+{
+    l->n = 1;
+    l->left_out = 0;
+    l->button = NULL;
+    l->title[0] = l->intro[0] = l->sender[0] = l->link[0] = '\0';
+    l->note[0] = (struct letter_note){0};
+    return l->note;
+}
+
+/* Also those that host names take for one (RFC 3490, section 3.1), or that look like one. */
+static bool is_dot(int32_t c)
+{
+    return c == '.' || c == 0x3002 || c == 0xff0e || c == 0xff61 || c == 0x2024 || c == 0xfe52;
+}
+
+/* Signs of a URL, blanks, line ends, and what changes the direction of the text. */
+static bool parts_words(int32_t c)
+{
+    const utf8proc_property_t *p = utf8proc_get_property(c);
+    return c <= ' ' || c == '/' || c == ':' || c == '@' || c == '\\' || is_dot(c) ||
+           (p->category >= UTF8PROC_CATEGORY_ZS && p->category <= UTF8PROC_CATEGORY_CC) ||
+           (c >= 0x202a && c <= 0x202e) || (c >= 0x2066 && c <= 0x2069);
+}
+
+/* A full stop stays if a space or the end follows: "Acme Inc.", "Dr. Ann". */
+void letter_without_links(struct proto_str name, char out[LETTER_NAME])
+{
+    size_t used = 0;
+    bool gap = false;
+    for (uint32_t at = 0, n; at < name.n && used + 5 < LETTER_NAME; at += n) {
+        int32_t c;
+        const utf8proc_ssize_t got =
+            utf8proc_iterate((const uint8_t *)name.p + at, name.n - at, &c);
+        n = got > 0 ? (uint32_t)got : 1;
+        const bool full_stop = c == '.' && (at + 1 == name.n || name.p[at + 1] == ' ');
+        if (got <= 0 || (parts_words(c) && !full_stop)) {
+            gap = used > 0;
+            continue;
+        }
+        if (gap)
+            out[used++] = ' ';
+        gap = false;
+        memcpy(out + used, name.p + at, n);
+        used += n;
+    }
+    out[used] = '\0';
 }
 
 /* Adds a sentence to what the alert means. */
@@ -71,10 +120,12 @@ static void whose(const struct proto_item_row *r, char out[LETTER_NAME])
 {
     const char *scope = proto_scope_name(r->scope);
     if (r->scope == PROTO_SCOPE_org)
-        snprintf(out, LETTER_NAME, "%.*s", (int)r->org_name.n, r->org_name.p);
+        snprintf(out, LETTER_NAME, "%.*s", (int)letter_org(r).n, letter_org(r).p);
     else if (r->name.n > 0)
         snprintf(out, LETTER_NAME, "%c%s %.*s", toupper((unsigned char)scope[0]), scope + 1,
                  (int)r->name.n, r->name.p);
+    else if (r->scope == PROTO_SCOPE_member && r->subject > 0) /* the address was erased */
+        snprintf(out, LETTER_NAME, "Member #%u", (unsigned)r->subject);
     else
         snprintf(out, LETTER_NAME, "Other %ss", scope);
 }
@@ -111,13 +162,13 @@ static void explain(struct letter_note *n, const struct proto_item_row *r, const
 
 static void write_budget(struct letter_note *n, const struct proto_item_row *r)
 {
-    char name[LETTER_NAME], who[LETTER_NAME], reset[TIME_TEXT] = "";
+    char name[LETTER_NAME], who[LETTER_NAME], reset[LETTER_TIME] = "";
     char spent[MONEY_TEXT], limit[MONEY_TEXT];
     which(r, name);
     whose(r, who);
     dollars(r->limit, limit);
     if (r->reset_us > 0)
-        time_text(r->reset_us, reset);
+        letter_time(r->reset_us, reset);
     n->percent = r->percent;
     if (r->percent >= 100)
         snprintf(n->title, sizeof n->title, "%s: %s is used up", who, name);
@@ -125,9 +176,9 @@ static void write_budget(struct letter_note *n, const struct proto_item_row *r)
         snprintf(n->title, sizeof n->title, "%s: %u%% of %s is spent", who, (unsigned)r->percent,
                  name);
     explain(n, r, limit, reset);
-    fact(n, "Spent", "%s of %s", dollars(r->spent, spent), limit);
+    letter_fact(n, "Spent", "%s of %s", dollars(r->spent, spent), limit);
     if (reset[0] != '\0')
-        fact(n, "Renews", "%s", reset);
+        letter_fact(n, "Renews", "%s", reset);
 }
 
 /* ---- the others ---- */
@@ -136,39 +187,36 @@ static void write_low_balance(struct letter_note *n, const struct proto_item_row
 {
     char balance[MONEY_TEXT], line[MONEY_TEXT];
     dollars(r->spent, balance);
-    snprintf(n->title, sizeof n->title, "%.*s: only %s left", (int)r->org_name.n, r->org_name.p,
+    snprintf(n->title, sizeof n->title, "%.*s: only %s left", (int)letter_org(r).n, letter_org(r).p,
              balance);
     say(n,
         "Calls still work. When the balance is used up, all calls are refused. Pay in more before "
         "that.");
-    fact(n, "Balance", "%s", balance);
-    fact(n, "Warns below", "%s", dollars(r->limit, line));
+    letter_fact(n, "Balance", "%s", balance);
+    letter_fact(n, "Warns below", "%s", dollars(r->limit, line));
 }
 
 static void write_test(struct letter_note *n, const struct proto_item_row *r)
 {
-    snprintf(n->title, sizeof n->title, "Test: alerts of %.*s arrive here", (int)r->org_name.n,
-             r->org_name.p);
+    snprintf(n->title, sizeof n->title, "Test: alerts of %.*s arrive here", (int)letter_org(r).n,
+             letter_org(r).p);
     say(n, "Somebody tested this channel. There is nothing to do.");
 }
 
 /* This mail goes to an address that may be a stranger's, so the org's name must not carry a link. */
 static void write_confirm(struct letter_note *n, const struct proto_item_row *r, const char *code)
 {
-    char name[PROTO_NAME_MAX + 1];
-    snprintf(name, sizeof name, "%.*s", (int)r->org_name.n, r->org_name.p);
-    for (char *p = name; *p != '\0'; p++)
-        if (strchr("./:@\\", *p) != NULL)
-            *p = ' ';
+    char name[LETTER_NAME];
+    letter_without_links(letter_org(r), name);
     snprintf(n->title, sizeof n->title, "Confirm this address for alerts of %s", name);
     say(n, "Give this code to the administrator who entered your address. If you expect no alerts, "
            "do nothing: no alerts will come.");
-    fact(n, "Code", "%s", code);
+    letter_fact(n, "Code", "%s", code);
 }
 
 void letter_note_write(struct letter_note *n, const struct proto_item_row *r, const char *code)
 {
-    char when[TIME_TEXT];
+    char when[LETTER_TIME];
     n->n = n->percent = 0;
     n->text[0] = '\0';
     if (r->kind == PROTO_ALERT_budget)
@@ -180,9 +228,10 @@ void letter_note_write(struct letter_note *n, const struct proto_item_row *r, co
     else
         write_test(n, r);
     if (r->kind != PROTO_ALERT_confirm)
-        fact(n, "Time", "%s", time_text(r->time_us, when));
+        letter_fact(n, "Time", "%s", letter_time(r->time_us, when));
     if (r->last)
-        fact(n, "Note", "This is the last alert of this day. 'holdfastctl alert list' shows all.");
+        letter_fact(n, "Note",
+                    "This is the last alert of this day. 'holdfastctl alert list' shows all.");
 }
 
 /* A later alert tells the same with newer figures. */
@@ -193,7 +242,8 @@ static bool is_outdated(const struct proto_item_row *rows, unsigned n, unsigned 
         return false;
     for (unsigned k = i + 1; k < n; k++)
         if (rows[k].kind == r->kind && rows[k].budget == r->budget &&
-            rows[k].reset_us == r->reset_us && proto_str_eq(rows[k].name, r->name))
+            rows[k].reset_us == r->reset_us && rows[k].subject == r->subject &&
+            proto_str_eq(rows[k].name, r->name))
             return true;
     return false;
 }
@@ -209,8 +259,8 @@ static bool same_rule(const struct proto_item_row *rows, unsigned n)
 static void write_head(struct letter *l, const struct proto_item_row *rows, unsigned n,
                        unsigned told)
 {
-    const struct proto_str org = rows[0].org_name;
-    char name[LETTER_NAME], first[TIME_TEXT], last[TIME_TEXT];
+    const struct proto_str org = letter_org(rows);
+    char name[LETTER_NAME], first[LETTER_TIME], last[LETTER_TIME];
     int64_t from = rows[0].time_us, to = from;
     for (unsigned i = 1; i < n; i++) {
         from = rows[i].time_us < from ? rows[i].time_us : from;
@@ -219,14 +269,14 @@ static void write_head(struct letter *l, const struct proto_item_row *rows, unsi
     which(&rows[0], name);
     snprintf(l->title, sizeof l->title, "%.*s: %u alerts%s%s", (int)org.n, org.p, told,
              same_rule(rows, n) ? " about " : "", same_rule(rows, n) ? name : "");
-    snprintf(l->intro, sizeof l->intro, "From %s to %s.", time_text(from, first),
-             time_text(to, last));
+    snprintf(l->intro, sizeof l->intro, "From %s to %s.", letter_time(from, first),
+             letter_time(to, last));
 }
 
 void letter_write(struct letter *l, const struct proto_item_row *rows, unsigned n, const char *code)
 {
-    l->n = l->left_out = 0;
-    l->intro[0] = l->sender[0] = '\0';
+    (void)letter_begin(l);
+    l->n = 0;
     for (unsigned i = 0; i < n; i++) {
         if (is_outdated(rows, n, i))
             continue;
@@ -236,8 +286,8 @@ void letter_write(struct letter *l, const struct proto_item_row *rows, unsigned 
             l->left_out++;
     }
     if (rows[0].kind != PROTO_ALERT_confirm)
-        snprintf(l->sender, sizeof l->sender, "Sent by Holdfast for %.*s.", (int)rows[0].org_name.n,
-                 rows[0].org_name.p);
+        snprintf(l->sender, sizeof l->sender, "Sent by Holdfast for %.*s.", (int)letter_org(rows).n,
+                 letter_org(rows).p);
     if (l->n > 1)
         write_head(l, rows, n, l->n + l->left_out);
     else

@@ -32,11 +32,13 @@ char *format_mail_text(const struct letter *l)
         const struct letter_note *note = &l->note[i];
         fprintf(f, EOL);
         fprintf(f, "%s" EOL, l->n > 1 ? note->title : note->text);
-        if (l->n == 1)
+        if (l->n == 1 && note->n > 0)
             fprintf(f, EOL);
         for (unsigned k = 0; k < note->n; k++)
             fprintf(f, "%s: %s" EOL, note->fact[k].name, note->fact[k].value);
     }
+    if (l->button != NULL)
+        fprintf(f, EOL "%s:" EOL "%s" EOL, l->button, l->link);
     if (l->left_out > 0)
         fprintf(f, EOL "And %u more." EOL, l->left_out);
     if (l->sender[0] != '\0')
@@ -129,6 +131,20 @@ static void put_note(FILE *f, const struct letter_note *n, bool alone)
     fputs("</table>" EOL, f);
 }
 
+/* The link also stands there as text: people can see where it leads, and copy it. */
+static void put_button(FILE *f, const struct letter *l)
+{
+    put_element(f, "<p style=\"margin:20px 0 12px\"><a href=\"", l->link, "\"");
+    put_element(f,
+                " style=\"display:inline-block;padding:10px 20px;border-radius:6px;font-size:16px;"
+                "font-weight:600;background:#1f5fd6;color:#ffffff;text-decoration:none\">",
+                l->button, "</a></p>" EOL);
+    put_element(f,
+                "<p class=\"soft\" style=\"margin:0;font-size:12px;line-height:18px;color:#5b616b;"
+                "word-break:break-all\">",
+                l->link, "</p>" EOL);
+}
+
 char *format_mail_html(const struct letter *l)
 {
     static const char line[] = "<p class=\"soft\" style=\"margin:16px 0 0;font-size:14px;"
@@ -147,6 +163,8 @@ char *format_mail_html(const struct letter *l)
         put_element(f, line, l->intro, "</p>" EOL);
     for (unsigned i = 0; i < l->n; i++)
         put_note(f, &l->note[i], l->n == 1);
+    if (l->button != NULL)
+        put_button(f, l);
     if (l->left_out > 0)
         fprintf(f, "%sAnd %u more.</p>" EOL, line, l->left_out);
     if (l->sender[0] != '\0')

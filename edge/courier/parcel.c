@@ -2,16 +2,17 @@
 #include "edge/courier/parcel.h"
 
 #include "edge/courier/format.h"
+#include "edge/courier/invitation.h"
 #include "proto/base/clock.h"
+#include "proto/budget.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 enum {
     ID_TEXT = PROTO_UUID_TEXT + 40,
-    FIELD_TEXT = PARCEL_URL + 80,
+    ROW_MAX = 4096, /* bytes of an encoded item_row with every field at its bound, and more */
 };
 
 /* ---- its items ---- */
@@ -22,6 +23,7 @@ struct parcel *parcel_new(const struct proto_item_row *first)
     if (p != NULL) {
         p->org = first->org;
         p->channel = first->channel;
+        p->invite = first->invite;
         p->is_mail = first->channel_kind == PROTO_CHANNEL_email;
     }
     return p;
@@ -48,7 +50,7 @@ static int make_room(struct parcel *p)
 
 int parcel_add(struct parcel *p, const struct proto_item_row *r, bool due)
 {
-    uint8_t encoded[PROTO_SEALED_MAX + 1024];
+    uint8_t encoded[ROW_MAX];
     struct proto_writer w = proto_writer_over(encoded, sizeof encoded);
     int rc = make_room(p);
     if (rc < 0)
@@ -94,8 +96,7 @@ static void hang_up(struct parcel *p)
 {
     if (p->call != NULL)
         fetch_free(p->call);
-    if (p->mail != NULL)
-        fetch_mail_free(p->mail);
+    smtp_free(p->mail);
     p->call = NULL;
     p->mail = NULL;
 }
@@ -113,8 +114,6 @@ void parcel_free(struct parcel *p)
 
 /* ---- how it ends ---- */
 
-static int send_letter(struct parcel *p);
-
 static void end(struct parcel *p, struct verdict verdict)
 {
     p->verdict = verdict;
@@ -131,27 +130,9 @@ static void on_progress(void *arg, struct fetch_call *call)
         end(arg, verdict_failed(call->why));
 }
 
-/* Blanks at the ends of a password in a file may belong to it, or be a slip. */
-static bool may_trim_password(const struct parcel *p)
+static void on_mailed(void *arg, const struct verdict *how)
 {
-    const char *password = p->sender->secrets.smtp_password;
-    size_t n = strlen(password);
-    base_typed_trim(&password, &n);
-    return !p->trims_password && p->sender->config->files.smtp_password != NULL &&
-           n < strlen(p->sender->secrets.smtp_password);
-}
-
-static void on_mailed(void *arg, const struct fetch_mail_end *how)
-{
-    struct parcel *p = arg;
-    const struct verdict verdict = verdict_of_mail(how, p->address);
-    if (how->code != 0 && how->stage == FETCH_MAIL_LOGIN && may_trim_password(p)) {
-        hang_up(p);
-        p->trims_password = true;
-        if (send_letter(p) == 0)
-            return;
-    }
-    end(p, verdict);
+    end(arg, *how);
 }
 
 /* ---- its delivery ---- */
@@ -177,20 +158,12 @@ static bool may_connect(void *arg, const struct sockaddr *address)
            (strncmp(p->address, "https://", 8) == 0 && address_is_public(address));
 }
 
-/* The address stands in fields, which a line end would let it leave. */
-static bool is_one_word(const char *text)
-{
-    while ((unsigned char)*text > ' ' && *text != 0x7f)
-        text++;
-    return *text == '\0';
-}
-
 /* s: NULL for receivers that check no signature. */
 static int post(struct parcel *p, const char *id, const struct format_signature *s)
 {
     const int64_t limit_ms = p->sender->config->timeout_ms;
     char field[ID_TEXT + 20];
-    if (!is_one_word(p->address))
+    if (!address_is_one_word(p->address))
         return -EINVAL;
     snprintf(field, sizeof field, "webhook-id: %s", id);
     p->server.base_url = p->address;
@@ -227,57 +200,17 @@ static int send_webhook(struct parcel *p)
                : -EINVAL;
 }
 
-static void date_field(char out[64])
-{
-    const time_t now = (time_t)(base_wall_us() / 1000000);
-    struct tm tm;
-    if (gmtime_r(&now, &tm) == NULL || strftime(out, 64, "Date: %a, %d %b %Y %T +0000", &tm) == 0)
-        out[0] = '\0';
-}
-
-/* To be freed with base_typed_free. NULL: no memory. */
-static char *password_of(const struct parcel *p)
-{
-    const char *password = p->sender->secrets.smtp_password;
-    size_t n = strlen(password);
-    if (p->trims_password)
-        base_typed_trim(&password, &n);
-    return strndup(password, n);
-}
-
 static int mail(struct parcel *p, const struct letter *l, const char *id)
 {
-    const struct courier_config *c = p->sender->config;
-    if (!is_one_word(p->address))
-        return -EINVAL;
-    char from[FIELD_TEXT], to[FIELD_TEXT], message[FIELD_TEXT], date[64];
-    char *text = format_mail_text(l), *html = format_mail_html(l),
-         *subject = format_mail_subject(l), *password = password_of(p);
-    int rc = -ENOMEM;
-    snprintf(from, sizeof from, "From: %s", c->from);
-    snprintf(to, sizeof to, "To: %s", p->address);
-    snprintf(message, sizeof message, "Message-ID: <%s%s>", id, strchr(c->from_address, '@'));
-    date_field(date);
-    if (text != NULL && html != NULL && subject != NULL && password != NULL) {
-        const struct fetch_mail_request request = {
-            .server = c->smtp,
-            .ca_file = c->ca_file,
-            .plain = c->smtp_plain,
-            .user = c->smtp_user,
-            .password = password,
-            .from = c->from_address,
-            .to = p->address,
-            .fields = {date, from, to, subject, message, "Auto-Submitted: auto-generated"},
-            .text = text,
-            .html = html,
-            .timeout_ms = c->timeout_ms};
-        rc = fetch_mail_start(p->sender->loop, &request, on_mailed, p, &p->mail);
-    }
-    base_typed_free(password);
-    free(text);
-    free(html);
-    free(subject);
-    return rc;
+    const struct smtp_order order = {.loop = p->sender->loop,
+                                     .config = p->sender->config,
+                                     .password = p->sender->secrets.smtp_password,
+                                     .to = p->address,
+                                     .id = id,
+                                     .letter = l,
+                                     .done = on_mailed,
+                                     .arg = p};
+    return smtp_send(&order, &p->mail);
 }
 
 /* Only the rows that are due have the address. */
@@ -299,7 +232,10 @@ static int send_letter(struct parcel *p)
         return rc;
     message_id(p, id);
     vault_code(&p->sender->secrets.vault, p->rows[0].sealed, code);
-    letter_write(l, p->rows, p->n, code);
+    if (p->invite != 0)
+        invitation_write(l, p->rows, &p->sender->secrets.vault, p->sender->config->url);
+    else
+        letter_write(l, p->rows, p->n, code);
     if (p->is_mail) {
         rc = mail(p, l, id);
     } else {
@@ -307,8 +243,23 @@ static int send_letter(struct parcel *p)
         if (p->body != NULL)
             rc = post(p, id, NULL);
     }
+    explicit_bzero(l->link, sizeof l->link);
     free(l);
     return rc;
+}
+
+/* An alert about a member gets the address as its name. That takes the place of its sealed form,
+ * which is longer and lies in the parcel's own bytes. */
+static void name_members(struct parcel *p)
+{
+    char address[VAULT_TEXT_MAX + 1];
+    for (struct proto_item_row *r = p->rows; r < p->rows + p->n; r++) {
+        if (r->scope != PROTO_SCOPE_member ||
+            !vault_open(&p->sender->secrets.vault, r->address, address))
+            continue;
+        r->name = (struct proto_str){r->address.p, (uint32_t)strlen(address)};
+        memcpy((char *)r->name.p, address, r->name.n);
+    }
 }
 
 void parcel_send(struct parcel *p, const struct parcel_sender *sender,
@@ -316,10 +267,16 @@ void parcel_send(struct parcel *p, const struct parcel_sender *sender,
 {
     p->sender = sender;
     p->done = done;
-    if (!vault_open(&sender->secrets.vault, sealed(p), p->address)) {
+    name_members(p);
+    if (p->invite != 0 && sealed(p).n == 0) {
+        end(p, (struct verdict){PROTO_OUTCOME_DEAD, "the invitation ended before it was mailed"});
+    } else if (!vault_open(&sender->secrets.vault, sealed(p), p->address)) {
         end(p, verdict_failed("the courier's vault.key does not open the address"));
     } else if (p->is_mail && sender->config->smtp == NULL) {
         end(p, verdict_failed("the courier's configuration names no mail server"));
+    } else if (p->invite != 0 && sender->config->url[0] == '\0') {
+        end(p, verdict_failed(
+                   "the courier does not know the dashboard's address: set url in [courier]"));
     } else {
         const bool is_webhook = p->rows[0].channel_kind == PROTO_CHANNEL_webhook;
         const int rc = is_webhook ? send_webhook(p) : send_letter(p);

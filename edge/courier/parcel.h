@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * One message for one channel: the items that it tells, its delivery, and how that ended. The
+ * One message for one channel, or the mail of one invitation: the items that it tells, its delivery, and how that ended. The
  * courier owns it. Everything runs on the thread of the fetcher's loop.
  */
 #ifndef HOLDFAST_EDGE_COURIER_PARCEL_H
 #define HOLDFAST_EDGE_COURIER_PARCEL_H
 
-#include "edge/courier/config.h"
-#include "edge/courier/verdict.h"
+#include "edge/courier/reading.h"
+#include "edge/courier/smtp.h"
 #include "edge/fetch/fetch.h"
 #include "proto/query.h"
 
@@ -39,20 +39,20 @@ struct parcel {
     TAILQ_ENTRY(parcel) all;
     struct courier *courier;
     struct proto_uuid org;
-    uint32_t channel;
+    uint32_t channel, invite; /* one of them is 0 */
     bool is_mail;
     enum parcel_state state;
     unsigned n, room;
     struct proto_item_row *rows; /* by their items' numbers */
     struct parcel_item *items;
     unsigned reported, reporting; /* rows that the ledger has heard of, and will have */
+    struct reading backlog;       /* while it is GATHERING */
     /* the delivery */
     struct fetch_server server;
     struct fetch_call *call;
-    struct fetch_mail *mail;
-    bool trims_password; /* the server has refused it with the blanks at its ends */
+    struct smtp_mail *mail;
     const struct parcel_sender *sender;
-    char address[PARCEL_URL]; /* the channel's, opened: a secret */
+    char address[PARCEL_URL]; /* the receiver's, opened: a secret */
     char *body;
     void (*done)(struct parcel *p);
     struct verdict verdict;

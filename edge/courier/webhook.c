@@ -64,6 +64,7 @@ static void add_alert(yyjson_mut_doc *d, yyjson_mut_val *list, const struct prot
     add_time(d, o, "time", r->time_us);
     yyjson_mut_obj_add_strcpy(d, o, "org", org);
     add_view(d, o, "org_name", r->org_name);
+    add_view(d, o, "org_title", letter_org(r));
     if (r->kind == PROTO_ALERT_budget)
         add_budget(d, o, r);
     if (r->kind == PROTO_ALERT_low_balance) {

@@ -356,7 +356,8 @@ uint32_t core_machine_open_holds(const struct core_machine *m)
 struct core_alert_counts core_machine_alerts(const struct core_machine *m)
 {
     return (struct core_alert_counts){.written = m->group.alerts,
-                                      .waiting = m->outbox.n - m->group.dead_items,
+                                      .waiting =
+                                          m->outbox.n - m->outbox_others - m->group.dead_items,
                                       .dead = m->group.dead_items};
 }
 

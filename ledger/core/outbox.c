@@ -49,6 +49,7 @@ static uint32_t add(struct core_machine *m, const struct proto_uuid *org_id, str
     item->due_us = m->at.clock_us;
     struct core_open_hold o = entry(org_id, m->group.items, item);
     core_expiry_queue_add(&m->outbox, &o);
+    m->outbox_others += item->kind != CORE_ITEM_ALERT;
     org->items++;
     core_touch(m, org);
     return m->group.items;
@@ -82,6 +83,8 @@ int core_outbox_restore(struct core_machine *m, const uint8_t *key, size_t klen,
     memcpy(&item, value, sizeof item); /* the store's bytes need not be aligned */
     memcpy(org.b, key + 1, sizeof org.b);
     struct core_open_hold o = entry(&org, (uint32_t)base_get_be(key + klen - 4, 4), &item);
+    if (!core_expiry_queue_find(&m->outbox, o.index, 0))
+        m->outbox_others += item.kind != CORE_ITEM_ALERT;
     core_expiry_queue_remove(&m->outbox, o.index, 0); /* if the host gives it twice */
     core_expiry_queue_add(&m->outbox, &o);
     return m->failed;
@@ -115,6 +118,7 @@ static void drop(struct core_machine *m, struct core_org *org, uint32_t number,
 {
     set_dead(m, item, false);
     core_expiry_queue_remove(&m->outbox, number, 0);
+    m->outbox_others -= item->kind != CORE_ITEM_ALERT;
     core_drop(m, item);
     org->items--;
     core_touch(m, org);

@@ -51,14 +51,15 @@ static void alerts(struct page *p)
     }
 }
 
-/* Only a courier that has asked for them gets the mails of invitations. */
+/* Only a courier that has asked for them gets the mails of invitations. One that has ended comes
+ * without address and link, and the courier reports it as dead. Else it would hide the others. */
 static bool invite_item_row(struct page *p, const struct core_outbox_ref *i,
                             const struct core_org *org, const struct core_outbox_item *item)
 {
     const struct core_invite *invite = core_invite_get(p->m, &i->org, item->alert);
-    if (p->q->kind != PROTO_QUERY_outbox || p->q->of != 1 || !invite ||
-        core_invite_state(p->m, &i->org, item->alert) != PROTO_INVITE_pending)
+    if (p->q->kind != PROTO_QUERY_outbox || p->q->of != 1 || !invite)
         return true;
+    const bool pending = core_invite_state(p->m, &i->org, item->alert) == PROTO_INVITE_pending;
     const struct core_user *maker = core_user_get(p->m, &i->org, invite->user);
     const struct proto_item_row v = {
         .item = i->number,
@@ -69,10 +70,10 @@ static bool invite_item_row(struct page *p, const struct core_outbox_ref *i,
         .due_us = core_time_of_day(p->m, item->due_us),
         .note = core_str(item->note, item->note_n),
         .channel_kind = PROTO_CHANNEL_email,
-        .sealed = core_address_of(p->m, &i->org, &invite->person),
+        .sealed = pending ? core_address_of(p->m, &i->org, &invite->person) : core_str("", 0),
         .invite = item->alert,
         .role = invite->role,
-        .seed = invite->seed,
+        .seed = pending ? invite->seed : (struct proto_hash){{0}},
         .expires_us = core_time_of_day(p->m, invite->until_us),
         .address = core_user_address(p->m, &i->org, invite->user),
         .inviter = maker ? core_str((const char *)maker->name, maker->name_n) : core_str("", 0)};

@@ -17,6 +17,7 @@ struct core_machine {
     struct core_cache cache;
     struct core_expiry_queue expiry;
     struct core_expiry_queue outbox; /* see outbox.h */
+    uint32_t outbox_others;          /* its items that are no alerts */
     struct proto_uuid host_cluster;  /* core_config.cluster */
     struct {
         bool counted; /* false: nobody has needed the numbers yet */

@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The mail goes to somebody who has not asked for it. So no text of the org can put a link into it.
+ */
+#include "edge/courier/invitation.h"
+
+#include "proto/role.h"
+
+#include <stdio.h>
+
+static const char *what_role_may_do(unsigned role)
+{
+    switch (role) {
+    case PROTO_ROLE_owner:
+        return "Owner: you manage everything, also billing";
+    case PROTO_ROLE_admin:
+        return "Admin: you manage keys, budgets and members";
+    case PROTO_ROLE_member:
+        return "Member: you make your own API keys";
+    default:
+        return "Viewer: you see keys, budgets and usage";
+    }
+}
+
+void invitation_write(struct letter *l, const struct proto_item_row *r, const struct vault *vault,
+                      const char *url)
+{
+    char org[LETTER_NAME], name[LETTER_NAME] = "", address[VAULT_TEXT_MAX + 1];
+    char opened[VAULT_TEXT_MAX + 1], when[LETTER_TIME], secret[PROTO_OPERATOR_TEXT_LEN + 1];
+    letter_without_links(letter_org(r), org);
+    if (vault_open(vault, r->inviter, opened))
+        letter_without_links(proto_str_of(opened), name);
+    const bool by_user = vault_open(vault, r->address, address);
+
+    struct letter_note *n = letter_begin(l);
+    if (name[0] != '\0')
+        snprintf(l->title, sizeof l->title, "%s invites you to %s on Holdfast", name, org);
+    else
+        snprintf(l->title, sizeof l->title, "You are invited to %s on Holdfast", org);
+    snprintf(n->text, sizeof n->text,
+             "%s uses Holdfast for its keys and budgets for language models. Accept this "
+             "invitation to get your account.",
+             org);
+    letter_fact(n, "Organisation", "%s", org);
+    if (by_user && name[0] != '\0')
+        letter_fact(n, "Invited by", "%s (%s)", name, address);
+    else
+        letter_fact(n, "Invited by", "%s", by_user ? address : "an administrator");
+    letter_fact(n, "Your role", "%s", what_role_may_do(r->role));
+    letter_fact(n, "Valid until", "%s", letter_time(r->expires_us, when));
+
+    vault_link(vault, &r->seed, secret);
+    l->button = "Accept the invitation";
+    snprintf(l->link, sizeof l->link, "%s/#/invite/%s", url, secret);
+    explicit_bzero(secret, sizeof secret);
+    snprintf(
+        l->sender, sizeof l->sender,
+        "The link works once, for whoever opens it, so do not forward this mail. If you expect "
+        "no invitation, do nothing.");
+}
