@@ -6,6 +6,8 @@
  *              [--mixed]                                with releases and extends
  *              [--cheaper]                              three cheaper models are tried in vain
  *              [--limits]                               calls and tokens of each are limited, too
+ *              [--latest]                               at the latest feature level
+ *              [--personal]                             the same, with personal keys; no --limits
  *              [--store DIR [--cache RECORDS] [--changed RECORDS] [--rate N]]
  *
  * Without --keys it measures one org with one key, then 1,000 orgs with one key each. The chain at
@@ -33,7 +35,7 @@ struct options {
     uint32_t orgs, keys, rate;
     uint64_t pairs, cache, changed;
     const char *store;
-    bool mixed, cheaper, limits;
+    bool mixed, cheaper, limits, latest, personal;
 };
 
 struct times {
@@ -212,6 +214,8 @@ static void run(const struct options *o)
     b.s.mixed = o->mixed;
     b.s.cheaper = o->cheaper;
     b.s.limits = o->limits;
+    b.s.latest = o->latest || o->personal;
+    b.s.personal = o->personal;
     if (o->rate)
         b.s.rate = o->rate;
     while (scenario_set_up(&b.s))
@@ -256,6 +260,12 @@ int main(int argc, char **argv)
         } else if (strcmp(argv[i], "--limits") == 0) {
             o.limits = true;
             i--;
+        } else if (strcmp(argv[i], "--latest") == 0) {
+            o.latest = true;
+            i--;
+        } else if (strcmp(argv[i], "--personal") == 0) {
+            o.personal = true;
+            i--;
         } else if (strcmp(argv[i], "--orgs") == 0)
             o.orgs = (uint32_t)number(value);
         else if (strcmp(argv[i], "--keys") == 0)
@@ -272,7 +282,7 @@ int main(int argc, char **argv)
             o.store = value;
         else
             scenario_die("usage: core-bench [--orgs N] [--keys N] [--pairs N] [--mixed] "
-                         "[--cheaper] [--limits] [--store DIR] "
+                         "[--cheaper] [--limits] [--latest] [--personal] [--store DIR] "
                          "[--cache RECORDS] [--changed RECORDS] [--rate N]");
     }
     if (o.keys == 0) {

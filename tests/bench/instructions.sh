@@ -24,9 +24,9 @@ pairs=1000
 declare -A calls=([reserve_run]=1200 [settle_run]=990 [release_run]=110 [extend_run]=110
                   [core_prefetch]=160 [proto_command_get]=1 [proto_result_put]=1 [core_machine_apply]=1)
 
-own_instructions() { # FUNCTION: with all it calls
+own_instructions() { # FUNCTION [FLAG of the bench]...: with all it calls
     valgrind --tool=callgrind --callgrind-out-file="$work/out" --toggle-collect="$1" \
-        "$bench" --orgs 20 --keys 80 --pairs $pairs --mixed >"$work/log" 2>&1 || {
+        "$bench" --orgs 20 --keys 80 --pairs $pairs --mixed "${@:2}" >"$work/log" 2>&1 || {
         cat "$work/log"
         return 1
     }
@@ -72,4 +72,16 @@ for name in $names; do
         echo "$name: fewer than before; write the new figure into instructions.txt"
     fi
 done
+
+# A cycle is what more pairs add, so that the set-up does not count.
+cycles() { # FLAG
+    echo $(($(own_instructions core_machine_apply "$1" --pairs $((2 * pairs))) -
+        $(own_instructions core_machine_apply "$1")))
+}
+shared=$(cycles --latest) personal=$(cycles --personal)
+echo "a cycle: $((shared / pairs)) instructions with a shared key, $((personal / pairs)) with a personal one"
+if [ $((personal * 100)) -gt $((shared * 110)) ]; then
+    echo "a personal key costs more than 10 % more"
+    status=1
+fi
 exit $status

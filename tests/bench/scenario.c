@@ -10,6 +10,7 @@
 enum {
     SET_UP_BATCH = 500, /* commands of a set-up entry */
     FIRST_STEPS = 1,    /* the genesis */
+    MEMBER_STEPS = 3,   /* invitation, acceptance, key */
     ORG_STEPS = 5,      /* org, team, deposit, two budgets; then two limits */
     KEY_STEPS = 2,      /* key, budget; then a limit */
     COMMAND_MAX = 1024,
@@ -148,16 +149,17 @@ static struct proto_command budget(struct scenario *s, unsigned scope, uint32_t 
                                    unsigned which)
 {
     struct proto_command c = command(s, PROTO_CMD_budget_put);
-    c.body.budget_put = (struct proto_budget_put){.scope = (uint8_t)scope,
-                                                  .subject = subject,
-                                                  .window = PROTO_WINDOW_monthly,
-                                                  .limit = INT64_MAX / 2,
-                                                  .mode = PROTO_MODE_hard_block,
-                                                  .status = 402,
-                                                  .selector = proto_str_of(""),
-                                                  .label = proto_str_of("monthly"),
-                                                  .alerts = proto_str_of(""),
-                                                  .downgrade_to = proto_str_of("")};
+    c.body.budget_put =
+        (struct proto_budget_put){.scope = (uint8_t)scope,
+                                  .subject = subject,
+                                  .window = PROTO_WINDOW_monthly,
+                                  .limit = INT64_MAX / 2,
+                                  .mode = PROTO_MODE_hard_block,
+                                  .status = 402,
+                                  .selector = proto_str_of(scope == PROTO_SCOPE_member ? "*" : ""),
+                                  .label = proto_str_of("monthly"),
+                                  .alerts = proto_str_of(""),
+                                  .downgrade_to = proto_str_of("")};
     if (s->cheaper) {
         c.body.budget_put.mode = PROTO_MODE_auto_downgrade;
         c.body.budget_put.soft_limit = 1;
@@ -218,7 +220,7 @@ static struct proto_command org_step(struct scenario *s, uint32_t org, unsigned 
         c = budget(s, PROTO_SCOPE_team, 1, 1);
         break;
     case 5:
-        c = limit(s, PROTO_SCOPE_org, 0);
+        c = s->personal ? budget(s, PROTO_SCOPE_member, 0, 2) : limit(s, PROTO_SCOPE_org, 0);
         break;
     default:
         c = limit(s, PROTO_SCOPE_team, 1);
@@ -248,13 +250,47 @@ static struct proto_command key_step(struct scenario *s, uint32_t key, unsigned 
     return c;
 }
 
+static struct proto_command member_step(struct scenario *s, uint32_t key, unsigned step,
+                                        char public[PROTO_PUBLIC_MAX])
+{
+    const struct proto_hash link = secret(s->keys + key);
+    struct proto_command c;
+    if (step == 0) {
+        c = command(s, PROTO_CMD_invite_make);
+        c.body.invite_make = (struct proto_invite_make){.vault = secret(0),
+                                                        .person = link,
+                                                        .address = proto_str_of("sealed"),
+                                                        .role = PROTO_ROLE_member,
+                                                        .team = 1,
+                                                        .secret = link};
+    } else if (step == 1) {
+        c = command(s, PROTO_CMD_invite_accept);
+        c.head.cred = link;
+        c.body.invite_accept.secret = secret(2 * s->keys + key);
+    } else {
+        c = key_step(s, key, 0, public);
+        c.body.key_create.member = number_of(s, key);
+    }
+    c.head.org = org_id(org_of(s, key));
+    return c;
+}
+
+static uint32_t first_steps(const struct scenario *s)
+{
+    return s->latest ? FIRST_STEPS + 1 : FIRST_STEPS;
+}
+
 static uint32_t org_steps(const struct scenario *s)
 {
+    if (s->personal)
+        return ORG_STEPS + 1;
     return s->limits ? ORG_STEPS + 2 : ORG_STEPS;
 }
 
 static uint32_t key_steps(const struct scenario *s)
 {
+    if (s->personal)
+        return MEMBER_STEPS;
     return s->limits ? KEY_STEPS + 1 : KEY_STEPS;
 }
 
@@ -263,17 +299,23 @@ static struct proto_command step_at(struct scenario *s, uint64_t at, char public
     uint64_t in_orgs = (uint64_t)s->orgs * org_steps(s);
     if (at < FIRST_STEPS)
         return genesis(s);
-    at -= FIRST_STEPS;
+    if (at < first_steps(s)) {
+        struct proto_command c = command(s, PROTO_CMD_feature_level);
+        c.body.feature_level.level = PROTO_LEVEL_LATEST;
+        return c;
+    }
+    at -= first_steps(s);
     if (at < in_orgs)
         return org_step(s, 1 + (uint32_t)(at / org_steps(s)), (unsigned)(at % org_steps(s)));
     at -= in_orgs;
-    return key_step(s, 1 + (uint32_t)(at / key_steps(s)), (unsigned)(at % key_steps(s)), public);
+    return (s->personal ? member_step : key_step)(s, 1 + (uint32_t)(at / key_steps(s)),
+                                                  (unsigned)(at % key_steps(s)), public);
 }
 
 bool scenario_set_up(struct scenario *s)
 {
     uint64_t all =
-        FIRST_STEPS + (uint64_t)s->orgs * org_steps(s) + (uint64_t)s->keys * key_steps(s);
+        first_steps(s) + (uint64_t)s->orgs * org_steps(s) + (uint64_t)s->keys * key_steps(s);
     if (s->commands >= all) {
         s->commands = s->command_bytes = 0;
         return false;
@@ -281,8 +323,8 @@ bool scenario_set_up(struct scenario *s)
     uint64_t left = all - s->commands;
     uint32_t n = left < SET_UP_BATCH ? (uint32_t)left : SET_UP_BATCH;
     struct entry e;
-    if (s->commands < FIRST_STEPS)
-        n = FIRST_STEPS; /* in an entry of its own: the others need it */
+    if (s->commands < first_steps(s))
+        n = 1; /* in an entry of its own: the others need it */
     begin(&e, s, n);
     for (uint32_t i = 0; i < n; i++) {
         char public[PROTO_PUBLIC_MAX];

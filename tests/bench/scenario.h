@@ -25,6 +25,9 @@ struct scenario {
     bool mixed;   /* one hold of ten is released, and one is extended before it is settled */
     bool cheaper; /* each reserve tries three cheaper models, in vain, and takes the first one */
     bool limits;  /* each org, team and key has a limit on calls and tokens */
+    bool latest;  /* the ledger is at the latest feature level, not at the first */
+    /* With `latest`: each key is a member's, and the default of members replaces its budget. */
+    bool personal;
     uint64_t commands, command_bytes;
     size_t n; /* of payload */
     uint8_t payload[SCENARIO_ENTRY_MAX];
