@@ -5,6 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, statSync, watch, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
+import { secretOf, signedIn, stranger } from './lib/people.mjs';
 import { program, root } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY, childrenOf, isAlive, startMock } from './lib/set-up.mjs';
@@ -249,7 +250,7 @@ test('F67_a_setup_that_is_killed_is_finished_by_the_next', async (t) => {
         assert.deepEqual([(await m.call()).status, (await m.call('mock-large')).status], [200, 200]);
         assert.equal((await m.ctl('whoami', '--token-file', m.file('courier.token'))).role, 'service');
         for (const noun of ['org', 'budget', 'key', 'service']) {
-            assert.equal((await m.ctl(noun, 'list'))[`${noun}s`].length, 1, noun);
+            assert.equal((await m.ctl(noun, 'list'))[`${noun}s`].length, noun === 'service' ? 2 : 1, noun);
         }
         assert.deepEqual(readdirSync(m.dir).filter((name) => /setup/.test(name)), ['setup.done']);
         await keeper.end();
@@ -269,7 +270,8 @@ test('F67_the_questions_on_a_terminal', async (t) => {
         ['key of OpenAI', 'sk-two words\n'], ['has a blank', `${PROVIDER_KEY}\n`],
         ['Use Anthropic', 'maybe\n'], ['yes or no', 'n\n'], ['key of Anthropic', '\n'],
         ['URL of a local server', `${local}\n`], ['lacks its path', `${local}/v1\n`], ['Price of local models', '\n'],
-        ['organisation [main]', 'acme\n'], ['budget', 'abc\n'], ['expected', '$25\n']);
+        ['organisation [main]', 'acme\n'], ['budget', 'abc\n'], ['expected', '$25\n'],
+        ['e-mail address', 'ann\n'], ['expected one', ' Ann@Example.com\n']);
     assert.deepEqual([status, unasked], [0, []], shown);
     assert.doesNotMatch(shown, /sk-two|sk-of-the|Provider +anthropic/);
     assert.match(shown, /Organisation +acme\n +Budget +\$25\.00 a month/);
@@ -278,6 +280,14 @@ test('F67_the_questions_on_a_terminal', async (t) => {
     await m.setup();
     await m.run();
     assert.deepEqual([(await m.call()).status, (await m.call('mock-small')).status], [200, 200]);
+
+    // The first owner needs no mail: to accept, to come back, and to invite others.
+    const [link, url] = /(http\S+)\/#\/invite\/\S+/.exec(shown), password = 'a long enough password';
+    const owner = signedIn(url, await stranger(url).send('invite/accept', { token: secretOf(link) }));
+    await owner.ok('account/password', { password });
+    const again = signedIn(url, await stranger(url).send('sign-in/password', { email: 'ann@example.com', password }));
+    assert.equal((await again.ok('whoami')).role, 'owner');
+    assert.match((await again.ok('member/invite', { email: 'bob@example.com' })).link, /#\/invite\/wb-hf-/);
 });
 
 test('F67_run_keeps_the_programs_running', async (t) => {

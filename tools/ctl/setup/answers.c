@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What a new installation is to be: addresses, providers, organisation and budget.
+ * What a new installation is to be: addresses, providers, organisation, budget and owner.
  */
+#include "proto/address.h"
 #include "tools/ctl/setup/ask.h"
 #include "tools/ctl/setup/setup.h"
 
@@ -168,6 +169,27 @@ static int read_budget_flag(struct setup *s)
     return take_budget(s->c, text, s->record);
 }
 
+static int take_owner(struct ctl *c, const char *text, void *record)
+{
+    char address[PROTO_ADDRESS_MAX + 1];
+    const char *why = address_read(proto_str_of(text), address);
+    if (why)
+        return refuse(c, "the owner: %s", why);
+    out_text(c, record, "owner", address);
+    return CTL_OK;
+}
+
+static int read_owner(struct setup *s, bool asks)
+{
+    if (args_given(s->a, "owner"))
+        return take_owner(s->c, args_text(s->a, "owner"), s->record);
+    if (!asks)
+        return CTL_OK;
+    return ask_line(s->c,
+                    (struct ask){"Your e-mail address, to sign in as its owner (Enter: later)",
+                                 .take = take_owner, .ctx = s->record});
+}
+
 int setup_read_answers(struct setup *s)
 {
     struct ctl *c = s->c;
@@ -194,6 +216,8 @@ int setup_read_answers(struct setup *s)
     if (rv == CTL_OK && asks && !args_given(a, "budget"))
         rv = ask_line(c, (struct ask){"Its hard budget, in dollars a month", args_text(a, "budget"),
                                       .take = take_budget, .ctx = s->record});
+    if (rv == CTL_OK)
+        rv = read_owner(s, asks);
     if (rv == CTL_OK && asks && s->systemd && !timer)
         rv = ask_yes(c, "Update prices from a public catalogue, by a timer?", &timer);
     if (rv == CTL_OK && asks)

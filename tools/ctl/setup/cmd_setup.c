@@ -255,10 +255,11 @@ static const struct {
     {start_node, ALWAYS},
     {await_leader, FOUNDS},
     {setup_load_prices, FOUNDS},
-    {setup_make_courier, FOUNDS},
+    {setup_make_services, FOUNDS},
     {setup_make_org, FOUNDS},
     {setup_make_budget, FOUNDS},
     {setup_make_key, FOUNDS},
+    {setup_invite_owner, FOUNDS},
     {add_node, JOINS},
     {start_edge, ALWAYS},
     {await_edge, OPEN},
@@ -303,6 +304,7 @@ static const struct args_option options[] = {
     {"org", "NAME", .help = "the organisation's name", ARGS_TEXT(1, PROTO_NAME_MAX),
      .preset = "main"},
     {"budget", "DOLLARS", .help = "what it may spend in a month", ARGS_MONEY, .preset = "100"},
+    {"owner", "ADDRESS", .help = "the e-mail address of its first owner, who gets a printed link"},
     {"openai-key-file", "FILE", .help = "has the key of OpenAI (default: $OPENAI_API_KEY)"},
     {"openai-url", "URL", .help = "its base URL (default: $OPENAI_BASE_URL, else OpenAI's own)"},
     {"anthropic-key-file", "FILE",
@@ -333,7 +335,7 @@ static const struct args_option options[] = {
     {0}};
 const struct args_command cmd_setup = {
     .name = "setup",
-    .summary = "Sets Holdfast up on this machine, with prices, a budget and a key.",
+    .summary = "Sets Holdfast up on this machine, with prices, a budget, a key and an owner.",
     .run = run,
     .options = options,
     .notes = "On a terminal it asks for what flags and environment leave open. sudo drops the "

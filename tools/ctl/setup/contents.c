@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What a new ledger gets: prices, the courier's credential, an organisation, a budget and a key.
+ * What a new ledger gets: prices, the edge's credentials, an organisation, a budget and a key.
  * The steps use the other commands of holdfastctl. Each can be done twice.
  */
 #include "proto/base/check.h"
@@ -66,7 +66,7 @@ int setup_load_prices(struct setup *s)
 }
 
 /* The token was written with the other files, so it cannot be lost. */
-int setup_make_courier(struct setup *s)
+static int make_service(struct setup *s, const char *name, const char *file, uint32_t rights)
 {
     struct ctl *c = s->c;
     struct proto_command cmd = {.head.kind = PROTO_CMD_service_make};
@@ -74,17 +74,25 @@ int setup_make_courier(struct setup *s)
     yyjson_mut_val *out;
     char why[BASE_TYPED_WHY];
     const int rv = SETUP_CALL(s, &out, "service", "list");
-    if (rv != CTL_OK || has_row(out, "services", "name", "courier"))
+    if (rv != CTL_OK || has_row(out, "services", "name", name))
         return rv;
-    const struct disk_path path = disk_path(s->place.dir, "courier.token");
+    const struct disk_path path = disk_path(s->place.dir, file);
     char *token = base_typed_key_file(path.text, DISK_FILE_MAX, why);
     if (!token)
         return ctl_fail(c, CTL_USAGE, "files", "%s: %s", path.text, why);
-    cmd.body.service_make.name = proto_str_of("courier");
-    cmd.body.service_make.rights = PROTO_SERVICE_MAIL;
+    cmd.body.service_make.name = proto_str_of(name);
+    cmd.body.service_make.rights = rights;
     proto_key_hash(proto_str_of(token), &cmd.body.service_make.secret);
     base_typed_free(token);
     return ctl_command(c, &cmd, &reply);
+}
+
+int setup_make_services(struct setup *s)
+{
+    const int rv = make_service(s, "courier", "courier.token", PROTO_SERVICE_MAIL);
+    if (rv != CTL_OK || !disk_has(s->place.dir, "people.token")) /* an older version has begun */
+        return rv;
+    return make_service(s, "people", "people.token", PROTO_SERVICE_PEOPLE);
 }
 
 int setup_make_org(struct setup *s)
@@ -131,4 +139,25 @@ int setup_make_key(struct setup *s)
         return rv;
     (void)snprintf(s->key, sizeof s->key, "%s", setup_text(out, "api_key"));
     return disk_write(s->c, s->place.dir, SETUP_KEY_FILE, s->key, 0600);
+}
+
+/* Each run that is not finished invites again, so the link that it shows works. */
+int setup_invite_owner(struct setup *s)
+{
+    yyjson_mut_val *out;
+    char email[PROTO_ADDRESS_MAX + sizeof "--email="];
+    const char *org = setup_text(s->record, "org"), *owner = setup_text(s->record, "owner");
+    if (owner[0] == '\0')
+        return CTL_OK;
+    int rv = SETUP_CALL(s, &out, "member", "list", "--org", org);
+    if (rv != CTL_OK || has_row(out, "members", "email", owner))
+        return rv;
+    (void)snprintf(email, sizeof email, "--email=%s", owner);
+    rv = SETUP_CALL(s, &out, "member", "invite", "--org", org, email, "--role", "owner", "--mail",
+                    "no");
+    if (rv == CTL_OK) {
+        out_text(s->c, s->c->out, "owner", owner);
+        out_text(s->c, s->c->out, "owner_link", setup_text(out, "link"));
+    }
+    return rv;
 }

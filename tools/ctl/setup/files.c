@@ -31,15 +31,22 @@ static void print_edge(FILE *f, const struct setup *s)
             f, "; the container's host publishes this port on its loopback\nforwarded = true\n");
     if (setup_web_has_tls(s))
         disk_print(f, "cert = certs/edge-1-web.crt\nkey = certs/edge-1-web.key\n");
-    disk_print(f, "; seals the addresses of alerts\n"
+    disk_print(f, "; seals the addresses of people and of alerts\n"
                   "vault = vault.key\n"
                   "\n"
-                  "; Delivers alerts to webhooks. For mail, name a server and a sender.\n"
+                  "; Delivers alerts to webhooks. For mail, also of invitations, name a server and "
+                  "a sender.\n"
                   "[courier]\n"
                   "token_file = courier.token\n"
                   "vault = vault.key\n"
                   ";smtp = smtp://mail.example.com:587\n"
-                  ";from = Holdfast <alerts@example.com>\n");
+                  ";from = Holdfast <alerts@example.com>\n"
+                  "\n"
+                  "; Signs people in by password, and with a mail server by link.\n"
+                  "[people]\n"
+                  "token_file = people.token\n"
+                  "; whoever invites sees the link. Remove this once mail works\n"
+                  "show_links = yes\n");
     providers_print(f, &s->providers);
 }
 
@@ -76,6 +83,9 @@ static int write_secrets(struct setup *s, const char *draft)
     if (rv == CTL_OK)
         rv = ctl_new_token(s->c, disk_path(draft, "courier.token").text, proto_service_make,
                            &unused);
+    if (rv == CTL_OK)
+        rv =
+            ctl_new_token(s->c, disk_path(draft, "people.token").text, proto_service_make, &unused);
     return rv == CTL_OK ? providers_write_keys(s->c, &s->providers, draft) : rv;
 }
 

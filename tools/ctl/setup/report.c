@@ -232,6 +232,24 @@ static void say_clients(yyjson_mut_val *out)
               " needs OpenAI or a local server as a provider.");
 }
 
+static void say_dashboard(const struct setup *s, yyjson_mut_val *out)
+{
+    if (setup_text(out, "owner_link")[0]) {
+        say("\nThe dashboard. This link makes %s its owner. It works once, within 7 days:\n  %s\n",
+            setup_text(out, "owner"), setup_text(out, "owner_link"));
+        return;
+    }
+    if (setup_text(out, "link")[0])
+        say("\nThe dashboard (the link works once, within an hour):\n  %s\n"
+            "  For another link: %s\n",
+            setup_text(out, "link"), place_command(&s->place, "web").text);
+    else
+        say("\nFor a link to the dashboard: %s\n", place_command(&s->place, "web").text);
+    if (s->key[0] && !setup_text(s->record, "owner")[0])
+        say("  For an account of your own: %s\n",
+            place_command(&s->place, "member invite --role owner --email ADDRESS").text);
+}
+
 static void say_all(const struct setup *s, yyjson_mut_val *out)
 {
     yyjson_mut_val *row;
@@ -239,12 +257,7 @@ static void say_all(const struct setup *s, yyjson_mut_val *out)
     say_facts(s, out);
     if (setup_text(out, "curl")[0])
         say_clients(out);
-    if (setup_text(out, "link")[0])
-        say("\nThe dashboard (the link works once, within an hour):\n  %s\n"
-            "  For another link: %s\n",
-            setup_text(out, "link"), place_command(&s->place, "web").text);
-    else
-        say("\nFor a link to the dashboard: %s\n", place_command(&s->place, "web").text);
+    say_dashboard(s, out);
     yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(out, "notices"));
     while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
         say("%s%s\n", rows.idx == 1 ? "\n" : "", yyjson_mut_get_str(row));

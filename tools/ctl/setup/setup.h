@@ -32,7 +32,7 @@ struct setup {
     char host[SETUP_HOSTS_MAX][REACH_HOST_MAX]; /* how clients call it; the first is printed */
     unsigned n_hosts;
     bool forwarded; /* clients come through the loopback of a container's host */
-    /* Members: org (its UUID), name, budget, timer; of a local server: models, input, output; of a
+    /* Members: org (its UUID), name, budget, owner, timer; of a local server: models, input, output; of a
      * machine that joins: node; flags, as they were given; has_data, once the node has had them. */
     yyjson_mut_val *record;
     char key[PROTO_KEY_TEXT_LEN + 1]; /* "": this run shows none */
@@ -80,7 +80,8 @@ int setup_copy_join(struct setup *s, const char *draft);
 int setup_call_at(struct setup *s, const char *dir, yyjson_mut_val **out, const char *const *words);
 #define SETUP_CALL(s, out, ...)                                                                    \
     setup_call_at(s, (s)->place.dir, out, (const char *const[]){__VA_ARGS__, NULL})
-setup_step setup_load_prices, setup_make_courier, setup_make_org, setup_make_budget, setup_make_key;
+setup_step setup_load_prices, setup_make_services, setup_make_org, setup_make_budget,
+    setup_make_key, setup_invite_owner;
 
 /* ---- stands.c: what the configuration says ---- */
 struct setup_stands {

@@ -15,6 +15,7 @@ static const struct way {
 } ways[] = {
     {"org", "org create --name NAME --credit-line unlimited", .what = "to add an organisation"},
     {"budget", "budget put --budget 1 --limit DOLLARS", .what = "to change it"},
+    {"owner", "member invite --role owner --email ADDRESS", .what = "to add an owner"},
     {"openai-url", .what = "base_url of [provider openai]", .reloads = true},
     {"anthropic-url", .what = "base_url of [provider anthropic]", .reloads = true},
     {"local-url", .what = "base_url of [provider local]", .reloads = true},
