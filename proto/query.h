@@ -71,6 +71,7 @@ PROTO_DECLARE(query_head)
     X(25, invites, invite_row, access, none)                                                         \
     X(26, people, people_row, read, none)       /* one row: the settings of head.org */              \
     X(27, sessions, session_row, account, none) /* of the asking user */                             \
+    X(28, refusals, refusals_row, audit, none)  /* one row, of head.org */                           \
     /* one row, of which only the name and the calendar are set: what a key's reports need */        \
     X(29, calendar, org_row, read, call)                                                             \
     /* A key must ask for its own number in `usage` and `calls`. */                                  \
@@ -416,6 +417,13 @@ PROTO_DECLARE(item_row)
     F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \
     F(BIN, about, PROTO_SEALED_ADDRESS_MAX)
 PROTO_DECLARE(audit_row)
+
+/* Requests of the org's credentials that got FORBIDDEN in the last 24 hours, as far as this node has
+ * seen them. other_orgs: they named another org. rights: all others. */
+#define PROTO_FIELDS_refusals_row(F)                                                               \
+    F(U64, rights, 0)                                                                              \
+    F(U64, other_orgs, 0)
+PROTO_DECLARE(refusals_row)
 
 /* The whole state machine. */
 #define PROTO_FIELDS_totals_row(F)                                                                 \

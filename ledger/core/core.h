@@ -226,6 +226,10 @@ __attribute__((warn_unused_result)) int core_machine_trial(struct core_machine *
                                                            const void *command, size_t n,
                                                            int64_t now_us, bool idle,
                                                            struct proto_writer *refusal);
+/* The host has answered this command with a trial's refusal, and makes no entry of it. The machine
+ * counts that for the query `refusals`. Changes no record. */
+void core_machine_refused(struct core_machine *m, struct proto_str command,
+                          struct proto_str refusal, int64_t now_us);
 /* query: sealed by proto_query_seal. Writes the answer to w, which needs PROTO_ANSWER_MAX bytes at
  * most; a refusal is a code in it. now_us: the host's clock, which counts if it is after the last
  * entry's stamp. 0, or a final negative code. */

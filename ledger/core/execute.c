@@ -6,6 +6,7 @@
 #include "ledger/core/audit.h"
 #include "ledger/core/cluster.h"
 #include "ledger/core/dedup.h"
+#include "ledger/core/refusals.h"
 #include "ledger/core/upgrade.h"
 
 #include <errno.h>
@@ -126,6 +127,8 @@ void core_execute(struct core_machine *m, struct core_command *x)
         code = check_id(m, &x->c->head);
     if (code == PROTO_OK)
         code = find_sender(m, x);
+    if (code == PROTO_FORBIDDEN && !x->trial)
+        core_refusals_note(m, &x->who, &x->c->head.org);
     if (code != PROTO_OK) {
         core_answer(x, code);
         return;

@@ -88,6 +88,7 @@ void core_machine_free(struct core_machine *m)
     free(m->rows);
     free(m->long_row);
     free(m->texts);
+    free(m->refusals);
     free(m);
 }
 

@@ -6,6 +6,7 @@
 #include "ledger/core/account.h"
 #include "ledger/core/login.h"
 #include "ledger/core/page.h"
+#include "ledger/core/refusals.h"
 
 #include <errno.h>
 
@@ -69,6 +70,8 @@ static void answer(struct page *p, uint32_t usage_key, int64_t now_us)
         m->at.clock_us = core_on_clock(m, now_us);
     p->after = p->q->after < UINT32_MAX ? (uint32_t)p->q->after : UINT32_MAX;
     p->code = may_read(p, reader, usage_key);
+    if (p->code == PROTO_FORBIDDEN)
+        core_refusals_note(m, &p->who, &p->q->org);
     if (p->code == PROTO_OK && reader->rows)
         reader->rows(p);
     m->at.clock_us = clock_us;

@@ -23,6 +23,7 @@ struct core_machine {
         bool counted; /* false: nobody has needed the numbers yet */
         uint32_t all, mail;
     } channels; /* of all orgs; in memory only (courier.c) */
+    struct core_refusals *refusals; /* in memory only; NULL: there was none yet (refusals.h) */
     struct core_observer observer;
     struct core_group group; /* saved as a record after every entry */
     struct core_position at;

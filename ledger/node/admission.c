@@ -127,5 +127,9 @@ bool node_refuses(void *ctx, const struct request_command *c, struct proto_write
     }
     if (w->n > 0)
         (void)crowds_note(&n->crowds, c->lane, now->mono_ms);
+    if (w->n > 0 && c->doubted)
+        core_machine_refused(n->machine, (struct proto_str){(const char *)c->p, (uint32_t)c->n},
+                             (struct proto_str){(const char *)w->base, (uint32_t)w->n},
+                             now->wall_us);
     return w->n > 0;
 }

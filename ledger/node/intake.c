@@ -161,6 +161,7 @@ static void take_from(struct intake *in, struct lanes *l, size_t *bytes, int64_t
             continue;
         }
         if (refuses(in, c, refusal, &refusal_n)) {
+            c->doubted = true;
             lane_push(&in->fresh, c);
             continue;
         }

@@ -21,6 +21,7 @@ struct request_command {
     uint32_t n;
     bool urgent;  /* settle and release go before the others */
     bool heavy;   /* it changes many records and may take a millisecond */
+    bool doubted; /* a trial has refused it; the next one decides */
     bool judged;  /* it would not be refused, so it goes into the log (intake.h) */
     uint8_t lane; /* request_lane */
     enum request_state state;

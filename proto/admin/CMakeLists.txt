@@ -4,6 +4,6 @@ add_library(holdfast_admin STATIC alert.c audit.c budget.c channel.c guardrail.c
     advice.c advice_delivery.c advice_credit.c advice_names.c advice_same.c advice_spent.c advice_state.c advice_subjects.c names.c
     budget_put.c customer.c delivery.c export.c lookup.c openapi.c parameters.c price.c refusal.c token.c usage.c
     file_name.c org_zone.c period.c tzif.c zone_data.c
-    lines.c word_list.c
+    lines.c refusal_counts.c word_list.c
     account.c invite.c member.c person.c reader.c settings.c)
 target_link_libraries(holdfast_admin PUBLIC holdfast_args holdfast_proto holdfast_vault hf::yyjson hf::utf8proc)

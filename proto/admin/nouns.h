@@ -36,6 +36,7 @@
     X(token)                                                                                       \
     X(service)                                                                                     \
     X(audit)                                                                                       \
+    X(refusals)                                                                                    \
     X(whoami)
 
 #define X(name) extern const struct admin_noun admin_##name;
