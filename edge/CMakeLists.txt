@@ -31,7 +31,8 @@ add_library(holdfast_edge STATIC
     journal/file.c journal/journal.c journal/leftover.c
     mirror/keys.c mirror/listed.c mirror/price_table.c mirror/prices.c mirror/refusals.c
     mirror/rules.c mirror/spelling.c
-    people/people.c people/service.c
+    people/counts.c people/letters.c people/link.c people/password.c people/people.c people/prover.c
+    people/service.c people/sign_up.c people/throttle.c people/ticket.c
     people/oidc.c people/sso.c people/sso_config.c people/sso_flow.c people/sso_rules.c
     people/sso_use.c people/sso_visit.c
     serve/door.c serve/health.c serve/identity.c serve/model_facts.c serve/models.c serve/paths.c
@@ -49,7 +50,7 @@ add_subdirectory(probe)
 add_subdirectory(serve)
 add_subdirectory(translate)
 target_link_libraries(holdfast_edge PUBLIC holdfast_admin holdfast_http holdfast_client holdfast_metrics holdfast_proto holdfast_vault hf::curl
-                                           holdfast_scan hf::sodium hf::yyjson hf::uv)
+                                           holdfast_scan hf::sodium hf::utf8proc hf::yyjson hf::uv)
 
 add_subdirectory(web)
 target_link_libraries(holdfast_edge PUBLIC holdfast_web)

@@ -10,6 +10,7 @@
 #include "edge/courier/courier.h"
 #include "edge/journal/journal.h"
 #include "edge/mirror/refusals.h"
+#include "edge/people/counts.h"
 #include "edge/probe/authorities.h"
 #include "edge/probe/names.h"
 #include "edge/probe/probe.h"
@@ -137,6 +138,7 @@ static void write_metrics(void *arg, struct metrics_text *t)
     edge_metrics_print(t, &g->config->targets, &ends, edge->metrics, edge->n_workers,
                        HOLDFAST_VERSION);
     edge_generation_release(g);
+    people_counts_put(t);
     metrics_reloads_put(t, "edge", &edge->reload.counts);
 }
 

@@ -173,11 +173,16 @@ static void close_all(struct edge_worker *w)
     uv_close((uv_handle_t *)&w->tick, NULL);
 }
 
+static bool is_drained(const struct edge_worker *w)
+{
+    return w->drained && edge_admin_is_idle(&w->admin) && people_is_idle(&w->admin);
+}
+
 static void advance(struct edge_worker *w)
 {
     uint64_t now_ms = uv_now(&w->loop);
     bool over = now_ms >= w->phase_until_ms || atomic_load(&w->stops) > 1;
-    if (w->phase == PHASE_DRAIN && ((w->drained && edge_admin_is_idle(&w->admin)) || over)) {
+    if (w->phase == PHASE_DRAIN && (is_drained(w) || over)) {
         people_close(&w->admin);
         edge_admin_close(&w->admin);
         http_server_close(w->server, NULL, NULL); /* cuts the clients that are left */

@@ -59,6 +59,7 @@ struct admin_call {
     char cookie[ADMIN_COOKIE_MAX]; /* for Set-Cookie; "": none */
     char other_cookie[ADMIN_COOKIE_MAX];
     char retry_after[12];          /* seconds, for Retry-After; the same */
+    uint64_t began_ms;             /* set by edge/people, when it counts the call */
     /* What a route keeps between its steps. `release` frees it with the call, unless it is NULL. */
     void *own;
     void (*release)(void *own);

@@ -4,7 +4,7 @@
  *   token_file = people.token     of a service with the right `people`
  *   sign_up = closed              or open, or domains: example.com, example.org
  *   sign_ups_a_day = 200
- *   show_links = yes              whoever invites sees the link
+ *   show_links = true             whoever invites sees the link
  */
 #ifndef HOLDFAST_EDGE_BASE_PEOPLE_CONFIG_H
 #define HOLDFAST_EDGE_BASE_PEOPLE_CONFIG_H

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/people/people.h"
 
-#include "edge/people/service.h"
+#include "edge/people/link.h"
+#include "edge/people/password.h"
+#include "edge/people/sign_up.h"
 #include "edge/people/sso.h"
 
 #include <errno.h>
@@ -21,6 +23,12 @@ static void serve_methods(struct admin_call *c)
 
 static const struct admin_route routes[] = {
     {"/admin/v1/sign-in/methods", "GET", serve_methods},
+    {"/admin/v1/sign-in/password", "POST", people_password_use},
+    {"/admin/v1/sign-in/link", "POST", people_link_ask},
+    {"/admin/v1/sign-up/ask", "POST", people_link_ask_sign_up},
+    {"/admin/v1/sign-up/show", "POST", people_sign_up_show},
+    {"/admin/v1/sign-up/finish", "POST", people_sign_up_finish},
+    {"/admin/v1/account/password", "POST", people_password_set},
     {"/admin/v1/sso/start", "POST", sso_start},
     {"/admin/v1/sso/finish", "POST", sso_finish},
     {0},
@@ -34,17 +42,30 @@ int people_open(struct edge_admin *port, uv_loop_t *loop, char error[BASE_CONF_E
         return -ENOMEM;
     p->port = port;
     p->loop = loop;
-    p->cred = port->config->people.cred;
+    people_service_open(p);
+    people_prover_init(&p->prover, loop);
+    people_throttle_init(&p->failures, PEOPLE_FAILURES_MAX);
+    people_links_init(p);
     port->people = p;
     port->more_routes = routes;
     port->more_pages = sso_callback_reply;
     return sso_open(p);
 }
 
+bool people_is_idle(const struct edge_admin *port)
+{
+    return port->people == NULL || people_links_are_idle(port->people);
+}
+
 void people_close(struct edge_admin *port)
 {
-    if (port->people != NULL)
-        sso_close(port->people);
+    struct people *p = port->people;
+    if (p == NULL)
+        return;
+    people_service_close(p);
+    people_prover_close(&p->prover);
+    people_links_close(p);
+    sso_close(p);
 }
 
 void people_free(struct edge_admin *port)

@@ -11,6 +11,8 @@
  * missing. 0, or a negative errno with the cause in error. */
 __attribute__((warn_unused_result)) int people_open(struct edge_admin *port, uv_loop_t *loop,
                                                     char error[BASE_CONF_ERROR]);
+/* Whether an edge that drains has sent its mails. */
+bool people_is_idle(const struct edge_admin *port);
 /* Call it before the port is closed. Ends the calls that wait for something else than the ledger. */
 void people_close(struct edge_admin *port);
 /* After the loop has ended. */

@@ -6,18 +6,54 @@
 #define HOLDFAST_EDGE_PEOPLE_SERVICE_H
 
 #include "edge/admin/call.h"
+#include "edge/people/prover.h"
+#include "edge/people/throttle.h"
+#include "proto/address.h"
+
+enum { PEOPLE_LEDGER_MS = 10000 }; /* for a command that no request waits for */
 
 /* c->port->people */
 struct people {
     struct edge_admin *port;
     uv_loop_t *loop;
-    struct sso *sso;        /* NULL: there is no section [sso] */
-    struct proto_hash cred; /* of the service */
+    struct sso *sso; /* NULL: there is no section [sso] */
+    bool closed;
+    /* service.c */
+    struct courier_secrets secrets; /* cred is the service's */
+    unsigned trouble;               /* the code with which the ledger refuses it; PROTO_OK: none */
+    uv_timer_t look;                /* runs until a check has passed */
+    bool checking;
+    uint64_t check_ms, renew_ms; /* not before these times of the loop */
+    /* password.c */
+    struct people_prover prover;
+    struct people_throttle failures;
+    /* link.c */
+    TAILQ_HEAD(, people_mail) mails; /* the oldest first */
+    unsigned n_mails;
+    uv_timer_t mail_turn;
+    struct people_throttle asks;
 };
 
-/* Checks that our own page asks, and that this edge can sign people in. Gives c->command the
- * service's credential. admin_call_vault is not NULL afterwards. false: the call has failed. */
+void people_service_open(struct people *p);
+void people_service_close(struct people *p);
+/* Takes the code of a refused command of the service. true: the service itself is the cause. */
+bool people_service_note(struct people *p, unsigned code);
+
+/* ---- calls. false: the call has failed ---- */
+/* Whether this edge can sign people in. */
+bool people_call_is_served(struct admin_call *c);
+/* The same, and that our own page asks. Gives c->command the service's credential and a new id.
+ * admin_call_vault is not NULL afterwards. */
 bool people_call_begin(struct admin_call *c);
+/* Reads `email` of the body. */
+bool people_call_address(struct admin_call *c, char out[PROTO_ADDRESS_MAX + 1]);
+/* address: NULL: whether anybody may. */
+bool people_call_may_sign_up(struct admin_call *c, const char *address);
+/* Counts a try of the sender, at c->began_ms. what: for the refusal, behind "too many". */
+bool people_call_counts(struct admin_call *c, struct people_throttle *t, struct proto_str sender,
+                        const char *what);
+/* Sets Retry-After. */
+void people_call_retry_in(struct admin_call *c, uint64_t wait_ms);
 /* Fails with the ledger's refusal of a command that the service has sent. */
 void people_call_refused(struct admin_call *c, const struct proto_result *result);
 /* For admin_call_submit after admin_session_make: answers with the cookie, or with the refusal. */
