@@ -24,7 +24,7 @@ bool oidc_url_valid(const char *url, bool plain)
     return n > 0 && memchr(host, '@', n) == NULL && strlen(url) <= OIDC_URL_MAX;
 }
 
-void oidc_put_escaped(struct proto_text *t, const char *text)
+static void put_escaped(struct proto_text *t, const char *text)
 {
     static const char plain[] =
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
@@ -53,7 +53,7 @@ void oidc_put_base64url(struct proto_text *t, const void *bytes, size_t n)
 static void put_parameter(struct proto_text *t, const char *before, const char *value)
 {
     proto_text_put(t, before);
-    oidc_put_escaped(t, value);
+    put_escaped(t, value);
 }
 
 static bool is(yyjson_val *value, const char *text)

@@ -41,7 +41,6 @@ struct oidc_secrets {
 
 /* Whether it is https://, or http:// on loopback if `plain`; and has no login, fragment or blank. */
 bool oidc_url_valid(const char *url, bool plain);
-void oidc_put_escaped(struct proto_text *t, const char *text); /* percent-encoded */
 void oidc_put_base64url(struct proto_text *t, const void *bytes, size_t n);
 
 void oidc_put_discovery_url(struct proto_text *t, const struct oidc_client *client);

@@ -138,9 +138,9 @@ bool sso_callback_reply(struct http_request *req)
     char location[OIDC_MESSAGE_MAX];
     struct proto_text t = proto_text_over(location, sizeof location);
     proto_text_put(&t, "/#/sso/");
-    const bool passes = has_state_of(query, path + strlen(SSO_CALLBACK)) &&
-                        3 * strlen(query) < sizeof location - t.n;
-    oidc_put_escaped(&t, passes ? query : "error=invalid_request&state=none");
+    const bool passes =
+        has_state_of(query, path + strlen(SSO_CALLBACK)) && strlen(query) < t.cap - t.n;
+    proto_text_put(&t, passes ? query : "error=invalid_request&state=none");
     const struct http_header headers[] = {
         {"Location", location}, {"Cache-Control", "no-store"}, {"Referrer-Policy", "no-referrer"}};
     http_reply(req, 303, headers, sizeof headers / sizeof *headers, "", 0);

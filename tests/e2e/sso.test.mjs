@@ -8,6 +8,7 @@ import { SECRET, startProvider } from './lib/oidc.mjs';
 import { join, secretOf, signedIn, startWithPeople, stranger } from './lib/people.mjs';
 import { freePorts, program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
+import { startSocks } from './lib/proxy.mjs';
 import { Tenant, importPrices, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -22,11 +23,13 @@ team.gone = groups:gone`;
 
 const corp = await startProvider({ after });
 const plain = await startProvider({ after }, { method: 'client_secret_post', thin: false });
-const sections = (conf) => corp.section(conf, RULES) + plain.section(conf, 'org = beta', 'plain')
+const proxied = [];
+const proxy = `proxy = socks5h://127.0.0.1:${await startSocks({ after }, proxied)}`;
+const sections = (conf) => corp.section(conf, RULES) + plain.section(conf, `org = beta\n${proxy}`, 'plain')
     + corp.section(conf, 'org = nobody\ntimeout_ms = 60000', 'spare') + corp.section(conf, 'org = acme\ntimeout_ms = 100', 'hasty')
-    + corp.section(conf, 'org = acme', 'slash').replace(corp.issuer, `${corp.issuer}/`)
+    + corp.section(conf, 'org = acme', 'unused') + corp.section(conf, 'org = acme', 'slash').replace(corp.issuer, `${corp.issuer}/`)
     + corp.section(conf, 'org = acme', 'untrusted').replace(corp.ca, plain.ca);
-const { cluster, url } = await startWithPeople({ after }, { mail: false, edges: 2, edit: (conf) => conf + sections(conf) });
+const { cluster, url } = await startWithPeople({ after }, { people: 'show_links = true', mail: false, edges: 2, edit: (conf) => conf + sections(conf) });
 await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.001' }) });
 const acme = await Tenant.create(cluster, 'acme', { deposit: '10' });
 const beta = await Tenant.create(cluster, 'beta');
@@ -43,7 +46,7 @@ async function visit(account, { name = 'corp', from = stranger(url), form = { ac
 
 async function posted(callback) {
     const location = (await fetch(callback, { redirect: 'manual' })).headers.get('location');
-    return Object.fromEntries(new URLSearchParams(decodeURIComponent(location.match(/^\/#\/sso\/(.*)/)[1])));
+    return Object.fromEntries(new URLSearchParams(location.match(/^\/#\/sso\/(.*)/)[1]));
 }
 
 /** The answer of sso/finish for somebody who has these claims, and the address ACCOUNT@example.com. */
@@ -229,28 +232,30 @@ test('a section without rules admits invited people, with the role of their invi
     await invite(beta, 'jon@example.com', 'admin');
     assert.equal((await whoIs('jon', {}, { name })).role, 'admin');
     assert.ok(!plain.seen.includes('/me'), 'the ID token had all claims');
+    assert.equal(proxied.length, plain.seen.filter((path) => /token|well-known/.test(path)).length, 'the edge has used its proxy');
 
     const link = secretOf((await invite(beta, 'kim@example.org', 'viewer')).link);
     const who = await whoIs('kim', { email: undefined }, { name, invite: link });
     assert.deepEqual([who.org_name, who.email, who.role, who.sso], ['beta', 'kim@example.org', 'viewer', true]);
-    assert.ok([401, 410].includes((await stranger(url).send('sso/start', { name, invite: link })).status));
+    refused(await stranger(url).send('sso/start', { name, invite: link }), 'INVITE_ENDED', /ask for a new one/);
 });
 
 test('with sso_only an invitation is accepted by SSO alone', async () => {
     const owner = await join(cluster, 'beta', 'lea@example.com', 'owner');
     assert.equal((await owner.send('settings/set', { sso_only: true })).code, 'SSO_REQUIRED');
-    await (await signIn('lea', {}, { name: 'plain', from: owner, attach: true })).ok('settings/set', { sso_only: true });
-    const token = secretOf((await invite(beta, 'max@example.com')).link);
+    const lea = await signIn('lea', {}, { name: 'plain', from: owner, attach: true });
+    await lea.ok('settings/set', { sso_only: true });
+    const token = secretOf((await lea.ok('member/invite', { email: 'max@example.com', role: 'member', mail: false })).link);
     assert.equal((await stranger(url).send('invite/accept', { token })).code, 'SSO_REQUIRED');
     assert.equal((await whoIs('max', {}, { name: 'plain', invite: token })).email, 'max@example.com');
 });
 
 test('a provider that is wrong, hangs or is down costs only its own sign-ins', async (t) => {
-    const start = (name, from = stranger(url)) => from.send('sso/start', { name });
+    const start = (name) => stranger(url).send('sso/start', { name });
     refused(await start('slash'), 'sso_provider', new RegExp(`calls itself '${corp.issuer}'`));
     refused(await start('untrusted'), 'sso_provider', /certificate/);
     corp.after = ({ body }) => { body.token_endpoint = body.token_endpoint.replace('https:', 'http:'); };
-    await until('an answer within 100 ms', async () => /token_endpoint is no https URL/.test((await start('hasty')).text));
+    refused(await start('unused'), 'sso_provider', /token_endpoint is no https URL/);
     corp.after = undefined;
 
     const { api_key: key } = await acme.key('shared');
