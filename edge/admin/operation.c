@@ -46,6 +46,8 @@ static void on_page(struct admin_call *c, const struct ledger_answer *a)
         yyjson_mut_val *to = op->rows ? yyjson_mut_arr_add_obj(c->doc, list) : c->out;
         admin_write_row(c->doc, to, op, &c->query, &row, admin_call_vault(c));
     }
+    if (op->query == PROTO_QUERY_whoami)
+        yyjson_mut_obj_add_strcpy(c->doc, c->out, "api_url", c->port->config->web.api_url);
     if (admin_is_report(op))
         admin_period_write(&c->report.period, c->doc, c->out, op);
     if (op->rows && a->answer->next != 0)

@@ -347,6 +347,8 @@ static int read_all(struct base_conf *conf, struct edge_config *c, char *error)
     if (rc == 0)
         rc = sso_config_read(&c->sso, conf, c->people.enabled ? c->web.url : NULL, error);
     if (rc == 0)
+        rc = edge_web_config_read_api(&c->web, conf, c->tls_cert != NULL, c->port, error);
+    if (rc == 0)
         rc = base_conf_done(conf, error);
     if (rc == 0)
         rc = note_fixed(conf, c, error);

@@ -101,6 +101,38 @@ int edge_web_config_read(struct edge_web_config *c, struct base_conf *conf, bool
     return rc == 0 ? read_vault(c, conf, error) : rc;
 }
 
+/* People paste it into a shell, so it has no character that a shell would act on. */
+static bool is_base_url(const char *url)
+{
+    static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+                                "0123456789-._%:/[]";
+    const size_t n = strlen(url);
+    const size_t host = strncmp(url, "https://", 8) == 0  ? 8
+                        : strncmp(url, "http://", 7) == 0 ? 7
+                                                          : n;
+    return host < n && url[host] != '/' && strspn(url, plain) == n && url[n - 1] != '/' &&
+           strcmp(url + n - 3, "/v1") != 0;
+}
+
+int edge_web_config_read_api(struct edge_web_config *c, struct base_conf *conf, bool tls,
+                             uint16_t port, char error[BASE_CONF_ERROR])
+{
+    if (c->host[0] == '\0')
+        return 0;
+    const char *given = base_conf_get(conf, section, "api_url");
+    if (given != NULL && !is_base_url(given))
+        return base_conf_fail(conf, section, "api_url", error,
+                              "expected an address without / or /v1 at its end, as "
+                              "https://llm.example.com");
+    if (given != NULL)
+        return base_conf_text(conf, section, "api_url", c->api_url, sizeof c->api_url, error);
+    const char *host = c->url + strlen(c->secure ? "https://" : "http://");
+    const size_t n = host[0] == '[' ? strcspn(host, "]") + 1 : strcspn(host, ":");
+    (void)snprintf(c->api_url, sizeof c->api_url, "%s://%.*s:%u", tls ? "https" : "http", (int)n,
+                   host, port);
+    return 0;
+}
+
 void edge_web_config_close(struct edge_web_config *c)
 {
     http_tls_free(c->tls);

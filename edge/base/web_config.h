@@ -13,6 +13,7 @@ struct edge_web_config {
     char host[256]; /* "": this edge has no such port */
     uint16_t port;
     char url[256];        /* as browsers write it in Origin */
+    char api_url[272];    /* of the port for LLM calls, as clients write it; without /v1 */
     bool secure;          /* it begins with https */
     struct http_tls *tls; /* NULL: plain HTTP */
     char *cert_file;      /* NULL: the same */
@@ -25,6 +26,11 @@ struct edge_web_config {
 __attribute__((warn_unused_result)) int edge_web_config_read(struct edge_web_config *c,
                                                              struct base_conf *conf, bool proxied,
                                                              char error[BASE_CONF_ERROR]);
+/* After that, for api_url. tls, port: those of the edge's port for LLM calls. */
+__attribute__((warn_unused_result)) int edge_web_config_read_api(struct edge_web_config *c,
+                                                                 struct base_conf *conf, bool tls,
+                                                                 uint16_t port,
+                                                                 char error[BASE_CONF_ERROR]);
 void edge_web_config_close(struct edge_web_config *c);
 
 #endif
