@@ -45,16 +45,16 @@ export const minute = times({ ...DAY, ...CLOCK });
 export const second = times({ ...DAY, ...CLOCK, second: '2-digit' });
 
 export const SCOPES = {
-    org: 'Whole organisation', team: 'Team', key: 'Key', customer: 'Customer', user: 'User', agent: 'Agent',
+    org: 'Whole organisation', team: 'Team', key: 'Key', member: 'Member', customer: 'Customer', user: 'User', agent: 'Agent',
     session: 'Session', env: 'Environment', model: 'Model',
 };
 
 /** Whom a budget, limit or guardrail is for: "Team Research", "Each customer". */
-export function whose({ scope, name }) {
+export function whose({ scope, name, email }) {
     if (scope === 'org') {
         return SCOPES.org;
     }
-    return name === '*' ? `Each ${SCOPES[scope].toLowerCase()}` : `${SCOPES[scope]} ${name}`;
+    return name === '*' ? `Each ${SCOPES[scope].toLowerCase()}` : `${SCOPES[scope]} ${email || name}`;
 }
 
 export const keyName = (key) => key.label || `Key ${key.public}`;

@@ -2,6 +2,7 @@
 // What the pages about spend share: questions to the usage store, names of its rows, filters, the chart.
 import { get, getAll, numbered, url } from './api.js';
 import { count, dollars, minute, money, roughly, sum, zone } from './format.js';
+import { addressOf } from './people.js';
 import { link, linkHere } from './route.js';
 import { chart } from './ui/chart.js';
 import { h } from './ui/dom.js';
@@ -11,8 +12,8 @@ import { banner, empty, muted } from './ui/parts.js';
 const SERIES_MAX = 5;
 
 export const DIMENSIONS = {
-    team: 'Team', key: 'Key', customer: 'Customer', model: 'Model', provider: 'Provider', user: 'User', agent: 'Agent',
-    session: 'Session', env: 'Environment',
+    team: 'Team', member: 'Member', key: 'Key', customer: 'Customer', model: 'Model', provider: 'Provider', user: 'User',
+    agent: 'Agent', session: 'Session', env: 'Environment',
 };
 
 const tokens = (row) => row.input_tokens + row.output_tokens;
@@ -65,9 +66,15 @@ export const csvButton = (path, period, query) => h('a.button', {
 }, icon('download'), 'Export CSV');
 
 /** The value by which a filter finds the calls of a row. Teams and keys may share a name. */
-const idOf = (row, by) => (row[`${by}_number`] ? `#${row[`${by}_number`]}` : row[by]);
+function idOf(row, by) {
+    const number = row[by === 'member' ? by : `${by}_number`];
+    return number ? `#${number}` : row[by] || '';
+}
 
 export function nameOf(row, by) {
+    if (by === 'member' && !row.other) {
+        return row.member ? addressOf(row) : 'Shared keys';
+    }
     return row.other ? 'All others' : row[by] || idOf(row, by) || `No ${DIMENSIONS[by].toLowerCase()}`;
 }
 
@@ -80,8 +87,9 @@ export const filtersOf = (query) => Object.fromEntries(Object.entries(query).fil
 
 /** The filters in force. A click removes one. */
 export const filterChips = (filters) => Promise.all(Object.entries(filters).map(async ([by, id]) => {
-    const record = ['team', 'key'].includes(by) && (await numbered(by, [Number(id.slice(1))])).find((row) => `#${row[by]}` === id);
-    const text = `${DIMENSIONS[by]}: ${record?.name || record?.label || id}`;
+    const record = by === 'member' ? await get('member/show', { member: id })
+        : ['team', 'key'].includes(by) && (await numbered(by, [Number(id.slice(1))])).find((row) => `#${row[by]}` === id);
+    const text = `${DIMENSIONS[by]}: ${record?.email || record?.name || record?.label || id}`;
     return h('a.chip', { href: linkHere({ [by]: undefined, after: undefined }), 'aria-label': `Remove the filter ${text}` }, `${text} ×`);
 }));
 

@@ -12,7 +12,9 @@ import { customersPage } from './pages/customers.js';
 import { guardrailsPage } from './pages/guardrails.js';
 import { keysPage } from './pages/keys.js';
 import { limitsPage } from './pages/limits.js';
+import { membersPage } from './pages/members.js';
 import { modelsPage } from './pages/models.js';
+import { myKeysPage } from './pages/my-keys.js';
 import { overviewPage, pausedBanner } from './pages/overview.js';
 import { settingsPage } from './pages/settings.js';
 import { teamsPage } from './pages/teams.js';
@@ -27,6 +29,7 @@ import { leave } from './ui/ways.js';
 
 /** In the order of the menu. A page with a `group` begins one. needs: the rights without which it is absent. */
 export const PAGES = [
+    { name: 'my-keys', title: 'My keys', render: myKeysPage, group: 'Mine', needs: ['account'] },
     { name: 'overview', title: 'Overview', render: overviewPage, group: 'Spend' },
     { name: 'teams', title: 'Teams', render: teamsPage },
     { name: 'customers', title: 'Customers', render: customersPage },
@@ -37,6 +40,7 @@ export const PAGES = [
     { name: 'keys', title: 'API keys', render: keysPage },
     { name: 'limits', title: 'Rate limits', render: limitsPage },
     { name: 'guardrails', title: 'Guardrails', render: guardrailsPage },
+    { name: 'members', title: 'Members', render: membersPage },
     { name: 'access', title: 'Access', render: accessPage, needs: ['access'] },
     { name: 'settings', title: 'Settings', render: settingsPage, needs: ['access'] },
     { name: 'alerts', title: 'Alerts', render: alertsPage, group: 'History' },

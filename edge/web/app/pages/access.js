@@ -2,16 +2,18 @@
 // Admin tokens: who can sign in, or use the admin API.
 import { list, post } from '../api.js';
 import { date } from '../format.js';
+import { h } from '../ui/dom.js';
 import { ask, choiceField, reasonField, secretBox, sideBySide, tell, textField } from '../ui/form.js';
 import { secondName } from '../ui/names.js';
-import { addButton, card, empty, heading, named, rowActions, table } from '../ui/parts.js';
+import { addButton, badge, card, empty, heading, named, rowActions, table } from '../ui/parts.js';
 
 const ROLES = { viewer: 'Only look', admin: 'Look and change' };
 const EXPIRY = { '90d': 'In 90 days', '7d': 'In 7 days', '365d': 'In a year' };
 
-const create = (second = secondName('token')) => ask({
+const create = (me, second = secondName('token')) => ask({
     title: 'New admin token',
-    about: 'For safety this works only in the first 15 minutes after you signed in by a link.',
+    about: me.member ? 'It works only while you are an owner or an admin.'
+        : 'For safety this works only in the first 15 minutes after you signed in by a link.',
     fields: [
         textField('label', 'For whom', { required: true, hint: 'The audit log shows this name.' }),
         sideBySide(choiceField('role', 'Rights', ROLES), choiceField('expires', 'Expires', EXPIRY)),
@@ -32,15 +34,23 @@ const revoke = ({ token, label }) => ask({
     done: 'Token revoked.',
 });
 
-export const accessPage = async () => [
-    heading('Access', 'People sign in here with an admin token. Scripts use one for the admin API.', addButton('New token', () => create())),
+const status = (token) => (token.stopped
+    ? [badge('Stopped', 'warn'), h('div.note.failure', 'Its maker is no owner or admin now.')]
+    : Date.parse(token.expires) <= Date.now() && badge('Expired')) || badge('Active', 'good');
+
+// A token's session has a label. It cannot make another token.
+export const accessPage = async ({ me }) => [
+    heading('Access', 'Admin tokens: for scripts that use the admin API, and for people without an account.',
+        !me.label && addButton('New token', () => create(me))),
     card({}, table([
         ['For whom', (token) => named(token.label)],
         ['Rights', (token) => ROLES[token.role]],
-        ['Created', (token) => date(token.created)],
+        ['Status', status],
+        ['Created', (token) => [date(token.created), Boolean(token.made_by) && h('div.note', `By ${token.made_by}`)]],
         ['Expires', (token) => (token.expires ? date(token.expires) : 'Never')],
         ['Actions', (token) => rowActions(token.label, { Revoke: () => revoke(token) }), 'buttons'],
     ], (await list('token')).filter((token) => !token.revoked), {
-        ifEmpty: empty('No admin tokens', 'A link signs you in only once. Create a token to come back tomorrow.'),
+        ifEmpty: empty('No admin tokens', me.member ? 'Create one for a script or an auditor.'
+            : 'A link signs you in only once. To come back tomorrow, create a token, or invite yourself on the page Members.'),
     })),
 ];

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Who changed what. The ledger writes a record's state as words and name=value pairs.
 import { get, numbered } from '../api.js';
-import { capital, clock, date, exactDollars, keyName, second, zone } from '../format.js';
+import { capital, clock, count, date, exactDollars, keyName, second, zone } from '../format.js';
 import { csvButton } from '../report.js';
 import { h } from '../ui/dom.js';
-import { card, empty, heading, muted, named, pager, table } from '../ui/parts.js';
+import { card, empty, figure, heading, muted, named, pager, table } from '../ui/parts.js';
 import { budgetName } from './budgets.js';
 
 const NOUNS = { org: 'organisation', channel: 'alert recipient', limit: 'rate limit', token: 'admin token', link: 'sign-in link' };
@@ -13,11 +13,21 @@ const ACTIONS = {
     deposit: 'Money added', grant: 'Credit granted', refund: 'Money refunded', adjust: 'Charge corrected',
     chargeback: 'Payment taken back', org_pause: 'All calls paused', org_resume: 'Calls resumed',
     session_start: 'Signed in', session_end: 'Signed out', org_open: 'Opened by the operator',
+    invite_make: 'Person invited', invite_revoke: 'Invitation revoked', invite_accept: 'Invitation accepted',
+    member_leave: 'Member left', member_link: 'Sign-in link created', account_set: 'Account changed', people_set: 'Settings changed',
+    password_use: 'Signed in', sso_use: 'Signed in', sessions_end: 'Sessions ended', org_found: 'Organisation founded',
 };
 const WORDS = {
     label: 'name', soft: 'soft limit', rpm: 'calls a minute', tpm: 'tokens a minute', parallel: 'calls at once', public: 'key id',
     org: 'whole organisation', env: 'environment', pii: 'personal data', hard_block: 'refuses calls', auto_downgrade: 'cheaper model',
+    by: 'with', sso: 'single sign-on', sso_only: 'single sign-on only', link_shown: 'the link was shown', no_password: 'password removed',
+    invite_days: 'days of an invitation', key_days: 'days of keys without sign-in', ended: 'session',
 };
+const METHODS = {
+    mail: 'a mailed link', operator: 'the operator’s link', password: 'a password', sso: 'single sign-on', invitation: 'an invitation',
+    sign_up: 'a sign-up link',
+};
+const SSO_REFUSED = 'no rule matches'; // this state is a sentence
 
 /** "key_rotate" is "Key rotated". */
 function actionName(action) {
@@ -43,6 +53,9 @@ function change(entry, names) {
     const [before, after] = [pairs(entry.before), pairs(entry.after)];
     const wasEdited = [...before.keys()].some((name) => after.has(name));
     const item = ([name, value]) => {
+        if (entry.about && (name === 'member' || name === 'invite')) {
+            return null; // the address stands under the action
+        }
         const title = name.startsWith('"') ? plain(name) : WORDS[name] ?? name.replaceAll('_', ' ');
         const show = (text) => names[name]?.get(text) ?? plain(text);
         const pair = value ? [muted(`${title} `), show(value)] : title;
@@ -59,22 +72,37 @@ function change(entry, names) {
     return h('ul.pairs', [...new Map([...(isRecord ? before : []), ...after])].map(item));
 }
 
-export async function auditPage({ query }) {
-    const { audit, next } = await get('audit', { latest: 'yes', after: query.after });
+function sender({ who, email, member, role, ip }) {
+    const person = email || (member > 0 && `Member #${member}`);
+    return named(who || person || capital(role), [
+        Boolean(who || person) && h('div', who ? `${capital(role)} token${person ? ` of ${person}` : ''}` : capital(role)), ip]);
+}
+
+const refusalsCard = (refusals) => refusals && card({ title: 'Refused in the last 24 hours' }, h('dl.signals.few',
+    figure('Beyond their role', count(refusals.rights), 'Requests that the sender’s role does not allow'),
+    figure('For another organisation', count(refusals.other_orgs), 'Requests from here that named another one')));
+
+export async function auditPage({ query, can }) {
+    const [{ audit, next }, refusals] = await Promise.all([get('audit', { latest: 'yes', after: query.after }),
+        get('refusals').catch(() => null)]); // the trail does not depend on these counts
+    const isRefusal = (entry) => entry.after.startsWith(SSO_REFUSED);
     const states = audit.flatMap((entry) => [pairs(entry.before), pairs(entry.after)]);
     const [teams, keys, budgets] = await Promise.all(['team', 'key', 'budget']
         .map((noun) => numbered(noun, states.map((state) => Number(state.get(noun))))));
     const names = {
-        team: new Map(teams.map((team) => [String(team.team), team.name])),
+        by: new Map(Object.entries(METHODS)),
+        team: new Map([['0', 'none'], ...teams.map((team) => [String(team.team), team.name])]),
         key: new Map(keys.map((key) => [String(key.key), keyName(key)])),
         budget: new Map(budgets.map((budget) => [String(budget.budget), budgetName(budget)])),
     };
     return [
-        heading('Audit log', 'Every change to money and settings. Entries cannot be edited or deleted.', csvButton('audit')),
+        heading('Audit log', 'Every change to money, people and settings. Entries cannot be edited or deleted.', can('export') && csvButton('audit')),
+        refusalsCard(refusals),
         card({}, table([
-            ['Action', (entry) => named(actionName(entry.action)), 'when'],
-            ['Details', (entry) => [change(entry, names), entry.reason && h('div.note', `Reason: ${entry.reason}`)], 'wide'],
-            ['By', (entry) => [entry.who || capital(entry.role), h('div.note', entry.ip)], 'when'],
+            ['Action', (entry) => named(isRefusal(entry) ? 'Sign-in refused' : actionName(entry.action), entry.about)],
+            ['Details', (entry) => [isRefusal(entry) ? capital(entry.after) : change(entry, names),
+                entry.reason && h('div.note', `Reason: ${entry.reason}`)], 'wide'],
+            ['By', sender, 'who'],
             [`Time (${zone()})`, (entry) => second(entry.time), 'when'],
         ], audit, { ifEmpty: empty('No older entries') }), pager(next)),
     ];

@@ -4,14 +4,14 @@ import { get, list, post } from '../api.js';
 import { SCOPES, dollars, minute, money, percent, whose, zone } from '../format.js';
 import { h } from '../ui/dom.js';
 import { ask, checkField, choiceField, moneyField, numberField, onlyIf, reasonField, sideBySide, textField } from '../ui/form.js';
-import { doneWithNotice, isNearMiss, nameField, nameWarning, secondName } from '../ui/names.js';
+import { doneWithNotice, isNearMiss, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
 import { addButton, badge, bar, card, empty, heading, muted, named, rowActions, table } from '../ui/parts.js';
 import { subjectFields, withSubject } from '../ui/subject.js';
 
 export const WINDOWS = { monthly: 'Every month', weekly: 'Every week', daily: 'Every day', hourly: 'Every hour', absolute: 'Never' };
 const THIS = { monthly: 'this month', weekly: 'this week', daily: 'today', hourly: 'this hour', absolute: 'in total' };
 export const PER = { monthly: 'a month', weekly: 'a week', daily: 'a day', hourly: 'an hour', absolute: 'in total' };
-const MODES = {
+export const MODES = {
     hard_block: 'Refuse calls', auto_downgrade: 'Use a cheaper model', throttle: 'Slow calls down', alert_only: 'Only send an alert',
 };
 const NEARLY = 0.8;
@@ -19,7 +19,9 @@ const NEARLY = 0.8;
 const isForEach = (budget) => budget.name === '*';
 const limitOf = (budget) => (budget.limit === null ? Infinity : budget.limit_nanos + budget.raised_nanos);
 const shareOf = (budget) => (limitOf(budget) === 0 ? 1 : (budget.spent_nanos + budget.held_nanos) / limitOf(budget));
-export const budgetName = (budget) => budget.label || whose(budget);
+const modelsText = (budget) => (budget.models?.length > 0 ? budget.models.join(', ') : '');
+export const modelsNote = (budget) => Boolean(modelsText(budget)) && h('div', `Only ${modelsText(budget)}`);
+export const budgetName = (budget) => budget.label || [whose(budget), modelsText(budget)].filter(Boolean).join(': ');
 
 /** The budgets that have one counter, the fullest first. */
 export const fullest = (budgets) => budgets.filter((budget) => !isForEach(budget)).sort((a, b) => shareOf(b) - shareOf(a));
@@ -51,7 +53,7 @@ function stateOf(budget) {
     return shareOf(budget) >= NEARLY ? { text: 'Running low', tone: 'warn' } : { text: 'Within budget', tone: 'good' };
 }
 
-function amounts(budget) {
+export function amounts(budget) {
     if (budget.limit === null) {
         return muted(['Slower from ', money(budget.soft_limit_nanos), ` ${PER[budget.window]}`]);
     }
@@ -70,13 +72,16 @@ export function meter(budget) {
     if (!budget) {
         return muted('None');
     }
-    return [amounts(budget), warning(budget) || (isIdle(budget) && h('div.note', idleText(budget)))];
+    return [amounts(budget), modelsNote(budget) && h('div.note', modelsNote(budget)), warning(budget) || (isIdle(budget) && h('div.note', idleText(budget)))];
 }
 
 const budgetFields = (budget, second) => [
     sideBySide(
         moneyField('limit', 'Limit', { value: budget.limit, required: budget.limit !== null }),
         choiceField('window', 'Starts again', WINDOWS, { value: budget.window })),
+    nameField('models', 'Only these models', 'model', {
+        value: modelsText(budget), placeholder: 'All', hint: 'Names with commas between them. * stands for any text, as in claude-opus-*.',
+    }),
     choiceField('mode', 'When it runs out', MODES, { value: budget.mode }),
     onlyIf(({ mode }) => mode === 'auto_downgrade' || mode === 'throttle', sideBySide(
         moneyField('soft_limit', 'Begin at', {
@@ -100,21 +105,21 @@ const budgetFields = (budget, second) => [
 
 const percentages = (text) => (text.match(/\d+/g) ?? []).map(Number).sort((a, b) => a - b);
 
-async function put({ alert_at, ...rest }, second) {
+async function put({ alert_at, models, ...rest }, second) {
     await second.check(rest.label);
-    return post('budget/put', { ...rest, alert_at: alert_at && percentages(alert_at) });
+    return post('budget/put', { ...rest, alert_at: alert_at && percentages(alert_at), models: models?.split(/[\s,]+/).filter(Boolean) });
 }
 
 const counted = (answer) => answer.counted && answer.spent_before_nanos > 0
     && `It counts the ${dollars(answer.spent_before_nanos)} spent so far.`;
 
-/** whom: { scope, subject, name }. Without it the form asks. */
-export async function addBudget(whom) {
+/** whom: { scope, subject, name }. Without it the form asks. like: a budget whose values the form begins with. */
+export async function addBudget(whom, like = {}) {
     const second = secondName('budget');
     ask({
         title: 'New budget',
         about: whom ? whose(whom) : 'A call must fit every budget that applies to it.',
-        fields: [!whom && await subjectFields(Object.keys(SCOPES)), budgetFields({}, second)],
+        fields: [!whom && await subjectFields(Object.keys(SCOPES)), budgetFields(like, second)],
         submit: 'Create budget',
         send: (values) => put(whom ? { scope: whom.scope, subject: whom.subject, ...values } : withSubject(values), second),
         done: (answer) => doneWithNotice(`Budget created. ${counted(answer) || 'It counts from now on.'}`)(answer),
@@ -141,20 +146,28 @@ const respell = (budget, name) => ask({
     done: doneWithNotice('Budget saved.'),
 });
 
-const raise = (budget) => ask({
+const isForMembers = (budget) => budget.scope === 'member' && budget.selector === '*';
+
+/** A member's counter has the member's number as its name. */
+async function sendRaise(budget, { email, ...values }) {
+    const member = isForMembers(budget) && (budget.member || (await get('member/show', { member: email })).member);
+    return post('budget/raise', { ...values, budget: budget.budget, ...(member && { name: String(member) }) });
+}
+
+export const raiseBudget = (budget) => ask({
     title: `Raise “${budgetName(budget)}” once`,
     about: budget.reset && `On ${minute(budget.reset)} ${zone()} the limit goes back to ${dollars(budget.limit_nanos)}.`,
     fields: [
-        isForEach(budget) && nameField('name', SCOPES[budget.scope], budget.scope, { required: true }),
+        isForEach(budget) && (isForMembers(budget) ? memberField('email', 'Member') : nameField('name', SCOPES[budget.scope], budget.scope, { required: true })),
         moneyField('by', 'Extra amount', { required: true, hint: 'It replaces an earlier raise. 0 takes that back.' }),
         reasonField(),
     ],
     submit: 'Raise',
-    send: (values) => post('budget/raise', { ...values, budget: budget.budget }),
+    send: (values) => sendRaise(budget, values),
     done: doneWithNotice('Budget raised.'),
 });
 
-const remove = (budget) => ask({
+export const removeBudget = (budget) => ask({
     title: `Delete “${budgetName(budget)}”?`,
     about: 'Only the other budgets and the balance or credit line will limit these calls.',
     fields: reasonField(),
@@ -182,14 +195,14 @@ export async function budgetsPage({ mayChange }) {
     return [
         heading('Budgets', 'Every call is checked against its budgets before it runs.', mayChange && addButton('New budget', () => addBudget())),
         card({}, table([
-            ['Budget', (budget) => named(budgetName(budget), budget.label && whose(budget))],
+            ['Budget', (budget) => named(budget.label || whose(budget), [budget.label && whose(budget), modelsNote(budget)])],
             ['Spent', (budget) => [amounts(budget), warning(budget)], 'meter'],
             ['Status', (budget) => (isForEach(budget) ? isIdle(budget) && badge(idleText(budget)) : status(budget, alerts))],
             ['When it runs out', (budget) => [MODES[budget.mode], h('div.note', modeNote(budget))]],
             [`Starts again (${zone()})`, (budget) => (budget.reset ? minute(budget.reset) : WINDOWS[budget.window]), 'when'],
             ['Actions', (budget) => mayChange && rowActions(budgetName(budget), {
                 'Fix name': isNearMiss(budget) && isIdle(budget) && (() => respell(budget, budget.names[0].similar[0])),
-                Raise: () => raise(budget), Edit: () => editBudget(budget), Delete: () => remove(budget),
+                Raise: () => raiseBudget(budget), Edit: () => editBudget(budget), Delete: () => removeBudget(budget),
             }), 'buttons'],
         ], budgets, {
             ifEmpty: empty('No budgets yet', 'Only the balance or credit line limits spending. Begin with a monthly budget for the whole organisation.'),

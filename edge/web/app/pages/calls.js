@@ -33,26 +33,26 @@ const details = (call) => tell('Call', `${second(call.time)} ${zone()}`, h('dl.f
     ['Result', [EVENTS[call.event][0], remark(call)].filter(Boolean).join(': ')],
     ['Charged', exactDollars(call.spent_nanos)],
     ['Of that, fee', call.fee_nanos && exactDollars(call.fee_nanos)],
-    ...Object.entries(DIMENSIONS).map(([name, title]) => [title, call[name]]),
+    ...Object.entries(DIMENSIONS).map(([name, title]) => [title, call[name] && nameOf(call, name)]),
     ['Tokens', call.calls && `${count(call.input_tokens)} in (${count(call.cached_tokens)} cached), ${count(call.output_tokens)} out`],
     ['Took', call.took_ms && duration(call.took_ms)],
     ['Hold', call.hold && h('code', call.hold)],
 ].map(([title, value]) => Boolean(value) && [h('dt', title), h('dd', value)])));
 
-export async function callsPage({ org, query }) {
+export async function callsPage({ org, query, can }) {
     const period = periodOf(org);
     const filters = { ...filtersOf(query), event: query.event };
     const [{ calls, next }, chips, gaps] = await Promise.all([
         get('calls', { ...period.range, ...filters, partial: true, after: query.after }), filterChips(filtersOf(query)), gapBanner(period, { sums: false })]);
     return [
         heading('Calls', 'Each call and its cost. Prompts and answers are not stored.',
-            picker('Show', 'event', SHOW, query.event), period.picker, csvButton('calls', period, filters),
+            picker('Show', 'event', SHOW, query.event), period.picker, can('export') && csvButton('calls', period, filters),
             h('a.button', { href: linkHere({ frozen: query.frozen ? undefined : 'yes' }) }, query.frozen ? 'Show new calls' : 'Freeze the list')),
         gaps,
         h('div.actions', chips),
         card({}, table([
             [`Time (${zone()})`, (call) => second(call.time), 'when'],
-            ['Key', (call) => named(nameOf(call, 'key'), call.team)],
+            ['Key', (call) => named(nameOf(call, 'key'), call.email || call.team)],
             ['Customer', (call) => call.customer || null],
             ['Model', (call) => call.model || null],
             ['Result', (call) => [badge(...EVENTS[call.event]), h('div.note', remark(call))]],

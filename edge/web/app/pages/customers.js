@@ -38,7 +38,7 @@ async function countersOf({ budget }, rows) {
     return new Map(await Promise.all(rows.filter(isNamed).slice(0, COUNTERS_MAX).map(counter)));
 }
 
-export async function customersPage({ org, query, mayChange }) {
+export async function customersPage({ org, query, can, mayChange }) {
     const period = periodOf(org);
     const [top, found, blocked, budgets, gaps] = await Promise.all([
         usage(period, { by: 'customer', top: TOP }),
@@ -58,7 +58,8 @@ export async function customersPage({ org, query, mayChange }) {
     search.setAttribute('list', 'customers');
     return [
         heading('Customers', 'What it costs to serve each of your customers.',
-            search, datalist('customers', top.filter(isNamed).map((row) => row.customer)), period.picker, csvButton('usage', period, { by: 'customer' })),
+            search, datalist('customers', top.filter(isNamed).map((row) => row.customer)), period.picker,
+            can('export') && csvButton('usage', period, { by: 'customer' })),
         gaps,
         isNearMiss(found) && filterBanner(found, () => 'find'),
         card({}, table([

@@ -2,21 +2,19 @@
 // API keys: made with a budget, changed, rotated, revoked.
 import { list, numbered, post } from '../api.js';
 import { date, keyName, minute, money, zone } from '../format.js';
+import { STOPS, memberLink } from '../people.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
-import { ask, choiceField, moneyField, reasonField, secretBox, sideBySide, tell, textField, typeToConfirm } from '../ui/form.js';
-import { doneWithNotice, nameField, nameWarning, secondName, sentences } from '../ui/names.js';
+import { ask, choiceField, moneyField, onlyIf, reasonField, sideBySide, textField, typeToConfirm } from '../ui/form.js';
+import { doneWithNotice, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
+import { showKey } from '../ui/new-key.js';
 import { addButton, badge, card, empty, heading, isFound, muted, named, rowActions, searchBox, table } from '../ui/parts.js';
 import { teamChoices } from '../ui/subject.js';
 import { WINDOWS, budgetOf, meter } from './budgets.js';
 
-const EXPIRY = { never: 'Never', '7d': 'In 7 days', '30d': 'In 30 days', '90d': 'In 90 days', '365d': 'In a year' };
+export const EXPIRY = { never: 'Never', '7d': 'In 7 days', '30d': 'In 30 days', '90d': 'In 90 days', '365d': 'In a year' };
 const NOTICED_MAX = 256; // the latest keys are compared with the names of calls
 const OVERLAP = { '24h': 'In 24 hours', '1h': 'In 1 hour', '7d': 'In 7 days', '30d': 'In 30 days', '': 'At once' };
-
-const showKey = (answer) => tell('Copy the key now',
-    'It is shown only this once. Your application uses it in place of the provider’s key.', secretBox(answer.api_key),
-    sentences(answer).map((text) => h('p.note', text)));
 
 const settingsFields = (key, expiry) => [
     sideBySide(
@@ -27,20 +25,31 @@ const settingsFields = (key, expiry) => [
 
 const settings = ({ models, ...rest }) => ({ ...rest, models: models?.split(/[\s,]+/).filter(Boolean) });
 
-const create = async (second = secondName('key')) => ask({
+const kinds = (me) => ({ shared: 'Shared', ...(me.member && { mine: 'Personal: mine' }), member: 'Personal: a member’s' });
+
+/** Personal keys of several people may well have one name. */
+async function sendCreate({ kind, ...values }, second) {
+    await second.check(kind === 'shared' && values.label);
+    const request = { ...settings(values), window: values.budget && values.window, personal: kind === 'mine' || undefined };
+    return { ...await post('key/create', request), models: request.models };
+}
+
+const create = async (me, second = secondName('key')) => ask({
     title: 'New API key',
     about: 'Give each application its own key, to see and limit what it spends.',
     fields: [
+        textField('label', 'Name', { required: true }),
         sideBySide(
-            textField('label', 'Name', { required: true }),
-            choiceField('team', 'Team', [['', 'No team'], ...teamChoices(await list('team'))])),
+            choiceField('kind', 'Kind', kinds(me), { hint: 'A personal key counts in its member’s budgets, and ends when they leave.' }),
+            onlyIf(({ kind }) => kind === 'shared', choiceField('team', 'Team', [['', 'No team'], ...teamChoices(await list('team'))])),
+            onlyIf(({ kind }) => kind === 'member', memberField('member', 'Which member'))),
         sideBySide(moneyField('budget', 'Budget', { placeholder: 'None' }), choiceField('window', 'Starts again', WINDOWS)),
         settingsFields({}, EXPIRY),
         second.field,
     ],
     submit: 'Create key',
-    send: (values) => second.check(values.label).then(() => post('key/create', { ...settings(values), window: values.budget && values.window })),
-    done: showKey,
+    send: (values) => sendCreate(values, second),
+    done: (answer) => showKey(answer, me.api_url, answer.models),
 });
 
 const edit = (key, second = secondName('key')) => ask({
@@ -51,17 +60,17 @@ const edit = (key, second = secondName('key')) => ask({
         second.field,
     ],
     submit: 'Save',
-    send: (_, changes) => second.check(changes.label).then(() => post('key/set', { ...settings(changes), key: key.key })),
+    send: (_, changes) => second.check(!key.member && changes.label).then(() => post('key/set', { ...settings(changes), key: key.key })),
     done: doneWithNotice('Key saved.'),
 });
 
-const rotate = (key) => ask({
+const rotate = (key, me) => ask({
     title: `Rotate “${keyName(key)}”`,
     about: 'You get a new secret. The name, the budgets and the history stay.',
     fields: choiceField('overlap', 'The old secret stops working', OVERLAP, { hint: 'If it has leaked, choose “At once”.' }),
     submit: 'Rotate key',
     send: (values) => post('key/rotate', { ...values, key: key.key }),
-    done: showKey,
+    done: (answer) => showKey(answer, me.api_url, key.models),
 });
 
 const revoke = (key) => ask({
@@ -74,10 +83,14 @@ const revoke = (key) => ask({
     done: 'Key revoked.',
 });
 
-function status(key) {
+function status(key, me) {
     const isAhead = (time) => Date.parse(time) > Date.now();
     if (key.revoked || (key.expires && !isAhead(key.expires))) {
         return badge(key.revoked ? 'Revoked' : 'Expired');
+    }
+    const stop = STOPS[key.stopped];
+    if (stop) {
+        return [badge('Stopped', 'warn'), h('div.note.failure', `${stop.why}. `, key.member === me.member && stop.advice)];
     }
     return [
         badge('Active', 'good'),
@@ -89,26 +102,41 @@ function status(key) {
 const title = (key) => named(h('a', { href: link('usage', { key: `#${key.key}` }) }, keyName(key)),
     [h('code', `sk-hf-${key.public}`), key.models?.length > 0 && h('div', `Only ${key.models.join(', ')}`)]);
 
-export async function keysPage({ query, mayChange }) {
+/** A stopped key gets no new secret, as that would not work either. */
+function actions(key, { me, can }) {
+    const mayEnd = can('manage') || (can('keys') && key.member === me.member);
+    return mayEnd && !key.revoked && rowActions(keyName(key), {
+        Edit: can('manage') && (() => edit(key)), Rotate: !STOPS[key.stopped] && (() => rotate(key, me)), Revoke: () => revoke(key),
+    });
+}
+
+export const personalKeysTable = (keys, view, ifEmpty) => table([
+    ['Key', title],
+    ['Status', (key) => status(key, view.me)],
+    ['Spent in all', (key) => money(key.spent_nanos), 'number'],
+    ['Created', (key) => date(key.created), 'when'],
+    ['Actions', (key) => actions(key, view), 'buttons'],
+], keys, { ifEmpty });
+
+export async function keysPage(view) {
+    const { query, me, can } = view;
     const [keys, budgets] = await Promise.all([list('key'), list('budget')]);
-    const rows = keys.filter((key) => isFound(key.label, `sk-hf-${key.public}`, key.team_name, key.env))
+    const rows = keys.filter((key) => isFound(key.label, `sk-hf-${key.public}`, key.team_name, key.env, key.email))
         .sort((a, b) => a.revoked - b.revoked || b.key - a.key);
     const withNames = rows.filter((key) => !key.revoked && (key.env || key.models.length > 0)).slice(0, NOTICED_MAX);
     const told = new Map((await numbered('key', withNames.map(({ key }) => key))).map((key) => [key.key, key]));
     return [
-        heading('API keys', 'Applications call models with these keys.', searchBox('Find a key'), mayChange && addButton('New key', () => create())),
+        heading('API keys', 'Applications call models with these keys.', searchBox('Find a key'), can('manage') && addButton('New key', () => create(me))),
         card({}, table([
-            ['Key', (key) => [title(key), nameWarning(told.get(key.key))]],
+            ['Key', (key) => [title(key), key.member > 0 && h('div.note', 'Personal key of ', memberLink(key)), nameWarning(told.get(key.key))]],
             ['Team', (key) => [key.team_name || muted('No team'), h('div.note', key.env)]],
-            ['Status', status],
+            ['Status', (key) => status(key, me)],
             ['Spent in all', (key) => money(key.spent_nanos), 'number'],
             ['Own budget', (key) => meter(budgetOf(budgets, 'key', key.key)), 'meter'],
-            ['Actions', (key) => mayChange && !key.revoked && rowActions(keyName(key), {
-                Edit: () => edit(key), Rotate: () => rotate(key), Revoke: () => revoke(key),
-            }), 'buttons'],
+            ['Actions', (key) => actions(key, view), 'buttons'],
         ], rows, {
             ifEmpty: query.find
-                ? empty('No key matches', 'The search covers names, teams, environments and the visible part of a key.')
+                ? empty('No key matches', 'The search covers names, members, teams, environments and the visible part of a key.')
                 : empty('No keys yet', 'Create one, and put it into your application in place of the provider’s key.'),
         })),
     ];

@@ -1,19 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 // The operator chooses an organisation.
-import { list } from '../api.js';
+import { getAll } from '../api.js';
 import { leftToSpend } from '../credit.js';
 import { count, money } from '../format.js';
 import { link, route } from '../route.js';
 import { h } from '../ui/dom.js';
 import { badge, card, empty, heading, isFound, named, searchBox, table } from '../ui/parts.js';
 
+const titleOf = (org) => org.title || org.name;
+
+function status(org) {
+    if (org.deleted) {
+        return badge('Deleted');
+    }
+    return org.paused ? badge('Paused', 'bad') : badge('Active', 'good');
+}
+
 export async function orgsPage() {
-    const orgs = (await list('org')).filter((org) => isFound(org.name, org.org)).sort((a, b) => a.name.localeCompare(b.name));
+    const orgs = (await getAll('org/list')).filter((org) => isFound(org.name, org.title, org.org))
+        .sort((a, b) => a.deleted - b.deleted || titleOf(a).localeCompare(titleOf(b)));
     return [
         heading('Organisations', 'Choose one to see its spend and change its settings.', searchBox('Find an organisation')),
         card({}, table([
-            ['Organisation', (org) => named(h('a', { href: link(route().page, { org: org.org }) }, org.name), org.org)],
-            ['Status', (org) => (org.paused ? badge('Paused', 'bad') : badge('Active', 'good'))],
+            ['Organisation', (org) => named(h('a', { href: link(route().page, { org: org.org }) }, titleOf(org)),
+                [titleOf(org) !== org.name && h('div', org.name), org.org])],
+            ['Status', status],
             ['Calls', (org) => count(org.settled), 'number'],
             ['Spent in all', (org) => money(org.usage_nanos + org.fees_nanos), 'number'],
             ['Left to spend', leftToSpend, 'number'],

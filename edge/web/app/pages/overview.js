@@ -18,8 +18,8 @@ const BUDGETS_SHOWN = 4;
 
 const pause = (org) => ask({
     title: 'Pause all calls?',
-    about: `Every new call of ${org.name} is refused at once, until somebody resumes. Calls that are running are still charged.`,
-    fields: [typeToConfirm(org.name), reasonField()],
+    about: `Every new call of ${org.title} is refused at once, until somebody resumes. Calls that are running are still charged.`,
+    fields: [typeToConfirm(org.title), reasonField()],
     submit: 'Pause all calls',
     style: 'danger',
     send: (values) => post('org/pause', values),
@@ -36,9 +36,9 @@ const resume = () => ask({
 });
 
 export const pausedBanner = (org, mayChange) =>
-    banner('bad', `${org.name} is paused. Every new call is refused.`, mayChange && button('Resume calls', resume));
+    banner('bad', `${org.title} is paused. Every new call is refused.`, mayChange && button('Resume calls', resume));
 
-const firstStep = (org) => org.settled === 0 && banner('good', ['No calls yet. Put an ', h('a', { href: link('keys') }, 'API key'),
+const firstStep = (org, can) => org.settled === 0 && banner('good', ['No calls yet. Put an ', h('a', { href: link(can('keys') && !can('manage') ? 'my-keys' : 'keys') }, 'API key'),
     ' into your application, and its spend appears here.']);
 
 const liveCard = (live) => card(
@@ -81,15 +81,15 @@ async function reports(period) {
     return { total: totalOf(models), models, customers, chart, problem };
 }
 
-export async function overviewPage({ org, me, mayChange }) {
+export async function overviewPage({ org, me, can, mayChange }) {
     const period = periodOf(org);
     const [{ total, models, customers, chart, problem }, live, budgets] =
         await Promise.all([reports(period).catch(asProblem), get('live').catch(asProblem), list('budget')]);
     return [
-        heading('Overview', `What ${org.name} spends on AI models.`, period.picker,
+        heading('Overview', `What ${org.title} spends on AI models.`, period.picker,
             mayChange && !org.paused && button([icon('pause'), 'Pause all calls'], () => pause(org), 'caution')),
         problem,
-        (me.role === 'owner' && welcomeCard(org)) || creditBanner(org) || (!problem && firstStep(org)),
+        (me.role === 'owner' && welcomeCard(org)) || creditBanner(org) || (!problem && firstStep(org, can)),
         h('dl.figures',
             total && figure('Spent', money(total.spent_nanos), period.elapsed && total.spent_nanos > 1e9
                 ? `On pace for ${wholeDollars(total.spent_nanos / period.elapsed)} by ${day(period.times.at(-1))}` : period.title),

@@ -48,11 +48,11 @@ function tree(org, teams, rows) {
     const lines = [...teams, { team: 0, name: '' }].map((team) => teamLine(team, byTeam.get(team.team) ?? []))
         .filter((line) => !line.isFixed || line.below.length > 0)
         .sort((a, b) => b.spent_nanos - a.spent_nanos);
-    const top = { ...totalOf(rows), scope: 'org', name: org.name, title: named(org.name, 'Whole organisation') };
+    const top = { ...totalOf(rows), scope: 'org', name: org.title, title: named(org.title, 'Whole organisation') };
     return [top, ...lines.flatMap((line) => [line, ...line.below])];
 }
 
-export async function teamsPage({ org, mayChange }) {
+export async function teamsPage({ org, can, mayChange }) {
     const period = periodOf(org);
     const [teams, rows, budgets, gaps] =
         await Promise.all([getAll('team/list'), usage(period, { by: 'key' }), list('budget'), gapBanner(period)]);
@@ -60,7 +60,7 @@ export async function teamsPage({ org, mayChange }) {
     const budget = (line) => budgetOf(budgets, line.scope, line.subject);
     return [
         heading('Teams', 'What each team spent, and with which keys.',
-            period.picker, csvButton('usage', period, { by: 'key' }), mayChange && addButton('New team', create)),
+            period.picker, can('export') && csvButton('usage', period, { by: 'key' }), mayChange && addButton('New team', create)),
         gaps,
         card({}, table([
             ['Team and key', (line) => line.title],

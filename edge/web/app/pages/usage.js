@@ -9,7 +9,7 @@ import { card, heading, muted, named, picker, table } from '../ui/parts.js';
 
 const TOP = 200;
 
-export async function usagePage({ org, query }) {
+export async function usagePage({ org, query, can }) {
     const period = periodOf(org);
     const filters = filtersOf(query);
     const { by = filters.model ? 'team' : 'model', show = 'spent' } = query;
@@ -20,7 +20,8 @@ export async function usagePage({ org, query }) {
     const total = totalOf(rows);
     const time = (ms) => ms > 0 && duration(ms);
     return [
-        heading('Usage', 'Spend, calls and speed. Click a name to see only its calls.', period.picker, csvButton('usage', period, { ...filters, by })),
+        heading('Usage', 'Spend, calls and speed. Click a name to see only its calls.', period.picker,
+            can('export') && csvButton('usage', period, { ...filters, by })),
         gaps,
         h('div.actions',
             picker('Show', 'show', Object.entries(MEASURES).map(([name, { title }]) => [name, title]), show),

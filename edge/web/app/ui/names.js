@@ -70,6 +70,22 @@ export const nameFields = (name, label, scopes, more) => scopes.map((scope) => {
     }, field);
 });
 
+/** A field for a member's address. It offers those that contain what is typed. @param {string} name @param {string} label */
+export function memberField(name, label) {
+    const offers = datalist(`names-${++lastId}`, []);
+    const oninput = async (/** @type {{ target: HTMLInputElement }} */ { target }) => {
+        const search = target.value;
+        /** @type {{ members: { email: string }[] }} */
+        const { members } = await get('member/list', { search: search.trim() }).catch(() => ({ members: [] }));
+        if (search === target.value) {
+            offers.replaceChildren(...members.map(({ email }) => h('option', { value: email })));
+        }
+    };
+    const field = textField(name, label, { required: true, placeholder: 'E-mail address', list: offers.id, oninput });
+    field.append(offers);
+    return field;
+}
+
 // ---- notices ----
 
 /** The sentences of a notice, without its advice for the command line. @param {Advised} [of] */

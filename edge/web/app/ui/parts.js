@@ -13,6 +13,7 @@ export const heading = (title, about, ...actions) => h('div.heading',
     h('div.actions', actions));
 
 /** @type {(head: {title?: unknown, about?: unknown, action?: unknown}, ...content: unknown[]) => HTMLElement} */
+/** @param {{ title?: string, about?: unknown, action?: unknown }} head @param {...unknown} content */
 export const card = ({ title, about, action }, ...content) => h('section.card',
     title && h('div.card-head', h('div', h('h2', title), about && h('p.muted', about)), action),
     content);
@@ -76,8 +77,8 @@ export function table(columns, rows, { ifEmpty, rowStyle } = {}) {
 }
 
 /** Under a history that comes in pages, the newest first. next: as the API gave it. */
-export function pager(next) {
+export function pager(next, back = 'Back to the newest', on = 'Older') {
     const { after } = route().query;
     const turn = (text, to) => h('a', { href: linkHere({ after: to }), onclick: () => scrollTo(0, 0) }, text);
-    return Boolean(next || after) && h('div.card-foot', h('span', after && turn('Back to the newest')), next && turn('Older', next));
+    return Boolean(next || after) && h('div.card-foot', h('span', after && turn(back)), next && turn(on, next));
 }

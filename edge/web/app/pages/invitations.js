@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+// Pending invitations with the state of their mail, and the dialog that makes one.
+import { get, post } from '../api.js';
+import { count, date } from '../format.js';
+import { ROLES, manages } from '../people.js';
+import { link } from '../route.js';
+import { h } from '../ui/dom.js';
+import { ask, reasonField, secretBox, tell, textField, toast } from '../ui/form.js';
+import { sentences } from '../ui/names.js';
+import { badge, card, empty, heading, isFound, muted, named, pager, rowActions, searchBox, table } from '../ui/parts.js';
+import { placeFields } from './member-dialogs.js';
+
+/** @import { Me, View } from '../people.js' */
+/**
+ * @typedef {{ invite: number, email: string, role: string, team: number, team_name: string, mail: string, mail_failure: string,
+ *     invited_by: string, expires: string }} Invitation
+ */
+
+const ROWS = 50;
+const ROWS_ABOVE_ROSTER = 5;
+/** @type {Record<string, [string, string]>} */
+const MAIL = { none: ['Not mailed', ''], waiting: ['Waiting', 'warn'], sent: ['Sent', 'good'], failed: ['Failed', 'bad'] };
+
+/** @param {{ email: string, link?: string, notice?: string }} answer */
+function showInvited(answer) {
+    const notes = sentences(answer).map((text) => h('p', text));
+    if (answer.link) {
+        tell('Copy the link now', `It works once, for whoever opens it. Give it only to ${answer.email}.`, secretBox(answer.link), notes);
+    } else if (notes.length > 0) {
+        tell(`${answer.email} is invited`, '', notes);
+    } else {
+        toast(`${answer.email} is invited.`);
+    }
+}
+
+/** @param {Me} me @param {Invitation} [former] the one that it replaces */
+export const invite = async (me, former) => ask({
+    title: former ? 'Invite again' : 'Invite a person',
+    about: former ? 'The earlier link stops working.' : 'They get a link that works once.',
+    fields: [
+        textField('email', 'E-mail address', { type: 'email', required: true, value: former?.email, readonly: Boolean(former) }),
+        await placeFields(me, former ?? { role: 'member', team: 0 }),
+    ],
+    submit: 'Send invitation',
+    send: (/** @type {object} */ values) => post('member/invite', values),
+    done: showInvited,
+});
+
+/** @param {Invitation} invitation */
+const revoke = (invitation) => ask({
+    title: `Revoke the invitation of ${invitation.email}?`,
+    about: 'Its link stops working at once.',
+    fields: reasonField(),
+    submit: 'Revoke invitation',
+    style: 'danger',
+    send: (/** @type {object} */ values) => post('invite/revoke', { ...values, invite: invitation.invite }),
+    done: 'Invitation revoked.',
+});
+
+/** The latest ones that the search box finds. @param {number} most @param {string} [after] */
+async function pending(most, after) {
+    /** @type {Invitation[]} */
+    const rows = [];
+    let next = after;
+    do {
+        const page = await get('invite/list', { after: next });
+        rows.push(...page.invites.filter((/** @type {Invitation} */ row) => isFound(row.email)));
+        next = page.next;
+    } while (next && rows.length <= most);
+    return { rows: rows.slice(0, most), next: rows.length > most && rows[most - 1].invite };
+}
+
+/** @param {Me} me @returns {[string, (invitation: Invitation) => unknown, string?][]} */
+const columns = (me) => [
+    ['Invited', (row) => named(row.email, Boolean(row.invited_by) && `By ${row.invited_by}`)],
+    ['Role', (row) => ROLES[row.role]],
+    ['Team', (row) => row.team_name || muted('No team')],
+    ['Mail', (row) => [badge(...MAIL[row.mail]), Boolean(row.mail_failure) && h('div.note.failure', row.mail_failure)]],
+    ['Expires', (row) => date(row.expires), 'when'],
+    ['Actions', (row) => manages(me, row.role) && rowActions(row.email, { 'Invite again': () => invite(me, row), Revoke: () => revoke(row) }), 'buttons'],
+];
+
+/** @param {Me} me */
+export async function invitationsCard(me) {
+    const { rows, next } = await pending(ROWS_ABOVE_ROSTER);
+    return rows.length > 0 && card({
+        title: 'Pending invitations', about: next && `The latest ${count(rows.length)}.`,
+        action: next && h('a', { href: link('members', { invitations: 'yes' }) }, 'All invitations'),
+    }, table(columns(me), rows));
+}
+
+/** @param {View} view */
+export async function invitationsPage({ me, query }) {
+    const { rows, next } = await pending(ROWS, query.after);
+    return [
+        heading('Pending invitations', h('a', { href: link('members') }, 'All members'), searchBox('Find an invitation')),
+        card({}, table(columns(me), rows, { ifEmpty: empty('No pending invitation found', '') }), pager(next)),
+    ];
+}

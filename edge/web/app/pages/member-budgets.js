@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// The budgets that bind a member's personal keys, each with what is left.
+import { get, getAll } from '../api.js';
+import { minute, money, whose, zone } from '../format.js';
+import { addressOf } from '../people.js';
+import { h } from '../ui/dom.js';
+import { empty, muted, named, rowActions, table } from '../ui/parts.js';
+import { MODES, addBudget, amounts, editBudget, modelsNote, raiseBudget, removeBudget } from './budgets.js';
+
+/**
+ * @typedef {{ budget: number, scope: string, subject: number, selector: string, name: string, label: string, mode: string,
+ *     window: string, models: string[], limit: string | null, left_nanos: number, reset: string | null, deleted: boolean,
+ *     email: string }} Budget
+ * @typedef {{ member: number, email?: string, team: number }} Person
+ */
+
+/** The member's own counters come first, then the budgets of team and organisation. @param {Person} person @returns {Promise<Budget[]>} */
+export async function budgetsOf(person) {
+    const [{ budgets }, all] = await Promise.all([get('budget/list', { member: person.member }), getAll('budget/list')]);
+    const isShared = (/** @type {Budget} */ { scope, subject, deleted }) => !deleted && (scope === 'org' || (scope === 'team' && subject === person.team));
+    const counters = budgets.map((/** @type {Budget} */ budget) => ({ ...budget, name: addressOf(person) }));
+    return [...counters.sort((/** @type {Budget} */ a, /** @type {Budget} */ b) => a.models.length - b.models.length), ...all.filter(isShared)];
+}
+
+/** @param {Person} person @param {Budget} [like] a default that the new budget replaces */
+export const giveBudget = (person, like) => addBudget({ scope: 'member', subject: `#${person.member}`, name: addressOf(person) },
+    like && { ...like, budget: undefined, label: '', alert_at: undefined });
+
+/** @param {Budget} budget */
+const titleOf = (budget) => budget.label || (budget.scope === 'member' ? 'Personal budget' : whose(budget));
+
+/** @param {Budget} budget */
+function kindOf({ scope, selector }) {
+    if (scope !== 'member') {
+        return 'Shared with others';
+    }
+    return selector === '*' ? 'Each member has this much' : 'Set for this member';
+}
+
+/** @param {Budget} budget @param {Person} person */
+const actions = (budget, person) => budget.scope === 'member' && rowActions([titleOf(budget), ...budget.models].join(' '), {
+    Raise: () => raiseBudget(budget),
+    Replace: budget.selector === '*' && (() => giveBudget(person, budget)),
+    Edit: budget.selector !== '*' && (() => editBudget(budget)),
+    Delete: budget.selector !== '*' && (() => removeBudget(budget)),
+});
+
+/** @param {Budget[]} budgets @param {Person | false} changeable whose budgets get buttons */
+export function budgetsTable(budgets, changeable) {
+    /** @type {[string, (budget: Budget) => unknown, string?][]} */
+    const columns = [
+        ['Budget', (budget) => named(titleOf(budget), [modelsNote(budget), kindOf(budget)])],
+        ['Left', (budget) => (budget.limit === null ? muted('No limit') : h('strong', money(budget.left_nanos))), 'number'],
+        ['Spent', amounts, 'meter'],
+        ['When it runs out', (budget) => MODES[/** @type {keyof MODES} */ (budget.mode)]],
+        [`Starts again (${zone()})`, (budget) => (budget.reset ? minute(budget.reset) : 'Never'), 'when'],
+        ['Actions', (budget) => changeable && actions(budget, changeable), 'buttons'],
+    ];
+    return table(columns, budgets, { ifEmpty: empty('No budget applies', 'Only the organisation’s balance or credit line limits these keys.') });
+}

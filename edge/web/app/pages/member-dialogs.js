@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+// What an admin does to a member. A dialog names the keys that will stop, before they do.
+import { list, post } from '../api.js';
+import { keyName } from '../format.js';
+import { addressOf, keysOf, roleChoices } from '../people.js';
+import { h } from '../ui/dom.js';
+import { ask, checkField, choiceField, onlyIf, reasonField, sideBySide } from '../ui/form.js';
+import { teamChoices } from '../ui/subject.js';
+
+/** @import { Key, Me, Member } from '../people.js' */
+/** @typedef {{ role: string, team?: string }} Place */
+
+const ROLE_HINT = 'Viewers only look. Members also have personal keys. Admins manage keys, budgets and people. Owners also appoint owners.';
+
+/** The fields `role` and `team`. @param {Me} me @param {{ role: string, team: number }} now */
+export const placeFields = async (me, now) => [
+    sideBySide(
+        choiceField('role', 'Role', roleChoices(me), { value: now.role }),
+        choiceField('team', 'Team', [['', 'No team'], ...teamChoices(await list('team'))], { value: `#${now.team}` })),
+    h('p.note', ROLE_HINT),
+];
+
+/** @param {string} text @param {Key[]} keys */
+const keysWarning = (text, keys) => h('div.consequence.warn', h('p.name', text),
+    h('ul', keys.map((key) => h('li', keyName(key), ' ', h('code', `sk-hf-${key.public}`)))));
+
+/** @param {string} role */
+const isAdmin = (role) => role === 'admin' || role === 'owner';
+const TOKENS_STOP = 'The admin tokens and invitations that this person made stop working.';
+
+/** @param {Me} me @param {Member} member */
+export async function editMember(me, member) {
+    const [place, keys] = await Promise.all([placeFields(me, member), keysOf(member.member)]);
+    const working = keys.filter((key) => !key.stopped);
+    const moves = (/** @type {Place} */ { team = '#0' }) => team !== `#${member.team}`;
+    ask({
+        title: `Edit ${addressOf(member)}`,
+        about: `The change acts at once.${member.sso ? ' Rules of single sign-on may undo it at the next sign-in.' : ''}`,
+        fields: [
+            place,
+            working.length > 0 && [
+                onlyIf((/** @type {Place} */ now) => now.role === 'viewer', keysWarning('A viewer makes no calls. These keys will stop:', working)),
+                onlyIf((/** @type {Place} */ now) => now.role !== 'viewer' && moves(now), keysWarning('A key stays in its team. These keys will stop:', working)),
+            ],
+            isAdmin(member.role) && onlyIf((/** @type {Place} */ now) => !isAdmin(now.role), h('p.consequence.warn', TOKENS_STOP)),
+            reasonField(),
+        ],
+        submit: 'Save',
+        send: (/** @type {Place} */ _, /** @type {Partial<Place>} */ { role, team, ...rest }) => (role ?? team) !== undefined
+            && post('member/set', { ...rest, member: member.member, role, ...(team === '' ? { no_team: true } : { team }) }),
+        done: 'Member saved.',
+    });
+}
+
+/** @param {Member} member */
+export async function removeMember(member) {
+    const keys = await keysOf(member.member);
+    ask({
+        title: `Remove ${addressOf(member)}?`,
+        about: 'This person is signed out at once, and needs a new invitation to come back. Shared keys go on working.',
+        fields: [
+            keys.length > 0 ? keysWarning('These personal keys will be revoked:', keys) : h('p', 'This person has no personal keys.'),
+            isAdmin(member.role) && h('p.consequence.warn', TOKENS_STOP),
+            checkField('erase', 'Also erase the address and the name. Reports and the audit log then show only a number.'),
+            reasonField(),
+        ],
+        submit: 'Remove member',
+        style: 'danger',
+        send: (/** @type {object} */ values) => post('member/remove', { ...values, member: member.member }),
+        done: 'Member removed.',
+    });
+}
+
+/** @param {Member} member @param {string} path @param {object} change @param {{ title: string, about: string, submit: string, done: string }} words */
+const confirm = (member, path, change, words) => ask({
+    ...words,
+    fields: reasonField(),
+    style: 'danger',
+    send: (/** @type {object} */ values) => post(path, { ...values, ...change, member: member.member }),
+});
+
+/** @param {Member} member one who was removed */
+export const eraseMember = (member) => confirm(member, 'member/remove', { erase: true }, {
+    title: `Erase ${addressOf(member)}?`,
+    about: 'Reports and the audit log then show only a number. This cannot be undone.',
+    submit: 'Erase address and name',
+    done: 'Address and name erased.',
+});
+
+/** @param {Member} member */
+export const endSessions = (member) => confirm(member, 'member/set', { sign_out: true }, {
+    title: `End the sessions of ${addressOf(member)}?`,
+    about: 'This person is signed out in every browser, and can sign in again. Keys go on working.',
+    submit: 'End sessions',
+    done: 'Sessions ended.',
+});
+
+/** @param {Member} member */
+export const detachSso = (member) => confirm(member, 'member/set', { detach_sso: true }, {
+    title: `Detach single sign-on from ${addressOf(member)}?`,
+    about: 'Holdfast forgets this person’s identity at your provider. They sign in by link or password, if your settings allow that.',
+    submit: 'Detach',
+    done: 'Single sign-on detached.',
+});

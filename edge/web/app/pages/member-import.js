@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+// Invitations from a CSV file, in three dialogs: choose the file, read the verdicts, read the results.
+import { post } from '../api.js';
+import { capital, count, plural } from '../format.js';
+import { ROLES } from '../people.js';
+import { h } from '../ui/dom.js';
+import { ask, tell, textField } from '../ui/form.js';
+import { sentences } from '../ui/names.js';
+import { snippet } from '../ui/new-key.js';
+import { badge, named } from '../ui/parts.js';
+
+/**
+ * @typedef {{ line: number, email: string, role: string, team: string, verdict: string, why: string, link?: string }} Row
+ * @typedef {{ rows: Row[], notice?: string }} Answer
+ */
+
+const FILE_BYTES_MAX = 1 << 20;
+/** In the order of the list: what needs attention comes first. @type {Record<string, [string, string]>} */
+const VERDICTS = { refuse: ['Refused', 'bad'], skip: ['Skipped', ''], invite: ['To invite', 'good'], invited: ['Invited', 'good'] };
+
+/** Spreadsheets save UTF-8, UTF-16 with a byte order mark, or Windows-1252. @param {ArrayBuffer} buffer */
+function decode(buffer) {
+    const [first, second] = new Uint8Array(buffer);
+    if (first === 0x50 && second === 0x4b && new Uint8Array(buffer)[2] === 3) { // a ZIP archive
+        throw new Error('This is a workbook, not a CSV file. In your spreadsheet, choose “Save as” and CSV.');
+    }
+    const marked = (first === 0xff && second === 0xfe && 'utf-16le') || (first === 0xfe && second === 0xff && 'utf-16be');
+    try {
+        return new TextDecoder(marked || 'utf-8', { fatal: !marked }).decode(buffer);
+    } catch {
+        return new TextDecoder('windows-1252').decode(buffer);
+    }
+}
+
+/** @param {Row} row */
+const item = (row) => h('li',
+    h('div.spread',
+        named(row.email || 'No address', [`Line ${row.line}`, Object.hasOwn(ROLES, row.role) ? ROLES[row.role] : row.role, row.team].filter(Boolean).join(' · ')),
+        badge(...VERDICTS[row.verdict])),
+    Boolean(row.why) && h('p.note', capital(row.why)));
+
+/** @param {Answer} answer */
+function verdicts(answer) {
+    const groups = Object.keys(VERDICTS).map((verdict) => answer.rows.filter((row) => row.verdict === verdict)).filter((rows) => rows.length > 0);
+    return [
+        h('div.actions.counts', groups.map(([{ verdict }], i) => badge(`${VERDICTS[verdict][0]}: ${count(groups[i].length)}`, VERDICTS[verdict][1]))),
+        groups.length > 0 && h('ul.verdicts', { tabindex: 0, 'aria-label': 'Rows of the file' }, groups.flat().map(item)),
+        sentences(answer).map((text) => h('p', text)),
+    ];
+}
+
+/** @param {Answer} answer */
+function showResults(answer) {
+    const links = answer.rows.filter((row) => row.link).map((row) => `${row.email} ${row.link}`);
+    const invited = answer.rows.filter((row) => row.verdict === 'invited').length;
+    tell(`${plural(invited, 'invitation')} made`, 'You can import the file again. Pending invitations are skipped then.', verdicts(answer),
+        links.length > 0 && [h('p', 'Copy the links now. Each works once, for whoever opens it.'), snippet('the links', links.join('\n'))]);
+}
+
+/** @param {{ csv: string, answer: Answer }} checked */
+function showVerdicts({ csv, answer }) {
+    const invitations = answer.rows.filter((row) => row.verdict === 'invite').length;
+    if (invitations === 0) {
+        tell('Nobody to invite', 'Nothing was sent.', verdicts(answer));
+        return;
+    }
+    ask({
+        title: 'Check the rows',
+        about: 'Nothing is sent yet. Refused and skipped rows are left out.',
+        fields: verdicts(answer),
+        submit: `Send ${plural(invitations, 'invitation')}`,
+        send: () => post('member/import', { csv, send: true }),
+        done: showResults,
+    });
+}
+
+export function importMembers() {
+    const field = textField('file', 'CSV file', { type: 'file', accept: '.csv,.tsv,.txt,text/csv', required: true });
+    ask({
+        title: 'Invite from a CSV file',
+        about: 'One person a row, at most 1,000. Role and team may be empty. You see each row’s verdict before anything is sent.',
+        fields: [h('div.snippet', h('pre', h('code', 'email,role,team\nann@example.com,admin,\nbob@example.com,member,research'))), field],
+        submit: 'Check the file',
+        async send() {
+            const [file] = field.querySelector('input').files;
+            if (file.size > FILE_BYTES_MAX) {
+                throw new Error('The file is too large. Keep only the columns email, role and team, and at most 1,000 rows.');
+            }
+            const csv = decode(await file.arrayBuffer());
+            return { csv, answer: await post('member/import', { csv }) };
+        },
+        done: showVerdicts,
+    });
+}

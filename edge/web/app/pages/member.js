@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// One member: role and team, budgets, personal keys.
+import { get } from '../api.js';
+import { date, money } from '../format.js';
+import { ROLES, addressOf, keysOf, manages } from '../people.js';
+import { link } from '../route.js';
+import { h } from '../ui/dom.js';
+import { addButton, button, card, empty, figure, heading } from '../ui/parts.js';
+import { personalKeysTable } from './keys.js';
+import { budgetsOf, budgetsTable, giveBudget } from './member-budgets.js';
+import { detachSso, editMember, endSessions, eraseMember, removeMember } from './member-dialogs.js';
+
+/** @import { Me, Member, View } from '../people.js' */
+
+/** @param {Me} me @param {Member} member */
+function actions(me, member) {
+    if (member.removed) {
+        return Boolean(member.email) && button('Erase', () => eraseMember(member), 'caution');
+    }
+    return [
+        button('Edit', () => editMember(me, member)),
+        button('End sessions', () => endSessions(member)),
+        member.sso && !me.label && button('Detach SSO', () => detachSso(member)), // a token's session is never fresh
+        member.member !== me.member && button('Remove', () => removeMember(member), 'caution'),
+    ];
+}
+
+/** @param {View} view */
+export async function memberPage(view) {
+    const { me, can, query } = view;
+    /** @type {Member} */
+    const member = await get('member/show', { member: query.member });
+    const [keys, budgets] = await Promise.all([keysOf(member.member), budgetsOf(member)]);
+    return [
+        heading(member.name || addressOf(member), [h('a', { href: link('members') }, 'All members'), Boolean(member.name) && ` · ${member.email}`],
+            manages(me, member.role) && actions(me, member)),
+        h('dl.figures',
+            figure('Role', member.removed ? 'Removed' : ROLES[member.role], `Joined ${date(member.joined)}`),
+            figure('Team', member.team_name || 'None', ''),
+            figure('Spent in all', money(member.spent_nanos), h('a', { href: link('usage', { member: `#${member.member}` }) }, 'Usage')),
+            figure('Last sign-in', member.signed_in ? date(member.signed_in) : 'Never', member.sso && 'Uses single sign-on')),
+        !member.removed && [
+            card({
+                title: 'Budgets', about: 'A budget for this member replaces the one for each member that counts the same models.',
+                action: can('manage') && addButton('New budget', () => giveBudget(member), ''),
+            }, budgetsTable(budgets, can('manage') && member)),
+            card({ title: 'Personal keys' }, personalKeysTable(keys, view, empty('No personal keys', 'Members make them on the page My keys.'))),
+        ],
+    ];
+}

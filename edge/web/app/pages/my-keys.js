@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// A user's own page: what is left to spend, and the personal keys.
+import { post } from '../api.js';
+import { STOPS, keysOf } from '../people.js';
+import { link } from '../route.js';
+import { h } from '../ui/dom.js';
+import { ask, choiceField, sideBySide, textField } from '../ui/form.js';
+import { showClients, showKey } from '../ui/new-key.js';
+import { addButton, banner, button, card, empty, heading } from '../ui/parts.js';
+import { EXPIRY, personalKeysTable } from './keys.js';
+import { budgetsOf, budgetsTable } from './member-budgets.js';
+
+/** @import { Me, View } from '../people.js' */
+
+/** @param {Me} me */
+const create = (me) => ask({
+    title: 'New personal key',
+    about: 'All your keys count in the same budgets. Make one for each computer or tool, so that you can revoke it alone.',
+    fields: sideBySide(textField('label', 'Name', { required: true, placeholder: 'Such as laptop' }), choiceField('expires', 'Expires', EXPIRY)),
+    submit: 'Create key',
+    needs: 'keys',
+    send: (/** @type {object} */ values) => post('key/create', { ...values, personal: true }),
+    done: (/** @type {{ api_key: string }} */ answer) => showKey(answer, me.api_url),
+});
+
+/** @param {View} view */
+export async function myKeysPage(view) {
+    const { me, can } = view;
+    const [keys, budgets] = await Promise.all([keysOf(me.member), budgetsOf(me)]);
+    const stop = STOPS[me.keys_stopped ?? ''];
+    return [
+        heading('My keys', 'Your personal keys, and what you have left to spend.', can('keys') && addButton('New key', () => create(me))),
+        stop && keys.length > 0 && banner('warn', `Your keys are stopped. ${stop.why}. ${stop.advice}`),
+        card({
+            title: 'Budgets', about: 'A call must fit each one that applies to it.',
+            action: h('a', { href: link('usage', { member: `#${me.member}` }) }, 'My usage'),
+        }, budgetsTable(budgets, false)),
+        card({
+            title: 'Keys', about: ['Base URL: ', h('code', `${me.api_url}/v1`)],
+            action: can('keys') && keys.length > 0 && button('Connect a client', () => showClients(me.api_url)),
+        }, personalKeysTable(keys, view, empty('No keys yet',
+            can('keys') ? 'Create one. It comes with lines to paste into Claude Code, Codex, an SDK or curl.' : 'Viewers cannot make keys.'))),
+    ];
+}
