@@ -15,7 +15,7 @@ const code = (file) => readFileSync(join(root, file), 'utf8').replaceAll(/\/\*[\
 /** The expression that a file, or a header that it includes, gives to a name. */
 function definition(file, name, depth = 0) {
     const text = code(file);
-    const found = new RegExp(`^#define ${name} +(.+)|(?:\\b${name} =|->${name},) ([^,;}\\n]+)`, 'm').exec(text);
+    const found = new RegExp(`^#define ${name} +(.+)|(?:\\b${name} =|->${name},)\\s+([^,;}\\n]+)`, 'm').exec(text);
     if (found) {
         return { file, expression: found[1] ?? found[2] };
     }
