@@ -46,7 +46,7 @@ static void print_edge(FILE *f, const struct setup *s)
                   "[people]\n"
                   "token_file = people.token\n"
                   "; whoever invites sees the link. Remove this once mail works\n"
-                  "show_links = yes\n");
+                  "show_links = true\n");
     providers_print(f, &s->providers);
 }
 
