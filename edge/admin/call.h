@@ -11,6 +11,7 @@
 #include "edge/admin/port.h"
 #include "proto/admin/advice.h"
 #include "proto/admin/file_name.h"
+#include "proto/admin/import.h"
 #include "proto/admin/lookup.h"
 #include "proto/admin/refusal.h"
 #include "proto/http/request.h"
@@ -73,6 +74,7 @@ struct admin_call {
     bool streaming;           /* the head of the answer is sent */
     struct admin_report report;
     struct admin_reader reader;
+    struct admin_import import;
     struct admin_lookup lookup;
     uint32_t
         found[ADMIN_CALL_NAMES]; /* numbers of its names, in the order in which they are read */
@@ -139,6 +141,10 @@ void admin_session_make(struct admin_call *c, struct proto_hash *hash);
 void admin_session_submit(struct admin_call *c, struct proto_hash *hash);
 void admin_session_start(struct admin_call *c);
 void admin_session_end(struct admin_call *c);
+
+/* ---- import.c ---- */
+/* Once operation.c has read its request. */
+void admin_import_run(struct admin_call *c);
 
 /* ---- invitation.c ---- */
 void admin_invitation_show(struct admin_call *c);

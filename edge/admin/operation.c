@@ -194,6 +194,8 @@ static void read_request(struct admin_call *c)
         whole ? admin_too_early(&c->command, ledger_client_level(c->port->ledger)) : NULL;
     if (early)
         admin_call_fail(c, 409, proto_code_name(PROTO_LEVEL_TOO_LOW), "%s", early);
+    else if (whole && op == &admin_member_import)
+        admin_import_run(c);
     else if (whole && op->command)
         admin_call_submit(c, on_changed);
     else if (whole)

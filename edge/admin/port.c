@@ -17,6 +17,12 @@ static void serve_uuid(struct admin_call *c)
     admin_call_reply(c, 200);
 }
 
+static void serve_import(struct admin_call *c)
+{
+    c->op = &admin_member_import;
+    admin_operation_run(c);
+}
+
 static void on_known(struct admin_call *c, const struct ledger_answer *a)
 {
     (void)a;
@@ -39,6 +45,7 @@ static struct admin_route find_route(struct admin_call *c, const char *path)
         {"/admin/v1/session/end", "POST", admin_session_end},
         {"/admin/v1/invite/show", "POST", admin_invitation_show},
         {"/admin/v1/invite/accept", "POST", admin_invitation_accept},
+        {ADMIN_IMPORT_PATH, "POST", serve_import},
         {"/admin/v1/operations", "GET", serve_operations},
         {"/admin/v1/uuid", "GET", serve_uuid},
     };

@@ -5,5 +5,6 @@ add_library(holdfast_admin STATIC alert.c audit.c budget.c channel.c guardrail.c
     budget_put.c customer.c delivery.c export.c lookup.c openapi.c parameters.c price.c refusal.c token.c usage.c
     file_name.c org_zone.c period.c tzif.c zone_data.c
     lines.c refusal_counts.c word_list.c
+    import.c outbox.c sheet.c
     account.c invite.c member.c person.c reader.c settings.c)
-target_link_libraries(holdfast_admin PUBLIC holdfast_args holdfast_proto holdfast_vault hf::yyjson hf::utf8proc)
+target_link_libraries(holdfast_admin PUBLIC holdfast_args holdfast_proto holdfast_vault hf::yyjson hf::utf8proc hf::csv)

@@ -116,11 +116,11 @@ bool admin_advises(const struct admin_operation *op)
         PROTO_CMD_key_set,          PROTO_CMD_budget_put,   PROTO_CMD_budget_raise,
         PROTO_CMD_limit_put,        PROTO_CMD_channel_put,  PROTO_CMD_customer_block,
         PROTO_CMD_customer_unblock, PROTO_CMD_token_create, PROTO_CMD_channel_test,
-        PROTO_CMD_channel_confirm};
+        PROTO_CMD_channel_confirm,  PROTO_CMD_invite_make};
     static const uint8_t queries[] = {
-        PROTO_QUERY_budgets,   PROTO_QUERY_budget, PROTO_QUERY_limits,
-        PROTO_QUERY_customers, PROTO_QUERY_keys,   PROTO_QUERY_usage,
-        PROTO_QUERY_calls,     PROTO_QUERY_facts,  PROTO_QUERY_channels};
+        PROTO_QUERY_budgets,  PROTO_QUERY_budget, PROTO_QUERY_limits, PROTO_QUERY_customers,
+        PROTO_QUERY_keys,     PROTO_QUERY_usage,  PROTO_QUERY_calls,  PROTO_QUERY_facts,
+        PROTO_QUERY_channels, PROTO_QUERY_items};
     return memchr(commands, op->command, sizeof commands) ||
            memchr(queries, op->query, sizeof queries) || advice_concerns_credit(op);
 }

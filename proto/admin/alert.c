@@ -18,6 +18,7 @@ static const struct admin_field row[] = {
     ADMIN(alert_row, "limit", limit, MONEY, NULL),
     ADMIN(alert_row, "window", window, NAMED, NULL, .detail = true, .name_of = proto_window_name),
     ADMIN(alert_row, "resets", reset_us, TIME, NULL),
+    ADMIN(alert_row, "email", address, SEALED, NULL), /* of a member whose budget it is */
     {0}};
 
 static const struct admin_operation operations[] = {

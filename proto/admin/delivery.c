@@ -3,6 +3,8 @@
 
 #include "proto/alert.h"
 
+#include <stdio.h>
+
 #define NOTHING "nothing delivers alerts: "
 #define ASK "; ask the operator of Holdfast"
 #define CHANGING "messages wait: the courier has just stopped, and no edge has taken its place yet"
@@ -30,4 +32,16 @@ static const char *const texts[PROTO_COURIER_LAST + 1][2] = {
 const char *admin_delivery_text(unsigned courier, bool for_operator)
 {
     return courier <= PROTO_COURIER_LAST ? texts[courier][for_operator] : NULL;
+}
+
+bool admin_no_invitation_mail(const struct proto_courier_row *courier, bool has_link,
+                              char text[ADMIN_DELIVERY_TEXT])
+{
+    const char *of_alerts = admin_delivery_text(courier->state, courier->operator);
+    if (!of_alerts || proto_courier_serves(courier->state, PROTO_CHANNEL_email))
+        return false;
+    (void)snprintf(text, ADMIN_DELIVERY_TEXT, "nothing mails invitations%s%s",
+                   strchr(of_alerts, ':'),
+                   has_link ? ". Or give each person the link yourself" : "");
+    return true;
 }

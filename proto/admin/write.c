@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Writes the rows of answers as JSON.
  */
-#include "proto/admin/admin.h"
+#include "proto/admin/nouns.h"
 
 #include "proto/admin/org_zone.h"
 #include "proto/admin/price.h"
@@ -191,6 +191,10 @@ void admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin
                      const struct proto_query *q, const union admin_row *row,
                      const struct vault *vault)
 {
+    if (op->query == PROTO_QUERY_items) {
+        admin_outbox_write_row(doc, to, row->items);
+        return;
+    }
     if (op->query == PROTO_QUERY_prices) {
         admin_price_write_row(doc, to, &row->prices);
         return;

@@ -85,6 +85,8 @@ const RIGHTS = {
     'channel/confirm': ['oa', { channel: 99, code: 'x' }],
     'channel/delete': ['oa', { channel: 1 }],
     'alert/list': ['oav'],
+    'outbox/list': ['oav'],
+    'outbox/retry': ['oa', {}],
     'token/create': ['o', { label: 'more' }],
     'token/list': ['oa'],
     'token/revoke': ['oa', { token: 3 }],

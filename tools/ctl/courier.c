@@ -27,7 +27,7 @@ struct proto_courier_row ctl_courier_ask(struct ctl *c)
     return courier;
 }
 
-const char *ctl_courier_fault(const struct proto_courier_row *courier)
+static const char *fault_of(const struct proto_courier_row *courier)
 {
     return courier->unserved > 0 ? admin_delivery_text(courier->state, true) : NULL;
 }
@@ -35,7 +35,7 @@ const char *ctl_courier_fault(const struct proto_courier_row *courier)
 const char *ctl_courier_unwell(const struct ctl *c, const struct proto_courier_row *courier)
 {
     const bool counts = c->client && ledger_client_level(c->client) >= PROTO_LEVEL_CREDIT;
-    return counts ? ctl_courier_fault(courier) : NULL;
+    return counts ? fault_of(courier) : NULL;
 }
 
 void ctl_courier_out(struct ctl *c, const struct proto_courier_row *courier)
@@ -44,6 +44,6 @@ void ctl_courier_out(struct ctl *c, const struct proto_courier_row *courier)
         return;
     out_text(c, c->out, "courier", proto_courier_name(courier->state));
     out_uint(c, c->out, "channels_unserved", courier->unserved);
-    if (ctl_courier_fault(courier) && !ctl_courier_unwell(c, courier))
-        out_text(c, c->out, "notice", ctl_courier_fault(courier));
+    if (fault_of(courier) && !ctl_courier_unwell(c, courier))
+        out_text(c, c->out, "notice", fault_of(courier));
 }

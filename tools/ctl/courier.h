@@ -8,8 +8,6 @@
 
 /* State 0: the ledger did not tell. It sets no error. */
 struct proto_courier_row ctl_courier_ask(struct ctl *c);
-/* What is wrong and how to mend it; NULL: no channel lacks its delivery. */
-const char *ctl_courier_fault(const struct proto_courier_row *courier);
 /* The same, but NULL until level 4 is in force: the steps of an upgrade wait for status --strict. */
 const char *ctl_courier_unwell(const struct ctl *c, const struct proto_courier_row *courier);
 /* The members `courier` and `channels_unserved`, and a notice of a fault that is not unwell. */

@@ -70,8 +70,6 @@ struct ctl {
 
 /* Rows that many tables of options have. */
 #define CTL_ORG "org", "NAME|UUID", .help = "the organisation (default: $HOLDFAST_ORG)"
-#define CTL_CHANNEL                                                                                \
-    "channel", "NAME|NUMBER", .help = "its label or number", ARGS_TEXT(1, PROTO_NAME_MAX)
 #define CTL_REASON                                                                                 \
     "reason", "TEXT", .help = "a reason for the audit trail", ARGS_TEXT(0, PROTO_REASON_MAX)
 
@@ -106,18 +104,6 @@ int ctl_org_to_read(struct ctl *c, const struct args *a, struct proto_uuid *org)
 /* The number of a team, key, budget ... */
 int ctl_named(struct ctl *c, const struct proto_uuid *org, enum admin_kind kind, const char *text,
               uint32_t *number);
-/* Of --channel; 0 without it. */
-static inline int ctl_channel(struct ctl *c, const struct proto_uuid *org, const struct args *a,
-                              uint32_t *channel)
-{
-    const char *text = args_text(a, "channel");
-    *channel = 0;
-    return text ? ctl_named(c, org, ADMIN_CHANNEL, text, channel) : CTL_OK;
-}
-
-/* Lists all rows of a query about the org of --org, as out_table() does. */
-int ctl_org_list(struct ctl *c, const struct args *a, unsigned kind, ctl_row *fn, const char *key,
-                 const char *const *columns);
 
 /* The row of one org as it is now, without its name. */
 int ctl_org_row(struct ctl *c, const struct proto_uuid *org, struct proto_org_row *out);
@@ -160,8 +146,8 @@ int ctl_new_token(struct ctl *c, const char *path, ctl_token_text *make, struct 
 
 /* ---- cmd_*.c: the commands ---- */
 extern const struct args_command cmd_init, cmd_certs, cmd_status, cmd_cluster, cmd_hold_release,
-    cmd_price, cmd_token_rotate, cmd_uuid, cmd_service_make, cmd_web, cmd_outbox, cmd_setup,
-    cmd_run, cmd_grow;
+    cmd_price, cmd_token_rotate, cmd_uuid, cmd_service_make, cmd_web, cmd_outbox_resume,
+    cmd_member_import, cmd_setup, cmd_run, cmd_grow;
 
 /* ---- operations.c: the commands that proto/admin describes ---- */
 /* Puts them into the list, at most ADMIN_NOUNS_MAX. */

@@ -328,8 +328,11 @@ static int run(void *ctx, const struct args *a)
 static const struct {
     const char *noun;
     const struct args_command *command;
-} by_hand[] = {
-    {"hold", &cmd_hold_release}, {"token", &cmd_token_rotate}, {"service", &cmd_service_make}};
+} by_hand[] = {{"hold", &cmd_hold_release},
+               {"outbox", &cmd_outbox_resume},
+               {"member", &cmd_member_import},
+               {"token", &cmd_token_rotate},
+               {"service", &cmd_service_make}};
 
 /* Checks an option's value alone, before anything is sent. */
 static bool check_value(const struct args_option *o, const char *text, int64_t *number,

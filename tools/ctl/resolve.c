@@ -101,14 +101,6 @@ int ctl_org_to_read(struct ctl *c, const struct args *a, struct proto_uuid *org)
     return find_org(c, a, false, org);
 }
 
-int ctl_org_list(struct ctl *c, const struct args *a, unsigned kind, ctl_row *fn, const char *key,
-                 const char *const *columns)
-{
-    struct proto_uuid org;
-    int rv = ctl_org_to_read(c, a, &org);
-    return rv ? rv : ctl_query(c, kind, &org, 0, false, fn, out_table(c, key, columns));
-}
-
 static int copy_row(struct ctl *c, struct proto_str row, void *ctx)
 {
     struct proto_org_row *out = ctx;

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Alerts that have not arrived yet. What was delivered is in the outbox no more.
+ */
+#include "proto/admin/nouns.h"
+
+#include "proto/alert.h"
+
+/* admin_outbox_write_row makes the state. */
+static const struct admin_field row[] = {
+    ADMIN_COLUMN(item_row, item, NUMBER),
+    ADMIN(item_row, "alert", kind, NAMED, NULL, .name_of = proto_alert_name),
+    ADMIN_DETAIL(item_row, channel, NUMBER),
+    ADMIN(item_row, "kind", channel_kind, NAMED, NULL, .name_of = proto_channel_name,
+          .detail = true),
+    ADMIN(item_row, "to", hint, TEXT, NULL),
+    ADMIN_ASIDE("state", TEXT, NULL),
+    ADMIN_COLUMN(item_row, attempts, NUMBER),
+    ADMIN(item_row, "next_attempt", due_us, TIME, NULL),
+    ADMIN(item_row, "why", note, TEXT, NULL),
+    {0}};
+
+void admin_outbox_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to, struct proto_item_row i)
+{
+    const char *state = i.dead ? "dead" : i.attempts > 0 ? "failed" : "waiting";
+    if (i.channel_label.n > 0)
+        i.hint = i.channel_label;
+    if (i.dead)
+        i.due_us = 0;
+    else if (i.attempts == 0)
+        i.note = proto_str_of("no edge with a [courier] section has taken it yet");
+    for (const struct admin_field *f = row; f->name; f++) {
+        if (f->aside)
+            yyjson_mut_obj_add_str(doc, to, f->name, state);
+        else
+            admin_write(doc, to, f, &i);
+    }
+}
+
+static const struct admin_field retry[] = {
+    ADMIN(outbox_retry, "channel", channel, CHANNEL, "its label or number"),
+    ADMIN(outbox_retry, "item", item, NUMBER, "one alert, as 'outbox list' numbers it", .min = 1),
+    {0}};
+
+static const struct admin_operation operations[] = {
+    {"list", "Lists alerts that are not delivered yet, and why.", .query = PROTO_QUERY_items,
+     .row = row, .rows = "items",
+     .notes =
+         "A failed delivery is tried again, at last every hour for a day. Then it is dead. So "
+         "is a message that its receiver has refused for good. 'outbox retry' sends it again."},
+    {"retry", "Sends alerts again that were given up.", .command = PROTO_CMD_outbox_retry,
+     .fields = retry, .makes = "items",
+     .notes = "Without --item: all dead ones, of one channel or of all. With --item also one that "
+              "waits for its next attempt.",
+     .example = "--channel finance"},
+    {0}};
+const struct admin_noun admin_outbox = {"outbox", "Shows alerts that have not arrived.",
+                                        operations};

@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * holdfastctl member import: invitations from a CSV file. proto/admin/import.h has the rules.
+ */
+#include "tools/ctl/ctl.h"
+
+#include "proto/admin/import.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    REMOTE_BODY_MAX = 128 * 1024, /* what the admin API takes */
+    REMOTE_MS = 120000,           /* it answers after the last row */
+};
+
+static int see_row(struct ctl *c, struct proto_str row, void *im)
+{
+    (void)c;
+    return admin_import_row(im, row) ? 0 : -EBADMSG;
+}
+
+static int skip_row(struct ctl *c, struct proto_str row, void *ctx)
+{
+    (void)c, (void)row, (void)ctx;
+    return 0;
+}
+
+/* The rows have numbers of teams, so no name is looked up. */
+static bool find_none(void *ctx, enum admin_kind kind, struct proto_str text, uint32_t *number)
+{
+    (void)ctx, (void)kind, (void)text;
+    *number = 0;
+    return false;
+}
+
+/* A row's failure is not the command's. */
+static void send_row(struct ctl *c, struct admin_import *im, struct proto_command *command)
+{
+    struct ctl_reply reply = {0};
+    yyjson_mut_val *out = c->out;
+    c->out = yyjson_mut_obj(c->doc);
+    c->command_id = command->head.id;
+    const int rv = ctl_command(c, command, &reply);
+    const bool answered = rv == CTL_OK || reply.result.code != PROTO_OK;
+    admin_import_result(im, answered ? &reply.result : NULL);
+    c->out = out;
+    c->error[0] = c->code[0] = '\0';
+}
+
+static int import_here(struct ctl *c, const struct args *a, yyjson_mut_val *request)
+{
+    struct proto_command command = {.head.kind = PROTO_CMD_invite_make};
+    struct admin_import im;
+    int rv = ctl_org(c, a, &command.head.org);
+    if (rv == CTL_OK) /* any answer tells the level */
+        rv = ctl_query(c, PROTO_QUERY_totals, NULL, 0, false, skip_row, NULL);
+    if (rv != CTL_OK)
+        return rv;
+    const char *early = admin_too_early(&command, ledger_client_level(c->client));
+    if (early)
+        return ctl_fail(c, CTL_REFUSED, proto_code_name(PROTO_LEVEL_TOO_LOW), "%s", early);
+    struct admin_reader r = {.find = find_none,
+                             .head = &command.head,
+                             .vault = ctl_vault(c),
+                             .web_url = c->conf.web_url,
+                             .shows_links = c->conf.web_url[0] != '\0'};
+    if (!admin_read(&r, &admin_member_import, c->doc, request, &command.body))
+        return ctl_fail(c, CTL_USAGE, "invalid", "%s%s", args_text(a, "file"), r.why);
+    admin_import_begin(&im, &r, &command, ledger_new_id, c->out);
+    for (struct admin_advice_step step;
+         rv == CTL_OK && ((step = admin_import_next(&im)).query || step.command);) {
+        if (step.query)
+            rv = ctl_ask(c, step.query, false, see_row, &im);
+        else
+            send_row(c, &im, step.command);
+    }
+    if (rv != CTL_OK)
+        yyjson_mut_obj_remove_key(c->out, "rows");
+    return rv;
+}
+
+static int import_by_edge(struct ctl *c, const struct args *a, yyjson_mut_val *request)
+{
+    size_t n = 0;
+    free(yyjson_mut_val_write(request, 0, &n));
+    if (n > REMOTE_BODY_MAX)
+        return ctl_fail(c, CTL_USAGE, "invalid",
+                        "%s: the admin API takes %d KiB, and this is %zu. Delete all columns but "
+                        "email, role and team",
+                        args_text(a, "file"), REMOTE_BODY_MAX / 1024, n / 1024 + 1);
+    if (c->timeout_ms < REMOTE_MS)
+        c->timeout_ms = REMOTE_MS;
+    return ctl_remote(c, a, ADMIN_IMPORT_PATH, &admin_member_import, request, NULL);
+}
+
+static unsigned count(const struct ctl *c, const char *verdict)
+{
+    return (unsigned)yyjson_mut_get_uint(
+        yyjson_mut_obj_get(yyjson_mut_obj_get(c->out, "counts"), verdict));
+}
+
+/* The links are a column if nothing mails them. */
+static void tell_people(struct ctl *c, bool sent)
+{
+    static const char *columns[] = {"line", "email", "role", "team", "verdict", "why", NULL, NULL};
+    char text[160];
+    if (sent && yyjson_mut_obj_get(c->out, "notice"))
+        columns[6] = "link";
+    c->table = "rows";
+    c->columns = columns;
+    (void)snprintf(text, sizeof text, "%u %s, %u skipped, %u refused",
+                   count(c, sent ? "invited" : "invite"), sent ? "invited" : "to invite",
+                   count(c, "skip"), count(c, "refuse"));
+    out_text(c, c->out, "result", text);
+    if (!sent && count(c, "invite") > 0)
+        out_text(c, c->out, "next",
+                 "nothing was sent; --send sends the rows marked 'invite', and no others");
+    else if (count(c, "refuse") > 0)
+        out_text(c, c->out, "next",
+                 "mend the refused rows and send the file again: nobody gets two mails");
+}
+
+static int import(void *ctx, const struct args *a)
+{
+    struct ctl *c = ctx;
+    char why[BASE_TYPED_WHY];
+    const char *path = args_text(a, "file");
+    char *text = admin_sheet_file(strcmp(path, "-") == 0 ? "/dev/stdin" : path, why);
+    if (!text)
+        return ctl_fail(c, CTL_USAGE, "files", "%s: %s", path, why);
+    yyjson_mut_val *request = yyjson_mut_obj(c->doc);
+    out_text(c, request, "csv", text);
+    out_bool(c, request, "send", args_given(a, "send"));
+    free(text);
+    const int rv = c->url ? import_by_edge(c, a, request) : import_here(c, a, request);
+    if (rv != CTL_OK)
+        return rv;
+    if (!c->json)
+        tell_people(c, args_given(a, "send"));
+    return count(c, "refuse") > 0 ? CTL_REFUSED : CTL_OK;
+}
+
+static const struct args_option options[] = {
+    {CTL_ORG},
+    {"file", "FILE", .help = "CSV with the columns email, role and team; -: standard input",
+     .required = true},
+    {"send", .help = "send the invitations; without it, only show what would happen"},
+    {0}};
+const struct args_command cmd_member_import = {
+    .name = "import",
+    .summary = "Invites the people of a CSV file.",
+    .run = import,
+    .options = options,
+    .notes = "Each row gets a verdict. Good rows are sent even if others are refused; the exit "
+             "status is 1 then. Members and pending invitations are skipped, so a file can be sent "
+             "again.",
+    .example = "holdfastctl member import --org acme --file people.csv --send"};
