@@ -11,13 +11,13 @@ static const char *what_role_may_do(unsigned role)
 {
     switch (role) {
     case PROTO_ROLE_owner:
-        return "Owner: you manage everything, also billing";
+        return "owner (manages everything, also billing)";
     case PROTO_ROLE_admin:
-        return "Admin: you manage keys, budgets and members";
+        return "admin (manages keys, budgets and members)";
     case PROTO_ROLE_member:
-        return "Member: you make your own API keys";
+        return "member (makes personal API keys)";
     default:
-        return "Viewer: you see keys, budgets and usage";
+        return "viewer (sees keys, budgets and usage)";
     }
 }
 

@@ -8,7 +8,8 @@
 
 /* State 0: the ledger did not tell. It sets no error. */
 struct proto_courier_row ctl_courier_ask(struct ctl *c);
-/* The same, but NULL until level 4 is in force: the steps of an upgrade wait for status --strict. */
+/* What is wrong and how to mend it. NULL: no channel lacks its delivery, or level 4 is not in force:
+ * the steps of an upgrade wait for status --strict. */
 const char *ctl_courier_unwell(const struct ctl *c, const struct proto_courier_row *courier);
 /* The members `courier` and `channels_unserved`, and a notice of a fault that is not unwell. */
 void ctl_courier_out(struct ctl *c, const struct proto_courier_row *courier);
