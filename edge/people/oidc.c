@@ -58,7 +58,7 @@ static void put_parameter(struct proto_text *t, const char *before, const char *
 
 static bool is(yyjson_val *value, const char *text)
 {
-    return yyjson_equals_str(value, text);
+    return yyjson_equals_strn(value, text, strlen(text));
 }
 
 static bool lists(yyjson_val *array, const char *text)

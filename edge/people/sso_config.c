@@ -142,7 +142,8 @@ static int read_rules(const struct reading *r, struct sso_rules *rules)
         return rc;
     if (!sso_domains_valid(domains))
         return FAIL(r, "domains", "expected domains without @ or *, as example.com, example.org");
-    if ((rules->domains = strdup(domains)) == NULL)
+    rules->domains = strdup(domains);
+    if (rules->domains == NULL)
         return -ENOMEM;
     for (unsigned i = 0; rc == 0 && base_conf_entry(r->conf, i, &e); i++)
         if (strcmp(e.section, r->section) == 0)

@@ -24,7 +24,8 @@ static const char *read_part(const char *p, char stop, struct proto_str *out)
 {
     const char *end = p += strspn(p, BLANKS);
     if (*p == '"') {
-        if ((end = strchr(++p, '"')) == NULL)
+        end = strchr(++p, '"');
+        if (end == NULL)
             return NULL;
         *out = (struct proto_str){p, (uint32_t)(end - p)};
         end += 1 + strspn(end + 1, BLANKS);
