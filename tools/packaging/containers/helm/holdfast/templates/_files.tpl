@@ -74,6 +74,12 @@ edge.conf: |
   {{- range $key, $value := $edge.courier }}
   {{ $key }} = {{ include "holdfast.text" $value }}
   {{- end }}
+
+  [people]
+  token_file = ../secret/courier.token
+  {{- range $key, $value := $edge.people }}
+  {{ $key }} = {{ include "holdfast.text" $value }}
+  {{- end }}
   {{ $edge.config | nindent 2 }}
 {{- end }}
 
