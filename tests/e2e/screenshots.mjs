@@ -10,6 +10,7 @@ import test from 'node:test';
 import { Shim } from '../chaos/lib/shim.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { DESKTOP, PHONE, WITH_DASHBOARD, companyCalls, launchBrowser, makeCompany, pageTitles, titled, visit } from './lib/dashboard.mjs';
+import { join as joinOrg } from './lib/people.mjs';
 import { root, temporary } from './lib/place.mjs';
 
 const DAY_MS = 86400e3;
@@ -41,6 +42,9 @@ test('screenshots', async (t) => {
     const input = await page.screenshot();
     writeFileSync(join(root, 'docs/dashboard.png'), execFileSync('pngquant', ['--nofs', '128', '-'], { input }));
 
+    const [name, value] = (await joinOrg(cluster, 'acme', 'ann@example.com', 'owner')).headers.cookie.split('=');
+    await page.context().addCookies([{ name, value, url: cluster.made.web }]); // an owner has all pages
+    await page.reload();
     for (const [colorScheme, viewport] of folder ? [['light', DESKTOP], ['dark', PHONE]] : []) {
         await page.emulateMedia({ colorScheme });
         await page.setViewportSize(viewport);

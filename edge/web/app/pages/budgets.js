@@ -95,7 +95,7 @@ const budgetFields = (budget, second) => [
     textField('alert_at', 'Alert at (% of the limit)', {
         value: budget.alert_at && (budget.alert_at.join(', ') || 'none'), required: Boolean(budget.alert_at),
         pattern: '\\s*([Nn]one|NONE|\\d+\\s*%?([\\s,;]+\\d+\\s*%?)*,?)\\s*', title: 'Such as 50, 80, 100, or none',
-        hint: `Numbers with commas between them, or “none”.${budget.alert_at ? '' : ' If empty: 50, 80, 100; for * only 100.'}`,
+        hint: `Numbers with commas between them, or “none”.${budget.alert_at ? '' : ' If empty: 50, 80, 100; for each member or name only 100.'}`,
     }),
     textField('label', 'Name', { value: budget.label, hint: 'Optional. Alerts and refusals show it.' }),
     second.field,

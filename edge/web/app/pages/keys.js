@@ -128,7 +128,7 @@ export async function keysPage(view) {
     return [
         heading('API keys', 'Applications call models with these keys.', searchBox('Find a key'), can('manage') && addButton('New key', () => create(me))),
         card({}, table([
-            ['Key', (key) => [title(key), key.member > 0 && h('div.note', 'Personal key of ', memberLink(key)), nameWarning(told.get(key.key))]],
+            ['Key', (key) => [title(key), key.member > 0 && h('div.note.personal', 'Personal key of ', memberLink(key)), nameWarning(told.get(key.key))]],
             ['Team', (key) => [key.team_name || muted('No team'), h('div.note', key.env)]],
             ['Status', (key) => status(key, me)],
             ['Spent in all', (key) => money(key.spent_nanos), 'number'],

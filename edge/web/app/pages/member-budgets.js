@@ -34,7 +34,7 @@ function kindOf({ scope, selector }) {
     if (scope !== 'member') {
         return 'Shared with others';
     }
-    return selector === '*' ? 'Each member has this much' : 'Set for this member';
+    return selector === '*' ? 'The same for each member' : 'Set for this member';
 }
 
 /** @param {Budget} budget @param {Person} person */
@@ -49,7 +49,7 @@ const actions = (budget, person) => budget.scope === 'member' && rowActions([tit
 export function budgetsTable(budgets, changeable) {
     /** @type {[string, (budget: Budget) => unknown, string?][]} */
     const columns = [
-        ['Budget', (budget) => named(titleOf(budget), [modelsNote(budget), kindOf(budget)])],
+        ['Budget', (budget) => named(titleOf(budget), [modelsNote(budget), kindOf(budget)]), 'who'],
         ['Left', (budget) => (budget.limit === null ? muted('No limit') : h('strong', money(budget.left_nanos))), 'number'],
         ['Spent', amounts, 'meter'],
         ['When it runs out', (budget) => MODES[/** @type {keyof MODES} */ (budget.mode)]],
