@@ -57,4 +57,7 @@ export function whose({ scope, name, email }) {
     return name === '*' ? `Each ${SCOPES[scope].toLowerCase()}` : `${SCOPES[scope]} ${email || name}`;
 }
 
+/** A name for a command line, if no shell can misread it; else the number or id. */
+export const word = (name, id) => (/^[a-z][\w.@+-]*$/i.test(name ?? '') ? name : id);
+
 export const keyName = (key) => key.label || `Key ${key.public}`;

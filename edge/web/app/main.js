@@ -3,6 +3,7 @@
 // A page is an async function from { org, query, me, can, mayChange } to elements. It keeps no state.
 // me is the answer of `whoami`. can('keys') tells whether the person has a right; mayChange is can('manage').
 import { ApiError, NO_ORG, get, onRefusal } from './api.js';
+import { lockedOutBanner } from './pages/account.js';
 import { invitePage } from './pages/invite.js';
 import { orgsPage } from './pages/orgs.js';
 import { joinPage, signInPage } from './pages/sign-in.js';
@@ -26,7 +27,7 @@ const UNKNOWN = { title: 'Not found', render: () => heading('No such page', 'Cho
 const FORBIDDEN = { title: 'Not allowed', render: () => heading('Not for your role', 'An owner or an admin can give you another role.') };
 
 const app = document.getElementById('app');
-let shown = {}; // { me, org, page, content, hash }
+let shown = {}; // { me, org, page, notice, content, hash }
 let latest = 0; // of several loads under way, only the latest may show its result
 let timer;
 
@@ -60,6 +61,7 @@ async function load(view) {
         setZone(view.org);
     }
     const can = canOf(me);
+    view.notice = can('account') && await lockedOutBanner(me, view.page === ACCOUNT);
     view.content = await view.page.render({ org: view.org, query, me, can, mayChange: can('manage') });
 }
 

@@ -81,7 +81,7 @@ const person = (me) => h('div',
 
 export const alone = (content) => h('main.alone', brand(), content);
 
-export const shell = ({ me, org, page, content }, problem) => h('div.shell',
+export const shell = ({ me, org, page, notice, content }, problem) => h('div.shell',
     h('header.side', h('div',
         button('Skip to the page', () => document.querySelector('h1')?.focus(), 'skip'),
         brand(org?.title, h('button.button', { 'aria-expanded': String(menuOpen), onclick: toggleMenu }, icon('menu'), 'Menu')),
@@ -92,5 +92,5 @@ export const shell = ({ me, org, page, content }, problem) => h('div.shell',
             me.role === 'operator' && h('a', { href: '#/' }, 'All organisations'),
             h('button.plain', { onclick: signOut }, 'Sign out')))),
     h('main',
-        h('div.notices', problem, org?.paused && pausedBanner(org, canOf(me)('manage'))),
+        h('div.notices', problem, notice, org?.paused && pausedBanner(org, canOf(me)('manage'))),
         h('div.page', content)));

@@ -3,7 +3,8 @@
 import { NO_ORG, get, post } from '../api.js';
 import { capital, minute } from '../format.js';
 import { ROLE_MAY } from '../rights.js';
-import { refresh } from '../route.js';
+import { link, refresh } from '../route.js';
+import { h } from '../ui/dom.js';
 import { ask, checkField, choiceField, toast } from '../ui/form.js';
 import { badge, banner, button, card, heading, named, rowActions, setting, table } from '../ui/parts.js';
 import { enter, goToSso, leave, nameField, newPasswordField, waysIn, whosePassword } from '../ui/ways.js';
@@ -85,18 +86,19 @@ const leaveOrg = (title) => ask({
 });
 
 /**
- * Tells a person who could not come back after this session.
+ * Tells a user who could not come back after this session. Other pages than Account tell it only if the user can mend it.
  * @param {Me} me
- * @param {Ways} ways
+ * @param {boolean} onAccount
  */
-function lockedOutBanner(me, ways) {
+export async function lockedOutBanner(me, onAccount) {
+    const ways = await waysIn();
     const bySso = me.sso || me.sso_only;
     if (bySso ? me.sso && ways.sso.length > 0 : ways.link || (ways.password && me.password)) {
         return false;
     }
-    const advice = (!me.sso && bySso && ways.sso.length > 0 && 'Connect SSO now: your organisation allows nothing else.')
-        || (!bySso && ways.password && 'Set a password now.') || 'Whoever runs Holdfast must make you a new link each time.';
-    return banner('warn', `You have no way to sign in again when this session ends. ${advice}`, null);
+    const remedy = bySso ? ways.sso.length > 0 && 'Connect SSO' : ways.password && 'Set a password';
+    const advice = remedy ? [onAccount ? remedy : h('a', { href: link('account') }, remedy), ' now.'] : 'Whoever runs Holdfast must make you a new link each time.';
+    return Boolean(remedy || onAccount) && banner('warn', ['You have no way to sign in again when this session ends. ', advice], null);
 }
 
 /**
@@ -132,7 +134,6 @@ export async function accountPage({ org, me }) {
     const [ways, { sessions }] = await Promise.all([waysIn(), get('account/sessions')]);
     return [
         heading('Account', `Who you are in ${org.title}, and how you sign in.`),
-        lockedOutBanner(me, ways),
         card({ title: 'Profile' },
             setting('Name', me.name || 'Not set', null, button('Change name', () => rename(me))),
             setting('Email address', me.email, null),
@@ -141,7 +142,7 @@ export async function accountPage({ org, me }) {
             (me.sso || ways.sso.length > 0) && setting('SSO', me.sso ? 'Connected' : 'Not connected', 'Sign in with the account of your company.',
                 !me.sso && button('Connect SSO', () => attach(ways)))),
         sessionsCard(sessions),
-        card({}, setting('Leave', `Leave ${org.title}`, 'Your personal keys stop. You can then join another organisation.',
+        card({}, setting('Organisation', org.title, 'You can be in only one. If you leave, your personal keys stop.',
             button('Leave', () => leaveOrg(org.title), 'caution'))),
     ];
 }

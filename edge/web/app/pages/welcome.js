@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What comes next for an organisation that has never had money, as after a sign-up.
+import { word } from '../format.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
 import { secretBox } from '../ui/form.js';
@@ -11,10 +12,10 @@ import { card, setting } from '../ui/parts.js';
  */
 const goTo = (page, text) => h('a.button', { href: link(page) }, text);
 
-/** @param {import('../credit.js').Org & {org: string, title: string, settled: number}} org */
+/** @param {import('../credit.js').Org & {org: string, name: string, title: string, settled: number}} org */
 export const welcomeCard = (org) => org.settled === 0 && org.balance_nanos === 0 && org.credit_line_nanos === 0 && org.credit_line !== 'unlimited'
     && card({ title: `Welcome to ${org.title}`, about: 'Three steps lead to the first call.' },
         setting('1. Get money', 'The balance is empty, so calls are refused.',
-            ['Ask whoever runs Holdfast to add some. They use this command:', secretBox(`holdfastctl deposit --org ${org.org} --amount 100`)]),
+            ['Ask whoever runs Holdfast to add some. They use this command:', secretBox(`holdfastctl deposit --org ${word(org.name, org.org)} --amount 100`)]),
         setting('2. Invite people', 'Each one gets a role, and keys of their own.', 'You can do this now.', goTo('members', 'Invite people')),
         setting('3. Make a key', 'Put it into your application.', 'Its spend appears here.', goTo('keys', 'Make a key')));

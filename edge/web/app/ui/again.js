@@ -2,6 +2,7 @@
 // "Sign in again", for changes that need a fresh session. The dialog lies over the form that has asked, and
 // SSO and links open in another tab. So nothing that was typed is lost.
 import { NO_ORG, get, post } from '../api.js';
+import { word } from '../format.js';
 import { h } from './dom.js';
 import { dialog, form, secretBox } from './form.js';
 import { button } from './parts.js';
@@ -49,8 +50,9 @@ function byLink({ email }) {
 }
 
 /** @param {Me} me */
-function byOperator({ member, org }) {
-    const command = member ? `member link --org ${org} --member ${member}` : `web${org ? ` --org ${org}` : ''}`;
+function byOperator({ member, email, org, org_name }) {
+    const ofOrg = org_name ? ` --org ${word(org_name, org)}` : '';
+    const command = member ? `member link${ofOrg} --member ${word(email, member)}` : `web${ofOrg}`;
     return h('div.fields', h('p', 'Ask whoever runs Holdfast for a new link, and open it in another tab of this browser. This command makes one:'),
         secretBox(`holdfastctl ${command}`));
 }
