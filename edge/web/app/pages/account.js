@@ -136,7 +136,7 @@ export async function accountPage({ org, me }) {
         heading('Account', `Who you are in ${org.title}, and how you sign in.`),
         card({ title: 'Profile' },
             setting('Name', me.name || 'Not set', null, button('Change name', () => rename(me))),
-            setting('Email address', me.email, null),
+            setting('E-mail address', me.email, null),
             setting('Role', [capital(me.role), me.team_name && ` in the team ${me.team_name}`], ROLE_MAY[me.role])),
         card({ title: 'Signing in' }, passwordSetting(me, ways),
             (me.sso || ways.sso.length > 0) && setting('SSO', me.sso ? 'Connected' : 'Not connected', 'Sign in with the account of your company.',

@@ -71,7 +71,7 @@ export function leave(note = '') {
 }
 
 /** @param {object} [more] */
-export const emailField = (more) => textField('email', 'Email address', {
+export const emailField = (more) => textField('email', 'E-mail address', {
     type: 'email', required: true, autocomplete: 'username', autocapitalize: 'none', ...more,
 });
 
