@@ -2,13 +2,12 @@
 // Signing in by mailed link and by password, and signing up (docs/sign-in.md), with a real SMTP server.
 // The test is a trusted proxy, so each browser can have an IP address of its own.
 import assert from 'node:assert/strict';
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import test, { after } from 'node:test';
 import { Shim } from '../chaos/lib/shim.mjs';
 import { join, linkIn, secretOf, signedIn, startWithPeople, stranger } from './lib/people.mjs';
 import { freePorts, temporary } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
-import { type } from './lib/receivers.mjs';
 import { openFixture } from './lib/released.mjs';
 import { reload, replace } from './lib/reload.mjs';
 import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
@@ -240,7 +239,11 @@ test('F33_signing_in_begins_without_a_restart_when_level_and_token_are_right', a
     const browser = stranger(`http://127.0.0.1:${port}`);
     const conf = `${old.dir}/edge-1.conf`;
     await Promise.all([1, 2, 3].map((n) => old.startNode(n)));
-    await type(old, 'holdfastctl service make --name mail --out people.token');
+    const service = (rights) => old.ctl('service', 'make', '--name', rights, '--rights', rights, '--out', `${old.dir}/${rights}`);
+    const useToken = (name) => renameSync(`${old.dir}/${name}`, `${old.dir}/people.token`);
+    await old.leader();
+    await service('mail');
+    useToken('mail');
     writeFileSync(conf, `${readFileSync(conf, 'utf8').replace(/^\[web\][^[]*/m, '')}
 [web]\nlisten = 127.0.0.1:${port}\nurl = ${browser.url}\nvault = vault.key\n[people]\ntoken_file = people.token\n`);
     await old.startEdge(1);
@@ -251,6 +254,7 @@ test('F33_signing_in_begins_without_a_restart_when_level_and_token_are_right', a
     await says(/feature level is below 5.*cluster upgrade/);
     await until('the upgrade', () => old.ctl('cluster', 'upgrade'));
     await says(/lacks the right 'people'/);
-    await type(old, 'holdfastctl service make --name people --rights people --out new.token && mv new.token people.token');
+    await service('people');
+    useToken('people');
     await says(/sign_in_ready/, /SIGN_IN_FAILED/);
 });
