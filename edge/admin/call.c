@@ -54,6 +54,13 @@ static void send_json(struct admin_call *c, int status)
     free(text);
 }
 
+static void wipe_password(const struct admin_call *c)
+{
+    yyjson_mut_val *v = yyjson_mut_obj_get(c->body, "password");
+    if (yyjson_mut_is_str(v))
+        explicit_bzero((char *)yyjson_mut_get_str(v), yyjson_mut_get_len(v));
+}
+
 void admin_call_reply(struct admin_call *c, int status)
 {
     if (!c->streaming)
@@ -65,6 +72,7 @@ void admin_call_reply(struct admin_call *c, int status)
     TAILQ_REMOVE(&c->port->calls, c, link);
     if (c->release != NULL)
         c->release(c->own);
+    wipe_password(c);
     yyjson_mut_doc_free(c->doc);
     explicit_bzero(c, sizeof *c);
     free(c);

@@ -50,18 +50,23 @@ static bool read_body(struct admin_call *c)
     static const char json[] = "application/json";
     const char *type = http_request_header(c->req, "content-type");
     size_t n;
-    const char *text = http_request_body(c->req, &n);
+    char *text = http_request_body(c->req, &n);
     if (type == NULL || strcspn(type, "; ") != strlen(json) ||
         strncasecmp(type, json, strlen(json)) != 0)
         return admin_call_fail(c, 415, "invalid", "a POST needs Content-Type: application/json");
     yyjson_read_err error;
     yyjson_doc *doc =
         yyjson_read_opts((char *)(n > 0 ? text : "{}"), n > 0 ? n : 2, 0, NULL, &error);
+    if (n > 0)
+        explicit_bzero(text, n); /* it may have a password or a link */
     if (doc == NULL)
         return admin_call_fail(c, 400, "invalid", "the body must be a JSON object: %s at byte %zu",
                                error.msg, error.pos);
     if (is_flat(yyjson_doc_get_root(doc)))
         c->body = yyjson_val_mut_copy(c->doc, yyjson_doc_get_root(doc));
+    yyjson_val *password = yyjson_obj_get(yyjson_doc_get_root(doc), "password");
+    if (yyjson_is_str(password)) /* admin_call_reply wipes the copy */
+        explicit_bzero((char *)yyjson_get_str(password), yyjson_get_len(password));
     yyjson_doc_free(doc);
     return c->body != NULL ||
            admin_call_fail(c, 400, "invalid",

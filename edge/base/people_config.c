@@ -43,7 +43,8 @@ static int read_sign_up(struct edge_people_config *c, struct base_conf *conf, bo
     const char *value = base_conf_get(conf, section, "sign_up");
     c->sign_up = value != NULL && strcasecmp(value, "closed") != 0;
     if (c->sign_up && strcasecmp(value, "open") != 0) {
-        if ((c->sign_up_domains = strdup(value)) == NULL)
+        c->sign_up_domains = strdup(value);
+        if (c->sign_up_domains == NULL)
             return base_conf_fail(conf, section, "sign_up", error, "out of memory");
         for (char *p = c->sign_up_domains; *p != '\0'; p++)
             *p = (char)tolower((unsigned char)*p);

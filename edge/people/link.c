@@ -110,10 +110,12 @@ static void on_turn(uv_timer_t *timer)
         next = TAILQ_NEXT(m, link);
         if (m->state != WAITING || sending == PEOPLE_MAILS_AT_ONCE)
             continue;
-        int rc = 0;
-        if (m->due_ms > now_ms)
+        if (m->due_ms > now_ms) {
             next_ms = m->due_ms < next_ms ? m->due_ms : next_ms;
-        else if ((rc = send_letter(m)) < 0)
+            continue;
+        }
+        const int rc = send_letter(m);
+        if (rc < 0)
             lose(m, uv_strerror(rc));
         else
             sending++;

@@ -5,23 +5,15 @@
 
 #include "edge/people/counts.h"
 
-/* Moves the password out of the request. It may be empty. false: the call has failed. */
-static bool take_password(struct admin_call *c, struct people_password *out)
+/* It may be empty. false: the call has failed. */
+static bool read_password(struct admin_call *c, struct people_password *out)
 {
     yyjson_mut_val *v = yyjson_mut_obj_get(c->body, "password");
     const struct proto_str typed = {yyjson_mut_get_str(v), (uint32_t)yyjson_mut_get_len(v)};
-    size_t n;
-    char *body = http_request_body(c->req, &n);
-    if (typed.p == NULL) {
-        admin_call_fail_field(c, "password", ": expected a text");
-        return false;
-    }
-    const bool fits = people_password_normalize(typed, out);
-    explicit_bzero((char *)typed.p, typed.n);
-    explicit_bzero(body, n);
-    if (!fits)
-        admin_call_fail_field(c, "password", " is too long: it can have at most 1,024 bytes");
-    return fits;
+    if (typed.p != NULL && people_password_normalize(typed, out))
+        return true;
+    admin_call_fail_field(c, "password", ": expected a text of at most 1,024 bytes");
+    return false;
 }
 
 static bool is_wanted(void *arg)
@@ -90,7 +82,7 @@ void people_password_use(struct admin_call *c)
     if (!people_call_begin(c) || !people_call_address(c, address) ||
         !people_call_counts(c, &c->port->people->failures, c->command.head.ip,
                             "wrong passwords came from your network") ||
-        !take_password(c, &password))
+        !read_password(c, &password))
         return;
     c->command.head.kind = PROTO_CMD_password_use;
     vault_proof(admin_call_vault(c), &v->vault);
@@ -148,7 +140,7 @@ static void on_sender(struct admin_call *c, const struct ledger_answer *a)
         admin_call_fail(c, 502, "protocol", "the ledger's answer cannot be read");
         return;
     }
-    if (!take_password(c, &password))
+    if (!read_password(c, &password))
         return;
     c->command.head.kind = PROTO_CMD_password_set;
     c->command.head.org = row.whoami.org;

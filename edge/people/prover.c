@@ -26,6 +26,7 @@ struct people_job {
 bool people_password_normalize(struct proto_str typed, struct people_password *out)
 {
     enum { POINTS = 2 * PEOPLE_PASSWORD_MAX }; /* n bytes have at most 1.5 n when decomposed */
+    /* NOLINTNEXTLINE(clang-analyzer-optin.core.EnumCastOutOfRange): the options are bits */
     const utf8proc_option_t nfkc = UTF8PROC_STABLE | UTF8PROC_COMPOSE | UTF8PROC_COMPAT;
     utf8proc_int32_t points[POINTS + 1];
     utf8proc_ssize_t n =

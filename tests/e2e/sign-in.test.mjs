@@ -16,8 +16,7 @@ import { until } from './lib/wait.mjs';
 const PASSWORD = 'café au lait, no sugar';
 const MINUTE = 60_000;
 
-// The programs' clock begins at the next 00:30 UTC, so that no day ends during the tests.
-let aheadMs = new Date().setUTCHours(24, 30) - Date.now();
+let aheadMs = 0; // the programs' clock
 const hooks = [];
 after(async () => {
     for (const hook of hooks) {
@@ -26,7 +25,6 @@ after(async () => {
 });
 const shim = new Shim(temporary({ after }), 'clock');
 const pass = (ms) => shim.clock(aheadMs += ms);
-pass(0);
 const { cluster, url, relay } = await startWithPeople({ after: (hook) => hooks.push(hook) }, {
     env: shim.env,
     edit: (text) => text.replace('[edge]', '[edge]\ntrusted_proxies = 127.0.0.1\nmetrics = 127.0.0.1:0'),
@@ -144,6 +142,7 @@ test('F33_wrong_passwords_block_only_passwords_and_every_address_alike', async (
 });
 
 test('F33_a_flood_of_passwords_stops_no_link_no_call_no_reload_and_no_shutdown', async () => {
+    await restart(CONF.replace('[edge]', '[edge]\ndrain_timeout_ms = 0'));
     const { email } = await withPassword('dan@example.com');
     await importPrices(cluster, { m: priced({ input_cost_per_token: '0.000001', output_cost_per_token: '0.000001' }) });
     const key = (await acme.key('flood')).api_key;
@@ -152,7 +151,7 @@ test('F33_a_flood_of_passwords_stops_no_link_no_call_no_reload_and_no_shutdown',
     const guess = async (n) => {
         const headers = { ...from().headers, 'content-type': 'application/json' };
         const body = JSON.stringify({ email: `guess-${n}@example.com`, password: PASSWORD });
-        const answer = await fetch(`${url}/admin/v1/sign-in/password`, { method: 'POST', headers, body, signal: leave.signal });
+        const answer = await fetch(`${url}/admin/v1/sign-in/password`, { method: 'POST', headers, body, signal: n % 2 ? leave.signal : null });
         busy += answer.status === 503 && answer.headers.has('retry-after');
     };
     const flood = Promise.allSettled(Array.from({ length: 100 }, (_, n) => guess(n)));
@@ -162,12 +161,15 @@ test('F33_a_flood_of_passwords_stops_no_link_no_call_no_reload_and_no_shutdown',
     assert.ok(await metric('total{event="busy"}') > 0);
     await reload(edge());
     leave.abort();
-    await flood;
     await restart();
+    await flood;
     assert.equal((await tryPassword(email, PASSWORD)).status, 200);
 });
 
 test('F33_sign_up_is_closed_or_for_domains_or_open_and_has_a_daily_limit', async () => {
+    if (new Date(Date.now() + aheadMs).getUTCHours() === 23) {
+        pass(60 * MINUTE); // no day may end during this test
+    }
     const finish = (token, title = 'Eve & Co') => from().send('sign-up/finish', { token, title, name: ' Eve ' });
     const ticket = async (email) => secretOf(linkIn(await mailed('sign-up/ask', email)));
     assert.equal((await from().send('sign-up/ask', { email: 'eve@example.org' })).code, 'sign_up_closed');
