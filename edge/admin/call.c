@@ -112,7 +112,7 @@ bool admin_call_fail_field(struct admin_call *c, const char *field, const char *
 void admin_call_busy(struct admin_call *c)
 {
     admin_call_fail(c, 429, "busy", "too many requests at once (at most %d); nothing was changed",
-                    ADMIN_CALLS_MAX);
+                    c->cause.member ? ADMIN_MEMBER_CALLS_MAX : ADMIN_CALLS_MAX);
 }
 
 void admin_call_refused(struct admin_call *c, const struct proto_result *result)

@@ -19,7 +19,8 @@
 enum {
     ADMIN_CALL_NAMES = 4, /* in one request */
     ADMIN_COOKIE_MAX = 320,
-    ADMIN_CALLS_MAX = 32, /* of a party; further ones get 429 */
+    ADMIN_CALLS_MAX = 32,        /* of a party; further ones get 429 */
+    ADMIN_MEMBER_CALLS_MAX = 16, /* of one member in a party */
 };
 
 struct admin_call;
@@ -27,11 +28,11 @@ struct admin_call;
 typedef void admin_step(struct admin_call *c, const struct ledger_answer *a);
 
 /* Calls that share their bounds: those of one address, until the ledger has said whose they are.
- * Then those of one org, role and kind of work. So no reader delays the kill switch. */
+ * Then those of one org, role and kind of work. So no other request delays the kill switch. */
 struct admin_party {
     uint8_t id[16], role, work;
 };
-enum admin_work { ADMIN_OTHER_WORK, ADMIN_READS, ADMIN_REPORTS };
+enum admin_work { ADMIN_OTHER_WORK, ADMIN_READS, ADMIN_REPORTS, ADMIN_PAUSES };
 enum admin_turn { ADMIN_NO_QUERY, ADMIN_WAITS, ADMIN_ASKS };
 
 /* A list, while other queries prepare it. */

@@ -33,9 +33,9 @@ static void begin(struct admin_call *c, const struct admin_export *e)
 /* *queued: bytes that the client has yet to take. */
 static bool write_page(struct admin_call *c, struct proto_answer *answer, size_t *queued)
 {
-    const struct admin_export e = {c->format, c->op, &c->query,
-                                   admin_is_report(c->op) ? &c->report.period : NULL,
-                                   admin_call_vault(c)};
+    const struct admin_export e = {
+        c->format,           c->op,  &c->query, admin_is_report(c->op) ? &c->report.period : NULL,
+        admin_call_vault(c), c->body};
     struct base_buf lines = {0};
     struct proto_str row;
     bool ok = c->streaming || admin_export_head(&e, &lines);

@@ -39,15 +39,21 @@ static void on_page(struct admin_call *c, const struct ledger_answer *a)
 {
     const struct admin_operation *op = c->op;
     yyjson_mut_val *list = op->rows ? yyjson_mut_obj_add_arr(c->doc, c->out, op->rows) : NULL;
+    const char *notice = NULL;
     union admin_row row;
     for (uint32_t i = 0; i < a->answer->n; i++) {
         if (!next_row(c, a, &row))
             return;
-        yyjson_mut_val *to = op->rows ? yyjson_mut_arr_add_obj(c->doc, list) : c->out;
-        admin_write_row(c->doc, to, op, &c->query, &row, admin_call_vault(c));
+        yyjson_mut_val *to = op->rows ? yyjson_mut_obj(c->doc) : c->out;
+        const char *lacks = admin_write_row(c->doc, to, op, &c->query, &row, admin_call_vault(c));
+        notice = lacks ? lacks : notice;
+        if (op->rows && admin_keeps(op, c->body, to))
+            yyjson_mut_arr_append(list, to);
     }
     if (op->query == PROTO_QUERY_whoami)
         yyjson_mut_obj_add_strcpy(c->doc, c->out, "api_url", c->port->config->web.api_url);
+    if (notice)
+        yyjson_mut_obj_add_str(c->doc, c->out, "notice", notice);
     if (admin_is_report(op))
         admin_period_write(&c->report.period, c->doc, c->out, op);
     if (op->rows && a->answer->next != 0)
@@ -132,10 +138,20 @@ static void on_names(struct admin_call *c, const struct ledger_answer *a)
     read_request(c);
 }
 
+/* true: the call has failed. */
+static bool is_too_early(struct admin_call *c)
+{
+    const uint32_t level = ledger_client_level(c->port->ledger);
+    const char *why = admin_query_too_early(&c->query, level);
+    why = why ? why : admin_too_early(&c->command, level);
+    return why && !admin_call_fail(c, 409, proto_code_name(PROTO_LEVEL_TOO_LOW), "%s", why);
+}
+
 static void look_up(struct admin_call *c)
 {
     c->query = (struct proto_query){.head = {.kind = c->lookup.query, .name = c->lookup.name}};
-    admin_call_ask(c, on_names);
+    if (!is_too_early(c))
+        admin_call_ask(c, on_names);
 }
 
 static bool find(void *ctx, enum admin_kind kind, struct proto_str text, uint32_t *number)
@@ -190,11 +206,9 @@ static void read_request(struct admin_call *c)
     memset(&c->command.body, 0, sizeof c->command.body);
     const bool whole = admin_read(&c->reader, op, c->doc, c->body,
                                   op->command ? (void *)&c->command.body : &c->query);
-    const char *early =
-        whole ? admin_too_early(&c->command, ledger_client_level(c->port->ledger)) : NULL;
-    if (early)
-        admin_call_fail(c, 409, proto_code_name(PROTO_LEVEL_TOO_LOW), "%s", early);
-    else if (whole && op == &admin_member_import)
+    if (whole && is_too_early(c))
+        return;
+    if (whole && op == &admin_member_import)
         admin_import_run(c);
     else if (whole && op->command)
         admin_call_submit(c, on_changed);
@@ -222,6 +236,13 @@ static void on_identity(struct admin_call *c, const struct ledger_answer *a)
     c->report.names.org = admin_report_keep(c, row.whoami.org_name);
     if (!admin_share_of_org(c, &row.whoami)) {
         admin_call_busy(c);
+        return;
+    }
+    /* A key gets only its own rows. */
+    if (c->format != 0 && !(c->cause.rights & (PROTO_RIGHT_export | PROTO_RIGHT_call))) {
+        admin_call_fail(c, 403, proto_code_name(PROTO_FORBIDDEN),
+                        "this credential may not do that: exports need an admin, or a viewer's "
+                        "token. Pages of JSON work");
         return;
     }
     if (c->op->org == ADMIN_ORG_NEW) {

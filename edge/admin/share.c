@@ -25,10 +25,21 @@ static unsigned others(const struct admin_call *c, enum admin_turn at_least)
     return n;
 }
 
+/* The other calls of c's party that are of the same member. */
+static unsigned others_of_member(const struct admin_call *c)
+{
+    unsigned n = 0;
+    for (struct admin_call *o = TAILQ_FIRST(&c->port->calls); o; o = TAILQ_NEXT(o, link))
+        n += o != c && o->cause.member == c->cause.member && is_of(o, &c->party);
+    return n;
+}
+
 bool admin_share_of_sender(struct admin_call *c)
 {
     const size_t n = c->command.head.ip.n;
     memcpy(c->party.id, c->ip, n < NETWORK_BYTES ? n : NETWORK_BYTES);
+    if (c->op && c->op->command == PROTO_CMD_org_pause) /* an office has one address */
+        c->party.work = ADMIN_PAUSES;
     return others(c, ADMIN_NO_QUERY) < ADMIN_CALLS_MAX;
 }
 
@@ -38,14 +49,16 @@ bool admin_share_of_org(struct admin_call *c, const struct proto_identity *who)
     c->party.role = who->role;
     if (c->op->query)
         c->party.work = proto_query_about_usage(c->op->query) ? ADMIN_REPORTS : ADMIN_READS;
-    return others(c, ADMIN_NO_QUERY) < ADMIN_CALLS_MAX;
+    return others(c, ADMIN_NO_QUERY) < ADMIN_CALLS_MAX &&
+           (who->member == 0 || others_of_member(c) < ADMIN_MEMBER_CALLS_MAX);
 }
 
 bool admin_share_waits(struct admin_call *c)
 {
     static const unsigned most[] = {[ADMIN_OTHER_WORK] = ADMIN_CALLS_MAX,
                                     [ADMIN_READS] = READS_MAX,
-                                    [ADMIN_REPORTS] = REPORTS_MAX};
+                                    [ADMIN_REPORTS] = REPORTS_MAX,
+                                    [ADMIN_PAUSES] = ADMIN_CALLS_MAX};
     if (others(c, ADMIN_WAITS) < most[c->party.work])
         return false;
     c->turn = ADMIN_WAITS;

@@ -62,6 +62,8 @@ static void read_members(struct page *p)
         (void)member_row(p, p->q->of);
     else
         core_page_list(p, core_people_get(p->m, &p->q->org)->users, member_row);
+    if (p->q->of != 0 && p->n == 0)
+        p->code = PROTO_MEMBER_UNKNOWN;
 }
 
 const struct core_reader core_read_members = {.rows = read_members};

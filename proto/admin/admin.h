@@ -96,6 +96,7 @@ struct admin_field {
     bool word_list;     /* of LINES: see word_list.h. Answers also have word_count, and word_note */
     bool empty_is_all;  /* of MODELS: an empty text on a command line stands for * */
     bool detail;        /* of a row: not a column of the table that people see */
+    bool sparse;        /* of a row: people see it only if some row has a value */
     const char *words;  /* what is accepted, as "org|team". NULL: all; not for NAMED */
     const char *preset; /* the value where the request has none, as an option's text */
     int64_t min, max;   /* of a NUMBER, or bytes of a TEXT; max 0: as much as the member takes.
@@ -155,6 +156,7 @@ struct admin_field {
 /* Of a row: a member that has the same name in JSON. ADMIN_DETAIL: it is no column of the table. */
 #define ADMIN_COLUMN(message, member, is) ADMIN(message, #member, member, is, NULL)
 #define ADMIN_DETAIL(message, member, is) ADMIN(message, #member, member, is, NULL, .detail = true)
+#define ADMIN_SPARSE(message, member, is) ADMIN(message, #member, member, is, NULL, .sparse = true)
 
 /* Which org an operation is about. The caller names one, makes a new one, or there is none. OR_GROUP:
  * the caller names one, or asks for what belongs to none. */
@@ -175,6 +177,8 @@ struct admin_operation {
     /* Finishes the message when its fields are read: secrets, defaults, rules over several fields.
  * false: refused. NULL: there is nothing to do. */
     bool (*complete)(struct admin_reader *r, void *body);
+    /* Whether the request wants this row, as admin_write_row() gives it. NULL: it wants all. */
+    bool (*keeps)(yyjson_mut_val *request, yyjson_mut_val *row);
     const char *makes;               /* what the answer calls the new number; NULL: the noun */
     const char *shows;               /* what the answer calls the secret that `complete` makes */
     const struct admin_field *tells; /* members of the message that the answer always has */
@@ -246,6 +250,8 @@ bool admin_read(struct admin_reader *r, const struct admin_operation *op, yyjson
 /* Why a command must not be sent at this feature level: an older node would call it malformed.
  * NULL: it may be sent. */
 const char *admin_too_early(const struct proto_command *c, uint32_t level);
+/* The same for a query: an older node would not know it, or ignore its filter. */
+const char *admin_query_too_early(const struct proto_query *q, uint32_t level);
 /* Reads one value. */
 bool admin_read_value(struct admin_reader *r, const struct admin_field *f, yyjson_mut_val *v,
                       void *body);
@@ -280,10 +286,16 @@ static inline bool admin_shown(const struct admin_field *f, const struct proto_q
 {
     return q->head.kind != PROTO_QUERY_usage || (f->column & ~proto_usage_columns(&q->usage)) == 0;
 }
-/* Adds all members of a row. */
-void admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_operation *op,
-                     const struct proto_query *q, const union admin_row *row,
-                     const struct vault *vault);
+/* Adds all members of a row. Returns a notice if something sealed could not be opened; else NULL. */
+const char *admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to,
+                            const struct admin_operation *op, const struct proto_query *q,
+                            const union admin_row *row, const struct vault *vault);
+/* request NULL: it has no filter. */
+static inline bool admin_keeps(const struct admin_operation *op, yyjson_mut_val *request,
+                               yyjson_mut_val *row)
+{
+    return !op->keeps || !request || op->keeps(request, row);
+}
 /* Adds what a command has done: what was made, what was given, what is so now, the ledger's answer.
  * r: that has read the command. */
 void admin_write_change(yyjson_mut_val *to, const struct admin_reader *r,

@@ -72,6 +72,8 @@ static bool keep_budget(struct admin_advice *a, const union admin_row *row)
     *b = row->budget;
     b->selector = advice_keep(a, b->selector);
     b->downgrade_to = advice_keep(a, b->downgrade_to);
+    for (uint32_t i = 0; i < b->models.n; i++)
+        b->models.e[i].model = advice_keep(a, b->models.e[i].model);
     b->name = b->label = b->alerts = proto_str_of("");
     return false;
 }
@@ -91,8 +93,9 @@ static bool read_budget(struct admin_advice *a)
 /* ---- life ---- */
 
 static bool (*const parts[])(struct admin_advice *a) = {
-    advice_delivery,   read_budget,  advice_find_subjects, advice_read_names,
-    advice_tell_names, advice_spent, advice_same,          advice_credit};
+    advice_delivery,   read_budget,    advice_find_subjects, advice_read_names,
+    advice_tell_names, advice_spent,   advice_same,          advice_patterns,
+    advice_defaults,   advice_stopped, advice_credit};
 
 struct admin_advice_step admin_advice_next(struct admin_advice *a)
 {
@@ -116,7 +119,7 @@ bool admin_advises(const struct admin_operation *op)
         PROTO_CMD_key_set,          PROTO_CMD_budget_put,   PROTO_CMD_budget_raise,
         PROTO_CMD_limit_put,        PROTO_CMD_channel_put,  PROTO_CMD_customer_block,
         PROTO_CMD_customer_unblock, PROTO_CMD_token_create, PROTO_CMD_channel_test,
-        PROTO_CMD_channel_confirm,  PROTO_CMD_invite_make};
+        PROTO_CMD_channel_confirm,  PROTO_CMD_invite_make,  PROTO_CMD_member_set};
     static const uint8_t queries[] = {
         PROTO_QUERY_budgets,  PROTO_QUERY_budget, PROTO_QUERY_limits, PROTO_QUERY_customers,
         PROTO_QUERY_keys,     PROTO_QUERY_usage,  PROTO_QUERY_calls,  PROTO_QUERY_facts,

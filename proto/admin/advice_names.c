@@ -326,6 +326,11 @@ static void tell_matched(struct admin_advice *a, yyjson_mut_val *row)
     if (yyjson_mut_obj_get(row, "matched") ||
         yyjson_mut_get_bool(yyjson_mut_obj_get(row, "deleted")))
         return;
+    if (yyjson_mut_equals_str(yyjson_mut_obj_get(row, "scope"), "member") &&
+        yyjson_mut_get_uint(yyjson_mut_obj_get(row, "member")) == 0) { /* it has no counter */
+        yyjson_mut_obj_add_null(a->doc, row, "matched");
+        return;
+    }
     yyjson_mut_obj_add_bool(a->doc, row, "matched", counts(row));
     if (yyjson_mut_get_bool(yyjson_mut_obj_get(row, "key_revoked")))
         advice_say(a, row, "the key is revoked");

@@ -31,7 +31,7 @@ static struct proto_str name_in(unsigned query, const union admin_row *row)
     const struct proto_str none = proto_str_of("");
     switch (query) {
     case PROTO_QUERY_orgs:
-        return row->orgs.name;
+        return row->orgs.deleted ? none : row->orgs.name;
     case PROTO_QUERY_teams:
         return row->teams.deleted ? none : row->teams.name;
     case PROTO_QUERY_keys:
@@ -60,7 +60,7 @@ static bool compare(struct admin_advice *a, const union admin_row *row)
         name.n > 0 && proto_str_eq(proto_name_trim(name_in(a->question.head.kind, row)), name);
     if (is_new_budget(a) && a->sibling == 0 && !b->deleted && b->budget != made->budget &&
         b->scope == made->scope && b->subject == made->subject &&
-        proto_str_eq(b->selector, made->selector))
+        proto_str_eq(b->selector, made->selector) && advice_same_models(b, made))
         a->sibling = b->budget;
     return true;
 }

@@ -264,6 +264,8 @@ static bool begin(struct admin_advice *a)
         put->budget == 0 || (put->given >> offsetof(struct proto_budget_put_nth, scope) & 1);
     if (!a->count_spent && (!anew || a->budget.key_revoked))
         return true;
+    if (a->budget.scope == PROTO_SCOPE_member || a->budget.models.n > 0)
+        return true; /* the usage store cannot add these up; budget_put.c refuses count_spent */
     a->spenders = calloc(ADMIN_COUNTED_MAX, sizeof *a->spenders);
     if (a->budget.budget == 0 || !a->spenders)
         return tell_failure(a, "the budget could not be read");

@@ -62,6 +62,11 @@ struct admin_advice {
     unsigned same_name;
     uint32_t sibling;
 
+    /* advice_budget.c, advice_member.c */
+    uint32_t unmatched; /* a bit for each of the budget's patterns */
+    unsigned replacing, stopped;
+    uint8_t stop;
+
     /* advice_names.c */
     struct base_buf subjects;                 /* struct advice_subject */
     struct admin_names *names[PROTO_BY_time]; /* by dimension; 0: the catalogue */
@@ -108,6 +113,13 @@ bool advice_read_names(struct admin_advice *a); /* advice_names.c */
 bool advice_tell_names(struct admin_advice *a);
 bool advice_spent(struct admin_advice *a); /* advice_spent.c */
 bool advice_same(struct admin_advice *a);  /* advice_same.c */
+
+/* advice_budget.c */
+bool advice_patterns(struct admin_advice *a);
+bool advice_defaults(struct admin_advice *a);
+bool advice_same_models(const struct proto_budget_row *a, const struct proto_budget_row *b);
+
+bool advice_stopped(struct admin_advice *a); /* advice_member.c */
 
 /* advice_credit.c */
 bool advice_credit(struct admin_advice *a);

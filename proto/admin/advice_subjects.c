@@ -75,8 +75,10 @@ static uint8_t dimension_of(yyjson_mut_val *row)
 static void of_row(struct admin_advice *a, yyjson_mut_val *row)
 {
     size_t i, n;
-    yyjson_mut_val *model, *models = yyjson_mut_obj_get(row, "models");
+    yyjson_mut_val *model;
     const unsigned kind = a->op->query;
+    /* Those of a budget are patterns. */
+    yyjson_mut_val *models = kind == PROTO_QUERY_keys ? yyjson_mut_obj_get(row, "models") : NULL;
     if (yyjson_mut_get_bool(yyjson_mut_obj_get(row, "deleted")) ||
         yyjson_mut_get_bool(yyjson_mut_obj_get(row, "revoked")))
         return;

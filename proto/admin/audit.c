@@ -18,17 +18,15 @@ static const struct admin_field row[] = {
     ADMIN_COLUMN(audit_row, after, TEXT),
     ADMIN_COLUMN(audit_row, reason, TEXT),
     ADMIN_DETAIL(audit_row, member, NUMBER),
-    ADMIN(audit_row, "email", address, SEALED, NULL),
-    ADMIN_COLUMN(audit_row, about, SEALED),
+    ADMIN(audit_row, "email", address, SEALED, NULL, .detail = true),
+    ADMIN_SPARSE(audit_row, about, SEALED),
     {0}};
 
 static bool complete(struct admin_reader *r, void *body)
 {
     struct proto_query_head *q = body;
-    yyjson_mut_val *latest = admin_member(r, "latest");
-    q->of = yyjson_mut_get_bool(latest);
-    return !latest || yyjson_mut_is_bool(latest) ||
-           admin_refuse(r, "latest", ": expected yes or no");
+    q->of = yyjson_mut_get_bool(admin_member(r, "latest"));
+    return true;
 }
 
 static const struct admin_operation audit[] = {

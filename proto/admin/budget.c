@@ -3,6 +3,8 @@
 
 #include "proto/budget.h"
 
+#include <stdio.h>
+
 #define WHICH(message, member) ADMIN(message, "budget", member, BUDGET, "the budget", .must = true)
 
 static const struct admin_field row[] = {
@@ -30,19 +32,63 @@ static const struct admin_field row[] = {
     ADMIN_DETAIL(budget_row, shared, SWITCH),
     ADMIN_COLUMN(budget_row, deleted, SWITCH),
     ADMIN_DETAIL(budget_row, key_revoked, SWITCH),
-    ADMIN_COLUMN(budget_row, models, MODELS),
-    ADMIN_DETAIL(budget_row, member, NUMBER),
-    ADMIN(budget_row, "email", address, SEALED, NULL),
+    ADMIN_SPARSE(budget_row, models, MODELS),
+    ADMIN(budget_row, "member", member, NUMBER, NULL, .detail = true, .sparse = true),
+    ADMIN(budget_row, "email", address, SEALED, NULL, .sparse = true),
     {0}};
 static const struct admin_field list[] = {
     ADMIN(query_head, "member", of, MEMBER,
-          "only those that bind this member, with the member's counters"),
+          "only the member budgets that bind this member (or: me), with that member's counters"),
     {0}};
+
+#define WHOSE                                                                                      \
+    ADMIN_ASIDE("member", MEMBER, "instead of a name, if the budget is the default for members")
+
+/* The ledger takes a member's number as the name. A customer's name can be an address, too. So the
+ * budget's scope decides what `name` is. */
+static bool read_whose(struct admin_reader *r, uint32_t budget, struct proto_str *name)
+{
+    const bool of_member = admin_member(r, "member") != NULL;
+    const struct admin_field f = {.name = of_member ? "member" : "name", .kind = ADMIN_MEMBER};
+    struct proto_budget_row b;
+    uint32_t member = 0;
+    char number[16];
+    if (of_member && name->n > 0)
+        return admin_refuse(r, "member", " contradicts the name");
+    if (of_member && !admin_read_member(r, &f, &member))
+        return false;
+    if (!r->find || !(of_member || (name->n > 0 && memchr(name->p, '@', name->n))))
+        return true;
+    if (!r->budget(r->ctx, budget, &b))
+        return false;
+    if (!of_member && b.scope != PROTO_SCOPE_member)
+        return true;
+    if (b.scope != PROTO_SCOPE_member || b.subject != 0)
+        return admin_refuse(r, f.name,
+                            " is only for a budget of the scope member with the subject *");
+    if (!of_member && !admin_read_member(r, &f, &member))
+        return false;
+    (void)snprintf(number, sizeof number, "%u", (unsigned)member);
+    return admin_keep(r, number, strlen(number), name);
+}
+
+static bool complete_show(struct admin_reader *r, void *body)
+{
+    struct proto_query_head *q = body;
+    return read_whose(r, q->of, &q->name);
+}
+
+static bool complete_raise(struct admin_reader *r, void *body)
+{
+    struct proto_budget_raise *v = body;
+    return read_whose(r, v->budget, &v->name);
+}
 
 static const struct admin_field show[] = {
     WHICH(query_head, of),
     ADMIN(query_head, "name", name, TEXT, "whose counter, if the budget has one for each name",
           .min = 1),
+    WHOSE,
     {0}};
 
 static const struct admin_field raise[] = {
@@ -51,6 +97,7 @@ static const struct admin_field raise[] = {
           "added to the limit, in the place of an earlier raise; 0 takes it back", .must = true),
     ADMIN(budget_raise, "name", name, TEXT, "for whom, if the budget has a counter for each name",
           .min = 1),
+    WHOSE,
     ADMIN_REASON(budget_raise),
     {0}};
 
@@ -68,10 +115,10 @@ static const struct admin_operation operations[] = {
      .query = PROTO_QUERY_budgets, .fields = list, .row = row, .rows = "budgets",
      .notes = "'budget show' has also the soft limit, the cheaper model and when alerts come."},
     {"show", "Shows what is left of a budget, also for one name under a budget with subject *.",
-     .query = PROTO_QUERY_budget, .fields = show, .row = row,
+     .query = PROTO_QUERY_budget, .fields = show, .complete = complete_show, .row = row,
      .example = "--budget 4 --name customer-17"},
     {"raise", "Lifts a limit until its window ends.", .command = PROTO_CMD_budget_raise,
-     .fields = raise,
+     .fields = raise, .complete = complete_raise,
      .notes =
          "The next window has the usual limit again. A budget of window absolute keeps the raise.",
      .example = "--budget 3 --by 50 --reason release"},

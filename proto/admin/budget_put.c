@@ -67,6 +67,8 @@ static bool read_former(struct admin_reader *r, uint32_t number, struct proto_bu
                                    .mode = row.mode,
                                    .downgrade_to = row.downgrade_to,
                                    .rpm = row.rpm};
+    b->models.n = row.models.n;
+    memcpy(b->models.e, row.models.e, sizeof b->models.e);
     return true;
 }
 
@@ -146,6 +148,29 @@ static bool check_mode(struct admin_reader *r, const struct proto_budget_put *b)
     return b->soft_limit <= b->limit || admin_refuse(r, "soft_limit", " is above the limit");
 }
 
+static bool check_models(struct admin_reader *r, const struct proto_budget_put *b)
+{
+    uint32_t bytes = 0;
+    for (uint32_t i = 0; i < b->models.n; i++)
+        bytes += 1 + b->models.e[i].model.n;
+    return bytes <= PROTO_PATTERNS_BYTES ||
+           admin_refuse(r, "models",
+                        ": the list has %u bytes, and a budget takes at most %d. A pattern such as "
+                        "gpt-4* stands for many names",
+                        (unsigned)bytes - 1, PROTO_PATTERNS_BYTES - 1);
+}
+
+/* The usage store knows neither whose key a call had, nor all names of its model. */
+static bool check_count_spent(struct admin_reader *r, const struct proto_budget_put *b)
+{
+    return !yyjson_mut_get_bool(admin_member(r, "count_spent")) ||
+           (b->scope != PROTO_SCOPE_member && b->models.n == 0) ||
+           admin_refuse(r, "count_spent",
+                        " does not work for a budget of %s: it counts from now on. Lower its limit "
+                        "by what was spent",
+                        b->models.n > 0 ? "some models" : "members");
+}
+
 /* A budget that has a counter for each name may have thousands of them: it tells less. */
 static struct proto_str usual_alerts(const struct proto_budget_put *b)
 {
@@ -157,8 +182,8 @@ static struct proto_str usual_alerts(const struct proto_budget_put *b)
 bool admin_budget_complete(struct admin_reader *r, void *body)
 {
     struct proto_budget_put *b = body, asked = *b;
-    if (admin_member(r, "count_spent") && !yyjson_mut_is_bool(admin_member(r, "count_spent")))
-        return admin_refuse(r, "count_spent", ": expected yes or no");
+    if (!check_models(r, b))
+        return false;
     if (!r->find && admin_member(r, "budget"))
         return true; /* a change cannot be checked without the ledger */
     asked.given = r->given | BIT(budget);
@@ -172,7 +197,8 @@ bool admin_budget_complete(struct admin_reader *r, void *body)
                             " is missing: a new budget needs a template, or a scope and a limit. "
                             "To change a budget, name it");
     drop_former_mode(r, b);
-    if (!read_soft_limit(r, b) || !check_mode(r, b) || !read_subject(r, former_scope, b))
+    if (!read_soft_limit(r, b) || !check_mode(r, b) || !check_count_spent(r, b) ||
+        !read_subject(r, former_scope, b))
         return false;
     if (b->budget == 0 && !(r->given & BIT(alerts)))
         b->alerts = usual_alerts(b);

@@ -121,6 +121,19 @@ bool admin_export_object(const struct admin_export *e, yyjson_mut_val *row, stru
     return e->format == ADMIN_NDJSON ? put_json(row, out) : put_csv(e, row, out);
 }
 
+/* An empty cell would say that there is no address. */
+static void mark_sealed(const struct admin_export *e, const union admin_row *row,
+                        yyjson_mut_doc *doc, yyjson_mut_val *object, const char *notice)
+{
+    yyjson_mut_obj_add_str(doc, object, "notice", notice);
+    for (const struct admin_field *f = e->op->row; f->name && e->format != ADMIN_NDJSON; f++) {
+        const struct proto_str *sealed = (const void *)((const char *)row + f->at);
+        yyjson_mut_val *v = yyjson_mut_obj_get(object, f->name);
+        if (f->kind == ADMIN_SEALED && sealed->n > 0 && yyjson_mut_is_null(v))
+            yyjson_mut_set_str(v, "(sealed: needs its vault.key)");
+    }
+}
+
 bool admin_export_row(const struct admin_export *e, struct proto_str bytes, struct base_buf *out)
 {
     union admin_row row;
@@ -128,8 +141,12 @@ bool admin_export_row(const struct admin_export *e, struct proto_str bytes, stru
     yyjson_mut_val *object = yyjson_mut_obj(doc);
     bool ok = object && admin_row_get(e->op->query, bytes, &row);
     if (ok) {
-        admin_write_row(doc, object, e->op, e->query, &row, e->vault);
-        ok = admin_export_object(e, object, out);
+        const char *notice = admin_write_row(doc, object, e->op, e->query, &row, e->vault);
+        if (admin_keeps(e->op, e->request, object)) {
+            if (notice)
+                mark_sealed(e, &row, doc, object, notice);
+            ok = admin_export_object(e, object, out);
+        }
     }
     yyjson_mut_doc_free(doc);
     return ok;

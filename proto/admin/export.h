@@ -23,9 +23,11 @@ struct admin_export {
     const struct proto_query *query;
     const struct admin_period *period; /* of a report; NULL: none */
     const struct vault *vault;         /* opens addresses; NULL: there is none */
+    yyjson_mut_val *request;           /* for the operation's `keeps`; NULL: all rows */
 };
 
-/* Each adds its line to `out`; NDJSON has no head. False: no room, or the row is damaged. */
+/* Each adds its line to `out`; NDJSON has no head, and a row that is not wanted no line.
+ * False: no room, or the row is damaged. */
 bool admin_export_head(const struct admin_export *e, struct base_buf *out);
 bool admin_export_row(const struct admin_export *e, struct proto_str row, struct base_buf *out);
 /* The same for a row as admin_write_row() gives it. */

@@ -55,6 +55,12 @@ static bool complete_list(struct admin_reader *r, void *body)
     return true;
 }
 
+static bool keeps(yyjson_mut_val *request, yyjson_mut_val *invite)
+{
+    return yyjson_mut_get_bool(yyjson_mut_obj_get(request, "all")) ||
+           yyjson_mut_equals_str(yyjson_mut_obj_get(invite, "state"), "pending");
+}
+
 static const struct admin_field row[] = {
     ADMIN_COLUMN(invite_row, invite, NUMBER),
     ADMIN(invite_row, "email", address, SEALED, NULL),
@@ -63,7 +69,7 @@ static const struct admin_field row[] = {
     ADMIN_COLUMN(invite_row, team_name, TEXT),
     ADMIN(invite_row, "state", state, NAMED, NULL, .name_of = proto_invite_state_name),
     ADMIN(invite_row, "mail", mail, NAMED, NULL, .name_of = proto_mail_state_name),
-    ADMIN(invite_row, "mail_failure", note, TEXT, NULL),
+    ADMIN(invite_row, "mail_failure", note, TEXT, NULL, .sparse = true),
     ADMIN(invite_row, "invited_by", maker_address, SEALED, NULL),
     ADMIN(invite_row, "created", created_us, TIME, NULL, .detail = true),
     ADMIN(invite_row, "expires", expires_us, TIME, NULL),
@@ -76,7 +82,7 @@ static const struct admin_field revoke[] = {
 
 static const struct admin_operation operations[] = {
     {"list", "Lists the pending invitations, the latest first.", .query = PROTO_QUERY_invites,
-     .fields = list, .complete = complete_list, .row = row, .rows = "invites"},
+     .fields = list, .complete = complete_list, .keeps = keeps, .row = row, .rows = "invites"},
     {"revoke", "Ends an invitation: its link works no more.", .command = PROTO_CMD_invite_revoke,
      .fields = revoke, .now = {"revoked", true}, .example = "--invite ann@example.com"},
     {0}};

@@ -42,11 +42,11 @@ static const struct admin_field row[] = {
     ADMIN(key_row, "overlap_ends", overlap_us, TIME, NULL, .detail = true),
     ADMIN_COLUMN(key_row, models, MODELS),
     ADMIN_DETAIL(key_row, member, NUMBER),
-    ADMIN(key_row, "email", address, SEALED, NULL),
-    ADMIN(key_row, "stopped", stop, NAMED, NULL, .name_of = proto_key_stop_name, .detail = true),
+    ADMIN(key_row, "email", address, SEALED, NULL, .sparse = true),
+    ADMIN(key_row, "stopped", stop, NAMED, NULL, .name_of = proto_key_stop_name, .sparse = true),
     {0}};
 static const struct admin_field list[] = {
-    ADMIN(query_head, "member", of, MEMBER, "only the personal keys of this member"), {0}};
+    ADMIN(query_head, "member", of, MEMBER, "only the personal keys of this member, or: me"), {0}};
 
 static const struct admin_field rotate[] = {
     WHICH(key_rotate),

@@ -22,8 +22,7 @@ static const struct kind {
     [ADMIN_TOKEN] = {"token", "NOT_FOUND", PROTO_QUERY_tokens,
                      KIND(token_row, token, label, revoked)},
     [ADMIN_UUID] = {"organisation", "ORG_UNKNOWN", PROTO_QUERY_orgs,
-                    offsetof(struct proto_org_row, number), offsetof(struct proto_org_row, name),
-                    0},
+                    KIND(org_row, number, name, deleted)},
     [ADMIN_SERVICE] = {"service", "NOT_FOUND", PROTO_QUERY_services,
                        KIND(service_row, service, name, revoked)},
     [ADMIN_MEMBER] = {"member", "MEMBER_UNKNOWN", PROTO_QUERY_members,
@@ -61,7 +60,10 @@ bool admin_lookup_begin(struct admin_lookup *l, enum admin_kind kind, struct pro
     if (text.n > 0 && text.p[0] == '#')
         l->number = number_of(text.p + 1, text.n - 1);
     l->same_number = number_of(text.p, text.n);
-    if (kind == ADMIN_MEMBER || kind == ADMIN_INVITE) { /* the ledger finds an address itself */
+    if (kind == ADMIN_MEMBER && proto_str_eq(text, proto_str_of("me"))) {
+        l->query = PROTO_QUERY_whoami;
+    } else if (kind == ADMIN_MEMBER ||
+               kind == ADMIN_INVITE) { /* the ledger finds an address itself */
         l->number = l->number != 0 ? l->number : l->same_number;
         l->name = text;
     }
@@ -103,8 +105,13 @@ bool admin_lookup_row(struct admin_lookup *l, struct proto_str bytes)
 {
     const struct kind *k = &kinds[l->kind];
     union admin_row row;
-    if (!admin_row_get(k->query, bytes, &row))
+    if (!admin_row_get(l->query, bytes, &row))
         return false;
+    if (l->query == PROTO_QUERY_whoami) {
+        if (row.whoami.member != 0)
+            hit(l, &row, row.whoami.member);
+        return true;
+    }
     const char *at = (const char *)&row;
     const uint32_t number = *(const uint32_t *)(const void *)(at + k->number);
     if (l->name.n > 0) {
@@ -123,10 +130,12 @@ bool admin_lookup_row(struct admin_lookup *l, struct proto_str bytes)
         l->dead = number;
     else if (!dead && number == l->same_number)
         l->number_taken = true;
+    if (named && l->hits == 0 && l->kind == ADMIN_UUID)
+        l->org = row.orgs.org;
     return true;
 }
 
-/* A revoked key is found by its label if no other key has that. */
+/* A revoked key is found by its label if no other key has that. So is a deleted org. */
 const char *admin_lookup_end(struct admin_lookup *l, char why[ADMIN_WHY_MAX])
 {
     const bool org = l->kind == ADMIN_UUID;
@@ -146,6 +155,8 @@ const char *admin_lookup_end(struct admin_lookup *l, char why[ADMIN_WHY_MAX])
                  (unsigned)l->same_number, l->what, (unsigned)l->same_number, l->shown);
     else if (l->number != 0)
         return NULL;
+    else if (l->query == PROTO_QUERY_whoami)
+        snprintf(why, ADMIN_WHY_MAX, "'me' is nobody: this credential is not that of a member");
     else if (l->alike[0])
         snprintf(why, ADMIN_WHY_MAX, "no such %s: letter case counts (did you mean '%s'?)", l->what,
                  l->alike);

@@ -3,8 +3,13 @@
  */
 #include "proto/admin/nouns.h"
 
+#include "proto/address.h"
 #include "proto/admin/person.h"
 #include "proto/base/random.h"
+#include "proto/plain.h"
+
+#include <stdlib.h>
+#include <utf8proc.h>
 
 #define WHICH(message, field) ADMIN(message, "member", field, MEMBER, "the member", .must = true)
 
@@ -13,17 +18,76 @@ static const struct admin_field row[] = {
     ADMIN(member_row, "email", address, SEALED, NULL),
     ADMIN_COLUMN(member_row, name, SEALED),
     ADMIN(member_row, "role", role, NAMED, NULL, .name_of = proto_role_name),
-    ADMIN_DETAIL(member_row, removed, SWITCH),
+    ADMIN_SPARSE(member_row, removed, SWITCH),
     ADMIN_DETAIL(member_row, team, NUMBER),
     ADMIN_COLUMN(member_row, team_name, TEXT),
     ADMIN_COLUMN(member_row, keys, NUMBER),
     ADMIN(member_row, "keys_stopped", stop, NAMED, NULL, .name_of = proto_key_stop_name,
-          .detail = true),
+          .sparse = true),
     ADMIN_COLUMN(member_row, spent, MONEY),
-    ADMIN_COLUMN(member_row, sso, SWITCH),
+    ADMIN_SPARSE(member_row, sso, SWITCH),
     ADMIN(member_row, "joined", joined_us, TIME, NULL, .detail = true),
     ADMIN(member_row, "signed_in", signed_in_us, TIME, NULL),
     {0}};
+
+static const struct admin_field list[] = {
+    ADMIN_ASIDE("search", TEXT, "only those with this text in their address or name"),
+    ADMIN_ASIDE("role", TEXT, "only those with this role", .words = ADMIN_USER_ROLES),
+    ADMIN_ASIDE("all", FLAG, "also those who were removed"),
+    {0}};
+
+static struct proto_str text_of(yyjson_mut_val *object, const char *name)
+{
+    return admin_text(yyjson_mut_obj_get(object, name));
+}
+
+/* "ann@exa" is an address, too, but more likely the start of one. */
+static bool is_address(struct proto_str text)
+{
+    char address[PROTO_ADDRESS_MAX + 1];
+    return address_read(text, address) == NULL && strchr(strchr(address, '@'), '.');
+}
+
+/* The ledger finds a whole address. Any other text is searched in the opened rows. */
+static bool complete_list(struct admin_reader *r, void *body)
+{
+    struct proto_query_head *q = body;
+    const struct proto_str search = proto_plain_trim(text_of(r->object, "search"));
+    if (is_address(search))
+        return admin_address_id(r, "search", search, &q->name);
+    return search.n == 0 || !r->find || admin_needs_vault(r, "search");
+}
+
+/* Without case and accents. The caller frees it. NULL: it is no UTF-8, or there is no memory. */
+static char *folded(struct proto_str s)
+{
+    uint8_t *out = NULL;
+    (void)utf8proc_map((const uint8_t *)s.p, s.n, &out,
+                       UTF8PROC_DECOMPOSE | UTF8PROC_CASEFOLD | UTF8PROC_STRIPMARK);
+    return (char *)out;
+}
+
+static bool contains(struct proto_str text, struct proto_str part)
+{
+    char *has = folded(text), *wants = folded(part);
+    const bool found = has && wants && strstr(has, wants);
+    free(has);
+    free(wants);
+    return found;
+}
+
+static bool keeps(yyjson_mut_val *request, yyjson_mut_val *member)
+{
+    const struct proto_str search = proto_plain_trim(text_of(request, "search"));
+    const struct proto_str role = text_of(request, "role");
+    if (yyjson_mut_get_bool(yyjson_mut_obj_get(member, "removed")) &&
+        !yyjson_mut_get_bool(yyjson_mut_obj_get(request, "all")))
+        return false;
+    if (role.n > 0 && !proto_str_eq(role, text_of(member, "role")))
+        return false;
+    return search.n == 0 || is_address(search) || contains(text_of(member, "email"), search) ||
+           contains(text_of(member, "name"), search);
+}
 
 static const struct admin_field show[] = {WHICH(query_head, of), {0}};
 static const struct admin_field invited[] = {ADMIN(invite_make, "email", address, SEALED, NULL),
@@ -44,7 +108,8 @@ static bool complete_set(struct admin_reader *r, void *body)
 {
     (void)body;
     if (!yyjson_mut_get_bool(admin_member(r, "no_team")))
-        return true;
+        return r->given != 1u << offsetof(struct proto_member_set_nth, member) ||
+               admin_refuse(r, "role", " is missing, or something else to change");
     r->given |= 1u << offsetof(struct proto_member_set_nth, team);
     return !admin_member(r, "team") || admin_refuse(r, "no_team", " contradicts the team");
 }
@@ -83,8 +148,9 @@ static const struct admin_operation operations[] = {
      .tells = invited,
      .notes = "The link works once, for whoever opens it. Inviting again replaces it.",
      .example = "--email ann@example.com --role admin"},
-    {"list", "Lists the members of an organisation.", .query = PROTO_QUERY_members, .row = row,
-     .rows = "members"},
+    {"list", "Lists the members of an organisation.", .query = PROTO_QUERY_members, .fields = list,
+     .complete = complete_list, .keeps = keeps, .row = row, .rows = "members",
+     .example = "--search ann"},
     {"show", "Shows one member.", .query = PROTO_QUERY_members, .fields = show, .row = row,
      .example = "--member ann@example.com"},
     {"set", "Changes a member's role or team.", ADMIN_CHANGE(member_set), .fields = set,

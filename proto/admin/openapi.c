@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The table as an OpenAPI 3.1 document. x-roles says who may use an operation. Beside the table it has
- * the four paths that edge/admin serves itself.
+ * The table as an OpenAPI 3.1 document. x-roles says which tokens, keys and links may use an
+ * operation, and x-user-roles which members. Beside the table it has
+ * the paths that an edge serves itself.
  */
 #include "proto/admin/advice.h"
 #include "proto/admin/period.h"
@@ -49,6 +50,7 @@ static const char *type_of(enum admin_kind kind, bool answer)
     case ADMIN_TIME:
     case ADMIN_UUID:
     case ADMIN_NAMED:
+    case ADMIN_SEALED:
         return answer ? "{'type':['string','null']}" : "{'type':'string'}";
     default:
         if (kind < ADMIN_TEAM)
@@ -105,11 +107,16 @@ static void put_told(yyjson_mut_doc *doc, yyjson_mut_val *properties, const stru
 
 /* ---- operations ---- */
 
+static yyjson_mut_val *put_schema(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *schema)
+{
+    return put(doc, put(doc, put(doc, to, "content", "{}"), "application/json", "{}"), "schema",
+               schema);
+}
+
 /* Gives a request or response a JSON object as its content. Returns the schema. */
 static yyjson_mut_val *put_content(yyjson_mut_doc *doc, yyjson_mut_val *to)
 {
-    yyjson_mut_val *media = put(doc, put(doc, to, "content", "{}"), "application/json", "{}");
-    return put(doc, media, "schema", "{'type':'object'}");
+    return put_schema(doc, to, "{'type':'object'}");
 }
 
 static void put_body(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_field *f)
@@ -179,6 +186,13 @@ static void put_advice(yyjson_mut_doc *doc, yyjson_mut_val *properties,
         put_told(doc, properties, counted);
 }
 
+static bool has_sealed(const struct admin_field *f)
+{
+    while (f && f->name && f->kind != ADMIN_SEALED)
+        f++;
+    return f && f->name;
+}
+
 static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct admin_noun *noun,
                        const struct admin_operation *op)
 {
@@ -192,6 +206,9 @@ static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct
     const bool of_answer = filters || admin_is_about_channels(op); /* not of each row */
     if (admin_advises(op) && of_answer)
         put_advice(doc, properties, op);
+    if (has_sealed(op->row))
+        put(doc, properties, "notice",
+            "{'type':'string','description':'for people; may have lines'}");
     if (op->rows) {
         yyjson_mut_val *list = put(doc, properties, op->rows, "{'type':'array'}");
         put(doc, properties, "next", "{'type':['integer','null']}");
@@ -205,25 +222,47 @@ static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct
         put(doc, properties, "local_time", "{'type':'string'}");
     if (op->query == PROTO_QUERY_whoami)
         put(doc, properties, "api_url", "{'type':'string','description':'for LLM calls; no /v1'}");
+    if (op->query == PROTO_QUERY_whoami)
+        put(doc, properties, "api_url", "{'type':'string','description':'for LLM calls'}");
     if (op->query == PROTO_QUERY_orgs || op->complete == admin_zone_complete)
         put_zone(doc, properties, op);
     if (op->command)
         put(doc, schema, "$ref", "'#/components/schemas/Receipt'");
     if (op->org != ADMIN_ORG_NEW && op->verb && strcmp(op->verb, "create") == 0)
         put(doc, properties, noun->name, "{'type':'integer'}");
+    if (op->makes)
+        put(doc, properties, op->makes, "{'type':'integer'}");
+    if (op->command == PROTO_CMD_invite_make || op->command == PROTO_CMD_member_link)
+        put(doc, properties, "link", "{'type':'string','description':'if the edge shows links'}");
     if (op->shows)
         put(doc, properties, op->shows, "{'type':'string','description':'shown only this once'}");
     if (op->now.name)
         put(doc, properties, op->now.name, "{'type':'boolean'}");
 }
 
+static bool allows(const struct admin_operation *op, uint32_t rights)
+{
+    return op->command ? proto_rights_send(rights, op->command)
+                       : proto_rights_read(rights, op->query);
+}
+
+/* Whether a token, a key or the operator's session with this role may. */
 static bool is_for(const struct admin_operation *op, unsigned role)
 {
     if (op->query == PROTO_QUERY_prices || op->query == PROTO_QUERY_totals)
         return true;
     if (op->org == ADMIN_ORG_NONE && op->query != PROTO_QUERY_whoami)
         return role == PROTO_ROLE_operator;
-    return op->command ? proto_role_may(role, op->command) : proto_role_may_read(role, op->query);
+    return allows(op, role == PROTO_ROLE_operator ? proto_login_rights(proto_role_rights(role))
+                                                  : proto_role_rights(role));
+}
+
+static bool is_for_user(const struct admin_operation *op, unsigned role)
+{
+    return op->org == ADMIN_ORG_NONE || op->query == PROTO_QUERY_prices ||
+                   op->query == PROTO_QUERY_totals
+               ? is_for(op, role)
+               : allows(op, proto_user_rights(role));
 }
 
 static void put_operation(yyjson_mut_doc *doc, yyjson_mut_val *paths, const struct admin_noun *noun,
@@ -231,6 +270,8 @@ static void put_operation(yyjson_mut_doc *doc, yyjson_mut_val *paths, const stru
 {
     static const uint8_t roles[] = {PROTO_ROLE_operator, PROTO_ROLE_admin, PROTO_ROLE_viewer,
                                     PROTO_ROLE_key};
+    static const uint8_t of_users[] = {PROTO_ROLE_owner, PROTO_ROLE_admin, PROTO_ROLE_member,
+                                       PROTO_ROLE_viewer};
     char path[ADMIN_PATH_MAX];
     admin_path(noun, op, path);
     yyjson_mut_val *to = put(doc, put(doc, paths, path, "{}"), op->command ? "post" : "get", "{}");
@@ -242,6 +283,10 @@ static void put_operation(yyjson_mut_doc *doc, yyjson_mut_val *paths, const stru
     for (unsigned i = 0; i < sizeof roles; i++)
         if (is_for(op, roles[i]))
             yyjson_mut_arr_add_str(doc, list, proto_role_name(roles[i]));
+    list = put(doc, to, "x-user-roles", "[]");
+    for (unsigned i = 0; i < sizeof of_users; i++)
+        if (is_for_user(op, of_users[i]))
+            yyjson_mut_arr_add_str(doc, list, proto_role_name(of_users[i]));
     put_parameters(doc, to, op);
     if (op->command)
         put_body(doc, to, op->fields);
@@ -264,7 +309,8 @@ static const char frame[] =
     "  "
     "'format':{'in':'query','name':'format','schema':{'enum':['json','csv','raw-csv','ndjson','"
     "excel']},"
-    "   'description':'json gives one page, the others the whole list'},"
+    "   'description':'json gives one page, the others the whole list. They need the right export, "
+    "or a key'},"
     "  'id':{'in':'header','name':'x-holdfast-command-id','schema':{'type':'string'},"
     "   'description':'a UUIDv7; commands with the same id are done only once'}},"
     " 'schemas':{'Name':{'type':'object','properties':{'scope':{'type':'string'},"
@@ -296,9 +342,78 @@ static const char frame[] =
     " '/admin/v1/uuid':{'get':{'summary':'Makes an id for a command.','security':[],"
     "  'responses':{'200':{'description':'An object with the member uuid.'}}}}}}";
 
+/* ---- the routes for people ---- */
+
+#define TEXT(name) "'" name "':{'type':'string'}"
+#define SWITCH(name) "'" name "':{'type':'boolean'}"
+#define COUNT(name) "'" name "':{'type':'integer'}"
+#define TOKEN "'token':{'type':'string','description':'the end of the link'}"
+#define OBJECT(required, properties)                                                               \
+    "{'type':'object','required':[" required "],'properties':{" properties "}}"
+#define EMPTY "{'type':'object'}"
+
+static const struct route {
+    const char *path, *summary;
+    const char *body, *answer; /* schemas; no body: it is a GET */
+    bool signed_in;            /* it needs a credential */
+} routes[] = {
+    {"invite/show", "Shows an invitation. That does not use it up.", OBJECT("'token'", TOKEN),
+     OBJECT("'state'", TEXT("state") "," TEXT("title")), false},
+    {"invite/accept", "Accepts an invitation, and sets the cookie.",
+     OBJECT("'token'", TOKEN "," TEXT("name")), EMPTY, false},
+    {"sign-in/methods", "Tells how people can sign in at this edge.", NULL,
+     OBJECT("",
+            SWITCH("password") "," SWITCH("link") "," SWITCH("sign_up") "," SWITCH(
+                "mail_links_shown") ",'sso':{'type':'array','items':" OBJECT("",
+                                                                             TEXT("name") "," TEXT(
+                                                                                 "label")) "}"),
+     false},
+    {"sign-in/password", "Signs a member in by password, and sets the cookie.",
+     OBJECT("'email','password'", TEXT("email") "," TEXT("password")), EMPTY, false},
+    {"sign-in/link", "Mails a sign-in link. The answer is the same for every address.",
+     OBJECT("'email'", TEXT("email")), EMPTY, false},
+    {"sign-up/ask", "Mails a link to sign up. The answer is the same for every address.",
+     OBJECT("'email'", TEXT("email")), EMPTY, false},
+    {"sign-up/show", "Shows the address of such a link.", OBJECT("'token'", TOKEN),
+     OBJECT("'email'", TEXT("email")), false},
+    {"sign-up/finish", "Makes an organisation with its owner, and sets the cookie.",
+     OBJECT("'token','title'", TOKEN "," TEXT("title") "," TEXT("name")), EMPTY, false},
+    {"account/password",
+     "Sets your password; an empty one removes it. It needs a sign-in of the last 15 minutes.",
+     OBJECT("'password'", TEXT("password")), EMPTY, true},
+    {"sso/start", "Begins a sign-in with SSO. The browser then goes to the answer's url.",
+     OBJECT("'name'", TEXT("name") "," SWITCH("attach") "," TEXT("invite")),
+     OBJECT("'url'", TEXT("url")), false},
+    {"sso/finish", "Takes the parameters that /sso/callback got, and sets the cookie.",
+     OBJECT("'state'", TEXT("state") "," TEXT("code") "," TEXT("iss") "," TEXT("error") "," TEXT(
+                           "error_description")),
+     EMPTY, false},
+    {"member/import", "Checks a CSV file with email,role,team. With send, it invites the rows.",
+     OBJECT("'csv'", TEXT("csv") "," SWITCH("send")),
+     OBJECT("'rows','counts'",
+            "'counts':" EMPTY ",'rows':{'type':'array','items':" OBJECT(
+                "'line','verdict'", COUNT("line") "," TEXT("verdict") "," TEXT("link")) "}"),
+     true}};
+
+static void put_route(yyjson_mut_doc *doc, yyjson_mut_val *paths, const struct route *r)
+{
+    char path[ADMIN_PATH_MAX];
+    (void)snprintf(path, sizeof path, "/admin/v1/%s", r->path);
+    yyjson_mut_val *to = put(doc, put(doc, paths, path, "{}"), r->body ? "post" : "get", "{}");
+    yyjson_mut_obj_add_str(doc, to, "summary", r->summary);
+    if (!r->signed_in)
+        put(doc, to, "security", "[]");
+    if (r->body)
+        put_schema(doc, put(doc, to, "requestBody", "{'required':true}"), r->body);
+    to = put(doc, to, "responses", "{'default':{'$ref':'#/components/responses/Error'}}");
+    put_schema(doc, put(doc, to, "200", "{'description':'Done.'}"), r->answer);
+}
+
 yyjson_mut_val *admin_openapi(yyjson_mut_doc *doc)
 {
     yyjson_mut_val *root = json(doc, frame);
+    for (size_t i = 0; i < sizeof routes / sizeof *routes; i++)
+        put_route(doc, yyjson_mut_obj_get(root, "paths"), &routes[i]);
     for (unsigned n = 0; admin_nouns[n]; n++)
         for (const struct admin_operation *op = admin_nouns[n]->operations; op->summary; op++)
             put_operation(doc, yyjson_mut_obj_get(root, "paths"), admin_nouns[n], op);

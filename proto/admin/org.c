@@ -90,8 +90,8 @@ static const struct admin_field row[] = {
     ADMIN_COLUMN(org_row, drawn, MONEY),
     ADMIN_DETAIL(org_row, credit_left, MONEY),
     ADMIN_DETAIL(org_row, uncapped, SWITCH),
-    ADMIN_DETAIL(org_row, title, TEXT),
-    ADMIN_DETAIL(org_row, deleted, SWITCH),
+    ADMIN_SPARSE(org_row, title, TEXT),
+    ADMIN_SPARSE(org_row, deleted, SWITCH),
     {0}};
 
 static const struct admin_field pause[] = {ADMIN_REASON(org_pause), {0}};
@@ -141,11 +141,28 @@ static bool is_about_people(const struct proto_command *c)
     }
 }
 
+static const char needs_people[] =
+    "members, personal keys and budgets for some models need feature "
+    "level 5: run 'holdfastctl cluster upgrade'";
+
+const char *admin_query_too_early(const struct proto_query *q, uint32_t level)
+{
+    const unsigned kind = q->head.kind;
+    const bool of_member =
+        (kind == PROTO_QUERY_keys || kind == PROTO_QUERY_budgets) && q->head.of != 0;
+    const struct proto_usage_query *u = &q->usage;
+    const bool by_member =
+        proto_query_about_usage(kind) &&
+        (u->member != 0 || u->by == PROTO_BY_member || u->also_by == PROTO_BY_member);
+    const bool of_people = kind >= PROTO_QUERY_members && kind <= PROTO_QUERY_refusals;
+    return level < PROTO_LEVEL_PEOPLE && (of_member || by_member || of_people) ? needs_people
+                                                                               : NULL;
+}
+
 const char *admin_too_early(const struct proto_command *c, uint32_t level)
 {
     if (level < PROTO_LEVEL_PEOPLE && is_about_people(c))
-        return "members, personal keys and budgets for some models need feature level 5: run "
-               "'holdfastctl cluster upgrade'";
+        return needs_people;
     if (c->head.kind != PROTO_CMD_org_create && c->head.kind != PROTO_CMD_org_set)
         return NULL;
     if (c->body.org_set.credit_line > 0 && level < PROTO_LEVEL_CREDIT)
@@ -171,18 +188,19 @@ static const struct admin_field identity[] = {
     ADMIN_COLUMN(identity, models, MODELS),
     ADMIN(identity, "expires", expires_us, TIME, NULL),
     ADMIN(identity, "rights", rights, SET, NULL, .name_of = proto_right_name),
-    ADMIN(identity, "gives", gives, NAMED, NULL, .name_of = proto_role_name),
-    ADMIN_COLUMN(identity, title, TEXT),
-    ADMIN_COLUMN(identity, team_name, TEXT),
-    ADMIN_COLUMN(identity, member, NUMBER),
-    ADMIN(identity, "email", address, SEALED, NULL),
-    ADMIN_COLUMN(identity, name, SEALED),
-    ADMIN(identity, "method", method, NAMED, NULL, .name_of = proto_sign_in_name),
-    ADMIN(identity, "fresh_until", fresh_us, TIME, NULL),
-    ADMIN_COLUMN(identity, password, SWITCH),
-    ADMIN_COLUMN(identity, sso, SWITCH),
-    ADMIN_COLUMN(identity, sso_only, SWITCH),
-    ADMIN(identity, "keys_stopped", stop, NAMED, NULL, .name_of = proto_key_stop_name),
+    ADMIN(identity, "gives", gives, NAMED, NULL, .sparse = true, .name_of = proto_role_name),
+    ADMIN_SPARSE(identity, title, TEXT),
+    ADMIN_SPARSE(identity, team_name, TEXT),
+    ADMIN_SPARSE(identity, member, NUMBER),
+    ADMIN(identity, "email", address, SEALED, NULL, .sparse = true),
+    ADMIN_SPARSE(identity, name, SEALED),
+    ADMIN(identity, "method", method, NAMED, NULL, .sparse = true, .name_of = proto_sign_in_name),
+    ADMIN(identity, "fresh_until", fresh_us, TIME, NULL, .sparse = true),
+    ADMIN_SPARSE(identity, password, SWITCH),
+    ADMIN_SPARSE(identity, sso, SWITCH),
+    ADMIN_SPARSE(identity, sso_only, SWITCH),
+    ADMIN(identity, "keys_stopped", stop, NAMED, NULL, .sparse = true,
+          .name_of = proto_key_stop_name),
     {0}};
 static const struct admin_operation whoami[] = {
     {.summary = "Shows whose credential this is, and its role.",

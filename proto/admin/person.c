@@ -12,7 +12,8 @@ enum { LINK_MAX = 512 };
 bool admin_needs_vault(struct admin_reader *r, const char *member)
 {
     return r->vault ||
-           admin_refuse(r, member, " needs vault.key: the configuration names no vault");
+           admin_refuse(r, member,
+                        " needs vault.key: the configuration names none, or it cannot be read");
 }
 
 bool admin_address_id(struct admin_reader *r, const char *member, struct proto_str typed,

@@ -273,9 +273,12 @@ static bool read_named(struct admin_reader *r, enum admin_kind kind, yyjson_mut_
         return expect(r, kind == ADMIN_KEY ? "a key's label, number or public part"
                                            : "a name or a number");
     r->expected[0] = '\0';
-    if ((kind == ADMIN_MEMBER || kind == ADMIN_INVITE) &&
-        s.p[strspn(s.p, "#0123456789 ")] != '\0' && !admin_address_id(r, r->member, s, &s))
-        return !r->find && expect(r, "an e-mail address or a number");
+    if (kind == ADMIN_MEMBER && is_one_of("me", s))
+        s = proto_str_of("me");
+    else if ((kind == ADMIN_MEMBER || kind == ADMIN_INVITE) &&
+             s.p[strspn(s.p, "#0123456789 ")] != '\0' && !admin_address_id(r, r->member, s, &s))
+        return !r->find && expect(r, kind == ADMIN_MEMBER ? "an e-mail address, a number, or me"
+                                                          : "an e-mail address or a number");
     return !r->find || r->find(r->ctx, kind, s, to);
 }
 
@@ -303,6 +306,8 @@ static bool read_aside(struct admin_reader *r, const struct admin_field *f, yyjs
     char plain[PROTO_PLAIN_MAX];
     struct proto_str s = admin_text(v);
     size_t n = strlen(proto_plain(s, plain));
+    if (f->kind == ADMIN_FLAG)
+        return yyjson_mut_is_bool(v) || expect(r, "yes or no");
     if (f->words) {
         s = proto_plain_word(f->words, s);
         if (s.n == 0)

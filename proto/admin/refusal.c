@@ -22,6 +22,8 @@ struct saying {
     SAYS("at most # teams and keys of an organisation, itself included, can have a guardrail or "  \
          "a prompt of their own",                                                                  \
          CORE_BINDINGS_MAX)
+#define MEMBERS SAYS("the organisation is full: it can have at most # members", CORE_USERS_MAX)
+#define NO_MEMBER "no such member, or that member was removed ('member list' shows all)"
 #define UNKNOWN_CREDENTIAL                                                                         \
     "the credential is not known: it is mistyped, has ended, or belongs to another cluster"
 
@@ -67,6 +69,15 @@ static const struct saying of_commands[] = {
      SAYS("a catalogue can have at most # rows of prices", CORE_PRICE_ROWS_MAX)},
     {OF(cluster_set_time, QUOTA_EXCEEDED),
      SAYS("the time of a cluster can be set back at most # times", UINT16_MAX)},
+    {OF(invite_make, QUOTA_EXCEEDED),
+     SAYS(
+         "an organisation can try at most # invitations a day (UTC); one that has signed up only # "
+         "until its first deposit. It can have # members",
+         CORE_INVITES_MAX, CORE_FIRST_INVITES_MAX, CORE_USERS_MAX)},
+    {OF(invite_accept, QUOTA_EXCEEDED), MEMBERS},
+    {OF(sso_use, QUOTA_EXCEEDED), MEMBERS},
+    {OF(org_found, QUOTA_EXCEEDED),
+     .text = "too many organisations have signed up today: try again tomorrow (UTC)"},
     {ANY(LIMIT_REQUESTS), SAYS("the admins have made too many changes in this hour (at most # "
                                "changes); pausing and revoking still work",
                                CORE_CHANGES_MAX)},
@@ -131,6 +142,33 @@ static const struct saying of_commands[] = {
     {OF(channel_confirm, NOT_FOUND), .text = NO_CHANNEL},
     {OF(channel_delete, NOT_FOUND), .text = NO_CHANNEL},
 
+    /* people */
+    {ANY(MEMBER_UNKNOWN), .text = NO_MEMBER},
+    {OF(invite_revoke, NOT_FOUND), .text = "no such invitation ('invite list' shows all)"},
+    {OF(invite_accept, INVITE_ENDED),
+     .text = "this invitation was used, revoked or replaced, or it has expired: ask for a new one"},
+    {OF(invite_accept, HAS_ORG),
+     .text = "you are in an organisation already: sign in there, and leave it first"},
+    {OF(invite_accept, SSO_REQUIRED), .text = "this organisation signs in with SSO only: open the "
+                                              "link in a browser, and accept with SSO"},
+    {OF(invite_make, ALREADY_MEMBER),
+     .text = "this person is a member already: 'member set' changes role and team"},
+    {OF(invite_make, INVITE_PENDING),
+     .text = "the address has a pending invitation: without @keep, a new one replaces it"},
+    {OF(member_leave, LAST_OWNER),
+     .text =
+         "you are the last owner: make another member an owner first, or delete the organisation"},
+    {OF(sessions_end, NOT_FOUND),
+     .text = "you have no such session ('account sessions' shows all)"},
+    {OF(people_set, SSO_REQUIRED), .text = "only somebody who has signed in with SSO can turn on "
+                                           "sso_only: that shows that SSO works"},
+    {OF(password_set, SSO_REQUIRED), .text = "you sign in with SSO, so you cannot have a password"},
+    {OF(org_delete, NAME_DIFFERS),
+     .text = "@confirm is neither the name nor the title of the organisation; nothing was deleted"},
+    {ANY(VAULT_DIFFERS),
+     .text = "this program has another vault.key than the one that sealed the addresses: give it "
+             "that file. If the file is lost, see 'holdfastctl vault replace --help'"},
+
     /* rights; see also lacking() */
     {OF(channel_confirm, FORBIDDEN), .text = "the code is wrong"},
     {OF(org_resume, FORBIDDEN),
@@ -152,6 +190,9 @@ static const struct saying of_commands[] = {
 
 static const struct saying of_queries[] = {
     {ANY(UNAUTHENTICATED), .text = UNKNOWN_CREDENTIAL},
+    {PROTO_QUERY_whoami, PROTO_FORBIDDEN,
+     .text = "this credential may not do that: it is a sign-in link, which only starts a session"},
+    {ANY(MEMBER_UNKNOWN), .text = "no such member ('member list' shows all)"},
     {ANY(MALFORMED),
      .text = "the ledger does not know this question: it may be of an older version"},
     {ANY(NOT_FOUND), .text = "@after is no page of the 8 reports that were read last: begin again "
@@ -211,22 +252,88 @@ static void say_row(struct refusal *r, const struct saying *s, unsigned kind, un
 
 /* ---- rights ---- */
 
-/* Why the caller may not; NULL: its role and its org allow it. org: that it has asked about. */
-static const char *lacking(const struct admin_cause *c, const struct proto_uuid *org, bool role_may,
-                           bool admin_may)
+/* may: proto_rights_send or proto_rights_read. */
+static const char *lacking_right(const struct admin_cause *c, bool (*may)(uint32_t, unsigned),
+                                 unsigned kind)
+{
+    if (c->invitation)
+        return "it is the link of an invitation: accept that first";
+    if (may(c->rights, kind))
+        return NULL;
+    if (may(PROTO_RIGHT_account, kind))
+        return "only a member has an account; 'holdfastctl login' signs one in";
+    if (c->role == PROTO_ROLE_operator)
+        return "this needs the operator token";
+    if (may(PROTO_RIGHT_own, kind))
+        return "only an owner who has signed in may, or the operator";
+    if (!may(proto_role_rights(PROTO_ROLE_admin), kind))
+        return "only the operator may";
+    if (c->role == PROTO_ROLE_viewer)
+        return c->member != 0 && may(PROTO_RIGHT_keys, kind)
+                   ? "a viewer has no keys: ask an admin for the role member"
+                   : "it is a viewer's, and this needs an admin";
+    return c->role == PROTO_ROLE_member ? "it is a member's, and this needs an admin"
+           : c->role == PROTO_ROLE_key  ? "it is an API key, and this needs an admin token"
+                                        : "it is a service's, and this needs an admin token";
+}
+
+/* Why the caller may not; NULL: its rights and its org allow it. org: that it has asked about. */
+static const char *lacking(const struct admin_cause *c, const struct proto_uuid *org,
+                           bool (*may)(uint32_t, unsigned), unsigned kind)
 {
     if (c->role == PROTO_ROLE_none)
         return NULL;
-    if (!role_may && !admin_may)
-        return "only the operator may";
-    if (!role_may)
-        return c->role == PROTO_ROLE_viewer ? "it is a viewer's, and this needs an admin"
-               : c->role == PROTO_ROLE_key  ? "it is an API key, and this needs an admin token"
-                                            : "it is a service's, and this needs an admin token";
-    if (proto_uuid_none(&c->org) || proto_uuid_eq(&c->org, org))
-        return NULL;
+    const char *why = lacking_right(c, may, kind);
+    if (why || proto_uuid_none(&c->org) || proto_uuid_eq(&c->org, org))
+        return why;
     return "it works only in its own organisation, and cannot look up others by name ('whoami' "
            "shows its UUID)";
+}
+
+static const char *no_personal_key(const struct admin_cause *c, const struct proto_key_create *k)
+{
+    const bool manages = c->rights & PROTO_RIGHT_manage;
+    if (!manages && k->window != 0)
+        return "only an admin gives a key a budget; your budgets as a member count it anyway";
+    if (!manages && k->member != 0 && k->member != c->member)
+        return "only an admin makes a key for another member";
+    return k->team == 0 ? "a viewer gets no personal key"
+           : manages    ? "a personal key is in its member's team, and a viewer gets none"
+                        : "a personal key is in its member's team: name no team";
+}
+
+static const char *above_own_role(const struct admin_cause *c)
+{
+    return c->gives == PROTO_ROLE_admin
+               ? "only an owner invites, appoints, changes or removes an owner"
+               : "it manages only members and viewers; for admins and owners, one of them must "
+                 "sign in";
+}
+
+/* The caller has the command's right. Why it may not all the same; NULL: not known. */
+static const char *beyond_right(const struct admin_cause *c, const struct proto_command *command)
+{
+    switch (command->head.kind) {
+    case PROTO_CMD_org_set:
+        return "this setting is the operator's";
+    case PROTO_CMD_key_create:
+        return no_personal_key(c, &command->body.key_create);
+    case PROTO_CMD_key_rotate:
+    case PROTO_CMD_key_revoke:
+        return "it is not your personal key, so this needs an admin";
+    case PROTO_CMD_people_set:
+        return "an admin token cannot change sso_only: an admin or owner must sign in";
+    case PROTO_CMD_member_set:
+        if (command->body.member_set.detach_sso && c->gives == PROTO_ROLE_member)
+            return "to detach an SSO identity, an admin or owner must sign in";
+        return above_own_role(c);
+    case PROTO_CMD_member_remove:
+    case PROTO_CMD_invite_make:
+    case PROTO_CMD_invite_revoke:
+        return above_own_role(c);
+    default:
+        return NULL;
+    }
 }
 
 static bool say_forbidden(struct refusal *r, const char *why)
@@ -237,15 +344,31 @@ static bool say_forbidden(struct refusal *r, const char *why)
 static bool forbidden(struct refusal *r, const struct proto_command *c)
 {
     const unsigned kind = c->head.kind;
-    if (kind == PROTO_CMD_token_create || kind == PROTO_CMD_org_resume)
+    if (kind == PROTO_CMD_org_resume || (kind == PROTO_CMD_token_create && r->cause->member == 0))
         return false; /* their rows say who may */
-    const char *why = lacking(r->cause, &c->head.org, proto_role_may(r->cause->role, kind),
-                              proto_role_may(PROTO_ROLE_admin, kind));
-    if (!why && kind == PROTO_CMD_org_set && r->cause->role == PROTO_ROLE_admin)
-        why = "this setting is the operator's";
+    const char *why = lacking(r->cause, &c->head.org, proto_rights_send, kind);
+    if (!why && r->cause->role != PROTO_ROLE_none)
+        why = beyond_right(r->cause, c);
     if (!why && proto_needs_operator_token(kind))
         why = "this needs the operator token";
     return say_forbidden(r, why);
+}
+
+/* ---- limits of people ---- */
+
+static bool beyond_own_limit(struct refusal *r, const struct proto_command *c, unsigned code)
+{
+    const bool plain_user = r->cause->member != 0 && !(r->cause->rights & PROTO_RIGHT_manage);
+    const struct proto_key_create *k = &c->body.key_create;
+    if (code == PROTO_LIMIT_REQUESTS && plain_user)
+        return say(r, (struct saying){SAYS("a member or viewer can make at most # changes in an "
+                                           "hour of the clock",
+                                           CORE_USER_CHANGES_MAX)});
+    return code == PROTO_QUOTA_EXCEEDED && c->head.kind == PROTO_CMD_key_create &&
+           (plain_user || k->personal || k->member != 0) &&
+           say(r, (struct saying){SAYS("a member can have at most # personal keys, and an "
+                                       "organisation # keys: revoke one first",
+                                       CORE_PERSONAL_KEYS_MAX, CORE_KEYS_MAX)});
 }
 
 /* ---- budgets ---- */
@@ -334,9 +457,10 @@ static bool malformed(struct refusal *r, const struct proto_command *c)
                c->body.limit_put.selector.n == 0 &&
                say_text(r, "@subject is empty: which customer");
     case PROTO_CMD_budget_raise:
-        return say_text(r, c->body.budget_raise.name.n > 0
-                               ? "@name is only for a budget with the subject *"
-                               : "@name is missing: this budget has a counter for each name");
+        return say_text(
+            r, c->body.budget_raise.name.n > 0
+                   ? "@name is only for a budget with the subject *"
+                   : "@name is missing: this budget has a counter for each name or member");
     default:
         return false;
     }
@@ -359,16 +483,19 @@ static bool look_closer(struct refusal *r, const struct proto_command *c,
         return short_of(r, &result->body.short_of);
     if (result->code == PROTO_FORBIDDEN)
         return forbidden(r, c);
-    if (admin_cause_query(c, result->code) == PROTO_QUERY_budgets)
-        return no_room_for_budget(r, c);
-    return result->code == PROTO_MALFORMED && malformed(r, c);
+    if (admin_cause_query(c, result->code) == PROTO_QUERY_budgets && no_room_for_budget(r, c))
+        return true;
+    if (result->code == PROTO_MEMBER_UNKNOWN && c->head.kind == PROTO_CMD_key_create &&
+        c->body.key_create.member == 0)
+        return say_text(r, "@personal needs a member who has signed in; @member names another one");
+    return result->code == PROTO_MALFORMED ? malformed(r, c) : beyond_own_limit(r, c, result->code);
 }
 
 /* ---- the interface ---- */
 
 uint8_t admin_cause_query(const struct proto_command *c, unsigned code)
 {
-    if (code == PROTO_FORBIDDEN)
+    if (code == PROTO_FORBIDDEN || code == PROTO_LIMIT_REQUESTS)
         return PROTO_QUERY_whoami;
     if (!c || code != PROTO_QUOTA_EXCEEDED)
         return 0;
@@ -383,6 +510,11 @@ void admin_cause_row(struct admin_cause *cause, const struct proto_command *comm
         count_budget(cause, command, &row->budgets);
     } else {
         cause->role = row->whoami.role;
+        cause->gives = row->whoami.gives;
+        /* Below level 5 the ledger tells no rights. */
+        cause->rights = row->whoami.rights ? row->whoami.rights : proto_role_rights(cause->role);
+        cause->member = row->whoami.member;
+        cause->invitation = row->whoami.invite != 0;
         cause->org = row->whoami.org;
     }
 }
@@ -412,7 +544,6 @@ void admin_query_refusal(const struct proto_query *q, unsigned code,
         q->usage.until_us < q->usage.since_us)
         say_text(&r, "@until is before @since");
     else if (code != PROTO_FORBIDDEN ||
-             !say_forbidden(&r, lacking(cause, &q->head.org, proto_role_may_read(cause->role, kind),
-                                        proto_role_may_read(PROTO_ROLE_admin, kind))))
+             !say_forbidden(&r, lacking(cause, &q->head.org, proto_rights_read, kind)))
         say_row(&r, of_queries, kind, code);
 }

@@ -14,7 +14,9 @@
 /* All zero: nothing is known. */
 struct admin_cause {
     /* of the caller, from whoami */
-    uint8_t role;
+    uint8_t role, gives;
+    uint32_t rights, member;
+    bool invitation; /* it is the link of one */
     struct proto_uuid org;
     /* from the org's budgets; deleted ones are not counted */
     uint32_t budgets;    /* without those of revoked keys */

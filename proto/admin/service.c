@@ -1,11 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/nouns.h"
 
-static const struct admin_field row[] = {ADMIN_COLUMN(service_row, service, NUMBER),
-                                         ADMIN_COLUMN(service_row, name, TEXT),
-                                         ADMIN_COLUMN(service_row, revoked, SWITCH),
-                                         ADMIN(service_row, "created", created_us, TIME, NULL),
-                                         {0}};
+static const char *right_name(unsigned bit)
+{
+    return 1u << bit == PROTO_SERVICE_MAIL     ? "mail"
+           : 1u << bit == PROTO_SERVICE_PEOPLE ? "people"
+                                               : "?";
+}
+
+static const struct admin_field row[] = {
+    ADMIN_COLUMN(service_row, service, NUMBER),
+    ADMIN_COLUMN(service_row, name, TEXT),
+    ADMIN_COLUMN(service_row, revoked, SWITCH),
+    ADMIN(service_row, "created", created_us, TIME, NULL),
+    ADMIN(service_row, "rights", rights, SET, NULL, .name_of = right_name),
+    {0}};
 static const struct admin_field revoke[] = {
     ADMIN(service_revoke, "service", service, SERVICE, "the service", .must = true),
     ADMIN_REASON(service_revoke),
@@ -18,5 +27,5 @@ static const struct admin_operation operations[] = {
      .fields = revoke, .org = ADMIN_ORG_NONE, .now = {"revoked", true},
      .example = "--service courier --reason leaked"},
     {0}};
-const struct admin_noun admin_service = {"service", "Manages tokens of edges that deliver alerts.",
-                                         operations};
+const struct admin_noun admin_service = {
+    "service", "Manages tokens of edges that send mail or sign people in.", operations};

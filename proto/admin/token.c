@@ -19,8 +19,8 @@ static const struct admin_field row[] = {
     ADMIN_COLUMN(token_row, revoked, SWITCH),
     ADMIN(token_row, "expires", expires_us, TIME, NULL),
     ADMIN(token_row, "created", created_us, TIME, NULL, .detail = true),
-    ADMIN(token_row, "made_by", address, SEALED, NULL),
-    ADMIN_DETAIL(token_row, stopped, SWITCH),
+    ADMIN(token_row, "made_by", address, SEALED, NULL, .sparse = true),
+    ADMIN_SPARSE(token_row, stopped, SWITCH),
     {0}};
 
 static const struct admin_field revoke[] = {

@@ -169,15 +169,18 @@ void admin_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_fie
     add(doc, to, f->name, v);
 }
 
-static void write_opened(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_field *f,
+/* false: it is sealed, and stays so. */
+static bool write_opened(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_field *f,
                          const void *message, const struct vault *vault)
 {
     const struct proto_str *sealed = (const void *)((const char *)message + f->at);
     char text[VAULT_TEXT_MAX + 1];
-    if (f->kind == ADMIN_SEALED && vault && vault_open(vault, *sealed, text))
+    if (f->kind == ADMIN_SEALED && vault && vault_open(vault, *sealed, text)) {
         add(doc, to, f->name, yyjson_mut_strcpy(doc, text));
-    else
-        admin_write(doc, to, f, message);
+        return true;
+    }
+    admin_write(doc, to, f, message);
+    return f->kind != ADMIN_SEALED || sealed->n == 0;
 }
 
 void admin_write_fields(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_field *fields,
@@ -187,23 +190,41 @@ void admin_write_fields(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct ad
         write_opened(doc, to, f, message, vault);
 }
 
-void admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_operation *op,
-                     const struct proto_query *q, const union admin_row *row,
-                     const struct vault *vault)
+/* A token has its label as `who`. A user has the address, or else the number. */
+static void name_person(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto_audit_row *row)
 {
+    char number[24];
+    const char *address = yyjson_mut_get_str(yyjson_mut_obj_get(to, "email"));
+    (void)snprintf(number, sizeof number, "member %u", (unsigned)row->member);
+    if (row->member != 0 && row->who.n == 0)
+        add(doc, to, "who", yyjson_mut_strcpy(doc, address ? address : number));
+}
+
+const char *admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to,
+                            const struct admin_operation *op, const struct proto_query *q,
+                            const union admin_row *row, const struct vault *vault)
+{
+    bool opened = true;
     if (op->query == PROTO_QUERY_items) {
         admin_outbox_write_row(doc, to, row->items);
-        return;
+        return NULL;
     }
     if (op->query == PROTO_QUERY_prices) {
         admin_price_write_row(doc, to, &row->prices);
-        return;
+        return NULL;
     }
     for (const struct admin_field *f = op->row; f->name; f++)
         if (admin_shown(f, q))
-            write_opened(doc, to, f, row, vault);
+            opened &= write_opened(doc, to, f, row, vault);
     if (op->query == PROTO_QUERY_orgs)
         admin_zone_write_row(doc, to, &row->orgs, op->rows == NULL);
+    if (op->query == PROTO_QUERY_audit)
+        name_person(doc, to, &row->audit);
+    if (opened)
+        return NULL;
+    return vault ? "addresses are left out: they were sealed with another vault.key"
+                 : "addresses are left out: the configuration names no vault.key, or it cannot be "
+                   "read";
 }
 
 const struct admin_field *admin_answer(unsigned shape)

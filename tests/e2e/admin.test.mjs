@@ -41,6 +41,21 @@ const RIGHTS = {
     'org/set': ['o', { fee_ppm: 0 }],
     'org/pause': ['oa'],
     'org/resume': ['oa'],
+    'org/delete': ['o', { confirm: 'not its name' }],
+    'settings/show': ['oav'],
+    'settings/set': ['oa', { invite_days: 3 }],
+    'member/invite': ['oa', { email: 'ann@example.com' }],
+    'member/list': ['oav'],
+    'member/show': ['oav', { member: 9 }],
+    'member/set': ['oa', { member: 9, role: 'viewer' }],
+    'member/remove': ['oa', { member: 9 }],
+    'member/link': ['', { member: 9 }],
+    'invite/list': ['oa'],
+    'invite/revoke': ['oa', { invite: 9 }],
+    'account/set': ['', { name: 'Ann' }],
+    'account/sessions': [''],
+    'account/end': [''],
+    'account/leave': [''],
     'team/create': ['oa', { name: 't' }],
     'team/list': ['oav'],
     'team/delete': ['oa', { team: 1 }],
@@ -86,18 +101,21 @@ const RIGHTS = {
     'channel/delete': ['oa', { channel: 1 }],
     'alert/list': ['oav'],
     'outbox/list': ['oav'],
+    'outbox/retry': ['oa'],
+    'outbox/list': ['oav'],
     'outbox/retry': ['oa', {}],
     'token/create': ['o', { label: 'more' }],
     'token/list': ['oa'],
     'token/revoke': ['oa', { token: 3 }],
     'service/list': ['o'],
     'service/revoke': ['o', { service: 1 }],
-    'usage': ['oav'],
-    'calls': ['oav'],
+    'usage': ['oavk'],
+    'calls': ['oavk'],
     'facts': ['oav'],
     'live': ['oav'],
     'gaps': ['oav'],
     'audit': ['oav'],
+    'refusals': ['oav'],
     'whoami': ['oavk'],
 };
 const operations = Object.fromEntries(Object.entries(document.paths)
@@ -117,7 +135,10 @@ test('F36_every_operation_for_every_role_in_its_own_and_another_org', async () =
     ];
     const untouched = await other.admin.ok('audit');
     for (const [path, [may, fields = {}]] of Object.entries(RIGHTS)) {
-        const { requestBody, responses } = operations[path];
+        const { requestBody, responses, 'x-roles': told } = operations[path];
+        if (!['org/set', 'token/create'].includes(path)) { // these depend on the request
+            assert.equal(told.map((role) => role[0]).join(''), may, path);
+        }
         const fits = ajv.compile({ ...responses[200].content['application/json'].schema, components: document.components });
         const send = (who, org) => (requestBody ? who.send(`${path}?org=${org}`, fields)
             : who.send(`${path}?${new URLSearchParams({ org, ...fields })}`));

@@ -32,7 +32,12 @@ static void read_as(const struct admin_operation *op, yyjson_mut_doc *doc)
     struct proto_writer w = proto_writer_over(bytes, sizeof bytes);
     struct proto_query q = {.head.kind = op->query};
     struct proto_command c;
-    struct admin_reader r = {.find = find, .budget = find_budget, .head = &c.head, .vault = &vault};
+    struct admin_reader r = {.find = find,
+                             .budget = find_budget,
+                             .head = &c.head,
+                             .vault = &vault,
+                             .web_url = "https://example.com",
+                             .shows_links = true};
     memset(&c, 0, sizeof c);
     c.head.kind = op->command;
     if (!admin_read(&r, op, doc, yyjson_mut_doc_get_root(doc), op->command ? (void *)&c.body : &q))

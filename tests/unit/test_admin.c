@@ -125,6 +125,26 @@ static void F47_what_is_wrong_is_named(void **state)
     assert_string_equal(read("team", "delete", "{\"team\": \"nobody\"}"), "/team");
 }
 
+static void F33_what_is_about_people_needs_their_level(void **state)
+{
+    (void)state;
+    const struct proto_query old[] = {{.head.kind = PROTO_QUERY_keys},
+                                      {.head = {.kind = PROTO_QUERY_budget, .of = 1}},
+                                      {.head.kind = PROTO_QUERY_usage, .usage.by = PROTO_BY_key}};
+    const struct proto_query new[] = {
+        {.head.kind = PROTO_QUERY_members},
+        {.head.kind = PROTO_QUERY_sessions},
+        {.head = {.kind = PROTO_QUERY_keys, .of = 1}},
+        {.head = {.kind = PROTO_QUERY_budgets, .of = 1}},
+        {.head.kind = PROTO_QUERY_usage, .usage.also_by = PROTO_BY_member}};
+    for (size_t i = 0; i < sizeof old / sizeof *old; i++)
+        assert_null(admin_query_too_early(&old[i], PROTO_LEVEL_FIRST));
+    for (size_t i = 0; i < sizeof new / sizeof *new; i++) {
+        assert_non_null(admin_query_too_early(&new[i], PROTO_LEVEL_PEOPLE - 1));
+        assert_null(admin_query_too_early(&new[i], PROTO_LEVEL_PEOPLE));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -132,6 +152,7 @@ int main(void)
         cmocka_unit_test(F47_a_change_names_its_fields),
         cmocka_unit_test(F47_times_and_lists_of_models),
         cmocka_unit_test(F47_what_is_wrong_is_named),
+        cmocka_unit_test(F33_what_is_about_people_needs_their_level),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * holdfastctl service make: tokens of edges that do more than serve calls. Today that is the courier,
- * which delivers alerts.
+ * holdfastctl service make: tokens of edges that do more than serve calls. They send mail, or sign
+ * people in.
  */
 #include "tools/ctl/ctl.h"
 
@@ -36,6 +36,8 @@ static int make(void *ctx, const struct args *a)
         return args_refuse(a, out ? "give --out or --from, not both" : "--out FILE is missing");
     int rv = ctl_open(c, true);
     if (rv == CTL_OK)
+        rv = ctl_check_level(c, &cmd);
+    if (rv == CTL_OK)
         rv = out ? ctl_new_token(c, out, proto_service_make, &s->secret)
                  : read_token(c, from, &s->secret);
     if (rv != CTL_OK)
@@ -60,9 +62,10 @@ static const struct args_option make_options[] = {
     {0}};
 const struct args_command cmd_service_make = {
     .name = "make",
-    .summary = "Makes a token for an edge that delivers alerts.",
+    .summary = "Makes a token for an edge that sends mail or signs people in.",
     .run = make,
     .options = make_options,
-    .notes = "Name FILE as token_file in the section [courier] of the edge's configuration. The "
-             "token can read the outbox and report deliveries, and nothing else.",
+    .notes = "Name FILE as token_file in the edge's configuration: in [courier] for mail, in "
+             "[people] for people. With mail, the token can read the outbox and report deliveries. "
+             "With people, it can sign in as any member.",
     .example = "holdfastctl service make --name courier --out courier.token"};

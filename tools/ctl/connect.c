@@ -310,9 +310,45 @@ int ctl_query(struct ctl *c, unsigned kind, const struct proto_uuid *org, uint32
     return ctl_ask(c, &(struct proto_query){.head = head}, stale, fn, ctx);
 }
 
+static int skip_row(struct ctl *c, struct proto_str row, void *ctx)
+{
+    (void)c, (void)row, (void)ctx;
+    return 0;
+}
+
+/* A node of an earlier level would call the request malformed. Any answer tells the level. */
+static int learn_level(struct ctl *c)
+{
+    return ctl_query(c, PROTO_QUERY_totals, NULL, 0, false, skip_row, NULL);
+}
+
+static int refuse_if_early(struct ctl *c, const char *why)
+{
+    return why ? ctl_fail(c, CTL_REFUSED, proto_code_name(PROTO_LEVEL_TOO_LOW), "%s", why) : CTL_OK;
+}
+
+int ctl_check_level(struct ctl *c, const struct proto_command *command)
+{
+    if (!admin_too_early(command, PROTO_LEVEL_FIRST))
+        return CTL_OK;
+    const int rv = learn_level(c);
+    return rv ? rv : refuse_if_early(c, admin_too_early(command, ledger_client_level(c->client)));
+}
+
+static int check_query_level(struct ctl *c, const struct proto_query *q)
+{
+    if (!admin_query_too_early(q, PROTO_LEVEL_FIRST) || q->head.after != 0)
+        return CTL_OK;
+    const int rv = learn_level(c);
+    return rv ? rv : refuse_if_early(c, admin_query_too_early(q, ledger_client_level(c->client)));
+}
+
 int ctl_ask_page(struct ctl *c, struct proto_query *q, bool stale, ctl_row *fn, void *ctx)
 {
     const uint64_t until_ms = base_mono_ms() + c->timeout_ms;
+    const int early = check_query_level(c, q);
+    if (early)
+        return early;
     q->head.cred = c->cred;
     for (;;) {
         struct waiting w = {.c = c, .fn = fn, .ctx = ctx, .outcome = LEDGER_UNAVAILABLE};

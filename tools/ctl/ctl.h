@@ -47,6 +47,7 @@ struct ctl {
     bool follow;              /* the list does not end */
     const char *config, *token_file;
     const char *url; /* of an admin API; NULL: the ledger itself is asked */
+    yyjson_mut_val *request; /* of a list, for its operation's `keeps` */
     unsigned timeout_ms;
     struct proto_uuid command_id; /* of --id; none: a new one for each command */
     /* connection */
@@ -88,6 +89,8 @@ void ctl_close(struct ctl *c);
 const struct vault *ctl_vault(struct ctl *c);
 /* Fills id, credential and address of the head, sends, waits. CTL_OK only for PROTO_OK. */
 int ctl_command(struct ctl *c, struct proto_command *command, struct ctl_reply *reply);
+/* Refuses a command that the cluster's feature level does not have. */
+int ctl_check_level(struct ctl *c, const struct proto_command *command);
 /* Every page, row by row. org NULL: none. stale: any node may answer. */
 int ctl_query(struct ctl *c, unsigned kind, const struct proto_uuid *org, uint32_t after,
               bool stale, ctl_row *fn, void *ctx);
@@ -147,7 +150,8 @@ int ctl_new_token(struct ctl *c, const char *path, ctl_token_text *make, struct 
 /* ---- cmd_*.c: the commands ---- */
 extern const struct args_command cmd_init, cmd_certs, cmd_status, cmd_cluster, cmd_hold_release,
     cmd_price, cmd_token_rotate, cmd_uuid, cmd_service_make, cmd_web, cmd_outbox_resume,
-    cmd_member_import, cmd_setup, cmd_run, cmd_grow;
+    cmd_member_import, cmd_setup, cmd_login, cmd_logout, cmd_account_password, cmd_vault, cmd_run,
+    cmd_grow;
 
 /* ---- operations.c: the commands that proto/admin describes ---- */
 /* Puts them into the list, at most ADMIN_NOUNS_MAX. */
@@ -165,6 +169,8 @@ void ctl_report_for_people(struct ctl *c, const struct admin_operation *op);
 /* The empty list in c->out, with its columns. */
 yyjson_mut_val *ctl_table(struct ctl *c, const struct admin_operation *op,
                           const struct proto_query *query);
+/* Without --json, leaves out the `sparse` members that no row has a value for. */
+void ctl_drop_empty(struct ctl *c, const struct admin_operation *op);
 /* The row that a query has for one record. */
 int ctl_show(struct ctl *c, const struct proto_query_head *query);
 
@@ -182,6 +188,11 @@ int ctl_follow(struct ctl *c, const struct admin_operation *op, const struct pro
 int ctl_remote(struct ctl *c, const struct args *a, const char *path,
                const struct admin_operation *op, yyjson_mut_val *object,
                const struct proto_query *query);
+enum { CTL_COOKIE_MAX = 128 };
+/* A POST beside the table. cookie NULL: it is sent with the stored session. Else it is sent without
+ * a credential, and `cookie` gets the answer's session as NAME=VALUE. */
+int ctl_remote_post(struct ctl *c, const char *path, yyjson_mut_val *body,
+                    char cookie[CTL_COOKIE_MAX]);
 
 /* ---- notice.c: what people should know about a command that was done ---- */
 void ctl_notice(struct ctl *c, const struct proto_command *command,

@@ -178,24 +178,6 @@ static int read_command(struct request *r, const struct verb *verb, yyjson_mut_v
     return read_message(r, verb->op, object, &cmd->body);
 }
 
-static int skip_row(struct ctl *c, struct proto_str row, void *ctx)
-{
-    (void)c;
-    (void)row;
-    (void)ctx;
-    return 0;
-}
-
-/* A node of an earlier level would call the command malformed. Any answer tells the level. */
-static int check_level(struct ctl *c, const struct proto_command *cmd)
-{
-    if (!admin_too_early(cmd, PROTO_LEVEL_FIRST))
-        return CTL_OK;
-    const int rv = ctl_query(c, PROTO_QUERY_totals, NULL, 0, false, skip_row, NULL);
-    const char *why = rv == CTL_OK ? admin_too_early(cmd, ledger_client_level(c->client)) : NULL;
-    return why ? ctl_fail(c, CTL_REFUSED, proto_code_name(PROTO_LEVEL_TOO_LOW), "%s", why) : rv;
-}
-
 static int change(struct request r, const struct verb *verb, yyjson_mut_val *object)
 {
     struct ctl *c = r.c;
@@ -204,7 +186,7 @@ static int change(struct request r, const struct verb *verb, yyjson_mut_val *obj
     memset(&cmd, 0, sizeof cmd);
     int rv = read_command(&r, verb, object, &cmd);
     if (rv == CTL_OK)
-        rv = check_level(c, &cmd);
+        rv = ctl_check_level(c, &cmd);
     if (rv != CTL_OK)
         return rv;
     if (verb->op->org != ADMIN_ORG_NONE) /* also if the outcome is unknown: to try again */
@@ -257,6 +239,7 @@ static int ask(struct request r, const struct args *a, const struct admin_operat
                yyjson_mut_val *object)
 {
     struct proto_query q = {.head = {.kind = op->query, .org = *r.org}};
+    r.c->request = object;
     int rv = read_message(&r, op, object, &q);
     if (rv == CTL_OK)
         rv = ctl_trim_query(r.c, &q);
@@ -271,6 +254,7 @@ static int ask(struct request r, const struct args *a, const struct admin_operat
     if (rv == CTL_OK && !r.c->format)
         ctl_advise(r.c, (struct admin_occasion){
                             .op = op, .reader = &r.reader, .query = &q, .out = r.c->out});
+    ctl_drop_empty(r.c, op);
     ctl_show_row_notices(r.c);
     return rv;
 }
@@ -290,6 +274,7 @@ static int remote(struct request r, const struct args *a, const struct verb *ver
     if (r.c->format)
         ctl_warn_export(r.c, a, op, &r.reader, &q);
     rv = ctl_remote(r.c, a, path, op, object, &q);
+    ctl_drop_empty(r.c, op);
     ctl_show_row_notices(r.c);
     return rv;
 }
@@ -328,11 +313,9 @@ static int run(void *ctx, const struct args *a)
 static const struct {
     const char *noun;
     const struct args_command *command;
-} by_hand[] = {{"hold", &cmd_hold_release},
-               {"outbox", &cmd_outbox_resume},
-               {"member", &cmd_member_import},
-               {"token", &cmd_token_rotate},
-               {"service", &cmd_service_make}};
+} by_hand[] = {{"hold", &cmd_hold_release},    {"outbox", &cmd_outbox_resume},
+               {"member", &cmd_member_import}, {"token", &cmd_token_rotate},
+               {"service", &cmd_service_make}, {"account", &cmd_account_password}};
 
 /* Checks an option's value alone, before anything is sent. */
 static bool check_value(const struct args_option *o, const char *text, int64_t *number,
@@ -398,7 +381,10 @@ static void make_verb(struct verb *v, const struct admin_noun *noun,
     }
     (void)snprintf(v->example, sizeof v->example, "holdfastctl %s%s%s%s%s%s", noun->name,
                    op->verb ? " " : "", op->verb ? op->verb : "",
-                   op->org == ADMIN_ORG_NEW || op->org == ADMIN_ORG_NONE ? "" : " --org acme",
+                   op->org == ADMIN_ORG_NEW || op->org == ADMIN_ORG_NONE ||
+                           strcmp(noun->name, "account") == 0
+                       ? ""
+                       : " --org acme",
                    op->example ? " " : "", op->example ? op->example : "");
     v->command = (struct args_command){.name = op->verb ? op->verb : noun->name,
                                        .summary = op->summary,

@@ -6,10 +6,12 @@
 
 #include "proto/base/typed.h"
 #include "tools/ctl/libcurl.h"
+#include "tools/ctl/session_file.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 enum { ANSWER_MAX = 8 << 20, TOKEN_FILE_MAX = 512, PARAMETER_MAX = 1024 };
 
@@ -20,6 +22,8 @@ struct remote {
     struct base_buf text;    /* of the answer */
     bool exports;            /* the edge writes the lines, and they are printed as they come */
     yyjson_mut_val *filters; /* of --follow */
+    char *cookie;            /* gets the answer's session; NULL: the request has a credential */
+    bool by_session;         /* that credential is the stored session */
 };
 
 /* ---- the request ---- */
@@ -43,12 +47,26 @@ static void add_parameter(CURLU *url, const char *name, yyjson_mut_val *v)
     libcurl.url_set(url, CURLUPART_QUERY, text, CURLU_APPENDQUERY | CURLU_URLENCODE);
 }
 
+/* false: there is none for this URL. */
+static bool set_session(struct remote *r)
+{
+    char cookie[CTL_COOKIE_MAX];
+    r->by_session = session_file_read(r->c->url, cookie);
+    if (r->by_session)
+        libcurl.easy_setopt(r->curl, CURLOPT_COOKIE, cookie);
+    explicit_bzero(cookie, sizeof cookie);
+    return r->by_session;
+}
+
+/* A token that is given wins over the stored session. */
 static int set_token(struct remote *r)
 {
-    const char *path = r->c->token_file;
+    const char *path = r->c->token_file, *variable = getenv("HOLDFAST_TOKEN");
     char why[BASE_TYPED_WHY];
-    char *token = path ? base_typed_key_file(path, TOKEN_FILE_MAX, why)
-                       : base_typed_key(getenv("HOLDFAST_TOKEN"), why);
+    if ((r->by_session || (!path && !(variable && variable[0]))) && set_session(r))
+        return CTL_OK;
+    char *token =
+        path ? base_typed_key_file(path, TOKEN_FILE_MAX, why) : base_typed_key(variable, why);
     if (!token)
         return ctl_fail(r->c, CTL_USAGE, "config", "%s: %s", path ? path : "$HOLDFAST_TOKEN", why);
     const bool fits = strncmp(token, "ad-hf-", 6) == 0 || strncmp(token, "sk-hf-", 6) == 0;
@@ -56,10 +74,27 @@ static int set_token(struct remote *r)
     libcurl.easy_setopt(r->curl, CURLOPT_XOAUTH2_BEARER, token);
     base_typed_free(token);
     return fits ? CTL_OK
-                : ctl_fail(
-                      r->c, CTL_USAGE, "config",
-                      "--url needs an admin token or a key, in --token-file or $HOLDFAST_TOKEN");
+                : ctl_fail(r->c, CTL_USAGE, "config",
+                           "--url needs an admin token or a key, in --token-file or "
+                           "$HOLDFAST_TOKEN; a member signs in with 'holdfastctl login'");
 }
+
+static size_t on_header(char *p, size_t one, size_t n, void *arg)
+{
+    static const char name[] = "set-cookie:";
+    struct remote *r = arg;
+    char line[2 * CTL_COOKIE_MAX], cookie[CTL_COOKIE_MAX];
+    _Static_assert(CTL_COOKIE_MAX == 128, "the width in the format");
+    (void)snprintf(line, sizeof line, "%.*s", (int)n, p);
+    if (strncasecmp(line, name, sizeof name - 1) == 0 &&
+        sscanf(line + sizeof name - 1, " %127[^; \r\n]", cookie) == 1 &&
+        strstr(cookie, "holdfast=wb-hf-"))
+        memcpy(r->cookie, cookie, strlen(cookie) + 1);
+    return one * n;
+}
+
+/* An edge takes a cookie only with this field, which no page of another site can set. */
+static struct curl_slist same_origin = {.data = (char[]){"sec-fetch-site: same-origin"}};
 
 static size_t on_bytes(char *p, size_t one, size_t n, void *arg)
 {
@@ -88,7 +123,12 @@ static int prepare(struct remote *r, const char *path)
         libcurl.easy_setopt(r->curl, CURLOPT_PROXY, "");
     if (authority && authority[0])
         libcurl_trust(r->curl, authority);
-    return set_token(r);
+    libcurl.easy_setopt(r->curl, CURLOPT_HTTPHEADER, &same_origin);
+    if (!r->cookie)
+        return set_token(r);
+    libcurl.easy_setopt(r->curl, CURLOPT_HEADERFUNCTION, on_header);
+    libcurl.easy_setopt(r->curl, CURLOPT_HEADERDATA, r);
+    return CTL_OK;
 }
 
 /* ---- the answer ---- */
@@ -125,6 +165,8 @@ static int perform(struct remote *r, yyjson_mut_val *parameters, const char *los
     if (!code || !message)
         return ctl_fail(c, CTL_UNAVAILABLE, "protocol",
                         "%s: status %ld, and no answer of the admin API", c->url, status);
+    if (r->by_session && strcmp(code, proto_code_name(PROTO_UNAUTHENTICATED)) == 0)
+        message = "your session has ended: sign in again with 'holdfastctl login'";
     return ctl_fail(c,
                     status > 501 || strcmp(code, "busy") == 0 ? CTL_UNAVAILABLE
                     : strcmp(code, "invalid") == 0            ? CTL_USAGE
@@ -139,7 +181,7 @@ static int change(struct remote *r, yyjson_mut_val *parameters, yyjson_mut_val *
     if (proto_uuid_none(&c->command_id))
         ledger_new_id(&c->command_id);
     proto_uuid_print(&c->command_id, field + strlen(field));
-    struct curl_slist type = {.data = (char[]){"content-type: application/json"}},
+    struct curl_slist type = {(char[]){"content-type: application/json"}, &same_origin},
                       id = {field, &type};
     char *body = yyjson_mut_val_write(object, 0, NULL);
     if (!body)
@@ -149,6 +191,7 @@ static int change(struct remote *r, yyjson_mut_val *parameters, yyjson_mut_val *
     int rv = perform(r, parameters, "outcome_unknown", &c->out);
     if (rv == CTL_UNAVAILABLE)
         out_uuid(c, c->out, "command_id", &c->command_id);
+    explicit_bzero(body, strlen(body)); /* it may have a password */
     free(body);
     return rv;
 }
@@ -197,6 +240,39 @@ static int follow(struct remote *r, const struct admin_operation *op, yyjson_mut
     return ctl_follow(r->c, op, query, read_page, r);
 }
 
+/* End it with close_remote, also after a failure. */
+static int open_remote(struct remote *r, const char *path)
+{
+    const char *missing = libcurl_load();
+    if (missing)
+        return ctl_fail(r->c, CTL_USAGE, "config", "--url needs libcurl: %s", missing);
+    r->curl = libcurl.easy_init();
+    r->url = libcurl.url();
+    r->text.limit = ANSWER_MAX;
+    return prepare(r, path);
+}
+
+static void close_remote(struct remote *r)
+{
+    yyjson_mut_doc_set_root(r->c->doc, r->c->out);
+    if (r->curl)
+        libcurl.easy_cleanup(r->curl);
+    if (r->url)
+        libcurl.url_cleanup(r->url);
+    base_buf_close(&r->text);
+}
+
+int ctl_remote_post(struct ctl *c, const char *path, yyjson_mut_val *body,
+                    char cookie[CTL_COOKIE_MAX])
+{
+    struct remote r = {.c = c, .cookie = cookie, .by_session = !cookie};
+    int rv = open_remote(&r, path);
+    if (rv == CTL_OK)
+        rv = change(&r, yyjson_mut_obj(c->doc), body);
+    close_remote(&r);
+    return rv;
+}
+
 int ctl_remote(struct ctl *c, const struct args *a, const char *path,
                const struct admin_operation *op, yyjson_mut_val *object,
                const struct proto_query *query)
@@ -204,11 +280,7 @@ int ctl_remote(struct ctl *c, const struct args *a, const char *path,
     const int64_t limit = op->rows && query ? args_number(a, "limit") : 0;
     if (limit > 0 && c->format)
         return ctl_fail(c, CTL_USAGE, "usage", "with --url, CSV and NDJSON take no --limit");
-    const char *missing = libcurl_load();
-    if (missing)
-        return ctl_fail(c, CTL_USAGE, "config", "--url needs libcurl: %s", missing);
-    struct remote r = {
-        .c = c, .curl = libcurl.easy_init(), .url = libcurl.url(), .text.limit = ANSWER_MAX};
+    struct remote r = {.c = c};
     yyjson_mut_val *parameters = op->command ? yyjson_mut_obj(c->doc) : object;
     const bool names = op->org == ADMIN_ORG_NAMED || op->org == ADMIN_ORG_OR_GROUP;
     const char *org = names && args_given(a, "org") ? args_text(a, "org") : getenv("HOLDFAST_ORG");
@@ -217,7 +289,7 @@ int ctl_remote(struct ctl *c, const struct args *a, const char *path,
     r.exports = c->format && !c->follow;
     if (r.exports)
         out_text(c, parameters, "format", admin_format_name(c->format));
-    int rv = prepare(&r, path);
+    int rv = open_remote(&r, path);
     if (rv == CTL_OK && op->command)
         rv = change(&r, parameters, object);
     else if (rv == CTL_OK && c->follow)
@@ -228,9 +300,6 @@ int ctl_remote(struct ctl *c, const struct args *a, const char *path,
         rv = perform(&r, parameters, "unavailable", &c->out);
     if (rv == CTL_OK && admin_is_report(op))
         ctl_report_for_people(c, op);
-    yyjson_mut_doc_set_root(c->doc, c->out);
-    libcurl.easy_cleanup(r.curl);
-    libcurl.url_cleanup(r.url);
-    base_buf_close(&r.text);
+    close_remote(&r);
     return rv;
 }

@@ -45,7 +45,7 @@ static int note_org(struct ctl *c, struct proto_str row, void *ctx)
         return -EBADMSG;
     if (proto_uuid_eq(&org.org, orgs->preset))
         (void)snprintf(orgs->name, sizeof orgs->name, "%.*s", (int)org.name.n, org.name.p);
-    else
+    else if (!org.deleted)
         orgs->others = true;
     return orgs->others && orgs->name[0];
 }

@@ -23,8 +23,13 @@ static int add_row(struct ctl *c, struct proto_str bytes, void *ctx)
     union admin_row row;
     if (!admin_row_get(l->op->query, bytes, &row))
         return -EBADMSG;
-    yyjson_mut_val *to = l->rows ? out_row(c, l->rows) : c->out;
-    admin_write_row(c->doc, to, l->op, l->query, &row, ctl_vault(c));
+    yyjson_mut_val *to = l->rows ? yyjson_mut_obj(c->doc) : c->out;
+    const char *notice = admin_write_row(c->doc, to, l->op, l->query, &row, ctl_vault(c));
+    if (notice && !yyjson_mut_obj_get(c->out, "notice"))
+        out_text(c, c->out, "notice", notice);
+    if (!admin_keeps(l->op, c->request, to))
+        return 0;
+    yyjson_mut_arr_append(l->rows, to);
     return !l->rows || --l->left == 0;
 }
 
@@ -35,13 +40,20 @@ static void print_lines(struct base_buf *lines)
     base_buf_clear(lines);
 }
 
+static struct admin_export export_of(struct ctl *c, const struct listing *l)
+{
+    return (struct admin_export){c->format, l->op, l->query, l->period, ctl_vault(c), c->request};
+}
+
 static int print_row(struct ctl *c, struct proto_str bytes, void *ctx)
 {
     struct listing *l = ctx;
-    if (!admin_export_row(
-            &(struct admin_export){c->format, l->op, l->query, l->period, ctl_vault(c)}, bytes,
-            &l->lines))
+    const struct admin_export e = export_of(c, l);
+    const size_t before = base_buf_len(&l->lines);
+    if (!admin_export_row(&e, bytes, &l->lines))
         return -EBADMSG;
+    if (base_buf_len(&l->lines) == before) /* it is not wanted */
+        return 0;
     print_lines(&l->lines);
     return --l->left == 0 || ferror(stdout);
 }
@@ -49,8 +61,8 @@ static int print_row(struct ctl *c, struct proto_str bytes, void *ctx)
 /* A query that is refused prints nothing, not even the head. */
 static int print_rows(struct ctl *c, struct listing *l)
 {
-    CHECK(admin_export_head(
-        &(struct admin_export){c->format, l->op, l->query, l->period, ctl_vault(c)}, &l->lines));
+    const struct admin_export e = export_of(c, l);
+    CHECK(admin_export_head(&e, &l->lines));
     int rv = ctl_ask(c, l->query, false, print_row, l);
     if (rv == CTL_OK)
         print_lines(&l->lines);
@@ -72,16 +84,47 @@ static int read_page(struct ctl *c, uint64_t after, yyjson_mut_val **page, void 
     return rv;
 }
 
+static const char *columns[ADMIN_FIELDS_MAX + 1]; /* of the command's table */
+
 yyjson_mut_val *ctl_table(struct ctl *c, const struct admin_operation *op,
                           const struct proto_query *query)
 {
-    static const char *columns[ADMIN_FIELDS_MAX + 1];
     unsigned n = 0;
     for (const struct admin_field *f = op->row; f->name; f++)
         if (!f->detail && admin_shown(f, query))
             columns[n++] = f->name;
     CHECK(n <= ADMIN_FIELDS_MAX);
     return out_table(c, op->rows, columns);
+}
+
+static bool has_value(yyjson_mut_val *row, const char *name)
+{
+    yyjson_mut_val *v = yyjson_mut_obj_get(row, name);
+    return yyjson_mut_get_bool(v) || yyjson_mut_get_uint(v) > 0 ||
+           ((yyjson_mut_is_str(v) || yyjson_mut_is_arr(v)) && yyjson_mut_get_len(v) > 0);
+}
+
+static void drop_if_empty(yyjson_mut_val *rows, const char *name)
+{
+    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(rows);
+    for (yyjson_mut_val *row; (row = yyjson_mut_arr_iter_next(&all)) != NULL;)
+        if (has_value(row, name))
+            return;
+    unsigned n = 0;
+    for (unsigned i = 0; columns[i]; i++)
+        if (strcmp(columns[i], name) != 0)
+            columns[n++] = columns[i];
+    columns[n] = NULL;
+}
+
+void ctl_drop_empty(struct ctl *c, const struct admin_operation *op)
+{
+    for (const struct admin_field *f = op->row; f && f->name && !c->json; f++) {
+        if (f->sparse && op->rows)
+            drop_if_empty(yyjson_mut_obj_get(c->out, op->rows), f->name);
+        else if (f->sparse && !has_value(c->out, f->name))
+            yyjson_mut_obj_remove_key(c->out, f->name);
+    }
 }
 
 static int list(struct ctl *c, struct listing *l)

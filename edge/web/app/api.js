@@ -59,8 +59,25 @@ export async function post(path, body, query) {
     }
 }
 
-/** All rows of a list, in one request. */
-export const getAll = (path, query) => get(path, { ...query, format: 'ndjson' });
+let mayExport = true; // until the edge has refused an export of a list that it gives in pages
+
+/** All rows of a list: in one request, or page by page for somebody who may not export. */
+export async function getAll(path, query) {
+    const whole = mayExport && await get(path, { ...query, format: 'ndjson' })
+        .catch((error) => (error.code === 'FORBIDDEN' ? null : Promise.reject(error)));
+    if (whole) {
+        return whole;
+    }
+    const rows = [];
+    let after = query?.after;
+    do {
+        const page = await get(path, { ...query, after });
+        rows.push(...Object.entries(page).find(([name, value]) => name !== 'names' && Array.isArray(value))[1]);
+        after = page.next;
+    } while (after);
+    mayExport = false;
+    return rows;
+}
 
 /** Only pages of JSON have notices about names. Of many budgets, those without a name are read in one request. */
 async function withNotices(noun) {

@@ -53,6 +53,16 @@ static const char *read_answer(const struct ask *ask, char line[ASK_LINE_MAX])
     return n == 0 && ask->preset ? ask->preset : answer;
 }
 
+bool ask_password(const char *question, char line[ASK_LINE_MAX])
+{
+    set_echo(false);
+    (void)fprintf(stderr, "%s [not shown]: ", question);
+    const bool typed = fgets(line, ASK_LINE_MAX, stdin) != NULL;
+    set_echo(true);
+    line[typed ? strcspn(line, "\n") : 0] = '\0';
+    return typed;
+}
+
 int ask_line(struct ctl *c, struct ask ask)
 {
     char line[ASK_LINE_MAX];

@@ -20,6 +20,8 @@ struct ask {
 };
 
 bool ask_is_possible(void);
+/* The line as it is typed, with all its blanks. The terminal does not show it. false: no input. */
+bool ask_password(const char *question, char line[ASK_LINE_MAX]);
 /* They fail only if the input has ended. */
 int ask_line(struct ctl *c, struct ask ask);
 /* *yes is the preset, too. */

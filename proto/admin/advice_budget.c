@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * After `budget put`: patterns that match no model, and own budgets that replace a default for members.
+ */
+#include "proto/admin/advice_state.h"
+
+#include "proto/budget.h"
+
+static bool is_put(const struct admin_advice *a)
+{
+    return a->op->command == PROTO_CMD_budget_put && a->budget.budget != 0;
+}
+
+/* ---- patterns ---- */
+
+static bool has_patterns_of(const struct proto_budget_row *a, const struct proto_budget_row *b)
+{
+    for (uint32_t i = 0; i < b->models.n; i++) {
+        uint32_t k = 0;
+        while (k < a->models.n && !proto_str_eq(a->models.e[k].model, b->models.e[i].model))
+            k++;
+        if (k == a->models.n)
+            return false;
+    }
+    return true;
+}
+
+bool advice_same_models(const struct proto_budget_row *a, const struct proto_budget_row *b)
+{
+    return has_patterns_of(a, b) && has_patterns_of(b, a);
+}
+
+static bool match_price(struct admin_advice *a, const union admin_row *row)
+{
+    for (uint32_t i = 0; i < a->budget.models.n; i++)
+        if (proto_model_matches(a->budget.models.e[i].model, row->prices.model))
+            a->unmatched &= ~(1u << i);
+    return a->unmatched != 0;
+}
+
+bool advice_patterns(struct admin_advice *a)
+{
+    if (!is_put(a) || a->command.body.budget_put.models.n == 0)
+        return true;
+    if (a->stage++ == 0) {
+        a->unmatched = (1u << a->budget.models.n) - 1;
+        return advice_ask(a, &(struct proto_query){.head.kind = PROTO_QUERY_prices}, match_price);
+    }
+    for (uint32_t i = 0; a->code == PROTO_OK && i < a->budget.models.n; i++)
+        if (a->unmatched >> i & 1)
+            advice_say(a, a->out,
+                       "no model of the price catalogue matches '%.*s': it counts only calls whose "
+                       "client or route names the model so",
+                       ADVICE_STR(a->budget.models.e[i].model));
+    return true;
+}
+
+/* ---- defaults ---- */
+
+/* The rule is that of core_budget_replaces. */
+static bool compare(struct admin_advice *a, const union admin_row *row)
+{
+    const struct proto_budget_row *b = &row->budgets, *put = &a->budget;
+    if (b->deleted || b->scope != PROTO_SCOPE_member || (b->subject == 0) == (put->subject == 0) ||
+        (b->mode == PROTO_MODE_alert_only) != (put->mode == PROTO_MODE_alert_only) ||
+        !advice_same_models(b, put))
+        return true;
+    if (put->subject == 0)
+        a->replacing++;
+    else
+        advice_say(a, a->out, "for this member it replaces the default, budget %u (%s)",
+                   (unsigned)b->budget, proto_window_name(b->window));
+    return true;
+}
+
+bool advice_defaults(struct admin_advice *a)
+{
+    if (!is_put(a) || a->budget.scope != PROTO_SCOPE_member)
+        return true;
+    if (a->stage++ == 0)
+        return advice_ask(a, &(struct proto_query){.head.kind = PROTO_QUERY_budgets}, compare);
+    if (a->replacing > 0)
+        advice_say(a, a->out,
+                   "this default does not bind a member whose own budget replaces it: %u %s",
+                   a->replacing, a->replacing == 1 ? "budget does" : "budgets do");
+    if (a->command.body.budget_put.budget == 0)
+        advice_say(a, a->out,
+                   "it counts calls with personal keys only; shared keys are not limited by it");
+    return true;
+}

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * After `member set`: the keys and tokens that do not work with the new role or team.
+ */
+#include "proto/admin/advice_state.h"
+
+enum stage { BEGINS, KEYS, TOKENS };
+
+static bool count_key(struct admin_advice *a, const union admin_row *row)
+{
+    if (row->keys.stop == PROTO_KEY_STOP_viewer || row->keys.stop == PROTO_KEY_STOP_team) {
+        a->stop = row->keys.stop;
+        a->stopped++;
+    }
+    return true;
+}
+
+static bool count_token(struct admin_advice *a, const union admin_row *row)
+{
+    const struct proto_token_row *t = &row->tokens;
+    a->stopped += t->member == a->command.body.member_set.member && t->stopped && !t->revoked;
+    return true;
+}
+
+static void tell(struct admin_advice *a, const char *what, const char *why)
+{
+    if (a->stopped > 0)
+        advice_say(a, a->out, "%u %s%s of this member %s stopped: %s", a->stopped, what,
+                   a->stopped == 1 ? "" : "s", a->stopped == 1 ? "is" : "are", why);
+    a->stopped = 0;
+}
+
+bool advice_stopped(struct admin_advice *a)
+{
+    const struct proto_member_set *set = &a->command.body.member_set;
+    if (a->op->command != PROTO_CMD_member_set)
+        return true;
+    switch (a->stage++) {
+    case BEGINS:
+        return advice_ask(
+            a, &(struct proto_query){.head = {.kind = PROTO_QUERY_keys, .of = set->member}},
+            count_key);
+    case KEYS:
+        tell(a, "personal key",
+             a->stop == PROTO_KEY_STOP_viewer
+                 ? "a viewer makes no calls"
+                 : "a key stays in the team in which it was made. The member can make a new one");
+        return advice_ask(a, &(struct proto_query){.head.kind = PROTO_QUERY_tokens}, count_token);
+    default:
+        tell(a, "admin token", "a token works only while its maker is an owner or admin");
+        return true;
+    }
+}

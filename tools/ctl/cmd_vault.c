@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * holdfastctl vault replace: the way on after vault.key was lost.
+ */
+#include "tools/ctl/ctl.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <unistd.h>
+
+static int make_file(struct ctl *c, const char *path)
+{
+    char text[VAULT_FILE_TEXT];
+    const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    vault_make(text);
+    const bool made = fd >= 0 && dprintf(fd, "%s", text) > 0 && fsync(fd) == 0;
+    const int rv = made ? CTL_OK : ctl_fail(c, CTL_USAGE, "files", "%s: %s", path, strerror(errno));
+    explicit_bzero(text, sizeof text);
+    if (fd >= 0)
+        (void)close(fd);
+    return rv;
+}
+
+static int replace(void *ctx, const struct args *a)
+{
+    struct ctl *c = ctx;
+    struct proto_command cmd = {.head.kind = PROTO_CMD_vault_replace,
+                                .body.vault_replace.reason = ctl_str(a, "reason")};
+    struct ctl_reply reply;
+    char why[VAULT_ERROR];
+    const char *out = args_text(a, "out"), *from = args_text(a, "from");
+    if (!out == !from)
+        return args_refuse(a, out ? "give --out or --from, not both" : "--out FILE is missing");
+    int rv = ctl_open(c, true);
+    if (rv == CTL_OK)
+        rv = ctl_check_level(c, &cmd);
+    if (rv == CTL_OK && out)
+        rv = make_file(c, out);
+    if (rv != CTL_OK)
+        return rv;
+    if (vault_read(&c->vault, out ? out : from, why) < 0)
+        return ctl_fail(c, CTL_USAGE, "files", "%s", why);
+    vault_proof(&c->vault, &cmd.body.vault_replace.vault);
+    out_text(c, c->out, "vault_file", out ? out : from);
+    rv = ctl_command(c, &cmd, &reply);
+    if (rv != CTL_OK)
+        return rv;
+    out_receipt(c, &reply);
+    out_text(c, c->out, "notice",
+             "put this file in the place of every vault.key, and restart those edges\n"
+             "invite all members again, and remove their old records by number\n"
+             "add the receivers of alerts again");
+    return CTL_OK;
+}
+
+static const struct args_option options[] = {
+    {"out", "FILE", .help = "a new file for a new key"},
+    {"from", "FILE", .help = "instead: a key that you have, also to go back to the old one"},
+    {CTL_REASON, .required = true},
+    {0}};
+static const struct args_command cmd_replace = {
+    .name = "replace",
+    .summary = "Makes the ledger accept another vault.key, after the old one was lost.",
+    .run = replace,
+    .options = options,
+    .notes =
+        "Addresses and names that the old key has sealed stay unreadable. Their members cannot "
+        "sign in by password, mail or SSO; 'member link' still works by number. Money, budgets, "
+        "keys and tokens stay as they are.",
+    .example = "holdfastctl vault replace --out vault.key --reason lost"};
+
+static const struct args_command *const commands[] = {&cmd_replace, NULL};
+const struct args_command cmd_vault = {.name = "vault",
+                                       .summary = "Manages the key that seals addresses.",
+                                       .commands = commands,
+                                       .example = "holdfastctl vault replace --help"};

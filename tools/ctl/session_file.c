@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/ctl/session_file.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+bool session_file_path(char path[PATH_MAX])
+{
+    static const char *const places[][2] = {{"HOLDFAST_SESSION_FILE", ""},
+                                            {"XDG_STATE_HOME", "/holdfast-session"},
+                                            {"HOME", "/.local/state/holdfast-session"}};
+    for (unsigned i = 0; i < sizeof places / sizeof *places; i++) {
+        const char *start = getenv(places[i][0]);
+        if (start && start[0])
+            return snprintf(path, PATH_MAX, "%s%s", start, places[i][1]) < PATH_MAX;
+    }
+    return false;
+}
+
+static bool load(char url[SESSION_URL_MAX], char cookie[CTL_COOKIE_MAX])
+{
+    _Static_assert(SESSION_URL_MAX == 512 && CTL_COOKIE_MAX == 128, "the widths in the format");
+    char path[PATH_MAX];
+    FILE *file = session_file_path(path) ? fopen(path, "re") : NULL;
+    if (!file)
+        return false;
+    const bool whole = fscanf(file, "%511s %127s", url, cookie) == 2;
+    (void)fclose(file);
+    return whole;
+}
+
+bool session_file_url(char url[SESSION_URL_MAX])
+{
+    char cookie[CTL_COOKIE_MAX];
+    const bool stored = load(url, cookie);
+    explicit_bzero(cookie, sizeof cookie);
+    return stored;
+}
+
+/* "https://a.example.com" of "https://a.example.com/#/keys". The API's paths replace the rest. */
+static struct proto_str origin_of(const char *url)
+{
+    const char *slashes = strstr(url, "://"), *host = slashes ? slashes + 3 : url;
+    return (struct proto_str){url, (uint32_t)(host - url) + (uint32_t)strcspn(host, "/#?")};
+}
+
+bool session_file_read(const char *url, char cookie[CTL_COOKIE_MAX])
+{
+    char stored[SESSION_URL_MAX];
+    return load(stored, cookie) && proto_str_eq(origin_of(stored), origin_of(url));
+}
+
+int session_file_begin(struct session_draft *d)
+{
+    if (!session_file_path(d->path))
+        return -ENOENT;
+    (void)snprintf(d->draft, sizeof d->draft, "%s.XXXXXX", d->path);
+    for (char *slash = d->draft; (slash = strchr(slash + 1, '/')) != NULL; *slash = '/') {
+        *slash = '\0';
+        (void)mkdir(d->draft, 0700); /* mkstemp tells a failure */
+    }
+    d->fd = mkstemp(d->draft); /* with the mode 0600 */
+    return d->fd < 0 ? -errno : 0;
+}
+
+int session_file_finish(struct session_draft *d, const char *url, const char *cookie)
+{
+    const struct proto_str origin = origin_of(url);
+    const bool stored = cookie &&
+                        dprintf(d->fd, "%.*s\n%s\n", (int)origin.n, origin.p, cookie) > 0 &&
+                        rename(d->draft, d->path) == 0;
+    const int rv = stored || !cookie ? 0 : -errno;
+    if (!stored)
+        (void)unlink(d->draft);
+    (void)close(d->fd);
+    return rv;
+}
