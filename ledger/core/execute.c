@@ -128,7 +128,7 @@ void core_execute(struct core_machine *m, struct core_command *x)
     if (code == PROTO_OK)
         code = find_sender(m, x);
     if (code == PROTO_FORBIDDEN && !x->trial)
-        core_refusals_note(m, &x->who, &x->c->head.org);
+        core_refusals_note(m, &x->who, core_is_other_org(&x->who, &x->c->head.org));
     if (code != PROTO_OK) {
         core_answer(x, code);
         return;

@@ -6,6 +6,7 @@
 #include "ledger/core/account.h"
 #include "ledger/core/audit.h"
 #include "ledger/core/calendar.h"
+#include "ledger/core/refusals.h"
 
 #include <errno.h>
 
@@ -263,10 +264,12 @@ static void pause_run(struct core_machine *m, struct core_command *x)
 static void resume_run(struct core_machine *m, struct core_command *x)
 {
     x->reason = x->c->body.org_resume.reason;
-    if (x->org->operator_paused && x->who.role != PROTO_ROLE_operator)
+    if (x->org->operator_paused && x->who.role != PROTO_ROLE_operator) {
         core_answer(x, PROTO_FORBIDDEN);
-    else
+        core_refusals_note(m, &x->who, false);
+    } else {
         set_paused(m, x, 0);
+    }
 }
 
 const struct core_handler core_handle_org_pause = {.run = pause_run};

@@ -54,6 +54,13 @@ static enum proto_code may_read(struct page *p, const struct core_reader *reader
                                                                      : PROTO_OK;
 }
 
+/* A client finds an org's name in the list of all orgs. */
+static bool asks_about_others(const struct page *p)
+{
+    return core_is_other_org(&p->who, &p->q->org) ||
+           (p->q->kind == PROTO_QUERY_orgs && proto_uuid_none(&p->q->org));
+}
+
 static void refuse_unknown(struct page *p)
 {
     p->code = PROTO_MALFORMED;
@@ -71,7 +78,7 @@ static void answer(struct page *p, uint32_t usage_key, int64_t now_us)
     p->after = p->q->after < UINT32_MAX ? (uint32_t)p->q->after : UINT32_MAX;
     p->code = may_read(p, reader, usage_key);
     if (p->code == PROTO_FORBIDDEN)
-        core_refusals_note(m, &p->who, &p->q->org);
+        core_refusals_note(m, &p->who, asks_about_others(p));
     if (p->code == PROTO_OK && reader->rows)
         reader->rows(p);
     m->at.clock_us = clock_us;

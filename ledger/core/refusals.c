@@ -56,8 +56,7 @@ static struct core_refusals *place_of(const struct core_machine *m, const struct
     return quietest;
 }
 
-void core_refusals_note(struct core_machine *m, const struct core_authority *who,
-                        const struct proto_uuid *named)
+void core_refusals_note(struct core_machine *m, const struct core_authority *who, bool other_org)
 {
     if (proto_uuid_none(&who->org))
         return;
@@ -72,8 +71,7 @@ void core_refusals_note(struct core_machine *m, const struct core_authority *who
     struct hour *h = &r->hours[now % HOURS];
     if (h->number < now)
         *h = (struct hour){.number = now};
-    const bool own = proto_uuid_none(named) || proto_uuid_eq(named, &who->org);
-    uint32_t *count = own ? &h->rights : &h->other_orgs;
+    uint32_t *count = other_org ? &h->other_orgs : &h->rights;
     *count += *count < UINT32_MAX;
 }
 
@@ -89,7 +87,7 @@ void core_machine_refused(struct core_machine *m, struct proto_str command,
     if (now_us > core_now_us(m))
         m->at.clock_us = core_on_clock(m, now_us);
     const struct core_authority who = core_authority_of(m, &c.head.cred);
-    core_refusals_note(m, &who, &c.head.org);
+    core_refusals_note(m, &who, core_is_other_org(&who, &c.head.org));
     m->at.clock_us = clock_us;
 }
 

@@ -16,8 +16,12 @@ enum {
     CORE_REFUSAL_ORGS = 4096, /* when there is no room, an org with few refusals is forgotten */
 };
 
-/* `who` has got FORBIDDEN for a request that names this org, or none. */
-void core_refusals_note(struct core_machine *m, const struct core_authority *who,
-                        const struct proto_uuid *named);
+/* `who` has got FORBIDDEN. */
+void core_refusals_note(struct core_machine *m, const struct core_authority *who, bool other_org);
+static inline bool core_is_other_org(const struct core_authority *who,
+                                     const struct proto_uuid *named)
+{
+    return !proto_uuid_none(named) && !proto_uuid_eq(named, &who->org);
+}
 
 #endif
