@@ -7,6 +7,7 @@ import { Cluster } from '../e2e/lib/cluster.mjs';
 import { Load } from '../e2e/lib/load.mjs';
 import { Tenant, chat, dollars, importPrices, nanos, nodesAgree, post, priced } from '../e2e/lib/tenant.mjs';
 import { program, temporary } from '../e2e/lib/place.mjs';
+import { Port, ROLE, credential, sha256 } from '../e2e/lib/port.mjs';
 import { until } from '../e2e/lib/wait.mjs';
 import { Shim } from './lib/shim.mjs';
 
@@ -105,4 +106,30 @@ test('F43_two_short_of_three_refuse_one_does_not', { skip }, async () => {
     shims.forEach((shim) => shim.mend());
     await refusing(false);
     assert.equal((await post(cluster.edgeUrl(1), key.api_key, chat('flat'))).status, 200);
+});
+
+test('F33_F43_without_room_people_sign_in_and_are_demoted_and_removed', { skip }, async (t) => {
+    const { org } = await Tenant.create(cluster, 'people');
+    const early = await Port.open(t, cluster);
+    const head = { cred: cluster.operatorToken(), org };
+    const [first, service, link, session] = ['wb', 'sv', 'wb', 'wb'].map(credential);
+    const { vault, person } = early.person('ann@example.com');
+    const [, admin] = await early.join(head, [{ role: 'owner', session: first, email: 'ann@example.com' }, { role: 'admin' }]);
+    const proof = sha256('of a password');
+    await early.all([['password_set', { cred: first }, { vault, proof }],
+        ['service_make', { cred: head.cred }, { name: 'people', rights: 2, secret: sha256(service) }]]);
+    shims.forEach((shim) => shim.free(100 * MB));
+    t.after(() => shims.forEach((shim) => shim.mend()));
+    await until('every node short', async () => (await status()).nodes.every((node) => node.disk_short));
+    await refusing(true);
+
+    const port = await Port.open(t, cluster);
+    await port.all([['password_use', { cred: service }, { vault, person, proof, secret: sha256(credential('wb')) }],
+        ['link_ask', { cred: service }, { vault, person, secret: sha256(link) }]]);
+    await port.all([['session_start', { cred: link }, { secret: sha256(session) }]]);
+    const results = await port.batch([
+        ['member_set', { cred: session }, { member: admin, role: ROLE.viewer }],
+        ['member_remove', { cred: session }, { member: admin }],
+        ['invite_make', { cred: session }, port.invitation('member')]]);
+    assert.deepEqual(results.map(({ code }) => code), ['OK', 'OK', 'NO_ROOM']);
 });

@@ -104,9 +104,9 @@ export const decode = (bytes) => decodeAt(bytes, 0)[0];
 
 export const NONE = Buffer.alloc(0);
 
-export function uuid7() {
+export function uuid7(ms = Date.now()) {
     const id = randomBytes(16);
-    id.writeUIntBE(Date.now(), 0, 6);
+    id.writeUIntBE(ms, 0, 6);
     id[6] = 0x70 | (id[6] & 15);
     id[8] = 0x80 | (id[8] & 63);
     return id;
@@ -114,17 +114,26 @@ export function uuid7() {
 
 export const bytesOf = (uuid) => Buffer.from(uuid.replaceAll('-', ''), 'hex');
 
-/** A request's bytes. items: encoded commands or one query. */
-export function request(cluster, kind, items = []) {
-    return encode([[1, bytesOf(cluster), 0, kind, false], items]);
+/** A request's bytes. items: encoded commands or one query. version: the feature level that the client can read. */
+export function request(cluster, kind, items = [], version = 1) {
+    return encode([[version, bytesOf(cluster), 0, kind, false], items]);
 }
 
 // --- messages: their fields and kinds stand in the headers of proto/ ---
 
-const headers = ['command.h', 'query.h', 'usage.h'].map((name) => readFileSync(join(root, 'proto', name), 'utf8')).join('');
+const headers = ['codes.h', 'command.h', 'people.h', 'query.h', 'usage.h'].map((name) => readFileSync(join(root, 'proto', name), 'utf8')).join('');
+
+const macros = new Map();
 
 /** The lines of the macro `name`: the text in the brackets of each F(...) or X(...). */
 function rows(name) {
+    if (!macros.has(name)) {
+        macros.set(name, readRows(name));
+    }
+    return macros.get(name);
+}
+
+function readRows(name) {
     const list = new RegExp(`^#define ${name}\\([FX]\\)((?:.*\\\\\n)*.*)`, 'm').exec(headers);
     assert.ok(list, `no ${name} in proto/`);
     return [...list[1].matchAll(/\b[FX]\(([^)]*)\)|(PROTO_\w+)\(F\)/g)]
@@ -135,14 +144,22 @@ const numbered = (macro) => Object.fromEntries(rows(macro).map(([number, name]) 
 /** The kinds of all commands and of all queries, by name. */
 export const COMMANDS = numbered('PROTO_COMMANDS');
 export const QUERIES = numbered('PROTO_QUERIES');
+/** The names of the result codes, by number. */
+export const CODES = rows('PROTO_CODES').map(([, name]) => name);
+
+/** The names of a message's fields, in their order. */
+export const fieldsOf = (name) => rows(`PROTO_FIELDS_${name}`).filter(([type]) => type !== 'LEVEL').map(([, field]) => field);
+/** The name of the message that a query's rows are. */
+export const rowOf = (query) => rows('PROTO_QUERIES').find(([, name]) => name === query)[2];
 
 const empty = (type) => ({ STR: '', LIST: [], BOOL: false, UUID: NONE, HASH: NONE, SECRET: NONE, BIN: NONE })[type] ?? 0;
 
-/** A message's fields of the first feature level, in their order; those that `given` does not name are 0 or empty. */
+/** A message's fields in their order, up to the last feature level that `given` uses; those that `given` does not name are 0 or empty. */
 function message(name, given) {
     const all = rows(`PROTO_FIELDS_${name}`);
-    const later = all.findIndex(([type]) => type === 'LEVEL');
-    const fields = later < 0 ? all : all.slice(0, later);
+    const used = all.findLastIndex(([type, field]) => type !== 'LEVEL' && field in given);
+    const later = all.findIndex(([type], i) => type === 'LEVEL' && i > used);
+    const fields = (later < 0 ? all : all.slice(0, later)).filter(([type]) => type !== 'LEVEL');
     const unknown = Object.keys(given).find((key) => !fields.some(([, field]) => field === key));
     assert.equal(unknown, undefined, `${name} has no field ${unknown}`);
     return fields.map(([type, field, bound]) => {
