@@ -4,6 +4,7 @@ import { capital } from './format.js';
 import { queryString, route } from './route.js';
 
 const TIMEOUT_MS = 15_000;
+const IMPORT_TIMEOUT_MS = 120_000; // up to 1,000 commands, one after the other
 const NOTICED_MAX = 2048; // limits and blocks; further ones are shown without notices
 
 export class ApiError extends Error {
@@ -27,7 +28,8 @@ const rowsOf = (lines) => lines.split('\n').filter(Boolean).map((line) => JSON.p
 async function request(address, options, ifSilent) {
     let response, answer;
     try {
-        response = await fetch(address, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) });
+        const signal = AbortSignal.timeout(address.startsWith('/admin/v1/member/import') ? IMPORT_TIMEOUT_MS : TIMEOUT_MS);
+        response = await fetch(address, { ...options, signal });
         answer = await (response.headers.get('content-type') === 'application/x-ndjson' ? response.text().then(rowsOf) : response.json());
     } catch {
         throw new ApiError(0, ifSilent);

@@ -19,7 +19,8 @@ export async function budgetsOf(person) {
     const [{ budgets }, all] = await Promise.all([get('budget/list', { member: person.member }), getAll('budget/list')]);
     const isShared = (/** @type {Budget} */ { scope, subject, deleted }) => !deleted && (scope === 'org' || (scope === 'team' && subject === person.team));
     const counters = budgets.map((/** @type {Budget} */ budget) => ({ ...budget, name: addressOf(person) }));
-    return [...counters.sort((/** @type {Budget} */ a, /** @type {Budget} */ b) => a.models.length - b.models.length), ...all.filter(isShared)];
+    const rank = (/** @type {Budget} */ { scope }) => ['member', 'team', 'org'].indexOf(scope);
+    return [...counters, ...all.filter(isShared)].sort((a, b) => rank(a) - rank(b) || a.models.length - b.models.length);
 }
 
 /** @param {Person} person @param {Budget} [like] a default that the new budget replaces */

@@ -14,7 +14,7 @@ import { badge, named } from '../ui/parts.js';
  * @typedef {{ rows: Row[], notice?: string }} Answer
  */
 
-const FILE_BYTES_MAX = 1 << 20;
+const BODY_BYTES_MAX = 128 * 1024; // of a request to the admin API
 /** In the order of the list: what needs attention comes first. @type {Record<string, [string, string]>} */
 const VERDICTS = { refuse: ['Refused', 'bad'], skip: ['Skipped', ''], invite: ['To invite', 'good'], invited: ['Invited', 'good'] };
 
@@ -83,10 +83,10 @@ export function importMembers() {
         submit: 'Check the file',
         async send() {
             const [file] = field.querySelector('input').files;
-            if (file.size > FILE_BYTES_MAX) {
-                throw new Error('The file is too large. Keep only the columns email, role and team, and at most 1,000 rows.');
+            const csv = decode(await file.slice(0, 4 * BODY_BYTES_MAX).arrayBuffer()); // what is cut is too large in any encoding
+            if (new Blob([JSON.stringify({ csv, send: true })]).size > BODY_BYTES_MAX) {
+                throw new Error('The file is too large for one request of 128 KiB. Keep only the columns email, role and team.');
             }
-            const csv = decode(await file.arrayBuffer());
             return { csv, answer: await post('member/import', { csv }) };
         },
         done: showVerdicts,
