@@ -29,7 +29,7 @@ const sections = (conf) => corp.section(conf, RULES) + plain.section(conf, `org 
     + corp.section(conf, 'org = nobody\ntimeout_ms = 60000', 'spare') + corp.section(conf, 'org = acme\ntimeout_ms = 100', 'hasty')
     + corp.section(conf, 'org = acme', 'unused') + corp.section(conf, 'org = acme', 'slash').replace(corp.issuer, `${corp.issuer}/`)
     + corp.section(conf, 'org = acme', 'untrusted').replace(corp.ca, plain.ca);
-const { cluster, url } = await startWithPeople({ after }, { people: 'show_links = true', mail: false, edges: 2, edit: (conf) => conf + sections(conf) });
+const { cluster, url, relay } = await startWithPeople({ after }, { people: 'show_links = true', edges: 2, edit: (conf) => conf + sections(conf) });
 await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.001' }) });
 const acme = await Tenant.create(cluster, 'acme', { deposit: '10' });
 const beta = await Tenant.create(cluster, 'beta');
@@ -79,6 +79,14 @@ test('a stranger joins by a rule, and discovery is asked once', async () => {
     const again = await whoIs('ann', { ...staff, email: 'married@example.com', name: `a${'ä'.repeat(100)}` });
     assert.deepEqual([again.member, again.email, again.name], [who.member, 'ann@example.com', `a${'ä'.repeat(63)}`]);
     assert.equal(corp.seen.filter((path) => path.includes('.well-known')).length, 1);
+});
+
+test('a user of SSO gets a mail without a link that signs in', async () => {
+    const { email } = await whoIs('mailed', staff);
+    await stranger(url).ok('sign-in/link', { email });
+    const mail = await relay.mailTo(email);
+    assert.equal(mail.fields.subject, 'Sign in to Holdfast with SSO');
+    assert.ok(mail.text.includes(`${url}/\r\n`) && !`${mail.text}${mail.html}`.includes('wb-hf-'), mail.text);
 });
 
 test('another edge finishes, and a code works once', async () => {
