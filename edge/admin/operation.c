@@ -150,6 +150,9 @@ static bool is_too_early(struct admin_call *c)
 static void look_up(struct admin_call *c)
 {
     c->query = (struct proto_query){.head = {.kind = c->lookup.query, .name = c->lookup.name}};
+    /* Many members call a key "laptop". Who changes only own keys means the own one. */
+    if (c->lookup.kind == ADMIN_KEY && c->op->command && !(c->cause.rights & PROTO_RIGHT_manage))
+        c->query.head.of = c->cause.member;
     if (!is_too_early(c))
         admin_call_ask(c, on_names);
 }

@@ -53,11 +53,13 @@ static bool is_new_budget(const struct admin_advice *a)
 
 static bool compare(struct admin_advice *a, const union admin_row *row)
 {
-    enum admin_kind kind;
+    enum admin_kind kind = ADMIN_BUDGET;
     const struct proto_str name = admin_given_name(&a->command, &kind);
     const struct proto_budget_row *b = &row->budgets, *made = &a->budget;
     a->same_name +=
         name.n > 0 && proto_str_eq(proto_name_trim(name_in(a->question.head.kind, row)), name);
+    if (kind == ADMIN_KEY && row->keys.key == a->number && row->keys.member != 0)
+        a->same_name = 0; /* the label of a personal key is for its member */
     if (is_new_budget(a) && a->sibling == 0 && !b->deleted && b->budget != made->budget &&
         b->scope == made->scope && b->subject == made->subject &&
         proto_str_eq(b->selector, made->selector) && advice_same_models(b, made))

@@ -222,8 +222,6 @@ static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct
         put(doc, properties, "local_time", "{'type':'string'}");
     if (op->query == PROTO_QUERY_whoami)
         put(doc, properties, "api_url", "{'type':'string','description':'for LLM calls; no /v1'}");
-    if (op->query == PROTO_QUERY_whoami)
-        put(doc, properties, "api_url", "{'type':'string','description':'for LLM calls'}");
     if (op->query == PROTO_QUERY_orgs || op->complete == admin_zone_complete)
         put_zone(doc, properties, op);
     if (op->command)

@@ -457,10 +457,10 @@ static bool malformed(struct refusal *r, const struct proto_command *c)
                c->body.limit_put.selector.n == 0 &&
                say_text(r, "@subject is empty: which customer");
     case PROTO_CMD_budget_raise:
-        return say_text(
-            r, c->body.budget_raise.name.n > 0
-                   ? "@name is only for a budget with the subject *"
-                   : "@name is missing: this budget has a counter for each name or member");
+        return say_text(r, c->body.budget_raise.name.n > 0
+                               ? "@name is only for a budget with the subject *"
+                               : "@name is missing: this budget has a counter for each name. For a "
+                                 "member, give @member");
     default:
         return false;
     }

@@ -101,8 +101,6 @@ const RIGHTS = {
     'channel/delete': ['oa', { channel: 1 }],
     'alert/list': ['oav'],
     'outbox/list': ['oav'],
-    'outbox/retry': ['oa'],
-    'outbox/list': ['oav'],
     'outbox/retry': ['oa', {}],
     'token/create': ['o', { label: 'more' }],
     'token/list': ['oa'],

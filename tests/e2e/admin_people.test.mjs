@@ -5,9 +5,11 @@ import { closeSync, existsSync, openSync, readFileSync, rmSync, statSync, writeF
 import { join as path } from 'node:path';
 import test, { after } from 'node:test';
 import { Admin } from './lib/admin.mjs';
+import { Cluster } from './lib/cluster.mjs';
 import { join, startWithPeople } from './lib/people.mjs';
 import { program, root } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
+import { oldPrograms } from './lib/released.mjs';
 import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -154,7 +156,7 @@ test('F47_tables_have_columns_about_people_only_if_there_are_any', async () => {
 });
 
 test('F33_a_member_works_from_a_terminal', async () => {
-    const { tenant } = await found('terminal');
+    const { tenant, ann } = await found('terminal');
     const email = 'cy@terminal.example.com';
     const env = { HOLDFAST_TOKEN: '', HOLDFAST_SESSION_FILE: path(cluster.dir, 'home', 'session') };
     const cy = (...args) => typed(args, env);
@@ -167,7 +169,9 @@ test('F33_a_member_works_from_a_terminal', async () => {
     assert.equal((await cy('login', '--link', link, '--name', 'Cy')).status, 0, 'the link was not used up');
     assert.equal(statSync(env.HOLDFAST_SESSION_FILE).mode & 0o777, 0o600);
     await tenant.ctl('budget', 'put', '--scope', 'member', '--subject', '*', '--limit', '3');
-    const key = (await cy('key', 'create', '--label', 'laptop', '--url', `${url}/`, '--json')).json;
+    await ann.ok('key/create', { label: 'laptop' });
+    assert.equal((await cy('key', 'create', '--label', 'laptop', '--url', `${url}/`, '--json')).json.notice, undefined);
+    const key = (await cy('key', 'rotate', '--key', 'laptop', '--url', url, '--json')).json;
     assert.equal((await post(cluster.edgeUrl(1), key.api_key, chat('flat'))).status, 200);
     assert.match((await cy('key', 'list', '--member', 'me', '--url', url)).stdout, /laptop.*cy@terminal/);
     assert.equal((await cy('budget', 'list', '--member', 'me', '--url', url, '--json')).json.budgets[0].left, '2.00');
@@ -212,6 +216,18 @@ test('F40_a_member_leaves_room_for_other_members_and_the_kill_switch', async (t)
     }
     await owner.ok('org/pause', {});
     assert.deepEqual(refused, [...Array(4).fill([ann.email, 429]), ...Array(4).fill([bob.email, 429])]);
+});
+
+test('F43_a_node_of_the_last_release_gets_no_question_about_people', async (t) => {
+    const old = await Cluster.start(t, { nodes: 1, edges: 0, bin: oldPrograms('de8a761') });
+    await old.ctl('org', 'create', '--name', 'acme');
+    const out = path(old.dir, 'new');
+    for (const line of ['member list --org acme', 'key list --member 1 --org acme', 'settings show --org acme',
+        `service make --name x --rights people --out ${out}`, `vault replace --reason x --out ${out}`]) {
+        assert.match((await typed([...line.split(' '), '--config', old.dir])).stderr, /need feature level 5: run 'holdfastctl cluster upgrade'/, line);
+    }
+    assert.equal(existsSync(out), false);
+    assert.equal((await typed(['service', 'make', '--name', 'x', '--out', out, '--config', old.dir])).status, 0);
 });
 
 // It is the last test: the edge keeps the old vault.

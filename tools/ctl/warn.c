@@ -113,6 +113,7 @@ int ctl_ask_if_name_is_taken(struct ctl *c, const struct args *a, const struct p
         if (!proto_str_eq(proto_name_trim(text_of(row, member)), name) ||
             yyjson_mut_get_bool(yyjson_mut_obj_get(row, "deleted")) ||
             yyjson_mut_get_bool(yyjson_mut_obj_get(row, "revoked")) ||
+            (kind == ADMIN_KEY && yyjson_mut_get_uint(yyjson_mut_obj_get(row, "member")) != 0) ||
             is_changed(row, lookup.what, name, text_of(object, lookup.what)))
             continue;
         (void)fprintf(stderr,
