@@ -71,6 +71,8 @@ static void tally_run(struct core_machine *m, struct core_command *x)
     enum proto_code code = PROTO_OK;
     if (x->who.role != PROTO_ROLE_key)
         code = PROTO_FORBIDDEN;
+    else if (x->org->paused == CORE_ORG_DELETED)
+        code = PROTO_KEY_REVOKED;
     else if (core_authority_key(m, &x->who, &code) && !core_trial_ends(x))
         core_call_refused(m, x, &call);
     core_answer(x, code);

@@ -3,6 +3,7 @@
  */
 #include "ledger/core/apikey.h"
 #include "ledger/core/budget_write.h"
+#include "ledger/core/invitation.h"
 #include "ledger/core/invite.h"
 #include "ledger/core/session.h"
 #include "ledger/core/user.h"
@@ -128,10 +129,24 @@ static void remove_user(struct core_machine *m, struct core_command *x, uint32_t
     core_answer(x, PROTO_OK);
 }
 
+/* Erasing a removed user revokes the pending invitation. The sender must be allowed to do that. */
+static bool may_erase(struct core_machine *m, const struct core_command *x,
+                      const struct core_user *u)
+{
+    const struct core_address *address = core_address_get(m, &x->org_id, &u->person);
+    if (!address || core_invite_state(m, &x->org_id, address->invite) != PROTO_INVITE_pending)
+        return true;
+    const struct core_invite *invite = core_invite_get(m, &x->org_id, address->invite);
+    return !invite || core_authority_manages(&x->who, invite->role);
+}
+
 static enum proto_code remove_may(struct core_machine *m, const struct core_command *x)
 {
-    const struct core_user *u = core_user_live(m, &x->org_id, x->c->body.member_remove.member);
-    return u ? core_authority_may_give(m, &x->who, u->role) : PROTO_OK;
+    const struct proto_member_remove *v = &x->c->body.member_remove;
+    const struct core_user *u = core_user_get(m, &x->org_id, v->member);
+    if (u && u->role != 0)
+        return core_authority_may_give(m, &x->who, u->role);
+    return !u || !v->erase || may_erase(m, x, u) ? PROTO_OK : PROTO_FORBIDDEN;
 }
 
 static void remove_run(struct core_machine *m, struct core_command *x)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/rate.h"
 
+#include "ledger/core/budget_member.h"
 #include "ledger/core/name.h"
 #include "ledger/core/steps.h"
 
@@ -221,7 +222,7 @@ void core_rate_throttle(struct core_machine *m, const struct core_subject *s,
         *match = (struct core_rate_match){.limit = {.rpm = b->rpm},
                                           .ref = {CORE_RATE_OF_BUDGET, b->number, of->ref.instance},
                                           .instance = core_budget_instance(of),
-                                          .subject = b->subject,
+                                          .subject = core_budget_subject(b, &of->ref),
                                           .scope = b->scope};
         match->at = place_of(m, &s->org_id, s->org, &match->ref);
         match->use = use_of(m, &s->org_id, &match->ref, match->at.rate);
