@@ -18,17 +18,31 @@ add_test(NAME sim.mutants_of_pump COMMAND pump-sim --all-mutations)
 set_tests_properties(sim.mutants_of_pump PROPERTIES TIMEOUT 300)
 
 # The ledger's machine against an independent shadow of its rules. More: bin/core-shadow --seeds 20000
-add_executable(core-shadow core_shadow.c shadow.c shadow_alerts.c shadow_guardrails.c shadow_hold.c shadow_reserve.c shadow_make.c shadow_make_guardrails.c shadow_make_outbox.c shadow_names.c
-                           shadow_outbox.c shadow_make_logins.c shadow_make_later.c shadow_rig.c shadow_logins.c shadow_rates.c shadow_rules.c shadow_zone.c)
-target_link_libraries(core-shadow PRIVATE holdfast_core)
-add_test(NAME sim.core_shadow COMMAND core-shadow --seeds 45)
-set_tests_properties(sim.core_shadow PROPERTIES TIMEOUT 300)
+set(shadow people_draw.c secrets.c shadow.c shadow_alerts.c shadow_budgets.c shadow_guardrails.c
+           shadow_hold.c shadow_invites.c shadow_keys.c shadow_logins.c shadow_member_budgets.c
+           shadow_names.c shadow_outbox.c shadow_people_check.c shadow_rates.c shadow_reserve.c
+           shadow_rules.c shadow_sender.c shadow_sign_in.c shadow_users.c shadow_zone.c)
+add_library(sim_shadow OBJECT ${shadow})
+target_link_libraries(sim_shadow PUBLIC holdfast_core)
+add_executable(core-shadow campaign.c core_shadow.c mutants_people.c
+                           shadow_make.c shadow_make_guardrails.c shadow_make_later.c
+                           shadow_make_logins.c shadow_make_outbox.c shadow_reach.c shadow_rig.c)
+target_link_libraries(core-shadow PRIVATE sim_shadow)
+foreach(name core_execute core_people_get core_login_valid core_invite_refusal core_authority_may_give
+             core_user_sign_out core_site_accepts core_attempt_wait_us core_org_is_deleted
+             core_apikey_revoke core_user_key_stop core_budget_match core_budget_is_replaced
+             core_budget_carry proto_model_matches core_budget_left)
+    target_link_options(core-shadow PRIVATE -Wl,--wrap=${name})
+endforeach()
+add_test(NAME sim.core_shadow COMMAND core-shadow --seeds 60 --reach 1)
+add_test(NAME sim.mutants_of_people COMMAND core-shadow --seeds 20 --mutants 1)
+set_tests_properties(sim.core_shadow sim.mutants_of_people PROPERTIES TIMEOUT 300)
 
 # The whole node. More: bin/holdfast-sim --hours 1; a failing seed prints the command that replays it.
 add_executable(holdfast-sim callers.c campaign.c command.c consensus.c disk.c engine.c events.c
-                            lies.c links.c members.c mutants.c promises.c replica.c rollback.c seeding.c shadow.c
-                            shadow_alerts.c shadow_guardrails.c shadow_hold.c shadow_reserve.c shadow_names.c shadow_outbox.c shadow_logins.c shadow_rates.c shadow_rules.c shadow_zone.c sim_main.c sim_run.c truth.c writes.c)
-target_link_libraries(holdfast-sim PRIVATE holdfast_node holdfast_copy)
+                            lies.c links.c members.c mutants.c promises.c replica.c
+                            rollback.c seeding.c sim_main.c sim_run.c truth.c writes.c)
+target_link_libraries(holdfast-sim PRIVATE sim_shadow holdfast_node holdfast_copy)
 # Mutants stand between shipped objects (mutants.c).
 foreach(name core_dedup_find core_closed_get core_transfer core_budget_end core_overrun_take
              core_budget_check core_budget_use core_budget_above_soft core_rate_throttle core_rate_find core_rate_check

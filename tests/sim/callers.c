@@ -21,17 +21,11 @@ enum {
     FIRST_KEY = 10000,
     TIMEOUT_MS = 700,
     ADMIN = 0,
-    KEYS = 2,   /* that make calls. Later ones only get budgets, and are revoked */
+    KEYS = 2, /* that make calls. Later ones only get budgets, and are revoked */
+    SPARE_KEYS = 10,
     SETUP = 12, /* commands of the administrator before the callers begin */
     CALM_MS = 6000
 };
-
-static struct proto_hash secret(uint32_t n)
-{
-    struct proto_hash h = {{0xee}};
-    memcpy(h.b + 1, &n, sizeof n);
-    return h;
-}
 
 static struct proto_str S(const char *s) {
     return proto_str_of(s);
@@ -121,7 +115,7 @@ static unsigned spare_key_step(void)
 {
     const struct shadow_org *o = &truth_shadow()->org[0];
     if (o->keys <= KEYS || o->key[o->keys].revoked)
-        return o->keys < SHADOW_KEYS / 4 ? PROTO_CMD_key_create : PROTO_CMD_deposit;
+        return o->keys < SPARE_KEYS ? PROTO_CMD_key_create : PROTO_CMD_deposit;
     for (uint32_t i = 1; i <= o->budgets; i++)
         if (o->budget[i].scope == PROTO_SCOPE_key && o->budget[i].subject == o->keys)
             return PROTO_CMD_key_revoke;
@@ -205,7 +199,7 @@ static uint32_t admin_command(struct sim_world *w, unsigned setup)
         return 0;
     if (!proto_command_cluster(kind))
         c.head.org = shadow_org_id(0);
-    c.head.cred = secret(OPERATOR);
+    c.head.cred = secret_of(OPERATOR);
     int64_t amount = (int64_t)(1 + sim_below(&w->random, 40)) * USD;
     switch (kind) {
     case PROTO_CMD_org_create:
@@ -245,7 +239,7 @@ static uint32_t admin_command(struct sim_world *w, unsigned setup)
         (void)snprintf(public, sizeof public, "0000k%u", (unsigned)key);
         c.body.key_create = (struct proto_key_create){.team = 1,
                                                       .public = S(public),
-                                                      .secret = secret(FIRST_KEY + key),
+                                                      .secret = secret_of(FIRST_KEY + key),
                                                       .label = S("ci"),
                                                       .env = S("")};
         break;
@@ -316,7 +310,7 @@ static uint32_t change_command(struct sim_world *w)
     struct proto_command c = begin(w, kind, &number);
     if (number == 0)
         return 0;
-    c.head.cred = secret(OPERATOR);
+    c.head.cred = secret_of(OPERATOR);
     if (kind == PROTO_CMD_cluster_add)
         c.body.cluster_add =
             (struct proto_cluster_add){(uint32_t)node, S(w->cluster.nodes[node - 1].peer)};
@@ -326,6 +320,48 @@ static uint32_t change_command(struct sim_world *w)
         c.body.cluster_transfer.node = (uint32_t)node;
     finish(w, &c, number);
     return number;
+}
+
+/* ---- people ---- */
+
+static struct sim_random *dice;
+
+static uint64_t below(uint64_t n)
+{
+    return sim_below(dice, (unsigned)n);
+}
+
+/* Every fourth seed has people. Below their level their commands are refused, so they are rare. */
+static bool people_act(struct sim_world *w)
+{
+    const bool in_force = shadow_level(truth_shadow()) >= PROTO_LEVEL_PEOPLE;
+    return w->seed % 4 == 3 && w->caller[ADMIN].setup == SETUP &&
+           sim_permille(&w->random, in_force ? 900 : 20);
+}
+
+static uint32_t people_command(struct sim_world *w)
+{
+    uint32_t number;
+    struct proto_command c = begin(w, PROTO_CMD_tally, &number); /* for its id */
+    if (number == 0)
+        return 0;
+    if (!people_draw(&w->people, &c)) {
+        w->commands--;
+        return 0;
+    }
+    finish(w, &c, number);
+    return number;
+}
+
+/* A personal key, in most calls of an org that has one. */
+static uint32_t key_secret(struct sim_world *w)
+{
+    const struct shadow *s = truth_shadow();
+    const uint32_t key = people_key(&w->people, 0);
+    for (unsigned i = key && sim_permille(&w->random, 750) ? s->creds : 0; i-- > 0;)
+        if (s->cred[i].org == 0 && s->cred[i].key == key)
+            return secret_number(&s->cred[i].hash);
+    return FIRST_KEY + sim_below(&w->random, KEYS);
 }
 
 /* ---- calls ---- */
@@ -345,11 +381,11 @@ static uint32_t reserve(struct sim_world *w, struct sim_caller *k)
         return 0;
     k->amount = (int64_t)(1 + sim_below(&w->random, 900)) * USD / 100;
     k->hold = c.head.id;
-    c.head.cred = secret(FIRST_KEY + sim_below(&w->random, KEYS));
+    c.head.cred = secret_of(key_secret(w));
     if (sim_permille(&w->random, 300))
         c.head.deadline_us = sim_true_us(w) + 1000 * (int64_t)sim_below(&w->random, 3000);
     c.body.reserve =
-        (struct proto_reserve){.token = secret(TOKEN),
+        (struct proto_reserve){.token = secret_of(TOKEN),
                                .ttl_us = 1000 * (int64_t)(500 + sim_below(&w->random, 8000)),
                                .flags = PROTO_RESERVE_UNPRICED,
                                .tokens = sim_below(&w->random, 2000),
@@ -384,8 +420,10 @@ static uint32_t resolve(struct sim_world *w, const struct sim_caller *k, unsigne
     c.head.org = shadow_org_id(0);
     if (kind == PROTO_CMD_settle) {
         int64_t cost = k->amount / 1000 * (int64_t)sim_below(&w->random, 1150);
-        c.body.settle = (struct proto_settle){
-            .hold = k->hold, .token = secret(TOKEN), .source = PROTO_COST_PROVIDER, .cost = cost};
+        c.body.settle = (struct proto_settle){.hold = k->hold,
+                                              .token = secret_of(TOKEN),
+                                              .source = PROTO_COST_PROVIDER,
+                                              .cost = cost};
         if (sim_permille(&w->random, 400)) {
             c.body.settle.source = PROTO_COST_USAGE;
             c.body.settle.units.n = 1;
@@ -394,12 +432,12 @@ static uint32_t resolve(struct sim_world *w, const struct sim_caller *k, unsigne
         c.body.settle.factor_ppm = later_field(w) ? 500000 + sim_below(&w->random, 600000) : 0;
         c.body.settle.option = S(later_field(w) ? "+us" : "");
     } else if (kind == PROTO_CMD_release) {
-        c.head.cred = secret(FIRST_KEY);
-        c.body.release = (struct proto_release){.hold = k->hold, .token = secret(TOKEN)};
+        c.head.cred = secret_of(FIRST_KEY);
+        c.body.release = (struct proto_release){.hold = k->hold, .token = secret_of(TOKEN)};
     } else {
-        c.head.cred = secret(FIRST_KEY);
+        c.head.cred = secret_of(FIRST_KEY);
         c.body.extend = (struct proto_extend){.hold = k->hold,
-                                              .token = secret(TOKEN),
+                                              .token = secret_of(TOKEN),
                                               .amount = USD / 10,
                                               .ttl_us = 5000000,
                                               .tokens = 2000 + sim_below(&w->random, 2000)};
@@ -459,7 +497,7 @@ static void frame(struct sim_world *w, struct sim_rpc *rpc)
     if (rpc->n == 0) {
         uint8_t query[PROTO_QUERY_MAX];
         struct proto_writer q = proto_writer_over(query, sizeof query);
-        struct proto_query v = {.head = {.kind = PROTO_QUERY_orgs, .cred = secret(OPERATOR)}};
+        struct proto_query v = {.head = {.kind = PROTO_QUERY_orgs, .cred = secret_of(OPERATOR)}};
         if (rpc->budgets) {
             v.head.kind = PROTO_QUERY_budgets;
             v.head.org = shadow_org_id(0);
@@ -561,6 +599,8 @@ static void act_idle(struct sim_world *w, struct sim_caller *k)
         query(w, k);
     if (k->id == ADMIN)
         start_command(w, k, SIM_SETUP, admin_command(w, k->setup));
+    else if (people_act(w))
+        start_command(w, k, SIM_PEOPLE, people_command(w));
     else if (w->caller[ADMIN].setup >= 5)
         start_command(w, k, SIM_RESERVING, reserve(w, k));
     else
@@ -629,6 +669,9 @@ static void on_done(struct sim_world *w, struct sim_caller *k, unsigned code)
         else
             idle(w, k, 20 + pause);
         break;
+    case SIM_PEOPLE:
+        idle(w, k, w->now_ms > w->heal_ms + CALM_MS ? pause : 1);
+        break;
     case SIM_EXTENDING:
         end_hold(w, k);
         break;
@@ -669,7 +712,10 @@ void callers_reply(struct sim_world *w, struct sim_rpc *rpc)
 void callers_open(struct sim_world *w)
 {
     w->callers = 3 + sim_below(&w->random, SIM_CALLERS - 3);
-    w->org_count = 1;
+    w->org_count = SIM_ORGS;
+    dice = &w->random;
+    w->people =
+        (struct people_dice){.s = truth_shadow(), .below = below, .scale = USD, .longest = 8};
     w->command = sim_alloc(w, SIM_COMMANDS * sizeof *w->command);
     for (int i = 0; i < (int)w->callers + w->members.on; i++) {
         w->caller[i] = (struct sim_caller){

@@ -5,11 +5,14 @@
  * with open holds, and rotated keys. Time jumps, and terms change. Most seeds raise the feature
  * level on their way.
  *
- *   core-shadow [--first-seed N] [--seeds N] [--hours H] [--entries N]
+ *   core-shadow [--first-seed N] [--seeds N] [--hours H] [--entries N] [--reach 1] [--mutants 1]
  *
  * A seed ends after so many simulated hours or log entries. A failure prints the command that
- * repeats it.
+ * repeats it. --reach prints how often each answer of level 5 came, and fails if one never did.
+ * --mutants fails unless each bug of mutants_people.c is caught within N seeds of people.
  */
+#include "campaign.h"
+#include "ledger/core/budget_member.h"
 #include "ledger/core/record.h"
 #include "proto/money.h"
 #include "shadow_world.h"
@@ -32,6 +35,8 @@ void shadow_fail(const char *format, ...)
     fprintf(stderr,
             "\nreplay: core-shadow --first-seed %llu --seeds 1 --hours %lld --entries %lld\n",
             (unsigned long long)w.seed, (long long)w.hours, (long long)w.entries);
+    if (w.mutants)
+        abort(); /* campaign.c counts it as caught */
     exit(1);
 }
 
@@ -100,6 +105,7 @@ static void compare_results(const struct core_outcome *out)
         w.shadow.ordinal = i;
         shadow_command(&w.shadow, &c, &digest, &wanted);
         w.commands++;
+        reach_note(&c, &wanted);
         w.oks += wanted.code == PROTO_OK;
         if (!proto_result_put(&writer, &wanted) || out->items[i].length != writer.n ||
             memcmp(out->results + out->items[i].offset, bytes, writer.n) != 0)
@@ -142,6 +148,8 @@ static void compare_alerts(void)
     const char *why = shadow_alerts_differ(&w.shadow, w.rig.plain);
     if (!why)
         why = shadow_items_differ(&w.shadow, w.rig.plain);
+    if (!why)
+        why = shadow_people_differ(&w.shadow, w.rig.plain);
     if (why)
         shadow_fail("index %llu: %s", (unsigned long long)w.shadow.index, why);
 }
@@ -163,6 +171,9 @@ static bool same_counter(const struct shadow_counter *c, const struct proto_uuid
         return false;
     if (strcmp(c->instance.s, SHADOW_SHARED) == 0)
         memset(&h, 0xff, sizeof h);
+    else if (c->instance.s[0] == *SHADOW_MEMBER)
+        memcpy(h.b, core_member_instance(shadow_member_named(proto_str_of(c->instance.s + 1))).b,
+               sizeof ref->instance);
     else if (c->instance.s[0])
         proto_sha256_of(c->instance.s, strlen(c->instance.s), &h);
     return memcmp(h.b, ref->instance.b, sizeof ref->instance) == 0 && c->spent == v->spent &&
@@ -263,8 +274,8 @@ static void compare_rules(void)
     for (const struct shadow_cred *c = w.shadow.cred; c < w.shadow.cred + w.shadow.creds; c++) {
         const struct shadow_org *o = &w.shadow.org[c->org];
         struct proto_rules_row row;
-        if (c->org >= SHADOW_ORGS || c->stale || o->key[c->key].revoked ||
-            o->key[c->key].expires_us)
+        if (c->stale || o->key[c->key].expires_us ||
+            shadow_key_state(&w.shadow, c->org, c->key, c) != PROTO_OK)
             continue;
         struct proto_reader r = ask((struct proto_query_head){
             .kind = PROTO_QUERY_rules, .org = shadow_org_id(c->org), .cred = c->hash});
@@ -325,7 +336,7 @@ static void begin(void)
     make_begin();
     entry();
     for (int i = 0; i < 6; i++) {
-        make_key((unsigned)i % SHADOW_ORGS);
+        make_key((unsigned)i % SHADOW_FIRST_ORGS);
         entry();
     }
     learn_secrets();
@@ -340,9 +351,10 @@ static void run_seed(uint64_t seed)
     rig_open(&w.rig, seed);
     w.seed = seed;
     w.term = 1;
-    w.ids = w.secrets = w.logins = w.olds = w.n = 0;
+    w.ids = w.secrets = w.olds = w.n = 0;
     w.clock_us = START_US + (int64_t)rnd(400 * (uint64_t)DAY);
     w.scale = scales[seed % 5];
+    w.people = (struct people_dice){.s = &w.shadow, .below = rnd, .scale = w.scale, .longest = 200};
     int64_t end_us = w.clock_us + w.hours * HOUR;
     int64_t raise_at = (int64_t)rnd((uint64_t)w.entries * 9 / 8 + 1) / (one_in(2) ? 1 : 4);
     begin();
@@ -351,7 +363,8 @@ static void run_seed(uint64_t seed)
         uint64_t n = rnd(6);
         for (uint64_t k = 0; k < n && w.n < BATCH; k++)
             make_one();
-        if (i >= raise_at && shadow_level(&w.shadow) < PROTO_LEVEL_LATEST) {
+        if ((i >= raise_at || of_people()) && w.n + 2 <= BATCH &&
+            shadow_level(&w.shadow) < PROTO_LEVEL_LATEST) {
             raise_at += (int64_t)rnd((uint64_t)w.entries / 3 + 1);
             make_level();
             make_one(); /* in the same entry */
@@ -362,6 +375,13 @@ static void run_seed(uint64_t seed)
     compare_counters();
     rig_compare_records(&w.rig);
     rig_close(&w.rig);
+}
+
+static bool run_people(uint64_t n, uint64_t figures[CAMPAIGN_FIGURES])
+{
+    (void)figures;
+    run_seed(4 * n + 3);
+    return false;
 }
 
 static int64_t number(const char *text)
@@ -378,7 +398,7 @@ static int64_t number(const char *text)
 
 int main(int argc, char **argv)
 {
-    int64_t first = 1, seeds = 20;
+    int64_t first = 1, seeds = 20, reach = 0;
     w.hours = 24 * 366 * 3;
     w.entries = 1500;
     for (int i = 1; i + 1 < argc; i += 2) {
@@ -390,18 +410,26 @@ int main(int argc, char **argv)
             w.hours = number(argv[i + 1]);
         else if (strcmp(argv[i], "--entries") == 0)
             w.entries = number(argv[i + 1]);
+        else if (strcmp(argv[i], "--reach") == 0)
+            reach = number(argv[i + 1]);
+        else if (strcmp(argv[i], "--mutants") == 0)
+            w.mutants = number(argv[i + 1]) != 0;
         else
             argc = 0;
     }
     bool help = argc == 2 && strcmp(argv[1], "--help") == 0;
     if (argc % 2 == 0 || w.entries > 2000) {
-        fprintf(help ? stdout : stderr, "usage: core-shadow [--first-seed N] [--seeds N] "
-                                        "[--hours H] [--entries N (at most 2000)]\n");
+        fprintf(help ? stdout : stderr,
+                "usage: core-shadow [--first-seed N] [--seeds N] "
+                "[--hours H] [--entries N (at most 2000)] [--reach 1] [--mutants 1]\n");
         return help ? 0 : 2;
     }
+    const struct campaign c = {.program = "core-shadow", .jobs = 1, .run = run_people};
+    if (w.mutants)
+        return mutants_survive(&c, (unsigned)seeds) > 0;
     for (int64_t s = first; s < first + seeds; s++)
         run_seed((uint64_t)s);
     printf("%lld seeds, %llu commands, %llu accepted\n", (long long)seeds,
            (unsigned long long)w.commands, (unsigned long long)w.oks);
-    return 0;
+    return reach && !reach_report();
 }

@@ -6,6 +6,7 @@
 #include "tests/sim/world.h"
 
 #include "tests/sim/engine.h"
+#include "tests/sim/wrap.h"
 
 #include "ledger/copy/seed_digest.h"
 #include "ledger/core/account.h"
@@ -37,11 +38,6 @@ int sim_running;
 int sim_alloc_left = -1;
 unsigned sim_alloc_failed;
 uint32_t sim_level[8], sim_first_level;
-
-#define WRAP(result, name, ...)                                                                    \
-    result __real_##name(__VA_ARGS__);                                                             \
-    result __wrap_##name(__VA_ARGS__);                                                             \
-    result __wrap_##name(__VA_ARGS__)
 
 WRAP(bool, core_dedup_find, struct core_machine *m, struct core_command *x)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The shadow's commands: authority, retries, money in and out, orgs, keys, prices.
+ * The shadow's commands: retries, money in and out, orgs, prices.
  */
 #include "shadow.h"
 
@@ -107,112 +107,13 @@ static void adjust(struct shadow *s, unsigned org, const struct proto_adjust *v,
     shadow_balances(o, r);
 }
 
-/* ---- orgs, keys, prices ---- */
-static struct shadow_cred *find_cred(struct shadow *s, const struct proto_hash *hash)
-{
-    for (unsigned i = 0; i < s->creds; i++)
-        if (shadow_hash_eq(&s->cred[i].hash, hash))
-            return &s->cred[i];
-    return NULL;
-}
-
-static void add_cred(struct shadow *s, unsigned org, uint32_t key, const struct proto_hash *hash)
-{
-    if (s->creds == SHADOW_CREDS)
-        abort();
-    s->cred[s->creds++] = (struct shadow_cred){.hash = *hash, .org = org, .key = key};
-}
-
-static void key_create(struct shadow *s, unsigned org, const struct proto_key_create *v,
-                       struct proto_result *r)
-{
-    struct shadow_org *o = &s->org[org];
-    if (v->team > o->teams) {
-        shadow_code(r, PROTO_TEAM_UNKNOWN);
-        return;
-    }
-    if (find_cred(s, &v->secret) || shadow_hash_eq(&v->secret, &s->operator_hash)) {
-        shadow_code(r, PROTO_KEY_EXISTS); /* public parts follow the secret in these streams */
-        return;
-    }
-    o->key[++o->keys] = (struct shadow_key){.team = v->team,
-                                            .only_a = v->models.n > 0,
-                                            .expires_us = v->expires_us,
-                                            .env = shadow_name_of(v->env),
-                                            .label = shadow_name_of(v->label)};
-    const struct proto_budget_put budget = {.scope = PROTO_SCOPE_key,
-                                            .subject = o->keys,
-                                            .window = v->window,
-                                            .limit = v->budget,
-                                            .mode = PROTO_MODE_hard_block,
-                                            .selector = {"", 0},
-                                            .downgrade_to = {"", 0},
-                                            .alerts = {(const char[]){50, 80, 100}, 3}};
-    if (v->window)
-        shadow_budget_put(s, org, &budget, r);
-    if (r->code != PROTO_OK) {
-        o->keys--;
-        return;
-    }
-    add_cred(s, org, o->keys, &v->secret);
-    shadow_created(r, o->keys);
-}
-
+/* ---- orgs, prices ---- */
 static void operator_rotate(struct shadow *s, const struct proto_hash *hash, struct proto_result *r)
 {
-    bool taken = find_cred(s, hash) || shadow_hash_eq(hash, &s->operator_hash);
+    bool taken = shadow_secret_taken(s, hash);
     shadow_code(r, taken ? PROTO_KEY_EXISTS : PROTO_OK);
     if (!taken)
         s->operator_hash = *hash;
-}
-
-static void key_change(struct shadow *s, unsigned org, const struct proto_command *c,
-                       struct proto_result *r)
-{
-    struct shadow_org *o = &s->org[org];
-    bool rotate = c->head.kind == PROTO_CMD_key_rotate;
-    uint32_t n = rotate ? c->body.key_rotate.key : c->body.key_revoke.key;
-    if (n == 0 || n > o->keys) {
-        shadow_code(r, PROTO_KEY_UNKNOWN);
-    } else if (o->key[n].revoked) {
-        shadow_code(r, PROTO_KEY_REVOKED);
-    } else if (!rotate) {
-        o->key[n].revoked = true;
-        o->key[n].binding = (struct shadow_binding){0};
-        shadow_free_revoked(s, org);
-        shadow_code(r, PROTO_OK);
-    } else if (find_cred(s, &c->body.key_rotate.secret)) {
-        shadow_code(r, PROTO_KEY_EXISTS);
-    } else {
-        const int64_t overlap_us = c->body.key_rotate.overlap_s * MINUTE / 60;
-        for (struct shadow_cred *old = s->cred; old < s->cred + s->creds; old++) {
-            if (old->org != org || old->key != n)
-                continue;
-            old->works_until_us = old->stale || !overlap_us ? NEVER : shadow_now(s) + overlap_us;
-            old->stale = true;
-        }
-        add_cred(s, org, n, &c->body.key_rotate.secret);
-        shadow_created(r, n);
-    }
-}
-
-static void key_set(struct shadow *s, unsigned org, const struct proto_key_set *c,
-                    struct proto_result *r)
-{
-    struct shadow_org *o = &s->org[org];
-    const bool exists = c->key > 0 && c->key <= o->keys;
-    struct shadow_key *k = &o->key[exists ? c->key : 0];
-    shadow_code(r, !exists ? PROTO_KEY_UNKNOWN : k->revoked ? PROTO_KEY_REVOKED : PROTO_OK);
-    if (r->code != PROTO_OK)
-        return;
-    if (c->given == 0 || c->given & 2)
-        k->label = shadow_name_of(c->label);
-    if (c->given == 0 || c->given & 4)
-        k->env = shadow_name_of(c->env);
-    if (c->given == 0 || c->given & 8)
-        k->expires_us = c->expires_us;
-    if (c->given == 0 || c->given & 16)
-        k->only_a = c->models.n > 0;
 }
 
 static void price_import(struct shadow *s, const struct proto_price_import *v,
@@ -259,6 +160,19 @@ static void price_import(struct shadow *s, const struct proto_price_import *v,
     if (GIVES(v, member))                                                                          \
     o->member = v->member
 
+uint32_t shadow_org_add(struct shadow *s, unsigned org)
+{
+    struct shadow_org *o = &s->org[org];
+    uint32_t orgs = 0;
+    o->there = true;
+    o->billing_day = 1;
+    o->overrun_limit = 1000000000;
+    o->new_names_max = 100000;
+    for (unsigned i = 0; i < SHADOW_ORGS; i++)
+        orgs += s->org[i].there;
+    return orgs;
+}
+
 static void org_write(struct shadow *s, unsigned org, const struct proto_command *c,
                       struct proto_result *r)
 {
@@ -269,12 +183,9 @@ static void org_write(struct shadow *s, unsigned org, const struct proto_command
         shadow_code(r, PROTO_ORG_EXISTS);
         return;
     }
-    o->there = true;
-    if (create) {
-        o->billing_day = 1;
-        o->overrun_limit = 1000000000;
-        o->new_names_max = 100000;
-    }
+    const uint32_t number = create ? shadow_org_add(s, org) : 0;
+    if (GIVES(v, name))
+        o->name = shadow_name_of(v->name);
     const unsigned old_day = o->billing_day;
     const int64_t old_offset = o->utc_offset;
     const struct shadow_zone old_zone = o->zone;
@@ -306,18 +217,17 @@ static void org_write(struct shadow *s, unsigned org, const struct proto_command
         o->credit_line = v->credit_line;
     o->poor = create ? o->low_balance > 0 : o->poor;
     shadow_code(r, PROTO_OK);
-    uint32_t orgs = 0;
-    for (unsigned i = 0; i < SHADOW_ORGS; i++)
-        orgs += s->org[i].there;
     if (create)
-        shadow_created(r, orgs);
+        shadow_created(r, number);
 }
 
-static unsigned kill_switch(struct shadow *s, struct shadow_org *o, const struct proto_command *c)
+static unsigned kill_switch(struct shadow_org *o, const struct shadow_sender *by,
+                            const struct proto_command *c)
 {
-    const struct shadow_login *login = shadow_login_find(s, &c->head.cred);
     const bool pauses = c->head.kind == PROTO_CMD_org_pause;
-    if (!login || login->role == PROTO_ROLE_operator)
+    if (o->deleted)
+        return PROTO_ORG_DELETED;
+    if (by->role == PROTO_ROLE_operator)
         o->operator_paused = pauses;
     o->paused = pauses || o->operator_paused;
     return o->paused == pauses ? PROTO_OK : PROTO_FORBIDDEN;
@@ -336,7 +246,8 @@ bool shadow_too_new(uint32_t level, const uint8_t *key, size_t vlen)
         return true;
     CORE_GROWN(X)
 #undef X
-    return key[0] == CORE_TABLE_zone && level < 3;
+    return (key[0] == CORE_TABLE_zone && level < 3) ||
+           (key[0] >= CORE_TABLE_people && key[0] <= CORE_TABLE_site && level < 5);
 }
 
 /* The level that the fields of the command need. */
@@ -346,6 +257,13 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_org_set *org = &c->body.org_set;
     const struct proto_budget_put *budget = &c->body.budget_put;
     const struct proto_guardrail_put *guard = &c->body.guardrail_put;
+    const struct proto_key_create *key = &c->body.key_create;
+    if (c->head.kind >= PROTO_CMD_invite_make ||
+        (c->head.kind == PROTO_CMD_key_create && (key->personal || key->member)) ||
+        (c->head.kind == PROTO_CMD_service_make && c->body.service_make.rights > 1) ||
+        (c->head.kind == PROTO_CMD_budget_put &&
+         (budget->models.n > 0 || (budget->scope == PROTO_SCOPE_member && !budget->given))))
+        return 5;
     if (c->head.kind == PROTO_CMD_org_set && org->credit_line != 0)
         return 4;
     if ((c->head.kind == PROTO_CMD_org_set && (org->zone.n > 0 || org->offsets.n > 0)) ||
@@ -388,9 +306,10 @@ static void feature_level(struct shadow *s, uint32_t level, struct proto_result 
 }
 
 /* ---- any command ---- */
-static void run(struct shadow *s, unsigned org, const struct shadow_cred *who,
+static void run(struct shadow *s, unsigned org, const struct shadow_sender *by,
                 const struct proto_command *c, struct proto_result *r)
 {
+    const struct shadow_cred *who = by->key;
     switch (c->head.kind) {
     case PROTO_CMD_org_create:
     case PROTO_CMD_org_set:
@@ -398,20 +317,19 @@ static void run(struct shadow *s, unsigned org, const struct shadow_cred *who,
         break;
     case PROTO_CMD_org_pause:
     case PROTO_CMD_org_resume:
-        shadow_code(r, kill_switch(s, &s->org[org], c));
+        shadow_code(r, kill_switch(&s->org[org], by, c));
         break;
     case PROTO_CMD_team_create:
-        shadow_created(r, ++s->org[org].teams);
-        if (s->org[org].teams == SHADOW_TEAMS)
-            abort();
-        s->org[org].team[s->org[org].teams] = shadow_name_of(c->body.team_create.name);
-        break;
+    case PROTO_CMD_team_delete:
     case PROTO_CMD_key_create:
-        key_create(s, org, &c->body.key_create, r);
-        break;
+    case PROTO_CMD_key_set:
     case PROTO_CMD_key_revoke:
     case PROTO_CMD_key_rotate:
-        key_change(s, org, c, r);
+        shadow_keys(s, org, by, c, r);
+        break;
+    case PROTO_CMD_service_make:
+    case PROTO_CMD_service_revoke:
+        shadow_service(s, c, r);
         break;
     case PROTO_CMD_token_create:
     case PROTO_CMD_token_revoke:
@@ -419,14 +337,11 @@ static void run(struct shadow *s, unsigned org, const struct shadow_cred *who,
     case PROTO_CMD_session_start:
     case PROTO_CMD_session_end:
     case PROTO_CMD_org_open:
-        shadow_login_command(s, org, c, r);
+        shadow_login_command(s, org, by, c, r);
         break;
     case PROTO_CMD_customer_block:
     case PROTO_CMD_customer_unblock:
         shadow_block(s, &s->org[org], c, r);
-        break;
-    case PROTO_CMD_key_set:
-        key_set(s, org, &c->body.key_set, r);
         break;
     case PROTO_CMD_adjust:
         adjust(s, org, &c->body.adjust, r);
@@ -573,7 +488,7 @@ static unsigned check_values(const struct proto_command *c)
             return PROTO_MALFORMED;
         return c->body.settle.cost >= 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
     default:
-        return PROTO_OK;
+        return shadow_people_malformed(c) ? PROTO_MALFORMED : PROTO_OK;
     }
 }
 
@@ -588,45 +503,60 @@ static unsigned check_id(const struct shadow *s, const struct proto_command *c)
     return old || t < s->set_us ? PROTO_COMMAND_TOO_OLD : PROTO_OK;
 }
 
-/* Who asks, for which org. */
-static unsigned check_who(struct shadow *s, const struct proto_command *c, unsigned *org,
-                          const struct shadow_cred **who)
+static void run_people(struct shadow *s, unsigned org, const struct shadow_sender *by,
+                       const struct proto_command *c, struct proto_result *r)
 {
-    unsigned kind = c->head.kind;
-    bool operator_asks = shadow_hash_eq(&c->head.cred, &s->operator_hash);
-    *who = operator_asks ? NULL : find_cred(s, &c->head.cred);
-    *org = shadow_org_of(&c->head.org);
-    const struct shadow_login *login = shadow_login_find(s, &c->head.cred);
-    const bool of_session = kind == PROTO_CMD_session_start || kind == PROTO_CMD_session_end;
-    if (!operator_asks && !*who && !login)
-        return PROTO_UNAUTHENTICATED;
-    if (login ? !shadow_login_may(s, login, c)
-        : operator_asks
-            ? kind == PROTO_CMD_reserve || kind == PROTO_CMD_org_open || of_session
-            : kind != PROTO_CMD_reserve && kind != PROTO_CMD_extend && kind != PROTO_CMD_tally)
-        return PROTO_FORBIDDEN;
-    if (*who || (login && login->role != PROTO_ROLE_operator)) {
-        const unsigned own = *who ? (*who)->org : login->org;
-        if (!proto_uuid_none(&c->head.org) && *org != own)
-            return PROTO_FORBIDDEN;
-        *org = own;
-    }
-    if ((of_session || kind == PROTO_CMD_link_make) && proto_uuid_none(&c->head.org))
-        return PROTO_OK;
-    if (kind == PROTO_CMD_price_import || kind == PROTO_CMD_operator_rotate ||
-        kind == PROTO_CMD_outbox_lease || kind == PROTO_CMD_outbox_report ||
-        kind == PROTO_CMD_outbox_resume || proto_command_cluster(kind))
-        return PROTO_OK;
-    return *org < SHADOW_ORGS && (kind == PROTO_CMD_org_create || s->org[*org].there)
-               ? PROTO_OK
-               : PROTO_ORG_UNKNOWN;
+    s->site.unchecked = true;
+    if (c->head.kind <= PROTO_CMD_invite_accept)
+        shadow_invites(s, org, by, c, r);
+    else if (c->head.kind <= PROTO_CMD_org_delete)
+        shadow_users(s, org, by, c, r);
+    else
+        shadow_sign_in(s, org, by, c, r);
+}
+
+static void run_once(struct shadow *s, unsigned org, const struct shadow_sender *by,
+                     const struct proto_command *c, const struct proto_hash *digest,
+                     struct proto_result *r)
+{
+    const unsigned kind = c->head.kind;
+    const struct proto_hash *sender = by->login ? &by->login->root : &c->head.cred;
+    if (done_before(s, org, sender, c, digest, r))
+        return;
+    shadow_code(r, by->login ? shadow_allowance(s, by, c) : PROTO_OK);
+    if (r->code != PROTO_OK)
+        return;
+    if (org < SHADOW_ORGS && kind != PROTO_CMD_org_create && kind != PROTO_CMD_org_found &&
+        !proto_command_hot(kind))
+        shadow_free_revoked(s, org); /* of keys that were revoked before the level was raised */
+    if (kind >= PROTO_CMD_invite_make)
+        run_people(s, org, by, c, r);
+    else
+        run(s, org, by, c, r);
+    if (by->login)
+        shadow_allowance_use(s, by, c);
+    if (r->code != PROTO_OK && (shadow_for_strangers(kind) || kind == PROTO_CMD_invite_accept))
+        return;
+    if (s->dones == SHADOW_DONE)
+        abort();
+    struct shadow_done *d = &s->done[s->dones++];
+    *d = (struct shadow_done){.org = org,
+                              .cred = *sender,
+                              .digest = *digest,
+                              .id = c->head.id,
+                              .code = r->code,
+                              .shape = r->shape,
+                              .index = s->index,
+                              .keep_us = shadow_on_clock(s, shadow_id_us(&c->head.id)) +
+                                         (proto_command_hot(kind) ? HOT : COLD)};
+    if (r->shape == PROTO_SHAPE_created)
+        d->number = r->body.created.number;
 }
 
 static void execute(struct shadow *s, const struct proto_command *c,
                     const struct proto_hash *digest, struct proto_result *r)
 {
     unsigned org = 0, kind = c->head.kind;
-    const struct shadow_cred *who = NULL;
     shadow_code(r, PROTO_OK);
     if (kind == PROTO_CMD_genesis) {
         if (!proto_hash_none(&s->operator_hash))
@@ -643,44 +573,20 @@ static void execute(struct shadow *s, const struct proto_command *c,
         return;
     }
     if (code == PROTO_OK && kind == PROTO_CMD_release) {
-        shadow_release(s, find_cred(s, &c->head.cred), c, r);
+        shadow_release(s, shadow_cred_find(s, &c->head.cred), c, r);
         return;
     }
     if (code == PROTO_OK)
         code = check_id(s, c);
+    const struct shadow_sender by = shadow_sender_of(s, &c->head.cred);
     if (code == PROTO_OK)
-        code = check_who(s, c, &org, &who);
-    if (code != PROTO_OK) {
+        code = shadow_admit(s, &by, c, &org);
+    if (code != PROTO_OK)
         shadow_code(r, code);
-        return;
-    }
-    if (kind == PROTO_CMD_reserve) {
-        shadow_reserve(s, org, who, c, digest, r);
-        return;
-    }
-    const struct shadow_login *login = shadow_login_find(s, &c->head.cred);
-    const struct proto_hash *sender = login ? &login->root : &c->head.cred;
-    if (done_before(s, org, sender, c, digest, r))
-        return;
-    if (org < SHADOW_ORGS && kind != PROTO_CMD_org_create && !proto_command_hot(kind))
-        shadow_free_revoked(s, org); /* of keys that were revoked before the level was raised */
-    run(s, org, who, c, r);
-    if (kind == PROTO_CMD_session_start && r->code == PROTO_UNAUTHENTICATED)
-        return;
-    if (s->dones == SHADOW_DONE)
-        abort();
-    struct shadow_done *d = &s->done[s->dones++];
-    *d = (struct shadow_done){.org = org,
-                              .cred = *sender,
-                              .digest = *digest,
-                              .id = c->head.id,
-                              .code = r->code,
-                              .shape = r->shape,
-                              .index = s->index,
-                              .keep_us = shadow_on_clock(s, shadow_id_us(&c->head.id)) +
-                                         (proto_command_hot(kind) ? HOT : COLD)};
-    if (r->shape == PROTO_SHAPE_created)
-        d->number = r->body.created.number;
+    else if (kind == PROTO_CMD_reserve)
+        shadow_reserve(s, org, by.key, c, digest, r);
+    else
+        run_once(s, org, &by, c, digest, r);
 }
 
 void shadow_command(struct shadow *s, const struct proto_command *c,

@@ -9,6 +9,7 @@
 #include "ledger/core/core.h"
 #include "proto/budget.h"
 #include "proto/price.h"
+#include "tests/sim/shadow_people.h"
 
 #define MINUTE INT64_C(60000000)
 #define HOUR (60 * MINUTE)
@@ -24,17 +25,18 @@
 #define WRITEOFF_MAX INT64_C(1000000000000000000) /* that settlements of an org can reach */
 
 enum {
-    SHADOW_ORGS = 2,
-    SHADOW_KEYS = 40,
+    SHADOW_ORGS = 5,
+    SHADOW_FIRST_ORGS = 2, /* the operator makes these; the others sign up */
+    SHADOW_KEYS = 100,
     SHADOW_TEAMS = 100,
-    SHADOW_BUDGETS = 60,
+    SHADOW_BUDGETS = 100,
     SHADOW_LIMITS = 200,
     SHADOW_COUNTERS = 20000,
     SHADOW_HOLDS = 8000,
     SHADOW_DONE = 8000,
     SHADOW_REFERENCES = 16,
-    SHADOW_CREDS = 200,
-    SHADOW_LOGINS = 1000,
+    SHADOW_CREDS = 400,
+    SHADOW_LOGINS = 3000,
     SHADOW_VERSIONS = 400,
     SHADOW_MODELS = 6, /* see shadow_model */
     SHADOW_LINES = 16,
@@ -47,6 +49,7 @@ enum {
     SHADOW_OFFSETS = 8,
 };
 #define SHADOW_SHARED "\x01" /* instead of a name: the counter that new ones share */
+#define SHADOW_MEMBER "\x02" /* and the number: the counter of a member under a default */
 
 struct shadow_name {
     char s[PROTO_NAME_MAX + 1];
@@ -64,10 +67,16 @@ struct shadow_binding {
 
 struct shadow_key {
     struct shadow_binding binding;
-    uint32_t team;
+    uint32_t team, user;  /* user 0: it is shared */
     bool revoked, only_a; /* only_a: it may use "model-a" only */
     int64_t expires_us, spent;
     struct shadow_name env, label;
+};
+
+/* Sorted, and each once. */
+struct shadow_patterns {
+    unsigned n;
+    char pattern[3][16];
 };
 
 struct shadow_budget {
@@ -81,6 +90,7 @@ struct shadow_budget {
     unsigned scope, window, mode, status;
     unsigned alerts;
     uint8_t alert_at[PROTO_ALERTS_MAX];
+    struct shadow_patterns models;
 };
 
 struct shadow_channel {
@@ -89,11 +99,12 @@ struct shadow_channel {
     struct proto_hash code;
 };
 
-/* An alert on its way to a channel. */
+/* An alert on its way to a channel, or the mail of an invitation. */
 struct shadow_item {
     bool there, dead;
     unsigned org, attempts, fresh;   /* fresh: it is of that alert of this entry, counted from 1 */
     uint32_t number, alert, channel; /* number: 0: not known yet */
+    uint32_t invite;
     int64_t due_us, keep_us;
 };
 
@@ -206,7 +217,9 @@ struct shadow_zone {
 };
 
 struct shadow_org {
-    bool there, paused, operator_paused, allow_unpriced;
+    bool there, paused, operator_paused, allow_unpriced, deleted;
+    struct shadow_name name;
+    struct shadow_people people;
     int64_t account[CORE_ACCOUNTS], deposits;
     int64_t credit_line, drawn, repaid;
     uint32_t fee_ppm, rules_version, open, teams, keys, budgets, unconfirmed_s;
@@ -216,7 +229,7 @@ struct shadow_org {
     unsigned billing_day;
     int64_t utc_offset;
     struct shadow_zone zone;
-    struct shadow_name team[SHADOW_TEAMS];
+    struct shadow_name team[SHADOW_TEAMS]; /* "": deleted */
     struct shadow_key key[SHADOW_KEYS];
     struct shadow_budget budget[SHADOW_BUDGETS];
     struct shadow_limit limit[SHADOW_LIMITS];
@@ -250,8 +263,12 @@ struct shadow_cred {
 /* An admin token, a link or a session. */
 struct shadow_login {
     struct proto_hash hash, root; /* root: the admin token or operator token that it came from */
-    unsigned made_by;             /* kind of the command */
-    unsigned role, org;
+    unsigned made_by;             /* token_create, link_make, session_start or invite_make */
+    unsigned role, org;           /* role 0: that of its user */
+    uint32_t user, serial;        /* serial: of a user's session */
+    unsigned method;
+    uint32_t invite, maker;    /* maker: the user who made its admin token */
+    bool orphan;               /* that user was removed since */
     uint32_t token;            /* 0: it came from the operator */
     int64_t expires_us;        /* of that token */
     int64_t made_us, until_us; /* on the clock */
@@ -294,6 +311,7 @@ struct shadow {
     struct proto_uuid outbox_cluster;
     uint64_t holder; /* of the outbox, until then */
     int64_t holder_until_us;
+    struct shadow_site site;
 };
 
 /* A budget that applies to a request. */
@@ -317,8 +335,26 @@ void shadow_command(struct shadow *s, const struct proto_command *c,
                     const struct proto_hash *digest, struct proto_result *r);
 void shadow_code(struct proto_result *r, unsigned code);
 uint32_t shadow_level(const struct shadow *s);
+uint32_t shadow_org_add(struct shadow *s, unsigned org); /* with the defaults; its number */
+/* A service sends these, and no refusal of them is remembered. */
+static inline bool shadow_for_strangers(unsigned kind)
+{
+    return kind == PROTO_CMD_link_ask || kind == PROTO_CMD_password_use ||
+           kind == PROTO_CMD_sso_use || kind == PROTO_CMD_org_found;
+}
 /* Whether a stored record has a size that programs of this level do not know. */
 bool shadow_too_new(uint32_t level, const uint8_t *key, size_t vlen);
+
+/* ---- shadow_keys.c ---- */
+struct shadow_cred *shadow_cred_find(struct shadow *s, const struct proto_hash *hash);
+bool shadow_has_team(const struct shadow_org *o, uint32_t team); /* also for 0 */
+unsigned shadow_personal_keys(const struct shadow_org *o, uint32_t user);
+unsigned shadow_key_state(const struct shadow *s, unsigned org, uint32_t key,
+                          const struct shadow_cred *who);
+void shadow_key_revoke(struct shadow *s, unsigned org, uint32_t key);
+/* Commands about keys and teams. */
+void shadow_keys(struct shadow *s, unsigned org, const struct shadow_sender *by,
+                 const struct proto_command *c, struct proto_result *r);
 
 /* ---- shadow_hold.c ---- */
 /* Held by the org's unconfirmed holds. */
@@ -344,8 +380,6 @@ __int128 shadow_with_fee(const struct shadow_org *o, int64_t cost);
 struct shadow_hold *shadow_hold_new(struct shadow *s, unsigned org, const struct proto_uuid *id);
 void shadow_draw(struct shadow *s, struct shadow_hold *h, int64_t amount);
 unsigned shadow_afford(struct shadow *s, unsigned org, int64_t amount, struct proto_result *r);
-unsigned shadow_key_state(const struct shadow *s, unsigned org, uint32_t key,
-                          const struct shadow_cred *who);
 
 /* ---- shadow_reserve.c ---- */
 uint32_t shadow_model(struct proto_str name); /* from 1; 0: unknown */
@@ -444,6 +478,9 @@ int64_t shadow_shown(const struct shadow_org *o, int64_t time_s);
 int64_t shadow_first_shown(const struct shadow_org *o, int64_t shown_s);
 
 /* ---- shadow_names.c ---- */
+bool shadow_is_name(const struct shadow_name *instance); /* not the shared one, nor a member */
+/* The team, key or member whose counter of the budget this is. */
+uint32_t shadow_subject(const struct shadow_budget *b, const struct shadow_name *instance);
 /* From level 3 on: without the blanks at its ends. */
 struct proto_str shadow_trim(const struct shadow *s, struct proto_str name);
 int64_t shadow_today(const struct shadow *s, unsigned org); /* its start, by the org's calendar */
@@ -471,6 +508,7 @@ bool shadow_alert_write(struct shadow *s, const struct shadow_alert *a, uint32_t
 const char *shadow_alerts_differ(struct shadow *s, struct core_machine *m);
 
 /* ---- shadow_outbox.c ---- */
+void shadow_item_add(struct shadow *s, struct shadow_item item); /* it is due now */
 /* alert: of this entry. */
 void shadow_send(struct shadow *s, unsigned alert, uint32_t only);
 /* Commands about channels and the outbox. */
@@ -484,6 +522,11 @@ void shadow_window(const struct shadow_org *o, unsigned window, int64_t time_us,
                    int64_t *end_us);
 bool shadow_name_is(const struct shadow_name *n, struct proto_str s);
 struct shadow_name shadow_name_of(struct proto_str s);
+static inline bool shadow_wild(const struct shadow_budget *b)
+{
+    return strcmp(b->selector.s, "*") == 0;
+}
+bool shadow_forgotten(const struct shadow *s, const struct shadow_counter *c);
 struct shadow_counter *shadow_counter_find(struct shadow *s, unsigned org, uint32_t budget,
                                            uint32_t generation, const struct shadow_name *instance,
                                            int64_t start_us);
@@ -493,6 +536,12 @@ struct shadow_counter *shadow_counter_make(struct shadow *s, unsigned org,
                                            const struct shadow_line *l);
 /* The name that a refusal gives, if the budget has one counter. */
 const char *shadow_budget_name(const struct shadow_org *o, const struct shadow_budget *b);
+/* The budget's counter of today; name: whose, if it has several. */
+struct shadow_line shadow_line(struct shadow *s, unsigned org, uint32_t number,
+                               struct proto_str name);
+int64_t shadow_spent(const struct shadow_line *l);
+/* Whether an answer names this one rather than the other, which may be NULL. */
+bool shadow_tighter(const struct shadow_line *l, const struct shadow_line *other);
 /* false: more than SHADOW_LINES. */
 bool shadow_collect(struct shadow *s, unsigned org, uint32_t key, const struct proto_reserve *c,
                     uint32_t candidate, struct shadow_line *line, unsigned *n);
@@ -506,11 +555,12 @@ void shadow_throttle(const struct shadow_line *line, unsigned n, int64_t amount,
                      struct shadow_rate *rate, unsigned *rates);
 /* What the budgets that block leave free; not negative. */
 int64_t shadow_room(const struct shadow_line *line, unsigned n);
+
+/* ---- shadow_budgets.c ---- */
 void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget_put *c,
                        struct proto_result *r);
 /* The org has another billing day, UTC offset or zone. */
 void shadow_calendar(struct shadow *s, unsigned org);
-bool shadow_forgotten(const struct shadow *s, const struct shadow_counter *c);
 void shadow_budget_raise(struct shadow *s, unsigned org, const struct proto_budget_raise *c,
                          struct proto_result *r);
 void shadow_budget_delete(struct shadow *s, unsigned org, uint32_t number, struct proto_result *r);
@@ -518,12 +568,14 @@ void shadow_budget_delete(struct shadow *s, unsigned org, uint32_t number, struc
 void shadow_free_revoked(struct shadow *s, unsigned org);
 
 /* ---- shadow_logins.c ---- */
-/* NULL: there is no such login now. */
+struct shadow_login *shadow_login_unexpired(struct shadow *s, const struct proto_hash *hash);
+bool shadow_login_works(const struct shadow *s, const struct shadow_login *l);
+/* NULL: there is no such login that works now. */
 struct shadow_login *shadow_login_find(struct shadow *s, const struct proto_hash *hash);
-bool shadow_login_may(const struct shadow *s, const struct shadow_login *l,
-                      const struct proto_command *c);
-void shadow_login_command(struct shadow *s, unsigned org, const struct proto_command *c,
-                          struct proto_result *r);
+void shadow_login_add(struct shadow *s, unsigned made_by, const struct proto_hash *hash,
+                      struct shadow_login l);
+void shadow_login_command(struct shadow *s, unsigned org, const struct shadow_sender *by,
+                          const struct proto_command *c, struct proto_result *r);
 
 /* ---- shadow_names.c: blocked customers ---- */
 bool shadow_is_blocked(const struct shadow *s, struct shadow_org *o, struct proto_str customer);

@@ -69,7 +69,7 @@ static struct shadow_name whose(const struct shadow *s, const struct shadow_coun
         return o->team[b->subject];
     if (b->scope == PROTO_SCOPE_key)
         return o->key[b->subject].label;
-    if (strcmp(c->instance.s, SHADOW_SHARED) == 0)
+    if (strcmp(c->instance.s, SHADOW_SHARED) == 0 || b->scope == PROTO_SCOPE_member)
         return (struct shadow_name){{0}};
     return c->instance.s[0] ? c->instance : b->selector;
 }
@@ -112,7 +112,7 @@ static void look(struct shadow *s, struct shadow_counter *c, bool refused)
                                                     .window = b->window,
                                                     .percent = percent,
                                                     .budget = c->budget,
-                                                    .subject = b->subject,
+                                                    .subject = shadow_subject(b, &c->instance),
                                                     .name = whose(s, c),
                                                     .reset_us = end_us == INT64_MAX ? 0 : end_us,
                                                     .spent = c->spent,
@@ -181,7 +181,7 @@ const char *shadow_alerts_differ(struct shadow *s, struct core_machine *m)
     bool found[SHADOW_ALERTS] = {false};
     for (unsigned org = 0; org < SHADOW_ORGS; org++) {
         const struct proto_uuid id = shadow_org_id(org);
-        const struct core_org *o = core_org_get(m, &id);
+        const struct core_org *o = s->org[org].there ? core_org_get(m, &id) : NULL;
         next[org] = s->org[org].alerts;
         if (o && o->alerts != next[org]) {
             snprintf(text, sizeof text, "org %u has %u alerts, the shadow has %u", org,

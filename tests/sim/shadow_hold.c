@@ -78,8 +78,8 @@ static void forget_names(struct shadow *s, struct shadow_hold *h)
 {
     for (unsigned i = 0; i < h->lines; i++) {
         struct shadow_counter *c = h->line[i];
-        if (!c->instance.s[0] || strcmp(c->instance.s, SHADOW_SHARED) == 0 || c->open || c->spent ||
-            c->raised)
+        shadow_look_again(s, c); /* what a member has spent may have been carried here */
+        if (!shadow_is_name(&c->instance) || c->open || c->spent || c->raised)
             continue;
         c->unused = true;
         shadow_name_leave(s, c);
@@ -276,15 +276,6 @@ unsigned shadow_afford(struct shadow *s, unsigned org, int64_t amount, struct pr
                                      : shadow_short_of(s, org, amount, o->credit_line, r);
 }
 
-unsigned shadow_key_state(const struct shadow *s, unsigned org, uint32_t key,
-                          const struct shadow_cred *who)
-{
-    const struct shadow_key *k = &s->org[org].key[key];
-    if ((who && who->stale && shadow_now(s) >= who->works_until_us) || k->revoked)
-        return PROTO_KEY_REVOKED;
-    return k->expires_us && shadow_now(s) >= k->expires_us ? PROTO_KEY_EXPIRED : PROTO_OK;
-}
-
 /* ---- settle, release, extend ---- */
 static __int128 cost_of_units(const struct shadow *s, uint32_t version, uint32_t model,
                               const struct proto_settle *c)
@@ -350,12 +341,15 @@ static void lines_of(const struct shadow *s, const struct shadow_hold *h, struct
     for (unsigned i = 0; i < h->lines; i++) {
         struct shadow_counter *c = h->line[i];
         const struct shadow_budget *b = &o->budget[c->budget];
-        line[i] = (struct shadow_line){.number = c->budget, .counter = c, .end_us = c->end_us};
+        line[i] = (struct shadow_line){
+            .number = c->budget, .counter = c, .instance = c->instance, .end_us = c->end_us};
         if (c->end_us <= shadow_now(s) || c->start_us > shadow_now(s)) /* not the present one */
             line[i].end_us = INT64_MAX;
         if (b->live && b->generation == c->generation)
             line[i].budget = b;
-        line[i].named = c->instance.s[0] ? c->instance.s : shadow_budget_name(o, b);
+        line[i].named = c->instance.s[0] && b->scope != PROTO_SCOPE_member
+                            ? c->instance.s
+                            : shadow_budget_name(o, b);
     }
 }
 
@@ -537,7 +531,7 @@ static unsigned extend_refused(struct shadow *s, unsigned org, const struct shad
     struct shadow_org *o = &s->org[org];
     struct shadow_line line[SHADOW_LINES];
     if (o->paused)
-        return PROTO_PAUSED;
+        return o->deleted ? PROTO_KEY_REVOKED : PROTO_PAUSED;
     if (!h)
         return PROTO_HOLD_UNKNOWN;
     if (h->state > WAIVED)

@@ -1,90 +1,110 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Admin tokens, links and sessions, as docs/admin-api.md states them.
+ * Admin tokens, links and sessions, as docs/admin-api.md and ledger/core/login.h state them.
  */
 #include "shadow.h"
 
 #include <stdlib.h>
 
-static struct shadow_login *unexpired(struct shadow *s, const struct proto_hash *hash)
+struct shadow_login *shadow_login_unexpired(struct shadow *s, const struct proto_hash *hash)
 {
-    for (struct shadow_login *l = s->login; l < s->login + s->logins; l++)
-        if (shadow_hash_eq(&l->hash, hash) && s->clock_us < l->until_us)
-            return l;
+    for (unsigned i = s->logins; i-- > 0;)
+        if (s->clock_us < s->login[i].until_us && shadow_hash_eq(&s->login[i].hash, hash))
+            return &s->login[i];
     return NULL;
+}
+
+bool shadow_login_works(const struct shadow *s, const struct shadow_login *l)
+{
+    const struct shadow_org *o = l->org < SHADOW_ORGS ? &s->org[l->org] : NULL;
+    if (s->clock_us >= l->until_us || l->revoked || (o && o->deleted))
+        return false;
+    if (l->token)
+        return (!l->expires_us || shadow_now(s) < l->expires_us) && !l->orphan &&
+               shadow_vouches(o, l->maker);
+    if (l->invite || (l->user && l->made_by == PROTO_CMD_session_start))
+        return true;
+    if (l->method == PROTO_SIGN_IN_mail)
+        return !shadow_needs_sso(o, l->user);
+    return shadow_hash_eq(&l->root, &s->operator_hash);
 }
 
 struct shadow_login *shadow_login_find(struct shadow *s, const struct proto_hash *hash)
 {
-    struct shadow_login *l = unexpired(s, hash);
-    if (!l || l->revoked || (l->expires_us && shadow_now(s) >= l->expires_us))
-        return NULL;
-    return l->token || shadow_hash_eq(&l->root, &s->operator_hash) ? l : NULL;
+    struct shadow_login *l = shadow_login_unexpired(s, hash);
+    return l && shadow_login_works(s, l) ? l : NULL;
 }
 
-bool shadow_login_may(const struct shadow *s, const struct shadow_login *l,
-                      const struct proto_command *c)
+void shadow_login_add(struct shadow *s, unsigned made_by, const struct proto_hash *hash,
+                      struct shadow_login l)
 {
-    const bool session = l->made_by == PROTO_CMD_session_start,
-               runs = l->role == PROTO_ROLE_operator;
-    if (c->head.kind == PROTO_CMD_session_start)
-        return !session;
-    if (c->head.kind == PROTO_CMD_session_end)
-        return session;
-    if (l->made_by == PROTO_CMD_link_make || l->role == PROTO_ROLE_viewer)
-        return false;
-    switch (c->head.kind) {
-    case PROTO_CMD_token_create:
-        return !l->token && s->clock_us - l->made_us < 15 * MINUTE;
-    case PROTO_CMD_org_set:
-        return runs || c->body.org_set.given == 1 << 13; /* low_balance */
-    case PROTO_CMD_org_create:
-    case PROTO_CMD_org_open:
-    case PROTO_CMD_deposit:
-    case PROTO_CMD_grant:
-    case PROTO_CMD_refund:
-    case PROTO_CMD_chargeback:
-    case PROTO_CMD_adjust:
-    case PROTO_CMD_hold_end:
-        return runs;
-    case PROTO_CMD_reserve:
-    case PROTO_CMD_extend:
-    case PROTO_CMD_tally:
-    case PROTO_CMD_link_make:
-    case PROTO_CMD_price_import:
-    case PROTO_CMD_operator_rotate:
-    case PROTO_CMD_feature_level:
-    case PROTO_CMD_cluster_set_time:
-    case PROTO_CMD_outbox_lease:
-    case PROTO_CMD_outbox_report:
-    case PROTO_CMD_outbox_resume:
-        return false;
-    default:
-        return true;
-    }
-}
-
-static bool add(struct shadow *s, const struct proto_command *c, const struct proto_hash *hash,
-                struct shadow_login l)
-{
-    if (unexpired(s, hash))
-        return false;
     if (s->logins == SHADOW_LOGINS)
         abort();
     l.hash = *hash;
-    l.made_by = c->head.kind;
+    l.made_by = made_by;
     l.made_us = s->clock_us;
     s->login[s->logins++] = l;
-    return true;
 }
 
-static unsigned start(struct shadow *s, struct shadow_login *from, const struct proto_command *c)
+/* ---- of users ---- */
+static struct shadow_login of_user(unsigned org, uint32_t user, unsigned method, int64_t until_us)
+{
+    return (struct shadow_login){.root = {{0x55, (uint8_t)user}},
+                                 .org = org,
+                                 .user = user,
+                                 .method = method,
+                                 .until_us = until_us};
+}
+
+struct shadow_login *shadow_session_find(struct shadow *s, unsigned org, uint32_t user,
+                                         uint32_t serial, const struct shadow_login *but)
+{
+    for (struct shadow_login *l = s->login; l < s->login + s->logins; l++)
+        if (l->org == org && l->user == user && l->serial && !l->revoked && l != but &&
+            (!serial || l->serial == serial))
+            return l;
+    return NULL;
+}
+
+void shadow_session_add(struct shadow *s, unsigned org, uint32_t user, unsigned method,
+                        const struct proto_hash *secret, struct proto_result *r)
+{
+    struct shadow_login session = of_user(org, user, method, s->clock_us + 12 * HOUR);
+    session.serial = ++s->org[org].people.user[user].sessions;
+    struct shadow_login *oldest =
+        session.serial > 10 ? shadow_session_find(s, org, user, session.serial - 10, NULL) : NULL;
+    if (oldest)
+        oldest->revoked = true;
+    shadow_login_add(s, PROTO_CMD_session_start, secret, session);
+    shadow_created(r, user);
+}
+
+void shadow_link_add(struct shadow *s, unsigned org, uint32_t user, unsigned method,
+                     const struct proto_hash *secret, int64_t ttl_us)
+{
+    struct shadow_login link = of_user(org, user, method, s->clock_us + ttl_us);
+    for (struct shadow_login *l = s->login; l < s->login + s->logins; l++)
+        l->revoked |= l->org == org && l->user == user && !l->serial && l->method == method;
+    if (method == PROTO_SIGN_IN_operator)
+        link.root = s->operator_hash;
+    shadow_login_add(s, PROTO_CMD_link_make, secret, link);
+}
+
+void shadow_sign_out(struct shadow *s, unsigned org, uint32_t user, const struct shadow_login *kept)
+{
+    for (struct shadow_login *l = s->login; l < s->login + s->logins; l++)
+        l->revoked |= l->org == org && l->user == user && l != kept;
+}
+
+/* ---- commands ---- */
+static void start(struct shadow *s, const struct shadow_login *from,
+                  const struct proto_hash *secret, struct proto_result *r)
 {
     struct shadow_login session = *from;
     session.until_us = s->clock_us + (from->role == PROTO_ROLE_operator ? 1 : 12) * HOUR;
-    if (from->used)
-        return PROTO_UNAUTHENTICATED;
-    from->used = from->made_by == PROTO_CMD_link_make;
-    return add(s, c, &c->body.session_start.secret, session) ? PROTO_OK : PROTO_KEY_EXISTS;
+    if (from->user)
+        shadow_session_add(s, from->org, from->user, from->method, secret, r);
+    else
+        shadow_login_add(s, PROTO_CMD_session_start, secret, session);
 }
 
 static unsigned revoke(struct shadow *s, unsigned org, uint32_t token)
@@ -96,45 +116,60 @@ static unsigned revoke(struct shadow *s, unsigned org, uint32_t token)
             code = PROTO_OK;
         }
     }
+    struct shadow_people *p = &s->org[org].people;
+    for (uint32_t i = 1; i <= p->invites && code == PROTO_OK; i++)
+        p->invite[i].orphan |= p->invite[i].token == token;
     return code;
 }
 
-void shadow_login_command(struct shadow *s, unsigned org, const struct proto_command *c,
-                          struct proto_result *r)
+static const struct proto_hash *new_secret(const struct proto_command *c)
+{
+    return c->head.kind == PROTO_CMD_token_create    ? &c->body.token_create.secret
+           : c->head.kind == PROTO_CMD_link_make     ? &c->body.link_make.secret
+           : c->head.kind == PROTO_CMD_session_start ? &c->body.session_start.secret
+                                                     : NULL;
+}
+
+void shadow_login_command(struct shadow *s, unsigned org, const struct shadow_sender *by,
+                          const struct proto_command *c, struct proto_result *r)
 {
     const struct proto_token_create *token = &c->body.token_create;
     const struct proto_link_make *link = &c->body.link_make;
-    struct shadow_login made, *sender = shadow_login_find(s, &c->head.cred);
+    const struct proto_hash *secret = new_secret(c);
+    struct shadow_login made = {.org = org};
+    if (secret && shadow_secret_taken(s, secret)) {
+        shadow_code(r, PROTO_KEY_EXISTS);
+        return;
+    }
     switch (c->head.kind) {
     case PROTO_CMD_token_create:
-        made = (struct shadow_login){.root = token->secret,
-                                     .role = token->role,
-                                     .org = org,
-                                     .token = s->org[org].tokens + 1,
-                                     .expires_us = token->expires_us,
-                                     .until_us = INT64_MAX};
-        shadow_code(r, PROTO_KEY_EXISTS);
-        if (add(s, c, &token->secret, made))
-            shadow_created(r, ++s->org[org].tokens);
+        made.root = token->secret;
+        made.role = token->role;
+        made.token = ++s->org[org].tokens;
+        made.maker = by->user;
+        made.expires_us = token->expires_us;
+        made.until_us = INT64_MAX;
+        shadow_login_add(s, c->head.kind, &token->secret, made);
+        shadow_created(r, made.token);
         break;
     case PROTO_CMD_token_revoke:
         shadow_code(r, revoke(s, org, c->body.token_revoke.token));
         break;
     case PROTO_CMD_link_make:
-        made = (struct shadow_login){.root = s->operator_hash,
-                                     .role = link->role,
-                                     .org = org,
-                                     .until_us = s->clock_us + link->ttl_s * MINUTE / 60};
-        shadow_code(r, add(s, c, &link->secret, made) ? PROTO_OK : PROTO_KEY_EXISTS);
+        made.root = s->operator_hash;
+        made.role = link->role;
+        made.until_us = s->clock_us + link->ttl_s * MINUTE / 60;
+        shadow_login_add(s, c->head.kind, &link->secret, made);
         break;
     case PROTO_CMD_session_start:
-        shadow_code(r, start(s, sender, c));
+        start(s, by->login, &c->body.session_start.secret, r);
         break;
     case PROTO_CMD_session_end:
-        sender->until_us = NEVER;
+        by->login->until_us = NEVER;
+        by->login->revoked = by->user != 0;
         break;
     default: /* org_open */
-        shadow_code(r, sender->opened[org] ? PROTO_ORG_EXISTS : PROTO_OK);
-        sender->opened[org] = true;
+        shadow_code(r, by->login->opened[org] ? PROTO_ORG_EXISTS : PROTO_OK);
+        by->login->opened[org] = true;
     }
 }

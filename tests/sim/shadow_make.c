@@ -17,19 +17,6 @@ bool one_in(uint64_t n)
 }
 
 /* ---- making commands ---- */
-static struct proto_hash secret(uint32_t n)
-{
-    struct proto_hash h = {{0xee}};
-    memcpy(h.b + 1, &n, sizeof n);
-    return h;
-}
-
-static struct proto_hash sealed(uint32_t n)
-{
-    struct proto_hash h = secret(n), out;
-    proto_sha256_of(h.b, sizeof h.b, &out);
-    return out;
-}
 enum { FIRST_OPERATOR = 1, TOKEN = 5000, FORGED = 5999, FIRST_KEY = 10000 };
 
 static struct proto_uuid fresh_id(int64_t time_us)
@@ -71,8 +58,9 @@ static struct proto_command command(unsigned kind, unsigned org, uint32_t secret
     c.head.id = any_id();
     c.head.org = shadow_org_id(org);
     if (secret_n)
-        c.head.cred = secret(secret_n);
-    if (secret_n == w.operator&& w.logins> 0 && kind != PROTO_CMD_cluster_set_time && one_in(6))
+        c.head.cred = secret_of(secret_n);
+    if (secret_n == w.operator&& w.people.secrets> 0 && kind != PROTO_CMD_cluster_set_time &&
+                    one_in(6))
         c.head.cred = any_login();
     return c;
 }
@@ -142,7 +130,7 @@ static const char *const rows_of_prices[] = {"model-a", "model-a+us",      "mode
                                              "model-b", "model-a@fast+us", "model-c"};
 static const char *const customers[] = {"", "ann", "bob", "cy", "*"};
 static const char *const envs[] = {"", "", "prod", "dev"};
-static const char *const aliases[] = {"", "", "fast", "fast", "model-a", "*"};
+static const char *const aliases[] = {"", "", "fast", "fast", "model-a", "*", "us/fast"};
 static const char *const agents[] = {"", "", "bot"};
 static const char *const alerts[] = {"", "\x32\x50\x64", "\x50\x5f", "\x01\x02\x1e\x64"};
 static const char *const sessions[] = {"", "", "s1", "s2"};
@@ -150,7 +138,9 @@ static const char *const users[] = {"", "", "u1", "u2"};
 
 static uint32_t any_key(unsigned org)
 {
-    uint32_t keys = w.shadow.org[org].keys;
+    uint32_t keys = w.shadow.org[org].keys, personal = people_key(&w.people, org);
+    if (personal && one_in(2))
+        return personal;
     return keys ? 1 + (uint32_t)rnd(keys) : 0;
 }
 
@@ -182,17 +172,17 @@ static void make_reserve(unsigned org)
     struct proto_command c = command(PROTO_CMD_reserve, org, w.live_secret[org][key]);
     struct proto_reserve *v = &c.body.reserve;
     if (one_in(20)) /* perhaps one that was replaced */
-        c.head.cred = secret(FIRST_KEY + (uint32_t)rnd(w.secrets + 1));
+        c.head.cred = secret_of(FIRST_KEY + (uint32_t)rnd(w.secrets + 1));
     if (one_in(2))
         memset(&c.head.org, 0, sizeof c.head.org);
     const struct proto_uuid cancelled = ended_id(CANCELLED);
     if (one_in(20) && !proto_uuid_none(&cancelled))
         c.head.id = cancelled;
     if (one_in(60))
-        c.head.cred = secret((uint32_t)(FIRST_KEY + rnd(w.secrets + 2)));
+        c.head.cred = secret_of((uint32_t)(FIRST_KEY + rnd(w.secrets + 2)));
     if (one_in(100))
-        c.head.cred = secret(w.operator);
-    v->token = secret(TOKEN + (uint32_t)rnd(3));
+        c.head.cred = secret_of(w.operator);
+    v->token = secret_of(TOKEN + (uint32_t)rnd(3));
     v->price_version = w.shadow.version;
     if (one_in(8))
         v->price_version -= (uint32_t)rnd(3);
@@ -206,7 +196,7 @@ static void make_reserve(unsigned org)
     if (one_in(8))
         v->replaces = ended_id(RELEASED);
     if (one_in(12))
-        v->idempotency = secret(8000 + (uint32_t)rnd(6));
+        v->idempotency = secret_of(8000 + (uint32_t)rnd(6));
     v->customer = pick_name(customers, 5);
     v->user = pick_name(users, 4);
     v->agent = pick(agents, 3);
@@ -218,7 +208,7 @@ static void make_reserve(unsigned org)
         v->candidates.e[i] = (struct proto_candidate){.model = pick(models, 6), .amount = amount()};
         if (i > 0 && v->candidates.e[i].amount < 0)
             v->candidates.e[i].amount = 0;
-        v->candidates.e[i].alias = pick(aliases, 6);
+        v->candidates.e[i].alias = pick(aliases, 7);
         if (later_field(2))
             v->candidates.e[i].price = one_in(8) ? pick(aliases, 6) : pick(models, 6);
     }
@@ -239,11 +229,11 @@ static void make_reserve(unsigned org)
 static struct proto_hash token_of(const struct shadow_hold *h)
 {
     for (uint32_t i = 0; i < 3 && !one_in(40); i++) {
-        struct proto_hash t = sealed(TOKEN + i);
+        struct proto_hash t = secret_sealed(TOKEN + i);
         if (memcmp(&t, &h->token, sizeof t) == 0)
-            return secret(TOKEN + i);
+            return secret_of(TOKEN + i);
     }
-    return secret(FORGED);
+    return secret_of(FORGED);
 }
 
 static void make_settle(unsigned org)
@@ -284,7 +274,7 @@ static void make_release(unsigned org)
     if (one_in(12)) { /* comes before its reserve, which may never come */
         c.body.release.hold = any_id();
         if (!one_in(4))
-            c.head.cred = secret((uint32_t)(FIRST_KEY + rnd(w.secrets + 2)));
+            c.head.cred = secret_of((uint32_t)(FIRST_KEY + rnd(w.secrets + 2)));
     }
     send(&c);
 }
@@ -297,7 +287,7 @@ static void make_extend(void)
     uint32_t by = one_in(4) ? any_key(h->org) : h->key;
     struct proto_command c = command(PROTO_CMD_extend, h->org, w.live_secret[h->org][by]);
     if (one_in(8))
-        c.head.cred = secret(w.operator);
+        c.head.cred = secret_of(w.operator);
     c.body.extend = (struct proto_extend){.hold = h->id,
                                           .token = token_of(h),
                                           .amount = amount(),
@@ -383,7 +373,7 @@ static void make_budget(unsigned org)
     v->label = proto_str_of("cap");
     v->selector = proto_str_of("");
     v->alerts = pick(alerts, 4);
-    v->scope = (uint8_t)(1 + rnd(PROTO_SCOPE_LAST));
+    v->scope = (uint8_t)(1 + rnd(PROTO_SCOPE_session));
     v->window = (uint8_t)(1 + rnd(PROTO_WINDOW_LAST));
     v->mode = (uint8_t)(one_in(2) ? 1 : 1 + rnd(PROTO_MODE_LAST));
     v->status = one_in(2) ? 429 : 0;
@@ -423,6 +413,8 @@ static void make_budget(unsigned org)
         v->selector = proto_str_of(one_in(2) ? "model-a" : "fast");
     if (v->budget && one_in(3)) /* window, limit, status */
         v->given = (uint32_t)rnd(1 << 9) & (1 << 4 | 1 << 5 | 1 << 8);
+    if (later_field(5) && one_in(2))
+        people_budget(&w.people, org, v);
     if (later_field(3))
         add_counted(v, v->given ? o->budget[v->budget].selector.s[0] == '*'
                                 : v->selector.n > 0 && *v->selector.p == '*');
@@ -482,7 +474,7 @@ static void make_operator(unsigned org)
     struct proto_command c = command(PROTO_CMD_operator_rotate, 0, w.operator);
     memset(&c.head.org, 0, sizeof c.head.org);
     c.body.operator_rotate.secret =
-        secret(taken && one_in(4) ? taken : FIRST_OPERATOR + (uint32_t)rnd(4));
+        secret_of(taken && one_in(4) ? taken : FIRST_OPERATOR + (uint32_t)rnd(4));
     send(&c);
 }
 
@@ -493,11 +485,11 @@ void make_key(unsigned org)
     uint32_t n = w.secrets + FIRST_KEY;
     struct proto_command c;
     name_key(n, public[w.n]);
-    if (o->keys + BATCH < SHADOW_KEYS && (o->keys < 3 || one_in(3))) {
+    if (o->keys + 2 * BATCH < SHADOW_KEYS && (o->keys < 3 || one_in(3))) {
         c = command(PROTO_CMD_key_create, org, w.operator);
         c.head.id = fresh_id(w.clock_us);
         c.body.key_create = (struct proto_key_create){
-            .team = (uint32_t)rnd(3), .public = proto_str_of(public[w.n]), .secret = secret(n)};
+            .team = (uint32_t)rnd(3), .public = proto_str_of(public[w.n]), .secret = secret_of(n)};
         c.body.key_create.label = proto_str_of("");
         if (one_in(3) && o->budgets + 2 * BATCH < SHADOW_BUDGETS) {
             c.body.key_create.label = proto_str_of("cap");
@@ -526,7 +518,7 @@ void make_key(unsigned org)
         c.body.key_rotate =
             (struct proto_key_rotate){.key = any_key(org),
                                       .public = proto_str_of(public[w.n]),
-                                      .secret = secret(n),
+                                      .secret = secret_of(n),
                                       .overlap_s = one_in(2) ? (uint32_t)rnd(86400) : 0};
     }
     if (w.shadow.creds + BATCH < SHADOW_CREDS) {
@@ -642,9 +634,11 @@ static void make_again(void)
 
 void make_one(void)
 {
-    unsigned org = (unsigned)rnd(SHADOW_ORGS);
+    unsigned org = (unsigned)rnd(SHADOW_FIRST_ORGS);
     uint64_t n = rnd(100);
-    if (one_in(20))
+    if (w.people.again || one_in(shadow_level(&w.shadow) < 5 ? 50 : of_people() ? 2 : 10))
+        make_people();
+    else if (one_in(20))
         make_login(org);
     else if (n < 36)
         make_reserve(org);
@@ -701,7 +695,8 @@ static void to_a_boundary(void)
                             h->lines ? h->line[0]->end_us : 0,
                             h->lines ? h->line[h->lines - 1]->end_us : 0,
                             w.shadow.grace_until_us};
-    const int64_t end = ends[rnd(8)], step = (int64_t)rnd(3) - 1;
+    const int64_t end = of_people() && one_in(2) ? people_boundary() : ends[rnd(8)],
+                  step = (int64_t)rnd(3) - 1;
     if (end == INT64_MAX) /* never */
         return;
     int64_t t = end + step - w.shadow.behind_us;
@@ -732,19 +727,10 @@ void pass_time(void)
 /* ---- the beginning ---- */
 void learn_secrets(void)
 {
-    for (uint32_t n = 0; n < 4; n++) {
-        struct proto_hash h = sealed(FIRST_OPERATOR + n);
-        if (memcmp(&h, &w.shadow.operator_hash, sizeof h) == 0)
-            w.operator= FIRST_OPERATOR + n;
-    }
-    for (unsigned i = 0; i < w.shadow.creds; i++) {
-        const struct shadow_cred *c = &w.shadow.cred[i];
-        for (uint32_t n = 0; !c->stale && n < w.secrets; n++) {
-            struct proto_hash h = sealed(FIRST_KEY + n);
-            if (memcmp(&h, &c->hash, sizeof h) == 0)
-                w.live_secret[c->org][c->key] = FIRST_KEY + n;
-        }
-    }
+    w.operator= secret_number(&w.shadow.operator_hash);
+    for (const struct shadow_cred *c = w.shadow.cred; c < w.shadow.cred + w.shadow.creds; c++)
+        if (!c->stale)
+            w.live_secret[c->org][c->key] = secret_number(&c->hash);
 }
 
 void make_begin(void)
@@ -754,10 +740,10 @@ void make_begin(void)
     memset(&c.head.org, 0, sizeof c.head.org);
     c.body.genesis = (struct proto_genesis){.cluster = shadow_org_id(99),
                                             .machine = PROTO_MACHINE_VERSION,
-                                            .seed = secret(77),
-                                            .operator_hash = sealed(w.operator)};
+                                            .seed = secret_of(77),
+                                            .operator_hash = secret_sealed(w.operator)};
     send(&c);
-    for (unsigned org = 0; org < SHADOW_ORGS; org++) {
+    for (unsigned org = 0; org < SHADOW_FIRST_ORGS; org++) {
         c = command(PROTO_CMD_org_create, org, w.operator);
         c.head.id = fresh_id(w.clock_us);
         c.body.org_create = (struct proto_org_create){.name = proto_str_of("sim"),

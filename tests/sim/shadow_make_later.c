@@ -42,11 +42,11 @@ void add_zone(struct proto_org_set *v)
 
 void add_counted(struct proto_budget_put *v, bool names)
 {
-    static const char *const whose[] = {"ann", "bob", "u1", "s1", "prod"};
+    static const char *const whose[] = {"ann", "bob", "u1", "s1", "prod", "1", "2"};
     static uint8_t list[256];
     struct proto_writer to = proto_writer_over(list, sizeof list);
     for (uint64_t n = 1 + rnd(3); n > 0; n--) {
-        struct proto_counted c = {.name = proto_str_of(names != one_in(30) ? whose[rnd(5)] : "")};
+        struct proto_counted c = {.name = proto_str_of(names != one_in(30) ? whose[rnd(7)] : "")};
         c.name = with_blanks(c.name);
         c.amount = one_in(30) ? -1 : (int64_t)rnd((uint64_t)w.scale * 20);
         proto_counted_put(&to, &c);

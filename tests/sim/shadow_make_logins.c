@@ -1,24 +1,51 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Random admin tokens, links, sessions, and blocked customers.
+ * Random admin tokens, links, sessions, people, and blocked customers.
  */
 #include "shadow_world.h"
 
-static struct proto_hash secret(uint32_t n)
-{
-    struct proto_hash h = {{0xad}};
-    memcpy(h.b + 1, &n, sizeof n);
-    return h;
-}
-
 struct proto_hash any_login(void)
 {
-    return secret(w.logins - (uint32_t)rnd(one_in(3) ? 12 : 3));
+    return secret_of(SECRET_FIRST_LOGIN + w.people.secrets - (uint32_t)rnd(one_in(3) ? 12 : 3));
+}
+
+bool of_people(void)
+{
+    return w.seed % 4 == 3;
+}
+
+/* A run of one command fills the entry. */
+void make_people(void)
+{
+    do {
+        struct proto_command c = make_command(PROTO_CMD_tally, 0); /* for its id */
+        if (people_draw(&w.people, &c))
+            make_send(&c);
+    } while (w.people.again && w.n < BATCH - 2);
+}
+
+int64_t people_boundary(void)
+{
+    const struct shadow *s = &w.shadow;
+    const struct shadow_people *p = &s->org[rnd(SHADOW_FIRST_ORGS)].people;
+    const struct shadow_login *l = &s->login[s->logins - rnd(s->logins < 20 ? s->logins + 1 : 20)];
+    const struct shadow_user *u = &p->user[rnd(p->users + 1)];
+    const struct shadow_attempt *a = &s->site.attempt[rnd(s->site.attempts + 1)];
+    const int64_t ends[] = {l->made_us + 15 * MINUTE,
+                            l->until_us,
+                            p->invite[p->invites].until_us,
+                            u->mailed_us + 5 * MINUTE,
+                            u->sso_us + p->key_days * DAY,
+                            a->failed_us + MINUTE / 2,
+                            a->failed_us + DAY};
+    const int64_t end = ends[rnd(7)];
+    return end == NEVER ? INT64_MAX : end;
 }
 
 static struct proto_command make_new(unsigned org)
 {
     const struct proto_hash sender = any_login(),
-                            made = one_in(12) ? any_login() : secret(++w.logins);
+                            made = one_in(12) ? any_login()
+                                              : secret_of(SECRET_FIRST_LOGIN + ++w.people.secrets);
     const uint8_t role = one_in(4) ? PROTO_ROLE_viewer : PROTO_ROLE_admin;
     struct proto_command c = make_command(PROTO_CMD_session_start, org);
     if (one_in(2)) {

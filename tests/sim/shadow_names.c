@@ -45,9 +45,20 @@ int64_t shadow_today(const struct shadow *s, unsigned org)
     return start_us;
 }
 
+bool shadow_is_name(const struct shadow_name *instance)
+{
+    return instance->s[0] && instance->s[0] != *SHADOW_SHARED && instance->s[0] != *SHADOW_MEMBER;
+}
+
+uint32_t shadow_subject(const struct shadow_budget *b, const struct shadow_name *instance)
+{
+    return instance->s[0] == *SHADOW_MEMBER ? shadow_member_named(proto_str_of(instance->s + 1))
+                                            : b->subject;
+}
+
 static bool is_own(const struct shadow_counter *c)
 {
-    return c->instance.s[0] && strcmp(c->instance.s, SHADOW_SHARED) != 0;
+    return shadow_is_name(&c->instance);
 }
 
 bool shadow_has_place(const struct shadow *s, unsigned org, const char *name)

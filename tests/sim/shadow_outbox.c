@@ -22,6 +22,16 @@ static unsigned items_of(const struct shadow *s, unsigned org)
     return n;
 }
 
+void shadow_item_add(struct shadow *s, struct shadow_item item)
+{
+    if (s->items == SHADOW_ITEMS)
+        abort();
+    item.there = true;
+    item.due_us = s->clock_us;
+    item.keep_us = s->clock_us + 90 * DAY;
+    s->item[s->items++] = item;
+}
+
 void shadow_send(struct shadow *s, unsigned alert, uint32_t only)
 {
     const unsigned org = s->alert[alert].org;
@@ -29,14 +39,7 @@ void shadow_send(struct shadow *s, unsigned alert, uint32_t only)
         const struct shadow_channel *c = &s->org[org].channel[i];
         if (!c->live || (only ? i != only : !c->confirmed) || items_of(s, org) == ORG_ITEMS)
             continue;
-        if (s->items == SHADOW_ITEMS)
-            abort();
-        s->item[s->items++] = (struct shadow_item){.there = true,
-                                                   .org = org,
-                                                   .fresh = alert + 1,
-                                                   .channel = i,
-                                                   .due_us = s->clock_us,
-                                                   .keep_us = s->clock_us + 90 * DAY};
+        shadow_item_add(s, (struct shadow_item){.org = org, .fresh = alert + 1, .channel = i});
     }
 }
 
@@ -48,7 +51,14 @@ static struct shadow_item *item_find(struct shadow *s, uint32_t number)
     return NULL;
 }
 
-/* Alerts that nobody could be told for 90 days are forgotten, at most 256 with each lease. */
+/* An alert that nobody could be told is needed for 90 days. */
+static bool is_needed(const struct shadow *s, const struct shadow_item *item)
+{
+    return item->invite ? shadow_invite_state(s, item->org, item->invite) == PROTO_INVITE_pending
+                        : item->keep_us >= s->clock_us;
+}
+
+/* At most 256 with each lease. */
 static void forget(struct shadow *s)
 {
     for (int n = 0; n < 256; n++) {
@@ -56,7 +66,7 @@ static void forget(struct shadow *s)
         for (unsigned i = 0; i < s->items; i++)
             if (s->item[i].there && (!first || s->item[i].due_us < first->due_us))
                 first = &s->item[i];
-        if (!first || first->due_us > s->clock_us || first->keep_us >= s->clock_us)
+        if (!first || first->due_us > s->clock_us || is_needed(s, first))
             return;
         first->there = false;
     }
@@ -89,6 +99,7 @@ static void failed(const struct shadow *s, struct shadow_item *item, bool dead)
     static const int64_t seconds[] = {10, 30, 120, 600, 1800};
     const unsigned n = item->attempts++;
     item->dead = dead || n >= 5 + 24;
+    item->there = !item->dead || !item->invite;
     item->due_us = s->clock_us + (n < 5 ? seconds[n] : 3600) * 1000000;
     if (item->dead)
         item->due_us = (item->keep_us < s->clock_us ? s->clock_us : item->keep_us) + 1;
@@ -242,7 +253,8 @@ static struct shadow_item *item_of(struct shadow *s, unsigned org, uint32_t numb
     struct shadow_item *item = item_find(s, number);
     for (unsigned i = 0; i < s->items && !item; i++)
         if (s->item[i].there && !s->item[i].number && s->item[i].org == org &&
-            s->item[i].channel == v->channel && s->item[i].alert == v->alert)
+            s->item[i].channel == v->channel &&
+            (v->kind == CORE_ITEM_INVITE ? s->item[i].invite : s->item[i].alert) == v->alert)
             item = &s->item[i];
     return item;
 }
@@ -280,11 +292,11 @@ const char *shadow_items_differ(struct shadow *s, struct core_machine *m)
     bool look = s->index % 32 == 0; /* it takes a while */
     for (unsigned i = 0; i < s->items; i++) {
         struct shadow_item *item = &s->item[i];
-        n += item->there;
+        n += item->there && !item->invite;
+        look |= item->there && !item->number;
         if (item->there && item->fresh) {
             item->alert = s->alert[item->fresh - 1].number;
             item->fresh = 0;
-            look = true;
         }
         if (item->there)
             s->item[kept++] = *item;
@@ -295,5 +307,5 @@ const char *shadow_items_differ(struct shadow *s, struct core_machine *m)
         return "an item of the outbox is lost, or one too many is there";
     if (look)
         (void)!core_machine_visit(m, compare_item, &f);
-    return f.why;
+    return look && !f.why && f.found != kept ? "the mail of an invitation is lost" : f.why;
 }

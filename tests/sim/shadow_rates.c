@@ -113,8 +113,10 @@ static struct shadow_limit limit_of(const struct shadow_org *o, const struct sha
 {
     const struct shadow_budget *b = &o->budget[rate->budget];
     if (rate->budget > 0)
-        return (struct shadow_limit){
-            .scope = b->scope, .subject = b->subject, .selector = b->selector, .rpm = b->rpm};
+        return (struct shadow_limit){.scope = b->scope,
+                                     .subject = shadow_subject(b, &rate->name),
+                                     .selector = b->selector,
+                                     .rpm = b->rpm};
     if (rate->limit > 0)
         return o->limit[rate->limit];
     uint32_t own = find(o, PROTO_SCOPE_org, 0, "");
@@ -147,7 +149,7 @@ static struct proto_str name_of(const struct shadow *s, unsigned org,
         return proto_str_of(s->org[org].team[l->subject].s);
     if (l->scope == PROTO_SCOPE_key)
         return proto_str_of(s->org[org].key[l->subject].label.s);
-    if (strcmp(rate->name.s, SHADOW_SHARED) == 0)
+    if (strcmp(rate->name.s, SHADOW_SHARED) == 0 || l->scope == PROTO_SCOPE_member)
         return proto_str_of("");
     if (rate->budget > 0)
         return proto_str_of(rate->name.s[0] ? rate->name.s

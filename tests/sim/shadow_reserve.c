@@ -192,6 +192,9 @@ static void admit(struct shadow *s, unsigned org, uint32_t key, const struct pro
     const struct proto_reserve *v = &c->body.reserve;
     struct shadow_org *o = &s->org[org];
     struct shadow_hold *h = shadow_hold_new(s, org, &c->head.id);
+    struct proto_reserved before = {0};
+    if (shadow_level(s) >= 5)
+        shadow_left(ch->line, ch->n, &before);
     h->state = OPEN;
     h->token = v->token;
     h->digest = *digest;
@@ -231,6 +234,10 @@ static void admit(struct shadow *s, unsigned org, uint32_t key, const struct pro
         shadow_look(s, h->line[i]);
     shadow_reserved(s, h, shadow_amount(h), ch->replaced ? PROTO_FLAG_REPLACES : 0, r);
     shadow_rates_answer(s, h, &r->body.reserved);
+    r->body.reserved.budget = before.budget;
+    r->body.reserved.limit = before.limit;
+    r->body.reserved.left = before.left;
+    r->body.reserved.reset_us = before.reset_us;
 }
 
 /* A released hold of the same key that no other reserve has replaced yet. */
@@ -249,7 +256,9 @@ void shadow_reserve(struct shadow *s, unsigned org, const struct shadow_cred *wh
     memset(&ch, 0, sizeof ch);
     if (reserve_again(s, org, c, digest, r) || made_before(s, org, who->key, c, r))
         return;
-    unsigned code = s->org[org].paused ? PROTO_PAUSED : shadow_key_state(s, org, who->key, who);
+    unsigned code = s->org[org].paused && !s->org[org].deleted
+                        ? PROTO_PAUSED
+                        : shadow_key_state(s, org, who->key, who);
     if (code == PROTO_OK && shadow_is_blocked(s, &s->org[org], c->body.reserve.customer))
         code = PROTO_CUSTOMER_BLOCKED;
     if (code == PROTO_OK)

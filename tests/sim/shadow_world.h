@@ -4,6 +4,7 @@
 #ifndef HOLDFAST_TESTS_SIM_SHADOW_WORLD_H
 #define HOLDFAST_TESTS_SIM_SHADOW_WORLD_H
 
+#include "people_draw.h"
 #include "shadow.h"
 #include "shadow_rig.h"
 
@@ -27,10 +28,12 @@ struct world {
     int64_t clock_us;
     int64_t scale;     /* of amounts */
     uint32_t operator; /* the number of its secret */
-    uint32_t secrets, logins, references;
+    uint32_t secrets, references;
+    struct people_dice people;
     uint32_t live_secret[SHADOW_ORGS][SHADOW_KEYS];
     int64_t hours, entries;
     uint64_t commands, oks;
+    bool mutants; /* failures are expected */
 };
 
 extern struct world w;
@@ -59,6 +62,10 @@ void add_credit_line(struct proto_org_set *v);
 void add_counted(struct proto_budget_put *v, bool names);
 
 /* ---- shadow_make_logins.c ---- */
+/* These seeds reach level 5 at once, and half of their commands are about people. */
+bool of_people(void);
+void make_people(void);
+int64_t people_boundary(void); /* a time on the clock at which something of theirs ends */
 void make_login(unsigned org);
 struct proto_hash any_login(void); /* the secret of one of the latest */
 
@@ -67,5 +74,13 @@ void make_outbox(unsigned org);
 
 /* ---- shadow_make_guardrails.c ---- */
 void make_guardrail(unsigned org);
+
+/* ---- shadow_reach.c ---- */
+void reach_note(const struct proto_command *c, const struct proto_result *r);
+bool reach_report(void); /* false: something was never reached */
+
+/* ---- mutants_people.c ---- */
+struct campaign;
+unsigned mutants_survive(const struct campaign *c, unsigned seeds); /* how many do */
 
 #endif

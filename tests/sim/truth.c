@@ -36,7 +36,8 @@ static void shadow_clear(void)
     shadow.index = shadow.term = shadow.settled = shadow.refused = 0;
     shadow.ordinal = shadow.version = shadow.pending = shadow.level = 0;
     shadow.creds = shadow.counters = shadow.holds = shadow.dones = shadow.alerts = 0;
-    shadow.items = 0;
+    shadow.items = shadow.logins = 0;
+    shadow.site = (struct shadow_site){0};
     shadow.outbox_cluster = (struct proto_uuid){{0}};
     shadow.holder = 0;
     shadow.holder_until_us = 0;
@@ -194,6 +195,9 @@ static void compare_command(struct sim_world *w, uint64_t index, uint32_t i, str
     if (*number > 0 && wanted.code == PROTO_OK && !(wanted.flags & PROTO_FLAG_DUPLICATE)) {
         w->counters.levels_raised += c.head.kind == PROTO_CMD_feature_level;
         w->counters.keys_revoked += c.head.kind == PROTO_CMD_key_revoke;
+        w->counters.people_changes += c.head.kind >= PROTO_CMD_invite_make;
+        w->counters.personal_calls +=
+            c.head.kind == PROTO_CMD_reserve && shadow.org[0].key[wanted.body.reserved.key].user;
         w->counters.settled_by_option +=
             c.head.kind == PROTO_CMD_settle && wanted.body.settled.by_option;
     }
@@ -270,6 +274,13 @@ static void check_alerts(struct sim_world *w, uint64_t index)
         sim_fail(w, "ALERTS at entry %" PRIu64 ": %s", index, why);
 }
 
+static void check_people(struct sim_world *w, uint64_t index)
+{
+    const char *why = shadow_people_differ(&shadow, w->oracle);
+    if (why)
+        sim_fail(w, "PEOPLE at entry %" PRIu64 ": %s", index, why);
+}
+
 static void compare_batch(struct sim_world *w, uint64_t index, const struct sim_entry *e,
                           const struct core_outcome *out)
 {
@@ -323,6 +334,7 @@ static void make_truth(struct sim_world *w, uint64_t index, const struct sim_ent
     check_money(w, index);
     check_limits(w, index);
     check_alerts(w, index);
+    check_people(w, index);
 }
 
 void truth_applied(struct sim_node *n, uint64_t index)
@@ -356,6 +368,29 @@ void truth_applied(struct sim_node *n, uint64_t index)
 
 /* ---- replies ---- */
 
+/* Whether the caller is told the result of the log, without what its version does not know. */
+static bool tells(const struct sim_rpc *rpc, struct proto_str told, const uint8_t *logged, size_t n)
+{
+    struct proto_result r;
+    uint8_t bytes[PROTO_RESULT_MAX];
+    struct proto_writer wanted = proto_writer_over(bytes, sizeof bytes);
+    CHECK(proto_result_get(logged, n, &r, NULL));
+    if (rpc->version == 1 && r.shape == PROTO_SHAPE_settled)
+        r.body.settled.by_option = false;
+    if (rpc->version < PROTO_LEVEL_CREDIT && r.shape == PROTO_SHAPE_balances)
+        r.body.balances.drawn = 0;
+    if (rpc->version < PROTO_LEVEL_PEOPLE && r.shape == PROTO_SHAPE_reserved) {
+        r.body.reserved.budget = 0;
+        r.body.reserved.limit = r.body.reserved.left = r.body.reserved.reset_us = 0;
+    }
+    if (rpc->version < PROTO_LEVEL_PEOPLE && r.shape == PROTO_SHAPE_refused)
+        r.body.refused.narrowed = false;
+    if (rpc->version < PROTO_LEVEL_PEOPLE && r.code >= PROTO_NOT_FRESH)
+        r.code = r.code == PROTO_KEY_STOPPED ? PROTO_KEY_REVOKED : PROTO_FORBIDDEN;
+    CHECK(proto_result_put(&wanted, &r));
+    return told.n == wanted.n && memcmp(told.p, bytes, wanted.n) == 0;
+}
+
 /* A refusal that is not in the log must be right after everything that was acknowledged before the
  * command was sent, and the log must give the same one. */
 static void check_refusal(struct sim_node *n, const struct sim_rpc *rpc, uint32_t number,
@@ -377,7 +412,7 @@ static void check_refusal(struct sim_node *n, const struct sim_rpc *rpc, uint32_
     CHECK(proto_command_seal(sealed, c->n, NULL) &&
           core_machine_trial(w->oracle, sealed, c->n, n->node->view.now.wall_us, true, &wanted) ==
               0);
-    if (wanted.n != result->n || memcmp(bytes, result->p, wanted.n) != 0)
+    if (wanted.n == 0 || !tells(rpc, *result, bytes, wanted.n))
         sim_fail(w, "REFUSAL: n%d refuses command %u (%s) otherwise than entry %" PRIu64 " would",
                  n->id, number, proto_command_name(c->kind), applied + 1);
 }
@@ -385,21 +420,6 @@ static void check_refusal(struct sim_node *n, const struct sim_rpc *rpc, uint32_
 static bool by_node(unsigned code)
 {
     return code == PROTO_NO_ROOM || code == PROTO_LEVEL_TOO_LOW || code == PROTO_CLUSTER_NOT_READY;
-}
-
-/* Whether the caller is told the result of the log, without what its version does not know. */
-static bool tells(const struct sim_rpc *rpc, struct proto_str told, const uint8_t *logged, size_t n)
-{
-    struct proto_result r;
-    uint8_t bytes[PROTO_RESULT_MAX];
-    struct proto_writer wanted = proto_writer_over(bytes, sizeof bytes);
-    CHECK(proto_result_get(logged, n, &r, NULL));
-    if (rpc->version == 1 && r.shape == PROTO_SHAPE_settled)
-        r.body.settled.by_option = false;
-    if (rpc->version < PROTO_LEVEL_CREDIT && r.shape == PROTO_SHAPE_balances)
-        r.body.balances.drawn = 0;
-    CHECK(proto_result_put(&wanted, &r));
-    return told.n == wanted.n && memcmp(told.p, bytes, wanted.n) == 0;
 }
 
 static void acknowledge(struct sim_node *n, struct sim_rpc *rpc, unsigned i, uint64_t applied,

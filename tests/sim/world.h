@@ -15,6 +15,7 @@
 #include "ledger/node/node.h"
 #include "tests/sim/consensus.h"
 #include "tests/sim/links.h"
+#include "tests/sim/people_draw.h"
 #include "tests/sim/shadow.h"
 #include "tests/sim/writes.h"
 
@@ -23,6 +24,7 @@ enum {
     SIM_LOG = CONSENSUS_LOG, /* most entries of a run; callers stop before that */
     SIM_COMMANDS = 20000,
     SIM_CALLERS = 6,
+    SIM_ORGS = 1, /* that have money */
     SIM_RPC_COMMANDS = 4,
     SIM_CLOCK_BOUND_MS = 500,
     SIM_LATE_MS = 10, /* before the end of a run: too late to notice that chains have parted */
@@ -243,6 +245,7 @@ enum sim_step {
     SIM_HOLDING,
     SIM_EXTENDING,
     SIM_ENDING,
+    SIM_PEOPLE,
     SIM_CHANGING, /* the operator who adds and removes nodes */
 };
 struct sim_caller {
@@ -312,6 +315,8 @@ struct sim_members {
     X(changes_taken_back)                                                                          \
     X(levels_raised)                                                                               \
     X(keys_revoked)                                                                                \
+    X(people_changes)                                                                              \
+    X(personal_calls)                                                                              \
     X(settled_by_option)                                                                           \
     X(level_refusals)                                                                              \
     X(upgrades)                                                                                    \
@@ -373,6 +378,7 @@ struct sim_world {
     struct sim_command *command; /* by number, from 1 */
     uint32_t commands;
     unsigned org_count;
+    struct people_dice people;
     struct consensus consensus;
     /* truth.c */
     struct core_machine *oracle;
@@ -380,7 +386,7 @@ struct sim_world {
     struct sim_entry truth[SIM_LOG + 1];
     struct proto_hash chain[SIM_LOG + 1];
     int64_t clock_us[SIM_LOG + 1];
-    struct core_balances balance[SIM_LOG + 1][SHADOW_ORGS];
+    struct core_balances balance[SIM_LOG + 1][SIM_ORGS];
     struct {
         const uint8_t *bytes;
         const struct core_item *items;

@@ -1,0 +1,333 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The shadow's commands that write budgets. shadow_rules.c applies them to calls.
+ */
+#include "shadow.h"
+
+#include <stdlib.h>
+
+static unsigned rank_of(unsigned window)
+{
+    return window == PROTO_WINDOW_absolute ? 99 : window;
+}
+
+static bool parent_of(const struct shadow_org *o, const struct shadow_budget *p,
+                      const struct shadow_budget *c)
+{
+    if (p->mode == PROTO_MODE_alert_only || p->limit == PROTO_NO_LIMIT || p->models.n > 0 ||
+        c->limit == PROTO_NO_LIMIT || rank_of(p->window) < rank_of(c->window))
+        return false;
+    if (p->scope == PROTO_SCOPE_org)
+        return c->scope != PROTO_SCOPE_org;
+    return p->scope == PROTO_SCOPE_team && c->scope == PROTO_SCOPE_key &&
+           o->key[c->subject].team == p->subject;
+}
+
+static bool same_thing(const struct shadow_budget *a, const struct shadow_budget *b)
+{
+    return a->scope == b->scope && a->subject == b->subject &&
+           strcmp(a->selector.s, b->selector.s) == 0;
+}
+
+static unsigned in_the_way(const struct shadow_org *o, uint32_t number,
+                           const struct shadow_budget *b, bool narrowed)
+{
+    for (uint32_t i = 1; i <= o->budgets; i++) {
+        const struct shadow_budget *p = &o->budget[i];
+        if (i == number || !p->live)
+            continue;
+        if ((p->limit < b->limit && parent_of(o, p, b)) ||
+            (narrowed && !p->freed && p->limit > b->limit && parent_of(o, b, p)))
+            return i;
+    }
+    return 0;
+}
+
+static unsigned put_refused(const struct shadow_org *o, uint32_t number,
+                            const struct shadow_budget *b, bool same)
+{
+    unsigned siblings = 0;
+    if (b->scope == PROTO_SCOPE_team && (b->subject == 0 || b->subject > o->teams))
+        return PROTO_TEAM_UNKNOWN;
+    if (b->scope == PROTO_SCOPE_key && (b->subject == 0 || b->subject > o->keys))
+        return PROTO_KEY_UNKNOWN;
+    if (b->scope == PROTO_SCOPE_member && b->subject && !shadow_role(o, b->subject))
+        return PROTO_MEMBER_UNKNOWN;
+    for (uint32_t i = 1; i <= o->budgets; i++)
+        siblings += i != number && o->budget[i].live && same_thing(&o->budget[i], b);
+    return !same && siblings >= 8 ? PROTO_QUOTA_EXCEEDED : PROTO_OK;
+}
+
+/* The models that budgets downgrade to, each once; with `b` in the place of the budget `number`. */
+static unsigned downgrades(const struct shadow_org *o, uint32_t number,
+                           const struct shadow_budget *b, const struct shadow_name *name[])
+{
+    unsigned n = 0;
+    for (uint32_t i = 1; i <= o->budgets || i == number; i++) {
+        const struct shadow_budget *at = i == number ? b : &o->budget[i];
+        unsigned k = 0;
+        while (k < n && strcmp(name[k]->s, at->downgrade.s) != 0)
+            k++;
+        if (at->live && !at->freed && at->downgrade.s[0] && k == n)
+            name[n++] = &at->downgrade;
+    }
+    return n;
+}
+
+/* How many names there are then. *changed: they are others than now. */
+static unsigned change_names(const struct shadow_org *o, uint32_t number,
+                             const struct shadow_budget *b, bool *changed)
+{
+    const struct shadow_name *before[SHADOW_BUDGETS], *after[SHADOW_BUDGETS];
+    unsigned n = downgrades(o, 0, NULL, before), m = downgrades(o, number, b, after), same = 0;
+    for (unsigned i = 0; i < n; i++)
+        for (unsigned k = 0; k < m; k++)
+            same += strcmp(before[i]->s, after[k]->s) == 0;
+    *changed = same != n || same != m;
+    return m;
+}
+
+/* The budget's window is another one from now on: the counters of the present window are moved
+ * into it, with all that they hold. Those of windows that are over must not be found in it. */
+static void move_counters(struct shadow *s, unsigned org, uint32_t number)
+{
+    const struct shadow_budget *b = &s->org[org].budget[number];
+    int64_t start_us, end_us;
+    shadow_window(&s->org[org], b->window, shadow_now(s), &start_us, &end_us);
+    for (unsigned i = 0; i < s->counters; i++) {
+        struct shadow_counter *c = &s->counter[i];
+        if (c->org != org || c->budget != number || c->generation != b->generation)
+            continue;
+        bool present = c->start_us != NEVER && c->end_us > shadow_now(s);
+        c->start_us = present ? start_us : NEVER;
+        c->end_us = present ? end_us : c->end_us;
+    }
+}
+
+void shadow_calendar(struct shadow *s, unsigned org)
+{
+    for (uint32_t i = 1; i <= s->org[org].budgets; i++)
+        if (s->org[org].budget[i].live && s->org[org].budget[i].window >= PROTO_WINDOW_daily)
+            move_counters(s, org, i);
+}
+
+/* A budget with one counter keeps it for all of a longer window. One with a counter for each name
+ * forgets the names that are not seen for a month. */
+static void remember(struct shadow *s, unsigned org, uint32_t number)
+{
+    const struct shadow_budget *b = &s->org[org].budget[number];
+    for (unsigned i = 0; i < s->counters && !shadow_wild(b); i++) {
+        struct shadow_counter *c = &s->counter[i];
+        if (c->org == org && c->budget == number && c->generation == b->generation &&
+            c->start_us != NEVER && !shadow_forgotten(s, c))
+            c->used_us = shadow_on_clock(s, c->end_us);
+    }
+}
+
+static bool is_free(const struct shadow *s, const struct shadow_org *o,
+                    const struct shadow_budget *b)
+{
+    return shadow_level(s) >= 2 && b->scope == PROTO_SCOPE_key && b->subject <= o->keys &&
+           o->key[b->subject].revoked;
+}
+
+void shadow_free_revoked(struct shadow *s, unsigned org)
+{
+    struct shadow_org *o = &s->org[org];
+    const struct shadow_name *name[SHADOW_BUDGETS];
+    const unsigned before = downgrades(o, 0, NULL, name);
+    for (uint32_t i = 1; i <= o->budgets; i++)
+        o->budget[i].freed = is_free(s, o, &o->budget[i]);
+    o->rules_version += before - downgrades(o, 0, NULL, name);
+}
+
+static unsigned counted_refused(const struct shadow_budget *b, struct proto_str list)
+{
+    struct proto_reader r = proto_reader_over(list.p, list.n);
+    for (struct proto_counted v; r.p < r.end;) {
+        if (!proto_counted_get(&r, &v) || shadow_wild(b) == (v.name.n == 0))
+            return PROTO_MALFORMED;
+        if (v.amount < 0)
+            return PROTO_AMOUNT_INVALID;
+    }
+    return PROTO_OK;
+}
+
+static void count(struct shadow *s, unsigned org, uint32_t number, const struct proto_budget_put *c)
+{
+    struct proto_reader r = proto_reader_over(c->counted.p, c->counted.n);
+    for (struct proto_counted v; r.p < r.end && proto_counted_get(&r, &v);) {
+        const struct shadow_line l = shadow_line(s, org, number, v.name);
+        if (l.start_us > c->counted_since_us || shadow_spent(&l) >= v.amount ||
+            strcmp(l.instance.s, SHADOW_SHARED) == 0)
+            continue;
+        struct shadow_counter *counter = l.counter ? l.counter : shadow_counter_make(s, org, &l);
+        counter->used_us = shadow_on_clock(s, l.end_us);
+        counter->spent = v.amount - l.ahead;
+        shadow_name_use(s, counter, !l.counter);
+        shadow_name_charge(s, counter);
+        if (!shadow_wild(l.budget) || counter->open > 0)
+            shadow_look(s, counter);
+    }
+}
+
+static int by_text(const void *a, const void *b)
+{
+    return strcmp(a, b);
+}
+
+static struct shadow_patterns patterns_of(const struct proto_budget_put *c)
+{
+    struct shadow_patterns p = {0};
+    for (uint32_t i = 0; i < c->models.n; i++) {
+        const struct shadow_name name = shadow_name_of(c->models.e[i].model);
+        unsigned k = 0;
+        while (k < p.n && strcmp(p.pattern[k], name.s) != 0)
+            k++;
+        memcpy(p.pattern[k], name.s, sizeof p.pattern[k]);
+        p.n += k == p.n;
+    }
+    qsort(p.pattern, p.n, sizeof *p.pattern, by_text);
+    return p;
+}
+
+#define GIVES(field) (c->given >> offsetof(struct proto_budget_put_nth, field) & 1)
+
+/* These streams give no other fields, and scope, subject and selector only together. */
+static struct shadow_budget merged(struct shadow_budget b, const struct shadow_budget *new,
+                                   const struct proto_budget_put *c)
+{
+    b.generation = 1;
+    b.window = GIVES(window) ? new->window : b.window;
+    b.limit = GIVES(limit) ? new->limit : b.limit;
+    b.status = GIVES(status) ? new->status : b.status;
+    b.models = GIVES(models) ? new->models : b.models;
+    if (GIVES(scope)) {
+        b.scope = new->scope;
+        b.subject = new->subject;
+        b.selector = new->selector;
+    }
+    return b;
+}
+
+void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget_put *c,
+                       struct proto_result *r)
+{
+    struct shadow_org *o = &s->org[org];
+    struct shadow_budget b = {.live = true,
+                              .generation = 1,
+                              .subject = c->subject,
+                              .selector = shadow_name_of(c->selector),
+                              .limit = c->limit,
+                              .soft = c->soft_limit,
+                              .scope = c->scope,
+                              .window = c->window,
+                              .mode = c->mode,
+                              .downgrade = shadow_name_of(c->downgrade_to),
+                              .rpm = c->rpm,
+                              .status = c->status ? c->status : 402,
+                              .alerts = c->alerts.n,
+                              .models = patterns_of(c)};
+    bool renamed;
+    memcpy(b.alert_at, c->alerts.p, c->alerts.n);
+    uint32_t number = c->budget ? c->budget : o->budgets + 1;
+    struct shadow_budget *old = NULL;
+    if (c->budget) {
+        old = &o->budget[c->budget < SHADOW_BUDGETS ? c->budget : 0];
+        if (!old->live || c->budget > o->budgets) {
+            shadow_code(r, PROTO_BUDGET_UNKNOWN);
+            return;
+        }
+    }
+    if (old && !c->given && b.models.n == 0) /* its sender may know no models */
+        b.models = old->models;
+    if (old && c->given) {
+        b = merged(*old, &b, c);
+        if (b.soft > b.limit || (b.limit == PROTO_NO_LIMIT && b.mode != PROTO_MODE_throttle) ||
+            (b.scope == PROTO_SCOPE_member && shadow_level(s) < 5)) {
+            shadow_code(r, PROTO_MALFORMED);
+            return;
+        }
+    }
+    if (!old || (!c->given && !shadow_name_is(&old->selector, c->selector)))
+        b.selector = shadow_name_of(shadow_trim(s, c->selector));
+    if (counted_refused(&b, c->counted) != PROTO_OK) {
+        shadow_code(r, counted_refused(&b, c->counted));
+        return;
+    }
+    b.freed = is_free(s, o, &b);
+    bool same = old && same_thing(old, &b) && old->window == b.window;
+    unsigned code = put_refused(o, number, &b, same);
+    if (change_names(o, number, &b, &renamed) > 3 && code == PROTO_OK)
+        code = PROTO_QUOTA_EXCEEDED;
+    if (code != PROTO_OK) {
+        shadow_code(r, code);
+        return;
+    }
+    bool ceiling = b.mode != PROTO_MODE_alert_only && b.limit != PROTO_NO_LIMIT;
+    bool narrowed = ceiling && (!same || b.limit < old->limit ||
+                                old->mode == PROTO_MODE_alert_only || old->models.n > 0);
+    unsigned way = in_the_way(o, number, &b, narrowed);
+    if (way && !c->override) {
+        *r = (struct proto_result){.code = PROTO_LIMIT_EXCEEDS_PARENT, .shape = PROTO_SHAPE_parent};
+        r->body.parent = (struct proto_parent){way, o->budget[way].limit};
+        return;
+    }
+    bool moved = old && same_thing(old, &b) && !same;
+    if (old) {
+        shadow_carry(s, org, number, false);
+        b.generation = old->generation + (same || moved ? 0 : 1);
+    } else if (++o->budgets == SHADOW_BUDGETS) {
+        abort();
+    }
+    o->budget[number] = b;
+    if (moved) {
+        move_counters(s, org, number);
+        remember(s, org, number);
+    }
+    shadow_carry(s, org, number, true);
+    count(s, org, number, c);
+    o->rules_version += renamed;
+    *r = (struct proto_result){.code = PROTO_OK, .shape = PROTO_SHAPE_created};
+    r->flags = way ? PROTO_FLAG_OVERRIDE : 0;
+    r->body.created.number = number;
+}
+
+void shadow_budget_raise(struct shadow *s, unsigned org, const struct proto_budget_raise *c,
+                         struct proto_result *r)
+{
+    struct shadow_org *o = &s->org[org];
+    if (c->budget == 0 || c->budget > o->budgets || !o->budget[c->budget].live) {
+        shadow_code(r, PROTO_BUDGET_UNKNOWN);
+        return;
+    }
+    struct shadow_line l = shadow_line(s, org, c->budget, c->name);
+    bool shared = strcmp(l.instance.s, SHADOW_SHARED) == 0;
+    shadow_code(r, shadow_wild(l.budget) != (c->name.n > 0) ? PROTO_MALFORMED
+                   : shared                                 ? PROTO_QUOTA_EXCEEDED
+                                                            : PROTO_OK);
+    if (r->code == PROTO_OK && shadow_wild(l.budget) && l.budget->scope == PROTO_SCOPE_member &&
+        !shadow_role(o, shadow_member_named(c->name)))
+        shadow_code(r, PROTO_MEMBER_UNKNOWN);
+    if (r->code != PROTO_OK)
+        return;
+    struct shadow_counter *counter = l.counter ? l.counter : shadow_counter_make(s, org, &l);
+    counter->used_us = shadow_on_clock(s, l.end_us);
+    counter->raised = c->amount;
+    shadow_name_use(s, counter, !l.counter);
+}
+
+void shadow_budget_delete(struct shadow *s, unsigned org, uint32_t number, struct proto_result *r)
+{
+    struct shadow_org *o = &s->org[org];
+    if (number == 0 || number > o->budgets || !o->budget[number].live) {
+        shadow_code(r, PROTO_BUDGET_UNKNOWN);
+        return;
+    }
+    static const struct shadow_budget none;
+    bool renamed;
+    (void)change_names(o, number, &none, &renamed);
+    o->rules_version += renamed;
+    shadow_carry(s, org, number, false);
+    o->budget[number].live = false;
+    shadow_code(r, PROTO_OK);
+}

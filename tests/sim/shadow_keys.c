@@ -1,0 +1,199 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The shadow's keys and teams.
+ */
+#include "shadow.h"
+
+#include <stdlib.h>
+
+bool shadow_has_team(const struct shadow_org *o, uint32_t team)
+{
+    return team == 0 || (team <= o->teams && o->team[team].s[0]);
+}
+
+static uint32_t team_of(const struct shadow_org *o, uint32_t user)
+{
+    return shadow_has_team(o, o->people.user[user].team) ? o->people.user[user].team : 0;
+}
+
+unsigned shadow_personal_keys(const struct shadow_org *o, uint32_t user)
+{
+    unsigned n = 0;
+    for (uint32_t i = 1; i <= o->keys; i++)
+        n += o->key[i].user == user && !o->key[i].revoked;
+    return n;
+}
+
+static bool is_stopped(const struct shadow *s, const struct shadow_org *o,
+                       const struct shadow_key *k)
+{
+    const struct shadow_user *u = &o->people.user[k->user];
+    const int64_t days = o->people.key_days ? o->people.key_days : 30;
+    return u->role == PROTO_ROLE_viewer || k->team != team_of(o, k->user) || u->no_rule ||
+           (!proto_hash_none(&u->identity) && s->clock_us >= u->sso_us + days * DAY);
+}
+
+unsigned shadow_key_state(const struct shadow *s, unsigned org, uint32_t key,
+                          const struct shadow_cred *who)
+{
+    const struct shadow_org *o = &s->org[org];
+    const struct shadow_key *k = &o->key[key];
+    if ((who && who->stale && shadow_now(s) >= who->works_until_us) || k->revoked || o->deleted)
+        return PROTO_KEY_REVOKED;
+    if (k->expires_us && shadow_now(s) >= k->expires_us)
+        return PROTO_KEY_EXPIRED;
+    return k->user && is_stopped(s, o, k) ? PROTO_KEY_STOPPED : PROTO_OK;
+}
+
+void shadow_key_revoke(struct shadow *s, unsigned org, uint32_t key)
+{
+    s->org[org].key[key].revoked = true;
+    s->org[org].key[key].binding = (struct shadow_binding){0};
+    shadow_free_revoked(s, org);
+}
+
+struct shadow_cred *shadow_cred_find(struct shadow *s, const struct proto_hash *hash)
+{
+    for (unsigned i = 0; i < s->creds; i++)
+        if (shadow_hash_eq(&s->cred[i].hash, hash))
+            return &s->cred[i];
+    return NULL;
+}
+
+static void add_cred(struct shadow *s, unsigned org, uint32_t key, const struct proto_hash *hash)
+{
+    if (s->creds == SHADOW_CREDS)
+        abort();
+    s->cred[s->creds++] = (struct shadow_cred){.hash = *hash, .org = org, .key = key};
+}
+
+static unsigned may_have_key(const struct shadow_org *o, uint32_t user, uint32_t team)
+{
+    if (!shadow_role(o, user))
+        return PROTO_MEMBER_UNKNOWN;
+    if (shadow_role(o, user) == PROTO_ROLE_viewer || (team && team != team_of(o, user)))
+        return PROTO_FORBIDDEN;
+    return shadow_personal_keys(o, user) < 20 ? PROTO_OK : PROTO_QUOTA_EXCEEDED;
+}
+
+static void key_create(struct shadow *s, unsigned org, const struct shadow_sender *by,
+                       const struct proto_key_create *v, struct proto_result *r)
+{
+    struct shadow_org *o = &s->org[org];
+    const bool personal = v->personal || v->member || by->role == PROTO_ROLE_member;
+    const uint32_t user = v->member ? v->member : personal ? by->user : 0;
+    shadow_code(r, !shadow_has_team(o, v->team) ? PROTO_TEAM_UNKNOWN
+                   : personal                   ? may_have_key(o, user, v->team)
+                                                : PROTO_OK);
+    if (r->code == PROTO_OK && shadow_secret_taken(s, &v->secret))
+        shadow_code(r, PROTO_KEY_EXISTS); /* public parts follow the secret in these streams */
+    if (r->code != PROTO_OK)
+        return;
+    if (o->keys + 1 == SHADOW_KEYS)
+        abort();
+    o->key[++o->keys] = (struct shadow_key){.team = user ? team_of(o, user) : v->team,
+                                            .user = user,
+                                            .only_a = v->models.n > 0,
+                                            .expires_us = v->expires_us,
+                                            .env = shadow_name_of(v->env),
+                                            .label = shadow_name_of(v->label)};
+    const struct proto_budget_put budget = {.scope = PROTO_SCOPE_key,
+                                            .subject = o->keys,
+                                            .window = v->window,
+                                            .limit = v->budget,
+                                            .mode = PROTO_MODE_hard_block,
+                                            .selector = {"", 0},
+                                            .downgrade_to = {"", 0},
+                                            .alerts = {(const char[]){50, 80, 100}, 3}};
+    if (v->window)
+        shadow_budget_put(s, org, &budget, r);
+    if (r->code != PROTO_OK) {
+        o->keys--;
+        return;
+    }
+    add_cred(s, org, o->keys, &v->secret);
+    shadow_created(r, o->keys);
+}
+
+static void key_change(struct shadow *s, unsigned org, const struct proto_command *c,
+                       struct proto_result *r)
+{
+    struct shadow_org *o = &s->org[org];
+    bool rotate = c->head.kind == PROTO_CMD_key_rotate;
+    uint32_t n = rotate ? c->body.key_rotate.key : c->body.key_revoke.key;
+    if (n == 0 || n > o->keys) {
+        shadow_code(r, PROTO_KEY_UNKNOWN);
+    } else if (o->key[n].revoked) {
+        shadow_code(r, PROTO_KEY_REVOKED);
+    } else if (!rotate) {
+        shadow_key_revoke(s, org, n);
+        shadow_code(r, PROTO_OK);
+    } else if (shadow_secret_taken(s, &c->body.key_rotate.secret)) {
+        shadow_code(r, PROTO_KEY_EXISTS);
+    } else {
+        const int64_t overlap_us = c->body.key_rotate.overlap_s * MINUTE / 60;
+        for (struct shadow_cred *old = s->cred; old < s->cred + s->creds; old++) {
+            if (old->org != org || old->key != n)
+                continue;
+            old->works_until_us = old->stale || !overlap_us ? NEVER : shadow_now(s) + overlap_us;
+            old->stale = true;
+        }
+        add_cred(s, org, n, &c->body.key_rotate.secret);
+        shadow_created(r, n);
+    }
+}
+
+static void key_set(struct shadow *s, unsigned org, const struct proto_key_set *c,
+                    struct proto_result *r)
+{
+    struct shadow_org *o = &s->org[org];
+    const bool exists = c->key > 0 && c->key <= o->keys;
+    struct shadow_key *k = &o->key[exists ? c->key : 0];
+    shadow_code(r, !exists ? PROTO_KEY_UNKNOWN : k->revoked ? PROTO_KEY_REVOKED : PROTO_OK);
+    if (r->code != PROTO_OK)
+        return;
+    if (c->given == 0 || c->given & 2)
+        k->label = shadow_name_of(c->label);
+    if (c->given == 0 || c->given & 4)
+        k->env = shadow_name_of(c->env);
+    if (c->given == 0 || c->given & 8)
+        k->expires_us = c->expires_us;
+    if (c->given == 0 || c->given & 16)
+        k->only_a = c->models.n > 0;
+}
+
+/* These streams delete no team that has budgets, limits or rules. */
+static unsigned team_delete(struct shadow_org *o, uint32_t team)
+{
+    if (team == 0 || !shadow_has_team(o, team))
+        return PROTO_TEAM_UNKNOWN;
+    for (uint32_t i = 1; i <= o->keys; i++)
+        if (o->key[i].team == team && !o->key[i].revoked)
+            return PROTO_TEAM_NOT_EMPTY;
+    o->team[team].s[0] = '\0';
+    return PROTO_OK;
+}
+
+void shadow_keys(struct shadow *s, unsigned org, const struct shadow_sender *by,
+                 const struct proto_command *c, struct proto_result *r)
+{
+    struct shadow_org *o = &s->org[org];
+    switch (c->head.kind) {
+    case PROTO_CMD_team_create:
+        shadow_created(r, ++o->teams);
+        if (o->teams == SHADOW_TEAMS)
+            abort();
+        o->team[o->teams] = shadow_name_of(c->body.team_create.name);
+        break;
+    case PROTO_CMD_team_delete:
+        shadow_code(r, team_delete(o, c->body.team_delete.team));
+        break;
+    case PROTO_CMD_key_create:
+        key_create(s, org, by, &c->body.key_create, r);
+        break;
+    case PROTO_CMD_key_set:
+        key_set(s, org, &c->body.key_set, r);
+        break;
+    default:
+        key_change(s, org, c, r);
+    }
+}

@@ -1,0 +1,129 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * What the seeds of core-shadow have reached of feature level 5. A generator that stops reaching a
+ * rule would let the comparison pass for nothing.
+ */
+#include "shadow_world.h"
+
+#include <stdio.h>
+
+static unsigned results[PROTO_CMD_MAX][PROTO_CODE_COUNT];
+
+#define CASES(X)                                                                                   \
+    X(command_below_its_level)                                                                     \
+    X(personal_key_below_its_level)                                                                \
+    X(member_budget_below_its_level)                                                               \
+    X(models_below_their_level)                                                                    \
+    X(right_below_its_level)                                                                       \
+    X(last_owners_leave_in_one_batch)                                                              \
+    X(member_budget_refuses)                                                                       \
+    X(member_budget_throttles)                                                                     \
+    X(narrowed_budget_refuses)                                                                     \
+    X(reserve_tells_what_is_left)
+#define X(name) unsigned name;
+static struct {
+    CASES(X)
+} seen;
+#undef X
+
+#define CODES(kind, ...)                                                                           \
+    {                                                                                              \
+        PROTO_CMD_##kind,                                                                          \
+        {                                                                                          \
+            __VA_ARGS__                                                                            \
+        }                                                                                          \
+    }
+static const struct {
+    unsigned kind;
+    uint8_t code[12]; /* and OK */
+} wanted[] = {
+    CODES(invite_make, PROTO_MALFORMED, PROTO_FORBIDDEN, PROTO_NOT_FRESH, PROTO_VAULT_DIFFERS,
+          PROTO_VAULT_UNSET, PROTO_ORG_DELETED, PROTO_TEAM_UNKNOWN, PROTO_ALREADY_MEMBER,
+          PROTO_INVITE_PENDING, PROTO_KEY_EXISTS, PROTO_QUOTA_EXCEEDED, PROTO_HAS_ORG),
+    CODES(invite_revoke, PROTO_FORBIDDEN, PROTO_NOT_FOUND, PROTO_INVITE_ENDED),
+    CODES(invite_accept, PROTO_INVITE_ENDED, PROTO_HAS_ORG, PROTO_SSO_REQUIRED, PROTO_VAULT_DIFFERS,
+          PROTO_KEY_EXISTS),
+    CODES(member_set, PROTO_FORBIDDEN, PROTO_NOT_FRESH, PROTO_MEMBER_UNKNOWN, PROTO_TEAM_UNKNOWN,
+          PROTO_LAST_OWNER),
+    CODES(member_remove, PROTO_FORBIDDEN, PROTO_NOT_FRESH, PROTO_MEMBER_UNKNOWN, PROTO_LAST_OWNER),
+    CODES(member_leave, PROTO_NOT_FRESH, PROTO_LAST_OWNER),
+    CODES(member_link, PROTO_ORG_DELETED, PROTO_MEMBER_UNKNOWN, PROTO_KEY_EXISTS),
+    CODES(account_set, PROTO_VAULT_DIFFERS, PROTO_LIMIT_REQUESTS),
+    CODES(password_set, PROTO_NOT_FRESH, PROTO_VAULT_DIFFERS, PROTO_SSO_REQUIRED),
+    CODES(sessions_end, PROTO_NOT_FOUND),
+    CODES(people_set, PROTO_NOT_FRESH, PROTO_SSO_REQUIRED),
+    CODES(org_delete, PROTO_FORBIDDEN, PROTO_NOT_FRESH, PROTO_NAME_DIFFERS, PROTO_ORG_DELETED),
+    CODES(link_ask, PROTO_FORBIDDEN, PROTO_NOT_FOUND, PROTO_LIMIT_REQUESTS, PROTO_KEY_EXISTS),
+    CODES(password_use, PROTO_SIGN_IN_FAILED, PROTO_SIGN_IN_BLOCKED, PROTO_SSO_REQUIRED),
+    CODES(sso_use, PROTO_ORG_DELETED, PROTO_HAS_ORG, PROTO_SSO_NO_RULE, PROTO_TEAM_UNKNOWN,
+          PROTO_NOT_FRESH, PROTO_IDENTITY_TAKEN, PROTO_INVITE_ENDED, PROTO_ALREADY_MEMBER,
+          PROTO_NOT_INVITED),
+    CODES(org_found, PROTO_ORG_EXISTS, PROTO_HAS_ORG, PROTO_QUOTA_EXCEEDED),
+    CODES(vault_check, PROTO_VAULT_DIFFERS),
+    CODES(vault_replace, PROTO_FORBIDDEN),
+    CODES(token_create, PROTO_NOT_FRESH),
+    CODES(key_create, PROTO_FORBIDDEN, PROTO_MEMBER_UNKNOWN, PROTO_QUOTA_EXCEEDED),
+    CODES(budget_put, PROTO_MEMBER_UNKNOWN),
+    CODES(budget_raise, PROTO_MEMBER_UNKNOWN),
+    CODES(org_resume, PROTO_ORG_DELETED),
+    CODES(reserve, PROTO_KEY_STOPPED),
+};
+
+static void note_early(const struct proto_command *c)
+{
+    const unsigned kind = c->head.kind;
+    seen.command_below_its_level += kind >= PROTO_CMD_invite_make;
+    seen.personal_key_below_its_level += kind == PROTO_CMD_key_create;
+    seen.right_below_its_level += kind == PROTO_CMD_service_make;
+    if (kind != PROTO_CMD_budget_put)
+        return;
+    seen.member_budget_below_its_level += c->body.budget_put.scope == PROTO_SCOPE_member;
+    seen.models_below_their_level += c->body.budget_put.models.n > 0;
+}
+
+void reach_note(const struct proto_command *c, const struct proto_result *r)
+{
+    static uint64_t left_at; /* the count of commands when a user has left */
+    const struct proto_refused *refused = &r->body.refused;
+    if (shadow_level(&w.shadow) < PROTO_LEVEL_PEOPLE && r->code == PROTO_MALFORMED)
+        note_early(c);
+    if (shadow_level(&w.shadow) < PROTO_LEVEL_PEOPLE || (r->flags & PROTO_FLAG_DUPLICATE))
+        return;
+    results[c->head.kind][r->code]++;
+    if (c->head.kind == PROTO_CMD_member_leave) {
+        seen.last_owners_leave_in_one_batch +=
+            r->code == PROTO_LAST_OWNER && left_at == w.commands - 1 && w.shadow.ordinal > 0;
+        left_at = r->code == PROTO_OK ? w.commands : 0;
+    }
+    if (r->shape == PROTO_SHAPE_refused) {
+        seen.member_budget_refuses += refused->scope == PROTO_SCOPE_member;
+        seen.narrowed_budget_refuses += refused->narrowed;
+    }
+    seen.member_budget_throttles +=
+        r->shape == PROTO_SHAPE_limited && r->body.limited.scope == PROTO_SCOPE_member;
+    seen.reserve_tells_what_is_left += r->shape == PROTO_SHAPE_reserved && r->body.reserved.budget;
+}
+
+static bool tell(const char *what, unsigned n)
+{
+    printf(" %s %u%s", what, n, n > 0 ? "" : " (NOT REACHED)");
+    return n > 0;
+}
+
+bool reach_report(void)
+{
+    bool all = true;
+    for (size_t i = 0; i < sizeof wanted / sizeof *wanted; i++) {
+        const unsigned *n = results[wanted[i].kind];
+        printf("%s:", proto_command_name(wanted[i].kind));
+        all &= tell("OK", n[PROTO_OK]);
+        for (size_t k = 0; k < sizeof wanted[i].code && wanted[i].code[k]; k++)
+            all &= tell(proto_code_name(wanted[i].code[k]), n[wanted[i].code[k]]);
+        putchar('\n');
+    }
+    printf("cases:");
+#define X(name) all &= tell(#name, seen.name);
+    CASES(X)
+#undef X
+    putchar('\n');
+    return all;
+}

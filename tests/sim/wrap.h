@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Defines what the linker calls instead of NAME. CMakeLists.txt must list the name.
+ */
+#ifndef HOLDFAST_TESTS_SIM_WRAP_H
+#define HOLDFAST_TESTS_SIM_WRAP_H
+
+#define WRAP(result, name, ...)                                                                    \
+    result __real_##name(__VA_ARGS__);                                                             \
+    result __wrap_##name(__VA_ARGS__);                                                             \
+    result __wrap_##name(__VA_ARGS__)
+
+#endif
