@@ -13,7 +13,8 @@
 
 #include <stdarg.h>
 #include <stdio.h>
-#include <strings.h>
+#include <stdlib.h>
+#include <utf8proc.h>
 
 /* The first ones are asked once, in this order. */
 enum stage { RIGHT, SENDER, SETTINGS, TEAMS, COURIER, CHECKING, MEMBER, PENDING, SENDING, OVER };
@@ -126,6 +127,17 @@ static bool check_role(struct admin_import *im)
     return true;
 }
 
+/* The same for all letter cases, and for both ways to write an accent. */
+static const char *folded(struct admin_import *im, struct proto_str name)
+{
+    uint8_t *text = NULL;
+    (void)utf8proc_map((const uint8_t *)name.p, name.n, &text,
+                       UTF8PROC_COMPOSE | UTF8PROC_CASEFOLD);
+    const char *kept = admin_text(yyjson_mut_strcpy(im->reader->doc, (char *)text)).p;
+    free(text);
+    return kept;
+}
+
 /* Letter case counts only if several teams have the name. */
 static bool check_team(struct admin_import *im)
 {
@@ -135,12 +147,12 @@ static bool check_team(struct admin_import *im)
     size_t i, n;
     if (typed[0] == '\0')
         return true;
+    const char *wanted = folded(im, proto_str_of(typed));
     yyjson_mut_arr_foreach(im->teams, i, n, team)
     {
-        const char *name = yyjson_mut_get_str(yyjson_mut_arr_get_first(team));
-        if (strcasecmp(name, typed) != 0)
+        if (!yyjson_mut_equals_str(yyjson_mut_arr_get(team, 1), wanted))
             continue;
-        const bool exact = strcmp(name, typed) == 0;
+        const bool exact = yyjson_mut_equals_str(yyjson_mut_arr_get_first(team), typed);
         found[exact] = team;
         hits[exact]++;
     }
@@ -199,6 +211,7 @@ static void see_team(struct admin_import *im, const struct proto_team_row *t)
         return;
     yyjson_mut_val *team = yyjson_mut_arr_add_arr(doc, im->teams);
     yyjson_mut_arr_add_strncpy(doc, team, name.p, name.n);
+    yyjson_mut_arr_add_str(doc, team, folded(im, name));
     yyjson_mut_arr_add_uint(doc, team, t->team);
 }
 

@@ -31,7 +31,8 @@ struct admin_import {
     struct proto_command *command;
     void (*new_id)(struct proto_uuid *);
     struct proto_query query;
-    yyjson_mut_val *out, *rows, *teams;
+    yyjson_mut_val *out, *rows;
+    yyjson_mut_val *teams; /* [[name, folded name, number], ...] */
     unsigned stage;
     yyjson_mut_arr_iter iterator;
     yyjson_mut_val *row; /* that the last step is about */

@@ -117,7 +117,7 @@ test('F34_each_row_of_a_file_has_its_verdict_and_a_second_sending_mails_nobody',
     await org.ctl('team', 'create', '--name', 'Büro');
     await invite(owner, 'pending@bulk.example.com');
     const admin = await join(cluster, 'bulk', 'admin@bulk.example.com', 'admin');
-    const csv = ['Name;Team;E-Mail;Role', '"Lee; Ann";büro;Ann@bulk.example.com;Viewer', ';;;', 'Bob;;bob@bulk.example.com;',
+    const csv = ['Name;Team;E-Mail;Role', '"Lee; Ann";BÜRO;Ann@bulk.example.com;Viewer', ';;;', 'Bob;;bob@bulk.example.com;',
         'bad;;bob.example.com;', 'role;;c@bulk.example.com;boss', 'team;Sales;d@bulk.example.com;', 'high;;e@bulk.example.com;owner',
         'same;;bob@bulk.example.com;member', 'other;;bob@bulk.example.com;admin', 'member;;owner@bulk.example.com;',
         'pending;;pending@bulk.example.com;', 'has an org;;owner@taken.example.com;'].join('\r\n');
