@@ -33,13 +33,13 @@ void invitation_write(struct letter *l, const struct proto_item_row *r, const st
 
     struct letter_note *n = letter_begin(l);
     if (name[0] != '\0')
-        snprintf(l->title, sizeof l->title, "%s invites you to %s on Holdfast", name, org);
+        (void)snprintf(l->title, sizeof l->title, "%s invites you to %s on Holdfast", name, org);
     else
-        snprintf(l->title, sizeof l->title, "You are invited to %s on Holdfast", org);
-    snprintf(n->text, sizeof n->text,
-             "%s uses Holdfast for its keys and budgets for language models. Accept this "
-             "invitation to get your account.",
-             org);
+        (void)snprintf(l->title, sizeof l->title, "You are invited to %s on Holdfast", org);
+    (void)snprintf(n->text, sizeof n->text,
+                   "%s uses Holdfast for its keys and budgets for language models. Accept this "
+                   "invitation to get your account.",
+                   org);
     letter_fact(n, "Organisation", "%s", org);
     if (by_user && name[0] != '\0')
         letter_fact(n, "Invited by", "%s (%s)", name, address);
@@ -50,9 +50,9 @@ void invitation_write(struct letter *l, const struct proto_item_row *r, const st
 
     vault_link(vault, &r->seed, secret);
     l->button = "Accept the invitation";
-    snprintf(l->link, sizeof l->link, "%s/#/invite/%s", url, secret);
+    (void)snprintf(l->link, sizeof l->link, "%s/#/invite/%s", url, secret);
     explicit_bzero(secret, sizeof secret);
-    snprintf(
+    (void)snprintf(
         l->sender, sizeof l->sender,
         "The link works once, for whoever opens it, so do not forward this mail. If you expect "
         "no invitation, do nothing.");

@@ -60,9 +60,10 @@ static int attempt(struct smtp_mail *m)
 {
     const struct courier_config *c = m->config;
     char from[FIELD_TEXT], to[FIELD_TEXT], message[FIELD_TEXT], date[DATE_TEXT];
-    snprintf(from, sizeof from, "From: %s", c->from);
-    snprintf(to, sizeof to, "To: %s", m->to);
-    snprintf(message, sizeof message, "Message-ID: <%s%s>", m->id, strchr(c->from_address, '@'));
+    (void)snprintf(from, sizeof from, "From: %s", c->from);
+    (void)snprintf(to, sizeof to, "To: %s", m->to);
+    (void)snprintf(message, sizeof message, "Message-ID: <%s%s>", m->id,
+                   strchr(c->from_address, '@'));
     date_field(date);
     const struct fetch_mail_request request = {
         .server = c->smtp,

@@ -130,9 +130,9 @@ static bool check_role(struct admin_import *im)
 /* The same for all letter cases, and for both ways to write an accent. */
 static const char *folded(struct admin_import *im, struct proto_str name)
 {
-    uint8_t *text = NULL;
-    (void)utf8proc_map((const uint8_t *)name.p, name.n, &text,
-                       UTF8PROC_COMPOSE | UTF8PROC_CASEFOLD);
+    char ended[2 * PROTO_NAME_MAX];
+    (void)snprintf(ended, sizeof ended, "%.*s", (int)name.n, name.p);
+    uint8_t *text = utf8proc_NFKC_Casefold((const uint8_t *)ended);
     const char *kept = admin_text(yyjson_mut_strcpy(im->reader->doc, (char *)text)).p;
     free(text);
     return kept;

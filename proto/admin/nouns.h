@@ -73,7 +73,7 @@ void admin_make_secret(struct admin_reader *r,
 extern const struct admin_field admin_budget_put[];
 bool admin_budget_complete(struct admin_reader *r, void *body);
 /* outbox.c */
-void admin_outbox_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to, struct proto_item_row i);
+struct proto_item_row admin_outbox_shown(struct proto_item_row i);
 /* invite.c */
 extern const struct admin_field admin_invite_make[];
 bool admin_invite_complete(struct admin_reader *r, void *body);

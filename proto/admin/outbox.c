@@ -5,7 +5,7 @@
 
 #include "proto/alert.h"
 
-/* admin_outbox_write_row makes the state. */
+/* Of a row as admin_outbox_shown gives it. */
 static const struct admin_field row[] = {
     ADMIN_COLUMN(item_row, item, NUMBER),
     ADMIN(item_row, "alert", kind, NAMED, NULL, .name_of = proto_alert_name),
@@ -13,27 +13,22 @@ static const struct admin_field row[] = {
     ADMIN(item_row, "kind", channel_kind, NAMED, NULL, .name_of = proto_channel_name,
           .detail = true),
     ADMIN(item_row, "to", hint, TEXT, NULL),
-    ADMIN_ASIDE("state", TEXT, NULL),
+    ADMIN(item_row, "state", name, TEXT, NULL),
     ADMIN_COLUMN(item_row, attempts, NUMBER),
     ADMIN(item_row, "next_attempt", due_us, TIME, NULL),
     ADMIN(item_row, "why", note, TEXT, NULL),
     {0}};
 
-void admin_outbox_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to, struct proto_item_row i)
+struct proto_item_row admin_outbox_shown(struct proto_item_row i)
 {
-    const char *state = i.dead ? "dead" : i.attempts > 0 ? "failed" : "waiting";
+    i.name = proto_str_of(i.dead ? "dead" : i.attempts > 0 ? "failed" : "waiting");
     if (i.channel_label.n > 0)
         i.hint = i.channel_label;
     if (i.dead)
         i.due_us = 0;
     else if (i.attempts == 0)
         i.note = proto_str_of("no edge with a [courier] section has taken it yet");
-    for (const struct admin_field *f = row; f->name; f++) {
-        if (f->aside)
-            yyjson_mut_obj_add_str(doc, to, f->name, state);
-        else
-            admin_write(doc, to, f, &i);
-    }
+    return i;
 }
 
 static const struct admin_field retry[] = {

@@ -136,15 +136,11 @@ static const char *const heads[COLUMNS][24] = {
 /* "E-Mail Address (required)" is "emailaddress". */
 static void head_word(const char *cell, char word[HEAD_MAX])
 {
-    uint8_t *plain = NULL;
+    uint8_t *plain = strlen(cell) < HEAD_MAX ? utf8proc_NFKD((const uint8_t *)cell) : NULL;
     size_t n = 0;
-    if (strlen(cell) < HEAD_MAX)
-        (void)utf8proc_map((const uint8_t *)cell, 0, &plain,
-                           UTF8PROC_NULLTERM | UTF8PROC_DECOMPOSE | UTF8PROC_COMPAT |
-                               UTF8PROC_STRIPMARK | UTF8PROC_CASEFOLD);
     for (const uint8_t *p = plain; p && *p && *p != '(' && *p != '[' && n + 1 < HEAD_MAX; p++)
         if (isalnum(*p) || *p == '@')
-            word[n++] = (char)*p;
+            word[n++] = (char)tolower(*p);
     word[n] = '\0';
     free(plain);
 }
@@ -194,7 +190,8 @@ static void find_columns(struct grid *g)
     yyjson_mut_val *row;
     yyjson_mut_arr_foreach(g->rows, i, n, row)
     {
-        if (g->column[EMAIL] != 0 || (at = first_address(row)) != 0)
+        at = first_address(row);
+        if (g->column[EMAIL] != 0 || at != 0)
             break;
         if (i < TOP_MAX && read_head(g, row))
             g->skipped = i + 1;

@@ -206,7 +206,8 @@ const char *admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to,
 {
     bool opened = true;
     if (op->query == PROTO_QUERY_items) {
-        admin_outbox_write_row(doc, to, row->items);
+        const struct proto_item_row shown = admin_outbox_shown(row->items);
+        admin_write_fields(doc, to, op->row, &shown, vault);
         return NULL;
     }
     if (op->query == PROTO_QUERY_prices) {
