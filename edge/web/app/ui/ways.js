@@ -66,6 +66,7 @@ export function enter(to = '#/') {
 
 /** Loads the sign-in page anew, so that nothing of the session stays in memory. The page shows the note. */
 export function leave(note = '') {
+    sessionStorage.clear();
     sessionStorage.setItem('farewell', note);
     location.replace('/');
 }
