@@ -33,6 +33,6 @@ export async function ssoPage() {
     if (!failure) {
         return arrive(from);
     }
-    return sheet('SSO did not sign you in', failure,
+    return sheet('Sign-in failed', failure,
         sheetFoot(from === 'again' ? h('p.muted', 'Close this tab to try again.') : h('a', { href: from }, BACK[from] ?? 'Back to sign in')));
 }
