@@ -29,7 +29,7 @@ export const ROLE_MAY = {
     owner: 'Manages everything, and can delete the organisation.',
 };
 
-// Below feature level 5 the ledger tells only the role.
+// A ledger node that is not upgraded yet tells only the role.
 const OF_VIEWER = ['read', 'audit', 'export'];
 const OF_ADMIN = [...OF_VIEWER, 'keys', 'manage', 'access'];
 
