@@ -7,7 +7,6 @@ import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
 import test, { after } from 'node:test';
 import * as tls from 'node:tls';
-import Ajv2020 from 'ajv/dist/2020.js';
 import { Validator } from '@seriousme/openapi-schema-validator';
 import { Admin } from './lib/admin.mjs';
 import { Cluster } from './lib/cluster.mjs';
@@ -31,128 +30,59 @@ async function found(name) {
 }
 const call = async (key, user) => (await post(cluster.edgeUrl(1), key.api_key, chat('flat', { user }))).status;
 
-// Who may, in the own org: o(perator), a(dmin), v(iewer), k(ey). Typed from docs/admin-api.md, not
-// taken from the program. Then a request that gets as far as the ledger.
+// The fields that each change needs. Who may send it is in rights.test.mjs.
 const hold = '01943f2e-8c1a-7b3d-9f00-4d2a6c81e5b7';
-const RIGHTS = {
-    'org/create': ['o', { name: 'new' }],
-    'org/list': ['o'],
-    'org/show': ['oav'],
-    'org/set': ['o', { fee_ppm: 0 }],
-    'org/pause': ['oa'],
-    'org/resume': ['oa'],
-    'org/delete': ['o', { confirm: 'not its name' }],
-    'settings/show': ['oav'],
-    'settings/set': ['oa', { invite_days: 3 }],
-    'member/invite': ['oa', { email: 'ann@example.com' }],
-    'member/list': ['oav'],
-    'member/show': ['oav', { member: 9 }],
-    'member/set': ['oa', { member: 9, role: 'viewer' }],
-    'member/remove': ['oa', { member: 9 }],
-    'member/link': ['', { member: 9 }],
-    'invite/list': ['oa'],
-    'invite/revoke': ['oa', { invite: 9 }],
-    'account/set': ['', { name: 'Ann' }],
-    'account/sessions': [''],
-    'account/end': [''],
-    'account/leave': [''],
-    'team/create': ['oa', { name: 't' }],
-    'team/list': ['oav'],
-    'team/delete': ['oa', { team: 1 }],
-    'key/create': ['oa'],
-    'key/list': ['oavk'],
-    'key/set': ['oa', { key: 1, env: 'dev' }],
-    'key/rotate': ['oa', { key: 2, overlap: '1h' }],
-    'key/revoke': ['oa', { key: 2 }],
-    'customer/block': ['oa', { name: 'ann' }],
-    'customer/list': ['oav'],
-    'customer/unblock': ['oa', { name: 'ann' }],
-    'deposit': ['o', { amount: '1' }],
-    'grant': ['o', { amount: '1' }],
-    'refund': ['o', { amount: '1' }],
-    'chargeback': ['o', { amount: '1' }],
-    'adjust': ['o', { hold, amount: '1' }],
-    'budget/put': ['oa', { scope: 'org', limit: '50', alert_at: [50] }],
-    'budget/list': ['oavk'],
-    'budget/show': ['oavk', { budget: '#1' }],
-    'budget/raise': ['oa', { budget: 1, by: '1' }],
-    'budget/delete': ['oa', { budget: 2 }],
-    'limit/put': ['oa', { scope: 'org', rpm: 5 }],
-    'limit/list': ['oav'],
-    'limit/delete': ['oa', { scope: 'org' }],
-    'guardrail/put': ['oa', { name: 'g', pii: 'flag' }],
-    'guardrail/list': ['oav'],
-    'guardrail/show': ['oav', { name: 'g' }],
-    'guardrail/bind': ['oa', { name: 'g', scope: 'org' }],
-    'guardrail/bindings': ['oav'],
-    'guardrail/unbind': ['oa', { scope: 'org' }],
-    'guardrail/delete': ['oa', { name: 'g' }],
-    'prompt/put': ['oa', { scope: 'org', text: 'Be brief.' }],
-    'prompt/list': ['oav'],
-    'prompt/delete': ['oa', { scope: 'org' }],
-    'price/list': ['oavk'],
-    'price/active': ['oavk'],
-    'hold/list': ['oav'],
-    'hold/end': ['o', { hold, charge: '0' }],
-    'channel/put': ['oa', { kind: 'webhook', to: 'https://example.com/x' }],
-    'channel/list': ['oav'],
-    'channel/test': ['oa', { channel: 1 }],
-    'channel/confirm': ['oa', { channel: 99, code: 'x' }],
-    'channel/delete': ['oa', { channel: 1 }],
-    'alert/list': ['oav'],
-    'outbox/list': ['oav'],
-    'outbox/retry': ['oa', {}],
-    'token/create': ['o', { label: 'more' }],
-    'token/list': ['oa'],
-    'token/revoke': ['oa', { token: 3 }],
-    'service/list': ['o'],
-    'service/revoke': ['o', { service: 1 }],
-    'usage': ['oavk'],
-    'calls': ['oavk'],
-    'facts': ['oav'],
-    'live': ['oav'],
-    'gaps': ['oav'],
-    'audit': ['oav'],
-    'refusals': ['oav'],
-    'whoami': ['oavk'],
+const NEEDED = {
+    'org/create': { name: 'new' },
+    'org/set': { fee_ppm: 0 },
+    'org/delete': { confirm: 'not its name' },
+    'settings/set': { invite_days: 3 },
+    'member/invite': { email: 'ann@example.com' },
+    'member/set': { member: 9, role: 'viewer' },
+    'member/remove': { member: 9 },
+    'member/link': { member: 9 },
+    'invite/revoke': { invite: 9 },
+    'account/set': { name: 'Ann' },
+    'team/create': { name: 't' },
+    'team/delete': { team: 1 },
+    'key/set': { key: 1, env: 'dev' },
+    'key/rotate': { key: 2, overlap: '1h' },
+    'key/revoke': { key: 2 },
+    'customer/block': { name: 'ann' },
+    'customer/unblock': { name: 'ann' },
+    'deposit': { amount: '1' },
+    'grant': { amount: '1' },
+    'refund': { amount: '1' },
+    'chargeback': { amount: '1' },
+    'adjust': { hold, amount: '1' },
+    'budget/put': { scope: 'org', limit: '50', alert_at: [50] },
+    'budget/raise': { budget: 1, by: '1' },
+    'budget/delete': { budget: 2 },
+    'limit/put': { scope: 'org', rpm: 5 },
+    'limit/delete': { scope: 'org' },
+    'guardrail/put': { name: 'g', pii: 'flag' },
+    'guardrail/bind': { name: 'g', scope: 'org' },
+    'guardrail/unbind': { scope: 'org' },
+    'guardrail/delete': { name: 'g' },
+    'prompt/put': { scope: 'org', text: 'Be brief.' },
+    'prompt/delete': { scope: 'org' },
+    'hold/end': { hold, charge: '0' },
+    'channel/put': { kind: 'webhook', to: 'https://example.com/x' },
+    'channel/test': { channel: 1 },
+    'channel/confirm': { channel: 99, code: 'x' },
+    'channel/delete': { channel: 1 },
+    'token/create': { label: 'more' },
+    'token/revoke': { token: 3 },
+    'service/revoke': { service: 1 },
 };
 const operations = Object.fromEntries(Object.entries(document.paths)
     .map(([path, { get, post: change }]) => [path.slice('/admin/v1/'.length), get ?? change])
     .filter(([, operation]) => operation['x-roles']));
 
-test('F36_every_operation_for_every_role_in_its_own_and_another_org', async () => {
-    assert.deepEqual(Object.keys(RIGHTS).sort(), Object.keys(operations).sort());
-    const ajv = new Ajv2020({ strict: false });
+test('F36_another_org_answers_like_one_that_never_was', async () => {
     const [own, other] = [await found('own'), await found('other')];
-    const viewer = (await operator.ok('token/create?org=own', { label: 'finance', role: 'viewer' })).admin_token;
-    const senders = [
-        ['o', operator], ['a', own.admin], ['a', await nobody.session(own.token)],
-        ['v', nobody.bearer(viewer)], ['v', await nobody.session((await own.tenant.ctl('web', '--role', 'viewer')).link)],
-        ['k', nobody.bearer((await own.admin.ok('key/create', { budget: '5' })).api_key)],
-        ['-', nobody], ['-', nobody.bearer(`${own.token}x`)], ['-', nobody.bearer(cluster.operatorToken())],
-    ];
-    const untouched = await other.admin.ok('audit');
-    for (const [path, [may, fields = {}]] of Object.entries(RIGHTS)) {
-        const { requestBody, responses, 'x-roles': told } = operations[path];
-        if (!['org/set', 'token/create'].includes(path)) { // these depend on the request
-            assert.equal(told.map((role) => role[0]).join(''), may, path);
-        }
-        const fits = ajv.compile({ ...responses[200].content['application/json'].schema, components: document.components });
-        const send = (who, org) => (requestBody ? who.send(`${path}?org=${org}`, fields)
-            : who.send(`${path}?${new URLSearchParams({ org, ...fields })}`));
-        for (const [role, who] of senders) {
-            const refused = role === '-' ? 401 : 403;
-            const { status, json, text } = await send(who, own.org);
-            assert.ok((may.includes(role) ? [200, 404, 409] : [refused]).includes(status), `${role} ${path}: ${status} ${text}`);
-            assert.ok(status !== 200 || fits(json), `${path}: ${ajv.errorsText(fits.errors)}`);
-            if ('avk'.includes(role) && path !== 'whoami' && !path.startsWith('price/')) {
-                assert.equal((await send(who, other.org)).code, 'FORBIDDEN', `${role} ${path} of another org`);
-            }
-        }
-    }
     const answers = await Promise.all([other.org, hold, 'other', 'never'].map((org) => own.admin.send(`key/list?org=${org}`)));
-    assert.equal(new Set(answers.map((one) => one.text)).size, 1, 'another org answers like one that never was');
-    assert.deepEqual(await other.admin.ok('audit'), untouched);
+    assert.deepEqual([answers[0].code, new Set(answers.map((one) => one.text)).size], ['FORBIDDEN', 1]);
 });
 
 test('F36_an_admin_changes_none_of_the_operators_terms', async () => {
@@ -284,7 +214,7 @@ test('F47_wrong_requests_are_refused_with_a_reason', async () => {
     for (const [path, { requestBody }] of Object.entries(operations)) {
         for (const name of Object.keys(requestBody?.content['application/json'].schema.properties ?? {})) {
             await Promise.all([null, [0, 'x'], -1.5].map(async (value) => {
-                const { json } = await admin.send(path, { ...RIGHTS[path][1], [name]: value });
+                const { json } = await admin.send(path, { ...NEEDED[path], [name]: value });
                 assert.equal(json.error?.field, name, `${path} ${name}: ${value}`);
             }));
         }

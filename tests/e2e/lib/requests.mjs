@@ -1,0 +1,255 @@
+// SPDX-License-Identifier: Apache-2.0
+// A well-formed request for each row of the matrix of rights. Who may send it is in rights.test.mjs.
+import { randomBytes } from 'node:crypto';
+import { ABSOLUTE, DOLLAR, SCOPE_ORG } from './cast.mjs';
+import { ROLE, credential, named, sha256, uuidText, word } from './port.mjs';
+import { until } from './wait.mjs';
+import { bytesOf, encode } from './wire.mjs';
+
+/**
+ * The name of a request begins with its kind of command or query, if it has one.
+ * @typedef {object} Request
+ * @property {string} [route] under /admin/v1
+ * @property {(cast: Cast) => Promise<object>} [prepare] makes what the request is about: `it`
+ * @property {object|Fields} [body] at the ledger's port. Default: `it`
+ * @property {object|Fields} [http] at the route. Default: the same
+ * @property {boolean} [noOrg] it names no org
+ * @property {boolean} [newOrg] it names the org that it makes
+ * @property {boolean} [alone] the leader takes only one at a time
+ * @property {boolean} [asToken] the route takes the credential as the field `token`
+ * @property {boolean} [last] nothing more can be done in the org afterwards
+ * @property {string} [gets] the code that those get who may send it, if it cannot succeed here
+ * @typedef {(on: {cast: Cast, it: object, me: string}) => object} Fields me: the sender's name
+ */
+
+const SCOPE_TEAM = 2;
+const secret = () => sha256(credential('wb'));
+const email = () => `${word()}@example.com`;
+const money = (route) => ({ route, body: { amount: DOLLAR }, http: { amount: '1' } });
+const org = { scope: SCOPE_ORG };
+const making = (kind, field, body) => async (cast) => ({ [field]: await cast.make(kind, body(cast)) });
+
+const newKey = (more = () => ({})) => (on) => ({ ...named(credential('sk')), ...more(on) });
+const ownKey = ({ cast, it, me }) => ({ key: cast.key[me] ?? it.key });
+const keyOfAnother = async (cast) => ({ key: await cast.make('key_create', { ...named(credential('sk')), member: await cast.join('member') }) });
+const sharedKey = making('key_create', 'key', newKey());
+const rotation = (key) => ({ route: 'key/rotate', body: newKey(key), http: key });
+const ownNumber = ({ cast, me }) => (me === 'personal key' ? 2 : cast.key['shared key']);
+
+const budget = { ...org, window: ABSOLUTE, limit: 90 * DOLLAR, mode: 1, status: 402 };
+const aBudget = making('budget_put', 'budget', () => budget);
+const aGuardrail = async (cast) => {
+    const it = { name: word() };
+    await cast.make('guardrail_put', it);
+    return it;
+};
+const bound = async (cast) => void await cast.make('guardrail_bind', { ...org, ...await aGuardrail(cast) });
+const channel = () => ({ kind: 4, label: word(), hint: 'example.com', sealed: randomBytes(60) });
+const aChannel = making('channel_put', 'channel', channel);
+
+const reserve = (token) => ({ token, ttl_us: 600e6, candidates: [{ amount: 1000 }] });
+async function aHold(cast, cred = cast.cred['shared key']) {
+    const it = { hold: cast.port.newId(), token: randomBytes(32) };
+    await cast.port.all([['reserve', { cred, id: it.hold }, reserve(it.token)]]);
+    return it;
+}
+async function aCharge(cast) {
+    const it = await aHold(cast);
+    await cast.make('settle', { ...it, source: 1, cost: 1000 });
+    return { hold: it.hold, amount: 1000 };
+}
+async function aStuckHold(cast) {
+    const text = credential('sk');
+    const key = await cast.make('key_create', named(text));
+    const { hold } = await aHold(cast, text);
+    await cast.make('key_revoke', { key });
+    return { hold };
+}
+const ofHold = (kind, more) => ({
+    [`${kind} with the hold's token`]: { prepare: aHold, body: ({ it }) => ({ ...it, ...more }) },
+    [`${kind} with another token`]: { prepare: aHold, body: ({ it }) => ({ ...it, ...more, token: randomBytes(32) }) },
+});
+
+const aUser = (role) => async (cast) => ({ member: await cast.join(role) });
+const bySso = (cast, role, session = credential('wb')) =>
+    ({ ...cast.port.person(), identity: randomBytes(32), role_rules: true, role: ROLE[role], secret: sha256(session) });
+const forRoles = (request) => Object.assign({}, ...['member', 'admin', 'owner'].map(request));
+const lease = ({ cast }) => ({ cluster: bytesOf(cast.port.cluster.made.cluster), holder: 7, ttl_us: 600e6 });
+async function timeAhead(cast) {
+    cast.port.clock.set(Date.now() + 120e3);
+    await cast.make('team_create', { name: word() });
+    cast.port.clock.set(Date.now());
+}
+async function ssoOnly(cast) {
+    const session = credential('wb');
+    await cast.port.all([['sso_use', { cred: cast.site.people, org: cast.org }, bySso(cast, 'admin', session)]]);
+    await cast.port.all([['people_set', { cred: session }, { sso_only: true }]]);
+}
+const list = (route, more) => ({ route, ...more });
+const cluster = (body, gets) => ({ noOrg: true, body, gets });
+
+/** @type {Record<string, Request>} */
+export const REQUESTS = {
+    genesis: cluster(() => ({ cluster: randomBytes(16), machine: 1, seed: randomBytes(32), operator_hash: randomBytes(32) })),
+    feature_level: cluster({ level: 5 }, 'VERSION_CONFLICT'),
+    cluster_transfer: cluster({ node: 1 }),
+    cluster_add: { ...cluster(({ cast }) => ({ node: 2, address: cast.site.nowhere })), alone: true },
+    cluster_remove: { ...cluster({ node: 2 }), alone: true,
+        prepare: ({ port }) => until('node 2 to be added', async () => (await port.batch([['cluster_remove', {}, { node: 2 }]]))[0].code !== 'CLUSTER_NOT_READY') },
+    cluster_set_time: { ...cluster(() => ({ time_us: Date.now() * 1000 })), prepare: timeAhead },
+    operator_rotate: cluster(({ cast }) => ({ secret: sha256(cast.site.operator) }), 'KEY_EXISTS'),
+    price_import: cluster({ version: 9, first: 1, count: 1, rows: encode(['m', 0, 0, []]) }, 'VERSION_CONFLICT'),
+    vault_check: cluster(({ cast }) => ({ vault: cast.port.vault })),
+    vault_replace: cluster(({ cast }) => ({ vault: cast.port.vault })),
+    service_make: cluster(() => ({ name: word(), rights: 1, secret: secret() })),
+    service_revoke: { route: 'service/revoke', noOrg: true,
+        prepare: async ({ port, site }) => ({ service: (await port.all([['service_make', { cred: site.operator }, { name: word(), rights: 1, secret: secret() }]]))[0] }) },
+    services: list('service/list', { noOrg: true }),
+    totals: { noOrg: true },
+    courier: {},
+    prices: list('price/list', { noOrg: true }),
+    'price/active': list('price/active', { noOrg: true }),
+    whoami: list('whoami', { noOrg: true }),
+
+    org_create: { route: 'org/create', noOrg: true, newOrg: true, body: () => ({ name: word() }) },
+    'orgs of the cluster': list('org/list', { noOrg: true }),
+    orgs: list('org/show'),
+    org_set: { route: 'org/set', body: { fee_ppm: 5 } },
+    'org_set of low_balance': { route: 'org/set', body: { low_balance: DOLLAR }, http: { low_balance: '1' } },
+    org_pause: { route: 'org/pause' },
+    org_resume: { route: 'org/resume', prepare: async (cast) => void await cast.port.all([['org_pause', { cred: cast.cred.maker }]]) },
+    'org_resume after the operator\'s pause': { route: 'org/resume', prepare: async (cast) => void await cast.make('org_pause') },
+    org_open: { gets: 'ORG_EXISTS' }, // the cast has opened it
+    calendar: {},
+    org_delete: { route: 'org/delete', last: true, body: ({ cast }) => ({ name: cast.name }), http: ({ cast }) => ({ confirm: cast.name }) },
+    people: list('settings/show'),
+    people_set: { route: 'settings/set', body: { invite_days: 3 } },
+    'people_set that turns sso_only on': { route: 'settings/set', body: { sso_only: true }, gets: 'SSO_REQUIRED' },
+    'people_set that turns sso_only off': { route: 'settings/set', prepare: ssoOnly, body: { sso_only: false } },
+    audit: list('audit'),
+    'audit of the cluster': { noOrg: true },
+    refusals: list('refusals'),
+
+    ...Object.fromEntries(['deposit', 'grant', 'refund', 'chargeback'].map((kind) => [kind, money(kind)])),
+    adjust: { route: 'adjust', prepare: aCharge, http: ({ it }) => ({ hold: uuidText(it.hold), amount: '0.000001' }) },
+    hold_end: { route: 'hold/end', prepare: aStuckHold, http: ({ it }) => ({ hold: uuidText(it.hold), charge: '0' }) },
+    holds: list('hold/list'),
+    reserve: { body: () => reserve(randomBytes(32)) },
+    tally: { body: { calls: 1, status: 400 } },
+    rules: {},
+    ...ofHold('settle', { source: 1, cost: 1 }),
+    ...ofHold('release'),
+    ...ofHold('extend', { ttl_us: 700e6 }),
+
+    team_create: { route: 'team/create', body: () => ({ name: word() }) },
+    team_delete: { route: 'team/delete', prepare: making('team_create', 'team', () => ({ name: word() })) },
+    teams: list('team/list'),
+    keys: list('key/list'),
+    key_create: { route: 'key/create', body: newKey(), http: {} },
+    'key_create of a personal key': { route: 'key/create', body: newKey(() => ({ personal: true })), http: { personal: true } },
+    'key_create with a budget': { route: 'key/create', body: newKey(() => ({ window: ABSOLUTE, budget: DOLLAR })), http: { budget: '1' } },
+    'key_create for another member': { route: 'key/create', prepare: aUser('member'), body: newKey(({ it }) => it), http: ({ it }) => it },
+    'key_set of the own key': { route: 'key/set', prepare: sharedKey, body: (on) => ({ ...ownKey(on), env: 'dev' }) },
+    'key_rotate of the own key': { ...rotation(ownKey), prepare: sharedKey },
+    'key_rotate of a shared key': { ...rotation(({ it }) => it), prepare: sharedKey },
+    'key_rotate of another member\'s key': { ...rotation(({ it }) => it), prepare: keyOfAnother },
+    'key_revoke of the own key': { route: 'key/revoke', prepare: sharedKey, body: ownKey },
+    'key_revoke of a shared key': { route: 'key/revoke', prepare: sharedKey },
+    'key_revoke of another member\'s key': { route: 'key/revoke', prepare: keyOfAnother },
+    customer_block: { route: 'customer/block', body: () => ({ name: word() }) },
+    customer_unblock: { route: 'customer/unblock', body: { name: 'ann' }, prepare: async (cast) => void await cast.make('customer_block', { name: 'ann' }) },
+    customers: list('customer/list'),
+
+    budget_put: { route: 'budget/put', prepare: making('team_create', 'subject', () => ({ name: word() })),
+        body: ({ it }) => ({ ...budget, ...it, scope: SCOPE_TEAM }), http: ({ it }) => ({ ...it, scope: 'team', limit: '90' }) },
+    budget_raise: { route: 'budget/raise', body: { budget: 1, amount: DOLLAR }, http: { budget: 1, by: '1' } },
+    budget_delete: { route: 'budget/delete', prepare: aBudget },
+    budgets: list('budget/list'),
+    budget: list('budget/show', { body: (on) => ({ of: ownNumber(on) }), http: (on) => ({ budget: `#${ownNumber(on)}` }) }),
+    limit_put: { route: 'limit/put', body: { ...org, rpm: 5 }, http: { scope: 'org', rpm: 5 } },
+    limit_delete: { route: 'limit/delete', body: org, http: { scope: 'org' }, prepare: async (cast) => void await cast.make('limit_put', { ...org, rpm: 5 }) },
+    limits: list('limit/list'),
+    guardrail_put: { route: 'guardrail/put', body: { name: 'g' }, http: { name: 'g', pii: 'flag' } },
+    guardrail_delete: { route: 'guardrail/delete', prepare: aGuardrail },
+    guardrail_bind: { route: 'guardrail/bind', prepare: aGuardrail, body: ({ it }) => ({ ...org, ...it }), http: ({ it }) => ({ scope: 'org', ...it }) },
+    'guardrail_bind of none': { route: 'guardrail/unbind', prepare: bound, body: org, http: { scope: 'org' } },
+    guardrails: list('guardrail/list'),
+    'guardrails by name': list('guardrail/show', { prepare: aGuardrail }),
+    bindings: list('guardrail/bindings'),
+    prompt_put: { route: 'prompt/put', body: { ...org, text: Buffer.from('Be brief.') }, http: { scope: 'org', text: 'Be brief.' } },
+    'prompt_put of none': { route: 'prompt/delete', body: org, http: { scope: 'org' },
+        prepare: async (cast) => void await cast.make('prompt_put', { ...org, text: Buffer.from('x') }) },
+    prompts: list('prompt/list'),
+
+    channel_put: { route: 'channel/put', body: channel, http: ({ cast }) => ({ kind: 'webhook', to: `https://${cast.site.nowhere}/${word()}` }) },
+    channel_test: { route: 'channel/test', prepare: aChannel },
+    channel_confirm: { route: 'channel/confirm', prepare: aChannel, body: ({ it }) => ({ ...it, code: secret() }), http: ({ it }) => ({ ...it, code: 'x' }) },
+    channel_delete: { route: 'channel/delete', prepare: aChannel },
+    channels: list('channel/list'),
+    alerts: list('alert/list'),
+    items: list('outbox/list'),
+    outbox: { noOrg: true },
+    outbox_retry: { route: 'outbox/retry' },
+    outbox_lease: cluster(lease),
+    outbox_report: { ...cluster({ holder: 7, reports: [{ item: 9999, outcome: 1 }] }),
+        prepare: async (cast) => void await cast.port.all([['outbox_lease', { cred: cast.site.mail }, lease({ cast })]]) },
+    outbox_resume: cluster((on) => ({ cluster: lease(on).cluster })),
+
+    usage: list('usage'),
+    'usage of the own key': list('usage', { body: (on) => ({ key: ownNumber(on) }), http: (on) => ({ key: `#${ownNumber(on)}` }) }),
+    calls: list('calls'),
+    'calls of the own key': list('calls', { body: (on) => ({ key: ownNumber(on) }), http: (on) => ({ key: `#${ownNumber(on)}` }) }),
+    facts: list('facts'),
+    live: list('live'),
+    gaps: list('gaps'),
+    'export of usage': { route: 'usage', http: { format: 'csv' } },
+    'export of calls': { route: 'calls', http: { format: 'ndjson' } },
+    'export of members': { route: 'member/list', http: { format: 'excel' } },
+
+    token_create: { route: 'token/create', body: () => ({ ...named(credential('ad')), label: word(), role: ROLE.admin }), http: () => ({ label: word() }) },
+    token_revoke: { route: 'token/revoke', prepare: making('token_create', 'token', () => ({ ...named(credential('ad')), label: word(), role: ROLE.admin })) },
+    tokens: list('token/list'),
+    link_make: { body: () => ({ secret: secret(), role: ROLE.admin, ttl_s: 60 }) },
+    session_start: { route: 'session/start', noOrg: true, asToken: true, body: () => ({ secret: secret() }), http: {} },
+    session_end: { route: 'session/end', noOrg: true },
+
+    members: list('member/list'),
+    'members by number': list('member/show', { body: { of: 1 }, http: { member: '#1' } }),
+    invites: list('invite/list'),
+    ...forRoles((role) => ({
+        [`invite_make of ${role}`]: { route: 'member/invite', body: ({ cast }) => cast.port.invitation(role), http: () => ({ email: email(), role }) },
+        [`invite_revoke of ${role}`]: { route: 'invite/revoke', prepare: making('invite_make', 'invite', (cast) => cast.port.invitation(role)) },
+        [`member_set to ${role}`]: { route: 'member/set', prepare: aUser('viewer'),
+            body: ({ it }) => ({ ...it, role: ROLE[role] }), http: ({ it }) => ({ ...it, role }) },
+        [`member_set from ${role}`]: { route: 'member/set', prepare: aUser(role),
+            body: ({ it }) => ({ ...it, role: ROLE.viewer }), http: ({ it }) => ({ ...it, role: 'viewer' }) },
+        [`member_remove of ${role}`]: { route: 'member/remove', prepare: aUser(role) },
+    })),
+    'member/import': { route: 'member/import', http: () => ({ csv: `email\n${email()}\n`, send: true }) },
+    member_link: { route: 'member/link', prepare: aUser('member'), body: ({ it }) => ({ ...it, secret: secret(), ttl_s: 60 }), http: ({ it }) => it },
+    'invite/show': { route: 'invite/show', noOrg: true, asToken: true },
+    invite_accept: { route: 'invite/accept', noOrg: true, asToken: true, body: () => ({ secret: secret() }), http: { name: 'Ann' } },
+    member_leave: { route: 'account/leave', prepare: async (cast) => void await cast.join('owner') },
+    account_set: { route: 'account/set', body: ({ cast }) => ({ vault: cast.port.vault, name: randomBytes(45) }), http: { name: 'Ann' } },
+    password_set: { route: 'account/password', body: ({ cast }) => ({ vault: cast.port.vault, proof: secret() }), http: { password: '' } },
+    sessions: list('account/sessions'),
+    sessions_end: { route: 'account/end' },
+
+    link_ask: cluster(({ cast }) => ({ vault: cast.port.vault, person: cast.port.person().person, secret: secret(), sign_up: true })),
+    password_use: cluster(({ cast }) => ({ vault: cast.port.vault, person: cast.port.person().person, proof: secret(), secret: secret() }), 'SIGN_IN_FAILED'),
+    sso_use: { body: ({ cast }) => bySso(cast, 'member') },
+    org_found: { noOrg: true, newOrg: true, body: ({ cast }) => ({ ...cast.port.person(), title: 'New', most_a_day: 9, secret: secret() }) },
+
+    operations: list('operations', { noOrg: true }),
+    ...Object.fromEntries(Object.entries({
+        'uuid': [],
+        'sign-in/methods': [],
+        'sso/start': [{ name: 'none' }, 'sso_unknown'],
+        'sign-in/password': [{ email: email(), password: 'fifteen bytes or more' }, 'SIGN_IN_FAILED'],
+        'sign-in/link': [{ email: email() }, 'mail_off'],
+        'sign-up/ask': [{ email: email() }, 'sign_up_closed'],
+        'sign-up/show': [{ token: 'none' }, 'sign_up_closed'],
+        'sign-up/finish': [{ token: 'none', title: 'New', name: 'Ann' }, 'sign_up_closed'],
+        'sso/finish': [{ code: 'c', state: 's' }, 'sso_state'],
+    }).map(([route, [http, gets]]) => [route, { route, noOrg: true, http, gets }])),
+};

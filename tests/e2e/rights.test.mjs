@@ -1,0 +1,315 @@
+// SPDX-License-Identifier: Apache-2.0
+// F33, F36: every operation, by every kind of credential, in its own and in another org, at the ledger's
+// port and over HTTP. The table is typed from the design and the docs. Never compute it from the code.
+// A new command, query or route needs a row here, and a request in lib/requests.mjs.
+import assert from 'node:assert/strict';
+import { appendFileSync, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { after } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
+import Ajv2020 from 'ajv/dist/2020.js';
+import { Admin } from './lib/admin.mjs';
+import { Cast } from './lib/cast.mjs';
+import { Cluster } from './lib/cluster.mjs';
+import { freePorts, root } from './lib/place.mjs';
+import { Port, credential, sha256, uuidText } from './lib/port.mjs';
+import { Clock } from './lib/released.mjs';
+import { REQUESTS } from './lib/requests.mjs';
+import { importPrices, priced } from './lib/tenant.mjs';
+import { COMMANDS, QUERIES } from './lib/wire.mjs';
+
+// --- who there is. A user's name stands for a session; a stale one began more than 15 minutes ago ---
+
+const OPERATOR = ['operator token', 'operator session'];
+const OWNERS = ['owner', 'stale owner'];
+const ADMINS = ['admin', 'stale admin'];
+const USERS = [...OWNERS, ...ADMINS, 'member', 'viewer'];
+const ADMIN_LOGINS = ['admin token', 'session of an admin token', 'token of a user', 'session of an admin link'];
+const VIEWER_LOGINS = ['viewer token', 'session of a viewer token', 'session of a viewer link'];
+const TOKENS = ['admin token', 'viewer token', 'token of a user'];
+const KEYS = ['shared key', 'personal key'];
+const SERVICES = ['mail service', 'people service'];
+const LINKS = ['unused admin link', 'unused operator link', 'unused link of a user'];
+const STRANGERS = ['removed user', 'nothing'];
+
+const MANAGERS = [...OPERATOR, ...OWNERS, ...ADMINS, ...ADMIN_LOGINS];
+const AUDITORS = [...MANAGERS, ...VIEWER_LOGINS];
+const READERS = [...AUDITORS, 'member', 'viewer'];
+const KNOWN = [...READERS, ...KEYS, ...SERVICES, 'invitation'];
+const EVERYBODY = [...KNOWN, ...LINKS, ...STRANGERS];
+const WITHOUT_ORG = [...OPERATOR, ...SERVICES, 'unused operator link', ...STRANGERS];
+
+// --- who may what ---
+// In another org, only those may who have no org. All others get FORBIDDEN; strangers: UNAUTHENTICATED.
+// FRESH: a stale session that is listed gets NOT_FRESH. but: other codes, and who gets them.
+// http: what differs over HTTP. OPEN: the route reads no credential.
+
+const FRESH = { fresh: true };
+const OPEN = { open: true };
+const RIGHTS = [
+    // The cluster, and the operator's terms
+    [[], ['genesis'], { but: { ALREADY_INITIALISED: EVERYBODY } }],
+    [['operator token'], ['feature_level', 'cluster_transfer', 'cluster_add', 'cluster_remove', 'cluster_set_time', 'operator_rotate',
+        'price_import', 'service_make', 'link_make', 'member_link', 'outbox_resume', 'vault_replace']],
+    [OPERATOR, ['org_create', 'org_set', 'audit of the cluster', 'deposit', 'grant', 'refund', 'chargeback',
+        'adjust', 'hold_end', 'services', 'service_revoke', 'org_resume after the operator\'s pause']],
+    [['operator session'], ['org_open']],
+    [[...OPERATOR, 'people service'], ['orgs of the cluster']],
+    [EVERYBODY, ['totals', 'courier']],
+    [KNOWN, ['whoami', 'operations', 'price/active']],
+    [EVERYBODY, ['prices'], { http: { may: KNOWN } }],
+
+    // Reading
+    [READERS, ['members', 'members by number', 'people', 'holds', 'limits', 'customers', 'guardrails', 'guardrails by name', 'bindings', 'prompts',
+        'channels', 'alerts', 'facts', 'live', 'gaps']],
+    [READERS, ['usage', 'calls'], { http: { may: [...READERS, ...KEYS] } }], // for a key, the edge asks about that key
+    [[...READERS, ...KEYS], ['keys', 'calendar', 'budgets', 'budget', 'usage of the own key', 'calls of the own key']],
+    [[...READERS, 'people service'], ['orgs', 'teams']],
+    [[...READERS, 'mail service'], ['items']],
+    [AUDITORS, ['audit', 'refusals']],
+    [AUDITORS, ['export of members']],
+    [[...AUDITORS, ...KEYS], ['export of usage', 'export of calls']],
+
+    // Keys. What a member makes is always a personal key
+    [[...MANAGERS, 'member'], ['key_create', 'key_rotate of the own key', 'key_revoke of the own key']],
+    [[...OWNERS, ...ADMINS, 'member'], ['key_create of a personal key'], { but: { MEMBER_UNKNOWN: [...OPERATOR, ...ADMIN_LOGINS] } }],
+    [MANAGERS, ['key_create with a budget', 'key_create for another member', 'key_set of the own key', 'key_rotate of a shared key',
+        'key_rotate of another member\'s key', 'key_revoke of a shared key', 'key_revoke of another member\'s key']],
+
+    // Managing an org
+    [MANAGERS, ['org_pause', 'org_resume', 'org_set of low_balance', 'people_set', 'people_set that turns sso_only on',
+        'team_create', 'team_delete', 'customer_block', 'customer_unblock',
+        'budget_put', 'budget_raise', 'budget_delete', 'limit_put', 'limit_delete', 'guardrail_put', 'guardrail_delete', 'guardrail_bind',
+        'guardrail_bind of none', 'prompt_put', 'prompt_put of none', 'channel_put', 'channel_test', 'channel_confirm', 'channel_delete', 'outbox_retry']],
+    [[...OPERATOR, ...OWNERS], ['org_delete'], FRESH],
+
+    // People and tokens. Nobody gives or takes a role above their own; tokens and an org's links only member and viewer
+    [MANAGERS, ['tokens', 'token_revoke', 'invites', 'invite_make of member', 'invite_revoke of member', 'member_set to member',
+        'member_set from member', 'member/import', 'member_remove of member']],
+    [[...OPERATOR, ...OWNERS, ...ADMINS, 'session of an admin link'], ['token_create', 'people_set that turns sso_only off'], FRESH],
+    [[...OPERATOR, ...OWNERS, ...ADMINS], ['invite_make of admin', 'member_set to admin', 'member_set from admin', 'member_remove of admin'], FRESH],
+    [[...OPERATOR, ...OWNERS], ['invite_make of owner', 'member_set to owner', 'member_set from owner', 'member_remove of owner'], FRESH],
+    [[...OPERATOR, ...OWNERS, ...ADMINS], ['invite_revoke of admin']],
+    [[...OPERATOR, ...OWNERS], ['invite_revoke of owner']],
+
+    // Signing in, and the own account
+    [USERS, ['account_set', 'sessions', 'sessions_end']],
+    [USERS, ['member_leave'], FRESH],
+    [USERS, ['password_set'], { ...FRESH, http: { namesNoOrg: true } }],
+    [[...LINKS, ...TOKENS], ['session_start'], { http: { but: { UNAUTHENTICATED: KEYS } } }],
+    [EVERYBODY.filter((name) => name.includes('session')).concat(USERS), ['session_end'], { http: { but: { OK: ['removed user'] } } }],
+    [['invitation'], ['invite_accept'], { http: { but: { UNAUTHENTICATED: [...KEYS, ...TOKENS] } } }],
+    [['invitation'], ['invite/show'], { but: { UNAUTHENTICATED: KNOWN.filter((name) => name !== 'invitation') } }],
+    [['people service'], ['link_ask', 'password_use', 'sso_use', 'org_found', 'vault_check']],
+    [['nothing'], ['uuid', 'sign-in/methods', 'sign-in/password', 'sign-in/link', 'sign-up/ask', 'sign-up/show', 'sign-up/finish',
+        'sso/start', 'sso/finish'], OPEN],
+
+    // Calls and alerts. To end a hold, its token is enough
+    [KEYS, ['reserve', 'tally']],
+    [[...KEYS, ...OPERATOR], ['rules']],
+    [[...KEYS, 'operator token'], ['extend with the hold\'s token']],
+    [[], ['extend with another token'], { but: { UNAUTHORISED_HOLD: [...KEYS, 'operator token'] } }],
+    [EVERYBODY, ['settle with the hold\'s token', 'release with the hold\'s token']],
+    [[], ['settle with another token', 'release with another token'], { but: { UNAUTHORISED_HOLD: EVERYBODY } }],
+    [['mail service', 'operator token'], ['outbox', 'outbox_lease', 'outbox_report']],
+];
+/** An edge does not pass these on. */
+const NOT_OVER_HTTP = ['operator token', ...SERVICES];
+
+// --- the rest carries the table out ---
+
+const rows = RIGHTS.flatMap(([may, names, rules]) => names.map((name) => ({ name, kind: name.split(' ')[0], ...REQUESTS[name], rules: { may, ...rules } })));
+const atPort = rows.filter(({ kind }) => kind in COMMANDS || kind in QUERIES);
+const overHttp = rows.filter(({ route }) => route).map((row) => ({ ...row, rules: { ...row.rules, ...row.rules.http } }));
+
+const cluster = Cluster.make({ after }, { nodes: 1, edges: 1, initArgs: ['--web-port', '0'] });
+await cluster.init();
+const clock = new Clock(cluster);
+clock.set(Date.now() - 16 * 60e3);
+await cluster.startNode(1);
+const port = await Port.open({ after }, cluster, clock);
+const site = { port, operator: cluster.operatorToken(), mail: credential('sv'), people: credential('sv'), nowhere: `127.0.0.1:${await freePorts(1)}` };
+await port.all([[site.mail, 1], [site.people, 2]].map(([text, rights]) => ['service_make', { cred: site.operator }, { name: `s${rights}`, rights, secret: sha256(text) }]));
+const unused = Array.from({ length: atPort.length + overHttp.length + 20 }, () => new Cast(site));
+for (const cast of unused) {
+    await cast.begin();
+}
+clock.set(Date.now());
+writeFileSync(join(cluster.dir, 'people.token'), site.people, { mode: 0o600 });
+appendFileSync(join(cluster.dir, 'edge-1.conf'), '\n[people]\ntoken_file = people.token\n');
+await cluster.startEdge(1);
+await importPrices(cluster, { flat: priced({ input_cost_per_request: '1' }) });
+const newCast = () => unused.pop().complete();
+const foreign = await newCast();
+
+/** A client of the edge. */
+function client(text) {
+    const anybody = new Admin(cluster.made.web, { 'sec-fetch-site': 'same-origin' });
+    return text === '' ? anybody : text.startsWith('wb-') ? anybody.with({ cookie: `holdfast=${text}` }) : anybody.bearer(text);
+}
+const document = await client(foreign.cred.owner).ok('operations');
+const operationOf = (route) => document.paths[`/admin/v1/${route}`];
+const inTable = (route) => Object.values(operationOf(route) ?? {}).some((one) => one['x-roles'] && one.responses[200].content);
+const besideTable = globSync(join(root, 'edge/**/*.c')).flatMap((file) => [...readFileSync(file, 'utf8').matchAll(/"\/admin\/v1\/([\w/-]+)",\s*"(\w+)"/g)]);
+/** Of every route that the edge describes or serves. */
+const methods = new Map([
+    ...Object.entries(document.paths).map(([path, { post }]) => [path.slice('/admin/v1/'.length), post ? 'POST' : 'GET']),
+    ...besideTable.map(([, route, method]) => [route, method]),
+]);
+const fieldsOf = (fields, on) => (typeof fields === 'function' ? fields(on) : fields ?? on.it ?? {});
+
+/** Each way sends the row's request for cells of {me, org}, and returns their codes. */
+const PORT = {
+    async send(row, cells, on) {
+        const requests = cells.map(({ me, org }) => [row.kind, { cred: on.cast.cred[me], org: row.newOrg ? uuidText(port.newId()) : org }, fieldsOf(row.body, { ...on, me })]);
+        const codes = [];
+        if (row.kind in COMMANDS) {
+            for (const some of row.alone ? requests.map((one) => [one]) : [requests]) {
+                codes.push(...(await port.batch(some)).map(({ code }) => code));
+            }
+            return codes;
+        }
+        for (const [kind, head, { of, name, ...body }] of requests) {
+            codes.push((await port.query(kind, { ...head, of, name }, { until_us: Date.now() * 1000, since_us: (Date.now() - 60e3) * 1000, ...body })).code);
+        }
+        return codes;
+    },
+};
+
+const ajv = new Ajv2020({ strict: false });
+const schemas = new Map();
+function fitsDocument(route, answer) {
+    const { get, post } = operationOf(route);
+    if (!schemas.has(route)) {
+        schemas.set(route, ajv.compile({ ...(get ?? post).responses[200].content['application/json'].schema, components: document.components }));
+    }
+    return schemas.get(route)(answer) || ajv.errorsText(schemas.get(route).errors);
+}
+
+const HTTP = {
+    strangers: NOT_OVER_HTTP,
+    async one(row, { me, org }, on) {
+        const fields = fieldsOf(row.http ?? row.body, { ...on, me });
+        const text = on.cast.cred[me];
+        const changes = methods.get(row.route) === 'POST';
+        const path = `${row.route}?${new URLSearchParams({ ...(org ? { org } : {}), ...(changes ? {} : fields) })}`;
+        const { status, code, json } = await (row.asToken ? client('').send(path, { ...fields, token: text }) : client(text).send(path, changes ? fields : undefined));
+        if (status !== 200) {
+            return code === 'invalid' ? json.error.message : code;
+        }
+        const fits = json === undefined || !inTable(row.route) || fitsDocument(row.route, json);
+        return fits === true ? 'OK' : fits;
+    },
+    async send(row, cells, on) {
+        const codes = [];
+        for (let i = 0; i < cells.length; i += 8) {
+            codes.push(...await Promise.all(cells.slice(i, i + 8).map((cell) => this.one(row, cell, on))));
+        }
+        return codes;
+    },
+};
+
+function expected(way, { rules, gets }, me, own) {
+    const other = own && Object.keys(rules.but ?? {}).find((code) => rules.but[code].includes(me));
+    if (way.strangers?.includes(me)) {
+        return 'UNAUTHENTICATED';
+    }
+    if (other || !own || !rules.may.includes(me)) {
+        return other || (STRANGERS.includes(me) ? 'UNAUTHENTICATED' : 'FORBIDDEN');
+    }
+    return rules.fresh && me.startsWith('stale') ? 'NOT_FRESH' : gets ?? 'OK';
+}
+
+function cellsOf(way, row, cast) {
+    const { may, but = {}, open, namesNoOrg } = row.rules;
+    const byCredential = !row.noOrg && !namesNoOrg && ![may, ...Object.values(but)].includes(EVERYBODY);
+    return [
+        ...(open ? may : EVERYBODY).map((me) => ({ me, own: true, org: row.noOrg ? undefined : cast.org })),
+        ...EVERYBODY.filter((me) => byCredential && !WITHOUT_ORG.includes(me)).map((me) => ({ me, own: false, org: foreign.org })),
+    ].map((cell) => ({ ...cell, wanted: expected(way, row, cell.me, cell.own) }));
+}
+
+const auditLines = new Map();
+async function countAuditLines(org) {
+    const { rows: lines, next } = await port.query('audit', { cred: site.operator, org, after: auditLines.get(org) });
+    auditLines.set(org, lines.at(-1)?.number ?? auditLines.get(org));
+    return next ? countAuditLines(org) : auditLines.get(org);
+}
+
+/** What any change shows in: the audit trails, and the orgs' money, holds and counts of calls. */
+async function state(cast) {
+    const seen = [await countAuditLines()];
+    for (const { org, head } of [cast, foreign]) {
+        seen.push(await countAuditLines(org), (await port.query('orgs', head)).rows[0]);
+    }
+    return seen;
+}
+
+/** Each FORBIDDEN of the ledger is counted once for the sender's org, and nothing else is. */
+async function miscounted(way, row, cast, refused) {
+    const byEdge = ({ me }) => row.kind === 'export' && ['member', 'viewer', 'invitation'].includes(me);
+    const forbidden = refused.filter((cell) => cell.wanted === 'FORBIDDEN' && !WITHOUT_ORG.includes(cell.me) && !byEdge(cell));
+    const { rights, other_orgs: others } = (await port.query('refusals', cast.head)).rows[0];
+    const ofOthers = forbidden.filter(({ own }) => !own || row.newOrg || row.name === 'orgs of the cluster');
+    const split = way === HTTP || others === ofOthers.length; // an edge's first question names no org
+    return rights + others === forbidden.length && split ? [] : [`${row.name}: ${forbidden.length} refusals are counted as ${rights} and ${others}`];
+}
+
+/** Returns a line for each cell of the row that is not as the table says. */
+async function check(way, row) {
+    const cast = await newCast();
+    const wrong = [];
+    const send = async (cells, on) => (await way.send(row, cells, on)).forEach((code, i) => {
+        const { me, own, wanted } = cells[i];
+        if (code !== wanted) {
+            wrong.push(`${row.name}, by ${me}${own ? '' : ' in another org'}: ${code}, not ${wanted}`);
+        }
+    });
+    const cells = cellsOf(way, row, cast);
+    const allowed = cells.filter(({ wanted }) => wanted === (row.gets ?? 'OK'));
+    const refused = cells.filter((cell) => !allowed.includes(cell));
+    if (refused.length > 0) {
+        const it = await row.prepare?.(cast);
+        const before = await state(cast);
+        await send(refused, { cast, it });
+        if (!isDeepStrictEqual(await state(cast), before)) {
+            wrong.push(`${row.name}: a refused request has changed something`);
+        }
+    }
+    for (const cell of allowed) {
+        const its = row.last ? await newCast() : cast;
+        await send([{ ...cell, org: cell.org && its.org }], { cast: its, it: await row.prepare?.(its) });
+    }
+    return wrong.length > 0 ? wrong : miscounted(way, row, cast, refused);
+}
+
+async function checkAll(t, way, some) {
+    const wrong = [];
+    for (const row of some) {
+        wrong.push(...await check(way, row).catch((error) => [`${row.name}: ${error.message}`]));
+    }
+    assert.equal(wrong.length, 0, wrong.join('\n'));
+    t.diagnostic(`${some.length} requests, by ${EVERYBODY.length} credentials`);
+}
+
+test('F33_every_command_query_and_route_has_a_row', () => {
+    assert.deepEqual(rows.map(({ name }) => name).sort(), Object.keys(REQUESTS).sort());
+    assert.deepEqual(Object.keys({ ...COMMANDS, ...QUERIES }).filter((kind) => !atPort.some((row) => row.kind === kind)), []);
+    assert.ok(besideTable.length >= 9, 'the routes beside the table are found');
+    assert.deepEqual([...methods.keys()].filter((route) => !overHttp.some((row) => row.route === route)), []);
+});
+
+test('F47_the_openapi_document_names_the_roles_of_the_table', () => {
+    const senders = { operator: 'operator session', admin: 'admin token', viewer: 'viewer token', key: 'shared key' };
+    const byRequest = ['org/set', 'token/create', 'member/link'];
+    for (const route of [...methods.keys()].filter((one) => inTable(one) && !byRequest.includes(one))) {
+        const may = overHttp.filter((row) => row.route === route).flatMap(({ rules }) => rules.may);
+        const { 'x-roles': roles, 'x-user-roles': ofUsers } = Object.values(operationOf(route))[0];
+        assert.deepEqual(roles, Object.keys(senders).filter((role) => may.includes(senders[role])), route);
+        assert.deepEqual(ofUsers, ['owner', 'admin', 'member', 'viewer'].filter((role) => may.includes(role)), route);
+    }
+});
+
+test('F33_F36_the_matrix_at_the_ledgers_port', (t) => checkAll(t, PORT, atPort));
+
+test('F33_F36_the_matrix_over_http', (t) => checkAll(t, HTTP, overHttp));
