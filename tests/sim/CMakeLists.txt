@@ -18,7 +18,8 @@ add_test(NAME sim.mutants_of_pump COMMAND pump-sim --all-mutations)
 set_tests_properties(sim.mutants_of_pump PROPERTIES TIMEOUT 300)
 
 # The ledger's machine against an independent shadow of its rules. More: bin/core-shadow --seeds 20000
-set(shadow people_draw.c secrets.c shadow.c shadow_alerts.c shadow_budgets.c shadow_guardrails.c
+set(shadow people_draw.c people_draw_keys.c secrets.c
+           shadow.c shadow_alerts.c shadow_budgets.c shadow_guardrails.c
            shadow_hold.c shadow_invites.c shadow_keys.c shadow_logins.c shadow_member_budgets.c
            shadow_names.c shadow_outbox.c shadow_people_check.c shadow_rates.c shadow_reserve.c
            shadow_rules.c shadow_sender.c shadow_sign_in.c shadow_users.c shadow_zone.c)

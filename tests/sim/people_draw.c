@@ -1,49 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "tests/sim/people_draw.h"
+#include "tests/sim/people_parts.h"
 
 #include <stdio.h>
 
 enum { PERSONS = 20, VAULT = 300, PASSWORD = 400 /* numbers of secrets */, LOOK_BACK = 150 };
 
-/* One command in the making. */
-struct draw {
-    struct people_dice *d;
-    const struct shadow *s;
-    const struct shadow_org *o;
-    unsigned org;
-    struct proto_command *c;
-};
-
 /* ---- values ---- */
-static uint32_t below(const struct draw *x, uint64_t n)
-{
-    return (uint32_t)x->d->below(n);
-}
-
-static bool rare(const struct draw *x, uint64_t one_in)
-{
-    return below(x, one_in) == 0;
-}
-
 static struct proto_hash plain(const struct proto_hash *sealed)
 {
     return secret_of(secret_number(sealed));
 }
 
-/* Now and then one that is taken. */
-static uint32_t new_number(const struct draw *x)
+uint32_t draw_new_number(const struct draw *x)
 {
     return SECRET_FIRST_LOGIN + (rare(x, 30) ? x->d->secrets : ++x->d->secrets);
 }
 
 static struct proto_hash new_secret(const struct draw *x)
 {
-    return secret_of(new_number(x));
+    return secret_of(draw_new_number(x));
 }
 
 static struct proto_hash vault(const struct draw *x)
 {
-    return secret_of(VAULT + (rare(x, 30) != (secret_number(&x->s->site.vault) == VAULT + 1)));
+    return secret_of(VAULT + (rare(x, 20) != (secret_number(&x->s->site.vault) == VAULT + 1)));
 }
 
 /* The last two share their record of attempts with the first two. */
@@ -63,8 +43,7 @@ static struct proto_hash stranger(const struct draw *x)
     return id;
 }
 
-/* Most often one who is not removed. */
-static uint32_t any_user(const struct draw *x)
+uint32_t draw_any_user(const struct draw *x)
 {
     uint32_t user;
     do
@@ -75,7 +54,7 @@ static uint32_t any_user(const struct draw *x)
 
 static struct proto_hash any_person(const struct draw *x)
 {
-    const struct proto_hash *id = &x->o->people.user[any_user(x)].person;
+    const struct proto_hash *id = &x->o->people.user[draw_any_user(x)].person;
     return proto_hash_none(id) || rare(x, 6) ? stranger(x) : *id;
 }
 
@@ -87,21 +66,18 @@ static uint8_t any_role(const struct draw *x)
     return rare(x, 50) ? PROTO_ROLE_operator : roles[below(x, sizeof roles)];
 }
 
-static uint32_t any_team(const struct draw *x)
+uint32_t draw_any_team(const struct draw *x)
 {
     return rare(x, 2) ? 0 : x->o->teams + rare(x, 6) - below(x, x->o->teams / 2 + 1);
 }
 
-static void repeat(const struct draw *x, uint64_t one_in, unsigned times)
+void draw_repeat(const struct draw *x, uint64_t one_in, unsigned times)
 {
     if (rare(x, one_in))
         x->d->again = times < x->d->longest ? times : x->d->longest;
 }
 
 /* ---- senders ---- */
-#define RANKS(from, to) ((2u << (to)) - (1u << (from)))
-enum { LINKS = 1 << 5, INVITES = 1 << 6, TOKENS = 1 << 7 };
-
 /* A bit for its kind; for a user's session that of the user's rank. */
 static unsigned kind_of(const struct draw *x, const struct shadow_login *l)
 {
@@ -133,8 +109,7 @@ static const struct shadow_login *any_of(const struct draw *x, unsigned kinds)
     return found;
 }
 
-/* The operator is the sender if there is no such login. */
-static const struct shadow_login *send_by(const struct draw *x, unsigned kinds)
+const struct shadow_login *draw_send_by(const struct draw *x, unsigned kinds)
 {
     const struct shadow_login *l = any_of(x, rare(x, 20) ? ~0u : kinds);
     if (l)
@@ -144,10 +119,10 @@ static const struct shadow_login *send_by(const struct draw *x, unsigned kinds)
     return l;
 }
 
-static void send_by_admin(const struct draw *x)
+void draw_send_by_admin(const struct draw *x)
 {
     if (!rare(x, 5))
-        send_by(x, rare(x, 4) ? TOKENS : RANKS(3, 4));
+        draw_send_by(x, rare(x, 4) ? TOKENS : RANKS(3, 4));
 }
 
 /* NULL: no service has the right. */
@@ -174,31 +149,31 @@ static void send_by_service(const struct draw *x)
 static void invite_make(const struct draw *x)
 {
     const struct shadow_people *p = &x->o->people;
-    const bool early = proto_hash_none(&x->s->site.vault) && send_by(x, TOKENS);
+    const bool early = proto_hash_none(&x->s->site.vault) && draw_send_by(x, TOKENS);
     if (!early)
-        send_by_admin(x);
+        draw_send_by_admin(x);
     x->c->body.invite_make =
         (struct proto_invite_make){.vault = vault(x), .address = {"a", 1}, .seed = {{1}}};
     struct proto_invite_make *v = &x->c->body.invite_make;
     v->person = p->invites && rare(x, 6) ? p->invite[p->invites].person : stranger(x);
     v->role = p->users || early ? any_role(x) : PROTO_ROLE_owner;
-    v->team = any_team(x);
+    v->team = draw_any_team(x);
     v->ttl_s = rare(x, 3) ? below(x, rare(x, 4) ? 40 * 86400 : 600) : 0;
     v->secret = new_secret(x);
     v->mail = rare(x, 2);
     v->keep = rare(x, 4);
-    repeat(x, p->signed_up ? 25 : 1000, 24);
+    draw_repeat(x, p->signed_up ? 12 : 1000, 24);
 }
 
 static void invite_revoke(const struct draw *x)
 {
-    send_by_admin(x);
+    draw_send_by_admin(x);
     x->c->body.invite_revoke.invite = x->o->people.invites + 1 - below(x, 4);
 }
 
 static void invite_accept(const struct draw *x)
 {
-    send_by(x, INVITES);
+    draw_send_by(x, INVITES);
     x->c->body.invite_accept.secret = new_secret(x);
     x->c->body.invite_accept.vault = vault(x);
     x->c->body.invite_accept.name = proto_str_of(rare(x, 2) ? "n" : "");
@@ -207,10 +182,10 @@ static void invite_accept(const struct draw *x)
 static void member_set(const struct draw *x)
 {
     struct proto_member_set *v = &x->c->body.member_set;
-    send_by_admin(x);
-    v->member = any_user(x);
+    draw_send_by_admin(x);
+    v->member = draw_any_user(x);
     v->role = any_role(x);
-    v->team = any_team(x);
+    v->team = draw_any_team(x);
     v->detach_sso = rare(x, 2);
     v->sign_out = rare(x, 2);
     v->given = rare(x, 2) ? 2 : below(x, 32);
@@ -219,8 +194,8 @@ static void member_set(const struct draw *x)
 static void member_remove(const struct draw *x)
 {
     struct proto_member_remove *v = &x->c->body.member_remove;
-    send_by_admin(x);
-    v->member = rare(x, 2) ? below(x, x->o->people.users + 2) : any_user(x);
+    draw_send_by_admin(x);
+    v->member = rare(x, 2) ? below(x, x->o->people.users + 2) : draw_any_user(x);
     v->erase = rare(x, 3);
     for (uint32_t i = rare(x, 3) ? x->o->people.users : 0; i > 0; i--)
         if (shadow_invite_of(x->o, &x->o->people.user[i].person)) /* was removed, and is invited */
@@ -231,7 +206,7 @@ static void member_remove(const struct draw *x)
 static void member_leave(const struct draw *x)
 {
     const bool both = shadow_owners(x->o) == 2;
-    const struct shadow_login *l = send_by(x, both ? RANKS(4, 4) : RANKS(1, 4));
+    const struct shadow_login *l = draw_send_by(x, both ? RANKS(4, 4) : RANKS(1, 4));
     x->c->body.member_leave.erase = rare(x, 4);
     x->d->again = both;
     x->d->leaver = l ? l->user : 0;
@@ -239,7 +214,7 @@ static void member_leave(const struct draw *x)
 
 static void member_link(const struct draw *x)
 {
-    x->c->body.member_link.member = any_user(x);
+    x->c->body.member_link.member = draw_any_user(x);
     x->c->body.member_link.secret = new_secret(x);
     x->c->body.member_link.ttl_s = rare(x, 4) ? 60 : 86400;
 }
@@ -247,15 +222,15 @@ static void member_link(const struct draw *x)
 /* ---- accounts, sessions and tokens ---- */
 static void account_set(const struct draw *x)
 {
-    const struct shadow_login *l = send_by(x, RANKS(1, 4));
+    const struct shadow_login *l = draw_send_by(x, RANKS(1, 4));
     x->c->body.account_set = (struct proto_account_set){vault(x), {"n", 1}};
     if (l && kind_of(x, l) & RANKS(1, 2))
-        repeat(x, 10, 102);
+        draw_repeat(x, 8, 110);
 }
 
 static void password_set(const struct draw *x)
 {
-    send_by(x, RANKS(1, 4));
+    draw_send_by(x, RANKS(1, 4));
     x->c->body.password_set.vault = vault(x);
     if (!rare(x, 8))
         x->c->body.password_set.proof = secret_of(PASSWORD + below(x, 2));
@@ -263,25 +238,25 @@ static void password_set(const struct draw *x)
 
 static void sessions_end(const struct draw *x)
 {
-    const struct shadow_login *l = send_by(x, RANKS(1, 4));
+    const struct shadow_login *l = draw_send_by(x, RANKS(1, 4));
     x->c->body.sessions_end.session = l && !rare(x, 3) ? l->serial + 1 - below(x, 12) : 0;
 }
 
 static void session_start(const struct draw *x)
 {
-    send_by(x, rare(x, 6) ? TOKENS : LINKS);
+    draw_send_by(x, rare(x, 6) ? TOKENS : LINKS);
     x->c->head.org = (struct proto_uuid){{0}};
     x->c->body.session_start.secret = new_secret(x);
 }
 
 static void session_end(const struct draw *x)
 {
-    send_by(x, RANKS(1, 4));
+    draw_send_by(x, RANKS(1, 4));
 }
 
 static void token_create(const struct draw *x)
 {
-    send_by(x, RANKS(3, 4));
+    draw_send_by(x, RANKS(3, 4));
     x->c->body.token_create.secret = new_secret(x);
     x->c->body.token_create.label = proto_str_of("t");
     x->c->body.token_create.role = rare(x, 5) ? PROTO_ROLE_viewer : PROTO_ROLE_admin;
@@ -289,7 +264,7 @@ static void token_create(const struct draw *x)
 
 static void token_revoke(const struct draw *x)
 {
-    send_by_admin(x);
+    draw_send_by_admin(x);
     x->c->body.token_revoke.token = x->o->tokens - below(x, 3);
 }
 
@@ -297,7 +272,7 @@ static void token_revoke(const struct draw *x)
 static void people_set(const struct draw *x)
 {
     struct proto_people_set *v = &x->c->body.people_set;
-    send_by_admin(x);
+    draw_send_by_admin(x);
     v->title = proto_str_of(rare(x, 2) ? "Title" : "");
     v->invite_days = (uint8_t)below(x, rare(x, 4) ? 40 : 3);
     v->key_days = (uint16_t)below(x, rare(x, 8) ? 5000 : 3);
@@ -310,14 +285,14 @@ static void org_delete(const struct draw *x)
 {
     const char *name = rare(x, 2) ? x->o->name.s : x->o->people.title;
     if (!rare(x, 4))
-        send_by(x, RANKS(3, 4));
+        draw_send_by(x, RANKS(3, 4));
     x->c->body.org_delete.name =
         proto_str_of(x->o->people.signed_up || rare(x, x->d->longest / 12 + 1) ? name : "other");
 }
 
 static void org_resume(const struct draw *x)
 {
-    send_by_admin(x);
+    draw_send_by_admin(x);
 }
 
 static void deposit(const struct draw *x)
@@ -327,7 +302,7 @@ static void deposit(const struct draw *x)
 
 static void team_create(const struct draw *x)
 {
-    send_by_admin(x);
+    draw_send_by_admin(x);
     x->c->body.team_create.name = proto_str_of("team");
 }
 
@@ -335,129 +310,8 @@ static void team_create(const struct draw *x)
 static void team_delete(const struct draw *x)
 {
     const uint32_t team = x->o->teams - below(x, 2);
-    send_by_admin(x);
+    draw_send_by_admin(x);
     x->c->body.team_delete.team = team > 4 ? team : 0;
-}
-
-/* ---- keys and budgets ---- */
-static void new_key(const struct draw *x, struct proto_str *public, struct proto_hash *secret)
-{
-    static char text[16];
-    const uint32_t n = new_number(x);
-    (void)snprintf(text, sizeof text, "0000k%u", (unsigned)n);
-    *public = proto_str_of(text);
-    *secret = secret_of(n);
-}
-
-static void key_create(const struct draw *x)
-{
-    struct proto_key_create *v = &x->c->body.key_create;
-    const struct shadow_login *l = rare(x, 4) ? NULL : send_by(x, RANKS(2, 4));
-    new_key(x, &v->public, &v->secret);
-    v->member = !l || rare(x, 8) ? any_user(x) : 0;
-    v->personal = !rare(x, 4);
-    v->team = rare(x, 5) ? any_team(x) : 0;
-    v->label = proto_str_of("cap");
-    if (rare(x, 8)) {
-        v->window = PROTO_WINDOW_daily;
-        v->budget = x->d->scale * below(x, 20);
-    } else if (x->d->longest > 21) {
-        repeat(x, 40, 21);
-    }
-}
-
-uint32_t people_key(struct people_dice *d, unsigned org)
-{
-    const struct shadow_org *o = &d->s->org[org];
-    uint32_t found = 0;
-    for (uint32_t i = o->keys; i > 0 && (!found || d->below(3) != 0); i--)
-        if (o->key[i].user && (!o->key[i].revoked || d->below(4) == 0))
-            found = i;
-    return found;
-}
-
-static void key_revoke(const struct draw *x)
-{
-    send_by(x, RANKS(2, 3));
-    x->c->body.key_revoke.key = people_key(x->d, x->org);
-}
-
-static void key_rotate(const struct draw *x)
-{
-    send_by(x, RANKS(2, 3));
-    x->c->body.key_rotate.key = people_key(x->d, x->org);
-    new_key(x, &x->c->body.key_rotate.public, &x->c->body.key_rotate.secret);
-}
-
-/* Most often a user who makes calls. */
-static uint32_t any_spender(const struct draw *x)
-{
-    const uint32_t user = x->o->key[people_key(x->d, x->org)].user;
-    return user && !rare(x, 5) ? user : any_user(x);
-}
-
-void people_budget(struct people_dice *d, unsigned org, struct proto_budget_put *v)
-{
-    static const char *const patterns[] = {"model-a", "*-b", "f*t", "m*l-*"};
-    const struct draw x = {.d = d, .s = d->s, .o = &d->s->org[org], .org = org};
-    const bool of_members = !rare(&x, 4);
-    if (of_members) {
-        v->scope = PROTO_SCOPE_member;
-        v->subject = rare(&x, 2) ? any_spender(&x) : 0;
-        v->selector = proto_str_of(v->subject ? "" : "*");
-    }
-    v->models.n = !of_members || rare(&x, 4) ? 1 + below(&x, 2) * below(&x, 3) : 0;
-    for (uint32_t i = 0; i < v->models.n; i++)
-        v->models.e[i].model = proto_str_of(patterns[below(&x, rare(&x, 2) ? 1 : 4)]);
-    if (v->given)
-        v->given |= below(&x, 2) << offsetof(struct proto_budget_put_nth, models) |
-                    (of_members && rare(&x, 2) ? 7 : 0); /* scope, subject and selector */
-}
-
-/* One of the latest budgets of members; 0: there is none. */
-static uint32_t member_budget(const struct draw *x)
-{
-    uint32_t found = 0;
-    for (uint32_t i = x->o->budgets; i > 0 && (!found || rare(x, 2)); i--)
-        if (x->o->budget[i].live && x->o->budget[i].scope == PROTO_SCOPE_member)
-            found = i;
-    return found;
-}
-
-static void budget_put(const struct draw *x)
-{
-    struct proto_budget_put *v = &x->c->body.budget_put;
-    send_by_admin(x);
-    *v = (struct proto_budget_put){.scope = PROTO_SCOPE_org,
-                                   .label = proto_str_of("cap"),
-                                   .alerts = proto_str_of("\x32\x50\x64")};
-    v->window = rare(x, 4) ? PROTO_WINDOW_daily : PROTO_WINDOW_absolute;
-    v->limit = x->d->scale * (2 + below(x, 30));
-    v->mode = rare(x, 5) ? PROTO_MODE_alert_only : PROTO_MODE_hard_block;
-    v->override = !rare(x, 5);
-    if (rare(x, 4)) {
-        v->mode = PROTO_MODE_throttle;
-        v->soft_limit = v->limit / 16 + 1;
-        v->rpm = 1;
-    }
-    v->budget = rare(x, 4) ? member_budget(x) : 0;
-    v->given = v->budget ? 1 << offsetof(struct proto_budget_put_nth, limit) : 0;
-    people_budget(x->d, x->org, v);
-}
-
-static void budget_delete(const struct draw *x)
-{
-    x->c->body.budget_delete.budget = member_budget(x);
-}
-
-static void budget_raise(const struct draw *x)
-{
-    static char name[16];
-    struct proto_budget_raise *v = &x->c->body.budget_raise;
-    (void)snprintf(name, sizeof name, "%u", (unsigned)any_spender(x));
-    v->budget = member_budget(x);
-    v->name = proto_str_of(x->o->budget[v->budget].subject ? "" : name);
-    v->amount = x->d->scale * below(x, 10);
 }
 
 /* ---- services ---- */
@@ -498,7 +352,7 @@ static void password_use(const struct draw *x)
     v->secret = new_secret(x);
     if (!rare(x, 50))
         v->proof = proto_hash_none(right) || rare(x, 4) ? secret_of(PASSWORD) : plain(right);
-    repeat(x, 12, 11);
+    draw_repeat(x, 12, 11);
 }
 
 static void sso_use(const struct draw *x)
@@ -514,7 +368,7 @@ static void sso_use(const struct draw *x)
     v->person = to && to->user ? x->o->people.user[to->user].person
                 : rare(x, 3)   ? stranger(x)
                                : any_person(x);
-    v->identity = person(rare(x, 8) ? below(x, PERSONS) : v->person.b[2]);
+    v->identity = person(rare(x, to ? 2 : 8) ? below(x, PERSONS) : v->person.b[2]);
     if (rare(x, 12))
         v->person = (struct proto_hash){{0}};
     v->address = proto_str_of(proto_hash_none(&v->person) ? "" : "a");
@@ -522,7 +376,7 @@ static void sso_use(const struct draw *x)
     v->role = v->role_rules && !rare(x, 6) ? any_role(x) : 0;
     v->role = v->role == PROTO_ROLE_owner && !rare(x, 8) ? PROTO_ROLE_member : v->role;
     v->team_rules = rare(x, 3);
-    v->team = v->team_rules ? any_team(x) : 0;
+    v->team = v->team_rules ? draw_any_team(x) : 0;
     v->attach = to ? plain(&to->hash) : v->attach;
     v->secret = new_secret(x);
 }
@@ -549,27 +403,54 @@ static void vault_check(const struct draw *x)
 static void vault_replace(const struct draw *x)
 {
     if (rare(x, 4))
-        send_by_admin(x);
+        draw_send_by_admin(x);
     x->c->head.org = (struct proto_uuid){{0}};
     x->c->body.vault_replace.vault = secret_of(VAULT + below(x, 2));
 }
 
 /* ---- which command ---- */
 #define X(name, weight) {PROTO_CMD_##name, weight, name}
+#define OF_KEYS(name, weight) {PROTO_CMD_##name, weight, draw_##name}
 static const struct {
     unsigned kind, weight;
     void (*make)(const struct draw *x);
 } makers[] = {
-    X(invite_make, 24),  X(invite_revoke, 4), X(invite_accept, 20), X(member_set, 16),
-    X(member_remove, 6), X(member_leave, 8),  X(member_link, 12),   X(account_set, 3),
-    X(password_set, 8),  X(sessions_end, 3),  X(session_start, 20), X(session_end, 1),
-    X(token_create, 6),  X(token_revoke, 2),  X(people_set, 5),     X(org_delete, 2),
-    X(org_resume, 2),    X(deposit, 1),       X(team_create, 2),    X(team_delete, 2),
-    X(key_create, 14),   X(key_revoke, 3),    X(key_rotate, 2),     X(budget_put, 12),
-    X(budget_delete, 4), X(budget_raise, 2),  X(service_make, 1),   X(service_revoke, 1),
-    X(link_ask, 8),      X(password_use, 12), X(sso_use, 20),       X(org_found, 3),
-    X(vault_check, 2),   X(vault_replace, 1),
+    X(invite_make, 24),
+    X(invite_revoke, 4),
+    X(invite_accept, 20),
+    X(member_set, 16),
+    X(member_remove, 6),
+    X(member_leave, 5),
+    X(member_link, 12),
+    X(account_set, 3),
+    X(password_set, 8),
+    X(sessions_end, 3),
+    X(session_start, 20),
+    X(session_end, 1),
+    X(token_create, 6),
+    X(token_revoke, 2),
+    X(people_set, 7),
+    X(org_delete, 2),
+    X(org_resume, 2),
+    X(deposit, 1),
+    X(team_create, 2),
+    X(team_delete, 2),
+    OF_KEYS(key_create, 14),
+    OF_KEYS(key_revoke, 3),
+    OF_KEYS(key_rotate, 2),
+    OF_KEYS(budget_put, 12),
+    OF_KEYS(budget_delete, 4),
+    OF_KEYS(budget_raise, 2),
+    X(service_make, 1),
+    X(service_revoke, 1),
+    X(link_ask, 8),
+    X(password_use, 12),
+    X(sso_use, 20),
+    X(org_found, 3),
+    X(vault_check, 3),
+    X(vault_replace, 1),
 };
+#undef OF_KEYS
 #undef X
 
 /* Commands under way, and old ones that come again, may still add something. */
@@ -594,7 +475,7 @@ static void send_by_other_owner(const struct draw *x)
 {
     const struct shadow_login *l;
     do
-        l = send_by(x, RANKS(4, 4));
+        l = draw_send_by(x, RANKS(4, 4));
     while (l && l->user == x->d->leaver && !rare(x, 20));
 }
 
@@ -607,7 +488,7 @@ static void renew(const struct draw *x)
     else if (c->head.kind == PROTO_CMD_password_use)
         c->body.password_use.secret = new_secret(x);
     else if (c->head.kind == PROTO_CMD_key_create)
-        new_key(x, &c->body.key_create.public, &c->body.key_create.secret);
+        draw_new_key(x, &c->body.key_create.public, &c->body.key_create.secret);
     else if (c->head.kind == PROTO_CMD_member_leave)
         send_by_other_owner(x);
 }
@@ -621,13 +502,39 @@ static unsigned any_org(struct people_dice *d)
     return org;
 }
 
+static bool has_two_fresh_owners(const struct draw *x)
+{
+    uint32_t first = 0;
+    for (unsigned i = shadow_owners(x->o) == 2 ? x->s->logins : 0; i-- > 0;) {
+        const struct shadow_login *l = &x->s->login[i];
+        if (x->s->clock_us - l->made_us >= 15 * MINUTE)
+            break;
+        if (l->org != x->org || kind_of(x, l) != RANKS(4, 4) || !works(x, l))
+            continue;
+        if (first && first != l->user)
+            return true;
+        first = l->user;
+    }
+    return false;
+}
+
+/* The command that is needed now, or a rare chance to send one; 0: any. */
+static unsigned urgent_kind(const struct draw *x)
+{
+    if (!people_service(x->s) && rare(x, 8))
+        return PROTO_CMD_service_make;
+    if (x->o->deleted && rare(x, 8))
+        return rare(x, 2) ? PROTO_CMD_org_delete : PROTO_CMD_org_resume;
+    return rare(x, 6) && has_two_fresh_owners(x) ? PROTO_CMD_member_leave : 0;
+}
+
 static unsigned any_maker(const struct draw *x)
 {
+    const unsigned kind = urgent_kind(x);
     unsigned i;
     do
         i = below(x, sizeof makers / sizeof *makers);
-    while (below(x, 24) >= makers[i].weight &&
-           (makers[i].kind != PROTO_CMD_service_make || people_service(x->s)));
+    while (kind ? makers[i].kind != kind : below(x, 24) >= makers[i].weight);
     return i;
 }
 
