@@ -98,8 +98,8 @@ static const struct shadow_login *any_of(const struct draw *x, unsigned kinds)
 {
     const struct shadow_login *found = NULL;
     const bool dead = rare(x, kinds == INVITES ? 4 : 10);
-    for (unsigned i = x->s->logins; i-- > 0 && i + LOOK_BACK > x->s->logins;) {
-        const struct shadow_login *l = &x->s->login[i];
+    for (unsigned back = 1; back <= x->s->logins && back < LOOK_BACK; back++) {
+        const struct shadow_login *l = &x->s->login[x->s->logins - back];
         if (l->org != x->org || !(kind_of(x, l) & kinds) || dead == works(x, l))
             continue;
         found = l;
@@ -162,7 +162,11 @@ static void invite_make(const struct draw *x)
     v->secret = new_secret(x);
     v->mail = rare(x, 2);
     v->keep = rare(x, 4);
-    draw_repeat(x, p->signed_up ? 12 : 1000, 24);
+    if (p->signed_up && rare(x, 8) && draw_send_by(x, RANKS(3, 4))) { /* uses up its tries */
+        v->role = PROTO_ROLE_viewer;
+        v->keep = false;
+        draw_repeat(x, 1, 24);
+    }
 }
 
 static void invite_revoke(const struct draw *x)

@@ -118,12 +118,12 @@ bool reach_report(void)
         all &= tell("OK", n[PROTO_OK]);
         for (size_t k = 0; k < sizeof wanted[i].code && wanted[i].code[k]; k++)
             all &= tell(proto_code_name(wanted[i].code[k]), n[wanted[i].code[k]]);
-        putchar('\n');
+        printf("\n");
     }
     printf("cases:");
 #define X(name) all &= tell(#name, seen.name);
     CASES(X)
 #undef X
-    putchar('\n');
+    printf("\n");
     return all;
 }

@@ -17,18 +17,22 @@ static const struct shadow_service *find_service(const struct shadow *s,
 struct shadow_sender shadow_sender_of(struct shadow *s, const struct proto_hash *cred)
 {
     struct shadow_sender by = {.org = SHADOW_ORGS};
-    const struct shadow_service *service;
     if (proto_hash_none(cred))
         return by;
+    const struct shadow_service *service = find_service(s, cred);
+    by.key = shadow_cred_find(s, cred);
     if (shadow_hash_eq(cred, &s->operator_hash)) {
         by.role = PROTO_ROLE_operator;
-    } else if ((by.key = shadow_cred_find(s, cred)) != NULL) {
+    } else if (by.key) {
         by.role = PROTO_ROLE_key;
         by.org = by.key->org;
-    } else if ((service = find_service(s, cred)) != NULL) {
+    } else if (service) {
         by.role = PROTO_ROLE_service;
         by.service_rights = service->rights;
-    } else if ((by.login = shadow_login_find(s, cred)) != NULL) {
+    } else {
+        by.login = shadow_login_find(s, cred);
+    }
+    if (by.login) {
         by.org = by.login->org;
         by.user = by.login->user;
         by.role = by.user ? shadow_role(&s->org[by.org], by.user) : by.login->role;
