@@ -36,7 +36,7 @@ foreach(name core_execute core_people_get core_login_valid core_invite_refusal c
     target_link_options(core-shadow PRIVATE -Wl,--wrap=${name})
 endforeach()
 add_test(NAME sim.core_shadow COMMAND core-shadow --seeds 60 --reach 1)
-add_test(NAME sim.mutants_of_people COMMAND core-shadow --seeds 20 --mutants 1)
+add_test(NAME sim.mutants_of_people COMMAND core-shadow --seeds 40 --mutants 1)
 set_tests_properties(sim.core_shadow sim.mutants_of_people PROPERTIES TIMEOUT 300)
 
 # The whole node. More: bin/holdfast-sim --hours 1; a failing seed prints the command that replays it.
