@@ -61,14 +61,16 @@ export async function post(path, body, query) {
     }
 }
 
-let mayExport = true; // until the edge has refused an export of a list that it gives in pages
+let mayExport = false;
+
+export function setMayExport(may) {
+    mayExport = may;
+}
 
 /** All rows of a list: in one request, or page by page for somebody who may not export. */
 export async function getAll(path, query) {
-    const whole = mayExport && await get(path, { ...query, format: 'ndjson' })
-        .catch((error) => (error.code === 'FORBIDDEN' ? null : Promise.reject(error)));
-    if (whole) {
-        return whole;
+    if (mayExport) {
+        return get(path, { ...query, format: 'ndjson' });
     }
     const rows = [];
     let after = query?.after;
@@ -77,7 +79,6 @@ export async function getAll(path, query) {
         rows.push(...Object.entries(page).find(([name, value]) => name !== 'names' && Array.isArray(value))[1]);
         after = page.next;
     } while (after);
-    mayExport = false;
     return rows;
 }
 

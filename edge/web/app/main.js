@@ -2,7 +2,7 @@
 // Shows the page that the address names, and keeps it fresh while the tab is visible.
 // A page is an async function from { org, query, me, can, mayChange } to elements. It keeps no state.
 // me is the answer of `whoami`. can('keys') tells whether the person has a right; mayChange is can('manage').
-import { ApiError, NO_ORG, get, onRefusal } from './api.js';
+import { ApiError, NO_ORG, get, onRefusal, setMayExport } from './api.js';
 import { lockedOutBanner } from './pages/account.js';
 import { invitePage } from './pages/invite.js';
 import { orgsPage } from './pages/orgs.js';
@@ -61,6 +61,7 @@ async function load(view) {
         setZone(view.org);
     }
     const can = canOf(me);
+    setMayExport(can('export'));
     view.notice = can('account') && await lockedOutBanner(me, view.page === ACCOUNT);
     view.content = await view.page.render({ org: view.org, query, me, can, mayChange: can('manage') });
 }

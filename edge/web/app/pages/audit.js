@@ -73,9 +73,10 @@ function change(entry, names) {
 }
 
 function sender({ who, email, member, role, ip }) {
+    const token = who !== email && who; // without a token, `who` is the address
     const person = email || (member > 0 && `Member #${member}`);
-    return named(who || person || capital(role), [
-        Boolean(who || person) && h('div', who ? `${capital(role)} token${person ? ` of ${person}` : ''}` : capital(role)), ip]);
+    return named(token || person || capital(role), [
+        Boolean(token || person) && h('div', token ? `${capital(role)} token${person ? ` of ${person}` : ''}` : capital(role)), ip]);
 }
 
 const refusalsCard = (refusals) => refusals && card({ title: 'Refused in the last 24 hours' }, h('dl.signals.few',

@@ -75,6 +75,9 @@ export function meter(budget) {
     return [amounts(budget), modelsNote(budget) && h('div.note', modelsNote(budget)), warning(budget) || (isIdle(budget) && h('div.note', idleText(budget)))];
 }
 
+/** The usage store cannot tell what a budget for members, or for some models, would have counted. */
+const canCountSpent = (budget, { scope = budget.scope, models }) => !scope?.startsWith('member') && !models;
+
 const budgetFields = (budget, second) => [
     sideBySide(
         moneyField('limit', 'Limit', { value: budget.limit, required: budget.limit !== null }),
@@ -99,7 +102,8 @@ const budgetFields = (budget, second) => [
     }),
     textField('label', 'Name', { value: budget.label, hint: 'Optional. Alerts and refusals show it.' }),
     second.field,
-    checkField('count_spent', 'Count what was already spent in this window', !budget.budget),
+    onlyIf((values) => canCountSpent(budget, values), checkField('count_spent', 'Count what was already spent in this window', !budget.budget)),
+    onlyIf((values) => !canCountSpent(budget, values), h('p.muted', 'It counts only the calls made while it applies.')),
     checkField('override', 'Allow a higher limit than the team or organisation has'),
 ];
 
@@ -119,7 +123,7 @@ export async function addBudget(whom, like = {}) {
     ask({
         title: 'New budget',
         about: whom ? whose(whom) : 'A call must fit every budget that applies to it.',
-        fields: [!whom && await subjectFields(Object.keys(SCOPES)), budgetFields(like, second)],
+        fields: [!whom && await subjectFields(Object.keys(SCOPES)), budgetFields({ ...like, scope: whom?.scope }, second)],
         submit: 'Create budget',
         send: (values) => put(whom ? { scope: whom.scope, subject: whom.subject, ...values } : withSubject(values), second),
         done: (answer) => doneWithNotice(`Budget created. ${counted(answer) || 'It counts from now on.'}`)(answer),
