@@ -182,6 +182,8 @@ static int read_routes(struct base_conf *conf, struct edge_targets *t, char *err
         else if (target != NULL)
             rc = read_target(conf, section, target, t, error);
     }
+    if (rc == 0 && t->n_providers == 0 && base_conf_get(conf, "people", "token_file") != NULL)
+        return 0; /* this edge only signs people in */
     if (rc == 0 && t->n_routes == 0) {
         snprintf(error, BASE_CONF_ERROR, "%s: no [route MODEL] section", base_conf_path(conf));
         rc = -EINVAL;

@@ -10,7 +10,7 @@ import { freePorts, temporary } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { openFixture } from './lib/released.mjs';
 import { reload, replace } from './lib/reload.mjs';
-import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
+import { Tenant, chat, edgesReady, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 const PASSWORD = 'café au lait, no sugar';
@@ -259,4 +259,15 @@ test('F33_signing_in_begins_without_a_restart_when_level_and_token_are_right', a
     await service('people');
     useToken('people');
     await says(/sign_in_ready/, /SIGN_IN_FAILED/);
+});
+
+test('an edge that only signs people in needs no provider', async (t) => {
+    const edit = (text) => text.replaceAll(/^\[(provider|route) [^]*?(?=^\[)/gm, '');
+    const { cluster, url } = await startWithPeople(t, { mail: false, edit });
+    await cluster.ctl('price', 'import', '--built-in');
+    await cluster.ctl('org', 'create', '--name', 'acme');
+    const { api_key: key } = await (await join(cluster, 'acme', 'ann@example.com')).ok('key/create', {});
+    assert.equal((await stranger(url).ok('sign-in/methods')).password, true);
+    await edgesReady(cluster);
+    assert.equal((await post(cluster.edgeUrl(1), key, chat('gpt-4o'))).status, 404);
 });
