@@ -111,7 +111,7 @@ for program in "$@"; do
         wrong 'go together' "$program" --tls-key x
         ;;
     holdfastctl)
-        wrong 'a command is missing: create, list, show, set, pause or resume' "$program" org
+        wrong 'a command is missing: create, list, show, set, pause, resume or delete' "$program" org
         wrong 'unknown command: deopsit (did you mean deposit?)' "$program" deopsit
         wrong 'options stand after the command: --config' "$program" --config x org list
         wrong 'unknown option: --amout (did you mean --amount?)' "$program" deposit --amout 1

@@ -174,13 +174,14 @@ test('F16_F18_an_example_for_each_mode_and_template', async (t) => {
         ['auto_downgrade', 'org', 'daily', '100.00', '80.00', '0.00'],
         ['hard_block', 'team', 'daily', '10.00', '0.00', '0.00'],
         ['hard_block', 'session', 'absolute', '5.00', '0.00', '0.00'],
+        ['hard_block', 'org', 'monthly', '300.00', '0.00', '0.00'],
         ['hard_block', 'org', 'daily', '100.00', '90.00', '0.00'],
         ['auto_downgrade', 'team', 'daily', '50.00', '40.00', '0.00'],
         ['throttle', 'customer', 'monthly', null, '5.00', '0.00'],
         ['alert_only', 'key', 'monthly', '20.00', '0.00', '0.00'],
         ['hard_block', 'team', 'monthly', '500.00', '0.00', '0.00'],
     ]);
-    await org.ctl('budget', 'put', '--budget', '6', '--soft-limit', '0.01'); // what one call costs
+    await org.ctl('budget', 'put', '--budget', '7', '--soft-limit', '0.01'); // what one call costs
     const call = async () => {
         const { status, headers } = await post(cluster.edgeUrl(1), key.api_key, chat('gpt-4o', { user: 'ann' }));
         return [status, headers['x-holdfast-downgraded-from']];

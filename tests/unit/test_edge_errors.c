@@ -72,6 +72,10 @@ static const struct refusal {
      EDGE_CEILING_none, NULL, 0, "The key was revoked."},
     {PROTO_KEY_EXPIRED, 401, "authentication_error", "key_expired", "authentication_error",
      EDGE_CEILING_none, NULL, 0, "The key has expired."},
+    {PROTO_KEY_STOPPED, 401, "authentication_error", "key_stopped", "authentication_error",
+     EDGE_CEILING_none, NULL, 0,
+     "This personal key is stopped: its member is a viewer, is in another team, or must sign in "
+     "with SSO again."},
     {PROTO_INSUFFICIENT_CREDIT, 402, "insufficient_credit", "insufficient_credit", "billing_error",
      EDGE_CEILING_credit, "false", 0,
      "The organisation's balance does not cover this call. This call can cost up to $0.020001. "
@@ -223,7 +227,8 @@ static void F26_no_refusal_is_left_out(void **state)
         unsigned http = proto_code_http(code);
         while (i < n && refusals[i].ledger_code != code)
             i++;
-        if (i == n && (http == 401 || http == 402 || http == 429))
+        const bool of_sign_in = code == PROTO_SIGN_IN_FAILED || code == PROTO_SIGN_IN_BLOCKED;
+        if (i == n && !of_sign_in && (http == 401 || http == 402 || http == 429))
             fail_msg("%s is not in the table", proto_code_name(code));
     }
 }

@@ -70,7 +70,8 @@ static const struct args_command cmd_replace = {
     .example = "holdfastctl vault replace --out vault.key --reason lost"};
 
 static const struct args_command *const commands[] = {&cmd_replace, NULL};
-const struct args_command cmd_vault = {.name = "vault",
-                                       .summary = "Manages the key that seals addresses.",
-                                       .commands = commands,
-                                       .example = "holdfastctl vault replace --help"};
+const struct args_command cmd_vault = {
+    .name = "vault",
+    .summary = "Manages the key that seals addresses.",
+    .commands = commands,
+    .example = "holdfastctl vault replace --out vault.key --reason lost"};
