@@ -269,6 +269,7 @@ test('F37_removing_lists_the_keys_and_the_audit_log_names_people', async () => {
     await visit(page, 'Audit log');
     assert.match(await row('Member changed').last().innerText(), /mia@example.com.*research → none.*adam@example.com\s+Admin\s+127.0.0.1/s);
     assert.equal(await page.locator('.figure', { hasText: 'Beyond their role' }).locator('.value').textContent(), '1');
+    await be(admin, 'audit?rows=10'); // axe-core takes long for many rows
     await look('audit');
 
     await visit(page, 'Members');
