@@ -114,8 +114,9 @@ bool admin_lookup_row(struct admin_lookup *l, struct proto_str bytes)
     }
     const char *at = (const char *)&row;
     const uint32_t number = *(const uint32_t *)(const void *)(at + k->number);
-    if (l->name.n > 0) {
-        hit(l, &row, number);
+    if (k->name == 0) { /* the ledger has compared the address */
+        if (l->name.n > 0)
+            hit(l, &row, number);
         return true;
     }
     const bool dead = k->dead != 0 && *(const bool *)(const void *)(at + k->dead);

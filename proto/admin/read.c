@@ -4,6 +4,7 @@
 #include "proto/admin/nouns.h"
 
 #include "proto/admin/lines.h"
+#include "proto/admin/lookup.h"
 #include "proto/admin/person.h"
 #include "proto/args/args.h"
 #include "proto/base/clock.h"
@@ -260,6 +261,12 @@ static bool read_models(struct admin_reader *r, yyjson_mut_val *v, uint32_t *n)
     return ok || expect(r, "at most %d names of models", PROTO_MAX_allowed);
 }
 
+static bool needs_address(enum admin_kind kind, struct proto_str s)
+{
+    struct admin_lookup lookup;
+    return (kind == ADMIN_MEMBER || kind == ADMIN_INVITE) && !admin_lookup_begin(&lookup, kind, s);
+}
+
 /* A number is taken as it is, a text is looked up. */
 static bool read_named(struct admin_reader *r, enum admin_kind kind, yyjson_mut_val *v,
                        struct proto_str s, uint32_t *to)
@@ -275,8 +282,7 @@ static bool read_named(struct admin_reader *r, enum admin_kind kind, yyjson_mut_
     r->expected[0] = '\0';
     if (kind == ADMIN_MEMBER && is_one_of("me", s))
         s = proto_str_of("me");
-    else if ((kind == ADMIN_MEMBER || kind == ADMIN_INVITE) &&
-             s.p[strspn(s.p, "#0123456789 ")] != '\0' && !admin_address_id(r, r->member, s, &s))
+    else if (needs_address(kind, s) && !admin_address_id(r, r->member, s, &s))
         return !r->find && expect(r, kind == ADMIN_MEMBER ? "an e-mail address, a number, or me"
                                                           : "an e-mail address or a number");
     return !r->find || r->find(r->ctx, kind, s, to);

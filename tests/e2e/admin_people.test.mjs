@@ -56,6 +56,21 @@ test('F34_lists_of_members_and_invitations_have_filters_in_every_format', async 
     assert.match((await owner.send('audit?format=csv')).text, /,member_remove,owner,boss@lists.example.com,\w+,127.0.0.1,.*anna@lists/);
 });
 
+test('F34_a_text_that_is_no_address_and_no_number_names_no_member', async () => {
+    const { tenant, owner, ann } = await found('blanks');
+    for (const text of [' ', '0', '#', '1 2', '4294967296']) {
+        for (const [who, route, body, field] of [
+            [ann, `member/show?member=${encodeURIComponent(text)}`, undefined, 'member'],
+            [owner, 'invite/revoke', { invite: text }, 'invite'],
+            [owner, 'budget/put', { scope: 'member', subject: text, limit: '1' }, 'subject'],
+        ]) {
+            assert.equal((await who.send(route, body)).json.error.field, field, `${route}: '${text}'`);
+        }
+        assert.match((await asOperator('member', 'show', '--org', 'blanks', '--member', text)).stderr, /expected an e-mail address, a number, or me/);
+    }
+    assert.equal((await tenant.ctl('member', 'show', '--member', ` #${ann.member} `)).email, ann.email);
+});
+
 test('F35_budgets_of_members_take_an_address_and_their_notices_are_true', async () => {
     const { tenant, owner, ann } = await found('budgets');
     const put = (...options) => tenant.ctl('budget', 'put', '--limit', '5', ...options);
