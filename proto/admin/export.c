@@ -84,21 +84,38 @@ static bool put_local_time(const struct admin_export *e, yyjson_mut_val *row, st
     return base_buf_add(out, text, strlen("2026-10-25 02:30:00")) == 0;
 }
 
-/* row NULL: the names of the columns. */
-static bool put_csv(const struct admin_export *e, yyjson_mut_val *row, struct base_buf *out)
+/* A column keeps its place. Those of a call's member are newer than local_time. */
+static bool follows_local_time(const struct admin_export *e, const struct admin_field *f)
 {
-    const char *comma = "";
+    const unsigned kind = e->query->head.kind;
+    return (kind == PROTO_QUERY_calls || kind == PROTO_QUERY_facts) &&
+           f->at >= offsetof(struct proto_call_row, member);
+}
+
+/* late: those after local_time; else those before it. */
+static bool put_columns(const struct admin_export *e, yyjson_mut_val *row, bool late,
+                        struct base_buf *out)
+{
+    const char *comma = late ? "," : "";
     for (const struct admin_field *f = e->op->row; f->name; f++) {
-        if (!admin_shown(f, e->query))
+        if (!admin_shown(f, e->query) || follows_local_time(e, f) != late)
             continue;
         if (!put(out, comma) || !(row ? put_member(e, f, row, out) : put(out, f->name)))
             return false;
         comma = ",";
     }
+    return true;
+}
+
+/* row NULL: the names of the columns. */
+static bool put_csv(const struct admin_export *e, yyjson_mut_val *row, struct base_buf *out)
+{
+    if (!put_columns(e, row, false, out))
+        return false;
     if (has_local_time(e) &&
         !(put(out, ",") && (row ? put_local_time(e, row, out) : put(out, "local_time"))))
         return false;
-    return put(out, "\n");
+    return put_columns(e, row, true, out) && put(out, "\n");
 }
 
 static bool put_json(yyjson_mut_val *row, struct base_buf *out)

@@ -71,6 +71,16 @@ test('F34_a_text_that_is_no_address_and_no_number_names_no_member', async () => 
     assert.equal((await tenant.ctl('member', 'show', '--member', ` #${ann.member} `)).email, ann.email);
 });
 
+test('F47_the_columns_about_people_come_after_local_time', async () => {
+    const { tenant, owner, ann } = await found('columns');
+    await tenant.ctl('org', 'set', '--time-zone', 'Europe/Berlin');
+    assert.equal((await post(cluster.edgeUrl(1), (await ann.ok('key/create', {})).api_key, chat('flat'))).status, 200);
+    await until('the call', async () => (await owner.ok('calls')).calls.length > 0);
+    for (const list of ['calls', 'facts']) {
+        assert.match((await owner.send(`${list}?format=excel`)).text, /,late,local_time,member,email\n.*:\d\d,2,ann@columns.example.com\n/);
+    }
+});
+
 test('F35_budgets_of_members_take_an_address_and_their_notices_are_true', async () => {
     const { tenant, owner, ann } = await found('budgets');
     const put = (...options) => tenant.ctl('budget', 'put', '--limit', '5', ...options);

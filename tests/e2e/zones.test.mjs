@@ -157,5 +157,5 @@ test('budget, usage and dashboard agree on a day of 25 hours, just after the zon
     await visit(page, 'Calls');
     const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('Export CSV').click()]);
     assert.equal(download.suggestedFilename(), `isle-calls-${today}-to-${today}.csv`);
-    assert.match(readFileSync(await download.path(), 'utf8'), new RegExp(`^${BOM}id,.*,local_time\n.*Café Müller.*,${today} 1\\d:\\d\\d:\\d\\d\n`));
+    assert.match(readFileSync(await download.path(), 'utf8'), new RegExp(`^${BOM}id,.*,local_time,member,email\n.*Café Müller.*,${today} 1\\d:\\d\\d:\\d\\d,0,\n`));
 });
