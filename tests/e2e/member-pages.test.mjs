@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join as joinPath } from 'node:path';
 import test, { after, afterEach } from 'node:test';
-import { DESKTOP, PHONE, assertAccessible, launchBrowser, makeCompany, pageTitles, titled, visit } from './lib/dashboard.mjs';
+import { DESKTOP, LOOKS, assertAccessible, launchBrowser, makeCompany, pageTitles, titled, visit } from './lib/dashboard.mjs';
 import { join, secretOf, signedIn, startWithPeople, stranger } from './lib/people.mjs';
 import { program, root } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
@@ -71,7 +71,7 @@ const act = (button, fields) => fill(button, fields).then(finish);
 const secret = () => submit().then(() => dialog.locator('.secret code').textContent()).catch(async () => assert.fail(await dialog.innerText()));
 
 async function look(name) {
-    for (const [colorScheme, viewport] of [['dark', PHONE], ['light', DESKTOP]]) {
+    for (const [colorScheme, viewport] of LOOKS) {
         await page.emulateMedia({ colorScheme });
         await page.setViewportSize(viewport);
         if (PICTURES) {

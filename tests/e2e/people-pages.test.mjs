@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import test, { after, afterEach } from 'node:test';
 import { Shim } from '../chaos/lib/shim.mjs';
 import { Cluster } from './lib/cluster.mjs';
-import { DESKTOP, PHONE, WITH_DASHBOARD, assertAccessible, launchBrowser, pageTitles, titled, visit } from './lib/dashboard.mjs';
+import { DESKTOP, LOOKS, WITH_DASHBOARD, assertAccessible, launchBrowser, pageTitles, titled, visit } from './lib/dashboard.mjs';
 import { startProvider } from './lib/oidc.mjs';
 import { linkIn, startWithPeople, stranger } from './lib/people.mjs';
 import { temporary } from './lib/place.mjs';
@@ -61,13 +61,12 @@ async function submit(place, fields, button) {
     await press(place, button);
 }
 
-/** Wide and light, then narrow and dark. */
 async function look(page, name) {
-    for (const [size, colorScheme] of [[PHONE, 'dark'], [DESKTOP, 'light']]) {
+    for (const [colorScheme, size] of LOOKS) {
         await Promise.all([page.setViewportSize(size), page.emulateMedia({ colorScheme })]);
         await assertAccessible(page);
         if (process.env.HOLDFAST_PICTURES) {
-            await page.screenshot({ path: `${process.env.HOLDFAST_PICTURES}/${name}-${colorScheme}.png`, fullPage: true });
+            await page.screenshot({ path: `${process.env.HOLDFAST_PICTURES}/${name}-${size.width}-${colorScheme}.png`, fullPage: true });
         }
     }
 }

@@ -49,6 +49,9 @@ export async function visit(page, title) {
     await page.locator('#app:not(.loading)').waitFor();
 }
 
+/** How a page is looked at: narrow and dark, at last wide and light. With HOLDFAST_PICTURES in all four ways. */
+export const LOOKS = [...process.env.HOLDFAST_PICTURES ? [['light', PHONE], ['dark', DESKTOP]] : [], ['dark', PHONE], ['light', DESKTOP]];
+
 /** No finding of axe-core, and nothing wider than the window. */
 export async function assertAccessible(page) {
     if (!await page.evaluate('Boolean(window.axe)')) {
