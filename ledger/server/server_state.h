@@ -17,6 +17,7 @@
 #include "ledger/report/live.h"
 #include "ledger/server/certificates.h"
 #include "ledger/server/client_port.h"
+#include "ledger/server/key_members.h"
 #include "ledger/server/mailbox.h"
 #include "ledger/server/metrics.h"
 #include "ledger/server/peers.h"
@@ -47,6 +48,7 @@ struct server {
         struct store_why why;
     } unopened;
     struct live live;
+    struct key_members key_members;
     /* Sockets. */
     unsigned conns_max, handshakes_max; /* of clients; of each port */
     struct net_revoked *revoked;        /* NULL: not configured */

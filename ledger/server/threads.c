@@ -113,4 +113,5 @@ void server_close_threads(struct server *s)
     if (s->checkpointer)
         checkpoint_thread_stop(s->checkpointer);
     usage_keeper_stop(s->usage);
+    key_members_close(&s->key_members);
 }

@@ -123,17 +123,11 @@ static void read_zone(struct node *n, const struct proto_query_head *asked, stru
 static bool ask_store(struct server *s, struct request *r, const struct proto_query *q,
                       const struct usage_zone *zone)
 {
-    struct core_machine *m = s->node.machine;
     struct usage_members members = {0};
     const bool later_page = q->head.kind == PROTO_QUERY_usage && q->head.after != 0;
-    if (usage_asks_members(&q->usage) && !later_page) {
-        members.keys = core_machine_keys(m, &q->head.org);
-        members.of_key = calloc(members.keys + (size_t)1, sizeof *members.of_key);
-        if (!members.of_key)
-            return false;
-        for (uint32_t i = 0; i < members.keys; i++)
-            members.of_key[i] = core_machine_key_user(m, &q->head.org, i + 1);
-    }
+    if (usage_asks_members(&q->usage) && !later_page &&
+        !key_members_copy(&s->key_members, s->node.machine, &q->head.org, &members))
+        return false;
     if (usage_keeper_ask(s->usage, r->query, zone, &members, r, s->node.view.now.mono_ms))
         return true;
     free(members.of_key);

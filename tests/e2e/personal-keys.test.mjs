@@ -130,4 +130,7 @@ test('a key reads its own usage and budgets, and usage adds up by member', async
     assert.deepEqual(spent(await org.ctl('usage', '--by', 'key', '--member', ann.email), 'key_number'), [[1, costs[0]], [2, costs[1]]]);
     assert.equal((await org.ctl('calls', '--member', bob.email)).calls.length, 1);
     assert.equal((await org.ctl('member', 'show', '--member', ann.email)).spent_nanos, costs[0] + costs[1]);
+
+    const later = costOf(await call(await newKey(bob), 'gpt-4o'));
+    assert.deepEqual(spent(await bob.ok('usage?by=member&member=me'), 'email'), [[bob.email, costs[2] + later]], 'a key that is newer than the last report');
 });
