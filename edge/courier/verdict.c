@@ -51,14 +51,15 @@ struct verdict verdict_of_http(int status)
                       note);
 }
 
-/* Servers repeat the address, in any case of letters. */
+/* Servers repeat the address, or only its local part, in any case of letters. */
 static void hide_address(char *out, size_t room, const char *words, const char *address)
 {
-    const size_t whole = strlen(address), local = strcspn(address, "@");
+    const size_t local = strcspn(address, "@");
     size_t used = 0;
     for (const char *p = words; *p != '\0' && used + sizeof "a***" < room;) {
         const bool begins_word = p == words || !isalnum((unsigned char)p[-1]);
-        const bool is_address = begins_word && local > 0 && strncasecmp(p, address, whole) == 0;
+        const bool is_address = begins_word && local > 0 && strncasecmp(p, address, local) == 0 &&
+                                !isalnum((unsigned char)p[local]);
         out[used++] = *p;
         p += is_address ? local : 1;
         for (unsigned stars = is_address ? 3 : 0; stars > 0; stars--)

@@ -250,6 +250,10 @@ static void F20_the_words_of_a_mail_server_become_a_clean_note(void **state)
     (void)state;
     assert_string_equal(verdict_of_mail(&end, "ann@example.com").note,
                         "the mail server answered 550: <A***@example.com> ?[1m ? \xc3\xbc");
+    strcpy(end.words, "Unknown local part ann in <ann@example.com>; annoying");
+    assert_string_equal(verdict_of_mail(&end, "ann@example.com").note,
+                        "the mail server answered 550: Unknown local part a*** in "
+                        "<a***@example.com>; annoying");
     for (size_t i = 0; i + 4 < sizeof end.words; i += 3)
         memcpy(end.words + i, "\xe2\x82\xac", 4);
     const struct verdict cut = verdict_of_mail(&end, "ann@example.com");
