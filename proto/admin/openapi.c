@@ -4,6 +4,7 @@
  * the paths that an edge serves itself.
  */
 #include "proto/admin/advice.h"
+#include "proto/admin/import.h"
 #include "proto/admin/period.h"
 
 #include <stdio.h>
@@ -330,11 +331,6 @@ static const char frame[] =
     " '/admin/v1/session/end':{'post':{'summary':'Signs a browser out.',"
     "  'requestBody':{'content':{'application/json':{'schema':{'type':'object'}}}},"
     "  'responses':{'200':{'description':'The session has ended.'}}}},"
-    " '/admin/v1/member/import':{'post':{'summary':'Invites the people of a CSV file.',"
-    "  'parameters':[{'$ref':'#/components/parameters/org'}],"
-    "  'requestBody':{'content':{'application/json':{'schema':{'type':'object',"
-    "   'required':['csv'],'properties':{'csv':{'type':'string'},'send':{'type':'boolean'}}}}}},"
-    "  'responses':{'200':{'description':'rows, each with its verdict, and counts.'}}}},"
     " '/admin/v1/operations':{'get':{'summary':'Describes all operations.',"
     "  'responses':{'200':{'description':'This document.'}}}},"
     " '/admin/v1/uuid':{'get':{'summary':'Makes an id for a command.','security':[],"
@@ -401,6 +397,8 @@ static void put_route(yyjson_mut_doc *doc, yyjson_mut_val *paths, const struct r
     yyjson_mut_obj_add_str(doc, to, "summary", r->summary);
     if (!r->signed_in)
         put(doc, to, "security", "[]");
+    if (strcmp(path, ADMIN_IMPORT_PATH) == 0)
+        put(doc, to, "parameters", "[{'$ref':'#/components/parameters/org'}]");
     if (r->body)
         put_schema(doc, put(doc, to, "requestBody", "{'required':true}"), r->body);
     to = put(doc, to, "responses", "{'default':{'$ref':'#/components/responses/Error'}}");
