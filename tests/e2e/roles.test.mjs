@@ -214,6 +214,24 @@ test('F33_what_ends_with_the_hour_and_with_the_day', async () => {
     assert.deepEqual(await org.ctl('refusals'), { rights: 1, other_orgs: 0 });
 });
 
+test('F69_personal_keys_stop_while_their_member_has_not_signed_in_by_sso', async () => {
+    const { org, owner } = await found();
+    const cred = readFileSync(path(cluster.dir, 'people.token'), 'utf8').trim();
+    const person = { ...port.person(address()), identity: sha256(word()), role_rules: true, role: ROLE.member };
+    const bySso = () => port.all([['sso_use', { cred, org: org.org }, { ...person, secret: sha256(word()) }]]);
+    await bySso();
+    assert.equal((await org.ctl('settings', 'show')).key_days, 30);
+    await org.ctl('settings', 'set', '--key-days', '1');
+    const keys = [await org.ctl('key', 'create', '--member', '2'), await owner.ok('key/create', { personal: true })];
+    const calls = () => Promise.all(keys.map(async (key) => (await post(cluster.edgeUrl(1), key.api_key, chat('flat'))).status));
+    clock.set(clock.now() + 23 * HOUR);
+    assert.deepEqual(await calls(), [200, 200]);
+    clock.set(clock.now() + 2 * HOUR);
+    assert.deepEqual(await calls(), [401, 200], 'the owner has no SSO identity');
+    await bySso();
+    assert.deepEqual(await calls(), [200, 200]);
+});
+
 test('F44_a_restart_and_the_replay_give_the_same_chain', async () => {
     const { org, owner } = await found();
     const password = tell(`a password ${word()}`);
