@@ -2,6 +2,7 @@
 #include "edge/admin/call.h"
 
 #include "edge/base/sender.h"
+#include "proto/admin/person.h"
 #include "proto/http/response.h"
 
 #include <stdarg.h>
@@ -27,6 +28,12 @@ struct admin_call *admin_call_new(struct edge_admin *port, struct http_request *
     c->command.head.ip.p = (const char *)c->ip;
     c->command.head.ip.n = edge_sender(req, &port->config->trusted_proxies, c->ip);
     return c;
+}
+
+struct proto_str admin_call_seal_name(struct admin_call *c, struct proto_str name)
+{
+    struct admin_reader r = {.doc = c->doc, .head = &c->command.head, .vault = admin_call_vault(c)};
+    return admin_seal_name(&r, "name", &name) ? name : proto_str_of("");
 }
 
 /* ---- answers ---- */

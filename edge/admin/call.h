@@ -95,6 +95,8 @@ static inline const struct vault *admin_call_vault(const struct admin_call *c)
 }
 
 /* ---- call.c ---- */
+/* A person's name, sealed for c->command. It lives as long as the call. Empty without a vault. */
+struct proto_str admin_call_seal_name(struct admin_call *c, struct proto_str name);
 /* NULL: no memory, and the request is answered. */
 struct admin_call *admin_call_new(struct edge_admin *port, struct http_request *req);
 /* Sends c->out. A stream is ended; with another status than 200 so that the client sees a break. */

@@ -4,8 +4,6 @@
  */
 #include "edge/admin/call.h"
 
-#include "proto/plain.h"
-
 static bool refuse_link(struct admin_call *c)
 {
     return admin_call_fail(c, 401, proto_code_name(PROTO_UNAUTHENTICATED),
@@ -59,8 +57,7 @@ void admin_invitation_accept(struct admin_call *c)
     struct proto_invite_accept *v = &c->command.body.invite_accept;
     struct admin_reader reader = {.doc = c->doc};
     yyjson_mut_val *typed = yyjson_mut_obj_get(c->body, name.name);
-    const struct vault *vault = admin_call_vault(c);
-    uint8_t sealed[VAULT_SEALED_MAX];
+    v->name = proto_str_of("");
     if (!read_link(c))
         return;
     if (typed != NULL && !admin_read_value(&reader, &name, typed, v)) {
@@ -68,13 +65,9 @@ void admin_invitation_accept(struct admin_call *c)
                               ": expected at most 128 bytes without control characters");
         return;
     }
-    const struct proto_str plain = proto_plain_trim(v->name);
-    v->name.n = 0;
-    if (vault != NULL && plain.n > 0) {
-        const size_t n = vault_seal(vault, &c->command.head.id, plain, sealed);
-        v->name = admin_report_keep(c, (struct proto_str){(const char *)sealed, (uint32_t)n});
-        vault_proof(vault, &v->vault);
-    }
+    v->name = admin_call_seal_name(c, v->name);
+    if (v->name.n > 0)
+        vault_proof(admin_call_vault(c), &v->vault);
     c->command.head.kind = PROTO_CMD_invite_accept;
     admin_session_submit(c, &v->secret);
 }

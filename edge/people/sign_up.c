@@ -41,7 +41,6 @@ static bool read_names(struct admin_call *c, struct proto_org_found *v)
                                          ": expected at most 128 bytes without control characters");
     }
     v->title = proto_plain_trim(v->title);
-    v->name = proto_plain_trim(v->name);
     return v->title.n > 0 ||
            admin_call_fail_field(c, "title", " is missing: the name of your organisation");
 }
@@ -64,7 +63,6 @@ void people_sign_up_finish(struct admin_call *c)
     struct proto_org_found *v = &c->command.body.org_found;
     struct people_ticket ticket;
     struct address_sealed address;
-    uint8_t name[VAULT_SEALED_MAX];
     if (!read_ticket(c, &ticket) || !read_names(c, v))
         return;
     const struct vault *vault = admin_call_vault(c);
@@ -74,10 +72,7 @@ void people_sign_up_finish(struct admin_call *c)
     v->vault = address.vault;
     v->person = address.person;
     v->address = admin_report_keep(c, (struct proto_str){(const char *)address.bytes, address.n});
-    if (v->name.n > 0) {
-        const size_t n = vault_seal(vault, &c->command.head.id, v->name, name);
-        v->name = admin_report_keep(c, (struct proto_str){(const char *)name, (uint32_t)n});
-    }
+    v->name = admin_call_seal_name(c, v->name);
     v->most_a_day = (uint32_t)c->port->config->people.sign_ups_a_day;
     admin_session_make(c, &v->secret);
     admin_call_submit(c, on_founded);

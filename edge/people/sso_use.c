@@ -86,18 +86,14 @@ static void submit(struct sso_visit *v, uint32_t team)
     const struct vault *vault = admin_call_vault(c);
     struct proto_sso_use *use = &c->command.body.sso_use;
     struct address_sealed address = {0};
-    uint8_t name[VAULT_SEALED_MAX];
-    size_t n = 0;
     c->command.head.kind = PROTO_CMD_sso_use;
     ledger_new_id(&c->command.head.id);
     if (who->no_address == NULL)
         address_seal(vault, &c->command.head.id, who->address, &address);
-    if (who->name[0] != '\0')
-        n = vault_seal(vault, &c->command.head.id, proto_str_of(who->name), name);
     *use = (struct proto_sso_use){
         .person = address.person,
         .address = admin_report_keep(c, (struct proto_str){(char *)address.bytes, address.n}),
-        .name = admin_report_keep(c, (struct proto_str){(char *)name, (uint32_t)n}),
+        .name = admin_call_seal_name(c, proto_str_of(who->name)),
         .identity = v->identity,
         .role_rules = who->role_rules,
         .role = who->role,

@@ -24,12 +24,10 @@ enum stage { RIGHT, SENDER, SETTINGS, TEAMS, COURIER, CHECKING, MEMBER, PENDING,
 static bool read_sheet(struct admin_reader *r, void *body)
 {
     char why[BASE_TYPED_WHY] = "expected a text";
-    yyjson_mut_val *csv = admin_member(r, "csv"), *send = admin_member(r, "send");
+    yyjson_mut_val *csv = admin_member(r, "csv");
     yyjson_mut_val *rows =
         yyjson_mut_is_str(csv) ? admin_sheet_read(r->doc, admin_text(csv), why) : NULL;
     (void)body;
-    if (send && !yyjson_mut_is_bool(send))
-        return admin_refuse(r, "send", ": expected yes or no");
     if (!rows)
         return admin_refuse(r, "csv", ": %s", why);
     return yyjson_mut_obj_put(r->object, yyjson_mut_str(r->doc, "csv"), rows) &&

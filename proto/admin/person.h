@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * People in requests and answers: their addresses, names and links. All of it needs the vault. Private
- * to proto/admin.
+ * People in requests and answers: their addresses, names and links. All of it needs the vault.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_PERSON_H
 #define HOLDFAST_PROTO_ADMIN_PERSON_H
@@ -13,7 +12,7 @@ bool admin_needs_vault(struct admin_reader *r, const char *member);
  * the address is only checked. */
 bool admin_address_id(struct admin_reader *r, const char *member, struct proto_str typed,
                       struct proto_str *hex);
-/* Seals a person's name; an empty one stays empty. */
+/* Seals a person's name, without the blanks at its ends. An empty one stays empty. */
 bool admin_seal_name(struct admin_reader *r, const char *member, struct proto_str *name);
 /* Sets r->link to the dashboard's page `page` with this secret. */
 bool admin_show_link(struct admin_reader *r, const char *member, const char *page,

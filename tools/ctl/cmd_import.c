@@ -20,12 +20,6 @@ static int see_row(struct ctl *c, struct proto_str row, void *im)
     return admin_import_row(im, row) ? 0 : -EBADMSG;
 }
 
-static int skip_row(struct ctl *c, struct proto_str row, void *ctx)
-{
-    (void)c, (void)row, (void)ctx;
-    return 0;
-}
-
 /* The rows have numbers of teams, so no name is looked up. */
 static bool find_none(void *ctx, enum admin_kind kind, struct proto_str text, uint32_t *number)
 {
@@ -53,13 +47,10 @@ static int import_here(struct ctl *c, const struct args *a, yyjson_mut_val *requ
     struct proto_command command = {.head.kind = PROTO_CMD_invite_make};
     struct admin_import im;
     int rv = ctl_org(c, a, &command.head.org);
-    if (rv == CTL_OK) /* any answer tells the level */
-        rv = ctl_query(c, PROTO_QUERY_totals, NULL, 0, false, skip_row, NULL);
+    if (rv == CTL_OK)
+        rv = ctl_check_level(c, &command);
     if (rv != CTL_OK)
         return rv;
-    const char *early = admin_too_early(&command, ledger_client_level(c->client));
-    if (early)
-        return ctl_fail(c, CTL_REFUSED, proto_code_name(PROTO_LEVEL_TOO_LOW), "%s", early);
     struct admin_reader r = {.find = find_none,
                              .head = &command.head,
                              .vault = ctl_vault(c),
