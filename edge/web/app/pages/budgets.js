@@ -78,6 +78,9 @@ export function meter(budget) {
 /** The usage store cannot tell what a budget for members, or for some models, would have counted. */
 const canCountSpent = (budget, { scope = budget.scope, models }) => !scope?.startsWith('member') && !models;
 
+/** A member's own budget takes over the count of the default that it replaces. */
+const isOneMembers = (budget, { scope = budget.scope }) => scope === 'member' && budget.selector !== '*';
+
 const budgetFields = (budget, second) => [
     sideBySide(
         moneyField('limit', 'Limit', { value: budget.limit, required: budget.limit !== null }),
@@ -103,7 +106,9 @@ const budgetFields = (budget, second) => [
     textField('label', 'Name', { value: budget.label, hint: 'Optional. Alerts and refusals show it.' }),
     second.field,
     onlyIf((values) => canCountSpent(budget, values), checkField('count_spent', 'Count what was already spent in this window', !budget.budget)),
-    onlyIf((values) => !canCountSpent(budget, values), h('p.muted', 'It counts only the calls made while it applies.')),
+    onlyIf((values) => !canCountSpent(budget, values) && !isOneMembers(budget, values), h('p.muted', 'It counts only the calls made while it applies.')),
+    onlyIf((values) => !budget.budget && isOneMembers(budget, values),
+        h('p.muted', 'If it replaces a budget for each member that has the same window, it goes on with what is spent.')),
     checkField('override', 'Allow a higher limit than the team or organisation has'),
 ];
 
@@ -123,10 +128,10 @@ export async function addBudget(whom, like = {}) {
     ask({
         title: 'New budget',
         about: whom ? whose(whom) : 'A call must fit every budget that applies to it.',
-        fields: [!whom && await subjectFields(Object.keys(SCOPES)), budgetFields({ ...like, scope: whom?.scope }, second)],
+        fields: [!whom && await subjectFields(Object.keys(SCOPES)), budgetFields({ ...like, scope: whom?.scope, selector: whom?.subject }, second)],
         submit: 'Create budget',
         send: (values) => put(whom ? { scope: whom.scope, subject: whom.subject, ...values } : withSubject(values), second),
-        done: (answer) => doneWithNotice(`Budget created. ${counted(answer) || 'It counts from now on.'}`)(answer),
+        done: (answer) => doneWithNotice(answer.scope === 'member' ? 'Budget created.' : `Budget created. ${counted(answer) || 'It counts from now on.'}`)(answer),
     });
 }
 

@@ -41,7 +41,7 @@ export async function memberPage(view) {
             figure('Last sign-in', member.signed_in ? date(member.signed_in) : 'Never', member.sso && 'Uses single sign-on')),
         !member.removed && [
             card({
-                title: 'Budgets', about: 'A budget for this member replaces the one for each member that counts the same models. With the same window, it goes on with what is spent.',
+                title: 'Budgets', about: 'A budget for this member replaces the one for each member that counts the same models.',
                 action: can('manage') && addButton('New budget', () => giveBudget(member), ''),
             }, budgetsTable(budgets, can('manage') && member)),
             card({ title: 'Personal keys' }, personalKeysTable(keys, view, empty('No personal keys', 'Members make them on the page My keys.'))),
