@@ -140,7 +140,9 @@ test('F69_one_member_gets_another_budget_and_a_raise', async () => {
     await be(admin, 'members');
     await row(mia.email).getByRole('link').click();
     await titled(page, HOSTILE);
-    await act('Replace Personal budget', { 'Limit ($)': '0.000001' });
+    await fill('Replace Personal budget', { 'Limit ($)': '0.000001' });
+    assert.match(await dialog.innerText(), /goes on with what is spent/);
+    await finish();
     await answers(key, 402);
     await shows('Set for this member');
     await look('member');
@@ -269,6 +271,7 @@ test('F37_removing_lists_the_keys_and_the_audit_log_names_people', async () => {
     await visit(page, 'Audit log');
     assert.match(await row('Member changed').last().innerText(), /mia@example.com.*research → none.*adam@example.com\s+Admin\s+127.0.0.1/s);
     assert.equal(await page.locator('.figure', { hasText: 'Beyond their role' }).locator('.value').textContent(), '1');
+    assert.doesNotMatch(await row('Invitation accepted').first().innerText(), /actor/);
     await be(admin, 'audit?rows=10'); // axe-core takes long for many rows
     await look('audit');
 

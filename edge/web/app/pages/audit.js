@@ -56,12 +56,15 @@ function change(entry, names) {
         if (entry.about && (name === 'member' || name === 'invite')) {
             return null; // the address stands under the action
         }
+        if (name === 'actor') {
+            return null; // a credential's hash tells the reader nothing
+        }
         const title = name.startsWith('"') ? plain(name) : WORDS[name] ?? name.replaceAll('_', ' ');
         const show = (text) => names[name]?.get(text) ?? plain(text);
         const pair = value ? [muted(`${title} `), show(value)] : title;
         if (!wasEdited || before.get(name) === after.get(name)) {
             const isUnset = name !== 'limit' && /^(""|none|0|0\.00)$/.test(value);
-            return !isUnset && name !== 'actor' && h('li', pair);
+            return !isUnset && h('li', pair);
         }
         if (before.has(name) && after.has(name)) {
             return h('li', muted(`${title} `), h('strong', `${show(before.get(name))} → ${show(value)}`));
@@ -100,7 +103,7 @@ export async function auditPage({ query, can }) {
         heading('Audit log', 'Every change to money, people and settings. Entries cannot be edited or deleted.', can('export') && csvButton('audit')),
         refusalsCard(refusals),
         card({}, table([
-            ['Action', (entry) => named(isRefusal(entry) ? 'Sign-in refused' : actionName(entry.action), entry.about)],
+            ['Action', (entry) => named(isRefusal(entry) ? 'Sign-in refused' : actionName(entry.action), entry.about), 'who'],
             ['Details', (entry) => [isRefusal(entry) ? capital(entry.after) : change(entry, names),
                 entry.reason && h('div.note', `Reason: ${entry.reason}`)], 'wide'],
             ['By', sender, 'who'],
