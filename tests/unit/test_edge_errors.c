@@ -75,7 +75,7 @@ static const struct refusal {
     {PROTO_KEY_STOPPED, 401, "authentication_error", "key_stopped", "authentication_error",
      EDGE_CEILING_none, NULL, 0,
      "This personal key is stopped: its member is a viewer, is in another team, or must sign in "
-     "with SSO again."},
+     "with SSO again. The dashboard's page My keys says what to do."},
     {PROTO_INSUFFICIENT_CREDIT, 402, "insufficient_credit", "insufficient_credit", "billing_error",
      EDGE_CEILING_credit, "false", 0,
      "The organisation's balance does not cover this call. This call can cost up to $0.020001. "
