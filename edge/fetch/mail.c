@@ -123,6 +123,9 @@ static void explain(struct fetch_mail *m, CURLcode code)
     long result = 0;
     if (code == CURLE_ABORTED_BY_CALLBACK || code == CURLE_OPERATION_TIMEDOUT) {
         cause = "the answer took too long";
+    } else if (code == CURLE_USE_SSL_FAILED) {
+        cause = "it offers no STARTTLS. For a relay on this machine, set smtp_plain = true in "
+                "[courier]";
     } else if (code == CURLE_PEER_FAILED_VERIFICATION) {
         curl_easy_getinfo(m->easy, CURLINFO_SSL_VERIFYRESULT, &result);
         detail = fetch_trust_fault(result);

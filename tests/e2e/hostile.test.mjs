@@ -104,6 +104,7 @@ test('F20_a_relay_without_tls_gets_neither_the_password_nor_the_mail', async (t)
     const org = await Tenant.create(cluster, 'acme', {});
     await org.ctl('channel', 'put', '--kind', 'email', '--to', 'ops@example.com');
     await cluster.edges.get(1).waitLine(/"alert_not_delivered"/);
+    assert.match(String(await cluster.edges.get(1).waitLine(/"cause":"mail server: [^"]*"/)), /offers no STARTTLS.*smtp_plain/);
     assert.ok(heard.length > 0);
     assert.doesNotMatch(heard.join(''), /AUTH|MAIL|DATA|ops@/);
 });
