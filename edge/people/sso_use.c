@@ -16,7 +16,7 @@ void sso_refuse_attaching(struct admin_call *c, enum sso_purpose purpose)
     else
         admin_call_fail(c, 403, proto_code_name(PROTO_NOT_FRESH),
                         "attaching SSO needs your own sign-in of the last 15 minutes: sign in "
-                        "again, then attach it under Account");
+                        "again, then connect it under Account");
 }
 
 static void refuse_without_groups(struct admin_call *c)
@@ -33,7 +33,7 @@ static const char *advice_for(const struct sso_visit *v, unsigned code)
     switch (code) {
     case PROTO_ALREADY_MEMBER:
         return "your address has an account that this SSO identity is not attached to. Sign in "
-               "the old way, then attach SSO under Account. If you cannot, ask an admin to detach "
+               "the old way, then connect SSO under Account. If you cannot, ask an admin to detach "
                "your old SSO identity, or the operator for a link";
     case PROTO_HAS_ORG:
         return "you are a member of another organisation. Sign in there and leave it under "
@@ -123,7 +123,10 @@ static bool is_found(struct admin_call *c, const struct ledger_answer *a, admin_
         return false;
     }
     const bool found = admin_lookup_end(l, why) == NULL && l->hits == 1;
-    if (!found)
+    if (!found && l->hits == 0 && l->alike[0] != '\0')
+        sso_visit_fail(v, 503, "sso_config", "[sso %s] names the %s '%.*s', but it is spelled '%s'",
+                       v->section->name, l->what, (int)l->want.n, l->want.p, l->alike);
+    else if (!found)
         sso_visit_fail(v, 503, "sso_config", "[sso %s] names the %s '%.*s', but %s",
                        v->section->name, l->what, (int)l->want.n, l->want.p,
                        l->hits > 1 ? "several have that name" : "none has that name");

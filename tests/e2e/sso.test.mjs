@@ -19,7 +19,8 @@ member = groups:staff, groups:"CN=Lab, O=Acme", realm_access.roles:dev, https://
 admin = groups:llm-admins, email:Boss@example.com
 team.research = groups:ml
 team.Data Platform = groups:data, groups:ml
-team.gone = groups:gone`;
+team.gone = groups:gone
+team.RESEARCH = groups:loud`;
 
 const corp = await startProvider({ after });
 const plain = await startProvider({ after }, { method: 'client_secret_post', thin: false });
@@ -174,6 +175,7 @@ test('role and team follow the claims', async () => {
         assert.deepEqual([who.role, who.team_name ?? ''], [role, team], JSON.stringify(claims));
     }
     refused(await attempt('cat', { groups: ['staff', 'gone'] }), 'sso_config', /the team 'gone', but none has that name/);
+    refused(await attempt('cat', { groups: ['staff', 'loud'] }), 'sso_config', /the team 'RESEARCH', but it is spelled 'research'/);
     refused(await attempt('cat', staff, { name: 'spare' }), 'sso_config', /the organisation 'nobody'/);
 });
 
@@ -204,7 +206,7 @@ test('an address counts only if it is verified and in a domain', async () => {
 test('an address is no identity: its user attaches one, and an owner stays one', async () => {
     const owner = await join(cluster, 'acme', 'gil@example.com', 'owner');
     const viewer = { hd: 'example.com' };
-    refused(await attempt('gil', viewer), 'ALREADY_MEMBER', /Sign in the old way, then attach SSO under Account/);
+    refused(await attempt('gil', viewer), 'ALREADY_MEMBER', /Sign in the old way, then connect SSO under Account/);
     refused(await attempt('ann', staff, { from: owner, attach: true }), 'IDENTITY_TAKEN', /another account/);
     refused(await attempt('gil', {}, { name: 'plain', from: owner, attach: true }), 'FORBIDDEN', /another organisation/);
     assert.equal((await stranger(url).send('sso/start', { name: 'corp', attach: true })).status, 401);
