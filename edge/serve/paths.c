@@ -98,6 +98,10 @@ static void refuse_path(struct edge_context *ctx, struct http_request *req, cons
     if (why != NULL)
         edge_error_set(&error, 404, "invalid_request_error", "not_served",
                        "%.256s is not served: %s.", path, why);
+    else if (strncmp(path, "/admin/", strlen("/admin/")) == 0)
+        edge_error_set(&error, 404, "invalid_request_error", "unknown_url",
+                       "This address serves LLM calls. For the admin API, use the address of the "
+                       "dashboard.");
     else
         edge_error_set(&error, 404, "invalid_request_error", "unknown_url",
                        "Unknown request URL: %s %.256s. Served are POST %s, and GET /v1/models.%s",

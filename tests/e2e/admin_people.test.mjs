@@ -9,6 +9,7 @@ import { Cluster } from './lib/cluster.mjs';
 import { join, startWithPeople } from './lib/people.mjs';
 import { program, root } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
+import { files } from './lib/programs.mjs';
 import { oldPrograms } from './lib/released.mjs';
 import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
@@ -218,6 +219,13 @@ test('F33_a_member_works_from_a_terminal', async () => {
         assert.equal((await cy('login', '--url', url, '--email', email, '--password-file', file)).status, status);
     }
     assert.equal((await cy('whoami', '--url', url, '--json')).json.method, 'password');
+    for (const withoutUrl of [['whoami'], ['key', 'list']]) {
+        const { stderr } = await typed(withoutUrl, { ...env, HOLDFAST_CTL_CONF: path(cluster.dir, 'none.conf') });
+        assert.ok(stderr.includes(`give --url ${url}`), stderr);
+    }
+    const atCalls = await typed(['login', '--url', cluster.edgeUrl(1), '--email', email, '--password-file', file],
+        { ...env, SSL_CERT_FILE: path(cluster.dir, files.webCa) });
+    assert.match(atCalls.stderr, /address of the dashboard/);
     await cy('login', '--link', (await tenant.ctl('member', 'link', '--member', email)).link);
     const { method, name } = (await cy('whoami', '--url', url, '--json')).json;
     assert.deepEqual([method, name], ['operator', 'Cy']);

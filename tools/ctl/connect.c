@@ -9,6 +9,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/typed.h"
 #include "proto/key.h"
+#include "tools/ctl/session_file.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -35,8 +36,14 @@ static int read_token(struct ctl *c, const char *path)
 
 static int read_config(struct ctl *c, bool with_token)
 {
-    char why[BASE_CONF_ERROR];
-    if (ctl_conf_load(&c->conf, c->config, CTL_CONF_REFUSE_OTHERS, why) != 0)
+    char why[BASE_CONF_ERROR], url[SESSION_URL_MAX];
+    const int rv = ctl_conf_load(&c->conf, c->config, CTL_CONF_REFUSE_OTHERS, why);
+    if (c->conf.missing && !c->config && session_file_url(url))
+        return ctl_fail(c, CTL_USAGE, "config",
+                        "%s does not exist. To use the session of 'login', give --url %s, or set "
+                        "$HOLDFAST_ADMIN_URL",
+                        c->conf.path, url);
+    if (rv != 0)
         return ctl_fail(c, CTL_USAGE, "config", "%s", why);
     const char *token_file = c->token_file ? c->token_file : c->conf.token_file;
     if (with_token && !token_file)

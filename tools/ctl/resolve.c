@@ -4,6 +4,7 @@
 #include "tools/ctl/ctl.h"
 
 #include "proto/admin/lookup.h"
+#include "tools/ctl/session_file.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -79,7 +80,8 @@ static int find_org(struct ctl *c, const struct args *a, bool changes, struct pr
         text = getenv("HOLDFAST_ORG");
     const bool named = text && text[0];
     int rv = named || !c->url ? ctl_open(c, true) : CTL_OK;
-    if (rv && (named || !c->conf.missing))
+    char url[SESSION_URL_MAX];
+    if (rv && (named || !c->conf.missing || session_file_url(url)))
         return rv;
     if (!named)
         text = c->conf.org;
