@@ -41,16 +41,16 @@ enum {
  *   idle     that sign-in is more than the org's key_days ago */
 #define PROTO_KEY_STOPS(X) X(1, viewer) X(2, team) X(3, no_rule) X(4, idle)
 
-#define X(number, name) PROTO_SIGN_IN_##name = number,
+#define X(number, name) PROTO_SIGN_IN_##name = (number),
 enum proto_sign_in { PROTO_SIGN_INS(X) };
 #undef X
-#define X(number, name) PROTO_INVITE_##name = number,
+#define X(number, name) PROTO_INVITE_##name = (number),
 enum proto_invite_state { PROTO_INVITE_STATES(X) };
 #undef X
-#define X(number, name) PROTO_MAIL_##name = number,
+#define X(number, name) PROTO_MAIL_##name = (number),
 enum proto_mail_state { PROTO_MAIL_STATES(X) };
 #undef X
-#define X(number, name) PROTO_KEY_STOP_##name = number,
+#define X(number, name) PROTO_KEY_STOP_##name = (number),
 enum proto_key_stop { PROTO_KEY_STOPS(X) };
 #undef X
 

@@ -13,7 +13,7 @@ const struct admin_field admin_invite_make[] = {
     ADMIN(invite_make, "team", team, TEAM, "the person's team (default:\tnone)"),
     ADMIN(invite_make, "expires_in", ttl_s, SPAN,
           "how long the link works (default:\tthe setting invite_days)",
-          .max = PROTO_INVITE_DAYS_MAX * 86400),
+          .max = PROTO_INVITE_DAYS_MAX * INT64_C(86400)),
     ADMIN(invite_make, "mail", mail, SWITCH, "a courier mails the link", .preset = "yes"),
     ADMIN(invite_make, "keep", keep, FLAG, "do not replace a pending invitation of this address"),
     {0}};

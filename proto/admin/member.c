@@ -62,8 +62,9 @@ static bool complete_list(struct admin_reader *r, void *body)
 static char *folded(struct proto_str s)
 {
     uint8_t *out = NULL;
-    (void)utf8proc_map((const uint8_t *)s.p, s.n, &out,
-                       UTF8PROC_DECOMPOSE | UTF8PROC_CASEFOLD | UTF8PROC_STRIPMARK);
+    const unsigned options = UTF8PROC_DECOMPOSE | UTF8PROC_CASEFOLD | UTF8PROC_STRIPMARK;
+    /* NOLINTNEXTLINE(clang-analyzer-optin.core.EnumCastOutOfRange): the options are bits */
+    (void)utf8proc_map((const uint8_t *)s.p, s.n, &out, options);
     return (char *)out;
 }
 
