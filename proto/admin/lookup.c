@@ -164,6 +164,9 @@ const char *admin_lookup_end(struct admin_lookup *l, char why[ADMIN_WHY_MAX])
     else if (org)
         snprintf(why, ADMIN_WHY_MAX, "no organisation is called '%.*s' ('org list' shows all)", n,
                  l->want.p);
+    else if (l->kind == ADMIN_MEMBER)
+        snprintf(why, ADMIN_WHY_MAX,
+                 "no such member ('member list' shows all, 'invite list' who has not accepted)");
     else /* the text may be a secret */
         snprintf(why, ADMIN_WHY_MAX, "no such %s ('%s list' shows all)", l->what, l->what);
     return l->hits > 0 ? "ambiguous" : kinds[l->kind].unknown;
