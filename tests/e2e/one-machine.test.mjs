@@ -20,7 +20,7 @@ const filesOf = (dir) => Object.fromEntries(readdirSync(dir, { recursive: true }
 test('F67_setup_ends_with_lines_that_work_and_a_second_one_harms_nothing', async (t) => {
     const mock = await startMock(t, '--api-key', PROVIDER_KEY), claude = await startMock(t, '--strict', 'anthropic');
     const m = new Machine(t, mock, { OPENAI_API_KEY: `\uFEFF"${PROVIDER_KEY}"\r\n`, ANTHROPIC_API_KEY: 'sk-ant-2', ANTHROPIC_BASE_URL: claude });
-    const first = await m.setup(...FREE_PORTS, '--org', 'Acme; "Labs"', '--budget', '50');
+    const first = await m.setup(...FREE_PORTS, '--org', 'Acme; "Labs"', '--budget', '50', '--owner', 'Ann@Example.com');
     assert.deepEqual([first.org_name, first.budget, first.runs_by], ['Acme; "Labs"', '50.00', null]);
     await assert.rejects(fetch(first.url), 'nothing is left running');
     assert.equal(statSync(m.file('keys/openai')).mode & 0o777, 0o600);
@@ -34,6 +34,7 @@ test('F67_setup_ends_with_lines_that_work_and_a_second_one_harms_nothing', async
     assert.equal(await m.shell(`codex() { echo "$*"; [ "$1" != login ] || cat; }\n${first.codex.join('\n')}`),
         `login --with-api-key\n${m.key}\n-c openai_base_url=${first.base_url}\n`);
     assert.match(await (await fetch(first.link)).text(), /<title>Holdfast/);
+    assert.deepEqual((await m.ctl('invite', 'list')).invites.map((row) => [row.email, row.role]), [['ann@example.com', 'owner']]);
     await keeper.waitLine(/courier_on_duty/);
     await until('both calls in the usage', async () => /openai[^]*anthropic|anthropic[^]*openai/.test(JSON.stringify(await m.ctl('usage', '--by', 'provider'))));
 
