@@ -84,21 +84,21 @@ static bool put_local_time(const struct admin_export *e, yyjson_mut_val *row, st
     return base_buf_add(out, text, strlen("2026-10-25 02:30:00")) == 0;
 }
 
-/* A column keeps its place. Those of a call's member are newer than local_time. */
-static bool follows_local_time(const struct admin_export *e, const struct admin_field *f)
+/* Tables in users' databases have a fixed list of columns for calls. So these come only on request,
+ * and last. */
+static bool is_of_member(const struct admin_export *e, const struct admin_field *f)
 {
     const unsigned kind = e->query->head.kind;
     return (kind == PROTO_QUERY_calls || kind == PROTO_QUERY_facts) &&
            f->at >= offsetof(struct proto_call_row, member);
 }
 
-/* late: those after local_time; else those before it. */
-static bool put_columns(const struct admin_export *e, yyjson_mut_val *row, bool late,
+static bool put_columns(const struct admin_export *e, yyjson_mut_val *row, bool of_member,
                         struct base_buf *out)
 {
-    const char *comma = late ? "," : "";
+    const char *comma = of_member ? "," : "";
     for (const struct admin_field *f = e->op->row; f->name; f++) {
-        if (!admin_shown(f, e->query) || follows_local_time(e, f) != late)
+        if (!admin_shown(f, e->query) || is_of_member(e, f) != of_member)
             continue;
         if (!put(out, comma) || !(row ? put_member(e, f, row, out) : put(out, f->name)))
             return false;
@@ -115,7 +115,8 @@ static bool put_csv(const struct admin_export *e, yyjson_mut_val *row, struct ba
     if (has_local_time(e) &&
         !(put(out, ",") && (row ? put_local_time(e, row, out) : put(out, "local_time"))))
         return false;
-    return put_columns(e, row, true, out) && put(out, "\n");
+    const bool with_member = yyjson_mut_get_bool(yyjson_mut_obj_get(e->request, "with_member"));
+    return (!with_member || put_columns(e, row, true, out)) && put(out, "\n");
 }
 
 static bool put_json(yyjson_mut_val *row, struct base_buf *out)

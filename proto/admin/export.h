@@ -23,7 +23,7 @@ struct admin_export {
     const struct proto_query *query;
     const struct admin_period *period; /* of a report; NULL: none */
     const struct vault *vault;         /* opens addresses; NULL: there is none */
-    yyjson_mut_val *request;           /* for the operation's `keeps`; NULL: all rows */
+    yyjson_mut_val *request;           /* chooses rows and columns; NULL: the usual ones */
 };
 
 /* Each adds its line to `out`; NDJSON has no head, and a row that is not wanted no line.

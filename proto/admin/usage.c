@@ -84,6 +84,7 @@ static const struct admin_field call_fields[] = {
         .words = "settled|released|refused|assumed|corrected|adjusted",
         .name_of = proto_event_name),
     ASK("failed", failed, FLAG, "only errors and refusals"),
+    ADMIN_ASIDE("with_member", FLAG, "CSV also has the columns member and email"),
     ADMIN(query_head, "after", after, NUMBER, "go on after the row with this id"),
     {0}};
 

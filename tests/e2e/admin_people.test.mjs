@@ -72,13 +72,14 @@ test('F34_a_text_that_is_no_address_and_no_number_names_no_member', async () => 
     assert.equal((await tenant.ctl('member', 'show', '--member', ` #${ann.member} `)).email, ann.email);
 });
 
-test('F47_the_columns_about_people_come_after_local_time', async () => {
+test('F47_csv_of_calls_has_the_columns_of_a_member_only_on_request', async () => {
     const { tenant, owner, ann } = await found('columns');
     await tenant.ctl('org', 'set', '--time-zone', 'Europe/Berlin');
     assert.equal((await post(cluster.edgeUrl(1), (await ann.ok('key/create', {})).api_key, chat('flat'))).status, 200);
     await until('the call', async () => (await owner.ok('calls')).calls.length > 0);
     for (const list of ['calls', 'facts']) {
-        assert.match((await owner.send(`${list}?format=excel`)).text, /,late,local_time,member,email\n.*:\d\d,2,ann@columns.example.com\n/);
+        assert.match((await owner.send(`${list}?format=csv`)).text, /,late\n.*,false\n$/);
+        assert.match((await owner.send(`${list}?format=excel&with_member=yes`)).text, /,late,local_time,member,email\n.*:\d\d,2,ann@columns.example.com\n/);
     }
 });
 

@@ -76,7 +76,7 @@ int ctl_follow(struct ctl *c, const struct admin_operation *op, const struct pro
                ctl_page *read_page, void *ctx)
 {
     struct follower f = {
-        .c = c, .export = {c->format, op, query, NULL}, .after = query->head.after};
+        .c = c, .export = {c->format, op, query, .request = c->request}, .after = query->head.after};
     yyjson_mut_doc *const kept = c->doc;
     int rv = GO_ON;
     (void)signal(SIGINT, on_signal);

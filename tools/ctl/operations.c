@@ -239,7 +239,6 @@ static int ask(struct request r, const struct args *a, const struct admin_operat
                yyjson_mut_val *object)
 {
     struct proto_query q = {.head = {.kind = op->query, .org = *r.org}};
-    r.c->request = object;
     int rv = read_message(&r, op, object, &q);
     if (rv == CTL_OK)
         rv = ctl_trim_query(r.c, &q);
@@ -301,6 +300,7 @@ static int run(void *ctx, const struct args *a)
         rv = ctl_ask_if_name_is_taken(r.c, a, &org, &unused, object);
     if (rv != CTL_OK)
         return rv;
+    r.c->request = object;
     if (r.c->url)
         return remote(r, a, verb, object);
     r.org = &org;

@@ -46,7 +46,7 @@ export async function callsPage({ org, query, can }) {
         get('calls', { ...period.range, ...filters, partial: true, after: query.after }), filterChips(filtersOf(query)), gapBanner(period, { sums: false })]);
     return [
         heading('Calls', 'Each call and its cost. Prompts and answers are not stored.',
-            picker('Show', 'event', SHOW, query.event), period.picker, can('export') && csvButton('calls', period, filters),
+            picker('Show', 'event', SHOW, query.event), period.picker, can('export') && csvButton('calls', period, { ...filters, with_member: true }),
             h('a.button', { href: linkHere({ frozen: query.frozen ? undefined : 'yes' }) }, query.frozen ? 'Show new calls' : 'Freeze the list')),
         gaps,
         h('div.actions', chips),
