@@ -31,10 +31,10 @@ add_library(holdfast_edge STATIC
     journal/file.c journal/journal.c journal/leftover.c
     mirror/keys.c mirror/listed.c mirror/price_table.c mirror/prices.c mirror/refusals.c
     mirror/rules.c mirror/spelling.c
+    oidc/oidc.c oidc/sso_config.c oidc/sso_rules.c
     people/counts.c people/letters.c people/link.c people/password.c people/people.c people/prover.c
     people/service.c people/sign_up.c people/throttle.c people/ticket.c
-    people/oidc.c people/sso.c people/sso_config.c people/sso_flow.c people/sso_rules.c
-    people/sso_use.c people/sso_visit.c
+    people/sso.c people/sso_flow.c people/sso_use.c people/sso_visit.c
     serve/door.c serve/health.c serve/identity.c serve/model_facts.c serve/models.c serve/paths.c
     serve/reply.c
     settle/settlement.c settle/tally.c

@@ -10,7 +10,7 @@
 #include "edge/base/people_config.h"
 #include "edge/base/web_config.h"
 #include "edge/courier/config.h"
-#include "edge/people/sso_config.h"
+#include "edge/oidc/sso_config.h"
 #include "edge/target/targets.h"
 #include "proto/client/cluster_conf.h"
 

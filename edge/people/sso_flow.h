@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_EDGE_PEOPLE_SSO_FLOW_H
 #define HOLDFAST_EDGE_PEOPLE_SSO_FLOW_H
 
-#include "edge/people/sso_config.h"
+#include "edge/oidc/sso_config.h"
 #include "proto/vault.h"
 
 enum { SSO_FLOW_S = 600, SSO_FLOW_TEXT = 208 };

@@ -2,12 +2,12 @@
  * The sections [sso NAME]: each is one OIDC provider for one org. docs/sso.md has their keys. Reading
  * them calls nobody, so an edge starts while a provider is down.
  */
-#ifndef HOLDFAST_EDGE_PEOPLE_SSO_CONFIG_H
-#define HOLDFAST_EDGE_PEOPLE_SSO_CONFIG_H
+#ifndef HOLDFAST_EDGE_OIDC_SSO_CONFIG_H
+#define HOLDFAST_EDGE_OIDC_SSO_CONFIG_H
 
 #include "edge/fetch/fetch.h"
-#include "edge/people/oidc.h"
-#include "edge/people/sso_rules.h"
+#include "edge/oidc/oidc.h"
+#include "edge/oidc/sso_rules.h"
 #include "proto/base/conf.h"
 
 enum { SSO_SECTIONS_MAX = 64, SSO_NAME_MAX = 32 };

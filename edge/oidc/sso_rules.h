@@ -6,8 +6,8 @@
  * CLAIM is a claim's whole name, or a path through objects, as realm_access.roles. The claim must
  * be VALUE, or be an array that has it. The VALUE * stands for any.
  */
-#ifndef HOLDFAST_EDGE_PEOPLE_SSO_RULES_H
-#define HOLDFAST_EDGE_PEOPLE_SSO_RULES_H
+#ifndef HOLDFAST_EDGE_OIDC_SSO_RULES_H
+#define HOLDFAST_EDGE_OIDC_SSO_RULES_H
 
 #include "proto/people.h"
 

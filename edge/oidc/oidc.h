@@ -2,8 +2,8 @@
  * The messages of OpenID Connect's code flow, for a client with a secret. Pure: no I/O and no clock.
  * Functions that return `const char *` give NULL, or why the message is refused (static text).
  */
-#ifndef HOLDFAST_EDGE_PEOPLE_OIDC_H
-#define HOLDFAST_EDGE_PEOPLE_OIDC_H
+#ifndef HOLDFAST_EDGE_OIDC_OIDC_H
+#define HOLDFAST_EDGE_OIDC_OIDC_H
 
 #include "proto/text.h"
 
@@ -38,6 +38,13 @@ struct oidc_endpoints {
 struct oidc_secrets {
     char state[OIDC_STATE_TEXT], nonce[OIDC_RANDOM_TEXT], verifier[OIDC_RANDOM_TEXT];
 };
+
+/* An empty view if the value is no string. */
+static inline struct proto_str oidc_text(yyjson_val *value)
+{
+    const char *text = yyjson_get_str(value);
+    return (struct proto_str){text, text ? (uint32_t)yyjson_get_len(value) : 0};
+}
 
 /* Whether it is https://, or http:// on loopback if `plain`; and has no login, fragment or blank. */
 bool oidc_url_valid(const char *url, bool plain);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "edge/people/oidc.h"
+#include "edge/oidc/oidc.h"
 
-#include "edge/dialect/json.h"
 #include "edge/target/connection.h"
 #include "proto/hash.h"
 
@@ -111,7 +110,7 @@ const char *oidc_discovery_read(const struct oidc_client *client, yyjson_val *do
         return "its authorization_endpoint is no https URL";
     if (!read_endpoint(client, yyjson_obj_get(document, "token_endpoint"), at.token))
         return "its token_endpoint is no https URL";
-    if (edge_json_given(userinfo) && !read_endpoint(client, userinfo, at.userinfo))
+    if (userinfo && !yyjson_is_null(userinfo) && !read_endpoint(client, userinfo, at.userinfo))
         return "its userinfo_endpoint is no https URL";
     at.post = yyjson_arr_size(methods) > 0 && !lists(methods, "client_secret_basic");
     if (at.post && !lists(methods, "client_secret_post"))
@@ -186,7 +185,7 @@ const char *oidc_token_check(const struct oidc_client *client, yyjson_val *claim
                              const char *nonce, int64_t now_s)
 {
     yyjson_val *audience = yyjson_obj_get(claims, "aud"), *party = yyjson_obj_get(claims, "azp");
-    const struct proto_str subject = edge_json_str(yyjson_obj_get(claims, "sub"));
+    const struct proto_str subject = oidc_text(yyjson_obj_get(claims, "sub"));
     if (!oidc_is_issuer(client, yyjson_obj_get(claims, "iss")))
         return "the ID token is from another issuer (iss)";
     if (!is(audience, client->id) && !lists(audience, client->id))

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "edge/people/sso_rules.h"
+#include "edge/oidc/sso_rules.h"
 
-#include "edge/dialect/json.h"
+#include "edge/oidc/oidc.h"
 #include "proto/address.h"
 #include "proto/base/typed.h"
 #include "proto/plain.h"
@@ -68,7 +68,7 @@ static yyjson_val *member_at(yyjson_val *object, struct proto_str path)
         if (path.p[i] == '.')
             found = member_at(yyjson_obj_getn(object, path.p, i),
                               (struct proto_str){path.p + i + 1, path.n - i - 1});
-    return edge_json_given(found) ? found : NULL;
+    return yyjson_is_null(found) ? NULL : found;
 }
 
 static yyjson_val *claim_at(const struct sso_claims *claims, struct proto_str path)
@@ -90,7 +90,7 @@ static bool is_text(struct proto_str s, const char *text)
 static bool equals(yyjson_val *value, struct proto_str wanted)
 {
     char number[24];
-    struct proto_str has = edge_json_str(value);
+    struct proto_str has = oidc_text(value);
     if (yyjson_is_bool(value)) {
         has = proto_str_of(yyjson_is_true(value) ? "true" : "false");
     } else if (yyjson_is_uint(value)) {
@@ -147,7 +147,7 @@ static bool is_unverified(const struct sso_claims *claims)
 static const char *read_address(const struct sso_rules *rules, const struct sso_claims *claims,
                                 char out[PROTO_ADDRESS_MAX + 1])
 {
-    const struct proto_str given = edge_json_str(claim(claims, "email"));
+    const struct proto_str given = oidc_text(claim(claims, "email"));
     /* address_read would also find an address inside a longer text. */
     if (given.n == 0 || address_read(given, out) != NULL || !equals_in_any_case(given, out))
         return "the provider gave no e-mail address";
@@ -162,7 +162,7 @@ static const char *read_address(const struct sso_rules *rules, const struct sso_
 /* A long name is cut. One with a control character is dropped. */
 static void read_name(const struct sso_claims *claims, char out[PROTO_NAME_MAX + 1])
 {
-    const struct proto_str name = proto_plain_trim(edge_json_str(claim(claims, "name")));
+    const struct proto_str name = proto_plain_trim(oidc_text(claim(claims, "name")));
     const size_t n = base_typed_utf8(name.p, name.n < PROTO_NAME_MAX ? name.n : PROTO_NAME_MAX);
     for (size_t i = 0; i < n; i++)
         if ((unsigned char)name.p[i] < ' ' || name.p[i] == 0x7f)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "edge/people/sso_config.h"
+#include "edge/oidc/sso_config.h"
 
 #include "edge/fetch/trust.h"
 #include "edge/target/connection.h"
