@@ -37,7 +37,7 @@ bool people_password_normalize(struct proto_str typed, struct people_password *o
         out->n = (uint32_t)n;
         memcpy(out->text, points, out->n);
     }
-    explicit_bzero(points, sizeof points);
+    sodium_memzero(points, sizeof points);
     return fits;
 }
 
@@ -49,7 +49,7 @@ static void compute(void *arg)
     (void)setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + NICE);
     j->proved = crypto_pwhash(j->proof.b, sizeof j->proof.b, j->password.text, j->password.n,
                               j->salt.b, PASSES, MEMORY_BYTES, crypto_pwhash_ALG_ARGON2ID13) == 0;
-    explicit_bzero(&j->password, sizeof j->password);
+    sodium_memzero(&j->password, sizeof j->password);
     uv_async_send(&j->over);
 }
 
@@ -64,7 +64,7 @@ static void tell(struct people_job *j, const struct proto_hash *proof)
 
 static void wipe_and_free(struct people_job *j)
 {
-    explicit_bzero(j, sizeof *j);
+    sodium_memzero(j, sizeof *j);
     free(j);
 }
 

@@ -222,7 +222,7 @@ test('F20_mail', async (t) => {
                 'nobody@example.com': refusal(550, '5.1.1 <Nobody@example.com>: <b>no</b> such user'),
                 'later@example.com': refusal(450, 'greylisted'),
             })[address],
-            data: ({ address }) => address === 'spam@example.com' && refusal(554, ['5.7.1 looks like', '5.7.1 spam']),
+            data: ({ address }) => address === 'spam@example.com' && refusal(554, ['5.7.1 looks like', '5.7.1 junk']),
         };
         await Promise.all(['nobody', 'later', 'spam', 'good'].map((name) => org.add('email', `${name}@example.com`, name)));
         await relay.mailTo('good@example.com');
@@ -230,7 +230,7 @@ test('F20_mail', async (t) => {
         assert.deepEqual((await Promise.all(['nobody', 'later', 'spam'].map(failed))).map(({ state, why }) => [state, why]), [
             ['dead', words],
             ['failed', 'the mail server answered 450: greylisted'],
-            ['dead', 'the mail server answered 554: 5.7.1 looks like spam'],
+            ['dead', 'the mail server answered 554: 5.7.1 looks like junk'],
         ]);
         const shown = async (name) => (await org.ctl('channel', 'list')).channels.find(({ label }) => label === name);
         assert.partialDeepStrictEqual(await shown('nobody'), { state: 'given_up', failure: words });
