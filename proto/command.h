@@ -212,6 +212,29 @@ PROTO_DECLARE(chargeback)
     F(BOOL, from_fees, 0)                                                                          \
     F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(adjust)
+/* Gives back `cost` out of the account usage, and `fee` out of fees. Each first repays `drawn`, by way
+ * of `available`; the rest goes to promo. Budgets and the key's `spent` stay as they are.
+ * Refusals, in this order:
+ *   MALFORMED              day_us is no midnight UTC after 1970-01-01
+ *   AMOUNT_INVALID         cost or fee is negative, or their sum is 0 or no int64
+ *   NOT_FOUND              the org never had the key, or the day has not begun
+ *   REFERENCE_USED         the org has had a rebate for this day, key, customer, provider and model
+ *   ADJUST_EXCEEDS_CHARGE  a cost is above usage less all write-offs, or the fee is above fees
+ *   AMOUNT_OVERFLOW        the balance would be no int64
+ * Afterwards usage and fees can have less than a hold has paid into them. Then an adjust of more than
+ * its account has is ADJUST_EXCEEDS_CHARGE, and the correction of an assumed hold gives back only
+ * what each account has: the rest stays its cost and its fee.
+ * Usage shows a rebate as `adjusted` at the time of this command, without a hold. */
+#define PROTO_FIELDS_rebate(F)                                                                     \
+    F(I64, day_us, 0)                                                                              \
+    F(U32, key, 0)                                                                                 \
+    F(STR, customer, PROTO_NAME_MAX)                                                               \
+    F(STR, provider, PROTO_NAME_MAX)                                                               \
+    F(STR, model, PROTO_NAME_MAX)                                                                  \
+    F(I64, cost, 0)                                                                                \
+    F(I64, fee, 0)                                                                                 \
+    F(STR, reason, PROTO_REASON_MAX)
+PROTO_DECLARE(rebate)
 /* scope, window, mode: enums of budget.h.
  * subject: the team's, key's or member's number for those scopes, otherwise 0. The scope member may
  *     have the selector `*` instead: the default of each member (ledger/core/budget_member.h).
@@ -619,6 +642,7 @@ PROTO_DECLARE(org_open)
     X(32, refund, 0, operate, FIRST, refused)                                                      \
     X(33, adjust, 0, operate, FIRST, refused)                                                      \
     X(34, chargeback, 0, operate, FIRST, refused)                                                  \
+    X(35, rebate, 0, operate, BILLING, refused)                                                    \
     X(40, budget_put, 0, manage, FIRST, refused)                                                   \
     X(41, budget_delete, 0, manage, FIRST, passes)                                                 \
     X(42, limit_put, 0, manage, FIRST, refused)                                                    \

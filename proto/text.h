@@ -29,6 +29,7 @@ void proto_text_uuid(struct proto_text *t, const struct proto_uuid *u);
 void proto_text_money(struct proto_text *t, int64_t nanos);
 void proto_text_json(struct proto_text *t, struct proto_str s); /* quoted and escaped */
 void proto_text_time(struct proto_text *t, int64_t us);         /* RFC 3339, UTC, microseconds */
+void proto_text_date(struct proto_text *t, int64_t us);         /* as 2027-01-31, UTC */
 void proto_text_ip(struct proto_text *t, struct proto_str ip);  /* 4 or 16 bytes; "-" otherwise */
 
 /* Without the blanks at its ends: the space, and those of Unicode that copied text brings along, as

@@ -35,6 +35,9 @@ enum proto_event {
     PROTO_EVENT_OPENED, /* never in an answer */
 };
 
+/* The reason of a rebate's row is this text, and then the date of the calls that it is for. */
+#define PROTO_REBATE_REASON "rebate for "
+
 /* "?" for an unknown number. */
 const char *proto_dimension_name(unsigned dimension);
 const char *proto_step_name(unsigned step);

@@ -16,8 +16,8 @@ const char *core_account_name(enum core_account a)
 const char *core_transfer_kind_name(enum core_transfer_kind k)
 {
     static const char *const names[CORE_TRANSFER_KINDS] = {
-        "deposit", "grant", "refund", "adjust",   "chargeback", "hold",
-        "cost",    "fee",   "return", "writeoff", "draw",       "repay"};
+        "deposit", "grant",  "refund",   "adjust", "chargeback", "hold",  "cost",
+        "fee",     "return", "writeoff", "draw",   "repay",      "rebate"};
     return k < CORE_TRANSFER_KINDS ? names[k] : "?";
 }
 

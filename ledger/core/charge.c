@@ -102,14 +102,21 @@ static void give_back(const struct payment *p, enum core_account from, int64_t a
     move(p, from, CORE_AVAILABLE, amount - part, CORE_TRANSFER_RETURN);
 }
 
+/* What is left of an assumed charge. A rebate may have given back a part of it already. */
+static int64_t corrected(const struct payment *p, enum core_account in, int64_t assumed,
+                         int64_t real)
+{
+    return assumed - least(assumed - least(real, assumed), p->org->account[in]);
+}
+
 /* The whole hold was charged on the assumption that the call was made. It never becomes more. */
 static void correct_assumed(const struct payment *p)
 {
     struct core_charge *ch = p->ch;
     int64_t amount = core_hold_amount(p->h);
     int64_t assumed_fee = amount - p->h->assumed_cost;
-    ch->cost = ch->paid_cost = least(ch->cost, p->h->assumed_cost);
-    ch->paid_fee = least(ch->fee, assumed_fee);
+    ch->cost = ch->paid_cost = corrected(p, CORE_USAGE, p->h->assumed_cost, ch->cost);
+    ch->paid_fee = corrected(p, CORE_FEES, assumed_fee, ch->fee);
     int64_t used = ch->paid_cost + ch->paid_fee;
     int64_t promo = p->h->from_promo > used ? p->h->from_promo - used : 0;
     ch->paid_promo = p->h->from_promo - promo;

@@ -73,6 +73,7 @@ enum core_transfer_kind {
     CORE_TRANSFER_WRITEOFF,
     CORE_TRANSFER_DRAW, /* on the credit line */
     CORE_TRANSFER_REPAY,
+    CORE_TRANSFER_REBATE,
     CORE_TRANSFER_KINDS
 };
 const char *core_transfer_kind_name(enum core_transfer_kind k);
@@ -95,7 +96,7 @@ struct core_call {
     enum proto_event event;
     uint64_t index;
     int64_t time_us;
-    const struct proto_uuid *org, *hold; /* hold NULL: a tally has none */
+    const struct proto_uuid *org, *hold; /* hold NULL: a tally or a rebate has none */
     const struct proto_command *command; /* NULL: time has passed */
     uint32_t team, key;
     uint64_t reserve_index; /* with the ordinal: where its reserve is in the log */

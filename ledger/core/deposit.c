@@ -192,7 +192,8 @@ static void adjust_run(struct core_machine *m, struct core_command *x)
     }
     int64_t left = c->from_fees ? hold->fee - hold->adjusted_fees
                                 : hold->cost - hold->written_off - hold->adjusted_usage;
-    if (c->amount > left) {
+    /* A rebate may have emptied the account. */
+    if (c->amount > least(left, x->org->account[c->from_fees ? CORE_FEES : CORE_USAGE])) {
         core_answer(x, PROTO_ADJUST_EXCEEDS_CHARGE);
         return;
     }

@@ -114,6 +114,20 @@ static void make_end(struct usage_fact *f, const struct core_call *call)
     finish(f, f->names + USAGE_NAMES - 1, provider, none);
 }
 
+/* It has no call from which it could take its names. */
+static void make_rebate(struct usage_fact *f, const struct proto_rebate *r)
+{
+    char room[PROTO_NAME_MAX];
+    struct proto_text reason = proto_text_over(room, sizeof room);
+    proto_text_put(&reason, PROTO_REBATE_REASON);
+    proto_text_date(&reason, r->day_us);
+    const struct proto_str names[] = {r->customer, none, none, none, none, r->model};
+    uint8_t *p = f->names;
+    for (unsigned i = 0; i < USAGE_NAMES - 1; i++)
+        p = put_name(p, names[i]);
+    finish(f, p, r->provider, proto_str_of(room));
+}
+
 void usage_note(struct usage_notes *notes, const struct core_call *call)
 {
     const uint64_t first_id = call->index << USAGE_ID_BITS;
@@ -141,6 +155,8 @@ void usage_note(struct usage_notes *notes, const struct core_call *call)
     to->key = call->key;
     if (call->event == PROTO_EVENT_OPENED || call->event == PROTO_EVENT_REFUSED)
         make_beginning(to, call);
+    else if (!call->hold)
+        make_rebate(to, &call->command->body.rebate);
     else
         make_end(to, call);
     put_days(to, call->zoned

@@ -118,7 +118,7 @@ static void take_fact(struct usage_store *s, const struct usage_fact *f)
         return;
     }
     if (f->event == PROTO_EVENT_ADJUSTED)
-        earlier = find_settled(s, f);
+        earlier = proto_uuid_none(&f->hold) ? NULL : find_settled(s, f); /* a rebate has none */
     else if (f->event != PROTO_EVENT_REFUSED)
         earlier = take_opened(s, f, room.bytes);
     if (earlier) {

@@ -40,3 +40,23 @@ static const struct admin_operation adjust[] = {
      .example = "--hold 019a7c1e-5b60-7d4e-9f6a-2c1d3e4f5a6b --amount 0.02"},
     {0}};
 const struct admin_noun admin_adjust = {"adjust", NULL, adjust};
+
+static const struct admin_field rebate_fields[] = {
+    ADMIN(rebate, "day", day_us, PAST, "the date (UTC) of the calls", .must = true),
+    ADMIN(rebate, "key", key, KEY, "their key", .must = true),
+    ADMIN(rebate, "customer", customer, TEXT, "their customer"),
+    ADMIN(rebate, "provider", provider, TEXT, "their provider"),
+    ADMIN(rebate, "model", model, TEXT, "their model"),
+    ADMIN(rebate, "cost", cost, MONEY, "how much of the cost to give back", .must = true),
+    ADMIN(rebate, "fee", fee, MONEY, "how much of the fee to give back"),
+    ADMIN_REASON(rebate),
+    {0}};
+static const struct admin_operation rebate[] = {
+    {.summary = "Gives back what the calls of a day were overcharged, as promotional credit.",
+     .command = PROTO_CMD_rebate,
+     .fields = rebate_fields,
+     .notes = "'reconcile --apply' finds the amounts and sends this command. It works once for "
+              "each day, key, customer, provider and model.",
+     .example = "--day 2026-11-03 --key notebook --provider openai --model gpt-4o --cost 0.02"},
+    {0}};
+const struct admin_noun admin_rebate = {"rebate", NULL, rebate};

@@ -20,6 +20,7 @@
     X(refund)                                                                                      \
     X(chargeback)                                                                                  \
     X(adjust)                                                                                      \
+    X(rebate)                                                                                      \
     X(budget)                                                                                      \
     X(limit)                                                                                       \
     X(guardrail)                                                                                   \

@@ -102,6 +102,13 @@ static const struct saying of_commands[] = {
     {OF(adjust, ADJUST_EXCEEDS_CHARGE),
      .text = "@amount is more than was charged for this call, less what was given back before; "
              "cost and fee count separately"},
+    {OF(rebate, MALFORMED), .text = "@day must be a date, as 2026-11-03"},
+    {OF(rebate, AMOUNT_INVALID), .text = "@cost or @fee must be above 0"},
+    {OF(rebate, NOT_FOUND), .text = "the organisation has no such key, or @day has not begun"},
+    {OF(rebate, REFERENCE_USED),
+     .text = "there was a rebate for this day, key, customer, provider and model before"},
+    {OF(rebate, ADJUST_EXCEEDS_CHARGE),
+     .text = "@cost or @fee is more than the organisation has paid for all its calls"},
     {ANY(REFUND_EXCEEDS_DEPOSITS),
      .text = "only deposits are refunded: @amount is more than was deposited, less earlier refunds "
              "and chargebacks"},

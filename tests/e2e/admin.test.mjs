@@ -55,6 +55,7 @@ const NEEDED = {
     'refund': { amount: '1' },
     'chargeback': { amount: '1' },
     'adjust': { hold, amount: '1' },
+    'rebate': { day: '2026-01-01', key: 1, cost: '1' },
     'budget/put': { scope: 'org', limit: '50', alert_at: [50] },
     'budget/raise': { budget: 1, by: '1' },
     'budget/delete': { budget: 2 },

@@ -52,7 +52,7 @@ const RIGHTS = [
     [['operator token'], ['feature_level', 'cluster_transfer', 'cluster_add', 'cluster_remove', 'cluster_set_time', 'operator_rotate',
         'price_import', 'service_make', 'link_make', 'member_link', 'outbox_resume', 'vault_replace']],
     [OPERATOR, ['org_create', 'org_set', 'audit of the cluster', 'deposit', 'grant', 'refund', 'chargeback',
-        'adjust', 'hold_end', 'services', 'service_revoke', 'org_resume after the operator\'s pause']],
+        'adjust', 'rebate', 'hold_end', 'services', 'service_revoke', 'org_resume after the operator\'s pause']],
     [['operator session'], ['org_open']],
     [[...OPERATOR, 'people service'], ['orgs of the cluster']],
     [EVERYBODY, ['totals', 'courier']],

@@ -474,6 +474,67 @@ static void F11_adjust_of_an_overrun_knows_what_was_collected(void **state)
     assert_int_equal(ACCOUNT(g, CORE_PROMO), USD(1));
 }
 
+static void raise_to_billing(struct rig *g)
+{
+    struct proto_command c = command(g, PROTO_CMD_feature_level);
+    c.head.org = (struct proto_uuid){0};
+    c.body.feature_level.level = PROTO_LEVEL_BILLING;
+    assert_int_equal(apply(g, &c), PROTO_OK);
+}
+
+static unsigned rebate(struct rig *g, struct proto_rebate v)
+{
+    struct proto_command c = command(g, PROTO_CMD_rebate);
+    c.body.rebate = v;
+    c.body.rebate.day_us += START_US;
+    c.body.rebate.key += 1;
+    return apply(g, &c);
+}
+#define REBATE(g, ...) rebate(g, (struct proto_rebate){__VA_ARGS__})
+
+static void F57_a_rebate_repays_the_line_first_and_never_becomes_cash(void **state)
+{
+    struct rig *g = *state;
+    raise_to_billing(g);
+    pay(g, PROTO_CMD_deposit, USD(4), "");
+    set_credit_line(g, USD(1));
+    settle(g, reserve(g, 100, USD(5), PROTO_OK), USD(5));
+    assert_int_equal(REBATE(g, .cost = 0), PROTO_AMOUNT_INVALID);
+    assert_int_equal(REBATE(g, .cost = INT64_MAX, .fee = 1), PROTO_AMOUNT_INVALID);
+    assert_int_equal(REBATE(g, .cost = 1, .day_us = HOUR), PROTO_MALFORMED);
+    assert_int_equal(REBATE(g, .cost = 1, .day_us = DAY), PROTO_NOT_FOUND);
+    assert_int_equal(REBATE(g, .cost = 1, .key = 99), PROTO_NOT_FOUND);
+    assert_int_equal(REBATE(g, .cost = USD(5) + 1), PROTO_ADJUST_EXCEEDS_CHARGE);
+    assert_int_equal(REBATE(g, .cost = 1, .fee = 1), PROTO_ADJUST_EXCEEDS_CHARGE);
+    assert_int_equal(REBATE(g, .cost = USD(3), .model = S("m")), PROTO_OK);
+    assert_int_equal(g->r.body.balances.drawn, 0);
+    assert_int_equal(REBATE(g, .cost = 1, .model = S("m")), PROTO_REFERENCE_USED);
+    assert_int_equal(REBATE(g, .cost = USD(1), .customer = S("m")), PROTO_OK);
+    assert_int_equal(ACCOUNT(g, CORE_AVAILABLE), 0);
+    assert_int_equal(ACCOUNT(g, CORE_PROMO), USD(3));
+    assert_int_equal(ACCOUNT(g, CORE_USAGE), USD(1));
+}
+
+/* Without this, a transfer would overdraw the account usage, and every node would stop. */
+static void F57_what_a_rebate_gave_back_is_not_given_again(void **state)
+{
+    struct rig *g = *state;
+    raise_to_billing(g);
+    pay(g, PROTO_CMD_deposit, USD(5), "");
+    struct proto_uuid settled = reserve(g, 100, USD(2), PROTO_OK);
+    struct proto_uuid assumed = reserve(g, 100, USD(3), PROTO_OK);
+    settle(g, settled, USD(2));
+    tick(g, HOUR);
+    tick(g, DAY);
+    assert_int_equal(REBATE(g, .cost = USD(4)), PROTO_OK);
+    struct proto_command c = command(g, PROTO_CMD_adjust);
+    c.body.adjust = (struct proto_adjust){settled, USD(2), false, S("")};
+    assert_int_equal(apply(g, &c), PROTO_ADJUST_EXCEEDS_CHARGE);
+    assert_int_equal(settle(g, assumed, 0), PROTO_OK);
+    assert_int_equal(g->r.body.settled.released, USD(1));
+    assert_int_equal(ACCOUNT(g, CORE_USAGE), 0);
+}
+
 static void F2_amounts_never_wrap(void **state)
 {
     struct rig *g = *state;
@@ -569,6 +630,8 @@ int main(void)
         RIG_TEST(F11_adjust_gives_back_at_most_the_charge),
         RIG_TEST(F11_adjust_gives_back_to_the_account_that_paid),
         RIG_TEST(F11_adjust_of_an_overrun_knows_what_was_collected),
+        RIG_TEST(F57_a_rebate_repays_the_line_first_and_never_becomes_cash),
+        RIG_TEST(F57_what_a_rebate_gave_back_is_not_given_again),
         RIG_TEST(F2_amounts_never_wrap),
         RIG_TEST(F1_a_wrong_token_moves_nothing),
         RIG_TEST(F53_extend_moves_amount_and_deadline),

@@ -58,6 +58,10 @@ async function aCharge(cast) {
     await cast.make('settle', { ...it, source: 1, cost: 1000 });
     return { hold: it.hold, amount: 1000 };
 }
+async function aRebate(cast) {
+    await aCharge(cast);
+    return { day_us: 86400e6, key: 1, model: word(), cost: 1000 };
+}
 async function aStuckHold(cast) {
     const text = credential('sk');
     const key = await cast.make('key_create', named(text));
@@ -132,6 +136,7 @@ export const REQUESTS = {
 
     ...Object.fromEntries(['deposit', 'grant', 'refund', 'chargeback'].map((kind) => [kind, money(kind)])),
     adjust: { route: 'adjust', prepare: aCharge, http: ({ it }) => ({ hold: uuidText(it.hold), amount: '0.000001' }) },
+    rebate: { route: 'rebate', prepare: aRebate, http: ({ it }) => ({ day: '1970-01-02', key: it.key, model: it.model, cost: '0.000001' }) },
     hold_end: { route: 'hold/end', prepare: aStuckHold, http: ({ it }) => ({ hold: uuidText(it.hold), charge: '0' }) },
     holds: list('hold/list'),
     reserve: { body: () => reserve(randomBytes(32)) },

@@ -11,6 +11,7 @@ const NOUNS = { org: 'organisation', channel: 'alert recipient', limit: 'rate li
 const VERBS = { put: 'saved', set: 'changed', make: 'created', bind: 'applied or removed' };
 const ACTIONS = {
     deposit: 'Money added', grant: 'Credit granted', refund: 'Money refunded', adjust: 'Charge corrected',
+    rebate: 'Overcharge given back',
     chargeback: 'Payment taken back', org_pause: 'All calls paused', org_resume: 'Calls resumed',
     session_start: 'Signed in', session_end: 'Signed out', org_open: 'Opened by the operator',
     invite_make: 'Person invited', invite_revoke: 'Invitation revoked', invite_accept: 'Invitation accepted',
