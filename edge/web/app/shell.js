@@ -6,6 +6,7 @@ import { accessPage } from './pages/access.js';
 import { accountPage } from './pages/account.js';
 import { alertsPage } from './pages/alerts.js';
 import { auditPage } from './pages/audit.js';
+import { billingPage } from './pages/billing.js';
 import { budgetsPage } from './pages/budgets.js';
 import { callsPage } from './pages/calls.js';
 import { customersPage } from './pages/customers.js';
@@ -36,6 +37,7 @@ export const PAGES = [
     { name: 'usage', title: 'Usage', render: withNameFilters(usagePage) },
     { name: 'calls', title: 'Calls', render: withNameFilters(callsPage) },
     { name: 'models', title: 'Models and prices', render: modelsPage },
+    { name: 'billing', title: 'Billing', render: billingPage },
     { name: 'budgets', title: 'Budgets', render: budgetsPage, group: 'Control' },
     { name: 'keys', title: 'API keys', render: keysPage },
     { name: 'limits', title: 'Rate limits', render: limitsPage },
