@@ -14,6 +14,7 @@
 #include "proto/alert.h"
 #include "proto/fields.h"
 #include "proto/guardrail.h"
+#include "proto/head.h"
 #include "proto/people.h"
 #include "proto/role.h"
 #include "proto/units.h"
@@ -561,13 +562,16 @@ PROTO_DECLARE(channel_test)
  * cluster: where the courier works. A restored cluster has another UUID than the one that wrote the
  *     outbox, so nothing is sent twice before an operator has sent outbox_resume.
  * holder: a random number of the courier's process. ttl_us: at most an hour; 0: gives it back.
- * no_mail: the courier has no mail server. */
+ * no_mail: the courier has no mail server.
+ * posted: the number of the last head that it has posted; 0: none. It changes no result. */
 #define PROTO_FIELDS_outbox_lease(F)                                                               \
     F(UUID, cluster, 0)                                                                            \
     F(U64, holder, 0)                                                                              \
     F(I64, ttl_us, 0)                                                                              \
     F(LEVEL, courier, PROTO_LEVEL_CREDIT)                                                          \
-    F(BOOL, no_mail, 0)
+    F(BOOL, no_mail, 0)                                                                            \
+    F(LEVEL, heads, PROTO_LEVEL_BILLING)                                                           \
+    F(U32, posted, 0)
 PROTO_DECLARE(outbox_lease)
 /* Only from the holder of the lease. The ledger says when a failed item is tried again. */
 #define PROTO_FIELDS_outbox_report(F)                                                              \
@@ -665,6 +669,7 @@ PROTO_DECLARE(org_open)
     X(73, cluster_remove, 0, host, FIRST, passes)                                                  \
     X(74, cluster_set_time, 0, host, FIRST, passes)                                                \
     X(75, operator_rotate, 0, host, FIRST, passes)                                                 \
+    X(76, head_close, 0, host, BILLING, passes)                                                    \
     X(80, service_make, 0, host, FIRST, refused)                                                   \
     X(81, service_revoke, 0, operate, FIRST, passes)                                               \
     X(82, channel_put, 0, manage, FIRST, refused)                                                  \

@@ -74,6 +74,7 @@ PROTO_DECLARE(query_head)
     X(28, refusals, refusals_row, audit, none)  /* one row, of head.org */                           \
     /* one row, of which only the name and the calendar are set: what a key's reports need */        \
     X(29, calendar, org_row, read, call)                                                             \
+    X(39, heads, head_row, none, none) /* the oldest first; of: see head.h */                        \
     /* A key must ask for its own number in `usage` and `calls`. */                                  \
     X(40, usage, usage_row, read, call) /* sums. From here on with a body: usage.h */                \
     X(41, calls, call_row, read, call)  /* the latest first; after: an id */                         \

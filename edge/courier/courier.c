@@ -139,7 +139,7 @@ static void ask_lease(struct courier *c, uint64_t ttl_ms)
     renew_secrets(c);
     c->told_no_mail = tells_no_mail(c);
     command.body.outbox_lease = (struct proto_outbox_lease){
-        c->sender.cluster, c->holder, (int64_t)ttl_ms * 1000, c->told_no_mail};
+        c->sender.cluster, c->holder, (int64_t)ttl_ms * 1000, c->told_no_mail, 0};
     c->asked_at_ms = uv_now(&c->loop);
     c->asking = submit(c, &command, on_lease, c) == 0;
 }

@@ -124,6 +124,10 @@ struct core_observer {
      * the chain that it names changes no result. Without this callback the machine fails. */
     void (*on_mismatch)(void *ctx, uint64_t index, const struct proto_hash *ours,
                         const struct proto_hash *theirs);
+    /* The leaf is added to this tree next (proto/head.h). ending NULL: it is the entry's own. */
+    void (*on_leaf)(void *ctx, const struct proto_tree *tree, const struct proto_hash *leaf,
+                    const struct proto_ending *ending);
+    void (*on_head)(void *ctx, const struct proto_head_row *head);
 };
 
 /* Where a machine stands in the log. With the records it is all that a new machine needs. */
@@ -165,7 +169,8 @@ struct core_outcome {
     uint32_t n;                    /* commands */
     const struct core_item *items; /* in their order */
     const uint8_t *results;
-    uint32_t expired; /* holds that this entry expired */
+    uint32_t expired;       /* holds that this entry expired */
+    struct proto_hash tail; /* the last leaf of its tree (proto/chain.h) */
 };
 
 /* Applies an entry with commands. `index` must be the next one: position.index + 1. */
@@ -212,6 +217,8 @@ struct core_courier core_machine_courier(struct core_machine *m, int64_t now_us)
 /* When the next hold expires: at its deadline, but not before the grace period is over. INT64_MAX:
  * none. The leader proposes an empty batch when its clock has passed this time. */
 int64_t core_machine_next_expiry(const struct core_machine *m);
+/* The same for the next head. */
+int64_t core_machine_next_head(const struct core_machine *m);
 /* Replicated time: the largest stamp so far, unless an operator has set it back since. */
 int64_t core_machine_time(const struct core_machine *m);
 /* Sum over all orgs of |balance - sum of transactions|, updated with each transfer (F4). Must be

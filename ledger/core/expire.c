@@ -4,6 +4,7 @@
 #include "ledger/core/account.h"
 #include "ledger/core/budget_check.h"
 #include "ledger/core/charge.h"
+#include "ledger/core/head.h"
 #include "ledger/core/low_balance.h"
 #include "ledger/core/rate.h"
 #include "proto/base/bytes.h"
@@ -45,6 +46,7 @@ static void assume(struct core_machine *m, const struct core_open_hold *o, struc
     h->state = charged ? CORE_HOLD_ASSUMED : CORE_HOLD_WAIVED;
     h->assumed_cost = charged ? all.cost : 0;
     h->end_us = m->at.clock_us;
+    core_head_add_ending(m, &o->org, &o->id, h->assumed_cost, charged ? all.fee : 0);
     core_low_balance_look(m, &o->org, org);
 }
 

@@ -2,6 +2,7 @@
 #include "ledger/core/cluster.h"
 #include "ledger/core/execute.h"
 #include "ledger/core/expire.h"
+#include "ledger/core/head.h"
 #include "ledger/core/low_balance.h"
 #include "ledger/core/outbox.h"
 #include "ledger/core/prefetch.h"
@@ -23,6 +24,7 @@ static int group_load(struct core_machine *m)
     if (g)
         m->group = *g;
     core_migration_load(m);
+    core_head_load(m);
     return m->failed;
 }
 
@@ -291,13 +293,17 @@ int core_machine_apply(struct core_machine *m, uint64_t index, uint64_t term, co
     if (m->failed)
         return m->failed;
 
-    struct proto_hash root;
-    proto_sha256_out(&tail, &m->leaves[b.n]);
+    struct proto_hash last, root;
+    proto_sha256_out(&tail, &last);
+    m->leaves[b.n] = last;
     proto_chain_root(m->leaves, b.n + 1, &root);
     move_chain(m, &root);
+    core_head_add_entry(m);
+    if (m->failed)
+        return m->failed;
     core_cache_trim(&m->cache);
     *out = (struct core_outcome){
-        .n = b.n, .items = m->items, .results = m->results, .expired = expired};
+        .n = b.n, .items = m->items, .results = m->results, .expired = expired, .tail = last};
     return 0;
 }
 

@@ -3,6 +3,7 @@
 
 #include "ledger/core/account.h"
 #include "ledger/core/handler.h"
+#include "ledger/core/head.h"
 #include "ledger/core/job.h"
 #include "proto/base/bytes.h"
 
@@ -312,6 +313,7 @@ static void lease_run(struct core_machine *m, struct core_command *x)
     g->outbox_until_us = m->at.clock_us + v->ttl_us;
     if (core_machine_level(m) >= PROTO_LEVEL_CREDIT)
         note_holder(m, x->c);
+    core_head_posted(m, v->posted);
     forget(m);
     answer_leased(m, x, PROTO_OK);
 }

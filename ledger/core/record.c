@@ -144,6 +144,13 @@ static bool audit_fits(const struct core_audit *a, size_t vlen)
            vlen == sizeof *a + a->before_n + a->after_n + a->reason_n;
 }
 
+static bool head_fits(const struct core_head *h, size_t vlen)
+{
+    const struct core_heads *all = (const void *)h;
+    return vlen == sizeof *all ? all->zero == 0 && all->tree.leaves <= INT32_MAX
+                               : vlen == sizeof *h && h->number != 0;
+}
+
 static bool key_fits(const struct core_apikey *k, size_t vlen)
 {
     return vlen >= sizeof *k && vlen == sizeof *k + k->models_bytes &&

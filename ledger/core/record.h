@@ -75,6 +75,7 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   invite        org, number                         an invitation (invitation.h)
  *   attempt       2 bytes of an address id            wrong passwords, and the last mail (sign_in.c)
  *   site          -                                   one record: the vault, sign-ups (site.h)
+ *   head          number                              a head; number 0: the open tree (head.h)
  *   migration     -                                   one record, if b675346 began the log
  *   closed        hold id, org                        settled or released: kept for days */
 #define CORE_TABLES(X)                                                                             \
@@ -124,6 +125,7 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(44, invite, org, lasting, struct core_invite, checked, never)                                \
     X(45, attempt, other, lasting, struct core_attempt, fixed, never)                              \
     X(46, site, other, lasting, struct core_site, fixed, never)                                    \
+    X(58, head, other, lasting, struct core_head, checked, never)                                  \
     X(59, migration, other, lasting, struct core_migration, fixed, never)                          \
     X(60, closed, hold, brief, struct core_closed, fixed, by_time)
 
@@ -699,6 +701,24 @@ struct core_attempt {
     uint8_t pad[4];
 };
 
+/* A head (head.h). Its hash follows from these and the cluster. */
+struct core_head {
+    uint32_t number, pad;
+    uint64_t first, last;
+    int64_t time_us;
+    struct proto_hash root, previous;
+};
+/* Number 0 of that table: the next head as far as it is known. */
+struct core_heads {
+    uint32_t zero, pad;
+    uint32_t heads,
+        posted; /* numbers of the latest one; of the latest that the courier has posted */
+    uint64_t first;
+    int64_t due_us; /* on the clock; 0: the tree is empty */
+    struct proto_hash latest;
+    struct proto_tree tree;
+};
+
 struct core_site {
     struct proto_hash vault;
     uint32_t sign_ups, sign_ups_day; /* on this day, counted from 1970 */
@@ -838,6 +858,8 @@ _Static_assert(sizeof(struct core_address) == 304, "address record");
 _Static_assert(sizeof(struct core_user_ref) == 24, "person and identity records");
 _Static_assert(sizeof(struct core_invite) == 232, "invite record");
 _Static_assert(sizeof(struct core_attempt) == 24, "attempt record");
+_Static_assert(sizeof(struct core_head) == 96, "head record");
+_Static_assert(sizeof(struct core_heads) == 1096, "the open tree");
 _Static_assert(sizeof(struct core_site) == 40, "site record");
 _Static_assert(sizeof(struct core_blocked) == 144, "blocked record");
 _Static_assert(sizeof(struct core_channel) == 1320, "channel record");

@@ -30,6 +30,7 @@ struct core_machine {
     struct core_migration migration;
     struct proto_hash kept[CORE_CHAIN_KEPT];
     uint64_t kept_from;     /* the first index whose chain is kept */
+    int64_t head_due_us;    /* as core_heads.due_us */
     uint32_t transfers;     /* of this entry: the next one's ordinal */
     bool genesis_now;       /* this entry brought the genesis */
     struct proto_hash seed; /* of the chain, from the genesis */

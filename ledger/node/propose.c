@@ -21,10 +21,18 @@ static struct proto_batch_header header_of(const struct node *n)
     return h;
 }
 
-/* Holds are due by our clock, and no entry is on its way that would expire them. */
+/* When the machine has work without a command: a hold expires, or a head is written. */
+static int64_t next_work_us(const struct node *n)
+{
+    const int64_t expiry_us = core_machine_next_expiry(n->machine);
+    const int64_t head_us = core_machine_next_head(n->machine);
+    return head_us < expiry_us ? head_us : expiry_us;
+}
+
+/* Such work is due by our clock, and no entry is on its way that would do it. */
 static bool expiry_is_due(const struct node *n)
 {
-    return n->intake.flights == 0 && core_machine_next_expiry(n->machine) <= n->view.now.wall_us;
+    return n->intake.flights == 0 && next_work_us(n) <= n->view.now.wall_us;
 }
 
 /* A new leader needs an entry of its own: once that is committed, everything before it is. (If its
@@ -120,7 +128,7 @@ uint64_t node_propose_due_ms(const struct node *n)
     const struct pump_now *now = &n->view.now;
     if (n->view.role != PUMP_LEADER || n->intake.flights > 0)
         return UINT64_MAX;
-    int64_t at = core_machine_next_expiry(n->machine);
+    int64_t at = next_work_us(n);
     if (at == INT64_MAX)
         return UINT64_MAX;
     if (at <= now->wall_us)

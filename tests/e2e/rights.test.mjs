@@ -56,6 +56,8 @@ const RIGHTS = [
     [['operator session'], ['org_open']],
     [[...OPERATOR, 'people service'], ['orgs of the cluster']],
     [EVERYBODY, ['totals', 'courier']],
+    [EVERYBODY, ['heads']],
+    [['operator token'], ['head_close']],
     [KNOWN, ['whoami', 'operations', 'price/active']],
     [EVERYBODY, ['prices'], { http: { may: KNOWN } }],
 

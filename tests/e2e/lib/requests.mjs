@@ -111,6 +111,8 @@ export const REQUESTS = {
     services: list('service/list', { noOrg: true }),
     totals: { noOrg: true },
     courier: {},
+    heads: { noOrg: true },
+    head_close: cluster({}),
     prices: list('price/list', { noOrg: true }),
     'price/active': list('price/active', { noOrg: true }),
     whoami: list('whoami', { noOrg: true }),
