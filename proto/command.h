@@ -12,6 +12,7 @@
 #define HOLDFAST_PROTO_COMMAND_H
 
 #include "proto/alert.h"
+#include "proto/cause.h"
 #include "proto/fields.h"
 #include "proto/guardrail.h"
 #include "proto/head.h"
@@ -459,7 +460,8 @@ PROTO_DECLARE(settle)
 PROTO_DECLARE(release)
 /* Calls of the key in head.cred that were refused without an entry in the log; only for reports.
  * status: of HTTP. reason: the error's code. code: enum proto_code, if it is one of the ledger's.
- * blocked: by a guardrail. The names are those of a reserve. */
+ * blocked: by a guardrail. The names are those of a reserve. cause: of the first of these calls; the
+ * ledger takes any, and it changes no result. */
 #define PROTO_FIELDS_tally(F)                                                                      \
     F(U32, calls, 0)                                                                               \
     F(U16, status, 0)                                                                              \
@@ -471,7 +473,9 @@ PROTO_DECLARE(release)
     F(STR, user, PROTO_NAME_MAX)                                                                   \
     F(STR, agent, PROTO_NAME_MAX)                                                                  \
     F(STR, env, PROTO_NAME_MAX)                                                                    \
-    F(STR, session, PROTO_NAME_MAX)
+    F(STR, session, PROTO_NAME_MAX)                                                                \
+    F(LEVEL, billing, PROTO_LEVEL_BILLING)                                                         \
+    F(LIST, cause, cause)
 PROTO_DECLARE(tally)
 /* amount: added to the hold; 0: only its deadline changes. ttl_us: the hold's deadline is at least
  * this long after this command's time stamp. whole: the hold covers all that the call can cost now,

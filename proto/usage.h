@@ -5,6 +5,7 @@
 #ifndef HOLDFAST_PROTO_USAGE_H
 #define HOLDFAST_PROTO_USAGE_H
 
+#include "proto/cause.h"
 #include "proto/people.h"
 
 /* What usage is told by, beside team and key. */
@@ -58,7 +59,10 @@ const char *proto_event_name(unsigned event);
  * since_us, until_us: from this time on, and before that one; 0: no bound.
  * by, also_by: a row for each value of these dimensions. step: and for each such span of time.
  * top: so many values get their own rows, those that spent most; 0: all.
- * partial: answer also if the node lacks a part of that time. member: only this one's personal keys. */
+ * partial: answer also if the node lacks a part of that time. member: only this one's personal keys.
+ * call to row: the query `calls` searches for one call, and gives its events the oldest first.
+ * call: the id of its hold or of its refusal. Without that: index, place: the entry of its receipt,
+ * and 1 + the ordinal; place 0: the calls that this entry has refused. row: also the row of this id. */
 #define PROTO_FIELDS_usage_query(F)                                                                \
     PROTO_USAGE_WHO(F)                                                                             \
     F(I64, since_us, 0)                                                                            \
@@ -71,8 +75,17 @@ const char *proto_event_name(unsigned event);
     F(BOOL, failed, 0)                                                                             \
     F(BOOL, partial, 0)                                                                            \
     F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
-    F(U32, member, 0)
+    F(U32, member, 0)                                                                              \
+    F(LEVEL, billing, PROTO_LEVEL_BILLING)                                                         \
+    F(UUID, call, 0)                                                                               \
+    F(U64, index, 0)                                                                               \
+    F(U32, place, 0)                                                                               \
+    F(U64, row, 0)
 PROTO_DECLARE(usage_query)
+static inline bool proto_usage_searches(const struct proto_usage_query *q)
+{
+    return !proto_uuid_none(&q->call) || q->index != 0 || q->row != 0;
+}
 /* The PROTO_BY() of each column that tells the rows of its answer apart. */
 unsigned proto_usage_columns(const struct proto_usage_query *q);
 
@@ -108,7 +121,8 @@ unsigned proto_usage_columns(const struct proto_usage_query *q);
     F(BIN, address, PROTO_SEALED_ADDRESS_MAX)
 PROTO_DECLARE(usage_row)
 
-/* One event of a call. id: the same on every node; it rises with the log. */
+/* One event of a call. id: the same on every node; it rises with the log.
+ * cause: of a refusal; none if an earlier release has stored it. */
 #define PROTO_FIELDS_call_row(F)                                                                   \
     PROTO_USAGE_FIGURES(F)                                                                         \
     F(U64, id, 0)                                                                                  \
@@ -122,7 +136,9 @@ PROTO_DECLARE(usage_row)
     F(BOOL, late, 0)                                                                               \
     F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
     F(U32, member, 0)                                                                              \
-    F(BIN, address, PROTO_SEALED_ADDRESS_MAX)
+    F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \
+    F(LEVEL, billing, PROTO_LEVEL_BILLING)                                                         \
+    F(LIST, cause, cause)
 PROTO_DECLARE(call_row)
 
 /* The last 60 seconds. negative_attempts: refused because the balance was too small. */

@@ -27,6 +27,7 @@ void core_call_tell(struct core_machine *m, const struct core_org *org, struct c
     struct proto_command copy;
     const struct proto_span day = core_org_window_now(m, org, PROTO_WINDOW_daily);
     call->index = m->at.index;
+    call->ordinal = m->ordinal;
     call->time_us = core_now_us(m);
     call->zoned = org->zoned;
     call->offset_minutes = (int16_t)core_org_minutes(m, org);
@@ -69,6 +70,7 @@ static void tally_run(struct core_machine *m, struct core_command *x)
     struct core_call call = {
         .code = v->code, .status = v->status, .model = v->model, .env = v->env};
     enum proto_code code = PROTO_OK;
+    call.cause = v->cause.n > 0 ? v->cause.e : NULL;
     if (x->who.role != PROTO_ROLE_key)
         code = PROTO_FORBIDDEN;
     else if (x->org->paused == CORE_ORG_DELETED)

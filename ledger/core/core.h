@@ -101,6 +101,7 @@ struct core_call {
     uint32_t team, key;
     uint64_t reserve_index; /* with the ordinal: where its reserve is in the log */
     uint32_t reserve_ordinal;
+    uint32_t ordinal;       /* of `command` in its entry */
     uint64_t settle_index;  /* of one that is adjusted */
     int8_t utc_offset;      /* of the org: the whole hours of offset_minutes */
     bool zoned;             /* the org has a time zone; else offset_minutes is whole hours */
@@ -108,6 +109,7 @@ struct core_call {
     int64_t day_start_us, day_end_us; /* of the org's day, by its present calendar */
     uint8_t flags;                    /* PROTO_FLAG_... */
     uint16_t code, status;            /* of a refusal; status: of HTTP */
+    const struct proto_cause *cause;  /* of a refusal; NULL: not known */
     struct proto_str model, env;      /* of one that is opened or refused */
     int64_t cost, fee, written_off;   /* what the event adds to them; may be negative */
 };
@@ -244,6 +246,9 @@ void core_machine_refused(struct core_machine *m, struct proto_str command,
 __attribute__((warn_unused_result)) int core_machine_query(struct core_machine *m,
                                                            const void *query, size_t n,
                                                            int64_t now_us, struct proto_writer *w);
+
+/* Whether the credential, a hash, has a right that this kind of query needs. */
+bool core_machine_may_read(struct core_machine *m, const struct proto_hash *cred, unsigned kind);
 
 /* The name of a team or the label of a key (scope: enum proto_scope); empty: it has none. Valid until
  * the next entry, trial or query. */

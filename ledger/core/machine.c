@@ -206,6 +206,7 @@ static void run_command(struct core_machine *m, uint32_t i, const struct proto_c
 {
     struct proto_result result = {.code = PROTO_OK};
     struct core_command x = {.c = command, .bytes = m->commands[i], .ordinal = i, .r = &result};
+    m->ordinal = i;
     decoded = decoded && core_level_allows(m, command);
     if (decoded)
         core_execute(m, &x);

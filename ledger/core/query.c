@@ -84,6 +84,12 @@ static void answer(struct page *p, uint32_t usage_key, int64_t now_us)
     m->at.clock_us = clock_us;
 }
 
+bool core_machine_may_read(struct core_machine *m, const struct proto_hash *cred, unsigned kind)
+{
+    const struct core_authority who = core_authority_of(m, cred);
+    return core_authority_may_read(&who, kind);
+}
+
 int core_machine_query(struct core_machine *m, const void *query, size_t n, int64_t now_us,
                        struct proto_writer *w)
 {

@@ -6,6 +6,7 @@
 #include "ledger/core/budget_check.h"
 #include "ledger/core/call.h"
 #include "ledger/core/catalogue.h"
+#include "ledger/core/credit.h"
 #include "ledger/core/customer.h"
 #include "ledger/core/hold.h"
 #include "ledger/core/idempotency.h"
@@ -310,13 +311,17 @@ static void tell_opened(struct core_machine *m, const struct core_command *x,
 static void tell_refused(struct core_machine *m, const struct core_command *x)
 {
     const struct proto_reserve *c = &x->c->body.reserve;
+    struct proto_cause cause = proto_cause_of(x->r);
     struct core_call call = {.hold = &x->c->head.id,
+                             .cause = &cause,
                              .code = x->r->code,
                              .status = (uint16_t)proto_code_http(x->r->code),
                              .model = c->candidates.e[0].model,
                              .env = c->env};
     if (x->r->shape == PROTO_SHAPE_refused)
         call.status = x->r->body.refused.status;
+    if (cause.kind == PROTO_CAUSE_credit)
+        cause.limit = core_credit_left(x->org);
     core_call_refused(m, x, &call);
 }
 

@@ -32,6 +32,7 @@ struct core_machine {
     uint64_t kept_from;     /* the first index whose chain is kept */
     int64_t head_due_us;    /* as core_heads.due_us */
     uint32_t transfers;     /* of this entry: the next one's ordinal */
+    uint32_t ordinal;       /* of the command that is being applied */
     bool genesis_now;       /* this entry brought the genesis */
     struct proto_hash seed; /* of the chain, from the genesis */
     /* The last answers, by UTC offset and billing day. */

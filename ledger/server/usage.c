@@ -27,6 +27,14 @@ static struct usage_mark applied(const struct server *s)
 
 /* ---- answers ---- */
 
+/* A key's refusal does not tell it the balance, so its list of calls must not either. */
+static void hide_balance(struct core_machine *m, const struct proto_query_head *q,
+                         struct proto_cause *c)
+{
+    if (c->kind == PROTO_CAUSE_credit && !core_machine_may_read(m, &q->cred, PROTO_QUERY_facts))
+        *c = (struct proto_cause){.needed = c->needed, .tally = c->tally};
+}
+
 /* Teams and keys have the names that they have now. False: it is no row. */
 static bool put_labelled(struct core_machine *m, const struct proto_query_head *q,
                          struct proto_str bytes, struct proto_writer *w)
@@ -44,6 +52,8 @@ static bool put_labelled(struct core_machine *m, const struct proto_query_head *
         sum.address = core_machine_address(m, &q->org, sum.member);
         proto_usage_row_put(w, &sum);
     } else if (q->kind != PROTO_QUERY_usage && proto_call_row_get(&r, &call)) {
+        if (call.cause.n > 0)
+            hide_balance(m, q, call.cause.e);
         call.team_name = core_machine_name(m, &q->org, PROTO_SCOPE_team, call.team);
         call.key_label = core_machine_name(m, &q->org, PROTO_SCOPE_key, call.key);
         call.member = core_machine_key_user(m, &q->org, call.key);

@@ -28,7 +28,9 @@ static const char schema[] =
     "CREATE TABLE IF NOT EXISTS blocks (block INTEGER PRIMARY KEY, org, first_id, last_id, since,"
     "  until, facts);"
     "CREATE INDEX IF NOT EXISTS blocks_of_org ON blocks (org, last_id, first_id, since, until);"
-    "CREATE TABLE IF NOT EXISTS trimmed (org PRIMARY KEY, last_id, until) WITHOUT ROWID;";
+    "CREATE TABLE IF NOT EXISTS trimmed (org PRIMARY KEY, last_id, until) WITHOUT ROWID;"
+    /* search.c; earlier releases ignore it */
+    "CREATE TABLE IF NOT EXISTS late (org, hold, id, PRIMARY KEY (org, hold, id)) WITHOUT ROWID;";
 
 void usage_db_fail(struct usage_db *db, const char *cause)
 {

@@ -12,7 +12,7 @@
 
 #include <sqlite3.h>
 
-enum { USAGE_STATEMENTS_MAX = 48 };
+enum { USAGE_STATEMENTS_MAX = 64 };
 
 struct usage_db {
     sqlite3 *sqlite;

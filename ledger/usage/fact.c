@@ -25,13 +25,32 @@ static struct proto_str name_at(const uint8_t *p)
     return (struct proto_str){(const char *)p + 1, *p};
 }
 
-/* p: behind the model. */
-static void finish(struct usage_fact *f, uint8_t *p, struct proto_str provider,
-                   struct proto_str reason)
+/* p: behind the reason and the note. */
+static void finish(struct usage_fact *f, uint8_t *p)
 {
-    p = put_name(put_name(p, provider), reason);
     memset(p, 0, 8);
     f->size = (uint16_t)((p - (uint8_t *)f + 7) & ~7);
+}
+
+/* Of its names, its note and the zeros behind them. */
+static const uint8_t *end_of(const struct usage_fact *f)
+{
+    return (const uint8_t *)f + f->size - (f->utc_offset == USAGE_DAYS_FOLLOW ? 8 : 0);
+}
+
+/* Most commands make one fact, so the ordinal is near the fact's own number in the entry. The note
+ * has the difference, which compresses to nearly nothing. 0: it is too large. */
+enum { PLACE_BIAS = 128 };
+
+static uint32_t number_in_entry(const struct usage_fact *f)
+{
+    return (uint32_t)f->id & ((1u << USAGE_ID_BITS) - 1);
+}
+
+static uint8_t place_note(const struct usage_fact *f, uint32_t ordinal)
+{
+    const uint32_t note = PLACE_BIAS + ordinal - number_in_entry(f);
+    return note <= UINT8_MAX ? (uint8_t)note : 0;
 }
 
 /* After finish. */
@@ -64,6 +83,21 @@ static void count_tokens(struct usage_fact *f, const struct proto_settle *s)
     }
 }
 
+/* Returns the end of the note. If all names are very long, the instance has no room. */
+static uint8_t *put_cause(const struct usage_fact *f, uint8_t *p, const struct core_call *call)
+{
+    const size_t room = USAGE_FACT_MAX - 2 * sizeof(int64_t) - (size_t)(p - (const uint8_t *)f);
+    struct proto_cause cause = call->cause ? *call->cause : (struct proto_cause){0};
+    cause.tally = call->hold ? (struct proto_uuid){{0}} : call->command->head.id;
+    for (unsigned tries = 0; tries < 2; tries++, cause.instance = none) {
+        struct proto_writer w = proto_writer_over(p, room);
+        proto_cause_put(&w, &cause);
+        if (!w.full)
+            return p + w.n;
+    }
+    return p;
+}
+
 /* A call that is opened or refused. */
 static void make_beginning(struct usage_fact *f, const struct core_call *call)
 {
@@ -81,10 +115,11 @@ static void make_beginning(struct usage_fact *f, const struct core_call *call)
         reason =
             tally && t->code == PROTO_OK ? t->reason : proto_str_of(proto_code_name(call->code));
     }
-    finish(f, p, none, reason);
-    for (uint8_t *c = p + 2; c < p + 2 + reason.n; c++) /* the ledger's codes are in capitals */
+    p = put_name(put_name(p, none), reason);
+    for (uint8_t *c = p - reason.n; c < p; c++) /* the ledger's codes are in capitals */
         if (*c >= 'A' && *c <= 'Z')
             *c += 'a' - 'A';
+    finish(f, call->event == PROTO_EVENT_REFUSED ? put_cause(f, p, call) : p);
 }
 
 static void make_end(struct usage_fact *f, const struct core_call *call)
@@ -111,7 +146,9 @@ static void make_end(struct usage_fact *f, const struct core_call *call)
     if (f->event == PROTO_EVENT_ADJUSTED)
         f->link = call->settle_index;
     memset(f->names, 0, USAGE_NAMES - 1);
-    finish(f, f->names + USAGE_NAMES - 1, provider, none);
+    uint8_t *p = put_name(put_name(f->names + USAGE_NAMES - 1, provider), none);
+    *p = call->command ? place_note(f, call->ordinal) : 0;
+    finish(f, p + 1);
 }
 
 /* It has no call from which it could take its names. */
@@ -172,11 +209,15 @@ void usage_fact_join(struct usage_fact *to, const struct usage_fact *end,
                      const struct usage_fact *earlier)
 {
     const uint8_t *provider = skip_names(earlier->names, USAGE_NAMES - 1);
+    const uint8_t *own = skip_names(end->names, USAGE_NAMES - 1);
     *to = *end;
     uint8_t *p = mempcpy(to->names, earlier->names, (size_t)(provider - earlier->names));
     if (end->event != PROTO_EVENT_ADJUSTED && end->event != PROTO_EVENT_CORRECTED)
-        provider = skip_names(end->names, USAGE_NAMES - 1);
-    finish(to, p, name_at(provider), none);
+        provider = own;
+    p = put_name(put_name(p, name_at(provider)), none);
+    const uint8_t *note = skip_names(own, 2);
+    *p = note < end_of(end) ? *note : 0;
+    finish(to, p + 1);
     put_days(to, usage_fact_days(end));
 }
 
@@ -205,6 +246,23 @@ struct proto_str usage_fact_who(const struct usage_fact *f)
 struct proto_str usage_fact_reason(const struct usage_fact *f)
 {
     return name_at(skip_names(f->names, USAGE_NAMES));
+}
+
+bool usage_fact_cause(const struct usage_fact *f, struct proto_cause *cause)
+{
+    const uint8_t *note = skip_names(f->names, USAGE_NAMES + 1);
+    if (f->event != PROTO_EVENT_REFUSED || note >= end_of(f))
+        return false;
+    struct proto_reader r = proto_reader_over(note, (size_t)(end_of(f) - note));
+    return proto_cause_get(&r, cause);
+}
+
+uint32_t usage_fact_place(const struct usage_fact *f)
+{
+    const uint8_t *note = skip_names(f->names, USAGE_NAMES + 1);
+    if (f->event == PROTO_EVENT_REFUSED || note >= end_of(f) || *note == 0)
+        return 0;
+    return 1 + number_in_entry(f) + *note - PLACE_BIAS;
 }
 
 int64_t usage_fact_days(const struct usage_fact *f)

@@ -4,6 +4,9 @@
  *
  * Only the reserve has the names of customer, user and so on. So the loop notes one fact when a
  * call is opened and one when it ends, and the store joins them.
+ *
+ * Behind the reason a fact may have a note: a refusal its encoded cause, and the end of a call one
+ * byte for its receipt. Earlier releases write zeros there, and read nothing. So it is no new format.
  */
 #ifndef HOLDFAST_LEDGER_USAGE_FACT_H
 #define HOLDFAST_LEDGER_USAGE_FACT_H
@@ -60,6 +63,10 @@ void usage_fact_join(struct usage_fact *to, const struct usage_fact *end,
 const struct usage_fact *usage_fact_next(struct proto_str *facts);
 struct proto_str usage_fact_who(const struct usage_fact *f); /* packed */
 struct proto_str usage_fact_reason(const struct usage_fact *f);
+/* False: it is no refusal, or has no note. Makes views. */
+bool usage_fact_cause(const struct usage_fact *f, struct proto_cause *cause);
+/* 1 + the ordinal of the command that has ended the call; 0: not known. */
+uint32_t usage_fact_place(const struct usage_fact *f);
 int64_t usage_fact_days(const struct usage_fact *f); /* their number (days.h) */
 /* The lowest format of a file that has these facts. */
 unsigned usage_facts_format(struct proto_str facts);

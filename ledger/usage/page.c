@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/usage/page.h"
 
+#include "ledger/usage/search.h"
 #include "proto/base/log.h"
 #include "proto/base/random.h"
 
@@ -113,31 +114,32 @@ static void add_call(struct usage_page *p, const struct usage_fact *f, const str
     uint8_t bytes[USAGE_ROW_MAX];
     struct proto_writer w = proto_writer_over(bytes, sizeof bytes);
 #define X(name) .name = USAGE_NAME(who, name),
-    const struct proto_call_row row = {.id = f->id,
-                                       .time_us = f->time_us,
-                                       .org = f->org,
-                                       .hold = f->hold,
-                                       .event = f->event,
-                                       .status = f->status,
-                                       .reason = usage_fact_reason(f),
-                                       .spent = f->cost - f->written_off + f->fee,
-                                       .cost = f->cost,
-                                       .fee = f->fee,
-                                       .written_off = f->written_off,
-                                       .calls = f->calls,
-                                       .errors = usage_fact_is_error(f),
-                                       .refused = f->refused,
-                                       .input_tokens = f->input,
-                                       .cached_tokens = f->cached,
-                                       .output_tokens = f->output,
-                                       .took_ms = f->took_ms,
-                                       .first_byte_ms = f->first_ms,
-                                       .estimated = f->flags & PROTO_FLAG_ESTIMATED,
-                                       .late = f->flags & PROTO_FLAG_LATE,
-                                       .team = f->team,
-                                       .key = f->key,
-                                       PROTO_USAGE_NAMES(X)};
+    struct proto_call_row row = {.id = f->id,
+                                 .time_us = f->time_us,
+                                 .org = f->org,
+                                 .hold = f->hold,
+                                 .event = f->event,
+                                 .status = f->status,
+                                 .reason = usage_fact_reason(f),
+                                 .spent = f->cost - f->written_off + f->fee,
+                                 .cost = f->cost,
+                                 .fee = f->fee,
+                                 .written_off = f->written_off,
+                                 .calls = f->calls,
+                                 .errors = usage_fact_is_error(f),
+                                 .refused = f->refused,
+                                 .input_tokens = f->input,
+                                 .cached_tokens = f->cached,
+                                 .output_tokens = f->output,
+                                 .took_ms = f->took_ms,
+                                 .first_byte_ms = f->first_ms,
+                                 .estimated = f->flags & PROTO_FLAG_ESTIMATED,
+                                 .late = f->flags & PROTO_FLAG_LATE,
+                                 .team = f->team,
+                                 .key = f->key,
+                                 PROTO_USAGE_NAMES(X)};
 #undef X
+    row.cause.n = usage_fact_cause(f, row.cause.e);
     proto_call_row_put(&w, &row);
     add(p, &w);
 }
@@ -167,7 +169,10 @@ static void read_calls(struct usage_page *p, struct usage_store *s, const struct
                                     .ctx = &l,
                                     .on_fact = on_fact};
     (void)usage_who_wanted(&l.wanted, l.q);
-    if (!walk.backwards && !l.q->partial && usage_blocks_lack(&s->blocks, &walk))
+    if (walk.backwards && proto_usage_searches(l.q)) {
+        const uint64_t next = usage_search(&s->blocks, q, USAGE_PAGE_FACTS, on_fact, &l);
+        p->next = p->next ? p->next : next;
+    } else if (!walk.backwards && !l.q->partial && usage_blocks_lack(&s->blocks, &walk))
         p->code = PROTO_USAGE_INCOMPLETE;
     else
         usage_blocks_walk(&s->blocks, &walk);

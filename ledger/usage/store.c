@@ -2,6 +2,7 @@
 #include "ledger/usage/store.h"
 
 #include "ledger/store/files.h"
+#include "ledger/usage/search.h"
 #include "proto/base/log.h"
 
 #include <errno.h>
@@ -126,6 +127,7 @@ static void take_fact(struct usage_store *s, const struct usage_fact *f)
         f = &joined.fact;
     }
     usage_rollup_add(&s->rollup, f);
+    usage_search_note(&s->db, f);
     usage_blocks_add(&s->blocks, f);
 }
 
@@ -182,9 +184,11 @@ bool usage_store_commit(struct usage_store *s)
     write_opened(s);
     usage_rollup_write(&s->rollup);
     usage_blocks_write(&s->blocks);
-    if (usage_rollup_tidy(&s->rollup, s->at.time_us))
+    if (usage_rollup_tidy(&s->rollup, s->at.time_us)) {
         USAGE_RUN(&s->db, "DELETE FROM opened WHERE time < ?",
                   USAGE_INT(s->at.time_us - USAGE_OPEN_KEPT_US));
+        usage_search_tidy(&s->db);
+    }
     USAGE_RUN(&s->db, "UPDATE position SET entry = ?, time = ?, aged = ?, block_bytes = ?",
               USAGE_INT(s->at.index), USAGE_INT(s->at.time_us), USAGE_INT(s->rollup.aged_us),
               USAGE_INT(s->blocks.bytes));

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/cause.h"
+
+#include "proto/result.h"
+
+PROTO_DEFINE(cause)
+
+static struct proto_cause of_budget(const struct proto_refused *r)
+{
+    int64_t left;
+    if (__builtin_sub_overflow(r->limit, r->spent, &left) ||
+        __builtin_sub_overflow(left, r->held, &left) || left < 0)
+        left = 0;
+    return (struct proto_cause){.kind = PROTO_CAUSE_budget,
+                                .scope = r->scope,
+                                .subject = r->subject,
+                                .instance = r->instance,
+                                .budget = r->budget,
+                                .label = r->label,
+                                .window = r->window,
+                                .shared = r->shared,
+                                .narrowed = r->narrowed,
+                                .limit = r->limit,
+                                .spent = r->spent,
+                                .held = r->held,
+                                .unconfirmed = r->unconfirmed,
+                                .left = left,
+                                .needed = r->needed,
+                                .reset_us = r->reset_us};
+}
+
+static struct proto_cause of_limit(const struct proto_limited *l)
+{
+    return (struct proto_cause){.kind = PROTO_CAUSE_limit,
+                                .scope = l->scope,
+                                .subject = l->subject,
+                                .instance = l->instance,
+                                .budget = l->budget,
+                                .limit = l->limit,
+                                .left = l->left,
+                                .needed = l->needed};
+}
+
+static struct proto_cause of_credit(const struct proto_short_of *s)
+{
+    struct proto_cause c = {.kind = PROTO_CAUSE_credit,
+                            .held = s->held,
+                            .unconfirmed = s->unconfirmed,
+                            .needed = s->needed};
+    if (__builtin_add_overflow(s->available, s->promo, &c.left))
+        c.left = INT64_MAX;
+    return c;
+}
+
+struct proto_cause proto_cause_of(const struct proto_result *r)
+{
+    switch (r->shape) {
+    case PROTO_SHAPE_refused:
+        return of_budget(&r->body.refused);
+    case PROTO_SHAPE_limited:
+        return of_limit(&r->body.limited);
+    case PROTO_SHAPE_short_of:
+        return of_credit(&r->body.short_of);
+    default:
+        return (struct proto_cause){0};
+    }
+}
+
+const char *proto_cause_name(unsigned kind)
+{
+#define X(number, name) [number] = #name,
+    static const char *const names[] = {"?", PROTO_CAUSES(X)};
+#undef X
+    return names[kind < sizeof names / sizeof *names ? kind : 0];
+}
