@@ -162,7 +162,7 @@ static void make_rebate(struct usage_fact *f, const struct proto_rebate *r)
     uint8_t *p = f->names;
     for (unsigned i = 0; i < USAGE_NAMES - 1; i++)
         p = put_name(p, names[i]);
-    finish(f, p, r->provider, proto_str_of(room));
+    finish(f, put_name(put_name(p, r->provider), proto_str_of(room)));
 }
 
 void usage_note(struct usage_notes *notes, const struct core_call *call)
