@@ -11,11 +11,12 @@
     X(1, budget)      /* spent money has reached a threshold of a budget */                        \
     X(2, low_balance) /* the org's balance is below its line */                                    \
     X(3, test)        /* somebody wants to see whether a channel works */                          \
-    X(4, confirm)     /* the code that shows whose address it is */
+    X(4, confirm)     /* the code that shows whose address it is */                                \
+    X(5, forecast)    /* at its present pace, a budget runs out before its window ends */
 #define PROTO_CHANNELS(X) X(1, email) X(2, slack) X(3, teams) X(4, webhook)
 
 #define X(number, name) PROTO_ALERT_##name = number,
-enum proto_alert { PROTO_ALERTS(X) PROTO_ALERT_LAST = 4 };
+enum proto_alert { PROTO_ALERTS(X) PROTO_ALERT_LAST = 5 };
 #undef X
 #define X(number, name) PROTO_CHANNEL_##name = number,
 enum proto_channel { PROTO_CHANNELS(X) PROTO_CHANNEL_LAST = 4 };

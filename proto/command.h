@@ -279,7 +279,9 @@ PROTO_DECLARE(rebate)
     F(BIN, counted, PROTO_COUNTED_MAX)                                                             \
     F(I64, counted_since_us, 0)                                                                    \
     F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
-    F(LIST, models, allowed)
+    F(LIST, models, allowed)                                                                       \
+    F(LEVEL, billing, PROTO_LEVEL_BILLING)                                                         \
+    F(BOOL, forecast_alert, 0)
 PROTO_DECLARE(budget_put)
 #define PROTO_FIELDS_budget_delete(F)                                                              \
     F(U32, budget, 0)                                                                              \

@@ -232,7 +232,8 @@ PROTO_DECLARE(customer_row)
  * left: PROTO_NO_LIMIT if there is no limit. name: whose budget it is, or whose counter.
  * shared: new names share it, this one among them.
  * key_revoked: it is the budget of a revoked key. member, address: whose budget or counter it is. The
- * query `budget` takes a member's number in decimal as the name. */
+ * query `budget` takes a member's number in decimal as the name.
+ * From outlook on: see forecast.h; all 0 if the row has no counter, or no call can count in it. */
 #define PROTO_FIELDS_budget_row(F)                                                                 \
     F(U32, budget, 0)                                                                              \
     F(U32, generation, 0)                                                                          \
@@ -262,7 +263,14 @@ PROTO_DECLARE(customer_row)
     F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
     F(LIST, models, allowed)                                                                       \
     F(U32, member, 0)                                                                              \
-    F(BIN, address, PROTO_SEALED_ADDRESS_MAX)
+    F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \
+    F(LEVEL, billing, PROTO_LEVEL_BILLING)                                                         \
+    F(BOOL, forecast_alert, 0)                                                                     \
+    F(U8, outlook, 0)                                                                              \
+    F(I64, forecast, 0)                                                                            \
+    F(I64, runs_out_us, 0)                                                                         \
+    F(I64, forecast_from_us, 0)                                                                    \
+    F(I64, counts_since_us, 0)
 PROTO_DECLARE(budget_row)
 
 /* bound: to how many of the org, its teams and its keys. */
@@ -342,7 +350,8 @@ PROTO_DECLARE(channel_row)
  * name: of the team, key or customer whose money it is.
  * percent: the threshold that was reached. refused: a call was refused before 100 % was spent.
  * spent: or the balance, for low_balance. limit: or the line below which it is low.
- * last: no more alerts are written on this day. address: of the member whose budget it is. */
+ * last: no more alerts are written on this day. address: of the member whose budget it is.
+ * forecast, runs_out_us: of the kind forecast, whose percent is the share that is spent. */
 #define PROTO_ALERT_FIELDS(F)                                                                      \
     F(U32, alert, 0)                                                                               \
     F(U8, kind, 0)                                                                                 \
@@ -362,7 +371,10 @@ PROTO_DECLARE(channel_row)
 #define PROTO_FIELDS_alert_row(F)                                                                  \
     PROTO_ALERT_FIELDS(F)                                                                          \
     F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
-    F(BIN, address, PROTO_SEALED_ADDRESS_MAX)
+    F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \
+    F(LEVEL, billing, PROTO_LEVEL_BILLING)                                                         \
+    F(I64, forecast, 0)                                                                            \
+    F(I64, runs_out_us, 0)
 PROTO_DECLARE(alert_row)
 
 /* An alert on its way to a channel. item: unique in the cluster. attempts: that have failed.
@@ -394,7 +406,10 @@ PROTO_DECLARE(alert_row)
     F(U8, role, 0)                                                                                 \
     F(HASH, seed, 0)                                                                               \
     F(I64, expires_us, 0)                                                                          \
-    F(BIN, inviter, PROTO_SEALED_NAME_MAX)
+    F(BIN, inviter, PROTO_SEALED_NAME_MAX)                                                         \
+    F(LEVEL, billing, PROTO_LEVEL_BILLING)                                                         \
+    F(I64, forecast, 0)                                                                            \
+    F(I64, runs_out_us, 0)
 PROTO_DECLARE(item_row)
 
 /* An administrative command. actor: the first 8 bytes of the credential's hash, as the log holds

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/reshape.h"
 
+#include "proto/alert.h"
 #include "proto/query.h"
 #include "proto/result.h"
 
@@ -36,11 +37,25 @@ static bool put_early_rules(struct proto_writer *w, struct proto_reader *r)
     return !w->full;
 }
 
+/* A courier of an earlier level takes an unknown kind for a test. It can tell the share that is spent. */
+static bool put_early_item(struct proto_writer *w, struct proto_reader *r)
+{
+    struct proto_item_row v;
+    if (!proto_item_row_get(r, &v))
+        return false;
+    if (v.kind == PROTO_ALERT_forecast)
+        v.kind = PROTO_ALERT_budget;
+    proto_item_row_put(w, &v);
+    return !w->full;
+}
+
 static bool put_row(struct proto_writer *w, unsigned query, struct proto_str row)
 {
     struct proto_reader r = proto_reader_over(row.p, row.n);
     if (query == PROTO_QUERY_rules && w->level < PROTO_LEVEL_GUARDS)
         return put_early_rules(w, &r);
+    if (query == PROTO_QUERY_outbox && w->level < PROTO_LEVEL_BILLING)
+        return put_early_item(w, &r);
     switch (query) {
 #define X(number, name, message, ...)                                                              \
     case number: {                                                                                 \

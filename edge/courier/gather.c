@@ -16,8 +16,8 @@ bool gather_belongs(const struct proto_item_row *first, const struct proto_item_
 {
     if (gather_is_old(first) || gather_is_old(r))
         return gather_is_old(first) && gather_is_old(r);
-    return r->kind == PROTO_ALERT_budget && first->kind == PROTO_ALERT_budget &&
-           r->budget == first->budget && r->attempts == first->attempts;
+    return (r->kind == PROTO_ALERT_budget || r->kind == PROTO_ALERT_forecast) &&
+           r->kind == first->kind && r->budget == first->budget && r->attempts == first->attempts;
 }
 
 bool gather_holds_back(const struct gather *g, const struct proto_item_row *r, uint64_t now_ms)

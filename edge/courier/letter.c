@@ -181,6 +181,28 @@ static void write_budget(struct letter_note *n, const struct proto_item_row *r)
         letter_fact(n, "Renews", "%s", reset);
 }
 
+/* The title names no day: it would be that of UTC, and the org's own may be another. */
+static void write_forecast(struct letter_note *n, const struct proto_item_row *r)
+{
+    char name[LETTER_NAME], who[LETTER_NAME], when[LETTER_TIME];
+    char amount[MONEY_TEXT], limit[MONEY_TEXT];
+    which(r, name);
+    whose(r, who);
+    dollars(r->limit, limit);
+    dollars(r->forecast, amount);
+    n->percent = r->percent;
+    snprintf(n->title, sizeof n->title, "%s: %s is on pace for %s, above its %s", who, name, amount,
+             limit);
+    say(n, "At the pace so far, it runs out on %s.", letter_time(r->runs_out_us, when));
+    explain(n, r, limit, "");
+    letter_fact(n, "Forecast", "%s %s", amount,
+                r->reset_us > 0 ? "before it renews" : "in 30 days");
+    letter_fact(n, "Runs out", "%s", when);
+    letter_fact(n, "Spent", "%s of %s", dollars(r->spent, amount), limit);
+    if (r->reset_us > 0)
+        letter_fact(n, "Renews", "%s", letter_time(r->reset_us, when));
+}
+
 /* ---- the others ---- */
 
 static void write_low_balance(struct letter_note *n, const struct proto_item_row *r)
@@ -221,6 +243,8 @@ void letter_note_write(struct letter_note *n, const struct proto_item_row *r, co
     n->text[0] = '\0';
     if (r->kind == PROTO_ALERT_budget)
         write_budget(n, r);
+    else if (r->kind == PROTO_ALERT_forecast)
+        write_forecast(n, r);
     else if (r->kind == PROTO_ALERT_low_balance)
         write_low_balance(n, r);
     else if (r->kind == PROTO_ALERT_confirm)
@@ -253,7 +277,7 @@ static bool same_rule(const struct proto_item_row *rows, unsigned n)
     for (unsigned i = 1; i < n; i++)
         if (rows[i].kind != rows[0].kind || rows[i].budget != rows[0].budget)
             return false;
-    return rows[0].kind == PROTO_ALERT_budget;
+    return rows[0].kind == PROTO_ALERT_budget || rows[0].kind == PROTO_ALERT_forecast;
 }
 
 static void write_head(struct letter *l, const struct proto_item_row *rows, unsigned n,

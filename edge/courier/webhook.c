@@ -65,8 +65,12 @@ static void add_alert(yyjson_mut_doc *d, yyjson_mut_val *list, const struct prot
     yyjson_mut_obj_add_strcpy(d, o, "org", org);
     add_view(d, o, "org_name", r->org_name);
     add_view(d, o, "org_title", letter_org(r));
-    if (r->kind == PROTO_ALERT_budget)
+    if (r->kind == PROTO_ALERT_budget || r->kind == PROTO_ALERT_forecast)
         add_budget(d, o, r);
+    if (r->kind == PROTO_ALERT_forecast) {
+        add_money(d, o, "forecast", r->forecast);
+        add_time(d, o, "runs_out", r->runs_out_us);
+    }
     if (r->kind == PROTO_ALERT_low_balance) {
         add_money(d, o, "balance", r->spent);
         add_money(d, o, "below", r->limit);

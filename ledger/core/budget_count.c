@@ -4,6 +4,7 @@
 #include "ledger/core/budget_check.h"
 #include "ledger/core/budget_member.h"
 #include "ledger/core/calendar.h"
+#include "ledger/core/forecast.h"
 #include "ledger/core/name.h"
 #include "ledger/core/threshold.h"
 
@@ -51,6 +52,7 @@ void core_budget_count(struct core_machine *m, struct core_command *x, struct co
     if (put->counted.n == 0 ||
         put->counted_since_us < core_org_window_now(m, x->org, b->window).start_us)
         return;
+    core_forecast_counts_from(m, b, x->org->created_us);
     while (r.p != r.end && proto_counted_get(&r, &c))
         added = core_add_capped(added, raise_counter(m, x, b, &c));
     proto_text_put(&x->after, " counted=");
@@ -74,6 +76,8 @@ void core_budget_carry(struct core_machine *m, struct core_command *x, struct co
         const int64_t missing = core_budget_spent(&from) - core_budget_spent(&to);
         if (missing <= 0)
             continue;
+        if (to_own)
+            core_forecast_counts_from(m, own, b->since_us);
         struct core_counter *counter = core_budget_use(m, &x->org_id, &to);
         counter->spent += missing;
         counter->revision = 0; /* the next reserve looks at its thresholds */

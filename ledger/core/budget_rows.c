@@ -3,6 +3,7 @@
  */
 #include "ledger/core/budget_check.h"
 #include "ledger/core/budget_member.h"
+#include "ledger/core/forecast.h"
 #include "ledger/core/models.h"
 #include "ledger/core/name.h"
 #include "ledger/core/page.h"
@@ -20,6 +21,19 @@ static bool binds_member(struct page *p, const struct core_budget *b, uint32_t u
     if (b->scope != PROTO_SCOPE_member || b->deleted || user == 0)
         return false;
     return b->wildcard ? !core_budget_is_replaced(p->m, &p->q->org, b, user) : b->subject == user;
+}
+
+static void add_forecast(struct page *p, const struct core_budget_match *found,
+                         struct proto_budget_row *v)
+{
+    const int64_t limit = v->limit == PROTO_NO_LIMIT ? v->soft_limit : v->limit;
+    const struct proto_forecast f = core_forecast(p->m, found->budget, &found->window, v->spent,
+                                                  core_add_capped(limit, v->raised));
+    v->outlook = f.outlook;
+    v->forecast = f.amount;
+    v->runs_out_us = f.runs_out_us;
+    v->forecast_from_us = f.from_us;
+    v->counts_since_us = core_forecast_since(p->m, found->budget, &found->window);
 }
 
 /* name, user: whose counter is shown, if the budget has one for each. */
@@ -66,6 +80,7 @@ static bool budget_row_of(struct page *p, uint32_t number, struct proto_str name
         .shared = counts && core_budget_is_shared(&found.ref),
         .downgrade_to = core_str(b->downgrade, b->downgrade_n),
         .rpm = b->rpm,
+        .forecast_alert = b->forecast_alert,
         .alerts = core_str((const char *)b->alerts, b->alerts_n)};
     if (b->scope == PROTO_SCOPE_key) {
         const struct core_apikey *key =
@@ -81,6 +96,8 @@ static bool budget_row_of(struct page *p, uint32_t number, struct proto_str name
         v.left = PROTO_NO_LIMIT;
     if (v.left < 0)
         v.left = 0;
+    if (counts && !v.deleted && !v.key_revoked)
+        add_forecast(p, &found, &v);
     RETURN_ROW(p, budget_row, &v)
 }
 

@@ -285,7 +285,8 @@ static struct proto_budget_put settings(const struct core_budget *b)
                                      .label = core_str(b->label, b->label_n),
                                      .alerts = core_str((const char *)b->alerts, b->alerts_n),
                                      .downgrade_to = core_str(b->downgrade, b->downgrade_n),
-                                     .rpm = b->rpm};
+                                     .rpm = b->rpm,
+                                     .forecast_alert = b->forecast_alert};
 }
 
 static void fill(struct core_budget *b, const struct proto_budget_put *c)
@@ -386,6 +387,7 @@ static void print_budget(struct proto_text *t, const struct core_budget *b)
         proto_text_put(t, " rpm=");
         proto_text_uint(t, b->rpm);
     }
+    proto_text_put(t, b->forecast_alert ? " forecast_alert" : "");
     struct proto_allowed models[PROTO_MAX_allowed];
     for (uint32_t i = 0, n = core_models_of_budget(b, models); i < n; i++) {
         proto_text_put(t, i ? "," : " models=");
@@ -476,6 +478,8 @@ static void store(struct core_machine *m, struct core_command *x, struct core_bu
     } else if (old && old->window != b->window) {
         change_window(m, x, old, b);
     }
+    if (!same && core_machine_level(m) >= PROTO_LEVEL_BILLING)
+        b->since_us = core_now_us(m);
     if (!old)
         x->org->budgets++;
     core_key_org_number(&k, CORE_TABLE_budget, &x->org_id, b->number);
@@ -518,6 +522,8 @@ static void put_run(struct core_machine *m, struct core_command *x)
         now.selector = core_name_plain(m, now.selector);
     fill(&b, &now);
     fill_models(&b, c);
+    if (is_partial(c) || c->forecast_alert) /* a sender that does not know it must not end it */
+        b.forecast_alert = now.forecast_alert;
     if (code == PROTO_OK)
         code = core_budget_count_check(x, &b);
     if (code == PROTO_OK)
@@ -529,7 +535,7 @@ static void put_run(struct core_machine *m, struct core_command *x)
     store(m, x, old, &b);
     print_budget(&x->after, &b);
     proto_text_put(&x->after, overridden ? " override" : "");
-    core_budget_count(m, x, &b);
+    core_budget_count(m, x, budget_get(m, &x->org_id, b.number));
     core_answer_created(x, b.number);
     x->r->flags = overridden ? PROTO_FLAG_OVERRIDE : 0;
 }

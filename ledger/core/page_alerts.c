@@ -25,7 +25,9 @@ static struct proto_alert_row alert_fields(struct page *p, const struct proto_uu
                                     .refused = a->refused,
                                     .spent = a->spent,
                                     .limit = a->limit,
-                                    .last = a->last};
+                                    .last = a->last,
+                                    .forecast = a->forecast,
+                                    .runs_out_us = a->runs_out_us};
 }
 
 static bool alert_row(struct page *p, uint32_t number, const struct core_alert *a)
@@ -109,6 +111,8 @@ static bool item_row(struct page *p, const struct core_outbox_ref *i)
                                .sealed = core_str("", 0),
                                .mode = b ? b->mode : 0,
                                .address = alert.address,
+                               .forecast = a->forecast,
+                               .runs_out_us = a->runs_out_us,
                                .title = core_people_title(p->m, &i->org)};
     if (p->q->kind == PROTO_QUERY_outbox)
         v.sealed = core_str((const char *)c->sealed, c->sealed_n);

@@ -386,13 +386,14 @@ struct core_budget {
     uint16_t times_set; /* group.times_set at changed_us */
     uint16_t revision;  /* another one after each change; never 0 */
     uint8_t downgrade_n;
-    uint8_t pad[1];
+    uint8_t forecast_alert;
     uint8_t alerts[PROTO_ALERTS_MAX];
     char selector[PROTO_NAME_MAX];
     char label[PROTO_NAME_MAX];
     char downgrade[PROTO_NAME_MAX]; /* the cheaper model of auto_downgrade */
     uint64_t models_bytes;          /* 0: it counts all models */
     uint8_t models[PROTO_PATTERNS_BYTES]; /* for each pattern a length byte and the text */
+    int64_t since_us;                     /* it counts from then on (forecast.h) */
 };
 
 /* The models that auto_downgrade budgets of the org name, and how many budgets name each; 0: the
@@ -458,7 +459,8 @@ struct core_counter {
     uint16_t revision;     /* of the budget, when alert_at was computed */
     uint8_t told;          /* thresholds up to this percentage need no alert */
     uint8_t refused;       /* a refusal counts as 100 % */
-    uint8_t pad[6];
+    uint8_t forecast_told; /* it has had its alert of the kind forecast */
+    uint8_t pad[5];
 };
 
 /* Names a counter. Its bytes are also the end of the counter's key. */
@@ -752,6 +754,7 @@ struct core_alert {
     uint8_t kind, scope, window, percent, refused, last, label_n, name_n;
     char label[PROTO_NAME_MAX];
     char name[PROTO_NAME_MAX];
+    int64_t forecast, runs_out_us;
 };
 
 enum core_item_kind { CORE_ITEM_ALERT, CORE_ITEM_INVITE };
@@ -794,6 +797,8 @@ struct core_audit {
  * nodes store equal bytes, and older programs can read them until the level is raised.
  * A record with a tail (key, hold, price, audit) cannot grow: it gets a second table. */
 #define CORE_GROWN(X)                                                                              \
+    X(budget, core_budget, PROTO_LEVEL_BILLING, 968)                                               \
+    X(alert, core_alert, PROTO_LEVEL_BILLING, 312)                                                 \
     X(budget, core_budget, PROTO_LEVEL_PEOPLE, 456)                                                \
     X(login, core_login, PROTO_LEVEL_PEOPLE, 136)                                                  \
     X(org, core_org, PROTO_LEVEL_CREDIT, 560)                                                      \
@@ -828,7 +833,7 @@ _Static_assert(sizeof(struct core_zone) == 1096, "zone record");
 _Static_assert(sizeof(struct core_cred) == 24, "cred record");
 _Static_assert(sizeof(struct core_team) == 208, "team record");
 _Static_assert(sizeof(struct core_apikey) == 424, "key record");
-_Static_assert(sizeof(struct core_budget) == 968, "budget record");
+_Static_assert(sizeof(struct core_budget) == 976, "budget record");
 _Static_assert(sizeof(struct core_rules) == 408, "rules record");
 _Static_assert(sizeof(struct core_guardrail) == 296, "guardrail record");
 _Static_assert(sizeof(struct core_binding) == 24, "binding record");
@@ -863,7 +868,7 @@ _Static_assert(sizeof(struct core_heads) == 1096, "the open tree");
 _Static_assert(sizeof(struct core_site) == 40, "site record");
 _Static_assert(sizeof(struct core_blocked) == 144, "blocked record");
 _Static_assert(sizeof(struct core_channel) == 1320, "channel record");
-_Static_assert(sizeof(struct core_alert) == 312, "alert record");
+_Static_assert(sizeof(struct core_alert) == 328, "alert record");
 _Static_assert(sizeof(struct core_outbox_item) == 152, "item record");
 _Static_assert(sizeof(struct proto_point) == 16, "price points are stored as they are");
 _Static_assert(sizeof(struct core_hold) + CORE_HOLD_COUNTERS * sizeof(struct core_counter_ref) +

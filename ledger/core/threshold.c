@@ -5,6 +5,7 @@
 #include "ledger/core/alert.h"
 #include "ledger/core/budget_member.h"
 #include "ledger/core/calendar.h"
+#include "ledger/core/forecast.h"
 #include "ledger/core/name.h"
 
 /* ---- levels ---- */
@@ -95,14 +96,15 @@ static struct proto_str name_of(struct core_machine *m, const struct proto_uuid 
     return name ? core_str(name->text, name->text_n) : core_str("", 0); /* the shared counter */
 }
 
+/* f: NULL, or it is an alert about this forecast. */
 static void write_alert(struct core_machine *m, const struct proto_uuid *org_id,
                         struct core_org *org, const struct core_budget *b,
                         const struct core_counter_ref *ref, const struct core_counter *c,
-                        unsigned percent)
+                        unsigned percent, const struct proto_forecast *f)
 {
     const int64_t end_us = core_budget_window(m, org, b).end_us;
     const struct proto_str name = name_of(m, org_id, b, ref);
-    struct core_alert a = {.kind = PROTO_ALERT_budget,
+    struct core_alert a = {.kind = f ? PROTO_ALERT_forecast : PROTO_ALERT_budget,
                            .budget = b->number,
                            .scope = b->scope,
                            .subject = core_budget_subject(b, ref),
@@ -112,6 +114,8 @@ static void write_alert(struct core_machine *m, const struct proto_uuid *org_id,
                            .refused = c->refused,
                            .spent = c->spent,
                            .limit = b->limit,
+                           .forecast = f ? f->amount : 0,
+                           .runs_out_us = f ? f->runs_out_us : 0,
                            .label_n = b->label_n,
                            .name_n = (uint8_t)name.n};
     memcpy(a.label, b->label, b->label_n);
@@ -138,6 +142,25 @@ static bool budget_of(struct core_machine *m, const struct proto_uuid *org_id,
     return true;
 }
 
+static bool is_watched(const struct core_budget *b, const struct core_counter *c)
+{
+    return b->forecast_alert && !c->forecast_told;
+}
+
+static void look_ahead(struct core_machine *m, const struct proto_uuid *org_id,
+                       struct core_org *org, const struct core_budget *b,
+                       const struct core_counter_ref *ref, struct core_counter *c)
+{
+    const struct proto_span window = core_budget_window(m, org, b);
+    const struct proto_forecast f = core_forecast(m, b, &window, c->spent, b->limit);
+    if (f.outlook != PROTO_OUTLOOK_at_risk) {
+        c->alert_at = 1; /* a forecast changes with the time, so no amount can stand for it */
+        return;
+    }
+    c->forecast_told = 1;
+    write_alert(m, org_id, org, b, ref, c, level_of(c->spent, b->limit), &f);
+}
+
 void core_threshold_look(struct core_machine *m, const struct proto_uuid *org_id,
                          const struct core_counter_ref *ref, struct core_counter *c)
 {
@@ -154,7 +177,9 @@ void core_threshold_look(struct core_machine *m, const struct proto_uuid *org_id
     }
     unsigned due = note(&b, c, false);
     if (due != 0)
-        write_alert(m, org_id, org, &b, ref, c, due);
+        write_alert(m, org_id, org, &b, ref, c, due, NULL);
+    if (is_watched(&b, c))
+        look_ahead(m, org_id, org, &b, ref, c);
 }
 
 void core_threshold_refused(struct core_machine *m, struct core_command *x,
@@ -166,6 +191,8 @@ void core_threshold_refused(struct core_machine *m, struct core_command *x,
     if (due == 0 || core_trial_ends(x))
         return;
     *c = noted;
+    if (is_watched(&b, c))
+        c->alert_at = 1;
     core_touch(m, c);
-    write_alert(m, &x->org_id, x->org, &b, ref, c, due);
+    write_alert(m, &x->org_id, x->org, &b, ref, c, due, NULL);
 }

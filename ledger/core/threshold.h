@@ -11,6 +11,7 @@
  *
  * A counter knows the amount at which the next alert is due. So a settle that reaches no threshold
  * costs one comparison. A changed budget counts from its next reserve on.
+ * The same look also serves the alert on a forecast (forecast.h).
  */
 #ifndef HOLDFAST_LEDGER_CORE_THRESHOLD_H
 #define HOLDFAST_LEDGER_CORE_THRESHOLD_H

@@ -95,7 +95,7 @@ static bool read_budget(struct admin_advice *a)
 static bool (*const parts[])(struct admin_advice *a) = {
     advice_delivery,   read_budget,    advice_find_subjects, advice_read_names,
     advice_tell_names, advice_spent,   advice_same,          advice_patterns,
-    advice_defaults,   advice_stopped, advice_credit};
+    advice_defaults,   advice_stopped, advice_credit,        advice_risk};
 
 struct admin_advice_step admin_advice_next(struct admin_advice *a)
 {
@@ -148,6 +148,8 @@ struct admin_advice *admin_advice_new(const struct admin_occasion *o)
         return NULL;
     a->op = o->op;
     a->doc = o->reader->doc;
+    a->request = o->reader->object;
+    a->vault = o->reader->vault;
     a->out = o->out;
     a->level = o->level;
     a->shelf = o->shelf;
@@ -173,6 +175,7 @@ void admin_advice_free(struct admin_advice *a)
     admin_names_release(a->reading);
     base_buf_close(&a->subjects);
     free(a->spenders);
+    free(a->risk);
     explicit_bzero(a, sizeof *a); /* its commands have the credential */
     free(a);
 }

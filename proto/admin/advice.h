@@ -30,6 +30,8 @@ enum {
     ADMIN_SIMILAR_MAX = 3,         /* spellings that are told */
     ADMIN_COUNTED_MAX = 1000,      /* names of a `*` budget that --count-spent counts */
     ADMIN_SAME_RECORDS = 2048,     /* a new record is compared with so many before it */
+    ADMIN_RISK_BUDGETS = 16,       /* `*` budgets under which --at-risk looks for names */
+    ADMIN_RISK_NAMES = 20,         /* and the names of each, those that spent most */
 };
 
 /* All that it points to must live until admin_advice_free. Command and query are copied. */

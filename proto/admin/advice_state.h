@@ -39,7 +39,8 @@ struct admin_advice {
     struct proto_uuid org;
     uint32_t number, level; /* number: of the record that the command has made or changed */
     yyjson_mut_doc *doc;
-    yyjson_mut_val *out;
+    yyjson_mut_val *request, *out;
+    const struct vault *vault;
     struct admin_shelf *shelf;
     uint64_t until_ms;
 
@@ -72,6 +73,8 @@ struct admin_advice {
     struct admin_names *names[PROTO_BY_time]; /* by dimension; 0: the catalogue */
     struct admin_names *reading;
     bool narrowed;
+
+    struct advice_risk *risk; /* advice_risk.c */
 
     /* advice_spent.c */
     struct advice_spender *spenders; /* ADMIN_COUNTED_MAX */
@@ -113,6 +116,7 @@ bool advice_read_names(struct admin_advice *a); /* advice_names.c */
 bool advice_tell_names(struct admin_advice *a);
 bool advice_spent(struct admin_advice *a); /* advice_spent.c */
 bool advice_same(struct admin_advice *a);  /* advice_same.c */
+bool advice_risk(struct admin_advice *a);  /* advice_risk.c */
 
 /* advice_budget.c */
 bool advice_patterns(struct admin_advice *a);

@@ -19,6 +19,8 @@ static const struct admin_field row[] = {
     ADMIN(alert_row, "window", window, NAMED, NULL, .detail = true, .name_of = proto_window_name),
     ADMIN(alert_row, "resets", reset_us, TIME, NULL),
     ADMIN(alert_row, "email", address, SEALED, NULL), /* of a member whose budget it is */
+    ADMIN_SPARSE(alert_row, forecast, MONEY),
+    ADMIN(alert_row, "runs_out", runs_out_us, TIME, NULL, .sparse = true),
     {0}};
 
 static const struct admin_operation operations[] = {

@@ -2,6 +2,7 @@
 #include "proto/admin/nouns.h"
 
 #include "proto/budget.h"
+#include "proto/forecast.h"
 
 #include <stdio.h>
 
@@ -35,11 +36,28 @@ static const struct admin_field row[] = {
     ADMIN_SPARSE(budget_row, models, MODELS),
     ADMIN(budget_row, "member", member, NUMBER, NULL, .detail = true, .sparse = true),
     ADMIN(budget_row, "email", address, SEALED, NULL, .sparse = true),
+    ADMIN_SPARSE(budget_row, forecast, MONEY),
+    ADMIN(budget_row, "outlook", outlook, NAMED, NULL, .sparse = true,
+          .name_of = proto_outlook_name),
+    ADMIN(budget_row, "runs_out", runs_out_us, TIME, NULL, .sparse = true),
+    ADMIN(budget_row, "forecast_from", forecast_from_us, TIME, NULL, .detail = true,
+          .sparse = true),
+    ADMIN(budget_row, "counts_since", counts_since_us, TIME, NULL, .detail = true, .sparse = true),
+    ADMIN_DETAIL(budget_row, forecast_alert, SWITCH),
     {0}};
 static const struct admin_field list[] = {
     ADMIN(query_head, "member", of, MEMBER,
           "only the member budgets that bind this member (or: me), with that member's counters"),
+    ADMIN_ASIDE("at_risk", FLAG, "only those that are used up, or will be at their present pace"),
     {0}};
+
+static bool keeps(yyjson_mut_val *request, yyjson_mut_val *budget)
+{
+    yyjson_mut_val *outlook = yyjson_mut_obj_get(budget, "outlook");
+    return !yyjson_mut_get_bool(yyjson_mut_obj_get(request, "at_risk")) ||
+           yyjson_mut_equals_str(outlook, proto_outlook_name(PROTO_OUTLOOK_at_risk)) ||
+           yyjson_mut_equals_str(outlook, proto_outlook_name(PROTO_OUTLOOK_used_up));
+}
 
 #define WHOSE                                                                                      \
     ADMIN_ASIDE("member", MEMBER, "instead of a name, if the budget is the default for members")
@@ -111,9 +129,11 @@ static const struct admin_operation operations[] = {
               "budgets, and a call must fit all of them. To change a limit, name its budget; "
               "'budget list' shows name and number.",
      .example = "--scope team --subject research --limit 200"},
-    {"list", "Lists the budgets with the counters of their current windows.",
-     .query = PROTO_QUERY_budgets, .fields = list, .row = row, .rows = "budgets",
-     .notes = "'budget show' has also the soft limit, the cheaper model and when alerts come."},
+    {"list", "Lists the budgets with the counters and forecasts of their current windows.",
+     .query = PROTO_QUERY_budgets, .fields = list, .keeps = keeps, .row = row, .rows = "budgets",
+     .notes = "'budget show' has also the soft limit, the cheaper model and when alerts come. "
+              "--at-risk also lists single names under budgets with the subject *, but not in CSV "
+              "and NDJSON. See docs/finance.md."},
     {"show", "Shows what is left of a budget, also for one name under a budget with subject *.",
      .query = PROTO_QUERY_budget, .fields = show, .complete = complete_show, .row = row,
      .example = "--budget 4 --name customer-17"},

@@ -49,6 +49,8 @@ const struct admin_field admin_budget_put[] = {
                 "budget begins at zero"),
     ADMIN(budget_put, "models", models, MODELS,
           "count only these models; * in a name stands for any text (default:\t*, all)"),
+    ADMIN(budget_put, "forecast_alert", forecast_alert, SWITCH,
+          "tell once in a window when the forecast passes the limit (default:\tno)"),
     {0}};
 
 PROTO_DEFINE_MERGE(budget_put)

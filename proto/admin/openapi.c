@@ -221,6 +221,10 @@ static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct
         put_advice(doc, properties, op);
     if (admin_is_report(op))
         put(doc, properties, "local_time", "{'type':'string'}");
+    if (op->query == PROTO_QUERY_usage) {
+        put(doc, properties, "forecast", "{'type':'string','description':'only with month=this'}");
+        put(doc, properties, "forecast_nanos", "{'type':'integer'}");
+    }
     if (op->query == PROTO_QUERY_whoami)
         put(doc, properties, "api_url", "{'type':'string','description':'for LLM calls; no /v1'}");
     if (op->query == PROTO_QUERY_orgs || op->complete == admin_zone_complete)

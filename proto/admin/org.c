@@ -163,6 +163,9 @@ const char *admin_too_early(const struct proto_command *c, uint32_t level)
 {
     if (level < PROTO_LEVEL_PEOPLE && is_about_people(c))
         return needs_people;
+    if (level < PROTO_LEVEL_BILLING && c->head.kind == PROTO_CMD_budget_put &&
+        c->body.budget_put.forecast_alert)
+        return "an alert on the forecast needs feature level 6: run 'holdfastctl cluster upgrade'";
     if (c->head.kind != PROTO_CMD_org_create && c->head.kind != PROTO_CMD_org_set)
         return NULL;
     if (c->body.org_set.credit_line > 0 && level < PROTO_LEVEL_CREDIT)

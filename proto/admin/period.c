@@ -4,6 +4,7 @@
 #include "proto/admin/nouns.h"
 #include "proto/args/args.h"
 #include "proto/base/clock.h"
+#include "proto/forecast.h"
 #include "proto/period.h"
 
 #include <stdio.h>
@@ -33,6 +34,16 @@ static bool parse_month(yyjson_mut_val *v, struct proto_span *month)
     return true;
 }
 
+static bool is_word(yyjson_mut_val *v, const char *word)
+{
+    return proto_str_eq(proto_name_trim(admin_text(v)), proto_str_of(word));
+}
+
+static bool is_billing_month(yyjson_mut_val *v)
+{
+    return is_word(v, "this") || is_word(v, "last");
+}
+
 bool admin_period_complete(struct admin_reader *r, void *query)
 {
     const struct proto_usage_query *q = &((const struct proto_query *)query)->usage;
@@ -42,8 +53,9 @@ bool admin_period_complete(struct admin_reader *r, void *query)
     if (month && (admin_member(r, "since") || admin_member(r, "until")))
         return admin_refuse(r, "month", " and %s%s exclude each other", dashes,
                             admin_member(r, "since") ? "since" : "until");
-    if (month && !parse_month(month, &unused))
-        return admin_refuse(r, "month", ": expected a year and a month, as 2026-11");
+    if (month && !is_billing_month(month) && !parse_month(month, &unused))
+        return admin_refuse(r, "month",
+                            ": expected a year and a month, as 2026-11, or this or last");
     if (q->until_us != 0 && q->until_us < q->since_us)
         return admin_refuse(r, "until", " is before %ssince", dashes);
     return true;
@@ -61,6 +73,19 @@ static bool is_utc_date(const struct admin_period *p, yyjson_mut_val *v, int64_t
     return s.n == DATE && s.p[4] == '-' && proto_zone_minutes(zone_of(p), time_us) != 0;
 }
 
+static void take_billing_month(struct admin_period *p, const struct proto_org_row *org, bool last,
+                               struct proto_query *report)
+{
+    struct proto_span w =
+        proto_zone_window(zone_of(p), PROTO_WINDOW_monthly, org->billing_day, base_wall_us());
+    if (last)
+        w = proto_zone_window(zone_of(p), PROTO_WINDOW_monthly, org->billing_day, w.start_us - 1);
+    else if (report->head.kind == PROTO_QUERY_usage && report->usage.step == 0)
+        p->paced_since_us = org->created_us > w.start_us ? org->created_us : w.start_us;
+    report->usage.since_us = w.start_us;
+    report->usage.until_us = w.end_us;
+}
+
 bool admin_period_begin(struct admin_period *p, const struct proto_org_row *org,
                         yyjson_mut_val *request, struct proto_query *report)
 {
@@ -73,7 +98,10 @@ bool admin_period_begin(struct admin_period *p, const struct proto_org_row *org,
     *p = (struct admin_period){.offsets_n = list.n, .zoned = org->offsets.n > 0};
     memcpy(p->offsets, list.p, list.n);
     admin_zone_name(org->zone, org->utc_offset, p->zone);
-    if (parse_month(yyjson_mut_obj_get(request, "month"), &month)) {
+    yyjson_mut_val *asked = yyjson_mut_obj_get(request, "month");
+    if (is_billing_month(asked)) {
+        take_billing_month(p, org, is_word(asked, "last"), report);
+    } else if (parse_month(asked, &month)) {
         q->since_us = proto_zone_instant(list, month.start_us);
         q->until_us = proto_zone_instant(list, month.end_us);
     }
@@ -236,6 +264,25 @@ static void write_local_times(const struct admin_period *p, yyjson_mut_doc *doc,
     }
 }
 
+static void write_forecasts(const struct admin_period *p, yyjson_mut_doc *doc, yyjson_mut_val *rows)
+{
+    static const struct admin_field forecast = {.name = "forecast", .kind = ADMIN_MONEY};
+    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(rows);
+    struct proto_spending s = {.limit = INT64_MAX,
+                               .since_us = p->paced_since_us,
+                               .now_us = base_wall_us(),
+                               .end_us = p->asked.end_us,
+                               .window = PROTO_WINDOW_monthly};
+    for (yyjson_mut_val *row; (row = yyjson_mut_arr_iter_next(&all)) != NULL;) {
+        s.spent = yyjson_mut_get_sint(yyjson_mut_obj_get(row, "spent_nanos"));
+        if (s.spent < 0 || s.now_us >= s.end_us)
+            continue;
+        const struct proto_forecast f = proto_forecast_of(&s);
+        if (f.outlook == PROTO_OUTLOOK_on_track)
+            admin_write(doc, row, &forecast, &f.amount);
+    }
+}
+
 void admin_period_write(const struct admin_period *p, yyjson_mut_doc *doc, yyjson_mut_val *to,
                         const struct admin_operation *op)
 {
@@ -254,6 +301,8 @@ void admin_period_write(const struct admin_period *p, yyjson_mut_doc *doc, yyjso
     yyjson_mut_obj_add_strcpy(doc, period, "text", text);
     if (admin_period_notice(p, text))
         yyjson_mut_obj_add_strcpy(doc, period, "notice", text);
+    if (p->paced_since_us != 0)
+        write_forecasts(p, doc, yyjson_mut_obj_get(to, op->rows));
     if (p->zoned)
         write_local_times(p, doc, yyjson_mut_obj_get(to, op->rows));
 }

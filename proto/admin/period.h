@@ -20,6 +20,7 @@ struct admin_period {
     struct proto_span added; /* what the sums have */
     unsigned rows;           /* that admin_period_row has read */
     int64_t first_row_us;
+    int64_t paced_since_us; /* not 0: it is this month, and its sums get a forecast */
 };
 
 static inline bool admin_is_report(const struct admin_operation *op)
@@ -44,7 +45,8 @@ void admin_period_local(const struct admin_period *p, int64_t time_us, char text
 void admin_period_name(const struct admin_period *p, struct proto_text *t);
 /* What people may not expect of this period. False: nothing. */
 bool admin_period_notice(const struct admin_period *p, char text[ADMIN_NOTICE_MAX]);
-/* Adds `period` to an answer. In a zone it also adds `local_time` to each row that has a time. */
+/* Adds `period` to an answer. In a zone it also adds `local_time` to each row that has a time.
+ * Sums of this month get `forecast`, unless it is too early. */
 void admin_period_write(const struct admin_period *p, yyjson_mut_doc *doc, yyjson_mut_val *to,
                         const struct admin_operation *op);
 /* The `time` of a row in JSON. False: it has none. */

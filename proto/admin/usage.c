@@ -15,7 +15,8 @@
         ASK("until", until_us, PAST, "before this time"),                                          \
         ADMIN_ASIDE(                                                                               \
             "month", TEXT,                                                                         \
-            "instead of these two: a calendar month in the organisation's time zone, as 2026-11"), \
+            "instead of these two: a calendar month in the organisation's time zone, as 2026-11; " \
+            "or its billing month: this, last"),                                                   \
         ASK("team", team, TEAM, "only calls of this team"),                                        \
         ASK("key", key, KEY, "only calls of this key"),                                            \
         ASK("member", member, MEMBER, "only calls of this member's personal keys"),                \

@@ -7,6 +7,7 @@
 #include "proto/admin/price.h"
 #include "proto/admin/word_list.h"
 #include "proto/budget.h"
+#include "proto/forecast.h"
 #include "proto/money.h"
 #include "proto/result.h"
 #include "proto/vault.h"
@@ -200,6 +201,14 @@ static void name_person(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct pr
         add(doc, to, "who", yyjson_mut_strcpy(doc, address ? address : number));
 }
 
+/* A forecast of $0 is one only if the budget is on track. */
+static bool lacks_forecast(unsigned query, const union admin_row *row)
+{
+    if (query == PROTO_QUERY_budget || query == PROTO_QUERY_budgets)
+        return row->budget.forecast == 0 && row->budget.outlook != PROTO_OUTLOOK_on_track;
+    return query == PROTO_QUERY_alerts && row->alerts.forecast == 0;
+}
+
 const char *admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to,
                             const struct admin_operation *op, const struct proto_query *q,
                             const union admin_row *row, const struct vault *vault)
@@ -219,6 +228,10 @@ const char *admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to,
             opened &= write_opened(doc, to, f, row, vault);
     if (op->query == PROTO_QUERY_orgs)
         admin_zone_write_row(doc, to, &row->orgs, op->rows == NULL);
+    if (lacks_forecast(op->query, row)) {
+        add(doc, to, "forecast", yyjson_mut_null(doc));
+        yyjson_mut_obj_remove_key(to, "forecast_nanos");
+    }
     if (op->query == PROTO_QUERY_audit)
         name_person(doc, to, &row->audit);
     if (opened)
