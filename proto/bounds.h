@@ -37,6 +37,7 @@ enum {
     CORE_GUARDRAILS_MAX = 64,  /* of an org */
     CORE_BINDINGS_MAX = 10000, /* of an org */
     CORE_CHANNELS_MAX = 20,    /* of an org */
+    CORE_OWNERS_TOLD = 16,     /* who get a mail about a payment */
     CORE_ALERTS_MAX = 1000,    /* of an org on one day (UTC); further ones are left out */
     CORE_ITEMS_MAX = 20000,    /* of an org, waiting or dead. Further alerts are listed, not sent */
     CORE_USERS_MAX = 100000,   /* of an org; removed ones do not count */

@@ -115,13 +115,26 @@
     X(76, KEY_STOPPED, 401, "authentication_error",                                                \
       "this personal key is stopped: its member is a viewer, is in another team, or must sign in " \
       "with SSO again")                                                                            \
-    X(77, NAME_DIFFERS, 409, "name_differs", "that is not the name of the organisation")
+    X(77, NAME_DIFFERS, 409, "name_differs", "that is not the name of the organisation")           \
+    X(78, TOPUP_OR_CREDIT, 409, "topup_or_credit_line",                                            \
+      "an organisation cannot have both auto-topup and a credit line")                             \
+    X(79, NO_CARD, 409, "no_card",                                                                 \
+      "auto-topup needs a saved card: pay once by card, and let it be saved")                      \
+    X(80, PAYMENT_TAKEN, 409, "payment_taken", "the payment is not due, or another try has it")    \
+    X(81, PAYMENT_DIFFERS, 409, "payment_differs",                                                 \
+      "the amount, the currency or the id at Stripe is not that of this payment")                  \
+    X(82, PAYMENTS_STOPPED, 409, "payments_stopped",                                               \
+      "the cluster was restored: payments wait until an operator says `outbox resume`")            \
+    X(83, PLAN_UNKNOWN, 404, "plan_unknown", "no such plan")                                       \
+    X(84, PLAN_EXISTS, 409, "plan_exists", "a plan has this name already")                         \
+    X(85, BELOW_PREPAYMENT, 400, "below_prepayment",                                               \
+      "the amount is less than the plan's prepayment")
 
 enum proto_code {
 #define X(number, name, http, type, text) PROTO_##name = number,
     PROTO_CODES(X)
 #undef X
-        PROTO_CODE_COUNT = 78
+        PROTO_CODE_COUNT = 86
 };
 
 /* Static text; "?" for an unknown number. */

@@ -12,6 +12,7 @@
 #define HOLDFAST_PROTO_COMMAND_H
 
 #include "proto/alert.h"
+#include "proto/billing.h"
 #include "proto/cause.h"
 #include "proto/fields.h"
 #include "proto/guardrail.h"
@@ -531,6 +532,7 @@ enum proto_service_right {
     PROTO_SERVICE_MAIL = 1,
     PROTO_SERVICE_RIGHTS = 1, /* all before PROTO_LEVEL_PEOPLE */
     PROTO_SERVICE_PEOPLE = 2,
+    PROTO_SERVICE_BILLING = 4,
 };
 #define PROTO_FIELDS_service_make(F)                                                               \
     F(STR, name, PROTO_NAME_MAX)                                                                   \
@@ -709,13 +711,23 @@ PROTO_DECLARE(org_open)
     X(114, sso_use, 0, people, PEOPLE, passes)                                                     \
     X(115, org_found, 0, people, PEOPLE, refused)                                                  \
     X(116, vault_check, 0, people, PEOPLE, passes)                                                 \
-    X(117, vault_replace, 0, host, PEOPLE, passes)
+    X(117, vault_replace, 0, host, PEOPLE, passes)                                                 \
+    X(120, payment_start, 0, own, BILLING, refused)                                                \
+    X(121, payment_try, 1, billing, BILLING, passes)                                               \
+    X(122, payment_report, 1, billing, BILLING, passes)                                            \
+    X(123, payment_wake, 1, billing, BILLING, passes)                                              \
+    X(124, topup_set, 0, own, BILLING, refused)                                                    \
+    X(125, topup_off, 0, own, BILLING, passes)                                                     \
+    X(126, plan_put, 0, operate, BILLING, refused)                                                 \
+    X(127, plan_retire, 0, operate, BILLING, refused)                                              \
+    X(128, plan_assign, 0, operate, BILLING, refused)                                              \
+    X(129, plan_cancel, 0, own, BILLING, refused)
 
 enum proto_command_kind {
 #define X(number, name, ...) PROTO_CMD_##name = number,
     PROTO_COMMANDS(X)
 #undef X
-        PROTO_CMD_MAX = 118
+        PROTO_CMD_MAX = 130
 };
 
 /* The column `level`; PROTO_LEVEL_FIRST for an unknown kind. Ask proto_level_of, which tests replace. */

@@ -319,4 +319,13 @@ bool proto_is_given(uint32_t given, uint32_t nth); /* command.c */
         PROTO_FIELDS_##m(PROTO_SEAL)                                                               \
     }
 
+/* Defines a function that gives the names of a list, and "?" for other numbers. The caller defines
+ * X(number, name) as [number] = #name, */
+#define PROTO_DEFINE_NAME(function, list)                                                          \
+    const char *function(unsigned number)                                                          \
+    {                                                                                              \
+        static const char *const names[] = {"?", list(X)};                                         \
+        return names[number < sizeof names / sizeof *names ? number : 0];                          \
+    }
+
 #endif

@@ -7,13 +7,7 @@ PROTO_DEFINE(people_row)
 PROTO_DEFINE(session_row)
 
 #define X(number, name) [number] = #name,
-#define DEFINE_NAME(function, list)                                                                \
-    const char *function(unsigned number)                                                          \
-    {                                                                                              \
-        static const char *const names[] = {"?", list(X)};                                         \
-        return names[number < sizeof names / sizeof *names ? number : 0];                          \
-    }
-DEFINE_NAME(proto_sign_in_name, PROTO_SIGN_INS)
-DEFINE_NAME(proto_invite_state_name, PROTO_INVITE_STATES)
-DEFINE_NAME(proto_mail_state_name, PROTO_MAIL_STATES)
-DEFINE_NAME(proto_key_stop_name, PROTO_KEY_STOPS)
+PROTO_DEFINE_NAME(proto_sign_in_name, PROTO_SIGN_INS)
+PROTO_DEFINE_NAME(proto_invite_state_name, PROTO_INVITE_STATES)
+PROTO_DEFINE_NAME(proto_mail_state_name, PROTO_MAIL_STATES)
+PROTO_DEFINE_NAME(proto_key_stop_name, PROTO_KEY_STOPS)

@@ -34,52 +34,59 @@ PROTO_DECLARE(query_head)
 
 /* X(number, name, row, right, also). The asker needs one of the two rights (role.h); `none`, twice:
  * no credential. With only the right `call`, a key gets the rows about itself. */
-#define PROTO_QUERIES(X)                                                                             \
-    X(1, whoami, identity, identify, none) /* whose credential head.cred is */                       \
-    X(2, orgs, org_row, read, people)      /* after: number of orgs read so far */                   \
-    X(3, teams, team_row, read, people)    /* of head.org */                                         \
-    X(4, keys, key_row, read, call)        /* of head.org; of: only this member's live ones */       \
-    /* of head.org, with the current counter; of: only those that bind this member; see below */     \
-    X(5, budgets, budget_row, read, call)                                                            \
-    /* after: a row's number; its upper 32 bits: a version, 0: the active */                         \
-    X(6, prices, price, none, none)                                                                  \
-    /* of head.org; none: of the cluster. of 1: the latest first */                                  \
-    X(7, audit, audit_row, audit, none)                                                              \
-    X(8, totals, totals_row, none, none) /* one row: versions and counts */                          \
-    /* of head.org, which the operator may end; one page. after: only of this key; 0: all */         \
-    X(9, holds, hold_row, read, none)                                                                \
-    X(10, limits, limit_row, read, none)  /* of head.org */                                          \
-    X(11, budget, budget_row, read, call) /* number `of`, and what `name` has spent of it */         \
-    X(12, rules, rules_row, call, none)   /* one row: what edges decide by for the asking key */     \
-    X(13, services, service_row, operate, none)                                                      \
-    X(14, channels, channel_row, read, none) /* of head.org */                                       \
-    /* of head.org, the latest first; after: number of the last one */                               \
-    X(15, alerts, alert_row, read, none)                                                             \
-    /* items that are due, of all orgs: those of alerts; of 1: and of invitations */                 \
-    X(16, outbox, item_row, deliver, none)                                                           \
-    X(17, items, item_row, read, deliver)        /* all items of head.org, waiting or dead */        \
-    X(18, guardrails, guardrail_row, read, none) /* of head.org; only `name`, if given */            \
-    X(19, bindings, binding_row, read, none)     /* who in head.org has a guardrail */               \
-    X(20, prompts, binding_row, read, none)      /* who in head.org has a prompt */                  \
-    X(21, tokens, token_row, access, none)       /* admin tokens of head.org */                      \
-    X(22, customers, customer_row, read, none)   /* of head.org that are blocked */                  \
-    X(23, courier, courier_row, none, none)      /* one row */                                       \
-    /* of head.org, also removed ones. One or none by `of`, or by its address id in hex as `name` */ \
-    X(24, members, member_row, read, none)                                                           \
+#define PROTO_QUERIES(X)                                                                                   \
+    X(1, whoami, identity, identify, none) /* whose credential head.cred is */                             \
+    X(2, orgs, org_row, read, people)      /* after: number of orgs read so far */                         \
+    X(3, teams, team_row, read, people)    /* of head.org */                                               \
+    X(4, keys, key_row, read, call)        /* of head.org; of: only this member's live ones */             \
+    /* of head.org, with the current counter; of: only those that bind this member; see below */           \
+    X(5, budgets, budget_row, read, call)                                                                  \
+    /* after: a row's number; its upper 32 bits: a version, 0: the active */                               \
+    X(6, prices, price, none, none)                                                                        \
+    /* of head.org; none: of the cluster. of 1: the latest first */                                        \
+    X(7, audit, audit_row, audit, none)                                                                    \
+    X(8, totals, totals_row, none, none) /* one row: versions and counts */                                \
+    /* of head.org, which the operator may end; one page. after: only of this key; 0: all */               \
+    X(9, holds, hold_row, read, none)                                                                      \
+    X(10, limits, limit_row, read, none)  /* of head.org */                                                \
+    X(11, budget, budget_row, read, call) /* number `of`, and what `name` has spent of it */               \
+    X(12, rules, rules_row, call, none)   /* one row: what edges decide by for the asking key */           \
+    X(13, services, service_row, operate, none)                                                            \
+    X(14, channels, channel_row, read, none) /* of head.org */                                             \
+    /* of head.org, the latest first; after: number of the last one */                                     \
+    X(15, alerts, alert_row, read, none)                                                                   \
+    /* items that are due, of all orgs: those for channels; of 1: and of invitations; 2: and for owners */ \
+    X(16, outbox, item_row, deliver, none)                                                                 \
+    X(17, items, item_row, read, deliver)        /* all items of head.org, waiting or dead */              \
+    X(18, guardrails, guardrail_row, read, none) /* of head.org; only `name`, if given */                  \
+    X(19, bindings, binding_row, read, none)     /* who in head.org has a guardrail */                     \
+    X(20, prompts, binding_row, read, none)      /* who in head.org has a prompt */                        \
+    X(21, tokens, token_row, access, none)       /* admin tokens of head.org */                            \
+    X(22, customers, customer_row, read, none)   /* of head.org that are blocked */                        \
+    X(23, courier, courier_row, none, none)      /* one row */                                             \
+    /* of head.org, also removed ones. One or none by `of`, or by its address id in hex as `name` */       \
+    X(24, members, member_row, read, none)                                                                 \
     /* of head.org, the latest first; of 1: only of the last PROTO_INVITE_DAYS_MAX. With `name` as \
-     * above: that address's latest one */ \
-    X(25, invites, invite_row, access, none)                                                         \
-    X(26, people, people_row, read, none)       /* one row: the settings of head.org */              \
-    X(27, sessions, session_row, account, none) /* of the asking user */                             \
-    X(28, refusals, refusals_row, audit, none)  /* one row, of head.org */                           \
-    /* one row, of which only the name and the calendar are set: what a key's reports need */        \
-    X(29, calendar, org_row, read, call)                                                             \
-    X(39, heads, head_row, none, none) /* the oldest first; of: see head.h */                        \
-    /* A key must ask for its own number in `usage` and `calls`. */                                  \
-    X(40, usage, usage_row, read, call) /* sums. From here on with a body: usage.h */                \
-    X(41, calls, call_row, read, call)  /* the latest first; after: an id */                         \
-    X(42, facts, call_row, read, none)  /* the oldest first */                                       \
-    X(43, live, live_row, read, none)   /* one row */                                                \
+     * above: that address's latest one */       \
+    X(25, invites, invite_row, access, none)                                                               \
+    X(26, people, people_row, read, none)       /* one row: the settings of head.org */                    \
+    X(27, sessions, session_row, account, none) /* of the asking user */                                   \
+    X(28, refusals, refusals_row, audit, none)  /* one row, of head.org */                                 \
+    /* one row, of which only the name and the calendar are set: what a key's reports need */              \
+    X(29, calendar, org_row, read, call)                                                                   \
+    X(30, billing, billing_row, read, billing) /* one row, of head.org */                                  \
+    /* of head.org, the latest first; of: only this one */                                                 \
+    X(31, payments, payment_row, audit, billing)                                                           \
+    /* of all orgs: the PROTO_DUE_ROWS that are due longest */                                             \
+    X(32, payments_due, due_row, billing, none)                                                            \
+    X(33, topup, topup_row, read, call) /* one row, of head.org */                                         \
+    X(34, plans, plan_row, read, none)  /* with head.org: only those that it may know */                   \
+    X(39, heads, head_row, none, none)  /* the oldest first; of: see head.h */                             \
+    /* A key must ask for its own number in `usage` and `calls`. */                                        \
+    X(40, usage, usage_row, read, call) /* sums. From here on with a body: usage.h */                      \
+    X(41, calls, call_row, read, call)  /* the latest first; after: an id */                               \
+    X(42, facts, call_row, read, none)  /* the oldest first */                                             \
+    X(43, live, live_row, read, none)   /* one row */                                                      \
     X(44, gaps, gap_row, read, none)    /* one page */
 
 /* As `of` in a key's query `budgets`: only those that bind it now. That costs the same in every org. */
@@ -350,6 +357,7 @@ PROTO_DECLARE(channel_row)
  * name: of the team, key or customer whose money it is.
  * percent: the threshold that was reached. refused: a call was refused before 100 % was spent.
  * spent: or the balance, for low_balance. limit: or the line below which it is low.
+ * The kinds about payments use these fields as alert.h says.
  * last: no more alerts are written on this day. address: of the member whose budget it is.
  * forecast, runs_out_us: of the kind forecast, whose percent is the share that is spent. */
 #define PROTO_ALERT_FIELDS(F)                                                                      \
@@ -383,7 +391,8 @@ PROTO_DECLARE(alert_row)
  * title: of the org.
  * invite: not 0: the item is the mail of this invitation, and the alert's fields are 0. `sealed` is the
  * invitee's address; role and seed are as in invite_make. address, inviter: the sealed address and name
- * of the user who made it, if any. */
+ * of the user who made it, if any.
+ * owner: not 0: the alert goes by mail to this user, not to a channel. `sealed` is the user's address. */
 #define PROTO_FIELDS_item_row(F)                                                                   \
     F(U32, item, 0)                                                                                \
     F(UUID, org, 0)                                                                                \
@@ -409,7 +418,8 @@ PROTO_DECLARE(alert_row)
     F(BIN, inviter, PROTO_SEALED_NAME_MAX)                                                         \
     F(LEVEL, billing, PROTO_LEVEL_BILLING)                                                         \
     F(I64, forecast, 0)                                                                            \
-    F(I64, runs_out_us, 0)
+    F(I64, runs_out_us, 0)                                                                         \
+    F(U32, owner, 0)
 PROTO_DECLARE(item_row)
 
 /* An administrative command. actor: the first 8 bytes of the credential's hash, as the log holds

@@ -12,7 +12,7 @@
 /* X(number, name). The log holds the numbers: never reuse one.
  *   operator  runs the cluster
  *   key       an API key: makes calls, and reads about itself
- *   service   an edge that delivers alerts, or signs people in
+ *   service   an edge that delivers alerts, signs people in, or takes payments
  *   admin     manages one org, but not its money nor the operator's settings for it
  *   viewer    reads one org
  *   owner     an admin who also appoints owners, and can delete the org. Only a user
@@ -41,8 +41,9 @@ enum proto_role { PROTO_ROLES(X) PROTO_ROLE_LAST = 7 };
     X(10, account) /* a user's own name, password and sessions; leave */                           \
     X(11, keys)    /* make, rotate and revoke keys; without `manage` only one's own */             \
     X(12, export)  /* download whole lists. That is only a format, so an edge checks it */         \
-    X(13, own)     /* delete the org */                                                            \
-    X(14, people)  /* sign people in */
+    X(13, own)     /* pay; delete the org */                                                       \
+    X(14, people)  /* sign people in */                                                            \
+    X(15, billing) /* work on the payments that the ledger has started */
 
 #define X(bit, name) PROTO_RIGHT_##name = 1 << (bit),
 enum proto_right {

@@ -9,5 +9,6 @@ add_library(holdfast_core STATIC
     customer.c login.c migration.c session.c team.c token.c threshold.c upgrade.c
     budget_rows.c org_rows.c rebate.c refusals.c whoami.c
     attempt.c budget_member.c invitation.c invite.c job.c member.c member_rows.c org_people.c sign_in.c site.c sso.c user.c
+    billing.c billing_rows.c fee.c payment.c payment_report.c plan.c topup.c
     user_account.c)
 target_link_libraries(holdfast_core PUBLIC holdfast_proto)

@@ -28,10 +28,10 @@ struct core_org *core_org_get(struct core_machine *m, const struct proto_uuid *o
     return core_get(m, &k);
 }
 
-bool core_with_fee(const struct core_org *org, int64_t cost, int64_t *amount)
+bool core_with_fee(uint32_t fee_ppm, int64_t cost, int64_t *amount)
 {
     int64_t fee;
-    return proto_fee(cost, org->fee_ppm, &fee) == 0 && proto_add(cost, fee, amount);
+    return proto_fee(cost, fee_ppm, &fee) == 0 && proto_add(cost, fee, amount);
 }
 
 bool core_balance_fits(const struct core_org *org, int64_t amount)

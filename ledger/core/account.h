@@ -21,9 +21,9 @@ void core_transfer(struct core_machine *m, const struct proto_uuid *org_id, stru
 void core_provide(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                   int64_t amount, const struct proto_uuid *ref);
 
-/* What must be held for a provider's cost of at most `cost`: the cost and the org's fee on it.
+/* What must be held for a provider's cost of at most `cost`: the cost and the fee on it.
  * False: more than an int64 holds. */
-bool core_with_fee(const struct core_org *org, int64_t cost, int64_t *amount);
+bool core_with_fee(uint32_t fee_ppm, int64_t cost, int64_t *amount);
 /* Whether available + promo + held can grow by the amount and stay an int64. */
 bool core_balance_fits(const struct core_org *org, int64_t amount);
 

@@ -2,6 +2,7 @@
 #include "ledger/core/alert.h"
 
 #include "ledger/core/outbox.h"
+#include "ledger/core/user.h"
 
 #define DAY_US INT64_C(86400000000)
 
@@ -50,4 +51,20 @@ bool core_alert_write(struct core_machine *m, const struct proto_uuid *org_id, s
     stored->last = org->alerts_today == CORE_ALERTS_MAX;
     send(m, org_id, org, channel);
     return true;
+}
+
+void core_alert_owners(struct core_machine *m, const struct proto_uuid *org_id,
+                       struct core_org *org, const struct core_alert *a)
+{
+    const struct core_people *people = core_people_get(m, org_id);
+    uint32_t left = people->owners < CORE_OWNERS_TOLD ? people->owners : CORE_OWNERS_TOLD;
+    if (org->paused == CORE_ORG_DELETED || !core_alert_write(m, org_id, org, a, 0))
+        return;
+    for (uint32_t i = 0; i < people->users && left > 0; i++) {
+        const struct core_user *u = core_user_get(m, org_id, i + 1);
+        if (u && u->role == PROTO_ROLE_owner) {
+            core_outbox_add_for_owner(m, org_id, org, org->alerts, i + 1);
+            left--;
+        }
+    }
 }

@@ -18,5 +18,8 @@ static inline const struct core_alert *core_alert_get(struct core_machine *m,
  * 0: all that are confirmed. False: the org has had all its alerts of this day. */
 bool core_alert_write(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                       const struct core_alert *a, uint32_t channel);
+/* The same to all channels, and by mail to the CORE_OWNERS_TOLD owners who joined first. */
+void core_alert_owners(struct core_machine *m, const struct proto_uuid *org_id,
+                       struct core_org *org, const struct core_alert *a);
 
 #endif

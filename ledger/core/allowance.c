@@ -68,6 +68,8 @@ static bool stops_something(struct core_machine *m, const struct core_command *x
     case PROTO_CMD_sessions_end:
         u = core_user_get(m, &x->org_id, x->who.user);
         return u && x->c->body.sessions_end.session == 0 && has_other_session(u, x->who.login);
+    case PROTO_CMD_topup_off:
+        return x->org->topup_below != 0;
     case PROTO_CMD_member_leave:
         return x->who.role != PROTO_ROLE_owner;
     default:

@@ -14,7 +14,37 @@ static size_t whole_characters(const struct proto_text *t)
     return n;
 }
 
+void core_audit_number(struct proto_text *t, const char *label, uint64_t number)
+{
+    proto_text_put(t, label);
+    proto_text_uint(t, number);
+}
+
+void core_audit_money(struct proto_text *t, const char *label, int64_t amount)
+{
+    proto_text_put(t, label);
+    proto_text_money(t, amount);
+}
+
+struct core_actor core_actor_of(struct core_machine *m, const struct core_command *x)
+{
+    const struct proto_str ip = x->c->head.ip;
+    struct core_actor by = {.user = core_authority_person(m, &x->who),
+                            .role = (uint8_t)x->who.role,
+                            .ip_n = (uint8_t)ip.n};
+    if (ip.n > 0)
+        memcpy(by.ip, ip.p, ip.n);
+    return by;
+}
+
 void core_audit_write(struct core_machine *m, struct core_command *x)
+{
+    const struct core_actor by = core_actor_of(m, x);
+    core_audit_write_for(m, x, &by);
+}
+
+void core_audit_write_for(struct core_machine *m, struct core_command *x,
+                          const struct core_actor *by)
 {
     static const struct proto_uuid group;
     const struct proto_command_head *head = &x->c->head;
@@ -32,13 +62,12 @@ void core_audit_write(struct core_machine *m, struct core_command *x)
     a->after_n = (uint16_t)after;
     a->reason_n = (uint16_t)reason;
     a->kind = head->kind;
-    a->role = (uint8_t)x->who.role;
+    a->role = by->role;
     a->token = x->who.login ? x->who.login->token : 0;
-    base_put_be(a->user, core_authority_person(m, &x->who), sizeof a->user);
-    a->ip_n = (uint8_t)head->ip.n;
+    base_put_be(a->user, by->user, sizeof a->user);
+    a->ip_n = by->ip_n;
     memcpy(a->actor, head->cred.b, sizeof a->actor);
-    if (head->ip.n > 0)
-        memcpy(a->ip, head->ip.p, head->ip.n);
+    memcpy(a->ip, by->ip, sizeof a->ip);
     memcpy(a->text, x->before_text, before);
     memcpy(a->text + before, x->after_text, after);
     if (reason > 0)

@@ -155,8 +155,8 @@ __attribute__((warn_unused_result)) int core_machine_new(struct core_machine **o
                                                          const struct core_config *config,
                                                          const struct core_position *at);
 void core_machine_free(struct core_machine *m);
-/* The tables that a restart must read, those of holds and of the outbox: i counts from 0. NULL:
- * there are no more. */
+/* The tables that a restart must read, those of holds, the outbox and due payments: i counts from 0.
+ * NULL: there are no more. */
 const void *core_open_prefix(unsigned i, size_t *n);
 __attribute__((warn_unused_result)) int core_machine_restore_open(struct core_machine *m,
                                                                   const void *key, size_t klen,

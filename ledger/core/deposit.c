@@ -2,6 +2,8 @@
  * Money that enters, leaves or is corrected: deposit, grant, refund, chargeback, adjust. The first
  * four have the same fields.
  */
+#include "ledger/core/deposit.h"
+
 #include "ledger/core/account.h"
 #include "ledger/core/call.h"
 #include "ledger/core/dedup.h"
@@ -36,7 +38,7 @@ static bool is_repeated(struct core_machine *m, struct core_command *x)
 }
 
 /* ---- the audit text, before and after each change ---- */
-static void print_balance(struct core_command *x, struct proto_text *t)
+void core_deposit_print(const struct core_command *x, struct proto_text *t)
 {
     const int64_t *a = x->org->account;
     proto_text_put(t, "available=");
@@ -51,19 +53,36 @@ static void print_balance(struct core_command *x, struct proto_text *t)
 
 static void begin(struct core_machine *m, struct core_command *x)
 {
-    print_balance(x, &x->before);
+    core_deposit_print(x, &x->before);
     core_reference_use(m, x, fields(x->c)->reference);
 }
 
 static void finish(struct core_command *x, int64_t amount)
 {
-    print_balance(x, &x->after);
+    core_deposit_print(x, &x->after);
     proto_text_put(&x->after, " amount=");
     proto_text_money(&x->after, amount);
     core_answer_balances(x);
 }
 
 /* ---- deposit, grant ---- */
+bool core_deposit_has_room(const struct core_org *org, int64_t amount)
+{
+    int64_t sum;
+    return core_balance_fits(org, amount) && proto_sub(org->account[CORE_FUNDING], amount, &sum) &&
+           proto_sub(org->account[CORE_WRITEOFF], amount, &sum) &&
+           proto_add(org->deposits, amount, &sum);
+}
+
+void core_deposit_book(struct core_machine *m, struct core_command *x, int64_t amount,
+                       enum core_transfer_kind kind)
+{
+    x->org->deposits += amount;
+    x->org->repaid += least(amount, x->org->drawn);
+    core_transfer(m, &x->org_id, x->org, CORE_FUNDING, CORE_AVAILABLE, amount, kind,
+                  &x->c->head.id);
+}
+
 static void pay_in(struct core_machine *m, struct core_command *x, enum core_account to,
                    enum core_transfer_kind kind)
 {
@@ -77,11 +96,10 @@ static void pay_in(struct core_machine *m, struct core_command *x, enum core_acc
         return;
     }
     begin(m, x);
-    if (to == CORE_AVAILABLE) {
-        x->org->deposits = deposits;
-        x->org->repaid += least(amount, x->org->drawn);
-    }
-    core_transfer(m, &x->org_id, x->org, CORE_FUNDING, to, amount, kind, &x->c->head.id);
+    if (to == CORE_AVAILABLE)
+        core_deposit_book(m, x, amount, kind);
+    else
+        core_transfer(m, &x->org_id, x->org, CORE_FUNDING, to, amount, kind, &x->c->head.id);
     finish(x, amount);
 }
 
@@ -101,7 +119,7 @@ const struct core_handler core_handle_grant = {.check = amount_check, .run = gra
 /* ---- refund, chargeback ---- */
 static void lower_deposits(struct core_org *org, int64_t amount)
 {
-    org->deposits -= amount;
+    org->deposits -= least(amount, org->deposits);
     org->repaid = least(org->repaid, org->deposits);
 }
 
@@ -127,6 +145,38 @@ static void refund_run(struct core_machine *m, struct core_command *x)
 
 /* The bank took a deposit back. What it had repaid of the credit line is owed again, even above the
  * line. What else was spent of it is written off. */
+static int64_t owed_again(const struct core_org *org, int64_t amount)
+{
+    return core_credit_fitting(org, least(amount - org->account[CORE_AVAILABLE], org->repaid));
+}
+
+static int64_t to_write_off(const struct core_org *org, int64_t amount)
+{
+    return amount - least(amount, org->account[CORE_AVAILABLE]) - owed_again(org, amount);
+}
+
+int64_t core_deposit_take_back(struct core_machine *m, struct core_command *x, int64_t amount)
+{
+    const int64_t written_off = to_write_off(x->org, amount), part = amount - written_off;
+    x->org->repaid -= owed_again(x->org, amount);
+    core_provide(m, &x->org_id, x->org, part, &x->c->head.id);
+    core_transfer(m, &x->org_id, x->org, CORE_AVAILABLE, CORE_FUNDING, part,
+                  CORE_TRANSFER_CHARGEBACK, &x->c->head.id);
+    core_transfer(m, &x->org_id, x->org, CORE_WRITEOFF, CORE_FUNDING, written_off,
+                  CORE_TRANSFER_CHARGEBACK, &x->c->head.id);
+    lower_deposits(x->org, amount);
+    return written_off;
+}
+
+void core_deposit_restore(struct core_machine *m, struct core_command *x, int64_t amount,
+                          int64_t written_off)
+{
+    x->org->deposits += written_off;
+    core_transfer(m, &x->org_id, x->org, CORE_FUNDING, CORE_WRITEOFF, written_off,
+                  CORE_TRANSFER_CHARGEBACK, &x->c->head.id);
+    core_deposit_book(m, x, amount - written_off, CORE_TRANSFER_CHARGEBACK);
+}
+
 static void chargeback_run(struct core_machine *m, struct core_command *x)
 {
     int64_t amount = fields(x->c)->amount, writeoff;
@@ -136,21 +186,12 @@ static void chargeback_run(struct core_machine *m, struct core_command *x)
         core_answer(x, PROTO_REFUND_EXCEEDS_DEPOSITS);
         return;
     }
-    int64_t available = x->org->account[CORE_AVAILABLE];
-    int64_t owed = core_credit_fitting(x->org, least(amount - available, x->org->repaid));
-    int64_t part = least(amount, available) + owed;
-    if (!proto_sub(x->org->account[CORE_WRITEOFF], amount - part, &writeoff)) {
+    if (!proto_sub(x->org->account[CORE_WRITEOFF], to_write_off(x->org, amount), &writeoff)) {
         core_answer(x, PROTO_AMOUNT_OVERFLOW);
         return;
     }
     begin(m, x);
-    core_provide(m, &x->org_id, x->org, part, &x->c->head.id);
-    x->org->repaid -= owed;
-    core_transfer(m, &x->org_id, x->org, CORE_AVAILABLE, CORE_FUNDING, part,
-                  CORE_TRANSFER_CHARGEBACK, &x->c->head.id);
-    core_transfer(m, &x->org_id, x->org, CORE_WRITEOFF, CORE_FUNDING, amount - part,
-                  CORE_TRANSFER_CHARGEBACK, &x->c->head.id);
-    lower_deposits(x->org, amount);
+    (void)core_deposit_take_back(m, x, amount);
     finish(x, amount);
 }
 
@@ -201,7 +242,7 @@ static void adjust_run(struct core_machine *m, struct core_command *x)
         core_answer(x, PROTO_AMOUNT_OVERFLOW);
         return;
     }
-    print_balance(x, &x->before);
+    core_deposit_print(x, &x->before);
     give_back(m, x, hold);
     *(c->from_fees ? &hold->adjusted_fees : &hold->adjusted_usage) += c->amount;
     core_touch(m, hold);

@@ -6,6 +6,7 @@
 #include "ledger/core/audit.h"
 #include "ledger/core/cluster.h"
 #include "ledger/core/dedup.h"
+#include "ledger/core/plan.h"
 #include "ledger/core/refusals.h"
 #include "ledger/core/upgrade.h"
 
@@ -132,6 +133,11 @@ void core_execute(struct core_machine *m, struct core_command *x)
     if (code != PROTO_OK) {
         core_answer(x, code);
         return;
+    }
+    if (x->org && core_plan_is_over(m, x->org)) {
+        if (core_trial_ends(x))
+            return;
+        core_plan_lapse(m, x);
     }
     struct proto_hash digest;
     proto_sha256_of(x->bytes.p, x->bytes.n, &digest);

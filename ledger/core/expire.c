@@ -4,9 +4,11 @@
 #include "ledger/core/account.h"
 #include "ledger/core/budget_check.h"
 #include "ledger/core/charge.h"
+#include "ledger/core/fee.h"
 #include "ledger/core/head.h"
 #include "ledger/core/low_balance.h"
 #include "ledger/core/rate.h"
+#include "ledger/core/topup.h"
 #include "proto/base/bytes.h"
 
 #include <errno.h>
@@ -40,7 +42,7 @@ static void assume(struct core_machine *m, const struct core_open_hold *o, struc
                    struct core_hold *h)
 {
     struct core_charge all = {0}, nothing = {0};
-    core_charge_split(core_hold_amount(h), org->fee_ppm, &all.cost, &all.fee);
+    core_charge_split(core_hold_amount(h), core_fee_of(m, &o->org, org, h), &all.cost, &all.fee);
     bool charged = !org->waive_unconfirmed && core_charge_fits(org, all.cost, all.fee);
     core_charge_pay(m, &o->org, org, h, &o->id, charged ? &all : &nothing);
     h->state = charged ? CORE_HOLD_ASSUMED : CORE_HOLD_WAIVED;
@@ -48,6 +50,7 @@ static void assume(struct core_machine *m, const struct core_open_hold *o, struc
     h->end_us = m->at.clock_us;
     core_head_add_ending(m, &o->org, &o->id, h->assumed_cost, charged ? all.fee : 0);
     core_low_balance_look(m, &o->org, org);
+    core_topup_look(m, &o->org, org);
 }
 
 static void expire_one(struct core_machine *m, const struct core_open_hold *o,

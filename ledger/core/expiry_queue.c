@@ -170,3 +170,24 @@ const struct core_open_hold *core_expiry_queue_first(const struct core_expiry_qu
 {
     return q->n > 0 ? &q->nodes[q->heap[0]] : NULL;
 }
+
+/* What is below a node of the heap comes after it. So a node that does not count hides all of these. */
+uint32_t core_expiry_queue_earliest(const struct core_expiry_queue *q, int64_t until_us,
+                                    const struct core_open_hold **list, uint32_t most)
+{
+    uint32_t todo[64] = {0}, todo_n = q->n > 0, n = 0; /* at most one for each level of the heap */
+    while (todo_n > 0) {
+        const uint32_t at = todo[--todo_n];
+        const struct core_open_hold *o = &q->nodes[q->heap[at]];
+        if (o->deadline_us > until_us || (n == most && (n == 0 || !before(o, list[n - 1]))))
+            continue;
+        uint32_t i = n < most ? n++ : n - 1;
+        for (; i > 0 && before(o, list[i - 1]); i--)
+            list[i] = list[i - 1];
+        list[i] = o;
+        for (uint32_t child = at * 2 + 2; child > at * 2; child--)
+            if (child < q->n)
+                todo[todo_n++] = child;
+    }
+    return n;
+}

@@ -43,6 +43,9 @@ void core_expiry_queue_prefetch(const struct core_expiry_queue *q, uint64_t inde
 /* NULL: not there. */
 const struct core_open_hold *core_expiry_queue_find(const struct core_expiry_queue *q,
                                                     uint64_t index, uint32_t ordinal);
+/* The first `most` whose deadline is at most until_us, in their order. Returns how many there are. */
+uint32_t core_expiry_queue_earliest(const struct core_expiry_queue *q, int64_t until_us,
+                                    const struct core_open_hold **list, uint32_t most);
 /* The next hold to expire, or NULL. */
 const struct core_open_hold *core_expiry_queue_first(const struct core_expiry_queue *q);
 

@@ -6,6 +6,7 @@
  */
 #include "ledger/core/account.h"
 #include "ledger/core/budget_check.h"
+#include "ledger/core/fee.h"
 #include "ledger/core/hold.h"
 #include "ledger/core/rate.h"
 
@@ -57,7 +58,7 @@ static enum proto_code decide(struct core_machine *m, struct core_command *x,
         return code;
     if (h->state != CORE_HOLD_OPEN)
         return PROTO_HOLD_CLOSED;
-    if (!core_with_fee(x->org, c->amount, amount))
+    if (!core_with_fee(core_fee_of(m, &x->org_id, x->org, h), c->amount, amount))
         return PROTO_AMOUNT_OVERFLOW;
     return check_money(m, x, h, *amount, budgets);
 }

@@ -63,6 +63,13 @@ static inline enum proto_code core_valid_if(bool valid)
     return valid ? PROTO_OK : PROTO_MALFORMED;
 }
 
+/* For core_handler.may. */
+static inline enum proto_code core_may_if_fresh(struct core_machine *m,
+                                                const struct core_command *x)
+{
+    return core_authority_fresh(m, &x->who);
+}
+
 /* ---- results ---- */
 /* A result that is only a code; also OK. */
 static inline void core_answer(struct core_command *x, enum proto_code code)

@@ -3,6 +3,7 @@
  * (F62). It charges a part of the hold, and gives the rest back.
  */
 #include "ledger/core/charge.h"
+#include "ledger/core/fee.h"
 #include "ledger/core/rate.h"
 
 static enum proto_code hold_end_check(const struct proto_command *c)
@@ -32,7 +33,7 @@ static void hold_end_run(struct core_machine *m, struct core_command *x)
         core_answer(x, PROTO_ADJUST_EXCEEDS_CHARGE);
         return;
     }
-    core_charge_split(v->amount, x->org->fee_ppm, &ch.cost, &ch.fee);
+    core_charge_split(v->amount, core_fee_of(m, &x->org_id, x->org, h), &ch.cost, &ch.fee);
     if (!core_charge_fits(x->org, ch.cost, ch.fee)) {
         core_answer(x, PROTO_AMOUNT_OVERFLOW);
         return;

@@ -3,6 +3,7 @@
 
 #include "ledger/core/alert.h"
 #include "ledger/core/invitation.h"
+#include "ledger/core/user.h"
 
 /* ---- an alert on its way to a channel ---- */
 static bool alert_ends(struct core_machine *m, const struct proto_uuid *org,
@@ -53,11 +54,20 @@ static void invite_note(struct core_machine *m, const struct proto_uuid *org,
         core_invite_note_mail(m, invite, last ? PROTO_MAIL_failed : PROTO_MAIL_waiting, r->note);
 }
 
+/* ---- an alert on its way to an owner ---- */
+static bool owner_ends(struct core_machine *m, const struct proto_uuid *org,
+                       const struct core_outbox_item *item)
+{
+    const struct core_user *u = core_user_get(m, org, item->channel);
+    return alert_ends(m, org, item) || !u || u->role != PROTO_ROLE_owner;
+}
+
 const struct core_job *core_job_of(const struct core_outbox_item *item)
 {
     static const struct core_job jobs[] = {
         [CORE_ITEM_ALERT] = {alert_ends, alert_note, alert_kept_until},
         [CORE_ITEM_INVITE] = {invite_ends, invite_note, NULL},
+        [CORE_ITEM_OWNER] = {owner_ends, NULL, NULL},
     };
     return &jobs[item->kind < sizeof jobs / sizeof *jobs ? item->kind : CORE_ITEM_ALERT];
 }

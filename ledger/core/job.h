@@ -12,7 +12,7 @@ struct core_job {
     /* The item is due. True: it is not needed any more, and the caller deletes it. */
     bool (*ends)(struct core_machine *m, const struct proto_uuid *org,
                  const struct core_outbox_item *item);
-    /* A courier has reported. last: if this attempt has failed, there is no further one. */
+    /* A courier has reported. last: if this attempt has failed, there is no further one. May be NULL. */
     void (*note)(struct core_machine *m, const struct proto_uuid *org,
                  const struct core_outbox_item *item, const struct proto_report *r, bool last);
     /* Until when a dead item is kept for outbox_retry, on the clock. NULL: it is deleted at once. */

@@ -6,6 +6,7 @@
 #include "ledger/core/low_balance.h"
 #include "ledger/core/outbox.h"
 #include "ledger/core/prefetch.h"
+#include "ledger/core/topup.h"
 
 #include "proto/chain.h"
 
@@ -82,6 +83,7 @@ void core_machine_free(struct core_machine *m)
     core_cache_close(&m->cache);
     core_expiry_queue_close(&m->expiry);
     core_expiry_queue_close(&m->outbox);
+    core_expiry_queue_close(&m->due);
     free(m->commands);
     free(m->command);
     free(m->items);
@@ -96,7 +98,7 @@ void core_machine_free(struct core_machine *m)
 
 const void *core_open_prefix(unsigned i, size_t *n)
 {
-    static const uint8_t prefix[] = {CORE_TABLE_hold, CORE_TABLE_item};
+    static const uint8_t prefix[] = {CORE_TABLE_hold, CORE_TABLE_item, CORE_TABLE_due};
     *n = 1;
     return i < sizeof prefix ? &prefix[i] : NULL;
 }
@@ -108,6 +110,8 @@ int core_machine_restore_open(struct core_machine *m, const void *key, size_t kl
     struct core_hold head;
     if (klen > 0 && k[0] == CORE_TABLE_item)
         return core_outbox_restore(m, k, klen, value, vlen);
+    if (klen > 0 && k[0] == CORE_TABLE_due)
+        return core_due_restore(m, k, klen, value, vlen);
     if (!core_key_of_hold(k, klen) || k[0] != CORE_TABLE_hold || vlen < sizeof head) {
         core_fail(m, -EIO, "a stored hold has the wrong size");
         return m->failed;
@@ -212,8 +216,10 @@ static void run_command(struct core_machine *m, uint32_t i, const struct proto_c
         core_execute(m, &x);
     else
         core_answer(&x, PROTO_MALFORMED);
-    if (x.org)
+    if (x.org) {
         core_low_balance_look(m, &x.org_id, x.org);
+        core_topup_look(m, &x.org_id, x.org);
+    }
     if (m->failed)
         return;
     size_t from = w->n;

@@ -6,7 +6,10 @@
 #include "ledger/core/account.h"
 #include "ledger/core/audit.h"
 #include "ledger/core/calendar.h"
+#include "ledger/core/fee.h"
+#include "ledger/core/plan.h"
 #include "ledger/core/refusals.h"
+#include "ledger/core/topup.h"
 
 #include <errno.h>
 
@@ -198,6 +201,7 @@ static void make(struct core_machine *m, struct core_command *x, const struct pr
     core_key_number(&k, CORE_TABLE_org_number, x->org->number);
     struct proto_uuid *id = core_put(m, &k, sizeof *id);
     *id = x->org_id;
+    core_plan_begin(m, x);
 }
 
 void core_org_make(struct core_machine *m, struct core_command *x, struct proto_str name)
@@ -214,6 +218,9 @@ static void create_run(struct core_machine *m, struct core_command *x)
         return;
     }
     make(m, x, &s);
+    struct proto_org_create planned = settings(x->org); /* what is given comes before the plan */
+    proto_org_create_merge(&planned, fields(x->c));
+    fill_org(x->org, &planned);
     print_org(m, &x->after, x->org);
     core_answer_created(x, x->org->number);
 }
@@ -223,12 +230,17 @@ static void set_run(struct core_machine *m, struct core_command *x)
     struct proto_org_create s = settings(x->org);
     print_org(m, &x->before, x->org);
     proto_org_create_merge(&s, fields(x->c));
+    if (s.credit_line > 0 && core_topup_state(core_billing_get(m, &x->org_id)) != PROTO_TOPUP_off) {
+        core_answer(x, PROTO_TOPUP_OR_CREDIT);
+        return;
+    }
     const struct core_zone *z = core_org_zone(m, x->org);
     if (z && s.zone.n == 0 && !is_given(x->c, offsetof(struct proto_org_set_nth, utc_offset))) {
         s.zone = core_str(z->name, z->name_n);
         s.offsets = core_str(z->offsets, z->offsets_n);
     }
     core_calendar_set(m, x->org, &s);
+    core_fee_set(m, x, s.fee_ppm);
     fill_org(x->org, &s);
     core_touch(m, x->org);
     print_org(m, &x->after, x->org);

@@ -2,11 +2,14 @@
  * An org in the hands of its people: signing up, its settings, deleting it.
  */
 #include "ledger/core/account.h"
+#include "ledger/core/audit.h"
 #include "ledger/core/invite.h"
 #include "ledger/core/org.h"
 #include "ledger/core/page.h"
+#include "ledger/core/plan.h"
 #include "ledger/core/session.h"
 #include "ledger/core/site.h"
+#include "ledger/core/topup.h"
 #include "ledger/core/user.h"
 
 /* ---- settings ---- */
@@ -128,6 +131,16 @@ static enum proto_code may_found(struct core_machine *m, const struct core_comma
     return core_site_sign_ups(m) < v->most_a_day ? PROTO_OK : PROTO_QUOTA_EXCEEDED;
 }
 
+static void grant_sign_up_credit(struct core_machine *m, struct core_command *x)
+{
+    const struct core_plan *plan = core_plan_get(m, core_billing_get(m, &x->org_id)->plan);
+    if (!plan || plan->sign_up_credit == 0 || !core_person_credit(m, &x->c->body.org_found.person))
+        return;
+    core_transfer(m, &x->org_id, x->org, CORE_FUNDING, CORE_PROMO, plan->sign_up_credit,
+                  CORE_TRANSFER_GRANT, &x->c->head.id);
+    core_audit_money(&x->after, " sign_up_credit=", plan->sign_up_credit);
+}
+
 static void found_run(struct core_machine *m, struct core_command *x)
 {
     const struct proto_org_found *v = &x->c->body.org_found;
@@ -156,17 +169,13 @@ static void found_run(struct core_machine *m, struct core_command *x)
         return;
     core_user_set_name(m, u, v->name);
     core_session_of_user(m, x, number, u, PROTO_SIGN_IN_sign_up, &v->secret);
+    grant_sign_up_credit(m, x);
 }
 
 const struct core_handler core_handle_org_found = {
     .check = found_check, .run = found_run, .org = CORE_ORG_MADE};
 
 /* ---- deleting ---- */
-static enum proto_code delete_may(struct core_machine *m, const struct core_command *x)
-{
-    return core_authority_fresh(m, &x->who);
-}
-
 static void delete_run(struct core_machine *m, struct core_command *x)
 {
     const struct proto_org_delete *v = &x->c->body.org_delete;
@@ -179,10 +188,11 @@ static void delete_run(struct core_machine *m, struct core_command *x)
     } else {
         proto_text_put(&x->before, x->org->paused ? "paused" : "running");
         x->org->paused = CORE_ORG_DELETED;
+        core_topup_set_state(m, &x->org_id, x->org, PROTO_TOPUP_off);
         core_touch(m, x->org);
         proto_text_put(&x->after, "deleted");
         core_answer(x, PROTO_OK);
     }
 }
 
-const struct core_handler core_handle_org_delete = {.may = delete_may, .run = delete_run};
+const struct core_handler core_handle_org_delete = {.may = core_may_if_fresh, .run = delete_run};

@@ -30,7 +30,7 @@ static struct core_open_hold entry(const struct proto_uuid *org, uint32_t number
                                    const struct core_outbox_item *item)
 {
     struct core_open_hold o = {.deadline_us = item->due_us, .index = number, .org = *org};
-    base_put_be(o.id.b, item->channel, 4);
+    base_put_be(o.id.b, item->kind == CORE_ITEM_OWNER ? ~item->channel : item->channel, 4);
     return o;
 }
 
@@ -60,6 +60,13 @@ void core_outbox_add(struct core_machine *m, const struct proto_uuid *org_id, st
                      uint32_t alert, uint32_t channel)
 {
     (void)add(m, org_id, org, (struct core_outbox_item){.alert = alert, .channel = channel});
+}
+
+void core_outbox_add_for_owner(struct core_machine *m, const struct proto_uuid *org_id,
+                               struct core_org *org, uint32_t alert, uint32_t user)
+{
+    (void)add(m, org_id, org,
+              (struct core_outbox_item){.kind = CORE_ITEM_OWNER, .alert = alert, .channel = user});
 }
 
 uint32_t core_outbox_add_job(struct core_machine *m, const struct proto_uuid *org_id,
@@ -242,7 +249,7 @@ void core_outbox_drop_channel(struct core_machine *m, const struct proto_uuid *o
     const uint32_t *numbers = org->items > 0 ? all_of(m, org_id, &n) : NULL;
     for (uint32_t i = 0; i < n && m->failed == 0; i++) {
         struct core_outbox_item *item = item_get(m, org_id, numbers[i]);
-        if (item && item->channel == channel)
+        if (item && item->kind != CORE_ITEM_OWNER && item->channel == channel)
             drop(m, org, numbers[i], item);
     }
 }
@@ -362,7 +369,8 @@ static void report_one(struct core_machine *m, const struct proto_report *r)
     if (!item || !org)
         return;
     const struct core_job *job = core_job_of(item);
-    job->note(m, &org_id, item, r, gives_up(item, r));
+    if (job->note)
+        job->note(m, &org_id, item, r, gives_up(item, r));
     if (r->outcome == PROTO_OUTCOME_DONE || (gives_up(item, r) && !job->kept_until))
         drop(m, org, r->item, item);
     else if (!item->dead)
@@ -402,7 +410,7 @@ static void retry_run(struct core_machine *m, struct core_command *x)
     for (uint32_t i = 0; i < n && m->failed == 0; i++) {
         struct core_outbox_item *item = item_get(m, &x->org_id, numbers[i]);
         if (!item || (wanted != 0 ? numbers[i] != wanted : !item->dead) ||
-            (channel != 0 && item->channel != channel))
+            (channel != 0 && (item->kind == CORE_ITEM_OWNER || item->channel != channel)))
             continue;
         retry_one(m, numbers[i], item);
         found++;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The outbox: jobs for a courier, an item for each (F20). A job is an alert on its way to a channel, or
- * the mail of an invitation. One courier at a time has the lease. It reads what is due, delivers it,
- * and reports. The kind of an item says how long it is kept: an invitation's is never kept dead.
+ * The outbox: jobs for a courier, an item for each (F20). A job is an alert on its way to a channel or
+ * an owner, or the mail of an invitation. One courier at a time has the lease. It reads what is due, delivers it,
+ * and reports. The kind of an item says how long it is kept: only a channel's is kept dead.
  *
  *   add --> waiting --done--> gone
  *           |  ^  |
@@ -22,6 +22,8 @@
 /* Adds an item, if the org has room for one. */
 void core_outbox_add(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                      uint32_t alert, uint32_t channel);
+void core_outbox_add_for_owner(struct core_machine *m, const struct proto_uuid *org_id,
+                               struct core_org *org, uint32_t alert, uint32_t user);
 /* The same for another kind. Returns the item's number; 0: there is no room. */
 uint32_t core_outbox_add_job(struct core_machine *m, const struct proto_uuid *org_id,
                              struct core_org *org, enum core_item_kind kind, uint32_t subject);

@@ -2,6 +2,7 @@
 #include "ledger/core/account.h"
 #include "ledger/core/alert.h"
 #include "ledger/core/invitation.h"
+#include "ledger/core/job.h"
 #include "ledger/core/outbox.h"
 #include "ledger/core/page.h"
 #include "ledger/core/user.h"
@@ -59,7 +60,7 @@ static bool invite_item_row(struct page *p, const struct core_outbox_ref *i,
                             const struct core_org *org, const struct core_outbox_item *item)
 {
     const struct core_invite *invite = core_invite_get(p->m, &i->org, item->alert);
-    if (p->q->kind != PROTO_QUERY_outbox || p->q->of != 1 || !invite)
+    if (p->q->kind != PROTO_QUERY_outbox || p->q->of == 0 || !invite)
         return true;
     const bool pending = core_invite_state(p->m, &i->org, item->alert) == PROTO_INVITE_pending;
     const struct core_user *maker = core_user_get(p->m, &i->org, invite->user);
@@ -82,6 +83,33 @@ static bool invite_item_row(struct page *p, const struct core_outbox_ref *i,
     RETURN_ROW(p, item_row, &v)
 }
 
+/* These two add where the item goes. false: the asker does not get it. */
+static bool to_channel(struct page *p, const struct core_outbox_item *item,
+                       struct proto_item_row *v)
+{
+    const struct core_channel *c =
+        core_get_numbered(p->m, CORE_TABLE_channel, &v->org, item->channel);
+    if (!c)
+        return false;
+    v->channel = item->channel;
+    v->channel_kind = c->kind;
+    v->channel_label = core_str(c->label, c->label_n);
+    v->hint = core_str(c->hint, c->hint_n);
+    if (p->q->kind == PROTO_QUERY_outbox)
+        v->sealed = core_str((const char *)c->sealed, c->sealed_n);
+    return true;
+}
+
+/* As with an invitation, one that has ended comes without its address. */
+static bool to_owner(struct page *p, const struct core_outbox_item *item, struct proto_item_row *v)
+{
+    v->owner = item->channel;
+    v->channel_kind = PROTO_CHANNEL_email;
+    if (!core_job_of(item)->ends(p->m, &v->org, item))
+        v->sealed = core_user_address(p->m, &v->org, item->channel);
+    return p->q->kind == PROTO_QUERY_outbox && p->q->of >= 2;
+}
+
 static bool item_row(struct page *p, const struct core_outbox_ref *i)
 {
     const struct core_outbox_item *item =
@@ -90,9 +118,7 @@ static bool item_row(struct page *p, const struct core_outbox_ref *i)
     if (item && org && item->kind == CORE_ITEM_INVITE)
         return invite_item_row(p, i, org, item);
     const struct core_alert *a = item ? core_alert_get(p->m, &i->org, item->alert) : NULL;
-    const struct core_channel *c =
-        item ? core_get_numbered(p->m, CORE_TABLE_channel, &i->org, item->channel) : NULL;
-    if (!org || !a || !c)
+    if (!org || !a)
         return true;
     const struct core_budget *b =
         a->budget != 0 ? core_get_numbered(p->m, CORE_TABLE_budget, &i->org, a->budget) : NULL;
@@ -104,18 +130,14 @@ static bool item_row(struct page *p, const struct core_outbox_ref *i)
                                .dead = item->dead,
                                .due_us = core_time_of_day(p->m, item->due_us),
                                .note = core_str(item->note, item->note_n),
-                               .channel = item->channel,
-                               .channel_kind = c->kind,
-                               .channel_label = core_str(c->label, c->label_n),
-                               .hint = core_str(c->hint, c->hint_n),
                                .sealed = core_str("", 0),
                                .mode = b ? b->mode : 0,
                                .address = alert.address,
                                .forecast = a->forecast,
                                .runs_out_us = a->runs_out_us,
                                .title = core_people_title(p->m, &i->org)};
-    if (p->q->kind == PROTO_QUERY_outbox)
-        v.sealed = core_str((const char *)c->sealed, c->sealed_n);
+    if (!(item->kind == CORE_ITEM_OWNER ? to_owner : to_channel)(p, item, &v))
+        return true;
 #define X(type, name, bound) v.name = alert.name;
     PROTO_ALERT_FIELDS(X)
 #undef X

@@ -198,6 +198,23 @@ static bool invite_fits(const struct core_invite *i, size_t vlen)
     return vlen == sizeof *i && i->note_n <= PROTO_NAME_MAX;
 }
 
+static bool billing_fits(const struct core_billing *b, size_t vlen)
+{
+    return vlen == sizeof *b && b->customer.n <= PROTO_NAME_MAX && b->topup_by.ip_n <= PROTO_IP_MAX;
+}
+
+static bool payment_fits(const struct core_payment *p, size_t vlen)
+{
+    return vlen == sizeof *p && p->session.n <= PROTO_NAME_MAX && p->intent.n <= PROTO_NAME_MAX &&
+           p->charge.n <= PROTO_NAME_MAX && p->note.n <= PROTO_NAME_MAX &&
+           p->receipt_n <= sizeof p->receipt && p->by.ip_n <= PROTO_IP_MAX;
+}
+
+static bool plan_fits(const struct core_plan *p, size_t vlen)
+{
+    return vlen == sizeof *p && p->name.n <= PROTO_NAME_MAX;
+}
+
 #define FITS_fixed(name, type) (core_record_whole(CORE_TABLE_##name, vlen) == sizeof(type))
 #define FITS_checked(name, type) name##_fits(value, vlen)
 

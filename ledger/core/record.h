@@ -14,6 +14,7 @@
 #define HOLDFAST_LEDGER_CORE_RECORD_H
 
 #include "ledger/core/core.h"
+#include "ledger/core/record_billing.h"
 #include "proto/bounds.h"
 #include "proto/budget.h"
 
@@ -75,6 +76,12 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   invite        org, number                         an invitation (invitation.h)
  *   attempt       2 bytes of an address id            wrong passwords, and the last mail (sign_in.c)
  *   site          -                                   one record: the vault, sign-ups (site.h)
+ *   billing       org                                 its plan and auto-topup (billing.h)
+ *   payment       org, number                         payment.h
+ *   due           org, number of a payment            when it needs its next try
+ *   stripe_id     id of a session or an intent        -> org, payment
+ *   plan          number                              plan.h
+ *   fee           org, number                         an earlier fee (fee.h)
  *   head          number                              a head; number 0: the open tree (head.h)
  *   migration     -                                   one record, if b675346 began the log
  *   closed        hold id, org                        settled or released: kept for days */
@@ -125,6 +132,12 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(44, invite, org, lasting, struct core_invite, checked, never)                                \
     X(45, attempt, other, lasting, struct core_attempt, fixed, never)                              \
     X(46, site, other, lasting, struct core_site, fixed, never)                                    \
+    X(50, billing, org, lasting, struct core_billing, checked, never)                              \
+    X(51, payment, org, lasting, struct core_payment, checked, never)                              \
+    X(52, due, org, lasting, struct core_due, fixed, never)                                        \
+    X(53, stripe_id, other, lasting, struct core_payment_ref, fixed, never)                        \
+    X(54, plan, other, lasting, struct core_plan, checked, never)                                  \
+    X(55, fee, org, lasting, struct core_fee, fixed, never)                                        \
     X(58, head, other, lasting, struct core_head, checked, never)                                  \
     X(59, migration, other, lasting, struct core_migration, fixed, never)                          \
     X(60, closed, hold, brief, struct core_closed, fixed, by_time)
@@ -331,6 +344,12 @@ struct core_org {
     /* credit.h. They stand here because every hold reads them with the accounts. */
     int64_t credit_line, drawn;
     int64_t repaid; /* the part of `deposits` that has lowered `drawn` */
+    /* Each call compares these. The rest is in the table `billing`. */
+    int64_t topup_below;    /* the threshold while auto-topup is on; else 0 (topup.h) */
+    int64_t plan_until_us;  /* 0: no end (plan.h) */
+    uint64_t fee_index;     /* of the last change of the fee that has a record (fee.h) */
+    uint32_t topup_payment; /* the automatic payment that is open; 0: none */
+    uint8_t pad2[4];
 };
 
 struct core_zone {
@@ -680,7 +699,8 @@ struct core_address {
 struct core_user_ref {
     struct proto_uuid org;
     uint32_t user;
-    uint8_t pad[4];
+    uint8_t credited; /* of a person: has had a sign-up credit (plan.h) */
+    uint8_t pad[3];
 };
 
 struct core_invite {
@@ -757,11 +777,11 @@ struct core_alert {
     int64_t forecast, runs_out_us;
 };
 
-enum core_item_kind { CORE_ITEM_ALERT, CORE_ITEM_INVITE };
+enum core_item_kind { CORE_ITEM_ALERT, CORE_ITEM_INVITE, CORE_ITEM_OWNER };
 struct core_outbox_item {
     int64_t due_us; /* on the clock; dead: when its alert is forgotten */
     uint32_t alert; /* its subject: the number of an alert, or of an invitation */
-    uint32_t channel;  /* of an alert */
+    uint32_t channel;  /* of an alert; for an owner: that user */
     uint32_t attempts; /* that have failed */
     uint8_t dead, note_n;
     uint8_t kind; /* enum core_item_kind */
@@ -799,6 +819,7 @@ struct core_audit {
 #define CORE_GROWN(X)                                                                              \
     X(budget, core_budget, PROTO_LEVEL_BILLING, 968)                                               \
     X(alert, core_alert, PROTO_LEVEL_BILLING, 312)                                                 \
+    X(org, core_org, PROTO_LEVEL_BILLING, 584)                                                     \
     X(budget, core_budget, PROTO_LEVEL_PEOPLE, 456)                                                \
     X(login, core_login, PROTO_LEVEL_PEOPLE, 136)                                                  \
     X(org, core_org, PROTO_LEVEL_CREDIT, 560)                                                      \
@@ -828,7 +849,7 @@ static inline size_t core_record_stored(unsigned table, const void *value, size_
 }
 
 _Static_assert(sizeof(struct core_group) == 384, "group record");
-_Static_assert(sizeof(struct core_org) == 584, "org record");
+_Static_assert(sizeof(struct core_org) == 616, "org record");
 _Static_assert(sizeof(struct core_zone) == 1096, "zone record");
 _Static_assert(sizeof(struct core_cred) == 24, "cred record");
 _Static_assert(sizeof(struct core_team) == 208, "team record");

@@ -168,7 +168,8 @@ static enum proto_code check_candidates(struct core_machine *m, struct core_comm
                         ? core_price_row(m, c->price_version, v->price.n > 0 ? v->price : v->model)
                         : CORE_ROW_TOLD;
         enum proto_code code = check_model(x, a, i);
-        if (code == PROTO_OK && !core_with_fee(x->org, c->candidates.e[i].amount, &a->amount[i]))
+        if (code == PROTO_OK &&
+            !core_with_fee(x->org->fee_ppm, c->candidates.e[i].amount, &a->amount[i]))
             code = PROTO_AMOUNT_OVERFLOW;
         if (code != PROTO_OK && i == 0)
             return code;

@@ -4,6 +4,7 @@
  */
 #include "ledger/core/catalogue.h"
 #include "ledger/core/charge.h"
+#include "ledger/core/fee.h"
 #include "ledger/core/rate.h"
 #include "proto/price.h"
 
@@ -77,16 +78,17 @@ static int64_t count_tokens(const struct proto_settle *c)
 }
 
 /* All of it: a model without a price, or a direct client that says more or nothing. */
-static void charge_held(const struct core_org *org, const struct core_hold *h,
-                        struct core_charge *ch)
+static void charge_held(uint32_t fee_ppm, const struct core_hold *h, struct core_charge *ch)
 {
-    core_charge_split(core_hold_amount(h), org->fee_ppm, &ch->cost, &ch->fee);
+    core_charge_split(core_hold_amount(h), fee_ppm, &ch->cost, &ch->fee);
 }
 
-static enum proto_code find_charge(struct core_machine *m, const struct core_org *org,
+static enum proto_code find_charge(struct core_machine *m, const struct core_command *x,
                                    const struct core_hold *h, const struct proto_settle *c,
                                    struct core_charge *ch)
 {
+    const struct core_org *org = x->org;
+    const uint32_t fee_ppm = core_fee_of(m, &x->org_id, org, h);
     const bool direct = h->price_row == CORE_ROW_TOLD;
     const bool told = c->source == PROTO_COST_PROVIDER && (direct || org->allow_provider_cost);
     *ch = (struct core_charge){.cost = c->cost, .tokens = count_tokens(c)};
@@ -95,7 +97,7 @@ static enum proto_code find_charge(struct core_machine *m, const struct core_org
     if (c->source == PROTO_COST_PROVIDER && !told)
         ch->flags |= PROTO_FLAG_COST_REFUSED;
     if (!told && (direct || h->price_row == 0)) {
-        charge_held(org, h, ch);
+        charge_held(fee_ppm, h, ch);
         ch->flags |= PROTO_FLAG_ESTIMATED;
     } else {
         enum proto_code code = PROTO_OK;
@@ -103,10 +105,10 @@ static enum proto_code find_charge(struct core_machine *m, const struct core_org
             code = charge_units(m, h, c, ch);
         if (code != PROTO_OK)
             return code;
-        if (proto_fee(ch->cost, org->fee_ppm, &ch->fee))
+        if (proto_fee(ch->cost, fee_ppm, &ch->fee))
             return PROTO_AMOUNT_OVERFLOW;
         if (direct && ch->cost > core_hold_amount(h) - ch->fee)
-            charge_held(org, h, ch);
+            charge_held(fee_ppm, h, ch);
     }
     if (!core_charge_fits(org, ch->cost, ch->fee))
         return PROTO_AMOUNT_OVERFLOW;
@@ -142,7 +144,7 @@ static void settle_run(struct core_machine *m, struct core_command *x)
         answer_closed(x, core_closed_get(m, &x->org_id, &c->hold), &token);
         return;
     }
-    enum proto_code code = find_charge(m, x->org, h, c, &ch);
+    enum proto_code code = find_charge(m, x, h, c, &ch);
     if (code != PROTO_OK)
         core_answer(x, code);
     else if (!m->failed && !core_trial_ends(x))

@@ -50,3 +50,12 @@ void core_load(struct core_machine *m, const void *key, size_t klen, const void 
     if (m->cache.failed)
         note_failure(m);
 }
+
+void *core_get_to_change(struct core_machine *m, const struct core_key *k, size_t vlen)
+{
+    void *value = core_get(m, k);
+    if (!value)
+        return core_put(m, k, vlen);
+    core_touch(m, value);
+    return value;
+}

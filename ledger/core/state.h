@@ -17,6 +17,7 @@ struct core_machine {
     struct core_cache cache;
     struct core_expiry_queue expiry;
     struct core_expiry_queue outbox; /* see outbox.h */
+    struct core_expiry_queue due;    /* see billing.h */
     uint32_t outbox_others;          /* its items that are no alerts */
     struct proto_uuid host_cluster;  /* core_config.cluster */
     struct {
@@ -57,6 +58,8 @@ void core_fail(struct core_machine *m, int code, const char *why);
 void *core_get(struct core_machine *m, const struct core_key *k);
 /* A zeroed value that replaces the old one, if any. Never NULL. */
 void *core_put(struct core_machine *m, const struct core_key *k, size_t vlen);
+/* The value, or a zeroed new one. The caller changes it. Never NULL. */
+void *core_get_to_change(struct core_machine *m, const struct core_key *k, size_t vlen);
 /* Must be called for every value that is changed. */
 static inline void core_touch(struct core_machine *m, void *value)
 {

@@ -20,20 +20,11 @@ const struct core_people *core_people_get(struct core_machine *m, const struct p
     return people ? people : &none;
 }
 
-static void *get_to_change(struct core_machine *m, const struct core_key *k, size_t vlen)
-{
-    void *value = core_get(m, k);
-    if (!value)
-        return core_put(m, k, vlen);
-    core_touch(m, value);
-    return value;
-}
-
 struct core_people *core_people_change(struct core_machine *m, const struct proto_uuid *org)
 {
     struct core_key k;
     people_key(&k, org);
-    return get_to_change(m, &k, sizeof(struct core_people));
+    return core_get_to_change(m, &k, sizeof(struct core_people));
 }
 
 struct proto_str core_people_title(struct core_machine *m, const struct proto_uuid *org)
@@ -70,7 +61,7 @@ static void put_ref(struct core_machine *m, enum core_table table, const struct 
 {
     struct core_key k;
     core_key_bytes(&k, table, id->b, sizeof id->b);
-    struct core_user_ref *ref = core_put(m, &k, sizeof *ref);
+    struct core_user_ref *ref = core_get_to_change(m, &k, sizeof *ref);
     ref->org = *org;
     ref->user = number;
 }
@@ -100,7 +91,7 @@ struct core_address *core_address_put(struct core_machine *m, const struct proto
 {
     struct core_key k;
     core_key_org_bytes(&k, CORE_TABLE_address, org, person->b, sizeof person->b);
-    struct core_address *a = get_to_change(m, &k, sizeof *a);
+    struct core_address *a = core_get_to_change(m, &k, sizeof *a);
     if (a->sealed_n == 0) {
         a->sealed_n = (uint16_t)sealed.n;
         memcpy(a->sealed, sealed.p, sealed.n);
@@ -189,7 +180,7 @@ uint32_t core_user_join(struct core_machine *m, const struct proto_uuid *org,
     if (address->user == 0)
         address->user = ++people->users;
     core_key_org_number(&k, CORE_TABLE_user, org, address->user);
-    struct core_user *u = get_to_change(m, &k, sizeof *u);
+    struct core_user *u = core_get_to_change(m, &k, sizeof *u);
     u->person = *person;
     u->team = core_team_if_live(m, org, team);
     u->joined_us = core_now_us(m);
@@ -198,6 +189,16 @@ uint32_t core_user_join(struct core_machine *m, const struct proto_uuid *org,
     core_user_set_role(m, org, u, role);
     put_ref(m, CORE_TABLE_person, person, org, address->user);
     return address->user;
+}
+
+bool core_person_credit(struct core_machine *m, const struct proto_hash *person)
+{
+    struct core_key k;
+    core_key_bytes(&k, CORE_TABLE_person, person->b, sizeof person->b);
+    struct core_user_ref *ref = core_get_to_change(m, &k, sizeof *ref);
+    const bool first = !ref->credited;
+    ref->credited = 1;
+    return first;
 }
 
 void core_user_set_role(struct core_machine *m, const struct proto_uuid *org, struct core_user *u,

@@ -74,6 +74,8 @@ bool core_user_has_room(struct core_machine *m, const struct proto_uuid *org);
  * that there is room, and that the person has no org. */
 uint32_t core_user_join(struct core_machine *m, const struct proto_uuid *org,
                         const struct proto_hash *person, unsigned role, uint32_t team);
+/* Notes that a user's address gets a sign-up credit. false: it has had one. */
+bool core_person_credit(struct core_machine *m, const struct proto_hash *person);
 /* role 0 removes the user. */
 void core_user_set_role(struct core_machine *m, const struct proto_uuid *org, struct core_user *u,
                         unsigned role);

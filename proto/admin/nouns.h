@@ -21,6 +21,10 @@
     X(chargeback)                                                                                  \
     X(adjust)                                                                                      \
     X(rebate)                                                                                      \
+    X(billing)                                                                                     \
+    X(payment)                                                                                     \
+    X(topup)                                                                                       \
+    X(plan)                                                                                        \
     X(budget)                                                                                      \
     X(limit)                                                                                       \
     X(guardrail)                                                                                   \
@@ -49,6 +53,7 @@ ADMIN_NOUNS(X)
 #define ADMIN_WORD(number, name) "|" #name
 #define ADMIN_WORDS(list) &(list(ADMIN_WORD))[1]
 
+#define ADMIN_PAYABLE "whole cents, from 5 to 999,999.99 dollars"
 #define ADMIN_USER_ROLES "owner|admin|member|viewer"
 
 /* ---- for `complete` ---- */

@@ -145,6 +145,8 @@ static const char needs_people[] =
     "members, personal keys and budgets for some models need feature "
     "level 5: run 'holdfastctl cluster upgrade'";
 
+static const char needs_billing[] = "this needs feature level 6: run 'holdfastctl cluster upgrade'";
+
 const char *admin_query_too_early(const struct proto_query *q, uint32_t level)
 {
     const unsigned kind = q->head.kind;
@@ -155,6 +157,8 @@ const char *admin_query_too_early(const struct proto_query *q, uint32_t level)
         proto_query_about_usage(kind) &&
         (u->member != 0 || u->by == PROTO_BY_member || u->also_by == PROTO_BY_member);
     const bool of_people = kind >= PROTO_QUERY_members && kind <= PROTO_QUERY_refusals;
+    if (level < PROTO_LEVEL_BILLING && kind >= PROTO_QUERY_billing && kind < PROTO_QUERY_usage)
+        return needs_billing;
     return level < PROTO_LEVEL_PEOPLE && (of_member || by_member || of_people) ? needs_people
                                                                                : NULL;
 }
@@ -166,6 +170,11 @@ const char *admin_too_early(const struct proto_command *c, uint32_t level)
     if (level < PROTO_LEVEL_BILLING && c->head.kind == PROTO_CMD_budget_put &&
         c->body.budget_put.forecast_alert)
         return "an alert on the forecast needs feature level 6: run 'holdfastctl cluster upgrade'";
+    if (level < PROTO_LEVEL_BILLING &&
+        (proto_command_first_level(c->head.kind) == PROTO_LEVEL_BILLING ||
+         (c->head.kind == PROTO_CMD_service_make &&
+          (c->body.service_make.rights & PROTO_SERVICE_BILLING))))
+        return needs_billing;
     if (c->head.kind != PROTO_CMD_org_create && c->head.kind != PROTO_CMD_org_set)
         return NULL;
     if (c->body.org_set.credit_line > 0 && level < PROTO_LEVEL_CREDIT)

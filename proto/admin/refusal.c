@@ -176,6 +176,25 @@ static const struct saying of_commands[] = {
      .text = "this program has another vault.key than the one that sealed the addresses: give it "
              "that file. If the file is lost, see 'holdfastctl vault replace --help'"},
 
+    /* payments and plans */
+    {OF(payment_start, QUOTA_EXCEEDED),
+     SAYS("an organisation can start at most # payments a day (UTC)", PROTO_PAYMENTS_A_DAY)},
+    {OF(payment_start, AMOUNT_INVALID),
+     .text = "@amount must be whole cents, from 5 to 999,999.99 dollars"},
+    {OF(payment_start, PLAN_UNKNOWN), .text = "no such plan is for sale ('plan list' shows all)"},
+    {OF(topup_set, TOPUP_OR_CREDIT),
+     .text = "the organisation has a credit line, so it cannot have auto-topup"},
+    {OF(org_set, TOPUP_OR_CREDIT),
+     .text =
+         "the organisation has auto-topup, so it cannot have a credit line: 'topup off' ends it"},
+    {OF(plan_put, QUOTA_EXCEEDED),
+     SAYS("a cluster can have at most # plans, retired ones included", PROTO_PLANS_MAX)},
+    {OF(plan_put, PLAN_EXISTS),
+     .text = "a plan has this name already. A plan never changes: 'plan retire' frees its name"},
+    {OF(plan_cancel, PLAN_UNKNOWN), .text = "the organisation has bought no plan. Only the "
+                                            "operator can end one that the operator has given"},
+    {ANY(PLAN_UNKNOWN), .text = "no such plan, or it is retired ('plan list' shows all)"},
+
     /* rights; see also lacking() */
     {OF(channel_confirm, FORBIDDEN), .text = "the code is wrong"},
     {OF(org_resume, FORBIDDEN),

@@ -3,9 +3,10 @@
 
 static const char *right_name(unsigned bit)
 {
-    return 1u << bit == PROTO_SERVICE_MAIL     ? "mail"
-           : 1u << bit == PROTO_SERVICE_PEOPLE ? "people"
-                                               : "?";
+    return 1u << bit == PROTO_SERVICE_MAIL      ? "mail"
+           : 1u << bit == PROTO_SERVICE_PEOPLE  ? "people"
+           : 1u << bit == PROTO_SERVICE_BILLING ? "billing"
+                                                : "?";
 }
 
 static const struct admin_field row[] = {
@@ -28,4 +29,5 @@ static const struct admin_operation operations[] = {
      .example = "--service courier --reason leaked"},
     {0}};
 const struct admin_noun admin_service = {
-    "service", "Manages tokens of edges that send mail or sign people in.", operations};
+    "service", "Manages tokens of edges that send mail, sign people in or take payments.",
+    operations};

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * holdfastctl service make: tokens of edges that do more than serve calls. They send mail, or sign
- * people in.
+ * holdfastctl service make: tokens of edges that do more than serve calls. They send mail, sign
+ * people in, or take payments.
  */
 #include "tools/ctl/ctl.h"
 
@@ -29,8 +29,11 @@ static int make(void *ctx, const struct args *a)
     struct ctl_reply reply;
     s->name = ctl_str(a, "name");
     const struct proto_str rights = ctl_str(a, "rights");
-    s->rights = (proto_str_eq(rights, proto_str_of("people")) ? 0 : PROTO_SERVICE_MAIL) |
-                (proto_str_eq(rights, proto_str_of("mail")) ? 0 : PROTO_SERVICE_PEOPLE);
+    s->rights = proto_str_eq(rights, proto_str_of("mail"))     ? PROTO_SERVICE_MAIL
+                : proto_str_eq(rights, proto_str_of("people")) ? PROTO_SERVICE_PEOPLE
+                : proto_str_eq(rights, proto_str_of("billing"))
+                    ? PROTO_SERVICE_BILLING
+                    : PROTO_SERVICE_MAIL | PROTO_SERVICE_PEOPLE;
     const char *out = args_text(a, "out"), *from = args_text(a, "from");
     if (!out == !from)
         return args_refuse(a, out ? "give --out or --from, not both" : "--out FILE is missing");
@@ -54,18 +57,21 @@ static int make(void *ctx, const struct args *a)
 static const struct args_option make_options[] = {
     {"name", "NAME", .help = "a name of at most 128 bytes", ARGS_TEXT(1, PROTO_NAME_MAX),
      .required = true},
-    {"rights", "mail|people|both",
-     .help = "mail: deliver alerts and invitations; people: sign people in", ARGS_WORD,
-     .preset = "mail"},
+    {"rights", "mail|people|both|billing",
+     .help = "mail: deliver alerts and invitations; people: sign people in; both: these two; "
+             "billing: take payments",
+     ARGS_WORD, .preset = "mail"},
     {"out", "FILE", .help = "a new file for the token"},
     {"from", "FILE", .help = "instead: a file with a token of yours, 32 or more random characters"},
     {0}};
 const struct args_command cmd_service_make = {
     .name = "make",
-    .summary = "Makes a token for an edge that sends mail or signs people in.",
+    .summary = "Makes a token for an edge that sends mail, signs people in or takes payments.",
     .run = make,
     .options = make_options,
     .notes = "Name FILE as token_file in the edge's configuration: in [courier] for mail, in "
-             "[people] for people. With mail, the token can read the outbox and report deliveries. "
-             "With people, it can sign in as any member.",
+             "[people] for people, in [billing] for billing. With mail, the token can read the "
+             "outbox and report deliveries. "
+             "With people, it can sign in as any member. With billing, it can report that a "
+             "started payment is paid.",
     .example = "holdfastctl service make --name courier --out courier.token"};

@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * An org's payments and auto-topup. A payment is started only at an edge that can reach Stripe.
+ */
+#include "proto/admin/nouns.h"
+
+static const struct admin_field billing_row[] = {
+    ADMIN_COLUMN(billing_row, plan, TEXT),
+    ADMIN(billing_row, "plan_until", plan_until_us, TIME, NULL, .sparse = true),
+    ADMIN_SPARSE(billing_row, plan_bought, SWITCH),
+    ADMIN_COLUMN(billing_row, fee_ppm, NUMBER),
+    ADMIN_SPARSE(billing_row, max_rpm, NUMBER),
+    ADMIN_SPARSE(billing_row, max_tpm, NUMBER),
+    ADMIN_SPARSE(billing_row, max_parallel, NUMBER),
+    ADMIN_COLUMN(billing_row, card, SWITCH),
+    ADMIN(billing_row, "topup", topup, NAMED, NULL, .name_of = proto_topup_state_name),
+    ADMIN(billing_row, "retry_at", retry_us, TIME, NULL, .sparse = true),
+    ADMIN_SPARSE(billing_row, note, TEXT),
+    ADMIN_SPARSE(billing_row, threshold, MONEY),
+    ADMIN_SPARSE(billing_row, amount, MONEY),
+    ADMIN_SPARSE(billing_row, cap, MONEY),
+    ADMIN_SPARSE(billing_row, topped_up, MONEY),
+    ADMIN(billing_row, "month_until", month_until_us, TIME, NULL),
+    ADMIN_SPARSE(billing_row, payments, NUMBER),
+    ADMIN_SPARSE(billing_row, customer, TEXT),
+    {0}};
+static const struct admin_operation billing[] = {
+    {"show", "Shows the plan of an organisation, and the state of its auto-topup.",
+     .query = PROTO_QUERY_billing, .row = billing_row},
+    {0}};
+const struct admin_noun admin_billing = {"billing", "Shows how an organisation pays.", billing};
+
+static const struct admin_field payment_row[] = {
+    ADMIN_COLUMN(payment_row, payment, NUMBER),
+    ADMIN(payment_row, "created", created_us, TIME, NULL),
+    ADMIN_COLUMN(payment_row, amount, MONEY),
+    ADMIN(payment_row, "state", state, NAMED, NULL, .name_of = proto_payment_state_name),
+    ADMIN_COLUMN(payment_row, automatic, SWITCH),
+    ADMIN(payment_row, "email", address, SEALED, NULL, .sparse = true),
+    ADMIN_SPARSE(payment_row, plan, TEXT),
+    ADMIN_SPARSE(payment_row, taken_back, MONEY),
+    ADMIN_SPARSE(payment_row, intent, TEXT),
+    ADMIN_SPARSE(payment_row, note, TEXT),
+    ADMIN_DETAIL(payment_row, written_off, MONEY),
+    ADMIN_DETAIL(payment_row, declines, NUMBER),
+    ADMIN_DETAIL(payment_row, member, NUMBER),
+    ADMIN(payment_row, "ended", ended_us, TIME, NULL, .detail = true),
+    ADMIN(payment_row, "next_try", due_us, TIME, NULL, .detail = true),
+    ADMIN_DETAIL(payment_row, receipt_url, TEXT),
+    {0}};
+static const struct admin_field which[] = {
+    ADMIN(query_head, "payment", of, NUMBER, "its number", .must = true, .min = 1), {0}};
+static const struct admin_operation payment[] = {
+    {"list", "Lists the payments by card, the latest first.", .query = PROTO_QUERY_payments,
+     .row = payment_row, .rows = "payments"},
+    {"show", "Shows one payment, with the link to its receipt.", .query = PROTO_QUERY_payments,
+     .fields = which, .row = payment_row, .example = "--payment 1"},
+    {0}};
+const struct admin_noun admin_payment = {"payment", "Manages payments by card.", payment};
+
+static const struct admin_field set[] = {
+    ADMIN(topup_set, "threshold", threshold, MONEY, "top up when the balance is below this",
+          .must = true),
+    ADMIN(topup_set, "amount", amount, MONEY, "what the card is charged each time", .must = true),
+    ADMIN(topup_set, "cap", cap, MONEY, "the most that it is charged in a billing month",
+          .must = true),
+    {0}};
+
+static bool set_complete(struct admin_reader *r, void *body)
+{
+    const struct proto_topup_set *v = body;
+    if (v->threshold <= 0)
+        return admin_refuse(r, "threshold", " must be above 0");
+    if (!proto_payable(v->amount))
+        return admin_refuse(r, "amount", " must be " ADMIN_PAYABLE);
+    return v->cap >= v->amount ||
+           admin_refuse(r, "cap", " must be at least the amount of one top-up");
+}
+
+static const struct admin_field off[] = {ADMIN_REASON(topup_off), {0}};
+static const struct admin_operation topup[] = {
+    {"set", "Charges the saved card whenever the balance is low.", .command = PROTO_CMD_topup_set,
+     .fields = set, .complete = set_complete, .now = {"on", true},
+     .notes = "It also starts auto-topup again after a failed payment, a refund or a dispute. "
+              "'billing show' tells its state.",
+     .example = "--threshold 20 --amount 100 --cap 1000"},
+    {"off", "Ends auto-topup. A payment that is on its way is cancelled.",
+     .command = PROTO_CMD_topup_off, .fields = off, .now = {"on", false}},
+    {0}};
+const struct admin_noun admin_topup = {"topup", "Manages auto-topup.", topup};

@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Plans: the operator makes and assigns them. An owner buys one with a payment.
+ */
+#include "proto/admin/nouns.h"
+#include "proto/bounds.h"
+
+static const struct admin_field create[] = {
+    ADMIN(plan_put, "name", name, TEXT, "a name that no other plan has", .must = true, .min = 1),
+    ADMIN(plan_put, "fee_ppm", fee_ppm, NUMBER,
+          "the platform fee in millionths of the cost: 40000 is 4 %", .must = true,
+          .max = CORE_FEE_PPM_MAX),
+    ADMIN(plan_put, "max_rpm", max_rpm, NUMBER,
+          "calls of an organisation in any 60 seconds; 0: any number"),
+    ADMIN(plan_put, "max_tpm", max_tpm, NUMBER, "tokens in any 60 seconds; 0: any number"),
+    ADMIN(plan_put, "max_parallel", max_parallel, NUMBER, "calls at once; 0: any number"),
+    ADMIN(plan_put, "prepayment", prepayment, MONEY, "a top-up of at least so much buys the plan"),
+    ADMIN(plan_put, "days", days, NUMBER, "how long one prepayment lasts", .min = 1,
+          .max = PROTO_PLAN_DAYS_MAX),
+    ADMIN(plan_put, "default", is_default, FLAG,
+          "new organisations get it, and those whose plan ends"),
+    ADMIN(plan_put, "sign_up_credit", sign_up_credit, MONEY,
+          "of the default: what an organisation gets when it signs up"),
+    {0}};
+
+static bool create_complete(struct admin_reader *r, void *body)
+{
+    const struct proto_plan_put *v = body;
+    if (v->prepayment != 0 && !proto_payable(v->prepayment))
+        return admin_refuse(r, "prepayment", " must be " ADMIN_PAYABLE);
+    if ((v->prepayment > 0) != (v->days > 0))
+        return admin_refuse(r, v->days > 0 ? "prepayment" : "days",
+                            " is missing: a plan for sale has a prepayment and days");
+    if (v->is_default && v->days > 0)
+        return admin_refuse(r, "default", ": the default plan is free, so it has no prepayment");
+    if (v->sign_up_credit > PROTO_PAYMENT_MAX)
+        return admin_refuse(r, "sign_up_credit", " can be at most 999,999.99 dollars");
+    return v->is_default || v->sign_up_credit == 0 ||
+           admin_refuse(r, "sign_up_credit", " is only for the default plan");
+}
+
+static const struct admin_field retire[] = {
+    ADMIN(plan_retire, "name", name, TEXT, "the plan", .must = true),
+    ADMIN_REASON(plan_retire),
+    {0}};
+static const struct admin_field assign[] = {
+    ADMIN(plan_assign, "name", name, TEXT, "the plan", .must = true),
+    ADMIN(plan_assign, "days", days, NUMBER, "for how long; without it, the plan has no end",
+          .min = 1, .max = PROTO_PLAN_DAYS_MAX),
+    ADMIN_REASON(plan_assign),
+    {0}};
+static const struct admin_field cancel[] = {ADMIN_REASON(plan_cancel), {0}};
+
+static const struct admin_field row[] = {ADMIN_COLUMN(plan_row, plan, NUMBER),
+                                         ADMIN_COLUMN(plan_row, name, TEXT),
+                                         ADMIN_COLUMN(plan_row, fee_ppm, NUMBER),
+                                         ADMIN_SPARSE(plan_row, max_rpm, NUMBER),
+                                         ADMIN_SPARSE(plan_row, max_tpm, NUMBER),
+                                         ADMIN_SPARSE(plan_row, max_parallel, NUMBER),
+                                         ADMIN_SPARSE(plan_row, prepayment, MONEY),
+                                         ADMIN_SPARSE(plan_row, days, NUMBER),
+                                         ADMIN(plan_row, "default", is_default, SWITCH, NULL),
+                                         ADMIN_SPARSE(plan_row, sign_up_credit, MONEY),
+                                         ADMIN_SPARSE(plan_row, retired, SWITCH),
+                                         {0}};
+
+static const struct admin_operation operations[] = {
+    {"create", "Makes a plan. It never changes afterwards.", .command = PROTO_CMD_plan_put,
+     .fields = create, .complete = create_complete, .org = ADMIN_ORG_NONE,
+     .example = "--name monthly --fee-ppm 20000 --prepayment 500 --days 31"},
+    {"all", "Lists all plans, also retired ones and those that are not for sale.",
+     .query = PROTO_QUERY_plans, .row = row, .rows = "plans", .org = ADMIN_ORG_NONE},
+    {"list", "Lists the default plan, those for sale, and that of the organisation.",
+     .query = PROTO_QUERY_plans, .row = row, .rows = "plans"},
+    {"retire", "Ends the offer of a plan. Organisations that have it keep it.",
+     .command = PROTO_CMD_plan_retire, .fields = retire, .org = ADMIN_ORG_NONE,
+     .now = {"retired", true}, .example = "--name monthly"},
+    {"assign", "Gives an organisation a plan without payment.", .command = PROTO_CMD_plan_assign,
+     .fields = assign, .example = "--name monthly --days 90"},
+    {"cancel", "Returns an organisation to the default plan at once. Its balance stays.",
+     .command = PROTO_CMD_plan_cancel, .fields = cancel, .now = {"cancelled", true}},
+    {0}};
+const struct admin_noun admin_plan = {
+    "plan", "Manages plans: fees, rate ceilings and sign-up credit.", operations};
