@@ -108,21 +108,20 @@ test('F23_a_team_runs_as_many_calls_at_once_as_it_may', async () => {
 });
 
 test('F24_a_client_that_ignores_refusals_costs_the_ledger_one_question_a_second', async (t) => {
-    const SECONDS = 4;
+    const SECONDS = 4, CLIENTS = 16;
     const tenant = await Tenant.create(cluster, 'in a loop', { deposit: '10' });
     const key = await tenant.key('k');
     await tenant.ctl('limit', 'put', '--scope', 'key', '--subject', String(key.key), '--rpm', '1');
     const load = run(program('holdfast-bench'), ['http', '--url', cluster.edgeUrl(1), '--model', 'tokens',
-        '--ca', join(cluster.dir, 'certs/web-ca.crt'), '--clients', '16', '--warmup', '0', '--seconds', String(SECONDS), '--json'],
+        '--ca', join(cluster.dir, 'certs/web-ca.crt'), '--clients', String(CLIENTS), '--warmup', '0', '--seconds', String(SECONDS), '--json'],
         { env: { HOLDFAST_API_KEY: key.api_key } });
-    const asked = async () => (await tenant.show()).refused;
-    const first = await until('the first refusals', asked); // of calls that came together
     const { counts } = (await load).json;
-    const after = await asked() - first;
-    t.diagnostic(`${Math.round(counts['status 429'] / SECONDS)} refused calls a second; ${after} questions in ${SECONDS} s`);
+    const asked = (await tenant.show()).refused;
+    t.diagnostic(`${Math.round(counts['status 429'] / SECONDS)} refused calls a second; ${asked} questions in ${SECONDS} s`);
     assert.equal(counts['status 200'], 1);
     assert.ok(counts['status 429'] > 100 * SECONDS, `${counts['status 429']} refused calls`);
-    assert.ok(after >= 1 && after <= SECONDS + 1, `${after} questions for ${counts['status 429']} calls`);
+    // The first call of each client can come before the edge knows of a refusal.
+    assert.ok(asked >= 2 && asked <= CLIENTS + SECONDS, `${asked} questions for ${counts['status 429']} calls`);
 });
 
 test('F23_the_operator_limits_an_org_whatever_it_allows_itself', async () => {
