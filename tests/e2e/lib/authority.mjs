@@ -10,13 +10,13 @@ let made = 0;
 
 /**
  * Returns {ca, cert, key}, which are paths of PEM files.
- * @param {{names?: string}} options names: for which the certificate is valid
+ * @param {{names?: string, days?: number}} options for which names, and how long, the certificate is valid
  */
-export async function makeAuthority(t, { names = 'DNS:localhost,IP:127.0.0.1' } = {}) {
+export async function makeAuthority(t, { names = 'DNS:localhost,IP:127.0.0.1', days = 30 } = {}) {
     const dir = temporary(t, 'holdfast-authority-');
     const [ca, caKey, cert, key] = ['ca.crt', 'ca.key', 'server.crt', 'server.key'].map((name) => join(dir, name));
     const make = (...args) => run('openssl',
-        ['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-days', '30', ...args]);
+        ['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-days', String(days), ...args]);
     await make('-subj', `/CN=Test authority ${++made}`, '-addext', 'keyUsage=keyCertSign', '-keyout', caKey, '-out', ca);
     await make('-subj', '/CN=Test server', '-addext', `subjectAltName=${names}`, '-addext', 'basicConstraints=CA:FALSE',
         '-CA', ca, '-CAkey', caKey, '-keyout', key, '-out', cert);

@@ -102,8 +102,8 @@ class StandIn extends Account {
         }
     };
 
-    /** The header Stripe-Signature for a body. timestamp: in seconds; default: now. */
-    sign(payload, { secret = this.webhookSecret, timestamp = Math.floor(Date.now() / 1000) } = {}) {
+    /** The header Stripe-Signature for a body. timestamp: in seconds; default: the account's clock. */
+    sign(payload, { secret = this.webhookSecret, timestamp = this.now() } = {}) {
         return Stripe.webhooks.generateTestHeaderString({ payload, secret, timestamp });
     }
 
@@ -255,7 +255,7 @@ class StandIn extends Account {
 
 /** It ends with the test. */
 export async function startStripe(t) {
-    const { ca, cert, key } = await makeAuthority(t);
+    const { ca, cert, key } = await makeAuthority(t, { days: 3650 });
     const stripe = new StandIn();
     const server = createServer({ cert: readFileSync(cert), key: readFileSync(key) }, (...both) => stripe.serve(...both));
     await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -46,7 +46,7 @@ export const ROUTES = {
             expand, mode: { oneOf: ['payment'] }, customer: 'string', client_reference_id: 'string', metadata: 'metadata',
             success_url: 'string', cancel_url: 'string', expires_at: 'integer', submit_type: { oneOf: ['auto', 'pay'] },
             allowed_payment_method_types: { listOf: { oneOf: ['card'] } },
-            adaptive_pricing: { enabled: 'boolean' },
+            adaptive_pricing: { enabled: 'boolean' }, managed_payments: { enabled: 'boolean' },
             line_items: { listOf: {
                 quantity: 'integer',
                 price_data: { currency: 'string', unit_amount: 'integer', product_data: { name: 'string', description: 'string' } },
