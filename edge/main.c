@@ -6,6 +6,7 @@
  */
 #include "edge/admin/port.h"
 #include "edge/base/metrics.h"
+#include "edge/billing/counts.h"
 #include "edge/cmd_scan.h"
 #include "edge/courier/courier.h"
 #include "edge/journal/journal.h"
@@ -139,6 +140,8 @@ static void write_metrics(void *arg, struct metrics_text *t)
                        HOLDFAST_VERSION);
     edge_generation_release(g);
     people_counts_put(t);
+    if (edge->config->billing.enabled)
+        billing_counts_put(t);
     metrics_reloads_put(t, "edge", &edge->reload.counts);
 }
 

@@ -4,6 +4,7 @@
  *
  * - The keyrings of both ports and of the ledger clients get the new certificates (proto/net/keyring.h).
  * - Each worker is offered a view of the new generation (edge/exchange/generation.h).
+ * - The worker with the port of [web] takes the secrets of [billing] from that view.
  *
  * Everything else is used as it was read at the start. A change to it is named in a warning.
  */

@@ -11,6 +11,7 @@
 #include "edge/worker.h"
 
 #include "edge/admin/port.h"
+#include "edge/billing/billing.h"
 #include "edge/exchange/exchange.h"
 #include "edge/mirror/spelling.h"
 #include "edge/people/people.h"
@@ -66,6 +67,7 @@ static void take_offer(struct edge_worker *w)
     struct edge_view *view = atomic_exchange(&w->offered, NULL);
     view->older = w->ctx.view;
     w->ctx.view = view;
+    billing_adopt(&w->admin, &view->generation->config->billing);
     check_spelling(w);
 }
 
@@ -175,7 +177,8 @@ static void close_all(struct edge_worker *w)
 
 static bool is_drained(const struct edge_worker *w)
 {
-    return w->drained && edge_admin_is_idle(&w->admin) && people_is_idle(&w->admin);
+    return w->drained && edge_admin_is_idle(&w->admin) && people_is_idle(&w->admin) &&
+           billing_is_idle(&w->admin);
 }
 
 static void advance(struct edge_worker *w)
@@ -184,6 +187,7 @@ static void advance(struct edge_worker *w)
     bool over = now_ms >= w->phase_until_ms || atomic_load(&w->stops) > 1;
     if (w->phase == PHASE_DRAIN && (is_drained(w) || over)) {
         people_close(&w->admin);
+        billing_close(&w->admin);
         edge_admin_close(&w->admin);
         http_server_close(w->server, NULL, NULL); /* cuts the clients that are left */
         w->server = NULL;
@@ -247,6 +251,7 @@ static void on_stop(uv_async_t *async)
     enter(w, PHASE_DRAIN, w->config->drain_timeout_ms);
     http_server_drain(w->server, on_drained, w);
     edge_admin_drain(&w->admin);
+    billing_drain(&w->admin);
 }
 
 void edge_worker_drain(struct edge_worker *w)
@@ -377,8 +382,10 @@ void edge_worker_use_journal(struct edge_worker *w, struct edge_journal_part *pa
 int edge_worker_serve_web(struct edge_worker *w, char error[BASE_CONF_ERROR])
 {
     w->admin.config = w->config;
-    const int rc = edge_admin_open(&w->admin, &w->loop, error);
-    return rc < 0 ? rc : people_open(&w->admin, &w->loop, error);
+    int rc = edge_admin_open(&w->admin, &w->loop, error);
+    if (rc == 0)
+        rc = people_open(&w->admin, &w->loop, error);
+    return rc < 0 ? rc : billing_open(&w->admin, &w->loop);
 }
 
 void edge_worker_check_spelling(struct edge_worker *w)
@@ -408,6 +415,7 @@ void edge_worker_free(struct edge_worker *w)
 {
     uv_loop_close(&w->loop);
     people_free(&w->admin);
+    billing_free(&w->admin);
     edge_keys_free(w->ctx.keys);
     edge_scanner_free(w->ctx.scanner);
     edge_keys_free(w->ctx.cleared);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * One request to /admin/v1. The edge decides no right: it passes on the hash of the credential, and the
- * ledger checks each query and command. Private to edge/admin and edge/people.
+ * ledger checks each query and command. Private to edge/admin, edge/people and edge/billing.
  *
  * A call waits for at most one answer of the ledger. It ends with exactly one admin_call_reply or
  * admin_call_fail, which frees it; also if the client has left.
@@ -61,7 +61,7 @@ struct admin_call {
     char cookie[ADMIN_COOKIE_MAX]; /* for Set-Cookie; "": none */
     char other_cookie[ADMIN_COOKIE_MAX];
     char retry_after[12];          /* seconds, for Retry-After; the same */
-    uint64_t began_ms;             /* set by edge/people, when it counts the call */
+    uint64_t began_ms;             /* for a route that times the call */
     /* What a route keeps between its steps. `release` frees it with the call, unless it is NULL. */
     void *own;
     void (*release)(void *own);
@@ -69,6 +69,8 @@ struct admin_call {
     /* of an operation */
     const struct admin_noun *noun;
     const struct admin_operation *op;
+    void (*instead)(struct admin_call *c); /* gets the command, unsent. NULL: it is sent */
+    int64_t fresh_us;                      /* as in `whoami` */
     const char *org_text; /* NULL: it names none */
     uint64_t after;
     enum admin_format format; /* 0: one page of JSON */

@@ -211,8 +211,8 @@ static void read_request(struct admin_call *c)
                                   op->command ? (void *)&c->command.body : &c->query);
     if (whole && is_too_early(c))
         return;
-    if (whole && op == &admin_member_import)
-        admin_import_run(c);
+    if (whole && c->instead != NULL)
+        c->instead(c);
     else if (whole && op->command)
         admin_call_submit(c, on_changed);
     else if (whole)
@@ -235,6 +235,7 @@ static void on_identity(struct admin_call *c, const struct ledger_answer *a)
     if (!next_row(c, a, &row))
         return;
     admin_cause_row(&c->cause, NULL, PROTO_QUERY_whoami, &row);
+    c->fresh_us = row.whoami.fresh_us;
     c->report.own_key = row.whoami.key;
     c->report.names.org = admin_report_keep(c, row.whoami.org_name);
     if (!admin_share_of_org(c, &row.whoami)) {

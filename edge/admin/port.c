@@ -7,7 +7,7 @@
 
 #include <stdio.h>
 
-enum { BODY_MAX = 128 * 1024 };
+enum { BODY_MAX = 128 * 1024, WEBHOOK_BODY_MAX = 256 * 1024 };
 
 static void serve_uuid(struct admin_call *c)
 {
@@ -20,6 +20,7 @@ static void serve_uuid(struct admin_call *c)
 static void serve_import(struct admin_call *c)
 {
     c->op = &admin_member_import;
+    c->instead = admin_import_run;
     admin_operation_run(c);
 }
 
@@ -53,9 +54,11 @@ static struct admin_route find_route(struct admin_call *c, const char *path)
     for (size_t i = 0; i < sizeof beside_table / sizeof *beside_table; i++)
         if (strcmp(beside_table[i].path, path) == 0)
             return beside_table[i];
-    for (const struct admin_route *r = c->port->more_routes; r != NULL && r->path != NULL; r++)
-        if (strcmp(r->path, path) == 0)
-            return *r;
+    const struct admin_route *const more[] = {c->port->more_routes, c->port->billing_routes};
+    for (size_t i = 0; i < sizeof more / sizeof more[0]; i++)
+        for (const struct admin_route *r = more[i]; r != NULL && r->path != NULL; r++)
+            if (strcmp(r->path, path) == 0)
+                return *r;
     for (size_t i = 0; (c->noun = admin_nouns[i]) != NULL; i++) {
         for (c->op = c->noun->operations; c->op->summary != NULL; c->op++) {
             admin_path(c->noun, c->op, its);
@@ -65,6 +68,18 @@ static struct admin_route find_route(struct admin_call *c, const char *path)
         }
     }
     return (struct admin_route){0};
+}
+
+static bool is_webhook(const struct http_request *req)
+{
+    return strcmp(http_request_path(req), EDGE_ADMIN_WEBHOOK) == 0;
+}
+
+static void on_head(void *context, struct http_request *req)
+{
+    (void)context;
+    if (!is_webhook(req))
+        http_request_limit_body(req, BODY_MAX);
 }
 
 static void on_request(void *context, struct http_request *req)
@@ -83,7 +98,7 @@ static void on_request(void *context, struct http_request *req)
         admin_call_fail(c, 405, "wrong_method", "this path takes %s", route.method);
     else if (!admin_share_of_sender(c))
         admin_call_busy(c);
-    else if (admin_input_read(c))
+    else if (is_webhook(req) || admin_input_read(c))
         route.serve(c);
 }
 
@@ -115,8 +130,9 @@ int edge_admin_open(struct edge_admin *port, uv_loop_t *loop, char error[BASE_CO
     http.answers_make_room = true; /* else slow readers keep everybody from the kill switch */
     http.limits.connections = EDGE_ADMIN_CONNECTIONS;
     http.limits.pipelined = HTTP_PIPELINED_FEW;
-    http.limits.body_bytes = BODY_MAX;
-    http.handler = (struct http_handler){.on_request = on_request,
+    http.limits.body_bytes = WEBHOOK_BODY_MAX;
+    http.handler = (struct http_handler){.on_head = on_head,
+                                         .on_request = on_request,
                                          .on_client_gone = admin_download_resume,
                                          .on_writable = admin_download_resume,
                                          .refusal_body = refusal_body};

@@ -12,11 +12,15 @@
 #include <sys/queue.h>
 
 struct admin_call;
+struct billing;
 struct http_request;
 struct http_server;
 struct people;
 
 enum { EDGE_ADMIN_CONNECTIONS = 256 };
+
+/* The one route that reads its own body, which may be larger than those of /admin/v1. */
+#define EDGE_ADMIN_WEBHOOK "/stripe/webhook"
 
 struct admin_route {
     const char *path, *method;
@@ -34,6 +38,9 @@ struct edge_admin {
     const struct admin_route *more_routes; /* ends with a row of zeros */
     bool (*more_pages)(struct http_request *req); /* true: it has answered */
     struct people *people;
+    /* edge/billing sets these */
+    const struct admin_route *billing_routes; /* as more_routes */
+    struct billing *billing;
 };
 
 /* port->config is set. 0, or a negative errno with the cause in error. */

@@ -249,6 +249,8 @@ static bool is_fixed(const char *section, const char *key)
 {
     if (strcmp(section, "ledger") == 0 || strcmp(section, "web") == 0)
         return strcmp(key, "cert") != 0 && strcmp(key, "key") != 0 && strcmp(key, "ca") != 0;
+    if (strcmp(section, "billing") == 0)
+        return !edge_billing_config_reloads(key);
     return strcmp(section, "edge") == 0 || strcmp(section, "courier") == 0 ||
            strcmp(section, "people") == 0 || base_conf_name(section, "sso") != NULL;
 }
@@ -308,6 +310,7 @@ bool edge_config_needs_restart(const struct edge_config *running, const struct e
         name_if(&t, fixed_value(fresh, name) == NULL, name);
     name_if(&t, (running->tls_cert == NULL) != (fresh->tls_cert == NULL), "[tls] on or off");
     name_if(&t, (web->tls == NULL) != (fresh->web.tls == NULL), "[web] TLS on or off");
+    name_if(&t, running->billing.enabled != fresh->billing.enabled, "[billing] on or off");
     name_if(&t,
             !proto_uuid_eq(&running->link.cluster, &fresh->link.cluster) ||
                 running->link.n_nodes != fresh->link.n_nodes ||
@@ -346,6 +349,8 @@ static int read_all(struct base_conf *conf, struct edge_config *c, char *error)
         rc = edge_people_config_read(&c->people, conf, &c->web, c->courier.smtp != NULL, error);
     if (rc == 0)
         rc = sso_config_read(&c->sso, conf, c->people.enabled ? c->web.url : NULL, error);
+    if (rc == 0)
+        rc = edge_billing_config_read(&c->billing, conf, &c->web, error);
     if (rc == 0)
         rc = edge_web_config_read_api(&c->web, conf, c->tls_cert != NULL, c->port, error);
     if (rc == 0)
@@ -395,6 +400,7 @@ void edge_config_free(struct edge_config *c)
     edge_web_config_close(&c->web);
     edge_people_config_close(&c->people);
     sso_config_close(&c->sso);
+    edge_billing_config_close(&c->billing);
     edge_origins_close(&c->origins);
     free(c->state_dir);
     free(c->tls_cert);

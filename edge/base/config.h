@@ -5,6 +5,7 @@
 #ifndef HOLDFAST_EDGE_BASE_CONFIG_H
 #define HOLDFAST_EDGE_BASE_CONFIG_H
 
+#include "edge/base/billing_config.h"
 #include "edge/base/guard_config.h"
 #include "edge/base/origins.h"
 #include "edge/base/people_config.h"
@@ -86,6 +87,7 @@ struct edge_config {
     struct edge_web_config web;
     struct edge_people_config people;
     struct sso_config sso;
+    struct edge_billing_config billing;
     struct base_buf fixed; /* "[edge] listen\0VALUE\0" for each key that needs a restart */
 };
 

@@ -23,7 +23,7 @@
 
 struct edge_generation {
     _Atomic unsigned references;
-    struct edge_config *config; /* read only its `targets` and `guard` */
+    struct edge_config *config; /* read only its `targets`, `guard` and secrets of `billing` */
     bool first;
 };
 

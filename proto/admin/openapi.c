@@ -386,6 +386,19 @@ static const struct route {
      OBJECT("'state'", TEXT("state") "," TEXT("code") "," TEXT("iss") "," TEXT("error") "," TEXT(
                            "error_description")),
      EMPTY, false},
+    {"payment/offer", "Tells that this edge takes cards. Without Stripe the status is 404.", NULL,
+     OBJECT("'test_mode'", SWITCH("test_mode")), true},
+    {"payment/start",
+     "Begins a payment by card: dollars in whole cents. The browser then goes to the answer's url. "
+     "It needs an owner's sign-in of the last 15 minutes.",
+     OBJECT("'amount'", TEXT("amount") "," SWITCH("save_card") "," TEXT("plan")),
+     OBJECT("'payment','url'", COUNT("payment") "," TEXT("url")), true},
+    {"payment/check", "Has a payment's state read from Stripe now.",
+     OBJECT("'payment'", COUNT("payment")), EMPTY, true},
+    {"payment/portal",
+     "Gives the url of Stripe's page for cards. It needs an owner's sign-in of the last 15 "
+     "minutes.",
+     EMPTY, OBJECT("'url'", TEXT("url")), true},
     {"member/import", "Checks a CSV file with email,role,team. With send, it invites the rows.",
      OBJECT("'csv'", TEXT("csv") "," SWITCH("send")),
      OBJECT("'rows','counts'",

@@ -142,7 +142,7 @@ const struct args_command cmd_login = {
 /* ---- with the session ---- */
 
 /* Without --url, that of the session counts. */
-static int find_session(struct ctl *c)
+int ctl_find_session(struct ctl *c)
 {
     char url[SESSION_URL_MAX], cookie[CTL_COOKIE_MAX];
     if (!c->url && session_file_url(url))
@@ -161,7 +161,7 @@ static int logout(void *ctx, const struct args *a)
     struct ctl *c = ctx;
     char path[PATH_MAX];
     (void)a;
-    int rv = find_session(c);
+    int rv = ctl_find_session(c);
     if (rv == CTL_OK)
         rv = ctl_remote_post(c, "/admin/v1/session/end", yyjson_mut_obj(c->doc), NULL);
     if (rv == CTL_OK && session_file_path(path) && unlink(path) != 0)
@@ -184,7 +184,7 @@ static int password(void *ctx, const struct args *a)
     const bool removes = args_given(a, "remove");
     if (removes && args_given(a, "password-file"))
         return ctl_fail(c, CTL_USAGE, "usage", "--remove and --password-file exclude each other");
-    int rv = find_session(c);
+    int rv = ctl_find_session(c);
     if (removes)
         out_text(c, body, "password", "");
     else if (rv == CTL_OK)

@@ -21,7 +21,7 @@ static int resume(void *ctx, const struct args *a)
 
 const struct args_command cmd_outbox_resume = {
     .name = "resume",
-    .summary = "Lets a restored cluster deliver alerts.",
+    .summary = "Lets a restored cluster deliver alerts, and take payments.",
     .run = resume,
     .notes = "A restored cluster sends nothing at first: the old one may still run, or has sent "
              "these alerts before. Run this once the old one has ended.",

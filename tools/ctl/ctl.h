@@ -147,6 +147,13 @@ typedef void ctl_token_text(const uint8_t random_secret[32], char out[PROTO_OPER
 /* Makes a token, writes it to a new file, and gives its hash for the ledger. */
 int ctl_new_token(struct ctl *c, const char *path, ctl_token_text *make, struct proto_hash *secret);
 
+/* ---- cmd_login.c ---- */
+/* Fails unless 'login' has stored a session for c->url. Without a URL it takes that session's. */
+int ctl_find_session(struct ctl *c);
+
+/* ---- cmd_payment.c ---- */
+extern const struct args_command cmd_payment_start, cmd_payment_portal;
+
 /* ---- cmd_*.c: the commands ---- */
 extern const struct args_command cmd_init, cmd_certs, cmd_status, cmd_cluster, cmd_hold_release,
     cmd_price, cmd_token_rotate, cmd_uuid, cmd_service_make, cmd_web, cmd_outbox_resume,

@@ -313,9 +313,10 @@ static int run(void *ctx, const struct args *a)
 static const struct {
     const char *noun;
     const struct args_command *command;
-} by_hand[] = {{"hold", &cmd_hold_release},    {"outbox", &cmd_outbox_resume},
-               {"member", &cmd_member_import}, {"token", &cmd_token_rotate},
-               {"service", &cmd_service_make}, {"account", &cmd_account_password}};
+} by_hand[] = {{"hold", &cmd_hold_release},     {"outbox", &cmd_outbox_resume},
+               {"member", &cmd_member_import},  {"token", &cmd_token_rotate},
+               {"service", &cmd_service_make},  {"account", &cmd_account_password},
+               {"payment", &cmd_payment_start}, {"payment", &cmd_payment_portal}};
 
 /* Checks an option's value alone, before anything is sent. */
 static bool check_value(const struct args_option *o, const char *text, int64_t *number,
