@@ -7,7 +7,6 @@ const numbers = (options) => new Intl.NumberFormat('en-US', options).format;
 const USD = { style: 'currency', currency: 'USD' };
 const inCents = numbers(USD);
 const inTwoDigits = numbers({ ...USD, maximumSignificantDigits: 2 });
-const inDollars = numbers({ ...USD, maximumFractionDigits: 0 });
 const inMillionths = numbers({ ...USD, minimumFractionDigits: 6 });
 const inFull = numbers({ ...USD, maximumFractionDigits: 9 });
 
@@ -21,7 +20,6 @@ export const sum = (rows, value) => rows.reduce((total, row) => total + value(ro
 
 /** Cents, except below one cent: many calls cost less, and must not look free. */
 export const dollars = (nanos) => (nanos !== 0 && Math.abs(nanos) < 1e7 ? inTwoDigits : inCents)(nanos / 1e9);
-export const wholeDollars = (nanos) => inDollars(nanos / 1e9);
 export const fineDollars = (nanos) => inMillionths(nanos / 1e9);
 export const exactDollars = (nanos) => inFull(nanos / 1e9);
 

@@ -92,9 +92,8 @@ export function periodOf(org) {
         times,
         // The nearest of the times: a day may have been summed up before the zone was changed.
         indexOf: (time) => Math.max(0, times.findLastIndex((one) => one <= Date.parse(time) + MS[step] / 2)),
-        // For a forecast: how much of the month is over. Not in its first days, nor in an org's first month.
-        elapsed: name === 'month' && Date.parse(org.created) < since && Date.now() - since > 3 * MS.day
-            && (Date.now() - since) / (until - since),
+        isPast: until <= Date.now(), // then budgets, which count the present, are not shown
+        span: `${day(since)} to ${date(until - 1)}`,
         label: step === 'day' ? day : clock,
         picker: h('label.picker', muted('Period'), h('select', { onchange },
             options([...Object.entries(periods).map(([one, period]) => [one, period.title]), ['', 'Other days…']], name))),

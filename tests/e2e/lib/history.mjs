@@ -81,7 +81,7 @@ async function makeOrg(cluster, month) {
     await acme.budget('org', null, '55', ...monthly, '--forecast-alert', 'yes');
     await acme.budget('team', 'research', '22', ...monthly, '--mode', 'alert_only');
     await acme.budget('team', 'support', '12', ...monthly);
-    await acme.budget('customer', '*', '12', ...monthly, '--mode', 'alert_only');
+    await acme.budget('customer', '*', '11', ...monthly, '--mode', 'alert_only');
     await acme.budget('key', 'trial', '0.01', '--window', 'daily', '--label', 'Free trial');
     await edgesReady(cluster);
     return { acme, keys };

@@ -26,7 +26,7 @@ export const environment = { SMTP_PASSWORD: login.password };
 
 /** Runs command lines of the documents in the cluster's folder. */
 export const type = (cluster, commands) => run('bash', ['-ec', commands], { cwd: cluster.dir, env: {
-    PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}`, HOLDFAST_ORG: '', HOLDFAST_CTL_CONF: '',
+    ...cluster.env, PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}`, HOLDFAST_ORG: '', HOLDFAST_CTL_CONF: '',
 } });
 
 const certificate = (cluster) => ({

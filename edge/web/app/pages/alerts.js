@@ -72,14 +72,17 @@ const setLowBalance = (org) => ask({
     done: 'Alert saved.',
 });
 
-function budgetEvent({ refused, percent }) {
+function budgetEvent({ refused, percent, forecast_nanos: forecast }) {
+    if (forecast) {
+        return badge(`On pace for ${dollars(forecast)}`, 'warn');
+    }
     if (refused) {
         return badge('Calls refused', 'bad');
     }
     return badge(percent ? `${percent}% spent` : 'Soft limit reached', percent >= 100 ? 'bad' : 'warn');
 }
 
-const describe = (alert) => (alert.kind === 'budget' ? {
+const describe = (alert) => (['budget', 'forecast'].includes(alert.kind) ? {
     about: named(budgetName(alert), alert.label && whose(alert)),
     event: budgetEvent(alert),
     amount: [money(alert.spent_nanos), alert.limit && [' of ', money(alert.limit_nanos), ` ${PER[alert.window]}`]],
@@ -91,7 +94,7 @@ const describe = (alert) => (alert.kind === 'budget' ? {
 
 export async function alertsPage({ org, query, mayChange }) {
     const [{ alerts, next }, recipients] = await Promise.all([get('alert/list', { after: query.after }), get('channel/list')]);
-    const rows = alerts.filter(({ kind }) => ['budget', 'low_balance'].includes(kind))
+    const rows = alerts.filter(({ kind }) => ['budget', 'forecast', 'low_balance'].includes(kind))
         .map((alert) => ({ time: alert.time, ...describe(alert) }));
     const low = org.low_balance_nanos > 0 ? `, and when the balance falls below ${dollars(org.low_balance_nanos)}` : '';
     return [

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Budgets, and the meter that other pages show of them.
 import { get, list, post } from '../api.js';
+import { forecastNote, namesAtRisk, onDay } from '../forecast.js';
 import { SCOPES, dollars, minute, money, percent, whose, zone } from '../format.js';
 import { h } from '../ui/dom.js';
 import { ask, checkField, choiceField, moneyField, numberField, onlyIf, reasonField, sideBySide, textField } from '../ui/form.js';
@@ -15,9 +16,10 @@ export const MODES = {
     hard_block: 'Refuse calls', auto_downgrade: 'Use a cheaper model', throttle: 'Slow calls down', alert_only: 'Only send an alert',
 };
 const NEARLY = 0.8;
+const NAMES_SHOWN = 5;
 
 const isForEach = (budget) => budget.name === '*';
-const limitOf = (budget) => (budget.limit === null ? Infinity : budget.limit_nanos + budget.raised_nanos);
+export const limitOf = (budget) => (budget.limit === null ? Infinity : budget.limit_nanos + budget.raised_nanos);
 const shareOf = (budget) => (limitOf(budget) === 0 ? 1 : (budget.spent_nanos + budget.held_nanos) / limitOf(budget));
 const modelsText = (budget) => (budget.models?.length > 0 ? budget.models.join(', ') : '');
 export const modelsNote = (budget) => Boolean(modelsText(budget)) && h('div', `Only ${modelsText(budget)}`);
@@ -50,20 +52,23 @@ function stateOf(budget) {
     if (isIdle(budget)) {
         return { text: idleText(budget), tone: '' };
     }
+    if (budget.outlook === 'at_risk') {
+        return { text: 'At risk', tone: 'warn' };
+    }
     return shareOf(budget) >= NEARLY ? { text: 'Running low', tone: 'warn' } : { text: 'Within budget', tone: 'good' };
 }
 
 export function amounts(budget) {
     if (budget.limit === null) {
-        return muted(['Slower from ', money(budget.soft_limit_nanos), ` ${PER[budget.window]}`]);
+        return [muted(['Slower from ', money(budget.soft_limit_nanos), ` ${PER[budget.window]}`]), !isIdle(budget) && forecastNote(budget)];
     }
     if (isForEach(budget)) {
         return muted([money(budget.limit_nanos), ` ${PER[budget.window]} each`]);
     }
-    return h('div', bar(shareOf(budget), stateOf(budget).tone), h('div.spread.note',
+    return h('div', bar(shareOf(budget), stateOf(budget).tone, budget.forecast_nanos / limitOf(budget)), h('div.spread.note',
         h('span', money(budget.spent_nanos), ' of ', money(limitOf(budget)), ` ${THIS[budget.window]}`,
             budget.held_nanos > 0 && [', ', money(budget.held_nanos), ' on hold']),
-        h('span', percent(shareOf(budget)))));
+        h('span', percent(shareOf(budget)))), !isIdle(budget) && forecastNote(budget));
 }
 
 const warning = (budget) => (isNearMiss(budget) || budget.selector.includes('*')) && nameWarning(budget);
@@ -103,6 +108,7 @@ const budgetFields = (budget, second) => [
         pattern: '\\s*([Nn]one|NONE|\\d+\\s*%?([\\s,;]+\\d+\\s*%?)*,?)\\s*', title: 'Such as 50, 80, 100, or none',
         hint: `Numbers with commas between them, or “none”.${budget.alert_at ? '' : ' If empty: 50, 80, 100; for each member or name only 100.'}`,
     }),
+    checkField('forecast_alert', 'Also alert when the forecast passes the limit', budget.forecast_alert),
     textField('label', 'Name', { value: budget.label, hint: 'Optional. Alerts and refusals show it.' }),
     second.field,
     onlyIf((values) => canCountSpent(budget, values), checkField('count_spent', 'Count what was already spent in this window', !budget.budget)),
@@ -199,14 +205,24 @@ function status(budget, alerts) {
     return hasRefused && (tone === 'warn' || tone === '') ? badge('Calls refused', 'bad') : badge(text, tone);
 }
 
+/** Under a budget for each name. */
+const nameAtRisk = (counter) => h('div.note.warning', `${counter.name}: `,
+    counter.runs_out ? ['on pace for ', money(counter.forecast_nanos), `, runs out ${onDay(counter.runs_out)}`] : 'used up');
+
+function statusOfEach(budget, counters) {
+    return counters.length > 0 ? badge(`${counters.length} at risk`, 'warn') : isIdle(budget) && badge(idleText(budget));
+}
+
 export async function budgetsPage({ mayChange }) {
     const [budgets, { alerts }] = await Promise.all([list('budget'), get('alert/list')]);
+    const names = await namesAtRisk(budgets);
+    const namesOf = ({ budget }) => names.filter((counter) => counter.budget === budget);
     return [
         heading('Budgets', 'Every call is checked against its budgets before it runs.', mayChange && addButton('New budget', () => addBudget())),
         card({}, table([
             ['Budget', (budget) => named(budget.label || whose(budget), [budget.label && whose(budget), modelsNote(budget)])],
-            ['Spent', (budget) => [amounts(budget), warning(budget)], 'meter'],
-            ['Status', (budget) => (isForEach(budget) ? isIdle(budget) && badge(idleText(budget)) : status(budget, alerts))],
+            ['Spent and forecast', (budget) => [amounts(budget), warning(budget), namesOf(budget).slice(0, NAMES_SHOWN).map(nameAtRisk)], 'meter'],
+            ['Status', (budget) => (isForEach(budget) ? statusOfEach(budget, namesOf(budget)) : status(budget, alerts))],
             ['When it runs out', (budget) => [MODES[budget.mode], h('div.note', modeNote(budget))]],
             [`Starts again (${zone()})`, (budget) => (budget.reset ? minute(budget.reset) : WINDOWS[budget.window]), 'when'],
             ['Actions', (budget) => mayChange && rowActions(budgetName(budget), {

@@ -52,12 +52,12 @@ export async function customersPage({ org, query, can, mayChange }) {
     const isBlocked = (row) => Boolean(blockOf(row));
     const own = (row) => budgetOf(budgets, 'customer', row.customer);
     const forEach = budgets.find(({ scope, name }) => scope === 'customer' && name === '*');
-    const counters = forEach ? await countersOf(forEach, rows) : new Map();
+    const counters = forEach && !period.isPast ? await countersOf(forEach, rows) : new Map();
     const tightest = (row) => fullest([own(row), counters.get(row.customer)].filter(Boolean))[0] ?? forEach;
     const search = searchBox('Find a customer');
     search.setAttribute('list', 'customers');
     return [
-        heading('Customers', 'What it costs to serve each of your customers.',
+        heading('Customers', `What it costs to serve each of your customers${period.isPast ? `: ${period.span}` : ''}.`,
             search, datalist('customers', top.filter(isNamed).map((row) => row.customer)), period.picker,
             can('export') && csvButton('usage', period, { by: 'customer' })),
         gaps,
@@ -65,7 +65,7 @@ export async function customersPage({ org, query, can, mayChange }) {
         card({}, table([
             ['Customer', (row) => [named([nameLink(row, 'customer'), ' ', isBlocked(row) && badge('Blocked', 'bad')]), nameWarning(blockOf(row))]],
             COLUMNS.spent, COLUMNS.calls, COLUMNS.tokens, COLUMNS.refused,
-            ['Budget', (row) => isNamed(row) && meter(tightest(row)), 'meter'],
+            ...period.isPast ? [] : [['Budget', (row) => isNamed(row) && meter(tightest(row)), 'meter']],
             ['Actions', (row) => mayChange && isNamed(row) && rowActions(row.customer, {
                 'Set budget': () => (own(row) ? editBudget(own(row)) : addBudget({ scope: 'customer', subject: row.customer, name: row.customer })),
                 [isBlocked(row) ? 'Unblock' : 'Block']: () => (isBlocked(row) ? unblock : block)(row.customer),

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// The first page: the money, what happens right now, and the switch that stops all calls.
+// The first page: the money, the budgets at risk, what happens right now, and the switch that stops all calls.
 import { ApiError, get, list, post } from '../api.js';
 import { balanceFigure, creditBanner } from '../credit.js';
-import { count, day, money, sum, wholeDollars, zone } from '../format.js';
+import { isAtRisk, namesAtRisk, onDay } from '../forecast.js';
+import { count, day, money, plural, sum, whose, zone } from '../format.js';
 import { periodOf } from '../period.js';
 import { MEASURES, gapBanner, nameLink, totalOf, usage, usageChart } from '../report.js';
 import { link } from '../route.js';
@@ -10,11 +11,13 @@ import { h } from '../ui/dom.js';
 import { ask, reasonField, typeToConfirm } from '../ui/form.js';
 import { icon } from '../ui/icons.js';
 import { badge, banner, bar, button, card, empty, figure, heading } from '../ui/parts.js';
-import { budgetName, fullest, meter } from './budgets.js';
+import { budgetName, fullest, limitOf, meter } from './budgets.js';
 import { welcomeCard } from './welcome.js';
 
 const TOP = 6;
 const BUDGETS_SHOWN = 4;
+const RISKS_SHOWN = 6;
+const COUNTS_ALL = 0.99; // a budget and a report are not read at the same instant
 
 const pause = (org) => ask({
     title: 'Pause all calls?',
@@ -61,10 +64,62 @@ function topCard(title, by, rows, href) {
         top.length > 0 ? h('ul.list', top.map(item)) : empty(`No ${by}s in this period`));
 }
 
-const budgetsCard = (budgets) => card({ title: 'Fullest budgets', action: h('a', { href: link('budgets') }, 'All budgets') },
+const allBudgets = () => h('a', { href: link('budgets') }, 'All budgets');
+
+/** A counter under a budget for each name is called after its name. */
+const budgetItem = (budget) => h('li', h('div.name', budget.selector === '*' ? whose(budget) : budgetName(budget)), meter(budget));
+
+const budgetsCard = (budgets, title) => card({ title, action: allBudgets() },
     budgets.length > 0
-        ? h('ul.list', budgets.slice(0, BUDGETS_SHOWN).map((budget) => h('li', h('div.name', budgetName(budget)), meter(budget))))
+        ? h('ul.list', budgets.slice(0, BUDGETS_SHOWN).map(budgetItem))
         : empty('No budgets to show', 'A budget stops calls before they overspend.'));
+
+/** The organisation's own budgets come first; then those that are used up, then the others by their day. */
+function riskCard(budgets, risks) {
+    const rank = (budget) => (budget.scope === 'org' ? -1 : Date.parse(budget.runs_out) || 0);
+    const shown = risks.toSorted((a, b) => rank(a) - rank(b)).slice(0, RISKS_SHOWN);
+    if (risks.length === 0) {
+        const early = budgets.filter((budget) => budget.outlook === 'too_early').length;
+        return budgets.length > 0 && card({
+            title: 'No budget is at risk', action: allBudgets(),
+            about: early > 0 ? `It is too early for the forecast of ${plural(early, 'budget')}.` : 'None is on pace to run out.',
+        });
+    }
+    return card({ title: 'Budgets at risk', about: risks.length > shown.length && `${shown.length} of ${count(risks.length)}`, action: allBudgets() },
+        h('ul.list.at-risk', shown.map(budgetItem)));
+}
+
+/** The lowest monthly budget that counts all calls. One that was made in this month may lack the earlier ones. */
+const budgetOfMonth = (budgets, spent) => budgets
+    .filter((one) => one.scope === 'org' && one.window === 'monthly' && one.models.length === 0 && one.limit !== null && one.outlook)
+    .filter((one) => one.spent_nanos >= COUNTS_ALL * spent)
+    .sort((a, b) => limitOf(a) - limitOf(b))[0];
+
+/** month: the answer of `usage` for this month; it has no `usage` if reports do not work. */
+function forecastFigure(month, budgets) {
+    const [all] = month.usage ?? [];
+    const budget = budgetOfMonth(budgets, all?.spent_nanos ?? 0);
+    const nanos = (budget ?? all)?.forecast_nanos;
+    if (nanos === undefined) {
+        return (budget || month.usage) && figure('Forecast', 'Too early',
+            budget?.forecast_from ? `It comes ${onDay(budget.forecast_from)}` : 'It needs three days of this month');
+    }
+    const end = `By ${day(Date.parse(budget?.reset ?? month.period.until) - 1)}`;
+    if (!budget) {
+        return figure('Forecast', money(nanos), `${end}, at this pace`);
+    }
+    if (budget.outlook === 'used_up' && budget.mode !== 'alert_only') {
+        return figure('Forecast', 'Used up', h('span.warning', 'The budget of ', money(limitOf(budget)), ` starts again ${onDay(budget.reset)}`));
+    }
+    const over = nanos - limitOf(budget);
+    const verdict = [money(Math.abs(over)), over > 0 ? ' over' : ' under', ' the budget of ', money(limitOf(budget))];
+    return figure('Forecast', money(nanos), [`${end}: `, h('span', { class: over > 0 ? 'warning' : undefined }, verdict)]);
+}
+
+const questions = () => card({}, h('ul.questions', [
+    ['What changed since last week?', link('usage', { period: '7d', compare: 1 })],
+    ['What did each team spend last month?', link('teams', { period: 'last-month' })],
+].map(([text, href]) => h('li', h('a', { href }, text)))));
 
 /** The balance and the pause button must work while reports do not. */
 function asProblem(error) {
@@ -81,25 +136,40 @@ async function reports(period) {
     return { total: totalOf(models), models, customers, chart, problem };
 }
 
+/** What counts the present. A past period has none of it. */
+async function outlook() {
+    const [budgets, month] = await Promise.all([list('budget'), get('usage', { month: 'this', partial: true }).catch(asProblem)]);
+    const risks = [...budgets.filter(isAtRisk), ...await namesAtRisk(budgets)];
+    const others = fullest(budgets).filter((budget) => !isAtRisk(budget));
+    return {
+        forecast: forecastFigure(month, budgets),
+        risks: riskCard(budgets, risks),
+        others: (others.length > 0 || risks.length === 0) && budgetsCard(others, risks.length > 0 ? 'Other budgets' : 'Fullest budgets'),
+    };
+}
+
 export async function overviewPage({ org, me, can, mayChange }) {
     const period = periodOf(org);
-    const [{ total, models, customers, chart, problem }, live, budgets] =
-        await Promise.all([reports(period).catch(asProblem), get('live').catch(asProblem), list('budget')]);
+    const [{ total, models, customers, chart, problem }, live, { forecast, risks, others }] =
+        await Promise.all([reports(period).catch(asProblem), get('live').catch(asProblem), period.isPast ? {} : outlook()]);
     return [
         heading('Overview', `What ${org.title} spends on AI models.`, period.picker,
             mayChange && !org.paused && button([icon('pause'), 'Pause all calls'], () => pause(org), 'caution')),
         problem,
         (me.role === 'owner' && welcomeCard(org)) || creditBanner(org) || (!problem && firstStep(org, can)),
         h('dl.figures',
-            total && figure('Spent', money(total.spent_nanos), period.elapsed && total.spent_nanos > 1e9
-                ? `On pace for ${wholeDollars(total.spent_nanos / period.elapsed)} by ${day(period.times.at(-1))}` : period.title),
+            total && figure('Spent', money(total.spent_nanos), period.isPast ? period.span : period.title),
+            forecast,
             balanceFigure(org),
             total && figure('Calls', count(total.calls),
                 total.calls > 0 ? [money(Math.round(total.spent_nanos / total.calls)), ' on average'] : period.title),
-            total && figure('Refused', count(total.refused), 'Stopped before any cost')),
+            total && figure('Refused', count(total.refused),
+                total.refused > 0 ? h('a', { href: link('calls', { event: 'refused' }) }, 'See why') : 'Stopped before any cost')),
+        risks,
+        org.settled > 0 && questions(),
         chart && card({ title: 'Spend by team', action: h('span.note', `By the ${period.step}, ${zone()}`) }, chart),
         !live.problem && liveCard(live),
-        h('div.columns', budgetsCard(fullest(budgets)), total && [
+        h('div.columns', others, total && [
             topCard('Top customers', 'customer', customers, link('customers')),
             topCard('Top models', 'model', models, link('usage', { by: 'model' })),
         ]),

@@ -59,7 +59,7 @@ export async function teamsPage({ org, can, mayChange }) {
     const lines = tree(org, teams, rows);
     const budget = (line) => budgetOf(budgets, line.scope, line.subject);
     return [
-        heading('Teams', 'What each team spent, and with which keys.',
+        heading('Teams', `What each team spent, and with which keys${period.isPast ? `: ${period.span}` : ''}.`,
             period.picker, can('export') && csvButton('usage', period, { by: 'key' }), mayChange && addButton('New team', create)),
         gaps,
         card({}, table([
@@ -68,10 +68,10 @@ export async function teamsPage({ org, can, mayChange }) {
             ['Share', (line) => muted(percent(line.spent_nanos / lines[0].spent_nanos || 0)), 'number'],
             COLUMNS.calls,
             COLUMNS.refused,
-            ['Own budget', (line) => meter(budget(line)), 'meter'],
+            ...period.isPast ? [] : [['Own budget', (line) => meter(budget(line)), 'meter']],
             ['Actions', (line) => mayChange && !line.isFixed && rowActions(line.name, {
                 Delete: line.mayDelete && (() => remove(line)),
-                'Set budget': () => (budget(line) ? editBudget(budget(line)) : addBudget(line)),
+                'Set budget': !period.isPast && (() => (budget(line) ? editBudget(budget(line)) : addBudget(line))),
             }), 'buttons'],
         ], lines, { rowStyle: ({ scope }) => ({ org: 'total', team: 'parent', key: 'child' })[scope] })),
     ];

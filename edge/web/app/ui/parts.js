@@ -36,7 +36,10 @@ export const addButton = (text, onclick, style = 'primary') => button([icon('plu
 export const rowActions = (name, actions) => h('div.row-actions', Object.entries(actions).map(([text, onclick]) =>
     onclick && h('button.plain', { type: 'button', onclick, 'aria-label': `${text} ${name}` }, text)));
 
-export const bar = (share, tone = '') => h(`div.bar.${tone}`, h('div', { style: `width: ${Math.min(share, 1) * 100}%` }));
+const width = (share) => ({ style: `width: ${Math.min(share, 1) * 100}%` });
+
+/** ahead: the share that is expected in the end; it is drawn paler. */
+export const bar = (share, tone = '', ahead = 0) => h(`div.bar.${tone}`, ahead > share && h('div.ahead', width(ahead)), h('div', width(share)));
 
 /** choices: { value: text }, or a list of [value, text]. */
 export const options = (choices, chosen) => (Array.isArray(choices) ? choices : Object.entries(choices))

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+// F70: the five questions of docs/finance.md, on 55 days of calls. From the overview, each is answered
+// within two clicks. The page's commands answer them, too. HOLDFAST_PICTURES=DIR saves what was seen.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { after, afterEach } from 'node:test';
+import { DESKTOP, LOOKS, assertAccessible, launchBrowser, titled, visit } from './lib/dashboard.mjs';
+import { startWithHistory } from './lib/history.mjs';
+import { join as joinOrg } from './lib/people.mjs';
+import { root } from './lib/place.mjs';
+import { type } from './lib/receivers.mjs';
+
+const CLICKS_MAX = 2;
+
+const [{ cluster, acme, calls, month }, browser] = await Promise.all([startWithHistory({ after }), launchBrowser()]);
+after(() => browser.close());
+const page = await browser.newPage({ viewport: DESKTOP });
+const complaints = [];
+page.on('pageerror', (error) => complaints.push(error.stack));
+afterEach(() => assert.deepEqual(complaints.splice(0), []));
+const [name, value] = (await joinOrg(cluster, 'acme', 'fin@example.com', 'admin')).headers.cookie.split('=');
+await page.context().addCookies([{ name, value, url: cluster.made.web }]);
+
+const main = page.locator('main');
+const link = (name) => page.getByRole('link', { name, exact: true });
+const row = (name) => page.locator('.card > table tr', { has: page.locator('th').getByText(name, { exact: true }) });
+const card = (title) => page.locator('.card', { has: page.getByRole('heading', { name: title, exact: true }) });
+const amounts = (place) => place.locator('data').evaluateAll((all) => all.map(({ value }) => Number(value)));
+const spent = (some) => some.reduce((sum, call) => sum + call.nanos, 0);
+const lastMonth = calls.filter(({ time }) => time >= month.lastStart && time < month.start);
+
+/** Opens the overview anew, and clicks on these. */
+async function walk(...places) {
+    assert.ok(places.length <= CLICKS_MAX);
+    await page.goto('about:blank');
+    await page.goto(cluster.made.web);
+    await titled(page, 'Overview');
+    for (const place of places) {
+        await place.click();
+    }
+}
+
+async function look(picture) {
+    for (const [colorScheme, viewport] of LOOKS) {
+        await page.emulateMedia({ colorScheme });
+        await page.setViewportSize(viewport);
+        await assertAccessible(page);
+        if (process.env.HOLDFAST_PICTURES) {
+            await page.screenshot({ path: join(process.env.HOLDFAST_PICTURES, `finance-${picture}-${colorScheme}-${viewport.width}.png`), fullPage: true });
+        }
+    }
+}
+
+/** Runs the nth command under a heading of the manual, and returns its JSON. edit(command): changes it first. */
+async function command(heading, nth = 0, edit = (line) => line) {
+    const section = readFileSync(join(root, 'docs/finance.md'), 'utf8').split('\n## ').find((one) => one.startsWith(heading));
+    const line = section.match(/^holdfastctl [^#\n]*/gm)[nth];
+    return (await type(cluster, `${edit(line)} --json`)).json;
+}
+
+test('F70_will_we_pass_the_budget', async () => {
+    const { budgets } = await command('Will we pass the budget?');
+    assert.deepEqual(budgets.map(({ scope, name }) => name || scope), ['org', 'research', 'Alder Health']);
+    const [{ forecast, runs_out: runsOut, spent_nanos: soFar }] = budgets;
+    assert.ok(Math.abs(forecast - 57) < 0.1, forecast);
+    assert.equal(soFar, spent(calls.filter(({ time }) => time >= month.start)));
+
+    await walk();
+    assert.deepEqual((await page.locator('.figures dt').allTextContents()).slice(0, 2), ['Spent', 'Forecast']);
+    assert.deepEqual((await page.locator('main h2').allTextContents()).slice(0, 3), ['Budgets at risk', 'Spend by team', 'Live: the last 60 seconds']);
+    const [shown, over, limit] = await amounts(page.locator('.figure', { hasText: 'Forecast' }));
+    assert.ok(Math.abs(shown / 1e9 - forecast) < 0.03); // it falls while no call comes
+    assert.deepEqual([over, limit], [shown - 55e9, 55e9]);
+    assert.deepEqual(await card('Budgets at risk').locator('.name').first().textContent(), 'Whole organisation');
+    assert.equal(await card('Budgets at risk').locator('li').count(), 3);
+    const days = [0, 600e3].map((later) => new Date(Date.parse(runsOut) + later).toLocaleDateString('en-US', { timeZone: 'UTC', month: 'short', day: 'numeric' }));
+    const note = new RegExp(`On pace for \\$5[67]\\.\\d\\d, runs out on (${days.join('|')})`);
+    assert.match(await card('Budgets at risk').locator('li').first().innerText(), note);
+    await look('overview');
+
+    await walk(link('Budgets'));
+    await titled(page, 'Budgets');
+    assert.match(await row('Whole organisation').innerText(), note);
+    assert.match(await row('Each customer').innerText(), /Alder Health: [^]*1 at risk/);
+    await look('budgets');
+});
+
+test('F70_the_form_switches_the_alert_on_a_forecast_on', async () => {
+    await walk(link('Budgets'), page.getByRole('button', { name: 'Edit Team support' }));
+    await page.getByLabel('Also alert when the forecast').check();
+    await page.getByRole('button', { name: 'Save' }).click();
+    await page.locator('dialog').waitFor({ state: 'detached' });
+    assert.equal((await acme.ctl('budget', 'list')).budgets.find(({ name }) => name === 'support').forecast_alert, true);
+    await visit(page, 'Alerts');
+    await main.getByText(/^On pace for \$\d+/).first().waitFor();
+});
+
+test('F70_what_did_each_team_spend_last_month', async () => {
+    const { usage } = await command('What did each team spend last month?');
+    const truth = Object.entries(Object.groupBy(lastMonth, ({ team }) => team)).map(([team, some]) => [team, spent(some)]);
+    assert.deepEqual(usage.map(({ team, spent_nanos: nanos }) => [team, nanos]).sort(), truth.sort());
+
+    await walk(link('What did each team spend last month?'));
+    await titled(page, 'Teams');
+    for (const [team, nanos] of truth) {
+        assert.deepEqual(await amounts(row(team)), [nanos]);
+    }
+    await look('teams');
+    for (const title of ['Teams', 'Customers', 'Usage', 'Overview']) { // the period stays
+        await visit(page, title);
+        assert.doesNotMatch(await main.innerText(), /On pace|Forecast|\d this month/, title);
+    }
+    await look('overview-last-month');
+});
