@@ -22,6 +22,7 @@ PROTO_DEFINE(courier_row)
 PROTO_DEFINE(channel_row)
 PROTO_DEFINE(alert_row)
 PROTO_DEFINE(item_row)
+PROTO_DEFINE(month_row)
 
 bool proto_query_put(struct proto_writer *w, const struct proto_query *q)
 {

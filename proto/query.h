@@ -14,6 +14,7 @@
 #define HOLDFAST_PROTO_QUERY_H
 
 #include "proto/command.h"
+#include "proto/month.h"
 #include "proto/price.h"
 #include "proto/usage.h"
 
@@ -79,9 +80,10 @@ PROTO_DECLARE(query_head)
     X(31, payments, payment_row, audit, billing)                                                           \
     /* of all orgs: the PROTO_DUE_ROWS that are due longest */                                             \
     X(32, payments_due, due_row, billing, none)                                                            \
-    X(33, topup, topup_row, read, call) /* one row, of head.org */                                         \
-    X(34, plans, plan_row, read, none)  /* with head.org: only those that it may know */                   \
-    X(39, heads, head_row, none, none)  /* the oldest first; of: see head.h */                             \
+    X(33, topup, topup_row, read, call)   /* one row, of head.org */                                       \
+    X(34, plans, plan_row, read, none)    /* with head.org: only those that it may know */                 \
+    X(35, month, month_row, access, none) /* one row; of: as 202701, or 0: the present one */              \
+    X(39, heads, head_row, none, none)    /* the oldest first; of: see head.h */                           \
     /* A key must ask for its own number in `usage` and `calls`. */                                        \
     X(40, usage, usage_row, read, call) /* sums. From here on with a body: usage.h */                      \
     X(41, calls, call_row, read, call)  /* the latest first; after: an id */                               \

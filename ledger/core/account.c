@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/account.h"
 
+#include "ledger/core/month.h"
 #include "proto/money.h"
 #include "proto/price.h"
 
@@ -104,7 +105,13 @@ void core_transfer(struct core_machine *m, const struct proto_uuid *org_id, stru
 {
     if (amount == 0)
         return;
+    core_month_enter(m, org_id, org);
     move(m, org_id, org, from, to, amount, kind, ref);
+    if (core_month_counts(from, to) && m->failed == 0)
+        core_month_count(
+            m, org,
+            &(struct core_transfer){
+                .org = *org_id, .from = from, .to = to, .kind = kind, .amount = amount});
     if (to != CORE_AVAILABLE || org->drawn == 0)
         return;
     const int64_t repaid = amount < org->drawn ? amount : org->drawn;
@@ -118,6 +125,7 @@ void core_provide(struct core_machine *m, const struct proto_uuid *org_id, struc
     const int64_t missing = amount - org->account[CORE_AVAILABLE];
     if (missing <= 0)
         return;
+    core_month_enter(m, org_id, org);
     move(m, org_id, org, CORE_FUNDING, CORE_AVAILABLE, missing, CORE_TRANSFER_DRAW, ref);
     org->drawn += missing;
 }

@@ -2,6 +2,7 @@
 #include "ledger/core/cluster.h"
 
 #include "ledger/core/handler.h"
+#include "ledger/core/month.h"
 #include "ledger/core/page.h"
 #include "proto/level.h"
 
@@ -53,6 +54,8 @@ static void level_run(struct core_machine *m, struct core_command *x)
     if (core_level_check(m, level) != 0)
         return;
     print_level(m, &x->before);
+    if (core_machine_level(m) < PROTO_LEVEL_BILLING && level >= PROTO_LEVEL_BILLING)
+        core_month_begin(m);
     m->group.level = (uint16_t)level;
     print_level(m, &x->after);
     core_answer_created(x, level);

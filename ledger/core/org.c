@@ -7,9 +7,11 @@
 #include "ledger/core/audit.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/fee.h"
+#include "ledger/core/month.h"
 #include "ledger/core/plan.h"
 #include "ledger/core/refusals.h"
 #include "ledger/core/topup.h"
+#include "proto/level.h"
 
 #include <errno.h>
 
@@ -195,6 +197,7 @@ static void make(struct core_machine *m, struct core_command *x, const struct pr
     x->org = core_put(m, &k, sizeof *x->org);
     x->org->number = ++m->group.orgs;
     x->org->created_us = core_now_us(m);
+    x->org->all_months = core_machine_level(m) >= PROTO_LEVEL_BILLING;
     core_calendar_start(m, x->org, s);
     fill_org(x->org, s);
     x->org->low_told = s->low_balance > 0; /* nobody need hear that it begins with nothing */
@@ -239,7 +242,9 @@ static void set_run(struct core_machine *m, struct core_command *x)
         s.zone = core_str(z->name, z->name_n);
         s.offsets = core_str(z->offsets, z->offsets_n);
     }
+    core_month_before_calendar(m, &x->org_id, x->org);
     core_calendar_set(m, x->org, &s);
+    core_month_after_calendar(m, &x->org_id, x->org);
     core_fee_set(m, x, s.fee_ppm);
     fill_org(x->org, &s);
     core_touch(m, x->org);

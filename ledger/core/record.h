@@ -76,6 +76,7 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   invite        org, number                         an invitation (invitation.h)
  *   attempt       2 bytes of an address id            wrong passwords, and the last mail (sign_in.c)
  *   site          -                                   one record: the vault, sign-ups (site.h)
+ *   month         org, number                         a billing month, for statements (month.h)
  *   billing       org                                 its plan and auto-topup (billing.h)
  *   payment       org, number                         payment.h
  *   due           org, number of a payment            when it needs its next try
@@ -132,6 +133,7 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(44, invite, org, lasting, struct core_invite, checked, never)                                \
     X(45, attempt, other, lasting, struct core_attempt, fixed, never)                              \
     X(46, site, other, lasting, struct core_site, fixed, never)                                    \
+    X(47, month, org, lasting, struct core_month, fixed, never)                                    \
     X(50, billing, org, lasting, struct core_billing, checked, never)                              \
     X(51, payment, org, lasting, struct core_payment, checked, never)                              \
     X(52, due, org, lasting, struct core_due, fixed, never)                                        \
@@ -344,12 +346,29 @@ struct core_org {
     /* credit.h. They stand here because every hold reads them with the accounts. */
     int64_t credit_line, drawn;
     int64_t repaid; /* the part of `deposits` that has lowered `drawn` */
+    /* month.h: the open month, which every transfer reads. */
+    int64_t month_start_us, month_length_us;
     /* Each call compares these. The rest is in the table `billing`. */
     int64_t topup_below;    /* the threshold while auto-topup is on; else 0 (topup.h) */
     int64_t plan_until_us;  /* 0: no end (plan.h) */
     uint64_t fee_index;     /* of the last change of the fee that has a record (fee.h) */
     uint32_t topup_payment; /* the automatic payment that is open; 0: none */
     uint8_t pad2[4];
+    uint32_t months; /* the number of the open month's record */
+    uint8_t all_months; /* it was made at PROTO_LEVEL_BILLING or later */
+    uint8_t month_pad[3];
+};
+
+/* Sums of the transfers since the record was made. unpaid_usage: from writeoff to usage. */
+#define CORE_MONTH_SUMS(X)                                                                         \
+    X(payments)                                                                                    \
+    X(grants) X(refunds) X(chargebacks) X(reversed) X(usage_back) X(fees_back) X(unpaid_usage)
+struct core_month {
+    int64_t start_us, end_us;
+    int64_t account[CORE_ACCOUNTS], drawn; /* of the org, when the record was made */
+    int64_t payments, grants, refunds, chargebacks, reversed, usage_back, fees_back, unpaid_usage;
+    int32_t name; /* months since January 1970 */
+    uint8_t pad[4];
 };
 
 struct core_zone {
@@ -849,7 +868,8 @@ static inline size_t core_record_stored(unsigned table, const void *value, size_
 }
 
 _Static_assert(sizeof(struct core_group) == 384, "group record");
-_Static_assert(sizeof(struct core_org) == 616, "org record");
+_Static_assert(sizeof(struct core_org) == 640, "org record");
+_Static_assert(sizeof(struct core_month) == 152, "month record");
 _Static_assert(sizeof(struct core_zone) == 1096, "zone record");
 _Static_assert(sizeof(struct core_cred) == 24, "cred record");
 _Static_assert(sizeof(struct core_team) == 208, "team record");

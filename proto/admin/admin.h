@@ -162,6 +162,7 @@ struct admin_field {
  * the caller names one, or asks for what belongs to none. */
 enum admin_org { ADMIN_ORG_NAMED, ADMIN_ORG_NEW, ADMIN_ORG_NONE, ADMIN_ORG_OR_GROUP };
 
+struct admin_author;
 struct admin_reader;
 struct vault;
 
@@ -186,6 +187,9 @@ struct admin_operation {
         const char *name;
         bool is;
     } now;
+    /* The answer is made of several queries (document.h). `query` is the one that tells who may
+     * ask, and `row` has the members of the answer. NULL: it is not. */
+    const struct admin_author *author;
     const char *notes;   /* more for the help; NULL: none */
     const char *example; /* options for an example; NULL: none are needed */
 };

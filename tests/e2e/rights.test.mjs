@@ -69,6 +69,7 @@ const RIGHTS = [
     [[...READERS, 'people service'], ['orgs', 'teams']],
     [[...READERS, 'mail service'], ['items']],
     [AUDITORS, ['audit', 'refusals']],
+    [MANAGERS, ['month']],
     [AUDITORS, ['export of members']],
     [[...AUDITORS, ...KEYS], ['export of usage', 'export of calls']],
 
