@@ -28,7 +28,7 @@ const ADMIN_LOGINS = ['admin token', 'session of an admin token', 'token of a us
 const VIEWER_LOGINS = ['viewer token', 'session of a viewer token', 'session of a viewer link'];
 const TOKENS = ['admin token', 'viewer token', 'token of a user'];
 const KEYS = ['shared key', 'personal key'];
-const SERVICES = ['mail service', 'people service'];
+const SERVICES = ['mail service', 'people service', 'billing service'];
 const LINKS = ['unused admin link', 'unused operator link', 'unused link of a user'];
 const STRANGERS = ['removed user', 'nothing'];
 
@@ -86,6 +86,16 @@ const RIGHTS = [
         'guardrail_bind of none', 'prompt_put', 'prompt_put of none', 'channel_put', 'channel_test', 'channel_confirm', 'channel_delete', 'outbox_retry']],
     [[...OPERATOR, ...OWNERS], ['org_delete'], FRESH],
 
+    // Payments and plans. Only a billing edge tells the ledger what Stripe has done
+    [OPERATOR, ['plan_put', 'plan_retire', 'plan_assign', 'plans of the cluster']],
+    [[...OPERATOR, ...OWNERS], ['payment_start', 'topup_set', 'plan_cancel'], FRESH],
+    [[...OPERATOR, ...OWNERS], ['topup_off']],
+    [['billing service'], ['payments_due', 'payment_try', 'payment_report', 'payment_wake']],
+    [READERS, ['plans']],
+    [[...READERS, ...KEYS], ['topup']],
+    [[...READERS, 'billing service'], ['billing']],
+    [[...AUDITORS, 'billing service'], ['payments', 'payments by number']],
+
     // People and tokens. Nobody gives or takes a role above their own; tokens and an org's links only member and viewer
     [MANAGERS, ['tokens', 'token_revoke', 'invites', 'invite_make of member', 'invite_revoke of member', 'member_set to member',
         'member_set from member', 'member/import', 'member_remove of member']],
@@ -131,8 +141,8 @@ const clock = new Clock(cluster);
 clock.set(Date.now() - 16 * 60e3);
 await cluster.startNode(1);
 const port = await Port.open({ after }, cluster, clock);
-const site = { port, operator: cluster.operatorToken(), mail: credential('sv'), people: credential('sv'), nowhere: `127.0.0.1:${await freePorts(1)}` };
-await port.all([[site.mail, 1], [site.people, 2]].map(([text, rights]) => ['service_make', { cred: site.operator }, { name: `s${rights}`, rights, secret: sha256(text) }]));
+const site = { port, operator: cluster.operatorToken(), mail: credential('sv'), people: credential('sv'), billing: credential('sv'), nowhere: `127.0.0.1:${await freePorts(1)}` };
+await port.all([[site.mail, 1], [site.people, 2], [site.billing, 4]].map(([text, rights]) => ['service_make', { cred: site.operator }, { name: `s${rights}`, rights, secret: sha256(text) }]));
 const unused = Array.from({ length: atPort.length + overHttp.length + 20 }, () => new Cast(site));
 for (const cast of unused) {
     await cast.begin();

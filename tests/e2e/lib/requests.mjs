@@ -89,13 +89,33 @@ async function ssoOnly(cast) {
     await cast.port.all([['sso_use', { cred: cast.site.people, org: cast.org }, bySso(cast, 'admin', session)]]);
     await cast.port.all([['people_set', { cred: session }, { sso_only: true }]]);
 }
+const aPlan = async ({ port, site }) => {
+    const it = { name: word() };
+    await port.all([['plan_put', { cred: site.operator }, { ...it, prepayment: 5 * DOLLAR, days: 30 }]]);
+    return it;
+};
+const checkout = (cast) => ({ cluster: lease({ cast }).cluster, amount: 5 * DOLLAR, save_card: true });
+const aPayment = making('payment_start', 'payment', checkout);
+/** A payment that has saved a card and bought a plan. */
+async function aPaidPayment(cast) {
+    const payment = await cast.make('payment_start', { ...checkout(cast), plan: (await aPlan(cast)).name });
+    const id = `pi_${word()}`;
+    await cast.port.all([['payment_report', { cred: cast.site.billing, org: cast.org },
+        { payment, turn: 1, found: 3, intent: id, amount: 5 * DOLLAR, currency: 'usd', card_saved: true }]]);
+    return { payment, id };
+}
+async function aDuePayment(cast) {
+    const { payment, id } = await aPaidPayment(cast);
+    await cast.port.all([['payment_wake', { cred: cast.site.billing }, { id }]]);
+    return { payment, cluster: lease({ cast }).cluster };
+}
 const list = (route, more) => ({ route, ...more });
 const cluster = (body, gets) => ({ noOrg: true, body, gets });
 
 /** @type {Record<string, Request>} */
 export const REQUESTS = {
     genesis: cluster(() => ({ cluster: randomBytes(16), machine: 1, seed: randomBytes(32), operator_hash: randomBytes(32) })),
-    feature_level: cluster({ level: 5 }, 'VERSION_CONFLICT'),
+    feature_level: cluster({ level: 6 }, 'VERSION_CONFLICT'),
     cluster_transfer: cluster({ node: 1 }),
     cluster_add: { ...cluster(({ cast }) => ({ node: 2, address: cast.site.nowhere })), alone: true },
     cluster_remove: { ...cluster({ node: 2 }), alone: true,
@@ -148,6 +168,25 @@ export const REQUESTS = {
     ...ofHold('settle', { source: 1, cost: 1 }),
     ...ofHold('release'),
     ...ofHold('extend', { ttl_us: 700e6 }),
+
+    plan_put: { route: 'plan/create', noOrg: true, body: () => ({ name: word(), fee_ppm: 1 }) },
+    plan_retire: { route: 'plan/retire', noOrg: true, prepare: aPlan },
+    plan_assign: { route: 'plan/assign', prepare: aPlan },
+    plan_cancel: { route: 'plan/cancel', prepare: aPaidPayment, body: {} },
+    plans: list('plan/list'),
+    'plans of the cluster': list('plan/all', { noOrg: true }),
+    billing: list('billing/show'),
+    payment_start: { body: ({ cast }) => checkout(cast) },
+    payment_try: { prepare: aDuePayment },
+    payment_report: { prepare: aPayment, body: ({ it }) => ({ ...it, turn: 1, found: 2 }) },
+    payment_wake: { noOrg: true, prepare: aPaidPayment, body: ({ it }) => ({ id: it.id }) },
+    payments_due: { noOrg: true },
+    payments: list('payment/list'),
+    'payments by number': list('payment/show', { prepare: async (cast) => cast.payment ??= await aPayment(cast), body: { of: 1 }, http: { payment: 1 } }),
+    topup: {},
+    topup_set: { route: 'topup/set', prepare: aPaidPayment, body: { threshold: 1, amount: 5 * DOLLAR, cap: 5 * DOLLAR },
+        http: { threshold: '0.01', amount: '5', cap: '5' } },
+    topup_off: { route: 'topup/off' },
 
     team_create: { route: 'team/create', body: () => ({ name: word() }) },
     team_delete: { route: 'team/delete', prepare: making('team_create', 'team', () => ({ name: word() })) },
