@@ -249,10 +249,12 @@ test('F33_no_page_offers_or_asks_what_its_role_is_refused', async () => {
 });
 
 test('F33_the_roster_is_searched_and_paged', async () => {
-    await Promise.all(Array.from({ length: 55 }, async (_, i) => {
-        const { link } = await owner.ok('member/invite', { email: `dev${i}@example.org`, mail: false });
-        signedIn(url, await stranger(url).send('invite/accept', { token: secretOf(link) }));
-    }));
+    for (let first = 0; first < 55; first += 11) { // the edge refuses more than 16 requests of a member at once
+        await Promise.all(Array.from({ length: 11 }, async (_, i) => {
+            const { link } = await owner.ok('member/invite', { email: `dev${first + i}@example.org`, mail: false });
+            signedIn(url, await stranger(url).send('invite/accept', { token: secretOf(link) }));
+        }));
+    }
     const names = () => page.locator('.card:last-child tbody th a').allTextContents();
     await be(viewer, 'members?find=EXAMPLE.org');
     const first = await names();
