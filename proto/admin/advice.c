@@ -87,6 +87,11 @@ static bool read_budget(struct admin_advice *a)
             keep_budget);
     if (a->budget.key_revoked)
         advice_say(a, a->out, "the key is revoked: no call will count in this budget");
+    else if (a->budget.forecast_alert && a->budget.window == PROTO_WINDOW_absolute &&
+             a->budget.counts_since_us == 0)
+        advice_say(a, a->out,
+                   "no alert on the forecast will come: this budget never begins again, and it is "
+                   "not known since when it counts");
     return true;
 }
 

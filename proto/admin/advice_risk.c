@@ -124,6 +124,10 @@ static bool begin(struct admin_advice *a)
     if (a->op->query != PROTO_QUERY_budgets || q->of != 0 || q->after != 0 ||
         !yyjson_mut_get_bool(yyjson_mut_obj_get(a->request, "at_risk")))
         return true;
+    if (a->level < PROTO_LEVEL_BILLING)
+        advice_say(a, a->out,
+                   "the cluster is below feature level 6: a node before 0.6.0 has no forecasts, so "
+                   "the list may lack budgets");
     a->risk = calloc(1, sizeof *a->risk);
     if (!a->risk) {
         advice_say(a, a->out, "budgets for each name are left out: out of memory");

@@ -123,6 +123,8 @@ test('F70_a_budget_that_is_made_late_has_the_pace_of_its_own_days', async () => 
     const counted = await put('customer', 'initech', '100', '--count-spent');
     const lifetime = await acme.budget('customer', 'initech', '20', ...QUIET);
     assert.deepEqual([await outlook(late), await outlook(counted)], [['too_early', null, null], ['on_track', 24, null]]);
+    assert.match((await acme.ctl('budget', 'put', '--scope', 'session', '--subject', '*', '--limit', '5', '--window', 'absolute',
+        '--forecast-alert', 'yes')).notice, /no alert on the forecast will come/);
     goTo(20);
     await spend(5, 'initech');
     assert.deepEqual([await outlook(late), await outlook(lifetime)], [['at_risk', 15, 29], ['at_risk', 35, 35]]);

@@ -80,7 +80,7 @@ function riskCard(budgets, risks) {
     const shown = risks.toSorted((a, b) => rank(a) - rank(b)).slice(0, RISKS_SHOWN);
     if (risks.length === 0) {
         const early = budgets.filter((budget) => budget.outlook === 'too_early').length;
-        return budgets.length > 0 && card({
+        return budgets.some((budget) => budget.outlook) && card({ // nodes before 0.6.0 tell none
             title: 'No budget is at risk', action: allBudgets(),
             about: early > 0 ? `It is too early for the forecast of ${plural(early, 'budget')}.` : 'None is on pace to run out.',
         });
