@@ -25,7 +25,7 @@
     X(3, at_risk)   /* spent < limit < forecast */                                                 \
     X(4, used_up)   /* limit <= spent, however early it is */
 
-#define X(number, name) PROTO_OUTLOOK_##name = number,
+#define X(number, name) PROTO_OUTLOOK_##name = (number),
 enum proto_outlook { PROTO_OUTLOOKS(X) PROTO_OUTLOOK_LAST = 4 };
 #undef X
 
