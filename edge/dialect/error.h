@@ -7,6 +7,7 @@
 #define HOLDFAST_EDGE_DIALECT_ERROR_H
 
 #include "edge/base/ceiling.h"
+#include "proto/cause.h"
 #include "proto/client/client.h"
 #include "proto/result.h"
 
@@ -32,6 +33,7 @@ struct edge_error {
     int64_t needed_nanos;       /* of a call that the balance does not cover */
     struct proto_repeated repeat; /* the earlier call with the same Idempotency-Key */
     char instance[PROTO_NAME_MAX + 1], label[PROTO_NAME_MAX + 1];
+    struct proto_cause cause; /* for reports. Its texts are instance and label, not its views */
     const char *nm_agent; /* edge_error_as_nm: the call's agent; "": none */
     bool nm_exact;        /* ... and its code stands in `type`, too */
 };

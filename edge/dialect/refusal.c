@@ -263,6 +263,7 @@ void edge_error_of_result(struct edge_error *e, const struct proto_result *resul
 {
     edge_error_of_code(e, result->code);
     e->ledger_index = index;
+    e->cause = proto_cause_of(result);
     if (result->shape == PROTO_SHAPE_refused)
         refuse_budget(e, result->code, &result->body.refused);
     else if (result->shape == PROTO_SHAPE_short_of)

@@ -74,11 +74,16 @@ static void add_limits(const struct edge_exchange *x, struct head *h)
         add(h, h->limits.e[i].name, h->limits.e[i].value);
 }
 
-static void answer_error(const struct edge_exchange *x, struct head *h)
+/* The SDKs show the request id of an error. */
+static void answer_error(struct edge_exchange *x, struct head *h)
 {
-    char body[EDGE_ERROR_BODY];
+    char body[EDGE_ERROR_BODY], request_id[PROTO_UUID_TEXT] = "";
+    const struct proto_uuid id = exchange_report_refusal(x);
     const struct edge_error *e = &x->error;
+    if (!proto_uuid_none(&id))
+        proto_uuid_print(&id, request_id);
     add(h, "content-type", "application/json");
+    add(h, x->request.call.dialect->request_id, request_id);
     add(h, "x-should-retry", x->plan.may_be_billed ? "false" : edge_error_should_retry(e));
     if (e->retry_after_s > 0)
         snprintf(h->retry_after, sizeof h->retry_after, "%u", e->retry_after_s);
@@ -195,7 +200,6 @@ void exchange_answer(struct edge_exchange *x)
     if (x->request.http == NULL)
         return;
     count(x);
-    exchange_report_refusal(x);
     write_charge(x, &h);
     if (x->finish == FINISH_ERROR)
         answer_error(x, &h);

@@ -510,8 +510,9 @@ enum exchange_state exchange_watch(struct edge_exchange *x);
 /* report.c */
 /* Adds how the provider answered to a settle or release. */
 void exchange_report_ending(struct edge_exchange *x, struct proto_command *c, uint64_t now_us);
-/* The call has ended. Tallies it if it was refused and the ledger has not counted that. */
-void exchange_report_refusal(struct edge_exchange *x);
+/* The call ends with x->error. Tallies it if it was refused and the ledger has not counted that.
+ * Returns the id by which reports find it; none: they do not have it. */
+struct proto_uuid exchange_report_refusal(struct edge_exchange *x);
 
 /* overrun.c */
 /* Tokens that the text so far has surely. */

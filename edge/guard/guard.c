@@ -59,6 +59,9 @@ bool edge_guard_note(struct edge_guard *g, struct edge_verdict v, const char *wh
                    answer ? "answer" : "request", proto_detector_name(v.detector), what, where);
     g->error.ceiling = EDGE_CEILING_guardrail;
     g->error.no_retry = true;
+    g->error.cause =
+        (struct proto_cause){.kind = PROTO_CAUSE_guardrail, .detector = (uint8_t)(v.detector + 1)};
+    (void)snprintf(g->error.label, sizeof g->error.label, "%s", v.rail->name);
     return false;
 }
 

@@ -3,25 +3,35 @@
 
 enum { TIMEOUT_MS = 10000 };
 
-/* False: it is new, and there are `most` already. */
-static bool count(struct edge_tallies *t, const struct proto_hash *cred,
-                  const struct proto_tally *call, unsigned most)
+/* Equal refusals may differ in these. */
+static struct proto_tally without_figures(struct proto_tally call)
 {
-    struct edge_tally one = {.cred = *cred, .calls = 1};
+    struct proto_cause *c = call.cause.e;
+    c->spent = c->held = c->unconfirmed = c->left = c->needed = 0;
+    return call;
+}
+
+/* NULL: it is new, and there are `most` already. */
+static struct edge_tally *count(struct edge_tallies *t, const struct proto_hash *cred,
+                                const struct proto_tally *call, unsigned most)
+{
+    struct edge_tally one = {.cred = *cred, .calls = 1, .first = *call->cause.e};
+    const struct proto_tally alike = without_figures(*call);
     struct proto_writer w = proto_writer_over(one.bytes, sizeof one.bytes);
-    proto_tally_put(&w, call);
+    proto_tally_put(&w, &alike);
     one.size = (uint32_t)w.n;
     for (struct edge_tally *e = t->e; e < t->e + t->n; e++) {
         if (e->size == one.size && memcmp(&e->cred, cred, sizeof *cred) == 0 &&
             memcmp(e->bytes, one.bytes, one.size) == 0) {
             e->calls++;
-            return true;
+            return e;
         }
     }
     if (t->n >= most)
-        return false;
-    t->e[t->n++] = one;
-    return true;
+        return NULL;
+    ledger_new_id(&one.id);
+    t->e[t->n] = one;
+    return &t->e[t->n++];
 }
 
 static bool has_its_share(const struct edge_tallies *t, const struct proto_hash *cred)
@@ -32,15 +42,29 @@ static bool has_its_share(const struct edge_tallies *t, const struct proto_hash 
     return n >= EDGE_TALLIES_OF_KEY;
 }
 
-void edge_tallies_count(struct edge_tallies *t, const struct proto_hash *cred,
-                        const struct proto_tally *call)
+static struct proto_tally without_names(const struct proto_tally *call)
 {
-    const struct proto_tally nameless = {.status = call->status,
-                                         .code = call->code,
-                                         .blocked = call->blocked,
-                                         .reason = call->reason};
-    if (!count(t, cred, call, has_its_share(t, cred) ? 0 : EDGE_TALLIES_MAX / 2))
-        (void)count(t, cred, &nameless, EDGE_TALLIES_MAX);
+    struct proto_tally nameless = {.status = call->status,
+                                   .code = call->code,
+                                   .blocked = call->blocked,
+                                   .reason = call->reason,
+                                   .cause = call->cause};
+    if (nameless.cause.e->subject == 0) /* the caller has chosen this name */
+        nameless.cause.e->instance = (struct proto_str){0};
+    return nameless;
+}
+
+struct proto_uuid edge_tallies_count(struct edge_tallies *t, const struct proto_hash *cred,
+                                     const struct proto_tally *call)
+{
+    const struct proto_tally nameless = without_names(call);
+    struct edge_tally *e = count(t, cred, call, has_its_share(t, cred) ? 0 : EDGE_TALLIES_MAX / 2);
+    if (!e && (e = count(t, cred, &nameless, EDGE_TALLIES_MAX)) == NULL)
+        return (struct proto_uuid){{0}};
+    struct proto_uuid id = e->id;
+    for (unsigned i = PROTO_TALLY_ID_BYTES; i < sizeof id.b; i++)
+        id.b[i] ^= (uint8_t)(e->calls >> 8 * (sizeof id.b - 1 - i));
+    return id;
 }
 
 static void on_told(void *arg, const struct ledger_answer *a)
@@ -54,13 +78,18 @@ void edge_tallies_send(struct edge_tallies *t, struct ledger_client *ledger, uin
     if (now_ms < t->due_ms)
         return;
     t->due_ms = now_ms + EDGE_TALLY_MS;
-    for (const struct edge_tally *e = t->e; e < t->e + t->n; e++) {
-        struct proto_command c = {.head = {.kind = PROTO_CMD_tally, .cred = e->cred}};
+    for (struct edge_tally *e = t->e; e < t->e + t->n; e++) {
+        struct proto_command c = {.head = {.kind = PROTO_CMD_tally, .id = e->id, .cred = e->cred}};
+        struct proto_tally *tally = &c.body.tally;
         struct proto_reader r = proto_reader_over(e->bytes, e->size);
-        if (!proto_tally_get(&r, &c.body.tally)) /* a name is no clean text */
+        if (!proto_tally_get(&r, tally)) /* a name is no clean text */
             continue;
-        c.body.tally.calls = e->calls;
-        ledger_new_id(&c.head.id);
+        tally->calls = e->calls;
+        e->first.instance = tally->cause.e->instance;
+        e->first.label = tally->cause.e->label;
+        *tally->cause.e = e->first;
+        if (ledger_client_level(ledger) < PROTO_LEVEL_BILLING)
+            tally->cause.n = 0;
         if (ledger_client_submit(ledger, &c, TIMEOUT_MS, false, on_told, NULL) != 0)
             break;
     }

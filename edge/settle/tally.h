@@ -16,7 +16,7 @@ enum {
     EDGE_TALLIES_MAX = 128,
     EDGE_TALLIES_OF_KEY = 8,
     EDGE_TALLY_MS = 1000,
-    EDGE_TALLY_BYTES = 1024
+    EDGE_TALLY_BYTES = 1280
 };
 
 struct edge_tallies {
@@ -24,13 +24,16 @@ struct edge_tallies {
     uint64_t due_ms;
     struct edge_tally {
         struct proto_hash cred;
+        struct proto_uuid id;     /* of its command */
+        struct proto_cause first; /* the figures of its first call; the texts are in `bytes` */
         uint32_t calls, size;
-        uint8_t bytes[EDGE_TALLY_BYTES]; /* an encoded tally */
+        uint8_t bytes[EDGE_TALLY_BYTES]; /* an encoded tally, without those figures */
     } e[EDGE_TALLIES_MAX];
 };
 
-void edge_tallies_count(struct edge_tallies *t, const struct proto_hash *cred,
-                        const struct proto_tally *call);
+/* Returns the id by which reports find the call; none: it is not counted. */
+struct proto_uuid edge_tallies_count(struct edge_tallies *t, const struct proto_hash *cred,
+                                     const struct proto_tally *call);
 /* Sends them if that is due. */
 void edge_tallies_send(struct edge_tallies *t, struct ledger_client *ledger, uint64_t now_ms);
 

@@ -4,6 +4,7 @@ add_library(holdfast_admin STATIC alert.c audit.c billing.c budget.c channel.c g
     advice.c advice_budget.c advice_member.c advice_delivery.c advice_credit.c advice_names.c advice_risk.c advice_same.c advice_spent.c advice_state.c advice_subjects.c names.c
     budget_put.c customer.c delivery.c export.c lookup.c openapi.c parameters.c price.c refusal.c token.c usage.c
     file_name.c org_zone.c period.c tzif.c zone_data.c
+    advice_search.c call_id.c why.c
     lines.c refusal_counts.c word_list.c
     import.c outbox.c sheet.c
     account.c invite.c member.c person.c reader.c settings.c)

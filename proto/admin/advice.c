@@ -98,9 +98,9 @@ static bool read_budget(struct admin_advice *a)
 /* ---- life ---- */
 
 static bool (*const parts[])(struct admin_advice *a) = {
-    advice_delivery,   read_budget,    advice_find_subjects, advice_read_names,
-    advice_tell_names, advice_spent,   advice_same,          advice_patterns,
-    advice_defaults,   advice_stopped, advice_credit,        advice_risk};
+    advice_delivery, read_budget, advice_find_subjects, advice_read_names, advice_tell_names,
+    advice_spent,    advice_same, advice_patterns,      advice_defaults,   advice_stopped,
+    advice_credit,   advice_risk, advice_search};
 
 struct admin_advice_step admin_advice_next(struct admin_advice *a)
 {

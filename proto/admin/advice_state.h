@@ -128,6 +128,7 @@ bool advice_stopped(struct admin_advice *a); /* advice_member.c */
 /* advice_credit.c */
 bool advice_credit(struct admin_advice *a);
 bool advice_concerns_credit(const struct admin_operation *op);
+bool advice_search(struct admin_advice *a); /* advice_search.c */
 
 /* advice_subjects.c: fills a->subjects. */
 bool advice_find_subjects(struct admin_advice *a);

@@ -6,6 +6,7 @@
 #include "proto/admin/advice.h"
 #include "proto/admin/import.h"
 #include "proto/admin/period.h"
+#include "proto/admin/why.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -187,6 +188,15 @@ static void put_advice(yyjson_mut_doc *doc, yyjson_mut_val *properties,
         put_told(doc, properties, counted);
 }
 
+/* What why.c writes. */
+static void put_why(yyjson_mut_doc *doc, yyjson_mut_val *properties)
+{
+    put(doc, properties, "why", "{'type':'string','description':'for people; may have lines'}");
+    properties = put(doc, put(doc, properties, "refusal", "{'type':'object'}"), "properties", "{}");
+    for (unsigned kind = 1; admin_why_fields(kind); kind++)
+        put_told(doc, properties, admin_why_fields(kind));
+}
+
 static bool has_sealed(const struct admin_field *f)
 {
     while (f && f->name && f->kind != ADMIN_SEALED)
@@ -225,6 +235,8 @@ static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct
         put(doc, properties, "forecast", "{'type':'string','description':'only with month=this'}");
         put(doc, properties, "forecast_nanos", "{'type':'integer'}");
     }
+    if (op->query == PROTO_QUERY_calls)
+        put_why(doc, properties);
     if (op->query == PROTO_QUERY_whoami)
         put(doc, properties, "api_url", "{'type':'string','description':'for LLM calls; no /v1'}");
     if (op->query == PROTO_QUERY_orgs || op->complete == admin_zone_complete)

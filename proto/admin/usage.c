@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/admin/call_id.h"
 #include "proto/admin/nouns.h"
 #include "proto/admin/period.h"
 
@@ -79,15 +80,35 @@ static const struct admin_operation usage[] = {
 const struct admin_noun admin_usage = {"usage", NULL, usage};
 
 /* ---- single calls ---- */
+#define CALL_FILTERS                                                                               \
+    FILTERS,                                                                                       \
+        ASK("event", event, NAMED, "only such events",                                             \
+            .words = "settled|released|refused|assumed|corrected|adjusted",                        \
+            .name_of = proto_event_name),                                                          \
+        ASK("failed", failed, FLAG, "only errors and refusals"),                                   \
+        ADMIN_ASIDE("with_member", FLAG, "CSV also has the columns member and email"),             \
+        ADMIN(query_head, "after", after, NUMBER, "go on after the row with this id")
+static const struct admin_field fact_fields[] = {CALL_FILTERS, {0}};
 static const struct admin_field call_fields[] = {
-    FILTERS,
-    ASK("event", event, NAMED, "only such events",
-        .words = "settled|released|refused|assumed|corrected|adjusted",
-        .name_of = proto_event_name),
-    ASK("failed", failed, FLAG, "only errors and refusals"),
-    ADMIN_ASIDE("with_member", FLAG, "CSV also has the columns member and email"),
-    ADMIN(query_head, "after", after, NUMBER, "go on after the row with this id"),
+    ADMIN_ASIDE(
+        "call", TEXT,
+        "only this call: its hold or receipt, or the request id or ledger_index of its refusal"),
+    CALL_FILTERS,
     {0}};
+
+static bool calls_complete(struct admin_reader *r, void *query)
+{
+    struct proto_usage_query *q = &((struct proto_query *)query)->usage;
+    yyjson_mut_val *id = admin_member(r, "call");
+    if (id && !admin_call_id_parse(admin_text(id), q))
+        return admin_refuse(r, "call",
+                            ": expected a call's x-holdfast-hold or x-holdfast-receipt, or the "
+                            "request id or ledger_index of a refusal, in at most %d bytes. A "
+                            "provider's ids, such as req_... or chatcmpl-..., are not kept",
+                            ADMIN_CALL_ID_MAX);
+    q->partial |= id != NULL; /* a gap at another time must not hide the call */
+    return admin_period_complete(r, query);
+}
 
 static const struct admin_field call_row[] = {
     ADMIN_DETAIL(call_row, id, NUMBER),
@@ -126,20 +147,23 @@ static const struct admin_field call_row[] = {
     ADMIN(call_row, "email", address, SEALED, NULL, .detail = true),
     {0}};
 
-static const struct admin_operation calls[] = {{.summary = "Lists single calls, the latest first.",
-                                                .query = PROTO_QUERY_calls,
-                                                .fields = call_fields,
-                                                .complete = admin_period_complete,
-                                                .row = call_row,
-                                                .rows = "calls",
-                                                .example = "--failed --limit 20"},
-                                               {0}};
+static const struct admin_operation calls[] = {
+    {.summary = "Lists single calls, the latest first.",
+     .query = PROTO_QUERY_calls,
+     .fields = call_fields,
+     .complete = calls_complete,
+     .row = call_row,
+     .rows = "calls",
+     .notes = "With --call it says why a call was refused: which budget, limit or rule, and the "
+              "amounts.",
+     .example = "--failed --limit 20"},
+    {0}};
 const struct admin_noun admin_calls = {"calls", NULL, calls};
 
 static const struct admin_operation facts[] = {
     {.summary = "Lists single calls, the oldest first, to load them into a database.",
      .query = PROTO_QUERY_facts,
-     .fields = call_fields,
+     .fields = fact_fields,
      .complete = admin_period_complete,
      .row = call_row,
      .rows = "facts",

@@ -5,6 +5,7 @@
 
 #include "proto/admin/org_zone.h"
 #include "proto/admin/price.h"
+#include "proto/admin/why.h"
 #include "proto/admin/word_list.h"
 #include "proto/budget.h"
 #include "proto/forecast.h"
@@ -232,6 +233,8 @@ const char *admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to,
         add(doc, to, "forecast", yyjson_mut_null(doc));
         yyjson_mut_obj_remove_key(to, "forecast_nanos");
     }
+    if (op->query == PROTO_QUERY_calls)
+        admin_why_write(doc, to, &row->calls);
     if (op->query == PROTO_QUERY_audit)
         name_person(doc, to, &row->audit);
     if (opened)

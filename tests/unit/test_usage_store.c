@@ -2,6 +2,7 @@
  * The usage store alone, with times and amounts of names that no test of whole programs reaches.
  */
 #include "ledger/usage/page.h"
+#include "ledger/usage/search.h"
 #include "ledger/usage/spool.h"
 
 #include <setjmp.h>
@@ -299,6 +300,100 @@ static void F40_a_damaged_file_of_facts_is_a_gap(void **state)
     assert_int_equal(spent(QUERY(usage, .since_us = call.time_us)), 100);
 }
 
+static bool count_fact(void *ctx, const struct usage_fact *f)
+{
+    *(int64_t *)ctx += f->cost;
+    return true;
+}
+
+/* The cost of the facts that a search finds. It must not need more than `most` facts for that. */
+static int64_t found(struct proto_query q, uint32_t most)
+{
+    int64_t cost = 0;
+    q.usage.until_us = USAGE_NEVER_US;
+    assert_int_equal(usage_search(&store->blocks, &q, most, count_fact, &cost), 0);
+    assert_true(usage_db_end(&store->db));
+    return cost;
+}
+
+static struct proto_uuid open_call_now(void)
+{
+    reserve.head.id = (struct proto_uuid){{0}};
+    proto_uuid_stamp(&reserve.head.id, call.time_us / 1000);
+    call.reserve_index = call.index + 1;
+    tell(PROTO_EVENT_OPENED, &reserve, 0);
+    return reserve.head.id;
+}
+
+static void F40_a_search_reads_only_the_time_of_its_id_and_finds_late_events(void **state)
+{
+    const struct proto_uuid slow = open_call_now();
+    const uint64_t slow_index = call.reserve_index;
+    struct proto_uuid usual = {{0}}, unknown;
+    (void)state;
+    for (int minute = 1; minute <= 3000; minute++) {
+        call.time_us += MINUTE_US;
+        const struct proto_uuid id = open_call_now();
+        tell(PROTO_EVENT_SETTLED, &settle, minute);
+        usual = minute == 1500 ? id : usual;
+        call.settle_index = minute == 1500 ? call.index : call.settle_index;
+    }
+    call.hold = &usual;
+    tell(PROTO_EVENT_ADJUSTED, &adjust, -100);
+    call.hold = &slow;
+    call.reserve_index = slow_index;
+    tell(PROTO_EVENT_SETTLED, &settle, 7);
+    commit();
+    unknown = usual;
+    unknown.b[15]++;
+    assert_int_equal(found(QUERY(calls, .call = usual), 30), 1400);
+    assert_int_equal(found(QUERY(calls, .call = slow), 30), 7);
+    assert_int_equal(found(QUERY(calls, .call = unknown), 30), 0);
+    USAGE_RUN(&store->db, "DELETE FROM late", {0}); /* as an earlier release has stored them */
+    assert_int_equal(found(QUERY(calls, .call = slow), 30), 0);
+    assert_int_equal(found(QUERY(calls, .call = slow, .since_us = NOW_US), 4000), 7);
+}
+
+static void F40_a_receipt_finds_its_call_among_those_of_its_entry(void **state)
+{
+    static const uint32_t ordinals[] = {0, 1, 5, 100, 900};
+    (void)state;
+    call.event = PROTO_EVENT_SETTLED;
+    call.command = &settle;
+    call.index = 9;
+    call.cost = 1;
+    for (unsigned i = 0; i < 5; i++, call.cost *= 10) {
+        call.ordinal = ordinals[i];
+        usage_note(&notes, &call);
+    }
+    commit();
+    /* The last one is too far from its fact's number. It may be the call of any receipt. */
+    for (int64_t i = 0, cost = 1; i < 4; i++, cost *= 10)
+        assert_int_equal(found(QUERY(calls, .index = 9, .place = ordinals[i] + 1), 9),
+                         cost + 10000);
+    assert_int_equal(found(QUERY(calls, .index = 8, .place = 1), 9), 0);
+}
+
+static void F52_a_refusal_with_the_longest_names_keeps_its_figures(void **state)
+{
+    static char text[PROTO_NAME_MAX];
+    const struct proto_str name = {memset(text, 'x', sizeof text), sizeof text};
+    struct proto_command tally = {.head.kind = PROTO_CMD_tally};
+    struct proto_cause cause = {.instance = name, .label = name, .needed = INT64_MAX};
+    (void)state;
+    tally.body.tally = (struct proto_tally){
+        .reason = name, .customer = name, .user = name, .agent = name, .session = name};
+    call.model = call.env = name;
+    call.cause = &cause;
+    call.hold = NULL;
+    tell(PROTO_EVENT_REFUSED, &tally, 0);
+    const struct usage_fact *f =
+        usage_fact_next(&(struct proto_str){notes.facts.base, (uint32_t)notes.facts.end});
+    cause = (struct proto_cause){0};
+    assert_true(f && usage_fact_cause(f, &cause));
+    assert_true(cause.needed == INT64_MAX && proto_str_eq(cause.label, name));
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -311,6 +406,9 @@ int main(void)
         TEST(F36_F40_an_org_cannot_break_the_download_of_another),
         TEST(F40_an_export_tells_that_old_calls_are_gone),
         TEST(F40_a_damaged_file_of_facts_is_a_gap),
+        TEST(F40_a_search_reads_only_the_time_of_its_id_and_finds_late_events),
+        TEST(F40_a_receipt_finds_its_call_among_those_of_its_entry),
+        TEST(F52_a_refusal_with_the_longest_names_keeps_its_figures),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

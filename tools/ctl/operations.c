@@ -291,6 +291,9 @@ static int run(void *ctx, const struct args *a)
         rv = read_message(&r, verb->op, object, &unused.body);
     if (rv == CTL_OK && verb->op->rows)
         rv = read_format(r.c, a);
+    if (verb->op->query == PROTO_QUERY_calls && !proto_uuid_none(&r.c->command_id))
+        (void)fputs("holdfastctl: --id names a command. To find a call, give its id as --call\n",
+                    stderr);
     if (rv == CTL_OK && verb->op->query == PROTO_QUERY_facts)
         rv = read_follow(r.c, a);
     if (rv == CTL_OK && !r.c->url)

@@ -191,13 +191,32 @@ int ctl_report(struct ctl *c, const struct admin_operation *op, yyjson_mut_val *
     return rv;
 }
 
+/* Above the table of a search: what its columns leave out. */
+static void tell_why(struct ctl *c, yyjson_mut_val *rows)
+{
+    yyjson_mut_val *lines = yyjson_mut_arr(c->doc);
+    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(rows);
+    for (yyjson_mut_val *row; (row = yyjson_mut_arr_iter_next(&all)) != NULL;) {
+        const char *p = yyjson_mut_get_str(yyjson_mut_obj_get(row, "why"));
+        for (size_t n; p && *p; p += n + (p[n] == '\n')) {
+            n = strcspn(p, "\n");
+            yyjson_mut_arr_add_strncpy(c->doc, lines, p, n);
+        }
+    }
+    if (yyjson_mut_arr_size(lines) > 0)
+        yyjson_mut_obj_add_val(c->doc, c->out, "why", lines);
+}
+
 void ctl_report_for_people(struct ctl *c, const struct admin_operation *op)
 {
     yyjson_mut_val *period = c->json ? NULL : yyjson_mut_obj_remove_key(c->out, "period");
     yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(c->out, op->rows));
     if (!period)
         return;
-    yyjson_mut_obj_add_val(c->doc, c->out, "period", yyjson_mut_obj_remove_key(period, "text"));
+    if (op->query == PROTO_QUERY_calls && yyjson_mut_obj_get(c->request, "call"))
+        tell_why(c, yyjson_mut_obj_get(c->out, op->rows));
+    else
+        yyjson_mut_obj_add_val(c->doc, c->out, "period", yyjson_mut_obj_remove_key(period, "text"));
     yyjson_mut_obj_add_val(c->doc, c->out, "note", yyjson_mut_obj_remove_key(period, "notice"));
     for (yyjson_mut_val *row; (row = yyjson_mut_arr_iter_next(&rows)) != NULL;) {
         yyjson_mut_val *local = yyjson_mut_obj_remove_key(row, "local_time");

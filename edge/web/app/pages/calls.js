@@ -1,52 +1,89 @@
 // SPDX-License-Identifier: Apache-2.0
-// Single calls, the newest first.
+// Single calls, the newest first, and the search for one.
 import { get } from '../api.js';
 import { capital, count, duration, exactDollars, fineDollars, money, second, zone } from '../format.js';
 import { periodOf } from '../period.js';
+import { reasonOf, refusalFacts, refusedBy } from '../refusal.js';
 import { DIMENSIONS, csvButton, filterChips, filtersOf, gapBanner, nameOf } from '../report.js';
 import { linkHere } from '../route.js';
 import { h } from '../ui/dom.js';
 import { tell } from '../ui/form.js';
-import { badge, card, empty, heading, named, pager, picker, rowActions, table } from '../ui/parts.js';
+import { badge, banner, card, empty, heading, named, pager, picker, rowActions, searchBox, table } from '../ui/parts.js';
 
 const SHOW = { '': 'All calls', settled: 'Charged', refused: 'Refused', released: 'Not charged' };
 const EVENTS = {
     settled: ['Charged', 'good'], released: ['Not charged', ''], refused: ['Refused', 'bad'],
     assumed: ['Charged without a report', 'warn'], corrected: ['Corrected', ''], adjusted: ['Credited back', ''],
 };
-// The ledger's codes that do not read as words.
-const REASONS = {
-    limit_requests: 'Too many calls', limit_tokens: 'Too many tokens', limit_parallel: 'Too many at once',
-    budget_in_flight: 'Budget is on hold', credit_in_flight: 'Balance is on hold', insufficient_credit: 'Out of money',
-};
+const PASTED_MAX = 160; // characters that surely fit into a parameter
+const ID = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|ledger_index\D{1,5}\d+|\d+:\d+:[0-9a-f]{64}/i;
 
 function remark(call) {
     if (call.reason) {
-        const code = call.reason.toLowerCase();
-        const reason = Object.hasOwn(REASONS, code) ? REASONS[code] : capital(code.replaceAll('_', ' '));
-        return reason + (call.refused > 1 ? ` (${count(call.refused)}×)` : '');
+        return reasonOf(call) + (call.refused > 1 ? ` (${count(call.refused)}×)` : '');
     }
     return call.status >= 400 ? `Error ${call.status}` : call.estimated && 'Estimated';
 }
 
-const details = (call) => tell('Call', `${second(call.time)} ${zone()}`, h('dl.facts', [
-    ['Result', [EVENTS[call.event][0], remark(call)].filter(Boolean).join(': ')],
-    ['Charged', exactDollars(call.spent_nanos)],
+const result = (call) => [EVENTS[call.event][0], remark(call)].filter(Boolean).join(': ');
+const timeOf = (call) => `${second(call.time)} ${zone()}`;
+const facts = (...pairs) => h('dl.facts', pairs.map(([title, value]) => Boolean(value) && [h('dt', title), h('dd', value)]));
+
+const factsOf = (call) => [
+    ...refusalFacts(call),
+    ['Charged', call.event !== 'refused' && exactDollars(call.spent_nanos)],
     ['Of that, fee', call.fee_nanos && exactDollars(call.fee_nanos)],
     ...Object.entries(DIMENSIONS).map(([name, title]) => [title, call[name] && nameOf(call, name)]),
     ['Tokens', call.calls && `${count(call.input_tokens)} in (${count(call.cached_tokens)} cached), ${count(call.output_tokens)} out`],
     ['Took', call.took_ms && duration(call.took_ms)],
-    ['Hold', call.hold && h('code', call.hold)],
-].map(([title, value]) => Boolean(value) && [h('dt', title), h('dd', value)])));
+    [call.event === 'refused' ? 'Request id' : 'Hold', call.hold && h('code', call.hold)],
+];
+
+const details = (call) => tell('Call', timeOf(call), facts(['Result', result(call)], ...factsOf(call)));
+
+function idBox() {
+    const box = searchBox('Find a call by its id');
+    box.placeholder = 'Find by id or receipt';
+    return box;
+}
+
+/** A whole error is too long for the API, so only its id is sent. */
+async function search(pasted) {
+    const id = (pasted.length > PASTED_MAX ? ID.exec(pasted)?.[0] ?? pasted.slice(0, PASTED_MAX) : pasted).replace(/\s+/g, ' ');
+    const calls = [];
+    let page;
+    do {
+        page = await get('calls', { call: id, after: page?.next });
+        calls.push(...page.calls);
+    } while (page.next);
+    return { calls, notice: page.notice?.split('\n').map((line) => `${capital(line)}.`).join(' ') };
+}
+
+async function found(pasted) {
+    const { calls, notice } = await search(pasted).catch((error) => {
+        if (error.status !== 400) {
+            throw error;
+        }
+        return { calls: [], notice: 'Paste the x-holdfast-hold or the receipt of an answer, or the request id of an error, or the whole error. '
+            + 'A provider’s ids, such as req_… or chatcmpl-…, are not kept.' };
+    });
+    return calls.length === 0 ? card({}, empty('No call found', notice)) : [
+        notice && banner('warn', notice),
+        calls.map((call) => card({ title: result(call), about: timeOf(call) }, h('div.list', facts(...factsOf(call))))),
+    ];
+}
 
 export async function callsPage({ org, query, can }) {
+    const head = (...actions) => heading('Calls', 'Each call and its cost. Prompts and answers are not stored.', idBox(), actions);
+    if (query.find?.trim()) {
+        return [head(h('a.button', { href: linkHere({ find: undefined }) }, 'Show all calls')), await found(query.find)];
+    }
     const period = periodOf(org);
     const filters = { ...filtersOf(query), event: query.event };
     const [{ calls, next }, chips, gaps] = await Promise.all([
         get('calls', { ...period.range, ...filters, partial: true, after: query.after }), filterChips(filtersOf(query)), gapBanner(period, { sums: false })]);
     return [
-        heading('Calls', 'Each call and its cost. Prompts and answers are not stored.',
-            picker('Show', 'event', SHOW, query.event), period.picker, can('export') && csvButton('calls', period, { ...filters, with_member: true }),
+        head(picker('Show', 'event', SHOW, query.event), period.picker, can('export') && csvButton('calls', period, { ...filters, with_member: true }),
             h('a.button', { href: linkHere({ frozen: query.frozen ? undefined : 'yes' }) }, query.frozen ? 'Show new calls' : 'Freeze the list')),
         gaps,
         h('div.actions', chips),
@@ -55,7 +92,7 @@ export async function callsPage({ org, query, can }) {
             ['Key', (call) => named(nameOf(call, 'key'), call.email || call.team)],
             ['Customer', (call) => call.customer || null],
             ['Model', (call) => call.model || null],
-            ['Result', (call) => [badge(...EVENTS[call.event]), h('div.note', remark(call))]],
+            ['Result', (call) => [badge(...EVENTS[call.event]), h(call.reason ? 'div.note.failure' : 'div.note', remark(call), call.refusal && h('div', refusedBy(call)))]],
             ['Tokens', (call) => count(call.input_tokens + call.output_tokens), 'number'],
             ['Cost', (call) => money(call.spent_nanos, fineDollars), 'number'],
             ['Actions', (call) => rowActions(second(call.time), { Details: () => details(call) }), 'buttons'],

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+// Why a call was refused, from the members `reason`, `refusal` and `why` of its row.
+import { capital, count, exactDollars, minute, plural, whose, zone } from './format.js';
+import { link } from './route.js';
+import { h } from './ui/dom.js';
+
+/** @typedef {Record<string, any>} Row A row of `calls`, or its `refusal`. */
+
+// The ledger's codes that do not read as words.
+const REASONS = new Map(Object.entries({
+    limit_requests: 'Too many calls', limit_tokens: 'Too many tokens', limit_parallel: 'Too many at once',
+    budget_exceeded: 'Too little budget left', request_exceeds_budget: 'Call is larger than the budget', budget_in_flight: 'Budget is on hold',
+    credit_in_flight: 'Balance is on hold', insufficient_credit: 'Out of money',
+    model_not_allowed: 'Key may not use this model', paused: 'Organisation is paused',
+}));
+
+/** @param {Row} call */
+export const reasonOf = ({ reason }) => REASONS.get(reason) ?? capital(reason.replaceAll('_', ' '));
+
+/** "Team research". @param {Row} call */
+function owner({ refusal: { scope, name, subject, shared }, email }) {
+    const unnamed = shared ? 'names that are new, together' : subject ? `#${subject}` : '(name not kept)';
+    return whose({ scope, name: name || unnamed, email: scope === 'member' && email });
+}
+
+/** @param {Row} refusal */
+const budgetName = ({ label, budget }) => (label ? `“${label}”` : `#${budget}`);
+/** @param {Row} refusal */
+const windowOf = ({ window }) => (window === 'absolute' ? 'in total' : window);
+/** @param {Row} call @param {number} n */
+const counted = ({ reason }, n) => plural(n, ['limit_tokens', 'request_exceeds_limit'].includes(reason) ? 'token' : 'call');
+/** @param {Row} call */
+const rateOf = (call) => `${counted(call, call.refusal.rate_limit)} ${call.reason === 'limit_parallel' ? 'at once' : 'a minute'}`;
+/** @type {(page: string, text: string) => HTMLElement} */
+const to = (page, text) => h('a', { href: link(page) }, text);
+
+/** @param {Row} refusal */
+const heldAndNeeded = (refusal) => [
+    ['On hold', exactDollars(refusal.held_nanos)],
+    ['Of that, unconfirmed', refusal.unconfirmed_nanos && exactDollars(refusal.unconfirmed_nanos)],
+    [refusal.kind === 'credit' ? 'Free to spend' : 'Left', exactDollars(refusal.left_nanos)],
+    ['Left of the credit line', refusal.credit_left_nanos && exactDollars(refusal.credit_left_nanos)],
+    ['The call needed', `up to ${exactDollars(refusal.needed_nanos)}`],
+];
+
+/** @type {Record<string, { line: (call: Row, refusal: Row) => string, facts: (call: Row, refusal: Row) => unknown[][] }>} */
+const KINDS = {
+    budget: {
+        line: (call, refusal) => `${owner(call)}, ${windowOf(refusal)} ${budgetName(refusal)}`,
+        facts: (call, refusal) => [
+            ['Budget', to('budgets', budgetName(refusal))],
+            ['For', owner(call) + (refusal.some_models ? ', only some models' : '')],
+            ['Window', capital(windowOf(refusal)) + (refusal.reset ? `, until ${minute(refusal.reset)} ${zone()}` : '')],
+            ['Limit', exactDollars(refusal.limit_nanos)],
+            ['Spent', exactDollars(refusal.spent_nanos)],
+            ...heldAndNeeded(refusal),
+        ],
+    },
+    limit: {
+        line: (call) => `${owner(call)}, ${rateOf(call)}`,
+        facts: (call, refusal) => [
+            ['Rate limit', refusal.budget ? to('budgets', `${rateOf(call)}, above the soft limit of budget #${refusal.budget}`) : to('limits', rateOf(call))],
+            ['For', owner(call)],
+            ['Left', counted(call, refusal.rate_left)],
+            ['The call needed', counted(call, refusal.rate_needed)],
+        ],
+    },
+    credit: {
+        line: (call, refusal) => `${exactDollars(refusal.left_nanos + refusal.credit_left_nanos)} was free to spend`,
+        facts: (call, refusal) => heldAndNeeded(refusal),
+    },
+    guardrail: {
+        line: (call, refusal) => `“${refusal.guardrail}”, detector ${refusal.detector}`,
+        facts: (call, refusal) => [['Guardrail', to('guardrails', `“${refusal.guardrail}”`)], ['Detector', refusal.detector]],
+    },
+};
+
+/** Which budget, limit or rule it was, in a few words. @param {Row} call */
+export const refusedBy = (call) => KINDS[call.refusal?.kind]?.line(call, call.refusal);
+
+/** Pairs of title and value; a value may be empty. @param {Row} call */
+export function refusalFacts(call) {
+    const kind = KINDS[call.refusal?.kind];
+    return kind
+        ? [...kind.facts(call, call.refusal), ['Counted together', call.refused > 1 && `${count(call.refused)} such calls within a second. The figures are those of the first.`]]
+        : [['Why', call.why]];
+}
