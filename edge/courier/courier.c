@@ -10,6 +10,7 @@
  * channels take turns, and what is sent was read just before.
  *
  * Each invitation is a parcel of its own, in a third lane. So a thousand of them delay no alert.
+ * An owner who is mailed about a payment counts as a channel.
  */
 #include "edge/courier/courier.h"
 
@@ -253,7 +254,7 @@ static void begin_delivery(struct courier *c, struct parcel *p)
 
 /* ---- what is due ---- */
 
-/* The parcel of the channel or invitation, or a new one. NULL: there is no room. */
+/* The parcel of the channel, owner or invitation, or a new one. NULL: there is no room. */
 static struct parcel *parcel_of(struct courier *c, const struct proto_item_row *r)
 {
     const bool is_mail = r->channel_kind == PROTO_CHANNEL_email;
@@ -261,7 +262,7 @@ static struct parcel *parcel_of(struct courier *c, const struct proto_item_row *
     TAILQ_FOREACH(p, &c->parcels, all)
     {
         /* A channel may be replaced by one of another kind. */
-        if (p->channel == r->channel && p->invite == r->invite && proto_uuid_eq(&p->org, &r->org))
+        if (parcel_is_for(p, r))
             return p->is_mail == is_mail ? p : NULL;
     }
     p = parcel_new(r);
@@ -312,7 +313,8 @@ static void end_read(void *arg)
 static void begin_read(struct courier *c)
 {
     c->due = reading_of(c, PROTO_QUERY_outbox);
-    c->due.query.of = ledger_client_level(c->ledger) >= PROTO_LEVEL_PEOPLE;
+    const uint32_t level = ledger_client_level(c->ledger); /* it brings invitations, then owners */
+    c->due.query.of = (level >= PROTO_LEVEL_PEOPLE) + (level >= PROTO_LEVEL_BILLING);
     c->due.on_row = take;
     c->due.on_end = end_read;
     c->due.arg = c;

@@ -36,7 +36,7 @@ bool gather_holds_back(const struct gather *g, const struct proto_item_row *r, u
 bool gather_backlog(void *parcel, const struct proto_item_row *r)
 {
     struct parcel *p = parcel;
-    if (r->channel != p->channel || r->dead || !gather_is_old(r) || parcel_has(p, r->item))
+    if (!parcel_is_for(p, r) || r->dead || !gather_is_old(r) || parcel_has(p, r->item))
         return true;
     return parcel_add(p, r, false) == 0 && p->n < PARCEL_ITEMS_MAX;
 }

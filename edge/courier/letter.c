@@ -203,6 +203,67 @@ static void write_forecast(struct letter_note *n, const struct proto_item_row *r
         letter_fact(n, "Renews", "%s", letter_time(r->reset_us, when));
 }
 
+/* ---- payments ---- */
+
+static void write_payment_failed(struct letter_note *n, const struct proto_item_row *r)
+{
+    char amount[MONEY_TEXT], when[LETTER_TIME];
+    const bool again = r->reset_us > 0;
+    snprintf(n->title, sizeof n->title, "%.*s: a top-up of %s %s", (int)letter_org(r).n,
+             letter_org(r).p, dollars(r->spent, amount), again ? "was declined" : "has failed");
+    say(n, "Nothing was added to the balance. When it is used up, all calls are refused.");
+    say(n, again ? "An owner can change the card, or top up by hand, on the page Billing."
+                 : "This payment is not tried again. If it was automatic, auto-topup has stopped. "
+                   "An owner can top up on the page Billing; that also starts auto-topup again.");
+    if (r->label.n > 0)
+        letter_fact(n, "Reason", "%.*s", (int)r->label.n, r->label.p);
+    if (again)
+        letter_fact(n, "Next try", "%s", letter_time(r->reset_us, when));
+    letter_fact(n, "Payment", "#%u", (unsigned)r->subject);
+}
+
+static void write_topup_capped(struct letter_note *n, const struct proto_item_row *r)
+{
+    char amount[MONEY_TEXT], cap[MONEY_TEXT], when[LETTER_TIME];
+    snprintf(n->title, sizeof n->title, "%.*s: auto-topup has reached its monthly cap of %s",
+             (int)letter_org(r).n, letter_org(r).p, dollars(r->limit, cap));
+    say(n,
+        "The balance is low, but another top-up would pass the cap. When the balance is used up, "
+        "all calls are refused. An owner can raise the cap, or top up by hand, on the page "
+        "Billing.");
+    letter_fact(n, "Topped up", "%s of %s", dollars(r->spent, amount), cap);
+    letter_fact(n, "Goes on", "%s", letter_time(r->reset_us, when));
+}
+
+static void write_taken_back(struct letter_note *n, const struct proto_item_row *r)
+{
+    char amount[MONEY_TEXT], paid[MONEY_TEXT];
+    snprintf(n->title, sizeof n->title, "%.*s: %s of a payment was taken back",
+             (int)letter_org(r).n, letter_org(r).p, dollars(r->spent, amount));
+    say(n,
+        "The payment was refunded, or the card's holder has disputed it. So this money no longer "
+        "counts in the balance. If auto-topup was on, it has stopped until an owner sets it again "
+        "on the page Billing. A plan that this payment bought has ended.");
+    letter_fact(n, "Taken back", "%s of %s", amount, dollars(r->limit, paid));
+    letter_fact(n, "Payment", "#%u", (unsigned)r->subject);
+}
+
+bool letter_is_about_payment(const struct proto_item_row *r)
+{
+    return r->kind >= PROTO_ALERT_payment_failed && r->kind <= PROTO_ALERT_taken_back;
+}
+
+void letter_link_billing(struct letter *l, const struct proto_item_row *rows, unsigned n,
+                         const char *web_url)
+{
+    for (unsigned i = 0; i < n && web_url[0] != '\0'; i++) {
+        if (!letter_is_about_payment(&rows[i]))
+            continue;
+        l->button = "Open Billing";
+        snprintf(l->link, sizeof l->link, "%s/#/billing", web_url);
+    }
+}
+
 /* ---- the others ---- */
 
 static void write_low_balance(struct letter_note *n, const struct proto_item_row *r)
@@ -247,6 +308,12 @@ void letter_note_write(struct letter_note *n, const struct proto_item_row *r, co
         write_forecast(n, r);
     else if (r->kind == PROTO_ALERT_low_balance)
         write_low_balance(n, r);
+    else if (r->kind == PROTO_ALERT_payment_failed)
+        write_payment_failed(n, r);
+    else if (r->kind == PROTO_ALERT_topup_capped)
+        write_topup_capped(n, r);
+    else if (r->kind == PROTO_ALERT_taken_back)
+        write_taken_back(n, r);
     else if (r->kind == PROTO_ALERT_confirm)
         write_confirm(n, r, code != NULL ? code : "");
     else
@@ -310,8 +377,9 @@ void letter_write(struct letter *l, const struct proto_item_row *rows, unsigned 
             l->left_out++;
     }
     if (rows[0].kind != PROTO_ALERT_confirm)
-        snprintf(l->sender, sizeof l->sender, "Sent by Holdfast for %.*s.", (int)letter_org(rows).n,
-                 letter_org(rows).p);
+        snprintf(l->sender, sizeof l->sender, "Sent by Holdfast for %.*s.%s",
+                 (int)letter_org(rows).n, letter_org(rows).p,
+                 rows[0].owner != 0 ? " You get it because you are an owner." : "");
     if (l->n > 1)
         write_head(l, rows, n, l->n + l->left_out);
     else

@@ -33,7 +33,7 @@ struct letter {
     char title[LETTER_LINE];
     char intro[LETTER_LINE];  /* "": none */
     char sender[LETTER_LINE]; /* who sends it, and why */
-    const char *button;       /* only in mails: what the link does; NULL: there is no link */
+    const char *button;       /* what the link does; NULL: there is no link */
     char link[LETTER_LINE];
     struct letter_note note[LETTER_NOTES];
     unsigned n, left_out;
@@ -59,6 +59,10 @@ static inline struct proto_str letter_org(const struct proto_item_row *r)
 /* Of n > 0 rows for one channel, the oldest first. Of alerts about the same money only the last is told. code: of a row that asks to confirm an address; otherwise NULL. */
 void letter_write(struct letter *l, const struct proto_item_row *rows, unsigned n,
                   const char *code);
+bool letter_is_about_payment(const struct proto_item_row *r);
+/* Gives a letter about payments its link to the page Billing. web_url "": it is not known. */
+void letter_link_billing(struct letter *l, const struct proto_item_row *rows, unsigned n,
+                         const char *web_url);
 /* One alert alone. */
 void letter_note_write(struct letter_note *n, const struct proto_item_row *r, const char *code);
 

@@ -23,6 +23,7 @@ struct parcel *parcel_new(const struct proto_item_row *first)
     if (p != NULL) {
         p->org = first->org;
         p->channel = first->channel;
+        p->owner = first->owner;
         p->invite = first->invite;
         p->is_mail = first->channel_kind == PROTO_CHANNEL_email;
     }
@@ -76,6 +77,12 @@ int parcel_add(struct parcel *p, const struct proto_item_row *r, bool due)
     p->rows[at] = row;
     p->items[at] = (struct parcel_item){copy, due};
     return 0;
+}
+
+bool parcel_is_for(const struct parcel *p, const struct proto_item_row *r)
+{
+    return p->channel == r->channel && p->owner == r->owner && p->invite == r->invite &&
+           proto_uuid_eq(&p->org, &r->org);
 }
 
 bool parcel_has(const struct parcel *p, uint32_t item)
@@ -236,6 +243,7 @@ static int send_letter(struct parcel *p)
         invitation_write(l, p->rows, &p->sender->secrets.vault, p->sender->config->url);
     else
         letter_write(l, p->rows, p->n, code);
+    letter_link_billing(l, p->rows, p->n, p->sender->config->url);
     if (p->is_mail) {
         rc = mail(p, l, id);
     } else {
@@ -270,6 +278,8 @@ void parcel_send(struct parcel *p, const struct parcel_sender *sender,
     name_members(p);
     if (p->invite != 0 && sealed(p).n == 0) {
         end(p, (struct verdict){PROTO_OUTCOME_DEAD, "the invitation ended before it was mailed"});
+    } else if (p->owner != 0 && sealed(p).n == 0) {
+        end(p, (struct verdict){PROTO_OUTCOME_DEAD, "the receiver is no owner any more"});
     } else if (!vault_open(&sender->secrets.vault, sealed(p), p->address)) {
         end(p, verdict_failed("the courier's vault.key does not open the address"));
     } else if (p->is_mail && sender->config->smtp == NULL) {

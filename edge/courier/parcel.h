@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * One message for one channel, or the mail of one invitation: the items that it tells, its delivery, and how that ended. The
+ * One message for one channel or owner, or the mail of one invitation: the items that it tells, its delivery, and how that ended. The
  * courier owns it. Everything runs on the thread of the fetcher's loop.
  */
 #ifndef HOLDFAST_EDGE_COURIER_PARCEL_H
@@ -39,7 +39,7 @@ struct parcel {
     TAILQ_ENTRY(parcel) all;
     struct courier *courier;
     struct proto_uuid org;
-    uint32_t channel, invite; /* one of them is 0 */
+    uint32_t channel, owner, invite; /* all but one are 0 */
     bool is_mail;
     enum parcel_state state;
     unsigned n, room;
@@ -63,6 +63,7 @@ struct parcel *parcel_new(const struct proto_item_row *first);
 /* Copies the row. 0, -ENOBUFS (it is full), -ENOMEM. */
 __attribute__((warn_unused_result)) int parcel_add(struct parcel *p, const struct proto_item_row *r,
                                                    bool due);
+bool parcel_is_for(const struct parcel *p, const struct proto_item_row *r); /* its receiver */
 bool parcel_has(const struct parcel *p, uint32_t item);
 void parcel_empty(struct parcel *p);
 /* Starts the delivery. `done` is called once, from the loop or before this returns: the verdict is

@@ -63,6 +63,16 @@ static void add_facts(yyjson_mut_doc *d, yyjson_mut_val *blocks, const struct le
     }
 }
 
+/* The link is the operator's own text. A button would need an app that answers Slack. */
+static void add_link(yyjson_mut_doc *d, yyjson_mut_val *blocks, const struct letter *l)
+{
+    char link[2 * LETTER_LINE];
+    snprintf(link, sizeof link, "<%s|%s>", l->link, l->button);
+    yyjson_mut_val *text = yyjson_mut_obj_add_obj(d, block(d, blocks, "section"), "text");
+    yyjson_mut_obj_add_str(d, text, "type", "mrkdwn");
+    yyjson_mut_obj_add_strcpy(d, text, "text", link);
+}
+
 char *format_slack(const struct letter *l)
 {
     char more[64];
@@ -84,6 +94,8 @@ char *format_slack(const struct letter *l)
         snprintf(more, sizeof more, "And %u more.", l->left_out);
         add_text(d, blocks, "section", more);
     }
+    if (l->button != NULL)
+        add_link(d, blocks, l);
     if (l->sender[0] != '\0')
         yyjson_mut_arr_append(yyjson_mut_obj_add_arr(d, block(d, blocks, "context"), "elements"),
                               plain(d, l->sender, TEXT_MAX));

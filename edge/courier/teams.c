@@ -60,6 +60,12 @@ static yyjson_mut_val *card(yyjson_mut_doc *d, const struct letter *l)
     }
     if (l->sender[0] != '\0')
         add_run(d, add_line(d, body, "Medium"), l->sender, PLAIN);
+    if (l->button != NULL) {
+        yyjson_mut_val *action = yyjson_mut_arr_add_obj(d, yyjson_mut_obj_add_arr(d, c, "actions"));
+        yyjson_mut_obj_add_str(d, action, "type", "Action.OpenUrl");
+        yyjson_mut_obj_add_str(d, action, "title", l->button);
+        yyjson_mut_obj_add_strcpy(d, action, "url", l->link);
+    }
     return c;
 }
 

@@ -49,6 +49,24 @@ static void add_budget(yyjson_mut_doc *d, yyjson_mut_val *o, const struct proto_
         add_time(d, o, "resets", r->reset_us);
 }
 
+static void add_payment(yyjson_mut_doc *d, yyjson_mut_val *o, const struct proto_item_row *r)
+{
+    yyjson_mut_obj_add_uint(d, o, "payment", r->subject);
+    if (r->kind == PROTO_ALERT_payment_failed) {
+        add_money(d, o, "amount", r->spent);
+        add_view(d, o, "reason", r->label);
+        if (r->reset_us > 0)
+            add_time(d, o, "retry_at", r->reset_us);
+    } else if (r->kind == PROTO_ALERT_topup_capped) {
+        add_money(d, o, "topped_up", r->spent);
+        add_money(d, o, "cap", r->limit);
+        add_time(d, o, "resets", r->reset_us);
+    } else {
+        add_money(d, o, "amount", r->limit);
+        add_money(d, o, "taken_back", r->spent);
+    }
+}
+
 static void add_alert(yyjson_mut_doc *d, yyjson_mut_val *list, const struct proto_item_row *r,
                       const char *cluster)
 {
@@ -71,6 +89,8 @@ static void add_alert(yyjson_mut_doc *d, yyjson_mut_val *list, const struct prot
         add_money(d, o, "forecast", r->forecast);
         add_time(d, o, "runs_out", r->runs_out_us);
     }
+    if (letter_is_about_payment(r))
+        add_payment(d, o, r);
     if (r->kind == PROTO_ALERT_low_balance) {
         add_money(d, o, "balance", r->spent);
         add_money(d, o, "below", r->limit);

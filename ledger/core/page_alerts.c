@@ -105,9 +105,11 @@ static bool to_owner(struct page *p, const struct core_outbox_item *item, struct
 {
     v->owner = item->channel;
     v->channel_kind = PROTO_CHANNEL_email;
+    if (p->q->kind != PROTO_QUERY_outbox)
+        return true;
     if (!core_job_of(item)->ends(p->m, &v->org, item))
         v->sealed = core_user_address(p->m, &v->org, item->channel);
-    return p->q->kind == PROTO_QUERY_outbox && p->q->of >= 2;
+    return p->q->of >= 2;
 }
 
 static bool item_row(struct page *p, const struct core_outbox_ref *i)

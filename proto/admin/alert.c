@@ -21,6 +21,7 @@ static const struct admin_field row[] = {
     ADMIN(alert_row, "email", address, SEALED, NULL), /* of a member whose budget it is */
     ADMIN_SPARSE(alert_row, forecast, MONEY),
     ADMIN(alert_row, "runs_out", runs_out_us, TIME, NULL, .sparse = true),
+    ADMIN_DETAIL(alert_row, subject, NUMBER),
     {0}};
 
 static const struct admin_operation operations[] = {
@@ -28,7 +29,11 @@ static const struct admin_operation operations[] = {
      .row = row, .rows = "alerts",
      .notes =
          "Each was sent to the receivers that 'channel list' shows. For a low balance, 'spent' is "
-         "what was left, and 'limit' the line that it fell below."},
+         "what was left, and 'limit' the line that it fell below. "
+         "For payment_failed, 'spent' is the amount, 'label' the reason, and 'resets' the next "
+         "try. "
+         "For topup_capped, 'spent' is what was topped up, and 'limit' the cap. For taken_back, "
+         "'spent' is what was taken, and 'limit' the payment. 'subject' is the payment's number."},
     {0}};
 
 const struct admin_noun admin_alert = {"alert", "Shows what people were told about spending.",

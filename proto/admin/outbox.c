@@ -17,6 +17,7 @@ static const struct admin_field row[] = {
     ADMIN_COLUMN(item_row, attempts, NUMBER),
     ADMIN(item_row, "next_attempt", due_us, TIME, NULL),
     ADMIN(item_row, "why", note, TEXT, NULL),
+    ADMIN_SPARSE(item_row, owner, NUMBER), /* a number of `member list` */
     {0}};
 
 struct proto_item_row admin_outbox_shown(struct proto_item_row i)
@@ -24,6 +25,8 @@ struct proto_item_row admin_outbox_shown(struct proto_item_row i)
     i.name = proto_str_of(i.dead ? "dead" : i.attempts > 0 ? "failed" : "waiting");
     if (i.channel_label.n > 0)
         i.hint = i.channel_label;
+    if (i.owner != 0)
+        i.hint = proto_str_of("an owner");
     if (i.dead)
         i.due_us = 0;
     else if (i.attempts == 0)

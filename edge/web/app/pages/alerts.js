@@ -2,6 +2,7 @@
 // Alerts about spending, and who receives them.
 import { get, post } from '../api.js';
 import { dollars, minute, money, whose, zone } from '../format.js';
+import { link } from '../route.js';
 import { ask, choiceField, moneyField, onlyIf, reasonField, secretBox, sideBySide, tell, textField, toast } from '../ui/form.js';
 import { h } from '../ui/dom.js';
 import { doneWithNotice, secondName, sentences } from '../ui/names.js';
@@ -82,20 +83,44 @@ function budgetEvent({ refused, percent, forecast_nanos: forecast }) {
     return badge(percent ? `${percent}% spent` : 'Soft limit reached', percent >= 100 ? 'bad' : 'warn');
 }
 
-const describe = (alert) => (['budget', 'forecast'].includes(alert.kind) ? {
+const ofBudget = (alert) => ({
     about: named(budgetName(alert), alert.label && whose(alert)),
     event: budgetEvent(alert),
     amount: [money(alert.spent_nanos), alert.limit && [' of ', money(alert.limit_nanos), ` ${PER[alert.window]}`]],
-} : {
-    about: named('Balance'),
-    event: badge(`Below ${dollars(alert.limit_nanos)}`, 'bad'),
-    amount: [money(alert.spent_nanos), ' left'],
 });
+const toBilling = (text) => named(h('a', { href: link('billing') }, text));
+const withNote = (event, note) => h('div', event, note && h('div.note.failure', note));
+
+/** The cells of an alert, by its kind. */
+const DESCRIBE = {
+    budget: ofBudget,
+    forecast: ofBudget,
+    low_balance: (alert) => ({
+        about: named('Balance'),
+        event: badge(`Below ${dollars(alert.limit_nanos)}`, 'bad'),
+        amount: [money(alert.spent_nanos), ' left'],
+    }),
+    payment_failed: ({ subject, label, resets, spent_nanos: amount }) => ({
+        about: toBilling(`Payment #${subject}`),
+        event: withNote(resets ? badge('Declined', 'warn') : badge('Failed', 'bad'), [label, resets && `Next try: ${minute(resets)}`].filter(Boolean).join(' ')),
+        amount: [money(amount), ' not paid'],
+    }),
+    topup_capped: (alert) => ({
+        about: toBilling('Auto-topup'),
+        event: withNote(badge('Cap reached', 'bad'), `Goes on: ${minute(alert.resets)}`),
+        amount: [money(alert.spent_nanos), ' of ', money(alert.limit_nanos), ' a month'],
+    }),
+    taken_back: (alert) => ({
+        about: toBilling(`Payment #${alert.subject}`),
+        event: badge('Refunded or disputed', 'bad'),
+        amount: [money(alert.spent_nanos), ' of ', money(alert.limit_nanos), ' taken back'],
+    }),
+};
 
 export async function alertsPage({ org, query, mayChange }) {
     const [{ alerts, next }, recipients] = await Promise.all([get('alert/list', { after: query.after }), get('channel/list')]);
-    const rows = alerts.filter(({ kind }) => ['budget', 'forecast', 'low_balance'].includes(kind))
-        .map((alert) => ({ time: alert.time, ...describe(alert) }));
+    const rows = alerts.filter(({ kind }) => Object.hasOwn(DESCRIBE, kind))
+        .map((alert) => ({ time: alert.time, ...DESCRIBE[alert.kind](alert) }));
     const low = org.low_balance_nanos > 0 ? `, and when the balance falls below ${dollars(org.low_balance_nanos)}` : '';
     return [
         heading('Alerts', `Sent when a budget fills up${low}.`,
