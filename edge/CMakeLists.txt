@@ -21,7 +21,7 @@ add_library(holdfast_edge STATIC
     exchange/answer.c exchange/candidates.c exchange/charge.c exchange/checker.c exchange/estimate.c
     exchange/exchange.c exchange/forward.c exchange/grow.c exchange/guard.c exchange/head.c
     exchange/held.c exchange/kept.c exchange/learn.c exchange/limits.c exchange/linger.c exchange/moderate.c
-    exchange/note.c exchange/overrun.c exchange/pace.c exchange/permit.c exchange/plan.c
+    exchange/note.c exchange/overrun.c exchange/pace.c exchange/permit.c exchange/plan.c exchange/topup.c
     exchange/price.c exchange/question.c exchange/relay.c exchange/report.c exchange/reserve.c
     exchange/retry.c exchange/review.c exchange/room.c exchange/settle.c exchange/stored.c
     exchange/translate.c exchange/withhold.c

@@ -7,6 +7,7 @@
 #define HOLDFAST_EDGE_DIALECT_ERROR_H
 
 #include "edge/base/ceiling.h"
+#include "proto/billing.h"
 #include "proto/cause.h"
 #include "proto/client/client.h"
 #include "proto/result.h"
@@ -15,6 +16,8 @@ enum {
     EDGE_ERROR_MESSAGE = 640, /* with the NUL; a longer message is cut */
     EDGE_ERROR_BODY = 6144,   /* bytes that hold every error in every shape */
 };
+
+#define EDGE_BILLING_PAGE "/#/billing" /* behind the URL of the dashboard */
 
 struct edge_error {
     int status;
@@ -31,6 +34,11 @@ struct edge_error {
         budget;                 /* the budget that refused; its views point to instance and label */
     struct proto_limited limit; /* on calls or tokens; its view points to instance */
     int64_t needed_nanos;       /* of a call that the balance does not cover */
+    struct {
+        const char *state; /* NULL: nothing is said of auto-topup */
+        const char *web_url;
+        int64_t retry_us; /* 0: the card is not tried again */
+    } topup;
     struct proto_repeated repeat; /* the earlier call with the same Idempotency-Key */
     char instance[PROTO_NAME_MAX + 1], label[PROTO_NAME_MAX + 1];
     struct proto_cause cause; /* for reports. Its texts are instance and label, not its views */
@@ -54,6 +62,10 @@ void edge_error_of_http(struct edge_error *e, int status, const char *reason);
  * and what to do (refusal.c). */
 void edge_error_of_result(struct edge_error *e, const struct proto_result *result, uint64_t index);
 void edge_error_of_code(struct edge_error *e, unsigned code);
+/* Adds to a refusal for lack of credit how auto-topup stands, unless it is off or has nothing to do.
+ * web_url: of the dashboard, or ""; it must outlive e. */
+void edge_error_add_topup(struct edge_error *e, const struct proto_topup_row *row,
+                          const char *web_url, int64_t now_us);
 /* Some clients know a budget's end by 429, the code NM_BUDGET_HARD_LIMIT and a few figures (F17).
  * Changes a refusal by a budget, unless waiting for other calls helps. agent must outlive e.
  * exact: every shape has that code as its `type`. */

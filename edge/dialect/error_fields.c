@@ -5,6 +5,8 @@
 
 #include "proto/budget.h"
 
+#include <stdio.h>
+
 static void put_name(struct proto_text *t, const char *name)
 {
     proto_text_put(t, ",\"");
@@ -32,15 +34,15 @@ static void put_money(struct proto_text *t, const char *name, int64_t nanos)
     proto_text_int(t, nanos);
 }
 
-static void put_reset(struct proto_text *t, int64_t reset_us)
+static void put_time(struct proto_text *t, const char *name, int64_t us)
 {
-    put_name(t, "reset_at");
-    if (reset_us == 0) {
+    put_name(t, name);
+    if (us == 0) {
         proto_text_put(t, "null");
         return;
     }
     proto_text_put(t, "\"");
-    proto_text_time(t, reset_us);
+    proto_text_time(t, us);
     proto_text_put(t, "\"");
 }
 
@@ -61,7 +63,7 @@ static void put_budget(struct proto_text *t, const struct edge_error *e)
     put_money(t, "limit", r->limit);
     put_money(t, "left", edge_error_left(e));
     put_money(t, "needed", r->needed);
-    put_reset(t, r->reset_us);
+    put_time(t, "reset_at", r->reset_us);
 }
 
 static void put_number(struct proto_text *t, const char *name, int64_t nanos)
@@ -77,7 +79,7 @@ static void put_nm(struct proto_text *t, const struct edge_error *e)
     put_number(t, "spent", r->spent);
     put_number(t, "limit", r->limit);
     edge_error_put_text(t, "period", proto_window_name(r->window));
-    put_reset(t, r->reset_us);
+    put_time(t, "reset_at", r->reset_us);
 }
 
 /* On calls or tokens. */
@@ -92,6 +94,19 @@ static void put_limit(struct proto_text *t, const struct edge_error *e)
     proto_text_uint(t, l->left);
     put_name(t, "needed");
     proto_text_uint(t, l->needed);
+}
+
+static void put_topup(struct proto_text *t, const struct edge_error *e)
+{
+    char url[EDGE_ERROR_MESSAGE] = "";
+    if (e->topup.web_url[0] != '\0')
+        (void)snprintf(url, sizeof url, "%s" EDGE_BILLING_PAGE, e->topup.web_url);
+    put_name(t, "topup");
+    proto_text_put(t, "{\"state\":");
+    proto_text_json(t, proto_str_of(e->topup.state));
+    put_time(t, "retry_at", e->topup.retry_us);
+    edge_error_put_text(t, "url", url);
+    proto_text_put(t, "}");
 }
 
 /* The call that was made before with the same Idempotency-Key. */
@@ -119,6 +134,8 @@ void edge_error_put_fields(struct proto_text *t, const struct edge_error *e)
         put_limit(t, e);
     if (e->has_credit)
         put_money(t, "needed", e->needed_nanos);
+    if (e->topup.state != NULL)
+        put_topup(t, e);
     if (e->has_repeat)
         put_repeat(t, &e->repeat);
     if (e->ledger_index != 0) {

@@ -8,7 +8,10 @@
 
 #include <stdio.h>
 
-enum { RETRY_AFTER_MAX_S = 60 }; /* some coding agents sleep for as long as they are told */
+enum {
+    RETRY_AFTER_MAX_S = 60, /* some coding agents sleep for as long as they are told */
+    PAYMENT_S = 5,          /* from a payment that is due to its credit, usually */
+};
 
 /* Copies a name of the ledger's answer, which ends before the error does, and lets *s view the
  * copy. */
@@ -167,11 +170,13 @@ void edge_error_as_nm(struct edge_error *e, const char *agent, bool exact)
 
 /* ---- credit ---- */
 
+static const char pay_in[] = "Lower max_tokens, or ask an administrator to top up.";
+
 /* Whoever has a key may read this, so it does not tell the organisation's balance. */
 static void refuse_credit(struct edge_error *e, unsigned code, const struct proto_short_of *s)
 {
     const char *why = "The organisation's balance does not cover this call";
-    const char *remedy = "Lower max_tokens, or ask an administrator to top up.";
+    const char *remedy = pay_in;
     if (code == PROTO_CREDIT_IN_FLIGHT) {
         why = "Calls under way hold the rest of the organisation's balance";
         remedy = "Try again shortly.";
@@ -186,6 +191,61 @@ static void refuse_credit(struct edge_error *e, unsigned code, const struct prot
     put_needed(&t, ". This call can cost up to ", s->needed);
     proto_text_put(&t, ". ");
     proto_text_put(&t, remedy);
+}
+
+/* The SDKs wait so long, and then repeat the call. So a payment that works fails no call. */
+static void wait_for_payment(struct edge_error *e, struct proto_text *t, int64_t wait_us)
+{
+    const int64_t wait_s = (wait_us > 0 ? wait_us / 1000000 : 0) + PAYMENT_S;
+    if (!e->retry) /* else running calls may give money back even sooner */
+        e->retry_after_s = wait_s < RETRY_AFTER_MAX_S ? (unsigned)wait_s : RETRY_AFTER_MAX_S;
+    e->retry = true;
+    e->no_retry = false;
+    proto_text_put(t, " An automatic top-up is under way. Try again in ");
+    proto_text_uint(t, e->retry_after_s);
+    proto_text_put(t, " s.");
+}
+
+/* Whoever has a key may read this, so it tells nothing of the card, the amounts or a dispute. */
+static void ask_for_payment(const struct edge_error *e, struct proto_text *t, unsigned state)
+{
+    proto_text_put(t, state == PROTO_TOPUP_capped     ? " Auto-topup has reached its monthly cap"
+                      : state == PROTO_TOPUP_retrying ? " The automatic top-up has failed"
+                                                      : " Auto-topup has stopped");
+    if (e->topup.retry_us != 0) {
+        proto_text_put(t, state == PROTO_TOPUP_capped ? ", and goes on at "
+                                                      : ", and is tried again at ");
+        put_minute(t, e->topup.retry_us);
+    }
+    proto_text_put(t, state == PROTO_TOPUP_capped ? ". Ask an owner to raise the cap or to top up"
+                                                  : ". Ask an owner to top up");
+    proto_text_put(t, e->topup.web_url[0] != '\0' ? ": " : " on the dashboard's page Billing.");
+    proto_text_put(t, e->topup.web_url);
+    proto_text_put(t, e->topup.web_url[0] != '\0' ? EDGE_BILLING_PAGE : "");
+}
+
+void edge_error_add_topup(struct edge_error *e, const struct proto_topup_row *row,
+                          const char *web_url, int64_t now_us)
+{
+    static const char *const told[] = {[PROTO_TOPUP_failed] = "failed",
+                                       [PROTO_TOPUP_halted] = "failed",
+                                       [PROTO_TOPUP_retrying] = "failed",
+                                       [PROTO_TOPUP_pending] = "pending",
+                                       [PROTO_TOPUP_capped] = "capped"};
+    if (row->state >= sizeof told / sizeof *told || told[row->state] == NULL)
+        return;
+    e->topup.state = told[row->state];
+    e->topup.retry_us = row->retry_us;
+    e->topup.web_url = web_url;
+    char *usual = strstr(e->message, pay_in);
+    if (usual != NULL) /* with the blank before it */
+        memmove(usual - 1, usual + strlen(pay_in), strlen(usual + strlen(pay_in)) + 1);
+    const size_t n = strlen(e->message);
+    struct proto_text t = proto_text_over(e->message + n, sizeof e->message - n);
+    if (row->state == PROTO_TOPUP_pending)
+        wait_for_payment(e, &t, row->retry_us - now_us);
+    else
+        ask_for_payment(e, &t, row->state);
 }
 
 /* ---- limits on calls and tokens ---- */

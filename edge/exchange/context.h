@@ -12,6 +12,7 @@
 #include "edge/exchange/checker.h"
 #include "edge/exchange/generation.h"
 #include "edge/exchange/pace.h"
+#include "edge/exchange/topup.h"
 #include "edge/fetch/fetch.h"
 #include "edge/guard/recall.h"
 #include "edge/journal/journal.h"
@@ -50,6 +51,7 @@ struct edge_context {
     struct edge_metrics *const *workers; /* the metrics of all of them, with its own */
     unsigned n_workers;
     struct edge_tallies tallies;
+    struct edge_topups topups;
     struct edge_pace slow_checks, listings;
 };
 

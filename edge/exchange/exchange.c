@@ -14,6 +14,7 @@
  *   ESTIMATE   finds what the call can cost at most
  *   RESERVE    waits for the ledger to hold that amount
  *   REPRICE    waits for newer prices, at most once, or for newer rules of the org
+ *   TOPUP      between RESERVE and DONE, if credit is lacking: waits to hear how auto-topup stands
  *   MODERATE   between RESERVE and FORWARD, if there are guardrails: waits for their moderators
  *   FORWARD    waits for the head of the provider's answer
  *   RELAY      passes the answer on, waits for its end
@@ -23,7 +24,7 @@
  *   DELAY      between those two and DONE: lets a client read its text before its connection is cut
  *   DONE       answers the client
  *
- * The states from ADMIT to REPRICE go to DONE when the call is refused: nothing is held then. A
+ * The states from ADMIT to TOPUP go to DONE when the call is refused: nothing is held then. A
  * reserve without an answer may have made a hold, so a release is left behind that ends it
  * (exchange_release_unsure). From MODERATE on there is a hold, and only SETTLE and RELEASE lead to
  * DONE, whatever the client does meanwhile: SETTLE where the provider may have worked, RELEASE
@@ -41,15 +42,16 @@
 
 #define TO(state) (1u << (state))
 
-static const uint16_t moves[EX_STATES] = {
+static const uint32_t moves[EX_STATES] = {
     [EX_START] = TO(EX_ADMIT),
     [EX_ADMIT] = TO(EX_PLAN) | TO(EX_DONE),
     [EX_PLAN] = TO(EX_GUARD) | TO(EX_DONE),
     [EX_GUARD] = TO(EX_ESTIMATE) | TO(EX_DONE),
     [EX_ESTIMATE] = TO(EX_RESERVE) | TO(EX_PLAN) | TO(EX_DONE),
     [EX_RESERVE] = TO(EX_PLAN) | TO(EX_REPRICE) | TO(EX_MODERATE) | TO(EX_FORWARD) |
-                   TO(EX_RELEASE) | TO(EX_DONE),
+                   TO(EX_RELEASE) | TO(EX_TOPUP) | TO(EX_DONE),
     [EX_REPRICE] = TO(EX_GUARD) | TO(EX_DONE),
+    [EX_TOPUP] = TO(EX_DONE),
     [EX_MODERATE] = TO(EX_FORWARD) | TO(EX_RELEASE),
     [EX_FORWARD] = TO(EX_RELAY) | TO(EX_SETTLE) | TO(EX_RELEASE),
     [EX_RELAY] = TO(EX_REVIEW) | TO(EX_SETTLE) | TO(EX_RELEASE),
@@ -80,6 +82,11 @@ static void on_news(void *arg, bool ok)
 {
     struct edge_exchange *x = arg;
     run(x, exchange_repriced(x, ok));
+}
+
+static void on_told(void *arg)
+{
+    run(arg, EX_DONE);
 }
 
 static void on_moderator(void *arg, struct fetch_call *call);
@@ -189,6 +196,8 @@ static enum exchange_state enter(struct edge_exchange *x)
         return exchange_reserve(x, on_reserved);
     case EX_REPRICE:
         return exchange_reprice(x, on_news);
+    case EX_TOPUP:
+        return exchange_topup(x, on_told);
     case EX_MODERATE:
         return exchange_moderate(x, on_moderator, on_covered);
     case EX_FORWARD:
@@ -352,7 +361,7 @@ void edge_exchange_cut_all(struct edge_context *ctx)
         } else if (x->state == EX_REPRICE) {
             edge_error_of_ledger(&x->error, LEDGER_UNAVAILABLE);
             run(x, EX_DONE);
-        } else if (x->state == EX_DELAY) {
+        } else if (x->state == EX_TOPUP || x->state == EX_DELAY) {
             run(x, EX_DONE);
         }
     }

@@ -28,6 +28,7 @@ enum exchange_state {
     EX_ESTIMATE,
     EX_RESERVE,
     EX_REPRICE,
+    EX_TOPUP,
     EX_MODERATE,
     EX_FORWARD,
     EX_RELAY,
@@ -208,6 +209,7 @@ struct edge_exchange {
     struct proto_versions stale; /* that the ledger has instead; no org: ours are good */
     uint64_t stale_until_ms;     /* the reserve is tried again until then */
     struct edge_rules_waiter rules_waiter;
+    struct proto_uuid short_org; /* whose balance has refused the call */
     uint16_t refusal;    /* the ledger's code for the last reserve */
     bool refusal_logged; /* the ledger has counted it */
     struct {
@@ -382,6 +384,9 @@ enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_re
 enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledger_answer *a);
 enum exchange_state exchange_reprice(struct edge_exchange *x, void (*on_news)(void *arg, bool ok));
 enum exchange_state exchange_repriced(struct edge_exchange *x, bool ok);
+
+/* topup.c. Adds to x->error how auto-topup stands; on_told comes if EX_TOPUP has to wait for that. */
+enum exchange_state exchange_topup(struct edge_exchange *x, void (*on_told)(void *x));
 
 /* limits.c */
 /* x->error is a refusal by the ledger. Gives it the shape that nm_budget_errors asks for. */

@@ -167,6 +167,10 @@ static enum exchange_state refused(struct edge_exchange *x, const struct ledger_
     }
     if (x->client_gone)
         return EX_DONE;
+    if (a->result->shape == PROTO_SHAPE_short_of && x->plan.failure == NULL) {
+        x->short_org = a->result->body.short_of.org;
+        return EX_TOPUP;
+    }
     if (note_stale_rules(x, a->result))
         return EX_REPRICE;
     if (code == PROTO_STALE_CONFIG && exchange_guard_refuses(x)) {
