@@ -4,7 +4,7 @@ add_subdirectory(scan)
 # One request's life and the calls to providers: everything of the edge but its main.
 add_library(holdfast_edge STATIC
     admin/call.c admin/download.c admin/input.c admin/operation.c admin/port.c admin/session.c
-    admin/report.c admin/advice.c admin/share.c admin/import.c admin/invitation.c
+    admin/report.c admin/document.c admin/advice.c admin/share.c admin/import.c admin/invitation.c
     base/config.c base/guard_config.c base/metrics.c base/metrics_print.c base/sender.c
     base/web_config.c base/people_config.c
     cost/billed.c cost/cover.c cost/density.c cost/habits.c cost/output.c cost/profile.c

@@ -74,6 +74,7 @@ struct admin_call {
     const char *org_text; /* NULL: it names none */
     uint64_t after;
     enum admin_format format; /* 0: one page of JSON */
+    unsigned form;            /* of a document, as admin_form_name() takes it */
     bool streaming;           /* the head of the answer is sent */
     struct admin_report report;
     struct admin_reader reader;
@@ -167,6 +168,12 @@ bool admin_download_read(struct admin_call *c);
 admin_step admin_download_page;
 /* For on_writable and on_client_gone. */
 void admin_download_resume(void *context, struct http_request *req);
+
+/* ---- document.c: statements and comparisons ---- */
+/* Takes the parameter `format`. false: the call has failed. */
+bool admin_document_read_form(struct admin_call *c);
+/* Once operation.c has read its request. */
+void admin_document_run(struct admin_call *c);
 
 /* ---- advice.c ---- */
 /* Adds notices to c->out, and sends it. result: of c->command; NULL: c->query was answered. */

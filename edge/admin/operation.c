@@ -215,6 +215,8 @@ static void read_request(struct admin_call *c)
         c->instead(c);
     else if (whole && op->command)
         admin_call_submit(c, on_changed);
+    else if (whole && op->author)
+        admin_document_run(c);
     else if (whole)
         admin_report_begin(c, c->format ? admin_download_page : on_page);
     else if (c->reader.why[0] != '\0')
@@ -282,6 +284,8 @@ static bool take_fields(struct admin_call *c)
     for (const struct admin_field *f = c->op->fields; f && f->name; f++)
         if ((text = admin_input_take(c, f->name)) != NULL)
             yyjson_mut_obj_add_val(c->doc, c->body, f->name, admin_value(c->doc, f, text));
+    if (c->op->author)
+        return admin_document_read_form(c);
     return !c->op->rows || admin_download_read(c);
 }
 

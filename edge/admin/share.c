@@ -48,7 +48,8 @@ bool admin_share_of_org(struct admin_call *c, const struct proto_identity *who)
     memcpy(c->party.id, who->org.b, sizeof c->party.id);
     c->party.role = who->role;
     if (c->op->query)
-        c->party.work = proto_query_about_usage(c->op->query) ? ADMIN_REPORTS : ADMIN_READS;
+        c->party.work =
+            proto_query_about_usage(c->op->query) || c->op->author ? ADMIN_REPORTS : ADMIN_READS;
     return others(c, ADMIN_NO_QUERY) < ADMIN_CALLS_MAX &&
            (who->member == 0 || others_of_member(c) < ADMIN_MEMBER_CALLS_MAX);
 }

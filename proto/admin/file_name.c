@@ -90,14 +90,10 @@ static void put_name(struct proto_text *t, const struct admin_export *e,
     proto_text_put(t, e->format == ADMIN_NDJSON ? ".ndjson" : ".csv");
 }
 
-void admin_file_disposition(const struct admin_export *e, const struct admin_file_names *names,
-                            char value[ADMIN_DISPOSITION_MAX])
+static void put_disposition(const char *name, char value[ADMIN_DISPOSITION_MAX])
 {
-    char name[FILE_NAME_MAX];
-    struct proto_text file = proto_text_over(name, sizeof name);
     struct proto_text t = proto_text_over(value, ADMIN_DISPOSITION_MAX);
     bool ascii = true;
-    put_name(&file, e, names);
     proto_text_put(&t, "attachment; filename=\"");
     for (const char *p = name; *p; p += bytes_of((unsigned char)*p)) {
         ascii &= isascii(*p);
@@ -112,4 +108,24 @@ void admin_file_disposition(const struct admin_export *e, const struct admin_fil
             proto_text_hex(&t, (const uint8_t *)p, 1);
         }
     }
+}
+
+void admin_file_disposition(const struct admin_export *e, const struct admin_file_names *names,
+                            char value[ADMIN_DISPOSITION_MAX])
+{
+    char name[FILE_NAME_MAX];
+    struct proto_text file = proto_text_over(name, sizeof name);
+    put_name(&file, e, names);
+    put_disposition(name, value);
+}
+
+void admin_file_of_parts(const struct proto_str *parts, size_t n, char value[ADMIN_DISPOSITION_MAX])
+{
+    char name[FILE_NAME_MAX];
+    struct proto_text file = proto_text_over(name, sizeof name);
+    for (size_t i = 0; i < n; i++)
+        put_part(&file, parts[i]);
+    file.n -= file.n > 0; /* the last dash */
+    proto_text_put(&file, ".csv");
+    put_disposition(name, value);
 }

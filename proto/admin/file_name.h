@@ -17,5 +17,8 @@ struct admin_file_names {
 /* The value of Content-Disposition (RFC 6266). */
 void admin_file_disposition(const struct admin_export *e, const struct admin_file_names *names,
                             char value[ADMIN_DISPOSITION_MAX]);
+/* The same for a CSV file that is named after these texts. */
+void admin_file_of_parts(const struct proto_str *parts, size_t n,
+                         char value[ADMIN_DISPOSITION_MAX]);
 
 #endif

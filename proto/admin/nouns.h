@@ -31,6 +31,7 @@
     X(prompt)                                                                                      \
     X(price)                                                                                       \
     X(hold)                                                                                        \
+    X(statement)                                                                                   \
     X(usage)                                                                                       \
     X(calls)                                                                                       \
     X(facts)                                                                                       \
@@ -54,6 +55,14 @@ ADMIN_NOUNS(X)
 #define ADMIN_WORDS(list) &(list(ADMIN_WORD))[1]
 
 #define ADMIN_PAYABLE "whole cents, from 5 to 999,999.99 dollars"
+/* A member of the body of a query about usage. */
+#define ADMIN_ASK(json, member, is, ...)                                                           \
+    {.name = (json),                                                                               \
+     .at = offsetof(struct proto_query, usage.member),                                             \
+     .size = ADMIN_FIT_##is(((struct proto_query *)0)->usage.member),                              \
+     .kind = ADMIN_##is,                                                                           \
+     .help = __VA_ARGS__}
+
 #define ADMIN_USER_ROLES "owner|admin|member|viewer"
 
 /* ---- for `complete` ---- */

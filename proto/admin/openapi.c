@@ -144,6 +144,9 @@ static void put_parameters(yyjson_mut_doc *doc, yyjson_mut_val *to,
         yyjson_mut_arr_append(list, json(doc, "{'$ref':'#/components/parameters/after'}"));
         yyjson_mut_arr_append(list, json(doc, "{'$ref':'#/components/parameters/format'}"));
     }
+    if (op->author)
+        yyjson_mut_arr_append(list, json(doc, "{'in':'query','name':'format','schema':{'enum':"
+                                              "['json','text','html','csv','raw-csv','excel']}}"));
     if (op->command)
         yyjson_mut_arr_append(list, json(doc, "{'$ref':'#/components/parameters/id'}"));
     for (const struct admin_field *f = op->fields; op->query && f && f->name; f++) {
@@ -204,6 +207,21 @@ static bool has_sealed(const struct admin_field *f)
     return f && f->name;
 }
 
+static void put_document(yyjson_mut_doc *doc, yyjson_mut_val *properties,
+                         const struct admin_operation *op)
+{
+    static const char objects[] = "{'type':'array','items':{'type':'object'}}";
+    const bool compares = op->query == PROTO_QUERY_usage;
+    put_told(doc, properties, op->row);
+    put(doc, properties, "notice", "{'type':'string','description':'for people; may have lines'}");
+    put(doc, properties, "period", "{'type':'object'}");
+    put(doc, properties, compares ? "changes" : "lines", objects);
+    put(doc, properties, compares ? "before" : "invoices",
+        compares ? "{'type':'object'}" : objects);
+    if (compares)
+        put(doc, properties, "change_percent", "{'type':['number','null']}");
+}
+
 static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct admin_noun *noun,
                        const struct admin_operation *op)
 {
@@ -213,6 +231,10 @@ static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct
             "{'type':'object','properties':{'since':{'type':['string','null']},"
             "'until':{'type':['string','null']},'time_zone':{'type':'string'},"
             "'as_asked':{'type':'boolean'},'text':{'type':'string'},'notice':{'type':'string'}}}");
+    if (op->author) {
+        put_document(doc, properties, op);
+        return;
+    }
     const bool filters = proto_query_about_usage(op->query);
     const bool of_answer = filters || admin_is_about_channels(op); /* not of each row */
     if (admin_advises(op) && of_answer)

@@ -158,6 +158,8 @@ const char *admin_query_too_early(const struct proto_query *q, uint32_t level)
         (u->member != 0 || u->by == PROTO_BY_member || u->also_by == PROTO_BY_member);
     if (level < PROTO_LEVEL_BILLING && kind == PROTO_QUERY_calls && proto_usage_searches(u))
         return "the search by id needs feature level 6: run 'holdfastctl cluster upgrade'";
+    if (kind == PROTO_QUERY_month && level < PROTO_LEVEL_BILLING)
+        return "statements need feature level 6: run 'holdfastctl cluster upgrade'";
     const bool of_people = kind >= PROTO_QUERY_members && kind <= PROTO_QUERY_refusals;
     if (level < PROTO_LEVEL_BILLING && kind >= PROTO_QUERY_billing && kind < PROTO_QUERY_usage)
         return needs_billing;

@@ -18,8 +18,7 @@ enum { MONTH = 7, DATE = 10, TO_MINUTE = 16, TO_SECOND = 19 };
 
 /* ---- requests ---- */
 
-/* "2026-11" or "2026-3", in local time. */
-static bool parse_month(yyjson_mut_val *v, struct proto_span *month)
+bool admin_period_month(yyjson_mut_val *v, struct proto_span *month)
 {
     const struct proto_str s = proto_name_trim(admin_text(v));
     char date[32];
@@ -53,7 +52,7 @@ bool admin_period_complete(struct admin_reader *r, void *query)
     if (month && (admin_member(r, "since") || admin_member(r, "until")))
         return admin_refuse(r, "month", " and %s%s exclude each other", dashes,
                             admin_member(r, "since") ? "since" : "until");
-    if (month && !is_billing_month(month) && !parse_month(month, &unused))
+    if (month && !is_billing_month(month) && !admin_period_month(month, &unused))
         return admin_refuse(r, "month",
                             ": expected a year and a month, as 2026-11, or this or last");
     if (q->until_us != 0 && q->until_us < q->since_us)
@@ -101,7 +100,7 @@ bool admin_period_begin(struct admin_period *p, const struct proto_org_row *org,
     yyjson_mut_val *asked = yyjson_mut_obj_get(request, "month");
     if (is_billing_month(asked)) {
         take_billing_month(p, org, is_word(asked, "last"), report);
-    } else if (parse_month(asked, &month)) {
+    } else if (admin_period_month(asked, &month)) {
         q->since_us = proto_zone_instant(list, month.start_us);
         q->until_us = proto_zone_instant(list, month.end_us);
     }

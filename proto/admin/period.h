@@ -25,9 +25,11 @@ struct admin_period {
 
 static inline bool admin_is_report(const struct admin_operation *op)
 {
-    return op->query >= PROTO_QUERY_usage && op->query <= PROTO_QUERY_facts;
+    return op->query >= PROTO_QUERY_usage && op->query <= PROTO_QUERY_facts && !op->author;
 }
 
+/* Reads "2026-11" or "2026-3". month: in local time. */
+bool admin_period_month(yyjson_mut_val *v, struct proto_span *month);
 /* The `complete` of reports: checks month, since and until. */
 bool admin_period_complete(struct admin_reader *r, void *query);
 /* Gives the query the bounds of the request's month. False: the row is damaged. */

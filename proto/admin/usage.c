@@ -1,15 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/call_id.h"
+#include "proto/admin/compare.h"
 #include "proto/admin/nouns.h"
 #include "proto/admin/period.h"
 
-/* A member of the query's body. */
-#define ASK(json, member, is, ...)                                                                 \
-    {                                                                                              \
-        .name = (json), .at = offsetof(struct proto_query, usage.member),                          \
-        .size = ADMIN_FIT_##is(((struct proto_query *)0)->usage.member), .kind = ADMIN_##is,       \
-        .help = __VA_ARGS__                                                                        \
-    }
+#define ASK ADMIN_ASK
 #define ONLY(name) ASK(#name, name, TEXT, "only calls of this " #name, .min = 1),
 #define FILTERS                                                                                    \
     ASK("since", since_us, PAST, "from this time on: 7d or 90m ago, a date (UTC), or a time"),     \
@@ -66,6 +61,17 @@ static const struct admin_field usage_row[] = {
     ADMIN_DETAIL(usage_row, first_byte_ms, NUMBER),
     {0}};
 
+static const struct admin_field compare_fields[] = {
+    ADMIN_ASIDE("period", TEXT,
+                "7d (the default), 24h, today, yesterday, week, last-week, month, last-month"),
+    ASK("by", by, NAMED, "who explains the change (default: teams, keys and models)",
+        .words = "team|key|customer|user|agent|session|env|model|provider",
+        .name_of = proto_dimension_name),
+    ASK("top", top, NUMBER, "so many largest changes, and as many more that are new or gone",
+        .min = 1, .max = 10000, .preset = "5"),
+    FILTERS,
+    {0}};
+
 static const struct admin_operation usage[] = {
     {.summary = "Adds up spend, calls, tokens and latency: by team, member, key, model and more.",
      .query = PROTO_QUERY_usage,
@@ -76,6 +82,15 @@ static const struct admin_operation usage[] = {
      .notes = "A call counts at the time when it ends. --since and --until are widened to whole "
               "minutes, hours or days. The answer names its period: see docs/usage.md.",
      .example = "--by customer --since 7d --csv"},
+    {.verb = "compare",
+     .summary = "Compares a period with the one before, and shows who explains the change.",
+     .query = PROTO_QUERY_usage,
+     .fields = compare_fields,
+     .complete = admin_compare_complete,
+     .row = admin_compare_members,
+     .author = &admin_compare,
+     .notes = "A period that is not over is compared with the same part of the one before.",
+     .example = "--period 7d"},
     {0}};
 const struct admin_noun admin_usage = {"usage", NULL, usage};
 

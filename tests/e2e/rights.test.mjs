@@ -70,6 +70,7 @@ const RIGHTS = [
     [[...READERS, 'mail service'], ['items']],
     [AUDITORS, ['audit', 'refusals']],
     [MANAGERS, ['month']],
+    [[...READERS, ...KEYS], ['usage/compare']],
     [AUDITORS, ['export of members']],
     [[...AUDITORS, ...KEYS], ['export of usage', 'export of calls']],
 

@@ -7,6 +7,7 @@
 #include "proto/base/check.h"
 #include "proto/base/typed.h"
 #include "proto/vault.h"
+#include "tools/ctl/document.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -278,6 +279,17 @@ static int remote(struct request r, const struct args *a, const struct verb *ver
     return rv;
 }
 
+static int document(struct request r, const struct args *a, const struct verb *verb,
+                    const struct proto_uuid *org)
+{
+    struct proto_query q = {.head = {.kind = verb->op->query, .org = *org}};
+    char path[ADMIN_PATH_MAX];
+    r.org = r.c->url ? NULL : org;
+    const int rv = read_message(&r, verb->op, r.c->request, &q);
+    admin_path(verb->noun, verb->op, path);
+    return rv == CTL_OK ? ctl_document(r.c, a, path, verb->op, &q) : rv;
+}
+
 static int run(void *ctx, const struct args *a)
 {
     const struct verb *verb = (const struct verb *)a->command;
@@ -304,6 +316,8 @@ static int run(void *ctx, const struct args *a)
     if (rv != CTL_OK)
         return rv;
     r.c->request = object;
+    if (verb->op->author)
+        return document(r, a, verb, &org);
     if (r.c->url)
         return remote(r, a, verb, object);
     r.org = &org;
@@ -363,6 +377,8 @@ static void make_verb(struct verb *v, const struct admin_noun *noun,
         *o++ = group;
     for (unsigned i = 0; op->rows && i < sizeof of_lists / sizeof *of_lists; i++)
         *o++ = of_lists[i];
+    for (const struct args_option *form = ctl_document_options; op->author && form->name; form++)
+        *o++ = *form;
     if (op->query == PROTO_QUERY_facts)
         *o++ = (struct args_option){"follow", .help = "go on, and print new rows every second"};
     for (const struct admin_field *f = op->fields; f && f->name; f++, n++) {
@@ -420,6 +436,8 @@ void ctl_operations(const struct args_command **commands)
                                            .summary = noun->summary,
                                            .commands = g->commands,
                                            .example = g->verbs[0].example};
+        if (!noun->summary && all > 1) /* the others refine the one without a verb */
+            g->verbs[0].command.commands = g->commands + 1;
         *commands++ = noun->summary ? &g->command : g->commands[0];
     }
 }

@@ -289,6 +289,7 @@ int ctl_remote(struct ctl *c, const struct args *a, const char *path,
     r.exports = c->format && !c->follow;
     if (r.exports)
         out_text(c, parameters, "format", admin_format_name(c->format));
+    r.exports |= op->author != NULL; /* its request names the format */
     int rv = open_remote(&r, path);
     if (rv == CTL_OK && op->command)
         rv = change(&r, parameters, object);
@@ -298,6 +299,7 @@ int ctl_remote(struct ctl *c, const struct args *a, const char *path,
         rv = list(&r, op->rows, parameters, limit);
     else if (rv == CTL_OK)
         rv = perform(&r, parameters, "unavailable", &c->out);
+    c->printed |= rv == CTL_OK && op->author;
     if (rv == CTL_OK && admin_is_report(op))
         ctl_report_for_people(c, op);
     close_remote(&r);

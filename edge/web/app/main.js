@@ -11,7 +11,7 @@ import { signUpPage } from './pages/sign-up.js';
 import { ssoPage } from './pages/sso.js';
 import { aRole, canOf, rightsOf } from './rights.js';
 import { route } from './route.js';
-import { ACCOUNT, PAGES, alone, closeMenu, mayOpen, shell } from './shell.js';
+import { ACCOUNT, INVOICE, PAGES, alone, closeMenu, mayOpen, shell } from './shell.js';
 import { signInAgain } from './ui/again.js';
 import { update } from './ui/dom.js';
 import { closeForbidden, toast } from './ui/form.js';
@@ -32,7 +32,7 @@ let latest = 0; // of several loads under way, only the latest may show its resu
 let timer;
 
 function pageFor(me, name) {
-    const page = [...PAGES, ACCOUNT].find((one) => one.name === name) ?? UNKNOWN;
+    const page = [...PAGES, ACCOUNT, INVOICE].find((one) => one.name === name) ?? UNKNOWN;
     return mayOpen(me, page) ? page : FORBIDDEN;
 }
 

@@ -62,10 +62,10 @@ const askForDays = () => ask({
     done: choose,
 });
 
-/** What the address asks for; else this month, or less for an organisation that is new. */
-export function periodOf(org) {
+/** What the address asks for; else `preset`; else this month, or less for an organisation that is new. */
+export function periodOf(org, preset = '') {
     const periods = usualPeriods(org);
-    const asked = route().query.period ?? '';
+    const asked = route().query.period ?? preset;
     const custom = customPeriod(asked);
     if (custom) {
         periods[asked] = custom;
@@ -86,9 +86,11 @@ export function periodOf(org) {
     }
 
     return {
+        name,
         title,
         step,
         range: { since: text(since), until: until <= Date.now() ? text(until) : undefined },
+        whole: { since: text(since), until: text(until) },
         times,
         // The nearest of the times: a day may have been summed up before the zone was changed.
         indexOf: (time) => Math.max(0, times.findLastIndex((one) => one <= Date.parse(time) + MS[step] / 2)),

@@ -18,6 +18,7 @@ import { modelsPage } from './pages/models.js';
 import { myKeysPage } from './pages/my-keys.js';
 import { overviewPage, pausedBanner } from './pages/overview.js';
 import { settingsPage } from './pages/settings.js';
+import { invoicePage } from './pages/statements.js';
 import { teamsPage } from './pages/teams.js';
 import { usagePage } from './pages/usage.js';
 import { canOf } from './rights.js';
@@ -50,6 +51,7 @@ export const PAGES = [
 ];
 
 export const ACCOUNT = { name: 'account', title: 'Account', render: accountPage, needs: ['account'] };
+export const INVOICE = { name: 'invoice', title: 'Invoice', render: invoicePage, needs: ['access'] };
 
 export const mayOpen = (me, page) => canOf(me)(...page.needs ?? []);
 

@@ -147,7 +147,8 @@ export const REQUESTS = {
     'org_resume after the operator\'s pause': { route: 'org/resume', prepare: async (cast) => void await cast.make('org_pause') },
     org_open: { gets: 'ORG_EXISTS' }, // the cast has opened it
     calendar: {},
-    month: {},
+    month: list('statement'),
+    'usage/compare': list('usage/compare'),
     org_delete: { route: 'org/delete', last: true, body: ({ cast }) => ({ name: cast.name }), http: ({ cast }) => ({ confirm: cast.name }) },
     people: list('settings/show'),
     people_set: { route: 'settings/set', body: { invite_days: 3 } },

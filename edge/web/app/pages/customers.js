@@ -3,6 +3,7 @@
 import { get, list, post } from '../api.js';
 import { periodOf } from '../period.js';
 import { COLUMNS, csvButton, gapBanner, nameLink, totalOf, usage } from '../report.js';
+import { link } from '../route.js';
 import { h } from '../ui/dom.js';
 import { ask, reasonField } from '../ui/form.js';
 import { datalist, doneWithNotice, filterBanner, isNearMiss, nameWarning } from '../ui/names.js';
@@ -67,6 +68,7 @@ export async function customersPage({ org, query, can, mayChange }) {
             COLUMNS.spent, COLUMNS.calls, COLUMNS.tokens, COLUMNS.refused,
             ...period.isPast ? [] : [['Budget', (row) => isNamed(row) && meter(tightest(row)), 'meter']],
             ['Actions', (row) => mayChange && isNamed(row) && rowActions(row.customer, {
+                Invoice: can('access') && (() => location.assign(link('invoice', { customer: row.customer }))),
                 'Set budget': () => (own(row) ? editBudget(own(row)) : addBudget({ scope: 'customer', subject: row.customer, name: row.customer })),
                 [isBlocked(row) ? 'Unblock' : 'Block']: () => (isBlocked(row) ? unblock : block)(row.customer),
             }), 'buttons'],

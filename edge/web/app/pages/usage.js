@@ -3,13 +3,17 @@
 import { duration, percent, zone } from '../format.js';
 import { periodOf } from '../period.js';
 import { COLUMNS, DIMENSIONS, MEASURES, csvButton, filterChips, filtersOf, gapBanner, nameLink, totalOf, usage, usageChart } from '../report.js';
-import { link } from '../route.js';
+import { link, linkHere } from '../route.js';
 import { h } from '../ui/dom.js';
 import { card, heading, muted, named, picker, table } from '../ui/parts.js';
+import { changesPage } from './changes.js';
 
 const TOP = 200;
 
 export async function usagePage({ org, query, can }) {
+    if (query.compare) {
+        return changesPage({ org, query, can });
+    }
     const period = periodOf(org);
     const filters = filtersOf(query);
     const { by = filters.model ? 'team' : 'model', show = 'spent' } = query;
@@ -21,6 +25,7 @@ export async function usagePage({ org, query, can }) {
     const time = (ms) => ms > 0 && duration(ms);
     return [
         heading('Usage', 'Spend, calls and speed. Click a name to see only its calls.', period.picker,
+            h('a.button', { href: linkHere({ compare: 1, by: undefined }) }, 'What changed?'),
             can('export') && csvButton('usage', period, { ...filters, by })),
         gaps,
         h('div.actions',

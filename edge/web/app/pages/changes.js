@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// The page Usage, as a comparison: what has changed since the period before, and who explains most of it.
+import { get } from '../api.js';
+import { count, day, dollars, minute, money, percent, zone } from '../format.js';
+import { periodOf } from '../period.js';
+import { DIMENSIONS, csvButton, filterChips, filtersOf, gapBanner, nameLink } from '../report.js';
+import { linkHere } from '../route.js';
+import { h } from '../ui/dom.js';
+import { badge, banner, card, empty, figure, heading, muted, named, picker, table } from '../ui/parts.js';
+
+/** @typedef {Record<string, any>} Change a row of `usage compare`, or its whole answer */
+
+/** @type {Record<string, string>} */
+const STATES = { new: 'New', gone: 'Gone' };
+
+const signed = (/** @type {number} */ n, /** @type {(n: number) => string} */ format) => `${n > 0 ? '+' : n < 0 ? '−' : ''}${format(Math.abs(n))}`;
+const change = (/** @type {Change} */ row) => money(row.change_nanos, (/** @type {number} */ nanos) => signed(nanos, dollars));
+const inPercent = (/** @type {Change} */ row) => row.change_percent !== null && signed(row.change_percent / 100, percent);
+
+/** @param {Change} row @param {Record<string, string>} filters */
+const nameOf = ({ by, name, number, state }, filters) => nameLink({ [by]: name, [`${by}_number`]: number, other: state === 'others' }, by, filters);
+
+/** @param {{since: string, until: string}} period @param {boolean} wholeDays */
+const spanOf = ({ since, until }, wholeDays) => (wholeDays ? `${day(since)} to ${day(Date.parse(until) - 1)}` : `${minute(since)} to ${minute(until)}`);
+
+/** @param {Change[]} rows of one dimension @param {Record<string, string>} filters */
+const changesCard = (rows, filters) => card({ title: `By ${DIMENSIONS[rows[0].by].toLowerCase()}` }, table([
+    [DIMENSIONS[rows[0].by], (/** @type {Change} */ row) => named([nameOf(row, filters), ' ', STATES[row.state] && badge(STATES[row.state])]), 'subject'],
+    ['Change', (/** @type {Change} */ row) => h('span.name', change(row)), 'number'],
+    ['In percent', (/** @type {Change} */ row) => muted(inPercent(row)), 'number'],
+    ['Before', (/** @type {Change} */ row) => money(row.spent_before_nanos), 'number'],
+    ['Now', (/** @type {Change} */ row) => money(row.spent_nanos), 'number'],
+    ['Calls', (/** @type {Change} */ row) => muted(`${count(row.calls_before)} → ${count(row.calls)}`), 'number'],
+], rows));
+
+/**
+ * Of each dimension, the largest change in the direction of the whole.
+ * @param {Change} answer @param {Change[][]} groups @param {Record<string, string>} filters
+ */
+function causes(answer, groups, filters) {
+    const largest = groups.flatMap((rows) => rows.find((row) => row.state !== 'others' && (row.name || row.number) && row.change_nanos * answer.change_nanos > 0) ?? []);
+    return largest.length > 0 && h('p', `The largest ${answer.change_nanos > 0 ? 'rises' : 'falls'}: `,
+        largest.map((row, i) => [i > 0 && ', ', `${DIMENSIONS[row.by].toLowerCase()} `, nameOf(row, filters), ' (', change(row), ')']), '.');
+}
+
+/** @param {{org: object, query: Record<string, string>, can: (right: string) => boolean}} context */
+export async function changesPage({ org, query, can }) {
+    const period = periodOf(org, '7d');
+    const filters = filtersOf(query);
+    const choices = Object.entries(DIMENSIONS).filter(([name]) => name !== 'member');
+    const by = choices.find(([name]) => name === query.by)?.[0];
+    const request = { ...filters, by, ...(period.name.includes('_') ? period.whole : { period: period.name }) };
+    const [answer, chips] = await Promise.all([get('usage/compare', { ...request, partial: true }), filterChips(filters)]);
+    const missing = await gapBanner({ range: { since: answer.before.since, until: answer.period.until }, step: period.step }, { sums: false });
+    const groups = [...Map.groupBy(/** @type {Change[]} */ (answer.changes), (row) => row.by).values()];
+    const wholeDays = period.step === 'day' && !answer.running;
+    return [
+        heading('What changed', `Compared with ${answer.running ? 'the same part of ' : ''}the period before. Times are in ${zone()}.`,
+            period.picker, h('a.button', { href: linkHere({ compare: undefined }) }, 'Back to usage'),
+            can('export') && csvButton('usage/compare', null, request)),
+        missing,
+        answer.notice && banner('', answer.notice),
+        h('dl.figures',
+            figure('Change', change(answer), inPercent(answer)),
+            figure('Now', money(answer.spent_nanos), spanOf(answer.period, wholeDays)),
+            figure('Before', money(answer.spent_before_nanos), spanOf(answer.before, wholeDays)),
+            figure('Calls', count(answer.calls), `${count(answer.calls_before)} before`)),
+        causes(answer, groups, filters),
+        h('div.actions', picker('By', 'by', [['', 'Team, key and model'], ...choices], by ?? ''), chips),
+        groups.length > 0 ? groups.map((rows) => changesCard(rows, filters)) : card({}, empty('No calls in these periods', 'Choose a longer period.')),
+    ];
+}

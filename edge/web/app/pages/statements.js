@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+// The statement of a billing month, on the page Billing; and the page with invoices for the organisation's customers.
+import { ApiError, get, url } from '../api.js';
+import { count, exactDollars, money, plural } from '../format.js';
+import { choose, link } from '../route.js';
+import { h } from '../ui/dom.js';
+import { ask, linesField, sideBySide, textField } from '../ui/form.js';
+import { icon } from '../ui/icons.js';
+import { banner, button, card, empty, heading, named, picker, setting, table } from '../ui/parts.js';
+import { localOf } from '../zone.js';
+
+/** @typedef {{created: string, billing_day: number, title: string}} Org */
+/** @typedef {Record<string, string | undefined>} Query */
+/** @typedef {Record<string, any>} Row an object in the answer of `statement` */
+
+/** @type {[member: string, title: string, sign: number, rare?: boolean][]} */
+const ITEMS = [
+    ['opening_balance', 'Opening balance', 1], ['payments', 'Payments', 1], ['grants', 'Granted credit', 1, true],
+    ['refunds', 'Refunds', -1, true], ['chargebacks', 'Chargebacks and refunds to a card', -1, true],
+    ['reversed', 'Chargebacks reversed', 1, true], ['written_off', 'Chargebacks written off', 1, true],
+    ['spend', 'Spend on calls', -1], ['fee', 'Fee', -1, true], ['given_back', 'Given back for calls', 1, true],
+    ['closing_balance', 'Closing balance', 1],
+];
+const monthName = new Intl.DateTimeFormat('en-US', { timeZone: 'UTC', month: 'long', year: 'numeric' }).format;
+
+/**
+ * The organisation's billing months, the latest first: [['2027-01', 'January 2027'], ...].
+ * @param {Org} org
+ */
+function monthsOf(org) {
+    const numberAt = (/** @type {number} */ time) => {
+        const local = new Date(localOf(time));
+        return 12 * local.getUTCFullYear() + local.getUTCMonth() - (local.getUTCDate() < org.billing_day ? 1 : 0);
+    };
+    const present = numberAt(Date.now());
+    return Array.from({ length: Math.max(0, present - numberAt(Date.parse(org.created))) + 1 }, (_, ago) => {
+        const first = new Date(Date.UTC(2000, present - ago - 12 * 2000));
+        return [first.toISOString().slice(0, 7), `${monthName(first)}${ago === 0 ? ', so far' : ''}`];
+    });
+}
+
+/**
+ * A refusal becomes { refused }, so that another month can be chosen.
+ * @param {Query} request
+ * @returns {Promise<Row>}
+ */
+const statementOf = (request) => get('statement', request).catch((error) => {
+    if (!(error instanceof ApiError && error.isRefusal) || error.status === 401) {
+        throw error;
+    }
+    return {
+        refused: error.code === 'USAGE_INCOMPLETE'
+            ? 'The reports lack some calls of this month, so the figures would be too low. The operator can rebuild the reports.'
+            : error.message,
+    };
+});
+
+/** @param {Query} request @param {string} style */
+const ways = (request, style) => [
+    h(`a.button.${style}`, { href: url('statement', { ...request, format: 'html' }), target: '_blank' }, 'Page to print'),
+    h('a.button', { href: url('statement', { ...request, format: 'excel' }), download: true }, icon('download'), 'Export CSV'),
+];
+
+/** @param {Row} answer */
+const daysOf = ({ period }) => `${period.first_day} to ${period.last_day} (${period.time_zone})`;
+
+/** @param {Row} statement */
+function balanceTable(statement) {
+    const rows = 'closing_balance' in statement
+        ? ITEMS.map(([member, title, sign, rare]) => ({ title, rare, nanos: sign * statement[`${member}_nanos`] || 0 }))
+        : [{ title: 'Spend on calls, with the fee', rare: false, nanos: statement.total_nanos }];
+    const drawn = statement.drawn_nanos > 0 && ['Drawn on the credit line: ', money(statement.drawn_nanos)];
+    return table([
+        ['Item', (/** @type {Row} */ row) => named(row.title, row === rows.at(-1) && drawn)],
+        ['Amount', (/** @type {Row} */ row) => money(row.nanos), 'number'],
+    ], rows.filter(({ rare, nanos }) => !rare || nanos !== 0), { rowStyle: (/** @type {Row} */ row) => row === rows.at(-1) && 'total' });
+}
+
+/** @param {{org: Org, query: Query, can: (right: string) => boolean}} context */
+export async function statementsCard({ org, query, can }) {
+    if (!can('access')) {
+        return false;
+    }
+    const months = monthsOf(org);
+    const month = query.month ?? (months[1] ?? months[0])[0];
+    const statement = await statementOf({ month });
+    return card({
+        title: 'Statements',
+        about: !statement.refused && `${daysOf(statement)}. ${statement.notice ?? 'The page and the CSV have exact amounts, by team and model.'}`,
+        action: h('div.actions', picker('Month', 'month', months, month), !statement.refused && ways({ month }, '')),
+    },
+    statement.refused ? empty('No statement', statement.refused) : balanceTable(statement),
+    h('div.card-foot', h('a', { href: link('invoice', { month }) }, 'Invoices for your customers')));
+}
+
+/**
+ * The API takes a text of several lines as one, with | between them.
+ * @param {Query} request
+ */
+function editDetails(request) {
+    const lines = (/** @type {string} */ name, /** @type {string} */ label) => linesField(name, label, { value: request[name]?.replaceAll('|', '\n') });
+    const date = (/** @type {string} */ name, /** @type {string} */ label) => textField(name, label, { type: 'date', value: request[name] });
+    ask({
+        title: 'Invoice details',
+        about: 'Nothing is stored. To use the details again, bookmark this page.',
+        fields: [
+            sideBySide(
+                textField('markup', 'Markup (%)', { inputmode: 'decimal', value: request.markup?.replace('%', ''), hint: 'The invoice does not show it.' }),
+                textField('number', request.each ? 'First invoice number' : 'Invoice number', { value: request.number })),
+            sideBySide(date('date', 'Date'), date('due', 'Due')),
+            sideBySide(lines('from', 'From'), !request.each && lines('to', 'To')),
+            lines('note', 'Note under the total'),
+        ],
+        submit: 'Apply',
+        needs: 'access',
+        async send(/** @type {Query} */ values) {
+            const details = Object.fromEntries(Object.entries(values).map(([name, text]) => [name, text?.replaceAll('\n', '|')]));
+            details.markup &&= `${details.markup.replace(/\s*%$/, '')}%`;
+            await get('statement', { ...request, ...details });
+            return details;
+        },
+        done: choose,
+    });
+}
+
+/** @param {Row} invoice */
+function linesTable({ lines, total_nanos: total }) {
+    const figure = (/** @type {string} */ title, /** @type {string} */ member) => [title, (/** @type {Row} */ row) => member in row && count(row[member]), 'number'];
+    const last = { model: 'Total', amount_nanos: total };
+    return table([
+        ['Model', (/** @type {Row} */ row) => named(row.model || 'Unknown')],
+        figure('Calls', 'calls'), figure('Input tokens', 'input_tokens'), figure('Output tokens', 'output_tokens'),
+        ['Amount', (/** @type {Row} */ row) => exactDollars(row.amount_nanos), 'number'],
+    ], [...lines, last], { rowStyle: (/** @type {Row} */ row) => row === last && 'total' });
+}
+
+/** @param {Row[]} invoices @param {Query} request */
+const invoicesTable = (invoices, request) => table([
+    ['Customer', (/** @type {Row} */ { customer, number }) => named(h('a', { href: link('invoice', { ...request, each: undefined, customer, number }) }, customer))],
+    ['Invoice number', (/** @type {Row} */ row) => row.number],
+    ['Total', (/** @type {Row} */ row) => exactDollars(row.total_nanos), 'number'],
+], invoices);
+
+/**
+ * Without a month in the address: the last one, unless it has nothing to bill.
+ * @param {string[][]} months
+ * @param {Query} asked
+ */
+async function invoicesOf(months, asked) {
+    const request = { ...asked, month: asked.month ?? (months[1] ?? months[0])[0] };
+    const answer = await statementOf(request);
+    const isEmpty = (answer.invoices ?? answer.lines)?.length === 0;
+    return isEmpty && !asked.month ? invoicesOf(months, { ...asked, month: months[0][0] }) : { request, answer };
+}
+
+/** @param {{org: Org, query: Query}} context */
+export async function invoicePage({ org, query }) {
+    const { customer, month, markup, number, from, to, date, due, note } = query;
+    const months = monthsOf(org);
+    const { request, answer } = await invoicesOf(months, { customer, each: customer ? undefined : 'customer', month, markup, number, from, to, date, due, note });
+    const oneLine = (/** @type {string} */ text) => text.replaceAll('|', ', ');
+    return [
+        heading(customer ? `Invoice for ${customer}` : 'Invoices', 'An invoice shows neither your cost nor your markup.',
+            picker('Month', 'month', months, request.month), !answer.refused && ways(request, 'primary')),
+        answer.refused && banner('warn', answer.refused),
+        answer.notice && banner('', answer.notice),
+        card({ title: 'Details', action: button('Edit details', () => editDetails(request)) },
+            setting('Markup', markup ?? 'None', !markup && 'The amounts are what you have paid.'),
+            setting(customer ? 'Invoice number' : 'First invoice number', number ?? 'None'),
+            setting('From', oneLine(from ?? org.title)),
+            customer && setting('To', oneLine(to ?? customer))),
+        !answer.refused && card({ title: customer ? 'Lines' : plural(answer.invoices.length, 'invoice'), about: daysOf(answer) },
+            customer ? linesTable(answer) : invoicesTable(answer.invoices, request)),
+    ];
+}

@@ -1,0 +1,284 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A reseller's invoices. A line is what the org has spent on one model, plus the markup, rounded to
+ * cents. The recipient may get any form of an invoice. So neither what the org has spent nor the
+ * markup goes into d->out, from which all forms are made.
+ */
+#include "proto/admin/statement.h"
+
+#include "proto/admin/nouns.h"
+#include "proto/args/args.h"
+#include "proto/money.h"
+
+#include <ctype.h>
+#include <stdio.h>
+
+#define CENT INT64_C(10000000)
+#define PERCENT INT64_C(1000000000) /* a markup is read as if it were dollars */
+
+enum { DATE = 10 }; /* bytes of "2027-01-31" */
+
+/* ---- the request ---- */
+
+/* "20%", "12.5 %". Without the sign, 0.2 could mean either. */
+static bool read_markup(yyjson_mut_val *v, int64_t *markup)
+{
+    struct proto_str s = proto_plain_trim(admin_text(v));
+    *markup = 0;
+    if (!v)
+        return true;
+    if (s.n < 2 || s.p[--s.n] != '%' || !isdigit((unsigned char)s.p[0]))
+        return false;
+    return proto_money_parse(proto_plain_trim(s), markup) == 0 &&
+           *markup <= INVOICE_MARKUP_MAX * PERCENT;
+}
+
+static bool check_date(struct admin_reader *r, const char *name)
+{
+    const struct proto_str s = admin_text(admin_member(r, name));
+    int64_t unused;
+    return !admin_member(r, name) || (s.n == DATE && args_date_parse(s.p, &unused)) ||
+           admin_refuse(r, name, ": expected a date, as 2026-12-01");
+}
+
+static bool check_text(struct admin_reader *r, const char *name, int64_t most)
+{
+    struct proto_str unused;
+    return admin_read_member(
+        r, &(struct admin_field){.name = name, .kind = ADMIN_TEXT, .min = 1, .max = most}, &unused);
+}
+
+bool invoice_check(struct admin_reader *r, bool is_invoice)
+{
+    static const char *const only[] = {"markup", "number", "from", "to", "date", "due", "note"};
+    const char *dashes = r->options ? "--" : "";
+    int64_t markup;
+    for (unsigned i = 0; !is_invoice && i < sizeof only / sizeof *only; i++)
+        if (admin_member(r, only[i]))
+            return admin_refuse(r, only[i],
+                                " is for invoices: add %scustomer, %steam, %skey or %seach", dashes,
+                                dashes, dashes, dashes);
+    if (!read_markup(admin_member(r, "markup"), &markup))
+        return admin_refuse(r, "markup",
+                            ": expected 0%% to %d%% with the sign, as 20%% or 12.5%%%s",
+                            INVOICE_MARKUP_MAX, r->options ? "" : " (in a URL, write % as %25)");
+    if (!check_text(r, "number", INVOICE_NUMBER_MAX) || !check_text(r, "from", INVOICE_TEXT_MAX) ||
+        !check_text(r, "to", INVOICE_TEXT_MAX) || !check_text(r, "note", INVOICE_TEXT_MAX))
+        return false;
+    const struct proto_str number = admin_text(admin_member(r, "number"));
+    if (admin_member(r, "each") && admin_member(r, "to"))
+        return admin_refuse(r, "to", " and %seach exclude each other", dashes);
+    if (admin_member(r, "each") && number.n > 0 && !isdigit((unsigned char)number.p[number.n - 1]))
+        return admin_refuse(r, "number", " must end with a digit, so that %seach can count it up",
+                            dashes);
+    return check_date(r, "date") && check_date(r, "due");
+}
+
+/* ---- JSON ---- */
+
+/* Half a cent is rounded up. A credit is rounded like the charge that it undoes. */
+static bool mark_up(int64_t spent, int64_t markup, int64_t *amount)
+{
+    __extension__ typedef __int128 wide;
+    const wide unit = (wide)CENT * 100 * PERCENT, exact = (wide)spent * (100 * PERCENT + markup);
+    const wide cents = (exact + (exact < 0 ? -unit : unit) / 2) / unit;
+    return !__builtin_mul_overflow(cents, CENT, amount);
+}
+
+/* "A-099" becomes "A-100", and "9" becomes "10". */
+static void count_up(char *number)
+{
+    size_t i = strlen(number);
+    for (; i > 0 && number[i - 1] == '9'; i--)
+        number[i - 1] = '0';
+    if (i > 0 && isdigit((unsigned char)number[i - 1])) {
+        number[i - 1]++;
+    } else if (number[i] == '0') {
+        memmove(number + i + 1, number + i, strlen(number + i) + 1);
+        number[i] = '1';
+    }
+}
+
+static void add_given(const struct admin_document *d, yyjson_mut_val *to, const char *name,
+                      const char *otherwise)
+{
+    const char *text = yyjson_mut_get_str(yyjson_mut_obj_get(d->request, name));
+    if (text || otherwise)
+        yyjson_mut_obj_add_strcpy(d->doc, to, name, text ? text : otherwise);
+    else
+        yyjson_mut_obj_add_null(d->doc, to, name);
+}
+
+static void write_head(const struct admin_document *d, yyjson_mut_val *to, const char *number,
+                       const char *name)
+{
+    const struct statement *s = d->own;
+    char today[ADMIN_LOCAL_TEXT];
+    admin_period_local(&d->period, s->month.now_us, today);
+    today[DATE] = '\0';
+    yyjson_mut_obj_add_val(d->doc, to, "number",
+                           number[0] ? yyjson_mut_strcpy(d->doc, number) : yyjson_mut_null(d->doc));
+    add_given(d, to, "date", today);
+    add_given(d, to, "due", NULL);
+    add_given(d, to, "from", d->title);
+    add_given(d, to, "to", name);
+    add_given(d, to, "note", NULL);
+    yyjson_mut_obj_add_strcpy(d->doc, to, proto_dimension_name(s->subject), name);
+}
+
+static void write_lines(struct admin_document *d, yyjson_mut_val *to,
+                        const struct statement_line *line, size_t n)
+{
+    yyjson_mut_val *lines = yyjson_mut_obj_add_arr(d->doc, to, "lines");
+    int64_t markup, amount, total = 0;
+    (void)read_markup(yyjson_mut_obj_get(d->request, "markup"), &markup);
+    for (size_t i = 0; i < n; i++) {
+        yyjson_mut_val *row = yyjson_mut_arr_add_obj(d->doc, lines);
+        if (!mark_up(line[i].spent, markup, &amount) || !proto_add(total, amount, &total))
+            admin_document_fail(d, PROTO_AMOUNT_OVERFLOW, "an invoice's total is too large");
+        statement_write_use(d, row, &line[i]);
+        admin_document_money(d, row, "amount", amount);
+    }
+    admin_document_money(d, to, "total", total);
+}
+
+/* A key may have no label. */
+static const char *name_of(const struct admin_document *d, const struct statement_line *line)
+{
+    char text[16];
+    (void)snprintf(text, sizeof text, "#%u", (unsigned)line->number);
+    return line->name[0] ? line->name : admin_document_keep(d, proto_str_of(text));
+}
+
+static void write_each(struct admin_document *d, char *number)
+{
+    yyjson_mut_val *invoices = yyjson_mut_obj_add_arr(d->doc, d->out, "invoices");
+    size_t n;
+    const struct statement_line *line = statement_lines(d, &n);
+    for (size_t first = 0, end = 0; first < n; first = end) {
+        while (end < n && line[end].number == line[first].number &&
+               strcmp(line[end].name, line[first].name) == 0)
+            end++;
+        if ((line[first].number == 0 && !line[first].name[0]) ||
+            strcmp(line[first].name, STATEMENT_FOLDED) == 0)
+            continue; /* nobody can be billed for these */
+        yyjson_mut_val *to = yyjson_mut_arr_add_obj(d->doc, invoices);
+        write_head(d, to, number, name_of(d, &line[first]));
+        write_lines(d, to, line + first, end - first);
+        count_up(number);
+    }
+    if (yyjson_mut_arr_size(invoices) == 0)
+        admin_document_notice(d, "Nobody has calls in this month.");
+}
+
+static void write_one(struct admin_document *d, const char *number)
+{
+    const char *subject = proto_dimension_name(((const struct statement *)d->own)->subject);
+    size_t n;
+    const struct statement_line *line = statement_lines(d, &n);
+    d->whose = n > 0 ? name_of(d, line) : admin_text(yyjson_mut_obj_get(d->request, subject)).p;
+    write_head(d, d->out, number, d->whose);
+    write_lines(d, d->out, line, n);
+    if (n == 0)
+        admin_document_notice(d, "There are no calls under this name in this month.");
+}
+
+void invoice_write(struct admin_document *d)
+{
+    char number[INVOICE_NUMBER_MAX + 8]; /* counting up may add digits */
+    (void)snprintf(number, sizeof number, "%s",
+                   admin_text(yyjson_mut_obj_get(d->request, "number")).p);
+    if (d->asked.usage.by != 0)
+        write_each(d, number);
+    else
+        write_one(d, number);
+}
+
+/* ---- the other forms ---- */
+
+/* As a list, also if there is only one. */
+static yyjson_mut_arr_iter all_invoices(const struct admin_document *d)
+{
+    yyjson_mut_val *list = yyjson_mut_obj_get(d->out, "invoices");
+    if (!list) {
+        list = yyjson_mut_arr(d->doc);
+        yyjson_mut_arr_append(list, yyjson_mut_val_mut_copy(d->doc, d->out));
+    }
+    return yyjson_mut_arr_iter_with(list);
+}
+
+static void add_rows(const struct admin_document *d, yyjson_mut_val *table, yyjson_mut_val *invoice)
+{
+    static const char *const of_invoice[] = {"/number", "/date", "/due", "/from", "/to"};
+    yyjson_mut_arr_iter lines = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(invoice, "lines"));
+    for (yyjson_mut_val *line; (line = yyjson_mut_arr_iter_next(&lines)) != NULL;) {
+        yyjson_mut_val *row = yyjson_mut_val_mut_copy(d->doc, line);
+        for (unsigned i = 0; i < sizeof of_invoice / sizeof *of_invoice; i++)
+            if (admin_text_at(invoice, of_invoice[i]))
+                yyjson_mut_obj_add_str(d->doc, row, of_invoice[i] + 1,
+                                       admin_text_at(invoice, of_invoice[i]));
+        yyjson_mut_obj_add_str(d->doc, row, "first_day",
+                               admin_text_at(d->out, "/period/first_day"));
+        yyjson_mut_obj_add_str(d->doc, row, "last_day", admin_text_at(d->out, "/period/last_day"));
+        yyjson_mut_arr_append(table, row);
+    }
+}
+
+yyjson_mut_val *invoice_table(const struct admin_document *d, const struct admin_field **columns)
+{
+    static const struct admin_field fields[] = {{.name = "number", .kind = ADMIN_TEXT},
+                                                {.name = "date"},
+                                                {.name = "due"},
+                                                {.name = "from", .kind = ADMIN_TEXT},
+                                                {.name = "to", .kind = ADMIN_TEXT},
+                                                {.name = "first_day"},
+                                                {.name = "last_day"},
+                                                STATEMENT_USE_IN_CSV,
+                                                {0}};
+    yyjson_mut_val *table = yyjson_mut_arr(d->doc);
+    yyjson_mut_arr_iter all = all_invoices(d);
+    for (yyjson_mut_val *invoice; (invoice = yyjson_mut_arr_iter_next(&all)) != NULL;)
+        add_rows(d, table, invoice);
+    *columns = fields;
+    return table;
+}
+
+static void lay_out_one(const struct admin_document *d, struct paper *p, yyjson_mut_val *invoice)
+{
+    static const struct paper_column columns[] = {STATEMENT_USE_ON_PAPER, {0}};
+    yyjson_mut_val *total = yyjson_mut_obj(d->doc);
+    char days[ADMIN_NOTICE_MAX];
+    struct proto_text t = proto_text_over(days, sizeof days);
+    statement_print_days(d, &t);
+    yyjson_mut_obj_add_str(d->doc, total, "model", "Total");
+    yyjson_mut_obj_add_sint(d->doc, total, "amount_nanos",
+                            yyjson_mut_get_sint(yyjson_mut_obj_get(invoice, "total_nanos")));
+    paper_sheet(p, "Invoice");
+    paper_facts(p,
+                (struct paper_fact[]){
+                    {"From", admin_text_at(invoice, "/from"), admin_text_at(d->request, "/from")},
+                    {"To", admin_text_at(invoice, "/to"), admin_text_at(d->request, "/to")},
+                    {"Invoice number", admin_text_at(invoice, "/number"), false},
+                    {"Date", admin_text_at(invoice, "/date"), false},
+                    {"Due", admin_text_at(invoice, "/due"), false},
+                    {"Period", days, false},
+                    {"Currency", "US dollars", false},
+                    {0}});
+    paper_note(p, admin_text_at(d->out, "/notice"));
+    paper_table(p, columns, yyjson_mut_obj_get(invoice, "lines"), total);
+    paper_note(p, admin_text_at(invoice, "/note"));
+}
+
+void invoice_lay_out(const struct admin_document *d, struct paper *p)
+{
+    const char *number = admin_text_at(d->out, "/number");
+    char title[INVOICE_NUMBER_MAX + 16];
+    yyjson_mut_arr_iter all = all_invoices(d);
+    (void)snprintf(title, sizeof title, "Invoice %s",
+                   number ? number : admin_text_at(d->out, "/month"));
+    paper_begin(p, title);
+    for (yyjson_mut_val *invoice; (invoice = yyjson_mut_arr_iter_next(&all)) != NULL;)
+        lay_out_one(d, p, invoice);
+    if (p->sheets == 0)
+        paper_note(p, admin_text_at(d->out, "/notice"));
+    paper_end(p);
+}

@@ -1,0 +1,354 @@
+// SPDX-License-Identifier: Apache-2.0
+// F70: statements, invoices and comparisons, on a ledger whose clock walks through a year. The sums that
+// they must equal are made here, from the transfers that holdfast-replay prints.
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { after } from 'node:test';
+import { Admin } from './lib/admin.mjs';
+import { Cluster } from './lib/cluster.mjs';
+import { DESKTOP, LOOKS, WITH_DASHBOARD, assertAccessible, launchBrowser, titled, visit } from './lib/dashboard.mjs';
+import { Port, uuidText } from './lib/port.mjs';
+import { run } from './lib/process.mjs';
+import { Clock, openFixture } from './lib/released.mjs';
+import { SOURCE, Tenant, importPrices, nanos, priced, readTransfers } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const CENT = 1e7;
+const EVIL = '=1+1 <img src=x onerror=alert(1)>|"&\'';
+const MODELS = Array.from({ length: 60 }, (_, i) => `model-${i}`);
+
+const cluster = Cluster.make({ after }, WITH_DASHBOARD);
+const clock = new Clock(cluster);
+clock.set('2031-01-10T12:00Z');
+await cluster.init();
+await cluster.startAll();
+await importPrices(cluster, Object.fromEntries(['small', 'large', ...MODELS].map((name) => [name, priced({ input_cost_per_token: '1e-6', output_cost_per_token: '1e-6' })])));
+let port = await Port.open({ after }, cluster, clock);
+
+const travel = (time) => clock.set(`2031-${time}Z`);
+/** What holdfastctl prints without --json. */
+const print = (tenant, ...args) => run(cluster.program('holdfastctl'), [...args, '--org', tenant.org, '--config', join(cluster.dir, 'ctl.conf')], { env: cluster.env, check: false });
+const tokenOf = async (tenant) => (await tenant.ctl('token', 'create', '--label', randomBytes(4).toString('hex'), '--role', 'admin')).admin_token;
+
+async function makeOrg(name, ...args) {
+    const tenant = await Tenant.create(cluster, name, { args: ['--allow-provider-cost', 'yes', '--allow-unbounded', 'yes', ...args] });
+    const keys = { solo: (await tenant.key('solo')).api_key };
+    for (const team of ['research', 'support']) {
+        await tenant.ctl('team', 'create', '--name', team);
+        keys[team] = (await tenant.key(`${team}-key`, '--team', team)).api_key;
+    }
+    async function hold(amount, { key = 'research', model = 'small', customer = '' } = {}) {
+        const it = { hold: port.newId(), token: randomBytes(32) };
+        await port.all([['reserve', { cred: keys[key], id: it.hold }, { token: it.token, ttl_us: 600e6, price_version: 1, customer, candidates: [{ model, amount }] }]]);
+        return it;
+    }
+    const settle = (it, cost) => port.all([['settle', { org: tenant.org }, { ...it, source: SOURCE.provider, cost }]]);
+    async function call(cost, who) {
+        const it = await hold(cost, who);
+        await settle(it, cost);
+        return it;
+    }
+    return Object.assign(tenant, { keys, hold, settle, call });
+}
+
+/** The statement of a time, as the transfers tell it. */
+function sumsOf(transfers, { since, until: end }) {
+    const sum = (list, test) => list.filter(test).reduce((total, one) => total + one.amount_nanos, 0);
+    const before = (time) => transfers.filter((one) => Date.parse(one.time) < Date.parse(time));
+    const account = (list, name) => sum(list, ({ to }) => to === name) - sum(list, ({ from }) => from === name);
+    const drawn = (list) => sum(list, ({ kind }) => kind === 'draw') - sum(list, ({ kind }) => kind === 'repay');
+    const balance = (list) => account(list, 'available') + account(list, 'promo') + account(list, 'held') - drawn(list);
+    const past = before(end);
+    const month = past.filter((one) => Date.parse(one.time) >= Date.parse(since));
+    const of = (kind, test = () => true) => sum(month, (one) => one.kind === kind && test(one));
+    return {
+        opening_balance: balance(before(since)), payments: of('deposit'), grants: of('grant'), refunds: of('refund'),
+        chargebacks: of('chargeback', ({ to }) => to === 'funding'), reversed: of('chargeback', ({ from }) => from === 'funding'),
+        written_off: of('chargeback', ({ from }) => from === 'writeoff') - of('chargeback', ({ to }) => to === 'writeoff'),
+        spend: of('cost'), fee: of('fee'), given_back: of('adjust') + of('rebate') + of('return', ({ from }) => from !== 'held'),
+        closing_balance: balance(past), promo: account(past, 'promo'), held: account(past, 'held'), drawn: drawn(past), not_itemised: 0,
+    };
+}
+
+/** Each month equals the replay, and begins where the one before has ended. Returns them by name. */
+async function equalsReplay(tenant, months) {
+    const { transfers } = await readTransfers(cluster, 1, '--org', tenant.org);
+    const all = await Promise.all(months.map((month) => tenant.ctl('statement', '--month', `2031-${month}`)));
+    all.forEach((statement, i) => {
+        const expected = sumsOf(transfers, statement.period);
+        assert.deepEqual(Object.fromEntries(Object.keys(expected).map((name) => [name, statement[`${name}_nanos`]])), expected, statement.month);
+        assert.equal(statement.lines.reduce((total, line) => total + line.amount_nanos, 0), expected.spend + expected.fee - expected.given_back);
+        assert.equal(statement.period.since, all[i - 1]?.period.until ?? statement.period.since);
+    });
+    return Object.fromEntries(all.map((statement, i) => [months[i], statement]));
+}
+
+const days = ({ period }) => `${period.first_day.slice(5)} ${period.last_day.slice(5)}`;
+const acme = await makeOrg('acme', '--fee-ppm', '40000', '--time-zone', 'Europe/Amsterdam', '--overrun-limit', '0');
+const shop = await makeOrg('shop', '--credit-line', 'unlimited');
+
+test('F70_statements_equal_the_replay_to_the_nano_dollar', async () => {
+    await acme.ctl('deposit', '--amount', '100');
+    await acme.ctl('grant', '--amount', '3.000000001');
+    await acme.call(1_234_567_891);
+    await acme.call(20_000_000_003, { key: 'support', model: 'large' });
+    await acme.settle(await acme.hold(1000, { key: 'solo' }), 5000); // the operator bears the overrun
+    await shop.call(7 * CENT);
+    travel('01-31T22:55'); // five minutes before February, in Amsterdam
+    const charged = await acme.call(5_000_000_007);
+    const [running, silent] = [await acme.hold(900_000_001), await acme.hold(4_000_000_000, { model: 'large' })];
+    travel('01-31T23:01');
+    await acme.settle(running, 700_000_001);
+    await acme.ctl('adjust', '--hold', uuidText(charged.hold), '--amount', '1.000000009');
+    travel('02-01T12:00');
+    await until('the silent call to be unconfirmed', async () => (await acme.show()).unconfirmed_nanos > 0);
+    travel('02-03T12:00');
+    await acme.quiet(); // it is charged in full
+    await acme.settle(silent, 1_000_000_001);
+    await acme.ctl('refund', '--amount', '10');
+    await acme.ctl('rebate', '--day', '2031-01-10', '--key', 'support-key', '--model', 'large', '--cost', '2', '--fee', '0.08');
+    await shop.ctl('deposit', '--amount', '0.05');
+
+    travel('05-10T12:00'); // March and April were quiet
+    await acme.ctl('org', 'set', '--billing-day', '15');
+    await acme.call(333);
+    await acme.ctl('chargeback', '--amount', '90');
+    await acme.ctl('org', 'set', '--credit-line', '50');
+    travel('06-14T12:00');
+    await acme.call(9_000_000_001);
+    travel('07-10T12:00');
+    await acme.ctl('org', 'set', '--billing-day', '1', '--time-zone', '-05:30');
+    await acme.call(77);
+    travel('07-11T05:31');
+    await acme.call(1_000_000_001);
+    await acme.ctl('deposit', '--amount', '4');
+
+    travel('10-20T12:00'); // by now, usage of these months is kept only by days
+    const year = await equalsReplay(acme, ['01', '02', '03', '04', '05', '06', '07', '08', '09', '10']);
+    assert.deepEqual(['02', '05', '06', '07', '08'].map((month) => year[month].period.since.slice(5, 16)),
+        ['01-31T23:00', '04-30T22:00', '06-14T22:00', '07-11T05:30', '08-01T05:30']);
+    for (const name of ['payments', 'grants', 'refunds', 'chargebacks', 'written_off', 'fee', 'given_back', 'promo', 'held', 'drawn']) {
+        assert.ok(Object.values(year).some((statement) => statement[`${name}_nanos`] > 0), name);
+    }
+    assert.deepEqual(year['02'].lines.map((line) => [line.team, line.model, line.calls, line.amount]), [
+        ['research', 'large', 1, '1.040000002'], ['research', 'small', 1, '-0.272000007'], ['support', 'large', 0, '-2.08']]);
+    assert.deepEqual([year['09'].final, year['10'].final], [true, false]);
+    assert.equal((await equalsReplay(shop, ['01', '02']))['02'].closing_balance, '-0.02');
+    assert.equal((await acme.ctl('statement', '--month', 'last')).month, '2031-09');
+
+    const csv = (await print(acme, 'statement', '--month', '2031-02', '--csv')).stdout.trim().split('\n').map((line) => line.split(','));
+    const part = (name) => csv.filter((row) => row[1] === name).reduce((total, row) => total + nanos(row.at(-1)), 0);
+    assert.deepEqual([part('balance'), part('usage')], [year['02'].closing_balance_nanos, year['02'].total_nanos]);
+    assert.match((await print(acme, 'statement', '--month', '2031-01')).stdout, /^Granted credit +\$3\.000000001$/m);
+});
+
+test('F70_a_month_that_wrong_clocks_have_left_is_opened_again', async () => {
+    await acme.call(11);
+    travel('12-05T12:00');
+    await acme.call(2200);
+    travel('10-21T12:00');
+    await cluster.ctl('cluster', 'set-time', '--reason', 'the clocks were ahead');
+    await acme.call(330_000);
+    assert.match((await acme.tryCtl('statement', '--month', '2031-11')).stderr, /has not begun/);
+    travel('11-02T12:00');
+    await acme.call(44_000_000);
+    const year = await equalsReplay(acme, ['09', '10', '11', '12']);
+    assert.deepEqual(['10', '11', '12'].map((month) => year[month].spend_nanos), [330_011, 44_000_000, 2200]);
+});
+
+test('F70_an_invoice_has_rounded_lines_and_shows_neither_cost_nor_markup', async () => {
+    await shop.call(12_500_000, { customer: 'globex' }); // with 20 %: 1.5 cents
+    await shop.call(12_499_999, { customer: 'globex', model: 'large' });
+    await shop.call(7_654_321_987, { customer: EVIL, key: 'support' });
+    await shop.call(5 * CENT, { key: 'solo' });
+    for (const [i, model] of MODELS.entries()) {
+        await shop.call((i + 1) * 1_234_567_891, { customer: 'initech', model });
+    }
+    travel('12-10T12:00');
+    const november = ['statement', '--month', '2031-11', '--markup', '20%'];
+    const invoice = await shop.ctl(...november, '--customer', 'globex', '--number', 'R-7', '--from', 'Shop Ltd|1 Main St', '--due', '2032-01-09');
+    assert.deepEqual(invoice.lines.map((line) => [line.model, line.calls, line.amount]), [['large', 1, '0.01'], ['small', 1, '0.02']]);
+    assert.deepEqual([invoice.total, invoice.number, invoice.to, invoice.date, invoice.due, days(invoice)], ['0.03', 'R-7', 'globex', '2031-12-10', '2032-01-09', '11-01 11-30']);
+    assert.equal((await shop.ctl(...november, '--team', 'support')).total, '9.19');
+    assert.equal((await shop.ctl(...november, '--key', 'solo')).total, '0.06');
+
+    const each = [...november, '--each', 'customer', '--number', 'R-98'];
+    assert.deepEqual((await shop.ctl(...each)).invoices.map((one) => [one.number, one.customer]), [['R-98', EVIL], ['R-99', 'globex'], ['R-100', 'initech']]);
+    const token = await tokenOf(shop);
+    writeFileSync(join(cluster.dir, 'token'), token);
+    const forms = {};
+    for (const form of ['--json', '--csv', '--html', '']) {
+        const args = [...each, form].filter(Boolean);
+        forms[form] = (await print(shop, ...args)).stdout;
+        assert.match(forms[form], /9\.19/);
+        assert.doesNotMatch(forms[form].replace(/<style>.*<\/style>/, ''), /7\.65|7654|20 ?%|markup|cost|spent|\bfee/i);
+        const remote = await run(cluster.program('holdfastctl'), [...args, '--url', cluster.made.web, '--token-file', join(cluster.dir, 'token')], { env: cluster.env });
+        assert.deepEqual(...[remote.stdout, forms[form]].map(form === '--json' ? (text) => JSON.parse(text) : String));
+    }
+    assert.ok(forms['--csv'].includes(`,"'${EVIL.replace('"', '""')}",`));
+    assert.ok(forms['--html'].includes('=1+1 &lt;img src=x onerror=alert(1)&gt;|&quot;&amp;&#39;'));
+    const { headers } = await new Admin(cluster.made.web).bearer(token).send('statement?month=last&customer=globex&format=excel');
+    assert.equal(headers.get('content-disposition'), 'attachment; filename="shop-invoice-2031-11-globex.csv"');
+});
+
+test('F70_a_wrong_request_names_its_cause', async () => {
+    const globex = ['statement', '--customer', 'globex'];
+    await Promise.all([
+        [['statement', '--month', '2031-13'], /--month: expected a year and a month/],
+        [['statement', '--markup', '20%'], /--markup is for invoices/],
+        ...['0.2', '-5%', '1001%', '1,5%'].map((markup) => [[...globex, `--markup=${markup}`], /--markup: expected 0% to 1000%/]),
+        [[...globex, '--team', 'support'], /exclude each other/],
+        [[...globex, '--date', '2031-02-30'], /--date: expected a date/],
+        [[...globex, '--from', 'x'.repeat(401)], /--from: expected 1 to 400 bytes/],
+        [[...globex, '--html'], /--json and --html exclude each other/],
+        [['statement', '--each', 'customer', '--number', 'R'], /must end with a digit/],
+        [['usage', 'compare', '--period', '367d'], /--period: expected up to 366/],
+        [['usage', 'compare', '--until', '1d'], /--until needs --since/],
+    ].map(async ([args, cause]) => {
+        const { status, stderr } = await shop.tryCtl(...args);
+        assert.match(stderr, cause);
+        assert.equal(status, 2);
+    }));
+});
+
+test('F70_a_running_period_is_compared_with_the_same_part_of_the_one_before', async () => {
+    const org = await makeOrg('changing', '--credit-line', 'unlimited', '--time-zone', 'America/New_York');
+    const at = (time) => clock.set(`2032-03-${time}`);
+    at('03T23:30-05:00'); // before both
+    await org.call(1000 * CENT);
+    at('04T00:30-05:00');
+    await org.call(100 * CENT);
+    await org.call(30 * CENT, { key: 'support', model: 'large' });
+    await org.call(CENT, { key: 'solo' });
+    at('10T11:30-05:00');
+    await org.call(50 * CENT);
+    at('10T12:30-05:00'); // later in its week than now
+    await org.call(2000 * CENT);
+    at('17T11:59-04:00'); // summer time has begun
+    await org.call(400 * CENT);
+    await org.call(2 * CENT, { key: 'solo', model: 'model-1' });
+
+    const answer = await org.ctl('usage', 'compare', '--period', '7d', '--top', '1');
+    assert.deepEqual([answer.spent_before, answer.spent, answer.change, answer.change_percent, answer.running], ['1.81', '4.02', '2.21', 122.1, true]);
+    assert.deepEqual(answer.changes.map((row) => [row.by, row.name, row.state, row.change]), [
+        ['team', 'research', 'changed', '2.50'], ['team', 'support', 'gone', '-0.30'], ['team', '', 'others', '0.01'],
+        ['key', 'research-key', 'changed', '2.50'], ['key', 'support-key', 'gone', '-0.30'], ['key', '', 'others', '0.01'],
+        ['model', 'small', 'changed', '2.49'], ['model', 'large', 'gone', '-0.30'], ['model', '', 'others', '0.02']]);
+    assert.match((await print(org, 'usage', 'compare')).stdout, /^model-1 +\$0\.00 +\$0\.02 +\+\$0\.02 +new +0 +1$/m);
+    assert.match((await print(org, 'usage', 'compare', '--csv')).stdout, /^total,,0,,1\.81,4\.02,2\.21,4,2,122\.1$/m);
+    const own = await new Admin(cluster.made.web).bearer(org.keys.solo).ok('usage/compare');
+    assert.deepEqual([own.spent_before, own.spent], ['0.01', '0.02']);
+
+    at('31T12:00-04:00');
+    for (const [args, before] of [[['--period', 'month'], '02-01 02-29'], [['--month', '2032-02'], '01-01 01-31'], [['--period', 'last-week'], '03-15 03-21']]) {
+        assert.equal(days({ period: (await org.ctl('usage', 'compare', ...args)).before }), before);
+    }
+});
+
+test('F70_the_dashboard_leads_to_statement_and_invoice_and_the_page_prints', async (t) => {
+    const browser = await launchBrowser();
+    t.after(() => browser.close());
+    clock.set('2032-04-02T12:00Z');
+    await shop.call(CENT, { customer: 'initech' });
+    const context = await browser.newContext({ viewport: DESKTOP });
+    await context.clock.setSystemTime(clock.now());
+    const page = await context.newPage();
+    await page.goto((await shop.ctl('web')).link);
+    await titled(page, 'Overview');
+    const picture = (on, name) => process.env.HOLDFAST_PICTURES && on.screenshot({ path: join(process.env.HOLDFAST_PICTURES, `${name}.png`), fullPage: true });
+    async function look(name) {
+        for (const [colorScheme, size] of LOOKS) {
+            await page.emulateMedia({ colorScheme });
+            await page.setViewportSize(size);
+            await picture(page, `${name}-${colorScheme}-${size.width}`);
+            await assertAccessible(page);
+        }
+    }
+    async function printed(name) {
+        const [tab] = await Promise.all([context.waitForEvent('page'), page.getByRole('link', { name: 'Page to print' }).click()]);
+        await tab.getByRole('row', { name: /^Total/ }).first().waitFor();
+        const path = process.env.HOLDFAST_PICTURES && join(process.env.HOLDFAST_PICTURES, `${name}.pdf`);
+        const pdf = await tab.pdf({ format: 'A4', displayHeaderFooter: true, path });
+        return { text: await tab.locator('main').innerText(), pages: pdf.toString('latin1').match(/\/Type \/Page\b/g).length };
+    }
+
+    await visit(page, 'Billing');
+    await page.getByLabel('Month').selectOption('2031-11');
+    await page.getByRole('row', { name: /Closing balance.*-\$2,267\.01/ }).waitFor();
+    await look('statement');
+    assert.match((await printed('statement')).text, /Statement 2031-11[^]*Closing balance\s+-\$2,267\.008562516/);
+
+    await visit(page, 'Customers');
+    await page.getByRole('button', { name: 'Invoice initech' }).click();
+    await titled(page, 'Invoice for initech');
+    await page.getByLabel('Month').selectOption('2031-11');
+    await page.getByRole('rowheader', { name: 'model-59' }).waitFor();
+    await page.getByRole('button', { name: 'Edit details' }).click();
+    await page.getByLabel('Markup').fill('20');
+    await page.getByLabel('Invoice number').fill('R-100');
+    await page.getByLabel('From').fill('Shop Ltd\n1 Main St');
+    await page.getByLabel('Note').fill('Pay within 30 days.');
+    await page.getByRole('button', { name: 'Apply' }).click();
+    const { total } = await shop.ctl('statement', '--month', '2031-11', '--customer', 'initech', '--markup', '20%');
+    const shown = `$${Number(total).toLocaleString('en-US', { minimumFractionDigits: 2 })}`;
+    await page.getByRole('cell', { name: shown }).waitFor();
+    await look('invoice');
+    const { text, pages } = await printed('invoice');
+    assert.ok(text.includes('Shop Ltd\n1 Main St') && text.includes(shown), text);
+    assert.equal(pages, 3);
+});
+
+test('F70_usage_that_does_not_add_up_is_refused', async (t) => {
+    const conf = join(cluster.dir, 'node-1.conf');
+    const usual = readFileSync(conf);
+    async function restart(change) {
+        await cluster.endNode(1);
+        change();
+        await cluster.startNode(1);
+        port = await Port.open(t, cluster, clock);
+    }
+    async function isRefused(tenant, month, cause, missing) {
+        for (const args of [[], ['--each', 'team']]) {
+            const { status, json } = await tenant.tryCtl('statement', '--month', month, ...args);
+            assert.deepEqual([status, json.error.code], [1, 'USAGE_INCOMPLETE']);
+            assert.match(json.error.message, cause);
+        }
+        assert.equal((await tenant.ctl('statement', '--month', month, '--partial')).not_itemised_nanos, missing);
+    }
+    await restart(() => appendFileSync(conf, '\n[report]\nusage = off\n'));
+    await shop.call(123);
+    await restart(() => writeFileSync(conf, usual));
+    await isRefused(shop, '2032-04', /lacks a part/, 123);
+    assert.equal((await shop.ctl('statement', '--month', '2031-11')).not_itemised_nanos, 0);
+
+    // No gap: the zone moves the month's end into a day of the old zone, which later is kept as one sum.
+    clock.set('2032-05-31T20:00Z');
+    await shop.call(456);
+    await shop.ctl('org', 'set', '--time-zone', '+03:00');
+    clock.set('2032-05-31T21:30Z');
+    await shop.ctl('org', 'set', '--time-zone', 'UTC');
+    await shop.call(789);
+    clock.set('2032-09-01T12:00Z');
+    await shop.call(1);
+    await isRefused(shop, '2032-06', /does not add up/, -456);
+});
+
+test('F70_months_before_the_level_have_only_lines', async (t) => {
+    const { cluster: old, clock: itsClock } = await openFixture(t, 'de8a761');
+    await Promise.all([1, 2, 3].map((n) => old.startNode(n)));
+    await old.leader();
+    const org = new Tenant(old, 'acme');
+    assert.match((await org.tryCtl('statement')).stderr, /statements need feature level 6/);
+    await until('the upgrade', () => old.ctl('cluster', 'upgrade'));
+    await org.ctl('deposit', '--amount', '1');
+    const raised = await org.ctl('statement');
+    assert.deepEqual([raised.closing_balance, raised.lines.length > 0], [undefined, true]);
+    assert.match(raised.notice, /only usage/);
+
+    itsClock.set(Date.parse(raised.period.until) + 3600e3);
+    await org.ctl('deposit', '--amount', '2');
+    const [next, now] = [await org.ctl('statement'), await org.show()];
+    assert.deepEqual([next.payments, next.closing_balance_nanos], ['2.00', now.available_nanos + now.promo_nanos + now.held_nanos - now.drawn_nanos]);
+});
