@@ -164,12 +164,24 @@ static void on_portal(void *arg, const struct stripe_answer *a)
         fail_by_stripe(arg, "the page for cards");
 }
 
+/* No command is sent, so the edge applies the rule of payment_start to what `whoami` has said.
+ * false: the call has failed. */
+static bool may_pay(struct admin_call *c)
+{
+    const bool has_right = proto_rights_send(c->cause.rights, PROTO_CMD_payment_start);
+    if (has_right && c->fresh_us > base_wall_us())
+        return true;
+    admin_call_refused(
+        c, &(struct proto_result){.code = has_right ? PROTO_NOT_FRESH : PROTO_FORBIDDEN});
+    return false;
+}
+
 static void on_billing(struct admin_call *c, const struct ledger_answer *a)
 {
     struct stripe_request request;
     struct proto_uuid id;
     union admin_row row;
-    if (!read_row(c, a, PROTO_QUERY_billing, &row))
+    if (!may_pay(c) || !read_row(c, a, PROTO_QUERY_billing, &row))
         return;
     if (row.billing.customer.n == 0) {
         admin_call_fail(c, 409, "no_customer", "there is no card to change yet: pay once first");
@@ -181,18 +193,10 @@ static void on_billing(struct admin_call *c, const struct ledger_answer *a)
         fail_by_stripe(c, "the page for cards");
 }
 
-/* No command is sent, so the edge applies the rule of payment_start to what `whoami` has said. */
 static void portal(struct admin_call *c)
 {
-    const unsigned code = !proto_rights_send(c->cause.rights, PROTO_CMD_payment_start)
-                              ? PROTO_FORBIDDEN
-                          : c->fresh_us <= base_wall_us() ? PROTO_NOT_FRESH
-                                                          : PROTO_OK;
     c->query = (struct proto_query){.head.kind = PROTO_QUERY_billing};
-    if (code != PROTO_OK)
-        admin_call_refused(c, &(struct proto_result){.code = (uint16_t)code});
-    else
-        admin_call_ask(c, on_billing);
+    admin_call_ask(c, on_billing);
 }
 
 void billing_route_portal(struct admin_call *c)

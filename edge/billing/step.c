@@ -161,8 +161,6 @@ static enum billing_step on_card_saved(struct billing_work *w, const struct stri
     w->card_saved = a->end == STRIPE_ok;
     if (!w->card_saved && a->end != STRIPE_refused && a->end != STRIPE_key_refused)
         return undecided(w);
-    if (!w->card_saved)
-        KEEP(w->note, "The card could not be saved.");
     return count_losses(w);
 }
 

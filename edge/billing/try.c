@@ -8,6 +8,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 struct attempt {
@@ -44,6 +45,7 @@ static void tell(const struct attempt *t, enum base_log_level level, const char 
 
 static void give_up(struct attempt *t, const char *cause)
 {
+    billing_count_try(BILLING_TRY_LOST);
     tell(t, BASE_LOG_WARN, "payment_try_lost", cause);
     end(t);
 }
@@ -95,12 +97,13 @@ static void read_row(struct attempt *t)
 
 static void tell_finding(const struct attempt *t)
 {
-#define X(number, name) [number] = #name,
-    static const char *const names[] = {PROTO_FINDINGS(X)};
-#undef X
-    const enum proto_finding found = t->work.found;
-    tell(t, found == PROTO_FOUND_waiting ? BASE_LOG_DEBUG : BASE_LOG_INFO, "payment_reported",
-         names[found]);
+    const struct billing_work *w = &t->work;
+    char text[sizeof w->note + 16];
+    (void)snprintf(text, sizeof text, "%s%s%s", billing_try_end_name(w->found),
+                   w->note[0] != '\0' ? ": " : "", w->note);
+    billing_count_try(w->found);
+    tell(t, w->found == PROTO_FOUND_waiting ? BASE_LOG_DEBUG : BASE_LOG_INFO, "payment_reported",
+         text);
 }
 
 static void on_reported(void *arg, const struct ledger_answer *a)
@@ -109,7 +112,7 @@ static void on_reported(void *arg, const struct ledger_answer *a)
     if (a->outcome != LEDGER_ANSWERED) {
         give_up(t, no_ledger);
     } else if (a->result->code == PROTO_PAYMENT_DIFFERS) {
-        billing_count_mismatch();
+        billing_count_try(BILLING_TRY_MISMATCH);
         tell(t, BASE_LOG_ERROR, "payment_not_credited", proto_code_text(a->result->code));
         end(t);
     } else if (a->result->code != PROTO_OK) {
@@ -136,7 +139,12 @@ static void report(struct attempt *t, enum billing_step step)
 static void on_answer(void *arg, const struct stripe_answer *a)
 {
     struct attempt *t = arg;
-    take_step(t, billing_step_by_answer(&t->work, t->step, a));
+    const enum billing_step next = billing_step_by_answer(&t->work, t->step, a);
+    if (next == BILLING_make_customer)
+        tell(t, BASE_LOG_WARN, "stripe_customer_gone", "it was deleted, or is of another account");
+    if (t->step == BILLING_make_session && a->end == STRIPE_ok && next != BILLING_NOTE)
+        tell(t, BASE_LOG_WARN, "stripe_failed", "the new session has no valid id or url");
+    take_step(t, next);
 }
 
 /* A request begins only if it ends within the try. So no two edges act on one payment at once. */
@@ -145,7 +153,7 @@ static bool ask_stripe(struct attempt *t, enum billing_step step)
     struct stripe *stripe = &t->billing->stripe;
     struct stripe_request request;
     if (base_mono_ms() + (uint64_t)stripe->server->request_timeout_ms >= t->until_ms) {
-        tell(t, BASE_LOG_WARN, "payment_try_lost", "its time has run out");
+        tell(t, BASE_LOG_WARN, "payment_try_late", "too little time is left to ask Stripe");
         return false;
     }
     t->step = step;

@@ -20,7 +20,7 @@ function configure(file, section, line) {
     writeFileSync(file, readFileSync(file, 'utf8').replace(`[${section}]\n`, `[${section}]\n${line}\n`));
 }
 
-const cluster = Cluster.make({ after }, { nodes: 3, edges: 1 });
+const cluster = Cluster.make({ after }, { nodes: 3, edges: 1, initArgs: ['--web-port', '0'] });
 await cluster.init();
 for (const n of [1, 2, 3]) {
     configure(join(cluster.dir, `node-${n}.conf`), 'node', 'metrics = 127.0.0.1:0');
@@ -28,6 +28,11 @@ for (const n of [1, 2, 3]) {
 configure(join(cluster.dir, 'edge-1.conf'), 'edge', 'metrics = 127.0.0.1:0');
 appendFileSync(join(cluster.dir, 'edge-1.conf'),
     '\n[provider nobody]\nbase_url = http://127.0.0.1:1/v1\n[route nobody]\nprovider = nobody\nprice_model = flat\n');
+// For the figures of [billing]. The ledger does not know this token, so the edge asks Stripe nothing.
+writeFileSync(join(cluster.dir, 'stripe.key'), 'sk_test_none');
+writeFileSync(join(cluster.dir, 'stripe.whsec'), 'whsec_none');
+appendFileSync(join(cluster.dir, 'edge-1.conf'), '[billing]\ntoken_file = stripe.key\nsecret_key_file = stripe.key\n'
+    + 'webhook_secret_file = stripe.whsec\napi_url = http://127.0.0.1:1\n');
 await cluster.startAll();
 await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.001' }) });
 

@@ -89,13 +89,15 @@ const RIGHTS = [
 
     // Payments and plans. Only a billing edge tells the ledger what Stripe has done
     [OPERATOR, ['plan_put', 'plan_retire', 'plan_assign', 'plans of the cluster']],
-    [[...OPERATOR, ...OWNERS], ['payment_start', 'topup_set', 'plan_cancel'], FRESH],
+    [[...OPERATOR, ...OWNERS], ['payment_start', 'payment/portal', 'topup_set', 'plan_cancel'], FRESH],
     [[...OPERATOR, ...OWNERS], ['topup_off']],
     [['billing service'], ['payments_due', 'payment_try', 'payment_report', 'payment_wake']],
     [READERS, ['plans']],
     [[...READERS, ...KEYS], ['topup']],
     [[...READERS, 'billing service'], ['billing']],
     [[...AUDITORS, 'billing service'], ['payments', 'payments by number']],
+    [AUDITORS, ['payment/check']],
+    [KNOWN, ['payment/offer']],
 
     // People and tokens. Nobody gives or takes a role above their own; tokens and an org's links only member and viewer
     [MANAGERS, ['tokens', 'token_revoke', 'invites', 'invite_make of member', 'invite_revoke of member', 'member_set to member',
@@ -134,7 +136,7 @@ const NOT_OVER_HTTP = ['operator token', ...SERVICES];
 
 const rows = RIGHTS.flatMap(([may, names, rules]) => names.map((name) => ({ name, kind: name.split(' ')[0], ...REQUESTS[name], rules: { may, ...rules } })));
 const atPort = rows.filter(({ kind }) => kind in COMMANDS || kind in QUERIES);
-const overHttp = rows.filter(({ route }) => route).map((row) => ({ ...row, rules: { ...row.rules, ...row.rules.http } }));
+const overHttp = rows.filter(({ route }) => route).map((row) => ({ ...row, gets: row.httpGets ?? row.gets, rules: { ...row.rules, ...row.rules.http } }));
 
 const cluster = Cluster.make({ after }, { nodes: 1, edges: 1, initArgs: ['--web-port', '0'] });
 await cluster.init();
@@ -261,7 +263,8 @@ async function state(cast) {
 
 /** Each FORBIDDEN of the ledger is counted once for the sender's org, and nothing else is. */
 async function miscounted(way, row, cast, refused) {
-    const byEdge = ({ me }) => row.kind === 'export' && ['member', 'viewer', 'invitation'].includes(me);
+    const byEdge = ({ me, own }) => (row.kind === 'export' && ['member', 'viewer', 'invitation'].includes(me))
+        || (row.kind === 'payment/portal' && own && READERS.includes(me));
     const forbidden = refused.filter((cell) => cell.wanted === 'FORBIDDEN' && !WITHOUT_ORG.includes(cell.me) && !byEdge(cell));
     const { rights, other_orgs: others } = (await port.query('refusals', cast.head)).rows[0];
     const ofOthers = forbidden.filter(({ own }) => !own || row.newOrg || row.name === 'orgs of the cluster');
@@ -326,4 +329,14 @@ test('F47_the_openapi_document_names_the_roles_of_the_table', () => {
 
 test('F33_F36_the_matrix_at_the_ledgers_port', (t) => checkAll(t, PORT, atPort));
 
-test('F33_F36_the_matrix_over_http', (t) => checkAll(t, HTTP, overHttp));
+// [billing] comes only now. Before, the edge would take the due payments of the rows above.
+test('F33_F36_the_matrix_over_http', async (t) => {
+    for (const [name, text] of [['billing.token', site.billing], ['stripe.key', 'sk_test_none'], ['stripe.whsec', 'whsec_none']]) {
+        writeFileSync(join(cluster.dir, name), text, { mode: 0o600 });
+    }
+    appendFileSync(join(cluster.dir, 'edge-1.conf'), '[billing]\ntoken_file = billing.token\nsecret_key_file = stripe.key\n'
+        + `webhook_secret_file = stripe.whsec\napi_url = http://${site.nowhere}\n`);
+    await cluster.killEdge(1);
+    await cluster.startEdge(1);
+    await checkAll(t, HTTP, overHttp);
+});

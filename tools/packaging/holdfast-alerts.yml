@@ -121,6 +121,17 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refused its new files and uses the old ones: see reload_failed in its log"
+      - alert: HoldfastPaymentsFail
+        expr: holdfast_edge_payments_unavailable == 1 or increase(holdfast_edge_stripe_requests_total{end!~"ok|declined"}[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Payments fail at {{ $labels.instance }}: see payments_unavailable and stripe_failed in its log"
+      - alert: HoldfastPaymentNotCredited
+        expr: increase(holdfast_edge_payment_tries_total{end="mismatch"}[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Stripe has taken money that is not credited: see payment_not_credited in the log of {{ $labels.instance }}"
       - alert: HoldfastCheckpointsStopped
         expr: holdfast_ledger_checkpoint_age_seconds > 600 and holdfast_ledger_records_changed > 0
         for: 5m
