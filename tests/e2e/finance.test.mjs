@@ -96,6 +96,34 @@ test('F70_the_form_switches_the_alert_on_a_forecast_on', async () => {
     await main.getByText(/^On pace for \$\d+/).first().waitFor();
 });
 
+test('F70_what_changed_since_last_week', async () => {
+    const { change_nanos: change, changes } = await command('What changed since last week?');
+    const largest = ['team', 'key', 'model'].map((by) => changes.find((one) => one.by === by).name);
+    assert.deepEqual(largest, ['research', 'coding-agent', 'claude-opus-4-5']);
+
+    await walk(link('What changed since last week?'));
+    await titled(page, 'What changed');
+    assert.deepEqual(await amounts(page.locator('.figure').first()), [change]);
+    assert.deepEqual(await main.locator('p', { hasText: 'The largest rises' }).getByRole('link').allTextContents(), largest);
+    await look('changed');
+});
+
+test('F70_why_was_this_call_refused', async () => {
+    const id = calls.findLast(({ status }) => status === 402).headers['x-request-id'];
+    const { calls: [{ refusal }] } = await command('Why was this call refused?', 0, (line) => line.replace('REQUEST-ID', id));
+    assert.deepEqual([refusal.label, refusal.name, refusal.limit], ['Free trial', 'trial', '0.01']);
+    const facts = new RegExp(`Free trial[^]*Limit\\s+\\$0\\.01[^]*up to \\$${refusal.needed}[^]*${id}`);
+
+    await walk(link('See why'), page.getByRole('button', { name: /^Details/ }).first());
+    assert.match(await page.locator('dialog[open]').innerText(), facts);
+    await look('refused');
+
+    await walk(link('Calls'));
+    await page.getByLabel('Find a call').fill(id);
+    await main.getByText('The call needed').waitFor();
+    assert.match(await main.innerText(), facts);
+});
+
 test('F70_what_did_each_team_spend_last_month', async () => {
     const { usage } = await command('What did each team spend last month?');
     const truth = Object.entries(Object.groupBy(lastMonth, ({ team }) => team)).map(([team, some]) => [team, spent(some)]);
@@ -112,4 +140,25 @@ test('F70_what_did_each_team_spend_last_month', async () => {
         assert.doesNotMatch(await main.innerText(), /On pace|Forecast|\d this month/, title);
     }
     await look('overview-last-month');
+});
+
+test('F70_a_statement_for_us_and_an_invoice_for_our_customer', async () => {
+    const statement = await command('A statement for us');
+    assert.equal(statement.spend_nanos, spent(lastMonth));
+    const [printed] = await Promise.all([page.waitForEvent('popup'), walk(link('Billing'), link('Page to print'))]);
+    await printed.getByText('Closing balance').waitFor();
+    assert.ok((await printed.locator('body').innerText()).includes(statement.closing_balance));
+    await printed.close();
+    await look('billing');
+
+    const cost = spent(lastMonth.filter(({ customer }) => customer === 'Alder Health'));
+    const { total_nanos: total, lines } = await command('A statement for us', 1);
+    assert.ok(Math.abs(total - 1.2 * cost) <= lines.length * 0.005e9, 'each line is rounded to cents');
+    await walk(link('Customers'), page.getByRole('button', { name: 'Invoice Alder Health' }));
+    await titled(page, 'Invoice for Alder Health');
+    await page.getByRole('button', { name: 'Edit details' }).click();
+    await page.getByLabel('Markup').fill('20');
+    await page.getByRole('button', { name: 'Apply' }).click();
+    await row('Total').getByText(`$${(total / 1e9).toFixed(2)}`).waitFor();
+    await look('invoice');
 });
