@@ -105,8 +105,15 @@ static void on_request(void *context, struct http_request *req)
 static size_t refusal_body(void *context, int status, const char *reason, char *out, size_t cap,
                            const char **content_type)
 {
+    const struct edge_admin *port = context;
     struct proto_text t = proto_text_over(out, cap);
-    (void)context;
+    char both_limits[128];
+    if (status == 413 && port->config->billing.enabled) { /* the server knows only the larger one */
+        (void)snprintf(both_limits, sizeof both_limits,
+                       "request body too large: the limit is %d bytes, and %d for the webhook",
+                       BODY_MAX, WEBHOOK_BODY_MAX);
+        reason = both_limits;
+    }
     *content_type = "application/json";
     proto_text_put(&t, "{\"error\":{\"code\":");
     proto_text_json(&t, proto_str_of(status == 503 ? "unavailable" : "invalid"));
@@ -130,7 +137,7 @@ int edge_admin_open(struct edge_admin *port, uv_loop_t *loop, char error[BASE_CO
     http.answers_make_room = true; /* else slow readers keep everybody from the kill switch */
     http.limits.connections = EDGE_ADMIN_CONNECTIONS;
     http.limits.pipelined = HTTP_PIPELINED_FEW;
-    http.limits.body_bytes = WEBHOOK_BODY_MAX;
+    http.limits.body_bytes = port->config->billing.enabled ? WEBHOOK_BODY_MAX : BODY_MAX;
     http.handler = (struct http_handler){.on_head = on_head,
                                          .on_request = on_request,
                                          .on_client_gone = admin_download_resume,

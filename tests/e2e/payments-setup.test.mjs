@@ -77,6 +77,12 @@ test('F41_an_owner_pays_from_a_terminal', async () => {
     assert.equal((await typed('payment', 'portal', '--json')).json.url, stripe.all('billing_portal.session')[0].url);
 });
 
+test('F41_the_webhooks_larger_limit_is_not_that_of_the_admin_api', async () => {
+    const answer = await fetch(`${cluster.made.web}/admin/v1/team/create`, { method: 'POST', body: ' '.repeat(128 * 1024 + 1) });
+    assert.equal(answer.status, 413);
+    assert.match(await answer.text(), /the limit is 131072 bytes/);
+});
+
 test('F41_a_reload_takes_new_secrets_and_the_operator_sees_wrong_ones', async () => {
     const start = () => typed('payment', 'start', '--amount', '5');
     const hook = async (secret) => (await stripe.deliver('{"id":"evt_1"}', { secret })).status;
