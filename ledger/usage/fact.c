@@ -167,13 +167,12 @@ static void make_rebate(struct usage_fact *f, const struct proto_rebate *r)
 
 void usage_note(struct usage_notes *notes, const struct core_call *call)
 {
-    const uint64_t first_id = call->index << USAGE_ID_BITS;
     if (base_buf_reserve(&notes->facts, USAGE_FACT_MAX) != 0) {
         notes->lost = true;
         return;
     }
     struct usage_fact *to = (void *)(notes->facts.base + notes->facts.end);
-    notes->last_id = notes->last_id < first_id ? first_id : notes->last_id + 1;
+    notes->last_id = usage_next_id(notes->last_id, call->index);
     /* Member by member: for a whole struct GCC first writes zeros, by a slow instruction. */
     to->status = call->status;
     to->event = (uint8_t)call->event;

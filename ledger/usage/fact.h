@@ -48,6 +48,12 @@ struct usage_who {
 };
 #define USAGE_NAME(who, which) (who)->name[PROTO_BY_##which - PROTO_BY_customer]
 
+/* The id of the next fact, which is of the entry `index`. */
+static inline uint64_t usage_next_id(uint64_t last_id, uint64_t index)
+{
+    return last_id < index << USAGE_ID_BITS ? index << USAGE_ID_BITS : last_id + 1;
+}
+
 /* Facts as the machine tells them. */
 struct usage_notes {
     struct base_buf facts;

@@ -151,7 +151,7 @@ static void keep_books_at(struct replay *r, int64_t stamp_us)
     r->facts.at_kept = true;
 }
 
-static bool apply(struct replay *r, const struct log_entry *e, struct core_outcome *out)
+bool replay_apply(struct replay *r, const struct log_entry *e, struct core_outcome *out)
 {
     struct store_why why;
     int rv = disk_machine_apply(&r->machine, e, out, &why);
@@ -172,7 +172,7 @@ bool replay_execute(struct replay *r, const struct log_entry *e)
     r->entry = e;
     if (command)
         keep_books_at(r, batch.header.stamp_us);
-    if (!apply(r, e, &out))
+    if (!replay_apply(r, e, &out))
         return false;
     r->trace->index = e->index;
     r->facts.entries++;
@@ -193,12 +193,29 @@ bool replay_execute(struct replay *r, const struct log_entry *e)
 
 /* ---- memory ---- */
 
+enum { RECORD_BYTES = 384 }; /* that one needs in memory, about, with its place in the tables */
+
+/* Half of the memory is for unchanged records. The rest is for changed ones, and for their copy
+ * while they are written to the scratch. */
+bool replay_open_machine(struct replay *r, struct core_observer observer)
+{
+    const uint64_t records = r->o->memory_mib * 1024 * 1024 / RECORD_BYTES;
+    const struct disk_machine_config config = {
+        .store = r->scratch, .observer = observer, .cache_records = records / 2};
+    struct store_why why;
+    r->changed_records = records / 4;
+    if (disk_machine_open(&r->machine, &config, &why) == 0)
+        return true;
+    (void)replay_fail(&r->verdict, REPLAY_UNUSABLE, 0, "%s", why.text);
+    return false;
+}
+
 bool replay_spill(struct replay *r)
 {
     struct store_why why;
     int rv = 0;
     if (!r->scratch) {
-        rv = scratch_open(&r->scratch, &why);
+        rv = scratch_open(&r->scratch, NULL, &why);
         if (rv == 0)
             rv = disk_machine_attach(&r->machine, r->scratch, &why);
     }

@@ -16,5 +16,9 @@ bool replay_execute(struct replay *r, const struct log_entry *e);
 bool replay_spill(struct replay *r);
 /* Compares the chain after an entry with --expect-head and --verify-receipt. */
 bool replay_check_claims(struct replay *r, const struct core_position *at);
+/* The machine begins where r->scratch stands; without one, before entry 1. */
+bool replay_open_machine(struct replay *r, struct core_observer observer);
+/* Only applies the entry. */
+bool replay_apply(struct replay *r, const struct log_entry *e, struct core_outcome *out);
 
 #endif

@@ -3,6 +3,7 @@
  * does the scan, because reading damaged LMDB pages may end it by a signal. The parent opens
  * nothing. If such a signal ends the child, the verdict is "damaged at or after entry N".
  */
+#include "tools/replay/proof_command.h"
 #include "tools/replay/report.h"
 #include "tools/replay/run.h"
 
@@ -80,7 +81,7 @@ static int prove(const struct replay_options *o)
         struct rlimit none = {0, 0}; /* a fault is a result here: no core file */
         (void)setrlimit(RLIMIT_CORE, &none);
         (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
-        exit(scan(o, trace));
+        exit(o->has_prove ? proof_command_make(o, trace) : scan(o, trace));
     }
     int status;
     while (waitpid(child, &status, 0) < 0)
@@ -99,8 +100,11 @@ static int run(void *ctx, const struct args *args)
 {
     struct replay_options o;
     (void)ctx;
+    const int status = replay_options_check(args);
+    if (status != ARGS_RUN)
+        return status;
     replay_options_read(&o, args);
-    return prove(&o);
+    return o.check_proof ? proof_command_check(&o) : prove(&o);
 }
 
 static const struct args_exit exits[] = {
@@ -112,13 +116,16 @@ static const struct args_exit exits[] = {
 static const struct args_program program = {
     .version = HOLDFAST_VERSION,
     .exits = exits,
-    .command = {.name = "holdfast-replay",
-                .summary =
-                    "Executes the log of a ledger node again and compares the result with the "
-                    "node's state.",
-                .run = run,
-                .options = replay_options_table,
-                .example = "holdfast-replay --data /var/lib/holdfast/node"}};
+    .command = {
+        .name = "holdfast-replay",
+        .summary = "Executes the log of a ledger node again and compares the result with the "
+                   "node's state. Also makes and checks the proof of one charge.",
+        .run = run,
+        .options = replay_options_table,
+        .example =
+            "holdfast-replay --data /var/lib/holdfast/node\n"
+            "holdfast-replay --data /var/lib/holdfast/node --prove RECEIPT --out charge.proof\n"
+            "holdfast-replay --check-proof charge.proof --head HASH"}};
 
 int main(int argc, char **argv)
 {

@@ -196,11 +196,19 @@ static int find(struct replay *r, struct core_migration *out, struct store_why *
         return rv;
     if (state_reader_get(&view, &key, 1, &value, &n) == 0 && n == sizeof *out)
         memcpy(&found.migration, value, n);
-    else if (migrated_find(&log, &found, why) != 0) /* the scan of the log names the damage */
+    else if (!log.log || migrated_find(&log, &found, why) != 0) /* the scan names the damage */
         found.migration.last = 0;
     state_reader_close(&view);
     *out = found.migration;
     return 0;
+}
+
+void replay_old_log_pass(struct replay *r)
+{
+    struct core_migration named;
+    struct store_why why;
+    if (find(r, &named, &why) == 0 && named.last != 0)
+        (void)core_machine_expect_migration(r->machine.core, named.last, named.id);
 }
 
 bool replay_old_log(struct replay *r)

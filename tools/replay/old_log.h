@@ -10,5 +10,7 @@
 
 /* Does nothing for a log without a migration. False: the verdict has the reason. */
 bool replay_old_log(struct replay *r);
+/* For --prove: the machine only passes over those entries. */
+void replay_old_log_pass(struct replay *r);
 
 #endif

@@ -2,6 +2,7 @@
 #include "tools/replay/options.h"
 
 #include "ledger/migrate/old_machine.h"
+#include "ledger/usage/fact.h"
 #include "proto/text.h"
 
 #include <errno.h>
@@ -63,16 +64,89 @@ static bool receipt_type(const struct args_option *option, const char *text, int
     return read_receipt(text, &unused);
 }
 
+/* ---- proofs ---- */
+
+static bool read_call(const char *s, struct replay_receipt *r)
+{
+    uint64_t number, ordinal;
+    *r = (struct replay_receipt){0};
+    if (proto_uuid_parse(proto_str_of(s), &r->hold))
+        return !proto_uuid_none(&r->hold);
+    r->hold = (struct proto_uuid){{0}};
+    if (!read_number(&s, INT64_MAX, &number))
+        return false;
+    if (*s == '\0') {
+        r->fact = number;
+        r->index = number >> USAGE_ID_BITS;
+        return r->index > 0;
+    }
+    if (number == 0 || *s++ != ':' || !read_number(&s, UINT32_MAX, &ordinal))
+        return false;
+    r->index = number;
+    r->ordinal = (uint32_t)ordinal;
+    r->has_chain = *s != '\0';
+    return !r->has_chain || read_hash(s, &r->chain);
+}
+
+static bool call_type(const struct args_option *option, const char *text, int64_t *number,
+                      char expected[ARGS_EXPECTED_MAX])
+{
+    struct replay_receipt unused;
+    (void)option, (void)number;
+    (void)snprintf(expected, ARGS_EXPECTED_MAX,
+                   "INDEX:ORDINAL:CHAIN, INDEX:ORDINAL, a hold's UUID, or the id of a call");
+    return read_call(text, &unused);
+}
+
+static bool hash_type(const struct args_option *option, const char *text, int64_t *number,
+                      char expected[ARGS_EXPECTED_MAX])
+{
+    struct proto_hash unused;
+    (void)option, (void)number;
+    (void)snprintf(expected, ARGS_EXPECTED_MAX, "the hash of a head: 64 hex digits");
+    return proto_hex_parse(proto_str_of(text), unused.b, sizeof unused.b);
+}
+
+/* Whether a list such as " a b " has the word. */
+static bool is_among(const char *list, const char *name)
+{
+    char word[40];
+    (void)snprintf(word, sizeof word, " %s ", name);
+    return strstr(list, word) != NULL;
+}
+
+int replay_options_check(const struct args *a)
+{
+    const bool checks = args_given(a, "check-proof"), proves = args_given(a, "prove");
+    const char *fitting = checks ? " check-proof head json "
+                                 : " prove data archive from-backup head out org copy memory json ";
+    for (const struct args_option *o = replay_options_table; o->name; o++) {
+        if (!args_given(a, o->name))
+            continue;
+        if ((checks || proves) && !is_among(fitting, o->name))
+            return args_refuse(a, "--%s and --%s exclude each other",
+                               checks ? "check-proof" : "prove", o->name);
+        if (!checks && !proves && is_among(" from-backup head out ", o->name))
+            return args_refuse(a, "--%s needs --prove", o->name);
+    }
+    if (checks && !args_given(a, "head"))
+        return args_refuse(a, "--head HASH is missing: the hash of a head that you have saved");
+    if (proves && a->json && !args_given(a, "out"))
+        return args_refuse(a, "--prove with --json needs --out FILE");
+    return checks || args_given(a, "data") ? ARGS_RUN : args_refuse(a, "--data DIR is missing");
+}
+
 /* ---- the table ---- */
 
 const struct args_option replay_options_table[] = {
-    {"data", "DIR", .help = "a node's data directory, live or copied", .required = true},
+    {"data", "DIR", .help = "a node's data directory, live or copied; for --prove also a backup"},
     {"archive", "DIR", .help = "the archive of the log's first segments; of any node"},
     {"old-programs", "DIR", .help = OLD_PROGRAMS_HELP},
     {"copy", .help = "nobody writes to the directory: touch no lock file"},
     {"allow-empty", .help = "accept a new node without commands or checkpoint"},
     {"json", .help = "print one JSON object instead of the table"},
-    {"org", "UUID", .help = "only this organisation", ARGS_UUID},
+    {"org", "UUID", .help = "only this organisation; --prove refuses the calls of others",
+     ARGS_UUID},
     {"at", "TIME", .help = "the balances at that time, as 2026-11-22T10:00:00Z", ARGS_DATE},
     {"transactions", .help = "print every transfer, one a line"},
     {"rates", .help = "count the calls of each minute again, and compare them with their limits"},
@@ -85,6 +159,15 @@ const struct args_option replay_options_table[] = {
      .type = head_type},
     {"verify-receipt", "INDEX:ORDINAL:CHAIN",
      .help = "check that the receipt of a call is in this log", .type = receipt_type},
+    {"prove", "RECEIPT",
+     .help = "write the proof of one charge; takes a receipt, a hold, or the id of a call",
+     .type = call_type, .plain = true},
+    {"from-backup", "DIR",
+     .help = "for --prove: begin at this backup, which is older than the call"},
+    {"out", "FILE", .help = "for --prove: where the proof goes (default: standard output)"},
+    {"check-proof", "FILE", .help = "check a proof against --head; needs no log and no network"},
+    {"head", "HASH", .help = "the saved head at which the proof ends", .type = hash_type,
+     .plain = true},
     {"memory", "MIB", .help = "memory for records; more go to a file in $TMPDIR",
      ARGS_NUMBER(1, 1048576), .preset = "1024"},
     {"progress", .help = "show progress on stderr (on a terminal: always)"},
@@ -111,4 +194,11 @@ void replay_options_read(struct replay_options *o, const struct args *a)
     o->has_org = org && proto_uuid_parse(proto_str_of(org), &o->org);
     o->has_head = head && read_head(head, o);
     o->has_receipt = receipt && read_receipt(receipt, o);
+    const char *call = args_text(a, "prove"), *saved = args_text(a, "head");
+    o->has_prove = call && read_call(call, &o->prove);
+    o->has_saved_head =
+        saved && proto_hex_parse(proto_str_of(saved), o->saved_head.b, sizeof o->saved_head.b);
+    o->from_backup = args_text(a, "from-backup");
+    o->out = args_text(a, "out");
+    o->check_proof = args_text(a, "check-proof");
 }

@@ -7,6 +7,16 @@
 
 #include "proto/args/args.h"
 
+/* What names a call: a place in the log, a hold, or the id of a row of `calls`. */
+struct replay_receipt {
+    uint64_t index; /* 0: only the hold is known */
+    uint32_t ordinal;
+    bool has_chain;
+    struct proto_hash chain;
+    struct proto_uuid hold;
+    uint64_t fact;
+};
+
 struct replay_options {
     const char *dir;
     const char *old_programs; /* NULL: they are looked for */
@@ -25,10 +35,17 @@ struct replay_options {
     uint64_t receipt_index;
     uint32_t receipt_ordinal;
     struct proto_hash receipt_chain;
+    bool has_prove;
+    struct replay_receipt prove;
+    const char *from_backup, *out, *check_proof; /* NULL: not given */
+    bool has_saved_head;                         /* --head: of proto/head.h */
+    struct proto_hash saved_head;
 };
 
 extern const struct args_option replay_options_table[];
 
+/* Refuses options that do not go together. Returns ARGS_RUN, or the exit status. */
+int replay_options_check(const struct args *args);
 /* args: a command line that was read by replay_options_table. */
 void replay_options_read(struct replay_options *o, const struct args *args);
 

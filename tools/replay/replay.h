@@ -8,6 +8,8 @@
  *   compare.c   machine and books against the node's state
  *   judge.c     what can be said only at the end
  *   report.c    the output, from what the others have left here
+ *
+ * --prove goes another way: proof_command.c, prove.c and tracer.c.
  */
 #ifndef HOLDFAST_TOOLS_REPLAY_REPLAY_H
 #define HOLDFAST_TOOLS_REPLAY_REPLAY_H

@@ -298,7 +298,7 @@ static void put_verdict(const struct replay_options *o, const struct replay_verd
                         const char *word)
 {
     (void)printf("{\"result\":\"%s\",\"exit\":%d", word, (int)v->exit);
-    put_string("data", strlen(o->dir) < 600 ? o->dir : "");
+    put_string("data", o->dir && strlen(o->dir) < 600 ? o->dir : "");
     if (v->exit == REPLAY_PROVEN)
         return;
     put_string("cause", v->text);

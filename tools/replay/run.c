@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 enum {
-    RECORD_BYTES = 384,   /* that a record in memory needs, about, with its place in the tables */
     NEAR_ENTRIES = 20000, /* so close to the node's state, its view stays open */
     ROUNDS_MAX = 64,      /* to reach the state of a live node, which moves on */
 };
@@ -195,28 +194,13 @@ static bool find_beginning(struct replay *r, uint64_t *first)
     return true;
 }
 
-/* Half of the memory is for unchanged records. The rest is for changed ones, and for their copy
- * while they are written to the scratch. */
-static bool open_machine(struct replay *r)
-{
-    const uint64_t records = r->o->memory_mib * 1024 * 1024 / RECORD_BYTES;
-    const struct disk_machine_config config = {.observer = replay_observer(r),
-                                               .cache_records = records / 2};
-    struct store_why why;
-    r->changed_records = records / 4;
-    if (disk_machine_open(&r->machine, &config, &why) == 0)
-        return true;
-    (void)replay_fail(&r->verdict, REPLAY_UNUSABLE, 0, "%s", why.text);
-    return false;
-}
-
 static bool begin(struct replay *r)
 {
     uint64_t first;
     if (source_open(&r->source, r->o, &r->verdict) != 0 || !find_beginning(r, &first))
         return false;
     if (first <= 1)
-        return open_machine(r) &&
+        return replay_open_machine(r, replay_observer(r)) &&
                (!r->o->usage || replay_usage_open(&r->usage, r->o->usage, &r->verdict));
     (void)replay_fail(&r->verdict, REPLAY_UNUSABLE, 0,
                       "the %s begins at entry %" PRIu64

@@ -8,8 +8,9 @@
 
 #include "ledger/store/state_store.h"
 
-/* The caller closes it with state_store_close. */
-__attribute__((warn_unused_result)) int scratch_open(struct state_store **out,
+/* The caller closes it with state_store_close. It begins as a copy of the backup's state; NULL: it
+ * is empty. */
+__attribute__((warn_unused_result)) int scratch_open(struct state_store **out, const char *backup,
                                                      struct store_why *why);
 
 #endif

@@ -122,19 +122,20 @@ static int open_archive(struct replay_source *s, const struct replay_options *o,
 /* Entries before this one come from the archive. */
 static uint64_t log_begins(const struct replay_source *s)
 {
-    uint64_t first = log_store_first(s->log);
+    uint64_t first = s->log ? log_store_first(s->log) : 0;
     return first > 0 ? first : UINT64_MAX;
 }
 
 uint64_t source_first(const struct replay_source *s)
 {
-    uint64_t first = log_store_first(s->log), archived = s->archive ? archive_first(s->archive) : 0;
+    uint64_t first = s->log ? log_store_first(s->log) : 0;
+    uint64_t archived = s->archive ? archive_first(s->archive) : 0;
     return archived > 0 && (first == 0 || archived < first) ? archived : first;
 }
 
 uint64_t source_last(const struct replay_source *s)
 {
-    uint64_t last = log_store_last(s->log);
+    uint64_t last = s->log ? log_store_last(s->log) : 0;
     return last == 0 && s->archive ? archive_last(s->archive) : last;
 }
 
@@ -155,6 +156,30 @@ static int check_format(const char *dir, bool copy, struct replay_verdict *v)
     return rv ? replay_fail_store(v, rv, &why) : 0;
 }
 
+static bool is_backup(const char *dir)
+{
+    char path[PATH_MAX];
+    return snprintf(path, sizeof path, "%s/MANIFEST", dir) < (int)sizeof path &&
+           access(path, F_OK) == 0;
+}
+
+/* Only --prove reads one: it needs no state to compare with. */
+static int open_backup(struct replay_source *s, const struct replay_options *o,
+                       struct replay_verdict *v)
+{
+    char path[PATH_MAX];
+    struct store_why why = {{0}};
+    if (o->archive)
+        return replay_fail(v, REPLAY_UNUSABLE, 0,
+                           "%s is a backup: --archive needs a node's directory", o->dir);
+    (void)snprintf(path, sizeof path, "%s/log", o->dir);
+    int rv = archive_open(&s->archive, path, ARCHIVE_READ, &why);
+    (void)snprintf(path, sizeof path, "%s/state", o->dir);
+    if (rv == 0)
+        rv = state_store_open(&s->state, path, STATE_STORE_COPY, NULL, &why);
+    return rv ? replay_fail_store(v, rv, &why) : 0;
+}
+
 int source_open(struct replay_source *s, const struct replay_options *o, struct replay_verdict *v)
 {
     struct stat st;
@@ -162,6 +187,8 @@ int source_open(struct replay_source *s, const struct replay_options *o, struct 
     log_page_init(&s->page);
     if (stat(o->dir, &st) != 0)
         return replay_fail(v, REPLAY_UNUSABLE, 0, "open %s: %s", o->dir, strerror(errno));
+    if (o->has_prove && is_backup(o->dir))
+        return open_backup(s, o, v);
     int rv = check_format(o->dir, o->copy, v);
     if (rv == 0 && o->archive)
         rv = check_archive_format(o, v);

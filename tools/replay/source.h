@@ -20,7 +20,7 @@ enum {
 };
 
 struct replay_source {
-    struct log_store *log;
+    struct log_store *log;   /* NULL: it is a backup, whose log is the archive */
     struct archive *archive; /* NULL: none was given */
     int hold;                /* keeps the node from trimming its log meanwhile */
     struct state_store *state;

@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/replay/proof_command.h"
+
+#include "proto/base/typed.h"
+#include "proto/money.h"
+#include "tools/replay/prove.h"
+#include "tools/replay/report.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+
+static struct proof proof; /* too large for the stack */
+
+/* ---- what is proven ---- */
+
+static const struct {
+    const char *name, *words;
+} ways[] = {
+    [PROOF_SETTLED] = {"settled", "settled by its reported usage"},
+    [PROOF_ESTIMATED] = {"estimated", "settled by an estimate"},
+    [PROOF_RELEASED] = {"released", "released without a charge"},
+    [PROOF_OPERATOR] = {"operator", "ended by the operator"},
+    [PROOF_LEDGER] = {"assumed", "ended by the ledger, because nobody reported its usage"},
+};
+
+struct texts {
+    char org[PROTO_UUID_TEXT], hold[PROTO_UUID_TEXT], cluster[PROTO_UUID_TEXT];
+    char charged[PROTO_MONEY_TEXT_MAX], cost[PROTO_MONEY_TEXT_MAX], fee[PROTO_MONEY_TEXT_MAX];
+    char time[40], made[40], hash[PROTO_HASH_TEXT];
+    uint32_t head;
+};
+
+static void print_time(char *out, size_t cap, int64_t us)
+{
+    struct proto_text t = proto_text_over(out, cap);
+    proto_text_time(&t, us);
+}
+
+static struct texts texts_of(const struct proof_charge *c)
+{
+    const struct proto_head_row *h = &proof.head[proof.heads - 1];
+    struct texts t = {.head = h->number};
+    proto_uuid_print(&c->what.org, t.org);
+    proto_uuid_print(&c->what.hold, t.hold);
+    proto_uuid_print(&h->cluster, t.cluster);
+    proto_money_print(c->charged, t.charged);
+    proto_money_print(c->what.cost, t.cost);
+    proto_money_print(c->what.fee, t.fee);
+    print_time(t.time, sizeof t.time, c->what.time_us);
+    print_time(t.made, sizeof t.made, h->time_us);
+    (void)proto_hash_print(&h->hash, t.hash);
+    return t;
+}
+
+static void tell_people(FILE *to, const struct proof_charge *c)
+{
+    const struct texts t = texts_of(c);
+    (void)fprintf(to,
+                  "Proven: the ledger has booked this charge.\n"
+                  "  organisation  %s\n"
+                  "  call (hold)   %s\n"
+                  "  charged       $%s (cost $%s, fee $%s)\n"
+                  "  time          %s, entry %" PRIu64 " of the log\n"
+                  "  how           %s\n"
+                  "  head          number %" PRIu32 ", made at %s\n"
+                  "  its hash      %s\n"
+                  "  cluster       %s\n",
+                  t.org, t.hold, t.charged, t.cost, t.fee, t.time, c->what.index,
+                  ways[c->way].words, t.head, t.made, t.hash, t.cluster);
+}
+
+static void tell_programs(const struct proof_charge *c)
+{
+    const struct texts t = texts_of(c);
+    (void)printf("{\"result\":\"proven\",\"exit\":0,\"org\":\"%s\",\"hold\":\"%s\","
+                 "\"charged\":\"%s\",\"charged_nanos\":%" PRId64 ",\"cost_nanos\":%" PRId64
+                 ",\"fee_nanos\":%" PRId64 ",\"time\":\"%s\",\"index\":%" PRIu64 ",\"how\":\"%s\","
+                 "\"head\":{\"number\":%" PRIu32
+                 ",\"time\":\"%s\",\"hash\":\"%s\",\"cluster\":\"%s\"}}\n",
+                 t.org, t.hold, t.charged, c->charged, c->what.cost, c->what.fee, t.time,
+                 c->what.index, ways[c->way].name, t.head, t.made, t.hash, t.cluster);
+}
+
+static int finish(const struct replay_options *o, struct replay_verdict *v,
+                  const struct proof_charge *c, FILE *people)
+{
+    if (!v->set && o->json)
+        tell_programs(c);
+    else if (!v->set)
+        tell_people(people, c);
+    if (fflush(stdout) != 0)
+        (void)replay_fail(v, REPLAY_UNUSABLE, 0, "cannot write the report: %s", strerror(errno));
+    if (v->set)
+        report_verdict(o, v);
+    return (int)v->exit;
+}
+
+/* ---- --prove ---- */
+
+static void write_proof(const char *path, struct replay_verdict *v)
+{
+    static char text[PROOF_TEXT_MAX];
+    struct proto_text t = proto_text_over(text, sizeof text);
+    proof_print(&t, &proof);
+    FILE *f = path ? fopen(path, "we") : stdout;
+    const bool written = f && fputs(text, f) >= 0;
+    if (!f || (path ? fclose(f) : fflush(f)) != 0 || !written)
+        (void)replay_fail(v, REPLAY_UNUSABLE, 0, "cannot write %s: %s", path ? path : "the proof",
+                          strerror(errno));
+}
+
+int proof_command_make(const struct replay_options *o, struct replay_trace *trace)
+{
+    struct replay_verdict v = {0};
+    struct proof_charge charge = {0};
+    char why[PROOF_WHY];
+    if (replay_prove(&proof, o, trace, &v) && !proof_check(&proof, &charge, why))
+        (void)replay_fail(&v, REPLAY_MISMATCH, 0, "the log does not give a sound proof: %s", why);
+    if (!v.set)
+        write_proof(o->out, &v);
+    return finish(o, &v, &charge, o->out ? stdout : stderr);
+}
+
+/* ---- --check-proof ---- */
+
+/* A proof may also pass the saved head on its way to a later one. But then its last lines prove
+ * nothing, so it is refused all the same. */
+static void compare_head(const struct replay_options *o, const struct proof_charge *c,
+                         struct replay_verdict *v)
+{
+    const struct texts t = texts_of(c);
+    if (memcmp(&proof.end, &o->saved_head, sizeof proof.end) != 0)
+        (void)replay_fail(v, REPLAY_MISMATCH, 0,
+                          "not proven: the proof leads to another head. It names head %" PRIu32
+                          " of %s. Give the hash that you saved for that head. If you have only "
+                          "a later one, ask the operator for a proof that ends there",
+                          t.head, t.made);
+}
+
+int proof_command_check(const struct replay_options *o)
+{
+    struct replay_verdict v = {0};
+    struct proof_charge charge = {0};
+    char why[PROOF_WHY];
+    size_t n;
+    char *text = base_typed_read(o->check_proof, PROOF_TEXT_MAX, &n, why);
+    if (!text)
+        (void)replay_fail(&v, errno == EILSEQ ? REPLAY_MISMATCH : REPLAY_UNUSABLE, 0, "%s: %s",
+                          o->check_proof, why);
+    else if (!proof_read(&proof, (struct proto_str){text, (uint32_t)n}, why) ||
+             !proof_check(&proof, &charge, why))
+        (void)replay_fail(&v, REPLAY_MISMATCH, 0, "not proven: %s", why);
+    else
+        compare_head(o, &charge, &v);
+    base_typed_free(text);
+    return finish(o, &v, &charge, stdout);
+}
