@@ -4,12 +4,12 @@ add_subdirectory(scan)
 # One request's life and the calls to providers: everything of the edge but its main.
 add_library(holdfast_edge STATIC
     admin/call.c admin/download.c admin/input.c admin/operation.c admin/port.c admin/session.c
-    admin/report.c admin/document.c admin/advice.c admin/share.c admin/import.c admin/invitation.c
+    admin/heads.c admin/report.c admin/document.c admin/advice.c admin/share.c admin/import.c admin/invitation.c
     base/config.c base/guard_config.c base/metrics.c base/metrics_print.c base/sender.c
     base/web_config.c base/people_config.c
     cost/billed.c cost/cover.c cost/density.c cost/habits.c cost/output.c cost/profile.c
     courier/address.c courier/config.c courier/courier.c courier/letter.c courier/mail.c
-    courier/gather.c courier/parcel.c courier/secrets.c courier/verdict.c
+    courier/gather.c courier/herald.c courier/parcel.c courier/secrets.c courier/verdict.c
     courier/invitation.c courier/reading.c courier/smtp.c courier/slack.c courier/teams.c courier/webhook.c
     dialect/amend.c dialect/anthropic.c dialect/anthropic_error.c dialect/audio.c dialect/body.c
     dialect/bound.c dialect/call.c dialect/chat.c dialect/compat.c dialect/completions.c

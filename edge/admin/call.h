@@ -148,6 +148,9 @@ void admin_session_submit(struct admin_call *c, struct proto_hash *hash);
 void admin_session_start(struct admin_call *c);
 void admin_session_end(struct admin_call *c);
 
+/* ---- heads.c ---- */
+void admin_heads_serve(struct admin_call *c);
+
 /* ---- import.c ---- */
 /* Once operation.c has read its request. */
 void admin_import_run(struct admin_call *c);

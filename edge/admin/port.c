@@ -3,6 +3,7 @@
 
 #include "edge/admin/call.h"
 #include "edge/web/files.h"
+#include "proto/admin/head.h"
 #include "proto/http/server.h"
 
 #include <stdio.h>
@@ -49,6 +50,7 @@ static struct admin_route find_route(struct admin_call *c, const char *path)
         {ADMIN_IMPORT_PATH, "POST", serve_import},
         {"/admin/v1/operations", "GET", serve_operations},
         {"/admin/v1/uuid", "GET", serve_uuid},
+        {ADMIN_HEADS_PATH, "GET", admin_heads_serve},
     };
     char its[ADMIN_PATH_MAX];
     for (size_t i = 0; i < sizeof beside_table / sizeof *beside_table; i++)
@@ -182,5 +184,6 @@ void edge_admin_close(struct edge_admin *port)
     ledger_client_free(port->ledger);
     ledger_client_free(port->reports);
     admin_shelf_close(&port->shelf);
+    base_buf_close(&port->heads.rows);
     port->server = NULL;
 }

@@ -8,6 +8,7 @@
 
 #include "edge/base/config.h"
 #include "proto/admin/names.h"
+#include "proto/base/buf.h"
 
 #include <sys/queue.h>
 
@@ -27,6 +28,13 @@ struct admin_route {
     void (*serve)(struct admin_call *c); /* NULL: no such path */
 };
 
+/* The edge's copy of the heads (heads.c). */
+struct edge_heads {
+    struct base_buf rows; /* a struct proto_head_row for each, from the first on */
+    uint64_t fresh_until_ms;
+    bool asking, failed, too_early; /* the last two: of the last question */
+};
+
 struct edge_admin {
     const struct edge_config *config;
     struct ledger_client *ledger;
@@ -34,6 +42,7 @@ struct edge_admin {
     struct http_server *server;     /* NULL: it is not open */
     TAILQ_HEAD(, admin_call) calls; /* under way */
     struct admin_shelf shelf;
+    struct edge_heads heads;
     /* edge/people sets these */
     const struct admin_route *more_routes; /* ends with a row of zeros */
     bool (*more_pages)(struct http_request *req); /* true: it has answered */

@@ -138,6 +138,24 @@ static int read_receivers(struct base_conf *conf, struct courier_config *c, char
     return rc == 0 ? base_conf_ints(conf, section, &timeout, 1, error) : rc;
 }
 
+static int read_heads(struct base_conf *conf, struct courier_config *c, char *error)
+{
+    const bool has_url = base_conf_get(conf, section, "heads_url") != NULL;
+    int rc = read_secret(conf, c, "heads_secret_file", false, courier_read_heads, &c->files.heads,
+                         error);
+    if (rc == 0 && !has_url && c->files.heads != NULL)
+        return base_conf_fail(conf, section, "heads_secret_file", error, "it needs heads_url");
+    if (rc < 0 || !has_url)
+        return rc;
+    rc = base_conf_text(conf, section, "heads_url", c->heads_url, sizeof c->heads_url, error);
+    const bool plain = strncmp(c->heads_url, "http://", 7) == 0 && c->allowed.n > 0;
+    if (rc == 0 && (!address_is_one_word(c->heads_url) ||
+                    (strncmp(c->heads_url, "https://", 8) != 0 && !plain)))
+        return base_conf_fail(conf, section, "heads_url", error,
+                              "expected https://HOST/PATH, or http:// with an address in allowed");
+    return rc;
+}
+
 static bool has_section(struct base_conf *conf)
 {
     const char *name;
@@ -162,6 +180,8 @@ int courier_config_read(struct courier_config *c, struct base_conf *conf,
         rc = read_url(conf, c, error);
     if (rc == 0)
         rc = read_receivers(conf, c, error);
+    if (rc == 0)
+        rc = read_heads(conf, c, error);
     return rc;
 }
 
@@ -171,6 +191,7 @@ void courier_config_close(struct courier_config *c)
     free(c->files.token);
     free(c->files.vault);
     free(c->files.smtp_password);
+    free(c->files.heads);
     free(c->smtp);
     free(c->smtp_user);
     free(c->from);

@@ -12,6 +12,8 @@
  *   url = https://holdfast.example.com         of the dashboard, for links; default: that of [web]
  *   allowed = 10.1.0.0/16, 127.0.0.1           private addresses that webhooks may use, also by http
  *   ca = ca.crt                                authorities of receivers; without it the system's
+ *   heads_url = https://example.com/heads      a webhook that gets each head
+ *   heads_secret_file = heads.secret           signs these posts
  *   timeout_ms = 10000                         of one attempt
  */
 #ifndef HOLDFAST_EDGE_COURIER_CONFIG_H
@@ -32,6 +34,7 @@ struct courier_config {
     char *from_address; /* "alerts@example.com" */
     char url[256];      /* "": not known */
     struct address_list allowed;
+    char heads_url[512]; /* "": heads are not posted */
     char *ca_file;
     int64_t timeout_ms;
 };

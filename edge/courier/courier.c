@@ -15,6 +15,7 @@
 #include "edge/courier/courier.h"
 
 #include "edge/courier/gather.h"
+#include "edge/courier/herald.h"
 #include "edge/courier/parcel.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -60,6 +61,7 @@ struct courier {
     struct lane mails, posts, invites;
     struct reading due;
     struct gather gather;
+    struct herald herald;
 };
 
 static void report(struct parcel *p);
@@ -140,7 +142,7 @@ static void ask_lease(struct courier *c, uint64_t ttl_ms)
     renew_secrets(c);
     c->told_no_mail = tells_no_mail(c);
     command.body.outbox_lease = (struct proto_outbox_lease){
-        c->sender.cluster, c->holder, (int64_t)ttl_ms * 1000, c->told_no_mail, 0};
+        c->sender.cluster, c->holder, (int64_t)ttl_ms * 1000, c->told_no_mail, c->herald.posted};
     c->asked_at_ms = uv_now(&c->loop);
     c->asking = submit(c, &command, on_lease, c) == 0;
 }
@@ -332,6 +334,7 @@ static void close_all(struct courier *c)
     ledger_client_free(c->ledger);
     while ((p = TAILQ_FIRST(&c->parcels)) != NULL)
         drop(c, p);
+    herald_close(&c->herald);
     fetch_close(c->sender.fetcher, NULL, NULL);
     uv_close((uv_handle_t *)&c->tick, NULL);
 }
@@ -344,7 +347,7 @@ static bool has_work(const struct courier *c)
         if (p->state != PARCEL_FILLING)
             return true;
     }
-    return false;
+    return c->herald.busy;
 }
 
 /* Waits for what is under way, returns the lease, and closes. */
@@ -376,6 +379,8 @@ static void on_tick(uv_timer_t *tick)
         ask_lease(c, lease_ms(c));
     if (!c->reading && now_ms >= c->read_at_ms && may_send(c))
         begin_read(c);
+    if (may_send(c))
+        herald_tick(&c->herald);
 }
 
 static void run(void *arg)
@@ -409,6 +414,8 @@ int courier_start(struct courier **out, const struct courier_config *config,
         rc = uv_timer_start(&c->tick, on_tick, 0, TICK_MS);
     if (rc == 0)
         rc = ledger_client_new(&c->ledger, &own, error);
+    c->herald.sender = &c->sender;
+    c->herald.ledger = c->ledger;
     if (rc == 0)
         rc = fetch_new(&c->sender.fetcher, &c->loop, POSTS_MAX);
     if (rc == 0)

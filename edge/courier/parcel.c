@@ -108,7 +108,7 @@ static void hang_up(struct parcel *p)
     p->mail = NULL;
 }
 
-void parcel_free(struct parcel *p)
+void parcel_close(struct parcel *p)
 {
     hang_up(p);
     parcel_empty(p);
@@ -116,6 +116,11 @@ void parcel_free(struct parcel *p)
     free(p->rows);
     free(p->body);
     explicit_bzero(p->address, sizeof p->address);
+}
+
+void parcel_free(struct parcel *p)
+{
+    parcel_close(p);
     free(p);
 }
 
@@ -189,22 +194,29 @@ static int post(struct parcel *p, const char *id, const struct format_signature 
     return fetch_start(p->sender->fetcher, &request, on_progress, p, &p->call);
 }
 
+int parcel_post(struct parcel *p, const char *id, const char *secret)
+{
+    struct format_signature signature;
+    if (p->body == NULL)
+        return -ENOMEM;
+    if (secret == NULL)
+        return post(p, id, NULL);
+    return format_sign(secret, id, base_wall_us() / 1000000, p->body, &signature)
+               ? post(p, id, &signature)
+               : -EINVAL;
+}
+
 /* The webhook's secret stands behind its URL, on a second line. */
 static int send_webhook(struct parcel *p)
 {
     char id[ID_TEXT];
-    struct format_signature signature;
     char *secret = strchr(p->address, '\n');
     if (secret == NULL)
         return -EINVAL;
     *secret++ = '\0';
     message_id(p, id);
     p->body = format_webhook(p->rows, p->n, &p->sender->cluster, id);
-    if (p->body == NULL)
-        return -ENOMEM;
-    return format_sign(secret, id, base_wall_us() / 1000000, p->body, &signature)
-               ? post(p, id, &signature)
-               : -EINVAL;
+    return parcel_post(p, id, secret);
 }
 
 static int mail(struct parcel *p, const struct letter *l, const char *id)

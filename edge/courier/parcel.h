@@ -70,6 +70,11 @@ void parcel_empty(struct parcel *p);
  * then set. */
 void parcel_send(struct parcel *p, const struct parcel_sender *sender,
                  void (*done)(struct parcel *p));
-void parcel_free(struct parcel *p); /* stops a delivery */
+/* Posts p->body to p->address; p->sender and p->done are set. secret NULL: it is not signed. 0: `done`
+ * is called later. Else a negative errno. */
+int parcel_post(struct parcel *p, const char *id, const char *secret);
+/* Both stop a delivery. close: for one that is part of another struct. */
+void parcel_close(struct parcel *p);
+void parcel_free(struct parcel *p);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/courier/secrets.h"
 
+#include "edge/courier/format.h"
 #include "proto/base/log.h"
 #include "proto/key.h"
 
@@ -31,6 +32,19 @@ bool courier_read_vault(struct courier_secrets *s, const char *path, char why[VA
         s->vault = vault;
     vault_wipe(&vault);
     return good;
+}
+
+bool courier_read_heads(struct courier_secrets *s, const char *path, char why[VAULT_ERROR])
+{
+    char cause[BASE_TYPED_WHY] = "expected whsec_ and 32 random bytes in base64";
+    char *text = base_typed_key_file(path, COURIER_SECRET_FILE_MAX, cause);
+    struct format_signature unused;
+    const bool good = text != NULL && strlen(text) == sizeof s->heads - 1 &&
+                      format_sign(text, "", 0, "", &unused);
+    if (good)
+        memcpy(s->heads, text, sizeof s->heads);
+    base_typed_free(text);
+    return good || refuse(why, path, cause);
 }
 
 bool courier_read_password(struct courier_secrets *s, const char *path, char why[VAULT_ERROR])
@@ -65,4 +79,5 @@ void courier_secrets_renew(struct courier_secrets *s, const struct courier_secre
     renew(s, courier_read_token, files->token);
     renew(s, courier_read_vault, files->vault);
     renew(s, courier_read_password, files->smtp_password);
+    renew(s, courier_read_heads, files->heads);
 }

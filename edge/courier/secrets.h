@@ -14,17 +14,18 @@ struct courier_secrets {
     struct proto_hash cred; /* SHA-256 of the service's token */
     struct vault vault;
     char smtp_password[COURIER_SECRET_FILE_MAX + 1];
+    char heads[VAULT_SECRET_TEXT]; /* signs the posts of heads */
 };
 
 /* NULL: that secret has no file. */
 struct courier_secret_files {
-    char *token, *vault, *smtp_password;
+    char *token, *vault, *smtp_password, *heads;
 };
 
 /* Each reads one file. false: *s is as before, and `why` has the file's name and the cause. */
 typedef bool courier_secret_reader(struct courier_secrets *s, const char *path,
                                    char why[VAULT_ERROR]);
-courier_secret_reader courier_read_token, courier_read_vault;
+courier_secret_reader courier_read_token, courier_read_vault, courier_read_heads;
 /* The password is the first line that is not blank, whole. */
 courier_secret_reader courier_read_password;
 

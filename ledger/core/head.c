@@ -15,9 +15,9 @@ static void *get(struct core_machine *m, uint32_t number)
 {
     struct core_key k;
     core_key_number(&k, CORE_TABLE_head, number);
-    const uint32_t *v = core_get(m, &k);
+    uint32_t *v = core_get(m, &k);
     if (!v || *v == number)
-        return (void *)(uintptr_t)v;
+        return v;
     core_fail(m, -EIO, "a head has the wrong number: the state is damaged");
     return NULL;
 }

@@ -43,6 +43,7 @@ hf_fuzz(net holdfast_net)
 hf_fuzz(scan holdfast_scan)
 hf_fuzz(data holdfast_copy holdfast_net)
 hf_fuzz(seed holdfast_copy)
+hf_fuzz(proof holdfast_proof)
 
 if(HOLDFAST_FUZZ)
     # yyjson's loops over a missing value add to NULL, and then do nothing with it

@@ -324,7 +324,7 @@ static int skip_row(struct ctl *c, struct proto_str row, void *ctx)
 }
 
 /* A node of an earlier level would call the request malformed. Any answer tells the level. */
-static int learn_level(struct ctl *c)
+int ctl_learn_level(struct ctl *c)
 {
     return ctl_query(c, PROTO_QUERY_totals, NULL, 0, false, skip_row, NULL);
 }
@@ -338,7 +338,7 @@ int ctl_check_level(struct ctl *c, const struct proto_command *command)
 {
     if (!admin_too_early(command, PROTO_LEVEL_FIRST))
         return CTL_OK;
-    const int rv = learn_level(c);
+    const int rv = ctl_learn_level(c);
     return rv ? rv : refuse_if_early(c, admin_too_early(command, ledger_client_level(c->client)));
 }
 
@@ -346,7 +346,7 @@ static int check_query_level(struct ctl *c, const struct proto_query *q)
 {
     if (!admin_query_too_early(q, PROTO_LEVEL_FIRST) || q->head.after != 0)
         return CTL_OK;
-    const int rv = learn_level(c);
+    const int rv = ctl_learn_level(c);
     return rv ? rv : refuse_if_early(c, admin_query_too_early(q, ledger_client_level(c->client)));
 }
 

@@ -89,6 +89,8 @@ void ctl_close(struct ctl *c);
 const struct vault *ctl_vault(struct ctl *c);
 /* Fills id, credential and address of the head, sends, waits. CTL_OK only for PROTO_OK. */
 int ctl_command(struct ctl *c, struct proto_command *command, struct ctl_reply *reply);
+/* Afterwards ledger_client_level() is right. */
+int ctl_learn_level(struct ctl *c);
 /* Refuses a command that the cluster's feature level does not have. */
 int ctl_check_level(struct ctl *c, const struct proto_command *command);
 /* Every page, row by row. org NULL: none. stale: any node may answer. */
@@ -158,7 +160,7 @@ extern const struct args_command cmd_payment_start, cmd_payment_portal;
 extern const struct args_command cmd_init, cmd_certs, cmd_status, cmd_cluster, cmd_hold_release,
     cmd_price, cmd_token_rotate, cmd_uuid, cmd_service_make, cmd_web, cmd_outbox_resume,
     cmd_member_import, cmd_setup, cmd_login, cmd_logout, cmd_account_password, cmd_vault, cmd_run,
-    cmd_grow;
+    cmd_heads, cmd_grow;
 
 /* ---- operations.c: the commands that proto/admin describes ---- */
 /* Puts them into the list, at most ADMIN_NOUNS_MAX. */
@@ -195,6 +197,8 @@ int ctl_follow(struct ctl *c, const struct admin_operation *op, const struct pro
 int ctl_remote(struct ctl *c, const struct args *a, const char *path,
                const struct admin_operation *op, yyjson_mut_val *object,
                const struct proto_query *query);
+/* One page of a list that needs no credential. */
+int ctl_remote_public(struct ctl *c, const char *path, uint64_t after, yyjson_mut_val **page);
 enum { CTL_COOKIE_MAX = 128 };
 /* A POST beside the table. cookie NULL: it is sent with the stored session. Else it is sent without
  * a credential, and `cookie` gets the answer's session as NAME=VALUE. */

@@ -24,6 +24,7 @@ struct remote {
     yyjson_mut_val *filters; /* of --follow */
     char *cookie;            /* gets the answer's session; NULL: the request has a credential */
     bool by_session;         /* that credential is the stored session */
+    bool is_public;          /* it needs neither */
 };
 
 /* ---- the request ---- */
@@ -124,6 +125,8 @@ static int prepare(struct remote *r, const char *path)
     if (authority && authority[0])
         libcurl_trust(r->curl, authority);
     libcurl.easy_setopt(r->curl, CURLOPT_HTTPHEADER, &same_origin);
+    if (r->is_public)
+        return CTL_OK;
     if (!r->cookie)
         return set_token(r);
     libcurl.easy_setopt(r->curl, CURLOPT_HEADERFUNCTION, on_header);
@@ -269,6 +272,16 @@ int ctl_remote_post(struct ctl *c, const char *path, yyjson_mut_val *body,
     int rv = open_remote(&r, path);
     if (rv == CTL_OK)
         rv = change(&r, yyjson_mut_obj(c->doc), body);
+    close_remote(&r);
+    return rv;
+}
+
+int ctl_remote_public(struct ctl *c, const char *path, uint64_t after, yyjson_mut_val **page)
+{
+    struct remote r = {.c = c, .is_public = true, .filters = yyjson_mut_obj(c->doc)};
+    int rv = open_remote(&r, path);
+    if (rv == CTL_OK)
+        rv = read_page(c, after, page, &r);
     close_remote(&r);
     return rv;
 }

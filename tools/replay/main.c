@@ -124,7 +124,7 @@ static const struct args_program program = {
         .options = replay_options_table,
         .example =
             "holdfast-replay --data /var/lib/holdfast/node\n"
-            "holdfast-replay --data /var/lib/holdfast/node --prove RECEIPT --out charge.proof\n"
+            "holdfast-replay --data DIR --prove RECEIPT --out charge.proof\n"
             "holdfast-replay --check-proof charge.proof --head HASH"}};
 
 int main(int argc, char **argv)

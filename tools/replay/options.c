@@ -119,7 +119,7 @@ int replay_options_check(const struct args *a)
 {
     const bool checks = args_given(a, "check-proof"), proves = args_given(a, "prove");
     const char *fitting = checks ? " check-proof head json "
-                                 : " prove data archive from-backup head out org copy memory json ";
+                                 : " prove data archive from-backup head out org copy memory progress json ";
     for (const struct args_option *o = replay_options_table; o->name; o++) {
         if (!args_given(a, o->name))
             continue;

@@ -124,8 +124,7 @@ int proof_command_make(const struct replay_options *o, struct replay_trace *trac
 
 /* ---- --check-proof ---- */
 
-/* A proof may also pass the saved head on its way to a later one. But then its last lines prove
- * nothing, so it is refused all the same. */
+/* Only the last head counts. Lines after the saved one could be changed unnoticed. */
 static void compare_head(const struct replay_options *o, const struct proof_charge *c,
                          struct replay_verdict *v)
 {

@@ -4,10 +4,13 @@
 #include "ledger/copy/manifest.h"
 #include "tools/replay/execute.h"
 #include "tools/replay/old_log.h"
+#include "tools/replay/run.h"
 #include "tools/replay/scratch.h"
 #include "tools/replay/tracer.h"
 
 #include <inttypes.h>
+#include <stdio.h>
+#include <unistd.h>
 
 struct prover {
     struct replay r; /* its source, machine, scratch and verdict */
@@ -159,6 +162,7 @@ static bool execute(struct prover *p, const struct log_entry *e)
     if (!replay_apply(r, e, &out) || (e->kind == ENTRY_COMMAND && !check_backup(p, e)))
         return false;
     r->trace->index = e->index;
+    r->facts.commands += out.n;
     tracer_entry(t, r->machine.core, (struct proto_str){(const char *)e->data, e->len}, &out,
                  &before);
     return (e->index != p->receipt->index || check_receipt(p)) &&
@@ -187,6 +191,7 @@ static bool execute_log(struct prover *p)
         for (unsigned i = 0; i < r->source.page.n && !is_decided(p); i++)
             if (!execute(p, &r->source.page.entries[i]))
                 return false;
+        replay_show_progress(r, last);
     }
     return true;
 }
@@ -202,8 +207,9 @@ static bool no_charge(struct prover *p)
     if (p->tracer.event == PROTO_EVENT_ADJUSTED && p->receipt->fact != 0)
         return FAIL(p, REPLAY_UNUSABLE, "this id is that of an adjustment: give its hold");
     return FAIL(p, REPLAY_MISMATCH,
-                "this log has no charge for that call: it is of another cluster, or %s",
-                p->start ? "from before the backup" : "was refused, or this copy is too old");
+                "this log has no charge for that call: it is of another cluster%s, or %s",
+                p->r.o->has_org ? " or organisation" : "",
+                p->start ? "from before the backup" : "it was refused, or this copy is too old");
 }
 
 static bool no_head_yet(struct prover *p)
@@ -245,6 +251,7 @@ bool replay_prove(struct proof *out, const struct replay_options *o, struct repl
     static struct prover p; /* too large for the stack */
     p.r.o = o;
     p.r.trace = trace;
+    p.r.progress = o->progress || isatty(STDERR_FILENO);
     p.receipt = &o->prove;
     p.tracer = (struct tracer){.proof = out,
                                .org = o->org,
@@ -254,6 +261,8 @@ bool replay_prove(struct proof *out, const struct replay_options *o, struct repl
     bool ok = begin(&p);
     trace->phase = REPLAY_EXECUTING;
     ok = ok && find_hold(&p) && execute_log(&p) && judge(&p);
+    if (p.r.progress)
+        (void)fputs("\r\033[K", stderr);
     *v = p.r.verdict;
     disk_machine_close(&p.r.machine);
     state_store_close(p.r.scratch);

@@ -20,7 +20,7 @@ enum {
 
 /* ---- many entries ---- */
 
-static void show_progress(struct replay *r, uint64_t last)
+void replay_show_progress(struct replay *r, uint64_t last)
 {
     uint64_t now = base_mono_ns();
     if (!r->progress || now - r->progress_ns < PROGRESS_NS)
@@ -62,7 +62,7 @@ static bool execute_to(struct replay *r, uint64_t last)
                               "entry %" PRIu64 " is missing in the log", next);
         if (got <= 0 || !execute_page(r))
             return false;
-        show_progress(r, last);
+        replay_show_progress(r, last);
     }
     return true;
 }

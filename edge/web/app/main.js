@@ -6,6 +6,7 @@ import { ApiError, NO_ORG, get, onRefusal, setMayExport } from './api.js';
 import { lockedOutBanner } from './pages/account.js';
 import { invitePage } from './pages/invite.js';
 import { orgsPage } from './pages/orgs.js';
+import { proofPage } from './pages/proof.js';
 import { joinPage, signInPage } from './pages/sign-in.js';
 import { signUpPage } from './pages/sign-up.js';
 import { ssoPage } from './pages/sso.js';
@@ -21,7 +22,7 @@ import { setZone } from './zone.js';
 
 const REFRESH_MS = 1500;
 // These need no session, and are drawn once. Each gets the rest of the address.
-const ENTRANCES = new Map([['join', joinPage], ['invite', invitePage], ['sign-up', signUpPage], ['sso', ssoPage]]);
+const ENTRANCES = new Map([['join', joinPage], ['invite', invitePage], ['sign-up', signUpPage], ['sso', ssoPage], ['proof', proofPage]]);
 const ORGS = { title: 'Organisations', render: orgsPage };
 const UNKNOWN = { title: 'Not found', render: () => heading('No such page', 'Choose one from the menu.') };
 const FORBIDDEN = { title: 'Not allowed', render: () => heading('Not for your role', 'An owner or an admin can give you another role.') };

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * holdfastctl heads: the hashes against which customers check proofs (F59). Listing them needs no
+ * credential.
+ */
+#include "tools/ctl/ctl.h"
+
+#include "proto/admin/head.h"
+
+#include <errno.h>
+
+static int check_level(struct ctl *c)
+{
+    const int rv = ctl_learn_level(c);
+    if (rv != CTL_OK || ledger_client_level(c->client) >= PROTO_LEVEL_BILLING)
+        return rv;
+    return ctl_fail(c, CTL_REFUSED, proto_code_name(PROTO_LEVEL_TOO_LOW), ADMIN_HEADS_TOO_EARLY);
+}
+
+static int add_head(struct ctl *c, struct proto_str bytes, void *list)
+{
+    struct proto_head_row row;
+    return admin_head_get(bytes, &row) && yyjson_mut_arr_append(list, admin_head_json(c->doc, &row))
+               ? 0
+               : -EBADMSG;
+}
+
+/* ---- heads ---- */
+
+static int ask_ledger(struct ctl *c, uint64_t after, yyjson_mut_val **page)
+{
+    struct proto_query q = {.head = {.kind = PROTO_QUERY_heads, .after = after}};
+    int rv = ctl_open(c, false);
+    if (rv == CTL_OK && ledger_client_level(c->client) < PROTO_LEVEL_BILLING)
+        rv = check_level(c);
+    *page = yyjson_mut_obj(c->doc);
+    if (rv == CTL_OK)
+        rv = ctl_ask_page(c, &q, false, add_head, yyjson_mut_obj_add_arr(c->doc, *page, "heads"));
+    out_uint(c, *page, "next", q.head.after);
+    return rv;
+}
+
+/* ctx: the number of the last head so far. */
+static int read_page(struct ctl *c, uint64_t unused, yyjson_mut_val **page, void *ctx)
+{
+    uint64_t *after = ctx;
+    (void)unused;
+    const int rv =
+        c->url ? ctl_remote_public(c, ADMIN_HEADS_PATH, *after, page) : ask_ledger(c, *after, page);
+    if (rv == CTL_OK)
+        *after += yyjson_mut_arr_size(yyjson_mut_obj_get(*page, "heads"));
+    return rv;
+}
+
+static int list(void *ctx, const struct args *a)
+{
+    static const char *const columns[] = {"number", "time", "first", "last", "hash", NULL};
+    static const struct admin_operation op = {.query = PROTO_QUERY_heads, .rows = "heads"};
+    struct ctl *c = ctx;
+    uint64_t after = (uint64_t)args_number(a, "after");
+    if (args_given(a, "follow")) {
+        c->format = ADMIN_NDJSON;
+        c->follow = true;
+        return ctl_follow(c, &op, &(struct proto_query){0}, read_page, &after);
+    }
+    yyjson_mut_val *rows = out_table(c, "heads", columns), *page, *row;
+    do {
+        const int rv = read_page(c, 0, &page, &after);
+        if (rv != CTL_OK)
+            return rv;
+        while ((row = yyjson_mut_arr_remove_first(yyjson_mut_obj_get(page, "heads"))) != NULL)
+            yyjson_mut_arr_append(rows, row);
+    } while (yyjson_mut_get_uint(yyjson_mut_obj_get(page, "next")) != 0);
+    return CTL_OK;
+}
+
+/* ---- heads close ---- */
+
+static int show_latest(struct ctl *c, struct proto_str bytes, void *ctx)
+{
+    struct proto_head_row row;
+    (void)ctx;
+    if (!admin_head_get(bytes, &row))
+        return -EBADMSG;
+    out_uint(c, c->out, "head", row.number);
+    out_hash(c, c->out, "hash", &row.hash);
+    return 1;
+}
+
+static int close_head(void *ctx, const struct args *a)
+{
+    const struct proto_query latest = {
+        .head = {.kind = PROTO_QUERY_heads, .of = PROTO_HEADS_LATEST}};
+    struct proto_command cmd = {.head.kind = PROTO_CMD_head_close,
+                                .body.head_close.reason = ctl_str(a, "reason")};
+    struct ctl *c = ctx;
+    struct ctl_reply reply;
+    int rv = ctl_open(c, true);
+    if (rv == CTL_OK)
+        rv = check_level(c);
+    if (rv == CTL_OK)
+        rv = ctl_command(c, &cmd, &reply);
+    if (rv == CTL_OK)
+        rv = ctl_ask(c, &latest, false, show_latest, NULL);
+    if (rv == CTL_OK)
+        out_receipt(c, &reply);
+    return rv;
+}
+
+/* ---- the tables ---- */
+
+static const struct args_option close_options[] = {{CTL_REASON}, {0}};
+static const struct args_command heads_close = {
+    .name = "close",
+    .summary = "Makes the next head now, before its hour is over.",
+    .run = close_head,
+    .options = close_options,
+    .example = "holdfastctl heads close"};
+
+static const struct args_option options[] = {
+    {"after", "NUMBER", .help = "only the heads after this one", ARGS_NUMBER(0, UINT32_MAX)},
+    {"follow", .help = "print a line of JSON for each head, and go on with new ones"},
+    {0}};
+static const struct args_command *const commands[] = {&heads_close, NULL};
+const struct args_command cmd_heads = {.name = "heads",
+                                       .summary =
+                                           "Lists the heads, against which customers check proofs.",
+                                       .run = list,
+                                       .options = options,
+                                       .commands = commands,
+                                       .notes = "It needs no credential, also with --url.",
+                                       .example = "holdfastctl heads --after 100"};
