@@ -137,7 +137,7 @@ test('F70_what_did_each_team_spend_last_month', async () => {
     await look('teams');
     for (const title of ['Teams', 'Customers', 'Usage', 'Overview']) { // the period stays
         await visit(page, title);
-        assert.doesNotMatch(await main.innerText(), /On pace|Forecast|\d this month/, title);
+        assert.doesNotMatch(await main.innerText(), /On pace|Forecast|Left to spend|\d this month/, title);
     }
     await look('overview-last-month');
 });

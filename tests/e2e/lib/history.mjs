@@ -17,6 +17,7 @@ import { Shim } from '../../chaos/lib/shim.mjs';
 import { Cluster } from './cluster.mjs';
 import { root, temporary } from './place.mjs';
 import { Tenant, chat, edgesReady, nanos, post } from './tenant.mjs';
+import { until } from './wait.mjs';
 
 export const DAYS = 55;
 const DAY_MS = 86400e3;
@@ -128,5 +129,9 @@ export async function startWithHistory(t, options = {}) {
         await Promise.all([...work.flatMap((one) => callsOf(one, prices)), refused].map((call) => send(call, time)));
     }
     await acme.quiet();
+    await until('all calls in the reports', async () => {
+        const { usage: [all] } = await acme.ctl('usage');
+        return all.calls + all.refused === calls.length;
+    });
     return { cluster, acme, keys, shim, month, calls };
 }

@@ -160,7 +160,7 @@ export async function overviewPage({ org, me, can, mayChange }) {
         h('dl.figures',
             total && figure('Spent', money(total.spent_nanos), period.isPast ? period.span : period.title),
             forecast,
-            balanceFigure(org),
+            !period.isPast && balanceFigure(org),
             total && figure('Calls', count(total.calls),
                 total.calls > 0 ? [money(Math.round(total.spent_nanos / total.calls)), ' on average'] : period.title),
             total && figure('Refused', count(total.refused),
