@@ -23,10 +23,13 @@ enum {
 };
 
 /* Each is one request to Stripe. */
-#define BILLING_REQUESTS(X)                                                                        \
-    X(read_customer)                                                                               \
-    X(make_customer) X(save_card) X(make_session) X(read_session) X(expire_session) X(make_intent) \
-        X(read_intent) X(confirm_intent) X(cancel_intent) X(list_refunds) X(list_disputes)
+/* clang-format off */
+#define BILLING_REQUESTS(X) \
+    X(read_customer) X(make_customer) X(save_card) \
+    X(make_session) X(read_session) X(expire_session) \
+    X(make_intent) X(read_intent) X(confirm_intent) X(cancel_intent) \
+    X(list_refunds) X(list_disputes)
+/* clang-format on */
 
 #define X(name) BILLING_##name,
 enum billing_step {

@@ -74,6 +74,7 @@ static void on_progress(void *arg, struct fetch_call *fetch)
 
 static int start(struct stripe_call *call)
 {
+    static const char version[] = "Stripe-Version: " STRIPE_VERSION;
     const struct stripe_request *r = &call->request;
     const bool has_query = !r->post && r->form[0] != '\0';
     char path[STRIPE_PATH_MAX + STRIPE_FORM_MAX], key[STRIPE_KEY_MAX + 32];
@@ -88,7 +89,7 @@ static int start(struct stripe_call *call)
         .path = path,
         .body = r->form,
         .body_len = r->post ? strlen(r->form) : 0,
-        .fields = {bearer, "Stripe-Version: " STRIPE_VERSION, "User-Agent: Holdfast",
+        .fields = {bearer, version, "User-Agent: Holdfast",
                    r->post ? "Content-Type: application/x-www-form-urlencoded" : NULL,
                    r->post ? key : NULL}};
     const int rc = fetch_start(call->stripe->fetcher, &request, on_progress, call, &call->fetch);

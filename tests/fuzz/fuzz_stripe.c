@@ -42,19 +42,20 @@ static void run_try(uint8_t bits, struct proto_str lines)
     struct stripe_request request;
     unsigned confirms = 0;
     enum billing_step step = billing_step_by_row(&w);
-    for (struct proto_str line; step != BILLING_REPORT;) {
+    while (step != BILLING_REPORT) {
         if (step == BILLING_NOTE) {
             keep_first(&w.row.session, w.session);
             keep_first(&w.row.intent, w.intent);
             step = billing_step_by_row(&w);
-        } else if ((line = proto_plain_item(&lines, "\n")).n > 0) {
-            if (step == BILLING_confirm_intent)
-                FUZZ_HOLDS(confirms++ == 0 && w.row.intent.n > 0 && (bits & 14) == 2);
-            billing_request_of_step(&request, &w, step, 0);
-            step = answer(&w, step, line);
-        } else {
-            return;
+            continue;
         }
+        if (step == BILLING_confirm_intent)
+            FUZZ_HOLDS(confirms++ == 0 && w.row.intent.n > 0 && (bits & 14) == 2);
+        billing_request_of_step(&request, &w, step, 0);
+        const struct proto_str line = proto_plain_item(&lines, "\n");
+        if (line.n == 0)
+            return;
+        step = answer(&w, step, line);
     }
     const struct proto_payment_report v = billing_step_report(&w);
     FUZZ_HOLDS(v.taken_back >= 0 && v.taken_back <= v.amount && proto_utf8_clean(v.note));
