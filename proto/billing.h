@@ -8,7 +8,8 @@
  *   1. the query `payments_due`, then payment_try. The answer is the try's number
  *   2. the query `payments` with `of`. Act only on this row: the one before the try may be old
  *   3. read the state from Stripe, and act
- *   4. payment_report with `noted` for each new id, then the row again: the ledger keeps the first id
+ *   4. payment_report with `noted` for each new id, then the row again: the ledger keeps the first
+ *      session and the first intent
  *   5. payment_report with another outcome, which ends the try
  *
  * Note an id before anything depends on it: a session before a browser gets its URL, an intent before

@@ -15,7 +15,8 @@
  *   never            if it has ended. An event makes it due again, in each state
  *
  * The intent's id is the reference of the credit. If `deposit` has used it, the payment is paid without a
- * second credit. No two payments have one session or intent.
+ * second credit. No two payments have one session or intent, and each keeps its first. A report with
+ * another customer replaces the org's, which Stripe has lost. Then the org has no saved card.
  *
  * A report of a paid payment has the total that was taken back, of which at most its amount counts. The
  * difference to the last total is booked. A rise is booked like `chargeback`, halts auto-topup, and ends

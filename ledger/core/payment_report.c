@@ -233,8 +233,12 @@ static enum proto_code refusal(const struct report *r)
 
 static void note_ids(struct report *r)
 {
-    if (r->v->customer.n > 0 && core_billing_get(r->m, &r->y.org_id)->customer.n == 0)
-        core_text_set(&core_billing_change(r->m, &r->y.org_id)->customer, r->v->customer);
+    const struct core_billing *old = core_billing_get(r->m, &r->y.org_id);
+    if (r->v->customer.n > 0 && !proto_str_eq(r->v->customer, core_text_str(&old->customer))) {
+        struct core_billing *b = core_billing_change(r->m, &r->y.org_id);
+        core_text_set(&b->customer, r->v->customer);
+        b->card = 0;
+    }
     core_payment_note_id(r->m, &r->y, &r->y.p->session, r->v->session);
     core_payment_note_id(r->m, &r->y, &r->y.p->intent, r->v->intent);
 }
