@@ -104,6 +104,8 @@ static struct proto_topup_row topup_now(struct page *p, struct proto_str *note)
                   : declined  ? PROTO_TOPUP_retrying
                               : PROTO_TOPUP_pending;
         v.retry_us = y.p->trying ? core_now_us(p->m) : due_time(p->m, &y);
+        if (declined && y.p->rest_until_us > p->m->at.clock_us) /* an event's try charges nothing */
+            v.retry_us = core_time_of_day(p->m, y.p->rest_until_us);
     }
     if (y.p && (v.state == PROTO_TOPUP_failed || v.state == PROTO_TOPUP_retrying))
         *note = core_text_str(&y.p->note);
