@@ -43,13 +43,15 @@ export function balanceFigure(org) {
 /**
  * Tells that nothing is left, or that nothing ends the spending.
  * @param {Org} org
+ * @param {boolean} byCard whether this installation takes payments
  */
-export function creditBanner(org) {
+export function creditBanner(org, byCard) {
     if (org.uncapped) {
         return banner('warn', ['Nothing caps what this organisation spends in all: its credit line is unlimited. Add a ',
             h('a', { href: link('budgets') }, 'budget'), ' for the whole organisation that refuses calls.']);
     }
     const what = org.drawn_nanos > 0 ? 'credit line is used up' : 'balance is empty';
-    return leftNanos(org) === 0
-        && banner('warn', [`The ${what}, so calls are refused. The operator adds money with `, h('code', 'holdfastctl deposit'), '.']);
+    const how = byCard ? ['An owner adds money on the page ', h('a', { href: link('billing') }, 'Billing')]
+        : ['The operator adds money with ', h('code', 'holdfastctl deposit')];
+    return leftNanos(org) === 0 && banner('warn', [`The ${what}, so calls are refused. `, how, '.']);
 }

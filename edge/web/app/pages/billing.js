@@ -1,15 +1,60 @@
 // SPDX-License-Identifier: Apache-2.0
 // The organisation's money: balance, auto-topup, plan, payments and statements.
+import { get } from '../api.js';
 import { balanceFigure } from '../credit.js';
+import { stripeOffer } from '../stripe.js';
 import { h } from '../ui/dom.js';
-import { heading } from '../ui/parts.js';
+import { addButton, banner, figure, heading } from '../ui/parts.js';
+import { topupBanner, topupCard } from './auto-topup.js';
+import { askToPay, paymentsCard, readPayments, returnBanner } from './payments.js';
+import { fee, planCard } from './plans.js';
 import { statementsCard } from './statements.js';
 
-/** @param {{org: import('../credit.js').Org}} context */
+/**
+ * @typedef {object} Context
+ * @property {import('../credit.js').Org & {fee_ppm: number, deleted: boolean}} org
+ * @property {Record<string, string>} query
+ * @property {(right: string) => boolean} can
+ */
+
+/** What this installation has: without Stripe nothing about cards, and without plans nothing about them. @param {Context} context */
+async function paying({ org, query, can }) {
+    const offer = await stripeOffer();
+    const [billing, { plans }, page] = await Promise.all([get('billing/show'), get('plan/list'), offer && can('audit') && readPayments(query)]);
+    const owns = can('own') && !org.deleted;
+    const mayPay = owns && Boolean(offer);
+    return {
+        action: mayPay && addButton('Add money', () => askToPay({})),
+        banners: offer && [
+            offer.test_mode && banner('', 'Stripe is in test mode: only test cards work, and no real money moves.', null),
+            page && returnBanner(query, page.payments, mayPay),
+            topupBanner(billing, mayPay),
+        ],
+        cards: [
+            offer && topupCard(billing, org, mayPay),
+            planCard(billing, plans, { mayCancel: owns, mayPay, forSale: Boolean(offer) }),
+            page && paymentsCard(page),
+        ],
+    };
+}
+
+/** The balance does not depend on the rest, which a cluster below feature level 6 lacks. @param {import('../api.js').ApiError} error */
+function notAvailable(error) {
+    if (error.status === undefined || error.status === 0 || error.status === 401) {
+        throw error;
+    }
+    return { action: null, banners: banner('warn', `Payments and plans are not available. ${error.message}`, null), cards: null };
+}
+
+/** @param {Context & Parameters<typeof statementsCard>[0]} context */
 export async function billingPage(context) {
+    const { org } = context;
+    const [{ action, banners, cards }, statements] = await Promise.all([paying(context).catch(notAvailable), statementsCard(context)]);
     return [
-        heading('Billing', 'What is left, and what was paid.'),
-        h('dl.figures', balanceFigure(context.org)),
-        await statementsCard(context),
+        heading('Billing', 'What is left, and what was paid.', action),
+        banners,
+        h('dl.figures.few', balanceFigure(org), org.fee_ppm > 0 && figure('Fee', fee(org), 'On top of the providers’ cost')),
+        cards,
+        statements,
     ];
 }

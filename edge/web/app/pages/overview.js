@@ -7,6 +7,7 @@ import { count, day, money, plural, sum, whose, zone } from '../format.js';
 import { periodOf } from '../period.js';
 import { MEASURES, gapBanner, nameLink, totalOf, usage, usageChart } from '../report.js';
 import { link } from '../route.js';
+import { stripeOffer } from '../stripe.js';
 import { h } from '../ui/dom.js';
 import { ask, reasonField, typeToConfirm } from '../ui/form.js';
 import { icon } from '../ui/icons.js';
@@ -150,13 +151,14 @@ async function outlook() {
 
 export async function overviewPage({ org, me, can, mayChange }) {
     const period = periodOf(org);
+    const byCard = await stripeOffer().then(Boolean, () => false);
     const [{ total, models, customers, chart, problem }, live, { forecast, risks, others }] =
         await Promise.all([reports(period).catch(asProblem), get('live').catch(asProblem), period.isPast ? {} : outlook()]);
     return [
         heading('Overview', `What ${org.title} spends on AI models.`, period.picker,
             mayChange && !org.paused && button([icon('pause'), 'Pause all calls'], () => pause(org), 'caution')),
         problem,
-        (me.role === 'owner' && welcomeCard(org)) || creditBanner(org) || (!problem && firstStep(org, can)),
+        (me.role === 'owner' && welcomeCard(org, byCard)) || creditBanner(org, byCard) || (!problem && firstStep(org, can)),
         h('dl.figures',
             total && figure('Spent', money(total.spent_nanos), period.isPast ? period.span : period.title),
             forecast,

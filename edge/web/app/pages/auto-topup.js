@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+// Auto-topup: its settings, the saved card, and what to do when it cannot charge.
+import { post } from '../api.js';
+import { date, dollars, minute, zone } from '../format.js';
+import { goToStripe } from '../stripe.js';
+import { ask, moneyField, sideBySide } from '../ui/form.js';
+import { badge, banner, button, card, setting } from '../ui/parts.js';
+import { askToPay } from './payments.js';
+
+/**
+ * @typedef {object} Topup the members of `billing show` that are about auto-topup
+ * @property {keyof STATES} topup
+ * @property {boolean} card
+ * @property {string} customer
+ * @property {string} threshold
+ * @property {string} amount
+ * @property {string} cap
+ * @property {number} threshold_nanos
+ * @property {number} amount_nanos
+ * @property {number} cap_nanos
+ * @property {number} topped_up_nanos
+ * @property {string | null} retry_at
+ * @property {string | null} month_until
+ * @property {string} note
+ */
+
+const needs = 'own';
+const STATES = {
+    off: ['Off', ''], on: ['On', 'good'], pending: ['Charging the card', 'good'], retrying: ['Card declined', 'warn'],
+    capped: ['Monthly cap reached', 'warn'], failed: ['Failed', 'bad'], halted: ['Stopped', 'bad'],
+};
+
+/** @param {Topup} topup */
+function setUp(topup) {
+    /** @type {(name: 'threshold' | 'amount' | 'cap', label: string, hint: string) => Element} */
+    const field = (name, label, hint) => moneyField(name, label, { value: topup.amount_nanos > 0 && topup[name], required: true, hint });
+    ask({
+        title: 'Auto-topup',
+        about: 'Holdfast charges your saved card without asking, whenever the balance is below the threshold.',
+        fields: [
+            sideBySide(field('threshold', 'Threshold', 'Enough for some hours of calls.'), field('amount', 'Amount', 'Of one payment. At least $5.')),
+            field('cap', 'Monthly cap', 'Auto-topup never charges more in a billing month.'),
+        ],
+        submit: 'Save', needs, done: 'Auto-topup is on.',
+        send: (/** @type {object} */ values) => post('topup/set', values),
+    });
+}
+
+const switchOff = () => ask({
+    title: 'Switch auto-topup off?',
+    about: 'When the balance is empty, calls are refused. The card stays saved.',
+    submit: 'Switch off', style: 'danger', needs, done: 'Auto-topup is off.',
+    send: () => post('topup/off'),
+});
+
+const changeCard = () => button('Change the card', () => goToStripe('payment/portal'));
+
+/**
+ * Tells why auto-topup does not charge, and what helps.
+ * @param {Topup} topup
+ * @param {boolean} mayPay
+ */
+export function topupBanner(topup, mayPay) {
+    const why = topup.note && ` ${topup.note.replace(/\.?$/, '.')}`;
+    /** @type {(tone: string, problem: string, advice: string, action: Element) => Element} */
+    const tell = (tone, problem, advice, action) => banner(tone, `${problem} ${mayPay ? 'You' : 'An owner'} can ${advice}.`, mayPay && action);
+    switch (topup.topup) {
+    case 'retrying':
+        return tell('warn', `Auto-topup could not charge the card.${why} The next try is on ${minute(topup.retry_at)} (${zone()}).`,
+            'change the card before then, or add money now', changeCard());
+    case 'failed':
+        return tell('bad', `Auto-topup has failed, and charges no more.${why}`, 'start it again: pay once by hand, and save that card',
+            button('Pay now', () => askToPay({ amount: topup.amount, saveCard: true })));
+    case 'capped':
+        return tell('warn', `Another auto-topup would pass the monthly cap of ${dollars(topup.cap_nanos)}. It waits until ${date(topup.month_until)}.`,
+            'raise the cap, or add money by hand', button('Raise the cap', () => setUp(topup)));
+    case 'halted':
+        return tell('bad', 'Auto-topup has stopped, because a payment was refunded or disputed.', 'switch it on again',
+            button('Switch on again', () => setUp(topup)));
+    default:
+        return null;
+    }
+}
+
+/** @param {Topup} topup @param {boolean} mayPay */
+function ruleSetting(topup, mayPay) {
+    const [text, tone] = STATES[topup.topup];
+    if (topup.topup === 'off') {
+        return setting('Status', badge(text), topup.card ? 'Calls stop when the balance is empty.' : 'It needs a saved card.',
+            mayPay && topup.card && button('Switch on', () => setUp(topup)));
+    }
+    return [
+        setting('Status', badge(text, tone), `Adds ${dollars(topup.amount_nanos)} when the balance is below ${dollars(topup.threshold_nanos)}.`,
+            mayPay && [button('Change', () => setUp(topup)), button('Switch off', switchOff)]),
+        setting('This month', `${dollars(topup.topped_up_nanos)} of at most ${dollars(topup.cap_nanos)}`,
+            `The cap starts again on ${date(topup.month_until)}. Payments by hand do not count.`),
+    ];
+}
+
+/**
+ * @param {Topup} topup
+ * @param {import('../credit.js').Org} org
+ * @param {boolean} mayPay
+ */
+export const topupCard = (topup, org, mayPay) => card({ title: 'Auto-topup', about: 'Keeps calls running, without a person who adds money.' },
+    org.credit_line_nanos > 0 ? setting('Status', badge('Off'), 'An organisation with a credit line has no auto-topup.') : ruleSetting(topup, mayPay),
+    topup.card
+        ? setting('Card', 'Saved at Stripe', 'Holdfast never sees its number.', mayPay && changeCard())
+        : setting('Card', 'None saved', 'A card is saved with a payment.', mayPay && button('Pay and save a card', () => askToPay({ saveCard: true }))));

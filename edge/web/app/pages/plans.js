@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// The organisation's plan, and those that it can buy. A plan sets the fee and the rate ceilings.
+import { post } from '../api.js';
+import { count, date, dollars, plural } from '../format.js';
+import { ask, reasonField } from '../ui/form.js';
+import { button, card, named, rowActions, setting, table } from '../ui/parts.js';
+import { askToPay } from './payments.js';
+
+/**
+ * @typedef {{fee_ppm: number, max_rpm: number, max_tpm: number, max_parallel: number}} Terms
+ * @typedef {Terms & {name: string, prepayment: string, prepayment_nanos: number, days: number, default: boolean, retired: boolean}} Plan
+ * @typedef {Terms & {plan: string, plan_until: string | null, plan_bought: boolean}} Present the members of `billing show` about the plan
+ */
+
+/** @param {{fee_ppm: number}} terms */
+export const fee = ({ fee_ppm }) => `${fee_ppm / 1e4}%`;
+
+/** @param {Terms} terms */
+const ceilings = ({ max_rpm, max_tpm, max_parallel }) => [
+    max_rpm && `${count(max_rpm)} calls a minute`, max_tpm && `${count(max_tpm)} tokens a minute`, max_parallel && `${count(max_parallel)} calls at once`,
+].filter(Boolean).join(', ') || 'None';
+
+/** @param {Plan} plan @param {Present} present */
+function buy({ name, days, prepayment }, { plan, plan_until }) {
+    const replaces = plan_until ? ` It replaces ${plan} at once; the days that are left of that plan are lost.` : '';
+    askToPay({
+        title: `${name === plan ? 'Extend' : 'Buy'} the plan ${name}`,
+        about: `${name === plan ? `This payment adds ${plural(days, 'day')}.` : `You get it for ${plural(days, 'day')}.${replaces}`} All the money becomes balance.`,
+        amount: prepayment,
+        plan: name,
+    });
+}
+
+/** @param {Present} present @param {string} afterwards */
+const cancel = ({ plan }, afterwards) => ask({
+    title: `Cancel the plan ${plan}?`,
+    about: `It ends at once, and its days are lost. ${afterwards} The balance stays. A plan never renews itself, so you need not cancel it.`,
+    fields: reasonField(), submit: 'Cancel the plan', style: 'danger', needs: 'own', done: `The plan ${plan} has ended.`,
+    send: (/** @type {object} */ values) => post('plan/cancel', values),
+});
+
+/**
+ * Nothing if there are no plans.
+ * @param {Present} present
+ * @param {Plan[]} plans
+ * @param {{mayCancel: boolean, mayPay: boolean, forSale: boolean}} may
+ */
+export function planCard(present, plans, { mayCancel, mayPay, forSale }) {
+    const offered = plans.filter((plan) => forSale && !plan.retired && plan.days > 0);
+    const usual = plans.find((plan) => plan.default);
+    const afterwards = usual ? `Then you have ${usual.name}, with a fee of ${fee(usual)}.` : '';
+    /** @param {Plan} plan */
+    const actions = (plan) => rowActions(plan.name, { [plan.name === present.plan ? 'Extend' : 'Buy']: mayPay && (() => buy(plan, present)) });
+    return Boolean(present.plan || offered.length) && card({ title: 'Plan', about: 'A plan sets the fee and the rate ceilings. Every plan has all features.' },
+        setting('Your plan', present.plan || 'None', present.plan_until && `Until ${date(present.plan_until)}. ${afterwards}`,
+            mayCancel && present.plan_bought && button('Cancel the plan', () => cancel(present, afterwards))),
+        setting('Rate ceilings', ceilings(present)),
+        table([
+            ['Plan', (/** @type {Plan} */ plan) => named(plan.name)],
+            ['Fee', fee],
+            ['Rate ceilings', ceilings],
+            ['Prepayment', (/** @type {Plan} */ plan) => `${dollars(plan.prepayment_nanos)} for ${plural(plan.days, 'day')}`],
+            ['Actions', actions, 'buttons'],
+        ], offered));
+}
