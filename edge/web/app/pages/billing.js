@@ -33,8 +33,8 @@ async function paying({ org, query, can }) {
         cards: [
             offer && topupCard(billing, org, mayPay),
             planCard(billing, plans, { mayCancel: owns, mayPay, forSale: Boolean(offer) }),
-            page && paymentsCard(page),
         ],
+        payments: page && paymentsCard(page),
     };
 }
 
@@ -43,18 +43,19 @@ function notAvailable(error) {
     if (error.status === undefined || error.status === 0 || error.status === 401) {
         throw error;
     }
-    return { action: null, banners: banner('warn', `Payments and plans are not available. ${error.message}`, null), cards: null };
+    return { action: null, banners: banner('warn', `Payments and plans are not available. ${error.message}`, null), cards: null, payments: null };
 }
 
 /** @param {Context & Parameters<typeof statementsCard>[0]} context */
 export async function billingPage(context) {
     const { org } = context;
-    const [{ action, banners, cards }, statements] = await Promise.all([paying(context).catch(notAvailable), statementsCard(context)]);
+    const [{ action, banners, cards, payments }, statements] = await Promise.all([paying(context).catch(notAvailable), statementsCard(context)]);
     return [
         heading('Billing', 'What is left, and what was paid.', action),
         banners,
         h('dl.figures.few', balanceFigure(org), org.fee_ppm > 0 && figure('Fee', fee(org), 'On top of the providers’ cost')),
         cards,
         statements,
+        payments,
     ];
 }

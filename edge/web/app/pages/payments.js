@@ -23,7 +23,7 @@ import { badge, banner, card, empty, named, pager, table } from '../ui/parts.js'
  * @property {string} receipt_url
  */
 
-const STATES = { open: ['Open', ''], paid: ['Paid', 'good'], failed: ['Failed', 'bad'], cancelled: ['Cancelled', ''] };
+const STATES = { open: ['Not paid yet', ''], paid: ['Paid', 'good'], failed: ['Failed', 'bad'], cancelled: ['Cancelled', ''] };
 
 /** The payments that were checked after a return from Checkout. */
 const checked = new Set();
@@ -94,6 +94,6 @@ export const paymentsCard = ({ payments, next }) => card({ title: 'Payments' }, 
     ['Payment', (/** @type {Payment} */ one) => named(`${one.automatic ? 'Auto-topup' : 'Top-up'} #${one.payment}`, one.plan && `Plan ${one.plan}`)],
     [`Time (${zone()})`, (/** @type {Payment} */ one) => `${date(one.created)}, ${clock(one.created)}`, 'when'],
     ['Amount', (/** @type {Payment} */ one) => money(one.amount_nanos), 'number'],
-    ['Status', status],
+    ['Status', status, 'wide'],
     ['Receipt', receipt, 'buttons'],
 ], payments, { ifEmpty: empty('No payment yet', 'Payments by card are listed here, with their receipts.') }), pager(next));

@@ -56,7 +56,7 @@ export function planCard(present, plans, { mayCancel, mayPay, forSale }) {
             mayCancel && present.plan_bought && button('Cancel the plan', () => cancel(present, afterwards))),
         setting('Rate ceilings', ceilings(present)),
         table([
-            ['Plan', (/** @type {Plan} */ plan) => named(plan.name)],
+            ['Plans to buy', (/** @type {Plan} */ plan) => named(plan.name)],
             ['Fee', fee],
             ['Rate ceilings', ceilings],
             ['Prepayment', (/** @type {Plan} */ plan) => `${dollars(plan.prepayment_nanos)} for ${plural(plan.days, 'day')}`],
