@@ -159,7 +159,7 @@ static void write_each(struct admin_document *d, char *number)
                strcmp(line[end].name, line[first].name) == 0)
             end++;
         if ((line[first].number == 0 && !line[first].name[0]) ||
-            strcmp(line[first].name, STATEMENT_FOLDED) == 0)
+            statement_is_folded(&line[first]))
             continue; /* nobody can be billed for these */
         yyjson_mut_val *to = yyjson_mut_arr_add_obj(d->doc, invoices);
         write_head(d, to, number, name_of(d, &line[first]));

@@ -219,7 +219,7 @@ void paper_begin(struct paper *p, const char *title)
     if (!p->html)
         return;
     put(p, "<!doctype html>\n<html lang=en><head><meta charset=utf-8>"
-           "<meta name=viewport content=\"width=device-width,initial-scale=1\"><title>");
+           "<meta name=viewport content=\"width=800\"><title>");
     put_text(p, title);
     put(p, "</title>\n<style>");
     put(p, style);

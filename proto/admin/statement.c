@@ -53,8 +53,8 @@ static bool complete(struct admin_reader *r, void *body)
     yyjson_mut_val *month = admin_member(r, "month");
     const char *subject = NULL;
     (void)body;
-    if (month && !is_word(month, "last") && month_of(month) == 0)
-        return admin_refuse(r, "month", ": expected a year and a month, as 2026-11, or last");
+    if (month && !is_word(month, "this|last") && month_of(month) == 0)
+        return admin_refuse(r, "month", ": expected a year and a month, as 2026-11, or this or last");
     for (unsigned i = 0; i < sizeof subjects / sizeof *subjects; i++) {
         if (admin_member(r, subjects[i]) && subject)
             return admin_refuse(r, subject, " and %s%s exclude each other", r->options ? "--" : "",
@@ -87,7 +87,7 @@ static void take_line(struct admin_document *d, struct statement *s,
                                         .output_tokens = row->output_tokens};
     if (line.spent == 0 && line.calls == 0) /* only refusals */
         return;
-    s->folded |= proto_str_eq(row->customer, proto_str_of(STATEMENT_FOLDED));
+    s->folded |= s->subject == PROTO_BY_customer && statement_is_folded(&line);
     if (!proto_add(s->usage, line.spent, &s->usage))
         admin_document_fail(d, PROTO_AMOUNT_OVERFLOW, "the month's sums are too large");
     if (base_buf_add(&d->list, &line, sizeof line) != 0)
@@ -252,8 +252,7 @@ static const struct admin_author author = {sizeof(struct statement), next, take_
 
 static const struct admin_field fields[] = {
     ADMIN_ASIDE("month", TEXT,
-                "the billing month that begins in this one, as 2026-11, or last (default: the "
-                "present one)"),
+                "the billing month that begins in this one, as 2026-11; or this (the default), last"),
     ADMIN_ASK("customer", customer, TEXT, "an invoice for the calls of this customer", .min = 1),
     ADMIN_ASK("team", team, TEAM, "an invoice for the calls of this team"),
     ADMIN_ASK("key", key, KEY, "an invoice for the calls of this key"),

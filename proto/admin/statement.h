@@ -14,8 +14,6 @@ enum {
     INVOICE_TEXT_MAX = 400,    /* bytes of an address or a note */
 };
 
-#define STATEMENT_FOLDED "(too many names)" /* as the usage store calls them */
-
 /* The calls of one model. An element of the document's `list`. */
 struct statement_line {
     uint32_t number;  /* of the team or key; 0: none */
@@ -38,6 +36,12 @@ static inline struct statement_line *statement_lines(const struct admin_document
 {
     *n = d->list.end / sizeof(struct statement_line);
     return (struct statement_line *)(void *)d->list.base;
+}
+/* The usage store had no room for the names of these calls. A caller can choose such a customer,
+ * but not such a model. */
+static inline bool statement_is_folded(const struct statement_line *line)
+{
+    return strcmp(line->name, "(too many names)") == 0 && strcmp(line->model, line->name) == 0;
 }
 /* What the calls of the month have cost the org. */
 static inline int64_t statement_spent(const struct proto_month_row *m)

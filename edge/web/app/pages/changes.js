@@ -55,7 +55,7 @@ export async function changesPage({ org, query, can }) {
     const groups = [...Map.groupBy(/** @type {Change[]} */ (answer.changes), (row) => row.by).values()];
     const wholeDays = period.step === 'day' && !answer.running;
     return [
-        heading('What changed', `Compared with ${answer.running ? 'the same part of ' : ''}the period before. Times are in ${zone()}.`,
+        heading('What changed', `Against ${answer.running ? 'the same part of ' : ''}the period before (${zone()}).`,
             period.picker, h('a.button', { href: linkHere({ compare: undefined }) }, 'Back to usage'),
             can('export') && csvButton('usage/compare', null, request)),
         missing,

@@ -6,7 +6,7 @@ import { choose, link } from '../route.js';
 import { h } from '../ui/dom.js';
 import { ask, linesField, sideBySide, textField } from '../ui/form.js';
 import { icon } from '../ui/icons.js';
-import { banner, button, card, empty, heading, named, picker, setting, table } from '../ui/parts.js';
+import { banner, button, card, empty, heading, muted, named, picker, setting, table } from '../ui/parts.js';
 import { localOf } from '../zone.js';
 
 /** @typedef {{created: string, billing_day: number, title: string}} Org */
@@ -72,7 +72,7 @@ function balanceTable(statement) {
     const drawn = statement.drawn_nanos > 0 && ['Drawn on the credit line: ', money(statement.drawn_nanos)];
     return table([
         ['Item', (/** @type {Row} */ row) => named(row.title, row === rows.at(-1) && drawn)],
-        ['Amount', (/** @type {Row} */ row) => money(row.nanos), 'number'],
+        ['Amount', (/** @type {Row} */ row) => money(row.nanos), 'number amount'],
     ], rows.filter(({ rare, nanos }) => !rare || nanos !== 0), { rowStyle: (/** @type {Row} */ row) => row === rows.at(-1) && 'total' });
 }
 
@@ -86,11 +86,12 @@ export async function statementsCard({ org, query, can }) {
     const statement = await statementOf({ month });
     return card({
         title: 'Statements',
-        about: !statement.refused && `${daysOf(statement)}. ${statement.notice ?? 'The page and the CSV have exact amounts, by team and model.'}`,
+        about: !statement.refused && `${daysOf(statement)}. ${statement.notice ?? ''}`,
         action: h('div.actions', picker('Month', 'month', months, month), !statement.refused && ways({ month }, '')),
     },
     statement.refused ? empty('No statement', statement.refused) : balanceTable(statement),
-    h('div.card-foot', h('a', { href: link('invoice', { month }) }, 'Invoices for your customers')));
+    h('div.card-foot.wraps', muted('The page to print and the CSV have exact amounts, by team and model.'),
+        h('a', { href: link('invoice', { month }) }, 'Invoices for your customers')));
 }
 
 /**
