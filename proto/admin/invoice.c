@@ -158,8 +158,7 @@ static void write_each(struct admin_document *d, char *number)
         while (end < n && line[end].number == line[first].number &&
                strcmp(line[end].name, line[first].name) == 0)
             end++;
-        if ((line[first].number == 0 && !line[first].name[0]) ||
-            statement_is_folded(&line[first]))
+        if ((line[first].number == 0 && !line[first].name[0]) || statement_is_folded(&line[first]))
             continue; /* nobody can be billed for these */
         yyjson_mut_val *to = yyjson_mut_arr_add_obj(d->doc, invoices);
         write_head(d, to, number, name_of(d, &line[first]));

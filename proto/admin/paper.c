@@ -27,9 +27,7 @@ static const char style[] =
     "th:first-child,td:first-child{padding-left:0}th{font-weight:600}tr{break-inside:avoid}"
     ".number{text-align:right;white-space:nowrap}"
     ".total{break-before:avoid;font-weight:600}.total td{border-top:2px solid;border-bottom:0}"
-    "@media screen{section+section{border-top:1px solid #dfe2e8}}"
-    "@media screen and "
-    "(max-width:600px){section{padding:4mm;overflow-x:auto}.name{min-width:22mm}}";
+    "@media screen{section+section{border-top:1px solid #dfe2e8}}";
 
 /* ---- bytes ---- */
 

@@ -54,7 +54,8 @@ static bool complete(struct admin_reader *r, void *body)
     const char *subject = NULL;
     (void)body;
     if (month && !is_word(month, "this|last") && month_of(month) == 0)
-        return admin_refuse(r, "month", ": expected a year and a month, as 2026-11, or this or last");
+        return admin_refuse(r, "month",
+                            ": expected a year and a month, as 2026-11, or this or last");
     for (unsigned i = 0; i < sizeof subjects / sizeof *subjects; i++) {
         if (admin_member(r, subjects[i]) && subject)
             return admin_refuse(r, subject, " and %s%s exclude each other", r->options ? "--" : "",
@@ -251,8 +252,9 @@ static const struct admin_author author = {sizeof(struct statement), next, take_
                                            table};
 
 static const struct admin_field fields[] = {
-    ADMIN_ASIDE("month", TEXT,
-                "the billing month that begins in this one, as 2026-11; or this (the default), last"),
+    ADMIN_ASIDE(
+        "month", TEXT,
+        "the billing month that begins in this one, as 2026-11; or this (the default), last"),
     ADMIN_ASK("customer", customer, TEXT, "an invoice for the calls of this customer", .min = 1),
     ADMIN_ASK("team", team, TEAM, "an invoice for the calls of this team"),
     ADMIN_ASK("key", key, KEY, "an invoice for the calls of this key"),

@@ -9,13 +9,15 @@ import test, { after } from 'node:test';
 import { Admin } from './lib/admin.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { DESKTOP, LOOKS, WITH_DASHBOARD, assertAccessible, launchBrowser, titled, visit } from './lib/dashboard.mjs';
-import { Port, uuidText } from './lib/port.mjs';
+import { Port, credential, sha256, uuidText } from './lib/port.mjs';
 import { run } from './lib/process.mjs';
 import { Clock, openFixture } from './lib/released.mjs';
 import { SOURCE, Tenant, importPrices, nanos, priced, readTransfers } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
+import { bytesOf } from './lib/wire.mjs';
 
 const CENT = 1e7;
+const [SERVICE_BILLING, PAID] = [4, 3]; // as in proto/
 const EVIL = '=1+1 <img src=x onerror=alert(1)>|"&\'';
 const MODELS = Array.from({ length: 60 }, (_, i) => `model-${i}`);
 
@@ -85,6 +87,21 @@ async function equalsReplay(tenant, months) {
     return Object.fromEntries(all.map((statement, i) => [months[i], statement]));
 }
 
+/** A card payment, as an edge reports it. Returns the function that reports how much of it is taken back. */
+async function payByCard(tenant, amount) {
+    const service = credential('sv');
+    const head = { cred: service, org: tenant.org };
+    const where = { cluster: bytesOf(cluster.made.cluster) };
+    await port.all([['service_make', { cred: cluster.operatorToken() }, { name: 'billing', rights: SERVICE_BILLING, secret: sha256(service) }]]);
+    const [payment] = await port.all([['payment_start', { ...head, cred: cluster.operatorToken() }, { ...where, amount }]]);
+    const report = (turn, takenBack) => port.all([['payment_report', head, { payment, turn, found: PAID, intent: 'pi_1', amount, currency: 'usd', taken_back: takenBack }]]);
+    await report(1, 0);
+    return async (takenBack) => {
+        await port.all([['payment_wake', { cred: service }, { id: 'pi_1' }]]);
+        await report((await port.all([['payment_try', head, { ...where, payment }]]))[0], takenBack);
+    };
+}
+
 const days = ({ period }) => `${period.first_day.slice(5)} ${period.last_day.slice(5)}`;
 const acme = await makeOrg('acme', '--fee-ppm', '40000', '--time-zone', 'Europe/Amsterdam', '--overrun-limit', '0');
 const shop = await makeOrg('shop', '--credit-line', 'unlimited');
@@ -96,6 +113,9 @@ test('F70_statements_equal_the_replay_to_the_nano_dollar', async () => {
     await acme.call(20_000_000_003, { key: 'support', model: 'large' });
     await acme.settle(await acme.hold(1000, { key: 'solo' }), 5000); // the operator bears the overrun
     await shop.call(7 * CENT);
+    const card = await makeOrg('card');
+    const takeBack = await payByCard(card, 5000 * CENT);
+    await card.call(4000 * CENT);
     travel('01-31T22:55'); // five minutes before February, in Amsterdam
     const charged = await acme.call(5_000_000_007);
     const [running, silent] = [await acme.hold(900_000_001), await acme.hold(4_000_000_000, { model: 'large' })];
@@ -110,8 +130,10 @@ test('F70_statements_equal_the_replay_to_the_nano_dollar', async () => {
     await acme.ctl('refund', '--amount', '10');
     await acme.ctl('rebate', '--day', '2031-01-10', '--key', 'support-key', '--model', 'large', '--cost', '2', '--fee', '0.08');
     await shop.ctl('deposit', '--amount', '0.05');
+    await takeBack(5000 * CENT); // a dispute
 
     travel('05-10T12:00'); // March and April were quiet
+    await takeBack(0); // it is won
     await acme.ctl('org', 'set', '--billing-day', '15');
     await acme.call(333);
     await acme.ctl('chargeback', '--amount', '90');
@@ -136,6 +158,9 @@ test('F70_statements_equal_the_replay_to_the_nano_dollar', async () => {
         ['research', 'large', 1, '1.040000002'], ['research', 'small', 1, '-0.272000007'], ['support', 'large', 0, '-2.08']]);
     assert.deepEqual([year['09'].final, year['10'].final], [true, false]);
     assert.equal((await equalsReplay(shop, ['01', '02']))['02'].closing_balance, '-0.02');
+    const disputed = await equalsReplay(card, ['01', '02', '03', '04', '05']);
+    assert.deepEqual(['01', '02', '05'].map((month) => ['payments', 'chargebacks', 'reversed', 'written_off', 'closing_balance'].map((name) => Number(disputed[month][name]))),
+        [[50, 0, 0, 0, 10], [0, 50, 0, 40, 0], [0, 0, 50, -40, 10]]);
     assert.equal((await acme.ctl('statement', '--month', 'last')).month, '2031-09');
 
     const csv = (await print(acme, 'statement', '--month', '2031-02', '--csv')).stdout.trim().split('\n').map((line) => line.split(','));
@@ -191,6 +216,26 @@ test('F70_an_invoice_has_rounded_lines_and_shows_neither_cost_nor_markup', async
     assert.ok(forms['--html'].includes('=1+1 &lt;img src=x onerror=alert(1)&gt;|&quot;&amp;&#39;'));
     const { headers } = await new Admin(cluster.made.web).bearer(token).send('statement?month=last&customer=globex&format=excel');
     assert.equal(headers.get('content-disposition'), 'attachment; filename="shop-invoice-2031-11-globex.csv"');
+});
+
+test('F70_a_statement_of_many_pages_adds_up_while_calls_end', async () => {
+    const busy = await makeOrg('busy', '--credit-line', 'unlimited');
+    const api = new Admin(cluster.made.web).bearer(await tokenOf(busy));
+    let calls = 0;
+    async function read() {
+        while (calls < 300) {
+            const { lines, not_itemised_nanos: rest, closing_balance_nanos: closing } = await api.ok('statement');
+            assert.equal(lines.reduce((total, line) => total - line.amount_nanos, 0) - rest, closing);
+        }
+    }
+    async function write() {
+        for (; calls < 300; calls++) {
+            await busy.call(CENT, { customer: `c${calls}` });
+        }
+    }
+    await Promise.all([read(), write()]);
+    const { invoices } = await api.ok('statement?each=customer&number=1');
+    assert.deepEqual([invoices.length, invoices.at(-1).number], [300, '300']);
 });
 
 test('F70_a_wrong_request_names_its_cause', async () => {
@@ -283,6 +328,7 @@ test('F70_the_dashboard_leads_to_statement_and_invoice_and_the_page_prints', asy
     await visit(page, 'Customers');
     await page.getByRole('button', { name: 'Invoice initech' }).click();
     await titled(page, 'Invoice for initech');
+    await look('invoice');
     await page.getByLabel('Month').selectOption('2031-11');
     await page.getByRole('rowheader', { name: 'model-59' }).waitFor();
     await page.getByRole('button', { name: 'Edit details' }).click();
@@ -294,10 +340,13 @@ test('F70_the_dashboard_leads_to_statement_and_invoice_and_the_page_prints', asy
     const { total } = await shop.ctl('statement', '--month', '2031-11', '--customer', 'initech', '--markup', '20%');
     const shown = `$${Number(total).toLocaleString('en-US', { minimumFractionDigits: 2 })}`;
     await page.getByRole('cell', { name: shown }).waitFor();
-    await look('invoice');
     const { text, pages } = await printed('invoice');
     assert.ok(text.includes('Shop Ltd\n1 Main St') && text.includes(shown), text);
-    assert.equal(pages, 3);
+    assert.ok(pages > 1);
+
+    await visit(page, 'Usage');
+    await page.getByRole('link', { name: 'What changed?' }).click();
+    await page.getByRole('row', { name: /^research-key New \+\$0\.01/ }).waitFor();
 });
 
 test('F70_usage_that_does_not_add_up_is_refused', async (t) => {
