@@ -16,7 +16,8 @@ bool admin_document_read_form(struct admin_call *c)
     for (c->form = 0; c->form < ADMIN_FORMS; c->form++) {
         if (c->form == ADMIN_NDJSON || (name && strcmp(name, admin_form_name(c->form)) != 0))
             continue;
-        c->format = c->form < ADMIN_FORMATS ? c->form : 0;
+        if (c->form != 0 && c->form < ADMIN_FORMATS) /* it needs the right to export */
+            c->format = c->form;
         return true;
     }
     return admin_call_fail_field(c, "format", ": expected json, text, html, csv, raw-csv or excel");

@@ -26,8 +26,9 @@ static bool read_markup(yyjson_mut_val *v, int64_t *markup)
     *markup = 0;
     if (!v)
         return true;
-    if (s.n < 2 || s.p[--s.n] != '%' || !isdigit((unsigned char)s.p[0]))
+    if (s.n < 2 || s.p[s.n - 1] != '%' || !isdigit((unsigned char)s.p[0]))
         return false;
+    s.n--;
     return proto_money_parse(proto_plain_trim(s), markup) == 0 &&
            *markup <= INVOICE_MARKUP_MAX * PERCENT;
 }

@@ -35,7 +35,7 @@ struct statement {
 static inline struct statement_line *statement_lines(const struct admin_document *d, size_t *n)
 {
     *n = d->list.end / sizeof(struct statement_line);
-    return (struct statement_line *)(void *)d->list.base;
+    return (void *)d->list.base;
 }
 /* The usage store had no room for the names of these calls. A caller can choose such a customer,
  * but not such a model. */

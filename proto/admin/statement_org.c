@@ -37,7 +37,8 @@ static const struct proto_month_row *month_of(const struct admin_document *d)
 
 static int64_t amount_of(const struct proto_month_row *m, const struct item *item)
 {
-    return *(const int64_t *)(const void *)((const char *)m + item->at);
+    const int64_t *amount = (const void *)((const char *)m + item->at);
+    return *amount;
 }
 
 /* ---- JSON ---- */

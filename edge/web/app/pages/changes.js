@@ -11,6 +11,8 @@ import { badge, banner, card, empty, figure, heading, muted, named, picker, tabl
 /** @typedef {Record<string, any>} Change a row of `usage compare`, or its whole answer */
 
 /** @type {Record<string, string>} */
+const TITLES = DIMENSIONS;
+/** @type {Record<string, string>} */
 const STATES = { new: 'New', gone: 'Gone' };
 
 const signed = (/** @type {number} */ n, /** @type {(n: number) => string} */ format) => `${n > 0 ? '+' : n < 0 ? '−' : ''}${format(Math.abs(n))}`;
@@ -24,8 +26,8 @@ const nameOf = ({ by, name, number, state }, filters) => nameLink({ [by]: name, 
 const spanOf = ({ since, until }, wholeDays) => (wholeDays ? `${day(since)} to ${day(Date.parse(until) - 1)}` : `${minute(since)} to ${minute(until)}`);
 
 /** @param {Change[]} rows of one dimension @param {Record<string, string>} filters */
-const changesCard = (rows, filters) => card({ title: `By ${DIMENSIONS[rows[0].by].toLowerCase()}` }, table([
-    [DIMENSIONS[rows[0].by], (/** @type {Change} */ row) => named([nameOf(row, filters), ' ', STATES[row.state] && badge(STATES[row.state])]), 'subject'],
+const changesCard = (rows, filters) => card({ title: `By ${TITLES[rows[0].by].toLowerCase()}` }, table([
+    [TITLES[rows[0].by], (/** @type {Change} */ row) => named([nameOf(row, filters), ' ', STATES[row.state] && badge(STATES[row.state])]), 'subject'],
     ['Change', (/** @type {Change} */ row) => h('span.name', change(row)), 'number'],
     ['In percent', (/** @type {Change} */ row) => muted(inPercent(row)), 'number'],
     ['Before', (/** @type {Change} */ row) => money(row.spent_before_nanos), 'number'],
@@ -40,7 +42,7 @@ const changesCard = (rows, filters) => card({ title: `By ${DIMENSIONS[rows[0].by
 function causes(answer, groups, filters) {
     const largest = groups.flatMap((rows) => rows.find((row) => row.state !== 'others' && (row.name || row.number) && row.change_nanos * answer.change_nanos > 0) ?? []);
     return largest.length > 0 && h('p', `The largest ${answer.change_nanos > 0 ? 'rises' : 'falls'}: `,
-        largest.map((row, i) => [i > 0 && ', ', `${DIMENSIONS[row.by].toLowerCase()} `, nameOf(row, filters), ' (', change(row), ')']), '.');
+        largest.map((row, i) => [i > 0 && ', ', `${TITLES[row.by].toLowerCase()} `, nameOf(row, filters), ' (', change(row), ')']), '.');
 }
 
 /** @param {{org: object, query: Record<string, string>, can: (right: string) => boolean}} context */
@@ -52,7 +54,9 @@ export async function changesPage({ org, query, can }) {
     const request = { ...filters, by, ...(period.name.includes('_') ? period.whole : { period: period.name }) };
     const [answer, chips] = await Promise.all([get('usage/compare', { ...request, partial: true }), filterChips(filters)]);
     const missing = await gapBanner({ range: { since: answer.before.since, until: answer.period.until }, step: period.step }, { sums: false });
-    const groups = [...Map.groupBy(/** @type {Change[]} */ (answer.changes), (row) => row.by).values()];
+    /** @type {Change[]} */
+    const changes = answer.changes;
+    const groups = [...new Set(changes.map((row) => row.by))].map((name) => changes.filter((row) => row.by === name));
     const wholeDays = period.step === 'day' && !answer.running;
     return [
         heading('What changed', `Against ${answer.running ? 'the same part of ' : ''}the period before (${zone()}).`,

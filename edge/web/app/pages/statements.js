@@ -99,7 +99,7 @@ export async function statementsCard({ org, query, can }) {
  * @param {Query} request
  */
 function editDetails(request) {
-    const lines = (/** @type {string} */ name, /** @type {string} */ label) => linesField(name, label, { value: request[name]?.replaceAll('|', '\n') });
+    const lines = (/** @type {string} */ name, /** @type {string} */ label) => linesField(name, label, { hint: '', value: request[name]?.replaceAll('|', '\n') });
     const date = (/** @type {string} */ name, /** @type {string} */ label) => textField(name, label, { type: 'date', value: request[name] });
     ask({
         title: 'Invoice details',
@@ -146,6 +146,7 @@ const invoicesTable = (invoices, request) => table([
  * Without a month in the address: the last one, unless it has nothing to bill.
  * @param {string[][]} months
  * @param {Query} asked
+ * @returns {Promise<{request: Query, answer: Row}>}
  */
 async function invoicesOf(months, asked) {
     const request = { ...asked, month: asked.month ?? (months[1] ?? months[0])[0] };
