@@ -43,7 +43,7 @@ const details = (call) => tell('Call', timeOf(call), facts(['Result', result(cal
 
 function idBox() {
     const box = searchBox('Find a call by its id');
-    box.placeholder = 'Find by id or receipt';
+    box.placeholder = 'Find by id';
     return box;
 }
 
