@@ -9,7 +9,7 @@
 
 /* X(number, name) */
 #define PROTO_CAUSES(X) X(1, budget) X(2, limit) X(3, credit) X(4, guardrail)
-#define X(number, name) PROTO_CAUSE_##name = number,
+#define X(number, name) PROTO_CAUSE_##name = (number),
 enum proto_cause_kind { PROTO_CAUSES(X) };
 #undef X
 

@@ -83,8 +83,10 @@ static bool find_receipt(const char *text, struct proto_usage_query *q)
     uint64_t index, ordinal;
     for (const char *at = text; *at; at++) {
         const char *p = at;
-        if (!begins_word(text, p) || !take_number(&p, &index) || index == 0 || *p++ != ':' ||
-            !take_number(&p, &ordinal) || ordinal >= UINT32_MAX)
+        if (!begins_word(text, p) || !take_number(&p, &index) || index == 0 || *p != ':')
+            continue;
+        p++;
+        if (!take_number(&p, &ordinal) || ordinal >= UINT32_MAX)
             continue;
         const size_t chain = *p == ':' ? strspn(++p, HEX) : 0;
         if (chain >= CHAIN_LEAST || is_end(p + chain)) {

@@ -241,7 +241,6 @@ void admin_why_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto
                             .cause = row->cause.n > 0 ? row->cause.e : &unknown,
                             .code = code_of(row->reason),
                             .address = yyjson_mut_get_str(yyjson_mut_obj_get(to, "email"))};
-    const struct admin_field *fields = admin_why_fields(s.cause->kind);
     if (row->event == PROTO_EVENT_REFUSED)
         say_refusal(&s);
     else if (row->event == PROTO_EVENT_RELEASED && row->status == 0)
@@ -249,6 +248,4 @@ void admin_why_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto
                 "error finds the guardrail.");
     if (t.n > 0)
         yyjson_mut_obj_add_strcpy(doc, to, "why", text);
-    if (fields)
-        admin_write_fields(doc, yyjson_mut_obj_add_obj(doc, to, "refusal"), fields, s.cause, NULL);
 }

@@ -9,7 +9,7 @@
 
 #include "proto/admin/admin.h"
 
-/* to: has the other members of the row already. */
+/* Adds `why`. to: has the other members of the row already. */
 void admin_why_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto_call_row *row);
 /* The members of `refusal` for an enum proto_cause_kind; NULL: there is no such kind. */
 const struct admin_field *admin_why_fields(unsigned kind);

@@ -210,6 +210,15 @@ static bool lacks_forecast(unsigned query, const union admin_row *row)
     return query == PROTO_QUERY_alerts && row->alerts.forecast == 0;
 }
 
+static void explain_call(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto_call_row *row)
+{
+    const struct proto_cause *cause = row->cause.e;
+    const struct admin_field *fields = row->cause.n > 0 ? admin_why_fields(cause->kind) : NULL;
+    admin_why_write(doc, to, row);
+    if (fields)
+        admin_write_fields(doc, yyjson_mut_obj_add_obj(doc, to, "refusal"), fields, cause, NULL);
+}
+
 const char *admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to,
                             const struct admin_operation *op, const struct proto_query *q,
                             const union admin_row *row, const struct vault *vault)
@@ -234,7 +243,7 @@ const char *admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to,
         yyjson_mut_obj_remove_key(to, "forecast_nanos");
     }
     if (op->query == PROTO_QUERY_calls)
-        admin_why_write(doc, to, &row->calls);
+        explain_call(doc, to, &row->calls);
     if (op->query == PROTO_QUERY_audit)
         name_person(doc, to, &row->audit);
     if (opened)

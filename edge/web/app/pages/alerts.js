@@ -121,12 +121,13 @@ export async function alertsPage({ org, query, mayChange }) {
     const [{ alerts, next }, recipients] = await Promise.all([get('alert/list', { after: query.after }), get('channel/list')]);
     const rows = alerts.filter(({ kind }) => Object.hasOwn(DESCRIBE, kind))
         .map((alert) => ({ time: alert.time, ...DESCRIBE[alert.kind](alert) }));
+    const aboutPayments = alerts.some(({ kind }) => ['payment_failed', 'topup_capped', 'taken_back'].includes(kind));
     const low = org.low_balance_nanos > 0 ? `, and when the balance falls below ${dollars(org.low_balance_nanos)}` : '';
     return [
         heading('Alerts', `Sent when a budget fills up${low}.`,
             mayChange && [button('Low balance alert', () => setLowBalance(org)), addButton('New recipient', () => add())]),
         Boolean(recipients.notice) && banner(recipients.channels.length > 0 ? 'bad' : 'warn', sentences(recipients).join(' ')),
-        card({ title: 'Recipients' }, table([
+        card({ title: 'Recipients', about: aboutPayments && 'Owners also get alerts about payments by mail.' }, table([
             ['Recipient', (channel) => named(nameOf(channel), channel.label && channel.to)],
             ['Sent by', (channel) => KINDS[channel.kind]],
             ['Status', statusOf],
