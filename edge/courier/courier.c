@@ -316,7 +316,7 @@ static void begin_read(struct courier *c)
 {
     c->due = reading_of(c, PROTO_QUERY_outbox);
     const uint32_t level = ledger_client_level(c->ledger); /* it brings invitations, then owners */
-    c->due.query.of = (level >= PROTO_LEVEL_PEOPLE) + (level >= PROTO_LEVEL_BILLING);
+    c->due.query.of = level >= PROTO_LEVEL_BILLING ? 2 : level >= PROTO_LEVEL_PEOPLE;
     c->due.on_row = take;
     c->due.on_end = end_read;
     c->due.arg = c;
