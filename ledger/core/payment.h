@@ -21,6 +21,7 @@
  * A report of a paid payment has the total that was taken back, of which at most its amount counts. The
  * difference to the last total is booked. A rise is booked like `chargeback`, halts auto-topup, and ends
  * the plan that the payment bought. A fall first undoes the write-off, and then refills `available`.
+ * Like `chargeback`, a rise takes at most the org's deposits. The payment notes only what is booked.
  *
  * A restored cluster starts and tries no payment until outbox_resume.
  */

@@ -145,18 +145,21 @@ static void credit(struct report *r)
     audit_end(r, deposited ? "deposited_before=" : "paid=", p->amount);
 }
 
-static void take_back(struct report *r, int64_t amount)
+/* An operator's `refund` may have left fewer deposits. More than these would make `funding` positive. */
+static void take_back(struct report *r, int64_t rise)
 {
     struct core_payment *p = r->y.p;
+    const int64_t amount = rise < r->y.org->deposits ? rise : r->y.org->deposits;
     const struct core_billing *b = core_billing_get(r->m, &r->y.org_id);
     audit_begin(r);
+    p->taken_back += amount;
     p->written_off += core_deposit_take_back(r->m, r->x, amount);
     audit_end(r, "taken_back=", amount);
     if (core_topup_state(b) != PROTO_TOPUP_off)
         core_topup_set_state(r->m, &r->y.org_id, r->y.org, PROTO_TOPUP_halted);
     if (p->plan_serial != 0 && p->plan_serial == b->plan_serial)
         core_plan_lapse(r->m, r->x);
-    alert(r, PROTO_ALERT_taken_back, amount, 0);
+    alert(r, PROTO_ALERT_taken_back, rise, 0);
 }
 
 static void give_again(struct report *r, int64_t amount)
@@ -164,6 +167,7 @@ static void give_again(struct report *r, int64_t amount)
     struct core_payment *p = r->y.p;
     const int64_t written_off = amount < p->written_off ? amount : p->written_off;
     audit_begin(r);
+    p->taken_back -= amount;
     p->written_off -= written_off;
     core_deposit_restore(r->m, r->x, amount, written_off);
     audit_end(r, "returned=", amount);
@@ -188,12 +192,11 @@ static void paid(struct report *r)
     }
     if (p->state != PROTO_PAYMENT_paid)
         credit(r);
-    const int64_t before = p->taken_back;
-    p->taken_back = v->taken_back < p->amount ? v->taken_back : p->amount;
-    if (p->taken_back > before)
-        take_back(r, p->taken_back - before);
-    else if (p->taken_back < before)
-        give_again(r, before - p->taken_back);
+    const int64_t total = v->taken_back < p->amount ? v->taken_back : p->amount;
+    if (total > p->taken_back)
+        take_back(r, total - p->taken_back);
+    else if (total < p->taken_back)
+        give_again(r, p->taken_back - total);
 }
 
 /* ---- the command ---- */

@@ -76,6 +76,8 @@ static void release_hold(struct core_machine *m, struct core_command *x, struct 
                                   .flags = h->state == CORE_HOLD_OPEN ? 0 : PROTO_FLAG_LATE};
     core_charge_pay(m, &x->org_id, x->org, h, id, &nothing);
     struct core_closed *c = core_hold_close(m, &x->org_id, h, id, CORE_CLOSED_RELEASED);
+    c->cost = nothing.cost; /* 0, unless a rebate has taken what was assumed */
+    c->fee = nothing.paid_fee;
     c->released = nothing.released;
     c->flags = nothing.flags;
     core_answer_settled(x, c);
