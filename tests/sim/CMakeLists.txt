@@ -18,26 +18,36 @@ add_test(NAME sim.mutants_of_pump COMMAND pump-sim --all-mutations)
 set_tests_properties(sim.mutants_of_pump PROPERTIES TIMEOUT 300)
 
 # The ledger's machine against an independent shadow of its rules. More: bin/core-shadow --seeds 20000
-set(shadow people_draw.c people_draw_keys.c secrets.c
+set(shadow billing_draw.c books.c people_draw.c people_draw_keys.c secrets.c
+           shadow_billing_check.c shadow_forecast.c shadow_heads.c shadow_money.c shadow_payments.c
+           shadow_plans.c shadow_topup.c
            shadow.c shadow_alerts.c shadow_budgets.c shadow_guardrails.c
            shadow_hold.c shadow_invites.c shadow_keys.c shadow_logins.c shadow_member_budgets.c
            shadow_names.c shadow_outbox.c shadow_people_check.c shadow_rates.c shadow_reserve.c
            shadow_rules.c shadow_sender.c shadow_sign_in.c shadow_users.c shadow_zone.c)
 add_library(sim_shadow OBJECT ${shadow})
 target_link_libraries(sim_shadow PUBLIC holdfast_core)
-add_executable(core-shadow campaign.c core_shadow.c mutants_people.c
+add_executable(core-shadow campaign.c core_shadow.c mutants_billing.c mutants_people.c
                            shadow_make.c shadow_make_guardrails.c shadow_make_later.c
                            shadow_make_logins.c shadow_make_outbox.c shadow_reach.c shadow_rig.c)
 target_link_libraries(core-shadow PRIVATE sim_shadow)
 foreach(name core_execute core_people_get core_login_valid core_invite_refusal core_authority_may_give
              core_user_sign_out core_site_accepts core_attempt_wait_us core_org_is_deleted
              core_apikey_revoke core_user_key_stop core_budget_match core_budget_is_replaced
-             core_budget_carry proto_model_matches core_budget_left)
+             core_budget_carry proto_model_matches core_budget_left
+             core_reference_used core_payment_find core_payment_hurry core_payment_schedule
+             core_payment_end core_payment_note_id core_due_restore core_topup_decide core_topup_paid
+             core_topup_set_state core_deposit_take_back core_deposit_restore core_alert_owners
+             core_outbox_add_for_owner core_fee_earlier core_plan_lapse core_plan_pay core_plan_begin
+             core_person_credit core_transfer core_month_open core_month_count core_head_add_ending
+             proto_forecast_of core_payment_get core_payment_due_us)
     target_link_options(core-shadow PRIVATE -Wl,--wrap=${name})
 endforeach()
 add_test(NAME sim.core_shadow COMMAND core-shadow --seeds 60 --reach 1)
 add_test(NAME sim.mutants_of_people COMMAND core-shadow --seeds 40 --mutants 1)
-set_tests_properties(sim.core_shadow sim.mutants_of_people PROPERTIES TIMEOUT 300)
+add_test(NAME sim.mutants_of_billing COMMAND core-shadow --seeds 40 --mutants 2)
+set_tests_properties(sim.core_shadow sim.mutants_of_people sim.mutants_of_billing
+                     PROPERTIES TIMEOUT 300)
 
 # The whole node. More: bin/holdfast-sim --hours 1; a failing seed prints the command that replays it.
 add_executable(holdfast-sim callers.c campaign.c command.c consensus.c disk.c engine.c events.c

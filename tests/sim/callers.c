@@ -258,6 +258,7 @@ static uint32_t admin_command(struct sim_world *w, unsigned setup)
                                                                  : PROTO_WINDOW_absolute,
                      amount * 2);
         admin_mode(w, &c.body.budget_put, setup == 5);
+        c.body.budget_put.forecast_alert = shadow_level(truth_shadow()) >= PROTO_LEVEL_BILLING;
         break;
     case PROTO_CMD_budget_raise:
         c.body.budget_raise = (struct proto_budget_raise){
@@ -322,7 +323,7 @@ static uint32_t change_command(struct sim_world *w)
     return number;
 }
 
-/* ---- people ---- */
+/* ---- people and billing ---- */
 
 static struct sim_random *dice;
 
@@ -331,11 +332,18 @@ static uint64_t below(uint64_t n)
     return sim_below(dice, (unsigned)n);
 }
 
-/* Every fourth seed has people. Below their level their commands are refused, so they are rare. */
+static bool of_billing(const struct sim_world *w)
+{
+    return w->seed % 4 == 1;
+}
+
+/* Every fourth seed has people, and another fourth has billing. Below their level their commands are
+ * refused, so they are rare. */
 static bool people_act(struct sim_world *w)
 {
-    const bool in_force = shadow_level(truth_shadow()) >= PROTO_LEVEL_PEOPLE;
-    return w->seed % 4 == 3 && w->caller[ADMIN].setup == SETUP &&
+    const bool in_force =
+        shadow_level(truth_shadow()) >= (of_billing(w) ? PROTO_LEVEL_BILLING : PROTO_LEVEL_PEOPLE);
+    return w->seed % 2 == 1 && w->caller[ADMIN].setup == SETUP &&
            sim_permille(&w->random, in_force ? 900 : 20);
 }
 
@@ -345,7 +353,7 @@ static uint32_t people_command(struct sim_world *w)
     struct proto_command c = begin(w, PROTO_CMD_tally, &number); /* for its id */
     if (number == 0)
         return 0;
-    if (!people_draw(&w->people, &c)) {
+    if (!(of_billing(w) ? billing_draw : people_draw)(&w->people, &c)) {
         w->commands--;
         return 0;
     }

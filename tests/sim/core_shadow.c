@@ -5,12 +5,15 @@
  * with open holds, and rotated keys. Time jumps, and terms change. Most seeds raise the feature
  * level on their way.
  *
- *   core-shadow [--first-seed N] [--seeds N] [--hours H] [--entries N] [--reach 1] [--mutants 1]
+ *   core-shadow [--first-seed N] [--seeds N] [--hours H] [--entries N] [--reach 1] [--mutants 1|2]
  *
  * A seed ends after so many simulated hours or log entries. A failure prints the command that
- * repeats it. --reach prints how often each answer of level 5 came, and fails if one never did.
- * --mutants fails unless each bug of mutants_people.c is caught within N seeds of people.
+ * repeats it. --reach prints how often each answer of levels 5 and 6 came, and fails if one
+ * never did.
+ * --mutants fails unless each bug is caught within N seeds of its kind. 1: mutants_people.c; 2:
+ * mutants_billing.c.
  */
+#include "books.h"
 #include "campaign.h"
 #include "ledger/core/budget_member.h"
 #include "ledger/core/record.h"
@@ -74,7 +77,7 @@ static void try_commands(int64_t now_us)
     }
 }
 
-/* Every refusal is foretold, unless it causes an alert or the release of an unknown hold is noted. */
+/* Every refusal is foretold, unless it changes something or the release of an unknown hold is noted. */
 static void compare_trial(const struct core_outcome *out)
 {
     struct proto_result r;
@@ -83,7 +86,7 @@ static void compare_trial(const struct core_outcome *out)
     if (!proto_result_get(result, out->items[0].length, &r, NULL))
         shadow_fail("a result cannot be decoded");
     bool foretold = trial.n == out->items[0].length && memcmp(trial.bytes, result, trial.n) == 0;
-    bool may_be_silent = r.code == PROTO_OK || !proto_command_hot(kind) || w.shadow.first_alerts ||
+    bool may_be_silent = r.code == PROTO_OK || !proto_command_hot(kind) || w.shadow.first_changes ||
                          (kind == PROTO_CMD_release && r.code == PROTO_HOLD_UNKNOWN);
     if (!foretold && (trial.n > 0 || !may_be_silent))
         shadow_fail("index %llu: a trial of a %s says something else than the entry: %s",
@@ -96,7 +99,7 @@ static void compare_results(const struct core_outcome *out)
     for (uint32_t i = 0; i < w.n; i++) {
         struct proto_command c;
         struct proto_hash digest;
-        struct proto_result wanted;
+        struct proto_result wanted, got;
         uint8_t bytes[PROTO_RESULT_MAX];
         struct proto_writer writer = proto_writer_over(bytes, sizeof bytes);
         if (!proto_command_get(w.now[i].bytes, w.now[i].n, &c, NULL))
@@ -106,6 +109,8 @@ static void compare_results(const struct core_outcome *out)
         shadow_command(&w.shadow, &c, &digest, &wanted);
         w.commands++;
         reach_note(&c, &wanted);
+        if (proto_result_get(out->results + out->items[i].offset, out->items[i].length, &got, NULL))
+            books_command(&c, &got);
         w.oks += wanted.code == PROTO_OK;
         if (!proto_result_put(&writer, &wanted) || out->items[i].length != writer.n ||
             memcmp(out->results + out->items[i].offset, bytes, writer.n) != 0)
@@ -143,6 +148,12 @@ static void compare_money(void)
         shadow_fail("index %llu: open holds or drift", (unsigned long long)w.shadow.index);
 }
 
+static void fail_if(const char *why)
+{
+    if (why)
+        shadow_fail("index %llu: %s", (unsigned long long)w.shadow.index, why);
+}
+
 static void compare_alerts(void)
 {
     const char *why = shadow_alerts_differ(&w.shadow, w.rig.plain);
@@ -150,8 +161,16 @@ static void compare_alerts(void)
         why = shadow_items_differ(&w.shadow, w.rig.plain);
     if (!why)
         why = shadow_people_differ(&w.shadow, w.rig.plain);
-    if (why)
-        shadow_fail("index %llu: %s", (unsigned long long)w.shadow.index, why);
+    fail_if(why);
+}
+
+static void compare_billing(void)
+{
+    fail_if(books_wrong());
+    fail_if(shadow_billing_differs(&w.shadow, w.rig.plain));
+    fail_if(shadow_heads_differ(&w.shadow, w.rig.plain));
+    if (w.shadow.index % 512 == 0)
+        fail_if(books_months_wrong(&w.shadow.operator_hash));
 }
 
 struct counted {
@@ -256,15 +275,9 @@ static uint32_t unconfirmed_holds(void)
 /* A reader of the first row of the answer; of nothing, if there is none. */
 static struct proto_reader ask(struct proto_query_head head)
 {
-    uint8_t query[256];
-    static uint8_t answer[PROTO_ANSWER_MAX];
-    struct proto_writer qw = proto_writer_over(query, sizeof query);
-    struct proto_writer aw = proto_writer_over(answer, sizeof answer);
-    struct proto_answer a;
+    struct proto_answer a = shadow_ask(w.rig.plain, head);
     struct proto_str row = {"", 0};
-    if (!proto_query_put(&qw, &(struct proto_query){.head = head}) ||
-        core_machine_query(w.rig.plain, query, qw.n, 0, &aw) ||
-        !proto_answer_get(answer, aw.n, &a, NULL) || (a.n > 0 && !proto_answer_row(&a, &row)))
+    if (a.code != PROTO_OK || (a.n > 0 && !proto_answer_row(&a, &row)))
         shadow_fail("query %u cannot be answered", head.kind);
     return proto_reader_over(row.p, row.n);
 }
@@ -322,6 +335,7 @@ static void entry(void)
         compare_trial(&out);
     compare_money();
     compare_alerts();
+    compare_billing();
     if (w.shadow.index % 64 == 0)
         compare_counters();
     if (w.shadow.index % 32 == 0)
@@ -363,7 +377,7 @@ static void run_seed(uint64_t seed)
         uint64_t n = rnd(6);
         for (uint64_t k = 0; k < n && w.n < BATCH; k++)
             make_one();
-        if ((i >= raise_at || of_people()) && w.n + 2 <= BATCH &&
+        if ((i >= raise_at || of_people() || of_billing()) && w.n + 2 <= BATCH &&
             shadow_level(&w.shadow) < PROTO_LEVEL_LATEST) {
             raise_at += (int64_t)rnd((uint64_t)w.entries / 3 + 1);
             make_level();
@@ -373,6 +387,7 @@ static void run_seed(uint64_t seed)
         learn_secrets();
     }
     compare_counters();
+    fail_if(books_months_wrong(&w.shadow.operator_hash));
     rig_compare_records(&w.rig);
     rig_close(&w.rig);
 }
@@ -381,6 +396,13 @@ static bool run_people(uint64_t n, uint64_t figures[CAMPAIGN_FIGURES])
 {
     (void)figures;
     run_seed(4 * n + 3);
+    return false;
+}
+
+static bool run_billing(uint64_t n, uint64_t figures[CAMPAIGN_FIGURES])
+{
+    (void)figures;
+    run_seed(4 * n + 1);
     return false;
 }
 
@@ -398,7 +420,7 @@ static int64_t number(const char *text)
 
 int main(int argc, char **argv)
 {
-    int64_t first = 1, seeds = 20, reach = 0;
+    int64_t first = 1, seeds = 20, reach = 0, mutants = 0;
     w.hours = 24 * 366 * 3;
     w.entries = 1500;
     for (int i = 1; i + 1 < argc; i += 2) {
@@ -413,7 +435,7 @@ int main(int argc, char **argv)
         else if (strcmp(argv[i], "--reach") == 0)
             reach = number(argv[i + 1]);
         else if (strcmp(argv[i], "--mutants") == 0)
-            w.mutants = number(argv[i + 1]) != 0;
+            mutants = number(argv[i + 1]);
         else
             argc = 0;
     }
@@ -421,12 +443,14 @@ int main(int argc, char **argv)
     if (argc % 2 == 0 || w.entries > 2000) {
         fprintf(help ? stdout : stderr,
                 "usage: core-shadow [--first-seed N] [--seeds N] "
-                "[--hours H] [--entries N (at most 2000)] [--reach 1] [--mutants 1]\n");
+                "[--hours H] [--entries N (at most 2000)] [--reach 1] [--mutants 1|2]\n");
         return help ? 0 : 2;
     }
-    const struct campaign c = {.program = "core-shadow", .jobs = 1, .run = run_people};
+    const struct campaign c = {
+        .program = "core-shadow", .jobs = 1, .run = mutants == 1 ? run_people : run_billing};
+    w.mutants = mutants != 0;
     if (w.mutants)
-        return mutants_survive(&c, (unsigned)seeds) > 0;
+        return (mutants == 1 ? mutants_survive : billing_mutants_survive)(&c, (unsigned)seeds) > 0;
     for (int64_t s = first; s < first + seeds; s++)
         run_seed((uint64_t)s);
     printf("%lld seeds, %llu commands, %llu accepted\n", (long long)seeds,

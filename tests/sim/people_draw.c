@@ -125,12 +125,10 @@ void draw_send_by_admin(const struct draw *x)
         draw_send_by(x, rare(x, 4) ? TOKENS : RANKS(3, 4));
 }
 
-/* NULL: no service has the right. */
-static const struct shadow_service *people_service(const struct shadow *s)
+const struct shadow_service *draw_service(const struct shadow *s, uint32_t right)
 {
     for (uint32_t i = s->site.services; i > 0; i--)
-        if ((s->site.service[i].rights & PROTO_SERVICE_PEOPLE) &&
-            !proto_hash_none(&s->site.service[i].hash))
+        if ((s->site.service[i].rights & right) && !proto_hash_none(&s->site.service[i].hash))
             return &s->site.service[i];
     return NULL;
 }
@@ -138,8 +136,8 @@ static const struct shadow_service *people_service(const struct shadow *s)
 static void send_by_service(const struct draw *x)
 {
     const struct shadow_service *service = &x->s->site.service[below(x, x->s->site.services + 1)];
-    if (people_service(x->s) && !rare(x, 20))
-        service = people_service(x->s);
+    if (draw_service(x->s, PROTO_SERVICE_PEOPLE) && !rare(x, 20))
+        service = draw_service(x->s, PROTO_SERVICE_PEOPLE);
     if (!proto_hash_none(&service->hash))
         x->c->head.cred = plain(&service->hash);
     x->c->head.org = (struct proto_uuid){{0}};
@@ -391,7 +389,7 @@ static void org_found(const struct draw *x)
     send_by_service(x);
     x->c->head.org = shadow_org_id(SHADOW_FIRST_ORGS + below(x, SHADOW_ORGS - SHADOW_FIRST_ORGS));
     v->vault = vault(x);
-    v->person = stranger(x);
+    v->person = x->s->till.crediteds && rare(x, 2) ? x->s->till.credited[0] : stranger(x);
     v->address = proto_str_of("a");
     v->title = proto_str_of(rare(x, 2) ? "Title" : "");
     v->most_a_day = below(x, 3);
@@ -497,7 +495,7 @@ static void renew(const struct draw *x)
         send_by_other_owner(x);
 }
 
-static unsigned any_org(struct people_dice *d)
+unsigned draw_any_org(struct people_dice *d)
 {
     unsigned org;
     do
@@ -525,7 +523,7 @@ static bool has_two_fresh_owners(const struct draw *x)
 /* The command that is needed now, or a rare chance to send one; 0: any. */
 static unsigned urgent_kind(const struct draw *x)
 {
-    if (!people_service(x->s) && rare(x, 8))
+    if (!draw_service(x->s, PROTO_SERVICE_PEOPLE) && rare(x, 8))
         return PROTO_CMD_service_make;
     if (x->o->deleted && rare(x, 8))
         return rare(x, 2) ? PROTO_CMD_org_delete : PROTO_CMD_org_resume;
@@ -545,7 +543,7 @@ static unsigned any_maker(const struct draw *x)
 bool people_draw(struct people_dice *d, struct proto_command *c)
 {
     const struct proto_uuid id = c->head.id;
-    d->org = d->again ? d->org : any_org(d);
+    d->org = d->again ? d->org : draw_any_org(d);
     const struct draw x = {d, d->s, &d->s->org[d->org], d->org, c};
     if (d->again) {
         d->again--;

@@ -22,6 +22,8 @@ struct people_dice {
 
 /* Sets all of the command but its id. False: the shadow is nearly full, and nothing is to be sent. */
 bool people_draw(struct people_dice *d, struct proto_command *c);
+/* The same about payments, auto-topup and plans. */
+bool billing_draw(struct people_dice *d, struct proto_command *c);
 /* Makes it a budget of members, or one for some models, or both. */
 void people_budget(struct people_dice *d, unsigned org, struct proto_budget_put *v);
 /* One of the org's latest personal keys; 0: it has none. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The shadow's commands: retries, money in and out, orgs, prices.
+ * The shadow's commands: retries, orgs, prices.
  */
 #include "shadow.h"
 
@@ -25,86 +25,6 @@ unsigned shadow_org_of(const struct proto_uuid *id)
             return i;
     }
     return SHADOW_ORGS;
-}
-
-/* ---- money in and out ---- */
-static void pay(struct shadow *s, unsigned org, unsigned kind, const struct proto_deposit *v,
-                struct proto_result *r)
-{
-    struct shadow_org *o = &s->org[org];
-    int64_t *a = o->account;
-    unsigned code = PROTO_OK;
-    bool in = kind == PROTO_CMD_deposit || kind == PROTO_CMD_grant;
-    for (unsigned i = 0; i < o->references; i++)
-        if (v->reference.n && shadow_name_is(&o->reference[i], v->reference))
-            code = PROTO_REFERENCE_USED;
-    if (code == PROTO_OK && in &&
-        ((__int128)a[CORE_AVAILABLE] + a[CORE_PROMO] + a[CORE_HELD] + v->amount > INT64_MAX ||
-         (__int128)a[CORE_FUNDING] - v->amount < INT64_MIN ||
-         (__int128)o->deposits + v->amount > INT64_MAX))
-        code = PROTO_AMOUNT_OVERFLOW;
-    if (code == PROTO_OK && !in && v->amount > o->deposits)
-        code = PROTO_REFUND_EXCEEDS_DEPOSITS;
-    const int64_t gone = v->amount - shadow_least(v->amount, a[CORE_AVAILABLE]);
-    const int64_t owed = shadow_borrow(o, shadow_least(gone, o->repaid));
-    if (code == PROTO_OK && kind == PROTO_CMD_chargeback &&
-        (__int128)a[CORE_WRITEOFF] - (gone - owed) < INT64_MIN)
-        code = PROTO_AMOUNT_OVERFLOW;
-    if (code != PROTO_OK) {
-        shadow_code(r, code);
-        return;
-    }
-    if (kind == PROTO_CMD_refund && v->amount > a[CORE_AVAILABLE]) {
-        shadow_short_of(s, org, v->amount, 0, r);
-        return;
-    }
-    if (v->reference.n) {
-        if (o->references == SHADOW_REFERENCES)
-            abort();
-        o->reference[o->references++] = shadow_name_of(v->reference);
-    }
-    if (in) {
-        const int64_t drawn = o->drawn;
-        shadow_move(o, CORE_FUNDING, kind == PROTO_CMD_grant ? CORE_PROMO : CORE_AVAILABLE,
-                    v->amount);
-        o->deposits += kind == PROTO_CMD_deposit ? v->amount : 0;
-        o->repaid += drawn - o->drawn;
-    } else {
-        int64_t part = v->amount - gone + owed;
-        shadow_move(o, CORE_AVAILABLE, CORE_FUNDING, part);
-        shadow_move(o, CORE_WRITEOFF, CORE_FUNDING, v->amount - part);
-        o->deposits -= v->amount;
-        o->repaid = shadow_least(o->repaid - owed, o->deposits);
-    }
-    shadow_balances(o, r);
-}
-
-static void adjust(struct shadow *s, unsigned org, const struct proto_adjust *v,
-                   struct proto_result *r)
-{
-    struct shadow_org *o = &s->org[org];
-    struct shadow_hold *h = shadow_hold_find(s, org, &v->hold);
-    const int64_t *a = o->account;
-    if (!h || h->state != SETTLED) {
-        shadow_code(r, PROTO_NOT_FOUND);
-        return;
-    }
-    int64_t left =
-        v->from_fees ? h->fee - h->adjusted_fees : h->cost - h->written_off - h->adjusted_usage;
-    if (v->amount > left) {
-        shadow_code(r, PROTO_ADJUST_EXCEEDS_CHARGE);
-        return;
-    }
-    if ((__int128)a[CORE_AVAILABLE] + a[CORE_PROMO] + a[CORE_HELD] + v->amount > INT64_MAX) {
-        shadow_code(r, PROTO_AMOUNT_OVERFLOW);
-        return;
-    }
-    int64_t cash = shadow_least(v->amount, h->paid_available);
-    shadow_move(o, v->from_fees ? CORE_FEES : CORE_USAGE, CORE_AVAILABLE, cash);
-    shadow_move(o, v->from_fees ? CORE_FEES : CORE_USAGE, CORE_PROMO, v->amount - cash);
-    h->paid_available -= cash;
-    *(v->from_fees ? &h->adjusted_fees : &h->adjusted_usage) += v->amount;
-    shadow_balances(o, r);
 }
 
 /* ---- orgs, prices ---- */
@@ -170,6 +90,9 @@ uint32_t shadow_org_add(struct shadow *s, unsigned org)
     o->new_names_max = 100000;
     for (unsigned i = 0; i < SHADOW_ORGS; i++)
         orgs += s->org[i].there;
+    o->number = orgs;
+    o->created_us = shadow_now(s);
+    shadow_plan_end(s, org);
     return orgs;
 }
 
@@ -183,6 +106,10 @@ static void org_write(struct shadow *s, unsigned org, const struct proto_command
         shadow_code(r, PROTO_ORG_EXISTS);
         return;
     }
+    if (v->given && GIVES(v, credit_line) && v->credit_line && o->billing.topup) {
+        shadow_code(r, PROTO_TOPUP_OR_CREDIT);
+        return;
+    }
     const uint32_t number = create ? shadow_org_add(s, org) : 0;
     if (GIVES(v, name))
         o->name = shadow_name_of(v->name);
@@ -190,6 +117,9 @@ static void org_write(struct shadow *s, unsigned org, const struct proto_command
     const int64_t old_offset = o->utc_offset;
     const struct shadow_zone old_zone = o->zone;
     const bool counted = !create && o->names_day_us == shadow_today(s, org);
+    int64_t start_us[PROTO_WINDOW_LAST + 1];
+    for (unsigned i = PROTO_WINDOW_daily; i <= PROTO_WINDOW_LAST; i++)
+        start_us[i] = shadow_named_start(s, org, i);
     TAKE(billing_day);
     TAKE(utc_offset);
     if (GIVES(v, utc_offset))
@@ -198,10 +128,11 @@ static void org_write(struct shadow *s, unsigned org, const struct proto_command
         o->utc_offset = 0;
     if (!create && (o->billing_day != old_day || o->utc_offset != old_offset ||
                     memcmp(&o->zone, &old_zone, sizeof old_zone) != 0))
-        shadow_calendar(s, org);
+        shadow_calendar(s, org, start_us);
     if (counted)
         o->names_day_us = shadow_today(s, org);
-    TAKE(fee_ppm);
+    if (GIVES(v, fee_ppm))
+        shadow_fee_set(s, org, v->fee_ppm);
     TAKE(allow_unpriced);
     TAKE(unconfirmed_s);
     TAKE(waive_unconfirmed);
@@ -247,7 +178,8 @@ bool shadow_too_new(uint32_t level, const uint8_t *key, size_t vlen)
     CORE_GROWN(X)
 #undef X
     return (key[0] == CORE_TABLE_zone && level < 3) ||
-           (key[0] >= CORE_TABLE_people && key[0] <= CORE_TABLE_site && level < 5);
+           (key[0] >= CORE_TABLE_people && key[0] <= CORE_TABLE_site && level < 5) ||
+           (key[0] > CORE_TABLE_site && key[0] <= CORE_TABLE_head && level < 6);
 }
 
 /* The level that the fields of the command need. */
@@ -258,6 +190,13 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_budget_put *budget = &c->body.budget_put;
     const struct proto_guardrail_put *guard = &c->body.guardrail_put;
     const struct proto_key_create *key = &c->body.key_create;
+    if (c->head.kind >= PROTO_CMD_payment_start || c->head.kind == PROTO_CMD_rebate ||
+        c->head.kind == PROTO_CMD_head_close ||
+        (c->head.kind == PROTO_CMD_service_make && c->body.service_make.rights > 3) ||
+        (c->head.kind == PROTO_CMD_budget_put && budget->forecast_alert) ||
+        (c->head.kind == PROTO_CMD_outbox_lease && c->body.outbox_lease.posted) ||
+        (c->head.kind == PROTO_CMD_tally && c->body.tally.cause.n))
+        return 6;
     if (c->head.kind >= PROTO_CMD_invite_make ||
         (c->head.kind == PROTO_CMD_key_create && (key->personal || key->member)) ||
         (c->head.kind == PROTO_CMD_service_make && c->body.service_make.rights > 1) ||
@@ -293,6 +232,7 @@ static void set_time(struct shadow *s, int64_t time_us, struct proto_result *r)
     s->set_clock_us = s->clock_us;
     s->behind_us = s->clock_us - time_us;
     s->times_set++;
+    shadow_seen.time_set_with_payment_due += shadow_topup_open(s, 0) != NULL;
 }
 
 static void feature_level(struct shadow *s, uint32_t level, struct proto_result *r)
@@ -343,8 +283,9 @@ static void run(struct shadow *s, unsigned org, const struct shadow_sender *by,
     case PROTO_CMD_customer_unblock:
         shadow_block(s, &s->org[org], c, r);
         break;
-    case PROTO_CMD_adjust:
-        adjust(s, org, &c->body.adjust, r);
+    case PROTO_CMD_head_close:
+        s->heads.due_us = s->clock_us;
+        shadow_code(r, PROTO_OK);
         break;
     case PROTO_CMD_budget_put:
         shadow_budget_put(s, org, &c->body.budget_put, r);
@@ -395,7 +336,9 @@ static void run(struct shadow *s, unsigned org, const struct shadow_sender *by,
     case PROTO_CMD_grant:
     case PROTO_CMD_refund:
     case PROTO_CMD_chargeback:
-        pay(s, org, c->head.kind, &c->body.deposit, r);
+    case PROTO_CMD_adjust:
+    case PROTO_CMD_rebate:
+        shadow_money(s, org, c, r);
         break;
     default:
         shadow_outbox(s, org, c, r);
@@ -461,6 +404,8 @@ static unsigned check_values(const struct proto_command *c)
         return c->body.deposit.amount > 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
     case PROTO_CMD_adjust:
         return c->body.adjust.amount > 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
+    case PROTO_CMD_rebate:
+        return shadow_rebate_values(&c->body.rebate);
     case PROTO_CMD_reserve:
         if (c->body.reserve.ttl_us <= 0 || c->body.reserve.ttl_us > DAY)
             return PROTO_MALFORMED;
@@ -488,7 +433,7 @@ static unsigned check_values(const struct proto_command *c)
             return PROTO_MALFORMED;
         return c->body.settle.cost >= 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
     default:
-        return shadow_people_malformed(c) ? PROTO_MALFORMED : PROTO_OK;
+        return shadow_people_malformed(c) ? PROTO_MALFORMED : shadow_billing_values(c);
     }
 }
 
@@ -529,8 +474,10 @@ static void run_once(struct shadow *s, unsigned org, const struct shadow_sender 
     if (org < SHADOW_ORGS && kind != PROTO_CMD_org_create && kind != PROTO_CMD_org_found &&
         !proto_command_hot(kind))
         shadow_free_revoked(s, org); /* of keys that were revoked before the level was raised */
-    if (kind >= PROTO_CMD_invite_make)
+    if (shadow_of_people(kind))
         run_people(s, org, by, c, r);
+    else if (kind >= PROTO_CMD_payment_start)
+        shadow_billing(s, org, by, c, r);
     else
         run(s, org, by, c, r);
     if (by->login)
@@ -553,6 +500,17 @@ static void run_once(struct shadow *s, unsigned org, const struct shadow_sender 
         d->number = r->body.created.number;
 }
 
+static void end_plan_if_over(struct shadow *s, unsigned org, unsigned kind)
+{
+    if (org == SHADOW_ORGS || kind == PROTO_CMD_org_create || kind == PROTO_CMD_org_found ||
+        !shadow_plan_is_over(s, org))
+        return;
+    shadow_seen.plan_over++;
+    shadow_seen.plan_over_at_reserve += kind == PROTO_CMD_reserve;
+    s->first_changes |= s->ordinal == 0;
+    shadow_plan_end(s, org);
+}
+
 static void execute(struct shadow *s, const struct proto_command *c,
                     const struct proto_hash *digest, struct proto_result *r)
 {
@@ -564,7 +522,7 @@ static void execute(struct shadow *s, const struct proto_command *c,
         else
             s->operator_hash = c->body.genesis.operator_hash;
         if (proto_uuid_none(&s->outbox_cluster))
-            s->outbox_cluster = c->body.genesis.cluster;
+            s->cluster = s->outbox_cluster = c->body.genesis.cluster;
         return;
     }
     unsigned code = level_of_fields(c) > shadow_level(s) ? PROTO_MALFORMED : check_values(c);
@@ -581,6 +539,8 @@ static void execute(struct shadow *s, const struct proto_command *c,
     const struct shadow_sender by = shadow_sender_of(s, &c->head.cred);
     if (code == PROTO_OK)
         code = shadow_admit(s, &by, c, &org);
+    if (code == PROTO_OK)
+        end_plan_if_over(s, org, kind);
     if (code != PROTO_OK)
         shadow_code(r, code);
     else if (kind == PROTO_CMD_reserve)

@@ -9,7 +9,7 @@
 #include "ledger/core/core.h"
 #include "proto/budget.h"
 #include "proto/price.h"
-#include "tests/sim/shadow_people.h"
+#include "tests/sim/shadow_billing.h"
 
 #define MINUTE INT64_C(60000000)
 #define HOUR (60 * MINUTE)
@@ -34,7 +34,7 @@ enum {
     SHADOW_COUNTERS = 20000,
     SHADOW_HOLDS = 8000,
     SHADOW_DONE = 8000,
-    SHADOW_REFERENCES = 16,
+    SHADOW_REFERENCES = 2000, /* of all orgs */
     SHADOW_CREDS = 400,
     SHADOW_LOGINS = 3000,
     SHADOW_VERSIONS = 400,
@@ -50,10 +50,6 @@ enum {
 };
 #define SHADOW_SHARED "\x01" /* instead of a name: the counter that new ones share */
 #define SHADOW_MEMBER "\x02" /* and the number: the counter of a member under a default */
-
-struct shadow_name {
-    char s[PROTO_NAME_MAX + 1];
-};
 
 struct shadow_guardrail {
     bool there, always, spare_examples, moderate_answers, redacts;
@@ -91,6 +87,9 @@ struct shadow_budget {
     unsigned alerts;
     uint8_t alert_at[PROTO_ALERTS_MAX];
     struct shadow_patterns models;
+    bool forecast_alert;
+    int64_t since_us;
+    int64_t moved_us, moved_start_us; /* when it got another window; since when it had counted */
 };
 
 struct shadow_channel {
@@ -99,12 +98,12 @@ struct shadow_channel {
     struct proto_hash code;
 };
 
-/* An alert on its way to a channel, or the mail of an invitation. */
+/* An alert on its way to a channel or an owner, or the mail of an invitation. */
 struct shadow_item {
     bool there, dead;
     unsigned org, attempts, fresh;   /* fresh: it is of that alert of this entry, counted from 1 */
     uint32_t number, alert, channel; /* number: 0: not known yet */
-    uint32_t invite;
+    uint32_t invite, owner;
     int64_t due_us, keep_us;
 };
 
@@ -120,7 +119,7 @@ struct shadow_alert {
     unsigned org, kind, scope, window, percent;
     uint32_t budget, subject;
     struct shadow_name name;
-    int64_t reset_us, spent, limit;
+    int64_t reset_us, spent, limit, forecast, runs_out_us;
     bool refused;
 };
 
@@ -169,6 +168,7 @@ struct shadow_counter {
     bool unused;                    /* its holds have ended and nothing was charged: it is gone */
     bool told[101];                 /* percentages that need no alert */
     bool refused;                   /* a refusal counted as 100 % */
+    bool foretold, watched;         /* it had its forecast alert; its last look left that open */
     struct shadow_thresholds known; /* to the last call that was admitted */
 };
 
@@ -183,6 +183,7 @@ struct shadow_hold {
     int64_t end_us, assumed_cost, assumed_fee;
     uint64_t index, settle_index;
     uint32_t settle_ordinal;
+    uint32_t fee_ppm, later_fees;                /* how often the org has got another one since */
     uint32_t ordinal, team, key, version, model; /* model: 1.., 0 = unpriced, SHADOW_TOLD */
     uint8_t candidate, flags;
     unsigned code;
@@ -219,7 +220,10 @@ struct shadow_zone {
 struct shadow_org {
     bool there, paused, operator_paused, allow_unpriced, deleted;
     struct shadow_name name;
+    uint32_t number;
+    int64_t created_us;
     struct shadow_people people;
+    struct shadow_billing billing;
     int64_t account[CORE_ACCOUNTS], deposits;
     int64_t credit_line, drawn, repaid;
     uint32_t fee_ppm, rules_version, open, teams, keys, budgets, unconfirmed_s;
@@ -229,13 +233,14 @@ struct shadow_org {
     unsigned billing_day;
     int64_t utc_offset;
     struct shadow_zone zone;
+    struct {
+        int64_t start_us, until_us;
+    } kept[PROTO_WINDOW_LAST + 1]; /* the windows that were open when the calendar changed */
     struct shadow_name team[SHADOW_TEAMS]; /* "": deleted */
     struct shadow_key key[SHADOW_KEYS];
     struct shadow_budget budget[SHADOW_BUDGETS];
     struct shadow_limit limit[SHADOW_LIMITS];
     uint32_t limits;
-    struct shadow_name reference[SHADOW_REFERENCES];
-    unsigned references;
     struct shadow_person person[SHADOW_NAMES];
     uint32_t new_names, new_names_max;
     int64_t names_day_us;
@@ -305,13 +310,20 @@ struct shadow {
     uint32_t level;                           /* feature level in force; 0: the first */
     struct shadow_alert alert[SHADOW_ALERTS]; /* of this entry */
     unsigned alerts;
-    bool first_alerts; /* the entry's first command has written one */
+    bool first_changes; /* the entry's first command has changed something, even if refused */
     struct shadow_item item[SHADOW_ITEMS];
     unsigned items;
-    struct proto_uuid outbox_cluster;
+    struct proto_uuid cluster, outbox_cluster;
     uint64_t holder; /* of the outbox, until then */
     int64_t holder_until_us;
     struct shadow_site site;
+    struct {
+        unsigned org;
+        struct shadow_name text;
+    } reference[SHADOW_REFERENCES];
+    unsigned references;
+    struct shadow_till till;
+    struct shadow_heads heads;
 };
 
 /* A budget that applies to a request. */
@@ -336,6 +348,10 @@ void shadow_command(struct shadow *s, const struct proto_command *c,
 void shadow_code(struct proto_result *r, unsigned code);
 uint32_t shadow_level(const struct shadow *s);
 uint32_t shadow_org_add(struct shadow *s, unsigned org); /* with the defaults; its number */
+static inline bool shadow_of_people(unsigned kind)
+{
+    return kind >= PROTO_CMD_invite_make && kind < PROTO_CMD_payment_start;
+}
 /* A service sends these, and no refusal of them is remembered. */
 static inline bool shadow_for_strangers(unsigned kind)
 {
@@ -376,7 +392,7 @@ void shadow_hold_end(struct shadow *s, unsigned org, const struct proto_hold_end
 void shadow_balances(const struct shadow_org *o, struct proto_result *r);
 void shadow_created(struct proto_result *r, uint32_t number);
 
-__int128 shadow_with_fee(const struct shadow_org *o, int64_t cost);
+__int128 shadow_with_fee(uint32_t fee_ppm, int64_t cost);
 struct shadow_hold *shadow_hold_new(struct shadow *s, unsigned org, const struct proto_uuid *id);
 void shadow_draw(struct shadow *s, struct shadow_hold *h, int64_t amount);
 unsigned shadow_afford(struct shadow *s, unsigned org, int64_t amount, struct proto_result *r);
@@ -503,6 +519,8 @@ void shadow_look_refused(struct shadow *s, const struct shadow_line *line, unsig
 void shadow_look_at_balance(struct shadow *s, unsigned org);
 /* only: the only channel that gets it; 0: all that are confirmed. false: enough for today. */
 bool shadow_alert_write(struct shadow *s, const struct shadow_alert *a, uint32_t only);
+/* To all confirmed channels, and to the owners. */
+void shadow_alert_owners(struct shadow *s, const struct shadow_alert *a);
 /* The first alert of this entry that the machine has not written like that; NULL: they are the
  * same. */
 const char *shadow_alerts_differ(struct shadow *s, struct core_machine *m);
@@ -559,8 +577,8 @@ int64_t shadow_room(const struct shadow_line *line, unsigned n);
 /* ---- shadow_budgets.c ---- */
 void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget_put *c,
                        struct proto_result *r);
-/* The org has another billing day, UTC offset or zone. */
-void shadow_calendar(struct shadow *s, unsigned org);
+/* The org has another billing day, UTC offset or zone. start_us: by window, as they were before. */
+void shadow_calendar(struct shadow *s, unsigned org, const int64_t *start_us);
 void shadow_budget_raise(struct shadow *s, unsigned org, const struct proto_budget_raise *c,
                          struct proto_result *r);
 void shadow_budget_delete(struct shadow *s, unsigned org, uint32_t number, struct proto_result *r);

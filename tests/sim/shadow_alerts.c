@@ -56,9 +56,21 @@ bool shadow_alert_write(struct shadow *s, const struct shadow_alert *a, uint32_t
     o->alerts_today++;
     o->alerts++;
     s->alert[s->alerts++] = *a;
-    s->first_alerts |= s->ordinal == 0;
+    s->first_changes |= s->ordinal == 0;
     shadow_send(s, s->alerts - 1, only);
     return true;
+}
+
+void shadow_alert_owners(struct shadow *s, const struct shadow_alert *a)
+{
+    const struct shadow_org *o = &s->org[a->org];
+    unsigned told = 0;
+    if (o->deleted || !shadow_alert_write(s, a, 0))
+        return;
+    for (uint32_t i = 1; i <= o->people.users; i++)
+        if (shadow_role(o, i) == PROTO_ROLE_owner && told++ < 16)
+            shadow_item_add(s, (struct shadow_item){.org = a->org, .fresh = s->alerts, .owner = i});
+    shadow_seen.owner_mailed += told;
 }
 
 static struct shadow_name whose(const struct shadow *s, const struct shadow_counter *c)
@@ -89,6 +101,7 @@ static void look(struct shadow *s, struct shadow_counter *c, bool refused)
 {
     int64_t end_us;
     const struct shadow_budget *b = budget_of(s, c, &end_us);
+    c->watched = b && b->forecast_alert && !c->foretold;
     if (!b) {
         c->known = (struct shadow_thresholds){0};
         return;
@@ -99,26 +112,33 @@ static void look(struct shadow *s, struct shadow_counter *c, bool refused)
         c->told[i] = false;
     c->refused = (c->refused && level >= 85) || (refused && level >= 90 && level < 100);
     const unsigned reached = untold(&t, c->told, c->refused ? 100 : level);
-    const unsigned percent = c->refused ? 100 : reached;
     c->known = t;
-    if (!reached)
+    if (!reached && !c->watched)
         return;
-    for (unsigned i = 0; i <= percent; i++)
+    struct shadow_alert a = {.org = c->org,
+                             .kind = PROTO_ALERT_budget,
+                             .scope = b->scope,
+                             .window = b->window,
+                             .percent = c->refused ? 100 : reached,
+                             .budget = c->budget,
+                             .subject = shadow_subject(b, &c->instance),
+                             .name = whose(s, c),
+                             .reset_us = end_us == INT64_MAX ? 0 : end_us,
+                             .spent = c->spent,
+                             .limit = t.whole,
+                             .refused = c->refused};
+    for (unsigned i = 0; i <= a.percent && reached; i++)
         c->told[i] = true;
-    (void)shadow_alert_write(s,
-                             &(struct shadow_alert){.org = c->org,
-                                                    .kind = PROTO_ALERT_budget,
-                                                    .scope = b->scope,
-                                                    .window = b->window,
-                                                    .percent = percent,
-                                                    .budget = c->budget,
-                                                    .subject = shadow_subject(b, &c->instance),
-                                                    .name = whose(s, c),
-                                                    .reset_us = end_us == INT64_MAX ? 0 : end_us,
-                                                    .spent = c->spent,
-                                                    .limit = t.whole,
-                                                    .refused = c->refused},
-                             0);
+    if (reached)
+        (void)shadow_alert_write(s, &a, 0);
+    if (refused || !c->watched || !shadow_at_risk(s, b, &a))
+        return;
+    shadow_seen.forecast_told++;
+    c->foretold = true;
+    c->watched = false;
+    a.kind = PROTO_ALERT_forecast;
+    a.percent = level;
+    (void)shadow_alert_write(s, &a, 0);
 }
 
 void shadow_look(struct shadow *s, struct shadow_counter *c)
@@ -128,7 +148,8 @@ void shadow_look(struct shadow *s, struct shadow_counter *c)
 
 void shadow_look_again(struct shadow *s, struct shadow_counter *c)
 {
-    if (untold(&c->known, c->told, percent_of(c->spent, c->known.whole)))
+    if ((c->watched && c->spent > 0) ||
+        untold(&c->known, c->told, percent_of(c->spent, c->known.whole)))
         look(s, c, false);
 }
 
@@ -162,6 +183,7 @@ void shadow_look_at_balance(struct shadow *s, unsigned org)
                                                         .limit = o->low_balance},
                                  0);
     }
+    shadow_topup_look(s, org);
 }
 
 /* ---- the comparison ---- */
@@ -170,7 +192,8 @@ static bool same(const struct shadow_alert *a, const struct core_alert *v)
     return a->kind == v->kind && a->scope == v->scope && a->window == v->window &&
            a->percent == v->percent && a->budget == v->budget && a->subject == v->subject &&
            shadow_name_is(&a->name, core_str(v->name, v->name_n)) && a->reset_us == v->reset_us &&
-           a->spent == v->spent && a->limit == v->limit && a->refused == v->refused;
+           a->spent == v->spent && a->limit == v->limit && a->refused == v->refused &&
+           a->forecast == v->forecast && a->runs_out_us == v->runs_out_us;
 }
 
 /* One step may reach thresholds of several budgets; their alerts are written in any order. */
@@ -200,9 +223,11 @@ const char *shadow_alerts_differ(struct shadow *s, struct core_machine *m)
             k--;
         if (k == 0) {
             snprintf(text, sizeof text,
-                     "org %u: the shadow has no such alert: budget %u, %u %%, spent %lld of %lld",
-                     org, v ? (unsigned)v->budget : 0, v ? (unsigned)v->percent : 0,
-                     v ? (long long)v->spent : 0, v ? (long long)v->limit : 0);
+                     "org %u: the shadow has no such alert: kind %u, budget %u, %u %%, spent %lld "
+                     "of %lld",
+                     org, v ? v->kind : 0U, v ? (unsigned)v->budget : 0,
+                     v ? (unsigned)v->percent : 0, v ? (long long)v->spent : 0,
+                     v ? (long long)v->limit : 0);
             return text;
         }
         found[k - 1] = true;

@@ -103,8 +103,13 @@ static void move_counters(struct shadow *s, unsigned org, uint32_t number)
     }
 }
 
-void shadow_calendar(struct shadow *s, unsigned org)
+void shadow_calendar(struct shadow *s, unsigned org, const int64_t *start_us)
 {
+    struct shadow_org *o = &s->org[org];
+    for (unsigned i = PROTO_WINDOW_daily; i <= PROTO_WINDOW_LAST; i++) {
+        shadow_window(o, i, shadow_now(s), &o->kept[i].start_us, &o->kept[i].until_us);
+        o->kept[i].start_us = start_us[i];
+    }
     for (uint32_t i = 1; i <= s->org[org].budgets; i++)
         if (s->org[org].budget[i].live && s->org[org].budget[i].window >= PROTO_WINDOW_daily)
             move_counters(s, org, i);
@@ -155,10 +160,15 @@ static unsigned counted_refused(const struct shadow_budget *b, struct proto_str 
 static void count(struct shadow *s, unsigned org, uint32_t number, const struct proto_budget_put *c)
 {
     struct proto_reader r = proto_reader_over(c->counted.p, c->counted.n);
+    struct shadow_budget *b = &s->org[org].budget[number];
+    int64_t start_us, end_us;
+    shadow_window(&s->org[org], b->window, shadow_now(s), &start_us, &end_us);
+    if (c->counted.n == 0 || start_us > c->counted_since_us)
+        return;
+    b->since_us = shadow_least(b->since_us, s->org[org].created_us);
     for (struct proto_counted v; r.p < r.end && proto_counted_get(&r, &v);) {
         const struct shadow_line l = shadow_line(s, org, number, v.name);
-        if (l.start_us > c->counted_since_us || shadow_spent(&l) >= v.amount ||
-            strcmp(l.instance.s, SHADOW_SHARED) == 0)
+        if (shadow_spent(&l) >= v.amount || strcmp(l.instance.s, SHADOW_SHARED) == 0)
             continue;
         struct shadow_counter *counter = l.counter ? l.counter : shadow_counter_make(s, org, &l);
         counter->used_us = shadow_on_clock(s, l.end_us);
@@ -201,12 +211,23 @@ static struct shadow_budget merged(struct shadow_budget b, const struct shadow_b
     b.limit = GIVES(limit) ? new->limit : b.limit;
     b.status = GIVES(status) ? new->status : b.status;
     b.models = GIVES(models) ? new->models : b.models;
+    b.forecast_alert = GIVES(forecast_alert) ? new->forecast_alert : b.forecast_alert;
     if (GIVES(scope)) {
         b.scope = new->scope;
         b.subject = new->subject;
         b.selector = new->selector;
     }
     return b;
+}
+
+/* For forecasts. old: NULL: the budget counts from zero. */
+static void note_times(const struct shadow *s, unsigned org, const struct shadow_budget *old,
+                       struct shadow_budget *b)
+{
+    const bool moved = old && old->window != b->window;
+    b->since_us = old ? old->since_us : shadow_level(s) >= 6 ? shadow_now(s) : 0;
+    b->moved_us = moved ? shadow_now(s) : old ? old->moved_us : 0;
+    b->moved_start_us = old ? shadow_budget_start(s, org, old) : 0;
 }
 
 void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget_put *c,
@@ -226,7 +247,8 @@ void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget
                               .rpm = c->rpm,
                               .status = c->status ? c->status : 402,
                               .alerts = c->alerts.n,
-                              .models = patterns_of(c)};
+                              .models = patterns_of(c),
+                              .forecast_alert = c->forecast_alert};
     bool renamed;
     memcpy(b.alert_at, c->alerts.p, c->alerts.n);
     uint32_t number = c->budget ? c->budget : o->budgets + 1;
@@ -240,6 +262,8 @@ void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget
     }
     if (old && !c->given && b.models.n == 0) /* its sender may know no models */
         b.models = old->models;
+    if (old && !c->given)
+        b.forecast_alert |= old->forecast_alert;
     if (old && c->given) {
         b = merged(*old, &b, c);
         if (b.soft > b.limit || (b.limit == PROTO_NO_LIMIT && b.mode != PROTO_MODE_throttle) ||
@@ -273,6 +297,7 @@ void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget
         return;
     }
     bool moved = old && same_thing(old, &b) && !same;
+    note_times(s, org, same || moved ? old : NULL, &b);
     if (old) {
         shadow_carry(s, org, number, false);
         b.generation = old->generation + (same || moved ? 0 : 1);

@@ -6,9 +6,9 @@
 #include <stdlib.h>
 
 /* A hold covers the caller's amount and the fee on it. */
-__int128 shadow_with_fee(const struct shadow_org *o, int64_t cost)
+__int128 shadow_with_fee(uint32_t fee_ppm, int64_t cost)
 {
-    return cost + ((__int128)cost * o->fee_ppm + 999999) / 1000000;
+    return cost + ((__int128)cost * fee_ppm + 999999) / 1000000;
 }
 
 /* ---- holds ---- */
@@ -129,9 +129,9 @@ static int by_deadline(const void *a, const void *b)
 }
 
 /* Splits what was held: the cost, and the fee on it. */
-static void split(const struct shadow_org *o, int64_t amount, int64_t *cost, int64_t *fee)
+static void split(const struct shadow_hold *h, int64_t amount, int64_t *cost, int64_t *fee)
 {
-    *cost = (int64_t)((__int128)amount * 1000000 / (1000000 + o->fee_ppm));
+    *cost = (int64_t)((__int128)amount * 1000000 / (1000000 + h->fee_ppm));
     *fee = amount - *cost;
 }
 
@@ -159,7 +159,7 @@ static void time_is_up(struct shadow *s, struct shadow_hold *h)
         return;
     }
     uncount(s, h);
-    split(o, amount, &h->assumed_cost, &h->assumed_fee);
+    split(h, amount, &h->assumed_cost, &h->assumed_fee);
     if (o->waive_unconfirmed || !fits(o, h->assumed_cost, h->assumed_fee)) {
         give_back(o, h, 0);
         h->state = WAIVED;
@@ -172,6 +172,7 @@ static void time_is_up(struct shadow *s, struct shadow_hold *h)
     }
     forget_names(s, h);
     h->end_us = s->clock_us;
+    shadow_head_ending(s, h);
     shadow_look_at_balance(s, h->org);
 }
 
@@ -181,7 +182,7 @@ uint32_t shadow_entry(struct shadow *s, uint64_t term, int64_t stamp_us)
     uint32_t n = 0;
     s->index++;
     s->alerts = 0;
-    s->first_alerts = false;
+    s->first_changes = false;
     s->ordinal = 0;
     if (stamp_us > shadow_now(s))
         s->clock_us = shadow_on_clock(s, stamp_us);
@@ -302,7 +303,7 @@ static bool what_is_owed(const struct shadow *s, const struct shadow_hold *h,
     *flags |= c->source == PROTO_COST_ESTIMATE ? PROTO_FLAG_ESTIMATED : 0;
     *flags |= c->source == PROTO_COST_PROVIDER && !told ? PROTO_FLAG_COST_REFUSED : 0;
     *cost = c->cost;
-    __int128 most = (__int128)shadow_amount(h) * 1000000 / (1000000 + o->fee_ppm);
+    __int128 most = (__int128)shadow_amount(h) * 1000000 / (1000000 + h->fee_ppm);
     if (!told && (direct || h->model == 0)) {
         *cost = most;
         *fee = shadow_amount(h) - *cost;
@@ -315,7 +316,7 @@ static bool what_is_owed(const struct shadow *s, const struct shadow_hold *h,
         }
         if (*cost > INT64_MAX)
             return false;
-        *fee = (*cost * o->fee_ppm + 999999) / 1000000;
+        *fee = (*cost * h->fee_ppm + 999999) / 1000000;
         if (direct && *cost + *fee > shadow_amount(h)) {
             *cost = most;
             *fee = shadow_amount(h) - most;
@@ -380,7 +381,13 @@ static void correct(struct shadow *s, struct shadow_hold *h, int64_t *cost, int6
     struct shadow_org *o = &s->org[h->org];
     *cost = shadow_least(*cost, h->assumed_cost);
     *fee = shadow_least(*fee, h->assumed_fee);
-    int64_t used = *cost + *fee, usage = h->assumed_cost - *cost, fees = h->assumed_fee - *fee;
+    /* A rebate may have left less in the accounts. */
+    const int64_t usage = shadow_least(h->assumed_cost - *cost, o->account[CORE_USAGE]);
+    const int64_t fees = shadow_least(h->assumed_fee - *fee, o->account[CORE_FEES]);
+    shadow_seen.correction_after_rebate += *cost + *fee + usage + fees < shadow_amount(h);
+    *cost = h->assumed_cost - usage;
+    *fee = h->assumed_fee - fees;
+    int64_t used = *cost + *fee;
     int64_t promo = h->promo - shadow_least(used, h->promo);
     h->released = usage + fees;
     h->paid_available = used - shadow_least(used, h->promo);
@@ -473,6 +480,7 @@ void shadow_settle(struct shadow *s, const struct proto_command *c, struct proto
     else if (!what_is_owed(s, h, v, &cost, &fee, &flags, &by_option))
         shadow_code(r, PROTO_AMOUNT_OVERFLOW);
     else {
+        shadow_seen.fee_changed_twice_in_call += h->later_fees > 1;
         h->by_option = by_option;
         shadow_rates_end(s, h, v);
         charge(s, h, (int64_t)cost, (int64_t)fee, flags);
@@ -543,11 +551,11 @@ static unsigned extend_refused(struct shadow *s, unsigned org, const struct shad
         code = shadow_key_state(s, org, h->key, NULL);
     if (code == PROTO_OK && h->state != OPEN)
         code = PROTO_HOLD_CLOSED;
-    if (code == PROTO_OK && shadow_with_fee(o, v->amount) > INT64_MAX)
+    if (code == PROTO_OK && shadow_with_fee(h->fee_ppm, v->amount) > INT64_MAX)
         return PROTO_AMOUNT_OVERFLOW;
     if (code != PROTO_OK || v->amount == 0)
         return code;
-    int64_t amount = (int64_t)shadow_with_fee(o, v->amount);
+    int64_t amount = (int64_t)shadow_with_fee(h->fee_ppm, v->amount);
     lines_of(s, h, line);
     code = shadow_check(line, h->lines, org, amount, true, r);
     return code == PROTO_OK ? shadow_afford(s, org, amount, r) : code;
@@ -569,7 +577,7 @@ void shadow_extend(struct shadow *s, unsigned org, const struct shadow_cred *who
         s->refused++;
         return;
     }
-    int64_t amount = (int64_t)shadow_with_fee(&s->org[org], v->amount);
+    int64_t amount = (int64_t)shadow_with_fee(h->fee_ppm, v->amount);
     for (unsigned i = 0; i < h->lines; i++)
         if (h->grows)
             h->line[i]->growing += v->whole ? -shadow_amount(h) : amount;
@@ -596,7 +604,7 @@ void shadow_hold_end(struct shadow *s, unsigned org, const struct proto_hold_end
     } else if (v->amount > shadow_amount(h)) {
         shadow_code(r, PROTO_ADJUST_EXCEEDS_CHARGE);
     } else {
-        split(&s->org[org], v->amount, &cost, &fee);
+        split(h, v->amount, &cost, &fee);
         if (!fits(&s->org[org], cost, fee)) {
             shadow_code(r, PROTO_AMOUNT_OVERFLOW);
             return;

@@ -302,6 +302,7 @@ static void make_tally(unsigned org)
 {
     struct proto_command c = command(PROTO_CMD_tally, org, w.live_secret[org][any_key(org)]);
     c.body.tally = (struct proto_tally){.calls = 3, .status = 429};
+    c.body.tally.cause.n = later_field(6);
     send(&c);
 }
 
@@ -322,12 +323,12 @@ static void make_money(unsigned org)
 {
     static const unsigned kinds[] = {PROTO_CMD_deposit, PROTO_CMD_deposit, PROTO_CMD_deposit,
                                      PROTO_CMD_grant,   PROTO_CMD_refund,  PROTO_CMD_chargeback};
-    static char text[SHADOW_REFERENCES + 1][8];
+    static char text[16][8];
     struct proto_command c = command(kinds[rnd(6)], org, w.operator);
     c.body.deposit.amount = extreme() || one_in(20) ? amount() : amount() * 8;
     c.body.deposit.reference = c.body.deposit.reason = proto_str_of("");
     if (one_in(6)) {
-        unsigned n = (unsigned)rnd(SHADOW_REFERENCES);
+        unsigned n = (unsigned)rnd(16);
         snprintf(text[n], sizeof text[n], "ev%u", n);
         c.body.deposit.reference = proto_str_of(text[n]);
     }
@@ -415,6 +416,9 @@ static void make_budget(unsigned org)
         v->given = (uint32_t)rnd(1 << 9) & (1 << 4 | 1 << 5 | 1 << 8);
     if (later_field(5) && one_in(2))
         people_budget(&w.people, org, v);
+    v->forecast_alert = later_field(6);
+    if (v->given && later_field(6))
+        v->given |= 1u << offsetof(struct proto_budget_put_nth, forecast_alert);
     if (later_field(3))
         add_counted(v, v->given ? o->budget[v->budget].selector.s[0] == '*'
                                 : v->selector.n > 0 && *v->selector.p == '*');
@@ -638,6 +642,8 @@ void make_one(void)
     uint64_t n = rnd(100);
     if (w.people.again || one_in(shadow_level(&w.shadow) < 5 ? 50 : of_people() ? 2 : 10))
         make_people();
+    else if (one_in(shadow_level(&w.shadow) < 6 ? 100 : of_billing() ? 2 : 10))
+        make_billing();
     else if (one_in(20))
         make_login(org);
     else if (n < 36)
@@ -695,7 +701,9 @@ static void to_a_boundary(void)
                             h->lines ? h->line[0]->end_us : 0,
                             h->lines ? h->line[h->lines - 1]->end_us : 0,
                             w.shadow.grace_until_us};
-    const int64_t end = of_people() && one_in(2) ? people_boundary() : ends[rnd(8)],
+    const int64_t end = of_people() && one_in(2)    ? people_boundary()
+                        : of_billing() && one_in(2) ? billing_boundary()
+                                                    : ends[rnd(8)],
                   step = (int64_t)rnd(3) - 1;
     if (end == INT64_MAX) /* never */
         return;

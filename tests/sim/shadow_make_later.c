@@ -62,3 +62,26 @@ void add_credit_line(struct proto_org_set *v)
                                  : (int64_t)rnd((uint64_t)w.scale * 30);
     v->given |= (uint32_t)!one_in(10) << offsetof(struct proto_org_set_nth, credit_line);
 }
+
+bool of_billing(void)
+{
+    return w.seed % 4 == 1;
+}
+
+void make_billing(void)
+{
+    struct proto_command c = make_command(PROTO_CMD_tally, 0); /* for its id */
+    if (billing_draw(&w.people, &c))
+        make_send(&c);
+}
+
+int64_t billing_boundary(void)
+{
+    const struct shadow *s = &w.shadow;
+    const struct shadow_billing *b = &s->org[rnd(SHADOW_FIRST_ORGS)].billing;
+    const uint32_t n = s->till.payments;
+    const int64_t ends[] = {n ? s->till.payment[n - 1 - rnd(n < 4 ? n : 4)].due_us : 0,
+                            shadow_on_clock(s, b->plan_until_us), b->month_until_us,
+                            one_in(8) ? s->heads.due_us : 0};
+    return ends[rnd(4)];
+}

@@ -64,6 +64,8 @@ static void make_lease(void)
     c.body.outbox_lease = (struct proto_outbox_lease){.cluster = w.shadow.outbox_cluster,
                                                       .holder = 1 + rnd(2),
                                                       .ttl_us = (int64_t)rnd(3) * MINUTE};
+    if (later_field(6))
+        c.body.outbox_lease.posted = (uint32_t)rnd(w.shadow.heads.last.number + 3);
     if (one_in(20))
         c.body.outbox_lease.cluster = shadow_org_id(98);
     make_send(&c);

@@ -55,8 +55,8 @@ uint32_t shadow_member_named(struct proto_str name)
 
 void shadow_carry(struct shadow *s, unsigned org, uint32_t own, bool to_own)
 {
-    const struct shadow_org *o = &s->org[org];
-    const struct shadow_budget *b = &o->budget[own];
+    struct shadow_org *o = &s->org[org];
+    struct shadow_budget *b = &o->budget[own];
     char name[16];
     (void)snprintf(name, sizeof name, "%u", (unsigned)b->subject);
     for (uint32_t i = 1; i <= o->budgets; i++) {
@@ -67,6 +67,8 @@ void shadow_carry(struct shadow *s, unsigned org, uint32_t own, bool to_own)
         const struct shadow_line to = shadow_line(s, org, to_own ? own : i, proto_str_of(name));
         if (shadow_spent(&from) <= shadow_spent(&to))
             continue;
+        if (to_own)
+            b->since_us = shadow_least(b->since_us, o->budget[i].since_us);
         struct shadow_counter *c = to.counter ? to.counter : shadow_counter_make(s, org, &to);
         c->used_us = shadow_on_clock(s, to.end_us);
         c->spent = shadow_spent(&from) - to.ahead;

@@ -54,6 +54,8 @@ static struct shadow_item *item_find(struct shadow *s, uint32_t number)
 /* An alert that nobody could be told is needed for 90 days. */
 static bool is_needed(const struct shadow *s, const struct shadow_item *item)
 {
+    if (item->owner && shadow_role(&s->org[item->org], item->owner) != PROTO_ROLE_owner)
+        return false;
     return item->invite ? shadow_invite_state(s, item->org, item->invite) == PROTO_INVITE_pending
                         : item->keep_us >= s->clock_us;
 }
@@ -88,6 +90,8 @@ static void lease(struct shadow *s, const struct proto_outbox_lease *v, struct p
     } else {
         s->holder = v->holder;
         s->holder_until_us = s->clock_us + v->ttl_us;
+        if (v->posted > s->heads.posted && v->posted <= s->heads.last.number)
+            s->heads.posted = v->posted;
         forget(s);
         leased(s, PROTO_OK, r);
     }
@@ -99,7 +103,7 @@ static void failed(const struct shadow *s, struct shadow_item *item, bool dead)
     static const int64_t seconds[] = {10, 30, 120, 600, 1800};
     const unsigned n = item->attempts++;
     item->dead = dead || n >= 5 + 24;
-    item->there = !item->dead || !item->invite;
+    item->there = !item->dead || item->channel;
     item->due_us = s->clock_us + (n < 5 ? seconds[n] : 3600) * 1000000;
     if (item->dead)
         item->due_us = (item->keep_us < s->clock_us ? s->clock_us : item->keep_us) + 1;
@@ -253,7 +257,7 @@ static struct shadow_item *item_of(struct shadow *s, unsigned org, uint32_t numb
     struct shadow_item *item = item_find(s, number);
     for (unsigned i = 0; i < s->items && !item; i++)
         if (s->item[i].there && !s->item[i].number && s->item[i].org == org &&
-            s->item[i].channel == v->channel &&
+            (v->kind == CORE_ITEM_OWNER ? s->item[i].owner : s->item[i].channel) == v->channel &&
             (v->kind == CORE_ITEM_INVITE ? s->item[i].invite : s->item[i].alert) == v->alert)
             item = &s->item[i];
     return item;
@@ -292,7 +296,7 @@ const char *shadow_items_differ(struct shadow *s, struct core_machine *m)
     bool look = s->index % 32 == 0; /* it takes a while */
     for (unsigned i = 0; i < s->items; i++) {
         struct shadow_item *item = &s->item[i];
-        n += item->there && !item->invite;
+        n += item->there && item->channel;
         look |= item->there && !item->number;
         if (item->there && item->fresh) {
             item->alert = s->alert[item->fresh - 1].number;
@@ -307,5 +311,6 @@ const char *shadow_items_differ(struct shadow *s, struct core_machine *m)
         return "an item of the outbox is lost, or one too many is there";
     if (look)
         (void)!core_machine_visit(m, compare_item, &f);
-    return look && !f.why && f.found != kept ? "the mail of an invitation is lost" : f.why;
+    return look && !f.why && f.found != kept ? "a mail to an owner or of an invitation is lost"
+                                             : f.why;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the seeds of core-shadow have reached of feature level 5. A generator that stops reaching a
- * rule would let the comparison pass for nothing.
+ * What the seeds of core-shadow have reached of feature levels 5 and 6. A generator that stops
+ * reaching a rule would let the comparison pass for nothing.
  */
 #include "shadow_world.h"
 
@@ -66,6 +66,25 @@ static const struct {
     CODES(budget_raise, PROTO_MEMBER_UNKNOWN),
     CODES(org_resume, PROTO_ORG_DELETED),
     CODES(reserve, PROTO_KEY_STOPPED),
+    CODES(payment_start, PROTO_AMOUNT_INVALID, PROTO_FORBIDDEN, PROTO_NOT_FRESH,
+          PROTO_PAYMENTS_STOPPED, PROTO_ORG_DELETED, PROTO_PLAN_UNKNOWN, PROTO_BELOW_PREPAYMENT,
+          PROTO_QUOTA_EXCEEDED),
+    CODES(payment_try, PROTO_FORBIDDEN, PROTO_PAYMENTS_STOPPED, PROTO_NOT_FOUND,
+          PROTO_PAYMENT_TAKEN),
+    CODES(payment_report, PROTO_MALFORMED, PROTO_FORBIDDEN, PROTO_NOT_FOUND, PROTO_PAYMENT_TAKEN,
+          PROTO_PAYMENT_DIFFERS),
+    CODES(payment_wake, PROTO_FORBIDDEN, PROTO_NOT_FOUND, PROTO_REFERENCE_USED),
+    CODES(topup_set, PROTO_AMOUNT_INVALID, PROTO_FORBIDDEN, PROTO_NOT_FRESH, PROTO_ORG_DELETED,
+          PROTO_TOPUP_OR_CREDIT, PROTO_NO_CARD),
+    CODES(topup_off, PROTO_FORBIDDEN),
+    CODES(org_set, PROTO_TOPUP_OR_CREDIT),
+    CODES(plan_put, PROTO_MALFORMED, PROTO_AMOUNT_INVALID, PROTO_PLAN_EXISTS),
+    CODES(plan_retire, PROTO_PLAN_UNKNOWN),
+    CODES(plan_assign, PROTO_MALFORMED, PROTO_PLAN_UNKNOWN),
+    CODES(plan_cancel, PROTO_FORBIDDEN, PROTO_PLAN_UNKNOWN),
+    CODES(rebate, PROTO_MALFORMED, PROTO_AMOUNT_INVALID, PROTO_NOT_FOUND, PROTO_REFERENCE_USED,
+          PROTO_ADJUST_EXCEEDS_CHARGE),
+    CODES(head_close, PROTO_FORBIDDEN),
 };
 
 static void note_early(const struct proto_command *c)
@@ -123,6 +142,9 @@ bool reach_report(void)
     printf("cases:");
 #define X(name) all &= tell(#name, seen.name);
     CASES(X)
+#undef X
+#define X(name) all &= tell(#name, (unsigned)shadow_seen.name);
+    SHADOW_CASES(X)
 #undef X
     printf("\n");
     return all;

@@ -138,7 +138,7 @@ static unsigned check_models(struct shadow *s, unsigned org, uint32_t key,
             code = PROTO_MODEL_UNPRICED;
         else if (c->flags & PROTO_RESERVE_UNBOUNDED)
             code = PROTO_UNBOUNDED_REQUEST;
-        else if (shadow_with_fee(o, c->candidates.e[i].amount) > INT64_MAX)
+        else if (shadow_with_fee(o->fee_ppm, c->candidates.e[i].amount) > INT64_MAX)
             code = PROTO_AMOUNT_OVERFLOW;
         if (code != PROTO_OK && i == 0)
             return code;
@@ -152,7 +152,7 @@ static unsigned consider(struct shadow *s, unsigned org, uint32_t key,
                          const struct proto_reserve *c, uint32_t i, struct choice *ch,
                          struct proto_result *r)
 {
-    int64_t amount = (int64_t)shadow_with_fee(&s->org[org], c->candidates.e[i].amount);
+    int64_t amount = (int64_t)shadow_with_fee(s->org[org].fee_ppm, c->candidates.e[i].amount);
     ch->chosen = i;
     if (!shadow_collect(s, org, key, c, i, ch->line, &ch->n))
         return PROTO_QUOTA_EXCEEDED;
@@ -172,7 +172,7 @@ static unsigned choose(struct shadow *s, unsigned org, uint32_t key, const struc
     static struct choice other; /* refusals point into it */
     struct proto_result unused;
     unsigned asked = consider(s, org, key, c, 0, ch, r);
-    int64_t amount = (int64_t)shadow_with_fee(&s->org[org], c->candidates.e[0].amount);
+    int64_t amount = (int64_t)shadow_with_fee(s->org[org].fee_ppm, c->candidates.e[0].amount);
     for (uint32_t i = 1; i < c->candidates.n && asked != PROTO_QUOTA_EXCEEDED; i++) {
         const struct proto_candidate by = shadow_plain(c, i);
         if (!ch->usable[i] || !shadow_may_replace(ch->line, ch->n, &by, amount, asked != PROTO_OK))
@@ -200,6 +200,7 @@ static void admit(struct shadow *s, unsigned org, uint32_t key, const struct pro
     h->digest = *digest;
     h->team = o->key[key].team;
     h->key = key;
+    h->fee_ppm = o->fee_ppm;
     h->version = v->price_version;
     h->model = ch->model[ch->chosen];
     h->candidate = (uint8_t)ch->chosen;
@@ -220,7 +221,7 @@ static void admit(struct shadow *s, unsigned org, uint32_t key, const struct pro
     }
     h->lines = ch->n;
     o->open++;
-    shadow_draw(s, h, (int64_t)shadow_with_fee(o, v->candidates.e[ch->chosen].amount));
+    shadow_draw(s, h, (int64_t)shadow_with_fee(o->fee_ppm, v->candidates.e[ch->chosen].amount));
     for (unsigned i = 0; i < h->lines; i++)
         h->line[i]->growing += h->grows ? shadow_amount(h) : 0;
     h->most_tokens = v->most_tokens;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "shadow_rig.h"
 
+#include "books.h"
+#include "ledger/core/state.h"
 #include "shadow.h"
 
 #include <stdlib.h>
@@ -91,6 +93,7 @@ static void crash(struct rig *g)
     g->under_way = false;
     g->restarts++;
     open_stored(g);
+    shadow_seen.restart_with_payment_due += g->stored->due.n > 0;
     for (uint64_t i = g->durable.index; i < g->entries; i++)
         one(g->stored, i + 1, &g->log[i], &out);
 }
@@ -99,6 +102,7 @@ static void crash(struct rig *g)
 static void on_transfer(void *ctx, const struct core_transfer *t)
 {
     uint64_t *untold = ((struct rig *)ctx)->untold;
+    books_transfer(t);
     untold[0] += (uint64_t)(t->amount * ((t->to == CORE_USAGE) - (t->from == CORE_USAGE)));
     untold[1] += (uint64_t)(t->amount * ((t->to == CORE_FEES) - (t->from == CORE_FEES)));
     untold[2] += t->kind == CORE_TRANSFER_WRITEOFF ? (uint64_t)t->amount : 0;
@@ -125,6 +129,9 @@ static void agree(struct rig *g)
     if (core_machine_open_holds(g->plain) != core_machine_open_holds(g->stored) ||
         core_machine_next_expiry(g->plain) != core_machine_next_expiry(g->stored))
         shadow_fail("index %llu: the open holds differ", (unsigned long long)a.index);
+    if (g->plain->due.n != g->stored->due.n ||
+        core_machine_next_head(g->plain) != core_machine_next_head(g->stored))
+        shadow_fail("index %llu: other payments or heads are due", (unsigned long long)a.index);
 }
 
 static void keep(struct rig *g, uint64_t term, const void *payload, size_t n)
@@ -178,10 +185,12 @@ void rig_open(struct rig *g, uint64_t seed)
 {
     struct core_config config = {
         .observer = {.ctx = g, .on_transfer = on_transfer, .on_call = on_call},
+        .cluster = shadow_org_id(99),
         .cache_records = 100000};
     memset(g, 0, sizeof *g);
     g->random = seed;
     must(core_machine_new(&g->plain, &config, NULL), NULL, "new");
+    books_open(g->plain);
     open_stored(g);
 }
 

@@ -12,13 +12,14 @@
 
 bool shadow_name_is(const struct shadow_name *n, struct proto_str s)
 {
-    return strlen(n->s) == s.n && memcmp(n->s, s.p, s.n) == 0;
+    return strlen(n->s) == s.n && (s.n == 0 || memcmp(n->s, s.p, s.n) == 0);
 }
 
 struct shadow_name shadow_name_of(struct proto_str s)
 {
     struct shadow_name n = {{0}};
-    memcpy(n.s, s.p, s.n);
+    if (s.n > 0)
+        memcpy(n.s, s.p, s.n);
     return n;
 }
 
@@ -111,7 +112,7 @@ int64_t shadow_ahead(struct shadow *s, unsigned org, const struct shadow_line *l
         if (!take)
             continue;
         c->spent = 0;
-        c->refused = false;
+        c->refused = c->foretold = false;
         memset(c->told, 0, sizeof c->told);
         c->known =
             (struct shadow_thresholds){.n = 1, .at = {1}}; /* whatever is spent next reaches it */

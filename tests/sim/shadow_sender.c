@@ -116,6 +116,10 @@ static bool role_may(const struct shadow *s, const struct shadow_sender *by,
     case PROTO_CMD_org_set:
         return runs || (rank >= 3 && c->body.org_set.given == 1 << 13); /* low_balance */
     case PROTO_CMD_org_delete:
+    case PROTO_CMD_payment_start:
+    case PROTO_CMD_topup_set:
+    case PROTO_CMD_topup_off:
+    case PROTO_CMD_plan_cancel:
         return rank == 4;
     case PROTO_CMD_org_open:
         return runs && l;
@@ -125,6 +129,10 @@ static bool role_may(const struct shadow *s, const struct shadow_sender *by,
     case PROTO_CMD_refund:
     case PROTO_CMD_chargeback:
     case PROTO_CMD_adjust:
+    case PROTO_CMD_rebate:
+    case PROTO_CMD_plan_put:
+    case PROTO_CMD_plan_retire:
+    case PROTO_CMD_plan_assign:
     case PROTO_CMD_hold_end:
     case PROTO_CMD_service_revoke:
         return runs;
@@ -139,6 +147,7 @@ static bool role_may(const struct shadow *s, const struct shadow_sender *by,
     case PROTO_CMD_outbox_resume:
     case PROTO_CMD_service_make:
     case PROTO_CMD_vault_replace:
+    case PROTO_CMD_head_close:
         return !l;
     case PROTO_CMD_reserve:
     case PROTO_CMD_invite_accept:
@@ -154,6 +163,8 @@ static bool may_send(const struct shadow *s, const struct shadow_sender *by,
     const unsigned kind = c->head.kind;
     if (shadow_for_strangers(kind) || kind == PROTO_CMD_vault_check)
         return (by->service_rights & PROTO_SERVICE_PEOPLE) != 0;
+    if (kind >= PROTO_CMD_payment_try && kind <= PROTO_CMD_payment_wake)
+        return (by->service_rights & PROTO_SERVICE_BILLING) != 0;
     if (by->role == PROTO_ROLE_service)
         return (by->service_rights & PROTO_SERVICE_MAIL) &&
                (kind == PROTO_CMD_outbox_lease || kind == PROTO_CMD_outbox_report);
@@ -186,6 +197,10 @@ static bool needs_org(const struct proto_command *c)
     case PROTO_CMD_password_use:
     case PROTO_CMD_vault_check:
     case PROTO_CMD_vault_replace:
+    case PROTO_CMD_head_close:
+    case PROTO_CMD_payment_wake:
+    case PROTO_CMD_plan_put:
+    case PROTO_CMD_plan_retire:
         return false;
     default:
         return !proto_command_cluster(c->head.kind);

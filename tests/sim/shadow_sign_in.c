@@ -204,6 +204,7 @@ static void found(struct shadow *s, unsigned org, const struct proto_org_found *
     (void)snprintf(o->name.s, sizeof o->name.s, "org-%u", (unsigned)shadow_org_add(s, org));
     memcpy(o->people.title, shadow_name_of(v->title).s, sizeof o->people.title);
     o->people.signed_up = true;
+    shadow_sign_up_credit(s, org, &v->person);
     shadow_session_add(s, org, shadow_join(o, &v->person, PROTO_ROLE_owner, 0),
                        PROTO_SIGN_IN_sign_up, &v->secret, r);
 }

@@ -165,6 +165,9 @@ unsigned shadow_people_may(const struct shadow *s, unsigned org, const struct sh
     case PROTO_CMD_token_create:
     case PROTO_CMD_password_set:
     case PROTO_CMD_org_delete:
+    case PROTO_CMD_payment_start:
+    case PROTO_CMD_topup_set:
+    case PROTO_CMD_plan_cancel:
         return shadow_fresh(s, by);
     default:
         return PROTO_OK;
@@ -289,14 +292,16 @@ static unsigned set_settings(struct shadow_people *p, const struct proto_people_
     return PROTO_OK;
 }
 
-static unsigned delete_org(struct shadow_org *o, struct proto_str name)
+static unsigned delete_org(struct shadow *s, unsigned org, struct proto_str name)
 {
+    struct shadow_org *o = &s->org[org];
     if (o->deleted)
         return PROTO_ORG_DELETED;
     if (!shadow_name_is(&o->name, name) &&
         (name.n == 0 || !proto_str_eq(name, proto_str_of(o->people.title))))
         return PROTO_NAME_DIFFERS;
     o->deleted = o->paused = true;
+    shadow_topup_turn(s, org, 0);
     return PROTO_OK;
 }
 
@@ -321,7 +326,7 @@ static unsigned run(struct shadow *s, unsigned org, const struct shadow_sender *
     case PROTO_CMD_people_set:
         return set_settings(&s->org[org].people, &c->body.people_set);
     default:
-        return delete_org(&s->org[org], c->body.org_delete.name);
+        return delete_org(s, org, c->body.org_delete.name);
     }
 }
 

@@ -60,6 +60,10 @@ void add_zone(struct proto_org_set *v);
 void add_credit_line(struct proto_org_set *v);
 /* names: the budget has the selector `*`. */
 void add_counted(struct proto_budget_put *v, bool names);
+/* These seeds reach level 6 at once, and nearly half of their commands are about billing. */
+bool of_billing(void);
+void make_billing(void);
+int64_t billing_boundary(void); /* a time on the clock at which something of it is due; 0: none */
 
 /* ---- shadow_make_logins.c ---- */
 /* These seeds reach level 5 at once, and half of their commands are about people. */
@@ -82,5 +86,8 @@ bool reach_report(void); /* false: something was never reached */
 /* ---- mutants_people.c ---- */
 struct campaign;
 unsigned mutants_survive(const struct campaign *c, unsigned seeds); /* how many do */
+
+/* ---- mutants_billing.c ---- */
+unsigned billing_mutants_survive(const struct campaign *c, unsigned seeds);
 
 #endif

@@ -6,6 +6,8 @@
  */
 #include "tests/sim/world.h"
 
+#include "tests/sim/books.h"
+
 #include "proto/base/check.h"
 #include "proto/batch.h"
 #include "proto/hash.h"
@@ -38,6 +40,8 @@ static void shadow_clear(void)
     shadow.creds = shadow.counters = shadow.holds = shadow.dones = shadow.alerts = 0;
     shadow.items = shadow.logins = 0;
     shadow.site = (struct shadow_site){0};
+    shadow.references = shadow.till.payments = shadow.till.plans = shadow.till.crediteds = 0;
+    memset(&shadow.heads, 0, offsetof(struct shadow_heads, leaf));
     shadow.outbox_cluster = (struct proto_uuid){{0}};
     shadow.holder = 0;
     shadow.holder_until_us = 0;
@@ -56,11 +60,19 @@ static void on_mismatch(void *ctx, uint64_t index, const struct proto_hash *ours
         sim_fail(w, "CHAIN: a leader had another one at entry %" PRIu64, index);
 }
 
+static void on_transfer(void *ctx, const struct core_transfer *t)
+{
+    (void)ctx;
+    books_transfer(t);
+}
+
 void truth_open(struct sim_world *w)
 {
-    const struct core_config config = {.observer = {.ctx = w, .on_mismatch = on_mismatch}};
+    const struct core_config config = {
+        .observer = {.ctx = w, .on_transfer = on_transfer, .on_mismatch = on_mismatch}};
     CHECK(core_machine_new(&w->oracle, &config, NULL) == 0);
     shadow_clear();
+    books_open(w->oracle);
 }
 
 const struct shadow *truth_shadow(void)
@@ -184,7 +196,11 @@ static void compare_command(struct sim_world *w, uint64_t index, uint32_t i, str
                  proto_command_name(c.head.kind), (unsigned)shadow_level(&shadow));
     proto_sha256_of(bytes.p, bytes.n, &digest);
     shadow.ordinal = i;
+    const struct shadow_cases before = shadow_seen;
     shadow_command(&shadow, &c, &digest, &wanted);
+    books_command(&c, &got);
+    w->counters.paid_by_hand += shadow_seen.paid_by_hand - before.paid_by_hand;
+    w->counters.topups += shadow_seen.paid_automatically - before.paid_automatically;
     if (!proto_result_put(&writer, &wanted) || writer.n != out->items[i].length ||
         memcmp(encoded, result, writer.n) != 0)
         differ(w, index, i, &c, &wanted, &got);
@@ -195,7 +211,7 @@ static void compare_command(struct sim_world *w, uint64_t index, uint32_t i, str
     if (*number > 0 && wanted.code == PROTO_OK && !(wanted.flags & PROTO_FLAG_DUPLICATE)) {
         w->counters.levels_raised += c.head.kind == PROTO_CMD_feature_level;
         w->counters.keys_revoked += c.head.kind == PROTO_CMD_key_revoke;
-        w->counters.people_changes += c.head.kind >= PROTO_CMD_invite_make;
+        w->counters.people_changes += shadow_of_people(c.head.kind);
         w->counters.personal_calls +=
             c.head.kind == PROTO_CMD_reserve && shadow.org[0].key[wanted.body.reserved.key].user;
         w->counters.settled_by_option +=
@@ -281,6 +297,19 @@ static void check_people(struct sim_world *w, uint64_t index)
         sim_fail(w, "PEOPLE at entry %" PRIu64 ": %s", index, why);
 }
 
+static void check_billing(struct sim_world *w, uint64_t index)
+{
+    const char *why = books_wrong();
+    if (!why)
+        why = shadow_billing_differs(&shadow, w->oracle);
+    if (!why)
+        why = shadow_heads_differ(&shadow, w->oracle);
+    if (!why && index % 128 == 0)
+        why = books_months_wrong(&shadow.operator_hash);
+    if (why)
+        sim_fail(w, "BILLING at entry %" PRIu64 ": %s", index, why);
+}
+
 static void compare_batch(struct sim_world *w, uint64_t index, const struct sim_entry *e,
                           const struct core_outcome *out)
 {
@@ -335,6 +364,8 @@ static void make_truth(struct sim_world *w, uint64_t index, const struct sim_ent
     check_limits(w, index);
     check_alerts(w, index);
     check_people(w, index);
+    if (command)
+        check_billing(w, index);
 }
 
 void truth_applied(struct sim_node *n, uint64_t index)
@@ -387,6 +418,8 @@ static bool tells(const struct sim_rpc *rpc, struct proto_str told, const uint8_
         r.body.refused.narrowed = false;
     if (rpc->version < PROTO_LEVEL_PEOPLE && r.code >= PROTO_NOT_FRESH)
         r.code = r.code == PROTO_KEY_STOPPED ? PROTO_KEY_REVOKED : PROTO_FORBIDDEN;
+    if (rpc->version < PROTO_LEVEL_BILLING && r.code >= PROTO_TOPUP_OR_CREDIT)
+        r.code = PROTO_FORBIDDEN;
     CHECK(proto_result_put(&wanted, &r));
     return told.n == wanted.n && memcmp(told.p, bytes, wanted.n) == 0;
 }

@@ -317,6 +317,8 @@ struct sim_members {
     X(keys_revoked)                                                                                \
     X(people_changes)                                                                              \
     X(personal_calls)                                                                              \
+    X(paid_by_hand)                                                                                \
+    X(topups)                                                                                      \
     X(settled_by_option)                                                                           \
     X(level_refusals)                                                                              \
     X(upgrades)                                                                                    \

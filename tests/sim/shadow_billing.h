@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The shadow's payments, auto-topup, plans and heads (feature level 6), as a part of shadow.h. It has
+ * no index: an id at Stripe, the open automatic payment and the default plan are searched each time.
+ */
+#ifndef HOLDFAST_TESTS_SIM_SHADOW_BILLING_H
+#define HOLDFAST_TESTS_SIM_SHADOW_BILLING_H
+
+#include "tests/sim/shadow_people.h"
+
+enum {
+    SHADOW_PAYMENTS = 1000, /* of all orgs */
+    SHADOW_PLANS = 60,
+    SHADOW_CREDITED = 8,
+    SHADOW_LEAVES = 20000,
+};
+
+struct shadow_name {
+    char s[PROTO_NAME_MAX + 1];
+};
+
+struct shadow_terms {
+    uint32_t fee_ppm, max_rpm, max_tpm, max_parallel;
+};
+
+struct shadow_plan {
+    struct shadow_name name;
+    struct shadow_terms terms;
+    int64_t prepayment, sign_up_credit;
+    uint32_t days;
+    bool made_default, retired;
+};
+
+struct shadow_payment {
+    unsigned org, state, declines;
+    uint32_t number, turn, member, plan;
+    int64_t amount, taken_back, written_off, created_us, ended_us;
+    int64_t due_us, rest_us; /* on the clock; 0: none */
+    bool automatic, save_card, capped;
+    bool trying, woken;
+    bool given_up, failing;
+    bool carries_plan; /* it has bought or prolonged the plan that the org has now */
+    bool unchecked;    /* it may have changed since shadow_billing_differs */
+    struct shadow_name session, intent, charge, note, receipt;
+};
+
+/* Of one org. */
+struct shadow_billing {
+    unsigned topup; /* 0: off */
+    int64_t threshold, amount, cap;
+    int64_t topped_up, month_until_us, topup_ended_us; /* on the clock */
+    uint32_t topup_by, failed_payment, payments;
+    int64_t started, started_day;
+    struct shadow_name customer;
+    bool card;
+    uint32_t plan;
+    int64_t plan_until_us;
+    bool plan_bought;
+    struct shadow_terms own_terms;
+    bool unchecked;
+};
+
+/* Of the cluster. Plans count from 1. */
+struct shadow_till {
+    uint32_t payments, plans, crediteds;
+    struct shadow_payment payment[SHADOW_PAYMENTS];
+    struct shadow_plan plan[SHADOW_PLANS];
+    struct proto_hash credited[SHADOW_CREDITED]; /* addresses that had their sign-up credit */
+};
+
+struct shadow_heads {
+    struct proto_head_row last; /* number 0: none yet */
+    uint32_t posted, leaves;
+    uint64_t first;
+    int64_t due_us; /* on the clock; 0: none */
+    struct proto_hash leaf[SHADOW_LEAVES];
+};
+
+/* What the streams must reach. The shadow counts it, over all seeds of the process. */
+#define SHADOW_CASES(X)                                                                            \
+    X(paid_by_hand)                                                                                \
+    X(paid_automatically)                                                                          \
+    X(paid_after_deposit)                                                                          \
+    X(paid_although_given_up)                                                                      \
+    X(paid_after_its_end)                                                                          \
+    X(paid_after_the_cap)                                                                          \
+    X(paid_in_deleted_org)                                                                         \
+    X(paid_another_amount)                                                                         \
+    X(payment_repays_line)                                                                         \
+    X(report_of_older_try)                                                                         \
+    X(try_taken_over)                                                                              \
+    X(wake_during_try)                                                                             \
+    X(decline_repeated)                                                                            \
+    X(fourth_decline)                                                                              \
+    X(pause_ended_by_payment)                                                                      \
+    X(failure_ended_by_payment)                                                                    \
+    X(cap_reached)                                                                                 \
+    X(given_up_during_try)                                                                         \
+    X(taken_back_halts)                                                                            \
+    X(taken_back_written_off)                                                                      \
+    X(taken_back_owed_again)                                                                       \
+    X(taken_back_after_refund)                                                                     \
+    X(taken_back_ends_plan)                                                                        \
+    X(write_off_undone)                                                                            \
+    X(returned_repays_line)                                                                        \
+    X(time_set_with_payment_due)                                                                   \
+    X(restart_with_payment_due)                                                                    \
+    X(owner_mailed)                                                                                \
+    X(plan_bought)                                                                                 \
+    X(plan_prolonged)                                                                              \
+    X(plan_over)                                                                                   \
+    X(plan_over_at_reserve)                                                                        \
+    X(own_terms_again)                                                                             \
+    X(fee_changed_twice_in_call)                                                                   \
+    X(fee_changed_in_entry_of_reserve)                                                             \
+    X(sign_up_credited)                                                                            \
+    X(second_sign_up)                                                                              \
+    X(rebate_repays_line)                                                                          \
+    X(correction_after_rebate)                                                                     \
+    X(forecast_told)                                                                               \
+    X(head_written)                                                                                \
+    X(ending_in_head)                                                                              \
+    X(month_with_transfers)
+#define X(name) uint64_t name;
+extern struct shadow_cases {
+    SHADOW_CASES(X)
+} shadow_seen;
+#undef X
+
+struct shadow_hold;
+struct shadow_alert;
+
+/* ---- shadow_money.c ---- */
+bool shadow_reference_used(const struct shadow *s, unsigned org, struct proto_str reference);
+void shadow_reference_use(struct shadow *s, unsigned org, struct proto_str reference);
+void shadow_deposit(struct shadow_org *o, int64_t amount);
+int64_t shadow_take_back(struct shadow_org *o, int64_t amount); /* returns what is written off */
+/* deposit, grant, refund, chargeback, adjust and rebate. */
+void shadow_money(struct shadow *s, unsigned org, const struct proto_command *c,
+                  struct proto_result *r);
+unsigned shadow_rebate_values(const struct proto_rebate *v);
+
+/* ---- shadow_payments.c ---- */
+struct shadow_payment *shadow_payment_new(struct shadow *s, unsigned org, int64_t amount,
+                                          uint32_t member);
+/* NULL: there is none. */
+struct shadow_payment *shadow_payment_get(struct shadow *s, unsigned org, uint32_t number);
+void shadow_payment_end(struct shadow *s, struct shadow_payment *p, unsigned state);
+void shadow_payment_hurry(const struct shadow *s, struct shadow_payment *p);
+unsigned shadow_billing_values(const struct proto_command *c);
+/* Commands about payments, auto-topup and plans. */
+void shadow_billing(struct shadow *s, unsigned org, const struct shadow_sender *by,
+                    const struct proto_command *c, struct proto_result *r);
+
+/* ---- shadow_topup.c ---- */
+struct shadow_payment *shadow_topup_open(struct shadow *s, unsigned org); /* NULL: none */
+void shadow_topup_turn(struct shadow *s, unsigned org, unsigned state);   /* 0: off */
+void shadow_topup_look(struct shadow *s, unsigned org);
+void shadow_topup_paid(struct shadow *s, const struct shadow_payment *p);
+unsigned shadow_topup_set(struct shadow *s, unsigned org, uint32_t member,
+                          const struct proto_topup_set *v);
+
+/* ---- shadow_plans.c ---- */
+void shadow_fee_set(struct shadow *s, unsigned org, uint32_t fee_ppm);
+struct shadow_terms shadow_terms_of(const struct shadow_org *o);
+/* The number of a live plan; 0: there is none. */
+uint32_t shadow_plan_named(const struct shadow *s, struct proto_str name);
+uint32_t shadow_plan_default(const struct shadow *s);
+bool shadow_plan_is_over(const struct shadow *s, unsigned org);
+void shadow_plan_end(struct shadow *s, unsigned org); /* it takes the default */
+void shadow_plan_pay(struct shadow *s, struct shadow_payment *p);
+void shadow_sign_up_credit(struct shadow *s, unsigned org, const struct proto_hash *person);
+void shadow_plans(struct shadow *s, unsigned org, const struct shadow_sender *by,
+                  const struct proto_command *c, struct proto_result *r);
+
+/* ---- shadow_forecast.c ---- */
+/* Since when the counters of the present window count. They outlast a change of the org's calendar,
+ * and of the budget's window. */
+int64_t shadow_named_start(const struct shadow *s, unsigned org, unsigned window);
+int64_t shadow_budget_start(const struct shadow *s, unsigned org, const struct shadow_budget *b);
+/* a: as for a threshold. True: the budget is at risk, and `a` has the forecast. */
+bool shadow_at_risk(const struct shadow *s, const struct shadow_budget *b, struct shadow_alert *a);
+
+/* ---- shadow_heads.c ---- */
+void shadow_head_ending(struct shadow *s, const struct shadow_hold *h);
+/* A batch is over. Only its chain is taken from the machine. NULL: they have the same heads. */
+const char *shadow_heads_differ(struct shadow *s, struct core_machine *m);
+
+/* ---- shadow_billing_check.c ---- */
+/* The answer is valid until the next one. */
+struct proto_answer shadow_ask(struct core_machine *m, struct proto_query_head head);
+/* NULL: the machine answers the queries about billing as the shadow does. */
+const char *shadow_billing_differs(struct shadow *s, struct core_machine *m);
+
+#endif

@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The shadow's money that enters, leaves or is given back, and the references that it has.
+ */
+#include "shadow.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* ---- references ---- */
+bool shadow_reference_used(const struct shadow *s, unsigned org, struct proto_str reference)
+{
+    for (unsigned i = 0; i < s->references && reference.n; i++)
+        if (s->reference[i].org == org && shadow_name_is(&s->reference[i].text, reference))
+            return true;
+    return false;
+}
+
+void shadow_reference_use(struct shadow *s, unsigned org, struct proto_str reference)
+{
+    if (s->references == SHADOW_REFERENCES)
+        abort();
+    s->reference[s->references].org = org;
+    s->reference[s->references].text = shadow_name_of(reference);
+    s->references += reference.n > 0;
+}
+
+/* ---- in and out ---- */
+static bool can_grow(const struct shadow_org *o, __int128 amount)
+{
+    const int64_t *a = o->account;
+    return amount + a[CORE_AVAILABLE] + a[CORE_PROMO] + a[CORE_HELD] <= INT64_MAX;
+}
+
+void shadow_deposit(struct shadow_org *o, int64_t amount)
+{
+    const int64_t drawn = o->drawn;
+    shadow_move(o, CORE_FUNDING, CORE_AVAILABLE, amount);
+    o->deposits += amount;
+    o->repaid += drawn - o->drawn;
+}
+
+static int64_t gone(const struct shadow_org *o, int64_t amount)
+{
+    return amount - shadow_least(amount, o->account[CORE_AVAILABLE]);
+}
+
+static int64_t owed_again(const struct shadow_org *o, int64_t amount)
+{
+    return shadow_borrow(o, shadow_least(gone(o, amount), o->repaid));
+}
+
+int64_t shadow_take_back(struct shadow_org *o, int64_t amount)
+{
+    const int64_t owed = owed_again(o, amount), lost = gone(o, amount) - owed;
+    shadow_move(o, CORE_AVAILABLE, CORE_FUNDING, amount - lost);
+    shadow_move(o, CORE_WRITEOFF, CORE_FUNDING, lost);
+    o->deposits -= shadow_least(amount, o->deposits);
+    o->repaid = shadow_least(o->repaid - owed, o->deposits);
+    return lost;
+}
+
+static unsigned pay_refused(const struct shadow_org *o, unsigned kind, int64_t amount)
+{
+    const int64_t *a = o->account;
+    if (kind == PROTO_CMD_deposit || kind == PROTO_CMD_grant)
+        return !can_grow(o, amount) || (__int128)a[CORE_FUNDING] - amount < INT64_MIN ||
+                       (__int128)o->deposits + amount > INT64_MAX
+                   ? PROTO_AMOUNT_OVERFLOW
+                   : PROTO_OK;
+    if (amount > o->deposits)
+        return PROTO_REFUND_EXCEEDS_DEPOSITS;
+    const int64_t lost = gone(o, amount) - owed_again(o, amount);
+    return kind == PROTO_CMD_chargeback && (__int128)a[CORE_WRITEOFF] - lost < INT64_MIN
+               ? PROTO_AMOUNT_OVERFLOW
+               : PROTO_OK;
+}
+
+static void pay(struct shadow *s, unsigned org, unsigned kind, const struct proto_deposit *v,
+                struct proto_result *r)
+{
+    struct shadow_org *o = &s->org[org];
+    shadow_code(r, shadow_reference_used(s, org, v->reference) ? PROTO_REFERENCE_USED
+                                                               : pay_refused(o, kind, v->amount));
+    if (r->code == PROTO_OK && kind == PROTO_CMD_refund && v->amount > o->account[CORE_AVAILABLE])
+        shadow_short_of(s, org, v->amount, 0, r);
+    if (r->code != PROTO_OK)
+        return;
+    shadow_reference_use(s, org, v->reference);
+    if (kind == PROTO_CMD_deposit)
+        shadow_deposit(o, v->amount);
+    else if (kind == PROTO_CMD_grant)
+        shadow_move(o, CORE_FUNDING, CORE_PROMO, v->amount);
+    else
+        (void)shadow_take_back(o, v->amount);
+    shadow_balances(o, r);
+}
+
+/* ---- given back ---- */
+static void adjust(struct shadow *s, unsigned org, const struct proto_adjust *v,
+                   struct proto_result *r)
+{
+    struct shadow_org *o = &s->org[org];
+    struct shadow_hold *h = shadow_hold_find(s, org, &v->hold);
+    const int from = v->from_fees ? CORE_FEES : CORE_USAGE;
+    if (!h || h->state != SETTLED) {
+        shadow_code(r, PROTO_NOT_FOUND);
+        return;
+    }
+    int64_t left =
+        v->from_fees ? h->fee - h->adjusted_fees : h->cost - h->written_off - h->adjusted_usage;
+    if (v->amount > left || v->amount > o->account[from]) {
+        shadow_code(r, PROTO_ADJUST_EXCEEDS_CHARGE);
+        return;
+    }
+    if (!can_grow(o, v->amount)) {
+        shadow_code(r, PROTO_AMOUNT_OVERFLOW);
+        return;
+    }
+    int64_t cash = shadow_least(v->amount, h->paid_available);
+    shadow_move(o, from, CORE_AVAILABLE, cash);
+    shadow_move(o, from, CORE_PROMO, v->amount - cash);
+    h->paid_available -= cash;
+    *(v->from_fees ? &h->adjusted_fees : &h->adjusted_usage) += v->amount;
+    shadow_balances(o, r);
+}
+
+unsigned shadow_rebate_values(const struct proto_rebate *v)
+{
+    const __int128 sum = (__int128)v->cost + v->fee;
+    if (v->day_us < DAY || v->day_us % DAY)
+        return PROTO_MALFORMED;
+    return v->cost < 0 || v->fee < 0 || sum == 0 || sum > INT64_MAX ? PROTO_AMOUNT_INVALID
+                                                                    : PROTO_OK;
+}
+
+static void rebate(struct shadow *s, unsigned org, const struct proto_rebate *v,
+                   struct proto_result *r)
+{
+    struct shadow_org *o = &s->org[org];
+    const int64_t *a = o->account;
+    struct shadow_name text;
+    (void)snprintf(text.s, sizeof text.s, "rebate %lld %u %.20s/%.20s/%.20s", (long long)v->day_us,
+                   (unsigned)v->key, shadow_name_of(v->customer).s, shadow_name_of(v->provider).s,
+                   shadow_name_of(v->model).s);
+    const bool too_much =
+        (v->cost > 0 && v->cost > a[CORE_USAGE] + a[CORE_WRITEOFF]) || v->fee > a[CORE_FEES];
+    shadow_code(r, v->key == 0 || v->key > o->keys || v->day_us > shadow_now(s) ? PROTO_NOT_FOUND
+                   : shadow_reference_used(s, org, proto_str_of(text.s)) ? PROTO_REFERENCE_USED
+                   : too_much                       ? PROTO_ADJUST_EXCEEDS_CHARGE
+                   : !can_grow(o, v->cost + v->fee) ? PROTO_AMOUNT_OVERFLOW
+                                                    : PROTO_OK);
+    if (r->code != PROTO_OK)
+        return;
+    shadow_reference_use(s, org, proto_str_of(text.s));
+    shadow_seen.rebate_repays_line += o->drawn > 0;
+    shadow_move(o, CORE_USAGE, CORE_PROMO, v->cost);
+    shadow_move(o, CORE_FEES, CORE_PROMO, v->fee);
+    shadow_move(o, CORE_PROMO, CORE_AVAILABLE, shadow_least(v->cost + v->fee, o->drawn));
+    shadow_balances(o, r);
+}
+
+void shadow_money(struct shadow *s, unsigned org, const struct proto_command *c,
+                  struct proto_result *r)
+{
+    if (c->head.kind == PROTO_CMD_adjust)
+        adjust(s, org, &c->body.adjust, r);
+    else if (c->head.kind == PROTO_CMD_rebate)
+        rebate(s, org, &c->body.rebate, r);
+    else
+        pay(s, org, c->head.kind, &c->body.deposit, r);
+}
