@@ -37,8 +37,13 @@ static char *from_windows_1252(const char *text, size_t n)
 
 char *admin_sheet_file(const char *path, char why[BASE_TYPED_WHY])
 {
+    return admin_sheet_text(path, ADMIN_SHEET_FILE_MAX, why);
+}
+
+char *admin_sheet_text(const char *path, size_t max, char why[BASE_TYPED_WHY])
+{
     size_t n;
-    char *text = base_typed_read_loose(path, ADMIN_SHEET_FILE_MAX, &n, why);
+    char *text = base_typed_read_loose(path, max, &n, why);
     if (!text || base_typed_utf8(text, n) == n)
         return text;
     char *converted = from_windows_1252(text, n);

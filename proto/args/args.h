@@ -25,6 +25,7 @@ enum {
     ARGS_WRONG = 2, /* exit status: the command line cannot be understood */
     ARGS_OPTIONS_MAX = 40,
     ARGS_REPEATED_MAX = 64, /* values of all options that may be given several times */
+    ARGS_OPERANDS_MAX = 1000,
     ARGS_EXPECTED_MAX = 160,
     ARGS_PATH_MAX = 64,
 };
@@ -84,7 +85,7 @@ struct args_command {
     const char *summary;                            /* one sentence */
     int (*run)(void *ctx, const struct args *args); /* the program's exit status; NULL: a group */
     const struct args_option *options;              /* NULL: none */
-    const char *operand; /* "FILE", or "[FILE]" where it may be left out; NULL: takes none */
+    const char *operand; /* "FILE"; "[FILE]": it may be left out; "FILE...": many; NULL: none */
     const struct args_command *const *commands; /* ended by NULL; NULL: none */
     const char *notes;                          /* more for the help; NULL: none */
     const char *example;                        /* a command line or more, one a line */
@@ -127,6 +128,8 @@ struct args {
         const char *text;
     } repeated[ARGS_REPEATED_MAX];
     unsigned n_repeated;
+    const char *operands[ARGS_OPERANDS_MAX]; /* `operand` is the first */
+    unsigned n_operands;
 };
 
 /* Returns ARGS_RUN: call args->command->run. Else it has printed help, version or an error, and the

@@ -219,6 +219,18 @@ static int unexpected(const struct args *a, const char *word)
     return args_refuse(a, "unexpected argument: %s", word);
 }
 
+static int keep_operand(struct args *a, const char *word)
+{
+    const char *name = a->command->operand;
+    if (!name || (a->operand && !strstr(name, "...")))
+        return unexpected(a, word);
+    if (a->n_operands == ARGS_OPERANDS_MAX)
+        return args_refuse(a, "%s: at most %d are allowed", name, ARGS_OPERANDS_MAX);
+    a->operands[a->n_operands++] = word;
+    a->operand = a->operands[0];
+    return ARGS_RUN;
+}
+
 static int read_words(struct args *a, char **argv, int at)
 {
     bool options = true;
@@ -227,10 +239,8 @@ static int read_words(struct args *a, char **argv, int at)
             options = false;
         else if (options && argv[at][0] == '-' && argv[at][1] != '\0')
             rv = read_option(a, argv, &at);
-        else if (a->operand || !a->command->operand)
-            rv = unexpected(a, argv[at]);
         else
-            a->operand = argv[at];
+            rv = keep_operand(a, argv[at]);
         if (rv != ARGS_RUN)
             return rv;
     }

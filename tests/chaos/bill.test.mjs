@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // The provider's own bill (F61): calls that end in every way, while processes, lines and clocks fail,
 // against an independent record of what the provider would charge for them. Each kind of fault comes at
-// least once. HOLDFAST_BILL_CALLS makes it long; HOLDFAST_CHAOS_SEED repeats an order of faults.
+// least once. Then `reconcile --apply` (F57) brings the charges close to that bill.
+// HOLDFAST_BILL_CALLS makes it long; HOLDFAST_CHAOS_SEED repeats an order of faults.
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { Cluster } from '../e2e/lib/cluster.mjs';
+import { DAY_MS, HOUR_MS, anthropicReports, openaiExports } from '../e2e/lib/exports.mjs';
 import { temporary } from '../e2e/lib/place.mjs';
 import { Tenant, dollars, importPrices, mockStats, nodesAgree, priced } from '../e2e/lib/tenant.mjs';
 import { until } from '../e2e/lib/wait.mjs';
-import { compare, readBill, readCalls, table } from './lib/bill.mjs';
+import { billLines, compare, costOf, readBill, readCalls, table } from './lib/bill.mjs';
 import { Callers, WHOLE } from './lib/callers.mjs';
 import { chance } from './lib/chance.mjs';
 import { Clocks, faultsOf } from './lib/faults.mjs';
@@ -27,7 +29,8 @@ const MODELS = [...Array(7).fill('m'), 'slow', 'output', 'output'];
 const REQUEST_MS = 30_000; // a call may take so long
 const UNCONFIRMED_MS = REQUEST_MS + 61_000; // then its hold is unconfirmed
 const BY_HAND = 20; // unconfirmed holds that are ended by the provider's invoice
-const DAY_MS = 86_400_000;
+const DAY = Math.ceil(Date.now() / DAY_MS) * DAY_MS; // all calls are on this one, far from midnight
+const CLOSE = 1.05; // charged / billed after the rebates
 const TELL_MS = 10_000;
 const say = (what) => console.error(`${Math.round(performance.now() / 1000)} s: ${what}`);
 const folder = temporary({ after });
@@ -52,6 +55,7 @@ provider = slow
 }
 const lines = await Lines.between(cluster, { edges: true });
 after(() => lines.close());
+clocks.jump(DAY + HOUR_MS - Date.now());
 await cluster.startAll();
 await importPrices(cluster, Object.fromEntries(Object.entries(PRICES).map(([model, [input, output]]) =>
     [model, priced({ input_cost_per_token: dollars(input), output_cost_per_token: dollars(output) })])));
@@ -176,6 +180,7 @@ test('F61_what_is_charged_is_never_below_the_bill', { timeout: CALLS * 100 + 240
     assert.ok(below.length <= allowed, `${below.length} of ${estimated} estimates are below the bill`);
     assert.equal(rows['billed without a hold'], undefined);
     checkLimits(t, payers, callers, calls, bill);
+    await reconcile(t, tenants, rows.all);
     for (const n of [1, 2, 3]) {
         const { status, json } = await cluster.replay(n);
         assert.deepEqual([status, json.drift_nanos], [0, 0]);
@@ -192,4 +197,42 @@ function checkLimits(t, payers, callers, calls, bill) {
             + `${payer.refused} calls refused`);
         assert.ok(payer.refused > 0 && charged <= payer.limit && billed <= payer.limit);
     }
+}
+
+/** The mock's bill as files: that of the provider "slow" as Anthropic exports it, the other as OpenAI does. */
+function writeExports() {
+    const all = billLines(billFile).map((line) => ({ ...line, time: DAY + HOUR_MS, cost: costOf(line, PRICES[line.model]) }));
+    const range = { since: DAY, until: DAY + DAY_MS, width: HOUR_MS };
+    const exported = {
+        openai: openaiExports(all.filter(({ model }) => model !== 'slow'), range),
+        slow: anthropicReports(all.filter(({ model }) => model === 'slow'), range),
+    };
+    return Object.entries(exported).map(([provider, { usage, cost }]) => ['--provider', provider, ...[...usage, ...cost].map((page, i) => {
+        const file = join(folder, `${provider}-${i}.json`);
+        writeFileSync(file, JSON.stringify(page));
+        return file;
+    })]);
+}
+
+async function reconcile(t, tenants, { billed, charged: before }) {
+    const charged = async () => (await Promise.all(tenants.map((tenant) => tenant.show()))).reduce((sum, org) => sum + org.usage_nanos, 0);
+    const apply = async (args) => {
+        const { json, stderr } = await cluster.tryCtl('reconcile', ...args, '--apply', '--timeout', '60');
+        assert.equal(json.error, undefined, stderr);
+        assert.ok(json.charged_nanos >= json.billed_nanos, JSON.stringify(json));
+        return json.rebates_sent;
+    };
+    say('the bill is reconciled');
+    assert.equal(await charged(), before);
+    clocks.jump(10 * DAY_MS);
+    let rebates = 0;
+    for (const args of writeExports()) {
+        rebates += await apply(args);
+        assert.equal(await apply(args), 0);
+    }
+    const now = await charged();
+    t.diagnostic(`billed $${dollars(billed)}; charged $${dollars(before)} (${(before / billed).toFixed(4)}), `
+        + `and after ${rebates} rebates $${dollars(now)} (${(now / billed).toFixed(6)})`);
+    assert.ok(now >= billed && now <= CLOSE * billed);
+    await nodesAgree(cluster, { deadlineMs: 60_000 });
 }

@@ -143,6 +143,8 @@ void out_receipt(struct ctl *c, const struct ctl_reply *r);
 /* ---- print.c ---- */
 /* Prints the object or the error. Returns the status to exit with. */
 int ctl_print(struct ctl *c, int status);
+/* For a command with several tables. rows: objects. columns: ended by NULL. */
+void ctl_print_table(yyjson_mut_val *rows, const char *const *columns);
 
 /* ---- cmd_token.c ---- */
 typedef void ctl_token_text(const uint8_t random_secret[32], char out[PROTO_OPERATOR_TEXT_LEN + 1]);
@@ -159,7 +161,7 @@ extern const struct args_command cmd_payment_start, cmd_payment_portal;
 /* ---- cmd_*.c: the commands ---- */
 extern const struct args_command cmd_init, cmd_certs, cmd_status, cmd_cluster, cmd_hold_release,
     cmd_price, cmd_token_rotate, cmd_uuid, cmd_service_make, cmd_web, cmd_outbox_resume,
-    cmd_member_import, cmd_setup, cmd_login, cmd_logout, cmd_account_password, cmd_vault, cmd_run,
+    cmd_member_import, cmd_setup, cmd_reconcile, cmd_login, cmd_logout, cmd_account_password, cmd_vault, cmd_run,
     cmd_heads, cmd_grow;
 
 /* ---- operations.c: the commands that proto/admin describes ---- */

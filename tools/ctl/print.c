@@ -74,7 +74,7 @@ static void head_of(const char *column, char cell[CELL_MAX])
     cell[n] = '\0';
 }
 
-static void print_table(yyjson_mut_val *rows, const char *const *columns)
+void ctl_print_table(yyjson_mut_val *rows, const char *const *columns)
 {
     int width[COLUMNS_MAX];
     unsigned n = 0;
@@ -153,7 +153,7 @@ static void print_people(const struct ctl *c)
     if (c->table) {
         if (width > 0)
             (void)putchar('\n');
-        print_table(yyjson_mut_obj_get(c->out, c->table), c->columns);
+        ctl_print_table(yyjson_mut_obj_get(c->out, c->table), c->columns);
     }
 }
 

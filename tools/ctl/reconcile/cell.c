@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/ctl/reconcile/cell.h"
+
+#include "proto/args/args.h"
+#include "proto/money.h"
+#include "tools/ctl/reconcile/bill.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define DIGITS "0123456789"
+
+/* ---- numbers ---- */
+
+static void cut_out(char *text, const char *part)
+{
+    char *at = strstr(text, part);
+    if (at)
+        memmove(at, at + strlen(part), strlen(at + strlen(part)) + 1);
+}
+
+/* In lower case, without the currency and without blanks at its ends. */
+static const char *bare(struct proto_str text, char out[PROTO_PLAIN_MAX])
+{
+    char plain[PROTO_PLAIN_MAX];
+    (void)proto_plain(text, plain);
+    cut_out(plain, "us$");
+    cut_out(plain, "usd");
+    cut_out(plain, "$");
+    return proto_plain(proto_str_of(plain), out);
+}
+
+static char other_mark(char mark)
+{
+    return mark == '.' ? ',' : '.';
+}
+
+char cell_mark(struct proto_str text, bool whole)
+{
+    char room[PROTO_PLAIN_MAX];
+    const char *s = bare(text, room), *first = strpbrk(s, ".,");
+    if (!first)
+        return 0;
+    const char *second = strpbrk(first + 1, ".,");
+    if (second)
+        return other_mark(*first);
+    s += strspn(s, "+-");
+    const bool may_group = first > s && first - s <= 3 && s[0] != '0' &&
+                           strspn(first + 1, DIGITS) == 3 && first[4] == '\0';
+    if (!may_group)
+        return *first;
+    return whole && strcmp(first + 1, "000") != 0 ? other_mark(*first) : 0;
+}
+
+/* A mark of thousands stands between a digit and three more. */
+static bool is_grouping(const char *number, const char *at)
+{
+    return at > number && strchr(DIGITS, at[-1]) && strspn(at + 1, DIGITS) == 3;
+}
+
+bool cell_number(struct proto_str text, char mark, char out[PROTO_PLAIN_MAX])
+{
+    char room[PROTO_PLAIN_MAX];
+    const char *s = bare(text, room);
+    bool fraction = false;
+    size_t n = 0;
+    for (const char *p = s; *p; p++) {
+        if (*p == mark && !fraction) {
+            out[n++] = '.';
+            fraction = true;
+        } else if (!strchr(".,' ", *p)) {
+            out[n++] = *p;
+        } else if (fraction || !is_grouping(s, p) || (mark == 0 && strchr(".,", *p))) {
+            return false;
+        }
+    }
+    out[n] = '\0';
+    return n > 0;
+}
+
+bool cell_count(struct proto_str text, int64_t *n)
+{
+    int64_t thousandths; /* both are rounded up, so they agree only for a whole number */
+    return proto_decimal_scale(text, 0, n) == 0 && *n <= BILL_TOKENS_MAX &&
+           proto_decimal_scale(text, 3, &thousandths) == 0 && thousandths == *n * 1000;
+}
+
+bool cell_money(struct proto_str text, bool cents, int64_t *nanos)
+{
+    const bool credit = text.n > 0 && text.p[0] == '-';
+    if (proto_decimal_scale((struct proto_str){text.p + credit, text.n - credit}, cents ? 7 : 9,
+                            nanos) != 0)
+        return false;
+    *nanos = credit ? -*nanos : *nanos;
+    return true;
+}
+
+/* ---- times ---- */
+
+/* Three numbers with the same sign between them. Returns what follows; NULL: it is no such text. */
+static const char *split_date(const char *s, long part[3], char *sign)
+{
+    *sign = s[strspn(s, DIGITS)];
+    for (unsigned i = 0; i < 3; i++) {
+        const size_t n = strspn(s, DIGITS);
+        if (n == 0 || n > 4 || (i < 2 && (s[n] != *sign || !strchr("-./", *sign) || !*sign)))
+            return NULL;
+        part[i] = strtol(s, NULL, 10);
+        s += n + (i < 2);
+    }
+    return s;
+}
+
+static bool read_date(const char *s, char first, int64_t *us)
+{
+    char sign, rfc3339[2 * PROTO_PLAIN_MAX];
+    long part[3];
+    const char *rest = split_date(s, part, &sign);
+    if (!rest || (*rest && *rest != 't' && *rest != ' '))
+        return false;
+    const bool iso = part[0] > 31;
+    if (!iso && first == 0 && sign != '.')
+        return false;
+    const unsigned year = iso ? 0 : 2, day = iso ? 2 : first == 'm', month = 3 - year - day;
+    const bool one_digit = *rest && strspn(rest + 1, DIGITS) == 1; /* of the hour */
+    (void)snprintf(rfc3339, sizeof rfc3339, "%04ld-%02ld-%02ld%s%s%s%s",
+                   part[year] + (part[year] < 100 ? 2000 : 0), part[month], part[day],
+                   *rest ? "t" : "", one_digit ? "0" : "", rest + (*rest != '\0'),
+                   *rest && !strpbrk(rest, "z+-") ? "z" : "");
+    cut_out(rfc3339, " utc");
+    return args_date_parse(rfc3339, us);
+}
+
+bool cell_time(struct proto_str text, char first, int64_t *us)
+{
+    char plain[PROTO_PLAIN_MAX];
+    int64_t seconds;
+    const char *s = proto_plain(text, plain);
+    if (strspn(s, DIGITS) == 10 && cell_count(proto_str_of(s), &seconds) &&
+        seconds < BILL_END_US / 1000000)
+        *us = seconds * 1000000;
+    else if (!read_date(s, first, us))
+        return false;
+    return *us >= BILL_DAY_US && *us < BILL_END_US;
+}

@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * holdfastctl reconcile: reads the files, runs the steps of books.h, and sends the rebates. Nothing
+ * is sent before all exports and all calls have been read and checked.
+ */
+#include "proto/admin/sheet.h"
+#include "proto/base/clock.h"
+#include "tools/ctl/price.h"
+#include "tools/ctl/reconcile/books.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { PROVIDERS_MAX = 8, MODELS_MAX = 24, MAPS_MAX = 8 }; /* times that an option is given */
+
+/* ---- the exports ---- */
+
+static int read_options(struct ctl *c, const struct args *a, struct bill *b)
+{
+    const char *text, *decimal = args_text(a, "decimal"), *dates = args_text(a, "dates");
+    *b = (struct bill){.since_us = args_number(a, "since"), .until_us = args_number(a, "until")};
+    if (decimal)
+        b->decimal = strcmp(decimal, "comma") == 0 ? ',' : '.';
+    if (dates)
+        b->first = dates[0];
+    if (b->since_us % BILL_DAY_US != 0 || b->until_us % BILL_DAY_US != 0)
+        return ctl_fail(c, CTL_USAGE, "usage", "--since and --until take dates, as 2027-01-31");
+    if (args_given(a, "csv") && c->json)
+        return ctl_fail(c, CTL_USAGE, "usage", "give only one of --csv and --json");
+    if (args_given(a, "id"))
+        return ctl_fail(c, CTL_USAGE, "usage", "--id is not needed: each rebate is done only once");
+    for (unsigned at = 0; (text = args_next(a, "model", &at)) != NULL;)
+        if (!strchr(text + 1, '=') || text[strlen(text) - 1] == '=')
+            return ctl_fail(c, CTL_USAGE, "usage", "--model: expected OURS=THEIRS, not '%s'", text);
+    for (unsigned at = 0; (text = args_next(a, "map", &at)) != NULL;)
+        if (!bill_map(b, text))
+            return ctl_fail(c, CTL_USAGE, "usage", "%s", b->why);
+    c->format = args_given(a, "csv") ? ADMIN_CSV : 0;
+    return CTL_OK;
+}
+
+static bool read_file(struct bill *b, const char *path)
+{
+    char why[BASE_TYPED_WHY];
+    char *text = admin_sheet_text(strcmp(path, "-") == 0 ? "/dev/stdin" : path, BILL_FILE_MAX, why);
+    const bool ok = text ? bill_read(b, path, text) : bill_fail(b, "%s: %s", path, why);
+    free(text);
+    return ok;
+}
+
+static int read_bill(struct ctl *c, const struct args *a, struct bill *b)
+{
+    bool ok = true;
+    for (unsigned i = 0; i < a->n_operands && ok; i++)
+        ok = read_file(b, a->operands[i]);
+    if (!ok || !bill_finish(b))
+        return ctl_fail(c, CTL_USAGE, "export", "%s", b->why);
+    if (args_given(a, "apply") && !(b->has_tokens && b->has_cost))
+        return ctl_fail(c, CTL_USAGE, "export", "--apply also needs the %s export",
+                        b->has_cost ? "usage" : "cost");
+    return CTL_OK;
+}
+
+/* ---- the rebates ---- */
+
+/* One org's refusal does not keep the others from their money. */
+static int send_rebate(struct books *k, struct books_share *s)
+{
+    struct ctl *c = k->c;
+    struct ctl_reply reply = {0};
+    struct proto_command command = {.head = {.kind = PROTO_CMD_rebate, .org = s->org},
+                                    .body.rebate = {.day_us = s->day->start_us,
+                                                    .key = s->key,
+                                                    .customer = proto_str_of(s->customer),
+                                                    .provider = proto_str_of(s->provider),
+                                                    .model = proto_str_of(s->model),
+                                                    .cost = s->due,
+                                                    .fee = s->due_fee,
+                                                    .reason = proto_str_of("reconcile")}};
+    yyjson_mut_val *out = c->out;
+    c->out = yyjson_mut_obj(c->doc); /* for the receipt of a refusal */
+    const int rv = ctl_command(c, &command, &reply);
+    c->out = out;
+    if (reply.result.code == PROTO_ADJUST_EXCEEDS_CHARGE) {
+        char org[PROTO_UUID_TEXT];
+        proto_uuid_print(&s->org, org);
+        price_warn(c, "organisation %s gets no rebate for key %u on %s: it has not paid that much",
+                   org, (unsigned)s->key, bill_date(s->day->start_us).text);
+    } else if (rv == CTL_OK || reply.result.code == PROTO_REFERENCE_USED) {
+        s->line->due -= s->due;
+        s->line->rebated += s->due;
+    } else {
+        return rv;
+    }
+    if (rv == CTL_OK) {
+        k->rebates++;
+        books_add(&k->given, s->due);
+        books_add(&k->given_fee, s->due_fee);
+    }
+    price_forgive(c);
+    return CTL_OK;
+}
+
+static int apply(struct books *k)
+{
+    size_t n;
+    struct books_share *shares = books_shares(k, &n);
+    int rv = ctl_check_level(k->c, &(struct proto_command){.head.kind = PROTO_CMD_rebate});
+    for (size_t i = 0; i < n && rv == CTL_OK; i++)
+        if (shares[i].due > 0 && books_ready(k, shares[i].day))
+            rv = send_rebate(k, &shares[i]);
+    if (rv != CTL_OK && k->rebates > 0)
+        price_warn(k->c, "only some rebates were sent: the same command sends the others");
+    for (const struct books_day *d = k->days; d < k->days + k->n_days && rv == CTL_OK; d++)
+        if (!books_ready(k, d))
+            price_notice(k->c, "%s gets no rebate before %s: its calls can still be corrected",
+                         bill_date(d->start_us).text, bill_date(d->ready_us).text);
+    return rv;
+}
+
+/* ---- the command ---- */
+
+static int compare(struct books *k)
+{
+    int rv = books_open(k);
+    rv = rv ? rv : ctl_open(k->c, true);
+    rv = rv ? rv : books_read(k);
+    rv = rv ? rv : books_check(k);
+    rv = rv ? rv : books_price(k);
+    if (rv == CTL_OK && args_given(k->a, "apply"))
+        rv = apply(k);
+    if (rv != CTL_OK)
+        return rv;
+    books_explain(k);
+    return books_report(k);
+}
+
+static int reconcile(void *ctx, const struct args *a)
+{
+    struct bill bill;
+    struct books books = {.c = ctx,
+                          .a = a,
+                          .bill = &bill,
+                          .now_us = base_wall_us(),
+                          .tolerance_ppm = args_number(a, "tolerance")};
+    int rv = read_options(ctx, a, &bill);
+    rv = rv ? rv : read_bill(ctx, a, &bill);
+    rv = rv ? rv : compare(&books);
+    books_close(&books);
+    bill_close(&bill);
+    return rv;
+}
+
+/* In millionths. Without its sign, "5" could be meant as dollars. */
+static bool percent_type(const struct args_option *o, const char *text, int64_t *ppm,
+                         char expected[ARGS_EXPECTED_MAX])
+{
+    struct proto_str number = proto_str_of(text);
+    const bool percent = number.n > 0 && text[number.n - 1] == '%';
+    (void)o;
+    number.n -= percent;
+    (void)snprintf(expected, ARGS_EXPECTED_MAX, "a percentage, as 1%% or 0.5%%");
+    return proto_decimal_scale(proto_plain_trim(number), 4, ppm) == 0 && (percent || *ppm == 0);
+}
+
+static const struct args_option options[] = {
+    {"provider", "NAME", .help = "the section of the edges whose calls this account has billed",
+     .required = true, .repeat = PROVIDERS_MAX, ARGS_TEXT(1, PROTO_NAME_MAX)},
+    {"apply", .help = "give back what estimated and assumed calls were overcharged"},
+    {"tolerance", "PERCENT", .help = "how much a day may differ from its bill",
+     .type = percent_type, .plain = true, .preset = "1%"},
+    {"since", "DATE", .help = "the first day (default: that of the exports)", ARGS_DATE},
+    {"until", "DATE", .help = "the day after the last", ARGS_DATE},
+    {"model", "OURS=THEIRS", .help = "what the exports call a model", .repeat = MODELS_MAX},
+    {"skip-model", "NAME", .help = "a model whose tokens no export has; its dollars still count",
+     .repeat = MODELS_MAX},
+    {"map", "FIELD=COLUMN,...", .help = "the columns of CSV files", .repeat = MAPS_MAX},
+    {"decimal", "point|comma", .help = "the decimal mark of CSV files, if they do not show it",
+     ARGS_WORD},
+    {"dates", "dmy|mdy", .help = "the order in dates of CSV files, as 01/02/2027", ARGS_WORD},
+    {"csv", .help = "print CSV"},
+    {0}};
+
+static const struct args_exit exits[] = {
+    {CTL_OK, "every day is within the tolerance"},
+    {CTL_REFUSED, "a day differs by more, or the ledger refused"},
+    {CTL_USAGE, "the command line is wrong, or an export is wrong or not whole"},
+    {CTL_UNAVAILABLE, "the ledger is not available; run the same command again"},
+    {0}};
+
+const struct args_command cmd_reconcile = {
+    .name = "reconcile",
+    .summary = "Compares the charges with a provider's usage and cost exports.",
+    .run = reconcile,
+    .options = options,
+    .operand = "FILE...",
+    .exits = exits,
+    .notes =
+        "A FILE has pages of OpenAI's or Anthropic's JSON, or CSV. The fields of --map are day, "
+        "model, service_tier, input_tokens, uncached_tokens, cached_tokens, "
+        "cache_write_tokens, cache_write_1h_tokens, output_tokens, cost and cents. Without "
+        "--apply nothing changes. See docs/reconcile.md.",
+    .example = "holdfastctl reconcile --provider openai usage.json costs.json --apply"};
