@@ -9,7 +9,8 @@ import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { Cluster } from '../e2e/lib/cluster.mjs';
 import { DAY_MS, HOUR_MS, anthropicReports, openaiExports } from '../e2e/lib/exports.mjs';
-import { temporary } from '../e2e/lib/place.mjs';
+import { program, temporary } from '../e2e/lib/place.mjs';
+import { run } from '../e2e/lib/process.mjs';
 import { Tenant, dollars, importPrices, mockStats, nodesAgree, priced } from '../e2e/lib/tenant.mjs';
 import { until } from '../e2e/lib/wait.mjs';
 import { billLines, compare, costOf, readBill, readCalls, table } from './lib/bill.mjs';
@@ -204,7 +205,7 @@ function writeExports() {
     const all = billLines(billFile).map((line) => ({ ...line, time: DAY + HOUR_MS, cost: costOf(line, PRICES[line.model]) }));
     const range = { since: DAY, until: DAY + DAY_MS, width: HOUR_MS };
     const exported = {
-        openai: openaiExports(all.filter(({ model }) => model !== 'slow'), range),
+        mock: openaiExports(all.filter(({ model }) => model !== 'slow'), range),
         slow: anthropicReports(all.filter(({ model }) => model === 'slow'), range),
     };
     return Object.entries(exported).map(([provider, { usage, cost }]) => ['--provider', provider, ...[...usage, ...cost].map((page, i) => {
@@ -217,7 +218,8 @@ function writeExports() {
 async function reconcile(t, tenants, { billed, charged: before }) {
     const charged = async () => (await Promise.all(tenants.map((tenant) => tenant.show()))).reduce((sum, org) => sum + org.usage_nanos, 0);
     const apply = async (args) => {
-        const { json, stderr } = await cluster.tryCtl('reconcile', ...args, '--apply', '--timeout', '60');
+        const { json, stderr } = await run(program('holdfastctl'), ['reconcile', ...args, '--apply', '--timeout', '60', '--json', '--config', cluster.dir],
+            { env: cluster.env, check: false, deadlineMs: 600_000 });
         assert.equal(json.error, undefined, stderr);
         assert.ok(json.charged_nanos >= json.billed_nanos, JSON.stringify(json));
         return json.rebates_sent;

@@ -152,7 +152,10 @@ test('F57_every_form_of_export_gives_the_same_answer', async () => {
         'the reports of Anthropic': filesOf(anthropicReports(bill, hourly)),
         'the analytics of Anthropic, twice': [1, 2].flatMap(() => filesOf(anthropicAnalytics(bill, RANGE))),
         'a German sheet': [file(`\ufeff${german}`), ...map],
-        'the same in UTF-16, twice': [utf16, utf16, ...map],
+        'dates with the month first': [file(`day,model,service_tier,input_tokens,cached_tokens,output_tokens,cents\n${bill.map((line) => [
+            new Date(line.time).toLocaleDateString('en-US', { timeZone: 'UTC' }), line.model, 'standard', line.input, line.cached, line.output,
+            dollars(line.cost * 100)]).join('\n')}`), '--dates', 'mdy'],
+        'the German sheet in UTF-16, twice': [utf16, utf16, ...map],
     };
     for (const [name, args] of Object.entries(forms)) {
         assert.deepEqual((await reconcile(...args)).json, expected, name);
@@ -189,6 +192,7 @@ test('F57_an_export_that_is_wrong_or_not_whole_gives_no_rebate', async () => {
         [[sheet(`${day(0)},m,1,1,1,23`)], 'line 2, has more cells than the head line'],
         [[sheet(`${day(0)},m,1.5,1,1`)], 'is no whole number of tokens'],
         [[sheet(`${day(0)},m,1,1,5 €`)], 'is no amount of US dollars'],
+        [[sheet(`${day(0)},m,1,1,`)], 'is empty, but the row has tokens'],
         [[sheet('01/02/2027,m,1,1,1')], 'give --dates dmy or mdy'],
     ];
     for (const [args, message] of cases) {

@@ -343,8 +343,13 @@ static bool read_row(struct sheet *s)
     for (unsigned f = BILL_FIELD_input; f < BILL_FIELDS; f++)
         if (!read_figure(s, f, &figure[f]))
             return false;
-    row.cost = figure[s->column[BILL_FIELD_cost] ? BILL_FIELD_cost : BILL_FIELD_cents];
-    return read_tokens(s, figure, &row) && bill_add(s->b, &s->b->rows, &row, sizeof row);
+    const enum bill_field cost = s->column[BILL_FIELD_cost] ? BILL_FIELD_cost : BILL_FIELD_cents;
+    row.cost = figure[cost];
+    if (!read_tokens(s, figure, &row))
+        return false;
+    if (row.has_tokens && row.has_cost && !cell_of(s, cost)[0])
+        return refuse(s, cost, "is empty, but the row has tokens");
+    return bill_add(s->b, &s->b->rows, &row, sizeof row);
 }
 
 bool bill_read_csv(struct bill *b, const char *file, const char *text)

@@ -91,10 +91,7 @@ static void add_rows(const struct books *k, yyjson_mut_val *days, yyjson_mut_val
 
 static int print_csv(const struct books *k)
 {
-#define COLUMN(text, is)                                                                           \
-    {                                                                                              \
-        .name = #text, .kind = ADMIN_##is                                                          \
-    }
+#define COLUMN(text, is) {.name = #text, .kind = ADMIN_##is}
     static const struct admin_field columns[] = {COLUMN(day, TEXT),
                                                  COLUMN(model, TEXT),
                                                  COLUMN(calls, NUMBER),
