@@ -85,15 +85,6 @@ bool bill_take_parts(struct bill_row *row)
     return n[PROTO_UNIT_input] >= 0 && n[PROTO_UNIT_output] >= 0;
 }
 
-bool bill_read(struct bill *b, const char *file, const char *text)
-{
-    const char first = text[strspn(text, " \t\n")];
-    if (first == '\0')
-        return bill_fail(b, "%s is empty", file);
-    return first == '{' || first == '[' ? bill_read_json(b, file, text)
-                                        : bill_read_csv(b, file, text);
-}
-
 void bill_close(struct bill *b)
 {
     base_buf_close(&b->rows);
@@ -247,6 +238,15 @@ static bool choose_days(struct bill *b, struct spans all)
     return true;
 }
 
+static bool check_map(struct bill *b)
+{
+    for (const struct bill_column *c = b->map; c < b->map + b->mapped; c++)
+        if (!c->found)
+            return bill_fail(b, "--map: no CSV file has a column '%.*s'", (int)c->name.n,
+                             c->name.p);
+    return true;
+}
+
 static void keep_rows(struct bill *b, const bool *twice)
 {
     size_t n, kept = 0;
@@ -265,8 +265,8 @@ bool bill_finish(struct bill *b)
         return bill_fail(b, "no memory");
     if (all.n > 0)
         qsort(all.e, all.n, sizeof *all.e, span_order);
-    const bool whole = bill_map_found(b) && find_repeated(b, all, twice) &&
-                       check_announced(b, all) && choose_days(b, all) && check_gaps(b, all);
+    const bool whole = check_map(b) && find_repeated(b, all, twice) && check_announced(b, all) &&
+                       choose_days(b, all) && check_gaps(b, all);
     if (whole)
         keep_rows(b, twice);
     free(twice);

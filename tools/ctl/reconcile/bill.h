@@ -98,9 +98,11 @@ struct bill {
     char why[BILL_WHY_MAX];
 };
 
-/* ---- bill.c ---- */
+/* ---- bill_read.c ---- */
 /* text: JSON or CSV, as UTF-8. file: its name, which must live as long as the bill. */
 bool bill_read(struct bill *b, const char *file, const char *text);
+
+/* ---- bill.c ---- */
 /* Drops what was given twice. False: a page is missing, or exports contradict each other. */
 bool bill_finish(struct bill *b);
 void bill_close(struct bill *b);
@@ -136,7 +138,5 @@ bool bill_read_json(struct bill *b, const char *file, const char *text);
 /* Names columns: "day=Date,cost=Amount (USD)". The text must live as long as the bill. */
 bool bill_map(struct bill *b, const char *text);
 bool bill_read_csv(struct bill *b, const char *file, const char *text);
-/* False: no file had a column that bill_map has named. */
-bool bill_map_found(struct bill *b);
 
 #endif

@@ -98,15 +98,6 @@ bool bill_map(struct bill *b, const char *text)
     return true;
 }
 
-bool bill_map_found(struct bill *b)
-{
-    for (const struct bill_column *c = b->map; c < b->map + b->mapped; c++)
-        if (!c->found)
-            return bill_fail(b, "--map: no CSV file has a column '%.*s'", (int)c->name.n,
-                             c->name.p);
-    return true;
-}
-
 /* ---- rows of cells ---- */
 
 static void on_cell(void *bytes, size_t n, void *arg)

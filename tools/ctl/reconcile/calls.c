@@ -14,7 +14,7 @@
 
 #define SECOND_US INT64_C(1000000)
 #define SKEW_US (2 * SECOND_US)         /* between our clocks and the provider's */
-#define UNSEEN_US (15 * 60 * SECOND_US) /* how long a call may have run whose end nobody saw */
+#define UNSEEN_US (SECOND_US * 15 * 60) /* how long a call may have run whose end nobody saw */
 
 enum { PROVIDERS_SHOWN = 8 };
 
@@ -60,8 +60,11 @@ static struct served *served_of(struct reading *r, const char *model)
     struct served *s = r->served;
     while (s && strcmp(s->model, model) != 0)
         s = s->next;
-    if (s || (s = calloc(1, sizeof *s)) == NULL)
+    if (s)
         return s;
+    s = calloc(1, sizeof *s);
+    if (!s)
+        return NULL;
     (void)snprintf(s->model, sizeof s->model, "%s", model);
     s->next = r->served;
     r->served = s;
@@ -162,7 +165,8 @@ static bool count(struct books *k, struct call *call, const char *model)
         return false;
     if (!s->day)
         return true;
-    if ((s->line = books_line(k, s->day, model)) == NULL)
+    s->line = books_line(k, s->day, model);
+    if (!s->line)
         return false;
     if (s->rebated) {
         books_add(&s->line->rebated, -s->charged);

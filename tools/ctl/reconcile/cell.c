@@ -49,7 +49,9 @@ char cell_mark(struct proto_str text, bool whole)
                            strspn(first + 1, DIGITS) == 3 && first[4] == '\0';
     if (!may_group)
         return *first;
-    return whole && strcmp(first + 1, "000") != 0 ? other_mark(*first) : 0;
+    if (!whole || strcmp(first + 1, "000") == 0)
+        return 0;
+    return other_mark(*first);
 }
 
 /* A mark of thousands stands between a digit and three more. */

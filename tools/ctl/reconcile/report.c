@@ -89,29 +89,30 @@ static void add_rows(const struct books *k, yyjson_mut_val *days, yyjson_mut_val
 
 /* ---- formats ---- */
 
+static const struct admin_field csv_columns[] = {
+    {"day", .kind = ADMIN_TEXT},
+    {"model", .kind = ADMIN_TEXT},
+    {"calls", .kind = ADMIN_NUMBER},
+    {"uncertain", .kind = ADMIN_NUMBER},
+    {"input", .kind = ADMIN_NUMBER},
+    {"billed_input", .kind = ADMIN_NUMBER},
+    {"output", .kind = ADMIN_NUMBER},
+    {"billed_output", .kind = ADMIN_NUMBER},
+    {"charged", .kind = ADMIN_MONEY},
+    {"billed", .kind = ADMIN_MONEY},
+    {"difference", .kind = ADMIN_MONEY},
+    {"rebated", .kind = ADMIN_MONEY},
+    {"due", .kind = ADMIN_MONEY},
+    {"within", .kind = ADMIN_SWITCH},
+    {"ready_on", .kind = ADMIN_TEXT},
+    {"causes", .kind = ADMIN_TEXT},
+    {0},
+};
+
 static int print_csv(const struct books *k)
 {
-#define COLUMN(text, is) {.name = #text, .kind = ADMIN_##is}
-    static const struct admin_field columns[] = {COLUMN(day, TEXT),
-                                                 COLUMN(model, TEXT),
-                                                 COLUMN(calls, NUMBER),
-                                                 COLUMN(uncertain, NUMBER),
-                                                 COLUMN(input, NUMBER),
-                                                 COLUMN(billed_input, NUMBER),
-                                                 COLUMN(output, NUMBER),
-                                                 COLUMN(billed_output, NUMBER),
-                                                 COLUMN(charged, MONEY),
-                                                 COLUMN(billed, MONEY),
-                                                 COLUMN(difference, MONEY),
-                                                 COLUMN(rebated, MONEY),
-                                                 COLUMN(due, MONEY),
-                                                 COLUMN(within, SWITCH),
-                                                 COLUMN(ready_on, TEXT),
-                                                 COLUMN(causes, TEXT),
-                                                 {0}};
-#undef COLUMN
     const struct admin_export e = {.format = ADMIN_CSV,
-                                   .op = &(const struct admin_operation){.row = columns},
+                                   .op = &(const struct admin_operation){.row = csv_columns},
                                    .query = &(const struct proto_query){.head.kind = 0}};
     struct base_buf text = {0};
     yyjson_mut_val *rows = yyjson_mut_arr(k->c->doc), *row;
