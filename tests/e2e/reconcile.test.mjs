@@ -160,9 +160,16 @@ test('F57_every_form_of_export_gives_the_same_answer', async () => {
     for (const [name, args] of Object.entries(forms)) {
         assert.deepEqual((await reconcile(...args)).json, expected, name);
     }
-    // Without tiers, the billed tokens count at the highest price.
-    const { json } = await reconcile(...filesOf(openaiExports(bill.map((line) => ({ ...line, tier: '' })), RANGE)));
-    assert.equal(json.days[4].due_nanos, CUSTOMERS * 1_400_000);
+});
+
+test('F57_a_doubt_makes_the_rebate_smaller', async () => {
+    const dueOf = async (...args) => column((await reconcile(...args)).json.days, 'due_nanos');
+    const lines = (change) => filesOf(openaiExports(bill.map((line, i) => ({ ...line, ...change(i) })), RANGE));
+    assert.equal((await dueOf(...lines(() => ({ tier: '' }))))[4], CUSTOMERS * 1_400_000, 'no tier: the highest price');
+    // Only the exact call of day 0 had priority, but the export cannot show that.
+    const [first] = await dueOf(...lines((i) => (i === 0 ? { tier: 'priority' } : {})));
+    assert.ok(Math.abs(first - (13_200_000 - 800 * 1000 - 100 * 4000)) < 3, `${first}`);
+    assert.deepEqual(await dueOf(...filesOf(openai), '--skip-model', 'gpt-x'), [0, 0, 0, 0, 0]);
 });
 
 test('F57_an_export_that_is_wrong_or_not_whole_gives_no_rebate', async () => {
@@ -235,6 +242,8 @@ test('F57_a_rebate_is_given_once_and_keeps_the_charges_above_the_bill', async (t
     const [{ spent_nanos: spent }] = (await acme.ctl('usage', '--since', day(0))).usage;
     const { usage_nanos: usage, fees_nanos: fees, available_nanos: available } = await acme.show();
     assert.deepEqual([spent, available], [usage + fees, before.acme.available_nanos]);
+    const { lines } = await acme.ctl('statement', '--month', day(14).slice(0, 7));
+    assert.ok(lines.length > 0, 'a statement is refused unless its lines add up');
     const replay = await cluster.replay(1);
     assert.deepEqual([replay.status, replay.json.drift_nanos], [0, 0]);
 });

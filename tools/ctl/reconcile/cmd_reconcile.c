@@ -34,7 +34,8 @@ static int read_options(struct ctl *c, const struct args *a, struct bill *b)
     for (unsigned at = 0; (text = args_next(a, "map", &at)) != NULL;)
         if (!bill_map(b, text))
             return ctl_fail(c, CTL_USAGE, "usage", "%s", b->why);
-    c->format = args_given(a, "csv") ? ADMIN_CSV : 0;
+    if (args_given(a, "csv"))
+        c->format = ADMIN_CSV;
     return CTL_OK;
 }
 
