@@ -45,6 +45,8 @@ export class Account {
     #numbers = new Map();
     /** Each Checkout Session's payment_intent_data. */
     #intentData = new Map();
+    /** The ids of deleted customers. */
+    #deleted = new Set();
     #aheadSeconds = 0;
     /** Where the hosted pages are. */
     origin = '';
@@ -138,6 +140,18 @@ export class Account {
         Object.assign(customer.invoice_settings, invoice_settings);
         Object.assign(customer.metadata, metadata);
         return Object.assign(customer, params);
+    }
+
+    /** What an operator does in Stripe's dashboard. */
+    deleteCustomer(id) {
+        this.changeCard(id, null);
+        this.objects.delete(id);
+        this.#deleted.add(id);
+    }
+
+    /** @returns {Stripe.Customer | Stripe.DeletedCustomer} */
+    retrieveCustomer(id) {
+        return this.#deleted.has(id) ? { id, object: 'customer', deleted: true } : this.get('customer', id);
     }
 
     #savedCard(customer, id, param) {
