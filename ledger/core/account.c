@@ -107,11 +107,8 @@ void core_transfer(struct core_machine *m, const struct proto_uuid *org_id, stru
         return;
     core_month_enter(m, org_id, org);
     move(m, org_id, org, from, to, amount, kind, ref);
-    if (core_month_counts(from, to) && m->failed == 0)
-        core_month_count(
-            m, org,
-            &(struct core_transfer){
-                .org = *org_id, .from = from, .to = to, .kind = kind, .amount = amount});
+    if (core_month_counts(from, to))
+        core_month_count(m, org_id, org, from, to, amount, kind);
     if (to != CORE_AVAILABLE || org->drawn == 0)
         return;
     const int64_t repaid = amount < org->drawn ? amount : org->drawn;

@@ -60,7 +60,7 @@ static void set_bounds(struct core_machine *m, struct core_org *org, struct core
 
 void core_month_open(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org)
 {
-    if (core_machine_level(m) < PROTO_LEVEL_BILLING)
+    if (m->group.level < PROTO_LEVEL_BILLING)
         return;
     struct proto_span bounds = core_org_window_now(m, org, PROTO_WINDOW_monthly);
     const int64_t ended_us = org->month_start_us + org->month_length_us;
@@ -79,27 +79,29 @@ static void add(int64_t *sum, int64_t amount)
     *sum = core_add_capped(*sum, amount);
 }
 
-static int64_t *sum_for(struct core_month *month, const struct core_transfer *t)
+static int64_t *sum_for(struct core_month *month, enum core_account from, enum core_account to,
+                        enum core_transfer_kind kind)
 {
-    if (t->to == CORE_FUNDING)
-        return t->kind == CORE_TRANSFER_REFUND ? &month->refunds : &month->chargebacks;
-    if (t->from == CORE_FUNDING && t->to == CORE_PROMO)
+    if (to == CORE_FUNDING)
+        return kind == CORE_TRANSFER_REFUND ? &month->refunds : &month->chargebacks;
+    if (from == CORE_FUNDING && to == CORE_PROMO)
         return &month->grants;
-    if (t->from == CORE_FUNDING)
-        return t->to == CORE_WRITEOFF || t->kind == CORE_TRANSFER_CHARGEBACK ? &month->reversed
-                                                                             : &month->payments;
-    if (t->from == CORE_WRITEOFF)
+    if (from == CORE_FUNDING)
+        return to == CORE_WRITEOFF || kind == CORE_TRANSFER_CHARGEBACK ? &month->reversed
+                                                                       : &month->payments;
+    if (from == CORE_WRITEOFF)
         return &month->unpaid_usage;
-    return t->from == CORE_FEES ? &month->fees_back : &month->usage_back;
+    return from == CORE_FEES ? &month->fees_back : &month->usage_back;
 }
 
-void core_month_count(struct core_machine *m, const struct core_org *org,
-                      const struct core_transfer *t)
+void core_month_count(struct core_machine *m, const struct proto_uuid *org_id,
+                      const struct core_org *org, enum core_account from, enum core_account to,
+                      int64_t amount, enum core_transfer_kind kind)
 {
-    struct core_month *month = org->months > 0 ? core_month_get(m, &t->org, org->months) : NULL;
+    struct core_month *month = org->months > 0 ? core_month_get(m, org_id, org->months) : NULL;
     if (!month)
         return;
-    add(sum_for(month, t), t->amount);
+    add(sum_for(month, from, to, kind), amount);
     core_touch(m, month);
 }
 

@@ -50,8 +50,9 @@ static inline bool core_month_counts(enum core_account from, enum core_account t
     return from > CORE_HELD || to == CORE_FUNDING;
 }
 /* Not for draws and repayments. */
-void core_month_count(struct core_machine *m, const struct core_org *org,
-                      const struct core_transfer *t);
+void core_month_count(struct core_machine *m, const struct proto_uuid *org_id,
+                      const struct core_org *org, enum core_account from, enum core_account to,
+                      int64_t amount, enum core_transfer_kind kind);
 
 /* Around a change of the org's settings. */
 void core_month_before_calendar(struct core_machine *m, const struct proto_uuid *org_id,

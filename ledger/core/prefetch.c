@@ -91,6 +91,7 @@ static void fetch_org(struct core_machine *m, struct plan *p)
         return;
     core_fetch_lines((const uint8_t *)p->org.r + VALUE_BYTES, ORG_BYTES);
     __builtin_prefetch((const uint8_t *)(p->org.r + 1) + offsetof(struct core_org, drawn), 1);
+    __builtin_prefetch((const uint8_t *)(p->org.r + 1) + offsetof(struct core_org, topup_payment));
 }
 
 static void want_key(struct core_machine *m, struct plan *p, uint32_t number)
