@@ -25,8 +25,8 @@ static struct proto_str text(const char *kind, unsigned a, unsigned b)
 static int64_t any_amount(const struct draw *x)
 {
     static const int64_t odd[] = {5 * DOLLAR - PROTO_CENT, 5 * DOLLAR + PROTO_CENT / 10,
-                                  PROTO_PAYMENT_MAX, PROTO_PAYMENT_MAX + PROTO_CENT};
-    return rare(x, 40) ? odd[below(x, 4)] : 5 * DOLLAR * (1 + below(x, 5));
+                                  PROTO_PAYMENT_MAX + PROTO_CENT, PROTO_PAYMENT_MAX};
+    return rare(x, 40) ? odd[rare(x, 20) ? 3 : below(x, 3)] : 5 * DOLLAR * (1 + below(x, 5));
 }
 
 static struct proto_uuid any_cluster(const struct draw *x)
@@ -45,7 +45,16 @@ static int64_t balance(const struct draw *x)
     return a[CORE_AVAILABLE] + a[CORE_PROMO] + a[CORE_HELD];
 }
 
-enum which { TRYING, DUE, KNOWN };
+enum which { TRYING, DUE, KNOWN, DECLINED };
+
+static bool is_like(const struct draw *x, const struct shadow_payment *p, enum which which)
+{
+    if (which == TRYING)
+        return p->trying;
+    if (which == DUE)
+        return p->due_us && p->due_us <= x->s->clock_us;
+    return (p->session.s[0] || p->intent.s[0]) && (which == KNOWN || p->rest_us > x->s->clock_us);
+}
 
 /* One of the latest payments that is like that, of any org; NULL: there is none. */
 static const struct shadow_payment *any_payment(const struct draw *x, enum which which)
@@ -53,9 +62,7 @@ static const struct shadow_payment *any_payment(const struct draw *x, enum which
     const struct shadow_payment *found = NULL;
     for (unsigned i = x->s->till.payments; i-- > 0;) {
         const struct shadow_payment *p = &x->s->till.payment[i];
-        if (which == TRYING ? !p->trying
-            : which == DUE  ? !p->due_us || p->due_us > x->s->clock_us
-                            : !p->session.s[0] && !p->intent.s[0])
+        if (!is_like(x, p, which))
             continue;
         found = p;
         if (rare(x, which == KNOWN && p->state != PROTO_PAYMENT_open ? 5 : 2))
@@ -69,6 +76,8 @@ static const struct shadow_payment *about(const struct draw *x, enum which which
 {
     static const struct shadow_payment none = {.number = 9999};
     const struct shadow_payment *p = any_payment(x, rare(x, 12) ? KNOWN : which);
+    const struct shadow_payment *declined = any_payment(x, DECLINED); /* few get four declines */
+    p = declined && is_like(x, declined, which) && !rare(x, 4) ? declined : p;
     p = p && !rare(x, 60) ? p : &none;
     x->c->head.org = shadow_org_id(p->org);
     return p;
@@ -120,7 +129,7 @@ static uint8_t any_finding(const struct draw *x, const struct shadow_payment *p)
         return PROTO_FOUND_noted;
     if (p->given_up)
         return rare(x, 3) ? PROTO_FOUND_paid : PROTO_FOUND_cancelled;
-    if (p->automatic && (p->declines ? !rare(x, 8) : rare(x, 4)))
+    if (p->automatic && (p->declines ? !rare(x, 8) : rare(x, 3)))
         return rare(x, 12) ? PROTO_FOUND_rejected : PROTO_FOUND_declined;
     return rare(x, 6) ? PROTO_FOUND_waiting : PROTO_FOUND_paid;
 }
@@ -142,7 +151,10 @@ static void add_paid(const struct draw *x, const struct shadow_payment *p,
     v->currency = proto_str_of(rare(x, 60) ? "eur" : "usd");
     v->card_saved = !rare(x, 4);
     v->receipt_url = rare(x, 2) ? text("receipt", p->number, p->turn) : proto_str_of("");
-    if (p->state == PROTO_PAYMENT_paid || rare(x, 20))
+    v->taken_back = p->taken_back;
+    if (rare(x, p->state != PROTO_PAYMENT_paid                      ? 30
+                : x->s->org[p->org].billing.topup == PROTO_TOPUP_on ? 8
+                                                                    : 1))
         v->taken_back = totals[below(x, rare(x, 4) ? 7 : 5)];
 }
 
@@ -158,7 +170,7 @@ static void payment_report(const struct draw *x)
     v->session = p->automatic || rare(x, 3) ? proto_str_of("") : any_id(x, "cs", p);
     v->intent =
         rare(x, v->found == PROTO_FOUND_paid ? 60 : 4) ? proto_str_of("") : any_id(x, "pi", p);
-    v->charge = rare(x, 10) ? proto_str_of("") : text("ch", p->number, p->declines + !rare(x, 6));
+    v->charge = rare(x, 10) ? proto_str_of("") : text("ch", p->number, p->declines + !rare(x, 4));
     v->note = rare(x, 4) ? proto_str_of("") : text("note", p->number, p->turn);
     if (v->found == PROTO_FOUND_paid)
         add_paid(x, p, v);
@@ -198,9 +210,8 @@ static void rebate(const struct draw *x)
     v->key = below(x, x->o->keys < 3 ? x->o->keys + 2 : 4);
     v->model = proto_str_of(rare(x, 4) ? "model-a" : "");
     v->customer = proto_str_of(rare(x, 4) ? "model-a" : "");
-    v->cost = rare(x, 20) ? INT64_MAX
-              : paid > 0  ? (paid - 1) / part + 1 + rare(x, 10) * (paid < INT64_MAX)
-                          : 0;
+    v->cost = paid > 0 ? shadow_capped((__int128)paid / part + rare(x, 8)) : 0;
+    v->cost = rare(x, 20) ? INT64_MAX : v->cost;
     v->fee = rare(x, 3) ? 0 : a[CORE_FEES] / part - rare(x, 20);
 }
 
@@ -225,13 +236,18 @@ static void org_set(const struct draw *x)
 {
     struct proto_org_set *v = &x->c->body.org_set;
     v->fee_ppm = below(x, 5) * 10000;
-    v->credit_line = x->o->credit_line ? 0 : DOLLAR * below(x, 100);
-    v->given = rare(x, x->o->credit_line ? 2 : 6)
-                   ? 1u << offsetof(struct proto_org_set_nth, credit_line)
-                   : 1u << offsetof(struct proto_org_set_nth, fee_ppm);
+    v->credit_line = rare(x, x->org == 1 ? 8 : 2) ? 0 : DOLLAR * below(x, 100);
+    v->given = rare(x, 4) ? 1u << offsetof(struct proto_org_set_nth, credit_line)
+                          : 1u << offsetof(struct proto_org_set_nth, fee_ppm);
 }
 
-/* Who has signed up can then do so again. */
+/* ---- signing up, deleting the org, and signing up again ---- */
+static void org_found(const struct draw *x)
+{
+    draw_org_found(x);
+    x->c->body.org_found.most_a_day = 5;
+}
+
 static void org_delete(const struct draw *x)
 {
     x->c->body.org_delete.name = proto_str_of(x->o->people.signed_up ? x->o->name.s : "other");
@@ -283,7 +299,8 @@ static void service_make(const struct draw *x)
 {
     x->c->head.org = (struct proto_uuid){{0}};
     x->c->body.service_make.name = proto_str_of("edge");
-    x->c->body.service_make.rights = PROTO_SERVICE_BILLING | below(x, 4);
+    x->c->body.service_make.rights =
+        PROTO_SERVICE_BILLING | (rare(x, 4) ? 0 : PROTO_SERVICE_PEOPLE);
     x->c->body.service_make.secret = secret_of(draw_new_number(x));
 }
 
@@ -293,11 +310,11 @@ static const struct {
     unsigned kind, weight;
     void (*make)(const struct draw *x);
 } makers[] = {
-    X(payment_start, 12), X(payment_try, 4), X(payment_report, 4), X(payment_wake, 24),
-    X(deposit, 2),        X(refund, 4),      X(rebate, 5),         X(topup_set, 10),
-    X(topup_off, 2),      X(org_set, 12),    X(org_delete, 1),     X(plan_put, 4),
-    X(plan_retire, 2),    X(plan_assign, 2), X(plan_cancel, 2),    X(head_close, 1),
-    X(service_make, 0),
+    X(payment_start, 12), X(payment_try, 4),  X(payment_report, 4), X(payment_wake, 24),
+    X(deposit, 2),        X(refund, 6),       X(rebate, 5),         X(topup_set, 3),
+    X(topup_off, 1),      X(org_set, 12),     X(org_found, 1),      X(org_delete, 1),
+    X(plan_put, 4),       X(plan_retire, 2),  X(plan_assign, 2),    X(plan_cancel, 2),
+    X(head_close, 1),     X(service_make, 0),
 };
 #undef X
 
@@ -311,6 +328,14 @@ static unsigned urgent_kind(const struct draw *x)
         return PROTO_CMD_plan_put;
     if (x->s->till.payments + 300 > SHADOW_PAYMENTS)
         return PROTO_CMD_topup_off;
+    if (x->o->people.signed_up && !x->o->deleted && x->s->till.crediteds == 1 && rare(x, 10))
+        return PROTO_CMD_org_delete;
+    if (x->o->billing.card && x->o->billing.topup != PROTO_TOPUP_on && x->org != 1 && rare(x, 15))
+        return PROTO_CMD_topup_set;
+    if (x->org == 1 && !x->o->credit_line && rare(x, 10)) /* this one prefers a credit line */
+        return x->o->billing.topup ? PROTO_CMD_topup_off : PROTO_CMD_org_set;
+    if (rare(x, 8) && any_payment(x, DECLINED))
+        return PROTO_CMD_payment_wake;
     if (rare(x, 3) && any_payment(x, TRYING))
         return PROTO_CMD_payment_report;
     return rare(x, 3) && any_payment(x, DUE) ? PROTO_CMD_payment_try : 0;

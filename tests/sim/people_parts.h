@@ -40,6 +40,7 @@ void draw_repeat(const struct draw *x, uint64_t one_in, unsigned times);
 /* One of these kinds of logins sends it. NULL: there is none, and the operator sends it. */
 const struct shadow_login *draw_send_by(const struct draw *x, unsigned kinds);
 void draw_send_by_admin(const struct draw *x);
+void draw_org_found(const struct draw *x);
 
 /* ---- people_draw_keys.c ---- */
 void draw_new_key(const struct draw *x, struct proto_str *public, struct proto_hash *secret);

@@ -91,6 +91,7 @@ uint32_t shadow_org_add(struct shadow *s, unsigned org)
     for (unsigned i = 0; i < SHADOW_ORGS; i++)
         orgs += s->org[i].there;
     o->number = orgs;
+    o->made_at_level = shadow_level(s);
     o->created_us = shadow_now(s);
     shadow_plan_end(s, org);
     return orgs;
@@ -241,6 +242,8 @@ static void feature_level(struct shadow *s, uint32_t level, struct proto_result 
         shadow_code(r, PROTO_VERSION_CONFLICT);
         return;
     }
+    if (level >= 6 && s->level < 6)
+        s->level_6_us = shadow_now(s);
     s->level = level;
     shadow_created(r, level);
 }

@@ -220,7 +220,7 @@ struct shadow_zone {
 struct shadow_org {
     bool there, paused, operator_paused, allow_unpriced, deleted;
     struct shadow_name name;
-    uint32_t number;
+    uint32_t number, made_at_level;
     int64_t created_us;
     struct shadow_people people;
     struct shadow_billing billing;
@@ -322,6 +322,7 @@ struct shadow {
         struct shadow_name text;
     } reference[SHADOW_REFERENCES];
     unsigned references;
+    int64_t level_6_us; /* when it came into force */
     struct shadow_till till;
     struct shadow_heads heads;
 };

@@ -164,8 +164,11 @@ static void add_topup(struct shadow *s, unsigned org, struct proto_billing_row *
                : p->declines && !p->given_up ? PROTO_TOPUP_retrying
                                              : PROTO_TOPUP_pending;
     v->retry_us = p->trying ? shadow_now(s) : due_time(s, p);
-    if (v->topup == PROTO_TOPUP_retrying)
-        v->note = proto_str_of(p->note.s);
+    if (v->topup != PROTO_TOPUP_retrying)
+        return;
+    v->note = proto_str_of(p->note.s);
+    if (p->rest_us > s->clock_us)
+        v->retry_us = p->rest_us - s->behind_us;
 }
 
 static bool same_billing(struct shadow *s, struct core_machine *m, unsigned org)
@@ -200,6 +203,24 @@ static bool same_billing(struct shadow *s, struct core_machine *m, unsigned org)
         return false;
     a = ask(s, m, PROTO_QUERY_topup, org, 0);
     return topup_row_is(&a, &(struct proto_topup_row){v.topup, v.retry_us});
+}
+
+/* books.c checks the figures. Here only the bounds, while the org has had only one calendar. */
+static bool same_month(const struct shadow *s, struct core_machine *m, unsigned org)
+{
+    struct proto_answer a = ask(s, m, PROTO_QUERY_month, org, 0);
+    struct proto_month_row v;
+    struct proto_str row = {"", 0};
+    int64_t start_us, end_us;
+    shadow_window(&s->org[org], PROTO_WINDOW_monthly, shadow_now(s), &start_us, &end_us);
+    const bool there = a.n == 1 && proto_answer_row(&a, &row);
+    struct proto_reader r = proto_reader_over(row.p, row.n);
+    if (!there || !proto_month_row_get(&r, &v))
+        return false;
+    if (s->org[org].kept[PROTO_WINDOW_monthly].until_us)
+        return v.since_us <= shadow_now(s) && shadow_now(s) < v.until_us;
+    return v.since_us == start_us && v.until_us == end_us &&
+           v.booked == (s->org[org].made_at_level >= 6 || s->level_6_us <= start_us);
 }
 
 /* org SHADOW_ORGS: all plans. */
@@ -244,6 +265,8 @@ const char *shadow_billing_differs(struct shadow *s, struct core_machine *m)
         struct shadow_billing *b = &s->org[org].billing;
         if (s->org[org].there && (b->unchecked || all) && !same_billing(s, m, org))
             return why;
+        if (s->org[org].there && all && !same_month(s, m, org))
+            return "the present month has other bounds than the shadow's, or is not booked like it";
         b->unchecked = false;
     }
     const unsigned org = (unsigned)(s->index / 32 % (SHADOW_ORGS + 1));
