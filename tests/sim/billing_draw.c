@@ -220,8 +220,8 @@ static void topup_set(const struct draw *x)
 {
     struct proto_topup_set *v = &x->c->body.topup_set;
     send_by_owner(x);
-    v->threshold =
-        shadow_capped((__int128)balance(x) + DOLLAR * below(x, rare(x, 2) ? 20 : 200) - 2 * DOLLAR);
+    const int64_t above = DOLLAR * below(x, rare(x, 2) ? 20 : 200) - 2 * DOLLAR;
+    v->threshold = shadow_capped((__int128)balance(x) + above);
     v->amount = any_amount(x);
     v->cap = x->o->billing.topped_up * rare(x, 2) + v->amount * (1 + below(x, 3)) - rare(x, 10);
 }

@@ -168,9 +168,11 @@ const char *books_wrong(void)
 #define FIGURES(X)                                                                                 \
     X(opening)                                                                                     \
     X(payments)                                                                                    \
-    X(grants) X(refunds) X(chargebacks) X(reversed) X(written_off) X(spend) X(fee) X(given_back)   \
-        X(closing) X(promo) X(held) X(drawn)
-#define X(name) __int128 name;
+    X(grants)                                                                                      \
+    X(refunds)                                                                                     \
+    X(chargebacks) X(reversed) X(written_off) X(spend) X(fee) X(given_back) X(closing) X(promo)    \
+        X(held) X(drawn)
+#define X(name) __int128 name; /* NOLINT(bugprone-macro-parentheses) */
 struct figures {
     FIGURES(X)
 };
@@ -187,8 +189,8 @@ static void add_figures(struct figures *f, const struct core_transfer *t)
     f->refunds += out && t->kind == CORE_TRANSFER_REFUND ? t->amount : 0;
     f->chargebacks += out && t->kind != CORE_TRANSFER_REFUND ? t->amount : 0;
     f->reversed += in && bank ? t->amount : 0;
-    f->written_off +=
-        (in || out) * t->amount * ((t->from == CORE_WRITEOFF) - (t->to == CORE_WRITEOFF));
+    f->written_off += out && t->from == CORE_WRITEOFF ? t->amount : 0;
+    f->written_off -= in && t->to == CORE_WRITEOFF ? t->amount : 0;
     f->spend += t->to == CORE_USAGE && t->from != CORE_WRITEOFF ? t->amount : 0;
     f->fee += t->to == CORE_FEES ? t->amount : 0;
     f->given_back += t->from == CORE_USAGE || t->from == CORE_FEES ? t->amount : 0;
@@ -243,7 +245,7 @@ static int month_of(int64_t time_us)
 {
     const time_t t = (time_t)(time_us / 1000000);
     struct tm tm;
-    gmtime_r(&t, &tm);
+    (void)gmtime_r(&t, &tm);
     return (tm.tm_year - 70) * 12 + tm.tm_mon;
 }
 

@@ -9,6 +9,15 @@
 #include "ledger/core/account.h"
 #include "ledger/core/alert.h"
 #include "ledger/core/billing.h"
+#include "ledger/core/dedup.h"
+#include "ledger/core/deposit.h"
+#include "ledger/core/fee.h"
+#include "ledger/core/head.h"
+#include "ledger/core/month.h"
+#include "ledger/core/outbox.h"
+#include "ledger/core/plan.h"
+#include "ledger/core/topup.h"
+#include "ledger/core/user.h"
 #include "proto/forecast.h"
 
 #define BUGS(X)                                                                                    \
@@ -257,12 +266,12 @@ WRAP(void, core_month_open, struct core_machine *m, const struct proto_uuid *org
         __real_core_month_open(m, org_id, org);
 }
 
-WRAP(void, core_month_count, struct core_machine *m, const struct core_org *org,
-     const struct core_transfer *t)
+WRAP(void, core_month_count, struct core_machine *m, const struct proto_uuid *org_id,
+     const struct core_org *org, enum core_account from, enum core_account to, int64_t amount,
+     enum core_transfer_kind kind)
 {
-    if (bug != BUG_reversal_uncounted || t->from != CORE_FUNDING ||
-        t->kind != CORE_TRANSFER_CHARGEBACK)
-        __real_core_month_count(m, org, t);
+    if (bug != BUG_reversal_uncounted || from != CORE_FUNDING || kind != CORE_TRANSFER_CHARGEBACK)
+        __real_core_month_count(m, org_id, org, from, to, amount, kind);
 }
 
 WRAP(void, core_head_add_ending, struct core_machine *m, const struct proto_uuid *org,

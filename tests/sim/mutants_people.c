@@ -7,10 +7,15 @@
 #include "tests/sim/wrap.h"
 
 #include "ledger/core/account.h"
+#include "ledger/core/apikey.h"
+#include "ledger/core/attempt.h"
 #include "ledger/core/budget_check.h"
+#include "ledger/core/budget_count.h"
+#include "ledger/core/budget_member.h"
 #include "ledger/core/execute.h"
 #include "ledger/core/invitation.h"
 #include "ledger/core/login.h"
+#include "ledger/core/site.h"
 #include "ledger/core/user.h"
 
 #define BUGS(X)                                                                                    \

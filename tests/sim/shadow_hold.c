@@ -167,7 +167,7 @@ static void time_is_up(struct shadow *s, struct shadow_hold *h)
         shadow_move(o, CORE_HELD, CORE_USAGE, h->assumed_cost);
         shadow_move(o, CORE_HELD, CORE_FEES, h->assumed_fee);
         count(s, h, 0, amount, 0);
-        o->key[h->key].spent += amount;
+        o->key[h->key].spent = shadow_capped((__int128)o->key[h->key].spent + amount);
         h->state = ASSUMED;
     }
     forget_names(s, h);
@@ -432,7 +432,7 @@ static void charge(struct shadow *s, struct shadow_hold *h, int64_t cost, int64_
         paid += collect(o, h, CORE_USAGE, more);
         int64_t spent = paid + paid_fee;
         count(s, h, 0, spent, spent > amount ? spent - amount : 0);
-        o->key[h->key].spent += spent;
+        o->key[h->key].spent = shadow_capped((__int128)o->key[h->key].spent + spent);
         forget_names(s, h);
     }
     int64_t bearable = WRITEOFF_MAX + o->account[CORE_WRITEOFF];
