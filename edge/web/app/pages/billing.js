@@ -17,7 +17,10 @@ import { statementsCard } from './statements.js';
  * @property {(right: string) => boolean} can
  */
 
-/** What this installation has: without Stripe nothing about cards, and without plans nothing about them. @param {Context} context */
+/**
+ * What this installation has: without Stripe nothing about cards, and without plans nothing about them.
+ * @param {Context} context
+ */
 async function paying({ org, query, can }) {
     const offer = await stripeOffer();
     const [billing, { plans }, page] = await Promise.all([get('billing/show'), get('plan/list'), offer && can('audit') && readPayments(query)]);
@@ -38,18 +41,19 @@ async function paying({ org, query, can }) {
     };
 }
 
-/** The balance does not depend on the rest, which a cluster below feature level 6 lacks. @param {import('../api.js').ApiError} error */
-function notAvailable(error) {
-    if (error.status === undefined || error.status === 0 || error.status === 401) {
+/** A cluster below feature level 6 has only the balance. @param {import('../api.js').ApiError} error */
+async function beforeUpgrade(error) {
+    if (error.code !== 'LEVEL_TOO_LOW') {
         throw error;
     }
-    return { action: null, banners: banner('warn', `Payments and plans are not available. ${error.message}`, null), cards: null, payments: null };
+    const banners = await stripeOffer() && banner('warn', `Payments are not available yet. ${error.message}`, null);
+    return { action: null, banners, cards: null, payments: null };
 }
 
 /** @param {Context & Parameters<typeof statementsCard>[0]} context */
 export async function billingPage(context) {
     const { org } = context;
-    const [{ action, banners, cards, payments }, statements] = await Promise.all([paying(context).catch(notAvailable), statementsCard(context)]);
+    const [{ action, banners, cards, payments }, statements] = await Promise.all([paying(context).catch(beforeUpgrade), statementsCard(context)]);
     return [
         heading('Billing', 'What is left, and what was paid.', action),
         banners,
