@@ -7,6 +7,8 @@
 #include "edge/billing/try.h"
 #include "proto/base/clock.h"
 
+enum { RATION = 60, RATION_REFILL_MS = 1000 }; /* checks and portals of an org; one more of them */
+
 static void run(struct admin_call *c, const struct admin_operation *op,
                 void (*instead)(struct admin_call *c))
 {
@@ -27,6 +29,22 @@ static bool read_row(struct admin_call *c, const struct ledger_answer *a, unsign
         return true;
     admin_call_fail(c, 503, "unavailable", "the ledger is not available; nothing was changed");
     return false;
+}
+
+/* All orgs share the operator's rate limit at Stripe. false: the call has failed. */
+static bool take_ration(struct admin_call *c)
+{
+    const struct proto_uuid *org = &c->command.head.org;
+    uint64_t *whole_ms = &c->port->billing->ration_ms[org->b[sizeof org->b - 1]];
+    const uint64_t now_ms = base_mono_ms();
+    const uint64_t then_ms = (*whole_ms > now_ms ? *whole_ms : now_ms) + RATION_REFILL_MS;
+    if (then_ms - now_ms > (uint64_t)RATION * RATION_REFILL_MS) {
+        memcpy(c->retry_after, "1", sizeof "1");
+        return admin_call_fail(c, 429, "busy",
+                               "this organisation has asked Stripe too often: try again soon");
+    }
+    *whole_ms = then_ms;
+    return true;
 }
 
 /* Stripe's own words are about the operator's account, so they stay in the log. */
@@ -134,7 +152,8 @@ static void on_own_row(struct admin_call *c, const struct ledger_answer *a)
 {
     struct proto_query query = c->query;
     (void)a;
-    if (billing_call_is_served(c) && !billing_ask(c->port->billing, &query, on_service_row, c))
+    if (billing_call_is_served(c) && take_ration(c) &&
+        !billing_ask(c->port->billing, &query, on_service_row, c))
         on_service_row(c, &(struct ledger_answer){.outcome = LEDGER_UNAVAILABLE});
 }
 
@@ -187,6 +206,8 @@ static void on_billing(struct admin_call *c, const struct ledger_answer *a)
         admin_call_fail(c, 409, "no_customer", "there is no card to change yet: pay once first");
         return;
     }
+    if (!take_ration(c))
+        return;
     ledger_new_id(&id);
     billing_request_of_portal(&request, row.billing.customer, c->port->config->web.url, &id);
     if (!stripe_send(&c->port->billing->stripe, &request, on_portal, c))

@@ -19,6 +19,8 @@ struct billing {
     unsigned trouble; /* the code with which the ledger refuses the service; PROTO_OK: none */
     bool ready;       /* the ledger has accepted it since its last trouble */
     unsigned tries;   /* under way */
+    /* routes.c. By the last byte of an org's id: when its ration is whole again */
+    uint64_t ration_ms[UINT8_MAX + 1];
     /* billing.c */
     uv_timer_t tick;
     bool asking; /* which payments are due */

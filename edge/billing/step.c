@@ -220,10 +220,12 @@ static bool needs_owner(yyjson_val *error)
            stripe_is(error, "decline_code", "authentication_required");
 }
 
+/* It is a new one. Stripe can decline without a new charge, and the ledger would not count the old
+ * charge again. */
 static enum billing_step decline(struct billing_work *w, yyjson_val *error, const char *charge)
 {
     const char *message = stripe_text(error, "message");
-    KEEP(w->charge, charge);
+    KEEP(w->charge, is(w->row.charge, charge) ? "" : charge);
     if (needs_owner(error))
         return reject(w, "The bank wants you to confirm the payment (authentication_required).");
     if (stripe_is(error, "advice_code", "do_not_try_again"))
@@ -239,8 +241,8 @@ static enum billing_step on_unpaid(struct billing_work *w, yyjson_val *intent)
     if (w->row.cancel || w->row.state != PROTO_PAYMENT_open)
         return was_done(w, BILLING_cancel_intent) ? undecided(w) : BILLING_cancel_intent;
     /* An earlier try has died between the decline and its report. */
-    if (yyjson_is_obj(error) &&
-        (!is(w->row.charge, charge) || w->row.declines == 0 || needs_owner(error)))
+    const bool counted = w->row.declines > 0 && (w->row.charge.n == 0 || is(w->row.charge, charge));
+    if (yyjson_is_obj(error) && (!counted || needs_owner(error)))
         return decline(w, error, charge);
     if (stripe_is(intent, "status", "requires_action"))
         return reject(w, "The bank wants you to confirm the payment.");
@@ -278,7 +280,7 @@ static enum billing_step on_error(struct billing_work *w, enum billing_step step
     }
     if (a->end != STRIPE_refused || stripe_is(a->object, "type", "idempotency_error"))
         return undecided(w);
-    if (stripe_is_of_test_mode(a) && w->row.state == PROTO_PAYMENT_open)
+    if (stripe_is_of_test_mode(a))
         return report(w, PROTO_FOUND_cancelled); /* it can never bring real money */
     /* It has changed since it was read: it may have been paid. */
     if (step == BILLING_expire_session)

@@ -151,6 +151,19 @@ test('F41_only_a_fresh_owner_pays_and_only_whole_cents', async () => {
     assert.deepEqual([payer.charges(), await payer.dollars()], [[999999.99], 999999.99]);
 });
 
+test('F41_an_org_cannot_use_up_the_operators_rate_at_stripe', async () => {
+    const payer = await shop.payer('eager');
+    const { payment } = await payer.pay(5);
+    for (const [path, body] of [['payment/check', { payment }], ['payment/portal', {}]]) {
+        let answer;
+        for (let i = 0; i < 200 && answer?.status !== 429; i++) {
+            answer = await payer.owner.send(path, body);
+        }
+        assert.match(answer.text, /asked Stripe too often/);
+    }
+    await atRest(payer, payment);
+});
+
 test('F41_another_amount_or_currency_is_not_credited', async () => {
     stripe.webhookUrl = '';
     const payer = await shop.payer('differs');

@@ -109,6 +109,39 @@ static void only_what_is_certain_ends_a_payment(void **state)
     }
 }
 
+/* The ledger counts a charge once. A decline that it does not count is tried again each minute. */
+static void a_decline_without_a_new_charge_counts(void **state)
+{
+#define DECLINED(more) "'amount':2000,'latest_charge':'ch_1','last_payment_error':{" more "}"
+    (void)state;
+    begin_automatic();
+    w.row.declines = 1;
+    w.row.charge = proto_str_of("ch_1");
+    answer(BILLING_confirm_intent, 402, ERROR("'payment_intent':{'latest_charge':'ch_1'}"));
+    assert_int_equal(w.found, PROTO_FOUND_declined);
+    assert_string_equal(w.charge, "");
+    answer(BILLING_read_intent, 200,
+           INTENT("requires_payment_method", DECLINED("'code':'authentication_required'")));
+    assert_int_equal(w.found, PROTO_FOUND_rejected);
+    assert_string_equal(w.charge, "");
+
+    begin_automatic(); /* after the pause */
+    w.row.declines = 2;
+    assert_int_equal(
+        answer(BILLING_read_intent, 200, INTENT("requires_payment_method", DECLINED(""))),
+        BILLING_read_customer);
+}
+
+/* Else it would be read each minute for ever. */
+static void an_ended_payment_of_test_mode_comes_to_rest(void **state)
+{
+    (void)state;
+    begin_automatic();
+    w.row.state = PROTO_PAYMENT_paid;
+    answer(BILLING_read_intent, 404, OF_MODE("test"));
+    assert_int_equal(w.found, PROTO_FOUND_cancelled);
+}
+
 /* The account settles in euros, and the rate has moved between withdrawal and return. */
 static void a_dispute_in_another_currency_counts_in_dollars(void **state)
 {
@@ -157,6 +190,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_signature_counts_for_300_seconds),
         cmocka_unit_test(only_what_is_certain_ends_a_payment),
+        cmocka_unit_test(a_decline_without_a_new_charge_counts),
+        cmocka_unit_test(an_ended_payment_of_test_mode_comes_to_rest),
         cmocka_unit_test(a_dispute_in_another_currency_counts_in_dollars),
         cmocka_unit_test(a_deleted_customer_can_still_pay),
         cmocka_unit_test(the_log_gets_no_key_address_or_link),
