@@ -45,9 +45,15 @@ function save(content, name = 'charge.proof') {
     return join(cluster.dir, name);
 }
 
-/** Makes a proof, and returns what both checkers say of it, and its text. more: --data is node 1's. */
+/** more: --data is node 1's, and --org is acme. */
+function make(receipt, more) {
+    const unless = (option, value) => (more.includes(option) ? [] : [option, value]);
+    return replay(...unless('--data', cluster.dataDir(1)), ...unless('--org', acme.org), '--prove', String(receipt), ...more);
+}
+
+/** Makes a proof, and returns what both checkers say of it, and its text. */
 async function prove(receipt, head, ...more) {
-    const made = await replay(...more.includes('--data') ? [] : ['--data', cluster.dataDir(1)], '--prove', String(receipt), ...more);
+    const made = await make(receipt, more);
     assert.equal(made.status, 0, made.stderr);
     const { status, json, stderr } = await replay('--check-proof', save(made.stdout), '--head', head, '--json');
     assert.equal(status, 0, stderr);
@@ -58,7 +64,7 @@ async function prove(receipt, head, ...more) {
 }
 
 async function notMade(receipt, why, ...more) {
-    const { status, stdout, stderr } = await replay(...more.includes('--data') ? [] : ['--data', cluster.dataDir(1)], '--prove', String(receipt), ...more);
+    const { status, stdout, stderr } = await make(receipt, more);
     assert.match(stderr, why);
     assert.deepEqual([status > 0, stdout], [true, '']);
 }
@@ -91,7 +97,7 @@ test('F59_the_last_charge_of_a_quiet_cluster_gets_its_head_and_its_proof', async
     const row = await until('the row of the call', async () => (await acme.ctl('calls')).calls[0]);
     assert.equal(row.time, first.time);
     for (const name of [row.id, row.hold, receiptOf(answer).split(':', 2).join(':')]) {
-        assert.equal((await prove(name, head.hash, '--org', acme.org)).text, first.text);
+        assert.equal((await prove(name, head.hash)).text, first.text);
     }
     clock.set(clock.now() + 2 * HOUR);
     assert.equal((await cluster.ctl('heads', 'close')).head, 2, 'an hour without entries has no head');
@@ -162,7 +168,7 @@ test('F59_F36_each_way_to_end_a_call_has_a_proof_that_shows_nothing_else', async
     const all = [...holds, lost, othersLost, late, ended, released];
     const secrets = [...[key, othersKey, cluster.operatorToken()].flatMap((text) => [Buffer.from(text), sha256(text)]), ...all.map(({ token }) => token)];
     for (const [name, hold, how, amount] of wanted) {
-        const proof = await prove(name, head, '--head', head);
+        const proof = await prove(name, head, '--head', head, '--org', hold.tenant.org);
         assert.deepEqual([proof.org, proof.hold, proof.how, proof.charged_nanos], [hold.tenant.org, hold.id, how, amount]);
         const digits = proof.text.replaceAll(/^\S+ |\n/gm, '');
         const shown = (list) => list.filter((bytes) => digits.includes(bytes.toString('hex'))).map(uuidText);
@@ -171,7 +177,10 @@ test('F59_F36_each_way_to_end_a_call_has_a_proof_that_shows_nothing_else', async
     }
     assert.equal((await prove(stream.receipt, head, '--head', head)).charged_nanos, nanos(stream.cost));
     for (const name of [placeOf(holds[1].id), holds[1].id, `${settled[0].index}:${log.find(({ command }) => command.body.hold === holds[1].id).ordinal}`]) {
-        await notMade(name, /organisation/, '--org', acme.org);
+        await notMade(name, /organisation/);
+        const { status, stdout, stderr } = await replay('--data', cluster.dataDir(1), '--prove', name);
+        assert.deepEqual([status, stdout], [2, '']);
+        assert.match(stderr, /--prove needs --org/);
     }
     await notMade(`${refused[0].index}:0`, /refused/);
     await notMade(`${again.index}:0:${'1'.repeat(64)}`, /another chain.*another cluster/);
@@ -301,7 +310,7 @@ test('F59_F43_F45_a_seeded_node_a_backup_and_a_restored_cluster_give_proofs', as
     await until('the seeded node to lead', async () => (await three.tryCtl('cluster', 'transfer', '--to', String(lost))).status === 0 && await three.leader() === lost);
     const head = await closeHead(three);
     const whole = await backUp(three, leader, 'after');
-    const from = (dir, ...more) => ['--head', head, '--data', dir, ...more];
+    const from = (dir, ...more) => ['--head', head, '--org', tenant.org, '--data', dir, ...more];
     const { text } = await prove(hold, head, ...from(whole));
     await prove(early, head, ...from(three.dataDir(leader)));
     assert.equal((await prove(hold, head, ...from(three.dataDir(lost), '--from-backup', backup))).text, text);
@@ -315,16 +324,16 @@ test('F59_F43_F45_a_seeded_node_a_backup_and_a_restored_cluster_give_proofs', as
     assert.equal((await restored.ledger('restore', 1, '--from', whole)).status, 0);
     await restored.startAll();
     const later = await closeHead(restored);
-    assert.equal((await prove(hold, later, '--head', later, '--data', restored.dataDir(1))).charged_nanos, 7);
+    assert.equal((await prove(hold, later, '--head', later, '--org', tenant.org, '--data', restored.dataDir(1))).charged_nanos, 7);
 });
 
 test('F59_F65_heads_begin_with_level_6', async (t) => {
     const { cluster: old } = await openFixture(t, 'de8a761');
     await old.startAll();
     assert.match((await old.tryCtl('heads')).json.error.message, /feature level 6/);
-    const { index, ordinal } = (await readLog(old, 1)).commands.find(({ command, result }) => command.command === 'settle' && result.code === 'OK');
+    const { index, ordinal, command: settle } = (await readLog(old, 1)).commands.find(({ command, result }) => command.command === 'settle' && result.code === 'OK');
     const raised = await old.ctl('cluster', 'upgrade');
     await closeHead(old);
     assert.equal((await heads(old))[0].first, raised.index);
-    await notMade(`${index}:${ordinal}`, /before feature level 6/, '--data', old.dataDir(1));
+    await notMade(`${index}:${ordinal}`, /before feature level 6/, '--org', settle.head.org, '--data', old.dataDir(1));
 });

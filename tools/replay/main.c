@@ -122,10 +122,9 @@ static const struct args_program program = {
                    "node's state. Also makes and checks the proof of one charge.",
         .run = run,
         .options = replay_options_table,
-        .example =
-            "holdfast-replay --data /var/lib/holdfast/node\n"
-            "holdfast-replay --data DIR --prove RECEIPT --out charge.proof\n"
-            "holdfast-replay --check-proof charge.proof --head HASH"}};
+        .example = "holdfast-replay --data /var/lib/holdfast/node\n"
+                   "holdfast-replay --data DIR --prove RECEIPT --org UUID --out charge.proof\n"
+                   "holdfast-replay --check-proof charge.proof --head HASH"}};
 
 int main(int argc, char **argv)
 {

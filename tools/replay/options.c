@@ -131,6 +131,8 @@ int replay_options_check(const struct args *a)
     }
     if (checks && !args_given(a, "head"))
         return args_refuse(a, "--head HASH is missing: the hash of a head that you have saved");
+    if (proves && !args_given(a, "org")) /* a changed receipt can be another org's */
+        return args_refuse(a, "--prove needs --org UUID: the organisation that asks for the proof");
     if (proves && a->json && !args_given(a, "out"))
         return args_refuse(a, "--prove with --json needs --out FILE");
     return checks || args_given(a, "data") ? ARGS_RUN : args_refuse(a, "--data DIR is missing");
@@ -145,8 +147,7 @@ const struct args_option replay_options_table[] = {
     {"copy", .help = "nobody writes to the directory: touch no lock file"},
     {"allow-empty", .help = "accept a new node without commands or checkpoint"},
     {"json", .help = "print one JSON object instead of the table"},
-    {"org", "UUID", .help = "only this organisation; --prove refuses the calls of others",
-     ARGS_UUID},
+    {"org", "UUID", .help = "only this organisation; for --prove: the one that asks", ARGS_UUID},
     {"at", "TIME", .help = "the balances at that time, as 2026-11-22T10:00:00Z", ARGS_DATE},
     {"transactions", .help = "print every transfer, one a line"},
     {"rates", .help = "count the calls of each minute again, and compare them with their limits"},

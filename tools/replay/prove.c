@@ -207,8 +207,8 @@ static bool no_charge(struct prover *p)
     if (p->tracer.event == PROTO_EVENT_ADJUSTED && p->receipt->fact != 0)
         return FAIL(p, REPLAY_UNUSABLE, "this id is that of an adjustment: give its hold");
     return FAIL(p, REPLAY_MISMATCH,
-                "this log has no charge for that call: it is of another cluster%s, or %s",
-                p->r.o->has_org ? " or organisation" : "",
+                "this log has no charge for that call: it is of another cluster or organisation, "
+                "or %s",
                 p->start ? "from before the backup" : "it was refused, or this copy is too old");
 }
 
@@ -227,7 +227,7 @@ static bool judge(struct prover *p)
 {
     const struct tracer *t = &p->tracer;
     /* All commands of an entry have one chain: another ordinal makes another org's receipt. */
-    if (p->r.o->has_org && !proto_uuid_eq(&t->org, &p->r.o->org))
+    if (!proto_uuid_eq(&t->org, &p->r.o->org))
         return FAIL(p, REPLAY_MISMATCH, "the receipt is not of the organisation that --org names");
     switch (t->state) {
     case TRACER_WAITING:
