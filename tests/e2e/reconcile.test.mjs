@@ -107,6 +107,7 @@ const openai = openaiExports(bill, RANGE);
 const ARGS = ['reconcile', '--provider', 'openai'];
 const reconcile = (...args) => cluster.tryCtl(...ARGS, ...args);
 const printed = (...args) => run(program('holdfastctl'), [...ARGS, ...args, '--config', cluster.dir], { env: cluster.env, check: false });
+const TOTAL = ['--total', dollars(bill.reduce((sum, { cost }) => sum + cost, 0))];
 const column = (rows, name) => rows.map((row) => row[name]);
 const rebatesOf = async (tenant) => (await tenant.ctl('facts', '--event', 'adjusted')).facts;
 
@@ -155,6 +156,9 @@ test('F57_every_form_of_export_gives_the_same_answer', async () => {
         'dates with the month first': [file(`day,model,service_tier,input_tokens,cached_tokens,output_tokens,cents\n${bill.map((line) => [
             new Date(line.time).toLocaleDateString('en-US', { timeZone: 'UTC' }), line.model, 'standard', line.input, line.cached, line.output,
             dollars(line.cost * 100)]).join('\n')}`), '--dates', 'mdy'],
+        'projects whose names begin like a sum': [file(`project,day,model,service_tier,input_tokens,cached_tokens,output_tokens,cost\n${bill.map((line, i) => [
+            i % 2 ? 'Grand Central' : 'Total Rewards', dateOf(line.time), line.model, 'standard', line.input, line.cached, line.output, dollars(line.cost),
+        ]).join('\n')}\nGrand total:,${day(4)},,,,,,9\nTotal of all,,,,,,,9`)],
         'the German sheet in UTF-16, twice': [utf16, utf16, ...map],
     };
     for (const [name, args] of Object.entries(forms)) {
@@ -170,12 +174,24 @@ test('F57_a_doubt_makes_the_rebate_smaller', async () => {
     const [first] = await dueOf(...lines((i) => (i === 0 ? { tier: 'priority' } : {})));
     assert.ok(Math.abs(first - (13_200_000 - 800 * 1000 - 100 * 4000)) < 3, `${first}`);
     assert.deepEqual(await dueOf(...filesOf(openai), '--skip-model', 'gpt-x'), [0, 0, 0, 0, 0]);
+
+    // Day 4 has only estimates, so nothing shows that these exports lack it.
+    const cut = file(`day,model,input_tokens,output_tokens,cost\n${day(3)},gpt-x,1000,100,0.0028\n`);
+    const ofAnotherProject = filesOf(openaiExports([{ ...bill.at(-1), model: 'gpt-y' }], RANGE));
+    assert.equal((await dueOf(cut, '--until', day(5)))[1], 0);
+    assert.deepEqual(await dueOf(...ofAnotherProject, '--since', day(4)), [0]);
+    for (const form of [openaiExports, anthropicAnalytics]) {
+        assert.deepEqual(await dueOf(...filesOf(form(bill.slice(0, -1), RANGE)), '--since', day(4)), [0], 'downloaded before the last call');
+    }
+    // The operator vouches for the bill. What the exports lack of it is not given back.
+    assert.deepEqual(await dueOf(...ofAnotherProject, '--since', day(4), '--total', '0.01'), [CUSTOMERS * 2_700_000]);
 });
 
 test('F57_an_export_that_is_wrong_or_not_whole_gives_no_rebate', async () => {
     at(14, 9);
     const without = (pages, n) => pages.toSpliced(n, 1);
     const rows = anthropicAnalytics(bill, RANGE);
+    const twoTiers = anthropicAnalytics(bill.map((line, i) => ({ ...line, tier: i % 2 ? 'flex' : 'standard' })), { ...RANGE, limit: 1 });
     const changed = (more) => openaiExports(bill.map((line) => ({ ...line, ...more })), RANGE);
     const sheet = (line) => file(`day,model,input_tokens,output_tokens,cost\n${line}\n`);
     const cases = [
@@ -183,12 +199,14 @@ test('F57_an_export_that_is_wrong_or_not_whole_gives_no_rebate', async () => {
         [filesOf({ ...openai, cost: without(openai.cost, 1) }), `has_more, but no file has the page that begins at ${day(2)}`],
         [filesOf({ ...openai, usage: without(openai.usage, 2) }), `has_more, but no file has the page that begins at ${day(4)}`],
         [filesOf({ ...rows, cost: rows.cost.slice(0, -1) }), 'has_more, but no file has the last page'],
-        [filesOf({ ...rows, cost: without(rows.cost, 0) }), `the cost export has nothing on that day`],
+        [[...filesOf({ ...rows, cost: without(rows.cost, 0) }), ...TOTAL], `the cost export has nothing on that day`],
+        [filesOf(rows), '--apply needs --total'],
+        [[...filesOf({ ...twoTiers, cost: without(twoTiers.cost, 1) }), ...TOTAL], 'but --total says $0.08102'],
         [filesOf(changed({ output: 1 })), `has 5 output tokens of gpt-x on ${day(0)}, but the provider has reported 150`],
         [filesOf(changed({ model: 'deployment' })), 'give --model OURS=THEIRS'],
         [filesOf(changed({ model: null })), 'grouped by model'],
         [[...filesOf(openai), file(changed({ cost: 1 }).cost[0])], `different figures for ${day(0)} of the cost export`],
-        [[...filesOf(openai), ...rows.cost.map(file)], 'both have the cost on'],
+        [[...filesOf(openai), ...rows.cost.map(file), ...TOTAL], 'both have the cost on'],
         [openai.usage.map(file), '--apply also needs the cost export'],
         [[file(JSON.stringify(openai.cost[0]).replace('usd', 'eur'))], 'is not USD'],
         [[file(JSON.stringify(openai.cost[0]).slice(0, 99))], 'line 1, is not JSON'],

@@ -213,8 +213,10 @@ static bool choose_days(struct bill *b, struct spans all)
     int64_t time_us[2] = {BILL_END_US, 0};
     size_t n;
     const struct bill_row *rows = bill_rows(b, &n);
-    for (size_t i = 0; i < all.n; i++)
+    for (size_t i = 0; i < all.n; i++) {
         widen(time_us, all.e[i].start_us, all.e[i].end_us);
+        b->loose_cost |= all.e[i].series == BILL_COST_ROWS;
+    }
     for (size_t i = 0; i < n; i++) {
         const int64_t day_us = rows[i].time_us - rows[i].time_us % BILL_DAY_US;
         if (rows[i].source >= BILL_IDLE)

@@ -49,6 +49,7 @@ struct bill_row {
     int64_t cost;
     char model[PROTO_NAME_MAX + 1];
     int64_t tokens[PROTO_UNIT_request]; /* by enum proto_unit; each token is counted once */
+    int64_t calls;                      /* 0: it does not count them */
     bool any_input;                     /* the kinds of input are not told apart */
     unsigned class;                     /* PROTO_CLASS_COUNT: it names none */
     enum bill_answer long_context, fast, regional;
@@ -86,6 +87,7 @@ struct bill {
     int64_t since_us, until_us; /* midnights; 0: bill_finish takes them from the exports */
     /* Set by bill_finish. */
     bool has_tokens, has_cost;
+    bool loose_cost;      /* some is from pages of rows, of which one can be missing unnoticed */
     struct base_buf rows; /* of struct bill_row: each once, and only of those days */
 
     struct base_buf spans, sheets; /* sheets: a hash of each CSV */

@@ -246,20 +246,23 @@ static bool find_head(struct sheet *s)
 
 /* ---- figures ---- */
 
-static bool is_sum(const char *cell)
+/* ends: the signs at which the word ends. */
+static bool is_sum(const char *cell, const char *ends)
 {
-    const struct proto_str first = {cell, (uint32_t)strcspn(cell, " :")};
-    return proto_plain_word("total|totals|subtotal|grand|sum|summe|gesamt", first).n > 0;
+    const struct proto_str word = {cell, (uint32_t)strcspn(cell, ends)};
+    return proto_plain_word("total|totals|subtotal|grand|grand total|sum|summe|gesamt", word).n > 0;
 }
 
+/* In a row with a date, "Total Rewards" is a project. To skip it would make the bill too small. */
 static bool is_skipped(const struct sheet *s)
 {
     int64_t time_us;
     const char *day = cell_of(s, BILL_FIELD_day);
-    if (is_sum(day) || is_sum(s->cell[1]) || is_sum(cell_of(s, BILL_FIELD_model)) ||
-        strcmp(day, s->day_head) == 0)
+    const bool dated = cell_time(proto_str_of(day), s->b->first, &time_us);
+    if (is_sum(day, " :") || is_sum(s->cell[1], dated ? ":" : " :") ||
+        is_sum(cell_of(s, BILL_FIELD_model), " :") || strcmp(day, s->day_head) == 0)
         return true;
-    return s->filled == 1 && !cell_time(proto_str_of(day), s->b->first, &time_us);
+    return s->filled == 1 && !dated;
 }
 
 static bool learn_mark(struct sheet *s)

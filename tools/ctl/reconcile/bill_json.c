@@ -122,6 +122,8 @@ static bool read_tokens(const struct reader *r, yyjson_val *group, yyjson_val *u
         return false;
     if (openai && !take_openai_parts(row))
         return refuse(r, "input_tokens or output_tokens", "is less than its parts");
+    if (!cell_count(text_of(get(usage, openai ? "num_model_requests" : "requests")), &row->calls))
+        row->calls = 0;
     row->has_tokens = memcmp(row->tokens, none, sizeof none) != 0;
     if (row->has_tokens && !bill_set_model(row, text_of(get(group, "model"))))
         return refuse(r, "a row", "names no model: download the usage grouped by model");

@@ -3,6 +3,7 @@
  */
 #include "tools/ctl/reconcile/books.h"
 
+#include "proto/money.h"
 #include "tools/ctl/price.h"
 
 #include <ctype.h>
@@ -150,6 +151,7 @@ static int take_tokens(struct books *k, struct books_day *day, const struct bill
                   row->tokens[unit]);
     books_add(&line->billed.cached,
               row->tokens[PROTO_UNIT_cache_read] + row->tokens[PROTO_UNIT_audio_cache_read]);
+    books_add(&line->billed_calls, row->calls);
     return note_source(k, &line->first, row, model);
 }
 
@@ -197,6 +199,26 @@ static int check_line(struct books *k, const struct books_day *day, const struct
                    "export has its tokens, give --skip-model");
 }
 
+/* The provider shows whole cents. */
+static int check_total(struct books *k)
+{
+    char sum[PROTO_MONEY_TEXT_MAX], total[PROTO_MONEY_TEXT_MAX];
+    int64_t billed = 0;
+    for (size_t i = 0; i < k->n_days; i++)
+        books_add(&billed, k->days[i].billed);
+    books_add(&k->unseen, args_number(k->a, "total"));
+    k->unseen = k->unseen > billed ? k->unseen - billed : 0;
+    if (k->unseen < PROTO_CENT)
+        return CTL_OK;
+    proto_money_print(billed, sum);
+    proto_money_print(args_number(k->a, "total"), total);
+    return ctl_fail(k->c, CTL_USAGE, "export",
+                    "the cost export has $%s from %s until %s, but --total says $%s. A page is "
+                    "missing, or the export is filtered, or was downloaded too early",
+                    sum, bill_date(k->days[0].start_us).text,
+                    bill_date(k->days[k->n_days - 1].start_us + BILL_DAY_US).text, total);
+}
+
 int books_check(struct books *k)
 {
     for (const struct books_day *day = k->days; day < k->days + k->n_days; day++) {
@@ -210,5 +232,5 @@ int books_check(struct books *k)
                             "export has nothing on that day",
                             bill_date(day->start_us).text);
     }
-    return CTL_OK;
+    return args_given(k->a, "total") ? check_total(k) : CTL_OK;
 }

@@ -52,6 +52,7 @@ struct books_line {
     struct books_tokens billed, counted;
     struct books_tokens exact;                      /* of exact calls that do not cross */
     int64_t calls, uncertain_calls, crossing_calls; /* crossing: also those of the day before */
+    int64_t billed_calls, answered_calls;           /* answered: with 200, and they do not cross */
     int64_t charged, rebated;                       /* charged: before rebates */
     /* Parts of `charged`. by_hand: the part of `uncertain` that `hold end` has decided. */
     int64_t crossing, uncertain, by_hand;
@@ -89,6 +90,7 @@ struct books {
     const struct args *a;
     const struct bill *bill;
     int64_t now_us, tolerance_ppm;
+    int64_t unseen; /* what the cost export lacks of --total: less than a cent */
     struct books_day days[BILL_DAYS_MAX];
     size_t n_days;
     struct base_buf shares;

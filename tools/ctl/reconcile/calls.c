@@ -26,7 +26,7 @@ struct call {
     uint8_t event;
     int64_t start_us, end_us, last_us, listed, forgiven;
     struct books_tokens tokens;
-    bool exact, by_hand;
+    bool exact, by_hand, answered;
 };
 
 /* Who has served a model. */
@@ -178,6 +178,7 @@ static bool count(struct books *k, struct call *call, const char *model)
     if (call->event != PROTO_EVENT_ADJUSTED) {
         s->line->calls++;
         s->line->uncertain_calls += !call->exact;
+        s->line->answered_calls += call->answered && !crosses(call);
         delay(s->day, call->last_us);
     }
     books_add_tokens(&s->line->counted, &call->tokens);
@@ -216,6 +217,7 @@ static struct call call_of(struct books *k, const struct proto_call_row *f)
                         .listed = adjusted ? 0 : f->cost,
                         .forgiven = adjusted ? -f->cost : f->written_off,
                         .tokens = {f->input_tokens, f->cached_tokens, f->output_tokens},
+                        .answered = f->status == 200,
                         .by_hand = !unseen && !adjusted && !f->estimated && f->status == 0 &&
                                    f->provider.n == 0 && f->input_tokens == 0};
     call.exact = !unseen && !f->estimated && !call.by_hand;

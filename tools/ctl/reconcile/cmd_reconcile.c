@@ -58,6 +58,10 @@ static int read_bill(struct ctl *c, const struct args *a, struct bill *b)
     if (args_given(a, "apply") && !(b->has_tokens && b->has_cost))
         return ctl_fail(c, CTL_USAGE, "export", "--apply also needs the %s export",
                         b->has_cost ? "usage" : "cost");
+    if (args_given(a, "apply") && b->loose_cost && !args_given(a, "total"))
+        return ctl_fail(c, CTL_USAGE, "export",
+                        "--apply needs --total DOLLARS, the provider's own sum for these days: the "
+                        "pages of analytics/cost do not show whether one is missing");
     return CTL_OK;
 }
 
@@ -167,6 +171,8 @@ static const struct args_option options[] = {
     {"provider", "NAME", .help = "the section of the edges whose calls this account has billed",
      .required = true, .repeat = PROVIDERS_MAX, ARGS_TEXT(1, PROTO_NAME_MAX)},
     {"apply", .help = "give back what estimated and assumed calls were overcharged"},
+    {"total", "DOLLARS", .help = "the provider's own sum for these days; the exports must reach it",
+     ARGS_MONEY},
     {"tolerance", "PERCENT", .help = "how much a day may differ from its bill",
      .type = percent_type, .plain = true, .preset = "1%"},
     {"since", "DATE", .help = "the first day (default: that of the exports)", ARGS_DATE},

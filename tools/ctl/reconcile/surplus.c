@@ -175,17 +175,37 @@ static int price_rests(struct books *k, const struct prices *catalogue)
 
 /* ---- surpluses and shares ---- */
 
+/* They look free. But the export may be cut off, too early, or of another project. */
+static bool lacks_calls(const struct books_line *l)
+{
+    return !l->first || (l->billed_calls > 0 && l->billed_calls < l->answered_calls);
+}
+
+static bool has_surplus(struct books *k, const struct books_day *day, const struct books_line *l)
+{
+    if (l->skipped || l->uncertain <= l->by_hand)
+        return false;
+    if (l->rest < 0)
+        price_warn(k->c, "%s has no price, so it gets no rebate for %s: see 'price set'", l->model,
+                   bill_date(day->start_us).text);
+    else if (lacks_calls(l) && !args_given(k->a, "total"))
+        price_warn(k->c,
+                   "the usage export lacks calls of %s on %s, so that model gets no rebate. If "
+                   "the exports are whole, give --total",
+                   l->model, bill_date(day->start_us).text);
+    else
+        return true;
+    return false;
+}
+
 static void find_surplus(struct books *k, struct books_day *day)
 {
-    for (struct books_line *l = day->lines; l; l = l->next) {
-        if (l->rest < 0 && l->uncertain > 0 && !l->skipped)
-            price_warn(k->c, "%s has no price, so it gets no rebate for %s: see 'price set'",
-                       l->model, bill_date(day->start_us).text);
-        if (l->rest >= 0 && !l->skipped)
+    for (struct books_line *l = day->lines; l; l = l->next)
+        if (has_surplus(k, day, l))
             l->surplus = within(l->uncertain - l->rest, l->uncertain - l->by_hand);
-    }
     const struct books_line sum = books_sum(day);
-    const int64_t allowed = within(sum.charged - sum.crossing - day->billed, sum.surplus);
+    const int64_t allowed =
+        within(sum.charged - sum.crossing - day->billed - k->unseen, sum.surplus);
     for (struct books_line *l = day->lines; l; l = l->next)
         l->surplus = part_of(l->surplus, allowed, sum.surplus);
 }
