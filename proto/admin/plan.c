@@ -3,11 +3,13 @@
  */
 #include "proto/admin/nouns.h"
 #include "proto/bounds.h"
+#include "proto/money.h"
+#include "proto/plain.h"
 
 static const struct admin_field create[] = {
     ADMIN(plan_put, "name", name, TEXT, "a name that no other plan has", .must = true, .min = 1),
-    ADMIN(plan_put, "fee_ppm", fee_ppm, NUMBER,
-          "the platform fee in millionths of the cost: 40000 is 4 %", .must = true,
+    ADMIN_ASIDE("fee", TEXT, "the platform fee on top of the providers' cost, as 4% or 0%"),
+    ADMIN(plan_put, "fee_ppm", fee_ppm, NUMBER, "instead, in millionths: 40000 is 4%",
           .max = CORE_FEE_PPM_MAX),
     ADMIN(plan_put, "max_rpm", max_rpm, NUMBER,
           "calls of an organisation in any 60 seconds; 0: any number"),
@@ -22,9 +24,33 @@ static const struct admin_field create[] = {
           "of the default: what an organisation gets when it signs up"),
     {0}};
 
+/* "4%", "2.5 %". Without the sign, 0.5 could mean either. */
+static bool parse_fee(struct proto_str s, uint32_t *ppm)
+{
+    int64_t n;
+    if (s.n < 2 || s.p[--s.n] != '%' || proto_decimal_scale(proto_plain_trim(s), 4, &n) != 0 ||
+        n < 0 || n > CORE_FEE_PPM_MAX)
+        return false;
+    *ppm = (uint32_t)n;
+    return true;
+}
+
+static bool read_fee(struct admin_reader *r, uint32_t *ppm)
+{
+    yyjson_mut_val *fee = admin_member(r, "fee");
+    if (admin_member(r, "fee_ppm"))
+        return !fee || admin_refuse(r, "fee", ": give it in percent or in millionths, not both");
+    if (!fee)
+        return admin_refuse(r, "fee", " is missing, as 4%% or 0%%");
+    return parse_fee(proto_plain_trim(admin_text(fee)), ppm) ||
+           admin_refuse(r, "fee", ": expected 0%% to 100%% with the sign, as 4%% or 2.5%%");
+}
+
 static bool create_complete(struct admin_reader *r, void *body)
 {
-    const struct proto_plan_put *v = body;
+    struct proto_plan_put *v = body;
+    if (!read_fee(r, &v->fee_ppm))
+        return false;
     if (v->prepayment != 0 && !proto_payable(v->prepayment))
         return admin_refuse(r, "prepayment", " must be " ADMIN_PAYABLE);
     if ((v->prepayment > 0) != (v->days > 0))
@@ -66,11 +92,12 @@ static const struct admin_field row[] = {ADMIN_COLUMN(plan_row, plan, NUMBER),
 static const struct admin_operation operations[] = {
     {"create", "Makes a plan. It never changes afterwards.", .command = PROTO_CMD_plan_put,
      .fields = create, .complete = create_complete, .org = ADMIN_ORG_NONE,
-     .example = "--name monthly --fee-ppm 20000 --prepayment 500 --days 31"},
+     .example = "--name monthly --fee 2% --prepayment 500 --days 31"},
     {"all", "Lists all plans, also retired ones and those that are not for sale.",
      .query = PROTO_QUERY_plans, .row = row, .rows = "plans", .org = ADMIN_ORG_NONE},
     {"list", "Lists the default plan, those for sale, and that of the organisation.",
-     .query = PROTO_QUERY_plans, .row = row, .rows = "plans"},
+     .query = PROTO_QUERY_plans, .row = row, .rows = "plans",
+     .notes = "If the operator names no organisation, holdfastctl lists all plans."},
     {"retire", "Ends the offer of a plan. Organisations that have it keep it.",
      .command = PROTO_CMD_plan_retire, .fields = retire, .org = ADMIN_ORG_NONE,
      .now = {"retired", true}, .example = "--name monthly"},

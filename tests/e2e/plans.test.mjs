@@ -22,7 +22,7 @@ const operator = cluster.operatorToken(), service = credential('sv');
 await port.all([['service_make', { cred: operator }, { name: 'both', rights: 6, secret: sha256(service) }]]);
 const before = await Tenant.create(cluster, 'before any plan', { deposit: '100', args: ['--fee-ppm', '10000'] });
 const plan = (...args) => cluster.ctl('plan', 'create', '--name', ...args);
-await plan('standard', '--fee-ppm', '40000', '--max-rpm', '2', '--default', '--sign-up-credit', '5');
+await plan('standard', '--fee', '4%', '--max-rpm', '2', '--default', '--sign-up-credit', '5');
 await plan('monthly', '--fee-ppm', '20000', '--prepayment', '100', '--days', '30');
 await plan('partner', '--fee-ppm', '0');
 
@@ -96,9 +96,15 @@ test('F11_an_address_gets_one_sign_up_credit', async () => {
     assert.deepEqual(credits, [5, 0, 5]);
 });
 
+test('F42_the_operator_lists_all_plans_and_an_org_those_that_it_may_know', async () => {
+    const names = async (who) => (await who.ctl('plan', 'list')).plans.map(({ name }) => name);
+    assert.deepEqual([await names(cluster), await names(before)], [['standard', 'monthly', 'partner'], ['standard', 'monthly']]);
+});
+
 test('F42_a_bad_plan_is_refused_with_its_cause', async () => {
     for (const [args, cause] of [
         [['monthly'], /has this name already/],
+        [['p', '--fee', '4%'], /not both/],
         [['p', '--days', '30'], /--prepayment is missing/],
         [['p', '--days', '30', '--prepayment', '5.001'], /whole cents/],
         [['p', '--days', '30', '--prepayment', '5', '--default'], /default plan is free/],
@@ -107,6 +113,9 @@ test('F42_a_bad_plan_is_refused_with_its_cause', async () => {
         const { status, stdout, stderr } = await cluster.tryCtl('plan', 'create', '--fee-ppm', '0', '--name', ...args);
         assert.notEqual(status, 0);
         assert.match(stdout + stderr, cause);
+    }
+    for (const fee of [[], ...['4', '-1%', '100.1%', '2,5%', '%'].map((text) => [`--fee=${text}`])]) {
+        assert.match((await cluster.tryCtl('plan', 'create', '--name', 'p', ...fee)).stderr, /--fee.* as 4%/, String(fee));
     }
     assert.equal((await start(before, 99, 'monthly')).code, 'BELOW_PREPAYMENT');
     assert.equal((await start(before, 100, 'partner')).code, 'PLAN_UNKNOWN');
