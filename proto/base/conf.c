@@ -362,11 +362,13 @@ __attribute__((format(printf, 5, 0))) static void describe(const struct base_con
                                                            const char *format, va_list ap)
 {
     const struct entry *e = find(c, section, key);
+    const char *gap = *key ? " " : "";
     int n;
     if (e)
-        n = snprintf(out, BASE_CONF_ERROR, "%s:%d: [%.280s] %s: ", c->path, e->line, section, key);
+        n = snprintf(out, BASE_CONF_ERROR, "%s:%d: [%.280s]%s%s: ", c->path, e->line, section, gap,
+                     key);
     else
-        n = snprintf(out, BASE_CONF_ERROR, "%s: [%.280s] %s: ", c->path, section, key);
+        n = snprintf(out, BASE_CONF_ERROR, "%s: [%.280s]%s%s: ", c->path, section, gap, key);
     if (n >= 0 && n < BASE_CONF_ERROR)
         vsnprintf(out + n, (size_t)(BASE_CONF_ERROR - n), format, ap);
 }
@@ -389,9 +391,6 @@ void base_conf_warn(struct base_conf *c, const char *section, const char *key, c
     va_start(ap, format);
     describe(c, section, key, text, format, ap);
     va_end(ap);
-    char *gap = *key ? NULL : strstr(text, "] : ");
-    if (gap)
-        memmove(gap + 1, gap + 2, strlen(gap + 1));
     base_conf_tell(text);
 }
 
@@ -527,6 +526,14 @@ static char *beside_file(const struct base_conf *c, const char *v)
     return asprintf(&path, "%.*s%s", dir, c->path, v) < 0 ? NULL : path;
 }
 
+/* People paste a key or token where its file is asked for. It must not get into a log. */
+static bool looks_secret(const char *v)
+{
+    enum { SHORTEST = 32 };
+    const bool is_word = !strpbrk(v, "./") || strncmp(v, "whsec_", 6) == 0; /* that is base64 */
+    return is_word && strlen(v) >= SHORTEST && strpbrk(v, "0123456789");
+}
+
 int base_conf_path_of(struct base_conf *c, const char *section, const char *key, bool need,
                       char **out, char error[BASE_CONF_ERROR])
 {
@@ -543,7 +550,15 @@ int base_conf_path_of(struct base_conf *c, const char *section, const char *key,
     if (!v || !*v)
         return need ? required(c, section, key, error) : 0;
     *out = beside_file(c, v);
-    return *out ? 0 : no_memory(error);
+    if (!*out)
+        return no_memory(error);
+    if (!strstr(key, "_file") || !looks_secret(v) || access(*out, F_OK) == 0)
+        return 0;
+    free(*out);
+    *out = NULL;
+    return base_conf_fail(c, section, key, error,
+                          "there is no such file, and its name looks like a secret. Put the "
+                          "secret into a file, and name that here");
 }
 
 bool base_address_split(const char *text, char *host, size_t cap, uint16_t *port)

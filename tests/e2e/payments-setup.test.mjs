@@ -46,12 +46,14 @@ test('F41_check_names_what_is_wrong_and_quotes_no_secret', async () => {
     const good = readFileSync(file('edge-1.conf'), 'utf8');
     for (const [files, conf, cause] of [
         [{}, good, undefined],
-        [{ 'stripe.key': 'pk_live_hidden' }, good, /publishable key/],
+        [{ 'stripe.key': 'pk_live_hidden' }, good, /\[billing\]: secret_key is a publishable key/],
         [{ 'stripe.key': 'whsec_hidden' }, good, /no key of Stripe/],
         [{ 'stripe.whsec': 'sk_test_hidden' }, good, /stripe.whsec: .*begins with whsec_/],
         [{ 'stripe.whsec': 'whsec_hidden\nwhsec_b\nwhsec_c' }, good, /more than 2/],
         [{ 'stripe.whsec': '\r\n' }, good, /is empty/],
         [{}, good.replace('secret_key_file = stripe.key', 'secret_key = sk_test_hidden'), /Put it into a file/],
+        ...[['stripe.key', 'sk_test_'], ['stripe.whsec', 'whsec_/'], ['edge.token', 'sv-hf-']].map(([name, prefix]) =>
+            [{}, good.replace(`= ${name}`, `= ${prefix}${'hidden1'.repeat(5)}`), /looks like a secret/]),
         [{}, good.replace(`${stripe.url}/`, `${stripe.url}/v1`), /api_url: expected https/],
         [{}, good.replace(`${stripe.url}/`, 'http://stripe.example.com'), /only on loopback/],
     ]) {
