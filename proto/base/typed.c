@@ -182,7 +182,9 @@ static char *convert(const char *bytes, size_t size, bool loose, size_t *n,
             *n = size;
         return text;
     }
-    if (zero < good)
+    if (strncmp(text, "PK\3\4", 4) == 0)
+        refuse(EILSEQ, why, "this is a ZIP file, such as Excel's .xlsx: save it as CSV or text");
+    else if (zero < good)
         refuse(EILSEQ, why, "line %zu has a zero byte, so this is not UTF-8 text: save it as UTF-8",
                base_typed_line(text, zero));
     else if (wide)

@@ -94,6 +94,9 @@ at(4, 9);
 for (let i = 0; i < CUSTOMERS; i++) {
     await estimated(acme, SMALL, { customer: `c${i}` });
 }
+// Day 5 is in no export.
+at(5, 9);
+await (await open(acme))(SOURCE.usage, SMALL);
 at(6, 9);
 
 let files = 0;
@@ -121,6 +124,8 @@ test('F57_each_difference_has_its_cause', async () => {
     assert.deepEqual(column(json.days, 'due_nanos'), [13_199_998, 0, 0, 700_000, CUSTOMERS * 2_100_000]);
     assert.deepEqual(column(json.days, 'ready_on'), [9, 10, 11, 12, 13].map(day));
     assert.equal((await reconcile(...filesOf(openai), '--tolerance', '300%')).status, 0);
+    const rounded = await reconcile(file(`day,model,input_tokens,output_tokens,cost\n${day(5)},gpt-x,500,50,0.000701\n`));
+    assert.deepEqual(column(rounded.json.days, 'causes'), [['rounding']]);
 
     const { stdout } = await printed(...filesOf(openai));
     assert.match(stdout, new RegExp(`^${day(1)} +gpt-y +0 +0 +0 +500 +0 +50 +key used outside Holdfast$`, 'm'));
@@ -211,6 +216,7 @@ test('F57_an_export_that_is_wrong_or_not_whole_gives_no_rebate', async () => {
         [[file(JSON.stringify(openai.cost[0]).replace('usd', 'eur'))], 'is not USD'],
         [[file(JSON.stringify(openai.cost[0]).slice(0, 99))], 'line 1, is not JSON'],
         [[file({ error: { message: 'Missing scopes' } })], 'the provider\'s error: Missing scopes'],
+        [[file('PK\x03\x04\x14\0')], '.xlsx: save it as CSV'],
         [[file('Date,Spend\n2027-01-31,1\n')], 'Name its columns, as --map'],
         [[sheet(`${day(0)},m,1,1,1`), '--map', 'cached_tokens=Cache'], 'no CSV file has a column \'Cache\''],
         [[sheet(`${day(0)},m,1,1,"1,234"`)], 'line 2: cost \'1,234\' can be read in two ways'],

@@ -30,7 +30,8 @@ enum {
     X(midnight, "calls across midnight")                                                           \
     X(outside, "key used outside Holdfast")                                                        \
     X(price, "another price")                                                                      \
-    X(forgiven, "written off or adjusted")
+    X(forgiven, "written off or adjusted")                                                         \
+    X(rounding, "rounding")
 enum books_cause {
 #define X(name, text) BOOKS_##name,
     BOOKS_CAUSES(X)

@@ -34,6 +34,15 @@ static bool has_other_price(const struct books *k, const struct books_day *day,
            exceeds(k, day->billed - sum->listed - sum->rest, day->billed);
 }
 
+/* A spreadsheet may round each model's cost to cents. */
+static bool may_be_rounded(const struct books_day *day, int64_t difference)
+{
+    int64_t most = 0;
+    for (const struct books_line *l = day->lines; l; l = l->next)
+        most += PROTO_CENT / 2;
+    return !day->above && llabs(difference) <= most;
+}
+
 static void explain_dollars(const struct books *k, struct books_day *day)
 {
     const struct books_line sum = books_sum(day);
@@ -49,7 +58,7 @@ static void explain_dollars(const struct books *k, struct books_day *day)
     else if (difference + sum.forgiven < 0 && day->above)
         day->causes |= CAUSE(outside, true) | CAUSE(price, true);
     if (day->causes == 0)
-        day->causes = CAUSE(price, true);
+        day->causes = may_be_rounded(day, difference) ? CAUSE(rounding, true) : CAUSE(price, true);
 }
 
 static bool tokens_are_above(const struct books *k, const struct books_line *l)
