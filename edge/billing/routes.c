@@ -179,6 +179,10 @@ static void on_portal(void *arg, const struct stripe_answer *a)
     const char *link = a->end == STRIPE_ok ? stripe_link(a->object, "url") : "";
     if (link[0] != '\0')
         reply_link(arg, link);
+    else if (a->end == STRIPE_refused && stripe_is(a->object, "code", "resource_missing") &&
+             stripe_is(a->object, "param", "customer"))
+        admin_call_fail(arg, 409, "no_customer",
+                        "Stripe no longer has the saved card: pay once, and save a card again");
     else
         fail_by_stripe(arg, "the page for cards");
 }

@@ -284,6 +284,9 @@ test('F41_an_org_whose_customer_was_deleted_at_stripe_can_save_a_card_again', as
     stripe.deleteCustomer((await payer.billing()).customer);
     await call(payer);
     assert.match((await payer.until(2, { state: 'failed' })).note, /no longer has this customer/);
+    const portal = await payer.owner.send('payment/portal', {});
+    assert.deepEqual([portal.status, /save a card again/.test(portal.text)], [409, true], portal.text);
+    stripe.requests.splice(stripe.requests.findIndex(({ name }) => name === 'billingPortal.sessions.create'), 1);
     await payer.pay(5, { save_card: true });
     await call(payer);
     await payer.until(4, { state: 'paid', automatic: true }, shop.minutes());
