@@ -156,9 +156,17 @@ test('F70_a_statement_for_us_and_an_invoice_for_our_customer', async () => {
     assert.ok(Math.abs(total - 1.2 * cost) <= lines.length * 0.005e9, 'each line is rounded to cents');
     await walk(link('Customers'), page.getByRole('button', { name: 'Invoice Alder Health' }));
     await titled(page, 'Invoice for Alder Health');
-    await page.getByRole('button', { name: 'Edit details' }).click();
-    await page.getByLabel('Markup').fill('20');
-    await page.getByRole('button', { name: 'Apply' }).click();
+    await page.getByLabel('Markup').fill('2,');
+    await page.getByText('The markup must be a number').waitFor();
+    await page.keyboard.press('Backspace'); // the box has kept the focus
+    await row('Total').waitFor();
+    const drawn = Promise.withResolvers();
+    await page.route('**/statement?*', (route) => drawn.promise.then(() => route.continue()));
+    await page.keyboard.type('0');
+    const [invoice] = await Promise.all([page.waitForEvent('popup'), link('Page to print').click()]);
+    await invoice.getByText(`$${(total / 1e9).toFixed(2)}`).waitFor(); // although the page still has 2%
+    await invoice.close();
+    drawn.resolve();
     await row('Total').getByText(`$${(total / 1e9).toFixed(2)}`).waitFor();
     await look('invoice');
 });

@@ -95,8 +95,12 @@ test('F41_an_owner_pays_sets_auto_topup_and_mends_its_failure', async () => {
     await enterCard(CARDS.good, 'Save');
     await page.getByRole('link', { name: 'Back' }).click();
     await acme.until(3, { state: 'failed' });
-    await press('Change');
-    await submit({}, 'Save');
+    await titled(page, 'Billing');
+    await visit(page, 'Overview');
+    await press('Try again');
+    await submit({}, 'Charge the card');
+    await dialog.waitFor({ state: 'hidden' });
+    await visit(page, 'Billing');
     await shows('Charging the card');
     shop.pass(2 * MINUTE);
     await shows('would pass the monthly cap of $150.00');

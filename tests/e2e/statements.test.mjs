@@ -331,8 +331,8 @@ test('F70_the_dashboard_leads_to_statement_and_invoice_and_the_page_prints', asy
     await look('invoice');
     await page.getByLabel('Month').selectOption('2031-11');
     await page.getByRole('rowheader', { name: 'model-59' }).waitFor();
-    await page.getByRole('button', { name: 'Edit details' }).click();
     await page.getByLabel('Markup').fill('20');
+    await page.getByRole('button', { name: 'Edit details' }).click();
     await page.getByLabel('Invoice number').fill('R-100');
     await page.getByLabel('From').fill('Shop Ltd\n1 Main St');
     await page.getByLabel('Note').fill('Pay within 30 days.');

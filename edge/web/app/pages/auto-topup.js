@@ -3,6 +3,7 @@
 import { post } from '../api.js';
 import { date, dollars, minute, zone } from '../format.js';
 import { goToStripe } from '../stripe.js';
+import { h } from '../ui/dom.js';
 import { ask, moneyField, sideBySide } from '../ui/form.js';
 import { badge, banner, button, card, setting } from '../ui/parts.js';
 import { askToPay } from './payments.js';
@@ -53,6 +54,14 @@ const switchOff = () => ask({
     send: () => post('topup/off'),
 });
 
+/** Setting it again ends the pause after a decline. @param {Topup} topup */
+const tryAgain = ({ threshold, amount, cap, amount_nanos }) => button('Try again', () => ask({
+    title: 'Try the saved card again?',
+    about: `If the balance is below the threshold, the card is charged ${dollars(amount_nanos)} within a minute.`,
+    submit: 'Charge the card', needs, done: 'Auto-topup is on.',
+    send: () => post('topup/set', { threshold, amount, cap }),
+}));
+
 const changeCard = () => button('Change the card', () => goToStripe('payment/portal'));
 
 /**
@@ -62,15 +71,16 @@ const changeCard = () => button('Change the card', () => goToStripe('payment/por
  */
 export function topupBanner(topup, mayPay) {
     const why = topup.note && ` ${topup.note.replace(/\.?$/, '.')}`;
-    /** @type {(tone: string, problem: string, advice: string, action: Element) => Element} */
-    const tell = (tone, problem, advice, action) => banner(tone, `${problem} ${mayPay ? 'You' : 'An owner'} can ${advice}.`, mayPay && action);
+    /** @type {(tone: string, problem: string, advice: string, ...actions: Element[]) => Element} */
+    const tell = (tone, problem, advice, ...actions) =>
+        banner(tone, `${problem} ${mayPay ? 'You' : 'An owner'} can ${advice}.`, mayPay && h('div.actions', actions));
     switch (topup.topup) {
     case 'retrying':
         return tell('warn', `Auto-topup could not charge the card.${why} The next try is on ${minute(topup.retry_at)} (${zone()}).`,
-            'change the card before then, or add money now', changeCard());
+            'change the card, and try again at once', changeCard(), tryAgain(topup));
     case 'failed':
-        return tell('bad', `Auto-topup has failed, and charges no more.${why}`, 'start it again: pay once by hand, and save that card',
-            button('Pay now', () => askToPay({ amount: topup.amount, saveCard: true })));
+        return tell('bad', `Auto-topup has failed, and charges no more.${why}`, 'pay once by hand and save that card, or try the saved card again',
+            button('Pay now', () => askToPay({ amount: topup.amount, saveCard: true })), tryAgain(topup));
     case 'capped':
         return tell('warn', `Another auto-topup would pass the monthly cap of ${dollars(topup.cap_nanos)}. It waits until ${date(topup.month_until)}.`,
             'raise the cap, or add money by hand', button('Raise the cap', () => setUp(topup)));

@@ -12,6 +12,7 @@ import { h } from '../ui/dom.js';
 import { ask, reasonField, typeToConfirm } from '../ui/form.js';
 import { icon } from '../ui/icons.js';
 import { badge, banner, bar, button, card, empty, figure, heading } from '../ui/parts.js';
+import { topupBanner } from './auto-topup.js';
 import { budgetName, fullest, limitOf, meter } from './budgets.js';
 import { welcomeCard } from './welcome.js';
 
@@ -152,12 +153,13 @@ async function outlook() {
 export async function overviewPage({ org, me, can, mayChange }) {
     const period = periodOf(org);
     const byCard = await stripeOffer().then(Boolean, () => false);
-    const [{ total, models, customers, chart, problem }, live, { forecast, risks, others }] =
-        await Promise.all([reports(period).catch(asProblem), get('live').catch(asProblem), period.isPast ? {} : outlook()]);
+    const [{ total, models, customers, chart, problem }, live, { forecast, risks, others }, billing] = await Promise.all([
+        reports(period).catch(asProblem), get('live').catch(asProblem), period.isPast ? {} : outlook(), byCard && get('billing/show').catch(asProblem)]);
     return [
         heading('Overview', `What ${org.title} spends on AI models.`, period.picker,
             mayChange && !org.paused && button([icon('pause'), 'Pause all calls'], () => pause(org), 'caution')),
         problem,
+        billing && topupBanner(billing, can('own') && !org.deleted),
         (me.role === 'owner' && welcomeCard(org, byCard)) || creditBanner(org, byCard) || (!problem && firstStep(org, can)),
         h('dl.figures',
             total && figure('Spent', money(total.spent_nanos), period.isPast ? period.span : period.title),

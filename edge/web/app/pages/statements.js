@@ -2,7 +2,7 @@
 // The statement of a billing month, on the page Billing; and the page with invoices for the organisation's customers.
 import { ApiError, get, url } from '../api.js';
 import { count, exactDollars, money, plural } from '../format.js';
-import { choose, link } from '../route.js';
+import { choose, link, route } from '../route.js';
 import { h } from '../ui/dom.js';
 import { ask, linesField, sideBySide, textField } from '../ui/form.js';
 import { icon } from '../ui/icons.js';
@@ -51,15 +51,34 @@ const statementOf = (request) => get('statement', request).catch((error) => {
     return {
         refused: error.code === 'USAGE_INCOMPLETE'
             ? 'The reports lack some calls of this month, so the figures would be too low. The operator can rebuild the reports.'
-            : error.message,
+            : error.message.replace(/^markup:.*/i, 'The markup must be a number from 0 to 1000, such as 20 or 12.5.'),
     };
 });
 
+/**
+ * A click can come before the page is drawn with a markup that was just typed.
+ * @param {Query} request @param {string} format
+ */
+function linkTo(request, format) {
+    const address = (/** @type {string | undefined} */ markup) => url('statement', { ...request, markup, format });
+    const onclick = (/** @type {{currentTarget: HTMLAnchorElement}} */ { currentTarget }) => { currentTarget.href = address(route().query.markup); };
+    return { href: address(request.markup), onclick: 'markup' in request && onclick };
+}
+
 /** @param {Query} request @param {string} style */
 const ways = (request, style) => [
-    h(`a.button.${style}`, { href: url('statement', { ...request, format: 'html' }), target: '_blank' }, 'Page to print'),
-    h('a.button', { href: url('statement', { ...request, format: 'excel' }), download: true }, icon('download'), 'Export CSV'),
+    h(`a.button.${style}`, { ...linkTo(request, 'html'), target: '_blank' }, 'Page to print'),
+    h('a.button', { ...linkTo(request, 'excel'), download: true }, icon('download'), 'Export CSV'),
 ];
+
+/** @param {string | undefined} markup */
+const markupBox = (markup) => h('label.percent', h('input', {
+    'aria-label': 'Markup in percent', inputmode: 'decimal', placeholder: '0', value: markup?.replace('%', ''),
+    oninput({ target }) {
+        const number = target.value.replace(/[\s%]/g, '');
+        choose({ markup: number && `${number}%` });
+    },
+}), ' %');
 
 /** @param {Row} answer */
 const daysOf = ({ period }) => `${period.first_day} to ${period.last_day} (${period.time_zone})`;
@@ -105,9 +124,7 @@ function editDetails(request) {
         title: 'Invoice details',
         about: 'Nothing is stored. To use the details again, bookmark this page.',
         fields: [
-            sideBySide(
-                textField('markup', 'Markup (%)', { inputmode: 'decimal', value: request.markup?.replace('%', ''), hint: 'The invoice does not show it.' }),
-                textField('number', request.each ? 'First invoice number' : 'Invoice number', { value: request.number })),
+            textField('number', request.each ? 'First invoice number' : 'Invoice number', { value: request.number }),
             sideBySide(date('date', 'Date'), date('due', 'Due')),
             sideBySide(lines('from', 'From'), !request.each && lines('to', 'To')),
             lines('note', 'Note under the total'),
@@ -116,7 +133,6 @@ function editDetails(request) {
         needs: 'access',
         async send(/** @type {Query} */ values) {
             const details = Object.fromEntries(Object.entries(values).map(([name, text]) => [name, text?.replaceAll('\n', '|')]));
-            details.markup &&= `${details.markup.replace(/\s*%$/, '')}%`;
             await get('statement', { ...request, ...details });
             return details;
         },
@@ -162,15 +178,16 @@ export async function invoicePage({ org, query }) {
     const { request, answer } = await invoicesOf(months, { customer, each: customer ? undefined : 'customer', month, markup, number, from, to, date, due, note });
     const oneLine = (/** @type {string} */ text) => text.replaceAll('|', ', ');
     return [
-        heading(customer ? `Invoice for ${customer}` : 'Invoices', 'An invoice shows neither your cost nor your markup.',
+        heading(customer ? `Invoice for ${customer}` : 'Invoices', 'What you have paid for their calls, plus your markup.',
             picker('Month', 'month', months, request.month), !answer.refused && ways(request, 'primary')),
-        answer.refused && banner('warn', answer.refused),
-        answer.notice && banner('', answer.notice),
         card({ title: 'Details', action: button('Edit details', () => editDetails(request)) },
-            setting('Markup', markup ?? 'None', !markup && 'The amounts are what you have paid.'),
+            setting('Markup', markupBox(markup), parseFloat(markup ?? '') > 0
+                ? 'The invoice shows neither your cost nor your markup.' : 'Without a markup, the invoice shows what you have paid.'),
             setting(customer ? 'Invoice number' : 'First invoice number', number ?? 'None'),
             setting('From', oneLine(from ?? org.title)),
             customer && setting('To', oneLine(to ?? customer))),
+        answer.refused && banner('warn', answer.refused), // below the box, which must stay in its place while one types
+        answer.notice && banner('', answer.notice),
         !answer.refused && card({ title: customer ? 'Lines' : plural(answer.invoices.length, 'invoice'), about: daysOf(answer) },
             customer ? linesTable(answer) : invoicesTable(answer.invoices, request)),
     ];
