@@ -170,9 +170,10 @@ const char *books_wrong(void)
     X(payments)                                                                                    \
     X(grants)                                                                                      \
     X(refunds)                                                                                     \
-    X(chargebacks) X(reversed) X(written_off) X(spend) X(fee) X(given_back) X(closing) X(promo)    \
-        X(held) X(drawn)
-#define X(name) __int128 name; /* NOLINT(bugprone-macro-parentheses) */
+    X(chargebacks)                                                                                 \
+    X(reversed) X(written_off) X(spend) X(fee) X(given_back) X(closing) X(promo) X(held) X(drawn)
+/* NOLINTNEXTLINE(bugprone-macro-parentheses) */
+#define X(name) __int128 name;
 struct figures {
     FIGURES(X)
 };
