@@ -102,11 +102,14 @@ static void give_back(const struct payment *p, enum core_account from, int64_t a
     move(p, from, CORE_AVAILABLE, amount - part, CORE_TRANSFER_RETURN);
 }
 
-/* What is left of an assumed charge. A rebate may have given back a part of it already. */
+/* What is left of an assumed charge. A rebate may have given back a part of it already. *room: by how
+ * much the balance can still grow. */
 static int64_t corrected(const struct payment *p, enum core_account in, int64_t assumed,
-                         int64_t real)
+                         int64_t real, int64_t *room)
 {
-    return assumed - least(assumed - least(real, assumed), p->org->account[in]);
+    const int64_t back = least(least(assumed - least(real, assumed), p->org->account[in]), *room);
+    *room -= back;
+    return assumed - back;
 }
 
 /* The whole hold was charged on the assumption that the call was made. It never becomes more. */
@@ -115,8 +118,12 @@ static void correct_assumed(const struct payment *p)
     struct core_charge *ch = p->ch;
     int64_t amount = core_hold_amount(p->h);
     int64_t assumed_fee = amount - p->h->assumed_cost;
-    ch->cost = ch->paid_cost = corrected(p, CORE_USAGE, p->h->assumed_cost, ch->cost);
-    ch->paid_fee = corrected(p, CORE_FEES, assumed_fee, ch->fee);
+    const int64_t *a = p->org->account;
+    int64_t room = INT64_MAX;
+    if (p->m->group.level >= PROTO_LEVEL_BILLING)
+        room -= a[CORE_AVAILABLE] + a[CORE_PROMO] + a[CORE_HELD];
+    ch->cost = ch->paid_cost = corrected(p, CORE_USAGE, p->h->assumed_cost, ch->cost, &room);
+    ch->paid_fee = corrected(p, CORE_FEES, assumed_fee, ch->fee, &room);
     int64_t used = ch->paid_cost + ch->paid_fee;
     int64_t promo = p->h->from_promo > used ? p->h->from_promo - used : 0;
     ch->paid_promo = p->h->from_promo - promo;

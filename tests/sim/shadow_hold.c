@@ -381,9 +381,13 @@ static void correct(struct shadow *s, struct shadow_hold *h, int64_t *cost, int6
     struct shadow_org *o = &s->org[h->org];
     *cost = shadow_least(*cost, h->assumed_cost);
     *fee = shadow_least(*fee, h->assumed_fee);
-    /* A rebate may have left less in the accounts. */
-    const int64_t usage = shadow_least(h->assumed_cost - *cost, o->account[CORE_USAGE]);
-    const int64_t fees = shadow_least(h->assumed_fee - *fee, o->account[CORE_FEES]);
+    /* A rebate may have left less in the accounts. From level 6 on, the balance stays an int64. */
+    const int64_t *a = o->account;
+    const int64_t room =
+        INT64_MAX - (shadow_level(s) < 6 ? 0 : a[CORE_AVAILABLE] + a[CORE_PROMO] + a[CORE_HELD]);
+    const int64_t usage = shadow_least(h->assumed_cost - *cost, shadow_least(a[CORE_USAGE], room));
+    const int64_t fees =
+        shadow_least(h->assumed_fee - *fee, shadow_least(a[CORE_FEES], room - usage));
     shadow_seen.correction_after_rebate += *cost + *fee + usage + fees < shadow_amount(h);
     *cost = h->assumed_cost - usage;
     *fee = h->assumed_fee - fees;
