@@ -38,8 +38,6 @@ static void add_checkout(struct stripe_request *r, const struct billing_work *w,
     stripe_addf(r, "cancel_url", "%s/#/billing?cancelled=%" PRIu32, w->web_url, row->payment);
     add_metadata(r, "metadata", w, true);
     add_metadata(r, "payment_intent_data[metadata]", w, true);
-    if (proto_str_eq(row->customer, proto_str_of(w->gone)))
-        return; /* the ledger has kept it: the owner pays as a guest */
     stripe_add(r, "customer", row->customer);
     if (row->save_card)
         stripe_addf(r, "payment_intent_data[setup_future_usage]", "off_session");

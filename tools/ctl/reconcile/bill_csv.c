@@ -224,7 +224,8 @@ static bool check_head(struct sheet *s)
     if (has_tokens(s) && !column[BILL_FIELD_model])
         return bill_fail(b, "%s has tokens, but no column 'model': name it with --map model=COLUMN",
                          s->file);
-    memcpy(s->day_head, cell_of(s, BILL_FIELD_day), sizeof s->day_head);
+    const char *day = cell_of(s, BILL_FIELD_day);
+    memcpy(s->day_head, day, strlen(day) + 1);
     return true;
 }
 
