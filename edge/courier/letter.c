@@ -214,7 +214,7 @@ static void write_payment_failed(struct letter_note *n, const struct proto_item_
     say(n, "Nothing was added to the balance. When it is used up, all calls are refused.");
     say(n, again ? "An owner can change the card, or top up by hand, on the page Billing."
                  : "This payment is not tried again. If it was automatic, auto-topup has stopped. "
-                   "An owner can top up on the page Billing; that also starts auto-topup again.");
+                   "To start it again, an owner tops up on the page Billing, and saves that card.");
     if (r->label.n > 0)
         letter_fact(n, "Reason", "%.*s", (int)r->label.n, r->label.p);
     if (again)

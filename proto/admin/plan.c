@@ -28,8 +28,10 @@ static const struct admin_field create[] = {
 static bool parse_fee(struct proto_str s, uint32_t *ppm)
 {
     int64_t n;
-    if (s.n < 2 || s.p[--s.n] != '%' || proto_decimal_scale(proto_plain_trim(s), 4, &n) != 0 ||
-        n < 0 || n > CORE_FEE_PPM_MAX)
+    if (s.n < 2 || s.p[s.n - 1] != '%')
+        return false;
+    s.n--;
+    if (proto_decimal_scale(proto_plain_trim(s), 4, &n) != 0 || n < 0 || n > CORE_FEE_PPM_MAX)
         return false;
     *ppm = (uint32_t)n;
     return true;

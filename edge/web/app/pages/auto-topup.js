@@ -79,7 +79,7 @@ export function topupBanner(topup, mayPay) {
         return tell('warn', `Auto-topup could not charge the card.${why} The next try is on ${minute(topup.retry_at)} (${zone()}).`,
             'change the card, and try again at once', changeCard(), tryAgain(topup));
     case 'failed':
-        return tell('bad', `Auto-topup has failed, and charges no more.${why}`, 'pay once by hand and save that card, or try the saved card again',
+        return tell('bad', `Auto-topup has failed, and charges no more.${why}`, 'pay once by hand and save that card, or try again after changing the card',
             button('Pay now', () => askToPay({ amount: topup.amount, saveCard: true })), tryAgain(topup));
     case 'capped':
         return tell('warn', `Another auto-topup would pass the monthly cap of ${dollars(topup.cap_nanos)}. It waits until ${date(topup.month_until)}.`,

@@ -74,7 +74,7 @@ const ways = (request, style) => [
 /** @param {string | undefined} markup */
 const markupBox = (markup) => h('label.percent', h('input', {
     'aria-label': 'Markup in percent', inputmode: 'decimal', placeholder: '0', value: markup?.replace('%', ''),
-    oninput({ target }) {
+    oninput(/** @type {{target: HTMLInputElement}} */ { target }) {
         const number = target.value.replace(/[\s%]/g, '');
         choose({ markup: number && `${number}%` });
     },
