@@ -115,6 +115,12 @@ PROTO_DECLARE(payment_report)
     F(STR, id, PROTO_NAME_MAX)                                                                     \
     F(STR, event, PROTO_NAME_MAX)
 PROTO_DECLARE(payment_wake)
+/* The operator cancels an open payment without Stripe, whose account may be out of reach. NOT_FOUND: it
+ * is not open. PAYMENT_TAKEN: a try runs. An event can still show that it was paid. */
+#define PROTO_FIELDS_payment_abandon(F)                                                            \
+    F(U32, payment, 0)                                                                             \
+    F(STR, reason, PROTO_REASON_MAX)
+PROTO_DECLARE(payment_abandon)
 
 /* state: enum proto_payment_state. due_us: the next try, or the end of this one; 0: none is needed.
  * cancel: do not confirm; cancel the intent or expire the session, unless it has succeeded.

@@ -721,13 +721,14 @@ PROTO_DECLARE(org_open)
     X(126, plan_put, 0, operate, BILLING, refused)                                                 \
     X(127, plan_retire, 0, operate, BILLING, refused)                                              \
     X(128, plan_assign, 0, operate, BILLING, refused)                                              \
-    X(129, plan_cancel, 0, own, BILLING, refused)
+    X(129, plan_cancel, 0, own, BILLING, refused)                                                  \
+    X(130, payment_abandon, 0, operate, BILLING, passes)
 
 enum proto_command_kind {
 #define X(number, name, ...) PROTO_CMD_##name = number,
     PROTO_COMMANDS(X)
 #undef X
-        PROTO_CMD_MAX = 130
+        PROTO_CMD_MAX = 131
 };
 
 /* The column `level`; PROTO_LEVEL_FIRST for an unknown kind. Ask proto_level_of, which tests replace. */

@@ -95,6 +95,14 @@ void core_payment_end(struct core_machine *m, const struct core_paying *y,
         core_billing_change(m, &y->org_id)->topup_ended_us = m->at.clock_us;
 }
 
+void core_payment_drop(struct core_machine *m, const struct core_paying *y)
+{
+    y->p->cancel = 1;
+    y->p->trying = y->p->woken = 0;
+    core_payment_schedule(m, y, 0);
+    core_payment_end(m, y, PROTO_PAYMENT_cancelled);
+}
+
 /* ---- when they are due ---- */
 int64_t core_payment_due_us(const struct core_machine *m, const struct core_paying *y)
 {

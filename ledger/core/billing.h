@@ -38,6 +38,8 @@ void core_payment_note_id(struct core_machine *m, const struct core_paying *y,
 /* It is paid, has failed or is cancelled. */
 void core_payment_end(struct core_machine *m, const struct core_paying *y,
                       enum proto_payment_state state);
+/* It is cancelled at once, and needs no try. One that runs cannot report. */
+void core_payment_drop(struct core_machine *m, const struct core_paying *y);
 
 /* Times on the clock. 0: it needs no try. */
 int64_t core_payment_due_us(const struct core_machine *m, const struct core_paying *y);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Starting, trying and waking payments. payment_report.c books what a try has found.
+ * Starting, trying, waking and abandoning payments. payment_report.c books what a try has found.
  */
 #include "ledger/core/payment.h"
 
@@ -123,3 +123,22 @@ static void wake_run(struct core_machine *m, struct core_command *x)
 }
 
 const struct core_handler core_handle_payment_wake = {.run = wake_run, .org = CORE_ORG_NONE};
+
+/* ---- abandon ---- */
+static void abandon_run(struct core_machine *m, struct core_command *x)
+{
+    const struct proto_payment_abandon *v = &x->c->body.payment_abandon;
+    const struct core_paying y = core_payment_get(m, &x->org_id, v->payment);
+    x->reason = v->reason;
+    if (!y.p || y.p->state != PROTO_PAYMENT_open) {
+        core_answer(x, PROTO_NOT_FOUND);
+    } else if (y.p->trying && core_payment_due_us(m, &y) > m->at.clock_us) {
+        core_answer(x, PROTO_PAYMENT_TAKEN);
+    } else {
+        core_payment_drop(m, &y);
+        core_audit_number(&x->after, "abandoned payment=", y.number);
+        core_answer(x, PROTO_OK);
+    }
+}
+
+const struct core_handler core_handle_payment_abandon = {.run = abandon_run};

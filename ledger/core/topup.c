@@ -49,13 +49,10 @@ static void give_up(struct core_machine *m, const struct proto_uuid *org_id, str
         return;
     y.p->cancel = 1;
     core_touch(m, y.p);
-    if (y.p->intent.n > 0) {
+    if (y.p->intent.n > 0)
         core_payment_hurry(m, &y);
-        return;
-    }
-    y.p->trying = y.p->woken = 0;
-    core_payment_schedule(m, &y, 0);
-    core_payment_end(m, &y, PROTO_PAYMENT_cancelled);
+    else
+        core_payment_drop(m, &y);
 }
 
 void core_topup_decide(struct core_machine *m, const struct proto_uuid *org_id,

@@ -49,11 +49,20 @@ static const struct admin_field payment_row[] = {
     {0}};
 static const struct admin_field which[] = {
     ADMIN(query_head, "payment", of, NUMBER, "its number", .must = true, .min = 1), {0}};
+static const struct admin_field abandon[] = {
+    ADMIN(payment_abandon, "payment", payment, NUMBER, "its number", .must = true, .min = 1),
+    ADMIN_REASON(payment_abandon),
+    {0}};
 static const struct admin_operation payment[] = {
     {"list", "Lists the payments by card, the latest first.", .query = PROTO_QUERY_payments,
      .row = payment_row, .rows = "payments"},
     {"show", "Shows one payment, with the link to its receipt.", .query = PROTO_QUERY_payments,
      .fields = which, .row = payment_row, .example = "--payment 1"},
+    {"abandon", "Cancels an open payment without asking Stripe.",
+     .command = PROTO_CMD_payment_abandon, .fields = abandon, .now = {"cancelled", true},
+     .notes = "It is for a payment of a Stripe account that the edges no longer reach. Look there "
+              "first: if it has succeeded, enter it with 'deposit --reference INTENT'.",
+     .example = "--payment 7 --reason moved"},
     {0}};
 const struct admin_noun admin_payment = {"payment", "Manages payments by card.", payment};
 

@@ -56,6 +56,7 @@ const NEEDED = {
     'chargeback': { amount: '1' },
     'adjust': { hold, amount: '1' },
     'rebate': { day: '2026-01-01', key: 1, cost: '1' },
+    'payment/abandon': { payment: 1 },
     'topup/set': { threshold: '1', amount: '5', cap: '5' },
     'plan/create': { name: 'p', fee_ppm: 0 },
     'plan/retire': { name: 'p' },

@@ -293,6 +293,18 @@ test('F41_an_org_whose_customer_was_deleted_at_stripe_can_save_a_card_again', as
     assert.deepEqual([payer.charges(), await payer.dollars()], [[5, 5, 10], 10]);
 });
 
+test('F41_the_operator_ends_a_payment_that_stripe_does_not_know', async () => {
+    const payer = await withTopup('moved');
+    const unhook = stripe.fail('before', (request) => request.name === 'paymentIntents.retrieve' && payer.sends(request), 404, Infinity);
+    await call(payer);
+    await until('the intent', async () => (await payer.ctl('payment', 'list')).payments[0].intent && stripe.requests.some(({ status }) => status === 404));
+    await until('the end of the try', async () => (await payer.tryCtl('payment', 'abandon', '--payment', '2')).status === 0);
+    unhook();
+    await payer.until(3, { state: 'paid', automatic: true }, shop.minutes());
+    assert.deepEqual([(await payer.until(2, { state: 'cancelled' })).next_try, payer.charges()], [null, [5, 10]]);
+    stripe.requests.splice(0);
+});
+
 test('F41_F45_a_restored_cluster_charges_nobody_until_the_operator_says_so', async (t) => {
     const payers = await Promise.all([withTopup('before'), withTopup('entered')]);
     const making = stripe.stopAt('before', 'paymentIntents.create');

@@ -88,7 +88,7 @@ const RIGHTS = [
     [[...OPERATOR, ...OWNERS], ['org_delete'], FRESH],
 
     // Payments and plans. Only a billing edge tells the ledger what Stripe has done
-    [OPERATOR, ['plan_put', 'plan_retire', 'plan_assign', 'plans of the cluster']],
+    [OPERATOR, ['plan_put', 'plan_retire', 'plan_assign', 'payment_abandon', 'plans of the cluster']],
     [[...OPERATOR, ...OWNERS], ['payment_start', 'payment/portal', 'topup_set', 'plan_cancel'], FRESH],
     [[...OPERATOR, ...OWNERS], ['topup_off']],
     [['billing service'], ['payments_due', 'payment_try', 'payment_report', 'payment_wake']],

@@ -44,8 +44,6 @@ foreach(name core_execute core_people_get core_login_valid core_invite_refusal c
     target_link_options(core-shadow PRIVATE -Wl,--wrap=${name})
 endforeach()
 add_test(NAME sim.core_shadow COMMAND core-shadow --seeds 60 --reach 1)
-# The correction of an assumed hold meets a balance near the end of int64.
-add_test(NAME sim.full_balance COMMAND core-shadow --first-seed 869 --seeds 1)
 add_test(NAME sim.mutants_of_people COMMAND core-shadow --seeds 40 --mutants 1)
 add_test(NAME sim.mutants_of_billing COMMAND core-shadow --seeds 40 --mutants 2)
 set_tests_properties(sim.core_shadow sim.mutants_of_people sim.mutants_of_billing

@@ -187,6 +187,12 @@ static void payment_wake(const struct draw *x)
         rare(x, 3) ? proto_str_of("") : text("evt", p->number, below(x, 6));
 }
 
+static void payment_abandon(const struct draw *x)
+{
+    send_by_owner(x);
+    x->c->body.payment_abandon.payment = about(x, rare(x, 2) ? TRYING : DUE)->number;
+}
+
 /* After a restore, the operator enters a payment by its intent. */
 static void deposit(const struct draw *x)
 {
@@ -310,11 +316,11 @@ static const struct {
     unsigned kind, weight;
     void (*make)(const struct draw *x);
 } makers[] = {
-    X(payment_start, 12), X(payment_try, 4),  X(payment_report, 4), X(payment_wake, 24),
-    X(deposit, 2),        X(refund, 6),       X(rebate, 5),         X(topup_set, 3),
-    X(topup_off, 1),      X(org_set, 12),     X(org_found, 1),      X(org_delete, 1),
-    X(plan_put, 4),       X(plan_retire, 2),  X(plan_assign, 2),    X(plan_cancel, 2),
-    X(head_close, 1),     X(service_make, 0),
+    X(payment_start, 12), X(payment_try, 4),  X(payment_report, 4),  X(payment_wake, 24),
+    X(deposit, 2),        X(refund, 6),       X(rebate, 5),          X(topup_set, 3),
+    X(topup_off, 1),      X(org_set, 12),     X(org_found, 1),       X(org_delete, 1),
+    X(plan_put, 4),       X(plan_retire, 2),  X(plan_assign, 2),     X(plan_cancel, 2),
+    X(head_close, 1),     X(service_make, 0), X(payment_abandon, 1),
 };
 #undef X
 

@@ -110,6 +110,9 @@ static void note_report(const struct proto_command *c, const struct proto_result
 void books_command(const struct proto_command *c, const struct proto_result *r)
 {
     const unsigned kind = c->head.kind;
+    if (kind == PROTO_CMD_payment_abandon && r->code == PROTO_OK)
+        books.org[shadow_org_of(&c->head.org)].payment[c->body.payment_abandon.payment].ended =
+            true;
     if (r->flags & PROTO_FLAG_DUPLICATE)
         return;
     for (unsigned i = books.fresh; i < books.transfers && r->code == PROTO_OK; i++) {

@@ -126,6 +126,19 @@ static unsigned wake(struct shadow *s, const struct proto_payment_wake *v)
     return PROTO_OK;
 }
 
+static unsigned abandon(struct shadow *s, struct shadow_payment *p)
+{
+    if (!p || p->state != PROTO_PAYMENT_open)
+        return PROTO_NOT_FOUND;
+    if (p->trying && p->due_us > s->clock_us)
+        return PROTO_PAYMENT_TAKEN;
+    p->given_up = p->unchecked = true;
+    p->trying = p->woken = false;
+    p->due_us = 0;
+    shadow_payment_end(s, p, PROTO_PAYMENT_cancelled);
+    return PROTO_OK;
+}
+
 /* ---- it has not worked ---- */
 static void tell(struct shadow *s, const struct shadow_payment *p, unsigned kind, int64_t amount,
                  int64_t retry_us)
@@ -389,6 +402,9 @@ void shadow_billing(struct shadow *s, unsigned org, const struct shadow_sender *
         break;
     case PROTO_CMD_payment_wake:
         shadow_code(r, wake(s, &c->body.payment_wake));
+        break;
+    case PROTO_CMD_payment_abandon:
+        shadow_code(r, abandon(s, shadow_payment_get(s, org, c->body.payment_abandon.payment)));
         break;
     case PROTO_CMD_topup_set:
         shadow_code(r, shadow_topup_set(s, org, by->user, &c->body.topup_set));

@@ -130,6 +130,7 @@ static bool role_may(const struct shadow *s, const struct shadow_sender *by,
     case PROTO_CMD_chargeback:
     case PROTO_CMD_adjust:
     case PROTO_CMD_rebate:
+    case PROTO_CMD_payment_abandon:
     case PROTO_CMD_plan_put:
     case PROTO_CMD_plan_retire:
     case PROTO_CMD_plan_assign:

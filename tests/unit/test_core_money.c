@@ -515,6 +515,20 @@ static void F57_a_rebate_repays_the_line_first_and_never_becomes_cash(void **sta
     assert_int_equal(ACCOUNT(g, CORE_USAGE), USD(1));
 }
 
+static void F2_a_correction_keeps_the_balance_an_int64(void **state)
+{
+    struct rig *g = *state;
+    raise_to_billing(g);
+    pay(g, PROTO_CMD_grant, USD(3), "");
+    struct proto_uuid assumed = reserve(g, 100, USD(3), PROTO_OK);
+    tick(g, HOUR);
+    tick(g, DAY);
+    pay(g, PROTO_CMD_grant, INT64_MAX - USD(3) + 1, "");
+    assert_int_equal(settle(g, assumed, 0), PROTO_OK);
+    assert_int_equal(ACCOUNT(g, CORE_PROMO), INT64_MAX);
+    assert_int_equal(ACCOUNT(g, CORE_USAGE), 1);
+}
+
 /* Without this, a transfer would overdraw the account usage, and every node would stop. */
 static void F57_what_a_rebate_gave_back_is_not_given_again(void **state)
 {
@@ -632,6 +646,7 @@ int main(void)
         RIG_TEST(F11_adjust_of_an_overrun_knows_what_was_collected),
         RIG_TEST(F57_a_rebate_repays_the_line_first_and_never_becomes_cash),
         RIG_TEST(F57_what_a_rebate_gave_back_is_not_given_again),
+        RIG_TEST(F2_a_correction_keeps_the_balance_an_int64),
         RIG_TEST(F2_amounts_never_wrap),
         RIG_TEST(F1_a_wrong_token_moves_nothing),
         RIG_TEST(F53_extend_moves_amount_and_deadline),

@@ -17,6 +17,7 @@ const ACTIONS = {
     invite_make: 'Person invited', invite_revoke: 'Invitation revoked', invite_accept: 'Invitation accepted',
     member_leave: 'Member left', member_link: 'Sign-in link created', account_set: 'Account changed', people_set: 'Settings changed',
     password_use: 'Signed in', sso_use: 'Signed in', sessions_end: 'Sessions ended', org_found: 'Organisation founded',
+    payment_abandon: 'Payment abandoned',
     payment_report: 'Payment’s result booked', topup_set: 'Auto-topup set', topup_off: 'Auto-topup switched off', plan_cancel: 'Plan ended',
 };
 const WORDS = {
