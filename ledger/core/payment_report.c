@@ -41,6 +41,11 @@ static void audit_end(struct report *r, const char *what, int64_t amount)
     core_audit_number(&x->after, " payment=", r->y.number);
     proto_text_put(&x->after, r->y.p->automatic ? " automatic " : " ");
     core_audit_money(&x->after, what, amount);
+    const struct core_plan *plan = r->y.p->plan_serial ? core_plan_get(r->m, r->y.p->plan) : NULL;
+    if (plan) {
+        proto_text_put(&x->after, " plan=");
+        proto_text_json(&x->after, core_text_str(&plan->name));
+    }
     x->reason = core_text_str(r->y.p->note.n > 0 ? &r->y.p->note : &r->y.p->intent);
     core_audit_write_for(r->m, x, &r->y.p->by);
 }

@@ -125,6 +125,7 @@ test('F42_a_prepayment_buys_a_plan_until_it_ends_or_is_taken_back', async () => 
     const refunded = await Tenant.create(cluster, 'refunded');
     const refund = await pay(refunded, 100, 'monthly');
     assert.deepEqual(await terms(refunded), ['monthly', 20000, 0]);
+    assert.match((await refunded.ctl('audit')).audit.at(-1).after, /paid=100\S* plan="monthly"/);
     await refund();
     assert.deepEqual(await terms(refunded), ['standard', 40000, 2]);
 
