@@ -85,10 +85,8 @@ static enum billing_step on_customer(struct billing_work *w, const struct stripe
     const bool deleted =
         stripe_is_of_test_mode(a) ||
         (a->end == STRIPE_ok && yyjson_is_true(yyjson_obj_get(a->object, "deleted")));
-    if (!w->row.automatic && (deleted || (a->end == STRIPE_refused && a->status == 404))) {
-        (void)snprintf(w->gone, sizeof w->gone, "%.*s", (int)w->row.customer.n, w->row.customer.p);
+    if (!w->row.automatic && (deleted || (a->end == STRIPE_refused && a->status == 404)))
         return BILLING_make_customer;
-    }
     if (deleted)
         return reject(w, "The saved card is gone: Stripe no longer has this customer.");
     if (a->end != STRIPE_ok)

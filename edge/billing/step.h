@@ -56,7 +56,6 @@ struct billing_work {
 
     char link[BILLING_LINK_MAX]; /* of the session; billing_step_link says when it may be used */
     char card[STRIPE_ID_TEXT];   /* the payment method to charge, or to save */
-    char gone[STRIPE_ID_TEXT];   /* a customer that Stripe does not have */
     char after[STRIPE_ID_TEXT];  /* the last id of a list's page */
     bool has_losses;             /* the charge may have refunds or disputes */
     uint32_t done;               /* a bit for each step that Stripe was asked */

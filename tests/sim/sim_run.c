@@ -4,6 +4,7 @@
  */
 #include "tests/sim/world.h"
 
+#include "ledger/node/clock_guard.h"
 #include "proto/base/check.h"
 #include "proto/hash.h"
 
@@ -294,6 +295,18 @@ static void fault_wipe(struct sim_world *w, struct sim_node *n)
         seeding_lose_disk(n, "its disk is lost");
 }
 
+/* A leader that knows too few clocks for a median is rare. So its clock often jumps just then. */
+static void fault_lone_clock(struct sim_world *w)
+{
+    for (int i = 1; i <= w->n; i++) {
+        struct sim_node *n = &w->node[i];
+        int64_t offset_us;
+        if (n->up && n->bad_clock && n->node->view.role == PUMP_LEADER &&
+            !clock_guard_offset(&n->node->view, &offset_us) && sim_often(w, 200))
+            fault_clock(w, n);
+    }
+}
+
 static void fault(struct sim_world *w)
 {
     const struct sim_faults *r = &w->rate;
@@ -311,6 +324,7 @@ static void fault(struct sim_world *w)
         fault_pause(w, any(w));
     if (sim_often(w, r->jump * 10))
         fault_clock(w, any_clock(w));
+    fault_lone_clock(w);
     if (sim_often(w, r->transfer * 5))
         replica_transfer(any(w));
     if (sim_often(w, r->stop * 5))

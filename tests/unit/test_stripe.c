@@ -167,10 +167,8 @@ static void a_deleted_customer_can_still_pay(void **state)
     assert_int_equal(answer(billing_step_by_row(&w), 200, "{'deleted':true}"),
                      BILLING_make_customer);
     assert_int_equal(answer(BILLING_make_customer, 200, "{'id':'cus_2'}"), BILLING_NOTE);
-    assert_int_equal(billing_step_by_row(&w), BILLING_make_session);
-    billing_request_of_step(&r, &w, BILLING_make_session, 0);
-    assert_null(strstr(r.form, "cus_"));
     w.row.customer = proto_str_of("cus_2");
+    assert_int_equal(billing_step_by_row(&w), BILLING_make_session);
     billing_request_of_step(&r, &w, BILLING_make_session, 0);
     assert_non_null(strstr(r.form, "&customer=cus_2"));
 }
