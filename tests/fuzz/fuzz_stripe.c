@@ -64,7 +64,9 @@ static void run_try(uint8_t bits, struct proto_str lines)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static const struct edge_billing_secrets secrets = {.webhook = {"whsec_1"}};
-    char *field = size > 0 ? strndup((const char *)data, size) : NULL;
+    char *field = size > 0 ? calloc(1, size + 1) : NULL;
+    if (field)
+        memcpy(field, data, size);
     FUZZ_HOLDS(billing_signature_fault(&secrets, field, proto_str_of("{}"), 0) != NULL);
     free(field);
     if (size > 0)
