@@ -68,7 +68,7 @@ static struct core_heads *add(struct core_machine *m, struct proto_hash leaf,
 {
     struct core_heads *all = change(m);
     if (all->due_us == 0)
-        all->due_us = m->at.clock_us + HOUR_US - core_now_us(m) % HOUR_US;
+        all->due_us = m->at.clock_us + HOUR_US;
     if (all->first == 0)
         all->first = m->at.index;
     if (m->observer.on_leaf)

@@ -4,7 +4,7 @@
  *
  *  - Each batch adds a leaf to the open tree, at its end. So does each hold that it has charged or
  *    waived because its time was up. Other entries add none: the next batch's chain covers them.
- *  - The first leaf sets when the head is due: at the next full hour of the time of day. That moment
+ *  - The first leaf sets when the head is due: an hour later. That moment
  *    is kept on the clock, so cluster_set_time does not delay it.
  *  - The first batch from then on ends with the head, and is its last entry. The tree is empty
  *    again, and nothing is due until the next batch. So a quiet cluster stays quiet.

@@ -26,7 +26,6 @@ const HOUR = 3600e3;
 const cluster = Cluster.make({ after }, { ...WITH_DASHBOARD, env: environment });
 await cluster.init();
 const clock = new Clock(cluster);
-clock.set(Math.ceil(Date.now() / HOUR) * HOUR + 60e3); // no hour ends by chance
 await cluster.startAll();
 await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.0015' }) });
 const acme = await Tenant.create(cluster, 'acme', { deposit: '10', args: ['--fee-ppm', '40000'] });

@@ -38,7 +38,7 @@ static void add_leaf(struct shadow *s, const struct bytes *leaf)
     if (t->leaves == SHADOW_LEAVES)
         abort();
     if (!t->due_us)
-        t->due_us = shadow_on_clock(s, (shadow_now(s) / HOUR + 1) * HOUR);
+        t->due_us = s->clock_us + HOUR;
     t->first = t->first ? t->first : s->index;
     t->leaf[t->leaves++] = hash_of(leaf);
 }
