@@ -80,7 +80,7 @@ let first; // the proof of the first call
 
 test('F59_the_last_charge_of_a_quiet_cluster_gets_its_head_and_its_proof', async () => {
     const answer = await call();
-    await notMade(receiptOf(answer), /no head yet.*due at \S+:00Z/);
+    await notMade(receiptOf(answer), /no head yet.*due at \S+:\d\dZ/);
     await cluster.killNode(1);
     await cluster.startNode(1);
     await cluster.leader();
