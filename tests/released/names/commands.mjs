@@ -30,7 +30,8 @@ export class Commands {
         const command = words.slice(0, length).join(' ');
         const args = words.slice(length);
         const known = (word) => !/^--\w/.test(word) || this.names.has(`flags ${command}`, word);
-        const isGroup = this.names.of('commands').some((one) => one.startsWith(`${command} `));
+        const runsItself = length > 1 && this.names.has(`flags ${command}`, '--json');
+        const isGroup = !runsItself && this.names.of('commands').some((one) => one.startsWith(`${command} `));
         if (!length || isGroup || (length === 1 && !args[0].startsWith('--')) || !args.every(known)) {
             return null;
         }

@@ -46,7 +46,8 @@ async function addCommand(names, cluster, words, inherited) {
     names.add('commands', words.join(' '));
     all(stdout, /\$(HOLDFAST_\w+)/g).forEach((variable) => names.add(`environment ${words[0]}`, variable));
     const commands = commandsIn(stdout, words);
-    if (commands.size === 0 || words.length === 1) {
+    const runsItself = stdout.startsWith(`usage: ${words.join(' ')} [options]`);
+    if (commands.size === 0 || words.length === 1 || runsItself) {
         addFlags(names, words, /^all$/m.test(stdout) ? paragraphsOf(stdout, words[1] ?? 'all') : `${stdout}\n${inherited}`);
     }
     const common = inherited + (/^(?:Common options|options of every command):\n(?: .*\n)+/m.exec(stdout)?.[0] ?? '');

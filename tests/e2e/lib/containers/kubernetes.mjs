@@ -88,13 +88,15 @@ class Pod {
         if (httpGet) {
             return (await this.cluster.engine.host.fetch(this.url(httpGet.port, httpGet.path, httpGet.scheme), '-k')).status === 200;
         }
-        return !exec || (await this.container.exec(exec.command, { check: false })).status === 0;
+        const { status = 0, stderr = '' } = exec ? await this.container.exec(exec.command, { check: false }) : {};
+        this.probeSaid = stderr;
+        return status === 0;
     }
 
     async ready() {
         await this.started;
         for (const kind of ['startup', 'liveness', 'readiness']) {
-            await until(`the ${kind} probe of ${this.name}`, async () => await this.passes(kind) || Promise.reject(new Error(this.container.process.story())),
+            await until(`the ${kind} probe of ${this.name}`, async () => await this.passes(kind) || Promise.reject(new Error(`${this.probeSaid ?? ''}${this.container.process.story()}`)),
                 { everyMs: 200, deadlineMs: 60_000 });
         }
         return this;
