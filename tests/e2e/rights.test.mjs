@@ -153,7 +153,12 @@ for (const cast of unused) {
 clock.set(Date.now());
 writeFileSync(join(cluster.dir, 'people.token'), site.people, { mode: 0o600 });
 appendFileSync(join(cluster.dir, 'edge-1.conf'), '\n[people]\ntoken_file = people.token\n');
-await cluster.startEdge(1);
+/** The edge checks the vault after its start. That line of the audit trail must not fall into a row's check. */
+async function startEdge() {
+    await cluster.startEdge(1);
+    await cluster.edges.get(1).waitLine(/sign_in_ready/);
+}
+await startEdge();
 await importPrices(cluster, { flat: priced({ input_cost_per_request: '1' }) });
 const newCast = () => unused.pop().complete();
 const foreign = await newCast();
@@ -337,6 +342,6 @@ test('F33_F36_the_matrix_over_http', async (t) => {
     appendFileSync(join(cluster.dir, 'edge-1.conf'), '[billing]\ntoken_file = billing.token\nsecret_key_file = stripe.key\n'
         + `webhook_secret_file = stripe.whsec\napi_url = http://${site.nowhere}\n`);
     await cluster.killEdge(1);
-    await cluster.startEdge(1);
+    await startEdge();
     await checkAll(t, HTTP, overHttp);
 });
