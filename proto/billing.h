@@ -58,13 +58,13 @@ static inline bool proto_payable(int64_t amount)
 #define PROTO_TOPUP_STATES(X)                                                                      \
     X(1, off) X(2, on) X(3, failed) X(4, halted) X(5, pending) X(6, retrying) X(7, capped)
 
-#define X(number, name) PROTO_PAYMENT_##name = number,
+#define X(number, name) PROTO_PAYMENT_##name = (number),
 enum proto_payment_state { PROTO_PAYMENT_STATES(X) };
 #undef X
-#define X(number, name) PROTO_FOUND_##name = number,
+#define X(number, name) PROTO_FOUND_##name = (number),
 enum proto_finding { PROTO_FINDINGS(X) };
 #undef X
-#define X(number, name) PROTO_TOPUP_##name = number,
+#define X(number, name) PROTO_TOPUP_##name = (number),
 enum proto_topup_state { PROTO_TOPUP_STATES(X) };
 #undef X
 
