@@ -190,6 +190,8 @@ static const char *hash_of_body(const struct fetch_request *r, char hex[PROTO_HA
 {
     struct proto_hash hash;
     const size_t n = r->method == NULL ? r->body_len : 0;
+    if (r->body_hash != NULL)
+        return proto_hash_print(r->body_hash, hex);
     if (n > 0 && r->body == NULL)
         return "UNSIGNED-PAYLOAD";
     proto_sha256_of(n > 0 ? r->body : "", n, &hash);

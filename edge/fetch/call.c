@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 static void mark(struct fetch_call *call)
@@ -100,10 +101,25 @@ static size_t on_body(char *bytes, size_t size, size_t count, void *arg)
     return n;
 }
 
+static ssize_t read_pieces(const struct fetch_call *call, char *out, size_t room)
+{
+    size_t skip = (size_t)call->body_at, n = 0;
+    room = MIN(room, call->body_len - skip);
+    for (const struct iovec *piece = call->pieces; n < room; piece++) {
+        const size_t at = MIN(skip, piece->iov_len), part = MIN(piece->iov_len - at, room - n);
+        memcpy(out + n, (const char *)piece->iov_base + at, part);
+        skip -= at;
+        n += part;
+    }
+    return (ssize_t)n;
+}
+
 static size_t on_read(char *out, size_t size, size_t count, void *arg)
 {
     struct fetch_call *call = arg;
-    const ssize_t n = pread(call->body_file, out, size * count, call->body_at);
+    const ssize_t n = call->pieces != NULL
+                          ? read_pieces(call, out, size * count)
+                          : pread(call->body_file, out, size * count, call->body_at);
     if (n < 0)
         return CURL_READFUNC_ABORT;
     call->body_at += n;
@@ -281,9 +297,10 @@ static int set_url(struct fetch_call *call, const struct fetch_request *r)
     return 0;
 }
 
-static void set_file(struct fetch_call *call, int file)
+static void set_reader(struct fetch_call *call, const struct fetch_request *r)
 {
-    call->body_file = file;
+    call->body_file = r->body_file != NULL ? *r->body_file : -1;
+    call->pieces = r->pieces;
     curl_easy_setopt(call->easy, CURLOPT_READFUNCTION, on_read);
     curl_easy_setopt(call->easy, CURLOPT_READDATA, call);
     curl_easy_setopt(call->easy, CURLOPT_SEEKFUNCTION, on_seek);
@@ -304,8 +321,8 @@ static void set_http(struct fetch_call *call, const struct fetch_request *r)
     } else {
         curl_easy_setopt(e, CURLOPT_POST, 1L);
         curl_easy_setopt(e, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)r->body_len);
-        if (r->body_file != NULL)
-            set_file(call, *r->body_file);
+        if (r->body_file != NULL || r->pieces != NULL)
+            set_reader(call, r);
         else
             curl_easy_setopt(e, CURLOPT_POSTFIELDS, r->body);
     }

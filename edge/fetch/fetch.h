@@ -25,6 +25,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include <sys/queue.h>
+#include <sys/uio.h>
 #include <uv.h>
 
 enum {
@@ -49,6 +50,7 @@ struct fetcher;
 struct fetch_call;
 typedef void fetch_progress(void *arg, struct fetch_call *call);
 
+struct proto_hash;
 struct sockaddr;
 
 /* An egress proxy. It is asked for a tunnel to the server, and resolves the server's name. */
@@ -92,6 +94,10 @@ struct fetch_request {
     const void *body;   /* must live as long as the call, or until fetch_body_sent */
     size_t body_len;
     const int *body_file; /* if set, the body is the first body_len bytes of this descriptor */
+    /* If set, the body is these pieces, as many as make body_len bytes. They live as `body` does. */
+    const struct iovec *pieces;
+    /* The body's SHA-256, if it is known. A signature needs it for pieces. */
+    const struct proto_hash *body_hash;
     const char *fields[FETCH_FIELDS_MAX]; /* "Name: value"; copied; NULL ends the list */
     const char *const *proof; /* more of them, in place of the credential. NULL: that is sent */
     /* The server sends nothing until its whole answer is made. So once the request has been sent,
@@ -134,7 +140,8 @@ struct fetch_call {
     long tunnel_bytes;    /* what libcurl had sent before the request: CONNECT */
     size_t body_len;
     int body_file;
-    off_t body_at;                       /* in that file */
+    const struct iovec *pieces;
+    off_t body_at;                       /* in that file, or in those pieces */
     uint64_t started_ms, quiet_since_ms; /* of the loop's clock */
     TAILQ_ENTRY(fetch_call) all, dirty, waiting;
 };
