@@ -421,8 +421,8 @@ static const struct args_program program = {
     .exits = exits,
     .command = {
         .name = "holdfast-edge",
-        .summary = "Serves the APIs of OpenAI and Anthropic, and holds money on the ledger for "
-                   "every call before it is forwarded.",
+        .summary = "Serves the APIs of OpenAI, Anthropic and Gemini, and holds money on the ledger "
+                   "for every call before it is forwarded.",
         .run = run,
         .options = options,
         .commands = (const struct args_command *const[]){&edge_cmd_scan, NULL},

@@ -267,8 +267,7 @@ const struct args_command cmd_init = {
     .summary = "Makes a new cluster's files: identity, token, certificates, configuration.",
     .run = init,
     .options = options,
-    .notes =
-        "The operator token is in DIR/operator.token. Whoever has it can do everything. "
-        "DIR/vault.key "
-        "opens the addresses of alerts. Keep a copy of both. Existing files are never replaced.",
+    .notes = "The operator token is in DIR/operator.token. Whoever has it can do everything. "
+             "DIR/vault.key opens the addresses of people and of alerts. Keep a copy of both. "
+             "Existing files are never replaced.",
     .example = "holdfastctl init --out cluster --nodes 3 --edges 2"};

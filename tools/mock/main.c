@@ -311,8 +311,8 @@ static const struct args_program program = {
     .exits = exits,
     .command = {
         .name = "holdfast-mock",
-        .summary = "Serves the APIs of OpenAI and Anthropic with made-up answers, for demos, tests "
-                   "and benchmarks.",
+        .summary = "Serves the APIs of OpenAI, Anthropic and Gemini with made-up answers, for "
+                   "demos, tests and benchmarks.",
         .run = run,
         .options = options,
         .notes =
