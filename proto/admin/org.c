@@ -5,8 +5,8 @@
 /* `create` and `set` have the same message. */
 #define SETTINGS                                                                                   \
     ADMIN(org_set, "billing_day", billing_day, NUMBER,                                             \
-          "the day on which monthly windows begin, at first 1; when it changes, the next ones "    \
-          "begin with nothing spent",                                                              \
+          "the day on which monthly windows begin, at first 1; when it changes, budgets go on "    \
+          "with what is spent",                                                                    \
           .min = 1, .max = 28),                                                                    \
         ADMIN_ASIDE("time_zone", TEXT,                                                             \
                     "where its days begin, as Europe/Amsterdam or +05:30, at first UTC; budgets "  \

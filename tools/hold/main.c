@@ -285,7 +285,8 @@ static const struct args_option options[] = {
      .required = true},
     {"key-file", "FILE", .help = "a file with the API key that pays (default: $HOLDFAST_API_KEY)"},
     {"config", "FILE",
-     .help = "ctl.conf, or its folder (default: $HOLDFAST_CTL_CONF, else ./ctl.conf)"},
+     .help = "ctl.conf, or its folder (default: $HOLDFAST_CTL_CONF, else ./ctl.conf, else that of "
+             "setup)"},
     {"timeout", "SECONDS", .help = "how long to try to hold the money", ARGS_TIME(100, 3600000),
      .preset = "30"},
     {"settle-timeout", "SECONDS", .help = "how long to try to tell the ledger what it cost",
