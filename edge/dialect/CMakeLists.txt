@@ -3,3 +3,5 @@ target_sources(holdfast_edge PRIVATE gemini.c gemini_answer.c gemini_content.c g
 
 target_sources(holdfast_edge PRIVATE form.c multipart.c recording.c recording_containers.c
                recording_frames.c rerank.c transcription.c)
+
+target_sources(holdfast_edge PRIVATE find.c lift.c unescape.c)

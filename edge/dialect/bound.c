@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What a call can cost at most.
  */
+#include "edge/dialect/block.h"
 #include "edge/dialect/body.h"
 #include "edge/dialect/data.h"
 #include "edge/dialect/image.h"
@@ -129,14 +130,36 @@ int64_t edge_call_hosted_input(const struct edge_call *call, int64_t input, int6
     return most;
 }
 
+static inline edge_lanes may_begin_hour(const char *p, const void *arg)
+{
+    const edge_bytes first = edge_bytes_at(p);
+    (void)arg;
+    return (edge_lanes)(((first == '"') & (edge_bytes_at(p + 1) == '1')) |
+                        ((edge_bytes_at(p + 3) == '0') & (edge_bytes_at(p + 5) == '1') &
+                         (first == '\\')));
+}
+
+static bool begins(const char *text, size_t n, const char *word)
+{
+    return n >= strlen(word) && memcmp(text, word, strlen(word)) == 0;
+}
+
 /* Whether "1h" is among the strings of the body, perhaps escaped: `"ttl":"1h"` asks for a cache
  * that keeps text for an hour. */
 static bool asks_hour_cache(const struct edge_call *call)
 {
-    const char *body = call->body;
-    size_t n = call->body_len;
-    return memmem(body, n, "\"1h\"", 4) != NULL || memmem(body, n, "\\u0031", 6) != NULL ||
-           memmem(body, n, "\"1\\u0068", 8) != NULL;
+    const size_t n = call->body_len;
+    for (size_t i = 0; i < n; i += EDGE_BLOCK) {
+        uint64_t bits = edge_block_bits(call->body + i, n - i, may_begin_hour, NULL);
+        for (; bits != 0; bits &= bits - 1) {
+            const size_t at = i + edge_block_first(bits);
+            const char *p = call->body + at;
+            if (begins(p, n - at, "\"1h\"") || begins(p, n - at, "\\u0031") ||
+                begins(p, n - at, "\"1\\u0068"))
+                return true;
+        }
+    }
+    return false;
 }
 
 void edge_call_fit(struct edge_call *call, const struct edge_route *route, const char *name,

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/ids.h"
 
+#include "edge/dialect/find.h"
+
 #include <ctype.h>
 
 const char *edge_id_tail(struct proto_str id)
@@ -115,6 +117,6 @@ static void strip(void *edits, const char *text, struct edge_span id)
 /* A tail that is written with escapes stays. The provider then knows no such id. */
 void edge_ids_strip(const char *text, size_t n, struct edge_edits *edits)
 {
-    if (memmem(text, n, EDGE_STORED_MARK, strlen(EDGE_STORED_MARK)) != NULL)
+    if (edge_text_has(text, n, EDGE_STORED_MARK))
         walk_object(&(struct walk){text, n, strip, edits}, 0, in_request);
 }

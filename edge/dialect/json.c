@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/json.h"
 
+#include "edge/dialect/block.h"
+#include "edge/dialect/lift.h"
 #include "proto/base/check.h"
 #include "proto/money.h"
 
@@ -9,10 +11,13 @@
 static yyjson_doc *read_with(const yyjson_alc *memory, const char *text, size_t n, const char **why,
                              size_t *at)
 {
+    enum { LIFT_BYTES = 1024 }; /* a shorter text gains nothing */
     yyjson_read_err err;
+    yyjson_doc *doc = n >= LIFT_BYTES ? edge_lift_read(text, n, memory) : NULL;
+    if (doc != NULL)
+        return doc;
     /* yyjson takes a char *, but writes there only if it is told to parse in place. */
-    yyjson_doc *doc =
-        yyjson_read_opts((char *)(uintptr_t)text, n, YYJSON_READ_NUMBER_AS_RAW, memory, &err);
+    doc = yyjson_read_opts((char *)(uintptr_t)text, n, YYJSON_READ_NUMBER_AS_RAW, memory, &err);
     if (doc == NULL) {
         *why = err.msg != NULL ? err.msg : "not JSON";
         *at = err.pos;
@@ -34,7 +39,8 @@ yyjson_doc *edge_json_read_answer(const char *text, size_t n)
 
 static void *take_memory(void *arg, size_t size)
 {
-    (void)arg;
+    bool *too_many = arg;
+    *too_many = false; /* a parse begins */
     return malloc(size);
 }
 
@@ -169,23 +175,24 @@ static size_t skip_blanks(const char *text, size_t n, size_t i)
     return i;
 }
 
-/* text[i] is the opening quote. Returns the place after the closing one. Behind an escaped quote
- * there may be millions more, for which a loop is faster than memchr. */
+static bool is_escaped(const char *quote)
+{
+    const char *p = quote;
+    while (p[-1] == '\\') /* the opening quote ends this */
+        p--;
+    return (quote - p) % 2 != 0;
+}
+
+/* text[i] is the opening quote. Returns the place after the closing one. */
 static size_t skip_string(const char *text, size_t n, size_t i)
 {
-    enum { LOOP = 64 };
-    for (i++; i < n;) {
-        const char *quote = memchr(text + i, '"', n - i), *p = quote;
-        if (quote == NULL)
-            return n;
-        while (p > text + i && p[-1] == '\\') /* no escape begins before i */
-            p--;
-        i = (size_t)(quote - text) + 1;
-        if ((quote - p) % 2 == 0)
-            return i;
-        for (size_t end = i + LOOP; i < end && i < n; i += text[i] == '\\' ? 2 : 1)
-            if (text[i] == '"')
-                return i + 1;
+    for (i++; i < n; i += EDGE_BLOCK) {
+        const uint64_t escapes = edge_block_bits(text + i, n - i, edge_block_is, "\\");
+        const uint64_t behind_one = (escapes << 1 & ~(escapes << 2)) >> 2 << 2;
+        uint64_t quotes = edge_block_bits(text + i, n - i, edge_block_is, "\"") & ~behind_one;
+        for (; quotes != 0; quotes &= quotes - 1)
+            if (!is_escaped(text + i + edge_block_first(quotes)))
+                return i + edge_block_first(quotes) + 1;
     }
     return n;
 }

@@ -3,6 +3,7 @@
 
 #include "edge/dialect/body.h"
 #include "edge/dialect/data.h"
+#include "edge/dialect/find.h"
 
 enum { VALUE_TOKENS = 2 }; /* quotes and commas, should the provider show them to the model */
 
@@ -98,12 +99,43 @@ static bool is_among(const char *const *names, yyjson_val *name)
  * chance only, of n in 2^63, whoever wrote them (Carter and Wegman, 1979). A few times faster than
  * SHA-256. */
 #define PRIME ((UINT64_C(1) << 61) - 1)
-enum { WORD_BYTES = 7 };
+enum { WORD_BYTES = 7, STEP_BYTES = EDGE_PREFIX_POWERS * WORD_BYTES };
+
+/* The same modulo PRIME. Below 2^63, if x is below 2^123. */
+static uint64_t fold(unsigned __int128 x)
+{
+    return (uint64_t)(x & PRIME) + (uint64_t)(x >> 61);
+}
+
+static void set_point(struct edge_prefix *p, uint64_t point)
+{
+    p->powers[0] = point;
+    for (size_t i = 1; i < EDGE_PREFIX_POWERS; i++)
+        p->powers[i] = fold((unsigned __int128)p->powers[i - 1] * point) % PRIME;
+}
 
 static void add_word(struct edge_prefix *p, uint64_t word)
 {
-    unsigned __int128 product = (unsigned __int128)(p->tag + word) * p->point;
-    p->tag = (uint64_t)(product & PRIME) + (uint64_t)(product >> 61); /* below 2^63 */
+    p->tag = fold((unsigned __int128)(p->tag + word) * p->powers[0]);
+}
+
+/* Reads one byte more than it uses. */
+static uint64_t word_at(const char *text)
+{
+    uint64_t word;
+    memcpy(&word, text, sizeof word);
+    return word << 8 >> 8;
+}
+
+/* As add_word for each word, but no product waits for the one before it. */
+static void add_step(struct edge_prefix *p, const char *text)
+{
+    unsigned __int128 sum = 0;
+#pragma GCC unroll 16
+    for (size_t i = 0; i < EDGE_PREFIX_POWERS; i++)
+        sum += (unsigned __int128)word_at(text + i * WORD_BYTES) *
+               p->powers[EDGE_PREFIX_POWERS - 1 - i];
+    p->tag = fold(sum + (unsigned __int128)fold(p->tag) * p->powers[EDGE_PREFIX_POWERS - 1]);
 }
 
 /* A text stands behind its type and length, so that no two sequences of values are alike. */
@@ -112,15 +144,14 @@ static void add_text(struct edge_prefix *p, char type, const char *text, size_t 
     uint64_t word = 0;
     size_t i = 0;
     add_word(p, (uint64_t)(unsigned char)type << 40 | n);
-    for (; i + sizeof word <= n; i += WORD_BYTES) {
-        memcpy(&word, text + i, sizeof word);
-        add_word(p, word << 8 >> 8);
-    }
-    for (; i < n; i += WORD_BYTES) {
-        word = 0;
-        memcpy(&word, text + i, n - i < WORD_BYTES ? n - i : WORD_BYTES);
+    for (; i + STEP_BYTES < n; i += STEP_BYTES)
+        add_step(p, text + i);
+    for (; i + WORD_BYTES < n; i += WORD_BYTES)
+        add_word(p, word_at(text + i));
+    for (size_t k = n; k > i; k--)
+        word = word << 8 | (unsigned char)text[k - 1];
+    if (i < n)
         add_word(p, word);
-    }
     p->size += (int64_t)n + VALUE_TOKENS;
 }
 
@@ -230,7 +261,7 @@ static bool has_data(yyjson_val *part)
 static bool has_thinking(yyjson_val *text)
 {
     struct proto_str s = edge_json_str(text);
-    return s.n > 0 && memmem(s.p, s.n, "</think", 7) != NULL;
+    return edge_text_has(s.p, s.n, "</think");
 }
 
 /* These return whether what they read counts in every later turn, too. */
@@ -371,6 +402,7 @@ bool edge_prefix_first(struct edge_prefix *p, const struct edge_call *call,
 {
     size_t i, max;
     yyjson_val *name, *value;
+    uint64_t point;
     const char *turns = call->dialect->turns;
     yyjson_val *messages = turns != NULL ? yyjson_obj_get(call->root, turns) : NULL;
     *p = (struct edge_prefix){0};
@@ -378,9 +410,9 @@ bool edge_prefix_first(struct edge_prefix *p, const struct edge_call *call,
         call->kept_item[0] != '\0')
         return false;
     memcpy(&p->tag, key->b, sizeof p->tag);
-    memcpy(&p->point, key->b + sizeof p->tag, sizeof p->point);
+    memcpy(&point, key->b + sizeof p->tag, sizeof point);
     p->tag >>= 4;
-    p->point >>= 4;
+    set_point(p, point >> 4);
     yyjson_obj_foreach(call->root, i, max, name, value)
     {
         if (value == messages || is_among(free_members, name))

@@ -12,6 +12,8 @@
 
 #include "edge/dialect/dialect.h"
 
+enum { EDGE_PREFIX_POWERS = 16 };
+
 struct edge_prefix {
     uint64_t tag; /* stands for the prefix; nobody without the key can make two that are alike */
     int64_t size; /* a token a byte of its text, and what providers add to each message */
@@ -21,7 +23,7 @@ struct edge_prefix {
     bool opaque;  /* its last message has data that `size` does not bound: an image, a file */
     bool outside; /* its last message refers to content elsewhere: the request has no prefixes */
     /* private */
-    uint64_t point; /* the tag is a polynomial there; see prefix.c */
+    uint64_t powers[EDGE_PREFIX_POWERS]; /* of a point; the tag is a polynomial there: prefix.c */
     yyjson_arr_iter messages;
 };
 

@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/dialect/lift.h"
+
+#include "edge/dialect/block.h"
+#include "edge/dialect/unescape.h"
+
+#include <stdlib.h>
+
+enum { LONG_BYTES = 64 }; /* of a string that is lifted, at least */
+
+/* Stands before each lifted string. */
+struct place {
+    uint32_t at, end; /* in the text, between the quotes */
+    uint32_t length;  /* of the string; a NUL follows it */
+};
+
+struct lifted {
+    char *first, *end;
+};
+
+/* Reads the place at *p, moves *p to the next one, and returns the string. */
+static const char *next_string(const char **p, struct place *place)
+{
+    const char *string = *p + sizeof *place;
+    memcpy(place, *p, sizeof *place);
+    *p = string + place->length + 1;
+    return string;
+}
+
+/* `at` is outside of all strings. Passes over those that have no escape and end in their block.
+ * Returns the place behind the opening quote of the next other one; n: there is none. */
+static size_t find_string(const char *text, size_t n, size_t at)
+{
+    for (; at + EDGE_BLOCK <= n; at += EDGE_BLOCK) {
+        const uint64_t escapes = edge_block_whole(text + at, edge_block_is, "\\");
+        const uint64_t quotes =
+            edge_block_whole(text + at, edge_block_is, "\"") & (escapes - 1) & ~escapes;
+        if (__builtin_parityll(quotes))
+            return at + EDGE_BLOCK - (size_t)__builtin_clzll(quotes);
+    }
+    return n;
+}
+
+/* False: a string is wrong. */
+static bool lift(struct lifted *l, const char *text, size_t n)
+{
+    for (size_t at = 0, read, length; (at = find_string(text, n, at)) < n; at += read) {
+        char *string = l->end + sizeof(struct place);
+        read = edge_unescape(text + at, n - at, string, &length);
+        if (read == 0)
+            return false;
+        if (read <= LONG_BYTES)
+            continue;
+        if (!edge_is_utf8(string, length))
+            return false;
+        const struct place place = {(uint32_t)at, (uint32_t)(at + read - 1), (uint32_t)length};
+        memcpy(l->end, &place, sizeof place);
+        string[length] = '\0';
+        l->end = string + length + 1;
+    }
+    return true;
+}
+
+/* Writes what is left of the text behind the strings, and returns its length. */
+static size_t write_rest(const struct lifted *l, const char *text, size_t n)
+{
+    struct place place;
+    char *to = l->end;
+    size_t at = 0;
+    for (const char *p = l->first; p < l->end; at = place.end) {
+        (void)next_string(&p, &place);
+        to = mempcpy(to, text + at, place.at - at);
+    }
+    to = mempcpy(to, text + at, n - at);
+    memset(to, 0, YYJSON_PADDING_SIZE);
+    return (size_t)(to - l->end);
+}
+
+/* A document's values are one array, in the order of the text. Each string lies where it was parsed.
+ * False: yyjson has found no string at one of the places. */
+static bool put_back(const struct lifted *l, yyjson_doc *doc)
+{
+    struct place place;
+    yyjson_val *value = yyjson_doc_get_root(doc), *end = value + yyjson_doc_get_val_count(doc);
+    size_t gone = 0;
+    for (const char *p = l->first; p < l->end; gone += place.end - place.at) {
+        const char *string = next_string(&p, &place), *empty = l->end + (place.at - gone);
+        while (value < end && yyjson_get_str(value) != empty)
+            value++;
+        if (value == end || !yyjson_set_strn(value, string, place.length))
+            return false;
+    }
+    return true;
+}
+
+yyjson_doc *edge_lift_read(const char *text, size_t n, const yyjson_alc *memory)
+{
+    const size_t places = (n / LONG_BYTES + 1) * (sizeof(struct place) + 1);
+    char *block = n <= UINT32_MAX ? malloc(n + places + EDGE_UNESCAPE_SLACK) : NULL;
+    struct lifted l = {block, block};
+    yyjson_doc *doc = NULL;
+    if (block != NULL && lift(&l, text, n) && l.end > l.first)
+        doc = yyjson_read_opts(l.end, write_rest(&l, text, n),
+                               YYJSON_READ_NUMBER_AS_RAW | YYJSON_READ_INSITU, memory, NULL);
+    if (doc != NULL && put_back(&l, doc)) {
+        doc->str_pool = block; /* for yyjson_doc_free */
+        return doc;
+    }
+    yyjson_doc_free(doc);
+    free(block);
+    return NULL;
+}

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Parses JSON that is mostly long strings, as a conversation is. yyjson reads a string byte by byte.
+ * So long strings are lifted out of the text and read by unescape.h. yyjson parses the rest, in which
+ * they are empty, and then they are put into its document. Pure.
+ *
+ *   the text    {"role":"user","content":"line 1\nline 2 ..."}
+ *   one block   | place | line 1 LF line 2 ... NUL | {"role":"user","content":""}
+ */
+#ifndef HOLDFAST_EDGE_DIALECT_LIFT_H
+#define HOLDFAST_EDGE_DIALECT_LIFT_H
+
+#include <yyjson.h>
+
+/* The document that yyjson_read_opts gives with YYJSON_READ_NUMBER_AS_RAW. NULL: the text has no long
+ * string or is not JSON, or memory ran out; yyjson then tells which. `memory` is NULL, or frees by
+ * free(). */
+yyjson_doc *edge_lift_read(const char *text, size_t n, const yyjson_alc *memory);
+
+#endif

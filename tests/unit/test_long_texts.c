@@ -1,0 +1,381 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The passes that read a body 64 bytes at a time, each against a plain reference, on seeded texts.
+ * A text ends where its memory ends, so a read behind it is a crash.
+ */
+#include "edge/dialect/compat.h"
+#include "edge/dialect/dialect.h"
+#include "edge/dialect/find.h"
+#include "edge/dialect/lift.h"
+#include "edge/dialect/prefix.h"
+#include "edge/dialect/unescape.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <utf8proc.h>
+
+#include <cmocka.h>
+
+enum { ROUNDS = 20000, ROOM = 1 << 16 };
+
+static unsigned seed = 1;
+static char text[ROOM];
+static size_t length;
+
+static size_t below(size_t n)
+{
+    return (size_t)rand_r(&seed) % n;
+}
+
+#define ANY(list) (list)[below(sizeof(list) / sizeof *(list))]
+
+static void put(const char *s)
+{
+    length = (size_t)(stpcpy(text + length, s) - text);
+}
+
+/* Of a string that is right. */
+static void put_inside(size_t bytes)
+{
+    static const char *const pieces[] = {"\\n",
+                                         "\\t",
+                                         "\\\"",
+                                         "\\\\",
+                                         "\\/",
+                                         "\\b",
+                                         "\\f",
+                                         "\\r",
+                                         "\\u0000",
+                                         "\\u0031",
+                                         "\\u00e9",
+                                         "\\u07FF",
+                                         "\\u0800",
+                                         "\\uFDFA",
+                                         "\\uffff",
+                                         "\\u3300",
+                                         "\\ud83d\\ude00",
+                                         "\\uDBFF\\uDFFF",
+                                         "\\\\u33",
+                                         "é",
+                                         "ж",
+                                         "語",
+                                         "ﷺ",
+                                         "㌀",
+                                         "😀",
+                                         "\x7f",
+                                         "1h",
+                                         "1",
+                                         "</think",
+                                         "</thinK",
+                                         "{",
+                                         "]",
+                                         " ",
+                                         "!"};
+    const size_t end = length + bytes, plain = 1 + below(2) * below(100);
+    const char *often = ANY(pieces);
+    while (length < end) {
+        for (size_t n = below(plain); n > 0; n--)
+            put("x");
+        put(below(2) ? often : ANY(pieces));
+    }
+}
+
+static void put_string(void)
+{
+    put("\"");
+    put_inside(below(2) ? below(4) : below(300));
+    put("\"");
+}
+
+static void put_value(unsigned depth)
+{
+    static const char *const words[] = {"null", "true", "-1.5e3", "0", "\"role\"", "\"\""};
+    static const char *const commas[] = {",", ", ", "\n\t,\r\n"};
+    const size_t kind = depth == 0 ? 2 : below(depth < 3 ? 4 : 2);
+    if (kind == 0) {
+        put(ANY(words));
+    } else if (kind == 1) {
+        put_string();
+    } else {
+        put(kind == 2 ? "{" : "[");
+        for (size_t n = below(5); n > 0; n--) {
+            if (kind == 2) {
+                put_string();
+                put(":");
+            }
+            put_value(depth + 1);
+            put(n > 1 ? ANY(commas) : "");
+        }
+        put(kind == 2 ? "}" : "]");
+    }
+}
+
+static void damage(void)
+{
+    static const char *const faults[] = {"\"",
+                                         "\\",
+                                         "\n",
+                                         "\x1f",
+                                         "\\x",
+                                         "\\u12",
+                                         "\\ud800",
+                                         "\\udc00",
+                                         "\\ud800\\u0041",
+                                         "\x80",
+                                         "\xc3",
+                                         "\xe8",
+                                         "\xff",
+                                         "\xc0\x80",
+                                         "\xe0\x9f\xbf",
+                                         "\xed\xa0\x80",
+                                         "\xf4\x90\x80\x80"};
+    const char *fault = ANY(faults);
+    if (below(8) == 0)
+        length = 1 + below(length);
+    else if (below(8) == 0)
+        text[below(length)] = '\0';
+    else
+        memcpy(text + below(length), fault, strlen(fault));
+}
+
+/* A copy of the text, in front of memory that cannot be read. */
+static char *fenced(void)
+{
+    static char *memory;
+    if (memory == NULL) {
+        memory = mmap(NULL, 2 * (size_t)ROOM, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+        assert_int_equal(mprotect(memory, ROOM, PROT_READ | PROT_WRITE), 0);
+    }
+    return memcpy(memory + ROOM - length, text, length);
+}
+
+static char *any_json(void)
+{
+    length = 0;
+    put_value(0);
+    return fenced();
+}
+
+/* ---- JSON ---- */
+
+/* Returns the length of the longest string. */
+static size_t assert_same(yyjson_doc *a, yyjson_doc *b)
+{
+    size_t longest = 0;
+    assert_int_equal(yyjson_doc_get_val_count(a), yyjson_doc_get_val_count(b));
+    for (size_t i = 0; i < yyjson_doc_get_val_count(a); i++) {
+        yyjson_val *x = yyjson_doc_get_root(a) + i, *y = yyjson_doc_get_root(b) + i;
+        const size_t n = yyjson_get_len(x);
+        assert_int_equal(yyjson_get_type(x), yyjson_get_type(y));
+        assert_int_equal(n, yyjson_get_len(y));
+        if (yyjson_is_raw(x))
+            assert_memory_equal(yyjson_get_raw(x), yyjson_get_raw(y), n);
+        if (yyjson_is_str(x)) {
+            assert_true(memcmp(yyjson_get_str(x), yyjson_get_str(y), n + 1) == 0);
+            longest = n > longest ? n : longest;
+        }
+    }
+    return longest;
+}
+
+static void lifted_strings_are_those_of_yyjson(void **state)
+{
+    unsigned refused = 0, lifted = 0;
+    (void)state;
+    for (unsigned i = 0; i < 2 * ROUNDS; i++) {
+        yyjson_read_err err;
+        const char *why = "";
+        size_t at = 0;
+        char *json = any_json();
+        if (i % 2 == 1) {
+            damage();
+            json = fenced();
+        }
+        yyjson_doc *plain = yyjson_read_opts(json, length, YYJSON_READ_NUMBER_AS_RAW, NULL, &err);
+        yyjson_doc *fast = edge_lift_read(json, length, NULL);
+        yyjson_doc *whole = edge_json_read_bounded(json, length, &why, &at);
+        const size_t longest = assert_same(plain, whole);
+        if (fast != NULL || longest > 64)
+            (void)assert_same(plain, fast);
+        if (plain == NULL) {
+            assert_string_equal(why, err.msg);
+            assert_int_equal(at, err.pos);
+        }
+        refused += plain == NULL;
+        lifted += fast != NULL;
+        yyjson_doc_free(plain);
+        yyjson_doc_free(fast);
+        yyjson_doc_free(whole);
+    }
+    assert_true(refused > ROUNDS / 2 && lifted > ROUNDS / 2);
+}
+
+static bool plain_is_utf8(const char *p, size_t n)
+{
+    utf8proc_int32_t c;
+    utf8proc_ssize_t step = 0;
+    for (size_t i = 0; i < n && step >= 0; i += (size_t)step)
+        step = utf8proc_iterate((const uint8_t *)p + i, (utf8proc_ssize_t)(n - i), &c);
+    return step >= 0;
+}
+
+/* All sequences of four bytes from the ends of RFC 3629's ranges. */
+static void utf8_is_that_of_utf8proc(void **state)
+{
+    static const char bytes[] = "\x7f\x80\x8f\x90\x9f\xa0\xbf\xc0\xc1\xc2\xdf\xe0\xe1\xec\xed\xee"
+                                "\xef\xf0\xf1\xf3\xf4\xf5\xff";
+    const size_t k = sizeof bytes - 1;
+    (void)state;
+    for (size_t all = 0; all < k * k * k * k; all++) {
+        const size_t at = below(3) * 62 + below(6);
+        memset(text, 'x', 256);
+        for (size_t i = 0, rest = all; i < 4; i++, rest /= k)
+            text[at + i] = bytes[rest % k];
+        length = at + (below(2) ? 4 + below(90) : below(5));
+        assert_int_equal(edge_is_utf8(fenced(), length), plain_is_utf8(text, length));
+    }
+}
+
+static void strings_end_at_their_quote(void **state)
+{
+    (void)state;
+    for (unsigned i = 0; i < ROUNDS; i++) {
+        length = 0;
+        put_string();
+        const size_t end = length;
+        if (below(2))
+            put_string();
+        assert_int_equal(edge_string_next(fenced(), length, 0).end, end);
+    }
+}
+
+/* ---- searches ---- */
+
+static bool has(const char *word)
+{
+    return memmem(text, length, word, strlen(word)) != NULL;
+}
+
+static void words_are_found_as_by_memmem(void **state)
+{
+    static const char *const words[] = {"</think", "}", "xx1h", "\\ud83d\\ude00xxxx"};
+    static const char *const hours[] = {"", "\"1h\"", "\"1\\u0068", "\"1h", "\"1\\u006"};
+    static const struct edge_provider provider;
+    const struct edge_route route = {.provider = &provider};
+    (void)state;
+    for (unsigned i = 0; i < ROUNDS; i++) {
+        const char *word = ANY(words);
+        length = 0;
+        put_inside(below(100));
+        put(ANY(hours));
+        put_inside(below(2) * below(100));
+        struct edge_call call = {.body = fenced(), .body_len = length};
+        edge_call_fit(&call, &route, "m", 0, 0);
+        assert_int_equal(call.hour_cache, has("\"1h\"") || has("\\u0031") || has("\"1\\u0068"));
+        assert_int_equal(edge_text_has(call.body, length, word), has(word));
+    }
+}
+
+/* ---- growth ---- */
+
+static int64_t nfkc_growth(utf8proc_int32_t c)
+{
+    uint8_t bytes[5] = {0};
+    const int64_t n = utf8proc_encode_char(c, bytes);
+    uint8_t *form = utf8proc_NFKC(bytes);
+    const int64_t more = (int64_t)strlen((char *)form) - n;
+    free(form);
+    return more;
+}
+
+static void no_character_grows_more_than_is_counted(void **state)
+{
+    (void)state;
+    for (utf8proc_int32_t c = 0x80; c < 0x20000; c = c == 0xd7ff ? 0xe000 : c + 1) {
+        const int64_t more = nfkc_growth(c), n = utf8proc_encode_char(c, (uint8_t *)text);
+        assert_true(edge_compat_growth(text, (size_t)n) >= more);
+        (void)snprintf(text, sizeof text, "\\u%04x", (unsigned)c);
+        assert_true(c > 0xffff || 6 + edge_compat_growth(text, 6) >= n + more);
+    }
+}
+
+static int64_t count(const char *word)
+{
+    int64_t n = 0;
+    for (const char *p = text; (p = strstr(p, word)) != NULL; p++)
+        n++;
+    return n;
+}
+
+static void each_character_counts_once(void **state)
+{
+    (void)state;
+    for (unsigned i = 0; i < ROUNDS / 4; i++) {
+        (void)any_json();
+        put("  ");
+        assert_int_equal(edge_compat_growth(fenced(), length),
+                         30 * count("ﷺ") + 27 * count("\\uFDFA") + 15 * count("㌀") +
+                             12 * count("\\u33"));
+    }
+}
+
+/* ---- prefixes ---- */
+
+static const uint64_t prime = (UINT64_C(1) << 61) - 1;
+
+static uint64_t plain_add(uint64_t tag, uint64_t word, uint64_t point)
+{
+    return (uint64_t)((unsigned __int128)(tag + word) * point % prime);
+}
+
+static void a_tag_is_the_polynomial_of_its_text(void **state)
+{
+    (void)state;
+    for (size_t n = 0; n < 1000; n++) {
+        struct proto_hash key;
+        struct edge_prefix p;
+        struct edge_error error;
+        struct edge_call call = {.dialect = &edge_dialect_chat};
+        uint64_t point;
+        for (size_t i = 0; i < sizeof key.b; i++)
+            key.b[i] = (uint8_t)below(256);
+        memcpy(&point, key.b + sizeof point, sizeof point);
+        length = 0;
+        put("{\"model\":\"m\",\"messages\":[{}],\"system\":\"");
+        put_inside(n);
+        put("\"}");
+        assert_true(edge_call_read(&call, text, length, &error));
+        assert_true(edge_prefix_first(&p, &call, &key));
+        const struct proto_str texts[] = {proto_str_of("system"),
+                                          edge_json_str(yyjson_obj_get(call.root, "system"))};
+        uint64_t tag;
+        memcpy(&tag, key.b, sizeof tag);
+        tag >>= 4;
+        for (size_t k = 0; k < 2; k++) {
+            tag = plain_add(tag, (uint64_t)"ks"[k] << 40 | texts[k].n, point >> 4);
+            for (size_t i = 0; i < texts[k].n; i += 7) {
+                uint64_t word = 0;
+                memcpy(&word, texts[k].p + i, texts[k].n - i < 7 ? texts[k].n - i : 7);
+                tag = plain_add(tag, word, point >> 4);
+            }
+        }
+        assert_int_equal(p.tag % prime, tag);
+        edge_call_close(&call);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(lifted_strings_are_those_of_yyjson),
+        cmocka_unit_test(utf8_is_that_of_utf8proc),
+        cmocka_unit_test(strings_end_at_their_quote),
+        cmocka_unit_test(words_are_found_as_by_memmem),
+        cmocka_unit_test(no_character_grows_more_than_is_counted),
+        cmocka_unit_test(each_character_counts_once),
+        cmocka_unit_test(a_tag_is_the_polynomial_of_its_text),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
