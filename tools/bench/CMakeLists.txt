@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 add_library(holdfast_load STATIC histogram.c load.c)
 add_executable(holdfast-bench
-    crew.c cycle.c figures.c http_count.c http_plain.c http_request.c http_tls.c main.c
-    mode_http.c mode_ledger.c options.c population.c price.c stamp.c)
+    conversation.c crew.c cycle.c figures.c http_count.c http_plain.c http_request.c http_tls.c main.c
+    mode_http.c mode_ledger.c options.c population.c price.c stamp.c watch.c)
 target_compile_definitions(holdfast-bench PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")
 target_link_libraries(holdfast-bench PRIVATE holdfast_args holdfast_load holdfast_client hf::curl hf::llhttp
-                                             hf::yyjson Threads::Threads)
+                                             hf::openssl hf::yyjson Threads::Threads)

@@ -59,6 +59,7 @@ static void add(struct figures *sum, const struct crew_figures *f)
 {
     sum->begun += f->begun;
     sum->done += f->done;
+    sum->watch = f->watch; /* --watch allows only one thread */
     if (f->longest_gap_ns > sum->longest_gap_ns)
         sum->longest_gap_ns = f->longest_gap_ns;
     for (unsigned i = 0; i < FIGURES_LATENCIES; i++)
@@ -106,6 +107,8 @@ int crew_measure(const struct crew_job *job, const struct bench_options *o)
     double ran = (double)(base_mono_ns() - *job->start_ns) / 1e9 - o->warmup;
     if (stop && ran > 0 && ran < o->seconds)
         sum->seconds = ran;
+    if (sum->watch.seconds > 0)
+        sum->seconds = sum->watch.seconds;
     figures_print(sum, o);
     if (rv == 0 && sum->done == 0)
         rv = BENCH_NOTHING;

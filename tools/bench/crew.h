@@ -13,6 +13,7 @@
 struct crew_figures {
     struct histogram latency[FIGURES_LATENCIES];
     uint64_t begun, done, longest_gap_ns;
+    struct watch watch;
     char error[256]; /* "": none */
 };
 

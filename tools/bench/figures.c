@@ -163,7 +163,10 @@ static void print_json(const struct figures *f, const struct bench_options *o)
     (void)printf("},\"counts\":{");
     for (unsigned i = 0; i < f->counts; i++)
         (void)printf("%s\"%s\":%" PRIu64, i ? "," : "", f->count[i].name, f->count[i].n);
-    (void)printf("}}\n");
+    (void)putchar('}');
+    for (unsigned i = 0; i < o->n_watched; i++)
+        (void)printf("%s%.6f", i ? "," : ",\"watched_cpu_seconds\":[", f->watch.cpu_seconds[i]);
+    (void)printf("%s}\n", o->n_watched ? "]" : "");
 }
 
 /* ---- text ---- */
@@ -190,6 +193,8 @@ static void print_text(const struct figures *f, const struct bench_options *o)
     }
     for (unsigned i = 0; i < f->counts; i++)
         (void)printf("%s%-40s %" PRIu64 "\n", i ? "" : "\n", f->count[i].name, f->count[i].n);
+    for (unsigned i = 0; i < o->n_watched; i++)
+        (void)printf("CPU seconds of process %-17d %.3f\n", o->watched[i], f->watch.cpu_seconds[i]);
 }
 
 void figures_print(const struct figures *f, const struct bench_options *o)

@@ -6,6 +6,7 @@
 #define HOLDFAST_TOOLS_BENCH_FIGURES_H
 
 #include "tools/bench/load.h"
+#include "tools/bench/watch.h"
 
 enum { FIGURES_LATENCIES = 4, FIGURES_COUNTS = 96 };
 
@@ -26,6 +27,7 @@ struct figures {
     struct figures_latency latency[FIGURES_LATENCIES];
     struct figures_count count[FIGURES_COUNTS];
     unsigned counts;
+    struct watch watch;
 };
 
 struct figures *figures_new(const char *unit);                       /* NULL: no memory */

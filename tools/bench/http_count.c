@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the plain loop and the TLS loop count, and when.
+ * What the loop counts, and when.
  */
 #include "tools/bench/http.h"
 
-#include <inttypes.h>
-#include <stdio.h>
+#include <string.h>
 
-void http_answered(struct http_figures *f, const struct load_schedule *s, unsigned status,
-                   uint64_t due_ns, uint64_t now_ns)
+void http_answered(struct http_figures *f, const struct http_load *l, const struct load_schedule *s,
+                   unsigned status, uint64_t due_ns, uint64_t now_ns)
 {
     bool ok = status >= 200 && status < 300;
     if (due_ns >= s->measure_ns)
@@ -19,7 +18,8 @@ void http_answered(struct http_figures *f, const struct load_schedule *s, unsign
     }
     if (ok) {
         f->last_ok_ns = now_ns;
-        if (now_ns >= s->measure_ns && now_ns < s->end_ns)
+        /* With --watch, the measured time lasts until its last call has ended. */
+        if (now_ns >= s->measure_ns && (now_ns < s->end_ns || l->o->n_watched > 0))
             f->common.done++;
     }
 }
@@ -48,15 +48,11 @@ unsigned http_share(const struct bench_options *o, unsigned thread)
     return o->clients / o->threads + (thread < o->clients % o->threads);
 }
 
-bool http_streams_over(struct http_figures *f, const struct load_schedule *s, uint64_t now_ns,
-                       uint64_t (*count_open)(const void *loop), const void *loop)
+bool http_is_expected(const struct bench_options *o, const struct base_buf *answer)
 {
-    bool begins = !f->measuring && now_ns >= s->measure_ns;
-    bool over = now_ns >= s->end_ns;
-    if (begins || over)
-        f->open = count_open(loop);
-    if (begins)
-        (void)fprintf(stderr, "measuring: %" PRIu64 " open\n", f->open);
-    f->measuring = f->measuring || begins;
-    return over;
+    const size_t n = base_buf_len(answer);
+    for (unsigned i = 0; i < o->n_expected; i++)
+        if (n == 0 || !memmem(answer->base, n, o->expected[i], strlen(o->expected[i])))
+            return false;
+    return true;
 }

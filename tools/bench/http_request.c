@@ -33,11 +33,9 @@ static int split_url(struct http_load *l)
         return crew_fail("--url", "cannot be read");
     bool v6 = s[0] == '[';
     (void)snprintf(l->host, sizeof l->host, "%.*s", (int)(host_n - (v6 ? 2 : 0)), s + (v6 ? 1 : 0));
-    (void)snprintf(l->port, sizeof l->port, "%.*s", port ? (int)(n - host_n - 1) : 2,
+    (void)snprintf(l->port, sizeof l->port, "%.*s", port ? (int)(n - host_n - 1) : 3,
                    port ? s + host_n + 1 : (l->tls ? "443" : "80"));
     (void)snprintf(l->path, sizeof l->path, "%s", path);
-    (void)snprintf(l->url, sizeof l->url, "%s://%.*s%s", l->tls ? "https" : "http", (int)n, s,
-                   path);
     return 0;
 }
 
@@ -150,18 +148,26 @@ static int make_request(struct http_load *l)
     if (fields)
         n = asprintf(&head,
                      "POST %s HTTP/1.1\r\nHost: %s%s%s:%s\r\nAuthorization: Bearer %s\r\n"
-                     "Content-Type: application/json\r\n%sContent-Length: %zu\r\n\r\n",
-                     l->path, v6 ? "[" : "", l->host, v6 ? "]" : "", l->port, l->key, fields,
-                     l->body_n);
+                     "Content-Type: application/json\r\n%sContent-Length: ",
+                     l->path, v6 ? "[" : "", l->host, v6 ? "]" : "", l->port, l->key, fields);
     free(fields);
-    l->request = n < 0 ? NULL : malloc((size_t)n + l->body_n);
+    l->request = n < 0 ? NULL : malloc((size_t)n + HTTP_LENGTH_ROOM + l->body_n);
     if (l->request) {
-        memcpy(l->request, head, (size_t)n);
-        memcpy(l->request + n, l->body, l->body_n);
-        l->request_n = (size_t)n + l->body_n;
+        l->head_n = (size_t)n;
+        const size_t body_at = (size_t)sprintf(l->request, "%s%zu\r\n\r\n", head, l->body_n);
+        memcpy(l->request + body_at, l->body, l->body_n);
+        l->request_n = body_at + l->body_n;
     }
     free(n < 0 ? NULL : head);
     return l->request ? 0 : crew_fail("request", "no memory");
+}
+
+char *http_request_head(const struct http_load *l, char *body, size_t body_n)
+{
+    char length[HTTP_LENGTH_ROOM];
+    const size_t n = (size_t)snprintf(length, sizeof length, "%zu\r\n\r\n", body_n);
+    memcpy(body - n, length, n);
+    return memcpy(body - n - l->head_n, l->request, l->head_n);
 }
 
 int http_request_make(struct http_load *l)
@@ -171,11 +177,16 @@ int http_request_make(struct http_load *l)
         rv = read_key(l);
     if (rv == 0)
         rv = make_body(l);
+    if (rv == 0 && l->o->turns > 0) {
+        const char *why = conversation_plan_init(&l->plan, l->body, l->body_n, l->o->turns);
+        rv = why ? crew_fail("--turns", why) : 0;
+    }
     return rv ? rv : make_request(l);
 }
 
 void http_request_free(struct http_load *l)
 {
+    conversation_plan_close(&l->plan);
     free(l->request);
     free(l->body);
     free(l->key);

@@ -4,16 +4,12 @@
 #include "tools/bench/http.h"
 #include "tools/bench/mode.h"
 
-#include <curl/curl.h>
+#include <openssl/ssl.h>
 #include <stdio.h>
 
 static void run(const void *load, unsigned thread, void *figures)
 {
-    const struct http_load *l = load;
-    if (l->tls)
-        http_tls_run(l, thread, figures);
-    else
-        http_plain_run(l, thread, figures);
+    http_plain_run(load, thread, figures);
 }
 
 static void count(struct figures *sum, const void *figures)
@@ -27,6 +23,7 @@ static void count(struct figures *sum, const void *figures)
     figures_count(sum, "connect failed", h->connect_failed);
     figures_count(sum, "connection broken", h->broken);
     figures_count(sum, "answer not understood", h->bad_answer);
+    figures_count(sum, "answer not as expected", h->incomplete);
     figures_count(sum, "timeout", h->timeouts);
     figures_count(sum, "unfinished", h->unfinished);
     figures_count(sum, "open at the end", h->open);
@@ -56,18 +53,17 @@ int bench_http(const struct bench_options *o)
     struct http_load l = {.o = o, .streams = o->mode == BENCH_STREAMS};
     struct addrinfo *found = NULL, hints = {.ai_socktype = SOCK_STREAM};
     int rv = http_request_make(&l);
-    if (rv == 0 && !l.tls) {
+    if (rv == 0) {
         int bad = getaddrinfo(l.host, l.port, &hints, &found);
         if (bad)
             rv = crew_fail(l.host, gai_strerror(bad));
         l.address = found;
     }
-    if (rv == 0 && curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
-        rv = crew_fail("libcurl", "cannot be started");
-    if (rv == 0) {
+    if (rv == 0 && l.tls)
+        rv = http_tls_init(&l);
+    if (rv == 0)
         rv = measure(&l);
-        curl_global_cleanup();
-    }
+    SSL_CTX_free(l.context);
     if (found)
         freeaddrinfo(found);
     http_request_free(&l);

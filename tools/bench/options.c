@@ -85,6 +85,11 @@ const struct args_option bench_ledger_options[] = {
 #define OPTION_HEADER                                                                              \
     "header", "'NAME: TEXT'", .help = "a header field for every call; may be repeated",            \
                               .type = header_type, .repeat = BENCH_FIELDS_MAX
+#define OPTION_WATCH                                                                               \
+    "watch", "PID",                                                                                \
+        .help = "also measure this process's CPU time (0: the load's own); may be repeated. The "  \
+                "warm-up then lasts until all connections are open and its calls have ended",      \
+        ARGS_NUMBER(0, INT32_MAX), .repeat = BENCH_WATCHED_MAX
 
 const struct args_option bench_http_options[] = {
     {OPTION_URL},
@@ -93,6 +98,13 @@ const struct args_option bench_http_options[] = {
     {OPTION_HEADER},
     {"stream", .help = "ask for a stream"},
     {"body", "FILE", .help = "the body of each request (default: a small chat)"},
+    {"turns", "N",
+     .help = "let each connection's chat grow: the last N messages of the body come one by one, "
+             "each changed so that it was never sent before",
+     ARGS_NUMBER(1, 100000)},
+    {"expect", "TEXT", .help = "count only answers whose first MiB has this text; may be repeated",
+     .repeat = BENCH_EXPECTED_MAX},
+    {OPTION_WATCH},
     {0}};
 
 const struct args_option bench_streams_options[] = {
@@ -105,6 +117,7 @@ const struct args_option bench_streams_options[] = {
      .help = "the body of each request; members that it lacks are taken from the small chat"},
     {"interval", "MS", .help = "time between the chunks of a stream", ARGS_TIME(1, 600000),
      .preset = "1000"},
+    {OPTION_WATCH},
     {0}};
 
 /* ---- reading ---- */
@@ -130,9 +143,14 @@ static void read_http(struct bench_options *o, const struct args *a)
     o->ca_file = args_text(a, "ca");
     for (unsigned at = 0; (field = args_next(a, "header", &at));)
         o->fields[o->n_fields++] = field;
+    for (unsigned at = 0; (field = args_next(a, "watch", &at));)
+        o->watched[o->n_watched++] = (pid_t)strtol(field, NULL, 10);
     o->body_file = args_text(a, "body");
     if (o->mode == BENCH_HTTP) {
         o->stream = args_given(a, "stream");
+        o->turns = (unsigned)args_number(a, "turns");
+        for (unsigned at = 0; (field = args_next(a, "expect", &at));)
+            o->expected[o->n_expected++] = field;
         return;
     }
     o->stream = true;
@@ -160,6 +178,8 @@ int bench_options_read(struct bench_options *o, enum bench_mode mode, const stru
         read_ledger(o, a);
     if (o->threads > o->clients)
         return args_refuse(a, "--threads: %u are more than --clients, %u", o->threads, o->clients);
+    if (o->n_watched > 0 && o->threads > 1)
+        return args_refuse(a, "--watch works with one thread only");
     if (mode == BENCH_STREAMS && o->warmup < 0.1)
         return args_refuse(a, "--warmup: the streams are opened in it; give at least 0.1 s");
     if ((uint64_t)o->orgs * o->keys_per_org > BENCH_KEYS_MAX)

@@ -9,6 +9,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/types.h>
 
 enum bench_mode { BENCH_LEDGER, BENCH_HTTP, BENCH_STREAMS, BENCH_PREPARE };
 
@@ -17,6 +18,8 @@ enum {
     BENCH_CLIENTS_MAX = 60000, /* cycles or connections that are open at once, of all threads */
     BENCH_KEYS_MAX = 20000000, /* of all orgs */
     BENCH_FIELDS_MAX = 8,      /* --header */
+    BENCH_EXPECTED_MAX = 4,    /* --expect */
+    BENCH_WATCHED_MAX = 8,     /* --watch */
 };
 
 struct bench_options {
@@ -37,6 +40,11 @@ struct bench_options {
     const char *url, *key_file, *body_file, *ca_file;
     const char *fields[BENCH_FIELDS_MAX]; /* "Name: value", sent with every call */
     unsigned n_fields;
+    pid_t watched[BENCH_WATCHED_MAX];
+    unsigned n_watched;
+    const char *expected[BENCH_EXPECTED_MAX]; /* http: texts that each answer must have */
+    unsigned n_expected;
+    unsigned turns; /* http: see conversation.h; 0: all bodies are the same */
     bool stream;
     unsigned interval_ms; /* streams: between two chunks; the mock is asked to keep it */
 };

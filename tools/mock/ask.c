@@ -331,7 +331,8 @@ int mock_ask_read(struct mock_ask *ask, const struct mock_options *options,
     ask->cost_nanos = -1;
     ask->latency_ms = options->latency_ms;
     ask->interval_ms = options->interval_ms;
-    yyjson_doc *doc = yyjson_read(body, len, 0);
+    const char *as_if = options->as_if;
+    yyjson_doc *doc = as_if ? yyjson_read(as_if, strlen(as_if), 0) : yyjson_read(body, len, 0);
     if (!doc) {
         *message = "we could not parse the JSON body of your request";
         return 400;
@@ -340,6 +341,8 @@ int mock_ask_read(struct mock_ask *ask, const struct mock_options *options,
     *message = "the body is not a JSON object";
     if (yyjson_is_obj(yyjson_doc_get_root(doc)))
         status = read_root(ask, options, yyjson_doc_get_root(doc), message);
+    if (as_if)
+        ask->prompt_tokens = (uint32_t)(len / BYTES_PER_TOKEN);
     yyjson_doc_free(doc);
     return status;
 }

@@ -218,6 +218,7 @@ static const struct args_option options[] = {
      ARGS_NUMBER(0, TOKENS_MAX), .preset = "300"},
     {"no-credit", .help = "... our account there is empty"},
     {"script-dir", "DIR", .help = "recorded streams for metadata.mock_script"},
+    {"as-if", "JSON", .help = "read no body: answer each call as if it had this one"},
     {"keep-last", .help = "show the last call at /mock/last"},
     {0}};
 
@@ -262,6 +263,7 @@ static int run(void *ctx, const struct args *a)
         .price_out_nanos = args_number(a, "price-out-nanos"),
         .api_key = args_text(a, "api-key"),
         .script_dir = args_text(a, "script-dir"),
+        .as_if = args_text(a, "as-if"),
         .keep_last = args_given(a, "keep-last"),
         .generate = args_given(a, "generate"),
         .tokenize = args_given(a, "tokenize"),

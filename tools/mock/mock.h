@@ -54,6 +54,9 @@
  * With --tokenize the tokens of a prompt depend on its text (tokens.c). A generated answer is cut
  * from a real text by the same rule (samples.c).
  *
+ * With --as-if JSON the mock reads that in place of each body, which costs a benchmark less time.
+ * The prompt then has a token for every 4 bytes of the real body.
+ *
  * batch.h describes batches and their files.
  *
  * With --strict it has the habits of one real provider (strict.h).
@@ -132,6 +135,7 @@ struct mock_options {
     int64_t price_out_nanos;
     const char *api_key;
     const char *script_dir;
+    const char *as_if; /* the JSON that is read in place of each body; NULL: none */
     unsigned workers;
     bool keep_last;
     bool generate;
