@@ -7,7 +7,7 @@ import { run } from '../../e2e/lib/process.mjs';
 import { nodesAgree } from '../../e2e/lib/tenant.mjs';
 import { memory, OTHERS_MAX, watch } from './machine.mjs';
 
-const NO_PROVIDER = 'http://127.0.0.1:9/v1'; // nothing is forwarded
+export const NO_PROVIDER = 'http://127.0.0.1:9/v1'; // nothing is forwarded
 const SETUP_MS = 3_600_000;
 
 /** The columns of tables about cycles. */
@@ -99,31 +99,4 @@ export class Ledger {
 function failures(counts) {
     return Object.entries(counts).reduce((sum, [name, n]) =>
         (['reserve OK', 'settle OK', 'status 200', 'open at the end'].includes(name) ? sum : sum + n), 0);
-}
-
-/** Runs all cases once, then all again: changes of the machine over time then affect all of them. */
-export async function interleaved(ctx, cases) {
-    const rows = cases.map(({ name }) => ({ name, runs: [] }));
-    for (let i = 0; i < ctx.runs; i++) {
-        for (const [at, one] of cases.entries()) {
-            const figures = await one.measure(i);
-            if (figures) {
-                rows[at].runs.push(figures);
-            }
-        }
-    }
-    return rows.filter((row) => row.runs.length > 0);
-}
-
-/** Adds notes about disturbed runs and about failures. */
-export function noteRuns(result) {
-    const all = result.rows.flatMap((row) => row.runs);
-    const disturbed = all.filter((one) => one.others > OTHERS_MAX).length;
-    const failed = all.reduce((sum, one) => sum + (one.failed ?? 0), 0);
-    if (disturbed) {
-        result.notes.push(`in ${disturbed} of ${all.length} runs others took more than ${OTHERS_MAX} % of the CPU`);
-    }
-    if (failed) {
-        result.notes.push(`${failed} commands or calls did not succeed`);
-    }
 }

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The machine on which figures are measured, its versions, and what processes use.
 import { execFileSync } from 'node:child_process';
-import { readFileSync, readdirSync } from 'node:fs';
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg, release, tmpdir, totalmem } from 'node:os';
+import { setTimeout as pause } from 'node:timers/promises';
 import { root } from '../../e2e/lib/place.mjs';
 
-const TICKS = 100; // a second, of /proc/PID/stat on Linux
+const TICKS = 100; // a second, of /proc/stat on Linux
 export const OTHERS_MAX = 5; // per cent of the CPU
+const [QUIET_MS, QUIET_SHARE, QUIET_MOST_MS] = [50, 0.2, 10_000]; // quiet: for so long, less than this share of a core
 
 const said = (command, ...args) => {
     try {
@@ -35,18 +37,31 @@ export function versions() {
     };
 }
 
-/** CPU seconds up to now, of a process and those it has started. Processes that have ended do not count. */
+/** CPU seconds up to now, of a process and those it has started. Threads that have ended do not count. */
 export function cpuSeconds(pid) {
     let sum = 0;
     for (const one of family(pid)) {
         try {
-            const fields = readFileSync(`/proc/${one}/stat`, 'latin1').replace(/^.*\) /s, '').split(' ');
-            sum += (Number(fields[11]) + Number(fields[12])) / TICKS;
+            for (const task of readdirSync(`/proc/${one}/task`)) {
+                sum += parseInt(readFileSync(`/proc/${one}/task/${task}/schedstat`, 'latin1')) / 1e9;
+            }
         } catch {
             // it has ended
         }
     }
     return sum;
+}
+
+/** Waits until the programs that we have started are done with the last run, but at most QUIET_MOST_MS. */
+export async function quiet() {
+    const used = () => family(process.pid).slice(1).reduce((sum, pid) => sum + cpuSeconds(pid), 0) * 1000;
+    for (let waited = 0; waited < QUIET_MOST_MS; waited += QUIET_MS) {
+        const before = used();
+        await pause(QUIET_MS);
+        if (used() - before < QUIET_MS * QUIET_SHARE) {
+            return;
+        }
+    }
 }
 
 /** The process and all that it has started, also indirectly. */
@@ -74,6 +89,14 @@ export function memory(pid) {
         own += kib('RssAnon') / 1024;
     }
     return { resident, own };
+}
+
+/** Measures from now on. The returned function tells by how many MiB the peak of the resident memory lies above today's. */
+export function peak(pid) {
+    const mib = (name) => Number(new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(readFileSync(`/proc/${pid}/status`, 'latin1'))[1]) / 1024;
+    writeFileSync(`/proc/${pid}/clear_refs`, '5'); // resets the peak
+    const before = mib('VmRSS');
+    return () => mib('VmHWM') - before;
 }
 
 /** {busy, total} seconds of all cores. */

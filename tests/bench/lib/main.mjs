@@ -4,23 +4,21 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../e2e/lib/place.mjs';
 import { machine, versions } from './machine.mjs';
-import { options } from './options.mjs';
+import { options, RUNS } from './options.mjs';
 import { heading, markdown, of, plain } from './table.mjs';
+import agent from '../scenarios/agent.mjs';
 import burst from '../scenarios/burst.mjs';
 import cycles from '../scenarios/cycles.mjs';
 import failover from '../scenarios/failover.mjs';
-import guardrails from '../scenarios/guardrails.mjs';
-import http from '../scenarios/http.mjs';
 import keys from '../scenarios/keys.mjs';
-import limits from '../scenarios/limits.mjs';
 import lone from '../scenarios/lone.mjs';
 import offered from '../scenarios/offered.mjs';
 import slow from '../scenarios/slow.mjs';
+import small from '../scenarios/small.mjs';
 import soak from '../scenarios/soak.mjs';
 import streams from '../scenarios/streams.mjs';
-import usage from '../scenarios/usage.mjs';
 
-const scenarios = [cycles, limits, lone, offered, slow, keys, http, guardrails, usage, streams, burst, failover, soak];
+const scenarios = [small, agent, streams, cycles, lone, offered, slow, keys, burst, failover, soak];
 const given = options(scenarios.map((one) => one.name));
 const folder = join(root, 'build/bench', given.quick ? 'quick' : ''); // quick figures never replace real ones
 const say = (text) => console.error(`[${String(Math.round(performance.now() / 1000)).padStart(4)} s] ${text}`);
@@ -50,14 +48,15 @@ class Ends {
 
 async function measure(scenario) {
     const ends = new Ends();
-    const { runs, seconds, warmup, quick } = given;
+    const { seconds, warmup, quick } = given;
+    const runs = given.runs ?? scenario.runs ?? RUNS;
     const result = {
         name: scenario.name, title: scenario.title, command: given.commandFor(scenario.name), when: new Date().toISOString(),
         machine: machine(), versions: versions(), settings: { runs, seconds, warmup, quick },
         columns: [], rows: [], notes: [], verdicts: [],
     };
     try {
-        await scenario.run({ ...given, t: ends, result, say: (text) => say(`${scenario.name}: ${text}`) });
+        await scenario.run({ ...given, runs, t: ends, result, say: (text) => say(`${scenario.name}: ${text}`) });
     } finally {
         await ends.run();
     }

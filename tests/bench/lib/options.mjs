@@ -1,31 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 // The command line of tests/bench/run.
 import { parseArgs } from 'node:util';
+import { isInstalled, PEERS } from './peers.mjs';
+
+export const RUNS = 10;
 
 const HELP = `usage: tests/bench/run [options]
 
 Builds the release programs and measures them in real clusters on loopback:
 three ledger nodes, mutual TLS, every commit synced on a majority, with hash
-chain and checkpoints.
+chain and checkpoints. Calls have TLS on both sides of the gateway.
 
 options:
   --only NAME[,...]  only these scenarios
   --list             list the scenarios
+  --peers            also measure ${PEERS.join(', ')}, and judge the
+                     bars; tests/bench/peers installs them. Everything then runs
+                     in a network namespace that has only loopback
+  --with NAME[,...]  the same, with only these peers
   --runs N           measured runs of each row; the tables show the median, and
-                     the lowest and highest run (default: 5)
-  --seconds SECONDS  how long each run is measured (default: 8)
-  --warmup SECONDS   how long it runs before that (default: 2)
+                     the lowest and highest run (default: ${RUNS}; 3 in some scenarios)
+  --seconds SECONDS  how long a run of calls is measured; some scenarios take a
+                     multiple of it (default: 1.5)
+  --warmup SECONDS   how long it runs before that (default: 0.3)
   --quick            every scenario as small as possible, one run of half a
                      second: tests this program, measures nothing
   --markdown         tables as Markdown, each with the command that makes it
   --report           measure nothing; print the tables of build/bench/*.json
   --into FILE        write each table into a Markdown file, too, between its
                      <!-- bench NAME --> and <!-- end -->
-  --peers            also measure other systems, if they are installed
-  --keys-5m          keys: also 5,000,000 keys
-  --tls              streams: also over TLS
-  --streams N        streams: how many are open at once (default: 5000)
-  --kills N          failover: how many leaders are killed (default: --runs)
+  --keys N           keys: the most keys, up to 5000000 (default: 100000)
+  --streams N        streams: how many are open at once (default: 1000)
   --soak MINUTES     also run the soak, for that long
   --no-build         use the programs of build/release/bin, or of HOLDFAST_BIN
   --keep             keep the clusters' folders (in TMPDIR)
@@ -41,13 +46,13 @@ exit status:
   2  the command line is wrong
 
 example:
-  tests/bench/run --only cycles --runs 3`;
+  tests/bench/run --only small,agent --with nginx --runs 3`;
 
 export function options(names) {
     const types = {
         only: 'string', list: 'boolean', runs: 'string', seconds: 'string', warmup: 'string', quick: 'boolean',
-        into: 'string', markdown: 'boolean', report: 'boolean', peers: 'boolean', 'keys-5m': 'boolean', tls: 'boolean',
-        streams: 'string', kills: 'string', soak: 'string', 'no-build': 'boolean', keep: 'boolean', help: 'boolean',
+        into: 'string', markdown: 'boolean', report: 'boolean', peers: 'boolean', with: 'string', keys: 'string',
+        streams: 'string', soak: 'string', 'no-build': 'boolean', keep: 'boolean', help: 'boolean',
     };
     let values;
     try {
@@ -70,21 +75,29 @@ export function options(names) {
         return value;
     };
     const quick = values.quick ?? false;
-    const runs = number('runs', quick ? 1 : 5, 1);
+    const runs = values.runs === undefined && !quick ? undefined : number('runs', 1, 1);
     const chosen = values.only?.split(',') ?? names.filter((name) => name !== 'soak' || values.soak || quick);
     const unknown = chosen.find((name) => !names.includes(name));
     if (unknown !== undefined) {
         usageError(`unknown scenario: ${unknown}`);
     }
+    const peers = values.with?.split(',') ?? (values.peers ? PEERS : []);
+    for (const peer of values.report ? [] : peers) {
+        if (!PEERS.includes(peer)) {
+            usageError(`unknown peer: ${peer}`);
+        }
+        if (!isInstalled(peer)) {
+            usageError(`${peer} is not installed: run '${peer === 'nginx' ? 'tools/setup --tests' : 'tests/bench/peers'}'`);
+        }
+    }
     return {
-        chosen, quick, runs,
-        seconds: number('seconds', quick ? 0.5 : 8, 0.1),
-        warmup: number('warmup', quick ? 0.2 : 2, 0.1),
-        streams: number('streams', quick ? 50 : 5000, 1),
-        kills: number('kills', runs, 1),
+        chosen, quick, runs, peers,
+        seconds: number('seconds', quick ? 0.5 : 1.5, 0.1),
+        warmup: number('warmup', quick ? 0.2 : 0.3, 0.1),
+        streams: number('streams', quick ? 50 : 1000, 20),
+        keys: number('keys', 100_000, 100_000),
         soakMinutes: number('soak', quick ? 0.05 : 60, 0.01),
-        into: values.into, list: values.list, markdown: values.markdown, report: values.report, peers: values.peers,
-        keys5m: values['keys-5m'], tls: values.tls, keep: values.keep,
+        into: values.into, list: values.list, markdown: values.markdown, report: values.report, keep: values.keep,
         commandFor: (name) => commandFor(values, types, name),
     };
 }

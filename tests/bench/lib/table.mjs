@@ -51,12 +51,12 @@ export function plain(result) {
     const widths = lines[0].map((_, column) => Math.max(...lines.map((line) => line[column].length)));
     const text = lines.map((line) => line.map((value, column) =>
         (column ? value.padStart(widths[column]) : value.padEnd(widths[column]))).join('  '));
-    return [`== ${result.name}: ${result.title}`, ...text, ...tail(result, '  ')].join('\n');
+    return [`== ${result.name}: ${result.title}`, ...(result.about ? [result.about] : []), ...text, ...tail(result, '  ')].join('\n');
 }
 
 export function markdown(result) {
     const [head, ...lines] = cells(result).map((line) => `| ${line.join(' | ')} |`);
-    const text = [`### ${result.title}`, '', `\`${result.command}\``, '', head.replace('|  |', '| |'),
+    const text = [`### ${result.title}`, '', `\`${result.command}\``, '', ...(result.about ? [result.about, ''] : []), head.replace('|  |', '| |'),
         `|${'---|'.repeat(result.columns.length + 1)}`, ...lines];
     const more = tail(result, '- ');
     return [...text, ...(more.length ? ['', ...more] : [])].join('\n');

@@ -1,33 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures a cluster with one edge in front of the mock, with holdfast-bench's calls and streams.
-import { appendFileSync } from 'node:fs';
+// A Holdfast that serves calls: three nodes, one edge with one worker, a price, and a key with budgets.
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '../../e2e/lib/cluster.mjs';
-import { program } from '../../e2e/lib/place.mjs';
 import { edgesReady, importPrices, priced, Tenant } from '../../e2e/lib/tenant.mjs';
 
 export const MODEL = 'bench-model';
+export const OTHER_MODEL = 'other-model';
 
 export class Web {
-    /** Three nodes, one edge with one worker, the mock with one; prices, and a key under org, team and
-     *  key budgets. nodeConf: is added to each node's configuration. */
-    static async start(ctx, { tls = false, nodeConf = '' } = {}) {
+    /** Writes the configuration and the certificates. options: as for a Cluster. */
+    static async make(ctx, options) {
         const web = new Web();
-        web.ctx = ctx;
-        web.tls = tls;
-        web.cluster = Cluster.make(ctx.t, { nodes: 3, edges: 1, initArgs: tls ? [] : ['--plain-http'] });
+        web.cluster = Cluster.make(ctx.t, { nodes: 3, edges: 1, ...options });
         await web.cluster.init();
-        for (const n of [1, 2, 3]) {
-            appendFileSync(join(web.cluster.dir, `node-${n}.conf`), nodeConf);
-        }
-        await web.cluster.startAll();
-        await importPrices(web.cluster, {
-            [MODEL]: priced({ input_cost_per_token: '0.00000015', output_cost_per_token: '0.0000006' }),
-        });
-        web.key = (await web.org('bench')).key;
         return web;
     }
 
+    /** providers: {url, ca} for MODEL, and one for OTHER_MODEL. Without them, the cluster's own mock serves. */
+    async start(providers = []) {
+        const file = join(this.cluster.dir, 'edge-1.conf');
+        const [first, other] = providers.map(({ url, ca }) => `base_url = ${url}/v1\nca = ${ca}`);
+        const more = `\n[provider other]\n${other}\napi_key_env = HOLDFAST_E2E_PROVIDER_KEY\n`
+            + `[route ${OTHER_MODEL}]\nprovider = other\n`;
+        writeFileSync(file, readFileSync(file, 'utf8').replace(/^base_url = .*/m, first ?? '$&') + (other ? more : ''));
+        await this.cluster.startAll();
+        const price = priced({ input_cost_per_token: '0.00000015', output_cost_per_token: '0.0000006' });
+        await importPrices(this.cluster, { [MODEL]: price, [OTHER_MODEL]: price });
+        this.key = (await this.org('bench')).key;
+        return this;
+    }
+
+    /** An org whose key lies under monthly budgets of org, team and key. */
     async org(name) {
         const tenant = await Tenant.create(this.cluster, name, { deposit: '1000000' });
         const { team } = await tenant.ctl('team', 'create', '--name', 'bench');
@@ -38,30 +42,24 @@ export class Web {
         return { tenant, key: key.api_key };
     }
 
-    get mockUrl() {
-        return new URL(this.cluster.providerUrl).origin;
+    /** The files of the edge's TLS. */
+    get tls() {
+        const file = (name) => join(this.cluster.dir, 'certs', name);
+        return { ca: file('web-ca.crt'), cert: file('edge-1-web.crt'), key: file('edge-1-web.key') };
     }
 
     get edge() {
         return this.cluster.edges.get(1);
     }
 
+    /** For measuring memory: an edge does not give back all that it has used. */
     async freshEdge() {
         await this.cluster.endEdge(1);
         await this.cluster.startEdge(1);
         await edgesReady(this.cluster);
     }
 
-    /** The processes that take part in a call. */
-    pids() {
-        return { edge: this.edge.pid, mock: this.cluster.mock.pid,
-            ...Object.fromEntries([...this.cluster.nodes].map(([n, node]) => [`node-${n}`, node.pid])) };
-    }
-
-    /** How to call holdfast-bench: {command, args, env}. */
-    load(mode, url, more, key = this.key) {
-        const ca = url.startsWith('https:') ? ['--ca', join(this.cluster.dir, 'certs/web-ca.crt')] : [];
-        return { command: program('holdfast-bench'), args: [mode, '--url', url, '--model', MODEL, '--json', ...ca, ...more],
-            env: { HOLDFAST_API_KEY: key } };
+    nodePids() {
+        return Object.fromEntries([...this.cluster.nodes].map(([n, node]) => [`node-${n}`, node.pid]));
     }
 }

@@ -44,7 +44,7 @@ export default {
     async run(ctx) {
         const { result, quick } = ctx;
         const load = quick ? { calls: 20, latencyMs: 100 } : { calls: 1000, latencyMs: 8000 };
-        const web = await Web.start(ctx);
+        const web = await (await Web.make(ctx, { initArgs: ['--plain-http'] })).start();
         const { cluster } = web;
         const nginx = await startNginx(ctx.t, cluster.providerUrl);
         const bundle = fullBundle(ctx.t, nginx.ca);

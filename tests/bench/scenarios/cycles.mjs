@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Cycles of reserve and settle as fast as possible, by number of clients, over many orgs and on one.
-import { CYCLES, interleaved, Ledger, noteRuns } from '../lib/ledger.mjs';
-import { ledgerPeers } from '../lib/peers.mjs';
+import { CYCLES, Ledger } from '../lib/ledger.mjs';
+import { alternating, noteRuns } from '../lib/pairs.mjs';
 import { figure, of } from '../lib/table.mjs';
 
 export default {
@@ -22,9 +22,8 @@ export default {
                 });
             }
         }
-        cases.push(...await ledgerPeers(ctx));
         result.columns = CYCLES;
-        result.rows = await interleaved(ctx, cases);
+        result.rows = await alternating(ctx, cases);
         result.notes.push(await ledger.settled());
         noteRuns(result);
         for (const [name, goal] of [[`${figure(orgs)} orgs`, 65_000], ['one org', 65_000]]) {

@@ -44,8 +44,8 @@ export default {
         const { result, quick } = ctx;
         const ledger = await Ledger.start(ctx);
         const many = await ledger.prepare('many', quick ? 20 : 1000);
-        const row = { name: `${ctx.kills} kill${ctx.kills > 1 ? 's' : ''}`, runs: [] };
-        for (let i = 0; i < ctx.kills; i++) {
+        const row = { name: `${ctx.runs} kill${ctx.runs > 1 ? 's' : ''}`, runs: [] };
+        for (let i = 0; i < ctx.runs; i++) {
             row.runs.push(await kill(ctx, ledger, many, i));
         }
         result.columns = [
@@ -53,7 +53,7 @@ export default {
             { key: 'unknown', head: 'cycles whose outcome the client does not know' },
         ];
         result.rows = [row];
-        result.notes.push(`the worst of ${ctx.kills}: ${figure(of(row, 'gap').max)} ms`);
+        result.notes.push(`the worst of ${ctx.runs}: ${figure(of(row, 'gap').max)} ms`);
         const { median } = of(row, 'gap');
         result.verdicts.push({ goal: 'median at most 700 ms', measured: `${figure(median)} ms`, met: median <= 700 });
     },

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whether the number of keys matters: the same load, where each cycle uses a random key.
-import { CYCLES, interleaved, Ledger, noteRuns } from '../lib/ledger.mjs';
+import { CYCLES, Ledger } from '../lib/ledger.mjs';
 import { memory } from '../lib/machine.mjs';
+import { alternating, noteRuns } from '../lib/pairs.mjs';
 import { figure, of } from '../lib/table.mjs';
 
 // [orgs, keys of each]. An org has at most 100, because making a budget reads all others of the org: the
 // set-up would take most of the time.
-const SIZES = [[1000, 1], [1000, 100], [10_000, 100]];
-const FIVE_MILLION = [50_000, 100];
+const SIZES = [[1000, 1], [1000, 100], [10_000, 100], [50_000, 100]];
 
 export default {
     name: 'keys',
     title: 'Keys touched uniformly',
     async run(ctx) {
         const { result, quick } = ctx;
-        const sizes = quick ? [[10, 1], [10, 10]] : [...SIZES, ...(ctx.keys5m ? [FIVE_MILLION] : [])];
+        const sizes = quick ? [[10, 1], [10, 10]] : SIZES.filter(([orgs, each]) => orgs * each <= ctx.keys);
         const ledger = await Ledger.start(ctx);
         const cases = [];
         for (const [orgs, keysPerOrg] of sizes) {
@@ -27,7 +27,7 @@ export default {
             cases.push({ name, measure: () => ledger.cycles(population, { clients: quick ? 64 : 1024 }) });
         }
         result.columns = CYCLES;
-        result.rows = await interleaved(ctx, cases);
+        result.rows = await alternating(ctx, cases);
         result.notes.push(await ledger.settled());
         noteRuns(result);
         const speeds = result.rows.slice(0, 3).map((row) => of(row, 'per_second').median);

@@ -4,7 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { program } from '../../e2e/lib/place.mjs';
 import { run } from '../../e2e/lib/process.mjs';
-import { interleaved, Ledger, noteRuns } from '../lib/ledger.mjs';
+import { Ledger } from '../lib/ledger.mjs';
+import { alternating, noteRuns } from '../lib/pairs.mjs';
 import { figure, of } from '../lib/table.mjs';
 
 const ALLOWED_MS = 0.3; // on top of the commit and two round trips
@@ -43,7 +44,7 @@ export default {
             { key: 'p50', head: 'p50, ms', digits: 3 },
             { key: 'p99', head: 'p99, ms', digits: 3 },
         ];
-        result.rows = await interleaved(ctx, [
+        result.rows = await alternating(ctx, [
             { name: 'reserve', measure: cycle },
             { name: 'settle', measure: () => ({ p50: last.settle_p50, p99: last.settle_p99 }) },
             { name: 'bare LMDB commit of 400 bytes, its blocks written before', measure: commit },

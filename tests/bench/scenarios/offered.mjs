@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Latency at a fixed rate: a cycle is due at its time, even if earlier ones have no answer yet, and its
 // latency counts from then.
-import { CYCLES, interleaved, Ledger, noteRuns } from '../lib/ledger.mjs';
+import { CYCLES, Ledger } from '../lib/ledger.mjs';
+import { alternating, noteRuns } from '../lib/pairs.mjs';
 import { figure, of } from '../lib/table.mjs';
 
 export default {
@@ -13,7 +14,7 @@ export default {
         const many = await ledger.prepare('many', quick ? 20 : 1000);
         const rates = quick ? [500] : [1000, 10_000, 20_000];
         result.columns = CYCLES;
-        result.rows = await interleaved(ctx, rates.map((rate) => ({
+        result.rows = await alternating(ctx, rates.map((rate) => ({
             name: `${figure(rate)} cycles/s offered`,
             measure: () => ledger.cycles(many, { rate }),
         })));

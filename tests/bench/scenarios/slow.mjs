@@ -3,8 +3,8 @@
 // the nodes delays fsync, fdatasync and writes to files opened with O_DSYNC. An LMDB commit flushes twice.
 import { Shim } from '../../chaos/lib/shim.mjs';
 import { temporary } from '../../e2e/lib/place.mjs';
-import { CYCLES, interleaved, Ledger, noteRuns } from '../lib/ledger.mjs';
-import { ledgerPeers } from '../lib/peers.mjs';
+import { CYCLES, Ledger } from '../lib/ledger.mjs';
+import { alternating, noteRuns } from '../lib/pairs.mjs';
 import { figure, of } from '../lib/table.mjs';
 
 const SLOWER_US = 1000;
@@ -36,9 +36,8 @@ export default {
         for (const rate of quick ? [300] : [10_000, 20_000]) {
             cases.push({ name: `${figure(rate)} cycles/s offered`, measure: () => ledger.cycles(many, { rate }) });
         }
-        cases.push(...await ledgerPeers(ctx, { FSYNC_DELAY_US: String(SLOWER_US) }));
         result.columns = CYCLES;
-        result.rows = await interleaved(ctx, cases);
+        result.rows = await alternating(ctx, cases);
         result.notes.push(await ledger.settled());
         noteRuns(result);
         const best = Math.max(...result.rows.filter((row) => / clients?$/.test(row.name)).map((row) => of(row, 'per_second').median));

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // A steady load for a long time, to see whether memory grows or balances drift.
-import { interleaved, Ledger, noteRuns } from '../lib/ledger.mjs';
+import { Ledger } from '../lib/ledger.mjs';
 import { memory } from '../lib/machine.mjs';
+import { alternating, noteRuns } from '../lib/pairs.mjs';
 import { figure } from '../lib/table.mjs';
 
 const RATE = 2000;
@@ -24,7 +25,7 @@ export default {
         const timer = setInterval(look, quick ? 500 : EVERY_MS);
         let load;
         try {
-            [load] = await interleaved({ runs: 1 }, [{ name: `${figure(ctx.soakMinutes, 1)} minutes`,
+            [load] = await alternating({ runs: 1 }, [{ name: `${figure(ctx.soakMinutes, 1)} minutes`,
                 measure: () => ledger.cycles(many, { rate: quick ? 200 : RATE, seconds, warmup: 1 }) }]);
         } finally {
             clearInterval(timer);

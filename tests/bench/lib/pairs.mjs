@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// Measures the rows of a table in turn, and judges two rows by the ratios of their runs in the same round.
+import { OTHERS_MAX, quiet } from './machine.mjs';
+import { figure, summary } from './table.mjs';
+
+/**
+ * Runs all cases once, then all again in the opposite order, and so on. Changes of the machine over time then
+ * affect all of them alike. Returns a row for each case.
+ * @param {{id?: string, name: string, measure: (round: number) => Promise<object>}[]} cases
+ */
+export async function alternating(ctx, cases) {
+    const rows = cases.map(({ id, name }) => ({ id, name, runs: [] }));
+    const order = [...cases.keys()];
+    for (let round = 0; round < ctx.runs; round++, order.reverse()) {
+        for (const at of order) {
+            await quiet();
+            rows[at].runs.push(await cases[at].measure(round));
+        }
+    }
+    return rows;
+}
+
+/** The figures of a row, round by round. Empty if there is no such row. */
+export const series = (result, id, key) => result.rows.find((row) => row.id === id)?.runs.map((run) => run[key]) ?? [];
+
+export const ratios = (result, id, otherId, key) => series(result, otherId, key).map((other, i) => series(result, id, key)[i] / other);
+
+/** The median of the values, and their range. */
+export function spread(values, unit = '') {
+    const { median, min, max, runs } = summary(values);
+    const show = (value) => figure(value, Math.abs(median) < 10 ? 2 : 1);
+    return `${show(median)}${unit}${runs > 1 ? ` (${show(min)} to ${show(max)})` : ''}`;
+}
+
+/** Adds a verdict on the median of the values. Adds none if there are none: that peer was not chosen. */
+export function judge(result, goal, values, { least = -Infinity, most = Infinity, unit }) {
+    const found = summary(values);
+    if (values.length > 0) {
+        result.verdicts.push({ goal, measured: found ? spread(values, unit) : 'nothing: the calls failed',
+            met: found !== null && found.median >= least && found.median <= most });
+    }
+}
+
+/** The bar against Portkey and LiteLLM. what: the unit that is counted. */
+export function judgeGateways(result, id, what) {
+    for (const { id: peer, name } of result.rows.filter((row) => ['portkey', 'litellm'].includes(row.id))) {
+        judge(result, `${what} for each CPU second: at least 10 times those of ${name}`,
+            ratios(result, id, peer, 'per_cpu_second'), { least: 10 });
+    }
+}
+
+/** Adds notes about disturbed runs and about failures. */
+export function noteRuns(result) {
+    const all = result.rows.flatMap((row) => row.runs);
+    const disturbed = all.filter((one) => one.others > OTHERS_MAX).length;
+    if (disturbed) {
+        result.notes.push(`In ${disturbed} of ${all.length} runs, other processes took more than ${OTHERS_MAX} % of the CPU`);
+    }
+    for (const row of result.rows) {
+        const failed = row.runs.reduce((sum, one) => sum + (one.failed ?? 0), 0);
+        if (failed) {
+            result.notes.push(`${row.name}: ${figure(failed)} commands or calls failed, and do not count`);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// Sets up a scenario of calls: the mock as the provider, and Holdfast and the chosen peers in front of it.
+// There is TLS on both sides of each gateway.
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { connect } from 'node:tls';
+import { program } from '../../e2e/lib/place.mjs';
+import { Program } from '../../e2e/lib/process.mjs';
+import { NO_PROVIDER } from './ledger.mjs';
+import { installed, OLD, PEERS, startPeer } from './peers.mjs';
+import { MODEL, Web } from './web.mjs';
+
+export const DIRECT = 'direct';
+export const HOLDFAST = 'holdfast';
+
+/** asIf: the body that the mock reads in place of the real ones, which saves it the parsing. */
+async function startProvider(ctx, tls, asIf) {
+    const mock = new Program(program('holdfast-mock'), ['--tls-cert', tls.cert, '--tls-key', tls.key,
+        ...(asIf ? ['--as-if', JSON.stringify({ model: MODEL, messages: [], ...asIf })] : [])]);
+    ctx.t.after(() => mock.kill());
+    const [, url] = await mock.waitLine(/listening on (\S+)/);
+    return { url, ca: tls.ca, pid: mock.pid };
+}
+
+/** Writes a configuration that makes OpenSSL offer only the version and the cipher that the edge chooses. */
+async function sameTls(web) {
+    const socket = connect(Number(new URL(web.cluster.edgeUrl(1)).port), '127.0.0.1');
+    await once(socket, 'secureConnect');
+    const [protocol, cipher] = [socket.getProtocol(), socket.getCipher().name];
+    socket.destroy();
+    const file = join(web.cluster.dir, 'openssl.cnf');
+    writeFileSync(file, 'openssl_conf = all\n[all]\nssl_conf = ssl\n[ssl]\nsystem_default = offer\n[offer]\n'
+        + `MaxProtocol = ${protocol}\n${protocol === 'TLSv1.3' ? 'Ciphersuites' : 'CipherString'} = ${cipher}\n`);
+    return { file, name: `${protocol}, ${cipher}` };
+}
+
+const directTarget = (provider) => ({ id: DIRECT, name: 'the provider directly', url: provider.url, ca: provider.ca, key: 'none',
+    pids: () => ({ provider: provider.pid }) });
+
+const holdfastTarget = (id, name, web, provider) => ({ id, name, web, url: web.cluster.edgeUrl(1), ca: web.tls.ca, key: web.key,
+    pids: () => ({ gateway: web.edge.pid, provider: provider.pid, ...web.nodePids() }) });
+
+/**
+ * Returns {targets, providers, file}. targets (calls.mjs): the provider directly, Holdfast, and the peers.
+ * file(name, body) writes a request's body and returns its path.
+ * @param {{asIf?: object, peers?: string[], providers?: number}} options peers: those that suit the scenario.
+ *   providers: with 2, OTHER_MODEL has a mock of its own
+ */
+export async function setStage(ctx, { asIf, peers = PEERS, providers: count = 1 } = {}) {
+    const web = await Web.make(ctx, { providerUrl: NO_PROVIDER });
+    const providers = await Promise.all(Array.from({ length: count }, () => startProvider(ctx, web.tls, asIf)));
+    const [provider] = providers;
+    await web.start(providers);
+    const start = async (id) => {
+        if (id !== OLD) {
+            return startPeer(ctx, id, { provider, tls: web.tls, model: MODEL });
+        }
+        const old = await Web.make(ctx, { providerUrl: NO_PROVIDER, bin: installed(OLD, 'bin') });
+        return holdfastTarget(OLD, `Holdfast ${OLD}`, await old.start(providers), provider);
+    };
+    const others = await Promise.all(peers.filter((id) => ctx.peers.includes(id)).map(start));
+    const tls = await sameTls(web);
+    ctx.result.settings.tls = tls.name;
+    const file = (name, body) => {
+        const path = join(web.cluster.dir, `${name}.json`);
+        writeFileSync(path, JSON.stringify(body));
+        return path;
+    };
+    const targets = [directTarget(provider), holdfastTarget(HOLDFAST, 'Holdfast', web, provider), ...others];
+    return { targets: targets.map((target) => ({ ...target, opensslConf: tls.file })), providers, file };
+}
