@@ -27,7 +27,7 @@ add_library(holdfast_edge STATIC
     exchange/translate.c exchange/withhold.c
     guard/document.c guard/guard.c guard/marks.c guard/moderator.c guard/passages.c
     guard/placeholders.c guard/policy.c guard/presidio.c guard/prompt.c guard/recall.c
-    guard/stream.c guard/texts.c
+    guard/memo.c guard/stream.c guard/texts.c
     journal/file.c journal/journal.c journal/leftover.c
     mirror/keys.c mirror/listed.c mirror/price_table.c mirror/prices.c mirror/refusals.c
     mirror/rules.c mirror/spelling.c

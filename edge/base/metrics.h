@@ -81,6 +81,7 @@ struct edge_metrics {
     _Atomic uint64_t other_errors;
     _Atomic uint64_t ceilings[EDGE_CEILING_COUNT];
     _Atomic uint64_t findings[PROTO_DETECTOR_COUNT][PROTO_ACTION_block + 1];
+    _Atomic uint64_t scanned_bytes, remembered_bytes; /* of requests' texts, by guardrails */
     _Atomic uint64_t holds[EDGE_HOLD_EVENTS];
     _Atomic uint64_t held_nanos, charged_nanos; /* of all calls so far */
     _Atomic uint64_t held_area, unspent_area;   /* micro-dollars x ms, of the holds that ended */

@@ -123,6 +123,16 @@ static void put_findings(const struct page *p)
     }
 }
 
+static void put_checked(const struct page *p)
+{
+    static const char name[] = "holdfast_edge_guardrail_bytes_total";
+    static const struct metrics_label scanned[] = {{"how", "scanned"}, {NULL, NULL}},
+                                      remembered[] = {{"how", "remembered"}, {NULL, NULL}};
+    metrics_family(p->t, name, METRICS_COUNTER, "Text of requests that guardrails have checked.");
+    metrics_sample(p->t, name, scanned, SUM(p, scanned_bytes));
+    metrics_sample(p->t, name, remembered, SUM(p, remembered_bytes));
+}
+
 static void put_holds(const struct page *p)
 {
     static const char name[] = "holdfast_edge_holds_total";
@@ -372,6 +382,7 @@ void edge_metrics_print(struct metrics_text *t, const struct edge_targets *targe
     put_errors(&p);
     put_ceilings(&p);
     put_findings(&p);
+    put_checked(&p);
     put_holds(&p);
     put_unnoted(&p);
     put_overruns(&p);

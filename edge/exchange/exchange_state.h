@@ -92,6 +92,7 @@ struct exchange_guard {
     struct proto_str original; /* the client's body */
     struct base_buf body;      /* what the guard has made of it; empty: the same */
     struct edge_check check;   /* used if a checker thread checks the request */
+    size_t scanned, checked;   /* bytes of its texts; the second with those that were remembered */
     struct {
         unsigned for_ranges, for_verdicts;
     } asked; /* guardrails whose moderators have had their turn with the request */

@@ -3,6 +3,7 @@
 
 #include "edge/base/metrics.h"
 #include "edge/cost/profile.h"
+#include "edge/guard/memo.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -119,13 +120,17 @@ struct edge_generation *edge_generation_new(struct edge_config *config,
 {
     static struct edge_targets none;
     struct edge_generation *g = malloc(sizeof *g);
-    if (g == NULL || !link_targets(&config->targets,
-                                   before != NULL ? &before->config->targets : &none, workers)) {
+    struct edge_memo *memo = edge_memo_new();
+    if (g == NULL || memo == NULL ||
+        !link_targets(&config->targets, before != NULL ? &before->config->targets : &none,
+                      workers)) {
         unlink_targets(&config->targets);
+        edge_memo_free(memo);
         free(g);
         return NULL;
     }
-    *g = (struct edge_generation){.references = 1, .config = config, .first = before == NULL};
+    *g = (struct edge_generation){
+        .references = 1, .config = config, .memo = memo, .first = before == NULL};
     return g;
 }
 
@@ -144,6 +149,7 @@ void edge_generation_release(struct edge_generation *g)
         edge_config_retire(g->config);
     else
         edge_config_free(g->config);
+    edge_memo_free(g->memo);
     free(g);
 }
 

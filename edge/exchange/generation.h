@@ -25,6 +25,7 @@ struct edge_generation {
     _Atomic unsigned references;
     struct edge_config
         *config; /* read only its `targets`, `guard` and `batches`, and secrets of `billing` */
+    struct edge_memo *memo; /* what the detectors have found, also by its patterns */
     bool first;
 };
 

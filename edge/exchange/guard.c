@@ -6,18 +6,25 @@
  * may rest on old rules, too. So the ledger is asked then as well, by a reserve that it must refuse
  * (PROTO_RULES_ASK): the refusal tells the version, and nothing is held.
  *
- * A hostile text is slow to check, so a long request goes to another thread (checker.h). The copy of
- * the rules may change meanwhile. The reserve still names the version by which the check began.
+ * A hostile text is slow to check, so the loop scans only a little of each request. That is enough for
+ * most turns of a conversation: their old texts are remembered (memo.h). A request with more new text
+ * begins again on another thread (checker.h). The copy of the rules may change meanwhile. The reserve
+ * still names the version by which the check began.
  */
 #include "edge/exchange/exchange_state.h"
 
 #include "edge/guard/document.h"
+#include "edge/guard/memo.h"
 
 #include <errno.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 enum {
-    LONG_BYTES = 16384, /* a shorter body is checked on the loop, usually in less than 0.1 ms */
+    LONG_BYTES = 16384, /* the loop scans so much of a request, usually in less than 0.1 ms */
+    /* A larger body goes to a thread at once: even to look up its texts takes long. */
+    LOOP_BYTES = 512 << 10,
+    LOOP_VALUES = 16384,
     /* A check is slow if it takes SLOW_US or more. An org's slow checks may use 1/SLOW_PARTS of the
      * loop's time. If they use more, its short requests go to a thread, too. */
     SLOW_US = 500,
@@ -29,6 +36,8 @@ static void drop(struct edge_exchange *x)
     struct exchange_guard *g = x->guard;
     if (g == NULL)
         return;
+    edge_metrics_add(&x->ctx->metrics->scanned_bytes, g->scanned);
+    edge_metrics_add(&x->ctx->metrics->remembered_bytes, g->checked - MIN(g->scanned, g->checked));
     edge_guard_stream_free(g->stream);
     edge_guard_close(&g->is);
     base_buf_close(&g->body);
@@ -75,38 +84,66 @@ static bool use_body(struct edge_exchange *x, struct proto_str body)
     return ok;
 }
 
-/* Runs on any thread, with that thread's scanner. The verdict stays in the guard. */
-static void check_request(void *arg, struct edge_scanner *scanner)
+/* Runs on any thread, with that thread's scanner. The verdict stays in the guard. False: the allowance
+ * was too small, and the verdict means nothing. */
+static bool check_request(const struct edge_exchange *x, struct edge_scanner *scanner,
+                          size_t allowance)
 {
-    const struct edge_exchange *x = arg;
     struct exchange_guard *g = x->guard;
+    struct edge_memo_visit visit;
+    edge_memo_begin(&visit, x->view->generation->memo, &g->is.policy->id, &x->request.cred,
+                    allowance);
     g->is.scanner = scanner;
+    g->is.memo = &visit;
     (void)edge_guard_request(&g->is, &x->request.call, &g->body);
     g->is.scanner = x->ctx->scanner; /* for the answer */
+    g->is.memo = NULL;
+    g->scanned += visit.scanned;
+    g->checked = visit.scanned + visit.remembered;
+    return !visit.spent;
 }
 
-static enum exchange_state check_on_loop(struct edge_exchange *x, const struct proto_uuid *org)
+static void check_on_thread(void *arg, struct edge_scanner *scanner)
 {
+    (void)check_request(arg, scanner, SIZE_MAX);
+}
+
+static bool may_try_on_loop(const struct edge_exchange *x, const struct proto_uuid *org)
+{
+    return x->guard->original.n <= LOOP_BYTES &&
+           yyjson_doc_get_val_count(x->request.call.doc) <= LOOP_VALUES &&
+           !edge_pace_too_fast(&x->ctx->slow_checks, org, uv_now(x->ctx->loop));
+}
+
+/* False: too much of it is new. The guard is then as it was before. */
+static bool check_on_loop(struct edge_exchange *x, const struct edge_rule_set *rules)
+{
+    struct exchange_guard *g = x->guard;
     const uint64_t began_us = exchange_now_us();
-    check_request(x, x->ctx->scanner);
+    const bool done =
+        check_request(x, x->ctx->scanner, g->original.n < LONG_BYTES ? SIZE_MAX : LONG_BYTES);
     const uint64_t took_us = exchange_now_us() - began_us;
     if (took_us >= SLOW_US)
-        edge_pace_use(&x->ctx->slow_checks, org, uv_now(x->ctx->loop), took_us * SLOW_PARTS / 1000);
-    return exchange_guarded(x);
+        edge_pace_use(&x->ctx->slow_checks, &rules->org, uv_now(x->ctx->loop),
+                      took_us * SLOW_PARTS / 1000);
+    if (done)
+        return true;
+    base_buf_clear(&g->body);
+    edge_guard_close(&g->is);
+    edge_guard_init(&g->is, rules->policy, x->ctx->scanner, &x->request.cred);
+    return false;
 }
 
-static enum exchange_state begin_check(struct edge_exchange *x, const struct proto_uuid *org,
+static enum exchange_state begin_check(struct edge_exchange *x, const struct edge_rule_set *rules,
                                        void (*on_checked)(void *arg))
 {
     struct exchange_guard *g = x->guard;
-    const bool may_be_slow = g->original.n >= LONG_BYTES ||
-                             edge_pace_too_fast(&x->ctx->slow_checks, org, uv_now(x->ctx->loop));
-    if (!may_be_slow || g->is.policy->n == 0)
-        return check_on_loop(x, org);
-    g->check = (struct edge_check){.org = *org,
+    if ((rules->policy->n == 0 || may_try_on_loop(x, &rules->org)) && check_on_loop(x, rules))
+        return exchange_guarded(x);
+    g->check = (struct edge_check){.org = rules->org,
                                    .key = exchange_caller(x),
                                    .bytes = g->original.n,
-                                   .work = check_request,
+                                   .work = check_on_thread,
                                    .done = on_checked,
                                    .arg = x};
     if (edge_checker_start(x->ctx->checker, &g->check))
@@ -138,7 +175,7 @@ enum exchange_state exchange_guard(struct edge_exchange *x, void (*on_checked)(v
     x->guard = g;
     g->original = (struct proto_str){call->body, (uint32_t)call->body_len};
     edge_guard_init(&g->is, rules->policy, x->ctx->scanner, &x->request.cred);
-    return begin_check(x, &rules->org, on_checked);
+    return begin_check(x, rules, on_checked);
 }
 
 enum exchange_state exchange_guarded(struct edge_exchange *x)

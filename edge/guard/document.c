@@ -111,7 +111,7 @@ static void do_job(struct job j, struct proto_str json, struct edge_edits *edits
     struct edge_text_cursor cursor = {.json = json};
     check_all(&j, true);
     check_all(&j, false);
-    for (size_t i = 0; j.at != NULL && i < texts->n; i++)
+    for (size_t i = 0; j.at != NULL && edge_guard_ok(j.g) && i < texts->n; i++)
         if (j.at[i] != 0)
             edge_edits_put(edits, edge_text_span(&cursor, &texts->e[i]),
                            base_buf_at(&j.written) + j.at[i] - 1);

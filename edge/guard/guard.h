@@ -4,6 +4,7 @@
  *
  *   guard.c     what was found, and why the call is refused
  *   marks.c     one text: which bytes are replaced, and by what
+ *   memo.c      what scans of earlier requests have found
  *   document.c  a request, or a whole answer
  *   stream.c    an answer that comes in events
  *   moderator.c the question to a moderator that gives a verdict, and its reply
@@ -28,6 +29,7 @@ enum {
 struct edge_guard {
     struct edge_policy *policy;
     struct edge_scanner *scanner;
+    struct edge_memo_visit *memo; /* set it while a request is checked; NULL: all is scanned */
     struct proto_hash salt; /* of hashed values: only the caller knows it */
     struct edge_placeholders placeholders;
     struct edge_passages passages; /* of the request or the answer, while it is moderated */

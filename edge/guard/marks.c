@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/guard/marks.h"
 
+#include "edge/guard/memo.h"
+
 #include <errno.h>
 #include <stdlib.h>
 
@@ -102,9 +104,13 @@ static struct edge_scan_findings scan(struct edge_guard *g, const struct edge_te
         query.kinds &= ~EDGE_SCAN_BIT(EDGE_SCAN_INJECTION);
     if (g->abandoned)
         edge_guard_fail(g, 503, "the client has left");
-    if (place->actions == 0 || !edge_guard_ok(g) ||
-        !edge_guard_check(
-            g, edge_scan(g->scanner, &query, t->text.p + read.at, read.end - read.at, &found)))
+    if (place->actions == 0 || !edge_guard_ok(g))
+        return found;
+    const struct proto_str text = slice(t->text, read.at, read.end);
+    const int rc = g->memo != NULL
+                       ? edge_memo_scan(g->memo, g->scanner, t->place, &query, text, &found)
+                       : edge_scan(g->scanner, &query, text.p, text.n, &found);
+    if (!edge_guard_check(g, rc))
         found.count = 0;
     return found;
 }

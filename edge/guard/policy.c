@@ -2,6 +2,7 @@
 #include "edge/guard/policy.h"
 
 #include "edge/dialect/json.h"
+#include "proto/hash.h"
 
 #include <stdlib.h>
 
@@ -162,6 +163,23 @@ static bool add_rail(struct edge_policy *p, const struct proto_guardrail_row *ro
     return true;
 }
 
+static void find_id(struct edge_policy *p, const struct proto_rules_row *rules)
+{
+    struct proto_sha256 h;
+    proto_sha256_init(&h);
+    for (uint32_t i = 0; i < rules->guardrails.n; i++) {
+        const struct proto_guardrail_row *row = &rules->guardrails.e[i];
+#define X(name) row->name,
+        const uint32_t settings[] = {PROTO_DETECTORS(X) row->where, row->pii_kinds,
+                                     row->bare_phones, row->spare_examples, row->word_list.n};
+#undef X
+        proto_sha256_add(&h, settings, sizeof settings);
+        if (row->word_list.n > 0)
+            proto_sha256_add(&h, row->word_list.p, row->word_list.n);
+    }
+    proto_sha256_out(&h, &p->id);
+}
+
 struct edge_policy *edge_policy_new(const struct proto_rules_row *rules,
                                     const struct edge_guard_config *config)
 {
@@ -169,6 +187,7 @@ struct edge_policy *edge_policy_new(const struct proto_rules_row *rules,
     if (p == NULL)
         return NULL;
     p->references = 1;
+    find_id(p, rules);
     p->moderates_answers = PROTO_ACTION_off;
     bool ok = rules->prompt.n == 0 || (edge_json_escape(&p->prompt, rules->prompt) == 0 &&
                                        base_buf_add(&p->prompt, "", 1) == 0);

@@ -22,6 +22,7 @@ struct edge_guardrail {
 
 struct edge_policy {
     unsigned references, n;
+    struct proto_hash id; /* of the guardrails, as far as they decide what a scan finds */
     struct edge_guardrail rails[PROTO_GUARD_LEVELS];
     const char
         *missing;    /* static text: what it needs, and this edge does not have; NULL: nothing */

@@ -125,6 +125,29 @@ test('F25_a_long_request_is_redacted_and_restored', async () => {
     assert.match(got.messages.at(-1).content, /<EMAIL_1>$/);
 });
 
+test('F25_a_turn_scans_only_its_new_texts_and_counts_the_old_findings_again', async () => {
+    const org = await Tenant.create(cluster, 'agents', { deposit: '10' });
+    const client = cluster.openai(1, (await org.key('amy')).api_key);
+    await org.ctl('guardrail', 'put', '--name', 'all', '--pii', 'redact', '--words', 'flag', '--word-list', 'kestrel');
+    await org.ctl('guardrail', 'bind', '--name', 'all', '--scope', 'org');
+    const figures = async () => {
+        const metrics = await readMetrics();
+        return ['how="scanned"', 'how="remembered"', 'rule="words",action="flag"'].map((label) => Number(metrics.split(`{${label}} `)[1].split('\n')[0]));
+    };
+    const messages = [];
+    // The loop begins the first and the third turn, and a thread finishes them.
+    for (const [i, text] of ['A kestrel.', 'Go on.', 'Hello. '.repeat(3000), 'And now?'].entries()) {
+        const old = messages.map(({ content }) => content).join('').length;
+        const added = [`${text} Write to ada${i}@lovelace.org`, ...i === 0 ? ['Well. '.repeat(3000)] : []];
+        messages.push(...added.map((content) => ({ role: 'user', content })));
+        const before = await figures();
+        const { response } = await client.chat.completions.create({ ...ask(), messages }).withResponse();
+        assert.equal(response.headers.get('x-holdfast-guardrail'), 'pii=redact, words=flag');
+        assert.deepEqual(got.messages, messages.map((one) => ({ ...one, content: one.content.replace(/ada(\d)@.*/, (_, n) => `<EMAIL_${Number(n) + 1}>`) })));
+        assert.deepEqual((await figures()).map((n, k) => n - before[k]), [added.join('').length, old, 1]);
+    }
+});
+
 const checks = async () => Number((await readMetrics()).match(/^holdfast_edge_guardrail_checks (\d+)/m)[1]);
 const untilChecks = (n) => until(`${n} checks`, async () => await checks() === n);
 /** A call with a hostile text. By default its check takes more than a second. Returns the status. */

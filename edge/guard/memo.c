@@ -1,0 +1,211 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A text's name chooses a shard, which has a lock, and there a set of four entries. A set is in the order
+ * of use, so its last entry is the one to forget.
+ */
+#include "edge/guard/memo.h"
+
+#include "proto/base/random.h"
+
+#include <errno.h>
+#include <pthread.h>
+#include <sodium/crypto_shorthash_siphash24.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+    SHARDS = 64,
+    WAYS = 4,
+    SHARD_TEXTS = EDGE_MEMO_TEXTS / SHARDS,
+    SHARD_FINDINGS = EDGE_MEMO_FINDINGS / SHARDS,
+    FINDING_BYTES = 16, /* to redact a finding takes about as long as to scan so many */
+};
+_Static_assert((int)EDGE_MEMO_TEXT_FINDINGS <= SHARD_FINDINGS, "an empty shard takes any text");
+
+struct name {
+    uint64_t half[2];
+};
+
+/* All zero: it is free. */
+struct entry {
+    struct name name;
+    struct edge_scan_finding *found; /* NULL: the text is clean */
+    size_t n;
+};
+
+struct shard {
+    pthread_mutex_t lock;
+    size_t n_findings;
+    size_t hand; /* the entry that is looked at next if there are too many findings */
+    struct entry *entries;
+};
+
+struct edge_memo {
+    struct umac128_ctx umac;
+    uint8_t key[crypto_shorthash_siphashx24_KEYBYTES];
+    struct shard shards[SHARDS];
+    struct entry entries[EDGE_MEMO_TEXTS]; /* its pages take memory only when they are used */
+};
+
+struct edge_memo *edge_memo_new(void)
+{
+    uint8_t key[UMAC_KEY_SIZE];
+    struct edge_memo *m = calloc(1, sizeof *m);
+    if (m == NULL)
+        return NULL;
+    base_random(m->key, sizeof m->key);
+    base_random(key, sizeof key);
+    umac128_set_key(&m->umac, key);
+    for (size_t i = 0; i < SHARDS; i++) {
+        pthread_mutex_init(&m->shards[i].lock, NULL);
+        m->shards[i].entries = m->entries + i * SHARD_TEXTS;
+    }
+    return m;
+}
+
+static void forget(struct shard *s, struct entry *e)
+{
+    s->n_findings -= e->n;
+    free(e->found);
+    *e = (struct entry){0};
+}
+
+/* Forgets texts with findings until at most so many findings are left. */
+static void shrink(struct shard *s, size_t most)
+{
+    while (s->n_findings > most) {
+        struct entry *e = &s->entries[s->hand++ % SHARD_TEXTS];
+        if (e->n > 0)
+            forget(s, e);
+    }
+}
+
+void edge_memo_free(struct edge_memo *m)
+{
+    for (size_t i = 0; m != NULL && i < SHARDS; i++) {
+        shrink(&m->shards[i], 0);
+        pthread_mutex_destroy(&m->shards[i].lock);
+    }
+    free(m);
+}
+
+/* ---- names ---- */
+
+void edge_memo_begin(struct edge_memo_visit *v, struct edge_memo *m,
+                     const struct proto_hash *policy, const struct proto_hash *cred,
+                     size_t allowance)
+{
+    const struct proto_hash both[] = {*policy, *cred};
+    v->allowance = allowance;
+    v->spent = false;
+    v->scanned = v->remembered = v->added = 0;
+    v->memo = m;
+    v->umac = m->umac;
+    crypto_shorthash_siphashx24(v->key, (const uint8_t *)both, sizeof both, m->key);
+}
+
+static struct name name_of(struct edge_memo_visit *v, enum proto_place place, uint32_t kinds,
+                           struct proto_str text)
+{
+    static const uint8_t nonce[1];
+    struct {
+        uint32_t place, kinds, n;
+        uint8_t tag[UMAC128_DIGEST_SIZE];
+    } all = {.place = place, .kinds = kinds, .n = text.n};
+    struct name name;
+    umac128_set_nonce(&v->umac, sizeof nonce, nonce);
+    umac128_update(&v->umac, text.n, (const uint8_t *)text.p);
+    umac128_digest(&v->umac, sizeof all.tag, all.tag);
+    crypto_shorthash_siphashx24((uint8_t *)&name, (const uint8_t *)&all, sizeof all, v->key);
+    return name;
+}
+
+/* ---- the table ---- */
+
+static struct shard *shard_of(struct edge_memo *m, struct name name)
+{
+    return &m->shards[name.half[0] % SHARDS];
+}
+
+static struct entry *set_of(struct shard *s, struct name name)
+{
+    return s->entries + name.half[1] % (SHARD_TEXTS / WAYS) * WAYS;
+}
+
+/* WAYS: no entry of the set has that name. */
+static size_t way_of(const struct entry *set, struct name name)
+{
+    size_t way = 0;
+    while (way < WAYS && memcmp(&set[way].name, &name, sizeof name) != 0)
+        way++;
+    return way;
+}
+
+static void move_to_front(struct entry *set, size_t way)
+{
+    const struct entry used = set[way];
+    memmove(set + 1, set, way * sizeof *set);
+    *set = used;
+}
+
+static bool get(struct edge_memo_visit *v, struct name name, struct edge_scan_findings *found)
+{
+    struct shard *s = shard_of(v->memo, name);
+    struct entry *set = set_of(s, name);
+    pthread_mutex_lock(&s->lock);
+    const size_t way = way_of(set, name);
+    if (way < WAYS) {
+        move_to_front(set, way);
+        for (size_t i = 0; i < set->n; i++)
+            v->found[i] = set->found[i];
+        *found = (struct edge_scan_findings){v->found, set->n};
+    }
+    pthread_mutex_unlock(&s->lock);
+    return way < WAYS;
+}
+
+static void put(struct edge_memo *m, struct name name, struct edge_scan_findings found)
+{
+    struct shard *s = shard_of(m, name);
+    struct entry *set = set_of(s, name), e = {.name = name, .n = found.count};
+    if (e.n > EDGE_MEMO_TEXT_FINDINGS ||
+        (e.n > 0 && (e.found = calloc(e.n, sizeof *e.found)) == NULL))
+        return;
+    for (size_t i = 0; i < e.n; i++)
+        e.found[i] = found.items[i];
+    pthread_mutex_lock(&s->lock);
+    const size_t way = way_of(set, name); /* another thread may have been faster */
+    move_to_front(set, way < WAYS ? way : WAYS - 1);
+    forget(s, set);
+    shrink(s, SHARD_FINDINGS - e.n);
+    *set = e;
+    s->n_findings += e.n;
+    pthread_mutex_unlock(&s->lock);
+}
+
+/* ---- a scan ---- */
+
+static bool spend(struct edge_memo_visit *v, size_t bytes)
+{
+    v->spent |= bytes > v->allowance;
+    v->allowance -= v->spent ? 0 : bytes;
+    return !v->spent;
+}
+
+int edge_memo_scan(struct edge_memo_visit *v, struct edge_scanner *scanner, enum proto_place place,
+                   const struct edge_scan_query *query, struct proto_str text,
+                   struct edge_scan_findings *found)
+{
+    const struct name name = name_of(v, place, query->kinds, text);
+    if (get(v, name, found)) {
+        v->remembered += text.n;
+    } else {
+        const int rc =
+            spend(v, text.n) ? edge_scan(scanner, query, text.p, text.n, found) : -EAGAIN;
+        if (rc < 0)
+            return rc;
+        v->scanned += text.n;
+        if (v->added++ < EDGE_MEMO_REQUEST_TEXTS)
+            put(v->memo, name, *found);
+    }
+    return spend(v, found->count * FINDING_BYTES) ? 0 : -EAGAIN;
+}
