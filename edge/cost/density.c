@@ -3,6 +3,7 @@
 
 #include "edge/dialect/letters.h"
 
+#include <pthread.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -33,12 +34,8 @@ enum byte_class {
 };
 _Static_assert(FOUR_BYTES + 1 == EDGE_MIX_CLASSES, "a share for each class");
 
-static unsigned class_of(unsigned char before, unsigned char c, unsigned *character)
+static uint8_t class_of_ascii(unsigned char before, unsigned char c)
 {
-    if (c >= 0xc0)
-        *character = c < 0xe0 ? TWO_BYTES : c < 0xf0 ? THREE_BYTES : FOUR_BYTES;
-    if (c >= 0x80)
-        return *character;
     if (c >= 'a' && c <= 'z')
         return !edge_is_letter(before)         ? WORD_START
                : edge_is_usual_pair(before, c) ? USUAL_PAIR
@@ -54,11 +51,32 @@ static unsigned class_of(unsigned char before, unsigned char c, unsigned *charac
     return c == '\\' ? ESCAPE : c == before ? SAME_AGAIN : SIGN;
 }
 
+/* The processor cannot predict the branches above. This is written once, and then only read. */
+static uint8_t ascii_classes[256][128];
+
+static void fill_classes(void)
+{
+    for (unsigned before = 0; before < 256; before++)
+        for (unsigned char c = 0; c < 128; c++)
+            ascii_classes[before][c] = class_of_ascii((unsigned char)before, c);
+}
+
+static unsigned class_of(unsigned char before, unsigned char c, unsigned *character)
+{
+    if (c < 0x80)
+        return ascii_classes[before][c];
+    if (c >= 0xc0)
+        *character = c < 0xe0 ? TWO_BYTES : c < 0xf0 ? THREE_BYTES : FOUR_BYTES;
+    return *character;
+}
+
 void edge_mix_of(struct edge_mix *mix, const char *text, size_t n, uint64_t secret)
 {
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
     unsigned counts[EDGE_MIX_CLASSES] = {0}, character = THREE_BYTES;
     const size_t windows = MIN((n - 1) / WINDOW_BYTES, WINDOWS);
     const size_t part = (n - 1) / MAX(windows, 1);
+    (void)pthread_once(&once, fill_classes);
     for (size_t w = 0; w < windows; w++) {
         secret = secret * 6364136223846793005U + 1442695040888963407U; /* Knuth's generator */
         const unsigned char *p =

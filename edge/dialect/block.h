@@ -63,6 +63,22 @@ edge_block_bits(const char *p, size_t left, edge_block_test *test, const void *a
     return edge_block_whole(p, test, arg);
 }
 
+/* For a test that seldom holds: passes over the blocks from `at` on in which it does not, and returns
+ * the place of the next block. It leaves the text's last block to the caller. */
+__attribute__((always_inline)) static inline size_t
+edge_block_skip(const char *text, size_t n, size_t at, edge_block_test *test, const void *arg)
+{
+    for (; at + EDGE_BLOCK + EDGE_BLOCK_AHEAD <= n; at += EDGE_BLOCK) {
+        edge_lanes any = {0};
+#pragma GCC unroll 4
+        for (unsigned i = 0; i < EDGE_BLOCK; i += EDGE_LANES)
+            any |= test(text + at + i, arg);
+        if (edge_lanes_bits(any) != 0)
+            break;
+    }
+    return at;
+}
+
 /* A test for the byte at `arg`. */
 static inline edge_lanes edge_block_is(const char *p, const void *arg)
 {

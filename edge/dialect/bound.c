@@ -130,18 +130,16 @@ int64_t edge_call_hosted_input(const struct edge_call *call, int64_t input, int6
     return most;
 }
 
-static inline edge_lanes may_begin_hour(const char *p, const void *arg)
+/* A 1 behind a quote or a 3, and behind few other bytes. */
+static inline edge_lanes may_be_hour(const char *p, const void *arg)
 {
-    const edge_bytes first = edge_bytes_at(p);
     (void)arg;
-    return (edge_lanes)(((first == '"') & (edge_bytes_at(p + 1) == '1')) |
-                        ((edge_bytes_at(p + 3) == '0') & (edge_bytes_at(p + 5) == '1') &
-                         (first == '\\')));
+    return (edge_lanes)(((edge_bytes_at(p) | ('"' ^ '3')) == '3') & (edge_bytes_at(p + 1) == '1'));
 }
 
-static bool begins(const char *text, size_t n, const char *word)
+static inline bool has_at(const struct edge_call *call, size_t at, const char *word)
 {
-    return n >= strlen(word) && memcmp(text, word, strlen(word)) == 0;
+    return call->body_len - at >= strlen(word) && memcmp(call->body + at, word, strlen(word)) == 0;
 }
 
 /* Whether "1h" is among the strings of the body, perhaps escaped: `"ttl":"1h"` asks for a cache
@@ -150,12 +148,12 @@ static bool asks_hour_cache(const struct edge_call *call)
 {
     const size_t n = call->body_len;
     for (size_t i = 0; i < n; i += EDGE_BLOCK) {
-        uint64_t bits = edge_block_bits(call->body + i, n - i, may_begin_hour, NULL);
+        i = edge_block_skip(call->body, n, i, may_be_hour, NULL);
+        uint64_t bits = edge_block_bits(call->body + i, n - i, may_be_hour, NULL);
         for (; bits != 0; bits &= bits - 1) {
             const size_t at = i + edge_block_first(bits);
-            const char *p = call->body + at;
-            if (begins(p, n - at, "\"1h\"") || begins(p, n - at, "\\u0031") ||
-                begins(p, n - at, "\"1\\u0068"))
+            if (has_at(call, at, "\"1h\"") || has_at(call, at, "\"1\\u0068") ||
+                (at >= 4 && has_at(call, at - 4, "\\u0031")))
                 return true;
         }
     }

@@ -186,7 +186,7 @@ bool edge_call_edit(const struct edge_call *call, const struct edge_route *route
     if (call->dialect->write != NULL)
         return call->dialect->write(call, edge_route_model(route, call->model), out) == 0 ||
                fail_memory(error);
-    if (!edge_members_find(call->body, call->body_len, 0, &members))
+    if (!edge_members_of_root(call->doc, call->body, call->body_len, &members))
         return edge_error_of_request(error, NULL, "invalid_json",
                                      "The body has too many members: the limit is %d.",
                                      EDGE_JSON_MEMBERS_MAX);

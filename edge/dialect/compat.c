@@ -36,12 +36,11 @@ static int64_t growth_of(uint32_t c)
 /* Of a character that is not ASCII. */
 static int64_t of_character(const char *text, size_t n)
 {
-    const unsigned char first = (unsigned char)*text;
-    const size_t len = first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-    uint32_t c = first & (0x7fU >> len);
-    for (size_t i = 1; i < len && i < n; i++)
-        c = c << 6 | ((unsigned char)text[i] & 0x3f);
-    return growth_of(c);
+    const unsigned char *u = (const unsigned char *)text;
+    if (u[0] < 0xe0)
+        return n < 2 ? 0 : growth_of((u[0] & 0x1fU) << 6 | (u[1] & 0x3fU));
+    const uint32_t c = n < 3 ? 0 : (u[0] & 0xfU) << 12 | (u[1] & 0x3fU) << 6 | (u[2] & 0x3fU);
+    return growth_of(u[0] < 0xf0 || n < 4 ? c : c << 6 | (u[3] & 0x3fU));
 }
 
 /* \uXXXX has six bytes already. */
@@ -75,17 +74,23 @@ static inline edge_lanes may_grow(const char *p, const void *arg)
     return (edge_lanes)((v >= 0xc0) & ~(v - 0xcf <= 0xd5 - 0xcf) & ~(v - 0xe4 <= 0xee - 0xe4));
 }
 
+/* Not one from \u4000 to \u9fff. */
+static inline edge_lanes may_grow_escaped(const char *p, const void *arg)
+{
+    return is_escape(p, arg) & ~(edge_lanes)(edge_bytes_at(p + 2) - '4' <= '9' - '4');
+}
+
 int64_t edge_compat_growth(const char *json, size_t n)
 {
     int64_t sum = 0;
     for (size_t i = 0; i < n; i += EDGE_BLOCK) {
+        i = edge_block_skip(json, n, i, is_escape_or_high, NULL);
         const char *p = json + i;
         const size_t left = n - i;
-        if (edge_block_bits(p, left, is_escape_or_high, NULL) == 0)
-            continue;
-        for (uint64_t bits = edge_block_bits(p, left, may_grow, NULL); bits != 0; bits &= bits - 1)
+        uint64_t bits = edge_block_bits(p, left, may_grow, NULL);
+        for (; bits != 0; bits &= bits - 1)
             sum += of_character(p + edge_block_first(bits), left - edge_block_first(bits));
-        for (uint64_t bits = edge_block_bits(p, left, is_escape, NULL); bits != 0; bits &= bits - 1)
+        for (bits = edge_block_bits(p, left, may_grow_escaped, NULL); bits != 0; bits &= bits - 1)
             sum += of_escape(p + edge_block_first(bits), left - edge_block_first(bits));
     }
     return sum;

@@ -15,16 +15,25 @@ static inline edge_lanes has_ends(const char *p, const void *arg)
     return (edge_lanes)((edge_bytes_at(p) == e->first) & (edge_bytes_at(p + e->apart) == e->last));
 }
 
+static bool is_at(const char *p, const char *word)
+{
+    while (*word != '\0' && *p++ == *word)
+        word++;
+    return *word == '\0';
+}
+
 bool edge_text_has(const char *text, size_t n, const char *word)
 {
     const size_t length = strlen(word);
     CHECK(length > 0 && length <= EDGE_BLOCK_AHEAD);
     const struct ends ends = {(edge_bytes){0} + (unsigned char)word[0],
                               (edge_bytes){0} + (unsigned char)word[length - 1], length - 1};
-    for (size_t i = 0; i + length <= n; i += EDGE_BLOCK)
-        for (uint64_t bits = edge_block_bits(text + i, n - i, has_ends, &ends); bits != 0;
-             bits &= bits - 1)
-            if (memcmp(text + i + edge_block_first(bits), word, length) == 0)
+    for (size_t i = 0; i + length <= n; i += EDGE_BLOCK) {
+        i = edge_block_skip(text, n, i, has_ends, &ends);
+        uint64_t bits = edge_block_bits(text + i, n - i, has_ends, &ends);
+        for (; bits != 0; bits &= bits - 1)
+            if (is_at(text + i + edge_block_first(bits), word))
                 return true;
+    }
     return false;
 }

@@ -22,6 +22,8 @@ static bool is_snake_case_of(struct proto_str key, const char *name)
 
 static bool spells(yyjson_val *key, const char *name)
 {
+    if (*yyjson_get_str(key) != *name) /* a name begins with a small letter */
+        return false;
     return yyjson_equals_str(key, name) || is_snake_case_of(edge_json_str(key), name);
 }
 

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/ids.h"
 
-#include "edge/dialect/find.h"
-
 #include <ctype.h>
 
 const char *edge_id_tail(struct proto_str id)
@@ -114,9 +112,27 @@ static void strip(void *edits, const char *text, struct edge_span id)
         edge_edits_put(edits, (struct edge_span){id.end - EDGE_STORED_TAIL, id.end}, "");
 }
 
-/* A tail that is written with escapes stays. The provider then knows no such id. */
-void edge_ids_strip(const char *text, size_t n, struct edge_edits *edits)
+/* As walk_value, but in the document. That is far less work than a walk over the text. */
+static bool has_tail(yyjson_val *value, const struct place *inside)
 {
-    if (edge_text_has(text, n, EDGE_STORED_MARK))
+    size_t i, max;
+    yyjson_val *item;
+    if (inside == NULL)
+        return edge_id_tail(edge_json_str(value)) != NULL;
+    yyjson_arr_foreach(value, i, max, item)
+    {
+        if (has_tail(item, inside))
+            return true;
+    }
+    for (const struct place *p = inside; yyjson_is_obj(value) && p->name != NULL; p++)
+        if (has_tail(yyjson_obj_get(value, p->name), p->inside))
+            return true;
+    return false;
+}
+
+/* A tail that is written with escapes stays. The provider then knows no such id. */
+void edge_ids_strip(yyjson_val *root, const char *text, size_t n, struct edge_edits *edits)
+{
+    if (has_tail(root, in_request))
         walk_object(&(struct walk){text, n, strip, edits}, 0, in_request);
 }

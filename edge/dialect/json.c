@@ -125,21 +125,22 @@ struct proto_str edge_json_str(yyjson_val *value)
                               (uint32_t)yyjson_get_len(value) * (uint32_t)yyjson_is_str(value)};
 }
 
+/* Most texts of a list differ in their first byte. A string ends with a NUL, so it has one. */
 bool edge_json_among(yyjson_val *value, const char *const *texts)
 {
-    while (*texts != NULL && !yyjson_equals_str(value, *texts))
-        texts++;
-    return *texts != NULL;
+    const char *s = yyjson_get_str(value);
+    for (; s != NULL && *texts != NULL; texts++)
+        if (**texts == *s && yyjson_equals_str(value, *texts))
+            return true;
+    return false;
 }
 
 bool edge_json_begins(yyjson_val *value, const char *const *beginnings)
 {
-    struct proto_str s = edge_json_str(value);
-    for (; *beginnings != NULL; beginnings++) {
-        size_t n = strlen(*beginnings);
-        if (s.n >= n && memcmp(s.p, *beginnings, n) == 0)
+    const char *s = yyjson_get_str(value);
+    for (; s != NULL && *beginnings != NULL; beginnings++)
+        if (**beginnings == *s && strncmp(s, *beginnings, strlen(*beginnings)) == 0)
             return true;
-    }
     return false;
 }
 
@@ -168,9 +169,14 @@ int edge_json_escape(struct base_buf *out, struct proto_str s)
 
 /* ---- places ---- */
 
+static bool is_blank(char c)
+{
+    return c == ' ' || c == '\t' || c == '\n' || c == '\r';
+}
+
 static size_t skip_blanks(const char *text, size_t n, size_t i)
 {
-    while (i < n && (text[i] == ' ' || text[i] == '\t' || text[i] == '\n' || text[i] == '\r'))
+    while (i < n && is_blank(text[i]))
         i++;
     return i;
 }
@@ -260,6 +266,33 @@ bool edge_members_find(const char *text, size_t n, size_t object, struct edge_me
         out->value[out->n++] = (struct edge_span){i, end};
         i = end;
     }
+}
+
+/* The place behind the last byte before i that is no blank. */
+static size_t back_over_blanks(const char *text, size_t i)
+{
+    while (is_blank(text[i - 1]))
+        i--;
+    return i;
+}
+
+bool edge_members_of_root(yyjson_doc *doc, const char *text, size_t n, struct edge_members *out)
+{
+    size_t names[EDGE_JSON_MEMBERS_MAX];
+    out->n = yyjson_obj_size(yyjson_doc_get_root(doc));
+    if (out->n == 0 || out->n > EDGE_JSON_MEMBERS_MAX || !edge_lift_names(doc, names))
+        return edge_members_find(text, n, 0, out);
+    out->open = skip_blanks(text, n, 0) + 1;
+    for (size_t i = 0; i < out->n; i++) {
+        const size_t name_end = skip_string(text, n, names[i]);
+        const size_t colon = skip_blanks(text, n, name_end);
+        const size_t comma =
+            back_over_blanks(text, i + 1 < out->n ? names[i + 1] : n) - 1; /* or } */
+        out->name[i] = (struct edge_span){names[i], name_end};
+        out->value[i] =
+            (struct edge_span){skip_blanks(text, n, colon + 1), back_over_blanks(text, comma)};
+    }
+    return true;
 }
 
 struct edge_span edge_item_next(const char *text, size_t n, size_t at)

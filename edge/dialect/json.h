@@ -67,6 +67,8 @@ struct edge_members {
 /* The text must have passed edge_json_read, and an object must start at `object`. False: the object
  * has more than EDGE_JSON_MEMBERS_MAX members. */
 bool edge_members_find(const char *text, size_t n, size_t object, struct edge_members *out);
+/* The same for the root of the text's document. It need not walk over the values. */
+bool edge_members_of_root(yyjson_doc *doc, const char *text, size_t n, struct edge_members *out);
 /* The place of an array's next item: the first one, if `at` is the place of the array, else the one
  * behind the item that ends there. There must be one. */
 struct edge_span edge_item_next(const char *text, size_t n, size_t at);

@@ -14,8 +14,10 @@ struct place {
     uint32_t length;  /* of the string; a NUL follows it */
 };
 
+/* The head of the block. */
 struct lifted {
-    char *first, *end;
+    char *end; /* of the strings, where the rest of the text begins */
+    char first[];
 };
 
 /* Reads the place at *p, moves *p to the next one, and returns the string. */
@@ -96,17 +98,45 @@ static bool put_back(const struct lifted *l, yyjson_doc *doc)
 yyjson_doc *edge_lift_read(const char *text, size_t n, const yyjson_alc *memory)
 {
     const size_t places = (n / LONG_BYTES + 1) * (sizeof(struct place) + 1);
-    char *block = n <= UINT32_MAX ? malloc(n + places + EDGE_UNESCAPE_SLACK) : NULL;
-    struct lifted l = {block, block};
+    struct lifted *l =
+        n <= UINT32_MAX ? malloc(sizeof *l + n + places + EDGE_UNESCAPE_SLACK) : NULL;
     yyjson_doc *doc = NULL;
-    if (block != NULL && lift(&l, text, n) && l.end > l.first)
-        doc = yyjson_read_opts(l.end, write_rest(&l, text, n),
+    if (l == NULL)
+        return NULL;
+    l->end = l->first;
+    if (lift(l, text, n) && l->end > l->first)
+        doc = yyjson_read_opts(l->end, write_rest(l, text, n),
                                YYJSON_READ_NUMBER_AS_RAW | YYJSON_READ_INSITU, memory, NULL);
-    if (doc != NULL && put_back(&l, doc)) {
-        doc->str_pool = block; /* for yyjson_doc_free */
+    if (doc != NULL && put_back(l, doc)) {
+        doc->str_pool = (char *)l; /* for yyjson_doc_free */
+        doc->alc.ctx = l;          /* marks the document as ours */
         return doc;
     }
     yyjson_doc_free(doc);
-    free(block);
+    free(l);
     return NULL;
+}
+
+bool edge_lift_names(yyjson_doc *doc, size_t *at)
+{
+    const struct lifted *l = doc->alc.ctx;
+    if (l == NULL || doc->alc.ctx != doc->str_pool)
+        return false;
+    size_t i, max, gone = 0;
+    yyjson_val *name, *value;
+    const char *p = l->first;
+    yyjson_obj_foreach(yyjson_doc_get_root(doc), i, max, name, value)
+    {
+        struct place place;
+        if (yyjson_get_str(name) < l->end)
+            return false;
+        const size_t in_rest = (size_t)(yyjson_get_str(name) - l->end);
+        for (const char *next = p; p < l->end; p = next, gone += place.end - place.at) {
+            (void)next_string(&next, &place);
+            if (place.at > in_rest + gone)
+                break;
+        }
+        at[i] = in_rest + gone - 1;
+    }
+    return true;
 }

@@ -15,5 +15,8 @@
  * string or is not JSON, or memory ran out; yyjson then tells which. `memory` is NULL, or frees by
  * free(). */
 yyjson_doc *edge_lift_read(const char *text, size_t n, const yyjson_alc *memory);
+/* Writes for each member of the document's root where its name's opening quote is in the text. False:
+ * that is not known, because the document is not one of edge_lift_read, or a name is long. */
+bool edge_lift_names(yyjson_doc *doc, size_t *at);
 
 #endif

@@ -84,14 +84,6 @@ static const char *const steady_members[] = {"role",
                                              "internal_chat_message_metadata_passthrough",
                                              /* Codex's */ NULL};
 
-static bool is_among(const char *const *names, yyjson_val *name)
-{
-    for (; *names != NULL; names++)
-        if (yyjson_equals_str(name, *names))
-            return true;
-    return false;
-}
-
 /* ---- the tag ---- */
 
 /* The text is a polynomial modulo 2^61 - 1, 7 bytes a coefficient, and its tag is the value at a
@@ -229,9 +221,9 @@ static bool holds_data(yyjson_val *value)
         return is_data(value);
     yyjson_obj_foreach(value, i, max, name, item)
     {
-        if (is_among(about, name))
+        if (edge_json_among(name, about))
             continue;
-        if (!is_among(data, name) || !is_data(item))
+        if (!edge_json_among(name, data) || !is_data(item))
             return false;
         found = true;
     }
@@ -248,9 +240,9 @@ static bool has_data(yyjson_val *part)
     bool found = false;
     yyjson_obj_foreach(part, i, max, name, item)
     {
-        if (is_among(about, name))
+        if (edge_json_among(name, about))
             continue;
-        if (!is_among(data, name) || !holds_data(item))
+        if (!edge_json_among(name, data) || !holds_data(item))
             return false;
         found = true;
     }
@@ -275,9 +267,9 @@ static bool read_part(struct edge_prefix *p, yyjson_val *part)
     yyjson_val *type = yyjson_obj_get(part, "type");
     if (yyjson_is_str(part))
         return !has_thinking(part);
-    if (is_among(texts, type))
+    if (edge_json_among(type, texts))
         return !has_thinking(yyjson_obj_get(part, "text"));
-    if (is_among(thinking, type))
+    if (edge_json_among(type, thinking))
         return false;
     if (yyjson_equals_str(type, "tool_use"))
         return true;
@@ -318,11 +310,11 @@ static bool read_gemini_parts(struct edge_prefix *p, yyjson_val *parts)
     {
         yyjson_obj_foreach(part, k, members, name, value)
         {
-            if (is_among(thinking, name))
+            if (edge_json_among(name, thinking))
                 steady = false;
             else if (yyjson_equals_str(name, "inlineData"))
                 p->opaque = true;
-            else if (!is_among(whole, name) || yyjson_obj_get(value, "parts") != NULL)
+            else if (!edge_json_among(name, whole) || yyjson_obj_get(value, "parts") != NULL)
                 p->outside = true;
         }
     }
@@ -340,7 +332,7 @@ static bool read_type(struct edge_prefix *p, yyjson_val *item)
                                         "custom_tool_call_output",
                                         NULL};
     yyjson_val *type = yyjson_obj_get(item, "type");
-    bool known = type == NULL || is_among(whole, type);
+    bool known = type == NULL || edge_json_among(type, whole);
     /* Without its content, the provider keeps it. */
     p->outside =
         p->outside || (!known && (!yyjson_equals_str(type, "reasoning") ||
@@ -356,7 +348,7 @@ static bool read_message(struct edge_prefix *p, yyjson_val *message)
     bool steady = read_type(p, message);
     yyjson_obj_foreach(message, i, max, name, value)
     {
-        steady = steady && is_among(steady_members, name);
+        steady = steady && edge_json_among(name, steady_members);
     }
     steady = read_gemini_parts(p, yyjson_obj_get(message, "parts")) && steady;
     steady = read_content(p, yyjson_obj_get(message, "content")) && steady;
@@ -415,9 +407,9 @@ bool edge_prefix_first(struct edge_prefix *p, const struct edge_call *call,
     set_point(p, point >> 4);
     yyjson_obj_foreach(call->root, i, max, name, value)
     {
-        if (value == messages || is_among(free_members, name))
+        if (value == messages || edge_json_among(name, free_members))
             continue;
-        if (!is_among(fixed_members, name) &&
+        if (!edge_json_among(name, fixed_members) &&
             (!yyjson_equals_str(name, "context_management") || !clears_thinking_only(value)))
             return false;
         add_text(p, 'k', yyjson_get_str(name), yyjson_get_len(name));

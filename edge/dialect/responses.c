@@ -317,7 +317,7 @@ static void edit_ids(const struct edge_call *call, const struct edge_route *rout
     (void)route;
     (void)max_output;
     (void)found;
-    edge_ids_strip(call->body, call->body_len, edits);
+    edge_ids_strip(call->root, call->body, call->body_len, edits);
 }
 
 static void edit_responses(const struct edge_call *call, const struct edge_route *route,

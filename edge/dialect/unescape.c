@@ -157,9 +157,10 @@ bool edge_is_utf8(const char *text, size_t n)
     memcpy(first + BEFORE, text, n < BEFORE ? n : BEFORE);
     if ((edge_lanes_bits(is_wrong(first, NULL)) & ((1U << BEFORE) - 1)) != 0)
         return false;
-    for (size_t i = 0; i < n; i += EDGE_BLOCK)
-        if (edge_block_bits(text + i, n - i, is_high, NULL) != 0 &&
-            edge_block_bits(text + i, n - i, is_wrong, NULL) != 0)
+    for (size_t i = 0; i < n; i += EDGE_BLOCK) {
+        i = edge_block_skip(text, n, i, is_high, NULL);
+        if (edge_block_bits(text + i, n - i, is_wrong, NULL) != 0)
             return false;
+    }
     return true;
 }

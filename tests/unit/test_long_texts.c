@@ -103,11 +103,12 @@ static void put_value(unsigned depth)
         for (size_t n = below(5); n > 0; n--) {
             if (kind == 2) {
                 put_string();
-                put(":");
+                put(below(2) ? ":" : " : ");
             }
             put_value(depth + 1);
             put(n > 1 ? ANY(commas) : "");
         }
+        put(below(2) ? "" : " ");
         put(kind == 2 ? "}" : "]");
     }
 }
@@ -210,6 +211,28 @@ static void lifted_strings_are_those_of_yyjson(void **state)
         yyjson_doc_free(whole);
     }
     assert_true(refused > ROUNDS / 2 && lifted > ROUNDS / 2);
+}
+
+static void members_are_where_a_walk_finds_them(void **state)
+{
+    (void)state;
+    for (unsigned i = 0; i < ROUNDS; i++) {
+        struct edge_members walked, known;
+        length = 0;
+        put(below(2) ? "" : " \n");
+        put_value(0);
+        put(below(2) ? "" : "\r\n");
+        char *json = fenced();
+        yyjson_doc *doc = edge_lift_read(json, length, NULL);
+        if (doc == NULL)
+            doc = yyjson_read(json, length, 0);
+        assert_true(edge_members_find(json, length, 0, &walked));
+        assert_true(edge_members_of_root(doc, json, length, &known));
+        assert_true(known.open == walked.open && known.n == walked.n);
+        assert_true(memcmp(known.name, walked.name, known.n * sizeof *known.name) == 0);
+        assert_true(memcmp(known.value, walked.value, known.n * sizeof *known.value) == 0);
+        yyjson_doc_free(doc);
+    }
 }
 
 static bool plain_is_utf8(const char *p, size_t n)
@@ -370,6 +393,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(lifted_strings_are_those_of_yyjson),
+        cmocka_unit_test(members_are_where_a_walk_finds_them),
         cmocka_unit_test(utf8_is_that_of_utf8proc),
         cmocka_unit_test(strings_end_at_their_quote),
         cmocka_unit_test(words_are_found_as_by_memmem),
