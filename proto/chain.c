@@ -4,34 +4,48 @@
 #include "proto/base/bytes.h"
 #include "proto/base/check.h"
 
+void proto_chain_leaves(const struct proto_str *commands, const struct proto_str *results,
+                        unsigned n, struct proto_hash *out)
+{
+    struct proto_hash_job jobs[PROTO_HASH_LANES];
+    char head[PROTO_HASH_LANES][5];
+    CHECK(n >= 1 && n <= PROTO_HASH_LANES);
+    for (unsigned i = 0; i < n; i++) {
+        head[i][0] = 0x00;
+        base_put_le(head[i] + 1, commands[i].n, 4);
+        jobs[i] =
+            (struct proto_hash_job){{{head[i], sizeof *head}, commands[i], results[i]}, &out[i]};
+    }
+    proto_hash_many(jobs, n);
+}
+
 void proto_chain_leaf(const void *command, size_t command_n, const void *result, size_t result_n,
                       struct proto_hash *out)
 {
-    struct proto_sha256 h;
-    uint8_t head[5] = {0x00};
-    base_put_le(head + 1, command_n, 4);
-    proto_sha256_init(&h);
-    proto_sha256_add(&h, head, sizeof head);
-    proto_sha256_add(&h, command, command_n);
-    proto_sha256_add(&h, result, result_n);
-    proto_sha256_out(&h, out);
+    proto_chain_leaves(&(struct proto_str){command, (uint32_t)command_n},
+                       &(struct proto_str){result, (uint32_t)result_n}, 1, out);
+}
+
+/* Makes n <= PROTO_HASH_LANES nodes from twice as many children. */
+static void join_pairs(const struct proto_hash *children, unsigned n, struct proto_hash *nodes)
+{
+    struct proto_hash_job jobs[PROTO_HASH_LANES];
+    for (size_t i = 0; i < n; i++)
+        jobs[i] = (struct proto_hash_job){
+            {{"\x01", 1}, {(const char *)&children[2 * i], 2 * sizeof *children}}, &nodes[i]};
+    proto_hash_many(jobs, n);
 }
 
 void proto_chain_root(struct proto_hash *leaves, uint32_t n, struct proto_hash *out)
 {
-    static const uint8_t prefix = 0x01;
     CHECK(n >= 1);
     /* Pairing neighbours, level by level, gives the same tree as RFC 6962's split at a power of
      * two. */
     while (n > 1) {
-        uint32_t k = 0;
-        for (uint32_t i = 0; i + 1 < n; i += 2) {
-            struct proto_sha256 h;
-            proto_sha256_init(&h);
-            proto_sha256_add(&h, &prefix, 1);
-            proto_sha256_add(&h, leaves[i].b, 64);
-            proto_sha256_out(&h, &leaves[k++]);
-        }
+        uint32_t k = n / 2;
+        for (size_t i = 0; i < k; i += PROTO_HASH_LANES)
+            join_pairs(&leaves[2 * i],
+                       k - i < PROTO_HASH_LANES ? (unsigned)(k - i) : PROTO_HASH_LANES, &leaves[i]);
         if (n & 1)
             leaves[k++] = leaves[n - 1];
         n = k;

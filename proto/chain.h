@@ -14,10 +14,13 @@
 #ifndef HOLDFAST_PROTO_CHAIN_H
 #define HOLDFAST_PROTO_CHAIN_H
 
-#include "proto/hash.h"
+#include "proto/hash_many.h"
 
 void proto_chain_leaf(const void *command, size_t command_n, const void *result, size_t result_n,
                       struct proto_hash *out);
+/* The same for n <= PROTO_HASH_LANES commands at once. */
+void proto_chain_leaves(const struct proto_str *commands, const struct proto_str *results,
+                        unsigned n, struct proto_hash *out);
 /* The root over leaves[0..n), which it overwrites. n >= 1. */
 void proto_chain_root(struct proto_hash *leaves, uint32_t n, struct proto_hash *out);
 /* Replaces *chain, the previous entry's, by this entry's. */

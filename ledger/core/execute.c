@@ -140,8 +140,9 @@ void core_execute(struct core_machine *m, struct core_command *x)
         core_plan_lapse(m, x);
     }
     struct proto_hash digest;
-    proto_sha256_of(x->bytes.p, x->bytes.n, &digest);
-    x->digest = core_short_hash_of(&digest);
+    if (!x->hash)
+        proto_sha256_of(x->bytes.p, x->bytes.n, &digest);
+    x->digest = core_short_hash_of(x->hash ? x->hash : &digest);
     if (handler->own_record)
         handler->run(m, x);
     else

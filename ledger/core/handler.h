@@ -13,6 +13,7 @@ enum { CORE_AUDIT_TEXT = PROTO_REASON_MAX + 1 };
 struct core_command {
     const struct proto_command *c;
     struct proto_str bytes; /* as they stand in the log */
+    const struct proto_hash *hash; /* of the bytes; NULL: not known yet */
     uint32_t ordinal;       /* in its entry */
     struct core_authority who;
     struct proto_uuid org_id;

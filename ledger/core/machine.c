@@ -211,10 +211,11 @@ static void move_clock(struct core_machine *m, uint64_t term, int64_t stamp_us)
 }
 
 static void run_command(struct core_machine *m, uint32_t i, const struct proto_command *command,
-                        bool decoded, struct proto_writer *w)
+                        bool decoded, const struct proto_hash *hash, struct proto_writer *w)
 {
     struct proto_result result = {.code = PROTO_OK};
-    struct core_command x = {.c = command, .bytes = m->commands[i], .ordinal = i, .r = &result};
+    struct core_command x = {
+        .c = command, .bytes = m->commands[i], .hash = hash, .ordinal = i, .r = &result};
     m->ordinal = i;
     decoded = decoded && core_level_allows(m, command);
     if (decoded)
@@ -234,24 +235,56 @@ static void run_command(struct core_machine *m, uint32_t i, const struct proto_c
         return;
     }
     m->items[i] = (struct core_item){(uint32_t)from, (uint32_t)(w->n - from)};
-    proto_chain_leaf(x.bytes.p, x.bytes.n, w->base + from, w->n - from, &m->leaves[i]);
     if (m->observer.on_result)
         m->observer.on_result(m->observer.ctx, m->at.index, i, core_now_us(m),
                               decoded ? command : NULL, &result);
+}
+
+_Static_assert((int)CORE_PREFETCH_COMMANDS <= (int)PROTO_HASH_LANES, "a group is hashed at once");
+
+/* A reserve keeps the hash of its bytes. hash[i]: of the group's command i; NULL: it is no reserve. */
+static void hash_reserves(const struct core_machine *m, uint32_t first, uint32_t n,
+                          const bool *decoded, struct proto_hash *room,
+                          const struct proto_hash **hash)
+{
+    struct proto_hash_job jobs[CORE_PREFETCH_COMMANDS];
+    unsigned k = 0;
+    for (uint32_t i = 0; i < n; i++) {
+        hash[i] = decoded[i] && m->command[i].head.kind == PROTO_CMD_reserve ? &room[i] : NULL;
+        if (hash[i])
+            jobs[k++] = (struct proto_hash_job){{m->commands[first + i]}, &room[i]};
+    }
+    if (k > 0)
+        proto_hash_many(jobs, k);
+}
+
+static void hash_leaves(struct core_machine *m, uint32_t first, uint32_t n)
+{
+    struct proto_str results[CORE_PREFETCH_COMMANDS];
+    for (uint32_t i = 0; i < n; i++) {
+        const struct core_item *item = &m->items[first + i];
+        results[i] = core_str((const char *)m->results + item->offset, item->length);
+    }
+    proto_chain_leaves(&m->commands[first], results, n, &m->leaves[first]);
 }
 
 /* Commands first..first + n of the entry; n <= CORE_PREFETCH_COMMANDS. */
 static void run_group(struct core_machine *m, uint32_t first, uint32_t n, struct proto_writer *w)
 {
     bool decoded[CORE_PREFETCH_COMMANDS];
+    struct proto_hash room[CORE_PREFETCH_COMMANDS];
+    const struct proto_hash *hash[CORE_PREFETCH_COMMANDS];
     for (uint32_t i = 0; i < n; i++) {
         const struct proto_str *bytes = &m->commands[first + i];
         decoded[i] = proto_command_get(bytes->p, bytes->n, &m->command[i], NULL);
     }
     if (n > 1 && m->cache.part[CORE_LIFE_lasting].all.n >= CORE_PREFETCH_RECORDS)
         core_prefetch(m, m->command, decoded, n);
+    hash_reserves(m, first, n, decoded, room, hash);
     for (uint32_t i = 0; i < n && m->failed == 0; i++)
-        run_command(m, first + i, &m->command[i], decoded[i], w);
+        run_command(m, first + i, &m->command[i], decoded[i], hash[i], w);
+    if (m->failed == 0)
+        hash_leaves(m, first, n);
 }
 
 static void move_chain(struct core_machine *m, const struct proto_hash *root)

@@ -3,7 +3,7 @@
 # usage: instructions.sh CORE_BENCH COMPILER [--print]
 # Counts the instructions of the core's hot commands (callgrind) and compares them with
 # instructions.txt. A count does not depend on what else the machine does. Only the program's own code
-# counts, because libc and Nettle run other code on other processors. --print: lines for
+# counts, because libc, Nettle and hash_many.c run other code on other processors. --print: lines for
 # instructions.txt.
 set -euo pipefail
 
@@ -33,6 +33,7 @@ own_instructions() { # FUNCTION [FLAG of the bench]...: with all it calls
     callgrind_annotate --threshold=100 --auto=no "$work/out" |
         awk -v object="/$(basename "$bench")]" '
             # Lines of code that was inlined from a header name no object.
+            /hash_many\.c:/ { next }
             /^ *[0-9,]+ \(/ && (index($0, object) || /[ \/](ledger|proto|tests)\/[^ ]*:/) {
                 gsub(",", "", $1); sum += $1
             }

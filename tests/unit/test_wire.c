@@ -312,15 +312,42 @@ static void recursive_root(const struct proto_hash *d, uint32_t n, struct proto_
 
 static void F59_merkle_root_is_rfc6962(void **state)
 {
-    struct proto_hash leaves[40], copy[40], a, b;
+    struct proto_hash leaves[140], copy[140], a, b;
     (void)state;
-    for (uint32_t n = 1; n <= 40; n++) {
+    for (uint32_t n = 1; n <= 140; n++) {
         for (uint32_t i = 0; i < n; i++)
             proto_chain_leaf(&i, sizeof i, &n, sizeof n, &leaves[i]);
         memcpy(copy, leaves, sizeof copy);
         recursive_root(leaves, n, &a);
         proto_chain_root(copy, n, &b);
         assert_memory_equal(a.b, b.b, 32);
+    }
+}
+
+/* Every way that this processor can go, against Nettle. Lengths cross each border of the padding. */
+static void F59_many_hashes_at_once_are_those_of_nettle(void **state)
+{
+    enum { LONGEST = 600 };
+    char text[2 * LONGEST];
+    (void)state;
+    for (size_t i = 0; i < sizeof text; i++)
+        text[i] = (char)next();
+    for (unsigned round = 0; round < 4 * LONGEST; round++) {
+        struct proto_hash_job jobs[PROTO_HASH_LANES];
+        struct proto_hash want[PROTO_HASH_LANES], got[PROTO_HASH_LANES];
+        const unsigned n = 1 + (unsigned)(next() % PROTO_HASH_LANES);
+        for (unsigned k = 0; k < n; k++) {
+            const char *p = text + next() % LONGEST;
+            const uint32_t all = (uint32_t)(k == 0 ? round : next()) % LONGEST;
+            const uint32_t b = (uint32_t)(next() % (all + 1)), a = (uint32_t)(next() % (b + 1));
+            jobs[k] = (struct proto_hash_job){{{p, a}, {p + a, b - a}, {p + b, all - b}}, &got[k]};
+            proto_sha256_of(p, all, &want[k]);
+        }
+        for (unsigned way = PROTO_HASH_SINGLY; way <= proto_hash_widest(); way++) {
+            memset(got, 0, sizeof got);
+            proto_hash_many_by(way, jobs, n);
+            assert_memory_equal(got, want, n * sizeof *got);
+        }
     }
 }
 
@@ -547,6 +574,7 @@ int main(void)
         cmocka_unit_test(F44_batches_hold_their_commands),
         cmocka_unit_test(F51_results_and_frames_round_trip),
         cmocka_unit_test(F59_merkle_root_is_rfc6962),
+        cmocka_unit_test(F59_many_hashes_at_once_are_those_of_nettle),
         cmocka_unit_test(F56_key_text_has_a_loggable_part),
         cmocka_unit_test(F6_queries_and_answers_round_trip),
         cmocka_unit_test(F6_a_message_ends_with_the_last_level_that_it_uses),
