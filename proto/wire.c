@@ -113,10 +113,11 @@ static inline bool take_tag(struct proto_reader *r, uint8_t *tag)
 
 /* The length that follows `tag`. tags: those for lengths of 8, 16 and 32 bits; 0: there is none.
  * fix_max: lengths below this fit into a tag of their own, so they are refused here. */
-static bool take_length(struct proto_reader *r, uint8_t tag, const uint8_t tags[3],
-                        uint32_t fix_max, uint64_t *n)
+static inline bool take_length(struct proto_reader *r, uint8_t tag, const uint8_t tags[3],
+                               uint32_t fix_max, uint64_t *n)
 {
     static const uint64_t floors[3] = {0, 0x100, 0x10000};
+#pragma GCC unroll 3
     for (unsigned i = 0; i < 3; i++) {
         if (tags[i] == 0 || tag != tags[i])
             continue;
@@ -280,9 +281,11 @@ bool proto_get_str(struct proto_reader *r, struct proto_str *s, uint32_t max)
         n = tag & 0x1f;
     else if (!take_length(r, tag, tags, 32, &n))
         return false;
+    const char *text = (const char *)r->p;
     if (!take_view(r, n, max, s))
         return false;
-    return proto_utf8_clean(*s) || bad(r, "text is not clean UTF-8");
+    return n == 0 || proto_utf8_clean((struct proto_str){text, (uint32_t)n}) ||
+           bad(r, "text is not clean UTF-8");
 }
 
 bool proto_get_bin(struct proto_reader *r, struct proto_str *s, uint32_t max)

@@ -89,15 +89,15 @@ static void unmark_dirty(struct core_cache *c, struct core_record *r)
 }
 
 /* ---- records ---- */
-static struct core_record *record_new(struct core_cache *c, unsigned class, size_t klen)
+static struct core_record *record_new(struct core_cache_part *p, unsigned class, size_t klen)
 {
-    uint8_t *block = core_slab_alloc(&c->slab, class);
+    uint8_t *block = core_slab_alloc(&p->slab, class);
     return block ? (struct core_record *)(block + header_at(klen)) : NULL;
 }
 
 static void record_free(struct core_cache *c, struct core_record *r)
 {
-    core_slab_free(&c->slab, r->class, (uint8_t *)r - header_at(r->klen));
+    core_slab_free(&part_of(c, r)->slab, r->class, (uint8_t *)r - header_at(r->klen));
 }
 
 static struct core_record *insert(struct core_cache *c, const uint8_t *key, size_t klen,
@@ -107,7 +107,7 @@ static struct core_record *insert(struct core_cache *c, const uint8_t *key, size
     struct core_cache_part *p = &c->part[life];
     struct core_record *r = NULL;
     if (list_grow(&p->all) && core_cache_table_grow(&p->table, p->all.n))
-        r = record_new(c, class, klen);
+        r = record_new(p, class, klen);
     if (!r) {
         fail(c, -ENOMEM);
         return NULL;
@@ -149,8 +149,8 @@ int core_cache_init(struct core_cache *c, const struct core_backing *backing, si
 
 void core_cache_close(struct core_cache *c)
 {
-    core_slab_close(&c->slab);
     for (unsigned i = 0; i < 2; i++) {
+        core_slab_close(&c->part[i].slab);
         core_cache_table_close(&c->part[i].table);
         free(c->part[i].all.e);
     }
@@ -237,7 +237,7 @@ static void *spare(struct core_cache *c)
 static struct core_record *enlarge(struct core_cache *c, struct core_record *r, size_t vlen)
 {
     unsigned class = core_slab_class(block_size(r->klen, vlen));
-    struct core_record *larger = record_new(c, class, r->klen);
+    struct core_record *larger = record_new(part_of(c, r), class, r->klen);
     if (!larger) {
         fail(c, -ENOMEM);
         return NULL;

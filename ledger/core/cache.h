@@ -61,6 +61,7 @@ struct core_list {
 struct core_cache_part {
     struct core_cache_table table;
     struct core_list all;
+    struct core_slab slab;
     size_t limit; /* clean records that trim leaves */
     size_t busy;  /* records that are dirty or being written */
     size_t hand;  /* where trim goes on */
@@ -71,7 +72,6 @@ struct core_cache {
     struct core_cache_part part[2]; /* by enum core_table_life */
     struct core_list dirty, writing;
     struct core_hold_filter below; /* holds that the store below may have */
-    struct core_slab slab;
     int failed; /* 0, or the final negative code */
     uint64_t spare[CORE_SLAB_BLOCK_MAX / 8];
 };

@@ -9,8 +9,9 @@
 enum {
     /* A table begins small and doubles as records come. One that is sized for the whole cache lies
      * on so many pages that every look-up misses the TLB: a quarter more time for each command at
-     * 200,000 records. */
-    FIRST_SLOTS = 65536,
+     * 200,000 records. The second table is one large page. */
+    FIRST_SLOTS = 8192,
+    SECOND_SLOTS = BASE_PAGE_LARGE / sizeof(struct core_slot),
     MOVED_AT_ONCE = 8, /* slots; `old` is empty long before `now` is full */
 };
 
@@ -18,11 +19,13 @@ struct core_record core_record_left;
 
 static bool slots_new(struct core_slots *s, size_t n)
 {
-    struct core_slot *e = calloc(n, sizeof *e);
-    if (!e)
+    const size_t bytes = n * sizeof *s->e, slack = n >= SECOND_SLOTS ? BASE_PAGE_LARGE : 0;
+    uint8_t *block = calloc(1, bytes + slack);
+    if (!block)
         return false;
-    base_pages_large(e, n * sizeof *e);
-    *s = (struct core_slots){e, n};
+    void *e = slack ? block + -(uintptr_t)block % BASE_PAGE_LARGE : block;
+    base_pages_large(e, bytes);
+    *s = (struct core_slots){e, n, block};
     return true;
 }
 
@@ -34,8 +37,8 @@ bool core_cache_table_init(struct core_cache_table *t)
 
 void core_cache_table_close(struct core_cache_table *t)
 {
-    free(t->now.e);
-    free(t->old.e);
+    free(t->now.block);
+    free(t->old.block);
 }
 
 static void slots_add(struct core_slots *s, struct core_slot slot)
@@ -59,7 +62,7 @@ void core_cache_table_move(struct core_cache_table *t, size_t slots)
     }
     if (t->moved < t->old.n)
         return;
-    free(t->old.e);
+    free(t->old.block);
     t->old = (struct core_slots){0};
 }
 
@@ -70,7 +73,7 @@ bool core_cache_table_grow(struct core_cache_table *t, size_t n)
     if ((n + 1) * 10 < t->now.n * 7)
         return true;
     CHECK(!t->old.e);
-    if (!slots_new(&larger, t->now.n * 2))
+    if (!slots_new(&larger, t->now.n < SECOND_SLOTS ? SECOND_SLOTS : t->now.n * 2))
         return false;
     t->old = t->now;
     t->now = larger;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The records of the cache by their keys: a hash table with open addressing and linear probing. A
- * table that is too small is replaced by one of twice the size. Each new record then moves a few
+ * table that is too small is replaced by a larger one. Each new record then moves a few
  * slots, so that no command waits until a million records have moved.
  *
  * The hash is for speed only: no result and no stored byte depends on it. Used by the cache and by
@@ -8,6 +8,8 @@
  */
 #ifndef HOLDFAST_LEDGER_CORE_CACHE_TABLE_H
 #define HOLDFAST_LEDGER_CORE_CACHE_TABLE_H
+
+#include "ledger/core/record.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -37,7 +39,8 @@ struct core_slot {
 
 struct core_slots {
     struct core_slot *e;
-    size_t n; /* a power of two */
+    size_t n;    /* a power of two */
+    void *block; /* that `e` lies in */
 };
 
 struct core_cache_table {
@@ -81,20 +84,22 @@ static inline uint64_t core_hash_add(uint64_t h, const uint8_t p[16])
     return core_hash_mix(a ^ UINT64_C(0x9e3779b97f4a7c15), b ^ UINT64_C(0xd6e8feb86659fd93) ^ h);
 }
 
-/* 16 bytes a step. The last step takes the last 16 bytes, which may overlap those before. Most keys
- * have 17 to 49 bytes. */
+/* Reads the key in the pieces in which record.c has just written it: the table's byte, ids, a number.
+ * A load across two such stores would wait until both are in the processor's cache.
+ *
+ * A call looks for its hold's id in three tables. Their keys have the same hash, so these look-ups
+ * wait for memory only once. */
 static inline uint32_t core_hash_of(const uint8_t *key, size_t n)
 {
-    uint64_t h = n * UINT64_C(0x9e3779b97f4a7c15);
-    if (n >= 16) {
-        const uint8_t *last = key + n - 16;
-        for (; key < last; key += 16)
-            h = core_hash_add(h, key);
-        h = core_hash_add(h, last);
-    } else {
-        uint8_t padded[16] = {0};
-        memcpy(padded, key, n);
-        h = core_hash_add(h, padded);
+    const uint64_t odd = UINT64_C(0x9e3779b97f4a7c15);
+    uint64_t h = (n << 8 | (core_key_of_hold(key, n) ? 0 : key[0])) * odd;
+    for (key++, n--; n >= 16; key += 16, n -= 16)
+        h = core_hash_add(h, key);
+    for (; n % 4 != 0; key++, n--)
+        h = core_hash_mix(h ^ *key, odd);
+    for (uint32_t word; n > 0; key += 4, n -= 4) {
+        memcpy(&word, key, sizeof word);
+        h = core_hash_mix(h ^ word, odd);
     }
     return (uint32_t)(h ^ h >> 32);
 }
@@ -127,6 +132,16 @@ static inline struct core_record *core_cache_table_find(const struct core_cache_
 static inline void core_cache_table_prefetch(const struct core_cache_table *t, uint32_t hash)
 {
     __builtin_prefetch(&t->now.e[hash & (t->now.n - 1)]);
+}
+/* For a key that may be absent. Its search goes on up to a free slot, and then in the old table. */
+static inline void core_cache_table_prefetch_more(const struct core_cache_table *t, uint32_t hash)
+{
+    enum { LINE_SLOTS = 64 / sizeof(struct core_slot) };
+    __builtin_prefetch(&t->now.e[(hash + LINE_SLOTS) & (t->now.n - 1)]);
+    if (!t->old.e)
+        return;
+    __builtin_prefetch(&t->old.e[hash & (t->old.n - 1)]);
+    __builtin_prefetch(&t->old.e[(hash + LINE_SLOTS) & (t->old.n - 1)]);
 }
 /* A record with this hash; its key is not looked at. NULL: there is none. */
 const struct core_record *core_cache_table_guess(const struct core_cache_table *t, uint32_t hash);

@@ -8,11 +8,12 @@
 enum {
     SCOPES = 3,  /* org, key, team: those that most budgets have */
     BUDGETS = 6, /* of one command; further ones are not fetched */
-    /* Of a record, for most keys, and for what handlers read most: */
-    KEY_BYTES = 40,
-    VALUE_BYTES = 160, /* with the header */
-    HOLD_BYTES = 200,  /* more, of holds under three budgets and three limits */
-    ORG_BYTES = sizeof(struct core_record) + offsetof(struct core_org, name) - VALUE_BYTES,
+    /* Of values, what handlers read most: */
+    KEY_BYTES = offsetof(struct core_apikey, public),
+    TEAM_BYTES = offsetof(struct core_team, name),
+    ORG_BYTES = offsetof(struct core_org, name),
+    BUDGET_BYTES = offsetof(struct core_budget, alerts),
+    HOLD_BYTES = 336, /* under three budgets and three limits */
 };
 
 /* ---- a record on its way ----
@@ -21,7 +22,7 @@ enum {
 struct wanted {
     const struct core_record *r;
     uint32_t hash;
-    uint32_t life;
+    uint16_t life, klen;
 };
 
 static void want(struct core_machine *m, struct wanted *w, const struct core_key *k)
@@ -29,14 +30,22 @@ static void want(struct core_machine *m, struct wanted *w, const struct core_key
     w->r = NULL;
     w->hash = core_hash_of(k->b, k->n);
     w->life = core_tables[k->b[0]].life;
+    w->klen = (uint16_t)k->n;
     core_cache_table_prefetch(&m->cache.part[w->life].table, w->hash);
 }
 
-static void fetch(struct core_machine *m, struct wanted *w)
+/* bytes: of its value. */
+static void fetch(struct core_machine *m, struct wanted *w, size_t bytes)
 {
     w->r = core_cache_table_guess(&m->cache.part[w->life].table, w->hash);
     if (w->r)
-        core_fetch_lines((const uint8_t *)w->r - KEY_BYTES, KEY_BYTES + VALUE_BYTES);
+        core_fetch_lines((const uint8_t *)w->r - w->klen, w->klen + sizeof *w->r + bytes);
+}
+
+static void fetch_member(const struct wanted *w, size_t offset)
+{
+    if (w->r)
+        __builtin_prefetch((const uint8_t *)(w->r + 1) + offset, 1);
 }
 
 static const void *value(const struct wanted *w, enum core_table table)
@@ -52,7 +61,8 @@ struct plan {
     bool reserves; /* else it settles or releases */
     bool limited;  /* its calls and tokens may be counted */
     struct proto_uuid org_id;
-    struct wanted cred, org, key, hold, closed;
+    struct wanted cred, org, key;
+    struct wanted hold; /* its slots are also those of the tables refused and closed */
     struct wanted index[SCOPES];
     struct wanted budget[BUDGETS], counter[CORE_HOLD_COUNTERS];
     struct wanted step[2 * SCOPES];
@@ -68,12 +78,7 @@ static void want_hold(struct core_machine *m, struct plan *p, const struct proto
     struct core_key k;
     core_key_hold(&k, CORE_TABLE_hold, &p->org_id, id);
     want(m, &p->hold, &k);
-    if (p->reserves) {
-        k.b[0] = CORE_TABLE_refused;
-        want(m, &p->closed, &k);
-    }
-    k.b[0] = CORE_TABLE_closed;
-    want(m, &p->closed, &k);
+    core_cache_table_prefetch_more(&m->cache.part[p->hold.life].table, p->hold.hash);
 }
 
 static void want_org(struct core_machine *m, struct plan *p)
@@ -86,12 +91,9 @@ static void want_org(struct core_machine *m, struct plan *p)
 /* Its limit and its counts stand far behind its accounts. */
 static void fetch_org(struct core_machine *m, struct plan *p)
 {
-    fetch(m, &p->org);
-    if (!p->org.r)
-        return;
-    core_fetch_lines((const uint8_t *)p->org.r + VALUE_BYTES, ORG_BYTES);
-    __builtin_prefetch((const uint8_t *)(p->org.r + 1) + offsetof(struct core_org, drawn), 1);
-    __builtin_prefetch((const uint8_t *)(p->org.r + 1) + offsetof(struct core_org, topup_payment));
+    fetch(m, &p->org, ORG_BYTES);
+    fetch_member(&p->org, offsetof(struct core_org, zoned));
+    fetch_member(&p->org, offsetof(struct core_org, topup_payment));
 }
 
 static void want_key(struct core_machine *m, struct plan *p, uint32_t number)
@@ -168,10 +170,23 @@ static void want_rate(struct core_machine *m, struct plan *p, uint32_t scope, ui
     want(m, &p->step[p->steps++], &k);
 }
 
-static void fetch_all(struct core_machine *m, struct wanted *w, uint32_t n)
+static void fetch_all(struct core_machine *m, struct wanted *w, uint32_t n, size_t bytes)
 {
     for (uint32_t i = 0; i < n; i++)
-        fetch(m, &w[i]);
+        fetch(m, &w[i], bytes);
+}
+
+static void fetch_budgets(struct core_machine *m, struct plan *p, uint32_t from)
+{
+    for (uint32_t i = from; i < p->budgets; i++) {
+        fetch(m, &p->budget[i], BUDGET_BYTES);
+        fetch_member(&p->budget[i], offsetof(struct core_budget, models_bytes));
+    }
+}
+
+static void fetch_counters(struct core_machine *m, struct plan *p)
+{
+    fetch_all(m, p->counter, p->counters, sizeof(struct core_counter));
 }
 
 /* ---- the steps; between two steps of a command all others take theirs ---- */
@@ -202,11 +217,9 @@ static bool begin(struct core_machine *m, struct plan *p, const struct proto_com
 
 static void fetch_first(struct core_machine *m, struct plan *p)
 {
-    fetch(m, &p->cred);
+    fetch(m, &p->cred, sizeof(struct core_cred));
     fetch_org(m, p);
-    fetch(m, &p->hold);
-    if (p->hold.r)
-        core_fetch_lines((const uint8_t *)p->hold.r + VALUE_BYTES, HOLD_BYTES);
+    fetch(m, &p->hold, HOLD_BYTES);
 }
 
 static void want_second(struct core_machine *m, struct plan *p)
@@ -235,12 +248,12 @@ static void fetch_second(struct core_machine *m, struct plan *p)
 {
     if (p->reserves) {
         fetch_org(m, p);
-        fetch(m, &p->key);
-        fetch_all(m, p->index, 2);
+        fetch(m, &p->key, KEY_BYTES);
+        fetch_all(m, p->index, 2, sizeof(struct core_budget_index));
     } else {
-        fetch_all(m, p->counter, p->counters);
-        fetch(m, &p->key);
-        fetch(m, &p->team);
+        fetch_counters(m, p);
+        fetch(m, &p->key, KEY_BYTES);
+        fetch(m, &p->team, TEAM_BYTES);
     }
 }
 
@@ -261,9 +274,9 @@ static void want_third(struct core_machine *m, struct plan *p)
 
 static void fetch_third(struct core_machine *m, struct plan *p)
 {
-    fetch(m, &p->index[2]);
-    fetch(m, &p->team);
-    fetch_all(m, p->budget, p->budgets);
+    fetch(m, &p->index[2], sizeof(struct core_budget_index));
+    fetch(m, &p->team, TEAM_BYTES);
+    fetch_budgets(m, p, 0);
 }
 
 static void want_fourth(struct core_machine *m, struct plan *p)
@@ -274,19 +287,14 @@ static void want_fourth(struct core_machine *m, struct plan *p)
 
 static void fetch_fourth(struct core_machine *m, struct plan *p)
 {
-    fetch_all(m, p->budget + p->of_team, p->budgets - p->of_team);
-    fetch_all(m, p->counter, p->counters);
+    fetch_budgets(m, p, p->of_team);
+    fetch_counters(m, p);
 }
 
 static void want_last(struct core_machine *m, struct plan *p)
 {
     p->counters = 0; /* the others are on their way */
     want_counters(m, p, p->of_team, p->budgets);
-}
-
-static void fetch_last(struct core_machine *m, struct plan *p)
-{
-    fetch_all(m, p->counter, p->counters);
 }
 
 /* For commands that are `limited`. */
@@ -306,7 +314,7 @@ static void want_rates(struct core_machine *m, struct plan *p)
 typedef void step(struct core_machine *m, struct plan *p);
 static step *const steps[] = {fetch_first, want_second, fetch_second};
 static step *const more_steps[] = {want_third,   fetch_third, want_fourth,
-                                   fetch_fourth, want_last,   fetch_last};
+                                   fetch_fourth, want_last,   fetch_counters};
 
 void core_prefetch(struct core_machine *m, const struct proto_command *c, const bool *decoded,
                    uint32_t n)
@@ -328,5 +336,5 @@ void core_prefetch(struct core_machine *m, const struct proto_command *c, const 
         if (all[i].limited)
             want_rates(m, &all[i]);
     for (uint32_t i = 0; i < k; i++)
-        fetch_all(m, all[i].step, all[i].steps);
+        fetch_all(m, all[i].step, all[i].steps, sizeof(struct core_rate_steps));
 }

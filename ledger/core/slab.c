@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+enum { LINE = 64, AHEAD = 6 * LINE }; /* bytes */
+
 static const uint16_t sizes[CORE_SLAB_CLASSES] = {
     64,  96,  128, 160, 192,  224,  256,  288,  320,  384,
     512, 640, 768, 896, 1024, 1280, 1536, 2048, 3072, CORE_SLAB_BLOCK_MAX};
@@ -35,39 +37,50 @@ size_t core_slab_size(unsigned class)
     return sizes[class];
 }
 
-/* Most classes never fill a small chunk. Later ones are large enough for large pages. */
-static bool add_chunk(struct core_slab *s, unsigned class)
+/* Most machines never fill a small chunk. Later ones lie on large pages. */
+static bool add_chunk(struct core_slab *s)
 {
-    size_t n = s->class[class].chunk ? s->class[class].chunk : CORE_SLAB_CHUNK;
-    uint8_t *chunk = malloc(n);
+    const size_t wanted = s->chunk ? s->chunk * 4 : CORE_SLAB_CHUNK;
+    const size_t n = wanted < CORE_SLAB_CHUNK_MAX ? wanted : CORE_SLAB_CHUNK_MAX;
+    const size_t align = n < BASE_PAGE_LARGE ? LINE : BASE_PAGE_LARGE;
+    uint8_t *chunk = malloc(sizeof(void *) + align + n);
     if (!chunk)
         return false;
-    base_pages_large(chunk, n);
     memcpy(chunk, &s->chunks, sizeof(void *));
     s->chunks = chunk;
-    /* Blocks begin behind the pointer, at the next cache line. */
-    s->class[class].next = chunk + 64 + (64 - (uintptr_t)chunk % 64) % 64;
-    s->class[class].end = chunk + n;
-    s->class[class].chunk = n < CORE_SLAB_CHUNK_MAX ? n * 2 : n;
+    s->next = chunk + sizeof(void *);
+    s->next += -(uintptr_t)s->next % align;
+    s->end = s->next + n;
+    base_pages_large(s->next, n);
+    s->chunk = n;
     return true;
+}
+
+/* The caller will soon want another block of this class. */
+static void prefetch(const uint8_t *block, unsigned class)
+{
+    for (size_t at = 0; block && at < sizes[class] && at < AHEAD; at += LINE)
+        __builtin_prefetch(block + at, 1);
 }
 
 void *core_slab_alloc(struct core_slab *s, unsigned class)
 {
-    uint8_t *block = s->class[class].freed;
+    uint8_t *block = s->freed[class];
     if (block) {
-        memcpy(&s->class[class].freed, block, sizeof(void *));
+        memcpy(&s->freed[class], block, sizeof(void *));
+        prefetch(s->freed[class], class);
         return block;
     }
-    if ((size_t)(s->class[class].end - s->class[class].next) < sizes[class] && !add_chunk(s, class))
+    if ((size_t)(s->end - s->next) < (size_t)sizes[class] + AHEAD && !add_chunk(s))
         return NULL;
-    block = s->class[class].next;
-    s->class[class].next += sizes[class];
+    block = s->next;
+    s->next += sizes[class];
+    prefetch(s->next, class);
     return block;
 }
 
 void core_slab_free(struct core_slab *s, unsigned class, void *block)
 {
-    memcpy(block, &s->class[class].freed, sizeof(void *));
-    s->class[class].freed = block;
+    memcpy(block, &s->freed[class], sizeof(void *));
+    s->freed[class] = block;
 }
