@@ -7,7 +7,7 @@
 enum { SLOTS = 2 * DRIFT_ORGS_MAX };
 
 struct drift_org {
-    struct proto_uuid org; /* all zero: free */
+    struct proto_uuid org;
     bool known;            /* its balances were read at a checkpoint: `sum` is complete */
     bool touched;          /* it had a transfer since the last comparison */
     int64_t sum[CORE_ACCOUNTS];
@@ -21,10 +21,10 @@ void drift_init(struct drift *d)
 void drift_close(struct drift *d)
 {
     free(d->orgs);
+    free(d->slots);
     free(d->touched);
     d->orgs = NULL;
-    d->touched = NULL;
-    d->last = NULL;
+    d->slots = d->touched = NULL;
 }
 
 /* The last eight bytes of a UUIDv7 are random. */
@@ -35,38 +35,35 @@ static uint32_t slot_of(const struct proto_uuid *org)
     return (uint32_t)((h * UINT64_C(0x9e3779b97f4a7c15)) >> 40) % SLOTS;
 }
 
-/* NULL: the table is full, or there is no memory. */
-static struct drift_org *find(struct drift *d, const struct proto_uuid *org)
+static bool has_tables(struct drift *d)
 {
-    if (!d->orgs) {
-        d->orgs = calloc(SLOTS, sizeof *d->orgs);
-        d->touched = calloc(DRIFT_ORGS_MAX, sizeof *d->touched);
-        if (!d->orgs || !d->touched) {
-            drift_close(d);
-            return NULL;
-        }
-    }
-    for (uint32_t i = slot_of(org);; i = (i + 1) % SLOTS) {
-        struct drift_org *o = &d->orgs[i];
-        if (proto_uuid_eq(&o->org, org))
-            return o;
-        if (!proto_uuid_none(&o->org))
-            continue;
-        if (d->n == DRIFT_ORGS_MAX)
-            return NULL;
-        d->n++;
-        o->org = *org;
-        return o;
-    }
+    if (d->orgs)
+        return true;
+    d->orgs = malloc(DRIFT_ORGS_MAX * sizeof *d->orgs);
+    d->slots = calloc(SLOTS, sizeof *d->slots);
+    d->touched = malloc(DRIFT_ORGS_MAX * sizeof *d->touched);
+    if (!d->orgs || !d->slots || !d->touched)
+        drift_close(d);
+    return d->orgs != NULL;
 }
 
-void drift_on_transfer(void *ctx, const struct core_transfer *t)
+/* NULL: the table is full. */
+static struct drift_org *find(struct drift *d, const struct proto_uuid *org)
 {
-    struct drift *d = ctx;
-    struct drift_org *o = d->last;
-    if (!o || !proto_uuid_eq(&o->org, &t->org))
-        o = find(d, &t->org);
-    d->last = o;
+    uint32_t i = slot_of(org);
+    for (; d->slots[i] != 0; i = (i + 1) % SLOTS)
+        if (proto_uuid_eq(&d->orgs[d->slots[i] - 1].org, org))
+            return &d->orgs[d->slots[i] - 1];
+    if (d->n == DRIFT_ORGS_MAX)
+        return NULL;
+    d->orgs[d->n] = (struct drift_org){.org = *org};
+    d->slots[i] = d->n + 1;
+    return &d->orgs[d->n++];
+}
+
+static void add(struct drift *d, const struct drift_transfer *t)
+{
+    struct drift_org *o = find(d, &t->org);
     if (!o) {
         d->full = true;
         return;
@@ -77,6 +74,30 @@ void drift_on_transfer(void *ctx, const struct core_transfer *t)
     }
     o->sum[t->from] -= t->amount;
     o->sum[t->to] += t->amount;
+}
+
+static void add_waiting(struct drift *d)
+{
+    const uint32_t n = d->n_waiting;
+    d->n_waiting = 0;
+    if (n == 0 || !has_tables(d))
+        return;
+    for (uint32_t i = 0; i < n; i++) {
+        const uint32_t place = d->slots[slot_of(&d->waiting[i].org)];
+        const struct drift_org *o = &d->orgs[place - (place != 0)];
+        __builtin_prefetch(o, 1);
+        __builtin_prefetch(&o->sum[CORE_FEES], 1);
+    }
+    for (uint32_t i = 0; i < n; i++)
+        add(d, &d->waiting[i]);
+}
+
+void drift_on_transfer(void *ctx, const struct core_transfer *t)
+{
+    struct drift *d = ctx;
+    d->waiting[d->n_waiting++] = (struct drift_transfer){t->org, t->amount, t->from, t->to};
+    if (d->n_waiting == DRIFT_WAITING)
+        add_waiting(d);
 }
 
 static int64_t distance(int64_t a, int64_t b)
@@ -100,15 +121,15 @@ static int64_t compare(struct drift_org *o, const struct core_balances *b)
 
 static void forget_all(struct drift *d)
 {
-    memset(d->orgs, 0, SLOTS * sizeof *d->orgs);
+    memset(d->slots, 0, SLOTS * sizeof *d->slots);
     d->n = d->n_touched = 0;
-    d->last = NULL;
     d->full = false;
 }
 
 int drift_compare(struct drift *d, struct core_machine *m, int64_t *found, struct proto_uuid *org)
 {
     *found = 0;
+    add_waiting(d);
     for (uint32_t i = 0; i < d->n_touched; i++) {
         struct drift_org *o = &d->orgs[d->touched[i]];
         struct core_balances b;

@@ -12,13 +12,25 @@
 
 #include "ledger/core/core.h"
 
-enum { DRIFT_ORGS_MAX = 65536 };
+enum {
+    DRIFT_ORGS_MAX = 65536,
+    DRIFT_WAITING =
+        64, /* transfers that are added together, so that they wait for memory together */
+};
+
+struct drift_transfer {
+    struct proto_uuid org;
+    int64_t amount;
+    enum core_account from, to;
+};
 
 struct drift_org;
 
 struct drift {
-    struct drift_org *orgs; /* open addressing; NULL until the first transfer */
-    struct drift_org *last; /* of the last transfer: the next one is often of the same org */
+    struct drift_transfer waiting[DRIFT_WAITING];
+    uint32_t n_waiting;
+    struct drift_org *orgs; /* in the order of their coming; NULL until the first transfer */
+    uint32_t *slots;        /* open addressing: a place in `orgs` + 1; 0: free */
     uint32_t *touched;      /* orgs with a transfer since the last comparison */
     uint32_t n, n_touched;
     bool full;      /* there was no space for an org: forget all at the next comparison */

@@ -60,35 +60,64 @@ static void count_refused(struct proto_live_row *n, const struct core_call *call
         n->negative_attempts += calls;
 }
 
-void live_count(struct live *l, const struct core_call *call)
+static void add_row(struct proto_live_row *sum, const struct proto_live_row *row)
 {
-    const int64_t now_s = call->time_us / 1000000;
-    struct live_org *o = find(l, call->org);
-    if (!o && (o = take_place(l, call->org, now_s)) == NULL)
-        return;
-    struct second *now = &o->seconds[(uint64_t)now_s % LIVE_SECONDS];
-    if (now->s != now_s)
-        *now = (struct second){.s = now_s};
-    o->last_s = now_s;
-    now->counts.opened += call->event == PROTO_EVENT_OPENED;
-    now->counts.settled += call->event == PROTO_EVENT_SETTLED;
-    now->counts.released += call->event == PROTO_EVENT_RELEASED;
-    now->counts.spent += call->cost - call->written_off + call->fee;
-    if (call->event == PROTO_EVENT_REFUSED)
-        count_refused(&now->counts, call);
+#define ADD(type, name, bound) sum->name += row->name;
+    PROTO_FIELDS_live_row(ADD)
+#undef ADD
 }
 
-struct proto_live_row live_read(const struct live *l, const struct proto_uuid *org, int64_t now_us)
+static void add(struct live *l, const struct live_call *call)
 {
+    struct live_org *o = find(l, &call->org);
+    if (!o && (o = take_place(l, &call->org, call->s)) == NULL)
+        return;
+    struct second *now = &o->seconds[(uint64_t)call->s % LIVE_SECONDS];
+    if (now->s != call->s)
+        *now = (struct second){.s = call->s};
+    o->last_s = call->s;
+    add_row(&now->counts, &call->counts);
+}
+
+static void add_waiting(struct live *l)
+{
+    for (unsigned i = 0; i < l->n_waiting; i++) {
+        const struct live_org *o = l->orgs[place_of(&l->waiting[i].org, 0)];
+        if (!o)
+            continue;
+        const struct second *now = &o->seconds[(uint64_t)l->waiting[i].s % LIVE_SECONDS];
+        __builtin_prefetch(o, 1);
+        __builtin_prefetch(now, 1);
+        __builtin_prefetch(&now->counts.negative_attempts, 1);
+    }
+    for (unsigned i = 0; i < l->n_waiting; i++)
+        add(l, &l->waiting[i]);
+    l->n_waiting = 0;
+}
+
+void live_count(struct live *l, const struct core_call *call)
+{
+    struct live_call *to = &l->waiting[l->n_waiting++];
+    to->org = *call->org;
+    to->s = call->time_us / 1000000;
+    to->counts = (struct proto_live_row){.opened = call->event == PROTO_EVENT_OPENED,
+                                         .settled = call->event == PROTO_EVENT_SETTLED,
+                                         .released = call->event == PROTO_EVENT_RELEASED,
+                                         .spent = call->cost - call->written_off + call->fee};
+    if (call->event == PROTO_EVENT_REFUSED)
+        count_refused(&to->counts, call);
+    if (l->n_waiting == LIVE_WAITING)
+        add_waiting(l);
+}
+
+struct proto_live_row live_read(struct live *l, const struct proto_uuid *org, int64_t now_us)
+{
+    add_waiting(l);
     const struct live_org *o = find(l, org);
     struct proto_live_row sum = {0};
-    for (unsigned i = 0; o && i < LIVE_SECONDS; i++) {
-        if (llabs(now_us / 1000000 - o->seconds[i].s) >= LIVE_SECONDS)
-            continue;
-#define ADD(type, name, bound) sum.name += o->seconds[i].counts.name;
-        PROTO_FIELDS_live_row(ADD)
-#undef ADD
-    }
+    for (unsigned i = 0; o && i < LIVE_SECONDS; i++)
+        if (llabs(now_us / 1000000 - o->seconds[i].s) < LIVE_SECONDS)
+            add_row(&sum, &o->seconds[i].counts);
     return sum;
 }
 

@@ -11,13 +11,24 @@
 
 enum { LIVE_SECONDS = 60, LIVE_ORGS = 16384, LIVE_PROBES = 16 };
 
+/* Calls are counted in groups, so that they wait for memory together. */
+enum { LIVE_WAITING = 32 };
+
+struct live_call {
+    struct proto_uuid org;
+    int64_t s;
+    struct proto_live_row counts;
+};
+
 struct live {
+    struct live_call waiting[LIVE_WAITING];
+    unsigned n_waiting;
     struct live_org *orgs[LIVE_ORGS];
 };
 
 void live_close(struct live *l);
 void live_count(struct live *l, const struct core_call *call);
 /* All but the drift. */
-struct proto_live_row live_read(const struct live *l, const struct proto_uuid *org, int64_t now_us);
+struct proto_live_row live_read(struct live *l, const struct proto_uuid *org, int64_t now_us);
 
 #endif

@@ -64,7 +64,7 @@ static void F4_more_orgs_than_fit_are_forgotten_not_mistaken(void **state)
     int64_t found;
     struct proto_uuid where = {{0}}, many = org;
     drift_init(&d);
-    for (uint32_t i = 0; i <= DRIFT_ORGS_MAX; i++) {
+    for (uint32_t i = 0; i < DRIFT_ORGS_MAX + DRIFT_WAITING; i++) {
         memcpy(many.b + 8, &i, sizeof i);
         moved(&d, &many, 1);
     }
