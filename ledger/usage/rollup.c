@@ -180,7 +180,7 @@ static void write_cut(struct writing *w, unsigned cut)
             USAGE_INT(k->series), USAGE_INT(k->time_us), USAGE_BYTES(k->who, key.n - ROW_HEAD),
             USAGE_BYTES(sum.p, sum.n));
     }
-    usage_table_close(&w->rows);
+    usage_table_clear(&w->rows);
 }
 
 void usage_rollup_write(struct usage_rollup *r)
@@ -191,6 +191,7 @@ void usage_rollup_write(struct usage_rollup *r)
     usage_table_init(&w.rows, sizeof(struct usage_sum));
     for (unsigned cut = 0; cut < CUTS && !r->db->failed; cut++)
         write_cut(&w, cut);
+    usage_table_close(&w.rows);
     usage_table_close(&w.books);
     usage_table_close(&w.days);
     usage_table_close(&r->waiting);

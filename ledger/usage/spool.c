@@ -18,7 +18,10 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-enum { WEIGHT = 16384 };
+enum {
+    WEIGHT = 16384,
+    DRAIN_BYTES = 4 * USAGE_BATCH_BYTES, /* of a transaction; each one writes all busy orgs' sums */
+};
 
 /* Of a file; its facts follow. */
 struct head {
@@ -227,7 +230,7 @@ bool usage_spool_drain(struct usage_spool *s, struct usage_store *store)
         return false;
     }
     usage_store_begin(store, base_wall_us());
-    for (size_t bytes = 0; taken < n && bytes < USAGE_BATCH_BYTES && !store->db.failed; taken++)
+    for (size_t bytes = 0; taken < n && bytes < DRAIN_BYTES && !store->db.failed; taken++)
         bytes += take_file(s, store, files_path(s->config.dir, files[taken]->d_name, path));
     if (taken == n) /* what is missing now is a gap */
         usage_store_take(store, &(struct usage_span){written, written}, (struct proto_str){0});

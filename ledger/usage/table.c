@@ -27,6 +27,14 @@ void usage_table_close(struct usage_table *t)
     usage_table_init(t, t->value_size);
 }
 
+void usage_table_clear(struct usage_table *t)
+{
+    base_buf_clear(&t->bytes);
+    if (t->n > 0)
+        memset(t->slots, 0, 2 * (size_t)t->room * sizeof *t->slots);
+    t->n = 0;
+}
+
 void *usage_table_value(const struct usage_table *t, uint32_t i)
 {
     return t->bytes.base + t->entries[i].at;

@@ -21,6 +21,7 @@ struct usage_table {
 
 void usage_table_init(struct usage_table *t, uint32_t value_size);
 void usage_table_close(struct usage_table *t); /* it is empty then, and can be used again */
+void usage_table_clear(struct usage_table *t); /* the same, but it keeps its memory */
 /* NULL: there is none. Values and keys are valid until the next usage_table_put. */
 void *usage_table_get(const struct usage_table *t, const void *key, size_t n);
 /* The same, but makes a value of zeros if there is none. NULL: no room. */
