@@ -27,8 +27,9 @@
 #include <stdbool.h>
 
 enum {
-    CHECKPOINT_PIECES = 4,   /* in every_ms */
-    CHECKPOINT_WORTH = 2048, /* changed records that are worth a piece */
+    CHECKPOINT_PIECES = 4, /* in every_ms */
+    /* Changed records that are worth a piece. Each piece writes all busy orgs again. */
+    CHECKPOINT_WORTH = 16384,
     CHECKPOINT_LONG_MS = 150,
     CHECKPOINT_REST = 3,
     CHECKPOINT_REST_MAX_MS = 6000,

@@ -36,11 +36,15 @@ void log_store_preallocate(struct log_store *s)
     int fd;
     if (!g->env)
         return;
-    uint64_t used = env_used_bytes(g->env), size = size_of(g, &fd);
+    uint64_t used = env_used_bytes(g->env);
     uint64_t want = used / ROOM_SHARE < ROOM_MAX ? used / ROOM_SHARE : ROOM_MAX;
     if (used + want > s->segment_bytes + ROOM_STEP)
         want = 0; /* the segment will soon be sealed */
-    if (size == 0 || want < sizeof zeros || size >= used + want / 2)
+    /* No fstat after each commit: since Linux 6.13 it makes the next write change the inode. */
+    if (want < sizeof zeros || g->file_bytes >= used + want / 2)
+        return;
+    const uint64_t size = g->file_bytes = size_of(g, &fd);
+    if (size == 0 || size >= used + want / 2)
         return;
     uint64_t from = size > used ? size : used, to = from + ROOM_STEP;
     if (to > used + want)
@@ -60,6 +64,7 @@ void segment_shrink(struct log_segment *g)
 {
     int fd;
     uint64_t used = env_used_bytes(g->env), size = size_of(g, &fd);
+    g->file_bytes = 0;
     if (used > 0 && size > used)
         (void)!ftruncate(fd, (off_t)used);
 }

@@ -29,6 +29,7 @@ struct log_segment {
     uint64_t first; /* its name, and the index of its first entry */
     uint64_t last;  /* first - 1: empty */
     uint64_t bytes; /* used, when it was last measured */
+    uint64_t file_bytes; /* at least; 0: not known. Used by the writer only */
     MDB_env *env;   /* NULL: closed */
     MDB_dbi entries, runs, confs;
     unsigned pins;

@@ -116,9 +116,8 @@ int log_thread_append(struct log_thread *t, const struct log_entry *entries, uns
         rv = -ENOBUFS;
     } else {
         t->queue[t->n++] = (struct log_append){entries, n};
-        thread_wake(&t->thread);
     }
-    thread_unlock(&t->thread);
+    thread_unlock_and_wake(&t->thread);
     return rv;
 }
 

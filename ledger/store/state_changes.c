@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/store/state_changes.h"
 
-#include "proto/base/check.h"
-
 #include <errno.h>
 #include <stdlib.h>
 
@@ -19,7 +17,7 @@ void state_changes_close(struct state_changes *c)
 
 void state_changes_clear(struct state_changes *c)
 {
-    c->n = 0;
+    c->n = c->count = 0;
 }
 
 int state_changes_add(struct state_changes *c, const void *key, size_t klen, const void *value,
@@ -47,23 +45,11 @@ int state_changes_add(struct state_changes *c, const void *key, size_t klen, con
     if (vlen > 0)
         memcpy(p + STATE_CHANGE_HEAD + klen, value, vlen);
     c->n = need;
+    c->count++;
     return 0;
 }
 
 /* ---- sorting ---- */
-static size_t count(const struct state_changes *c)
-{
-    size_t n = 0;
-    for (const uint8_t *p = c->base, *end = p + c->n; p < end; n++) {
-        CHECK((size_t)(end - p) >= STATE_CHANGE_HEAD);
-        struct state_change change = state_change_at(p);
-        CHECK(change.klen > 0 &&
-              change.klen + change.vlen <= (size_t)(end - p) - STATE_CHANGE_HEAD);
-        p = change.next;
-    }
-    return n;
-}
-
 static struct state_change_place place_of(const uint8_t *at)
 {
     struct state_change_place place = {.at = at};
@@ -92,16 +78,63 @@ static int compare_places(const void *a, const void *b)
     return order != 0 ? order : (x->at > y->at) - (x->at < y->at);
 }
 
+static void sort_few(struct state_change_place *places, size_t n)
+{
+    for (size_t i = 1; i < n; i++) {
+        const struct state_change_place one = places[i];
+        size_t k = i;
+        for (; k > 0 && compare_places(&places[k - 1], &one) > 0; k--)
+            places[k] = places[k - 1];
+        places[k] = one;
+    }
+}
+
+/* A radix sort by the first eight bits in which the prefixes differ. It takes a quarter of qsort's
+ * time, whose comparisons the processor cannot predict. Words before `word` are equal. Each level
+ * uses up eight bits or the rest of a word, so there are at most 24. spare: room for n places. */
+static void sort(struct state_change_place *places, struct state_change_place *spare, size_t n,
+                 unsigned word)
+{
+    enum { FEW = 12, BUCKETS = 256 };
+    uint64_t differ = 0;
+    if (n <= FEW) {
+        sort_few(places, n);
+        return;
+    }
+    for (; word < 3; word++) {
+        for (size_t i = 1; i < n; i++)
+            differ |= places[i].prefix[word] ^ places[0].prefix[word];
+        if (differ != 0)
+            break;
+    }
+    if (differ == 0) {
+        qsort(places, n, sizeof *places, compare_places);
+        return;
+    }
+    const int shift = differ < BUCKETS ? 0 : 56 - __builtin_clzll(differ);
+    size_t at[BUCKETS + 1] = {0};
+    for (size_t i = 0; i < n; i++)
+        at[(places[i].prefix[word] >> shift) % BUCKETS + 1]++;
+    for (unsigned b = 0; b < BUCKETS; b++)
+        at[b + 1] += at[b];
+    for (size_t i = 0; i < n; i++)
+        spare[at[(places[i].prefix[word] >> shift) % BUCKETS]++] = places[i];
+    memcpy(places, spare, n * sizeof *places);
+    for (size_t b = 0, from = 0; b < BUCKETS; from = at[b++])
+        if (at[b] - from > 1)
+            sort(places + from, spare, at[b] - from, word);
+}
+
 struct state_change_place *state_changes_sort(const struct state_changes *c, size_t *n)
 {
-    *n = count(c);
-    struct state_change_place *places = malloc(*n * sizeof *places);
+    *n = c->count;
+    struct state_change_place *places = malloc(2 * *n * sizeof *places);
     if (!places)
         return NULL;
     const uint8_t *p = c->base;
     for (size_t i = 0; i < *n; i++, p = state_change_at(p).next)
         places[i] = place_of(p);
-    qsort(places, *n, sizeof *places, compare_places);
+    sort(places, places + *n, *n, 0);
     return places;
 }
 

@@ -16,7 +16,8 @@ enum {
 
 struct state_changes {
     uint8_t *base;
-    size_t n, cap;
+    size_t n, cap; /* bytes */
+    size_t count;  /* of changes */
 };
 
 void state_changes_init(struct state_changes *c);

@@ -67,6 +67,12 @@ void thread_wake(struct thread *t)
     (void)pthread_cond_signal(&t->wake);
 }
 
+void thread_unlock_and_wake(struct thread *t)
+{
+    thread_unlock(t);
+    thread_wake(t);
+}
+
 void thread_wait(struct thread *t)
 {
     (void)pthread_cond_wait(&t->wake, &t->mutex);

@@ -30,6 +30,9 @@ void thread_stop(struct thread *t);
 void thread_lock(struct thread *t);
 void thread_unlock(struct thread *t);
 
+/* Unlocks first. Else the thread would wake up only to wait for the lock. */
+void thread_unlock_and_wake(struct thread *t);
+
 /* With the lock held. A wait may end without a reason. */
 void thread_wake(struct thread *t);
 void thread_wait(struct thread *t);

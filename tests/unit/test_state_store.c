@@ -240,9 +240,41 @@ static void F43_a_copy_reads_and_damage_is_refused(void **state)
     state_changes_close(&c);
 }
 
+/* Keys of few different bytes: many share long beginnings, and many are equal. */
+static void F44_changes_are_sorted_by_key_and_then_by_their_coming(void **state)
+{
+    unsigned seed = 1;
+    (void)state;
+    for (size_t count = 1; count < 40000; count *= 3) {
+        struct state_changes c;
+        size_t n;
+        state_changes_init(&c);
+        for (size_t i = 0; i < count; i++) {
+            uint8_t key[40] = {0};
+            for (unsigned k = (unsigned)rand_r(&seed) % 4; k > 0; k--)
+                key[(size_t)rand_r(&seed) % sizeof key] = (uint8_t)(1 << rand_r(&seed) % 8);
+            assert_int_equal(
+                state_changes_add(&c, key, 1 + (size_t)rand_r(&seed) % sizeof key, "", 0), 0);
+        }
+        struct state_change_place *place = state_changes_sort(&c, &n);
+        assert_int_equal(n, count);
+        for (size_t i = 1; i < n; i++) {
+            const struct state_change a = state_change_at(place[i - 1].at),
+                                      b = state_change_at(place[i].at);
+            const int order = memcmp(a.key, b.key, a.klen < b.klen ? a.klen : b.klen);
+            assert_true(order != 0         ? order < 0
+                        : a.klen != b.klen ? a.klen < b.klen
+                                           : place[i - 1].at < place[i].at);
+        }
+        free(place);
+        state_changes_close(&c);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(F44_changes_are_sorted_by_key_and_then_by_their_coming),
         cmocka_unit_test_setup_teardown(F43_checkpoints_carry_records_and_position, store_tmp_setup,
                                         store_tmp_teardown),
         cmocka_unit_test_setup_teardown(F43_a_killed_writer_leaves_a_whole_checkpoint,
