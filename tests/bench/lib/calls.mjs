@@ -8,7 +8,7 @@ import { memory, OTHERS_MAX, watch } from './machine.mjs';
 import { figure } from './table.mjs';
 import { MODEL } from './web.mjs';
 
-const TIMEOUT_MS = 120_000;
+const TIMEOUT_MS = 30_000; // of a call, and of the wait for the last stream to open
 const FAILED_MAX = 0.01; // of a run's calls. With more, the run has no figures
 
 /** An answer counts only if it has the last of the mock's 16 words, and its end. */
@@ -75,7 +75,7 @@ export const endless = (intervalMs) => ({ stream: true, metadata: { mock_stamp: 
 export async function streams(ctx, target, { count, rate, body, seconds = ctx.seconds }) {
     const args = ['--clients', count, '--rate', rate, '--body', body, '--seconds', seconds.toFixed(3), '--warmup', (count / rate + ctx.warmup).toFixed(3)];
     const run = await measure(ctx, target, 'streams', args, async (load) => {
-        await load.waitLine(/^measuring:/, { deadlineMs: 2 * TIMEOUT_MS });
+        await load.waitLine(/^measuring:/, { deadlineMs: count / rate * 1000 + 2 * TIMEOUT_MS });
         const { gateway } = target.pids();
         return gateway && { mib: memory(gateway).own };
     });

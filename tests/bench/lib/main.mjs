@@ -3,22 +3,28 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../e2e/lib/place.mjs';
+import { chart } from './chart.mjs';
 import { machine, versions } from './machine.mjs';
 import { options, RUNS } from './options.mjs';
-import { heading, markdown, of, plain } from './table.mjs';
+import { heading, markdown, of, plain, verdictTable } from './table.mjs';
 import agent from '../scenarios/agent.mjs';
 import burst from '../scenarios/burst.mjs';
 import cycles from '../scenarios/cycles.mjs';
 import failover from '../scenarios/failover.mjs';
+import firstByte from '../scenarios/first-byte.mjs';
 import keys from '../scenarios/keys.mjs';
 import lone from '../scenarios/lone.mjs';
+import memory from '../scenarios/memory.mjs';
+import neighbours from '../scenarios/neighbours.mjs';
 import offered from '../scenarios/offered.mjs';
+import scale from '../scenarios/scale.mjs';
 import slow from '../scenarios/slow.mjs';
 import small from '../scenarios/small.mjs';
 import soak from '../scenarios/soak.mjs';
 import streams from '../scenarios/streams.mjs';
 
-const scenarios = [small, agent, streams, cycles, lone, offered, slow, keys, burst, failover, soak];
+const withBars = [small, agent, streams, firstByte, neighbours, memory, scale, cycles]; // their verdicts also form one table
+const scenarios = [...withBars, lone, offered, slow, keys, burst, failover, soak];
 const given = options(scenarios.map((one) => one.name));
 const folder = join(root, 'build/bench', given.quick ? 'quick' : ''); // quick figures never replace real ones
 const say = (text) => console.error(`[${String(Math.round(performance.now() / 1000)).padStart(4)} s] ${text}`);
@@ -80,40 +86,63 @@ function stored(name) {
     }
 }
 
-function print(result, first) {
-    if (first) {
-        console.log(`${heading(result)}\n`);
-    }
-    console.log(`${given.markdown ? markdown(result) : plain(result)}\n`);
-    if (given.into) {
-        putInto(given.into, result);
-    }
-}
-
-function putInto(file, result) {
+function putInto(file, name, content) {
     const text = readFileSync(file, 'utf8');
-    const begin = `<!-- bench ${result.name} -->`;
+    const begin = `<!-- bench ${name} -->`;
     const from = text.indexOf(begin);
     const to = text.indexOf('<!-- end -->', from);
     if (from < 0 || to < 0) {
         say(`${file}: no ${begin} with an <!-- end -->`);
         return;
     }
-    writeFileSync(file, `${text.slice(0, from + begin.length)}\n${markdown(result)}\n\n${heading(result)}.\n${text.slice(to)}`);
+    writeFileSync(file, `${text.slice(0, from + begin.length)}\n${content}\n${text.slice(to)}`);
+}
+
+/** A table names its machine and build only if they are not those of the first. */
+function print(result, first) {
+    const own = heading(result) === heading(first) ? '' : `\n\n${heading(result)}.`;
+    if (result === first) {
+        console.log(`${heading(result)}; median (min to max)\n`);
+    }
+    console.log(`${given.markdown ? markdown(result) : plain(result)}${own}\n`);
+    if (given.into) {
+        putInto(given.into, result.name, markdown(result) + own);
+    }
+}
+
+function printSummary(results) {
+    const judged = results.filter((result) => result.verdicts.length > 0 && withBars.some(({ name }) => name === result.name));
+    if (judged.length > 1) {
+        console.log(verdictTable(judged, given.markdown));
+    }
+    if (!given.into || !withBars.every(({ name }) => given.chosen.includes(name))) {
+        return;
+    }
+    const [{ when, settings }] = results;
+    putInto(given.into, 'machine', `${heading(results[0])}; ${settings.tls}; ${when.slice(0, 10)}.`);
+    putInto(given.into, 'bars', verdictTable(judged, true));
+    const svg = chart(results);
+    if (svg) {
+        writeFileSync(given.into.replace(/(\.md)?$/, '.svg'), svg);
+    }
 }
 
 mkdirSync(folder, { recursive: true });
 let failed = 0;
-let printed = 0;
+const results = [];
 for (const scenario of scenarios.filter((one) => given.chosen.includes(one.name))) {
     try {
         const result = given.report ? stored(scenario.name) : await measure(scenario);
         if (result) {
-            print(result, printed++ === 0);
+            results.push(result);
+            print(result, results[0]);
         }
     } catch (error) {
         failed++;
         say(`${scenario.name} FAILED: ${error.stack}`);
     }
+}
+if (results.length > 0) {
+    printSummary(results);
 }
 process.exit(failed ? 1 : 0);

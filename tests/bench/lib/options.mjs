@@ -28,7 +28,9 @@ options:
   --markdown         tables as Markdown, each with the command that makes it
   --report           measure nothing; print the tables of build/bench/*.json
   --into FILE        write each table into a Markdown file, too, between its
-                     <!-- bench NAME --> and <!-- end -->
+                     <!-- bench NAME --> and <!-- end -->. Unless --only leaves
+                     out a scenario with bars, also write the blocks 'machine'
+                     and 'bars', and the chart: FILE with the ending .svg
   --keys N           keys: the most keys, up to 5000000 (default: 100000)
   --streams N        streams: how many are open at once (default: 1000)
   --soak MINUTES     also run the soak, for that long
@@ -104,7 +106,7 @@ export function options(names) {
 
 /** The command line that repeats the measurement of one scenario. */
 function commandFor(values, types, name) {
-    const aside = ['only', 'markdown', 'into', 'no-build', 'keep'];
+    const aside = ['only', 'markdown', 'into', 'no-build', 'keep', 'report'];
     const words = Object.entries(values).filter(([option]) => !aside.includes(option))
         .map(([option, value]) => (types[option] === 'boolean' ? `--${option}` : `--${option} ${value}`));
     return ['tests/bench/run', '--only', name, ...words].join(' ');

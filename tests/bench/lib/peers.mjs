@@ -112,7 +112,7 @@ export async function startPeer(ctx, id, setting) {
     const dir = temporary(ctx.t, `holdfast-bench-${id}-`);
     const [port] = await freePorts(1);
     const { command, args, env, scheme = 'https', ...peer } = await { nginx, portkey, litellm }[id]({ ...setting, dir, port });
-    program = new Program(command, args, { name: id, cwd: dir, env, log: join(dir, `${id}.log`) });
+    program = new Program(command, args, { name: id, cwd: dir, env: { ...env, no_proxy: '*', NO_PROXY: '*' }, log: join(dir, `${id}.log`) });
     const url = `${scheme}://127.0.0.1:${port}`;
     await program.waitHttp(`${url}/health/liveliness`, { accept: () => true, deadlineMs: START_MS }); // any status: it listens
     return { id, url, ca: setting.tls.ca, key: 'none', pids: () => ({ gateway: program.pid, provider: setting.provider.pid }), ...peer };

@@ -39,7 +39,7 @@ function cells(result) {
 }
 
 function tail(result, mark) {
-    const lines = result.notes.map((note) => `${mark}${note}`);
+    const lines = result.notes.map((note) => `${mark}${note[0].toUpperCase()}${note.slice(1)}.`);
     for (const { goal, measured, met } of result.verdicts) {
         lines.push(`${mark}${met ? 'met' : 'NOT met'}: ${goal}; measured ${measured}`);
     }
@@ -56,15 +56,22 @@ export function plain(result) {
 
 export function markdown(result) {
     const [head, ...lines] = cells(result).map((line) => `| ${line.join(' | ')} |`);
-    const text = [`### ${result.title}`, '', `\`${result.command}\``, '', ...(result.about ? [result.about, ''] : []), head.replace('|  |', '| |'),
+    const text = [`### ${result.title}`, '', `\`${result.command}\` (${result.settings.runs} run${result.settings.runs > 1 ? 's' : ''})`, '', ...(result.about ? [result.about, ''] : []), head.replace('|  |', '| |'),
         `|${'---|'.repeat(result.columns.length + 1)}`, ...lines];
     const more = tail(result, '- ');
     return [...text, ...(more.length ? ['', ...more] : [])].join('\n');
 }
 
-export function heading(result) {
-    const { machine, versions, settings, when } = result;
-    return `${machine.cpu}, ${machine.cores} cores, ${machine.memory_gib} GiB, Linux ${machine.kernel}, ${machine.filesystem}; `
-        + `holdfast ${versions.holdfast}, ${versions.compiler}; ${when.slice(0, 10)}; `
-        + `${settings.runs} runs of ${settings.seconds} s after ${settings.warmup} s; median (min to max)`;
+/** The machine and the build. */
+export function heading({ machine, versions }) {
+    return `${machine.cpu}, ${machine.cores} cores, ${machine.memory_gib} GiB, Linux ${machine.kernel}; `
+        + `Holdfast ${versions.holdfast}, ${versions.compiler}`;
+}
+
+/** The verdicts of these results as one table. */
+export function verdictTable(results, asMarkdown) {
+    const lines = results.flatMap(({ name, verdicts }) => verdicts.map(({ goal, measured, met }) => (asMarkdown
+        ? `| ${goal} | ${measured} | ${met ? 'met' : '**missed**'} | \`${name}\` |`
+        : `${met ? 'met    ' : 'NOT met'}  ${goal}; measured ${measured}`)));
+    return [...asMarkdown ? ['| bar | measured | | scenario |', '|---|---|---|---|'] : ['== the bars'], ...lines].join('\n');
 }

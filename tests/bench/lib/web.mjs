@@ -54,7 +54,9 @@ export class Web {
 
     /** For measuring memory: an edge does not give back all that it has used. */
     async freshEdge() {
-        await this.cluster.endEdge(1);
+        if (this.edge) {
+            await this.cluster.endEdge(1);
+        }
         await this.cluster.startEdge(1);
         await edgesReady(this.cluster);
     }

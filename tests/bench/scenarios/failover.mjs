@@ -40,6 +40,7 @@ async function kill(ctx, ledger, population, number) {
 export default {
     name: 'failover',
     title: `First accepted call after the leader's death, at ${figure(RATE)} cycles/s`,
+    runs: 3,
     async run(ctx) {
         const { result, quick } = ctx;
         const ledger = await Ledger.start(ctx);

@@ -12,6 +12,7 @@ const SIZES = [[1000, 1], [1000, 100], [10_000, 100], [50_000, 100]];
 export default {
     name: 'keys',
     title: 'Keys touched uniformly',
+    runs: 3,
     async run(ctx) {
         const { result, quick } = ctx;
         const sizes = quick ? [[10, 1], [10, 10]] : SIZES.filter(([orgs, each]) => orgs * each <= ctx.keys);
@@ -21,17 +22,15 @@ export default {
             const name = `${figure(orgs * keysPerOrg)} keys`;
             const population = await ledger.prepare(`keys-${orgs * keysPerOrg}`, orgs, keysPerOrg);
             const nodes = Object.values(ledger.pids()).map((pid) => memory(pid));
-            const most = (key) => figure(Math.max(...nodes.map((one) => one[key])));
-            result.notes.push(`${name}, with those before: made in ${figure(population.seconds, 1)} s; after that a node has at `
-                + `most ${most('resident')} MiB resident, ${most('own')} of them its own (the rest is LMDB's map)`);
-            cases.push({ name, measure: () => ledger.cycles(population, { clients: quick ? 64 : 1024 }) });
+            const own = Math.max(...nodes.map((one) => one.own)); // with the keys of the rows before
+            cases.push({ name, measure: async () => ({ ...await ledger.cycles(population, { clients: quick ? 64 : 1024 }), own }) });
         }
-        result.columns = CYCLES;
+        result.columns = [...CYCLES, { key: 'own', head: "a node's own MiB", single: true }];
         result.rows = await alternating(ctx, cases);
-        result.notes.push(await ledger.settled());
+        await ledger.checkSettled();
         noteRuns(result);
         const speeds = result.rows.slice(0, 3).map((row) => of(row, 'per_second').median);
         const apart = 100 * (1 - Math.min(...speeds) / Math.max(...speeds));
-        result.verdicts.push({ goal: '1 k, 100 k and 1 M keys within 25 % of each other', measured: `${figure(apart)} %`, met: apart <= 25 });
+        result.verdicts.push({ goal: 'the rows up to a million keys within 25 % of each other', measured: `${figure(apart)} %`, met: apart <= 25 });
     },
 };

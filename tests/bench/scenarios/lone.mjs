@@ -25,6 +25,7 @@ async function probe(cluster, rounds) {
 export default {
     name: 'lone',
     title: 'One client, one command in flight',
+    runs: 3,
     async run(ctx) {
         const { result } = ctx;
         const ledger = await Ledger.start(ctx);

@@ -8,6 +8,7 @@ import { figure, of } from '../lib/table.mjs';
 export default {
     name: 'offered',
     title: 'Reserve and settle cycles, open loop',
+    runs: 3,
     async run(ctx) {
         const { result, quick } = ctx;
         const ledger = await Ledger.start(ctx);
@@ -18,7 +19,7 @@ export default {
             name: `${figure(rate)} cycles/s offered`,
             measure: () => ledger.cycles(many, { rate }),
         })));
-        result.notes.push(await ledger.settled());
+        await ledger.checkSettled();
         noteRuns(result);
         const row = result.rows.at(-1);
         for (const [key, name, goal] of [['reserve_p50', 'p50', 3], ['reserve_p99', 'p99', 10]]) {

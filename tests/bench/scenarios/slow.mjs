@@ -12,6 +12,7 @@ const SLOWER_US = 1000;
 export default {
     name: 'slow',
     title: 'Every flush 1 ms slower',
+    runs: 3,
     async run(ctx) {
         const { result, quick, t } = ctx;
         const shims = [];
@@ -27,18 +28,18 @@ export default {
         const hot = await ledger.prepare('hot', 1);
         shims.forEach((shim) => shim.flushSlower(SLOWER_US)); // the set-up had the disk as it is
         const cases = [];
-        for (const clients of quick ? [64] : [1, 256, 1024, 4096]) {
+        for (const clients of quick ? [64] : [1, 4096]) {
             for (const [name, population] of [[`${figure(orgs)} orgs`, many], ['one org', hot]]) {
                 cases.push({ name: `${name}, ${figure(clients)} client${clients > 1 ? 's' : ''}`,
                     measure: () => ledger.cycles(population, { clients }) });
             }
         }
-        for (const rate of quick ? [300] : [10_000, 20_000]) {
+        for (const rate of quick ? [300] : [10_000]) {
             cases.push({ name: `${figure(rate)} cycles/s offered`, measure: () => ledger.cycles(many, { rate }) });
         }
         result.columns = CYCLES;
         result.rows = await alternating(ctx, cases);
-        result.notes.push(await ledger.settled());
+        await ledger.checkSettled();
         noteRuns(result);
         const best = Math.max(...result.rows.filter((row) => / clients?$/.test(row.name)).map((row) => of(row, 'per_second').median));
         result.verdicts.push({ goal: 'at least 40,000 cycles/s', measured: figure(best), met: best >= 40_000 });

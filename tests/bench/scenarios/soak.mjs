@@ -33,22 +33,17 @@ export default {
         look();
         const settled = samples.filter((one) => one.s >= seconds * SETTLES);
         load.runs[0].samples = samples;
-        result.columns = [
-            { key: 'per_second', head: 'cycles/s' }, { key: 'p50', head: 'p50, ms', digits: 2 }, { key: 'p99', head: 'p99, ms', digits: 2 },
-            ...[1, 2, 3].map((n) => ({ key: `start_${n}`, head: `node ${n}, own MiB: start` })).flatMap((column, i) =>
-                [column, { key: `settled_${i + 1}`, head: `at ${100 * SETTLES} %` }, { key: `end_${i + 1}`, head: 'end' }]),
-        ];
-        let most = 0;
-        for (const i of [0, 1, 2]) {
-            const own = (at) => at.nodes[i].own;
-            load.runs[0][`start_${i + 1}`] = own(samples[0]);
-            load.runs[0][`settled_${i + 1}`] = own(settled[0]);
-            load.runs[0][`end_${i + 1}`] = own(settled.at(-1));
-            most = Math.max(most, own(settled.at(-1)) / own(settled[0]) - 1);
+        const own = (sample, i) => sample.nodes[i].own;
+        const most = Math.max(...[0, 1, 2].map((i) => own(settled.at(-1), i) / own(settled[0], i) - 1));
+        for (const [key, sample] of Object.entries({ start: samples[0], settled: settled[0], end: settled.at(-1) })) {
+            load.runs[0][key] = Math.max(...[0, 1, 2].map((i) => own(sample, i)));
         }
+        result.columns = [
+            { key: 'per_second', head: 'cycles/s' }, { key: 'p99', head: 'p99, ms', digits: 2 },
+            { key: 'start', head: "a node's own MiB: start" }, { key: 'settled', head: `at ${100 * SETTLES} %` }, { key: 'end', head: 'end' },
+        ];
         result.rows = [load];
-        result.notes.push(await ledger.settled(),
-            `resident at the end, with LMDB's map of state and log: ${samples.at(-1).nodes.map((one) => `${figure(one.resident)} MiB`).join(', ')}`);
+        await ledger.checkSettled();
         noteRuns(result);
         result.verdicts.push({ goal: `no growth of a node's own memory in the second half (5 % allowed)`,
             measured: `${figure(100 * most, 1)} %`, met: most <= 0.05 });

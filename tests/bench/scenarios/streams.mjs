@@ -22,7 +22,7 @@ export default {
         for (const target of stage.targets) {
             const share = SHARE[target.id] ?? 1;
             const load = { count: Math.ceil(ctx.streams * share), rate: OPENED_A_SECOND * share, body };
-            const { mib: before } = await streams(ctx, target, { ...load, count: 1, seconds: 3 * INTERVAL_MS / 1000 });
+            const { mib: before } = await streams({ ...ctx, say() {} }, target, { ...load, count: 1, seconds: 0.5 });
             const measure = async (round) => { // only the first round finds a process that has no memory left over
                 const run = await streams(ctx, target, load);
                 return { ...run, kib: round === 0 ? (run.mib - before) * 1024 / (load.count - 1) : undefined };
