@@ -20,14 +20,42 @@ void edge_sse_close(struct edge_sse *s)
     base_buf_close(&s->edited);
 }
 
-/* Takes bytes of the unfinished event. */
+static const char *event_at(struct edge_sse *s)
+{
+    return s->lent_len > 0 ? s->lent : base_buf_at(&s->held);
+}
+
+static size_t event_len(const struct edge_sse *s)
+{
+    return s->lent_len + base_buf_len(&s->held);
+}
+
+/* Copies the unfinished event out of the caller's bytes. */
+static int hold(struct edge_sse *s)
+{
+    const int rc = base_buf_add(&s->held, s->lent, s->lent_len);
+    s->lent_len = 0;
+    if (rc < 0) /* its bytes are lost */
+        s->line_at = s->line_len = s->data_lines = 0;
+    return rc;
+}
+
+/* Takes the next bytes of the unfinished event. Most events come whole, and are never copied. */
 static int keep(struct edge_sse *s, const char *p, size_t n, struct base_buf *out)
 {
+    if (!s->passing && base_buf_len(&s->held) == 0 && s->lent_len + n <= EDGE_SSE_EVENT_MAX) {
+        s->lent = p - s->lent_len;
+        s->lent_len += n;
+        return 0;
+    }
+    int rc = hold(s);
+    if (rc < 0)
+        return rc;
     if (!s->passing && base_buf_len(&s->held) + n > EDGE_SSE_EVENT_MAX) {
         s->passing = true;
         s->data_lines = 0; /* unjudged */
         base_buf_clear(&s->joined);
-        int rc = base_buf_add(out, base_buf_at(&s->held), base_buf_len(&s->held));
+        rc = base_buf_add(out, base_buf_at(&s->held), base_buf_len(&s->held));
         if (rc < 0)
             return rc;
         s->unjudged += base_buf_len(&s->held);
@@ -41,7 +69,7 @@ static int keep(struct edge_sse *s, const char *p, size_t n, struct base_buf *ou
 /* Looks for data in the line at line_at, which is complete. */
 static int take_line(struct edge_sse *s)
 {
-    const char *line = base_buf_at(&s->held) + s->line_at;
+    const char *line = event_at(s) + s->line_at;
     size_t n = s->line_len;
     size_t at = s->line_at;
     if (!s->started && n >= 3 && memcmp(line, "\xEF\xBB\xBF", 3) == 0) {
@@ -59,18 +87,18 @@ static int take_line(struct edge_sse *s)
     }
     int rc = 0;
     if (s->data_lines == 2)
-        rc = base_buf_add(&s->joined, base_buf_at(&s->held) + s->data_at, s->data_len);
+        rc = base_buf_add(&s->joined, event_at(s) + s->data_at, s->data_len);
     if (rc == 0)
         rc = base_buf_add(&s->joined, "\n", 1);
     if (rc == 0)
-        rc = base_buf_add(&s->joined, base_buf_at(&s->held) + at + skip, n - skip);
+        rc = base_buf_add(&s->joined, event_at(s) + at + skip, n - skip);
     return rc;
 }
 
 int edge_sse_copy(struct edge_sse *s, struct base_buf *out, size_t *data_at)
 {
-    const char *event = base_buf_at(&s->held), *data = base_buf_at(&s->joined);
-    const size_t n = base_buf_len(&s->held);
+    const char *event = event_at(s), *data = base_buf_at(&s->joined);
+    const size_t n = event_len(s);
     int rc = base_buf_add(out, event, s->data_lines <= 1 ? n : s->data_at);
     *data_at = s->data_lines > 0 ? s->data_at : 0;
     if (s->data_lines <= 1) /* the LF of a last CRLF has not come yet */
@@ -97,14 +125,15 @@ static int end_event(struct edge_sse *s, struct base_buf *out)
     bool hidden = false;
     base_buf_clear(&s->edited);
     if (s->data_lines == 1)
-        hidden = s->judge(s->arg, base_buf_at(&s->held) + s->data_at, s->data_len);
+        hidden = s->judge(s->arg, event_at(s) + s->data_at, s->data_len);
     else if (s->data_lines > 1)
         hidden = s->judge(s->arg, base_buf_at(&s->joined), base_buf_len(&s->joined));
     else if (s->judges_all && !s->passing)
         hidden = s->judge(s->arg, NULL, 0);
     int rc = 0;
     if (!hidden && !s->passing)
-        rc = pass_event(s, base_buf_at(&s->held), base_buf_len(&s->held), out);
+        rc = pass_event(s, event_at(s), event_len(s), out);
+    s->lent_len = 0;
     base_buf_clear(&s->held);
     base_buf_clear(&s->joined);
     s->data_lines = 0;
@@ -113,7 +142,7 @@ static int end_event(struct edge_sse *s, struct base_buf *out)
     return rc;
 }
 
-/* The line has ended, and its end is in held. */
+/* The line has ended, and its end is kept. */
 static int end_line(struct edge_sse *s, struct base_buf *out)
 {
     int rc = 0;
@@ -124,16 +153,16 @@ static int end_line(struct edge_sse *s, struct base_buf *out)
         rc = take_line(s);
     s->started = true;
     s->line_len = 0;
-    s->line_at = base_buf_len(&s->held);
+    s->line_at = event_len(s);
     return rc;
 }
 
 /* The LF of a CRLF whose CR has ended the line before. */
-static int take_lf(struct edge_sse *s, struct base_buf *out)
+static int take_lf(struct edge_sse *s, const char *lf, struct base_buf *out)
 {
     if (!s->closed_event) {
-        int rc = keep(s, "\n", 1, out);
-        s->line_at = base_buf_len(&s->held);
+        int rc = keep(s, lf, 1, out);
+        s->line_at = event_len(s);
         return rc;
     }
     return s->closed_hidden ? 0 : base_buf_add(out, "\n", 1);
@@ -153,7 +182,7 @@ int edge_sse_feed(struct edge_sse *s, const char *p, size_t n, struct base_buf *
         if (s->after_cr) {
             s->after_cr = false;
             if (*p == '\n') {
-                rc = take_lf(s, out);
+                rc = take_lf(s, p, out);
                 p++;
                 n--;
                 continue;
@@ -171,7 +200,8 @@ int edge_sse_feed(struct edge_sse *s, const char *p, size_t n, struct base_buf *
         p += all;
         n -= all;
     }
-    return rc;
+    const int held = hold(s);
+    return rc < 0 ? rc : held;
 }
 
 size_t edge_sse_unjudged(const struct edge_sse *s)

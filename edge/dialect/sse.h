@@ -24,6 +24,8 @@ struct edge_sse {
     void *arg;
     bool judges_all;          /* the judge also gets events without data, as NULL */
     struct base_buf held;     /* the bytes of the unfinished event */
+    const char *lent;         /* instead, while edge_sse_feed runs: they are the caller's */
+    size_t lent_len;
     struct base_buf joined;   /* its data, if that has more than one line */
     size_t line_at, line_len; /* its unfinished line, in held */
     size_t data_at, data_len; /* its first line of data, in held */

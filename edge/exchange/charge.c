@@ -50,6 +50,8 @@ static bool lacks_output(const struct edge_exchange *x, const struct proto_units
 bool exchange_is_reported(const struct edge_exchange *x)
 {
     struct proto_units units;
+    if (!x->reply.whole)
+        return false;
     edge_usage_units(&x->reply.meter.usage, &units);
     return !lacks_input(x, &units) && !lacks_output(x, &units);
 }
