@@ -24,6 +24,8 @@
 
 #include <sys/queue.h>
 
+enum { EDGE_PERMITS = 4096 };
+
 struct edge_exchange;
 
 struct edge_context {
@@ -54,6 +56,11 @@ struct edge_context {
     struct edge_tallies tallies;
     struct edge_topups topups;
     struct edge_pace slow_checks, listings;
+    /* When the ledger was last asked about a key (permit.c). A key that loses its place is asked again. */
+    struct edge_permit {
+        struct proto_uuid cred; /* the first half of the hash */
+        uint64_t asked_ms;
+    } permits[EDGE_PERMITS];
 };
 
 #endif

@@ -5,6 +5,8 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "proto/base/bytes.h"
+
 #include <stdlib.h>
 
 enum { ASK_MS = 9000, ANSWER_MS = 5000 };
@@ -51,17 +53,24 @@ static void on_answer(void *arg, const struct ledger_answer *a)
     free(q);
 }
 
+/* One question counts for all calls of the key. */
+static bool take_turn(struct edge_exchange *x, uint64_t now_ms)
+{
+    struct proto_uuid cred;
+    memcpy(cred.b, x->request.cred.b, sizeof cred.b);
+    struct edge_permit *last = &x->ctx->permits[base_get_be(cred.b, 4) % EDGE_PERMITS];
+    const bool due = !proto_uuid_eq(&last->cred, &cred) || now_ms - last->asked_ms >= ASK_MS;
+    if (due)
+        *last = (struct edge_permit){cred, now_ms};
+    x->permit_ms = last->asked_ms;
+    return due;
+}
+
 void exchange_ask_permit(struct edge_exchange *x)
 {
-    uint64_t now_ms = uv_now(x->ctx->loop);
-    struct edge_exchange *other;
-    if (now_ms - x->permit_ms < ASK_MS)
+    const uint64_t now_ms = uv_now(x->ctx->loop);
+    if (now_ms - x->permit_ms < ASK_MS || !take_turn(x, now_ms))
         return;
-    TAILQ_FOREACH(other, &x->ctx->exchanges, entry)
-    {
-        if (has_key(other, &x->request.cred))
-            other->permit_ms = now_ms; /* one question for all of them */
-    }
     struct question *q = malloc(sizeof *q);
     struct proto_query query = {.head = {.kind = PROTO_QUERY_whoami, .cred = x->request.cred}};
     if (q == NULL)
