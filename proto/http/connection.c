@@ -581,6 +581,11 @@ static void on_ready(struct http_transport *t)
     http_connection_advance(connection_of(t));
 }
 
+static void on_gave_way(struct http_transport *t)
+{
+    http_connection_mark(connection_of(t));
+}
+
 static bool is_stalled(struct http_connection *c, uint64_t now_ms)
 {
     uint64_t progress = http_transport_progress(&c->transport);
@@ -641,6 +646,7 @@ struct http_connection *http_connection_new(struct http_server *server)
                                                       .on_open = on_open,
                                                       .on_input = on_input,
                                                       .on_ready = on_ready,
+                                                      .on_gave_way = on_gave_way,
                                                       .on_end = on_end,
                                                       .on_closed = on_closed};
     struct http_connection *c = calloc(1, sizeof *c);

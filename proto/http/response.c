@@ -7,8 +7,6 @@
 #include "proto/base/check.h"
 #include "proto/http/response_head.h"
 
-#include <stdio.h>
-
 void http_reply(struct http_request *req, int status, const struct http_header *headers,
                 size_t headers_count, const void *body, size_t len)
 {
@@ -38,9 +36,12 @@ void http_begin(struct http_request *req, int status, const struct http_header *
 
 static void add_chunk(struct http_transport *t, const void *bytes, size_t len)
 {
-    char size[32];
-    int n = snprintf(size, sizeof size, "%zx\r\n", len);
-    http_transport_add(t, size, (size_t)n);
+    char line[2 * sizeof len + 2], *const end = line + sizeof line, *p = end;
+    *--p = '\n';
+    *--p = '\r';
+    for (size_t rest = len; rest > 0; rest >>= 4) /* snprintf is dear for each event of a stream */
+        *--p = "0123456789abcdef"[rest & 15];
+    http_transport_add(t, p, (size_t)(end - p));
     http_transport_add(t, bytes, len);
     http_transport_add(t, "\r\n", 2);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Plain input goes through the loop's one read buffer, TLS input through the engine's own record
- * buffer.
+ * Input goes through the loop's one read buffer. Only a handshake reads into the engine's own buffer:
+ * the engine asks for a record's head and its body in turn, which costs three reads for one record.
  */
 #include "proto/http/transport.h"
 
@@ -10,6 +10,8 @@
 #include <netinet/tcp.h>
 #include <string.h>
 #include <sys/socket.h>
+
+enum { FULL_READS_MAX = 4 }; /* in a row; then the loop's other connections have their turn */
 
 static bool is_closing(const struct http_transport *t)
 {
@@ -73,10 +75,8 @@ static void on_alloc(uv_handle_t *handle, size_t hint, uv_buf_t *buf)
     struct http_transport *t = handle->data;
     size_t n = HTTP_READ_BYTES;
     char *p = t->read_buffer;
-    if (t->tls && !t->discarding)
-        p = (char *)br_ssl_engine_recvrec_buf(&t->tls->server.eng, &n);
-    else if (shakes_hands(t))
-        p = NULL; /* it gets its engine first */
+    if (shakes_hands(t)) /* NULL: it gets its engine first */
+        p = t->tls ? (char *)br_ssl_engine_recvrec_buf(&t->tls->server.eng, &n) : NULL;
     *buf = uv_buf_init(p, p ? (unsigned)n : 0);
 }
 
@@ -90,6 +90,57 @@ static void wait_turn(struct http_transport *t, size_t n)
         t->calls->on_end(t, rv);
     else
         t->calls->on_handshake(t);
+}
+
+static void decrypt(struct http_transport *t)
+{
+    br_ssl_engine_context *engine = &t->tls->server.eng;
+    size_t n;
+    unsigned char *p = br_ssl_engine_recvapp_buf(engine, &n);
+    offer(t, (const char *)p, n);
+    br_ssl_engine_recvapp_ack(engine, n);
+}
+
+/* Gives the engine all that was read, and offers the clear text. The engine takes nothing while it
+ * has to answer an alert or a renegotiation. If that answer cannot leave, the connection ends. */
+static void take_records(struct http_transport *t, const char *p, size_t n)
+{
+    br_ssl_engine_context *engine = &t->tls->server.eng;
+    bool flushed = false;
+    while (!is_closing(t) && !t->discarding) {
+        size_t room;
+        unsigned char *in = br_ssl_engine_recvrec_buf(engine, &room);
+        if (br_ssl_engine_current_state(engine) & BR_SSL_RECVAPP) {
+            decrypt(t);
+        } else if (n == 0) {
+            t->calls->on_ready(t);
+            return;
+        } else if (in != NULL) {
+            const size_t part = n < room ? n : room;
+            memcpy(in, p, part);
+            br_ssl_engine_recvrec_ack(engine, part);
+            p += part;
+            n -= part;
+            flushed = false;
+        } else if (!flushed) {
+            t->calls->on_ready(t);
+            flushed = true;
+        } else {
+            t->calls->on_end(t, -EPROTO);
+        }
+    }
+}
+
+/* libuv would read 2 MiB from a fast client before it serves the next one. */
+static void give_way(struct http_transport *t, size_t n)
+{
+    t->full_reads = n == HTTP_READ_BYTES ? t->full_reads + 1 : 0;
+    if (t->full_reads < FULL_READS_MAX || !t->reading || is_closing(t))
+        return;
+    t->full_reads = 0;
+    t->reading = false;
+    (void)uv_read_stop((uv_stream_t *)&t->tcp); /* cannot fail */
+    t->calls->on_gave_way(t);
 }
 
 static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
@@ -106,13 +157,14 @@ static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
     } else if (n == 0 || t->discarding) {
         return;
     } else if (t->tls) {
-        br_ssl_engine_recvrec_ack(&t->tls->server.eng, (size_t)n);
-        t->calls->on_ready(t);
+        take_records(t, buf->base, (size_t)n);
+        give_way(t, (size_t)n);
     } else {
         offer(t, buf->base, (size_t)n);
         int rv = is_closing(t) ? 0 : http_transport_watch(t);
         if (rv)
             t->calls->on_end(t, rv);
+        give_way(t, (size_t)n);
     }
 }
 
@@ -133,7 +185,7 @@ int http_transport_watch(struct http_transport *t)
 {
     bool want = base_buf_len(&t->unread) < HTTP_PIPELINE_MAX;
     if (t->tls && !t->discarding)
-        want = (br_ssl_engine_current_state(&t->tls->server.eng) & BR_SSL_RECVREC) != 0;
+        want = want && (br_ssl_engine_current_state(&t->tls->server.eng) & BR_SSL_RECVREC) != 0;
     want = want && !t->ended && !t->paused && !t->shakes;
     if (want == t->reading)
         return 0;
@@ -232,15 +284,6 @@ static void encrypt(struct http_transport *t)
         br_ssl_engine_flush(engine, 0);
 }
 
-static void decrypt(struct http_transport *t)
-{
-    br_ssl_engine_context *engine = &t->tls->server.eng;
-    size_t n;
-    unsigned char *p = br_ssl_engine_recvapp_buf(engine, &n);
-    offer(t, (const char *)p, n);
-    br_ssl_engine_recvapp_ack(engine, n);
-}
-
 /* Most often a client uses http:// where https:// is needed. */
 static void log_handshake(int error)
 {
@@ -275,7 +318,7 @@ static int flush_tls(struct http_transport *t)
             t->open = true;
             t->calls->on_open(t);
         }
-        if ((can & BR_SSL_RECVAPP) && base_buf_len(&t->unread) < HTTP_PIPELINE_MAX)
+        if (can & BR_SSL_RECVAPP) /* it came right behind the handshake */
             decrypt(t);
         else if ((can & BR_SSL_SENDAPP) && base_buf_len(&t->out))
             encrypt(t);
@@ -354,7 +397,7 @@ int http_transport_init(struct http_transport *t, uv_loop_t *loop,
     t->read_buffer = read_buffer;
     base_buf_init(&t->out, HTTP_QUEUE_MAX);
     base_buf_init(&t->inflight, HTTP_QUEUE_MAX);
-    base_buf_init(&t->unread, HTTP_PIPELINE_MAX + HTTP_READ_BYTES);
+    base_buf_init(&t->unread, HTTP_PIPELINE_MAX + HTTP_READ_BYTES + BR_SSL_BUFSIZE_INPUT);
     int rv = uv_tcp_init(loop, &t->tcp);
     t->tcp.data = t;
     return rv;

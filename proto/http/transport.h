@@ -32,6 +32,7 @@ struct http_transport_calls {
     void (*on_open)(struct http_transport *t);      /* the TLS handshake is done */
     size_t (*on_input)(struct http_transport *t, const char *p, size_t n);
     void (*on_ready)(struct http_transport *t);          /* call http_transport_flush */
+    void (*on_gave_way)(struct http_transport *t); /* call http_transport_watch in the next turn */
     void (*on_end)(struct http_transport *t, int error); /* 0: the peer's end of stream */
     void (*on_closed)(struct http_transport *t);         /* may be freed now */
 };
@@ -52,6 +53,7 @@ struct http_transport {
     bool shakes;                  /* on_handshake was called: nothing is read until its turn */
     size_t unshaken;              /* bytes in the engine's buffer that it has not looked at */
     bool reading;
+    unsigned full_reads; /* in a row, that have filled read_buffer */
     bool writing;        /* a uv_write is under way */
     bool discarding;     /* http_transport_shutdown was called */
     bool shut;           /* uv_shutdown was called */
