@@ -138,7 +138,7 @@ static int on_seek(void *arg, curl_off_t at, int origin)
 static int on_request(void *arg, char *remote, char *local, int remote_port, int local_port)
 {
     struct fetch_call *call = arg;
-    struct fetch_sockets *sockets = &call->fetcher->sockets;
+    struct fetch_sockets *sockets = &call->lane->sockets;
     (void)local;
     if (fetch_was_sent(call)) {
         call->resend_refused = true;
@@ -173,7 +173,7 @@ void fetch_call_withdraw(struct fetch_call *call)
     if (call->is_waiting)
         TAILQ_REMOVE(&call->fetcher->waiting, call, waiting);
     if (call->added)
-        curl_multi_remove_handle(call->fetcher->multi, call->easy);
+        curl_multi_remove_handle(call->lane->multi, call->easy);
     call->is_waiting = call->added = false;
 }
 

@@ -91,7 +91,7 @@ int fetch_connect_prepare(struct fetch_call *call)
     CURL *e = call->easy;
     CHECK(server->may_connect == NULL || server->proxy.url == NULL);
     call->opened[0] = call->opened[1] = CURL_SOCKET_BAD;
-    fetch_sockets_use(&call->fetcher->sockets, e);
+    fetch_sockets_use(&call->lane->sockets, e);
     curl_easy_setopt(e, CURLOPT_OPENSOCKETFUNCTION, on_open);
     curl_easy_setopt(e, CURLOPT_OPENSOCKETDATA, call);
     curl_easy_setopt(e, CURLOPT_CONNECTTIMEOUT_MS, (long)server->connect_timeout_ms);

@@ -11,21 +11,6 @@
 
 /* ---- telling the owners ---- */
 
-static void take_ends(struct fetcher *f)
-{
-    CURLMsg *message;
-    int left;
-    while ((message = curl_multi_info_read(f->multi, &left)) != NULL) {
-        struct fetch_call *call = NULL;
-        if (message->msg != CURLMSG_DONE)
-            continue;
-        CURLcode code = message->data.result; /* gone after remove_handle */
-        curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, (char **)&call);
-        if (call != NULL)
-            fetch_call_ended(call, code);
-    }
-}
-
 static void tell(struct fetcher *f, struct fetch_call *call)
 {
     fetch_call_clean(call);
@@ -42,38 +27,16 @@ static void pump(struct fetcher *f)
     if (f->pumping)
         return;
     f->pumping = true;
-    take_ends(f);
-    while ((call = TAILQ_FIRST(&f->dirty)) != NULL) {
+    while ((call = TAILQ_FIRST(&f->dirty)) != NULL)
         tell(f, call);
-        take_ends(f);
-    }
     f->pumping = false;
 }
 
 /* ---- the loop's events ---- */
 
-static void on_event(void *arg, curl_socket_t fd, int flags)
+static void on_worked(void *arg)
 {
-    struct fetcher *f = arg;
-    int running;
-    curl_multi_socket_action(f->multi, fd, flags, &running);
-    pump(f);
-}
-
-static void on_timer(uv_timer_t *timer)
-{
-    on_event(timer->data, CURL_SOCKET_TIMEOUT, 0);
-}
-
-static int set_timer(CURLM *multi, long timeout_ms, void *arg)
-{
-    struct fetcher *f = arg;
-    (void)multi;
-    if (timeout_ms < 0)
-        uv_timer_stop(&f->timer);
-    else
-        uv_timer_start(&f->timer, on_timer, (uint64_t)timeout_ms, 0);
-    return 0;
+    pump(arg);
 }
 
 static void on_sweep(uv_timer_t *timer)
@@ -84,11 +47,12 @@ static void on_sweep(uv_timer_t *timer)
     TAILQ_FOREACH(call, &f->all, all)
     fetch_call_expire(call, now_ms);
     pump(f);
+    fetch_lanes_sweep(&f->lanes);
 }
 
-static bool add(struct fetcher *f, struct fetch_call *call)
+static bool add(struct fetch_call *call)
 {
-    return call->added = curl_multi_add_handle(f->multi, call->easy) == CURLM_OK;
+    return call->added = curl_multi_add_handle(call->lane->multi, call->easy) == CURLM_OK;
 }
 
 /* A handshake takes milliseconds of the loop. If a thousand began at once, the loop would serve
@@ -97,12 +61,12 @@ static void on_turn(uv_idle_t *turn)
 {
     struct fetcher *f = turn->data;
     struct fetch_call *call;
-    int running, connects = 0;
+    int connects = 0;
     while (connects < FETCH_CONNECTS_MAX && (call = TAILQ_FIRST(&f->waiting)) != NULL) {
         fetch_call_withdraw(call);
-        if (!add(f, call))
+        if (!add(call))
             fetch_call_ended(call, CURLE_OUT_OF_MEMORY);
-        curl_multi_socket_action(f->multi, CURL_SOCKET_TIMEOUT, 0, &running);
+        fetch_lane_run(call->lane);
         connects += !call->is_reusing;
     }
     if (TAILQ_EMPTY(&f->waiting))
@@ -110,22 +74,12 @@ static void on_turn(uv_idle_t *turn)
     pump(f);
 }
 
-static bool is_in_use(void *arg, uint64_t link)
-{
-    const struct fetcher *f = arg;
-    const struct fetch_call *call;
-    TAILQ_FOREACH(call, &f->all, all)
-    if (call->added && call->link == link)
-        return true;
-    return false;
-}
-
 /* ---- calls ---- */
 
 static bool begin(struct fetcher *f, struct fetch_call *call)
 {
     if (!fetch_connect_has_tls(call->server))
-        return add(f, call);
+        return add(call);
     call->is_waiting = true;
     TAILQ_INSERT_TAIL(&f->waiting, call, waiting);
     uv_idle_start(&f->turn, on_turn);
@@ -150,7 +104,8 @@ int fetch_start(struct fetcher *f, const struct fetch_request *request, fetch_pr
     call->started_ms = call->quiet_since_ms = uv_now(f->loop);
     TAILQ_INSERT_TAIL(&f->all, call, all);
     call->easy = f->pooled > 0 ? f->pool[--f->pooled] : curl_easy_init();
-    if (call->easy == NULL || fetch_call_prepare(call, request) < 0 || !begin(f, call)) {
+    if (call->easy == NULL || fetch_lane_enter(&f->lanes, call) < 0 ||
+        fetch_call_prepare(call, request) < 0 || !begin(f, call)) {
         fetch_free(call);
         return -ENOMEM;
     }
@@ -164,6 +119,7 @@ void fetch_free(struct fetch_call *call)
     if (f->telling == call)
         f->telling = NULL;
     fetch_call_withdraw(call);
+    fetch_lane_leave(call);
     if (call->easy != NULL && f->pooled < FETCH_POOL_MAX) {
         curl_easy_reset(call->easy); /* forgets body and callbacks, keeps connections */
         f->pool[f->pooled++] = call->easy;
@@ -195,29 +151,19 @@ int fetch_new(struct fetcher **out, uv_loop_t *loop, unsigned connections)
     struct fetcher *f = calloc(1, sizeof *f);
     if (f == NULL)
         return -ENOMEM;
-    f->multi = curl_multi_init();
-    if (f->multi == NULL) {
-        free(f);
-        return -ENOMEM;
-    }
     f->loop = loop;
-    f->sockets = (struct fetch_sockets){
-        .loop = loop, .on_event = on_event, .is_in_use = is_in_use, .arg = f};
-    fetch_sockets_init(&f->sockets, f->multi);
+    f->lanes = (struct fetch_lanes){.loop = loop,
+                                    .connections = connections,
+                                    .on_ended = fetch_call_ended,
+                                    .on_worked = on_worked,
+                                    .arg = f};
     TAILQ_INIT(&f->all);
     TAILQ_INIT(&f->dirty);
     TAILQ_INIT(&f->waiting);
     uv_idle_init(loop, &f->turn);
-    uv_timer_init(loop, &f->timer);
     uv_timer_init(loop, &f->sweep);
-    f->turn.data = f->timer.data = f->sweep.data = f;
+    f->turn.data = f->sweep.data = f;
     uv_timer_start(&f->sweep, on_sweep, FETCH_SWEEP_MS, FETCH_SWEEP_MS);
-    curl_multi_setopt(f->multi, CURLMOPT_TIMERFUNCTION, set_timer);
-    curl_multi_setopt(f->multi, CURLMOPT_TIMERDATA, f);
-    curl_multi_setopt(f->multi, CURLMOPT_MAXCONNECTS, (long)connections);
-    /* An HTTP/2 connection carries one call at a time. On a shared one, libcurl keeps up to 32 MB for
-     * each paused call, and a server's routine GOAWAY refuses requests that have already left. */
-    curl_multi_setopt(f->multi, CURLMOPT_PIPELINING, (long)CURLPIPE_NOTHING);
     *out = f;
     return 0;
 }
@@ -225,7 +171,7 @@ int fetch_new(struct fetcher **out, uv_loop_t *loop, unsigned connections)
 static void on_handle_closed(uv_handle_t *handle)
 {
     struct fetcher *f = handle->data;
-    if (++f->handles_closed < 3)
+    if (++f->handles_closed < 2)
         return;
     if (f->on_closed != NULL)
         f->on_closed(f->closed_arg);
@@ -239,10 +185,8 @@ void fetch_close(struct fetcher *f, void (*on_closed)(void *arg), void *arg)
     f->closed_arg = arg;
     while (f->pooled > 0)
         curl_easy_cleanup(f->pool[--f->pooled]);
-    curl_multi_cleanup(f->multi); /* closes the kept connections */
-    fetch_sockets_close(&f->sockets);
+    fetch_lanes_close(&f->lanes);
     fetch_trust_free(f->trust);
     uv_close((uv_handle_t *)&f->turn, on_handle_closed);
-    uv_close((uv_handle_t *)&f->timer, on_handle_closed);
     uv_close((uv_handle_t *)&f->sweep, on_handle_closed);
 }

@@ -117,6 +117,7 @@ struct fetch_call {
     struct base_buf in; /* bytes of the body; the owner takes them */
     /* private */
     struct fetcher *fetcher;
+    struct fetch_lane *lane;
     void *easy; /* CURL */
     struct curl_slist *fields;
     const struct fetch_server *server;
@@ -144,6 +145,7 @@ struct fetch_call {
     off_t body_at;                       /* in that file, or in those pieces */
     uint64_t started_ms, quiet_since_ms; /* of the loop's clock */
     TAILQ_ENTRY(fetch_call) all, dirty, waiting;
+    LIST_ENTRY(fetch_call) in_lane;
 };
 
 /* 0 or a negative errno. */

@@ -5,16 +5,14 @@
 #define HOLDFAST_EDGE_FETCH_FETCH_STATE_H
 
 #include "edge/fetch/fetch.h"
-#include "edge/fetch/sockets.h"
+#include "edge/fetch/lane.h"
 #include "edge/fetch/trust.h"
 
 TAILQ_HEAD(fetch_calls, fetch_call);
 
 struct fetcher {
-    CURLM *multi;
-    struct fetch_sockets sockets;
+    struct fetch_lanes lanes;
     uv_loop_t *loop;
-    uv_timer_t timer; /* libcurl's */
     uv_timer_t sweep; /* for our own deadlines */
     uv_idle_t turn;   /* active while calls wait */
     struct fetch_trust *trust;

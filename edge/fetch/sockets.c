@@ -14,7 +14,6 @@
 #include <errno.h>
 #include <netinet/in.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -22,14 +21,17 @@ struct fetch_watch {
     uv_poll_t poll;
     struct fetch_sockets *sockets;
     curl_socket_t fd;
-    uint64_t link; /* 0: not a complete connection */
     int polled;    /* events that the poller looks for */
     bool wanted;   /* by libcurl */
 };
 
-static struct fetch_watch **place_of(struct fetch_sockets *s, curl_socket_t fd)
+/* NULL: it is not watched. Valid until a watch begins or ends. */
+static struct fetch_socket *find(struct fetch_sockets *s, curl_socket_t fd)
 {
-    return fd >= 0 && (unsigned)fd < s->watches_n ? &s->watches[fd] : NULL;
+    for (unsigned i = 0; i < s->n; i++)
+        if (s->all[i].fd == fd)
+            return &s->all[i];
+    return NULL;
 }
 
 static void free_watch(uv_handle_t *handle)
@@ -39,30 +41,28 @@ static void free_watch(uv_handle_t *handle)
 
 static void end_watch(struct fetch_sockets *s, curl_socket_t fd)
 {
-    struct fetch_watch **place = place_of(s, fd);
-    if (place == NULL || *place == NULL)
+    struct fetch_socket *one = find(s, fd);
+    if (one == NULL)
         return;
-    uv_poll_stop(&(*place)->poll);
-    uv_close((uv_handle_t *)&(*place)->poll, free_watch);
-    *place = NULL;
+    uv_poll_stop(&one->watch->poll);
+    uv_close((uv_handle_t *)&one->watch->poll, free_watch);
+    *one = s->all[--s->n];
 }
 
-/* NULL: no memory. */
-static struct fetch_watch *watch_of(struct fetch_sockets *s, curl_socket_t fd)
+/* As find, but begins a watch. NULL: no memory. */
+static struct fetch_socket *watched(struct fetch_sockets *s, curl_socket_t fd)
 {
-    struct fetch_watch **place = place_of(s, fd);
-    if (place == NULL) {
-        unsigned n = ((unsigned)fd | 255U) + 1;
-        struct fetch_watch **more = realloc(s->watches, n * sizeof(struct fetch_watch *));
+    struct fetch_socket *one = find(s, fd);
+    if (one != NULL)
+        return one;
+    if (s->n == s->room) {
+        const unsigned room = 2 * s->room + 8;
+        struct fetch_socket *more = realloc(s->all, room * sizeof *more);
         if (more == NULL)
             return NULL;
-        memset(more + s->watches_n, 0, (n - s->watches_n) * sizeof *more);
-        s->watches = more;
-        s->watches_n = n;
-        place = &more[fd];
+        s->all = more;
+        s->room = room;
     }
-    if (*place != NULL)
-        return *place;
     struct fetch_watch *w = calloc(1, sizeof *w);
     if (w == NULL || uv_poll_init_socket(s->loop, &w->poll, fd) < 0) {
         free(w);
@@ -71,16 +71,17 @@ static struct fetch_watch *watch_of(struct fetch_sockets *s, curl_socket_t fd)
     w->sockets = s;
     w->fd = fd;
     w->poll.data = w;
-    return *place = w;
+    s->all[s->n] = (struct fetch_socket){.fd = fd, .watch = w};
+    return &s->all[s->n++];
 }
 
 /* Whether the server has written to an idle connection or closed it. */
-static bool is_stale(const struct fetch_watch *w)
+static bool is_stale(const struct fetch_sockets *s, const struct fetch_socket *one)
 {
     char byte;
-    if (recv(w->fd, &byte, 1, MSG_PEEK | MSG_DONTWAIT) < 0 && errno == EAGAIN)
+    if (recv(one->fd, &byte, 1, MSG_PEEK | MSG_DONTWAIT) < 0 && errno == EAGAIN)
         return false;
-    return !w->sockets->is_in_use(w->sockets->arg, w->link);
+    return !s->is_in_use(s->arg, one->link);
 }
 
 /* libcurl finds the end of the stream, and closes the socket. */
@@ -97,7 +98,7 @@ static void on_poll(uv_poll_t *poll, int status, int events)
     struct fetch_watch *w = poll->data;
     int flags = 0;
     if (!w->wanted) { /* idle, or its call is paused */
-        if (is_stale(w))
+        if (is_stale(w->sockets, find(w->sockets, w->fd)))
             shut_down(w);
         uv_poll_stop(&w->poll);
         w->polled = 0;
@@ -123,16 +124,17 @@ static int watch_socket(CURL *easy, curl_socket_t fd, int what, void *arg, void 
     struct fetch_sockets *s = arg;
     (void)easy, (void)of_socket;
     if (what == CURL_POLL_REMOVE) {
-        struct fetch_watch **place = place_of(s, fd);
-        if (place != NULL && *place != NULL && (*place)->link != 0)
-            (*place)->wanted = false;
+        const struct fetch_socket *one = find(s, fd);
+        if (one != NULL && one->link != 0)
+            one->watch->wanted = false;
         else
             end_watch(s, fd);
         return 0;
     }
-    struct fetch_watch *w = watch_of(s, fd);
-    if (w == NULL)
+    const struct fetch_socket *one = watched(s, fd);
+    if (one == NULL)
         return -1;
+    struct fetch_watch *w = one->watch;
     int events = (what & CURL_POLL_IN ? UV_READABLE : 0) | (what & CURL_POLL_OUT ? UV_WRITABLE : 0);
     w->wanted = true;
     if (events == w->polled)
@@ -174,30 +176,30 @@ bool fetch_sockets_connected(struct fetch_sockets *s, curl_socket_t fd, uint64_t
     if (fd == CURL_SOCKET_BAD || getsockname(fd, (struct sockaddr *)&local, &size) < 0 ||
         ntohs(local.sin6_port) != (uint16_t)link)
         return false;
-    struct fetch_watch *w = watch_of(s, fd);
-    if (w != NULL)
-        w->link = link;
+    struct fetch_socket *one = watched(s, fd);
+    if (one != NULL)
+        one->link = link;
     return true;
 }
 
 void fetch_sockets_check(struct fetch_sockets *s, uint64_t link)
 {
-    unsigned fd = 0;
-    while (fd < s->watches_n && (s->watches[fd] == NULL || s->watches[fd]->link != link))
-        fd++;
-    if (fd == s->watches_n || !is_stale(s->watches[fd]))
+    unsigned i = 0;
+    while (i < s->n && s->all[i].link != link)
+        i++;
+    if (i == s->n || !is_stale(s, &s->all[i]))
         return;
     /* A server often closes many at once, and libcurl tries only five more. */
-    for (fd = 0; fd < s->watches_n; fd++)
-        if (s->watches[fd] != NULL && s->watches[fd]->link != 0 && is_stale(s->watches[fd]))
-            shut_down(s->watches[fd]);
+    for (i = 0; i < s->n; i++)
+        if (s->all[i].link != 0 && is_stale(s, &s->all[i]))
+            shut_down(s->all[i].watch);
 }
 
 void fetch_sockets_close(struct fetch_sockets *s)
 {
-    for (unsigned fd = 0; fd < s->watches_n; fd++)
-        end_watch(s, (curl_socket_t)fd);
-    free(s->watches);
-    s->watches = NULL;
-    s->watches_n = 0;
+    while (s->n > 0)
+        end_watch(s, s->all[0].fd);
+    free(s->all);
+    s->all = NULL;
+    s->room = 0;
 }

@@ -20,8 +20,12 @@ struct fetch_sockets {
     void (*on_event)(void *arg, curl_socket_t fd, int flags);
     bool (*is_in_use)(void *arg, uint64_t link); /* by a call */
     void *arg;
-    struct fetch_watch **watches; /* by descriptor; NULL: none */
-    unsigned watches_n;
+    struct fetch_socket { /* in no order; a lane has few */
+        curl_socket_t fd;
+        uint64_t link; /* 0: not a complete connection */
+        struct fetch_watch *watch;
+    } *all;
+    unsigned n, room;
 };
 
 /* loop, the callbacks and arg are set. Has multi tell s which events it waits for. */
