@@ -22,6 +22,25 @@ static bool is_at(const char *p, const char *word)
     return *word == '\0';
 }
 
+static inline edge_lanes is_not_base64(const char *p, const void *arg)
+{
+    const edge_bytes v = edge_bytes_at(p);
+    (void)arg;
+    return ~(edge_lanes)(((v | 0x20) - 'a' <= 'z' - 'a') | (v - '/' <= '9' - '/') | (v == '+') |
+                         (v == '='));
+}
+
+bool edge_text_is_base64(const char *text, size_t n)
+{
+    for (size_t i = 0; i < n; i += EDGE_BLOCK) {
+        i = edge_block_skip(text, n, i, is_not_base64, NULL);
+        const uint64_t bits = edge_block_bits(text + i, n - i, is_not_base64, NULL);
+        if (bits != 0) /* the zero behind the text counts, too */
+            return i + edge_block_first(bits) == n;
+    }
+    return true;
+}
+
 bool edge_text_has(const char *text, size_t n, const char *word)
 {
     const size_t length = strlen(word);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Looks for a short word in a long text. glibc's memmem takes ten times as long for that. Pure.
+ * Searches in a long text. glibc's memmem and strspn take several times as long for these. Pure.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_FIND_H
 #define HOLDFAST_EDGE_DIALECT_FIND_H
@@ -9,5 +9,7 @@
 
 /* The word has 1 to 16 bytes. */
 bool edge_text_has(const char *text, size_t n, const char *word);
+/* It has only letters and digits of ASCII, and + / =. */
+bool edge_text_is_base64(const char *text, size_t n);
 
 #endif

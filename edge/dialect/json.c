@@ -3,6 +3,7 @@
 
 #include "edge/dialect/block.h"
 #include "edge/dialect/lift.h"
+#include "edge/dialect/unescape.h"
 #include "proto/base/check.h"
 #include "proto/money.h"
 
@@ -144,15 +145,24 @@ bool edge_json_begins(yyjson_val *value, const char *const *beginnings)
     return false;
 }
 
+/* n: there is none. */
+static size_t next_to_escape(const char *text, size_t n, size_t i)
+{
+    for (; i < n; i += EDGE_BLOCK) {
+        const uint64_t bits = edge_block_bits(text + i, n - i, edge_needs_escape, NULL);
+        if (bits != 0) /* the zero behind the text counts, too */
+            return i + edge_block_first(bits);
+    }
+    return n;
+}
+
 int edge_json_escape(struct base_buf *out, struct proto_str s)
 {
     static const char letters[] = {
         ['"'] = '"', ['\\'] = '\\', ['\n'] = 'n', ['\r'] = 'r', ['\t'] = 't'};
-    uint32_t plain = 0;
-    for (uint32_t i = 0; i < s.n; i++) {
+    size_t plain = 0;
+    for (size_t i; (i = next_to_escape(s.p, s.n, plain)) < s.n;) {
         const unsigned char c = (unsigned char)s.p[i];
-        if (c >= ' ' && c != '"' && c != '\\')
-            continue;
         const char escape[] = {'\\',
                                letters[c] ? letters[c] : 'u',
                                '0',

@@ -202,10 +202,8 @@ static void add_value(struct edge_prefix *p, yyjson_val *value, bool marks)
 /* A data URL, or base64 alone. Providers also take a URL there, and fetch what it names now. */
 static bool is_data(yyjson_val *text)
 {
-    static const char base64[] =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=";
     struct proto_str s = edge_json_str(text);
-    return s.n > 0 && (edge_data_url(s).n > 0 || strspn(s.p, base64) == s.n);
+    return s.n > 0 && (edge_data_url(s).n > 0 || edge_text_is_base64(s.p, s.n));
 }
 
 /* The value of `image_url`, `input_audio`, `file` or `source`. Any member that is not known may refer to

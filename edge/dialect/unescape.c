@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/unescape.h"
 
-#include "edge/dialect/block.h"
-
 /* clang-format off */
 const int8_t edge_hex_plus_one[256] = {
     ['0'] = 1, 2, 3, 4, 5, 6, 7, 8, 9, 10,
@@ -64,14 +62,6 @@ static inline bool take_code(struct cursor *c)
     return code >= 0;
 }
 
-static inline edge_lanes is_stop(const char *p, const void *arg)
-{
-    const edge_bytes v = edge_bytes_at(p);
-    (void)arg;
-    /* The quote is 0x22. With that bit turned, it is next to the control characters. */
-    return (edge_lanes)(((v ^ 2) <= ' ') | (v == '\\'));
-}
-
 /* Takes a block, and the rest of an escape that begins in it. False: it has stopped earlier, at the
  * closing quote or at a fault. Plain bytes are copied a whole block at a time, and what is too much
  * is overwritten. So no branch depends on the length of a line. */
@@ -80,7 +70,7 @@ static inline bool take_block(struct cursor *c)
     static const char letters[256] = {['"'] = '"',  ['\\'] = '\\', ['/'] = '/',  ['b'] = '\b',
                                       ['f'] = '\f', ['n'] = '\n',  ['r'] = '\r', ['t'] = '\t'};
     const char *end = c->from + EDGE_BLOCK;
-    uint64_t stops = edge_block_whole(c->from, is_stop, NULL); /* bit 0 is at c->from */
+    uint64_t stops = edge_block_whole(c->from, edge_needs_escape, NULL); /* bit 0 is at c->from */
     memcpy(c->to, c->from, EDGE_BLOCK);
     while (stops != 0) {
         const size_t plain = edge_block_first(stops);

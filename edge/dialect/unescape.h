@@ -4,6 +4,8 @@
 #ifndef HOLDFAST_EDGE_DIALECT_UNESCAPE_H
 #define HOLDFAST_EDGE_DIALECT_UNESCAPE_H
 
+#include "edge/dialect/block.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -16,6 +18,15 @@ enum { EDGE_UNESCAPE_SLACK = 128 }; /* bytes behind its result that edge_unescap
 size_t edge_unescape(const char *text, size_t n, char *out, size_t *length);
 /* Whether the text is UTF-8 by RFC 3629. */
 bool edge_is_utf8(const char *text, size_t n);
+
+/* An edge_block_test for a quote, a backslash or a control character. */
+static inline edge_lanes edge_needs_escape(const char *p, const void *arg)
+{
+    const edge_bytes v = edge_bytes_at(p);
+    (void)arg;
+    /* The quote is 0x22. With bit 1 flipped, it is next to the control characters. */
+    return (edge_lanes)(((v ^ 2) <= ' ') | (v == '\\'));
+}
 
 /* The value of four hex digits; below 0: they are none. */
 static inline int32_t edge_hex4(const char *p)

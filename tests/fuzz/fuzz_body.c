@@ -4,6 +4,7 @@
  * bounded. A provider's answer or event may say anything; the units are never negative.
  */
 #include "edge/dialect/ids.h"
+#include "edge/dialect/lift.h"
 #include "edge/dialect/prefix.h"
 #include "tests/fuzz/fuzz.h"
 
@@ -35,6 +36,19 @@ static void prefixes(const struct edge_call *call)
         FUZZ_HOLDS(p.size >= size && p.unsteady >= 0);
         size = p.size;
     }
+}
+
+/* With its long strings lifted, a text reads as yyjson alone reads it. */
+static void lifted(char *text, size_t n)
+{
+    yyjson_doc *fast = edge_lift_read(text, n, NULL);
+    yyjson_doc *plain = yyjson_read(text, n, YYJSON_READ_NUMBER_AS_RAW);
+    char *a = yyjson_write(fast, 0, NULL), *b = yyjson_write(plain, 0, NULL);
+    FUZZ_HOLDS(fast == NULL || (a != NULL && b != NULL && strcmp(a, b) == 0));
+    free(a);
+    free(b);
+    yyjson_doc_free(fast);
+    yyjson_doc_free(plain);
 }
 
 static void request(const struct edge_dialect *dialect, const uint8_t *p, size_t n, bool renamed)
@@ -106,6 +120,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     const struct edge_dialect *dialect =
         edge_dialects[data[0] & 0x10 ? 3 + (data[0] & 0xf) % 8 : data[0] % 3];
     uint8_t *exact = fuzz_copy(data + 1, n - 1);
+    lifted((char *)exact, n - 1);
     if (data[0] & 0x40)
         answer(dialect, exact, n - 1, data[0] & 0x20);
     else

@@ -274,6 +274,34 @@ static void strings_end_at_their_quote(void **state)
     }
 }
 
+static char *plain_escape(char *out, unsigned char c)
+{
+    const char *letter = c == '\n' ? "n" : c == '\r' ? "r" : c == '\t' ? "t" : NULL;
+    if (letter != NULL || c == '"' || c == '\\')
+        return out + sprintf(out, "\\%c", letter != NULL ? *letter : c);
+    return out + sprintf(out, c < ' ' ? "\\u%04x" : "%c", c);
+}
+
+static void all_that_needs_it_is_escaped(void **state)
+{
+    (void)state;
+    for (unsigned i = 0; i < ROUNDS / 10; i++) {
+        char expected[6 * 300 + 1], *end = expected;
+        struct base_buf out;
+        const size_t rare = 1 + below(50);
+        length = below(300);
+        for (size_t k = 0; k < length; k++) {
+            text[k] = (char)(below(rare) == 0 ? below(256) : 'x');
+            end = plain_escape(end, (unsigned char)text[k]);
+        }
+        base_buf_init(&out, 0);
+        assert_int_equal(edge_json_escape(&out, (struct proto_str){fenced(), (uint32_t)length}), 0);
+        assert_true(proto_str_eq(edge_buf_str(&out),
+                                 (struct proto_str){expected, (uint32_t)(end - expected)}));
+        base_buf_close(&out);
+    }
+}
+
 /* ---- searches ---- */
 
 static bool has(const char *word)
@@ -298,6 +326,20 @@ static void words_are_found_as_by_memmem(void **state)
         edge_call_fit(&call, &route, "m", 0, 0);
         assert_int_equal(call.hour_cache, has("\"1h\"") || has("\\u0031") || has("\"1\\u0068"));
         assert_int_equal(edge_text_has(call.body, length, word), has(word));
+    }
+}
+
+static void base64_is_that_of_strspn(void **state)
+{
+    static const char all[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=";
+    (void)state;
+    for (unsigned i = 0; i < ROUNDS; i++) {
+        length = below(300);
+        for (size_t k = 0; k < length; k++)
+            text[k] = all[below(sizeof all - 1)];
+        text[below(length + 1)] = (char)below(256);
+        text[length] = '\0';
+        assert_int_equal(edge_text_is_base64(fenced(), length), strspn(text, all) == length);
     }
 }
 
@@ -396,6 +438,8 @@ int main(void)
         cmocka_unit_test(members_are_where_a_walk_finds_them),
         cmocka_unit_test(utf8_is_that_of_utf8proc),
         cmocka_unit_test(strings_end_at_their_quote),
+        cmocka_unit_test(all_that_needs_it_is_escaped),
+        cmocka_unit_test(base64_is_that_of_strspn),
         cmocka_unit_test(words_are_found_as_by_memmem),
         cmocka_unit_test(no_character_grows_more_than_is_counted),
         cmocka_unit_test(each_character_counts_once),
