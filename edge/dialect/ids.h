@@ -21,7 +21,7 @@ bool edge_item_is_kept(yyjson_val *item);
 typedef void edge_id_found(void *arg, const char *text, struct edge_span id);
 /* Finds the ids that the provider has made, in a response or in an event of its stream. */
 void edge_ids_of_answer(const char *text, size_t n, bool event, edge_id_found *found, void *arg);
-/* Adds the edits that take the tails off a request's ids. */
+/* Adds the edits that take the tails off a request's ids. root: of the text's document. */
 void edge_ids_strip(yyjson_val *root, const char *text, size_t n, struct edge_edits *edits);
 
 #endif

@@ -3,6 +3,8 @@
  * So long strings are lifted out of the text and read by unescape.h. yyjson parses the rest, in which
  * they are empty, and then they are put into its document. Pure.
  *
+ * The document's str_pool is that block. Its read size is that of the rest, not of the text.
+ *
  *   the text    {"role":"user","content":"line 1\nline 2 ..."}
  *   one block   | place | line 1 LF line 2 ... NUL | {"role":"user","content":""}
  */

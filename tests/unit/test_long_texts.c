@@ -213,6 +213,26 @@ static void lifted_strings_are_those_of_yyjson(void **state)
     assert_true(refused > ROUNDS / 2 && lifted > ROUNDS / 2);
 }
 
+static void values_are_limited_beside_a_long_string(void **state)
+{
+    const size_t counts[] = {EDGE_JSON_VALUES_MAX, EDGE_JSON_VALUES_MAX + 1,
+                             5 * (size_t)EDGE_JSON_VALUES_MAX};
+    (void)state;
+    for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
+        const char *why = "";
+        size_t at;
+        char *json = malloc(2 * counts[i] + 128), *end = json + sprintf(json, "[\"%0100d\"", 0);
+        for (size_t n = 2; n < counts[i]; n++)
+            end = stpcpy(end, ",0");
+        end = stpcpy(end, "]");
+        yyjson_doc *doc = edge_json_read_bounded(json, (size_t)(end - json), &why, &at);
+        assert_int_equal(doc != NULL, i == 0);
+        assert_string_equal(why, i == 0 ? "" : EDGE_JSON_TOO_MANY);
+        yyjson_doc_free(doc);
+        free(json);
+    }
+}
+
 static void members_are_where_a_walk_finds_them(void **state)
 {
     (void)state;
@@ -435,6 +455,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(lifted_strings_are_those_of_yyjson),
+        cmocka_unit_test(values_are_limited_beside_a_long_string),
         cmocka_unit_test(members_are_where_a_walk_finds_them),
         cmocka_unit_test(utf8_is_that_of_utf8proc),
         cmocka_unit_test(strings_end_at_their_quote),
