@@ -26,7 +26,7 @@ enum {
     EVENTS = 256,
     READ_MAX = 65536,
     ANSWER_KEPT = 1 << 20, /* for --expect */
-    DIALS_MAX = 512        /* under way at once; fewer than a listener's backlog */
+    DIALS_MAX = 64         /* under way at once; with more, handshakes wait until they time out */
 };
 #define RETRY_NS UINT64_C(100000000)
 #define SWEEP_NS UINT64_C(200000000)
@@ -58,6 +58,7 @@ struct plain {
     llhttp_settings_t settings;
     struct connection *connections, *idle;
     unsigned n, busy;
+    unsigned dialed;  /* connections that have had their first try */
     unsigned dialing; /* connecting or shaking */
     unsigned open;    /* busy, and a chunk has come */
     struct load_random random;
@@ -314,11 +315,19 @@ static void on_event(struct connection *c, uint32_t events)
         receive(c);
 }
 
+static void dial_first(struct plain *t)
+{
+    /* --watch waits for the last stream, so each may wait until those before it are open. */
+    const bool in_turn = t->load->streams && t->load->o->n_watched > 0;
+    while (t->dialed < t->n && (in_turn ? t->dialed - t->open : t->dialing) < DIALS_MAX)
+        dial(&t->connections[t->dialed++]);
+}
+
 /* Opens closed connections again and gives up calls that take too long. */
 static void sweep(struct plain *t)
 {
     const uint64_t limit = (uint64_t)t->load->o->timeout_ms * 1000000;
-    for (unsigned i = 0; i < t->n; i++) {
+    for (unsigned i = 0; i < t->dialed; i++) {
         struct connection *c = &t->connections[i];
         const bool timed = is_dialing(c) || (c->state == BUSY && !t->load->streams);
         if (timed && t->now_ns - c->begun_ns > limit)
@@ -438,6 +447,7 @@ static void loop(struct plain *t)
         t->now_ns = base_mono_ns();
         if (crew_is_stopped() && t->schedule.end_ns > t->now_ns)
             t->schedule.end_ns = t->now_ns;
+        dial_first(t);
         if (t->now_ns - t->swept_ns >= SWEEP_NS)
             sweep(t);
         const bool paused = end_warm_up(t);

@@ -8,7 +8,9 @@ import { memory, OTHERS_MAX, watch } from './machine.mjs';
 import { figure } from './table.mjs';
 import { MODEL } from './web.mjs';
 
-const TIMEOUT_MS = 30_000; // of a call, and of the wait for the last stream to open
+const TIMEOUT_MS = 30_000; // of a call
+const OPEN_MOST_MS = 20; // for each stream: the load waits so much longer for the last one to open
+const OPENED_A_SECOND = 1000; // at most
 const FAILED_MAX = 0.01; // of a run's calls. With more, the run has no figures
 
 /** An answer counts only if it has the last of the mock's 16 words, and its end. */
@@ -19,7 +21,7 @@ export const WHOLE_STREAM = [...WHOLE, '--expect', 'data: [DONE]'];
 export function startLoad(target, mode, args) {
     const headers = Object.entries(target.headers ?? {}).flatMap(([name, value]) => ['--header', `${name}: ${value}`]);
     return new Program(program('holdfast-bench'),
-        [mode, '--url', target.url, '--ca', target.ca, '--model', MODEL, '--timeout', TIMEOUT_MS, '--json', ...headers, ...args].map(String),
+        [mode, '--url', target.url, '--ca', target.ca, '--model', MODEL, '--json', ...headers, ...args].map(String),
         { env: { HOLDFAST_API_KEY: target.key, OPENSSL_CONF: target.opensslConf } });
 }
 
@@ -56,7 +58,7 @@ async function measure(ctx, target, mode, args, whileRunning) {
 
 /** One run of calls. args: further options of `holdfast-bench http`. */
 export async function calls(ctx, target, args, { seconds = ctx.seconds, warmup = ctx.warmup } = {}) {
-    const run = await measure(ctx, target, 'http', [...args, '--seconds', seconds.toFixed(3), '--warmup', warmup.toFixed(3)]);
+    const run = await measure(ctx, target, 'http', [...args, '--timeout', TIMEOUT_MS, '--seconds', seconds.toFixed(3), '--warmup', warmup.toFixed(3)]);
     const { call, 'first chunk': first } = run.bench.latency_us;
     return run.per_second ? { ...run, p50: call.p50 / 1000, p99: call.p99 / 1000, first: first?.p50 / 1000 } : run;
 }
@@ -71,11 +73,13 @@ export async function warmUp(ctx, targets, args) {
 /** For setStage: the mock then sends streams that do not end, with an event every intervalMs. */
 export const endless = (intervalMs) => ({ stream: true, metadata: { mock_stamp: 1, mock_tokens: 100_000, mock_interval_ms: intervalMs } });
 
-/** One run of open streams, of which `rate` are opened in a second. mib: the gateway's own memory while all are open. */
-export async function streams(ctx, target, { count, rate, body, seconds = ctx.seconds }) {
-    const args = ['--clients', count, '--rate', rate, '--body', body, '--seconds', seconds.toFixed(3), '--warmup', (count / rate + ctx.warmup).toFixed(3)];
+/** One run of open streams. mib: the gateway's own memory while all are open. */
+export async function streams(ctx, target, { count, body, seconds = ctx.seconds }) {
+    const openMs = TIMEOUT_MS + count * OPEN_MOST_MS;
+    const args = ['--clients', count, '--rate', OPENED_A_SECOND, '--body', body, '--timeout', openMs,
+        '--seconds', seconds.toFixed(3), '--warmup', (count / OPENED_A_SECOND + ctx.warmup).toFixed(3)];
     const run = await measure(ctx, target, 'streams', args, async (load) => {
-        await load.waitLine(/^measuring:/, { deadlineMs: count / rate * 1000 + 2 * TIMEOUT_MS });
+        await load.waitLine(/^measuring:/, { deadlineMs: 2 * openMs });
         const { gateway } = target.pids();
         return gateway && { mib: memory(gateway).own };
     });

@@ -32,7 +32,7 @@ options:
                      out a scenario with bars, also write the blocks 'machine'
                      and 'bars', and the chart: FILE with the ending .svg
   --keys N           keys: the most keys, up to 5000000 (default: 100000)
-  --streams N        streams: how many are open at once (default: 1000)
+  --streams N        streams: how many are open at once (default: 500)
   --soak MINUTES     also run the soak, for that long
   --no-build         use the programs of build/release/bin, or of HOLDFAST_BIN
   --keep             keep the clusters' folders (in TMPDIR)
@@ -96,7 +96,7 @@ export function options(names) {
         chosen, quick, runs, peers,
         seconds: number('seconds', quick ? 0.5 : 1.5, 0.1),
         warmup: number('warmup', quick ? 0.2 : 0.3, 0.1),
-        streams: number('streams', quick ? 50 : 1000, 20),
+        streams: number('streams', quick ? 50 : 500, 20),
         keys: number('keys', 100_000, 100_000),
         soakMinutes: number('soak', quick ? 0.05 : 60, 0.01),
         into: values.into, list: values.list, markdown: values.markdown, report: values.report, keep: values.keep,

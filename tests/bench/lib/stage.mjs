@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { program } from '../../e2e/lib/place.mjs';
+import { freePorts, program } from '../../e2e/lib/place.mjs';
 import { Program } from '../../e2e/lib/process.mjs';
 import { NO_PROVIDER } from './ledger.mjs';
 import { installed, OLD, PEERS, startPeer } from './peers.mjs';
@@ -16,11 +16,23 @@ export const HOLDFAST = 'holdfast';
 
 /** asIf: the body that the mock reads in place of the real ones, which saves it the parsing. */
 async function startProvider(ctx, tls, asIf) {
-    const mock = new Program(program('holdfast-mock'), ['--tls-cert', tls.cert, '--tls-key', tls.key,
-        ...(asIf ? ['--as-if', JSON.stringify({ model: MODEL, messages: [], ...asIf })] : [])]);
-    ctx.t.after(() => mock.kill());
-    const [, url] = await mock.waitLine(/listening on (\S+)/);
-    return { url, ca: tls.ca, pid: mock.pid };
+    const [port] = await freePorts(1);
+    let mock = null;
+    ctx.t.after(() => mock?.kill());
+    const provider = {
+        url: `https://127.0.0.1:${port}`,
+        ca: tls.ca,
+        openCalls: async () => (await (await fetch(`${provider.url}/mock/stats`)).json()).in_flight,
+        async restart() {
+            await mock?.kill();
+            mock = new Program(program('holdfast-mock'), ['--port', String(port), '--tls-cert', tls.cert, '--tls-key', tls.key,
+                ...(asIf ? ['--as-if', JSON.stringify({ model: MODEL, messages: [], ...asIf })] : [])]);
+            provider.pid = mock.pid;
+            await mock.waitLine(/listening on/);
+        },
+    };
+    await provider.restart();
+    return provider;
 }
 
 /** Writes a configuration that makes OpenSSL offer only the version and the cipher that the edge chooses. */

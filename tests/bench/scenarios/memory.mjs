@@ -22,13 +22,12 @@ async function served(target, body) {
 
 /** Sends the bodies at once. The provider answers none. Returns their bytes when it has them all. */
 async function admitted(target, provider, body, count) {
-    const waiting = async () => (await (await fetch(`${provider.url}/mock/stats`)).json()).in_flight;
-    await until('earlier calls to end', async () => await waiting() === 0);
+    await until('earlier calls to end', async () => await provider.openCalls() === 0);
     const calls = Array.from({ length: count }, () => post(target.url, target.key, body));
     const answered = Promise.race(calls).then((answer) => {
         throw new Error(`${target.name}: status ${answer.status}: ${answer.body}`);
     });
-    await Promise.race([answered, until('all bodies at the provider', async () => await waiting() === count, { deadlineMs: 60_000 })]);
+    await Promise.race([answered, until('all bodies at the provider', async () => await provider.openCalls() === count, { deadlineMs: 60_000 })]);
     return body.length * count;
 }
 

@@ -19,7 +19,7 @@ const LISTS = 5; // of members, in a run
 
 const holdfastOf = (stage) => stage.targets.find((target) => target.id === HOLDFAST);
 
-/** A load is {what, name(size), prepare(size)}. prepare returns the function that measures {cpu_ms, mib}. */
+/** A load is {what, runs, name(size), prepare(size)}. prepare returns the function that measures {cpu_ms, mib}. */
 async function turns(ctx) {
     const stage = await setStage(ctx, { asIf: STREAMED, peers: [] });
     const target = holdfastOf(stage);
@@ -46,12 +46,15 @@ async function openStreams(ctx) {
     const body = stage.file('stream', smallChat({ ...STREAMED, max_tokens: 100_000 }));
     return {
         what: 'streams',
+        runs: 1, // the larger one takes a minute to open
         name: (count) => `a second of ${figure(count)} streams, with an event each`,
         prepare: (count) => async () => {
             await target.web.freshEdge();
             const risen = peak(target.web.edge.pid);
-            const run = await streams(ctx, target, { count, rate: 1000, body, seconds: ctx.quick ? ctx.seconds : 2 });
-            return { ...run, cpu_ms: run.us?.gateway * count / 1000, mib: risen() };
+            const run = await streams(ctx, target, { count, body, seconds: ctx.quick ? ctx.seconds : 2 });
+            const mib = risen();
+            await target.web.cluster.killEdge(1); // it need not settle them
+            return { ...run, cpu_ms: run.us?.gateway * count / 1000, mib };
         },
     };
 }
@@ -106,15 +109,15 @@ export default {
     runs: 3,
     async run(ctx) {
         const { result, quick } = ctx;
-        result.about = "The edge's CPU time, and how far the peak of its memory rises.";
+        result.about = "The edge's CPU time, and how far the peak of its memory rises. The streams have one run.";
         result.columns = [{ key: 'cpu_ms', head: 'CPU, ms', digits: 2 }, { key: 'mib', head: 'MiB', digits: 1, single: true }];
         for (const [start, usual] of [[turns, quick ? 40_000 : 200_000], [openStreams, quick ? 4 : 1000], [members, quick ? 10 : 1000]]) {
-            const { what, name, prepare } = await start(ctx);
+            const { what, runs = ctx.runs, name, prepare } = await start(ctx);
             const cases = [];
             for (const size of [usual, 10 * usual]) {
                 cases.push({ id: name(size), name: name(size), measure: await prepare(size) });
             }
-            result.rows.push(...await alternating(ctx, cases));
+            result.rows.push(...await alternating({ runs }, cases));
             for (const [key, head] of [['cpu_ms', 'CPU time'], ['mib', 'memory']]) {
                 judge(result, `${what} at ten times the size: at most ten times the ${head} (a tenth more for noise)`,
                     ratios(result, cases[1].id, cases[0].id, key), { most: TIMES_MOST });

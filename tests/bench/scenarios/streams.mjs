@@ -7,9 +7,8 @@ import { alternating, judge, judgeGateways, noteRuns, ratios } from '../lib/pair
 import { HOLDFAST, setStage } from '../lib/stage.mjs';
 import { figure } from '../lib/table.mjs';
 
-const INTERVAL_MS = 100;
-const OPENED_A_SECOND = 1000;
-const SHARE = { litellm: 0.1 }; // of the streams: it cannot open more while it passes their events on
+const INTERVAL_MS = 50;
+const SHARE = { portkey: 0.5, litellm: 0.1 }; // of the streams. These keep them busy, and more would take long to open
 
 export default {
     name: 'streams',
@@ -20,11 +19,15 @@ export default {
         const body = stage.file('stream', smallChat({ ...STREAMED, max_tokens: 100_000 }));
         const cases = [];
         for (const target of stage.targets) {
-            const share = SHARE[target.id] ?? 1;
-            const load = { count: Math.ceil(ctx.streams * share), rate: OPENED_A_SECOND * share, body };
-            const { mib: before } = await streams({ ...ctx, say() {} }, target, { ...load, count: 1, seconds: 0.5 });
+            const load = { count: Math.ceil(ctx.streams * (SHARE[target.id] ?? 1)), body };
+            const once = async (own, more) => {
+                const run = await streams(own, target, { ...load, ...more });
+                await stage.providers[0].restart(); // some gateways read on after the client has left
+                return run;
+            };
+            const { mib: before } = await once({ ...ctx, say() {} }, { count: 1, seconds: 0.5 });
             const measure = async (round) => { // only the first round finds a process that has no memory left over
-                const run = await streams(ctx, target, load);
+                const run = await once(ctx);
                 return { ...run, kib: round === 0 ? (run.mib - before) * 1024 / (load.count - 1) : undefined };
             };
             cases.push({ ...target, measure });
