@@ -31,6 +31,7 @@
 
 #include <curl/curl.h>
 #include <errno.h>
+#include <malloc.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -433,11 +434,20 @@ static const struct args_program program = {
         .example = "holdfast-edge --config edge-1.conf --check\n"
                    "holdfast-edge --config edge-1.conf --check --probe"}};
 
+/* A long body gets pages of its own: it grows without a copy, and they go back to the system. Left to
+ * itself, glibc would soon put bodies of up to 32 MiB into its heap, and keep twice as much. */
+static void tune_allocator(void)
+{
+    (void)mallopt(M_MMAP_THRESHOLD, 4 << 20);
+    (void)mallopt(M_TRIM_THRESHOLD, 8 << 20);
+}
+
 int main(int argc, char **argv)
 {
     static struct edge edge;
     struct args args;
     (void)prctl(PR_SET_DUMPABLE, 0); /* provider keys are in memory: no core dump, no ptrace */
+    tune_allocator();
     int status = args_read(&args, &program, argc, argv);
     return status == ARGS_RUN ? args.command->run(&edge, &args) : status;
 }

@@ -183,6 +183,8 @@ static void close_all(struct edge_worker *w)
     enter(w, PHASE_CLOSE, 0);
     batch_desk_close(&w->desk);
     edge_checker_close(w->ctx.checker); /* the clients are gone, so no check waits */
+    edge_checker_close(w->ctx.aside);
+    edge_exchange_cut_all(&w->ctx); /* an answer that has just been read may wait for a moderator */
     edge_settlements_stop(w->ctx.settlements);
     /* Freed before everything that it calls back. It ends all waiting requests with an unknown
      * outcome; for a reserve that leaves a release to settle. */
@@ -240,7 +242,7 @@ static void publish(struct edge_worker *w)
     struct http_stats http = {0};
     set(&g->exchanges, w->ctx.n_exchanges);
     set(&g->lingering, w->ctx.n_lingering);
-    set(&g->checks, edge_checker_count(w->ctx.checker));
+    set(&g->checks, edge_checker_count(w->ctx.checker) + edge_checker_count(w->ctx.aside));
     set(&g->settlements, edge_settlements_count(w->ctx.settlements));
     set(&g->ledger_queue, w->ctx.ledger != NULL ? ledger_client_queued(w->ctx.ledger) : 0);
     edge_health_publish(&w->ctx);
@@ -351,7 +353,8 @@ static int open_services(struct edge_worker *w, struct edge_generation *g, char 
         rc = -ENOMEM;
     if (rc == 0 && (ctx->recall = edge_recall_new()) == NULL)
         rc = -ENOMEM;
-    if (rc == 0 && (ctx->checker = edge_checker_new(&w->loop)) == NULL)
+    if (rc == 0 && ((ctx->checker = edge_checker_new(&w->loop, false)) == NULL ||
+                    (ctx->aside = edge_checker_new(&w->loop, true)) == NULL))
         rc = -ENOMEM;
     if (rc == 0)
         rc = edge_settlements_new(&ctx->settlements, &w->loop, ctx->ledger);

@@ -15,15 +15,15 @@ enum {
 };
 
 struct entry {
-    uint64_t tag;
-    uint32_t tokens; /* 0: the entry is free */
-    uint32_t used;   /* when, by edge_billed.clock */
+    _Atomic uint64_t tag;
+    _Atomic uint32_t tokens; /* 0: the entry is free */
+    uint32_t used;           /* when, by edge_billed.clock */
 };
 
 /* Of a credential on a route. */
 struct caller {
-    uint64_t paused_until_ms;
-    uint32_t drops; /* part of the tags' key, so that entries from before are not found */
+    _Atomic uint64_t paused_until_ms;
+    _Atomic uint32_t drops; /* part of the tags' key, so that entries from before are not found */
 };
 
 struct density {
@@ -34,6 +34,7 @@ struct density {
 struct edge_billed {
     struct proto_hash secret;
     uint32_t clock;
+    _Atomic uint64_t version; /* odd while entries change. So a reader needs no lock */
     struct caller callers[CALLERS];
     struct density densities[EDGE_BILLED_DENSITIES];
     struct entry entries[EDGE_BILLED_ENTRIES];
@@ -120,10 +121,15 @@ static struct proto_hash key_of(const struct edge_billed *t, const struct edge_c
 static int64_t find(const struct edge_billed *t, uint64_t tag)
 {
     const struct entry *set = &t->entries[set_of(tag)];
-    for (unsigned i = 0; i < WAYS; i++)
-        if (set[i].tag == tag)
-            return set[i].tokens;
-    return 0;
+    for (;;) {
+        const uint64_t version = t->version;
+        unsigned i = 0;
+        while (i < WAYS && set[i].tag != tag)
+            i++;
+        const int64_t tokens = i < WAYS ? set[i].tokens : 0;
+        if (version % 2 == 0 && version == t->version)
+            return tokens;
+    }
 }
 
 /* Keeps the first tags, and of the others the last ones. */
@@ -145,10 +151,11 @@ int64_t edge_billed_bound(const struct edge_billed *t, const struct edge_call *c
     struct edge_prefix p;
     const uint32_t place = caller_of(cred, route);
     const struct caller *caller = &t->callers[place];
-    const struct proto_hash key = key_of(t, call, cred, route, caller->drops);
+    const uint32_t drops = caller->drops;
+    const struct proto_hash key = key_of(t, call, cred, route, drops);
     int64_t best = INT64_MAX; /* what is known of a prefix, less the size of that prefix */
     int64_t known = 0;
-    *out = (struct edge_billed_call){.caller = place, .drops = caller->drops};
+    *out = (struct edge_billed_call){.caller = place, .drops = drops};
     take_mix(call, &key, out);
     if (now_ms < caller->paused_until_ms || !edge_prefix_first(&p, call, &key))
         return INT64_MAX;
@@ -194,13 +201,15 @@ bool edge_billed_learn(struct edge_billed *t, const struct edge_billed_call *c, 
     if (c->n == 0 || c->drops != caller->drops || tokens <= 0)
         return true;
     if (c->bound > 0 && tokens > c->bound) {
-        caller->drops++;
         caller->paused_until_ms = now_ms + EDGE_BILLED_PAUSE_MS;
+        caller->drops++; /* last: whoever sees it, sees the pause */
         return false;
     }
     t->clock++;
     tokens = tokens > c->least ? tokens : c->least;
+    t->version++;
     for (unsigned i = 0; i < c->n && tokens <= UINT32_MAX; i++)
         put(t, c->tags[i], (uint32_t)tokens);
+    t->version++;
     return true;
 }

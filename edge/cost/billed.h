@@ -41,7 +41,7 @@ struct edge_billed *edge_billed_new(void); /* NULL: no memory */
 void edge_billed_free(struct edge_billed *t);
 
 /* The most input tokens that the call can cost by what is known; INT64_MAX: nothing is. The call
- * must be open. cred: the hash of the caller's key. */
+ * must be open. cred: the hash of the caller's key. Only this function may run on other threads. */
 int64_t edge_billed_bound(const struct edge_billed *t, const struct edge_call *call,
                           const struct proto_hash *cred, size_t route, uint64_t now_ms,
                           struct edge_billed_call *out);

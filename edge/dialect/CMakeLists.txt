@@ -4,4 +4,6 @@ target_sources(holdfast_edge PRIVATE gemini.c gemini_answer.c gemini_content.c g
 target_sources(holdfast_edge PRIVATE form.c multipart.c recording.c recording_containers.c
                recording_frames.c rerank.c transcription.c)
 
+target_sources(holdfast_edge PRIVATE outline.c pieces.c)
+
 target_sources(holdfast_edge PRIVATE find.c lift.c unescape.c)

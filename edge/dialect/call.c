@@ -178,25 +178,33 @@ static void hide_customer(const struct edge_call *call, const struct edge_member
         edge_body_edit_remove(&inner, customer, inner.n == 1 ? -1 : customer == 0, edits);
 }
 
-bool edge_call_edit(const struct edge_call *call, const struct edge_route *route,
-                    int64_t max_output, struct base_buf *out, struct edge_error *error)
+bool edge_call_find_edits(const struct edge_call *call, const struct edge_route *route,
+                          int64_t max_output, struct edge_edits *edits, struct edge_error *error)
 {
     struct edge_members members;
-    struct edge_edits edits;
-    if (call->dialect->write != NULL)
-        return call->dialect->write(call, edge_route_model(route, call->model), out) == 0 ||
-               fail_memory(error);
     if (!edge_members_of_root(call->doc, call->body, call->body_len, &members))
         return edge_error_of_request(error, NULL, "invalid_json",
                                      "The body has too many members: the limit is %d.",
                                      EDGE_JSON_MEMBERS_MAX);
-    edge_edits_init(&edits, out);
     if (call->dialect->action == NULL)
-        edit_model(call, route, &members, &edits);
+        edit_model(call, route, &members, edits);
     if (edge_call_hides_customer(call, route))
-        hide_customer(call, &members, &edits);
-    edge_unsigned_remove(call, &members, &edits);
+        hide_customer(call, &members, edits);
+    edge_unsigned_remove(call, &members, edits);
     if (call->dialect->edit != NULL)
-        call->dialect->edit(call, route, max_output, &members, &edits);
+        call->dialect->edit(call, route, max_output, &members, edits);
+    return true;
+}
+
+bool edge_call_edit(const struct edge_call *call, const struct edge_route *route,
+                    int64_t max_output, struct base_buf *out, struct edge_error *error)
+{
+    struct edge_edits edits;
+    if (call->dialect->write != NULL)
+        return call->dialect->write(call, edge_route_model(route, call->model), out) == 0 ||
+               fail_memory(error);
+    edge_edits_init(&edits, out);
+    if (!edge_call_find_edits(call, route, max_output, &edits, error))
+        return false;
     return edge_edits_apply(&edits, call->body, call->body_len) == 0 || fail_memory(error);
 }

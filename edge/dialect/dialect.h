@@ -246,6 +246,9 @@ int64_t edge_call_allowance(const struct edge_call *call, const struct edge_rout
  * be forwarded. False: no memory; error is set. */
 bool edge_call_edit(const struct edge_call *call, const struct edge_route *route,
                     int64_t max_output, struct base_buf *out, struct edge_error *error);
+/* The edits that make that body, for a dialect without `write`. False: error is set, and none is added. */
+bool edge_call_find_edits(const struct edge_call *call, const struct edge_route *route,
+                          int64_t max_output, struct edge_edits *edits, struct edge_error *error);
 /* The input that is billed if the provider calls its own tools as often as the call allows. input:
  * of one call of the model; window: the most that one can read, 0: unknown. */
 int64_t edge_call_hosted_input(const struct edge_call *call, int64_t input, int64_t max_output,

@@ -3,6 +3,7 @@
  */
 #include "edge/dialect/json.h"
 #include "edge/dialect/letters.h"
+#include "edge/dialect/outline.h"
 #include "edge/dialect/usage.h"
 
 enum { TEXT_DEPTH_MAX = 8 };
@@ -61,6 +62,8 @@ static void add_strings(struct edge_meter *meter, yyjson_val *value, unsigned de
                                          NULL};
     size_t i, max;
     yyjson_val *key, *item;
+    if (meter->outline != NULL && edge_outline_count(meter, value))
+        return;
     if (yyjson_is_str(value) && !has_data_url(value))
         edge_meter_text(meter, yyjson_get_str(value), yyjson_get_len(value));
     if (depth == TEXT_DEPTH_MAX)
@@ -120,6 +123,10 @@ void edge_meter_broken(struct edge_meter *meter, const char *json, size_t n)
 {
     size_t at = 0;
     bool is_text = false; /* the last string was the name of a member with text */
+    if (meter->outline != NULL) {
+        json = edge_outline_answer(meter->outline).p;
+        n = edge_outline_answer(meter->outline).n;
+    }
     while (at < n && is_blank(json[at]))
         at++;
     if (at == n || json[at] != '{')

@@ -100,7 +100,6 @@ static void answer_whole(struct edge_exchange *x, struct head *h)
 {
     const bool plain =
         x->reply.mode != RELAY_ERROR && edge_transcript_unwrap(&x->request.call, &x->reply.answer);
-    size_t n = base_buf_len(&x->reply.answer);
     add(h, "content-type", plain ? EDGE_TRANSCRIPT_TYPE : x->reply.content_type);
     add(h, x->request.call.dialect->request_id, x->reply.request_id);
     add(h, "retry-after", x->reply.retry_after);
@@ -110,8 +109,7 @@ static void answer_whole(struct edge_exchange *x, struct head *h)
         add(h, x->ctx->config->fields.max_output, exchange_own_bound(x, h->max_output));
     add_charge(x, h);
     add_limits(x, h);
-    http_reply(x->request.http, x->reply.status, h->field, h->n,
-               n > 0 ? base_buf_at(&x->reply.answer) : "", n);
+    http_reply_buf(x->request.http, x->reply.status, h->field, h->n, &x->reply.answer);
 }
 
 /* Ends the events as the API does, and names the reason in a comment. */

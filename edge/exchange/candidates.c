@@ -17,6 +17,9 @@ struct exchange_option {
     int64_t price_nanos; /* see price_of */
 };
 
+/* While a cheaper model is being bounded, this place of x->options keeps the one that was asked for. */
+enum { ASKED = EDGE_RULES_MODELS };
+
 static void note(const struct edge_exchange *x, struct exchange_option *o)
 {
     *o = (struct exchange_option){x->request.route, x->request.call, x->bound, 0};
@@ -34,30 +37,6 @@ static bool has_room(const struct edge_exchange *x)
     return p != NULL &&
            (p->max_input == 0 || x->bound.likely_input <= (int64_t)p->max_input * 3 / 4) &&
            (p->max_output == 0 || call->max_output <= (int64_t)p->max_output);
-}
-
-static void find_cheaper(struct edge_exchange *x)
-{
-    struct edge_request *r = &x->request;
-    const struct edge_rule_set *rules = edge_rules_of(x->view->rules, &r->cred);
-    x->n_options = 0;
-    if (rules->n == 0 || r->call.dialect->swap == EDGE_SWAP_NONE ||
-        !edge_call_reopen(&r->call, &x->error))
-        return;
-    if (x->options == NULL)
-        x->options = calloc(EDGE_RULES_MODELS, sizeof *x->options);
-    const struct edge_route *route = r->route;
-    const struct edge_call call = r->call;
-    for (uint32_t i = 0; i < rules->n && x->options != NULL; i++) {
-        r->route = exchange_target(x, rules->model[i], call.model);
-        memcpy(r->call.model, rules->model[i], sizeof r->call.model);
-        if (r->route != NULL && strcmp(call.model, rules->model[i]) != 0 && exchange_bound(x) &&
-            (x->bound.flags & ~(uint32_t)PROTO_RESERVE_GROWS) == 0 && has_room(x))
-            note(x, &x->options[x->n_options++]);
-        r->call = call;
-    }
-    r->route = route;
-    x->error = (struct edge_error){0};
 }
 
 static int dearer_first(const void *a, const void *b)
@@ -102,6 +81,60 @@ static void keep_cheaper(struct edge_exchange *x)
         qsort(x->options, n, sizeof *x->options, dearer_first);
 }
 
+static enum exchange_state bounded(struct edge_exchange *x, bool ok)
+{
+    if (edge_prices_version(x->ctx->prices) != x->estimate.price_version) {
+        x->error = (struct edge_error){0};
+        return exchange_estimate(x); /* new prices came while a long body was read */
+    }
+    if (!ok)
+        return exchange_has_other_target(x) ? EX_PLAN : EX_DONE;
+    keep_cheaper(x);
+    edge_call_close(&x->request.call); /* until the ledger answers, the body's bytes are enough */
+    return EX_RESERVE;
+}
+
+static enum exchange_state bound_next(struct edge_exchange *x);
+
+static enum exchange_state cheaper_bounded(struct edge_exchange *x, bool ok)
+{
+    if (ok && (x->bound.flags & ~(uint32_t)PROTO_RESERVE_GROWS) == 0 && has_room(x))
+        note(x, &x->options[x->n_options++]);
+    x->request.route = x->options[ASKED].route;
+    x->request.call = x->options[ASKED].call;
+    x->error = (struct edge_error){0};
+    return bound_next(x);
+}
+
+/* The cheaper models come first, so that x ends with the bound and the body of the asked one. */
+static enum exchange_state bound_next(struct edge_exchange *x)
+{
+    struct edge_request *r = &x->request;
+    const struct edge_rule_set *rules = edge_rules_of(x->view->rules, &r->cred);
+    while (r->call.dialect->swap != EDGE_SWAP_NONE && x->estimate.tried < rules->n) {
+        const char *model = rules->model[x->estimate.tried++];
+        const struct edge_route *route = exchange_target(x, model, r->call.model);
+        if (route == NULL || strcmp(r->call.model, model) == 0)
+            continue;
+        if (x->options == NULL && (x->options = calloc(ASKED + 1, sizeof *x->options)) == NULL)
+            break;
+        x->options[ASKED].route = r->route;
+        x->options[ASKED].call = r->call;
+        r->route = route;
+        memcpy(r->call.model, model, sizeof r->call.model);
+        return exchange_bound(x, cheaper_bounded);
+    }
+    return exchange_bound(x, bounded);
+}
+
+static enum exchange_state opened(struct edge_exchange *x, bool ok)
+{
+    x->n_options = 0;
+    x->estimate.tried = 0;
+    x->estimate.price_version = edge_prices_version(x->ctx->prices);
+    return ok ? bound_next(x) : bounded(x, false);
+}
+
 enum exchange_state exchange_estimate(struct edge_exchange *x)
 {
     struct edge_context *ctx = x->ctx;
@@ -109,12 +142,7 @@ enum exchange_state exchange_estimate(struct edge_exchange *x)
         edge_error_of_ledger(&x->error, LEDGER_UNAVAILABLE);
         return EX_DONE;
     }
-    find_cheaper(x);
-    if (!exchange_bound(x))
-        return exchange_has_other_target(x) ? EX_PLAN : EX_DONE;
-    keep_cheaper(x);
-    edge_call_close(&x->request.call); /* until the ledger answers, the body's bytes are enough */
-    return EX_RESERVE;
+    return exchange_reopen(x, opened);
 }
 
 static struct proto_candidate candidate(const struct exchange_bound *b, const char *model)

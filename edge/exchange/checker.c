@@ -9,6 +9,10 @@
 #include <pthread.h>
 #include <stdlib.h>
 #include <sys/param.h>
+#include <sys/resource.h>
+
+/* Beside a busy thread, one that yields gets a tenth of a core. With less it could starve. */
+enum { NICE = 10 };
 
 TAILQ_HEAD(queue, edge_check);
 
@@ -21,6 +25,7 @@ struct thread {
 
 struct edge_checker {
     uv_async_t async; /* tells the loop of finished checks */
+    bool yields;
     unsigned n_checks, n_threads;
     struct thread threads[EDGE_CHECKER_THREADS];
     pthread_mutex_t lock; /* for all below */
@@ -77,7 +82,7 @@ static void end_turn(struct edge_checker *c, struct edge_check *check)
     struct queue of_org = TAILQ_HEAD_INITIALIZER(of_org), of_key = TAILQ_HEAD_INITIALIZER(of_key);
     for (struct edge_check *k = TAILQ_FIRST(&c->waiting), *next; k != NULL; k = next) {
         next = TAILQ_NEXT(k, entry);
-        if (!same_org(k, check))
+        if (!same_org(k, check) || k->goes_on)
             continue;
         struct queue *to = k->key == check->key ? &of_key : &of_org;
         TAILQ_REMOVE(&c->waiting, k, entry);
@@ -94,7 +99,9 @@ static void *run(void *arg)
 {
     struct thread *t = arg;
     struct edge_checker *c = t->checker;
-    (void)pthread_setname_np(pthread_self(), "checker");
+    (void)pthread_setname_np(pthread_self(), c->yields ? "aside" : "checker");
+    if (c->yields) /* on Linux this is about the calling thread alone */
+        (void)setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + NICE);
     pthread_mutex_lock(&c->lock);
     for (struct edge_check *check; (check = take_turn(c)) != NULL;) {
         t->check = check;
@@ -146,9 +153,13 @@ bool edge_checker_start(struct edge_checker *c, struct edge_check *check)
     if (!start_threads(c))
         return false;
     pthread_mutex_lock(&c->lock);
-    const bool ok = has_room(c, check), may_run = ok && !org_has_thread(c, check);
+    const bool ok = check->unlimited || has_room(c, check);
+    const bool may_run = ok && !org_has_thread(c, check);
     if (ok) {
-        TAILQ_INSERT_TAIL(&c->waiting, check, entry);
+        if (check->goes_on)
+            TAILQ_INSERT_HEAD(&c->waiting, check, entry);
+        else
+            TAILQ_INSERT_TAIL(&c->waiting, check, entry);
         check->waits = true;
         c->n_checks++;
     }
@@ -175,7 +186,7 @@ unsigned edge_checker_count(const struct edge_checker *c)
     return c->n_checks;
 }
 
-struct edge_checker *edge_checker_new(uv_loop_t *loop)
+struct edge_checker *edge_checker_new(uv_loop_t *loop, bool yields)
 {
     struct edge_checker *c = calloc(1, sizeof *c);
     if (c == NULL || uv_async_init(loop, &c->async, on_finished) < 0) {
@@ -183,6 +194,7 @@ struct edge_checker *edge_checker_new(uv_loop_t *loop)
         return NULL;
     }
     c->async.data = c;
+    c->yields = yields;
     pthread_mutex_init(&c->lock, NULL);
     pthread_cond_init(&c->wake, NULL);
     TAILQ_INIT(&c->waiting);

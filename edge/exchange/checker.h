@@ -29,6 +29,8 @@ struct edge_check {
     struct proto_uuid org;
     uint64_t key;
     size_t bytes;
+    bool unlimited; /* it is never refused: its owner bounds what waits */
+    bool goes_on;   /* it continues earlier work, so it goes to the front of the queue */
     void (*work)(void *arg, struct edge_scanner *scanner); /* the scanner is that thread's */
     void (*done)(void *arg);
     void *arg;
@@ -39,7 +41,8 @@ struct edge_check {
 
 struct edge_checker;
 
-struct edge_checker *edge_checker_new(uv_loop_t *loop); /* NULL: no memory */
+/* yields: its threads give way to all others. NULL: no memory. */
+struct edge_checker *edge_checker_new(uv_loop_t *loop, bool yields);
 /* Blocks until all checks are done. The loop then frees the checker. */
 void edge_checker_close(struct edge_checker *c);
 

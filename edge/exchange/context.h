@@ -39,6 +39,7 @@ struct edge_context {
     struct edge_refusals *refusals;
     struct edge_scanner *scanner;
     struct edge_checker *checker;
+    struct edge_checker *aside; /* for long bodies and answers */
     struct edge_keys
         *cleared; /* not keys: hashes of the texts that moderators have cleared lately */
     struct edge_recall *recall;

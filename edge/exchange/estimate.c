@@ -50,15 +50,12 @@ enum { BYTES_PER_TOKEN = 4 }; /* of a usual request */
 /* A token a byte, unless a bill for the same beginning shows that it is less. */
 static int64_t find_input(struct edge_exchange *x, uint32_t window)
 {
-    struct edge_context *ctx = x->ctx;
     const struct edge_call *call = &x->request.call;
-    const struct edge_route *route = x->request.route;
-    const bool edited =
-        base_buf_len(&x->forwarded) > 0 && call->form == NULL; /* sound is no text */
-    size_t bytes = edited ? base_buf_len(&x->forwarded) : call->body_len;
-    int64_t most = (int64_t)bytes + route->input_overhead_tokens + call->input_tokens;
-    int64_t known = edge_billed_bound(ctx->billed, call, &x->request.cred, route->serial,
-                                      uv_now(ctx->loop), &x->bound.billed);
+    /* A form's sound is no text. */
+    const size_t bytes = call->form == NULL ? exchange_body_bytes(x) : call->body_len;
+    const int64_t known = x->estimate.known_input;
+    const int64_t most =
+        (int64_t)bytes + x->request.route->input_overhead_tokens + call->input_tokens;
     x->bound.likely_input = known < most ? known : most / BYTES_PER_TOKEN;
     return edge_call_hosted_input(call, known < most ? known : most, x->bound.max_output, window);
 }
@@ -112,22 +109,64 @@ static bool find_amount(struct edge_exchange *x, const struct edge_price *price)
     return false;
 }
 
-bool exchange_bound(struct edge_exchange *x)
+/* ---- three parts: the second one reads the body, and may run on another thread ---- */
+
+static bool begin(struct edge_exchange *x, const struct edge_price **found)
 {
-    struct edge_context *ctx = x->ctx;
     struct edge_call *call = &x->request.call;
-    const struct edge_route *route = x->request.route;
-    const struct edge_price *price;
-    if (!exchange_has_token(x) || !edge_call_reopen(call, &x->error) ||
-        !exchange_find_price(x, &price))
+    if (!exchange_has_token(x) || !exchange_find_price(x, found))
         return false;
-    const uint32_t window = price != NULL ? price->max_input : 0;
+    const struct edge_price *price = *found;
+    x->estimate.window = price != NULL ? price->max_input : 0;
+    x->estimate.priced_as = price != NULL ? x->bound.price_model : NULL;
+    x->estimate.free = is_free(call->dialect, price);
+    x->estimate.now_ms = uv_now(x->ctx->loop);
     x->bound.flags = price != NULL ? 0 : PROTO_RESERVE_UNPRICED; /* these two choose the profile */
     call->amends = exchange_amends(x);
-    x->bound.max_output = edge_call_max_output(call, route, ctx->config,
-                                               price != NULL ? price->max_output : 0, window);
-    edge_call_fit(call, route, price != NULL ? price->model : NULL, window, x->bound.max_output);
-    return exchange_write_body(x) && find_amount(x, price);
+    x->bound.max_output =
+        edge_call_max_output(call, x->request.route, x->ctx->config,
+                             price != NULL ? price->max_output : 0, x->estimate.window);
+    return true;
+}
+
+static bool measure(struct edge_exchange *x, struct edge_scanner *scanner)
+{
+    struct edge_request *r = &x->request;
+    (void)scanner;
+    edge_call_fit(&r->call, r->route, x->estimate.priced_as, x->estimate.window,
+                  x->bound.max_output);
+    if (!exchange_write_body(x))
+        return false;
+    if (!x->estimate.free)
+        x->estimate.known_input =
+            edge_billed_bound(x->ctx->billed, &r->call, &r->cred, r->route->serial,
+                              x->estimate.now_ms, &x->bound.billed);
+    return true;
+}
+
+/* The price is found again: the catalogue may have been replaced meanwhile. */
+static enum exchange_state measured(struct edge_exchange *x, bool ok)
+{
+    const struct edge_price *price;
+    ok = ok && edge_prices_version(x->ctx->prices) == x->estimate.price_version &&
+         exchange_find_price(x, &price) && find_amount(x, price);
+    return x->estimate.then(x, ok);
+}
+
+static bool bound_at_once(struct edge_exchange *x)
+{
+    const struct edge_price *price;
+    return begin(x, &price) && measure(x, NULL) && find_amount(x, price);
+}
+
+enum exchange_state exchange_bound(struct edge_exchange *x, exchange_then *then)
+{
+    const struct edge_price *price;
+    const size_t bytes = exchange_call_bytes(x);
+    if (bytes < EDGE_LONG_BYTES)
+        return then(x, bound_at_once(x));
+    x->estimate.then = then;
+    return begin(x, &price) ? exchange_aside(x, bytes, measure, measured) : then(x, false);
 }
 
 bool exchange_bound_again(struct edge_exchange *x)
@@ -139,7 +178,7 @@ bool exchange_bound_again(struct edge_exchange *x)
         x->error = x->guard->is.error;
         return false;
     }
-    const bool ok = exchange_bound(x);
+    const bool ok = edge_call_reopen(&x->request.call, &x->error) && bound_at_once(x);
     edge_call_close(&x->request.call);
     x->bound.flags = held.flags;
     x->bound.amount_nanos = held.amount_nanos;

@@ -24,6 +24,8 @@
  *   DELAY      between those two and DONE: lets a client read its text before its connection is cut
  *   DONE       answers the client
  *
+ * With a long body or answer, ADMIT, GUARD, ESTIMATE and RELAY also wait for another thread (aside.c).
+ *
  * The states from ADMIT to TOPUP go to DONE when the call is refused: nothing is held then. A
  * reserve without an answer may have made a hold, so a release is left behind that ends it
  * (exchange_release_unsure). From MODERATE on there is a hold, and only SETTLE and RELEASE lead to
@@ -72,6 +74,17 @@ static void on_checked(void *arg)
     run(x, exchange_guarded(x));
 }
 
+static void on_aside(void *arg)
+{
+    struct edge_exchange *x = arg;
+    run(x, exchange_aside_done(x));
+}
+
+static enum exchange_state guard_opened(struct edge_exchange *x, bool ok)
+{
+    return ok ? exchange_guard(x, on_checked) : EX_DONE;
+}
+
 static void on_reserved(void *arg, const struct ledger_answer *a)
 {
     struct edge_exchange *x = arg;
@@ -110,7 +123,8 @@ static void on_progress(void *arg, struct fetch_call *call)
 {
     struct edge_exchange *x = arg;
     (void)call; /* x->reply.fetch */
-    run(x, x->state == EX_FORWARD ? exchange_forwarded(x) : exchange_relayed(x));
+    if (!x->aside.busy)
+        run(x, x->state == EX_FORWARD ? exchange_forwarded(x) : exchange_relayed(x));
 }
 
 static void on_settled(void *arg, const struct edge_settled *settled)
@@ -183,12 +197,11 @@ static enum exchange_state enter(struct edge_exchange *x)
 {
     switch (x->state) {
     case EX_ADMIT:
-        return edge_request_check(&x->request, &x->error) && exchange_take_room(x) ? EX_PLAN
-                                                                                   : EX_DONE;
+        return exchange_admit(x);
     case EX_PLAN:
         return exchange_plan(x);
     case EX_GUARD:
-        return exchange_guard(x, on_checked);
+        return exchange_reopen(x, guard_opened);
     case EX_ESTIMATE:
         return exchange_estimate(x);
     case EX_RESERVE:
@@ -239,7 +252,7 @@ static void log_request(const struct edge_exchange *x)
 
 static void free_exchange(struct edge_exchange *x)
 {
-    CHECK(x->reply.fetch == NULL && x->hold.settlement == NULL);
+    CHECK(x->reply.fetch == NULL && x->hold.settlement == NULL && !x->aside.busy);
     log_request(x);
     exchange_trace_end(x);
     edge_note_drop(x->note);
@@ -256,7 +269,7 @@ static void free_exchange(struct edge_exchange *x)
     edge_call_close(&x->request.call);
     edge_form_close(&x->request.form);
     exchange_reset_reply(&x->reply);
-    base_buf_close(&x->forwarded);
+    exchange_drop_body(x);
     base_buf_close(&x->tools);
     explicit_bzero(&x->request.cred, sizeof x->request.cred);
     explicit_bzero(&x->token, sizeof x->token);
@@ -289,6 +302,7 @@ void edge_exchange_start(struct edge_context *ctx, struct http_request *req,
     x->view->calls++;
     x->request.config = ctx->config;
     x->request.targets = x->view->targets;
+    x->aside.on_done = on_aside;
     x->request.http = req;
     x->request.call.dialect = dialect;
     x->request.call.hosted_calls = ctx->config->hosted_calls;
@@ -304,7 +318,9 @@ void edge_exchange_start(struct edge_context *ctx, struct http_request *req,
 void edge_exchange_client_gone(struct edge_exchange *x)
 {
     x->client_gone = true;
-    if (x->state == EX_GUARD) {
+    if (x->aside.busy) {
+        run(x, exchange_aside_left(x));
+    } else if (x->state == EX_GUARD) {
         exchange_blame_client(x);
         run(x, exchange_guard_left(x));
     } else if (x->state == EX_REPRICE || x->state == EX_DELAY) {
@@ -320,7 +336,7 @@ void edge_exchange_client_gone(struct edge_exchange *x)
 
 void edge_exchange_writable(struct edge_exchange *x)
 {
-    if (x->state == EX_RELAY)
+    if (x->state == EX_RELAY && !x->aside.busy)
         fetch_pause(x->reply.fetch, false); /* may call on_progress, so x may be gone afterwards */
 }
 
@@ -337,6 +353,8 @@ void edge_exchange_sweep(struct edge_context *ctx)
     uint64_t now_ms = uv_now(ctx->loop);
     for (x = TAILQ_FIRST(&ctx->exchanges); x != NULL; x = next) {
         next = TAILQ_NEXT(x, entry);
+        if (x->aside.busy)
+            continue;
         exchange_note_time(x);
         if (x->until_ms != 0 && now_ms >= x->until_ms)
             run(x, time_is_up(x));
@@ -353,6 +371,8 @@ void edge_exchange_cut_all(struct edge_context *ctx)
     for (x = TAILQ_FIRST(&ctx->exchanges); x != NULL; x = next) {
         next = TAILQ_NEXT(x, entry);
         x->plan.ended = true;
+        if (x->aside.busy) /* it goes on when its work is done */
+            continue;
         x->reply.review.due = false; /* what waits for a moderator is lost */
         if (x->state == EX_FORWARD || x->state == EX_RELAY || x->state == EX_MODERATE) {
             edge_error_set(&x->error, 503, "server_error", "shutting_down",

@@ -11,6 +11,7 @@
 
 #include "edge/cost/cover.h"
 #include "edge/cost/output.h"
+#include "edge/dialect/pieces.h"
 #include "edge/dialect/sse.h"
 #include "edge/exchange/exchange.h"
 #include "edge/guard/stream.h"
@@ -20,6 +21,7 @@
 
 #define EDGE_ANSWER_MAX ((size_t)64 << 20)      /* a buffered answer; a longer one is an error */
 #define EDGE_ERROR_ANSWER_MAX ((size_t)1 << 20) /* a provider's error body */
+#define EDGE_LONG_BYTES ((size_t)512 << 10) /* such a body or answer is read on another thread */
 
 enum exchange_state {
     EX_START,
@@ -86,6 +88,19 @@ struct exchange_plan {
 
 struct exchange_extend;
 struct exchange_option;
+
+/* Work that may run on any thread, with that thread's scanner; and the step that gets its result. */
+typedef bool exchange_work(struct edge_exchange *x, struct edge_scanner *scanner);
+typedef enum exchange_state exchange_then(struct edge_exchange *x, bool ok);
+
+struct exchange_aside {
+    bool busy; /* the work waits or runs */
+    bool ok;
+    exchange_work *work;
+    exchange_then *then;
+    void (*on_done)(void *x); /* the driver's */
+    struct edge_check check;
+};
 
 struct exchange_guard {
     struct edge_guard is;
@@ -165,6 +180,7 @@ struct exchange_reply {
     struct base_buf out;    /* the part of a stream that is being passed on */
     struct base_buf answer; /* a buffered answer, with the header fields that go with it: */
     char content_type[128], request_id[128], retry_after[32];
+    bool shows_key; /* `answer` contains the gateway's own key */
     bool passed; /* an event has gone on towards the client */
     struct {
         bool due;                    /* moderators are to see the answer */
@@ -191,6 +207,7 @@ struct edge_exchange {
         struct proto_uuid org; /* known before the reserve; none for a key that is new here */
         size_t bytes;
     } room; /* the memory of the request's body (room.c) */
+    struct exchange_aside aside;
     struct exchange_plan plan;
     uint32_t rules_version;             /* of the rules by which it was checked */
     struct exchange_guard *guard;       /* NULL: the key has no guardrail and no prompt */
@@ -199,8 +216,21 @@ struct edge_exchange {
     /* the next try, or the one that runs */
     const struct edge_dialect *upstream; /* the API in which the provider gets the call */
     struct base_buf forwarded; /* the edited body; empty: the client's own bytes are forwarded */
+    struct edge_pieces
+        pieces; /* if there are any, they are that body, and point into `forwarded` */
+    struct proto_hash body_hash; /* of what is forwarded, if the provider's signature needs it */
     struct base_buf tools;     /* of a request that has become a chat */
     struct exchange_bound bound;
+    struct {
+        uint32_t price_version; /* at its beginning */
+        uint32_t tried;         /* of the cheaper models */
+        uint32_t window;        /* of the model that is being bounded */
+        const char *priced_as;  /* its name in the catalogue; NULL: it has no price */
+        bool free;
+        int64_t known_input; /* edge_billed_bound */
+        uint64_t now_ms;
+        exchange_then *then;
+    } estimate;
     /* the cheaper models that may run instead */
     struct exchange_option *options; /* NULL: there never was one */
     unsigned n_options;
@@ -266,10 +296,29 @@ static inline struct edge_profile *exchange_own_profile(const struct edge_exchan
     return edge_profiles_find(exchange_profiles(x), exchange_profile_name(x));
 }
 
+/* Of the request as it is read. A form's file is not in the call's body. */
+static inline size_t exchange_call_bytes(const struct edge_exchange *x)
+{
+    const struct edge_call *call = &x->request.call;
+    return call->form != NULL ? x->room.bytes : call->body_len;
+}
+
 static inline bool exchange_is_free(const struct edge_exchange *x)
 {
     return (x->bound.flags & PROTO_RESERVE_FREE) != 0;
 }
+
+/* aside.c */
+/* Does work on so many bytes, and goes on with `then`. If they are many, another thread does it: the
+ * exchange waits in its state until exchange_aside_done. */
+enum exchange_state exchange_aside(struct edge_exchange *x, size_t bytes, exchange_work *work,
+                                   exchange_then *then);
+enum exchange_state exchange_aside_done(struct edge_exchange *x);
+enum exchange_state
+exchange_aside_left(struct edge_exchange *x); /* the client has left meanwhile */
+enum exchange_state exchange_admit(struct edge_exchange *x);
+/* Opens x->request.call. Not ok: x->error is set. */
+enum exchange_state exchange_reopen(struct edge_exchange *x, exchange_then *then);
 
 /* room.c */
 /* False: x->error is set. In either case the room is left when the exchange ends. */
@@ -371,8 +420,8 @@ enum exchange_state exchange_review_next(struct edge_exchange *x, fetch_progress
 
 /* estimate.c */
 /* What a call to x->request.call.model costs at most on x->request.route, and the body that keeps to
- * it. False: x->error is set. */
-bool exchange_bound(struct edge_exchange *x);
+ * it. The call must be open. Not ok: x->error is set. */
+enum exchange_state exchange_bound(struct edge_exchange *x, exchange_then *then);
 /* The same for a request that has changed since its hold. amount_nanos stays what is held. */
 bool exchange_bound_again(struct edge_exchange *x);
 
@@ -494,7 +543,9 @@ void exchange_sign_answer(struct edge_exchange *x);
 /* translate.c */
 bool exchange_becomes_chat(const struct edge_exchange *x); /* at its present target */
 /* Sets x->upstream and x->forwarded for x->request.route. False: x->error is set. */
-bool exchange_write_body(struct edge_exchange *x);
+bool exchange_write_body(struct edge_exchange *x);         /* any thread */
+size_t exchange_body_bytes(const struct edge_exchange *x); /* that are forwarded */
+void exchange_drop_body(struct edge_exchange *x);          /* frees what was written */
 /* True: the call counts tokens for a chat, so no provider is asked. Its answer or error is set. */
 bool exchange_count_here(struct edge_exchange *x);
 /* Bring x->reply.fetch->in, or x->reply.answer, into the client's API. False: that is not possible.

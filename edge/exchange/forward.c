@@ -67,7 +67,6 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
     const struct edge_call *call = &x->request.call;
     struct fetch_request r = {.path = path_of(x, path),
                               .body = call->body,
-                              .body_len = call->body_len,
                               .whole = !call->stream,
                               .fields = {call->form != NULL ? call->form->content_type
                                                             : "Content-Type: application/json"},
@@ -83,10 +82,11 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
                           call->stream, at_cloud);
     if (call->dialect == &edge_dialect_stored) {
         r.method = http_request_method_name(x->request.http);
-        r.body_len = 0;
-    } else if (base_buf_len(&x->forwarded) > 0) {
-        r.body = base_buf_at(&x->forwarded);
-        r.body_len = base_buf_len(&x->forwarded);
+    } else {
+        r.body = base_buf_len(&x->forwarded) > 0 ? base_buf_at(&x->forwarded) : call->body;
+        r.pieces = x->pieces.list;
+        r.body_len = exchange_body_bytes(x);
+        r.body_hash = edge_provider_signs(route->provider) ? &x->body_hash : NULL;
     }
     exchange_try_begins(x);
     x->asked_us = x->reply.sent_us = exchange_now_us();

@@ -21,10 +21,8 @@
 #include <sys/param.h>
 
 enum {
-    LONG_BYTES = 16384, /* the loop scans so much of a request, usually in less than 0.1 ms */
-    /* A larger body goes to a thread at once: even to look up its texts takes long. */
-    LOOP_BYTES = 512 << 10,
-    LOOP_VALUES = 16384,
+    LONG_BYTES = 16384,  /* the loop scans so much of a request, usually in less than 0.1 ms */
+    LOOP_VALUES = 16384, /* a body with more goes to a thread at once: even its lookups take long */
     /* A check is slow if it takes SLOW_US or more. An org's slow checks may use 1/SLOW_PARTS of the
      * loop's time. If they use more, its short requests go to a thread, too. */
     SLOW_US = 500,
@@ -110,8 +108,7 @@ static void check_on_thread(void *arg, struct edge_scanner *scanner)
 
 static bool may_try_on_loop(const struct edge_exchange *x, const struct proto_uuid *org)
 {
-    return x->guard->original.n <= LOOP_BYTES &&
-           yyjson_doc_get_val_count(x->request.call.doc) <= LOOP_VALUES &&
+    return yyjson_doc_get_val_count(x->request.call.doc) <= LOOP_VALUES &&
            !edge_pace_too_fast(&x->ctx->slow_checks, org, uv_now(x->ctx->loop));
 }
 
@@ -134,10 +131,37 @@ static bool check_on_loop(struct edge_exchange *x, const struct edge_rule_set *r
     return false;
 }
 
+/* Goes on with what the guard has made of the body. Any thread. False: x->error is set. */
+static bool take_body(struct edge_exchange *x)
+{
+    struct exchange_guard *g = x->guard;
+    if (!edge_guard_ok(&g->is) || base_buf_len(&g->body) == 0 ||
+        use_body(x, edge_buf_str(&g->body)))
+        return true;
+    /* This refusal may rest on old rules, too. */
+    edge_guard_fail(&g->is, x->error.status,
+                    "with its placeholders or prompts, the request is not valid");
+    return use_body(x, g->original);
+}
+
+static bool check_long(struct edge_exchange *x, struct edge_scanner *scanner)
+{
+    check_on_thread(x, scanner);
+    return take_body(x);
+}
+
+static enum exchange_state long_checked(struct edge_exchange *x, bool ok)
+{
+    (void)x;
+    return ok ? EX_ESTIMATE : EX_DONE;
+}
+
 static enum exchange_state begin_check(struct edge_exchange *x, const struct edge_rule_set *rules,
                                        void (*on_checked)(void *arg))
 {
     struct exchange_guard *g = x->guard;
+    if (g->original.n >= EDGE_LONG_BYTES)
+        return exchange_aside(x, g->original.n, check_long, long_checked);
     if ((rules->policy->n == 0 || may_try_on_loop(x, &rules->org)) && check_on_loop(x, rules))
         return exchange_guarded(x);
     g->check = (struct edge_check){.org = rules->org,
@@ -180,16 +204,7 @@ enum exchange_state exchange_guard(struct edge_exchange *x, void (*on_checked)(v
 
 enum exchange_state exchange_guarded(struct edge_exchange *x)
 {
-    struct exchange_guard *g = x->guard;
-    if (x->client_gone)
-        return EX_DONE;
-    if (!edge_guard_ok(&g->is) || base_buf_len(&g->body) == 0 ||
-        use_body(x, edge_buf_str(&g->body)))
-        return EX_ESTIMATE;
-    /* This refusal may rest on old rules, too. */
-    edge_guard_fail(&g->is, x->error.status,
-                    "with its placeholders or prompts, the request is not valid");
-    return use_body(x, g->original) ? EX_ESTIMATE : EX_DONE;
+    return !x->client_gone && take_body(x) ? EX_ESTIMATE : EX_DONE;
 }
 
 enum exchange_state exchange_guard_left(struct edge_exchange *x)

@@ -132,6 +132,8 @@ enum exchange_state exchange_watch(struct edge_exchange *x)
     if (uv_now(x->ctx->loop) >= x->reply.head_due_ms)
         exchange_open_stream(x);
     exchange_keep_stream(x);
+    if (base_buf_len(&x->forwarded) > 0 && fetch_body_sent(x->reply.fetch))
+        exchange_drop_body(x); /* another try writes its own */
     if (!x->reply.lingers && x->barred != PROTO_OK && !x->reply.meter.done)
         return bar(x);
     if (!x->reply.lingers && x->reply.fetch->timed_out)

@@ -5,6 +5,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/dialect/outline.h"
 #include "edge/dialect/transcription.h"
 #include "proto/base/log.h"
 #include "proto/http/request.h"
@@ -241,26 +242,30 @@ static enum exchange_state end_error(struct edge_exchange *x, bool complete)
     return costs ? charge(x) : EX_RELEASE;
 }
 
-static enum exchange_state end_answer(struct edge_exchange *x)
+/* Meters a whole answer, and brings it into the client's API. False: it cannot be passed on. */
+static bool read_answer(struct edge_exchange *x, struct edge_scanner *scanner)
 {
-    bool complete = x->reply.fetch->end == FETCH_COMPLETE;
-    if (!complete)
-        fail(x, "provider_answer_broken", "The provider's answer broke off.");
-    if (x->reply.mode == RELAY_ERROR)
-        return end_error(x, complete);
-    size_t n = base_buf_len(&x->reply.answer);
-    x->upstream->answer(&x->request.call, &x->reply.meter,
-                        n > 0 ? base_buf_at(&x->reply.answer) : "", n);
+    struct exchange_reply *r = &x->reply;
+    (void)scanner;
+    edge_outline_meter(x->upstream, &x->request.call, &r->meter, edge_buf_str(&r->answer));
     read_cost_field(x);
     exchange_sign_answer(x);
-    const bool readable = complete && exchange_translate_answer(x) &&
-                          edge_transcript_wrap(&x->request.call, &x->reply.answer);
+    if (r->fetch->end != FETCH_COMPLETE || !exchange_translate_answer(x) ||
+        !edge_transcript_wrap(&x->request.call, &r->answer))
+        return false;
+    r->shows_key = exchange_shows_key(x, &r->answer);
+    return true;
+}
+
+static enum exchange_state pass_answer(struct edge_exchange *x, bool readable)
+{
+    const bool complete = x->reply.fetch->end == FETCH_COMPLETE;
     if (complete && !readable)
         fail(x, "provider_answer_broken", "The provider's answer cannot be translated.");
     const bool locked = readable && shows_nothing(x) && exchange_blames_account(x);
     if (locked)
         fail(x, "provider_misconfigured", "The provider did not accept the gateway's call.");
-    bool shown = readable && !locked && !withhold(x, &x->reply.answer);
+    bool shown = readable && !locked && !(x->reply.shows_key && withhold(x, &x->reply.answer));
     const bool waits = shown && is_charged(x) && exchange_keep_answer(x);
     shown = shown && (waits || exchange_guard_answer(x));
     if (shown && !waits)
@@ -268,6 +273,16 @@ static enum exchange_state end_answer(struct edge_exchange *x)
     if (!x->reply.began)
         return settle(x, complete, shown ? FINISH_ANSWER : FINISH_ERROR);
     return settle(x, complete, shown ? FINISH_STREAM : FINISH_BROKEN);
+}
+
+static enum exchange_state end_answer(struct edge_exchange *x)
+{
+    const bool complete = x->reply.fetch->end == FETCH_COMPLETE;
+    if (!complete)
+        fail(x, "provider_answer_broken", "The provider's answer broke off.");
+    if (x->reply.mode == RELAY_ERROR)
+        return end_error(x, complete);
+    return exchange_aside(x, base_buf_len(&x->reply.answer), read_answer, pass_answer);
 }
 
 /* ---- the bytes ---- */

@@ -6,10 +6,13 @@
 #include "edge/exchange/exchange_state.h"
 
 #include "edge/dialect/vertex.h"
+#include "edge/target/request.h"
 #include "proto/base/clock.h"
+#include "proto/hash.h"
 #include "proto/http/request.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 static bool translates(const struct edge_exchange *x)
 {
@@ -36,8 +39,39 @@ static bool write_in_upstream(struct edge_exchange *x)
     if (exchange_becomes_chat(x))
         return edge_to_chat_request(&r->call, r->route, x->bound.max_output, &x->tools,
                                     &x->forwarded, &x->error);
+    if (!translates(x) &&
+        r->route->provider->layout != EDGE_LAYOUT_VERTEX) /* that is edited twice */
+        return edge_call_edit_pieces(&r->call, r->route, x->bound.max_output, &x->forwarded,
+                                     &x->pieces, &x->error);
     return (translates(x) ? edge_translate_request : edge_call_edit)(
         &r->call, r->route, x->bound.max_output, &x->forwarded, &x->error);
+}
+
+size_t exchange_body_bytes(const struct edge_exchange *x)
+{
+    if (x->pieces.list != NULL)
+        return x->pieces.bytes;
+    return base_buf_len(&x->forwarded) > 0 ? base_buf_len(&x->forwarded) : x->request.call.body_len;
+}
+
+void exchange_drop_body(struct edge_exchange *x)
+{
+    base_buf_close(&x->forwarded);
+    free(x->pieces.list);
+    x->pieces = (struct edge_pieces){0};
+}
+
+static void hash_body(struct edge_exchange *x)
+{
+    struct proto_sha256 h;
+    proto_sha256_init(&h);
+    for (size_t i = 0; i < x->pieces.n; i++)
+        proto_sha256_add(&h, x->pieces.list[i].iov_base, x->pieces.list[i].iov_len);
+    if (x->pieces.list == NULL)
+        proto_sha256_add(
+            &h, base_buf_len(&x->forwarded) > 0 ? base_buf_at(&x->forwarded) : x->request.call.body,
+            exchange_body_bytes(x));
+    proto_sha256_out(&h, &x->body_hash);
 }
 
 bool exchange_write_body(struct edge_exchange *x)
@@ -47,9 +81,13 @@ bool exchange_write_body(struct edge_exchange *x)
     const char *version =
         at_vertex && r->http != NULL ? http_request_header(r->http, "anthropic-version") : NULL;
     x->upstream = edge_dialect_upstream(r->call.dialect, r->route);
-    base_buf_clear(&x->forwarded);
-    return write_in_upstream(x) &&
-           edge_vertex_edit(&r->call, r->route, version, &x->forwarded, &x->error);
+    exchange_drop_body(x);
+    if (!write_in_upstream(x) ||
+        !edge_vertex_edit(&r->call, r->route, version, &x->forwarded, &x->error))
+        return false;
+    if (edge_provider_signs(r->route->provider))
+        hash_body(x);
+    return true;
 }
 
 bool exchange_count_here(struct edge_exchange *x)

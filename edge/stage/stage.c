@@ -54,11 +54,9 @@ bool edge_request_check_head(struct edge_request *r, struct edge_error *error)
     return true;
 }
 
-bool edge_request_check(struct edge_request *r, struct edge_error *error)
+bool edge_request_check_body(struct edge_request *r, struct edge_error *error)
 {
     size_t n;
-    if (!edge_request_check_head(r, error))
-        return false;
     if (r->call.dialect == &edge_dialect_stored) /* it has neither a body nor a model */
         return edge_call_read(&r->call, "{}", 2, error);
     const char *body = http_request_body(r->http, &n);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What may refuse a request before money is held for it. A stage checks one thing and notes what it
  * finds in struct edge_request. The table in stage.c has the order; no stage calls another one. On
- * the worker's loop thread.
+ * the worker's loop thread; but the stages of a long body run on another one.
  */
 #ifndef HOLDFAST_EDGE_STAGE_STAGE_H
 #define HOLDFAST_EDGE_STAGE_STAGE_H
@@ -49,9 +49,10 @@ struct edge_stage {
     bool (*body)(struct edge_request *r, struct edge_error *error); /* r->call has been read */
 };
 
-/* Runs all stages on the head, reads the body, and runs all stages on it. False: refused. */
-bool edge_request_check(struct edge_request *r, struct edge_error *error);
-bool edge_request_check_head(struct edge_request *r, struct edge_error *error); /* only the first */
+/* Runs all stages on the head. False: refused. */
+bool edge_request_check_head(struct edge_request *r, struct edge_error *error);
+/* After that: reads the body, and runs all stages on it. */
+bool edge_request_check_body(struct edge_request *r, struct edge_error *error);
 
 /* ---- the stages ---- */
 

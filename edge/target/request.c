@@ -20,12 +20,17 @@ struct proof {
     };
 };
 
+bool edge_provider_signs(const struct edge_provider *p)
+{
+    return p->credential != NULL && p->credential->source.kind == CLOUD_AWS;
+}
+
 static int prove(const struct edge_provider *p, struct fetch_request *r, struct proof *proof)
 {
     const struct cloud_source *s = &p->credential->source;
     if (!edge_credential_get(p->credential, &proof->pass))
         return -ENOKEY;
-    if (s->kind == CLOUD_AWS) {
+    if (edge_provider_signs(p)) {
         r->proof = proof->signature.fields;
         return cloud_sigv4(s, &proof->pass, r, base_wall_us() / 1000000, &proof->signature)
                    ? 0

@@ -19,6 +19,9 @@ __attribute__((warn_unused_result)) int edge_provider_fetch(const struct edge_pr
                                                             fetch_progress *on_progress, void *arg,
                                                             struct fetch_call **out);
 
+/* Whether its requests are signed, with a hash of their body. */
+bool edge_provider_signs(const struct edge_provider *p);
+
 /* Ask this before money is held. True: the provider needs a token, and has none that lasts until a
  * call leaves. `why` (may be NULL) then gets a sentence that a client may read. */
 bool edge_provider_lacks_token(const struct edge_provider *p, char why[EDGE_LACK_BYTES]);

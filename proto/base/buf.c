@@ -20,6 +20,18 @@ void base_buf_close(struct base_buf *b)
     *b = (struct base_buf){.limit = b->limit};
 }
 
+int base_buf_grow(struct base_buf *b, size_t cap)
+{
+    if (cap <= b->cap)
+        return 0;
+    char *p = realloc(b->base, cap);
+    if (!p)
+        return -ENOMEM;
+    b->base = p;
+    b->cap = cap;
+    return 0;
+}
+
 int base_buf_reserve(struct base_buf *b, size_t n)
 {
     size_t held = base_buf_len(b);
@@ -37,12 +49,7 @@ int base_buf_reserve(struct base_buf *b, size_t n)
     size_t cap = b->cap ? b->cap : FIRST_CAP;
     while (cap < held + n)
         cap *= 2;
-    char *p = realloc(b->base, cap);
-    if (!p)
-        return -ENOMEM;
-    b->base = p;
-    b->cap = cap;
-    return 0;
+    return base_buf_grow(b, cap);
 }
 
 int base_buf_add(struct base_buf *b, const void *p, size_t n)

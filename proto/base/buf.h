@@ -22,6 +22,8 @@ void base_buf_close(struct base_buf *b);
 __attribute__((warn_unused_result)) int base_buf_add(struct base_buf *b, const void *p, size_t n);
 /* Makes room for n more bytes at b->base + b->end. The caller writes them and raises b->end. */
 __attribute__((warn_unused_result)) int base_buf_reserve(struct base_buf *b, size_t n);
+/* Raises b->cap to exactly `cap`, unless it is higher. */
+__attribute__((warn_unused_result)) int base_buf_grow(struct base_buf *b, size_t cap);
 void base_buf_take(struct base_buf *b, size_t n); /* n <= held */
 void base_buf_clear(struct base_buf *b);          /* keeps the memory */
 

@@ -38,6 +38,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 enum {
     REFUSAL_REASON_BYTES = 200,
@@ -115,7 +116,7 @@ static struct http_connection *connection_of(struct http_transport *t)
 
 static size_t queued(const struct http_connection *c)
 {
-    return http_transport_queued(&c->transport);
+    return http_transport_queued(&c->transport) + base_buf_len(&c->rest);
 }
 
 void http_connection_mark(struct http_connection *c)
@@ -138,6 +139,9 @@ static void connection_free(struct http_connection *c)
         TAILQ_REMOVE(&server->dirty, c, dirty);
     TAILQ_REMOVE(&server->connections, c, all);
     server->connections_count--;
+    if (c->is_paced)
+        TAILQ_REMOVE(&server->paced, c, paced);
+    base_buf_close(&c->rest);
     http_request_free(&c->req);
     http_transport_free(&c->transport);
     free(c);
@@ -423,7 +427,7 @@ static void deliver(struct http_connection *c)
 static uint64_t body_cost(const struct http_connection *c)
 {
     const uint64_t left_ms = c->deadline_ms - uv_now(c->server->loop);
-    return c->req.body.cap * (c->server->config.limits.body_ms - left_ms + 1);
+    return c->req.body_counted * (c->server->config.limits.body_ms - left_ms + 1);
 }
 
 static struct http_connection *dearest_body(struct http_connection *c)
@@ -528,7 +532,40 @@ static void finish(struct http_connection *c)
 
 static bool may_start_next(const struct http_connection *c)
 {
-    return c->state == CONN_FLUSH && c->after == HTTP_AFTER_KEEP && queued(c) <= PIPELINE_OUT_BYTES;
+    return c->state == CONN_FLUSH && c->after == HTTP_AFTER_KEEP && base_buf_len(&c->rest) == 0 &&
+           queued(c) <= PIPELINE_OUT_BYTES;
+}
+
+static bool takes_piece(const struct http_connection *c)
+{
+    return base_buf_len(&c->rest) > 0 && !c->is_paced &&
+           http_transport_queued(&c->transport) <= HTTP_LOW_WATER;
+}
+
+static void on_pacer(uv_idle_t *handle)
+{
+    struct http_server *server = handle->data;
+    for (struct http_connection *c; (c = TAILQ_FIRST(&server->paced)) != NULL;) {
+        TAILQ_REMOVE(&server->paced, c, paced);
+        c->is_paced = false;
+        http_connection_mark(c);
+    }
+    uv_idle_stop(handle);
+}
+
+/* A long answer leaves in pieces, one in each turn of the loop. */
+static void add_piece(struct http_connection *c)
+{
+    const size_t n = MIN(base_buf_len(&c->rest), HTTP_ANSWER_PIECE);
+    http_transport_add(&c->transport, base_buf_at(&c->rest), n);
+    base_buf_take(&c->rest, n);
+    if (base_buf_len(&c->rest) == 0) {
+        base_buf_close(&c->rest);
+        return;
+    }
+    c->is_paced = true;
+    TAILQ_INSERT_TAIL(&c->server->paced, c, paced);
+    (void)uv_idle_start(&c->server->pacer, on_pacer); /* cannot fail */
 }
 
 static void tell_writable(struct http_connection *c)
@@ -557,6 +594,8 @@ void http_connection_advance(struct http_connection *c)
         /* Pipelined requests that are answered at once share a write. */
         while (may_start_next(c) && base_buf_len(&c->transport.unread))
             next_request(c);
+        if (c->state != CONN_CLOSED && takes_piece(c))
+            add_piece(c);
         if (c->state != CONN_CLOSED && http_transport_flush(&c->transport) != 0)
             http_connection_close(c);
         if (c->state == CONN_CLOSED)
@@ -571,6 +610,8 @@ void http_connection_advance(struct http_connection *c)
     } while (may_start_next(c));
     if (c->state == CONN_FLUSH) /* the client is slow to read its answer */
         http_request_drop_body(&c->req);
+    if (c->state == CONN_FLUSH && takes_piece(c)) /* this flush has made room */
+        http_connection_mark(c);
     tell_writable(c);
     if (c->state != CONN_CLOSED && http_transport_watch(&c->transport) != 0)
         http_connection_close(c);

@@ -12,6 +12,8 @@
 #include <sys/queue.h>
 #include <time.h>
 
+#define HTTP_ANSWER_PIECE ((size_t)128 << 10)
+
 /* See connection.c for the drawing and the table of moves. */
 enum http_state {
     CONN_HANDSHAKE,
@@ -43,6 +45,9 @@ struct http_connection {
     TAILQ_ENTRY(http_connection) dirty;
     TAILQ_ENTRY(http_connection) waiting;
     TAILQ_ENTRY(http_connection) turn;
+    TAILQ_ENTRY(http_connection) paced;
+    bool is_paced;              /* its next piece waits for the loop's next turn */
+    struct base_buf rest;       /* of a long answer; the transport has what comes before */
     bool has_turn;              /* a step of its handshake waits: turns.h */
     struct http_waiting *waits; /* the list it is in; NULL: it does not wait for its client */
     uint64_t waits_since_ms;
@@ -73,7 +78,8 @@ struct http_server {
     uv_prepare_t prepare;
     uv_timer_t sweep;
     uv_idle_t shaker; /* runs while a handshake has a step to take */
-    int handles;      /* of the four above, not closed yet */
+    uv_idle_t pacer;  /* runs while `paced` has connections */
+    int handles;      /* of the five above, not closed yet */
     uint16_t port;
     bool starved; /* a connection is offered, and there was no memory for it */
     bool draining;
@@ -86,6 +92,7 @@ struct http_server {
     void (*on_connection_freed)(struct http_server *server);
     struct http_connections connections;
     struct http_connections dirty;
+    struct http_connections paced;
     size_t connections_count;
     size_t open_count; /* of them, those with a socket */
     struct http_places places;

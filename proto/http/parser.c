@@ -178,9 +178,8 @@ static int on_body(llhttp_t *ll, const char *bytes, size_t n)
     struct http_request *req = p->req;
     if (n > req->body_limit - base_buf_len(&req->body))
         return refuse(p, 413, "request body too large");
-    if (base_buf_add(&req->body, bytes, n) != 0)
+    if (http_request_add_body(req, bytes, n) != 0)
         return no_memory(p);
-    http_request_count_body(req);
     return 0;
 }
 

@@ -4,6 +4,9 @@
 #include <llhttp.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
+
+enum { GROWTH = 16 }; /* of the buffer for a body whose length is known */
 
 enum http_method http_request_method(const struct http_request *req)
 {
@@ -127,10 +130,31 @@ size_t http_request_body_memory(const struct http_request *req)
     return req->body_counted;
 }
 
+/* Room far behind the bytes takes no memory: its pages have not been touched. */
 void http_request_count_body(struct http_request *req)
 {
-    *req->body_total += req->body.cap - req->body_counted;
-    req->body_counted = req->body.cap;
+    const size_t bytes = MIN(req->body.cap, MAX(2 * req->body.end, HTTP_BUFFER_KEPT));
+    *req->body_total += bytes - req->body_counted;
+    req->body_counted = bytes;
+}
+
+/* The buffer grows in few steps, of which the last one ends at the announced length. So hardly a byte
+ * moves, and a client that only announces a long body gets no room for it. */
+int http_request_add_body(struct http_request *req, const char *bytes, size_t n)
+{
+    const size_t needed = req->body.end + n;
+    int rc = 0;
+    if (needed > req->body.cap && req->on_body_news == NULL &&
+        req->body_announced != HTTP_BODY_UNTOLD) {
+        size_t cap = (size_t)req->body_announced;
+        while (cap / GROWTH >= needed)
+            cap /= GROWTH;
+        rc = base_buf_grow(&req->body, cap);
+    }
+    if (rc == 0)
+        rc = base_buf_add(&req->body, bytes, n);
+    http_request_count_body(req);
+    return rc;
 }
 
 void http_request_drop_body(struct http_request *req)

@@ -57,6 +57,8 @@ struct http_request {
 /* Ready for the next request. */
 void http_request_clear(struct http_request *req);
 void http_request_free(struct http_request *req); /* its memory */
+/* 0 or a negative errno. */
+int http_request_add_body(struct http_request *req, const char *bytes, size_t n);
 /* Gives the body's memory back. */
 void http_request_drop_body(struct http_request *req);
 /* Brings *body_total up to date after the body has grown. */

@@ -21,6 +21,24 @@ void http_reply(struct http_request *req, int status, const struct http_header *
     http_connection_complete(c, HTTP_AFTER_KEEP);
 }
 
+void http_reply_buf(struct http_request *req, int status, const struct http_header *headers,
+                    size_t headers_count, struct base_buf *body)
+{
+    struct http_connection *c = http_connection_of(req);
+    const size_t len = base_buf_len(body);
+    if (len <= HTTP_ANSWER_PIECE || c->state == CONN_CLOSED) {
+        http_reply(req, status, headers, headers_count, len > 0 ? base_buf_at(body) : "", len);
+        return;
+    }
+    CHECK(req->held && c->state == CONN_WORK);
+    http_response_head(c, status, headers, headers_count, (int64_t)len, NULL);
+    if (req->framing == HTTP_FRAME_LENGTH) {
+        c->rest = *body;
+        base_buf_init(body, body->limit);
+    }
+    http_connection_complete(c, HTTP_AFTER_KEEP);
+}
+
 void http_begin(struct http_request *req, int status, const struct http_header *headers,
                 size_t headers_count, int64_t content_length, const char *trailer)
 {

@@ -3,7 +3,7 @@
  * None of these functions can fail. If the client is gone or memory runs out, on_client_gone says
  * so; until the request is completed all calls stay legal and do nothing.
  *
- * Exactly one of http_reply, http_end and http_abort completes a request. After that the pointer
+ * Exactly one of http_reply(_buf), http_end and http_abort completes a request. After that the pointer
  * must not be used.
  *
  * The layer owns the framing. It leaves out the handler's fields named Connection, Keep-Alive,
@@ -18,6 +18,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+struct base_buf;
 struct http_request;
 
 struct http_header {
@@ -30,6 +31,10 @@ struct http_header {
 /* The whole answer. A status outside 200..599 is sent as 502. */
 void http_reply(struct http_request *req, int status, const struct http_header *headers,
                 size_t headers_count, const void *body, size_t len);
+
+/* The same, but a long body is not copied: its memory is taken, and *body is left empty. */
+void http_reply_buf(struct http_request *req, int status, const struct http_header *headers,
+                    size_t headers_count, struct base_buf *body);
 
 /* Starts a streamed answer. With HTTP_LENGTH_UNKNOWN the body is chunked for HTTP/1.1 and ended by
  * closing for HTTP/1.0. `trailer` (may be NULL) names the fields that http_end will send as

@@ -76,6 +76,7 @@ static void check_end(struct http_server *server)
         uv_close((uv_handle_t *)&server->prepare, on_handle_closed);
         uv_close((uv_handle_t *)&server->sweep, on_handle_closed);
         uv_close((uv_handle_t *)&server->shaker, on_handle_closed);
+        uv_close((uv_handle_t *)&server->pacer, on_handle_closed);
         server->closing = false; /* once */
     }
     if (on_drained)
@@ -301,6 +302,7 @@ int http_server_new(struct http_server **out, uv_loop_t *loop, const struct http
     server->on_connection_freed = check_end;
     TAILQ_INIT(&server->connections);
     TAILQ_INIT(&server->dirty);
+    TAILQ_INIT(&server->paced);
     http_places_init(&server->places);
     http_turns_init(&server->turns);
     int rv = uv_tcp_init(loop, &server->listener);
@@ -311,9 +313,10 @@ int http_server_new(struct http_server **out, uv_loop_t *loop, const struct http
     CHECK(uv_prepare_init(loop, &server->prepare) == 0);
     CHECK(uv_timer_init(loop, &server->sweep) == 0);
     CHECK(uv_idle_init(loop, &server->shaker) == 0);
-    server->handles = 4;
+    CHECK(uv_idle_init(loop, &server->pacer) == 0);
+    server->handles = 5;
     server->listener.data = server->prepare.data = server->sweep.data = server;
-    server->shaker.data = server;
+    server->shaker.data = server->pacer.data = server;
     rv = listen_on(server);
     if (rv == 0)
         rv = uv_prepare_start(&server->prepare, on_prepare);

@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Work that grows with a long body or answer runs on a thread of low priority, so that the loop goes
+ * on with other calls. The exchange stays in its state meanwhile.
+ *
+ * While x->aside.busy is set, the driver runs no step. Before the hold, the thread owns the request,
+ * its guard, bound and error; after it, the answer and its meter. The work must not use what the
+ * loop owns, such as prices, rules and profiles.
+ */
+#include "edge/exchange/exchange_state.h"
+
+#include "proto/http/request.h"
+
+static void on_work(void *arg, struct edge_scanner *scanner)
+{
+    struct edge_exchange *x = arg;
+    x->aside.ok = x->aside.work(x, scanner);
+}
+
+enum exchange_state exchange_aside(struct edge_exchange *x, size_t bytes, exchange_work *work,
+                                   exchange_then *then)
+{
+    struct exchange_aside *a = &x->aside;
+    if (bytes >= EDGE_LONG_BYTES) {
+        a->work = work;
+        a->then = then;
+        /* Later work goes first, because a parsed body or an answer takes memory while it waits. */
+        a->check = (struct edge_check){.org = x->room.org,
+                                       .key = exchange_caller(x),
+                                       .goes_on = x->state != EX_ADMIT,
+                                       .unlimited = true,
+                                       .work = on_work,
+                                       .done = a->on_done,
+                                       .arg = x};
+        a->busy = edge_checker_start(x->ctx->aside, &a->check);
+    }
+    return a->busy ? x->state : then(x, work(x, x->ctx->scanner));
+}
+
+enum exchange_state exchange_aside_done(struct edge_exchange *x)
+{
+    x->aside.busy = false;
+    if (!x->client_gone || x->state == EX_RELAY) /* an answer is charged in any case */
+        return x->aside.then(x, x->aside.ok);
+    exchange_blame_client(x);
+    return EX_DONE;
+}
+
+enum exchange_state exchange_aside_left(struct edge_exchange *x)
+{
+    if (x->state == EX_GUARD && x->guard != NULL)
+        x->guard->is.abandoned = true;
+    if (x->state == EX_RELAY || !edge_checker_cancel(x->ctx->aside, &x->aside.check))
+        return x->state;
+    return exchange_aside_done(x);
+}
+
+/* ---- the request's first reading, and later ones ---- */
+
+static bool read_request(struct edge_exchange *x, struct edge_scanner *scanner)
+{
+    (void)scanner;
+    return edge_request_check_body(&x->request, &x->error);
+}
+
+static enum exchange_state admitted(struct edge_exchange *x, bool ok)
+{
+    (void)x;
+    return ok ? EX_PLAN : EX_DONE;
+}
+
+enum exchange_state exchange_admit(struct edge_exchange *x)
+{
+    size_t bytes;
+    (void)http_request_body(x->request.http, &bytes);
+    if (!edge_request_check_head(&x->request, &x->error) || !exchange_take_room(x))
+        return EX_DONE;
+    return exchange_aside(x, bytes, read_request, admitted);
+}
+
+static bool reopen(struct edge_exchange *x, struct edge_scanner *scanner)
+{
+    (void)scanner;
+    return edge_call_reopen(&x->request.call, &x->error);
+}
+
+enum exchange_state exchange_reopen(struct edge_exchange *x, exchange_then *then)
+{
+    const struct edge_call *call = &x->request.call;
+    return call->doc != NULL ? then(x, true) : exchange_aside(x, call->body_len, reopen, then);
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+// Long bodies and whole answers: they pass unchanged, and take little more memory than their bytes.
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import test, { after } from 'node:test';
+import { Cluster } from './lib/cluster.mjs';
+import { Tenant, edgesReady, importPrices, post, priced } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const USAGE = '"usage":{"prompt_tokens":3999999,"completion_tokens":1}';
+const digest = (/** @type {string} */ text) => createHash('sha256').update(text).digest('hex');
+
+/** @type {string[]} digests of the bodies that the provider has got */
+const got = [];
+/** @type {string | Promise<string>} */
+let answer = `{${USAGE}}`;
+const provider = createServer(async (request, response) => {
+    const hash = createHash('sha256');
+    await once(request.on('data', (bytes) => hash.update(bytes)), 'end');
+    got.push(hash.digest('hex'));
+    response.setHeader('content-type', 'application/json').end(await answer);
+}).listen(0, '127.0.0.1');
+await once(provider, 'listening');
+const { port } = /** @type {import('node:net').AddressInfo} */ (provider.address());
+const cluster = await Cluster.start({ after }, { nodes: 1, edges: 1, providerUrl: `http://127.0.0.1:${port}/v1` });
+after(() => provider.close());
+await importPrices(cluster, { m: priced({ input_cost_per_token: '0.000000001', output_cost_per_token: '0.000000001' }) });
+const key = (await (await Tenant.create(cluster, 'long', { deposit: '100' })).key('long')).api_key;
+const chat = (/** @type {string} */ content) => JSON.stringify({ model: 'm', messages: [{ role: 'user', content }] });
+
+/**
+ * Asserts that a new edge's peak of memory rises by at most 1.5 times `bytes` during `work`.
+ * @param {import('node:test').TestContext} t @param {number} bytes @param {() => Promise<void>} work
+ */
+async function fits(t, bytes, work) {
+    await cluster.killEdge(1);
+    await cluster.startEdge(1);
+    await edgesReady(cluster);
+    const proc = `/proc/${cluster.edges.get(1).pid}`;
+    const peak = () => Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`${proc}/status`, 'latin1'))?.[1]) * 1024;
+    const before = peak();
+    await work();
+    const times = (peak() - before) / bytes;
+    t.diagnostic(`${times.toFixed(2)} times ${bytes} bytes`);
+    const sanitized = /lib[at]san/.test(readFileSync(`${proc}/maps`, 'latin1')); // it keeps freed memory
+    assert.ok(sanitized || times <= 1.5, `the edge took ${times.toFixed(2)} times the bytes`);
+}
+
+test('F36_long_bodies_are_edited_without_a_copy', async (t) => {
+    const CALLS = 16;
+    const body = chat('a "line" of text\n'.repeat(250_000));
+    const { promise, resolve } = Promise.withResolvers();
+    answer = promise;
+    got.length = 0;
+    await fits(t, CALLS * body.length, async () => {
+        const calls = Array.from({ length: CALLS }, () => post(cluster.edgeUrl(1), key, body));
+        await until('all bodies at the provider', () => got.length === CALLS);
+        resolve(`{${USAGE}}`);
+        assert.deepEqual(new Set((await Promise.all(calls)).map((call) => call.status)), new Set([200]));
+    });
+    assert.deepEqual(new Set(got), new Set([digest(`{"max_tokens":16384,${body.slice(1)}`)]));
+});
+
+const vector = `{"embedding":[${'-0.012345678,'.repeat(1535)}1e-3]}`;
+const logprob = '{"token":"a","logprob":-0.5,"bytes":[97],"top_logprobs":[]}';
+const answers = {
+    text: () => `{"choices":[{"message":{"content":"${'a \\"line\\" of t\\u00e9xt\\n'.repeat(1_000_000)}"}}],${USAGE}}`,
+    numbers: () => `{"data":[${Array(1200).fill(vector)}],${USAGE}}`,
+    base64: () => `{"data":[${Array(2048).fill(`{"embedding":"${'Ab+/'.repeat(2048)}"}`)}],${USAGE}}`,
+    logprobs: () => `{"choices":[{"message":{"content":"a","annotations":[]},"logprobs":{"content":[${Array(400_000).fill(logprob)}]}}],${USAGE}}`,
+};
+for (const [name, make] of Object.entries(answers)) {
+    test(`F36_a_long_answer_of_${name}_is_charged_and_passed_on_without_a_copy`, async (t) => {
+        const text = make();
+        answer = text;
+        await fits(t, text.length, async () => {
+            const call = await post(cluster.edgeUrl(1), key, chat('hello'));
+            assert.equal(digest(call.body.toString()), digest(text));
+            assert.equal(call.headers['x-holdfast-request-cost'], '0.004');
+        });
+    });
+}
