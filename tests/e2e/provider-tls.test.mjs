@@ -151,10 +151,12 @@ for (const http2 of [false, true]) {
     const protocol = http2 ? 'HTTP/2.0' : 'HTTP/1.1';
     const keys = `ca = ${authority.ca}\nhttp2 = ${http2}`;
 
-    test(`a_burst_on_a_cold_edge_is_served, ${protocol}`, async (t) => {
+    test(`a_burst_on_a_cold_edge_is_served_and_the_next_one_finds_its_connections, ${protocol}`, async (t) => {
         const provider = await startProvider(t);
         await coldEdge([section('p', provider.url, `ca = ${fullBundle(t, authority.ca)}\nhttp2 = ${http2}`)]);
         await servedAtOnce(provider, 'p', 150);
+        await servedAtOnce(provider, 'p', 150);
+        assert.equal(provider.tls.length, 150);
         assert.equal(provider.sessions.length > 0, http2);
     });
 

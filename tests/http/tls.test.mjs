@@ -7,6 +7,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import net from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
+import { Duplex } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import tls from 'node:tls';
 import { promisify } from 'node:util';
@@ -155,6 +157,32 @@ test('F32_tls_pipelining_and_random_records', () => withTls('ec', async (port, c
     junk.finish();
     await junk.untilClosed();
   }
+  assert.equal((await tlsStats(port, ca)).requests, 3);
+}));
+
+// One read takes all of these records.
+test('F32_tls_records_that_come_together', () => withTls('ec', async (port, ca) => {
+  const connect = async () => {
+    const tcp = net.connect(port, '127.0.0.1');
+    const wire = new Duplex({ read() {}, write: (bytes, _, done) => { tcp.write(bytes); done(); }, final: () => tcp.end() });
+    tcp.on('data', (bytes) => wire.push(bytes)).on('close', () => wire.push(null)).on('error', () => {});
+    const socket = tls.connect({ socket: wire, ca, servername: 'localhost' }).on('error', () => {});
+    await once(socket, 'secureConnect');
+    tcp.cork();
+    return { tcp, socket, record: promisify(socket.write).bind(socket) };
+  };
+  const first = await connect();
+  for (const byte of 'GET /a HTTP/1.1\r\nHost: a\r\n\r\nGET /b HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n') {
+    await first.record(byte);
+  }
+  first.tcp.uncork();
+  assert.deepEqual((await text(first.socket)).match(/path=\/\w/g), ['path=/a', 'path=/b']);
+
+  const second = await connect();
+  await second.record('GET /c HTTP/1.1\r\n');
+  second.tcp.write(Buffer.from([0x17, 3, 3, 0, 40, ...Array(2000).fill(7)])); // a false record, and bytes behind it
+  second.tcp.uncork();
+  await new Promise((closed) => second.tcp.on('close', closed));
   assert.equal((await tlsStats(port, ca)).requests, 3);
 }));
 
