@@ -9,11 +9,11 @@
 
 #include <errno.h>
 
-static bool parse(struct edge_call *call, struct edge_error *error)
+static bool parse(struct edge_call *call, const struct edge_parsed *like, struct edge_error *error)
 {
     const char *why = "";
     size_t at = 0;
-    call->doc = edge_json_read_bounded(call->body, call->body_len, &why, &at);
+    call->doc = edge_json_read_like(call->body, call->body_len, like, &why, &at);
     if (call->doc == NULL && strcmp(why, EDGE_JSON_TOO_MANY) == 0)
         return edge_error_of_request(error, NULL, "invalid_json",
                                      "The body has too many values: the limit is %d.",
@@ -102,6 +102,12 @@ static bool read_members(struct edge_call *call, struct edge_error *error)
 
 bool edge_call_read(struct edge_call *call, const char *body, size_t n, struct edge_error *error)
 {
+    return edge_call_read_like(call, body, n, NULL, error);
+}
+
+bool edge_call_read_like(struct edge_call *call, const char *body, size_t n,
+                         const struct edge_parsed *like, struct edge_error *error)
+{
     call->body = body;
     call->body_len = n;
     call->choices = 1;
@@ -111,7 +117,7 @@ bool edge_call_read(struct edge_call *call, const char *body, size_t n, struct e
     call->parts = (struct edge_parts){.tokens = EDGE_OVERHEAD_TOKENS, .found = EDGE_FOUND_TOKENS};
     if (n == 0)
         return edge_error_of_request(error, NULL, "invalid_json", "The body is empty.");
-    if (!parse(call, error))
+    if (!parse(call, like, error))
         return false;
     call->parts.longer = edge_compat_growth(body, n);
     return read_model(call, error) && read_members(call, error) && call->dialect->read(call, error);

@@ -229,6 +229,9 @@ bool edge_dialect_falls_back(const struct edge_dialect *dialect, const struct ed
 /* Parses and reads a body; `call` is zero but for its dialect. False: error is set. The call is to
  * be closed in either case. */
 bool edge_call_read(struct edge_call *call, const char *body, size_t n, struct edge_error *error);
+/* The same for an edited copy of a body: see edge_json_read_like. */
+bool edge_call_read_like(struct edge_call *call, const char *body, size_t n,
+                         const struct edge_parsed *like, struct edge_error *error);
 /* Frees the parsed body, which is far larger than its bytes. What was read of it stays. */
 void edge_call_close(struct edge_call *call);
 /* Parses the body again after edge_call_close. False: error is set. */

@@ -9,12 +9,12 @@
 
 #include <stdlib.h>
 
-static yyjson_doc *read_with(const yyjson_alc *memory, const char *text, size_t n, const char **why,
-                             size_t *at)
+static yyjson_doc *read_with(const yyjson_alc *memory, const char *text, size_t n,
+                             const struct edge_parsed *like, const char **why, size_t *at)
 {
     enum { LIFT_BYTES = 1024 }; /* a shorter text gains nothing */
     yyjson_read_err err;
-    yyjson_doc *doc = n >= LIFT_BYTES ? edge_lift_read(text, n, memory) : NULL;
+    yyjson_doc *doc = n >= LIFT_BYTES ? edge_lift_read(text, n, memory, like) : NULL;
     if (doc != NULL)
         return doc;
     /* yyjson takes a char *, but writes there only if it is told to parse in place. */
@@ -28,7 +28,7 @@ static yyjson_doc *read_with(const yyjson_alc *memory, const char *text, size_t 
 
 yyjson_doc *edge_json_read(const char *text, size_t n, const char **why, size_t *at)
 {
-    return read_with(NULL, text, n, why, at);
+    return read_with(NULL, text, n, NULL, why, at);
 }
 
 yyjson_doc *edge_json_read_answer(const char *text, size_t n)
@@ -61,10 +61,16 @@ static void free_memory(void *arg, void *p)
 
 yyjson_doc *edge_json_read_bounded(const char *text, size_t n, const char **why, size_t *at)
 {
+    return edge_json_read_like(text, n, NULL, why, at);
+}
+
+yyjson_doc *edge_json_read_like(const char *text, size_t n, const struct edge_parsed *like,
+                                const char **why, size_t *at)
+{
     bool too_many = false;
     const yyjson_alc memory = {take_memory, grow_memory, free_memory, &too_many};
     *at = n;
-    yyjson_doc *doc = read_with(&memory, text, n, why, at);
+    yyjson_doc *doc = read_with(&memory, text, n, like, why, at);
     if (!too_many && yyjson_doc_get_val_count(doc) <= EDGE_JSON_VALUES_MAX)
         return doc;
     yyjson_doc_free(doc);

@@ -25,6 +25,14 @@ yyjson_doc *edge_json_read(const char *text, size_t n, const char **why, size_t 
  * EDGE_JSON_TOO_MANY. */
 #define EDGE_JSON_TOO_MANY "too many values"
 yyjson_doc *edge_json_read_bounded(const char *text, size_t n, const char **why, size_t *at);
+/* The same, and faster if the text is an edited copy of one that was parsed before. like->doc may be
+ * NULL. The result does not depend on `like`. */
+struct edge_parsed {
+    const char *text;
+    yyjson_doc *doc;
+};
+yyjson_doc *edge_json_read_like(const char *text, size_t n, const struct edge_parsed *like,
+                                const char **why, size_t *at);
 
 /* For a provider's text that is only read: it may have NaN, Infinity and broken UTF-8. */
 yyjson_doc *edge_json_read_answer(const char *text, size_t n);

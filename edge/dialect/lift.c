@@ -6,7 +6,10 @@
 
 #include <stdlib.h>
 
-enum { LONG_BYTES = 64 }; /* of a string that is lifted, at least */
+enum {
+    LONG_BYTES = 64, /* of a string that is lifted, at least */
+    LIKE_TRIES = 16, /* after so many changed strings in a row, an earlier text is of no more use */
+};
 
 /* Stands before each lifted string. */
 struct place {
@@ -43,18 +46,50 @@ static size_t find_string(const char *text, size_t n, size_t at)
     return n;
 }
 
-/* False: a string is wrong. */
-static bool lift(struct lifted *l, const char *text, size_t n)
+/* NULL: the document is not one of edge_lift_read. */
+static const struct lifted *lifted_of(const yyjson_doc *doc)
 {
+    return doc != NULL && doc->alc.ctx == doc->str_pool ? doc->alc.ctx : NULL;
+}
+
+/* The lifted strings of an earlier text that have not come again so far. */
+struct earlier {
+    const char *text, *next, *end;
+};
+
+/* As edge_unescape, if one of the next earlier strings is written just so. Else 0. */
+static size_t copy_earlier(struct earlier *e, const char *text, size_t n, char *out, size_t *length)
+{
+    const char *p = e->next;
+    for (unsigned i = 0; i < LIKE_TRIES && p != e->end; i++) {
+        struct place place;
+        const char *string = next_string(&p, &place);
+        const size_t read = place.end + 1 - place.at;
+        if (read > n || text[read - 1] != '"' || memcmp(text, e->text + place.at, read) != 0)
+            continue;
+        memcpy(out, string, *length = place.length);
+        e->next = p;
+        return read;
+    }
+    return 0;
+}
+
+/* False: a string is wrong. */
+static bool lift(struct lifted *l, const char *text, size_t n, const struct edge_parsed *like)
+{
+    const struct lifted *old = like != NULL ? lifted_of(like->doc) : NULL;
+    struct earlier earlier = {0};
+    if (old != NULL)
+        earlier = (struct earlier){like->text, old->first, old->end};
     for (size_t at = 0, read, length; (at = find_string(text, n, at)) < n; at += read) {
         char *string = l->end + sizeof(struct place);
-        read = edge_unescape(text + at, n - at, string, &length);
-        if (read == 0)
-            return false;
+        if ((read = copy_earlier(&earlier, text + at, n - at, string, &length)) == 0) {
+            read = edge_unescape(text + at, n - at, string, &length);
+            if (read == 0 || (read > LONG_BYTES && !edge_is_utf8(string, length)))
+                return false;
+        }
         if (read <= LONG_BYTES)
             continue;
-        if (!edge_is_utf8(string, length))
-            return false;
         const struct place place = {(uint32_t)at, (uint32_t)(at + read - 1), (uint32_t)length};
         memcpy(l->end, &place, sizeof place);
         string[length] = '\0';
@@ -95,7 +130,8 @@ static bool put_back(const struct lifted *l, yyjson_doc *doc)
     return true;
 }
 
-yyjson_doc *edge_lift_read(const char *text, size_t n, const yyjson_alc *memory)
+yyjson_doc *edge_lift_read(const char *text, size_t n, const yyjson_alc *memory,
+                           const struct edge_parsed *like)
 {
     const size_t places = (n / LONG_BYTES + 1) * (sizeof(struct place) + 1);
     struct lifted *l =
@@ -104,7 +140,7 @@ yyjson_doc *edge_lift_read(const char *text, size_t n, const yyjson_alc *memory)
     if (l == NULL)
         return NULL;
     l->end = l->first;
-    if (lift(l, text, n) && l->end > l->first)
+    if (lift(l, text, n, like) && l->end > l->first)
         doc = yyjson_read_opts(l->end, write_rest(l, text, n),
                                YYJSON_READ_NUMBER_AS_RAW | YYJSON_READ_INSITU, memory, NULL);
     if (doc != NULL && put_back(l, doc)) {
@@ -117,10 +153,21 @@ yyjson_doc *edge_lift_read(const char *text, size_t n, const yyjson_alc *memory)
     return NULL;
 }
 
+bool edge_lift_span(yyjson_doc *doc, const char *string, struct edge_span *span)
+{
+    const struct lifted *l = lifted_of(doc);
+    struct place place;
+    if (l == NULL || string >= l->end)
+        return false;
+    memcpy(&place, string - sizeof place, sizeof place);
+    *span = (struct edge_span){place.at, place.end};
+    return true;
+}
+
 bool edge_lift_names(yyjson_doc *doc, size_t *at)
 {
-    const struct lifted *l = doc->alc.ctx;
-    if (l == NULL || doc->alc.ctx != doc->str_pool)
+    const struct lifted *l = lifted_of(doc);
+    if (l == NULL)
         return false;
     size_t i, max, gone = 0;
     yyjson_val *name, *value;

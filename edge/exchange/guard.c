@@ -23,6 +23,7 @@
 enum {
     LONG_BYTES = 16384,  /* the loop scans so much of a request, usually in less than 0.1 ms */
     LOOP_VALUES = 16384, /* a body with more goes to a thread at once: even its lookups take long */
+    LIKE_BYTES = 4 << 20, /* up to here, a changed body is parsed beside its old document */
     /* A check is slow if it takes SLOW_US or more. An org's slow checks may use 1/SLOW_PARTS of the
      * loop's time. If they use more, its short requests go to a thread, too. */
     SLOW_US = 500,
@@ -71,12 +72,15 @@ const char *exchange_guard_field(const struct edge_exchange *x)
 static bool use_body(struct edge_exchange *x, struct proto_str body)
 {
     struct edge_call *call = &x->request.call;
-    edge_call_close(call);
-    const struct edge_call old = *call;
+    if (body.n > LIKE_BYTES)
+        edge_call_close(call);
+    struct edge_call old = *call;
     *call = (struct edge_call){.dialect = old.dialect, .hosted_calls = old.hosted_calls};
     call->named_by_path = old.named_by_path;
     call->form = old.form;
-    const bool ok = edge_call_read(call, body.p, body.n, &x->error);
+    const bool ok = edge_call_read_like(call, body.p, body.n,
+                                        &(struct edge_parsed){old.body, old.doc}, &x->error);
+    edge_call_close(&old);
     memcpy(call->model, old.model, sizeof call->model);
     memcpy(call->customer, old.customer, sizeof call->customer);
     return ok;

@@ -105,10 +105,9 @@ static void check_all(struct job *j, bool first)
     }
 }
 
-static void do_job(struct job j, struct proto_str json, struct edge_edits *edits)
+static void do_job(struct job j, struct edge_text_cursor cursor, struct edge_edits *edits)
 {
     const struct edge_texts *texts = j.texts;
-    struct edge_text_cursor cursor = {.json = json};
     check_all(&j, true);
     check_all(&j, false);
     for (size_t i = 0; j.at != NULL && edge_guard_ok(j.g) && i < texts->n; i++)
@@ -124,10 +123,17 @@ static void do_job(struct job j, struct proto_str json, struct edge_edits *edits
 void edge_guard_texts(struct edge_guard *g, struct proto_str json, const struct edge_texts *texts,
                       struct edge_edits *edits)
 {
-    do_job((struct job){.g = g, .texts = texts, .scans = true}, json, edits);
+    do_job((struct job){.g = g, .texts = texts, .scans = true},
+           (struct edge_text_cursor){.json = json}, edits);
 }
 
 /* ---- requests ---- */
+
+static struct edge_text_cursor start_of(const struct edge_call *call)
+{
+    return (struct edge_text_cursor){.json = {call->body, (uint32_t)call->body_len},
+                                     .doc = call->doc};
+}
 
 /* The provider has kept earlier turns, whose placeholders we do not know any more. New ones get other
  * numbers, so that an old one is not restored to a new value. */
@@ -177,8 +183,7 @@ bool edge_guard_request(struct edge_guard *g, const struct edge_call *call, stru
         edge_guard_fail(g, 400, "its system prompt is neither a text nor a list");
     if (g->policy->n > 0 &&
         edge_guard_check(g, edge_texts_find(&texts, call->root, false) ? 0 : -ENOMEM))
-        edge_guard_texts(g, (struct proto_str){call->body, (uint32_t)call->body_len}, &texts,
-                         &edits);
+        do_job((struct job){.g = g, .texts = &texts, .scans = true}, start_of(call), &edits);
     free(texts.e);
     return edge_guard_check(g, edge_edits_apply(&edits, call->body, call->body_len));
 }
@@ -199,8 +204,7 @@ bool edge_guard_redact(struct edge_guard *g, const struct edge_call *call, struc
     learn_labels(g);
     edge_edits_init(&edits, out);
     if (edge_guard_check(g, edge_texts_find(&texts, call->root, false) ? 0 : -ENOMEM))
-        do_job((struct job){.g = g, .texts = &texts},
-               (struct proto_str){call->body, (uint32_t)call->body_len}, &edits);
+        do_job((struct job){.g = g, .texts = &texts}, start_of(call), &edits);
     free(texts.e);
     return edge_guard_check(g, edge_edits_apply(&edits, call->body, call->body_len));
 }

@@ -50,7 +50,7 @@ static bool add_to_gemini(const struct edge_call *call, const char *prompt,
     struct edge_members members;
     yyjson_val *instruction = edge_gemini_get(call->root, "systemInstruction");
     yyjson_val *parts = yyjson_obj_get(instruction, "parts");
-    if (!edge_members_find(call->body, call->body_len, 0, &members))
+    if (!edge_members_of_root(call->doc, call->body, call->body_len, &members))
         return false;
     if (instruction == NULL) {
         INSERT(members.open, "\"systemInstruction\":", whole, prompt, "\"}]},");
@@ -84,7 +84,7 @@ bool edge_prompt_add(const struct edge_call *call, const char *prompt, struct ed
         api++;
     if (api == end || yyjson_obj_size(call->root) == 0)
         return true;
-    if (!edge_members_find(call->body, call->body_len, 0, &members))
+    if (!edge_members_of_root(call->doc, call->body, call->body_len, &members))
         return false;
     const int nth = edge_member_of(call->root, api->member);
     if (nth >= 0)

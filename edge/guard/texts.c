@@ -4,6 +4,7 @@
  */
 #include "edge/guard/texts.h"
 
+#include "edge/dialect/lift.h"
 #include "edge/dialect/unsigned.h"
 
 #include <stdlib.h>
@@ -418,6 +419,11 @@ bool edge_texts_find(struct edge_texts *out, yyjson_val *root, bool answer)
 struct edge_span edge_text_span(struct edge_text_cursor *c, const struct edge_text *t)
 {
     struct edge_span s;
+    if (edge_lift_span(c->doc, t->text.p, &s)) {
+        c->at = s.end + 1;
+        c->nth = t->nth + 1;
+        return s;
+    }
     do {
         s = edge_string_next(c->json.p, c->json.n, c->at);
         c->at = s.end;

@@ -60,6 +60,7 @@ bool edge_texts_find(struct edge_texts *out, yyjson_val *root, bool answer);
 /* Finds strings in the bytes of the document. */
 struct edge_text_cursor {
     struct proto_str json;
+    yyjson_doc *doc; /* of those bytes. It may be NULL, which is slower */
     size_t at;
     uint32_t nth;
 };

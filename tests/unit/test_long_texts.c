@@ -195,7 +195,7 @@ static void lifted_strings_are_those_of_yyjson(void **state)
             json = fenced();
         }
         yyjson_doc *plain = yyjson_read_opts(json, length, YYJSON_READ_NUMBER_AS_RAW, NULL, &err);
-        yyjson_doc *fast = edge_lift_read(json, length, NULL);
+        yyjson_doc *fast = edge_lift_read(json, length, NULL, NULL);
         yyjson_doc *whole = edge_json_read_bounded(json, length, &why, &at);
         const size_t longest = assert_same(plain, whole);
         if (fast != NULL || longest > 64)
@@ -233,6 +233,47 @@ static void values_are_limited_beside_a_long_string(void **state)
     }
 }
 
+/* The second text is the first with a fault, with other strings, or after another value. */
+static void an_earlier_text_changes_no_result(void **state)
+{
+    static char before[ROOM];
+    (void)state;
+    for (unsigned i = 0; i < ROUNDS / 2; i++) {
+        const char *json = any_json(), *why;
+        size_t n = length, at;
+        const struct edge_parsed like = {memcpy(before, json, n),
+                                         edge_lift_read(json, n, NULL, NULL)};
+        if (i % 2 == 0) {
+            damage();
+        } else {
+            length = 0;
+            put("[");
+            put_value(0);
+            for (unsigned k = 0; k < 2 && length + n + 2 < ROOM; k++, length += n) {
+                put(",");
+                memcpy(text + length, before, n);
+            }
+            put("]");
+        }
+        json = fenced();
+        yyjson_doc *plain = yyjson_read(json, length, YYJSON_READ_NUMBER_AS_RAW);
+        yyjson_doc *fast = edge_json_read_like(json, length, &like, &why, &at);
+        yyjson_doc_free(like.doc);
+        (void)assert_same(plain, fast);
+        struct edge_span walked = {0}, known;
+        for (size_t k = 0; k < yyjson_doc_get_val_count(fast); k++) {
+            const char *string = yyjson_get_str(yyjson_doc_get_root(fast) + k);
+            if (string == NULL)
+                continue;
+            walked = edge_string_next(json, length, walked.end);
+            if (edge_lift_span(fast, string, &known))
+                assert_true(known.at == walked.at + 1 && known.end == walked.end - 1);
+        }
+        yyjson_doc_free(plain);
+        yyjson_doc_free(fast);
+    }
+}
+
 static void members_are_where_a_walk_finds_them(void **state)
 {
     (void)state;
@@ -243,7 +284,7 @@ static void members_are_where_a_walk_finds_them(void **state)
         put_value(0);
         put(below(2) ? "" : "\r\n");
         char *json = fenced();
-        yyjson_doc *doc = edge_lift_read(json, length, NULL);
+        yyjson_doc *doc = edge_lift_read(json, length, NULL, NULL);
         if (doc == NULL)
             doc = yyjson_read(json, length, 0);
         assert_true(edge_members_find(json, length, 0, &walked));
@@ -456,6 +497,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(lifted_strings_are_those_of_yyjson),
         cmocka_unit_test(values_are_limited_beside_a_long_string),
+        cmocka_unit_test(an_earlier_text_changes_no_result),
         cmocka_unit_test(members_are_where_a_walk_finds_them),
         cmocka_unit_test(utf8_is_that_of_utf8proc),
         cmocka_unit_test(strings_end_at_their_quote),
