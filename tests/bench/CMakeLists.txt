@@ -4,6 +4,9 @@ add_executable(core-bench core_bench.c scenario.c)
 target_link_libraries(core-bench PRIVATE holdfast_core holdfast_store)
 add_executable(stage-bench stage_bench.c scenario.c)
 target_link_libraries(stage-bench PRIVATE holdfast_core holdfast_raft holdfast_store)
+add_executable(edge-bench edge_bench.c)
+target_link_libraries(edge-bench PRIVATE hf_edge_rig)
+add_dependencies(edge-bench holdfast-mock)
 
 # But one: instructions are the same on a busy machine, too. Only what is released is held to figures.
 if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo" AND NOT HOLDFAST_SANITIZE)

@@ -1,10 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
 # usage: instructions.sh CORE_BENCH COMPILER [--print]
-# Counts the instructions of the core's hot commands (callgrind) and compares them with
-# instructions.txt. A count does not depend on what else the machine does. Only the program's own code
-# counts, because libc, Nettle and hash_many.c run other code on other processors. --print: lines for
-# instructions.txt.
+# Counts the instructions of the core's hot commands and of calls through an edge (callgrind), and
+# compares them with instructions.txt. edge-bench stands beside CORE_BENCH. A count does not depend on
+# what else the machine does. Only the program's own code counts, because libc, Nettle and hash_many.c
+# run other code on other processors. --print: lines for instructions.txt.
 set -euo pipefail
 
 bench=${1:?usage: instructions.sh CORE_BENCH COMPILER [--print]}
@@ -40,10 +40,32 @@ own_instructions() { # FUNCTION [FLAG of the bench]...: with all it calls
             END { print sum + 0 }'
 }
 
-names=$(printf '%s\n' "${!calls[@]}" | sort)
+# One run counts all three, in this order. Only lines of edge/ and proto/http count: the program also
+# has the client and the ledger.
+declare -A edge_part=([edge_small_calls]=1 [edge_turns]=2 [edge_guarded_turns]=3)
+edge_bench=$(realpath "$(dirname "$bench")")/edge-bench
+(cd "$(dirname "$0")/../.." && valgrind --tool=callgrind --callgrind-out-file="$work/edge" --compress-strings=no \
+    --dump-before=edge_bench_measured --dump-after=edge_bench_measured "$edge_bench") >"$work/log" 2>&1 || {
+    cat "$work/log"
+    exit 1
+}
+
+count() { # NAME
+    if [ -z "${edge_part[$1]:-}" ]; then
+        own_instructions "$1"
+        return
+    fi
+    # callgrind_annotate would count a call that began before the dump as its caller's own work.
+    awk '/^f[lie]=/ { ours = /[=\/](edge\/([a-z]+\/)?|proto\/http\/)[a-z_0-9]+\.[ch]$/ }
+         /^calls=/ { getline; next }
+         ours && /^[0-9*+-]/ { sum += $2 }
+         END { print sum + 0 }' "$work/edge.$((2 * ${edge_part[$1]}))"
+}
+
+names=$(printf '%s\n' "${!calls[@]}" "${!edge_part[@]}" | sort)
 if [ "${3:-}" = --print ]; then
     for name in $names; do
-        echo "$compiler $name $(own_instructions "$name")"
+        echo "$compiler $name $(count "$name")"
     done
     exit 0
 fi
@@ -62,7 +84,7 @@ for name in $names; do
         status=1
         continue
     fi
-    got=$(own_instructions "$name")
+    got=$(count "$name")
     percent=$(awk -v g="$got" -v w="$wanted" 'BEGIN { printf "%+.1f", (g / w - 1) * 100 }')
     echo "$name: $got instructions, baseline $wanted ($percent %)"
     if awk -v p="$percent" -v t=$tolerance 'BEGIN { exit !(p > t) }'; then
