@@ -322,7 +322,8 @@ static void put_gauges(const struct page *p)
                 "Calls that go on although their client has left or was answered.",
                 SUM(p, gauges.lingering));
     metrics_one(t, "holdfast_edge_guardrail_checks", METRICS_GAUGE,
-                "Long requests that guardrails are checking, or that wait for it.",
+                "Long requests and answers that other threads are checking or reading, or that "
+                "wait for it.",
                 SUM(p, gauges.checks));
     metrics_one(t, "holdfast_edge_settlements_waiting", METRICS_GAUGE,
                 "Settlements and releases that the ledger has not decided yet.",

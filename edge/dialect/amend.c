@@ -249,13 +249,28 @@ static const char *change_own_bound(const struct edge_call *call, const struct e
     return "a lower output bound";
 }
 
+static bool may_amend(int status)
+{
+    return status == 400 || status == 413 || status == 422;
+}
+
+bool edge_amend_reads_body(int status, const char *error)
+{
+    static const char *const members[] = {"max_tokens", "max_completion_tokens", "metadata", NULL};
+    char words[WORDS_BYTES];
+    if (!may_amend(status))
+        return false;
+    words_of(error, words);
+    return says(words, members);
+}
+
 const char *edge_call_amend(const struct edge_call *call, const struct edge_route *route,
                             int64_t max_output, int status, const char *error,
                             struct edge_amends *amends)
 {
     char words[WORDS_BYTES];
     *amends = call->amends;
-    if (status != 400 && status != 413 && status != 422)
+    if (!may_amend(status))
         return NULL;
     words_of(error, words);
     if ((amends->no_report && strstr(words, "stream_options") != NULL) ||

@@ -29,12 +29,15 @@ static inline bool edge_hint_is_refused(const struct edge_call *call, enum edge_
 /* Whether metadata.customer_id is kept from the provider. The call must be open. */
 bool edge_call_hides_customer(const struct edge_call *call, const struct edge_route *route);
 
-/* The provider has refused the call with this status and text. The call is open, and is as it was
+/* The provider has refused the call with this status and text. The call is as it was
  * forwarded with the bound max_output.
  * Returns what to change, as static text for the log, and sets *amends for the next try.
  * NULL: the refusal is not about anything that the edge has added. */
 const char *edge_call_amend(const struct edge_call *call, const struct edge_route *route,
                             int64_t max_output, int status, const char *error,
                             struct edge_amends *amends);
+
+/* Whether edge_call_amend needs an open call for this error. To open a long one takes time. */
+bool edge_amend_reads_body(int status, const char *error);
 
 #endif

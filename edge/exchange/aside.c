@@ -2,8 +2,8 @@
  * Work that grows with a long body or answer runs on a thread of low priority, so that the loop goes
  * on with other calls. The exchange stays in its state meanwhile.
  *
- * While x->aside.busy is set, the driver runs no step. Before the hold, the thread owns the request,
- * its guard, bound and error; after it, the answer and its meter. The work must not use what the
+ * While x->aside.busy is set, the driver runs no step. The thread then owns the request with its
+ * guard, bound and error; in EX_RELAY, only the answer and its meter. The work must not use what the
  * loop owns, such as prices, rules and profiles.
  */
 #include "edge/exchange/exchange_state.h"
@@ -39,7 +39,7 @@ enum exchange_state exchange_aside(struct edge_exchange *x, size_t bytes, exchan
 enum exchange_state exchange_aside_done(struct edge_exchange *x)
 {
     x->aside.busy = false;
-    if (!x->client_gone || x->state == EX_RELAY) /* an answer is charged in any case */
+    if (!x->client_gone || x->hold.open) /* a hold must be settled or released */
         return x->aside.then(x, x->aside.ok);
     exchange_blame_client(x);
     return EX_DONE;
@@ -49,7 +49,7 @@ enum exchange_state exchange_aside_left(struct edge_exchange *x)
 {
     if (x->state == EX_GUARD && x->guard != NULL)
         x->guard->is.abandoned = true;
-    if (x->state == EX_RELAY || !edge_checker_cancel(x->ctx->aside, &x->aside.check))
+    if (x->hold.open || !edge_checker_cancel(x->ctx->aside, &x->aside.check))
         return x->state;
     return exchange_aside_done(x);
 }

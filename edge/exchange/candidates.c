@@ -187,7 +187,5 @@ bool exchange_take_model(struct edge_exchange *x, unsigned chosen)
     const uint32_t grows = x->bound.flags & PROTO_RESERVE_GROWS;
     x->bound = o->bound;
     x->bound.flags |= grows;
-    bool ok = edge_call_reopen(call, &x->error) && exchange_write_body(x);
-    edge_call_close(call);
-    return ok;
+    return true;
 }

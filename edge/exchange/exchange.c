@@ -24,7 +24,7 @@
  *   DELAY      between those two and DONE: lets a client read its text before its connection is cut
  *   DONE       answers the client
  *
- * With a long body or answer, ADMIT, GUARD, ESTIMATE and RELAY also wait for another thread (aside.c).
+ * With a long body or answer, the states that read it also wait for another thread (aside.c).
  *
  * The states from ADMIT to TOPUP go to DONE when the call is refused: nothing is held then. A
  * reserve without an answer may have made a hold, so a release is left behind that ends it

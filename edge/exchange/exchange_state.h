@@ -430,7 +430,8 @@ enum exchange_state exchange_estimate(struct edge_exchange *x);
 void exchange_name_models(const struct edge_exchange *x, struct proto_reserve *r);
 /* How long the call may take, whichever of these models the ledger chooses. */
 int64_t exchange_longest_ms(const struct edge_exchange *x);
-/* The ledger has taken one of them; 0: the one that was asked for. False: x->error is set. */
+/* The ledger has taken one of them; 0: the one that was asked for. The body of another
+ * one is still to be written. False: x->error is set. */
 bool exchange_take_model(struct edge_exchange *x, unsigned chosen);
 
 /* reserve.c */

@@ -194,6 +194,25 @@ static enum exchange_state refused(struct edge_exchange *x, const struct ledger_
     return EX_REPRICE;
 }
 
+/* The body for a cheaper model, and what needs the organisation that the ledger has named. */
+static bool prepare(struct edge_exchange *x, struct edge_scanner *scanner)
+{
+    struct edge_call *call = &x->request.call;
+    (void)scanner;
+    const bool ok = (x->hold.downgraded_from[0] == '\0' ||
+                     (edge_call_reopen(call, &x->error) && exchange_write_body(x))) &&
+                    exchange_owns_previous(x);
+    edge_call_close(call);
+    return ok;
+}
+
+static enum exchange_state prepared(struct edge_exchange *x, bool ok)
+{
+    if (x->client_gone)
+        exchange_blame_client(x);
+    return x->client_gone || !ok ? EX_RELEASE : x->guard != NULL ? EX_MODERATE : EX_FORWARD;
+}
+
 enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledger_answer *a)
 {
     metrics_histogram_add(&x->ctx->metrics->reserve, exchange_now_us() - x->asked_us);
@@ -223,13 +242,14 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     edge_note_held(x->note, &x->org);
     x->hold.index = a->index;
     edge_metrics_hold(x->ctx->metrics, EDGE_HOLD_RESERVED);
-    bool ready = exchange_take_model(x, r->candidate) && exchange_owns_previous(x);
+    const bool taken = exchange_take_model(x, r->candidate);
     exchange_count_held(x, x->bound.amount_nanos);
     if (r->price_version != x->price_version)
         edge_prices_refresh(x->ctx->prices);
-    if (x->client_gone)
-        exchange_blame_client(x);
-    return x->client_gone || !ready ? EX_RELEASE : x->guard != NULL ? EX_MODERATE : EX_FORWARD;
+    if (!taken || x->client_gone)
+        return prepared(x, false);
+    const bool reads_body = r->candidate != 0 || x->request.call.kept_item[0] != '\0';
+    return exchange_aside(x, reads_body ? exchange_call_bytes(x) : 0, prepare, prepared);
 }
 
 /* ---- newer prices or rules ---- */

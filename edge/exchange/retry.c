@@ -152,12 +152,13 @@ static bool amend(struct edge_exchange *x)
     struct edge_error error;
     const bool in_body = x->reply.mode == RELAY_ANSWER && x->reply.meter.failed && !x->reply.began;
     const bool refused = x->reply.mode == RELAY_ERROR || in_body;
-    if (!refused || x->client_gone || plan->ended || plan->n_amended == EDGE_AMENDS_MAX ||
-        !edge_call_reopen(call, &error))
+    if (!refused || x->client_gone || plan->ended || plan->n_amended == EDGE_AMENDS_MAX)
         return false;
-    const char *change =
-        edge_call_amend(call, x->request.route, x->bound.max_output,
-                        in_body ? 400 : x->reply.status, exchange_error_text(x), &amends);
+    const int status = in_body ? 400 : x->reply.status;
+    if (edge_amend_reads_body(status, exchange_error_text(x)) && !edge_call_reopen(call, &error))
+        return false;
+    const char *change = edge_call_amend(call, x->request.route, x->bound.max_output, status,
+                                         exchange_error_text(x), &amends);
     edge_call_close(call);
     if (change == NULL)
         return false;

@@ -9,9 +9,10 @@
 #include <errno.h>
 #include <netinet/tcp.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 
-enum { FULL_READS_MAX = 4 }; /* in a row; then the loop's other connections have their turn */
+enum { FULL_READS_MAX = 4 }; /* in a row; from then on, one in each turn of the loop */
 
 static bool is_closing(const struct http_transport *t)
 {
@@ -134,10 +135,9 @@ static void take_records(struct http_transport *t, const char *p, size_t n)
 /* libuv would read 2 MiB from a fast client before it serves the next one. */
 static void give_way(struct http_transport *t, size_t n)
 {
-    t->full_reads = n == HTTP_READ_BYTES ? t->full_reads + 1 : 0;
+    t->full_reads = n == HTTP_READ_BYTES ? MIN(t->full_reads + 1, FULL_READS_MAX) : 0;
     if (t->full_reads < FULL_READS_MAX || !t->reading || is_closing(t))
         return;
-    t->full_reads = 0;
     t->reading = false;
     (void)uv_read_stop((uv_stream_t *)&t->tcp); /* cannot fail */
     t->calls->on_gave_way(t);
