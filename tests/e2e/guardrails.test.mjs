@@ -151,9 +151,9 @@ test('F25_a_turn_scans_only_its_new_texts_and_counts_the_old_findings_again', as
 const checks = async () => Number((await readMetrics()).match(/^holdfast_edge_guardrail_checks (\d+)/m)[1]);
 const untilChecks = (n) => until(`${n} checks`, async () => await checks() === n);
 /** A call with a hostile text. By default its check takes more than a second. Returns the status. */
-function slowCall(first, times = 2_000_000, signal) {
+function slowCall(last, times = 2_000_000, signal) {
     const slow = ['%2531 é '.repeat(times), '.'].map((text) => ({ type: 'text', text }));
-    const messages = [first, slow, 'Write to a@b.org'].map((content) => ({ role: 'user', content }));
+    const messages = [slow, `${last}, write to a@b.org`].map((content) => ({ role: 'user', content }));
     return cluster.openai(1, eve, { maxRetries: 0 }).chat.completions.create({ ...ask(), messages, stream: true }, { signal })
         .then(() => 200, (error) => error.status);
 }
@@ -221,7 +221,7 @@ test('F25_clients_may_leave_and_the_edge_may_end_during_a_long_check', async () 
     const leave = new AbortController();
     got = null;
     await untilChecks(0);
-    const calls = [slowCall('Hello'), untilChecks(1).then(() => slowCall('Hello', 2000, leave.signal))];
+    const calls = [slowCall('Hello'), untilChecks(1).then(() => slowCall('Hello', 100_000, leave.signal))]; // in the same queue
     await untilChecks(2);
     leave.abort();
     await edge.waitLine(/"hold":"".*"client_gone":1,"error":"provider_stopped"/);
