@@ -2,11 +2,17 @@
 // The benchmark's runner in its smallest form: every scenario measures something, nothing fails, and
 // what it writes is what the tables are made of. Its figures are not looked at.
 import assert from 'node:assert/strict';
-import { readFileSync, readdirSync } from 'node:fs';
+import { once } from 'node:events';
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:https';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import test from 'node:test';
+import { chart } from '../bench/lib/chart.mjs';
 import { family } from '../bench/lib/machine.mjs';
-import { program, root } from './lib/place.mjs';
+import { alternating, judge, ratios } from '../bench/lib/pairs.mjs';
+import { makeAuthority } from './lib/authority.mjs';
+import { program, root, temporary } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -28,6 +34,53 @@ test('every_scenario_of_the_benchmark_runs', async () => {
             assert.equal(row.runs.reduce((sum, one) => sum + (one.failed ?? 0), 0), 0, `${name}: ${row.name}: failures`);
         }
     }
+});
+
+test('a_verdict_is_the_median_of_the_ratios_of_alternating_pairs', async () => {
+    const order = [];
+    const row = (id, figures) => ({ id, name: id, measure: (round) => order.push(id) && { per_cpu_second: figures[round] } });
+    const rows = await alternating({ runs: 4 }, [row('holdfast', [10, 40, 90, undefined]), row('nginx', [10, 20, 10, 1])]);
+    assert.deepEqual(order, ['holdfast', 'nginx', 'nginx', 'holdfast', 'holdfast', 'nginx', 'nginx', 'holdfast']);
+    const result = { rows, verdicts: [] };
+    for (const [peer, least] of [['nginx', 2], ['nginx', 2.1], ['not chosen', 1]]) {
+        judge(result, 'goal', ratios(result, 'holdfast', peer, 'per_cpu_second'), { least });
+    }
+    assert.deepEqual(result.verdicts.map(({ measured, met }) => [measured, met]), [['2.00 (1.00 to 9.00)', true], ['2.00 (1.00 to 9.00)', false]]);
+    const svg = chart(['small', 'agent', 'streams'].map((name) => ({ name, rows })));
+    const [ours, theirs] = [...svg.matchAll(/width="(\d+)" height="16"/g)].map(([, width]) => Number(width));
+    assert.equal(Math.round(ours / theirs), 4);
+});
+
+test('the_load_grows_its_conversations_and_counts_only_whole_answers', async (t) => {
+    const { ca, cert, key } = await makeAuthority(t);
+    const chats = new Map(); // of each connection
+    let served = 0;
+    const server = createServer({ cert: readFileSync(cert), key: readFileSync(key) }, async (request, answer) => {
+        const { messages } = await json(request);
+        chats.set(request.socket, [...chats.get(request.socket) ?? [], messages.map((one) => one.content)]);
+        answer.write('the ');
+        answer.end(served++ % 2 ? 'beginning' : 'end');
+    }).listen(0, '127.0.0.1');
+    t.after(() => server.close());
+    await once(server, 'listening');
+    const body = join(temporary(t), 'body.json');
+    writeFileSync(body, JSON.stringify({ messages: [...'abcde'].map((letter) => ({ content: letter.repeat(9000) })), model: 'm' }));
+    const load = (...more) => run(program('holdfast-bench'), ['http', '--url', `https://127.0.0.1:${server.address().port}`, '--json',
+        '--clients', '2', '--warmup', '0', '--seconds', '1', '--body', body, ...more], { env: { HOLDFAST_API_KEY: 'k' }, check: false });
+
+    const { json: figures } = await load('--ca', ca, '--turns', '3', '--expect', 'the end', '--watch', String(process.pid));
+    assert.deepEqual([figures.calls, figures.counts['answer not as expected']], [Math.ceil(served / 2), Math.floor(served / 2)]);
+    assert.ok(figures.watched_cpu_seconds[0] > 0);
+    const turns = [...chats.values()].flat();
+    assert.equal(new Set(turns.map((messages) => messages.at(-1))).size, turns.length, 'each last message is new');
+    for (const chat of chats.values()) {
+        for (const [i, next] of chat.slice(1).entries()) {
+            assert.deepEqual(next.slice(0, -1), chat[i].length === 5 ? chat[i].slice(0, 2) : chat[i]);
+        }
+    }
+
+    assert.match((await load('--ca', ca, '--turns', '6')).stderr, /--turns: the body needs so many messages/);
+    assert.match((await load('--ca', (await makeAuthority(t)).ca)).stderr, /certificate is not of this CA/);
 });
 
 test('what_the_benchmark_does_not_know_is_refused', async () => {

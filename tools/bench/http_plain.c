@@ -26,7 +26,8 @@ enum {
     EVENTS = 256,
     READ_MAX = 65536,
     ANSWER_KEPT = 1 << 20, /* for --expect */
-    DIALS_MAX = 64         /* under way at once; with more, handshakes wait until they time out */
+    DIALS_MAX = 64,        /* under way at once; with more, handshakes wait until they time out */
+    OPENING_MAX = 8        /* the same for whole streams, with --watch */
 };
 #define RETRY_NS UINT64_C(100000000)
 #define SWEEP_NS UINT64_C(200000000)
@@ -319,7 +320,8 @@ static void dial_first(struct plain *t)
 {
     /* --watch waits for the last stream, so each may wait until those before it are open. */
     const bool in_turn = t->load->streams && t->load->o->n_watched > 0;
-    while (t->dialed < t->n && (in_turn ? t->dialed - t->open : t->dialing) < DIALS_MAX)
+    while (t->dialed < t->n &&
+           (in_turn ? t->dialed - t->open < OPENING_MAX : t->dialing < DIALS_MAX))
         dial(&t->connections[t->dialed++]);
 }
 

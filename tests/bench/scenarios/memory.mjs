@@ -49,7 +49,7 @@ export default {
     title: 'Memory for large bodies and answers',
     async run(ctx) {
         const { result, quick } = ctx;
-        const [count, mib, choices, words] = quick ? [2, 2, 1, 500_000] : [30, 10, 14, 940_000];
+        const [count, mib, choices, words] = quick ? [2, 2, 1, 500_000] : [40, 7.5, 14, 940_000];
         const stage = await setStage(ctx, { peers: [OLD] });
         const body = Buffer.from(JSON.stringify(largeChat(mib * MIB, { metadata: { mock_hang: '1' } })));
         const long = smallChat({ n: choices, max_tokens: words + 1, metadata: { mock_tokens: String(words) } });

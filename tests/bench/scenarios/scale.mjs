@@ -51,10 +51,13 @@ async function openStreams(ctx) {
         prepare: (count) => async () => {
             await target.web.freshEdge();
             const risen = peak(target.web.edge.pid);
-            const run = await streams(ctx, target, { count, body, seconds: ctx.quick ? ctx.seconds : 2 });
-            const mib = risen();
-            await target.web.cluster.killEdge(1); // it need not settle them
-            return { ...run, cpu_ms: run.us?.gateway * count / 1000, mib };
+            try {
+                const run = await streams(ctx, target, { count, body, seconds: ctx.quick ? ctx.seconds : 2 });
+                return { ...run, cpu_ms: run.us?.gateway * count / 1000, mib: risen() };
+            } finally {
+                await target.web.cluster.killEdge(1); // it would read on
+                await stage.providers[0].restart();
+            }
         },
     };
 }
