@@ -159,16 +159,20 @@ int64_t edge_billed_bound(const struct edge_billed *t, const struct edge_call *c
     take_mix(call, &key, out);
     if (now_ms < caller->paused_until_ms || !edge_prefix_first(&p, call, &key))
         return INT64_MAX;
-    do {
-        int64_t tokens = find(t, p.tag);
-        if (p.opaque) /* only what came with its data tells what that costs */
+    for (bool more = true; more;) {
+        /* The entry is seldom in the processor's cache. It comes while the next message is read. */
+        const struct edge_prefix one = p;
+        __builtin_prefetch(&t->entries[set_of(one.tag)]);
+        more = edge_prefix_next(&p);
+        const int64_t tokens = find(t, one.tag);
+        if (one.opaque) /* only what came with its data tells what that costs */
             best = INT64_MAX;
-        if (tokens > 0 && tokens - p.size < best) {
-            best = tokens - p.size;
+        if (tokens > 0 && tokens - one.size < best) {
+            best = tokens - one.size;
             known = tokens;
         }
-        keep(out, p.tag);
-    } while (edge_prefix_next(&p));
+        keep(out, one.tag);
+    }
     out->least = p.size / TOKEN_BYTES_MAX;
     if (p.outside)
         out->n = 0;
