@@ -62,7 +62,7 @@ static void add_strings(struct edge_meter *meter, yyjson_val *value, unsigned de
                                          NULL};
     size_t i, max;
     yyjson_val *key, *item;
-    if (meter->outline != NULL && edge_outline_count(meter, value))
+    if (meter->outline != NULL && meter->outline->count(meter, value))
         return;
     if (yyjson_is_str(value) && !has_data_url(value))
         edge_meter_text(meter, yyjson_get_str(value), yyjson_get_len(value));
@@ -124,8 +124,8 @@ void edge_meter_broken(struct edge_meter *meter, const char *json, size_t n)
     size_t at = 0;
     bool is_text = false; /* the last string was the name of a member with text */
     if (meter->outline != NULL) {
-        json = edge_outline_answer(meter->outline).p;
-        n = edge_outline_answer(meter->outline).n;
+        json = meter->outline->answer.p;
+        n = meter->outline->answer.n;
     }
     while (at < n && is_blank(json[at]))
         at++;

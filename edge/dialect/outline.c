@@ -25,8 +25,8 @@ enum {
     CARRY_BYTES = 7, /* of one piece of text, the next one needs so many: ";base64" */
 };
 
-struct edge_outline {
-    struct proto_str answer;
+struct outline {
+    struct edge_outline is;        /* first */
     char mark[2 * MARK_BYTES + 1]; /* begins each stub; random, so that no answer contains it */
     struct base_buf text;
     size_t copied; /* `text` stands for so many bytes of the answer */
@@ -39,14 +39,14 @@ struct edge_outline {
 
 /* Parses a part of the answer between two signs. NULL: it is not valid, or too long. The result is
  * valid until the next call. */
-static yyjson_val *parse(struct edge_outline *o, const char signs[2], size_t at, size_t end)
+static yyjson_val *parse(struct outline *o, const char signs[2], size_t at, size_t end)
 {
     yyjson_alc memory;
     const size_t n = end - at;
     if (n > PIECE_BYTES || !yyjson_alc_pool_init(&memory, o->pool, sizeof o->pool))
         return NULL;
     o->piece[0] = signs[0];
-    memcpy(o->piece + 1, o->answer.p + at, n);
+    memcpy(o->piece + 1, o->is.answer.p + at, n);
     o->piece[n + 1] = signs[1];
     return yyjson_doc_get_root(
         yyjson_read_opts(o->piece, n + 2, YYJSON_READ_NUMBER_AS_RAW, &memory, NULL));
@@ -54,7 +54,7 @@ static yyjson_val *parse(struct edge_outline *o, const char signs[2], size_t at,
 
 /* Decodes the next piece of a string's inside, and moves *at behind it. NULL: it is not valid. A cut
  * within a character or an escape is not valid either, so the cut moves back until it fits. */
-static yyjson_val *decode(struct edge_outline *o, size_t *at, size_t end)
+static yyjson_val *decode(struct outline *o, size_t *at, size_t end)
 {
     enum { ESCAPE_MAX = 12 }; /* a surrogate pair */
     size_t cut = MIN(*at + PIECE_BYTES, end);
@@ -65,7 +65,7 @@ static yyjson_val *decode(struct edge_outline *o, size_t *at, size_t end)
     return text;
 }
 
-static bool is_valid_text(struct edge_outline *o, struct edge_span string)
+static bool is_valid_text(struct outline *o, struct edge_span string)
 {
     for (size_t at = string.at + 1; at < string.end - 1;)
         if (decode(o, &at, string.end - 1) == NULL)
@@ -83,9 +83,9 @@ static size_t skip_blanks(struct proto_str text, size_t at)
 
 /* Checks the array that opens at *at, and moves *at to where the check ends. True: it is valid and
  * not empty, and *at is its bracket. */
-static bool is_valid_list(struct edge_outline *o, size_t *at, bool only_numbers)
+static bool is_valid_list(struct outline *o, size_t *at, bool only_numbers)
 {
-    const struct proto_str a = o->answer;
+    const struct proto_str a = o->is.answer;
     for (size_t piece = *at + 1;;) {
         const size_t item = skip_blanks(a, *at + 1);
         if (item == a.n || a.p[item] == ']' ||
@@ -106,10 +106,10 @@ static bool is_valid_list(struct edge_outline *o, size_t *at, bool only_numbers)
 
 /* ---- the outline ---- */
 
-static void replace(struct edge_outline *o, struct edge_span span, const char *by)
+static void replace(struct outline *o, struct edge_span span, const char *by)
 {
     o->failed = o->failed ||
-                base_buf_add(&o->text, o->answer.p + o->copied, span.at - o->copied) < 0 ||
+                base_buf_add(&o->text, o->is.answer.p + o->copied, span.at - o->copied) < 0 ||
                 base_buf_add(&o->text, by, strlen(by)) < 0;
     o->copied = span.end;
 }
@@ -131,12 +131,12 @@ static bool names_text(struct proto_str name)
     return false;
 }
 
-static void shorten_text(struct edge_outline *o, struct proto_str name, struct edge_span string)
+static void shorten_text(struct outline *o, struct proto_str name, struct edge_span string)
 {
     char stub[sizeof o->mark + 48];
     const size_t n = string.end - string.at;
     if (n < PLAIN_BYTES || !names_text(name) ||
-        (n < TEXT_BYTES && memchr(o->answer.p + string.at, '\\', n) != NULL) ||
+        (n < TEXT_BYTES && memchr(o->is.answer.p + string.at, '\\', n) != NULL) ||
         !is_valid_text(o, string))
         return;
     (void)snprintf(stub, sizeof stub, "\"%s%zu %zu\"", o->mark, string.at + 1, string.end - 1);
@@ -152,18 +152,18 @@ struct place {
     size_t checked;          /* no list before this place is checked again */
 };
 
-static void pass_string(struct edge_outline *o, struct place *p)
+static void pass_string(struct outline *o, struct place *p)
 {
-    const struct edge_span string = edge_string_next(o->answer.p, o->answer.n, p->at);
-    if (string.end == o->answer.n) /* the answer has broken off */
+    const struct edge_span string = edge_string_next(o->is.answer.p, o->is.answer.n, p->at);
+    if (string.end == o->is.answer.n) /* the answer has broken off */
         replace(o, string, "\"");
     else
         shorten_text(o, p->name, string);
-    p->string = (struct proto_str){o->answer.p + string.at, (uint32_t)(string.end - string.at)};
+    p->string = (struct proto_str){o->is.answer.p + string.at, (uint32_t)(string.end - string.at)};
     p->at = string.end - 1;
 }
 
-static void pass_list(struct edge_outline *o, struct place *p)
+static void pass_list(struct outline *o, struct place *p)
 {
     const size_t open = p->at;
     if (p->depth >= VECTOR_DEPTH && open >= p->checked) {
@@ -177,9 +177,9 @@ static void pass_list(struct edge_outline *o, struct place *p)
     p->depth++;
 }
 
-static void pass_token(struct edge_outline *o, struct place *p)
+static void pass_token(struct outline *o, struct place *p)
 {
-    const char c = o->answer.p[p->at];
+    const char c = o->is.answer.p[p->at];
     if ((c == ',' || c == '}') && p->depth == p->logprobs_depth)
         p->logprobs_depth = 0;
     if (c == '"')
@@ -195,9 +195,9 @@ static void pass_token(struct edge_outline *o, struct place *p)
         p->logprobs_depth = p->depth;
 }
 
-static void write_outline(struct edge_outline *o)
+static void write_outline(struct outline *o)
 {
-    const struct proto_str a = o->answer;
+    const struct proto_str a = o->is.answer;
     struct place p = {.at = skip_blanks(a, 0)};
     if (p.at == a.n || a.p[p.at] != '{') /* sound, perhaps. No dialect finds anything in it */
         return;
@@ -206,39 +206,11 @@ static void write_outline(struct edge_outline *o)
     replace(o, (struct edge_span){a.n, a.n}, "");
 }
 
-static struct edge_outline *outline_new(struct proto_str answer)
-{
-    uint8_t mark[MARK_BYTES];
-    struct edge_outline *o = calloc(1, sizeof *o);
-    if (o == NULL)
-        return NULL;
-    o->answer = answer;
-    base_random(mark, sizeof mark);
-    sodium_bin2hex(o->mark, sizeof o->mark, mark, sizeof mark);
-    write_outline(o);
-    return o;
-}
-
-void edge_outline_meter(const struct edge_dialect *dialect, const struct edge_call *call,
-                        struct edge_meter *meter, struct proto_str answer)
-{
-    /* A transcript may be subtitles, and is then searched for its times. */
-    struct edge_outline *o =
-        answer.n >= EDGE_OUTLINE_BYTES && !dialect->takes_form ? outline_new(answer) : NULL;
-    meter->outline = o != NULL && !o->failed ? o : NULL;
-    const struct proto_str text = meter->outline != NULL ? edge_buf_str(&o->text) : answer;
-    dialect->answer(call, meter, text.n > 0 ? text.p : "", text.n);
-    meter->outline = NULL;
-    if (o != NULL)
-        base_buf_close(&o->text);
-    free(o);
-}
-
 /* ---- for the meter ---- */
 
 /* Counts a text piece by piece, unless it has a data URL before its first NUL. Each piece is counted
  * behind the end of the one before, and that end is taken off again. */
-static void count_text(struct edge_outline *o, struct edge_meter *meter, size_t at, size_t end)
+static void count_text(struct outline *o, struct edge_meter *meter, size_t at, size_t end)
 {
     struct edge_meter all = {0}, twice = {0};
     char carry[CARRY_BYTES];
@@ -264,9 +236,9 @@ static void count_text(struct edge_outline *o, struct edge_meter *meter, size_t 
     meter->words += all.words - twice.words;
 }
 
-bool edge_outline_count(struct edge_meter *meter, yyjson_val *value)
+static bool count_stub(struct edge_meter *meter, yyjson_val *value)
 {
-    struct edge_outline *o = meter->outline;
+    struct outline *o = (struct outline *)meter->outline;
     const char *stub = yyjson_get_str(value);
     char *rest;
     if (stub == NULL || strncmp(stub, o->mark, sizeof o->mark - 1) != 0)
@@ -276,7 +248,32 @@ bool edge_outline_count(struct edge_meter *meter, yyjson_val *value)
     return true;
 }
 
-struct proto_str edge_outline_answer(const struct edge_outline *outline)
+/* ---- the whole ---- */
+
+static struct outline *outline_new(struct proto_str answer)
 {
-    return outline->answer;
+    uint8_t mark[MARK_BYTES];
+    struct outline *o = calloc(1, sizeof *o);
+    if (o == NULL)
+        return NULL;
+    o->is = (struct edge_outline){answer, count_stub};
+    base_random(mark, sizeof mark);
+    sodium_bin2hex(o->mark, sizeof o->mark, mark, sizeof mark);
+    write_outline(o);
+    return o;
+}
+
+void edge_outline_meter(const struct edge_dialect *dialect, const struct edge_call *call,
+                        struct edge_meter *meter, struct proto_str answer)
+{
+    /* A transcript may be subtitles, and is then searched for its times. */
+    struct outline *o =
+        answer.n >= EDGE_OUTLINE_BYTES && !dialect->takes_form ? outline_new(answer) : NULL;
+    meter->outline = o != NULL && !o->failed ? &o->is : NULL;
+    const struct proto_str text = meter->outline != NULL ? edge_buf_str(&o->text) : answer;
+    dialect->answer(call, meter, text.n > 0 ? text.p : "", text.n);
+    meter->outline = NULL;
+    if (o != NULL)
+        base_buf_close(&o->text);
+    free(o);
 }

@@ -18,9 +18,11 @@ enum { EDGE_OUTLINE_BYTES = 256 << 10 }; /* a shorter answer is parsed as it is 
 void edge_outline_meter(const struct edge_dialect *dialect, const struct edge_call *call,
                         struct edge_meter *meter, struct proto_str answer);
 
-/* For meter.c, while meter->outline is set. */
-/* True: the value is a stub, and the text that it stands for has been counted. */
-bool edge_outline_count(struct edge_meter *meter, yyjson_val *value);
-struct proto_str edge_outline_answer(const struct edge_outline *outline);
+/* What meter.c finds in meter->outline meanwhile. */
+struct edge_outline {
+    struct proto_str answer;
+    /* True: the value is a stub, and the text that it stands for has been counted. */
+    bool (*count)(struct edge_meter *meter, yyjson_val *value);
+};
 
 #endif

@@ -12,6 +12,7 @@ enum {
 
 static void add(struct edge_pieces *pieces, const char *bytes, size_t n)
 {
+    /* NOLINTNEXTLINE(performance-no-int-to-ptr): an iovec has no const, but nobody writes there */
     pieces->list[pieces->n++] = (struct iovec){(void *)(uintptr_t)bytes, n};
     pieces->bytes += n;
 }

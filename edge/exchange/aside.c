@@ -36,22 +36,11 @@ enum exchange_state exchange_aside(struct edge_exchange *x, size_t bytes, exchan
     return a->busy ? x->state : then(x, work(x, x->ctx->scanner));
 }
 
-enum exchange_state exchange_aside_done(struct edge_exchange *x)
-{
-    x->aside.busy = false;
-    if (!x->client_gone || x->hold.open) /* a hold must be settled or released */
-        return x->aside.then(x, x->aside.ok);
-    exchange_blame_client(x);
-    return EX_DONE;
-}
-
-enum exchange_state exchange_aside_left(struct edge_exchange *x)
+bool exchange_aside_left(struct edge_exchange *x)
 {
     if (x->state == EX_GUARD && x->guard != NULL)
         x->guard->is.abandoned = true;
-    if (x->hold.open || !edge_checker_cancel(x->ctx->aside, &x->aside.check))
-        return x->state;
-    return exchange_aside_done(x);
+    return !x->hold.open && edge_checker_cancel(x->ctx->aside, &x->aside.check);
 }
 
 /* ---- the request's first reading, and later ones ---- */

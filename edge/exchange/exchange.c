@@ -77,7 +77,11 @@ static void on_checked(void *arg)
 static void on_aside(void *arg)
 {
     struct edge_exchange *x = arg;
-    run(x, exchange_aside_done(x));
+    const bool goes_on = !x->client_gone || x->hold.open; /* a hold is settled or released */
+    x->aside.busy = false;
+    if (!goes_on)
+        exchange_blame_client(x);
+    run(x, goes_on ? x->aside.then(x, x->aside.ok) : EX_DONE);
 }
 
 static enum exchange_state guard_opened(struct edge_exchange *x, bool ok)
@@ -319,7 +323,8 @@ void edge_exchange_client_gone(struct edge_exchange *x)
 {
     x->client_gone = true;
     if (x->aside.busy) {
-        run(x, exchange_aside_left(x));
+        if (exchange_aside_left(x))
+            on_aside(x);
     } else if (x->state == EX_GUARD) {
         exchange_blame_client(x);
         run(x, exchange_guard_left(x));

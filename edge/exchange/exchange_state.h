@@ -310,12 +310,11 @@ static inline bool exchange_is_free(const struct edge_exchange *x)
 
 /* aside.c */
 /* Does work on so many bytes, and goes on with `then`. If they are many, another thread does it: the
- * exchange waits in its state until exchange_aside_done. */
+ * exchange waits in its state for x->aside.on_done. */
 enum exchange_state exchange_aside(struct edge_exchange *x, size_t bytes, exchange_work *work,
                                    exchange_then *then);
-enum exchange_state exchange_aside_done(struct edge_exchange *x);
-enum exchange_state
-exchange_aside_left(struct edge_exchange *x); /* the client has left meanwhile */
+/* The client has left meanwhile. True: the work is dropped, so on_done will not come. */
+bool exchange_aside_left(struct edge_exchange *x);
 enum exchange_state exchange_admit(struct edge_exchange *x);
 /* Opens x->request.call. Not ok: x->error is set. */
 enum exchange_state exchange_reopen(struct edge_exchange *x, exchange_then *then);

@@ -267,6 +267,7 @@ test('F66_bedrock_gets_the_signature_of_its_sdk', async () => {
     const { id } = await openai().responses.create({ model: 'temporary', input: 'Flüsse', max_output_tokens: 16 });
     await openai().responses.retrieve(id, { include: ['message.output_text.logprobs'] });
     assert.deepEqual(account('temporary').calls.map(({ method }) => method), ['POST', 'GET']);
+    await openai().responses.create({ model: 'temporary', input: 'long, and edited '.repeat(5000) });
     for (const one of account('temporary').calls) {
         assert.ok((await assertSigned(one, session(1), 'bedrock')).includes('x-amzn-team'));
     }

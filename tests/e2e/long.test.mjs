@@ -17,11 +17,15 @@ const digest = (/** @type {string} */ text) => createHash('sha256').update(text)
 const got = [];
 /** @type {string | Promise<string>} */
 let answer = `{${USAGE}}`;
+/** @type {string[]} its next answers, with status 400 */
+const refusals = [];
 const provider = createServer(async (request, response) => {
     const hash = createHash('sha256');
     await once(request.on('data', (bytes) => hash.update(bytes)), 'end');
     got.push(hash.digest('hex'));
-    response.setHeader('content-type', 'application/json').end(await answer);
+    const refusal = refusals.shift();
+    response.statusCode = refusal ? 400 : 200;
+    response.setHeader('content-type', 'application/json').end(refusal ?? await answer);
 }).listen(0, '127.0.0.1');
 await once(provider, 'listening');
 const { port } = /** @type {import('node:net').AddressInfo} */ (provider.address());
@@ -83,3 +87,12 @@ for (const [name, make] of Object.entries(answers)) {
         });
     });
 }
+
+test('F29_a_long_body_is_edited_anew_for_the_next_try', async () => {
+    const body = chat('word '.repeat(200_000));
+    answer = `{${USAGE}}`;
+    got.length = 0;
+    refusals.push('{"error":{"message":"Unsupported parameter: max_tokens"}}');
+    assert.equal((await post(cluster.edgeUrl(1), key, body)).status, 200);
+    assert.deepEqual(got, ['max_tokens', 'max_completion_tokens'].map((name) => digest(`{"${name}":16384,${body.slice(1)}`)));
+});

@@ -104,7 +104,7 @@ static void write_answer(const char *shape)
         else if (stands_for && (*c == 'V' || *c == 'L'))
             add_list(*c == 'L' ? "{\"token\":\"]\",\"bytes\":[93],\"top\":[]}" : NULL);
         else
-            add((const char[]){*c == '\'' ? '"' : *c, '\0'});
+            add(*c == '\'' ? "\"" : (const char[]){*c, '\0'});
     }
 }
 
