@@ -9,7 +9,7 @@ import { figure } from './table.mjs';
 import { MODEL } from './web.mjs';
 
 const TIMEOUT_MS = 30_000; // of a call
-const OPEN_MOST_MS = 20; // for each stream: the load waits so much longer for the last one to open
+const OPEN_MOST_MS = 50; // for each stream: the load waits so much longer for the last one to open
 const OPENED_A_SECOND = 1000; // at most
 const FAILED_MAX = 0.01; // of a run's calls. With more, the run has no figures
 

@@ -2,6 +2,7 @@
 // Whether CPU time and memory grow faster than the size: a turn, the open streams and an org's members, each at the
 // usual size and at ten times that. Each run has a new edge.
 import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { Admin } from '../../e2e/lib/admin.mjs';
 import { credential, Port, ROLE, sha256 } from '../../e2e/lib/port.mjs';
 import { post, Tenant } from '../../e2e/lib/tenant.mjs';
@@ -15,6 +16,7 @@ import { figure } from '../lib/table.mjs';
 import { Web } from '../lib/web.mjs';
 
 const TIMES_MOST = 11; // ten times, and a tenth for noise
+const FILES_BESIDE = 1000; // that an edge keeps for other things than calls
 const LISTS = 5; // of members, in a run
 
 const holdfastOf = (stage) => stage.targets.find((target) => target.id === HOLDFAST);
@@ -40,14 +42,14 @@ async function turns(ctx) {
 }
 
 async function openStreams(ctx) {
-    const intervalMs = ctx.quick ? 100 : 1000;
+    const intervalMs = ctx.quick ? 100 : 2000;
     const stage = await setStage(ctx, { asIf: endless(intervalMs), peers: [] });
     const target = holdfastOf(stage);
     const body = stage.file('stream', smallChat({ ...STREAMED, max_tokens: 100_000 }));
     return {
         what: 'streams',
         runs: 1, // the larger one takes a minute to open
-        name: (count) => `a second of ${figure(count)} streams, with an event each`,
+        name: (count) => `an event in each of ${figure(count)} streams`,
         prepare: (count) => async () => {
             await target.web.freshEdge();
             const risen = peak(target.web.edge.pid);
@@ -60,6 +62,16 @@ async function openStreams(ctx) {
             }
         },
     };
+}
+
+/** 1,000, or fewer hundreds if the edge may not open two files for each of ten times as many. */
+function usualStreams({ result }) {
+    const files = Number(/^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))[1]);
+    const count = Math.min(1000, Math.floor((files - FILES_BESIDE) / 2 / 10 / 100) * 100);
+    if (count < 1000) {
+        result.notes.push(`A process may open only ${figure(files)} files here, which is too few for 10,000 streams`);
+    }
+    return count;
 }
 
 async function listAll(api, size) {
@@ -114,7 +126,9 @@ export default {
         const { result, quick } = ctx;
         result.about = "The edge's CPU time, and how far the peak of its memory rises. The streams have one run.";
         result.columns = [{ key: 'cpu_ms', head: 'CPU, ms', digits: 2 }, { key: 'mib', head: 'MiB', digits: 1, single: true }];
-        for (const [start, usual] of [[turns, quick ? 40_000 : 200_000], [openStreams, quick ? 4 : 1000], [members, quick ? 10 : 1000]]) {
+        const sizes = quick ? [40_000, 4, 10] : [200_000, usualStreams(ctx), 1000];
+        for (const start of [turns, openStreams, members]) {
+            const usual = sizes.shift();
             const { what, runs = ctx.runs, name, prepare } = await start(ctx);
             const cases = [];
             for (const size of [usual, 10 * usual]) {
