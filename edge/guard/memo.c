@@ -11,6 +11,7 @@
 #include <sodium/crypto_shorthash_siphash24.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 
 enum {
     SHARDS = 64,
@@ -40,17 +41,19 @@ struct shard {
 };
 
 struct edge_memo {
+    /* First, so that no set lies on more lines of the cache than it must. */
+    struct entry entries[EDGE_MEMO_TEXTS];
     struct umac128_ctx umac;
     uint8_t key[crypto_shorthash_siphashx24_KEYBYTES];
     struct shard shards[SHARDS];
-    struct entry entries[EDGE_MEMO_TEXTS]; /* its pages take memory only when they are used */
 };
 
 struct edge_memo *edge_memo_new(void)
 {
     uint8_t key[UMAC_KEY_SIZE];
-    struct edge_memo *m = calloc(1, sizeof *m);
-    if (m == NULL)
+    struct edge_memo *m = /* its pages take memory only when they are used */
+        mmap(NULL, sizeof *m, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (m == MAP_FAILED)
         return NULL;
     base_random(m->key, sizeof m->key);
     base_random(key, sizeof key);
@@ -81,11 +84,13 @@ static void shrink(struct shard *s, size_t most)
 
 void edge_memo_free(struct edge_memo *m)
 {
-    for (size_t i = 0; m != NULL && i < SHARDS; i++) {
+    if (m == NULL)
+        return;
+    for (size_t i = 0; i < SHARDS; i++) {
         shrink(&m->shards[i], 0);
         pthread_mutex_destroy(&m->shards[i].lock);
     }
-    free(m);
+    munmap(m, sizeof *m);
 }
 
 /* ---- names ---- */
@@ -143,7 +148,8 @@ static size_t way_of(const struct entry *set, struct name name)
 static void move_to_front(struct entry *set, size_t way)
 {
     const struct entry used = set[way];
-    memmove(set + 1, set, way * sizeof *set);
+    for (; way > 0; way--)
+        set[way] = set[way - 1];
     *set = used;
 }
 
@@ -167,8 +173,9 @@ static void put(struct edge_memo *m, struct name name, struct edge_scan_findings
 {
     struct shard *s = shard_of(m, name);
     struct entry *set = set_of(s, name), e = {.name = name, .n = found.count};
-    if (e.n > EDGE_MEMO_TEXT_FINDINGS ||
-        (e.n > 0 && (e.found = calloc(e.n, sizeof *e.found)) == NULL))
+    if (e.n > 0 && e.n <= EDGE_MEMO_TEXT_FINDINGS)
+        e.found = calloc(e.n, sizeof *e.found);
+    if (e.n > 0 && e.found == NULL)
         return;
     for (size_t i = 0; i < e.n; i++)
         e.found[i] = found.items[i];

@@ -159,9 +159,12 @@ void edge_placeholders_avoid(struct edge_placeholders *p, struct proto_str text)
 {
     struct reader r = {.at = text.p, .end = text.p + text.n};
     struct taken e;
-    while ((r.at = memchr(r.at, '<', (size_t)(r.end - r.at))) != NULL)
-        if (parse(p, &r, &e) && e.number <= AVOIDED_MAX && e.number > p->last[e.kind])
+    while ((r.at = memchr(r.at, '<', (size_t)(r.end - r.at))) != NULL && r.at + 1 < r.end) {
+        if (p->n_labels == 0 && (r.at[1] < 'A' || r.at[1] > 'Z'))
+            r.at++; /* most in source code: the detectors' labels are capitals */
+        else if (parse(p, &r, &e) && e.number <= AVOIDED_MAX && e.number > p->last[e.kind])
             p->last[e.kind] = e.number;
+    }
 }
 
 struct edge_placeholder edge_placeholders_read(const struct edge_placeholders *p,

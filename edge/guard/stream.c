@@ -39,7 +39,8 @@ struct event {
     size_t n;
     struct piece {
         struct text *of;
-        struct edge_span in_text, in_data;
+        struct edge_span in_text;
+        uint32_t nth; /* among the strings of the data */
     } pieces[];
 };
 
@@ -153,8 +154,7 @@ static bool is_piece(const struct edge_text *t)
     return t->text.n > 0 && (t->traits & EDGE_TEXT_DELTA) != 0 && edge_text_is_written(t);
 }
 
-static void add_piece(struct edge_guard_stream *s, struct event *e, const struct edge_text *piece,
-                      struct edge_span in_data)
+static void add_piece(struct edge_guard_stream *s, struct event *e, const struct edge_text *piece)
 {
     struct text *t = text_of(s, piece);
     if (t == NULL || !edge_guard_check(s->g, base_buf_add(&t->bytes, piece->text.p, piece->text.n)))
@@ -162,7 +162,7 @@ static void add_piece(struct edge_guard_stream *s, struct event *e, const struct
     const size_t at = t->is.text.n;
     t->is.text = edge_buf_str(&t->bytes);
     s->n_bytes += piece->text.n;
-    e->pieces[e->n++] = (struct piece){t, {at, t->is.text.n}, in_data};
+    e->pieces[e->n++] = (struct piece){t, {at, t->is.text.n}, piece->nth};
     if (at == 0)
         end_earlier_texts(s, t, e);
     decide(s->g, t, true);
@@ -171,11 +171,10 @@ static void add_piece(struct edge_guard_stream *s, struct event *e, const struct
 static void add_texts(struct edge_guard_stream *s, struct event *e, struct proto_str data,
                       struct edge_texts *texts)
 {
-    struct edge_text_cursor cursor = {.json = data};
     for (size_t i = 0; i < texts->n && edge_guard_ok(s->g); i++) {
         if (!is_piece(&texts->e[i]))
             continue;
-        add_piece(s, e, &texts->e[i], edge_text_span(&cursor, &texts->e[i]));
+        add_piece(s, e, &texts->e[i]);
         texts->e[i].text.n = 0; /* it is not a complete text */
     }
     edge_guard_texts(s->g, data, texts, &e->edits);
@@ -203,10 +202,12 @@ static void write_event(struct edge_guard_stream *s, struct event *e)
 {
     const struct proto_str all = edge_buf_str(&e->bytes);
     struct proto_str data = {all.p + e->data.at, (uint32_t)(e->data.end - e->data.at)};
+    struct edge_text_cursor cursor = {.json = data};
     for (const struct piece *p = e->pieces; p < e->pieces + e->n; p++) {
         base_buf_clear(&s->piece);
         if (edge_marks_write(&p->of->marks, s->g, &p->of->is, p->in_text, &s->piece))
-            edge_edits_put(&e->edits, p->in_data, base_buf_at(&s->piece));
+            edge_edits_put(&e->edits, edge_text_span(&cursor, &(struct edge_text){.nth = p->nth}),
+                           base_buf_at(&s->piece));
     }
     int rc = edge_edits_apply(&e->edits, data.p, data.n);
     if (base_buf_len(&e->edited) > 0)
