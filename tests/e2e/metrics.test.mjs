@@ -184,7 +184,7 @@ test('F48_the_grafana_board_asks_for_figures_that_exist', { skip }, async () => 
 test('F48_no_label_has_values_that_a_client_or_a_tenant_chooses', async () => {
     // A new label must be added here, under what bounds it.
     const bounded = {
-        program: ['action', 'ceiling', 'certificate', 'code', 'end', 'event', 'le', 'name', 'program', 'result', 'role', 'rule', 'status', 'type', 'version'],
+        program: ['action', 'ceiling', 'certificate', 'code', 'end', 'event', 'how', 'le', 'name', 'program', 'result', 'role', 'rule', 'status', 'type', 'version'],
         configuration: ['node', 'peer', 'provider', 'route'],
     };
     const mark = 'madeup';
