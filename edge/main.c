@@ -70,14 +70,17 @@ static int fail(const char *error)
     return EXIT_FAILURE;
 }
 
-/* Beside its own connection, each client may need one to a provider. */
+/* Beside its own connection, each client may need one to a provider. libcurl takes two more
+ * descriptors for each lane of 64 calls (fetch/lane.h). */
 static void share_descriptors(struct edge_config *config, unsigned workers)
 {
     enum { OWN = 64, OF_WORKER = 96 /* its loop, the ledger, clients that are told it is full */ };
+    enum { LANE = 64, OF_LANE = 2 * LANE + 2 };
     const size_t web = config->web.host[0] != '\0' ? EDGE_ADMIN_CONNECTIONS + OF_WORKER : 0;
     const size_t own = OWN + web + (size_t)workers * OF_WORKER;
-    const size_t files = base_descriptors_raise(own + (size_t)workers * 2 * EDGE_CONNECTIONS_MAX);
-    const size_t free = files > own ? (files - own) / 2 / workers : 0;
+    const size_t lanes = EDGE_CONNECTIONS_MAX / LANE + 1;
+    const size_t files = base_descriptors_raise(own + workers * lanes * OF_LANE);
+    const size_t free = files > own ? (files - own) / workers * LANE / OF_LANE : 0;
     if (free >= EDGE_CONNECTIONS_MAX)
         return;
     config->connections = free > 0 ? (unsigned)free : 1;
