@@ -96,3 +96,25 @@ test('F29_a_long_body_is_edited_anew_for_the_next_try', async () => {
     assert.equal((await post(cluster.edgeUrl(1), key, body)).status, 200);
     assert.deepEqual(got, ['max_tokens', 'max_completion_tokens'].map((name) => digest(`{"${name}":16384,${body.slice(1)}`)));
 });
+
+test('F36_clients_leave_and_the_edge_reloads_and_ends_while_threads_read_long_calls', async () => {
+    const tenant = await Tenant.create(cluster, 'leaving', { deposit: '100' });
+    const { api_key: leaving } = await tenant.key('leaving');
+    const body = Buffer.from(chat('a "line" of text\n'.repeat(60_000)));
+    answer = `{"choices":[{"message":{"content":"${'some text\\n'.repeat(100_000)}"}}],${USAGE}}`;
+    const call = (/** @type {AbortSignal} */ signal) => post(cluster.edgeUrl(1), leaving, body, { signal }).catch(() => null);
+    const client = async (/** @type {number} */ n) => {
+        for (let i = 0; i < 10; i++) {
+            await call(AbortSignal.timeout(5 + (n * 10 + i) * 37 % 200));
+            process.kill(cluster.edges.get(1).pid, 'SIGHUP');
+        }
+    };
+    await Promise.all(Array.from({ length: 8 }, (_, n) => client(n)));
+    const last = new AbortController();
+    const calls = Array.from({ length: 8 }, () => call(last.signal));
+    assert.equal((await Promise.race(calls))?.status, 200);
+    const ended = cluster.endEdge(1);
+    last.abort();
+    assert.equal((await ended).code, 0);
+    await tenant.quiet();
+});
