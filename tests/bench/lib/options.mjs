@@ -14,12 +14,12 @@ chain and checkpoints. Calls have TLS on both sides of the gateway.
 options:
   --only NAME[,...]  only these scenarios
   --list             list the scenarios
-  --peers            also measure ${PEERS.join(', ')}, and judge the
-                     bars; tests/bench/peers installs them. Everything then runs
+  --peers            also measure ${PEERS.join(', ')}, and judge
+                     the bars. tests/bench/peers installs them. All then runs
                      in a network namespace that has only loopback
   --with NAME[,...]  the same, with only these peers
   --runs N           measured runs of each row; the tables show the median, and
-                     the lowest and highest run (default: ${RUNS}; 3 in some scenarios)
+                     the lowest and highest run (default: ${RUNS}, or fewer)
   --seconds SECONDS  how long a run of calls is measured; some scenarios take a
                      multiple of it (default: 1.5)
   --warmup SECONDS   how long it runs before that (default: 0.3)

@@ -41,10 +41,10 @@ async function measure(web, nginx, { calls, latencyMs }) {
 export default {
     name: 'burst',
     title: 'Calls at once from a cold edge to a TLS provider',
-    runs: 3,
+    runs: 2,
     async run(ctx) {
         const { result, quick } = ctx;
-        const load = quick ? { calls: 20, latencyMs: 100 } : { calls: 1000, latencyMs: 6000 };
+        const load = quick ? { calls: 20, latencyMs: 100 } : { calls: 1000, latencyMs: 8000 };
         const web = await (await Web.make(ctx, { initArgs: ['--plain-http'] })).start();
         const { cluster } = web;
         const nginx = await startNginx(ctx.t, cluster.providerUrl);
