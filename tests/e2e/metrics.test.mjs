@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
 import { freePorts, root } from './lib/place.mjs';
-import { Tenant, chat, importPrices, nanos, post, priced } from './lib/tenant.mjs';
+import { Tenant, chat, edgesReady, importPrices, nanos, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 const promtool = [join(root, 'build/tools/promtool/usr/bin/promtool'), '/usr/bin/promtool'].find(existsSync);
@@ -216,5 +216,6 @@ test('F48_two_edges_share_a_port_and_the_metrics_follow', async () => {
     }
     assert.equal(await portOf(edge()), port);
     assert.equal((await scrape(port)).status, 200);
+    await edgesReady(cluster); // it has the prices
     assert.equal((await ask(key.api_key, 'flat')).status, 200);
 });
