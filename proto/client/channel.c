@@ -252,6 +252,11 @@ void ledger_channel_send(struct ledger_channel *c, unsigned slot, unsigned node,
         send_now(c, s, conn);
 }
 
+void ledger_channel_flush(struct ledger_channel *c)
+{
+    net_loop_flush(c->loop);
+}
+
 /* ---- life ---- */
 
 static void drop(struct ledger_channel *c)

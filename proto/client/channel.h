@@ -63,5 +63,7 @@ bool ledger_channel_take(struct ledger_channel *c, struct ledger_arrival *out);
 void ledger_channel_wake(struct ledger_channel *c);
 /* The loop calls `work` after this time, if not before; negative: cancels that. */
 void ledger_channel_wake_in(struct ledger_channel *c, int ms);
+/* What was sent leaves now, not at the end of the loop's turn. */
+void ledger_channel_flush(struct ledger_channel *c);
 
 #endif
