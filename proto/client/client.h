@@ -16,8 +16,8 @@
  * it. Bytes handed in are copied. Bytes handed out are valid during the callback.
  *
  * Bounds: at most LEDGER_QUEUED_MAX submissions wait; a further one is refused with -EBUSY. At most
- * LEDGER_IN_FLIGHT_MAX requests are under way. No timer delays a lone command: what waits when a
- * request may be sent goes out in the same round of the loop.
+ * LEDGER_IN_FLIGHT_MAX requests are under way. No timer delays a lone command: it goes out in the same
+ * round of the loop. While a request is under way, a few commands wait for others, 2 ms at most.
  */
 #ifndef HOLDFAST_PROTO_CLIENT_CLIENT_H
 #define HOLDFAST_PROTO_CLIENT_CLIENT_H

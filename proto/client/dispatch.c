@@ -3,11 +3,12 @@
  */
 #include "proto/base/check.h"
 #include "proto/client/client_state.h"
-
 enum {
     REQUEST_BYTES = 256 * 1024, /* of the commands merged into one request */
     REQUEST_HEAD_MAX = 64,
-    BIN_HEAD_MAX = 5
+    BIN_HEAD_MAX = 5,
+    GATHER_COMMANDS = 32,
+    GATHER_MS = 2
 };
 
 static int free_slot(const struct ledger_client *c, unsigned from, unsigned to)
@@ -81,10 +82,19 @@ static void unfill(struct ledger_client *c, struct ledger_attempt *a)
     }
 }
 
+/* A request costs every node a wake-up and a flush, however few commands it has. So while one is under
+ * way, a few commands wait for its answer or for others, GATHER_MS at most. */
+static uint64_t send_at_ms(const struct ledger_client *c)
+{
+    const bool gathers = c->commands_under_way > 0 && c->urgent.n + c->normal.n < GATHER_COMMANDS;
+    const uint64_t at_ms = gathers ? c->commands_sent_ms + GATHER_MS : 0;
+    return at_ms > c->not_before_ms ? at_ms : c->not_before_ms;
+}
+
 /* While the leader is not known, one attempt at a time looks for it. */
 static bool may_send(const struct ledger_client *c, uint64_t now_ms)
 {
-    return (c->urgent.first || c->normal.first) && now_ms >= c->not_before_ms &&
+    return (c->urgent.first || c->normal.first) && now_ms >= send_at_ms(c) &&
            (c->leader >= 0 || c->commands_under_way == 0);
 }
 
@@ -106,6 +116,7 @@ static void send_commands(struct ledger_client *c, uint64_t now_ms)
             return;
         }
         c->commands_under_way++;
+        c->commands_sent_ms = now_ms;
     }
 }
 
@@ -148,8 +159,8 @@ uint64_t ledger_dispatch(struct ledger_client *c, uint64_t now_ms)
     uint64_t at = UINT64_MAX;
     send_commands(c, now_ms);
     send_others(c, now_ms);
-    if ((c->urgent.first || c->normal.first) && c->not_before_ms > now_ms)
-        at = c->not_before_ms;
+    if ((c->urgent.first || c->normal.first) && send_at_ms(c) > now_ms)
+        at = send_at_ms(c);
     for (const struct ledger_item *item = c->others.first; item; item = item->next)
         if (item->not_before_ms > now_ms && item->not_before_ms < at)
             at = item->not_before_ms;
