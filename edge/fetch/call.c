@@ -8,6 +8,8 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+enum { CORK_BYTES = 64 * 1024 };
+
 static void mark(struct fetch_call *call)
 {
     if (!call->is_dirty) {
@@ -153,6 +155,8 @@ static int on_request(void *arg, char *remote, char *local, int remote_port, int
         fetch_sockets_check(sockets, link);
     call->opened[0] = call->opened[1] = CURL_SOCKET_BAD;
     call->link = link;
+    if (call->body_len >= CORK_BYTES)
+        fetch_sockets_cork(sockets, link);
     curl_easy_getinfo(call->easy, CURLINFO_REQUEST_SIZE, &call->tunnel_bytes);
     if (call->on_sending != NULL)
         call->on_sending(call->arg);

@@ -13,6 +13,7 @@
 
 #include <errno.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -22,6 +23,7 @@ struct fetch_watch {
     struct fetch_sockets *sockets;
     curl_socket_t fd;
     int polled;    /* events that the poller looks for */
+    bool corked;   /* the kernel sends only full packets */
     bool wanted;   /* by libcurl */
 };
 
@@ -118,6 +120,14 @@ static void on_poll(uv_poll_t *poll, int status, int events)
     w->sockets->on_event(w->sockets->arg, w->fd, flags);
 }
 
+static void cork(struct fetch_watch *w, bool corked)
+{
+    const int on = corked;
+    if (w->corked != corked) /* if this fails, only the packets are smaller */
+        (void)setsockopt(w->fd, IPPROTO_TCP, TCP_CORK, &on, sizeof on);
+    w->corked = corked;
+}
+
 /* libcurl says which events it waits for. */
 static int watch_socket(CURL *easy, curl_socket_t fd, int what, void *arg, void *of_socket)
 {
@@ -125,10 +135,12 @@ static int watch_socket(CURL *easy, curl_socket_t fd, int what, void *arg, void 
     (void)easy, (void)of_socket;
     if (what == CURL_POLL_REMOVE) {
         const struct fetch_socket *one = find(s, fd);
-        if (one != NULL && one->link != 0)
+        if (one != NULL && one->link != 0) {
             one->watch->wanted = false;
-        else
+            cork(one->watch, false);
+        } else {
             end_watch(s, fd);
+        }
         return 0;
     }
     const struct fetch_socket *one = watched(s, fd);
@@ -137,6 +149,8 @@ static int watch_socket(CURL *easy, curl_socket_t fd, int what, void *arg, void 
     struct fetch_watch *w = one->watch;
     int events = (what & CURL_POLL_IN ? UV_READABLE : 0) | (what & CURL_POLL_OUT ? UV_WRITABLE : 0);
     w->wanted = true;
+    if (!(events & UV_WRITABLE))
+        cork(w, false);
     if (events == w->polled)
         return 0;
     w->polled = events;
@@ -193,6 +207,14 @@ void fetch_sockets_check(struct fetch_sockets *s, uint64_t link)
     for (i = 0; i < s->n; i++)
         if (s->all[i].link != 0 && is_stale(s, &s->all[i]))
             shut_down(s->all[i].watch);
+}
+
+/* Only a socket that libcurl does not watch now: then it is sure to say what it waits for next. */
+void fetch_sockets_cork(struct fetch_sockets *s, uint64_t link)
+{
+    for (unsigned i = 0; i < s->n; i++)
+        if (s->all[i].link == link && !s->all[i].watch->wanted)
+            cork(s->all[i].watch, true);
 }
 
 void fetch_sockets_close(struct fetch_sockets *s)

@@ -38,6 +38,9 @@ bool fetch_sockets_connected(struct fetch_sockets *s, curl_socket_t fd, uint64_t
 /* A request is about to be written to this kept connection. If the server has begun to close it,
  * the write will fail before a byte leaves, and libcurl will take another connection. */
 void fetch_sockets_check(struct fetch_sockets *s, uint64_t link);
+/* A long body is about to be written, in TLS records of 16 KiB. They are joined into full packets,
+ * until libcurl has nothing more to write. */
+void fetch_sockets_cork(struct fetch_sockets *s, uint64_t link);
 /* After curl_multi_cleanup. */
 void fetch_sockets_close(struct fetch_sockets *s);
 
