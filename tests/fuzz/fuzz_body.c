@@ -41,7 +41,7 @@ static void prefixes(const struct edge_call *call)
 /* With its long strings lifted, a text reads as yyjson alone reads it. */
 static void lifted(char *text, size_t n)
 {
-    yyjson_doc *fast = edge_lift_read(text, n, NULL);
+    yyjson_doc *fast = edge_lift_read(text, n, NULL, NULL);
     yyjson_doc *plain = yyjson_read(text, n, YYJSON_READ_NUMBER_AS_RAW);
     char *a = yyjson_write(fast, 0, NULL), *b = yyjson_write(plain, 0, NULL);
     FUZZ_HOLDS(fast == NULL || (a != NULL && b != NULL && strcmp(a, b) == 0));
