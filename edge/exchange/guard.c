@@ -15,6 +15,7 @@
 
 #include "edge/guard/document.h"
 #include "edge/guard/memo.h"
+#include "proto/base/log.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -150,6 +151,8 @@ static bool take_body(struct edge_exchange *x)
 
 static bool check_long(struct edge_exchange *x, struct edge_scanner *scanner)
 {
+    base_log(BASE_LOG_DEBUG, "long_check", BASE_S("key", x->request.public_part),
+             BASE_I("bytes", x->guard->original.n), NULL);
     check_on_thread(x, scanner);
     return take_body(x);
 }

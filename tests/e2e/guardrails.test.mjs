@@ -2,6 +2,7 @@
 // docs/guardrails.md as it is written, with the official clients and two edges. The provider repeats what it
 // gets, three characters an event, as text and as the argument of a tool. It says "kestrel" for "bird".
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -150,9 +151,9 @@ test('F25_a_turn_scans_only_its_new_texts_and_counts_the_old_findings_again', as
 
 const checks = async () => Number((await readMetrics()).match(/^holdfast_edge_guardrail_checks (\d+)/m)[1]);
 const untilChecks = (n) => until(`${n} checks`, async () => await checks() === n);
-/** A call with a hostile text. By default its check takes more than a second. Returns the status. */
+/** A call with a hostile text. It is new, so by default its check takes more than a second. Returns the status. */
 function slowCall(last, times = 2_000_000, signal) {
-    const slow = ['%2531 é '.repeat(times), '.'].map((text) => ({ type: 'text', text }));
+    const slow = [randomUUID() + '%2531 é '.repeat(times), '.'].map((text) => ({ type: 'text', text }));
     const messages = [slow, `${last}, write to a@b.org`].map((content) => ({ role: 'user', content }));
     return cluster.openai(1, eve, { maxRetries: 0 }).chat.completions.create({ ...ask(), messages, stream: true }, { signal })
         .then(() => 200, (error) => error.status);
@@ -162,7 +163,7 @@ test('F25_during_a_long_check_other_calls_are_answered_and_new_rules_count', asy
     await clients.chat('Hello', eve);
     await untilChecks(0);
     const slow = slowCall('kestrel');
-    await untilChecks(1);
+    await cluster.edges.get(1).waitLine(/"event":"long_check".*"bytes":18\d{6}\b/); // by the old rules
     await evil.ctl('guardrail', 'put', '--name', 'all', '--words', 'block', '--word-list', 'kestrel');
     assert.equal((await clients.chat('Hello', eve))[0], 'Hello'); // the worker has the new rules now
     await assert.rejects(clients.chat('kestrel '.repeat(2400), ann), { status: 400 });
