@@ -184,7 +184,6 @@ static void close_all(struct edge_worker *w)
     batch_desk_close(&w->desk);
     edge_checker_close(w->ctx.checker); /* the clients are gone, so no check waits */
     edge_checker_close(w->ctx.aside);
-    edge_exchange_cut_all(&w->ctx); /* an answer that has just been read may wait for a moderator */
     edge_settlements_stop(w->ctx.settlements);
     /* Freed before everything that it calls back. It ends all waiting requests with an unknown
      * outcome; for a reserve that leaves a release to settle. */

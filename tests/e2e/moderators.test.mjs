@@ -14,7 +14,7 @@ import { Cluster } from './lib/cluster.mjs';
 import { program } from './lib/place.mjs';
 import { analyze, realPresidio, standIn } from './lib/presidio.mjs';
 import { run } from './lib/process.mjs';
-import { Tenant, importPrices, post, priced } from './lib/tenant.mjs';
+import { Tenant, edgesReady, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 // ---- the provider and the moderators ----
@@ -413,6 +413,27 @@ test('F25_an_answer_is_charged_its_cost_if_the_edge_dies_while_a_moderator_has_i
     await until('the question', () => scene.questions.length > 0);
     await cluster.killEdge(1);
     await running;
+    await cluster.startEdge(1);
+    assert.equal((await org.quiet()).usage_nanos, COST);
+});
+
+test('F25_an_answer_that_waits_for_a_thread_when_the_edge_ends_goes_to_no_moderator', async () => {
+    await cluster.endEdge(1);
+    writeFileSync(conf, readFileSync(conf, 'utf8').replace('[edge]\n', '[edge]\ndrain_timeout_ms = 0\ndebug_log = true\nmetrics = 127.0.0.1:0\n'));
+    await cluster.startEdge(1);
+    await edgesReady(cluster);
+    const edge = cluster.edges.get(1);
+    const [, port] = await edge.waitLine(/"event":"metrics_listening".*"port":(\d+)/);
+    const org = await guarded('--pii flag --secrets flag --injection flag --moderation block --moderator openai --moderate-answers yes');
+    // The first call goes on when a hostile text has taken the org's thread.
+    play('word '.repeat(60_000), { instead: () => edge.waitLine(/"event":"long_check"/).then(() => null) });
+    const calls = [call(org, ask('hello')).catch(() => null)];
+    await until('the question about the request', () => scene.questions.length > 0);
+    calls.push(call(org, ask('%2531 é '.repeat(2_000_000))).catch(() => null));
+    await until('the answer waits', async () => (await (await fetch(`http://127.0.0.1:${port}/metrics`)).text()).includes('guardrail_checks 2\n'));
+    assert.equal((await cluster.endEdge(1)).code, 0);
+    await Promise.all(calls);
+    assert.equal(scene.questions.length, 1);
     await cluster.startEdge(1);
     assert.equal((await org.quiet()).usage_nanos, COST);
 });
