@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * One queue for all threads. A thread takes the first check whose org has no thread. Afterwards the
- * other checks of that org go to the end of the queue, and those of that key go last.
+ * other checks of that org go to the end of the queue, and those of that key go last. A check that
+ * continues earlier work keeps its place at the front.
  */
 #include "edge/exchange/checker.h"
 
@@ -11,7 +12,7 @@
 #include <sys/param.h>
 #include <sys/resource.h>
 
-/* Beside a busy thread, one that yields gets a tenth of a core. With less it could starve. */
+/* A thread with this nice value gets a tenth of a busy core. With less it could starve. */
 enum { NICE = 10 };
 
 TAILQ_HEAD(queue, edge_check);

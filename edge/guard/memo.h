@@ -18,7 +18,7 @@
  * The policy's id does not cover the operator's patterns, and findings point to their names. So a memo
  * serves one reading of the configuration.
  *
- * Bounds: the enum. Beyond them other texts are forgotten, or this one is not kept.
+ * The constants below bound it. At a bound, other texts are forgotten, or the new one is not kept.
  */
 #ifndef HOLDFAST_EDGE_GUARD_MEMO_H
 #define HOLDFAST_EDGE_GUARD_MEMO_H
@@ -59,8 +59,8 @@ struct edge_memo_visit {
 void edge_memo_begin(struct edge_memo_visit *v, struct edge_memo *m,
                      const struct proto_hash *policy, const struct proto_hash *cred,
                      size_t allowance);
-/* As edge_scan; the findings are valid until the next use of `v` or of the scanner. The query is the
- * policy's for that place, but for its kinds. -EAGAIN: the allowance is spent. */
+/* As edge_scan; the findings are valid until the next use of `v` or of the scanner. The query must be
+ * the policy's for that place: only its kinds may differ. -EAGAIN: the allowance is spent. */
 __attribute__((warn_unused_result)) int
 edge_memo_scan(struct edge_memo_visit *v, struct edge_scanner *scanner, enum proto_place place,
                const struct edge_scan_query *query, struct proto_str text,

@@ -161,7 +161,7 @@ void edge_placeholders_avoid(struct edge_placeholders *p, struct proto_str text)
     struct taken e;
     while ((r.at = memchr(r.at, '<', (size_t)(r.end - r.at))) != NULL && r.at + 1 < r.end) {
         if (p->n_labels == 0 && (r.at[1] < 'A' || r.at[1] > 'Z'))
-            r.at++; /* most in source code: the detectors' labels are capitals */
+            r.at++; /* no placeholder: the detectors' labels begin with a capital */
         else if (parse(p, &r, &e) && e.number <= AVOIDED_MAX && e.number > p->last[e.kind])
             p->last[e.kind] = e.number;
     }

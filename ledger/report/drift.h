@@ -14,8 +14,8 @@
 
 enum {
     DRIFT_ORGS_MAX = 65536,
-    DRIFT_WAITING =
-        64, /* transfers that are added together, so that they wait for memory together */
+    /* Transfers are added in groups. The processor then loads their orgs' sums in parallel. */
+    DRIFT_WAITING = 64,
 };
 
 struct drift_transfer {
@@ -29,7 +29,8 @@ struct drift_org;
 struct drift {
     struct drift_transfer waiting[DRIFT_WAITING];
     uint32_t n_waiting;
-    struct drift_org *orgs; /* in the order of their coming; NULL until the first transfer */
+    struct drift_org
+        *orgs; /* in the order of their first transfers; NULL until the first transfer */
     uint32_t *slots;        /* open addressing: a place in `orgs` + 1; 0: free */
     uint32_t *touched;      /* orgs with a transfer since the last comparison */
     uint32_t n, n_touched;

@@ -11,7 +11,7 @@
 
 enum { LIVE_SECONDS = 60, LIVE_ORGS = 16384, LIVE_PROBES = 16 };
 
-/* Calls are counted in groups, so that they wait for memory together. */
+/* Calls are counted in groups. The processor then loads their orgs' counts in parallel. */
 enum { LIVE_WAITING = 32 };
 
 struct live_call {
