@@ -8,6 +8,7 @@ import { createServer } from 'node:https';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import test from 'node:test';
+import { warmUp } from '../bench/lib/calls.mjs';
 import { chart } from '../bench/lib/chart.mjs';
 import { family } from '../bench/lib/machine.mjs';
 import { alternating, judge, ratios } from '../bench/lib/pairs.mjs';
@@ -42,10 +43,12 @@ test('a_verdict_is_the_median_of_the_ratios_of_alternating_pairs', async () => {
     const rows = await alternating({ runs: 4 }, [row('holdfast', [10, 40, 90, undefined]), row('nginx', [10, 20, 10, 1])]);
     assert.deepEqual(order, ['holdfast', 'nginx', 'nginx', 'holdfast', 'holdfast', 'nginx', 'nginx', 'holdfast']);
     const result = { rows, verdicts: [] };
-    for (const [peer, least] of [['nginx', 2], ['nginx', 2.1], ['not chosen', 1]]) {
+    for (const [peer, least] of [['nginx', 1.5], ['nginx', 2], ['not chosen', 1]]) {
         judge(result, 'goal', ratios(result, 'holdfast', peer, 'per_cpu_second'), { least });
     }
-    assert.deepEqual(result.verdicts.map(({ measured, met }) => [measured, met]), [['2.00 (1.00 to 9.00)', true], ['2.00 (1.00 to 9.00)', false]]);
+    judge(result, 'goal', [1, 2, 9, NaN], { most: 2 });
+    const text = '2.00 (1.00 to 9.00); 1 of 4 rounds failed'; // that round counts against the bar
+    assert.deepEqual(result.verdicts.map(({ measured, met }) => [measured, met]), [[text, true], [text, false], [text, false]]);
     const svg = chart(['small', 'agent', 'streams'].map((name) => ({ name, rows })));
     const [ours, theirs] = [...svg.matchAll(/width="(\d+)" height="16"/g)].map(([, width]) => Number(width));
     assert.equal(Math.round(ours / theirs), 4);
@@ -83,10 +86,24 @@ test('the_load_grows_its_conversations_and_counts_only_whole_answers', async (t)
     assert.match((await load('--ca', (await makeAuthority(t)).ca)).stderr, /certificate is not of this CA/);
 });
 
+test('a_gateway_may_answer_its_first_calls_after_the_warm_up', async (t) => {
+    const { ca, cert, key } = await makeAuthority(t);
+    let served = 0;
+    const late = (request, answer) => setTimeout(() => answer.end(String(served++)), 600);
+    const server = createServer({ cert: readFileSync(cert), key: readFileSync(key) }, late).listen(0, '127.0.0.1');
+    t.after(() => server.close());
+    await once(server, 'listening');
+    await warmUp({ seconds: 0.5 }, [{ url: `https://127.0.0.1:${server.address().port}`, ca, key: 'k' }], ['--clients', 1]);
+    assert.equal(served, 1);
+});
+
 test('what_the_benchmark_does_not_know_is_refused', async () => {
-    const { status, stderr } = await run(bench, ['--only', 'nothing', '--no-build'], { env, check: false });
-    assert.equal(status, 2);
-    assert.match(stderr, /unknown scenario: nothing/);
+    for (const [option, why] of [['--only=nothing', /unknown scenario: nothing/], ['--runs=1.5', /expected a whole number/],
+        ['--seconds=Infinity', /expected a number/], ['--keys=9000000', /from 100000 to 5000000/]]) {
+        const { status, stderr } = await run(bench, [option, '--list'], { env, check: false });
+        assert.equal(status, 2);
+        assert.match(stderr, why);
+    }
 });
 
 /** Whether the process runs; a zombie does not. */

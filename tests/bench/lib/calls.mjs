@@ -66,7 +66,8 @@ export async function calls(ctx, target, args, { seconds = ctx.seconds, warmup =
 /** Some calls before the first run, so that each gateway has its caches, its connections and its compiled code. */
 export async function warmUp(ctx, targets, args) {
     for (const target of targets) {
-        await endOf(startLoad(target, 'http', [...args, '--warmup', 0, '--seconds', target.warmUpSeconds ?? Math.min(ctx.seconds, 1)]));
+        const seconds = target.warmUpSeconds ?? Math.min(ctx.seconds, 1);
+        await endOf(startLoad(target, 'http', [...args, '--warmup', 0, '--seconds', seconds, '--watch', 0])); // then late answers count
     }
 }
 

@@ -69,10 +69,12 @@ export function options(names) {
         console.log(HELP);
         process.exit(0);
     }
-    const number = (name, otherwise, least = 0) => {
+    const number = (name, otherwise, least, most = Infinity) => {
         const value = values[name] === undefined ? otherwise : Number(values[name]);
-        if (!(value >= least)) {
-            usageError(`--${name}: expected a number from ${least} on, not '${values[name]}'`);
+        const whole = ['runs', 'streams', 'keys'].includes(name);
+        if (!(whole ? Number.isInteger(value) : Number.isFinite(value)) || value < least || value > most) {
+            const range = `from ${least} ${most < Infinity ? `to ${most}` : 'on'}`;
+            usageError(`--${name}: expected a ${whole ? 'whole ' : ''}number ${range}, not '${values[name]}'`);
         }
         return value;
     };
@@ -97,7 +99,7 @@ export function options(names) {
         seconds: number('seconds', quick ? 0.5 : 1.5, 0.1),
         warmup: number('warmup', quick ? 0.2 : 0.3, 0.1),
         streams: number('streams', quick ? 50 : 500, 20),
-        keys: number('keys', 100_000, 100_000),
+        keys: number('keys', 100_000, 100_000, 5_000_000),
         soakMinutes: number('soak', quick ? 0.05 : 60, 0.01),
         into: values.into, list: values.list, markdown: values.markdown, report: values.report, keep: values.keep,
         commandFor: (name) => commandFor(values, types, name),

@@ -27,17 +27,27 @@ export const ratios = (result, id, otherId, key) => series(result, otherId, key)
 
 /** The median of the values, and their range. */
 export function spread(values, unit = '') {
-    const { median, min, max, runs } = summary(values);
+    const found = summary(values);
+    if (!found) {
+        return 'nothing: the calls failed';
+    }
+    const { median, min, max, runs } = found;
     const show = (value) => figure(value, Math.abs(median) < 10 ? 2 : 1);
-    return `${show(median)}${unit}${runs > 1 ? ` (${show(min)} to ${show(max)})` : ''}`;
+    return `${show(median)}${unit}${runs > 1 ? ` (${show(min)} to ${show(max)})` : ''}`
+        + (runs < values.length ? `; ${values.length - runs} of ${values.length} rounds failed` : '');
+}
+
+/** Whether the median meets a bar, which is least or most. A round without a figure counts as the worst. */
+export function meets(values, { least = -Infinity, most = Infinity }) {
+    const worst = most < Infinity ? Number.MAX_SAFE_INTEGER : Number.MIN_SAFE_INTEGER;
+    const middle = summary(values.map((value) => (Number.isFinite(value) ? value : worst)))?.median;
+    return middle >= least && middle <= most;
 }
 
 /** Adds a verdict on the median of the values. Adds none if there are none: that peer was not chosen. */
-export function judge(result, goal, values, { least = -Infinity, most = Infinity, unit }) {
-    const found = summary(values);
+export function judge(result, goal, values, bar) {
     if (values.length > 0) {
-        result.verdicts.push({ goal, measured: found ? spread(values, unit) : 'nothing: the calls failed',
-            met: found !== null && found.median >= least && found.median <= most });
+        result.verdicts.push({ goal, measured: spread(values, bar.unit), met: meets(values, bar) });
     }
 }
 

@@ -36,7 +36,8 @@ export default {
             { key: 'ledger_us', head: "ledger's CPU a turn, µs", single: true },
         ];
         result.rows = await alternating(ctx, targets.map((target) => ({ ...target, measure: () => calls(ctx, target, args) })));
-        result.notes.push('The guardrails redact personal data and secrets, and flag prompt injection',
+        result.notes.push('The guardrails redact personal data and secrets, and flag prompt injection. '
+            + 'The text is ASCII, has no tools, and has nothing to redact',
             ...targets.flatMap((target) => target.note ?? []));
         noteRuns(result);
         judge(result, `agent turns for each CPU second: at least 3 times ${OLD}'s`, ratios(result, HOLDFAST, OLD, 'per_cpu_second'), { least: 3 });

@@ -4,10 +4,9 @@
 import { conversation, smallChat, STREAMED } from '../lib/bodies.mjs';
 import { calls, warmUp } from '../lib/calls.mjs';
 import { Ledger } from '../lib/ledger.mjs';
-import { alternating, judge, noteRuns, series, spread } from '../lib/pairs.mjs';
+import { alternating, judge, meets, noteRuns, series, spread } from '../lib/pairs.mjs';
 import { OLD } from '../lib/peers.mjs';
 import { DIRECT, HOLDFAST, setStage } from '../lib/stage.mjs';
-import { median } from '../lib/table.mjs';
 
 const ANSWER = { ...STREAMED, metadata: { mock_tokens: 1, mock_interval_ms: 1 } }; // the first event comes alone
 const LARGE_MOST_MS = 1.5;
@@ -21,11 +20,11 @@ async function commitOf(ctx, web, time) {
 
 function judgeLarge(result) {
     const [ours, old] = [HOLDFAST, OLD].map((id) => series(result, id, 'large_added'));
-    const shares = old.map((ms, i) => ours[i] / ms);
+    const shares = old.map((ms, i) => ours[i] / Math.max(ms, 0));
     result.verdicts.push({
         goal: `added to the first byte of a turn of 200 KB, beyond one commit: at most ${LARGE_MOST_MS} ms, or a third of ${OLD}'s`,
         measured: spread(ours, ' ms') + (shares.length > 0 ? `; ${spread(shares)} of ${OLD}'s` : ''),
-        met: median(ours) <= LARGE_MOST_MS || median(shares) <= 1 / 3,
+        met: meets(ours, { most: LARGE_MOST_MS }) || meets(shares, { most: 1 / 3 }),
     });
 }
 
@@ -49,7 +48,8 @@ export default {
             };
             cases.push({ ...target, measure });
         }
-        result.about = 'One connection; medians in ms. "Added" is beyond the time of the provider directly, and beyond one commit of the ledger.';
+        result.about = 'One connection; medians in ms. "Added" is beyond the time of the provider directly, and beyond one commit of the ledger. '
+            + 'One commit is the whole time of a lone reserve, with its way to the leader and back.';
         result.columns = [
             { key: 'small', head: 'small chat', digits: 2, single: true },
             { key: 'small_added', head: 'added', digits: 2, single: true },

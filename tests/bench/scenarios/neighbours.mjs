@@ -16,7 +16,7 @@ async function beside(ctx, target, neighbour, { small, large }) {
     const load = startLoad(neighbour, 'http', [...large, '--warmup', 0, '--seconds', 3600, '--watch', 0]);
     const run = await calls(ctx, target, small).finally(() => load.signal('SIGTERM'));
     const { json, failed } = await endOf(load);
-    return { p99: run.p99, failed: run.failed + failed, large: json.per_second };
+    return { p99: failed ? NaN : run.p99, failed: run.failed + failed, large: json.per_second }; // a refused body disturbs less
 }
 
 /** Both runs of a round. Each comes first in every other round. */
@@ -53,6 +53,7 @@ export default {
             { key: 'alone', head: 'p99 alone, ms', digits: 1 },
             { key: 'beside', head: 'p99 beside them, ms', digits: 1 },
             { key: 'times', head: 'times', digits: 1, single: true },
+            { key: 'large', head: 'large bodies/s', digits: 1, single: true },
         ];
         result.rows = await alternating(ctx, cases);
         noteRuns(result);
