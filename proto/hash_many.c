@@ -19,7 +19,8 @@ enum {
 };
 
 /* ---- the compression function ---- */
-typedef uint32_t words __attribute__((vector_size(LANES * sizeof(uint32_t))));
+/* Aligned to 16 bytes only: the stack of GCC's address sanitizer does not align to 64. */
+typedef uint32_t words __attribute__((vector_size(LANES * sizeof(uint32_t)), aligned(16)));
 
 static const uint32_t initial[8] = {0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a,
                                     0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19};
