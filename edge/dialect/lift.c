@@ -83,7 +83,8 @@ static bool lift(struct lifted *l, const char *text, size_t n, const struct edge
         earlier = (struct earlier){like->text, old->first, old->end};
     for (size_t at = 0, read, length; (at = find_string(text, n, at)) < n; at += read) {
         char *string = l->end + sizeof(struct place);
-        if ((read = copy_earlier(&earlier, text + at, n - at, string, &length)) == 0) {
+        read = copy_earlier(&earlier, text + at, n - at, string, &length);
+        if (read == 0) {
             read = edge_unescape(text + at, n - at, string, &length);
             if (read == 0 || (read > LONG_BYTES && !edge_is_utf8(string, length)))
                 return false;

@@ -63,7 +63,10 @@ static bool is_in_use(void *arg, uint64_t link)
 static struct fetch_lane *lane_new(struct fetch_lanes *lanes)
 {
     struct fetch_lane *lane = calloc(1, sizeof *lane);
-    if (lane == NULL || (lane->multi = curl_multi_init()) == NULL) {
+    if (lane == NULL)
+        return NULL;
+    lane->multi = curl_multi_init();
+    if (lane->multi == NULL) {
         free(lane);
         return NULL;
     }
@@ -126,7 +129,9 @@ int fetch_lane_enter(struct fetch_lanes *lanes, struct fetch_call *call)
         else
             room -= (*end)->sockets.n;
     }
-    if (lane == NULL && (lane = *end = lane_new(lanes)) == NULL)
+    if (lane == NULL)
+        lane = *end = lane_new(lanes);
+    if (lane == NULL)
         return -ENOMEM;
     curl_multi_setopt(lane->multi, CURLMOPT_MAXCONNECTS, room > 0 ? room : 1L);
     LIST_INSERT_HEAD(&lane->calls, call, in_lane);
