@@ -157,7 +157,7 @@ static void fill(struct lane *lane, const struct proto_hash_job *job)
 
 static void hash_lanes(compressor *with, struct lane *lanes, unsigned n, size_t blocks)
 {
-    words state[8], w[16];
+    _Alignas(sizeof(words)) words state[8], w[16];
     memset(w, 0, sizeof w);
     for (unsigned i = 0; i < 8; i++)
         state[i] = (words){0} + initial[i];
