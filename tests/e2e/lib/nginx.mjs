@@ -17,10 +17,12 @@ export const nginxCommand = process.env.HOLDFAST_NGINX ?? [...(process.env.PATH 
 export const skipWithoutNginx = nginxCommand ? false : 'nginx is not installed (see tools/setup)';
 
 // One process without a master: it keeps its user, and kill -9 leaves no worker behind.
+// As root it gives its folders to `user`. A user namespace has no other user than root.
 // `listen ... http2` is the only form that both 1.22 and 1.26 accept.
 const configuration = ({ dir, port, origin, cert, key, protocols, directives }) => `
 daemon off;
 master_process off;
+${process.getuid() === 0 ? 'user root;' : ''}
 pid ${dir}/nginx.pid;
 error_log stderr warn;
 events { worker_connections 16384; }
