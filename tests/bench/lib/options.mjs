@@ -80,7 +80,7 @@ export function options(names) {
     };
     const quick = values.quick ?? false;
     const runs = values.runs === undefined && !quick ? undefined : number('runs', 1, 1);
-    const chosen = values.only?.split(',') ?? names.filter((name) => name !== 'soak' || values.soak || quick);
+    const chosen = values.only?.split(',') ?? names.filter((name) => name !== 'soak' || values.soak || values.report || quick);
     const unknown = chosen.find((name) => !names.includes(name));
     if (unknown !== undefined) {
         usageError(`unknown scenario: ${unknown}`);
@@ -108,7 +108,7 @@ export function options(names) {
 
 /** The command line that repeats the measurement of one scenario. */
 function commandFor(values, types, name) {
-    const aside = ['only', 'markdown', 'into', 'no-build', 'keep', 'report'];
+    const aside = ['only', 'markdown', 'into', 'no-build', 'keep', 'report', ...(name === 'soak' ? [] : ['soak'])];
     const words = Object.entries(values).filter(([option]) => !aside.includes(option))
         .map(([option, value]) => (types[option] === 'boolean' ? `--${option}` : `--${option} ${value}`));
     return ['tests/bench/run', '--only', name, ...words].join(' ');

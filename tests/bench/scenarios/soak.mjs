@@ -12,6 +12,7 @@ const SETTLES = 0.5; // of the time: the records kept in memory reach their boun
 export default {
     name: 'soak',
     title: `Soak at ${figure(RATE)} cycles/s`,
+    runs: 1,
     async run(ctx) {
         const { result, quick } = ctx;
         const ledger = await Ledger.start(ctx);
