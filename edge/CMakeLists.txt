@@ -48,7 +48,6 @@ add_library(holdfast_edge STATIC
 add_subdirectory(base)
 add_subdirectory(batch)
 add_subdirectory(billing)
-add_subdirectory(poller)
 add_subdirectory(dialect)
 add_subdirectory(cloud)
 add_subdirectory(fetch)

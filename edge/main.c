@@ -12,7 +12,7 @@
 #include "edge/journal/journal.h"
 #include "edge/mirror/refusals.h"
 #include "edge/people/counts.h"
-#include "edge/poller/counts.h"
+#include "edge/batch/poller/counts.h"
 #include "edge/probe/authorities.h"
 #include "edge/probe/names.h"
 #include "edge/probe/probe.h"

@@ -18,7 +18,7 @@
 #include "edge/litellm/litellm.h"
 #include "edge/mirror/spelling.h"
 #include "edge/people/people.h"
-#include "edge/poller/poller.h"
+#include "edge/batch/poller/poller.h"
 #include "edge/scim/scim.h"
 #include "edge/serve/cors.h"
 #include "edge/serve/health.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Batches at providers (F72): the bodies of their commands, their row, and the ledger's rules. A batch
  * is one hold with a record beside it. The record outlives the edge that creates the batch, so the
- * poller of any edge (edge/poller) can settle it. Amounts are nano-dollars.
+ * poller of any edge (edge/batch/poller) can settle it. Amounts are nano-dollars.
  *
  *    batch_open --> creating --batch_note, batch_find--> running
  *                      '--batch_find without an id--> lost
@@ -183,7 +183,7 @@ PROTO_DECLARE(batch_find)
     F(STR, provider, PROTO_NAME_MAX)
 PROTO_DECLARE(batch_settle)
 /* Keeps what the provider says about a batch that has ended there, so that nobody need ask again. The
- * ledger cannot read `object` (edge/poller/kept.h). It replaces an earlier one, and is forgotten
+ * ledger cannot read `object` (edge/batch/poller/kept.h). It replaces an earlier one, and is forgotten
  * PROTO_BATCH_KEEP_US after batch_open. An empty one says that the provider has deleted the batch: it is
  * `gone` for good, and the upload that has its number as name is given back.
  *   NOT_FOUND          the org has no such batch, or it is forgotten */

@@ -17,7 +17,7 @@
  */
 #include "edge/batch/job.h"
 
-#include "edge/poller/counts.h"
+#include "edge/batch/poller/counts.h"
 #include "proto/base/clock.h"
 #include "proto/http/request.h"
 

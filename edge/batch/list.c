@@ -6,7 +6,7 @@
 #include "edge/batch/job.h"
 
 #include "edge/dialect/path.h"
-#include "edge/poller/kept.h"
+#include "edge/batch/poller/kept.h"
 #include "proto/http/request.h"
 
 #include <stdlib.h>

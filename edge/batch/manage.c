@@ -5,7 +5,7 @@
  */
 #include "edge/batch/job.h"
 
-#include "edge/poller/kept.h"
+#include "edge/batch/poller/kept.h"
 
 static void pass(struct batch_job *j, const char *method, const char *action, batch_step *then)
 {

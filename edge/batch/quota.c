@@ -5,8 +5,8 @@
  */
 #include "edge/batch/job.h"
 
-#include "edge/poller/kept.h"
-#include "edge/poller/remote.h"
+#include "edge/batch/poller/kept.h"
+#include "edge/batch/poller/remote.h"
 
 static void ignore(void *arg, const struct ledger_answer *a)
 {

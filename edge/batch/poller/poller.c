@@ -2,9 +2,9 @@
  * Asks the ledger which batches are due, and takes them. The question also shows whether the ledger
  * accepts the token. So the operator reads of a wrong one before any batch waits for it.
  */
-#include "edge/poller/poller.h"
+#include "edge/batch/poller/poller.h"
 
-#include "edge/poller/job.h"
+#include "edge/batch/poller/job.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 

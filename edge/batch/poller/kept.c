@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "edge/poller/kept.h"
+#include "edge/batch/poller/kept.h"
 
 #include "proto/base/random.h"
 

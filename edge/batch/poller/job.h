@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * One poll of one batch. Private to edge/poller.
+ * One poll of one batch. Private to edge/batch/poller.
  *
  *   take --> has an id:  follow.c   retrieve --> cancel, or read the results --> settle
  *       '--> has none:   search.c   list --> store the id, give the hold back, or call it lost
@@ -12,9 +12,9 @@
 #define HOLDFAST_EDGE_POLLER_JOB_H
 
 #include "edge/exchange/generation.h"
-#include "edge/poller/counts.h"
-#include "edge/poller/remote.h"
-#include "edge/poller/results.h"
+#include "edge/batch/poller/counts.h"
+#include "edge/batch/poller/remote.h"
+#include "edge/batch/poller/results.h"
 
 enum {
     POLLER_JOBS_MAX = 8, /* at once; further batches stay due in the ledger */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "edge/poller/results.h"
+#include "edge/batch/poller/results.h"
 
 #include "edge/dialect/json.h"
 #include "proto/region.h"

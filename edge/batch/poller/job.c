@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "edge/poller/job.h"
+#include "edge/batch/poller/job.h"
 
 #include "edge/dialect/json.h"
 #include "edge/target/request.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "edge/poller/counts.h"
+#include "edge/batch/poller/counts.h"
 
 #include <stdatomic.h>
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "edge/poller/skim.h"
+#include "edge/batch/poller/skim.h"
 
 #include <string.h>
 

@@ -2,9 +2,9 @@
  * A batch whose id is known: asks the provider about it, cancels it if the ledger says so, and settles it
  * once it has ended. Providers bill the answered lines of a batch that is cancelled or has expired, too.
  */
-#include "edge/poller/job.h"
+#include "edge/batch/poller/job.h"
 
-#include "edge/poller/kept.h"
+#include "edge/batch/poller/kept.h"
 
 #include <stdio.h>
 

@@ -9,7 +9,7 @@
 #define HOLDFAST_EDGE_POLLER_RESULTS_H
 
 #include "edge/dialect/dialect.h"
-#include "edge/poller/skim.h"
+#include "edge/batch/poller/skim.h"
 
 enum { POLLER_GROUPS_MAX = 96 }; /* a line that needs a further one counts as unread */
 

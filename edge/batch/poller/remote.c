@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "edge/poller/remote.h"
+#include "edge/batch/poller/remote.h"
 
 #include "edge/dialect/json.h"
 #include "proto/args/args.h"

@@ -12,7 +12,7 @@
  *
  * That a batch is missing counts only if the search began patience_ms after its request had to end.
  */
-#include "edge/poller/job.h"
+#include "edge/batch/poller/job.h"
 
 #include "edge/dialect/json.h"
 
