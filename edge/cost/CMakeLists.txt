@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: Apache-2.0
+target_sources(holdfast_edge PRIVATE billed.c cover.c density.c habits.c output.c profile.c)
