@@ -15,7 +15,13 @@ count from the root of the tree. tests/lint/new_files.sh lists the new files.
   JavaScript  eslint; outside tests/ also tsc, which checks the JSDoc types
   Python      ruff; it comes from conda-forge, and is skipped if it is missing
 
+clang-tidy is slow. Without a PATH, it checks only the files whose code or
+NOLINT comments have changed since the last release. It checks a header through
+one file that includes it.
+
 options:
+  --tidy-all   let clang-tidy check the unchanged files too; the environment
+               variable HOLDFAST_TIDY_ALL=1 does the same
   --format     first let clang-format rewrite the C files
   --build DIR  the build that tells clang-tidy the compiler's flags; default:
                the latest one under build/
@@ -38,11 +44,13 @@ here=$(cd "$(dirname "$0")" && pwd)
 root=${here%/tests/lint}
 PATH=$root/build/tools/node/bin:$root/build/tools/ruff/bin:$PATH
 clang=19 # Debian 12 and 13 both have it. Other versions format and warn differently.
+last_release=${HOLDFAST_LINT_RELEASE:-48e1b9a8}
 
-build='' format=no paths=()
+build='' format=no tidy_all=${HOLDFAST_TIDY_ALL:-0} paths=()
 while [ $# -gt 0 ]; do
     case $1 in
     --format) format=yes ;;
+    --tidy-all) tidy_all=1 ;;
     --build | --root)
         [ -d "${2:-}" ] || usage_error "$1 DIR: '${2:-}' is no folder"
         if [ "$1" = --build ]; then build=$(realpath "$2"); else root=$(realpath "$2"); fi
@@ -50,7 +58,7 @@ while [ $# -gt 0 ]; do
         ;;
     --help | -h) usage && exit 0 ;;
     -*) usage_error "unknown option: $1" ;;
-    *) paths+=("$1") ;;
+    *) paths+=("$1") tidy_all=1 ;;
     esac
     shift
 done
@@ -104,6 +112,38 @@ while IFS= read -r file; do
     esac
 done <<<"$new"
 
+# Copies C from stdin to stdout, without its layout and without the comments that have no NOLINT.
+code_of() {
+    perl -0777 -pe 's{ ( (["\x27]) (?: \\. | (?!\2). )* \2 ) | /\* .*? \*/ | // \N* }
+                     { $1 // (index($&, "NOLINT") < 0 ? " " : $&) }gsex;
+                    s{ (?: \s | \\\n )+ }{ }gx;
+                    s{ ^\s | \s$ }{}gx'
+}
+
+# Prints those of the given C files whose code the last release did not have.
+changed_since_release() {
+    local file
+    for file; do
+        cmp -s <(git show "$last_release:$file" 2>/dev/null | code_of) <(code_of <"$file") ||
+            echo "$file"
+    done
+}
+
+# includer_of HEADER FILE...: prints the first FILE that includes HEADER, by its path from the root
+# or from the same folder.
+includer_of() {
+    local file
+    while IFS= read -r file; do
+        if [ "${file%/*}" = "${1%/*}" ] || grep -qF "#include \"$1\"" "$file"; then
+            echo "$file"
+            return
+        fi
+    done < <(grep -lF -e "#include \"$1\"" -e "#include \"${1##*/}\"" "${@:2}" /dev/null)
+}
+
+tidy=("${c[@]}")
+[ "$tidy_all" = 1 ] || mapfile -t tidy < <(changed_since_release "${c[@]}")
+
 # --- the linters: each takes files, and prints its findings --------------------------------------
 
 need() {
@@ -124,10 +164,8 @@ run_clang-format() {
     clang-format-$clang --dry-run --Werror "$@"
 }
 
-# Each header is checked as a file of its own, so that findings in included old headers stay hidden.
-run_clang-tidy() {
+need_build() {
     local list
-    need clang-tidy-$clang || return
     if [ -z "$build" ]; then
         for list in build/*/compile_commands.json build/test/release/compile_commands.json; do
             ! grep -qs cmake_pch "$list" || continue # clang cannot read GCC's precompiled headers
@@ -138,9 +176,39 @@ run_clang-tidy() {
         echo 'clang-tidy needs the compile_commands.json of a build: run cmake --preset release'
         return 1
     fi
-    printf '%s\0' "$@" | xargs -0 -n 1 -P "$(nproc)" clang-tidy-$clang -p "$build" --quiet \
-        --header-filter='^$' --warnings-as-errors='*' --extra-arg=-w 2>&1 |
+}
+
+tidy_each() { # tidy_each OPTION FILE...
+    [ $# -gt 1 ] || return 0
+    printf '%s\0' "${@:2}" | sort -zu | xargs -0 -n 1 -P "$(nproc)" clang-tidy-$clang -p "$build" \
+        --quiet "$1" --warnings-as-errors='*' --extra-arg=-w 2>&1 |
         sed '/^[0-9]* warnings\? generated\.$/d'
+}
+
+# Findings in other headers than the given ones stay hidden.
+run_clang-tidy() {
+    local file includer all_sources sources=() alone=() included=() shown='^$' status=0
+    need clang-tidy-$clang && need_build || return
+    mapfile -t all_sources < <(grep '\.c$' <<<"$new")
+    for file; do
+        [[ $file == *.h ]] || sources+=("$file")
+    done
+    for file; do
+        [[ $file == *.h ]] || continue
+        shown+="|(^|/)$file\$"
+        includer=$(includer_of "$file" "${sources[@]}" "${all_sources[@]}")
+        [ -z "$includer" ] || sources+=("$includer")
+        # The static analyzer starts only at the functions of the main file.
+        if [ -z "$includer" ] || grep -q '^static .*(' "$file"; then
+            alone+=("$file")
+        else
+            included+=("$file")
+        fi
+    done
+    tidy_each --header-filter="$shown" "${sources[@]}" "${alone[@]}" || status=1
+    # Each header must also compile by itself. clang-tidy wants a check, and this one takes no time.
+    tidy_each --checks='-*,bugprone-suspicious-include' "${included[@]}" || status=1
+    return $status
 }
 
 run_shellcheck() {
@@ -189,7 +257,7 @@ lint shellcheck "${shell[@]}"
 lint eslint "${javascript[@]}"
 lint tsc "${typed[@]}"
 lint ruff "${python[@]}"
-lint clang-tidy "${c[@]}"
+lint clang-tidy "${tidy[@]}"
 if [ ${#failed[@]} != 0 ]; then
     echo "linters: failed: ${failed[*]}"
     exit 1

@@ -1,14 +1,15 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# Shows that linters.sh finds a fault in each language, and only in new files. It works in a small
-# repository of its own.
+# Shows that linters.sh finds a fault in each language, and only in new files, and that clang-tidy
+# follows the changes since the last release. It works in a small repository of its own.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 project=${here%/tests/lint}
 tree=$(mktemp -d)
 trap 'rm -rf "$tree"' EXIT
 cd "$tree"
-export GIT_CONFIG_GLOBAL=/dev/null HOLDFAST_LINT_BASELINE=baseline
+export GIT_CONFIG_GLOBAL=/dev/null HOLDFAST_LINT_BASELINE=baseline HOLDFAST_LINT_RELEASE=release
+unset HOLDFAST_TIDY_ALL
 
 plant() { # plant FILE LINE...
     mkdir -p "$(dirname "$1")"
@@ -18,10 +19,11 @@ commit() {
     git add --all
     git -c user.name=test -c user.email=test@example.invalid commit --quiet --message "$1"
 }
-# expect STATUS PATTERN...: lints the tree. Each pattern must match a line of the output.
+# expect STATUS PATTERN...: lints the tree, with $argument if that is set. Each pattern must match a
+# line of the output.
 expect() {
     local output status=0 pattern
-    output=$("$here/linters.sh" --root "$tree" 2>&1) || status=$?
+    output=$("$here/linters.sh" --root "$tree" ${argument:+"$argument"} 2>&1) || status=$?
     for pattern in "${@:2}"; do
         if [ $status != "$1" ] || ! grep -qE -- "$pattern" <<<"$output"; then
             printf 'selftest: expected status %s and "%s"; got status %s and:\n%s\n' \
@@ -38,7 +40,7 @@ expect 77 'git fetch --unshallow'
 # Old files are full of findings.
 cp "$project"/.clang-{format,tidy} "$project/.gitignore" .
 plant build/any/compile_commands.json \
-    "[{\"directory\": \"$tree\", \"file\": \"good.c\", \"command\": \"cc -std=c11 -c good.c\"}]"
+    "[{\"directory\": \"$tree\", \"file\": \"good.c\", \"command\": \"cc -std=c11 -I. -c good.c\"}]"
 bad_macro='#define  TWICE(x) x * 2'
 bad_shell=('#!/bin/sh' "cd \$1")
 plant old.h "$bad_macro"
@@ -48,7 +50,35 @@ plant second.py 'import os'
 commit 'old files'
 git tag baseline
 
-# They stay old when they move, also if they are rewritten later, or the move is not committed.
+# The release has findings too, which show whether clang-tidy has checked a file.
+bad_code='#define HALF(x) x / 2'
+plant lib/one.h 'int one(void); /* A comment. */'
+plant lib/first.c '#include "lib/one.h"' "$bad_code"
+plant lib/second.c '#include "one.h"' "$bad_code /* NOLINT */"
+commit 'a release'
+git tag release
+plant lib/one.h '/* Another comment. */' 'int one(void);'
+expect 0 'no finding'
+argument=--tidy-all expect 1 'first.c:2:.*macro-parentheses'
+argument=lib/first.c expect 1 'first.c:2:.*macro-parentheses'
+HOLDFAST_TIDY_ALL=1 expect 1 'first.c:2:.*macro-parentheses'
+
+# A changed header brings in one file that includes it, unless such a file is checked anyway.
+plant lib/one.h '#define THIRD(x) x / 3'
+expect 1 'one.h:1:.*macro-parentheses' 'first.c:2:.*macro-parentheses'
+plant lib/one.h 'int other(void);'
+plant lib/second.c '#include "one.h"'
+expect 0 'clang-tidy, files: 2'
+
+# Two findings show only in the header by itself. A NOLINT counts as code.
+plant lib/one.h 'static inline int one(void)' '{' '    int *none = 0;' '    return *none;' '}'
+plant lib/size.h 'size_t size(void);'
+plant lib/size.c '#include <stddef.h>' '' '#include "lib/size.h"'
+plant lib/second.c '#include "one.h"' "$bad_code"
+expect 1 'one.h:4:.*NullDereference' 'size.h:1:.*unknown type' 'second.c:2:.*macro-parentheses'
+rm -r lib
+
+# Old files stay old when they move, also if they are rewritten later, or the move is not committed.
 mv first.sh moved.sh
 commit 'a move'
 plant moved.sh '#!/bin/bash' "echo \$2 has nothing in common with it"
