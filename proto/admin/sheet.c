@@ -2,132 +2,48 @@
 #include "proto/admin/sheet.h"
 
 #include "proto/address.h"
+#include "proto/admin/csv.h"
 #include "proto/admin/sheet_words.h"
-#include "proto/plain.h"
 #include "proto/text.h"
 
-#include <csv.h>
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
-#include <utf8proc.h>
 
 enum {
     CELLS_MAX = 256, /* of a row; further ones are skipped */
     CELL_MAX = 320,  /* bytes; a longer cell is cut, and is still too long for its column */
     QUOTE_MAX = 48,  /* bytes of a cell in a message */
-    TOP_MAX = 50,    /* rows that may be the head line */
+    ROWS_READ = 2 * ADMIN_SHEET_ROWS_MAX + 1, /* a file that has so many rows is refused */
 };
 enum column { EMAIL, ROLE, TEAM, STATUS, COLUMNS };
 _Static_assert((int)STATUS == SHEET_STATUS && (int)COLUMNS == ADMIN_SHEET_COLUMNS, "one order");
 
 static const char *const column_names[COLUMNS] = {"email", "role", "team", "status"};
 
-/* ---- the file ---- */
-
-static char *from_windows_1252(const char *text, size_t n)
-{
-    static const uint16_t from_0x80[32] = {
-        0x20ac, 0xfffd, 0x201a, 0x0192, 0x201e, 0x2026, 0x2020, 0x2021, 0x02c6, 0x2030, 0x0160,
-        0x2039, 0x0152, 0xfffd, 0x017d, 0xfffd, 0xfffd, 0x2018, 0x2019, 0x201c, 0x201d, 0x2022,
-        0x2013, 0x2014, 0x02dc, 0x2122, 0x0161, 0x203a, 0x0153, 0xfffd, 0x017e, 0x0178};
-    uint8_t *out = calloc(n + 1, 3), *to = out;
-    for (size_t i = 0; out && i < n; i++) {
-        const uint8_t c = (uint8_t)text[i];
-        to += utf8proc_encode_char(c >= 0x80 && c < 0xa0 ? from_0x80[c - 0x80] : c, to);
-    }
-    return (char *)out;
-}
-
 char *admin_sheet_file(const char *path, char why[BASE_TYPED_WHY])
 {
-    return admin_sheet_text(path, ADMIN_SHEET_FILE_MAX, why);
-}
-
-char *admin_sheet_text(const char *path, size_t max, char why[BASE_TYPED_WHY])
-{
-    size_t n;
-    char *text = base_typed_read_loose(path, max, &n, why);
-    if (!text || base_typed_utf8(text, n) == n)
-        return text;
-    char *converted = from_windows_1252(text, n);
-    (void)snprintf(why, BASE_TYPED_WHY, "out of memory");
-    free(text);
-    return converted;
+    return admin_csv_file(path, ADMIN_SHEET_FILE_MAX, why);
 }
 
 /* ---- cells ---- */
 
-/* The text, split at one separator. */
+/* What the rows mean, if the text is split at one separator. */
 struct grid {
-    yyjson_mut_doc *doc;
-    yyjson_mut_val *rows;   /* that are not blank: [[line, cell, ...], ...] */
-    yyjson_mut_val *row;    /* that is being read; NULL: the next line begins one */
-    bool filled;            /* it has a cell that is not empty */
-    size_t broken;          /* the line of a row whose quotes are wrong; 0: none */
-    size_t column[COLUMNS]; /* indexes in a row; 0: there is none */
-    size_t skipped;         /* rows up to the head line */
-    const char *twice;      /* a column that the head line has twice */
-    const char *absent;     /* a chosen column that the file does not have */
-    size_t addresses;       /* in the column that has most */
-    yyjson_mut_val *head;   /* NULL: there is none */
     const struct admin_sheet *sheet;
+    const struct admin_csv *csv;
+    const struct admin_csv_row *head; /* NULL: there is none */
+    size_t column[COLUMNS];           /* from 1; 0: there is none */
+    const char *twice;                /* a column that the head line has twice */
+    const char *absent;               /* a chosen column that the file does not have */
+    size_t addresses;                 /* in the column that has most */
     struct sheet_name name[CELLS_MAX + 1];
     uint16_t addresses_in[CELLS_MAX + 1];
 };
 
-static void on_cell(void *bytes, size_t n, void *arg)
+static bool tells_status(const struct grid *g, size_t column)
 {
-    struct grid *g = arg;
-    char cell[CELL_MAX];
-    struct proto_str s = proto_plain_trim((struct proto_str){n > 0 ? bytes : "", (uint32_t)n});
-    if (s.n > CELL_MAX)
-        s.n = (uint32_t)base_typed_utf8(s.p, CELL_MAX);
-    for (uint32_t i = 0; i < s.n; i++)
-        cell[i] = iscntrl((unsigned char)s.p[i]) ? ' ' : s.p[i];
-    g->filled = g->filled || s.n > 0;
-    if (yyjson_mut_arr_size(g->row) <= CELLS_MAX)
-        yyjson_mut_arr_add_strncpy(g->doc, g->row, cell, s.n);
-}
-
-static void on_row(int end, void *arg)
-{
-    struct grid *g = arg;
-    (void)end;
-    if (g->filled)
-        yyjson_mut_arr_append(g->rows, g->row);
-    g->row = NULL;
-    g->filled = false;
-}
-
-/* Line by line, so that each row knows its line. It stops where there are too many rows. */
-static void split(struct grid *g, const char *text, size_t line, char separator)
-{
-    struct csv_parser parser;
-    bool whole = true;
-    (void)csv_init(&parser, CSV_STRICT | CSV_STRICT_FINI | CSV_REPALL_NL);
-    csv_set_delim(&parser, (unsigned char)separator);
-    for (size_t n; whole && *text != '\0'; text += n, line++) {
-        if (!g->row && yyjson_mut_arr_size(g->rows) > 2 * (size_t)ADMIN_SHEET_ROWS_MAX)
-            break;
-        n = strcspn(text, "\n");
-        n += text[n] == '\n';
-        if (!g->row) {
-            g->row = yyjson_mut_arr(g->doc);
-            yyjson_mut_arr_add_uint(g->doc, g->row, line);
-        }
-        whole = csv_parse(&parser, text, n, on_cell, on_row, g) == n;
-    }
-    if (!whole || csv_fini(&parser, on_cell, on_row, g) != 0)
-        g->broken = g->row ? yyjson_mut_get_uint(yyjson_mut_arr_get_first(g->row)) : line;
-    csv_free(&parser);
-}
-
-static const char *cell_of(yyjson_mut_val *row, size_t index)
-{
-    const char *text = yyjson_mut_get_str(yyjson_mut_arr_get(row, index));
-    return text ? text : "";
+    return g->name[column].kind >= SHEET_STATUS && g->name[column].kind <= SHEET_END;
 }
 
 static bool is_address(const char *cell)
@@ -138,41 +54,29 @@ static bool is_address(const char *cell)
 
 /* ---- the head line ---- */
 
-static size_t first_address(yyjson_mut_val *row)
+static size_t first_address(const struct admin_csv_row *row)
 {
-    size_t i, n;
-    yyjson_mut_val *cell;
-    yyjson_mut_arr_foreach(row, i, n, cell)
-    {
-        if (i > 0 && is_address(yyjson_mut_get_str(cell)))
+    for (size_t i = 1; i <= row->cells; i++)
+        if (is_address(admin_csv_cell(row, i)))
             return i;
-    }
     return 0;
 }
 
 /* The index of the cell that has this text; 0: none. */
-static size_t index_of(yyjson_mut_val *row, const char *text)
+static size_t index_of(const struct admin_csv_row *row, const char *text)
 {
-    size_t i, n;
-    yyjson_mut_val *cell;
-    yyjson_mut_arr_foreach(row, i, n, cell)
-    {
-        if (i > 0 && text && strcasecmp(yyjson_mut_get_str(cell), text) == 0)
+    for (size_t i = 1; row && text && i <= row->cells; i++)
+        if (strcasecmp(admin_csv_cell(row, i), text) == 0)
             return i;
-    }
     return 0;
 }
 
 /* How much the row looks like a head line. 0: it names neither an address nor a role. */
-static unsigned likeness(const struct grid *g, yyjson_mut_val *row)
+static unsigned likeness(const struct grid *g, const struct admin_csv_row *row)
 {
     unsigned sure = index_of(row, g->sheet->chosen[EMAIL]) ? CELLS_MAX : 0, others = 0;
-    size_t i, n;
-    yyjson_mut_val *cell;
-    yyjson_mut_arr_foreach(row, i, n, cell)
-    {
-        const char *text = i > 0 ? yyjson_mut_get_str(cell) : "";
-        const struct sheet_name name = sheet_name_of(text);
+    for (size_t i = 1; i <= row->cells; i++) {
+        const struct sheet_name name = sheet_name_of(admin_csv_cell(row, i));
         if (name.kind == SHEET_EMAIL || name.kind == SHEET_ROLE)
             sure += name.kind == SHEET_EMAIL && name.rank < SHEET_RANK_VAGUE ? 3 : 1;
         else
@@ -186,12 +90,9 @@ static unsigned likeness(const struct grid *g, yyjson_mut_val *row)
 static void find_head(struct grid *g)
 {
     unsigned best = 1;
-    size_t i, n;
-    yyjson_mut_val *row;
-    yyjson_mut_arr_foreach(g->rows, i, n, row)
-    {
+    for (const struct admin_csv_row *row = g->csv->rows; row < g->csv->top_end; row++) {
         const bool has_address = first_address(row) != 0;
-        if (i == TOP_MAX || (has_address && g->head))
+        if (has_address && g->head)
             break;
         const unsigned like = has_address ? 0 : likeness(g, row);
         if (has_address) {
@@ -199,7 +100,6 @@ static void find_head(struct grid *g)
         } else if (like >= best) {
             best = like;
             g->head = row;
-            g->skipped = i + 1;
         }
     }
 }
@@ -207,13 +107,11 @@ static void find_head(struct grid *g)
 /* Returns the number of columns that have addresses. */
 static size_t count_addresses(struct grid *g)
 {
-    size_t i, n, k, cells, columns = 0;
-    yyjson_mut_val *row, *cell;
-    yyjson_mut_arr_foreach(g->rows, i, n, row)
-    {
-        yyjson_mut_arr_foreach(row, k, cells, cell)
-        {
-            if (i < g->skipped || k == 0 || !is_address(yyjson_mut_get_str(cell)))
+    size_t columns = 0;
+    for (const struct admin_csv_row *row = g->head ? g->head + 1 : g->csv->rows; row < g->csv->end;
+         row++) {
+        for (size_t k = 1; k <= row->cells; k++) {
+            if (!is_address(admin_csv_cell(row, k)))
                 continue;
             columns += g->addresses_in[k]++ == 0;
             g->addresses = g->addresses_in[k] > g->addresses ? g->addresses_in[k] : g->addresses;
@@ -226,21 +124,15 @@ static size_t count_addresses(struct grid *g)
  * Without a head line, two addresses side by side are unclear. */
 static void guess_head(struct grid *g, size_t columns)
 {
-    size_t i, n, at = 0;
-    yyjson_mut_val *row, *above = NULL;
-    yyjson_mut_arr_foreach(g->rows, i, n, row)
-    {
-        at = first_address(row);
-        if (at != 0)
-            break;
-        above = row;
-    }
-    const char *name = cell_of(above, at);
+    const struct admin_csv_row *row = g->csv->rows, *above = NULL;
+    size_t at = 0;
+    while (row < g->csv->end && (at = first_address(row)) == 0)
+        above = row++;
+    const char *name = admin_csv_cell(above, at);
     if (name[0] != '\0' && !strchr(name, '@') &&
         (columns > 1 || sheet_name_of(name).kind == SHEET_NOT_OWN)) {
         g->head = above;
-        g->skipped = i;
-    } else if (at != 0 && !is_address(cell_of(row, at + 1))) {
+    } else if (at != 0 && !is_address(admin_csv_cell(row, at + 1))) {
         g->column[EMAIL] = at;
     }
 }
@@ -288,19 +180,22 @@ static void choose_column(struct grid *g, enum column c, const char *chosen)
     for (size_t i = 1; c == STATUS && i <= CELLS_MAX; i++)
         if (i != g->column[c])
             g->name[i].kind = SHEET_UNKNOWN;
-        else if (g->name[i].kind < SHEET_STATUS || g->name[i].kind > SHEET_END)
+        else if (!tells_status(g, i))
             g->name[i].kind = SHEET_STATUS;
 }
 
-static void find_columns(struct grid *g)
+/* Rates a separator: first by the number of addresses, then by a head line, then by its quotes. */
+static size_t find_columns(void *arg)
 {
+    struct grid *g = arg;
+    *g = (struct grid){.sheet = g->sheet, .csv = g->csv};
     find_head(g);
     const size_t columns = count_addresses(g);
     if (!g->head)
         guess_head(g, columns);
     for (size_t i = 1; i <= CELLS_MAX; i++)
-        g->name[i] = i < yyjson_mut_arr_size(g->head) ? sheet_name_of(cell_of(g->head, i))
-                                                      : (struct sheet_name){SHEET_UNKNOWN, 0};
+        g->name[i] = g->head && i <= g->head->cells ? sheet_name_of(admin_csv_cell(g->head, i))
+                                                    : (struct sheet_name){SHEET_UNKNOWN, 0};
     for (enum column c = EMAIL; c < COLUMNS; c++)
         if (g->sheet->chosen[c])
             choose_column(g, c, g->sheet->chosen[c]);
@@ -308,42 +203,10 @@ static void find_columns(struct grid *g)
             find_column(g, c);
         else if (c != EMAIL && c != STATUS && g->column[EMAIL] != 0)
             g->column[c] = g->column[EMAIL] + c;
+    return g->addresses * 4 + (g->head ? 2 : 0) + (g->csv->broken_line == 0);
 }
 
 /* ---- the sheet ---- */
-
-static struct grid grid_of(const struct admin_sheet *sheet, const char *text, size_t line,
-                           char separator)
-{
-    struct grid g = {.doc = yyjson_mut_doc_new(NULL), .sheet = sheet};
-    g.rows = yyjson_mut_arr(g.doc);
-    split(&g, text, line, separator);
-    find_columns(&g);
-    return g;
-}
-
-static size_t merit(const struct grid *g)
-{
-    return g->addresses * 4 + (g->skipped > 0 ? 2 : 0) + (g->broken == 0);
-}
-
-static struct grid best_grid(const struct admin_sheet *sheet, const char *text)
-{
-    const char *named = text + (text[0] == '"');
-    if (strncasecmp(named, "sep=", 4) == 0 && named[4] != '\0' && strchr(",;\t|", named[4]))
-        return grid_of(sheet, strchrnul(text, '\n'), 1, named[4]);
-    struct grid best = grid_of(sheet, text, 1, ',');
-    for (const char *separator = ";\t|"; *separator != '\0'; separator++) {
-        if (!strchr(text, *separator))
-            continue;
-        const struct grid other = grid_of(sheet, text, 1, *separator);
-        const bool better = merit(&other) > merit(&best);
-        yyjson_mut_doc_free(better ? best.doc : other.doc);
-        if (better)
-            best = other;
-    }
-    return best;
-}
 
 static void put_cut(struct proto_text *t, const char *before, const char *cell, const char *after)
 {
@@ -353,37 +216,32 @@ static void put_cut(struct proto_text *t, const char *before, const char *cell, 
 }
 
 /* Writes nothing if no cell says that the person has left. */
-static void put_left(struct proto_text *t, const struct grid *g, yyjson_mut_val *row)
+static void put_left(struct proto_text *t, const struct grid *g, const struct admin_csv_row *row)
 {
     for (size_t i = 1; t->n == 0 && i <= CELLS_MAX; i++) {
-        const enum sheet_kind kind = g->name[i].kind;
-        if (kind < SHEET_STATUS || kind > SHEET_END ||
-            !sheet_says_left(kind, cell_of(row, i), g->sheet->now_us))
+        if (!sheet_says_left(g->name[i].kind, admin_csv_cell(row, i), g->sheet->now_us))
             continue;
-        put_cut(t, "is not active: '", cell_of(g->head, i), "' is ");
-        put_cut(t, "'", cell_of(row, i), "'");
+        put_cut(t, "is not active: '", admin_csv_cell(g->head, i), "' is ");
+        put_cut(t, "'", admin_csv_cell(row, i), "'");
     }
 }
 
 static yyjson_mut_val *people_of(yyjson_mut_doc *doc, const struct grid *g)
 {
-    yyjson_mut_val *people = yyjson_mut_arr(doc), *row;
-    const char *head = cell_of(g->head, g->column[EMAIL]);
+    yyjson_mut_val *people = yyjson_mut_arr(doc);
+    const char *head = admin_csv_cell(g->head, g->column[EMAIL]);
     char why[4 * QUOTE_MAX];
-    size_t i, n;
-    yyjson_mut_arr_foreach(g->rows, i, n, row)
-    {
-        const bool above = i < g->skipped;
+    for (const struct admin_csv_row *row = g->csv->rows; row < g->csv->end; row++) {
+        const bool above = g->head && row <= g->head;
         const size_t at = above ? first_address(row) : g->column[EMAIL];
-        if (above ? at == 0 : head[0] && strcmp(head, cell_of(row, at)) == 0)
+        if (above ? at == 0 : head[0] && strcmp(head, admin_csv_cell(row, at)) == 0)
             continue;
         yyjson_mut_val *to = yyjson_mut_arr_add_obj(doc, people);
-        yyjson_mut_obj_add_uint(doc, to, "line",
-                                yyjson_mut_get_uint(yyjson_mut_arr_get_first(row)));
-        yyjson_mut_obj_add_strcpy(doc, to, column_names[EMAIL], cell_of(row, at));
+        yyjson_mut_obj_add_uint(doc, to, "line", row->line);
+        yyjson_mut_obj_add_strcpy(doc, to, column_names[EMAIL], admin_csv_cell(row, at));
         for (unsigned c = ROLE; c <= TEAM; c++)
             yyjson_mut_obj_add_strcpy(doc, to, column_names[c],
-                                      above ? "" : cell_of(row, g->column[c]));
+                                      above ? "" : admin_csv_cell(row, g->column[c]));
         struct proto_text t = proto_text_over(why, sizeof why);
         if (above)
             proto_text_put(&t, "stands above the head line");
@@ -403,9 +261,8 @@ static yyjson_mut_val *columns_of(yyjson_mut_doc *doc, const struct grid *g)
     for (unsigned c = 0; c < COLUMNS; c++) {
         struct proto_text t = proto_text_over(names, sizeof names);
         for (size_t i = 1; i <= CELLS_MAX; i++)
-            if (c == STATUS ? g->name[i].kind >= SHEET_STATUS && g->name[i].kind <= SHEET_END
-                            : i == g->column[c])
-                put_cut(&t, t.n > 0 ? ", " : "", cell_of(g->head, i), "");
+            if (c == STATUS ? tells_status(g, i) : i == g->column[c])
+                put_cut(&t, t.n > 0 ? ", " : "", admin_csv_cell(g->head, i), "");
         if (t.n > 0)
             yyjson_mut_obj_add_strcpy(doc, columns, column_names[c], names);
     }
@@ -419,8 +276,7 @@ static void put_candidates(struct proto_text *t, const struct grid *g)
     for (size_t i = 1, n = 0; i <= CELLS_MAX && n < 5; i++) {
         if (g->addresses_in[i] == 0)
             continue;
-        put_cut(t, before, cell_of(g->head ? g->head : yyjson_mut_arr_get_first(g->rows), i),
-                "' (column ");
+        put_cut(t, before, admin_csv_cell(g->head ? g->head : g->csv->rows, i), "' (column ");
         proto_text_uint(t, i);
         proto_text_put(t, ")");
         before = ", '";
@@ -433,11 +289,11 @@ static bool is_usable(const struct grid *g, size_t people, char why[ADMIN_SHEET_
 {
     struct proto_text t = proto_text_over(why, ADMIN_SHEET_WHY);
     const bool unclear = g->column[EMAIL] == 0 && g->addresses > 0;
-    if (g->broken != 0)
+    if (g->csv->broken_line != 0)
         (void)snprintf(why, ADMIN_SHEET_WHY,
                        "line %zu: a quotation mark is not closed, or stands inside a cell. Write "
                        "such a cell as \"Ann \"\"Annie\"\" Lee\"",
-                       g->broken);
+                       g->csv->broken_line);
     else if (g->absent)
         put_cut(&t, "the head line has no column '", g->absent, "'");
     else if (g->twice)
@@ -448,13 +304,12 @@ static bool is_usable(const struct grid *g, size_t people, char why[ADMIN_SHEET_
         (void)snprintf(why, ADMIN_SHEET_WHY,
                        "it has no e-mail address. Expected rows of email, role and team, as "
                        "ann@example.com,member,research");
-    else if (people > ADMIN_SHEET_ROWS_MAX ||
-             yyjson_mut_arr_size(g->rows) > 2 * (size_t)ADMIN_SHEET_ROWS_MAX)
+    else if (people > ADMIN_SHEET_ROWS_MAX || g->csv->end - g->csv->rows == ROWS_READ)
         (void)snprintf(why, ADMIN_SHEET_WHY, "it has more than %d rows: split it",
                        ADMIN_SHEET_ROWS_MAX);
     else
         return true;
-    if (unclear && g->broken == 0)
+    if (unclear && g->csv->broken_line == 0)
         put_candidates(&t, g);
     return false;
 }
@@ -465,11 +320,15 @@ yyjson_mut_val *admin_sheet_read(yyjson_mut_doc *doc, struct proto_str text,
     char *plain = base_typed_value(text.p, text.n, NULL, sheet->why);
     if (!plain)
         return NULL;
-    const struct grid g = best_grid(sheet, plain);
-    yyjson_mut_val *people = people_of(doc, &g);
-    const bool usable = is_usable(&g, yyjson_mut_arr_size(people), sheet->why);
+    struct admin_csv csv = {.columns_max = CELLS_MAX, .rows_max = ROWS_READ, .cell_max = CELL_MAX};
+    struct grid g = {.sheet = sheet, .csv = &csv};
+    yyjson_mut_val *people =
+        admin_csv_read(&csv, plain, find_columns, &g) ? people_of(doc, &g) : NULL;
+    if (!people)
+        (void)snprintf(sheet->why, sizeof sheet->why, "out of memory");
+    const bool usable = people && is_usable(&g, yyjson_mut_arr_size(people), sheet->why);
     sheet->columns = columns_of(doc, &g);
-    yyjson_mut_doc_free(g.doc);
+    admin_csv_close(&csv);
     free(plain);
     return usable ? people : NULL;
 }

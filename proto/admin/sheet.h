@@ -36,8 +36,6 @@ struct admin_sheet {
 /* A file's text as UTF-8. If it is neither that nor UTF-16, it is read as Windows-1252. To be freed.
  * NULL: see why. Blocks. */
 char *admin_sheet_file(const char *path, char why[BASE_TYPED_WHY]);
-/* The same for a file of at most `max` bytes. */
-char *admin_sheet_text(const char *path, size_t max, char why[BASE_TYPED_WHY]);
 
 /* [{line, email, role, team}]. The texts have no blanks at their ends and no control characters. A row
  * that is to be skipped also has `why`.

@@ -2,7 +2,7 @@
  * holdfastctl import litellm (F58). All files are read and checked before anything is changed. Then
  * come the prices, the edge's files, and the ledger's records.
  */
-#include "proto/admin/sheet.h"
+#include "proto/admin/csv.h"
 #include "proto/base/clock.h"
 #include "tools/ctl/litellm/accounts.h"
 #include "tools/ctl/litellm/edge_file.h"
@@ -40,7 +40,7 @@ static int read_file(struct run *r, const char *path)
         return ctl_fail(c, CTL_USAGE, "usage", "give one config.yaml; it may include others");
     if (is_yaml(path))
         return config_load(&r->config, r->yaml = path);
-    char *text = admin_sheet_text(path, DUMP_FILE_MAX, why);
+    char *text = admin_csv_file(path, DUMP_FILE_MAX, why);
     const bool good = text && dump_read(&r->dump, text);
     const char *fault = text ? r->dump.error : why;
     base_typed_free(text);

@@ -4,21 +4,16 @@
  * - The head line is the first that has the column of the day, and one with figures. The separator
  *   is the one of , ; tab and | that gives such a line. What is above it is skipped.
  * - Blank rows, repeated head lines, sums, notes and other columns are skipped.
- * - The file is read twice: first its numbers tell its decimal mark.
+ * - The first number that shows a decimal mark decides it for the whole file.
  */
-#include "proto/base/typed.h"
+#include "proto/admin/csv.h"
 #include "proto/text.h"
-#include "proto/wire.h"
 #include "tools/ctl/reconcile/bill.h"
 #include "tools/ctl/reconcile/cell.h"
-
-#include <csv.h>
-#include <ctype.h>
 
 enum {
     CELLS_MAX = 256, /* of a row; further ones are skipped */
     CELL_MAX = 160,  /* bytes; a longer cell is cut, and is still too long for its column */
-    TOP_MAX = 50,    /* lines that may be the head line */
 };
 
 /* Each is also the name of its column, unless the map has another one that the file has. */
@@ -36,17 +31,12 @@ static const char *const fields[BILL_FIELDS] = {"day",
 
 struct sheet {
     struct bill *b;
-    const char *file, *text;
-    char separator, mark;
+    const char *file;
+    char mark;
     uint64_t hash;
-    size_t head_line, head_cells;
-    size_t column[BILL_FIELDS]; /* from 1; 0: it has none */
-    char day_head[CELL_MAX + 1];
-    /* One pass over the text. `on_row` returns false to end it. */
-    bool (*on_row)(struct sheet *s);
-    bool ended;
-    size_t line, cells, filled;
-    char cell[CELLS_MAX + 1][CELL_MAX + 1]; /* from 1 */
+    struct admin_csv csv;
+    const struct admin_csv_row *head, *row; /* `row` is being read */
+    size_t column[BILL_FIELDS];             /* from 1; 0: it has none */
 };
 
 /* ---- the map ---- */
@@ -98,83 +88,16 @@ bool bill_map(struct bill *b, const char *text)
     return true;
 }
 
-/* ---- rows of cells ---- */
-
-static void on_cell(void *bytes, size_t n, void *arg)
-{
-    struct sheet *s = arg;
-    struct proto_str text = proto_plain_trim((struct proto_str){n > 0 ? bytes : "", (uint32_t)n});
-    if (s->ended || s->cells == CELLS_MAX)
-        return;
-    char *cell = s->cell[++s->cells];
-    if (text.n > CELL_MAX)
-        text.n = (uint32_t)base_typed_utf8(text.p, CELL_MAX);
-    for (uint32_t i = 0; i < text.n; i++)
-        cell[i] = iscntrl((unsigned char)text.p[i]) ? ' ' : text.p[i];
-    cell[text.n] = '\0';
-    s->filled += text.n > 0;
-}
-
-static void on_end(int end, void *arg)
-{
-    struct sheet *s = arg;
-    (void)end;
-    if (!s->ended && s->filled > 0 && s->line > s->head_line)
-        s->ended = !s->on_row(s);
-    s->cells = s->filled = 0;
-}
-
-/* Line by line, so that each row knows its line. False: `on_row` has ended it, or quotes are wrong. */
-static bool walk(struct sheet *s, bool (*on_row)(struct sheet *s))
-{
-    struct csv_parser parser;
-    bool quoted_well = true;
-    s->on_row = on_row;
-    s->ended = false;
-    s->line = s->cells = s->filled = 0;
-    (void)csv_init(&parser, CSV_STRICT_FINI | CSV_STRICT);
-    csv_set_delim(&parser, (unsigned char)s->separator);
-    for (const char *p = s->text; *p && quoted_well && !s->ended;) {
-        size_t n = strcspn(p, "\n");
-        n += p[n] == '\n';
-        s->line++;
-        quoted_well = csv_parse(&parser, p, n, on_cell, on_end, s) == n;
-        p += n;
-    }
-    quoted_well = quoted_well && csv_fini(&parser, on_cell, on_end, s) == 0;
-    csv_free(&parser);
-    if (!quoted_well && !s->ended)
-        return bill_fail(s->b,
-                         "%s, line %zu: a quotation mark is not closed, or stands inside a cell",
-                         s->file, s->line);
-    return !s->ended;
-}
-
-static const char *cell_of(const struct sheet *s, enum bill_field f)
-{
-    return s->column[f] != 0 && s->column[f] <= s->cells ? s->cell[s->column[f]] : "";
-}
-
 /* ---- the head line ---- */
-
-/* Letter case does not count, and blank, "-" and "_" are the same. */
-static bool is_named(const char *cell, struct proto_str name)
-{
-    char a[PROTO_PLAIN_MAX], b[PROTO_PLAIN_MAX];
-    (void)proto_plain(proto_str_of(cell), a);
-    (void)proto_plain(name, b);
-    size_t i = 0;
-    while (a[i] && b[i] && (a[i] == b[i] || (strchr(" -_", a[i]) && strchr(" -_", b[i]))))
-        i++;
-    return i > 0 && !a[i] && !b[i];
-}
 
 /* The first column after `after` with that name; 0: none. */
 static size_t column_named(const struct sheet *s, struct proto_str name, size_t after)
 {
-    for (size_t i = after + 1; i <= s->cells; i++)
-        if (is_named(s->cell[i], name))
-            return i;
+    char wanted[PROTO_PLAIN_MAX], found[PROTO_PLAIN_MAX];
+    (void)admin_csv_name(name, wanted);
+    for (size_t i = after; *wanted && i < s->head->cells; i++)
+        if (strcmp(admin_csv_name(proto_str_of(s->head->cell[i]), found), wanted) == 0)
+            return i + 1;
     return 0;
 }
 
@@ -200,52 +123,45 @@ static void find_columns(struct sheet *s)
     }
 }
 
-static bool seek_head(struct sheet *s)
+static size_t find_head(void *arg)
 {
-    find_columns(s);
-    if (!s->column[BILL_FIELD_day] || !(has_tokens(s) || has_cost(s)))
-        return s->line < TOP_MAX;
-    s->head_line = s->line;
-    s->head_cells = s->cells;
-    return false;
+    struct sheet *s = arg;
+    for (s->head = s->csv.rows; s->head < s->csv.top_end; s->head++) {
+        find_columns(s);
+        if (s->column[BILL_FIELD_day] && (has_tokens(s) || has_cost(s)))
+            return ADMIN_CSV_SURE;
+    }
+    return 0;
 }
 
-/* The cells of the head line are still there. */
-static bool check_head(struct sheet *s)
+static bool check_head(const struct sheet *s)
 {
     struct bill *b = s->b;
-    const size_t *column = s->column;
-    s->cells = s->head_cells;
+    if (s->head == s->csv.top_end)
+        return bill_fail(b,
+                         "%s has no head line with the column 'day', and 'cost' or 'input_tokens'. "
+                         "Name its columns, as --map 'day=Date,model=Model,input_tokens=Input,"
+                         "output_tokens=Output,cost=Amount'",
+                         s->file);
     for (struct bill_column *c = b->map; c < b->map + b->mapped; c++)
         c->found |= column_named(s, c->name, 0) != 0;
-    for (unsigned f = 0; f < BILL_FIELDS; f++)
-        if (column[f] && column_named(s, proto_str_of(cell_of(s, f)), column[f]))
-            return bill_fail(b, "%s has the column '%s' twice", s->file, cell_of(s, f));
-    if (has_tokens(s) && !column[BILL_FIELD_model])
+    for (unsigned f = 0; f < BILL_FIELDS; f++) {
+        const char *name = admin_csv_cell(s->head, s->column[f]);
+        if (column_named(s, proto_str_of(name), s->column[f]))
+            return bill_fail(b, "%s has the column '%s' twice", s->file, name);
+    }
+    if (has_tokens(s) && !s->column[BILL_FIELD_model])
         return bill_fail(b, "%s has tokens, but no column 'model': name it with --map model=COLUMN",
                          s->file);
-    const char *day = cell_of(s, BILL_FIELD_day);
-    memcpy(s->day_head, day, strlen(day) + 1);
     return true;
 }
 
-static bool find_head(struct sheet *s)
-{
-    for (const char *separator = ",;\t|"; *separator && s->head_line == 0; separator++) {
-        s->separator = *separator;
-        (void)walk(s, seek_head);
-    }
-    if (s->head_line != 0)
-        return check_head(s);
-    return bill_fail(
-        s->b,
-        "%s has no head line with the column 'day', and 'cost' or 'input_tokens'. Name "
-        "its columns, as --map 'day=Date,model=Model,input_tokens=Input,"
-        "output_tokens=Output,cost=Amount'",
-        s->file);
-}
-
 /* ---- figures ---- */
+
+static const char *cell_of(const struct sheet *s, enum bill_field f)
+{
+    return admin_csv_cell(s->row, s->column[f]);
+}
 
 /* ends: the signs at which the word ends. */
 static bool is_sum(const char *cell, const char *ends)
@@ -260,23 +176,16 @@ static bool is_skipped(const struct sheet *s)
     int64_t time_us;
     const char *day = cell_of(s, BILL_FIELD_day);
     const bool dated = cell_time(proto_str_of(day), s->b->first, &time_us);
-    if (is_sum(day, " :") || is_sum(s->cell[1], dated ? ":" : " :") ||
-        is_sum(cell_of(s, BILL_FIELD_model), " :") || strcmp(day, s->day_head) == 0)
-        return true;
-    return s->filled == 1 && !dated;
-}
-
-static bool learn_mark(struct sheet *s)
-{
-    for (unsigned f = BILL_FIELD_input; f < BILL_FIELDS && !s->mark && !is_skipped(s); f++)
-        s->mark = cell_mark(proto_str_of(cell_of(s, f)), f < BILL_FIELD_cost);
-    return !s->mark;
+    const bool is_total = is_sum(day, " :") || is_sum(s->row->cell[0], dated ? ":" : " :") ||
+                          is_sum(cell_of(s, BILL_FIELD_model), " :");
+    const bool is_head = strcmp(day, admin_csv_cell(s->head, s->column[BILL_FIELD_day])) == 0;
+    return is_total || is_head || (s->row->filled == 1 && !dated);
 }
 
 static bool refuse(const struct sheet *s, enum bill_field f, const char *why)
 {
-    return bill_fail(s->b, "%s, line %zu: %s '%s' %s", s->file, s->line, fields[f], cell_of(s, f),
-                     why);
+    return bill_fail(s->b, "%s, line %zu: %s '%s' %s", s->file, s->row->line, fields[f],
+                     cell_of(s, f), why);
 }
 
 /* An empty cell is 0. */
@@ -326,12 +235,11 @@ static bool read_row(struct sheet *s)
     struct bill_row row = {.file = s->file, .source = s->hash | BILL_CSV, .has_cost = has_cost(s)};
     if (is_skipped(s))
         return true;
-    for (size_t i = s->head_cells + 1; i <= s->cells; i++)
-        if (s->cell[i][0])
-            return bill_fail(s->b,
-                             "%s, line %zu, has more cells than the head line. A number with a "
-                             "comma needs quotation marks",
-                             s->file, s->line);
+    if (admin_csv_is_wider(s->row, s->head))
+        return bill_fail(s->b,
+                         "%s, line %zu, has more cells than the head line. A number with a "
+                         "comma needs quotation marks",
+                         s->file, s->row->line);
     if (!cell_time(proto_str_of(cell_of(s, BILL_FIELD_day)), s->b->first, &row.time_us))
         return refuse(s, BILL_FIELD_day,
                       "is no date as 2027-01-31. For dates as 01/02/2027, give --dates dmy or mdy");
@@ -347,15 +255,28 @@ static bool read_row(struct sheet *s)
     return bill_add(s->b, &s->b->rows, &row, sizeof row);
 }
 
+static bool read_rows(struct sheet *s)
+{
+    for (s->row = s->head + 1; s->row < s->csv.end; s->row++)
+        for (unsigned f = BILL_FIELD_input; f < BILL_FIELDS && !s->mark && !is_skipped(s); f++)
+            s->mark = cell_mark(proto_str_of(cell_of(s, f)), f < BILL_FIELD_cost);
+    for (s->row = s->head + 1; s->row < s->csv.end; s->row++)
+        if (!read_row(s))
+            return false;
+    return s->csv.broken_line == 0 ||
+           bill_fail(s->b, "%s, line %zu: a quotation mark is not closed, or stands inside a cell",
+                     s->file, s->csv.broken_line);
+}
+
 bool bill_read_csv(struct bill *b, const char *file, const char *text)
 {
-    struct sheet s = {
-        .b = b, .file = file, .text = text, .mark = b->decimal, .hash = bill_hash(text)};
+    struct sheet s = {.b = b, .file = file, .mark = b->decimal, .hash = bill_hash(text)};
     for (size_t at = 0; at < b->sheets.end; at += sizeof s.hash)
         if (memcmp(b->sheets.base + at, &s.hash, sizeof s.hash) == 0)
             return true;
-    if (!find_head(&s) || !bill_add(b, &b->sheets, &s.hash, sizeof s.hash))
-        return false;
-    (void)walk(&s, learn_mark);
-    return walk(&s, read_row);
+    s.csv = (struct admin_csv){.columns_max = CELLS_MAX, .cell_max = CELL_MAX};
+    const bool good = admin_csv_read(&s.csv, text, find_head, &s) ? check_head(&s) && read_rows(&s)
+                                                                  : bill_fail(b, "no memory");
+    admin_csv_close(&s.csv);
+    return good && bill_add(b, &b->sheets, &s.hash, sizeof s.hash);
 }

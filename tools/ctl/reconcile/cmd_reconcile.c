@@ -2,7 +2,7 @@
  * holdfastctl reconcile: reads the files, runs the steps of books.h, and sends the rebates. Nothing
  * is sent before all exports and all calls have been read and checked.
  */
-#include "proto/admin/sheet.h"
+#include "proto/admin/csv.h"
 #include "proto/base/clock.h"
 #include "tools/ctl/price.h"
 #include "tools/ctl/reconcile/books.h"
@@ -42,7 +42,7 @@ static int read_options(struct ctl *c, const struct args *a, struct bill *b)
 static bool read_file(struct bill *b, const char *path)
 {
     char why[BASE_TYPED_WHY];
-    char *text = admin_sheet_text(strcmp(path, "-") == 0 ? "/dev/stdin" : path, BILL_FILE_MAX, why);
+    char *text = admin_csv_file(strcmp(path, "-") == 0 ? "/dev/stdin" : path, BILL_FILE_MAX, why);
     const bool ok = text ? bill_read(b, path, text) : bill_fail(b, "%s: %s", path, why);
     free(text);
     return ok;
