@@ -13,7 +13,6 @@ struct stripe_call {
     struct stripe *stripe;
     struct stripe_request request;
     struct fetch_call *fetch;
-    struct base_buf body;
     stripe_done *done;
     void *arg;
 };
@@ -39,7 +38,6 @@ static void finish(struct stripe_call *call, const struct stripe_answer *a)
     TAILQ_REMOVE(&call->stripe->calls, call, link);
     call->stripe->n_calls--;
     call->done(call->arg, a);
-    base_buf_close(&call->body);
     free(call);
 }
 
@@ -50,25 +48,19 @@ static void fail(struct stripe_call *call, enum stripe_end end, const char *why)
     finish(call, &a);
 }
 
-static void on_progress(void *arg, struct fetch_call *fetch)
+static void on_fetched(void *arg, struct fetch_call *fetch)
 {
     struct stripe_call *call = arg;
-    const size_t n = base_buf_len(&fetch->in);
-    if (n > 0 && base_buf_add(&call->body, base_buf_at(&fetch->in), n) < 0) {
-        fail(call, STRIPE_failed, "the answer has more than 4 MiB");
-        return;
-    }
-    base_buf_take(&fetch->in, n);
     if (fetch->end == FETCH_COMPLETE) {
         struct stripe_answer a;
-        yyjson_doc *doc = yyjson_read(base_buf_at(&call->body), base_buf_len(&call->body), 0);
+        yyjson_doc *doc = yyjson_read(base_buf_at(&fetch->in), base_buf_len(&fetch->in), 0);
         stripe_answer_read(&a, fetch->status, yyjson_doc_get_root(doc));
         finish(call, &a);
         yyjson_doc_free(doc);
-    } else if (fetch->end != FETCH_RUNNING || fetch->timed_out) {
+    } else if (fetch->too_large) {
+        fail(call, STRIPE_failed, "the answer has more than 4 MiB");
+    } else {
         fail(call, STRIPE_unreachable, fetch->why);
-    } else if (n >= FETCH_IN_HIGH) {
-        fetch_pause(fetch, false);
     }
 }
 
@@ -92,7 +84,8 @@ static int start(struct stripe_call *call)
         .fields = {bearer, version, "User-Agent: Holdfast",
                    r->post ? "Content-Type: application/x-www-form-urlencoded" : NULL,
                    r->post ? key : NULL}};
-    const int rc = fetch_start(call->stripe->fetcher, &request, on_progress, call, &call->fetch);
+    const int rc = fetch_whole(call->stripe->fetcher, &request, STRIPE_ANSWER_MAX, on_fetched, call,
+                               &call->fetch);
     sodium_memzero(bearer, sizeof bearer);
     return rc;
 }
@@ -104,7 +97,6 @@ bool stripe_send(struct stripe *s, const struct stripe_request *r, stripe_done *
     if (call == NULL)
         return false;
     *call = (struct stripe_call){.stripe = s, .request = *r, .done = done, .arg = arg};
-    base_buf_init(&call->body, STRIPE_ANSWER_MAX);
     if (start(call) < 0) {
         free(call);
         return false;

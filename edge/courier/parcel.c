@@ -103,8 +103,7 @@ void parcel_empty(struct parcel *p)
 
 static void hang_up(struct parcel *p)
 {
-    if (p->call != NULL)
-        fetch_free(p->call);
+    fetch_free(p->call);
     smtp_free(p->mail);
     p->call = NULL;
     p->mail = NULL;

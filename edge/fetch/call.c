@@ -88,7 +88,8 @@ static size_t on_head_line(char *line, size_t size, size_t count, void *arg)
 static bool is_full(const struct fetch_call *call)
 {
     const size_t n = base_buf_len(&call->in);
-    return n >= FETCH_IN_SCARCE && (n >= FETCH_IN_HIGH || (call->scarce != NULL && *call->scarce));
+    return n >= FETCH_IN_SCARCE && n > call->most_bytes &&
+           (n >= FETCH_IN_HIGH || (call->scarce != NULL && *call->scarce));
 }
 
 static size_t on_body(char *bytes, size_t size, size_t count, void *arg)

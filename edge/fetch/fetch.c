@@ -115,6 +115,8 @@ int fetch_start(struct fetcher *f, const struct fetch_request *request, fetch_pr
 
 void fetch_free(struct fetch_call *call)
 {
+    if (call == NULL)
+        return;
     struct fetcher *f = call->fetcher;
     if (f->telling == call)
         f->telling = NULL;

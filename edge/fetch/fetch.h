@@ -113,6 +113,7 @@ struct fetch_call {
     /* for the owner to read */
     enum fetch_end end;
     bool timed_out;     /* it missed a deadline; with RUNNING: it goes on */
+    bool too_large;     /* The body has exceeded the limit that fetch_whole was given. */
     char why[160];      /* timed out, NOT_SENT or UNKNOWN: the cause, for logs and people */
     int status;         /* 0 until the head is complete */
     struct base_buf in; /* bytes of the body; the owner takes them */
@@ -124,6 +125,8 @@ struct fetch_call {
     struct curl_slist *fields;
     const struct fetch_server *server;
     fetch_progress *on_progress;
+    fetch_progress *done; /* Only fetch_collect sets this and most_bytes. */
+    size_t most_bytes;
     void (*on_sending)(void *arg);
     void *arg;
     struct base_buf head; /* "name\0value\0" ..., names in lower case */
@@ -161,7 +164,16 @@ __attribute__((warn_unused_result)) int fetch_start(struct fetcher *f,
                                                     const struct fetch_request *request,
                                                     fetch_progress *on_progress, void *arg,
                                                     struct fetch_call **out);
-void fetch_free(struct fetch_call *call);
+/* Like fetch_start, but `done` is called only once, when the call has ended. With FETCH_COMPLETE,
+ * `in` holds the whole body. A missed deadline ends the call at once, and so does a body of more
+ * than most_bytes. The owner still frees the call. */
+__attribute__((warn_unused_result)) int fetch_whole(struct fetcher *f,
+                                                    const struct fetch_request *request,
+                                                    size_t most_bytes, fetch_progress *done,
+                                                    void *arg, struct fetch_call **out);
+/* Makes a call that fetch_start has just returned behave like a call of fetch_whole. */
+void fetch_collect(struct fetch_call *call, size_t most_bytes);
+void fetch_free(struct fetch_call *call); /* call may be NULL. */
 /* true: take no more bytes for now. false: go on; may call on_progress before it returns, so the
  * call may be freed by then. */
 void fetch_pause(struct fetch_call *call, bool paused);

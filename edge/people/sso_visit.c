@@ -12,8 +12,7 @@
 static void release(void *own)
 {
     struct sso_visit *v = own;
-    if (v->fetch != NULL)
-        fetch_free(v->fetch);
+    fetch_free(v->fetch);
     yyjson_doc_free(v->answer);
     yyjson_doc_free(v->token);
     explicit_bzero(v, sizeof *v);
@@ -78,8 +77,7 @@ static void fail(struct sso_visit *v, int status, const char *code, const char *
     base_log_seldom(BASE_LOG_WARN, "sso_failed", code, BASE_S("sso", v->section->name),
                     BASE_S("why", cause), NULL);
     if (v->otherwise != NULL) {
-        if (v->fetch != NULL)
-            fetch_free(v->fetch);
+        fetch_free(v->fetch);
         v->fetch = NULL;
         v->otherwise(v);
         return;
@@ -122,24 +120,23 @@ static void fail_by_answer(struct sso_visit *v, int status)
 
 /* ---- requests ---- */
 
-static void on_progress(void *arg, struct fetch_call *fetch)
+static void on_fetched(void *arg, struct fetch_call *fetch)
 {
     struct sso_visit *v = arg;
-    const size_t n = base_buf_len(&fetch->in);
     const int status = fetch->status;
-    if (n >= FETCH_IN_HIGH) {
+    if (fetch->too_large) {
         sso_visit_fail(v, 502, "sso_provider", "the provider's %s sent %d KiB or more", v->what,
                        FETCH_IN_HIGH / 1024);
     } else if (fetch->end == FETCH_COMPLETE) {
         yyjson_doc_free(v->answer);
-        v->answer = n > 0 ? yyjson_read(fetch->in.base + fetch->in.off, n, 0) : NULL;
+        v->answer = yyjson_read(base_buf_at(&fetch->in), base_buf_len(&fetch->in), 0);
         fetch_free(fetch);
         v->fetch = NULL;
         if (status == 200 && yyjson_is_obj(yyjson_doc_get_root(v->answer)))
             v->then(v);
         else
             fail_by_answer(v, status);
-    } else if (fetch->end != FETCH_RUNNING || fetch->timed_out) {
+    } else {
         sso_visit_fail(v, 502, "sso_provider", "the provider's %s cannot be reached: %s", v->what,
                        fetch->why);
     }
@@ -179,7 +176,8 @@ void sso_visit_fetch(struct sso_visit *v, const char *what, const char *url, con
     v->then = then;
     if (!has_room(v))
         admin_call_fail(c, 429, "busy", "too many sign-ins wait for the provider: try again soon");
-    else if (fetch_start(c->port->people->sso->fetcher, &request, on_progress, v, &v->fetch) < 0)
+    else if (fetch_whole(c->port->people->sso->fetcher, &request, FETCH_IN_HIGH - 1, on_fetched, v,
+                         &v->fetch) < 0)
         admin_call_fail(c, 503, "unavailable", "out of memory");
 }
 

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-static void on_progress(void *arg, struct fetch_call *call);
+static void on_fetched(void *arg, struct fetch_call *call);
 
 /* ---- the end of a try ---- */
 
@@ -80,7 +80,7 @@ static void post(struct edge_renewal *r, char *url, const char *type, const char
                                           .body = r->body,
                                           .body_len = strlen(r->body),
                                           .fields = {type, authorization}};
-    if (fetch_start(r->fetcher, &request, on_progress, r, &r->fetch) == 0)
+    if (fetch_whole(r->fetcher, &request, CLOUD_TEXT_MAX, on_fetched, r, &r->fetch) == 0)
         return;
     cloud_fail(&fault, CLOUD_UNREACHABLE, "the request to the token server cannot be made");
     fail(r, &fault);
@@ -111,7 +111,7 @@ static void impersonate(struct edge_renewal *r, const char *token)
     sodium_memzero(field, sizeof field);
 }
 
-static void on_progress(void *arg, struct fetch_call *call)
+static void on_fetched(void *arg, struct fetch_call *call)
 {
     struct edge_renewal *r = arg;
     const char *impersonation_url = r->credential->source.impersonation_url;
@@ -119,15 +119,13 @@ static void on_progress(void *arg, struct fetch_call *call)
     const struct proto_str body = {base_buf_at(&call->in), (uint32_t)base_buf_len(&call->in)};
     struct cloud_fault fault;
     struct cloud_pass pass;
-    if (body.n > CLOUD_TEXT_MAX)
+    if (call->too_large)
         cloud_fail(&fault, CLOUD_NO_TOKEN, "the token server's answer has more than %d bytes",
                    CLOUD_TEXT_MAX);
     else if (call->end == FETCH_COMPLETE)
         (void)cloud_answer_read(call->status, body, r->asked_ms, &pass, &fault);
-    else if (call->end != FETCH_RUNNING || call->timed_out)
-        cloud_fail(&fault, CLOUD_UNREACHABLE, "the token server failed: %s", call->why);
     else
-        return;
+        cloud_fail(&fault, CLOUD_UNREACHABLE, "the token server failed: %s", call->why);
     end_request(r);
     if (is_second && fault.cause == CLOUD_REFUSED)
         fault.cause = CLOUD_NOT_IMPERSONATED;

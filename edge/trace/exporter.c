@@ -149,8 +149,7 @@ void trace_exporter_free(struct trace_exporter *e)
 {
     if (e == NULL)
         return;
-    if (e->call != NULL)
-        fetch_free(e->call);
+    fetch_free(e->call);
     base_buf_close(&e->waiting.bytes);
     base_buf_close(&e->request.bytes);
     free(e);
