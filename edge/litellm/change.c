@@ -113,7 +113,7 @@ bool litellm_prepare_note(struct litellm_job *j)
                      PROTO_NOTE_MAX);
         return false;
     }
-    j->note = (struct proto_note_put){.kind = v->kind, .id = v->id, .text = {j->text, (uint32_t)n}};
+    j->note = (struct proto_note_put){.id = v->id, .text = {j->text, (uint32_t)n}};
     return true;
 }
 
@@ -138,7 +138,7 @@ void litellm_prepare_end(struct litellm_job *j)
 {
     for (unsigned i = 0; i < LITELLM_TERM_COUNT; i++)
         j->terms.of[i] = LITELLM_NONE;
-    j->note = (struct proto_note_put){.kind = j->it.row.kind, .id = j->it.row.id, .text = {"", 0}};
+    j->note = (struct proto_note_put){.id = j->it.row.id, .text = {"", 0}};
     litellm_next(j);
 }
 
@@ -154,60 +154,29 @@ struct proto_str litellm_id_or_new(struct litellm_job *j, enum litellm_field fie
 
 /* ---- the commands ---- */
 
-static struct admin_subject whom(const struct proto_note_row *v)
-{
-    if (v->kind == PROTO_NOTE_customer)
-        return (struct admin_subject){PROTO_SCOPE_customer, 0, v->id};
-    return (struct admin_subject){
-        v->kind == PROTO_NOTE_key ? PROTO_SCOPE_key : PROTO_SCOPE_team, v->subject, {"", 0}};
-}
-
 static bool differs(const struct litellm_job *j, enum litellm_field term)
 {
     return j->terms.of[term] != j->it.terms.of[term];
 }
 
-static void complete_new(const struct litellm_job *j, struct proto_budget_put *b, bool hard,
-                         struct proto_writer *counted)
-{
-    const struct admin_subject w = whom(&j->it.row);
-    b->scope = w.scope;
-    b->subject = w.subject;
-    b->selector = w.selector;
-    b->mode = hard ? PROTO_MODE_hard_block : PROTO_MODE_alert_only;
-    b->alerts = proto_str_of(hard ? "\x32\x50\x64" /* 50, 80 and 100 % */ : "\x64");
-    if (j->counted <= 0)
-        return;
-    proto_counted_put(counted, &(struct proto_counted){{"", 0}, j->counted});
-    b->counted = (struct proto_str){(const char *)counted->base, (uint32_t)counted->n};
-    b->counted_since_us = j->request.now_us;
-}
-
-/* LiteLLM lets a key's budget be above its team's. Here, too, both bind. */
 static void put_budget(struct litellm_job *j, enum litellm_field term, uint32_t number)
 {
     const int64_t limit = j->terms.of[term], window = j->terms.of[LITELLM_budget_duration];
-    uint8_t room[32];
-    struct proto_writer counted = proto_writer_over(room, sizeof room);
-    if (!differs(j, term) && (limit == LITELLM_NONE || !differs(j, LITELLM_budget_duration))) {
-        litellm_next(j);
-        return;
-    }
+    struct admin_litellm_spend spend = {number == 0 ? j->counted : 0,
+                                        .since_us = j->request.now_us};
     if (limit == LITELLM_NONE) {
         LITELLM_COMMAND(j, budget_delete)->budget = number;
-    } else {
-        struct proto_budget_put *b = LITELLM_COMMAND(j, budget_put);
-        b->budget = number;
-        b->limit = limit;
-        b->window = window != LITELLM_NONE ? (uint8_t)window : PROTO_WINDOW_absolute;
-        b->override = true;
-        if (number == 0)
-            complete_new(j, b, term == LITELLM_max_budget, &counted);
-        else
-            b->given = 1u << offsetof(struct proto_budget_put_nth, limit) |
-                       1u << offsetof(struct proto_budget_put_nth, window);
+        litellm_submit_if(j, differs(j, term));
+        return;
     }
-    litellm_submit(j, litellm_next); /* it encodes the command at once */
+    struct proto_budget_put *put = LITELLM_COMMAND(j, budget_put);
+    put->budget = number;
+    put->mode = term == LITELLM_max_budget ? PROTO_MODE_hard_block : PROTO_MODE_alert_only;
+    put->limit = limit;
+    put->window = window != LITELLM_NONE ? (uint8_t)window : PROTO_WINDOW_absolute;
+    admin_litellm_budget(&j->it.row, &spend, put);
+    /* The command is encoded at once, while `spend` is still there. */
+    litellm_submit_if(j, differs(j, term) || differs(j, LITELLM_budget_duration));
 }
 
 void litellm_put_budget(struct litellm_job *j)
@@ -227,32 +196,17 @@ static uint32_t count_of(const struct litellm_job *j, enum litellm_field term)
 
 void litellm_put_limit(struct litellm_job *j)
 {
-    const struct proto_note_row *v = &j->it.row;
-    const struct admin_subject w = whom(v);
-    struct proto_limit_put put = {.scope = w.scope,
-                                  .subject = w.subject,
-                                  .selector = w.selector,
-                                  .rpm = count_of(j, LITELLM_rpm_limit),
+    struct proto_limit_put put = {.rpm = count_of(j, LITELLM_rpm_limit),
                                   .tpm = count_of(j, LITELLM_tpm_limit),
-                                  .parallel = count_of(j, LITELLM_max_parallel_requests),
-                                  .given =
-                                      (1u << offsetof(struct proto_limit_put_nth, strict)) - 1};
-    if (put.rpm == v->rpm && put.tpm == v->tpm && put.parallel == v->parallel) {
-        litellm_next(j);
-        return;
-    }
-    /* LiteLLM's limits do not count cache reads. One on tokens that exists keeps its meaning. */
-    if (v->tpm == 0 && put.tpm != 0 &&
-        ledger_client_level(j->call->port->ledger) >= PROTO_LEVEL_TOKENS) {
-        put.skip_cache_reads = true;
-        put.given |= 1u << offsetof(struct proto_limit_put_nth, skip_cache_reads);
-    }
+                                  .parallel = count_of(j, LITELLM_max_parallel_requests)};
+    const bool changes =
+        admin_litellm_limit(&j->it.row, ledger_client_level(j->call->port->ledger), &put);
     if (put.rpm != 0 || put.tpm != 0 || put.parallel != 0)
         *LITELLM_COMMAND(j, limit_put) = put;
     else
         *LITELLM_COMMAND(j, limit_delete) =
-            (struct proto_limit_delete){w.scope, w.subject, w.selector, {"", 0}};
-    litellm_submit(j, litellm_next);
+            (struct proto_limit_delete){put.scope, put.subject, put.selector, {"", 0}};
+    litellm_submit_if(j, changes);
 }
 
 void litellm_put_note(struct litellm_job *j)
@@ -261,13 +215,8 @@ void litellm_put_note(struct litellm_job *j)
     const struct proto_str old = v->text.n == 0 && v->id.n == 0 && j->note.text.n > 0
                                      ? proto_str_of("{}") /* that says nothing */
                                      : v->text;
-    if (proto_str_eq(j->note.text, old) && proto_str_eq(j->note.id, v->id)) {
-        litellm_next(j);
-        return;
-    }
-    j->note.subject = v->kind == PROTO_NOTE_key || v->kind == PROTO_NOTE_team ? v->subject : 0;
-    *LITELLM_COMMAND(j, note_put) = j->note;
-    litellm_submit(j, litellm_next);
+    *LITELLM_COMMAND(j, note_put) = admin_litellm_note(v, j->note.id, j->note.text);
+    litellm_submit_if(j, !proto_str_eq(j->note.text, old) || !proto_str_eq(j->note.id, v->id));
 }
 
 void litellm_revoke_found(struct litellm_job *j)

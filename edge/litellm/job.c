@@ -148,6 +148,14 @@ void litellm_submit(struct litellm_job *j, litellm_step *then)
     admin_call_submit(j->call, on_result);
 }
 
+void litellm_submit_if(struct litellm_job *j, bool needed)
+{
+    if (needed)
+        litellm_submit(j, litellm_next);
+    else
+        litellm_next(j);
+}
+
 /* ---- the beginning and the end ---- */
 
 static void on_identity(struct admin_call *c, const struct ledger_answer *a)

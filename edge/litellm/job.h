@@ -99,6 +99,8 @@ litellm_fail(struct litellm_job *j, int status, enum litellm_field field, const 
 #define LITELLM_COMMAND(j, name) (&litellm_command(j, PROTO_CMD_##name)->body.name)
 struct proto_command *litellm_command(struct litellm_job *j, uint8_t kind);
 void litellm_submit(struct litellm_job *j, litellm_step *then);
+/* Sends the command only if it is needed. The next step runs in both cases. */
+void litellm_submit_if(struct litellm_job *j, bool needed);
 /* Repeats the steps from here to litellm_repeat for each j->item of a list that is not empty. */
 void litellm_each(struct litellm_job *j, yyjson_mut_val *list);
 litellm_step litellm_repeat;

@@ -180,12 +180,10 @@ static void create(struct litellm_job *j)
     litellm_submit(j, litellm_next);
 }
 
-#define GIVEN(field) (1u << offsetof(struct proto_key_set_nth, field))
-
 static void set_blocked(struct litellm_job *j, bool blocked)
 {
     *LITELLM_COMMAND(j, key_set) = (struct proto_key_set){
-        .key = j->it.row.subject, .given = GIVEN(blocked), .blocked = blocked};
+        .key = j->it.row.subject, .given = LITELLM_GIVEN(key_set, blocked), .blocked = blocked};
     litellm_submit(j, litellm_next);
 }
 
@@ -209,11 +207,12 @@ static void set(struct litellm_job *j)
     memcpy(k->models.e, j->request.models, sizeof k->models.e);
     k->team = j->team;
     k->blocked = litellm_value(j, LITELLM_blocked)->number == 1;
-    k->given = (litellm_value(j, LITELLM_key_alias)->given ? GIVEN(label) : 0) |
-               (litellm_value(j, LITELLM_duration)->given ? GIVEN(expires_us) : 0) |
-               (litellm_value(j, LITELLM_models)->json != NULL ? GIVEN(models) : 0) |
-               (litellm_value(j, LITELLM_team_id)->given ? GIVEN(team) : 0) |
-               (litellm_value(j, LITELLM_blocked)->json != NULL ? GIVEN(blocked) : 0);
+    k->given =
+        (litellm_value(j, LITELLM_key_alias)->given ? LITELLM_GIVEN(key_set, label) : 0) |
+        (litellm_value(j, LITELLM_duration)->given ? LITELLM_GIVEN(key_set, expires_us) : 0) |
+        (litellm_value(j, LITELLM_models)->json != NULL ? LITELLM_GIVEN(key_set, models) : 0) |
+        (litellm_value(j, LITELLM_team_id)->given ? LITELLM_GIVEN(key_set, team) : 0) |
+        (litellm_value(j, LITELLM_blocked)->json != NULL ? LITELLM_GIVEN(key_set, blocked) : 0);
     if (k->given != 0)
         litellm_submit(j, litellm_next);
     else

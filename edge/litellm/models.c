@@ -6,8 +6,6 @@
 #include "edge/exchange/context.h"
 #include "edge/litellm/job.h"
 
-#include <fnmatch.h>
-
 struct naming {
     struct litellm_job *j;
     const struct edge_targets *targets;
@@ -22,16 +20,10 @@ static const char *known_as(const struct naming *n, const struct edge_route *r, 
     return row != NULL ? row->model : model;
 }
 
-static bool matches(const char *entry, const char *name)
-{
-    return strchr(entry, '*') != NULL ? fnmatch(entry, name, FNM_NOESCAPE) == 0
-                                      : strcmp(entry, name) == 0;
-}
-
 static bool is_asked(const struct naming *n, const char *model)
 {
     for (unsigned i = 0; i < n->n_asked; i++)
-        if (matches(n->asked[i], model))
+        if (admin_litellm_matches(n->asked[i], model))
             return true;
     return false;
 }
@@ -61,7 +53,7 @@ static bool add(struct litellm_job *j, const char *name)
 {
     struct litellm_request *r = &j->request;
     for (uint32_t i = 0; i < r->n_models; i++)
-        if (matches(r->models[i].model.p, name))
+        if (admin_litellm_matches(r->models[i].model.p, name))
             return true;
     const char *kept = yyjson_mut_get_str(yyjson_mut_strcpy(j->call->doc, name));
     if (kept != NULL && r->n_models < litellm_models_max(r)) {
@@ -102,7 +94,7 @@ static bool add_pattern(const struct naming *n, const char *pattern)
     for (unsigned i = 0; ok && i < n->targets->n_routes; i++) {
         const struct edge_route *r = &n->targets->routes[i];
         const struct edge_price *priced = edge_prices_row(n->prices, r, r->model);
-        if (matches(pattern, r->model)) {
+        if (admin_litellm_matches(pattern, r->model)) {
             ok = r->wild || r->next != NULL || add_targets(n, r->model);
         } else if (!r->wild && !is_fallback(n, r) && !is_asked(n, r->model) &&
                    proto_list_allows(proto_str_of(pattern), PROTO_LIST_team,

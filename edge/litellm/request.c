@@ -25,15 +25,6 @@ __attribute__((format(printf, 2, 3))) static bool refuse(struct litellm_request 
     return false;
 }
 
-/* words: separated by blanks. */
-static bool is_among(struct proto_str text, const char *words)
-{
-    for (size_t n; (n = strcspn(words, " ")) > 0; words += n + (words[n] == ' '))
-        if (proto_str_eq(text, (struct proto_str){words, (uint32_t)n}))
-            return true;
-    return false;
-}
-
 static bool is_empty(yyjson_mut_val *v)
 {
     return yyjson_mut_is_null(v) || yyjson_mut_is_false(v) ||
@@ -83,15 +74,15 @@ static bool read_page_size(struct litellm_request *r, struct litellm_value *v)
 
 static bool read_flag(struct litellm_request *r, struct litellm_value *v)
 {
-    v->number = yyjson_mut_is_true(v->json) || is_among(v->text, "true True 1");
-    return v->number || yyjson_mut_is_false(v->json) || is_among(v->text, "false False 0") ||
-           refuse(r, ": expected true or false");
+    v->number = yyjson_mut_is_true(v->json) || admin_litellm_among(v->text, "true True 1");
+    return v->number || yyjson_mut_is_false(v->json) ||
+           admin_litellm_among(v->text, "false False 0") || refuse(r, ": expected true or false");
 }
 
 static bool read_order(struct litellm_request *r, struct litellm_value *v)
 {
-    v->number = is_among(v->text, "desc");
-    return v->number || is_among(v->text, "asc") || refuse(r, ": expected asc or desc");
+    v->number = admin_litellm_among(v->text, "desc");
+    return v->number || admin_litellm_among(v->text, "asc") || refuse(r, ": expected asc or desc");
 }
 
 /* ---- times ---- */
@@ -111,8 +102,8 @@ const char *litellm_window_name(int64_t window)
 static bool read_window(struct litellm_request *r, struct litellm_value *v)
 {
     for (v->number = PROTO_WINDOW_hourly; v->number <= PROTO_WINDOW_LAST; v->number++)
-        if (is_among(v->text, windows[v->number].name) ||
-            is_among(v->text, windows[v->number].others))
+        if (admin_litellm_among(v->text, windows[v->number].name) ||
+            admin_litellm_among(v->text, windows[v->number].others))
             return true;
     return refuse(r, ": expected 1h, 1d, 7d, 30d or 1mo: Holdfast's budgets follow the calendar");
 }
@@ -131,23 +122,16 @@ static int64_t months_s(int64_t now_us, int months)
 
 static bool read_span(struct litellm_request *r, struct litellm_value *v)
 {
-    static const struct {
-        const char *name;
-        int64_t seconds;
-    } units[] = {{"s", 1}, {"m", 60}, {"h", 3600}, {"d", 86400}, {"w", 604800}, {"mo", 2592000}};
-    const uint32_t digits = (uint32_t)strspn(v->text.p, "0123456789");
-    const struct proto_str unit = {v->text.p + digits, v->text.n - digits};
-    const int64_t n = digits > 0 && digits <= 10 ? strtoll(v->text.p, NULL, 10) : -1;
-    if (is_among(v->text, "-1")) /* never */
+    const int64_t seconds = admin_litellm_seconds(v->text);
+    if (admin_litellm_among(v->text, "-1")) /* never */
         return true;
-    for (size_t i = 0; i < sizeof units / sizeof *units && n >= 0; i++) {
-        if (is_among(unit, units[i].name) && n * units[i].seconds / DAY_S <= SPAN_MAX_DAYS) {
-            v->number = unit.n == 2 ? months_s(r->now_us, (int)n) : n * units[i].seconds;
-            v->number *= SECOND_US;
-            return true;
-        }
-    }
-    return refuse(r, ": expected a time such as 30s, 30m, 30h, 30d, 2w or 1mo, up to 100 years");
+    if (seconds < 0 || seconds / DAY_S > SPAN_MAX_DAYS)
+        return refuse(r,
+                      ": expected a time such as 30s, 30m, 30h, 30d, 2w or 1mo, up to 100 years");
+    const bool in_months = strstr(v->text.p, "mo") != NULL;
+    v->number =
+        SECOND_US * (in_months ? months_s(r->now_us, (int)(seconds / DAY_S / 30)) : seconds);
+    return true;
 }
 
 /* ---- texts and lists ---- */
@@ -194,22 +178,12 @@ static bool read_secrets(struct litellm_request *r, struct litellm_value *v)
     return read_texts(r, v, FOREIGN_TEXT_MAX);
 }
 
-/* A key with all-team-models needs no list of its own: its team's list binds it anyway. */
-static bool allows_all_models(yyjson_mut_val *list)
-{
-    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(list);
-    for (yyjson_mut_val *one; (one = yyjson_mut_arr_iter_next(&all)) != NULL;)
-        if (is_among(litellm_text(one), "all-proxy-models all-team-models *"))
-            return true;
-    return false;
-}
-
 static bool read_models(struct litellm_request *r, struct litellm_value *v)
 {
     r->n_models = 0;
     if (!read_names(r, v))
         return false;
-    if (allows_all_models(v->json))
+    if (admin_litellm_allows_all(v->json))
         return true;
     if (yyjson_mut_arr_size(v->json) > litellm_models_max(r))
         return refuse(r, ": a %s can name at most %u models", r->of_team ? "team" : "key",
@@ -237,7 +211,8 @@ static bool read_metadata(struct litellm_request *r, struct litellm_value *v)
         return refuse(r, ": expected an object");
     yyjson_mut_obj_iter all = yyjson_mut_obj_iter_with(v->json);
     for (yyjson_mut_val *name; (name = yyjson_mut_obj_iter_next(&all)) != NULL;)
-        if (is_among(litellm_text(name), settings) && !is_empty(yyjson_mut_obj_iter_get_val(name)))
+        if (admin_litellm_among(litellm_text(name), settings) &&
+            !is_empty(yyjson_mut_obj_iter_get_val(name)))
             return refuse(r, ".%s has no counterpart in Holdfast", yyjson_mut_get_str(name));
     return true;
 }
@@ -289,10 +264,12 @@ static bool changes_nothing(struct proto_str name, yyjson_mut_val *json)
         {"sort_by", "created_at"},
     };
     for (size_t i = 0; i < sizeof harmless / sizeof *harmless; i++)
-        if (is_among(name, harmless[i].names) &&
-            (harmless[i].values == NULL || is_among(litellm_text(json), harmless[i].values)))
+        if (admin_litellm_among(name, harmless[i].names) &&
+            (harmless[i].values == NULL ||
+             admin_litellm_among(litellm_text(json), harmless[i].values)))
             return true;
-    return is_empty(json) || (is_among(name, "models") && allows_all_models(json));
+    return is_empty(json) ||
+           (admin_litellm_among(name, "models") && admin_litellm_allows_all(json));
 }
 
 static bool read_member(struct litellm_request *r, yyjson_mut_val *key, uint64_t takes)
@@ -302,7 +279,7 @@ static bool read_member(struct litellm_request *r, yyjson_mut_val *key, uint64_t
     (void)snprintf(r->field, sizeof r->field, "%s",
                    is_text(key, PROTO_NAME_MAX) ? name.p : "a field");
     for (unsigned i = 0; i < LITELLM_FIELD_COUNT; i++)
-        if ((takes >> i & 1) && is_among(name, fields[i].name))
+        if ((takes >> i & 1) && admin_litellm_among(name, fields[i].name))
             return read_value(r, i, json);
     return changes_nothing(name, json) ||
            refuse(r, " has no counterpart in Holdfast on this route: leave it out");
@@ -363,7 +340,7 @@ void litellm_request_wipe(yyjson_mut_val *object)
 {
     yyjson_mut_obj_iter all = yyjson_mut_obj_iter_with(object);
     for (yyjson_mut_val *name; (name = yyjson_mut_obj_iter_next(&all)) != NULL;) {
-        if (!is_among(litellm_text(name), "key new_key key_hash keys"))
+        if (!admin_litellm_among(litellm_text(name), "key new_key key_hash keys"))
             continue;
         yyjson_mut_val *v = yyjson_mut_obj_iter_get_val(name);
         yyjson_mut_arr_iter list = yyjson_mut_arr_iter_with(v);

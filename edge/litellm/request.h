@@ -7,7 +7,7 @@
 #ifndef HOLDFAST_EDGE_LITELLM_REQUEST_H
 #define HOLDFAST_EDGE_LITELLM_REQUEST_H
 
-#include "proto/admin/admin.h"
+#include "proto/admin/litellm.h"
 
 enum {
     LITELLM_BODY_MAX = 128 * 1024,

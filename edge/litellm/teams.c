@@ -84,17 +84,16 @@ static void check_access(struct litellm_job *j)
 /* Sends a command if the team differs from what the request says. */
 static void put_access(struct litellm_job *j)
 {
-#define GIVEN(field) (1U << offsetof(struct proto_team_set_nth, field))
     const int64_t blocked = litellm_value(j, LITELLM_blocked)->number;
     const bool lists = litellm_value(j, LITELLM_models)->json != NULL &&
                        !proto_str_eq(j->models, j->it.row.team_models);
     const bool blocks = blocked != LITELLM_NONE && (blocked == 1) != j->it.row.blocked;
-    *LITELLM_COMMAND(j, team_set) = (struct proto_team_set){.team = j->it.row.subject,
-                                                            .models = j->models,
-                                                            .blocked = blocked == 1,
-                                                            .given = (lists ? GIVEN(models) : 0) |
-                                                                     (blocks ? GIVEN(blocked) : 0)};
-#undef GIVEN
+    *LITELLM_COMMAND(j, team_set) =
+        (struct proto_team_set){.team = j->it.row.subject,
+                                .models = j->models,
+                                .blocked = blocked == 1,
+                                .given = (lists ? LITELLM_GIVEN(team_set, models) : 0) |
+                                         (blocks ? LITELLM_GIVEN(team_set, blocked) : 0)};
     if (lists || blocks)
         litellm_submit(j, litellm_next);
     else

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/litellm.h"
 
+#include "proto/admin/nouns.h"
 #include "proto/budget.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 
 bool admin_litellm_among(struct proto_str text, const char *words)
 {
@@ -31,6 +33,22 @@ int64_t admin_litellm_seconds(struct proto_str duration)
     return -1;
 }
 
+bool admin_litellm_matches(const char *entry, const char *name)
+{
+    return strchr(entry, '*') != NULL ? fnmatch(entry, name, FNM_NOESCAPE) == 0
+                                      : strcmp(entry, name) == 0;
+}
+
+/* A key with all-team-models needs no list of its own: its team's list binds it anyway. */
+bool admin_litellm_allows_all(yyjson_mut_val *list)
+{
+    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(list);
+    for (yyjson_mut_val *one; (one = yyjson_mut_arr_iter_next(&all)) != NULL;)
+        if (admin_litellm_among(admin_text(one), "all-proxy-models all-team-models *"))
+            return true;
+    return false;
+}
+
 struct admin_subject admin_litellm_subject(const struct proto_note_row *row)
 {
     if (row->kind == PROTO_NOTE_customer)
@@ -50,8 +68,7 @@ void admin_litellm_budget(const struct proto_note_row *row, struct admin_litellm
     /* The alerts are at 50, 80 and 100 %, or only at 100 %. */
     put->alerts = proto_str_of(put->mode == PROTO_MODE_hard_block ? "\x32\x50\x64" : "\x64");
     if (put->budget != 0)
-        put->given =
-            ADMIN_LITELLM_GIVEN(budget_put, limit) | ADMIN_LITELLM_GIVEN(budget_put, window);
+        put->given = LITELLM_GIVEN(budget_put, limit) | LITELLM_GIVEN(budget_put, window);
     if (spend->nanos <= 0)
         return;
     struct proto_writer w = proto_writer_over(spend->encoded, sizeof spend->encoded);
@@ -67,11 +84,11 @@ bool admin_litellm_limit(const struct proto_note_row *row, unsigned level,
     put->scope = whom.scope;
     put->subject = whom.subject;
     put->selector = whom.selector;
-    put->given = ADMIN_LITELLM_GIVEN(limit_put, strict) - 1; /* all fields before `strict` */
+    put->given = LITELLM_GIVEN(limit_put, strict) - 1; /* all fields before `strict` */
     /* LiteLLM's limits do not count cache reads. A limit on tokens that exists keeps its meaning. */
     put->skip_cache_reads = row->tpm == 0 && put->tpm != 0 && level >= PROTO_LEVEL_TOKENS;
     if (put->skip_cache_reads)
-        put->given |= ADMIN_LITELLM_GIVEN(limit_put, skip_cache_reads);
+        put->given |= LITELLM_GIVEN(limit_put, skip_cache_reads);
     return put->rpm != row->rpm || put->tpm != row->tpm || put->parallel != row->parallel;
 }
 

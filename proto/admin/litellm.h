@@ -11,7 +11,7 @@
 #include "proto/admin/admin.h"
 
 /* This is the bit in a command's `given` which says that the command changes that field. */
-#define ADMIN_LITELLM_GIVEN(command, field) (1U << offsetof(struct proto_##command##_nth, field))
+#define LITELLM_GIVEN(command, field) (1U << offsetof(struct proto_##command##_nth, field))
 
 /* A budget's counter is raised to `nanos`, the amount that was spent from `since_us` on. If `nanos`
  * is not positive, the counter stays as it is. */
@@ -25,6 +25,10 @@ bool admin_litellm_among(struct proto_str text, const char *words);
 /* Returns the seconds of a duration: "30s", "5m", "1h", "7d", "2w", or "1mo", which is 30 days.
  * Returns -1 for any other text. */
 int64_t admin_litellm_seconds(struct proto_str duration);
+/* Tells whether an entry of a list of models, which may have the wildcard *, allows this name. */
+bool admin_litellm_matches(const char *entry, const char *name);
+/* Tells whether a JSON list of models has an entry that stands for all models. */
+bool admin_litellm_allows_all(yyjson_mut_val *list);
 
 /* Returns the scope, number and name by which budgets and rate limits refer to the row. */
 struct admin_subject admin_litellm_subject(const struct proto_note_row *row);

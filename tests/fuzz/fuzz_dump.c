@@ -50,7 +50,7 @@ static void check_row(const struct dump *d, const struct dump_row *row)
     FUZZ_HOLDS(row->spend_nanos >= 0 && row->spend_nanos <= DUMP_NANOS_MAX && row->expires_us >= 0);
     FUZZ_HOLDS(l->max_nanos >= DUMP_NONE && l->max_nanos <= DUMP_NANOS_MAX);
     FUZZ_HOLDS(l->rpm >= DUMP_NONE && l->rpm <= UINT32_MAX);
-    FUZZ_HOLDS(!l->duration || dump_seconds(l->duration) >= 0);
+    FUZZ_HOLDS(!l->duration || admin_litellm_seconds(proto_str_of(l->duration)) >= -1);
     FUZZ_HOLDS(yyjson_mut_is_obj(row->metadata) && yyjson_mut_is_arr(row->models));
     TREE_EACH (model, row->models)
         FUZZ_HOLDS(yyjson_mut_is_str(model));

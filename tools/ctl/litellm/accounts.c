@@ -48,7 +48,7 @@ static int begin(struct import *im, struct subject *s, const struct dump_row *ro
         row->table == DUMP_USER ? tree_print(im->plan->doc, "user:%s", row->id) : row->id;
     *s = (struct subject){.site = im->site,
                           .about = rules_subject(im->dump, row),
-                          .kind = kind,
+                          .now = {.kind = kind, .id = proto_str_of(id)},
                           .id = id,
                           .limits = rules_limits(im->dump, row),
                           .spend_nanos = row->spend_nanos,
@@ -94,14 +94,12 @@ static int import_customer(struct import *im, const struct dump_row *row)
 
 static int adopt_team(struct import *im, struct subject *s)
 {
-    char limit[PROTO_MONEY_TEXT_MAX];
     const int rv = subject_find(s, NULL);
     plan_tell(im->plan, s->about, PLAN_note,
               "Holdfast has a team of this name. It becomes this team, and gets the dump's limits");
-    (void)proto_money_print(s->now.limit, limit);
     if (s->now.budget != 0 && s->limits.max_nanos != DUMP_NONE)
-        plan_tell(im->plan, s->about, PLAN_note, "its budget of $%s %s is replaced", limit,
-                  proto_window_name(s->now.window));
+        plan_tell(im->plan, s->about, PLAN_note, "its budget of $%s %s is replaced",
+                  tree_dollars(im->plan->doc, s->now.limit), proto_window_name(s->now.window));
     return rv;
 }
 
@@ -121,7 +119,7 @@ static int adopt_or_make_team(struct import *im, struct subject *s, const char *
 
 static bool teams_bind(const struct import *im)
 {
-    return im->site->offline || ledger_client_level(im->plan->c->client) >= PROTO_LEVEL_ACCESS;
+    return im->site->level >= PROTO_LEVEL_ACCESS;
 }
 
 /* The team's list for the ledger; NULL: it gets none. Its keys are imported in any case. */
@@ -160,11 +158,11 @@ static const char *list_of_team(struct import *im, const struct subject *s,
 static int bind_team(struct import *im, struct subject *s, const struct dump_row *row,
                      struct holder *holder)
 {
-#define GIVEN(field) (1U << offsetof(struct proto_team_set_nth, field))
     const char *list = list_of_team(im, s, row, holder);
     struct proto_command c = {.head.kind = PROTO_CMD_team_set,
                               .body.team_set = {s->now.subject, proto_str_of(list ? list : ""),
-                                                true, proto_str_of("LiteLLM"), GIVEN(blocked)}};
+                                                true, proto_str_of("LiteLLM"),
+                                                LITELLM_GIVEN(team_set, blocked)}};
     if ((s->now.blocked && !row->blocked) || (s->now.team_models.n > 0 && !list))
         plan_tell(im->plan, s->about, PLAN_note, "it %s here, and stays so",
                   s->now.blocked && !row->blocked ? "is blocked" : "has only some models");
@@ -172,9 +170,8 @@ static int bind_team(struct import *im, struct subject *s, const struct dump_row
     if (rv != CTL_OK || !list || proto_str_eq(proto_str_of(list), s->now.team_models))
         return rv;
     c.head = (struct proto_command_head){.kind = PROTO_CMD_team_set};
-    c.body.team_set.given = GIVEN(models);
+    c.body.team_set.given = LITELLM_GIVEN(team_set, models);
     return subject_send(s, &c, tree_print(im->plan->doc, "only %s", list), NULL);
-#undef GIVEN
 }
 
 static int import_team(struct import *im, const struct dump_row *row)
@@ -320,7 +317,8 @@ static int make_key(struct key *key, const char *models)
                                                      .models.n = w->models.n,
                                                      .blocked = true}};
     memcpy(make.body.key_create.models.e, w->models.e, sizeof w->models.e);
-    *now = (struct proto_note_row){.name = w->label,
+    *now = (struct proto_note_row){.kind = PROTO_NOTE_key,
+                                   .name = w->label,
                                    .blocked = true,
                                    .team = w->team,
                                    .expires_us = w->expires_us,
@@ -337,7 +335,6 @@ static int make_key(struct key *key, const char *models)
 /* A complete key is never unblocked: an admin may have blocked it here. */
 static int set_key(struct import *im, struct key *key, const char *models)
 {
-#define GIVEN(field) (1U << offsetof(struct proto_key_set_nth, field))
     struct proto_key_set *w = &key->wanted;
     const struct proto_note_row *now = &key->s.now;
     yyjson_mut_val *changes = yyjson_mut_arr(im->plan->doc);
@@ -346,13 +343,14 @@ static int set_key(struct import *im, struct key *key, const char *models)
         bool differs;
         uint32_t field;
         const char *change;
-    } fields[] = {{!proto_str_eq(w->label, now->name), GIVEN(label), "label"},
-                  {w->expires_us != now->expires_us, GIVEN(expires_us), "expiry"},
-                  {!key->held && !has_models(key), GIVEN(models), models},
-                  {!key->held && key->has_team && w->team != now->team, GIVEN(team), "team"},
-                  {w->blocked && (!now->blocked || !key->s.found), GIVEN(blocked), "blocked"},
-                  {unblocks, GIVEN(blocked), key->s.found ? "unblocked" : NULL}};
-#undef GIVEN
+    } fields[] = {
+        {!proto_str_eq(w->label, now->name), LITELLM_GIVEN(key_set, label), "label"},
+        {w->expires_us != now->expires_us, LITELLM_GIVEN(key_set, expires_us), "expiry"},
+        {!key->held && !has_models(key), LITELLM_GIVEN(key_set, models), models},
+        {!key->held && key->has_team && w->team != now->team, LITELLM_GIVEN(key_set, team), "team"},
+        {w->blocked && (!now->blocked || !key->s.found), LITELLM_GIVEN(key_set, blocked),
+         "blocked"},
+        {unblocks, LITELLM_GIVEN(key_set, blocked), key->s.found ? "unblocked" : NULL}};
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
         w->given |= fields[i].differs ? fields[i].field : 0;
         if (fields[i].differs && fields[i].change)
@@ -529,6 +527,7 @@ int accounts_import(struct site *b, const struct dump *d, struct config *k,
     int rv = site_open(b);
     if (rv == CTL_OK && !b->offline)
         rv = look_around(&im);
+    b->level = b->offline ? PROTO_LEVEL_LATEST : ledger_client_level(b->plan->c->client);
     for (size_t t = 0; t < sizeof order / sizeof *order; t++)
         for (size_t i = 0; rv == CTL_OK && i < d->n; i++)
             if (d->rows[i].table == order[t])

@@ -76,8 +76,6 @@ static inline bool dump_is_own_budget(const char *id)
 
 /* Dollars as JSON writes them. A negative amount is 0. */
 bool dump_dollars(const char *text, int64_t *nanos);
-/* LiteLLM's "30s", "5m", "1h", "7d", "2w" and "1mo", which is 30 days. 0: it is none of these. */
-int64_t dump_seconds(const char *duration);
 
 /* An entry of model_max_budget. */
 struct dump_model_budget {

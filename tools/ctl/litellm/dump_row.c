@@ -37,19 +37,6 @@ bool dump_dollars(const char *text, int64_t *nanos)
     return true;
 }
 
-int64_t dump_seconds(const char *duration)
-{
-    static const struct {
-        const char *unit;
-        int64_t seconds;
-    } units[] = {{"s", 1}, {"m", 60}, {"h", 3600}, {"d", 86400}, {"w", 604800}, {"mo", 2592000}};
-    const size_t digits = strspn(duration, "0123456789");
-    for (size_t i = 0; digits <= 9 && i < sizeof units / sizeof *units; i++)
-        if (strcmp(duration + digits, units[i].unit) == 0)
-            return strtol(duration, NULL, 10) * units[i].seconds;
-    return 0;
-}
-
 bool dump_model_budget(yyjson_mut_val *entry, struct dump_model_budget *out)
 {
     yyjson_mut_val *limit =

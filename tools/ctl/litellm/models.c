@@ -3,8 +3,6 @@
 
 #include "proto/budget.h"
 
-#include <fnmatch.h>
-
 #define NO_MODEL "no-default-models" /* LiteLLM's word for a list that allows nothing */
 
 struct resolving {
@@ -15,14 +13,7 @@ struct resolving {
 
 bool models_are_all(yyjson_mut_val *list)
 {
-    return !tree_says(list) || tree_lists(list, "*") || tree_lists(list, "all-proxy-models") ||
-           tree_lists(list, "all-team-models");
-}
-
-static bool matches(const char *pattern, const char *name)
-{
-    return strchr(pattern, '*') ? fnmatch(pattern, name, FNM_NOESCAPE) == 0
-                                : strcmp(pattern, name) == 0;
+    return !tree_says(list) || admin_litellm_allows_all(list);
 }
 
 /* The group whose route a name takes: its own, else the longest prefix. NULL: there is none. */
@@ -32,7 +23,7 @@ static const char *group_of(const struct config *k, const char *name)
     for (const struct config_target *t = k->targets; t < k->targets + k->n_targets; t++) {
         if (strcmp(t->group, name) == 0)
             return t->group;
-        if (matches(t->group, name) && (!best || strlen(t->group) > strlen(best)))
+        if (admin_litellm_matches(t->group, name) && (!best || strlen(t->group) > strlen(best)))
             best = t->group;
     }
     return best;
@@ -54,7 +45,7 @@ static bool is_allowed(const struct resolving *r, const char *name)
         bool found = models_are_all(r->lists[i]);
         TREE_EACH (each, r->lists[i]) {
             const char *entry = yyjson_mut_get_str(each);
-            found = found || matches(entry, name) ||
+            found = found || admin_litellm_matches(entry, name) ||
                     (group && in_access_group(r->k, group, entry)) ||
                     yyjson_mut_equals_str(yyjson_mut_obj_get(r->k->aliases, entry), name);
         }
@@ -92,7 +83,7 @@ static void add_priced(struct resolving *r)
             add_if_allowed(r, tree_print(k->doc, "%s", row.p));
         for (const struct config_target *t = k->targets; t < k->targets + k->n_targets; t++) {
             const char *model = strchr(t->group, '*') ? config_family_model(t->from, row.p) : NULL;
-            if (model && !t->falls_back && matches(t->group, model))
+            if (model && !t->falls_back && admin_litellm_matches(t->group, model))
                 add_if_allowed(r, tree_print(k->doc, "%s", model));
         }
     }

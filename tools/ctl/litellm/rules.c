@@ -183,12 +183,9 @@ static void put_text(struct plan *p, yyjson_mut_val *note, const char *key, cons
 
 static void put_number(struct plan *p, yyjson_mut_val *note, const char *key, int64_t n, bool money)
 {
-    char text[PROTO_MONEY_TEXT_MAX];
-    if (n == DUMP_NONE)
-        return;
-    (void)proto_money_print(n, text);
-    tree_put(p->doc, note, key,
-             yyjson_mut_rawcpy(p->doc, money ? text : tree_print(p->doc, "%lld", (long long)n)));
+    const char *text = money ? tree_dollars(p->doc, n) : tree_print(p->doc, "%lld", (long long)n);
+    if (n != DUMP_NONE)
+        tree_put(p->doc, note, key, yyjson_mut_raw(p->doc, text));
 }
 
 /* Everybody who may read the org reads its notes, so the settings that hold secrets stay out. */

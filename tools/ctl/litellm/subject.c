@@ -16,28 +16,18 @@
 
 _Static_assert(SUBJECT_MODEL_BUDGETS + 2 == CORE_BUDGETS_PER_SUBJECT, "budgets");
 
-#define LABEL "LiteLLM"
-
 static yyjson_mut_doc *doc_of(const struct subject *s)
 {
     return s->site->plan->doc;
 }
 
-static const char *dollars(const struct subject *s, int64_t nanos)
-{
-    char *text = tree_alloc(doc_of(s), PROTO_MONEY_TEXT_MAX);
-    (void)proto_money_print(nanos, text);
-    return text;
-}
-
 /* ---- reading the ledger ---- */
 
-static const char *model_budget_key(struct site *b, unsigned scope, uint32_t subject,
-                                    struct proto_str selector, const struct proto_allowed *models,
-                                    uint32_t n)
+static const char *model_budget_key(struct site *b, struct admin_subject whom,
+                                    const struct proto_allowed *models, uint32_t n)
 {
-    const char *key =
-        tree_print(b->plan->doc, "%u %u %.*s", scope, subject, (int)selector.n, selector.p);
+    const char *key = tree_print(b->plan->doc, "%u %u %.*s", whom.scope, whom.subject,
+                                 (int)whom.selector.n, whom.selector.p);
     for (uint32_t i = 0; i < n; i++)
         key = tree_print(b->plan->doc, "%s\n%.*s", key, (int)models[i].model.n, models[i].model.p);
     return key;
@@ -54,7 +44,8 @@ static int see_budget(struct ctl *c, struct proto_str row, void *arg)
     if (!v.deleted && v.models.n > 0 && v.mode == PROTO_MODE_hard_block)
         (void)yyjson_mut_obj_add_val(
             b->plan->doc, b->model_budgets,
-            model_budget_key(b, v.scope, v.subject, v.selector, v.models.e, v.models.n),
+            model_budget_key(b, (struct admin_subject){v.scope, v.subject, v.selector}, v.models.e,
+                             v.models.n),
             yyjson_mut_arr_with_sint64(b->plan->doc, (int64_t[]){v.budget, v.limit, v.window}, 3));
     return 0;
 }
@@ -67,18 +58,13 @@ int site_open(struct site *b)
                : ctl_query(b->plan->c, PROTO_QUERY_budgets, &b->org, 0, false, see_budget, b);
 }
 
-bool site_note_row(struct site *b, struct proto_str row, struct proto_note_row *out)
-{
-    struct proto_reader r =
-        proto_reader_over(memcpy(tree_alloc(b->plan->doc, row.n), row.p, row.n), row.n);
-    return proto_note_row_get(&r, out);
-}
-
 static int see_note(struct ctl *c, struct proto_str row, void *arg)
 {
     struct subject *s = arg;
     (void)c;
-    s->found = site_note_row(s->site, row, &s->now);
+    struct proto_reader r =
+        proto_reader_over(memcpy(tree_alloc(doc_of(s), row.n), row.p, row.n), row.n);
+    s->found = proto_note_row_get(&r, &s->now);
     return s->found ? 1 : -EBADMSG;
 }
 
@@ -86,7 +72,7 @@ int subject_find(struct subject *s, const char *name)
 {
     const struct proto_query q = {.head = {PROTO_QUERY_notes, s->site->org,
                                            .after = name ? 0 : s->now.subject,
-                                           .of = s->kind | (name ? 0U : PROTO_NOTES_ONE),
+                                           .of = s->now.kind | (name ? 0U : PROTO_NOTES_ONE),
                                            .name = proto_str_of(name ? name : "")}};
     return s->site->offline ? CTL_OK : ctl_ask(s->site->plan->c, &q, false, see_note, s);
 }
@@ -130,18 +116,6 @@ int subject_send(struct subject *s, struct proto_command *command, const char *c
     return rv;
 }
 
-static uint8_t scope_of(const struct subject *s)
-{
-    return s->kind == PROTO_NOTE_key    ? PROTO_SCOPE_key
-           : s->kind == PROTO_NOTE_team ? PROTO_SCOPE_team
-                                        : PROTO_SCOPE_customer;
-}
-
-static struct proto_str selector_of(const struct subject *s)
-{
-    return proto_str_of(s->kind == PROTO_NOTE_customer ? s->id : "");
-}
-
 /* ---- the note ---- */
 
 /* It keeps members that the routes for LiteLLM have added, and the dump does not have. */
@@ -163,10 +137,7 @@ int subject_put_note(struct subject *s)
                         "its note would have more than %d bytes", PROTO_NOTE_MAX);
     struct proto_command put = {
         .head.kind = PROTO_CMD_note_put,
-        .body.note_put = {.kind = s->kind,
-                          .subject = s->kind <= PROTO_NOTE_team ? s->now.subject : 0,
-                          .id = proto_str_of(s->id),
-                          .text = proto_str_of(kept)}};
+        .body.note_put = admin_litellm_note(&s->now, proto_str_of(s->id), proto_str_of(kept))};
     s->now.text = put.body.note_put.text;
     return subject_send(s, &put, s->found && !tree_says(s->changes) ? "note" : NULL, NULL);
 }
@@ -180,46 +151,27 @@ static uint8_t window_of(struct subject *s, const char *duration)
                                       [PROTO_WINDOW_daily] = 86400,
                                       [PROTO_WINDOW_weekly] = 604800,
                                       [PROTO_WINDOW_monthly] = 2592000};
-    const int64_t seconds = duration ? dump_seconds(duration) : 0;
+    const int64_t seconds = duration ? admin_litellm_seconds(proto_str_of(duration)) : 0;
     uint8_t window = PROTO_WINDOW_hourly;
     while (window <= PROTO_WINDOW_monthly && seconds > longest[window])
         window++;
-    if (seconds == 0 || window > PROTO_WINDOW_monthly)
+    if (seconds <= 0 || window > PROTO_WINDOW_monthly)
         window = PROTO_WINDOW_absolute;
-    if (duration && (seconds == 0 || seconds != longest[window]))
+    if (duration && (seconds <= 0 || seconds != longest[window]))
         plan_tell(s->site->plan, s->about, PLAN_note,
                   "Holdfast has no window of %s. The budget is %s, which is stricter", duration,
                   proto_window_name(window));
     return window;
 }
 
-/* What a counter must reach, and since when that was spent. */
-struct spent {
-    int64_t nanos, since_us;
-};
-
-static int put_budget(struct subject *s, struct proto_budget_put budget, struct spent spent,
-                      const char *change)
+static int put_budget(struct subject *s, struct proto_budget_put budget,
+                      struct admin_litellm_spend spent, const char *change)
 {
-#define GIVEN(field) (1U << offsetof(struct proto_budget_put_nth, field))
-    uint8_t counted[32];
-    struct proto_writer w = proto_writer_over(counted, sizeof counted);
-    if (spent.nanos > 0)
-        proto_counted_put(&w, &(struct proto_counted){proto_str_of(""), spent.nanos});
-    budget.scope = scope_of(s);
-    budget.subject = s->kind == PROTO_NOTE_customer ? 0 : s->now.subject;
-    budget.selector = selector_of(s);
-    budget.status = 402;
-    budget.override = true; /* LiteLLM lets a key have more than its team */
-    budget.label = proto_str_of(LABEL);
-    budget.alerts = proto_str_of(budget.mode == PROTO_MODE_hard_block ? "\x32\x50\x64" : "\x64");
-    budget.given = budget.budget ? GIVEN(window) | GIVEN(limit) | GIVEN(override) : 0;
-    budget.counted = (struct proto_str){(const char *)counted, (uint32_t)w.n};
-    budget.counted_since_us = spent.nanos > 0 ? spent.since_us : 0;
+    budget.label = proto_str_of("LiteLLM");
+    admin_litellm_budget(&s->now, &spent, &budget);
     return subject_send(
         s, &(struct proto_command){.head.kind = PROTO_CMD_budget_put, .body.budget_put = budget},
         change, NULL);
-#undef GIVEN
 }
 
 static void note_number(struct subject *s, yyjson_mut_val *object, const char *key,
@@ -239,7 +191,7 @@ static int64_t note_spend(struct subject *s, yyjson_mut_val *old)
         (s->spend_nanos <= before || (s->limits.reset_us > 0 && s->limits.reset_us < ends_us &&
                                       s->limits.reset_us <= s->site->now_us)))
         return 0; /* the same dump, or an older one */
-    note_number(s, s->note, "spend", dollars(s, s->spend_nanos));
+    note_number(s, s->note, "spend", tree_dollars(doc_of(s), s->spend_nanos));
     if (s->limits.reset_us > 0)
         note_number(s, s->note, "spend_ends_us",
                     tree_print(doc_of(s), "%lld", (long long)s->limits.reset_us));
@@ -247,13 +199,14 @@ static int64_t note_spend(struct subject *s, yyjson_mut_val *old)
 }
 
 /* Step 1. *to: what the counters must reach; 0: they stay. */
-static int plan_raise(struct subject *s, struct spent *to)
+static int plan_raise(struct subject *s, struct admin_litellm_spend *to)
 {
     yyjson_mut_val *old = stored_note(s), *raising = yyjson_mut_obj_get(old, "raising");
     const int64_t grown = note_spend(s, old), now_us = s->site->now_us;
     const bool ended = s->limits.reset_us > 0 && s->limits.reset_us <= now_us;
     /* The ledger does not count what was spent before its present window. */
-    *to = (struct spent){s->spend_nanos, ended ? s->limits.reset_us - 1 : now_us};
+    *to = (struct admin_litellm_spend){s->spend_nanos,
+                                       .since_us = ended ? s->limits.reset_us - 1 : now_us};
     if (grown == DUMP_NONE || s->now.budget == 0)
         return CTL_OK;
     const bool open = number_in(raising, "until_us", 0) == s->now.reset_us;
@@ -263,10 +216,11 @@ static int plan_raise(struct subject *s, struct spent *to)
     if (grown == 0 || ended)
         return CTL_OK;
     raising = yyjson_mut_obj_add_obj(doc_of(s), s->note, "raising");
-    note_number(s, raising, "to", dollars(s, to->nanos));
+    note_number(s, raising, "to", tree_dollars(doc_of(s), to->nanos));
     note_number(s, raising, "until_us", tree_print(doc_of(s), "%lld", (long long)s->now.reset_us));
     s->changes = s->changes ? s->changes : yyjson_mut_arr(doc_of(s));
-    tree_add(doc_of(s), s->changes, tree_print(doc_of(s), "$%s more spent", dollars(s, grown)));
+    tree_add(doc_of(s), s->changes,
+             tree_print(doc_of(s), "$%s more spent", tree_dollars(doc_of(s), grown)));
     const int rv = subject_put_note(s);
     (void)yyjson_mut_obj_remove_key(s->note, "raising");
     return rv;
@@ -278,7 +232,7 @@ static int put_budgets(struct subject *s)
     const struct proto_note_row *now = &s->now;
     const bool hard = l->max_nanos != DUMP_NONE, soft = l->soft_nanos > 0;
     const uint8_t window = hard || soft ? window_of(s, l->duration) : 0;
-    struct spent to;
+    struct admin_litellm_spend to;
     int rv = plan_raise(s, &to);
     const bool differs =
         hard && (!now->budget || now->limit != l->max_nanos || now->window != window);
@@ -288,22 +242,22 @@ static int put_budgets(struct subject *s)
                                             .window = hard ? window : now->window,
                                             .limit = hard ? l->max_nanos : now->limit,
                                             .mode = PROTO_MODE_hard_block};
+    const bool counts = to.nanos > now->budget_spent && (raises || to.since_us >= s->site->now_us);
     if (rv == CTL_OK && (differs || raises))
-        rv = put_budget(
-            s, budget, to,
-            tree_print(doc_of(s), "$%s %s with $%s spent", dollars(s, budget.limit),
-                       proto_window_name(budget.window),
-                       dollars(s, to.since_us < s->site->now_us && !raises ? now->budget_spent
-                                  : to.nanos > now->budget_spent           ? to.nanos
-                                                                           : now->budget_spent)));
+        rv = put_budget(s, budget, to,
+                        tree_print(doc_of(s), "$%s %s with $%s spent",
+                                   tree_dollars(doc_of(s), budget.limit),
+                                   proto_window_name(budget.window),
+                                   tree_dollars(doc_of(s), counts ? to.nanos : now->budget_spent)));
     if (rv == CTL_OK && soft &&
         (!now->soft || now->soft_limit != l->soft_nanos || differs || raises))
-        rv = put_budget(s,
-                        (struct proto_budget_put){.budget = now->soft,
-                                                  .window = window,
-                                                  .limit = l->soft_nanos,
-                                                  .mode = PROTO_MODE_alert_only},
-                        to, tree_print(doc_of(s), "alert at $%s", dollars(s, l->soft_nanos)));
+        rv = put_budget(
+            s,
+            (struct proto_budget_put){.budget = now->soft,
+                                      .window = window,
+                                      .limit = l->soft_nanos,
+                                      .mode = PROTO_MODE_alert_only},
+            to, tree_print(doc_of(s), "alert at $%s", tree_dollars(doc_of(s), l->soft_nanos)));
     if (!hard && now->budget)
         plan_tell(s->site->plan, s->about, PLAN_note, "it keeps a budget that the dump lacks");
     return rv;
@@ -323,17 +277,16 @@ static int put_model_budget(struct subject *s, const char *model, yyjson_mut_val
     if (group) /* the ledger is not told the name of an alias */
         budget.models.e[budget.models.n++].model = proto_str_of(group);
     yyjson_mut_val *now = yyjson_mut_obj_get(
-        s->site->model_budgets,
-        model_budget_key(s->site, scope_of(s), s->kind == PROTO_NOTE_customer ? 0 : s->now.subject,
-                         selector_of(s), budget.models.e, budget.models.n));
+        s->site->model_budgets, model_budget_key(s->site, admin_litellm_subject(&s->now),
+                                                 budget.models.e, budget.models.n));
     budget.budget = (uint32_t)yyjson_mut_get_sint(yyjson_mut_arr_get(now, 0));
     if (now && yyjson_mut_get_sint(yyjson_mut_arr_get(now, 1)) == budget.limit &&
         yyjson_mut_get_sint(yyjson_mut_arr_get(now, 2)) == budget.window)
         return CTL_OK;
-    return put_budget(s, budget, (struct spent){0},
-                      tree_print(doc_of(s), "$%s %s for %s%s", dollars(s, budget.limit),
-                                 proto_window_name(budget.window), model,
-                                 now ? "" : " (its count begins at 0)"));
+    return put_budget(
+        s, budget, (struct admin_litellm_spend){0},
+        tree_print(doc_of(s), "$%s %s for %s%s", tree_dollars(doc_of(s), budget.limit),
+                   proto_window_name(budget.window), model, now ? "" : " (its count begins at 0)"));
 }
 
 /* ---- the limit ---- */
@@ -350,21 +303,11 @@ static int put_limit(struct subject *s)
 {
     const struct proto_note_row *now = &s->now;
     struct proto_limit_put limit = {
-        .scope = scope_of(s),
-        .subject = s->kind == PROTO_NOTE_customer ? 0 : now->subject,
-        .selector = selector_of(s),
         .rpm = limit_of(s, s->limits.rpm, now->rpm, "rpm_limit"),
         .tpm = limit_of(s, s->limits.tpm, now->tpm, "tpm_limit"),
-        .parallel = limit_of(s, s->limits.parallel, now->parallel, "max_parallel_requests"),
-        .given = (1U << offsetof(struct proto_limit_put_nth, strict)) - 1};
-    if (limit.rpm == now->rpm && limit.tpm == now->tpm && limit.parallel == now->parallel)
+        .parallel = limit_of(s, s->limits.parallel, now->parallel, "max_parallel_requests")};
+    if (!admin_litellm_limit(now, s->site->level, &limit))
         return CTL_OK;
-    /* LiteLLM's limits do not count cache reads. One on tokens that exists keeps its meaning. */
-    if (now->tpm == 0 && limit.tpm > 0 && !s->site->offline &&
-        ledger_client_level(s->site->plan->c->client) >= PROTO_LEVEL_TOKENS) {
-        limit.skip_cache_reads = true;
-        limit.given |= 1U << offsetof(struct proto_limit_put_nth, skip_cache_reads);
-    }
     const char *change = "limit";
     if (limit.rpm > 0)
         change = tree_print(doc_of(s), "%s rpm=%u", change, limit.rpm);

@@ -19,7 +19,8 @@ enum { SUBJECT_MODEL_BUDGETS = 6 };
 struct site {
     struct plan *plan;
     struct proto_uuid org;
-    bool offline; /* there is no ledger to compare with */
+    bool offline;   /* there is no ledger to compare with */
+    unsigned level; /* This is the ledger's feature level; without a ledger, the highest one. */
     int64_t now_us;
     yyjson_mut_val *aliases;       /* of config.yaml: group by name */
     yyjson_mut_val *model_budgets; /* that exist: [number, limit, window] by subject and model */
@@ -28,7 +29,6 @@ struct site {
 struct subject {
     struct site *site;
     struct plan_subject about;
-    uint8_t kind;   /* enum proto_note_kind */
     const char *id; /* of its note */
     struct dump_limits limits;
     int64_t spend_nanos;
@@ -41,8 +41,6 @@ struct subject {
 
 /* Reads what `site` needs from the ledger. */
 int site_open(struct site *b);
-/* A copy of a row of the query `notes`, whose texts stay. False: it cannot be decoded. */
-bool site_note_row(struct site *b, struct proto_str row, struct proto_note_row *out);
 
 /* Sets `found` and `now`. name: as the query `notes` takes it; NULL: by now.subject. */
 int subject_find(struct subject *s, const char *name);

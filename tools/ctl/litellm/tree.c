@@ -2,6 +2,7 @@
 #include "tools/ctl/litellm/tree.h"
 
 #include "proto/base/check.h"
+#include "proto/money.h"
 
 #include <malloc.h>
 #include <stdio.h>
@@ -67,6 +68,13 @@ const char *tree_print(yyjson_mut_doc *doc, const char *format, ...)
     return text;
 }
 
+const char *tree_dollars(yyjson_mut_doc *doc, int64_t nanos)
+{
+    char *text = tree_alloc(doc, PROTO_MONEY_TEXT_MAX);
+    (void)proto_money_print(nanos, text);
+    return text;
+}
+
 /* ---- values ---- */
 
 const char *tree_text(yyjson_mut_val *object, const char *key)
@@ -118,11 +126,7 @@ const char *tree_join(yyjson_mut_doc *doc, yyjson_mut_val *array)
 
 bool tree_among(const char *word, const char *words)
 {
-    const size_t length = strlen(word);
-    for (size_t n; (n = strcspn(words, " ")) > 0; words += n + (words[n] == ' '))
-        if (n == length && memcmp(word, words, n) == 0)
-            return true;
-    return false;
+    return admin_litellm_among(proto_str_of(word), words);
 }
 
 yyjson_mut_val *tree_first_key(yyjson_mut_val *object)

@@ -6,10 +6,9 @@
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_TREE_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_TREE_H
 
-#include "proto/types.h"
+#include "proto/admin/litellm.h"
 
 #include <stdarg.h>
-#include <yyjson.h>
 
 enum {
     TREE_DEPTH_MAX = 64,
@@ -25,6 +24,8 @@ const char *tree_print(yyjson_mut_doc *doc, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 const char *tree_vprint(yyjson_mut_doc *doc, const char *format, va_list ap)
     __attribute__((format(printf, 2, 0)));
+/* Returns an amount of nano-dollars as a decimal number of dollars. */
+const char *tree_dollars(yyjson_mut_doc *doc, int64_t nanos);
 
 /* The text of a member. NULL: it is missing, empty, or no text. */
 const char *tree_text(yyjson_mut_val *object, const char *key);
