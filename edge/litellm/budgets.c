@@ -5,10 +5,8 @@
 
 static void check_new(struct litellm_job *j)
 {
-    if (j->exists)
-        litellm_fail(j, 400, LITELLM_budget_id, ": a budget with this id already exists");
-    else
-        litellm_next(j);
+    litellm_require(j, !j->exists, 400, LITELLM_budget_id,
+                    ": a budget with this id already exists");
 }
 
 static void begin(struct litellm_job *j)
@@ -24,16 +22,6 @@ static void collect_user(struct litellm_job *j, const struct proto_note_row *row
         litellm_collect(j, row);
         j->rows++;
     }
-}
-
-static void collect_keys(struct litellm_job *j)
-{
-    litellm_scan(j, PROTO_NOTE_key, collect_user, litellm_check_rows);
-}
-
-static void collect_customers(struct litellm_job *j)
-{
-    litellm_scan(j, PROTO_NOTE_customer, collect_user, litellm_check_rows);
 }
 
 /* A term that differs from the old template's is the subject's own, and stays. */
@@ -74,9 +62,11 @@ static void next_user(struct litellm_job *j)
 
 static void change_users(struct litellm_job *j, uint8_t kind)
 {
+    static litellm_step *const after_scan[] = {next_user};
     litellm_begin(j, kind, proto_str_of(""));
     j->loop = j->step;
-    next_user(j);
+    j->step = after_scan;
+    litellm_scan(j, kind, collect_user, litellm_check_rows);
 }
 
 static void change_keys(struct litellm_job *j)
@@ -91,21 +81,9 @@ static void change_customers(struct litellm_job *j)
 
 /* ---- info, list, delete ---- */
 
-static void each_budget(struct litellm_job *j)
+static void find(struct litellm_job *j)
 {
-    litellm_each(j, litellm_value(j, LITELLM_budgets)->json);
-}
-
-static void list_if_found(struct litellm_job *j)
-{
-    if (j->exists)
-        yyjson_mut_arr_append(j->list, litellm_write_it(j));
-    litellm_next(j);
-}
-
-static void list_one(struct litellm_job *j)
-{
-    litellm_find(j, PROTO_NOTE_budget, litellm_text(j->item), list_if_found);
+    litellm_find(j, PROTO_NOTE_budget, litellm_name(j), litellm_next);
 }
 
 static void list_all(struct litellm_job *j)
@@ -115,15 +93,7 @@ static void list_all(struct litellm_job *j)
 
 static void check_exists(struct litellm_job *j)
 {
-    if (j->exists)
-        litellm_next(j);
-    else
-        litellm_fail(j, 404, LITELLM_id, ": no such budget");
-}
-
-static void find_to_delete(struct litellm_job *j)
-{
-    litellm_find(j, PROTO_NOTE_budget, litellm_value(j, LITELLM_id)->text, check_exists);
+    litellm_require(j, j->exists, 404, LITELLM_id, ": no such budget");
 }
 
 const struct litellm_route litellm_budget_routes[] = {
@@ -132,12 +102,12 @@ const struct litellm_route litellm_budget_routes[] = {
                    litellm_answer_it)},
     /* The template changes last. So a request that has failed can be sent again. */
     {"/budget/update", "POST", LITELLM_HAS(budget_id), LITELLM_TERMS,
-     LITELLM_STEPS(litellm_find_template, collect_keys, change_keys, collect_customers,
-                   change_customers, litellm_find_template, litellm_prepare, litellm_put_note,
-                   litellm_read_again, litellm_answer_it)},
+     LITELLM_STEPS(litellm_find_template, change_keys, change_customers, litellm_find_template,
+                   litellm_prepare, litellm_put_note, litellm_read_again, litellm_answer_it)},
     {"/budget/info", "POST", LITELLM_HAS(budgets), 0,
-     LITELLM_STEPS(each_budget, list_one, litellm_repeat, litellm_answer_list)},
+     LITELLM_STEPS(litellm_each_needed, find, litellm_list_it, litellm_repeat,
+                   litellm_answer_list)},
     {"/budget/list", "GET", 0, 0, LITELLM_STEPS(list_all, litellm_answer_list)},
     {"/budget/delete", "POST", LITELLM_HAS(id), 0,
-     LITELLM_STEPS(find_to_delete, litellm_prepare_end, litellm_put_note, litellm_answer_it)},
+     LITELLM_STEPS(find, check_exists, litellm_prepare_end, litellm_put_note, litellm_answer_it)},
     {0}};

@@ -152,6 +152,18 @@ struct proto_str litellm_id_or_new(struct litellm_job *j, enum litellm_field fie
     return proto_str_of(j->id);
 }
 
+void litellm_want_blocked(struct litellm_job *j)
+{
+    j->request.of[LITELLM_blocked].number = 1;
+    litellm_next(j);
+}
+
+void litellm_want_unblocked(struct litellm_job *j)
+{
+    j->request.of[LITELLM_blocked].number = 0;
+    litellm_next(j);
+}
+
 /* ---- the commands ---- */
 
 static bool differs(const struct litellm_job *j, enum litellm_field term)

@@ -5,68 +5,36 @@
 
 /* ---- finding ---- */
 
-static enum litellm_field field_of_name(const struct litellm_job *j)
-{
-    if (j->item != NULL)
-        return LITELLM_user_ids;
-    return litellm_value(j, LITELLM_end_user_id)->given ? LITELLM_end_user_id : LITELLM_user_id;
-}
-
 /* The ledger takes `*` for all customers, and does not count blanks at the ends of a name. */
 static void find(struct litellm_job *j)
 {
-    const struct proto_str name =
-        j->item != NULL ? litellm_text(j->item) : litellm_value(j, field_of_name(j))->text;
+    const struct proto_str name = litellm_name(j);
     if (proto_str_eq(name, proto_str_of("*")) || proto_name_trim(name).n != name.n)
-        litellm_fail(j, 400, field_of_name(j), " cannot be *, or begin or end with a blank");
+        litellm_fail(j, 400, j->needed, " cannot be *, or begin or end with a blank");
     else
         litellm_find(j, PROTO_NOTE_customer, name, litellm_next);
 }
 
 static void check_exists(struct litellm_job *j)
 {
-    if (j->exists)
-        litellm_next(j);
-    else
-        litellm_fail(j, 404, field_of_name(j), ": no such customer");
+    litellm_require(j, j->exists, 404, j->needed, ": no such customer");
 }
 
 static void check_new(struct litellm_job *j)
 {
-    if (j->it.row.text.n == 0)
-        litellm_next(j);
-    else
-        litellm_fail(j, 400, LITELLM_user_id, ": this customer already exists");
-}
-
-static void each_customer(struct litellm_job *j)
-{
-    litellm_each(j, litellm_value(j, LITELLM_user_ids)->json);
+    litellm_require(j, j->it.row.text.n == 0, 400, LITELLM_user_id,
+                    ": this customer already exists");
 }
 
 /* ---- changing ---- */
 
 static void set_blocked(struct litellm_job *j, bool blocked)
 {
-    if (blocked == j->it.row.blocked) {
-        litellm_next(j);
-        return;
-    }
     if (blocked)
         LITELLM_COMMAND(j, customer_block)->name = j->it.row.id;
     else
         LITELLM_COMMAND(j, customer_unblock)->name = j->it.row.id;
-    litellm_submit(j, litellm_next);
-}
-
-static void block(struct litellm_job *j)
-{
-    set_blocked(j, true);
-}
-
-static void unblock(struct litellm_job *j)
-{
-    set_blocked(j, false);
+    litellm_submit_if(j, blocked != j->it.row.blocked);
 }
 
 /* Clients send `blocked: false` with every new customer. That must not lift a block. */
@@ -79,12 +47,6 @@ static void set_as_asked(struct litellm_job *j)
 {
     const int64_t asked = litellm_value(j, LITELLM_blocked)->number;
     set_blocked(j, asked != LITELLM_NONE ? asked == 1 : j->it.row.blocked);
-}
-
-static void list_it(struct litellm_job *j)
-{
-    yyjson_mut_arr_append(j->list, litellm_write_it(j));
-    litellm_next(j);
 }
 
 static void answer_blocked(struct litellm_job *j)
@@ -142,14 +104,17 @@ const struct litellm_route litellm_customer_routes[] = {
                    LITELLM_PUT_TERMS, set_as_asked, litellm_put_note, litellm_read_again,
                    litellm_read_spend, litellm_answer_it)},
     {"/customer/block", "POST", LITELLM_HAS(user_ids), 0,
-     LITELLM_STEPS(each_customer, find, block, litellm_prepare, litellm_put_note,
-                   litellm_read_again, list_it, litellm_repeat, answer_blocked)},
+     LITELLM_STEPS(litellm_each_needed, find, litellm_want_blocked, set_as_asked, litellm_prepare,
+                   litellm_put_note, litellm_read_again, litellm_list_it, litellm_repeat,
+                   answer_blocked)},
     {"/customer/unblock", "POST", LITELLM_HAS(user_ids), 0,
-     LITELLM_STEPS(each_customer, find, unblock, litellm_repeat, list_blocked, answer_blocked)},
+     LITELLM_STEPS(litellm_each_needed, find, litellm_want_unblocked, set_as_asked, litellm_repeat,
+                   list_blocked, answer_blocked)},
     {"/customer/delete", "POST", LITELLM_HAS(user_ids), 0,
-     LITELLM_STEPS(each_customer, find, check_exists, litellm_repeat, /* as for teams */
-                   each_customer, find, litellm_prepare_end, LITELLM_PUT_TERMS, unblock,
-                   litellm_put_note, litellm_repeat, answer_deleted)},
+     LITELLM_STEPS(litellm_each_needed, find, check_exists, litellm_repeat, /* as for teams */
+                   litellm_each_needed, find, litellm_prepare_end, LITELLM_PUT_TERMS,
+                   litellm_want_unblocked, set_as_asked, litellm_put_note, litellm_repeat,
+                   answer_deleted)},
     {"/customer/info", "GET", LITELLM_HAS(end_user_id), 0,
      LITELLM_STEPS(find, check_exists, litellm_read_spend, litellm_answer_it)},
     {"/customer/list", "GET", 0, 0, LITELLM_STEPS(list_all, litellm_answer_list)},

@@ -127,6 +127,13 @@ yyjson_mut_val *litellm_write_it(struct litellm_job *j)
     return litellm_subject_write(&j->it, j->call->doc);
 }
 
+void litellm_list_it(struct litellm_job *j)
+{
+    if (j->exists)
+        yyjson_mut_arr_append(j->list, litellm_write_it(j));
+    litellm_next(j);
+}
+
 void litellm_answer_it(struct litellm_job *j)
 {
     litellm_answer(j, litellm_write_it(j));
@@ -205,55 +212,39 @@ void litellm_answer_list(struct litellm_job *j)
 
 /* ---- a page ---- */
 
-uint64_t litellm_page(const struct litellm_job *j)
+static uint64_t number_or(const struct litellm_job *j, enum litellm_field field, uint64_t otherwise)
 {
-    const int64_t page = litellm_value(j, LITELLM_page)->number;
-    return page != LITELLM_NONE ? (uint64_t)page : 1;
+    const int64_t number = litellm_value(j, field)->number;
+    return number != LITELLM_NONE ? (uint64_t)number : otherwise;
 }
 
-uint64_t litellm_page_size(const struct litellm_job *j)
-{
-    enum { USUAL = 10 };
-    const int64_t of_keys = litellm_value(j, LITELLM_size)->number;
-    const int64_t size =
-        of_keys != LITELLM_NONE ? of_keys : litellm_value(j, LITELLM_page_size)->number;
-    return size != LITELLM_NONE ? (uint64_t)size : USUAL;
-}
-
-uint64_t litellm_pages(const struct litellm_job *j)
-{
-    return (j->rows + litellm_page_size(j) - 1) / litellm_page_size(j);
-}
-
-static void take_row_of_page(struct litellm_job *j);
-
-static void read_row_of_page(struct litellm_job *j, uint8_t kind)
-{
-    if (litellm_found_count(j) > 0)
-        litellm_find_number(j, kind, litellm_found_take(j), take_row_of_page);
-    else
-        litellm_next(j);
-}
-
-static void take_row_of_page(struct litellm_job *j)
+/* Lists the row that was read last, and asks for the next one. */
+static void read_rows_of_page(struct litellm_job *j)
 {
     if (j->exists)
         yyjson_mut_arr_append(j->list, litellm_write_it(j));
-    read_row_of_page(j, j->it.row.kind);
+    if (litellm_found_count(j) > 0)
+        litellm_find_number(j, j->it.row.kind, litellm_found_take(j), read_rows_of_page);
+    else
+        litellm_next(j);
 }
 
 /* The scan has kept only numbers: which rows are on the page is known only at its end. */
 void litellm_read_page(struct litellm_job *j, uint8_t kind, bool descending)
 {
-    const uint64_t size = litellm_page_size(j), first = (litellm_page(j) - 1) * size;
+    enum { USUAL_SIZE = 10 };
     const char *all = base_buf_at(&j->found);
     uint32_t numbers[LITELLM_PAGE_MAX];
     size_t n = 0;
     j->rows = litellm_found_count(j);
-    for (uint64_t i = first; i < j->rows && n < size; i++)
+    j->page = number_or(j, LITELLM_page, 1);
+    j->page_size = number_or(j, LITELLM_size, number_or(j, LITELLM_page_size, USUAL_SIZE));
+    j->pages = (j->rows + j->page_size - 1) / j->page_size;
+    for (uint64_t i = (j->page - 1) * j->page_size; i < j->rows && n < j->page_size; i++)
         memcpy(&numbers[n++], all + (descending ? j->rows - 1 - i : i) * sizeof *numbers,
                sizeof *numbers);
     base_buf_clear(&j->found);
     j->no_memory |= n > 0 && base_buf_add(&j->found, numbers, n * sizeof *numbers) < 0;
-    read_row_of_page(j, kind);
+    litellm_begin(j, kind, proto_str_of(""));
+    read_rows_of_page(j);
 }

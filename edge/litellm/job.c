@@ -74,11 +74,30 @@ void litellm_next(struct litellm_job *j)
         (*j->step++)(j);
 }
 
+void litellm_require(struct litellm_job *j, bool condition, int status, enum litellm_field field,
+                     const char *why)
+{
+    if (condition)
+        litellm_next(j);
+    else
+        litellm_fail(j, status, field, "%s", why);
+}
+
 void litellm_each(struct litellm_job *j, yyjson_mut_val *list)
 {
     j->loop = j->step;
     j->items = yyjson_mut_arr_iter_with(list);
     litellm_repeat(j);
+}
+
+void litellm_each_needed(struct litellm_job *j)
+{
+    litellm_each(j, litellm_value(j, j->needed)->json);
+}
+
+struct proto_str litellm_name(const struct litellm_job *j)
+{
+    return j->item != NULL ? litellm_text(j->item) : litellm_value(j, j->needed)->text;
 }
 
 void litellm_repeat(struct litellm_job *j)
@@ -247,6 +266,7 @@ void litellm_job_run(struct admin_call *c, const struct litellm_route *route, st
     }
     j->call = c;
     j->step = route->steps;
+    j->needed = route->needs != 0 ? (unsigned)__builtin_ctzll(route->needs) : LITELLM_FIELD_COUNT;
     j->list = yyjson_mut_arr(c->doc);
     c->own = j;
     c->release = release;

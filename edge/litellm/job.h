@@ -37,6 +37,7 @@ extern const struct litellm_route litellm_key_routes[], litellm_key_list_routes[
 struct litellm_job {
     struct admin_call *call;
     struct litellm_request request;
+    enum litellm_field needed; /* The route requires this field, which names its subjects. */
     litellm_step *const *step; /* the next one */
     litellm_step *then;        /* gets the answer of the ledger */
     litellm_step *found_key;   /* the same for litellm_find_key, which may ask twice */
@@ -61,9 +62,10 @@ struct litellm_job {
     yyjson_mut_arr_iter items;
     yyjson_mut_val *item;
     litellm_visit *visit;
-    struct base_buf found; /* numbers of subjects, as uint32_t; but see /team/list */
-    yyjson_mut_val *list;  /* for the answer */
-    size_t rows;           /* counted by a scan */
+    struct base_buf found;           /* numbers of subjects, as uint32_t; but see /team/list */
+    yyjson_mut_val *list;            /* for the answer */
+    size_t rows;                     /* counted by a scan */
+    uint64_t page, page_size, pages; /* litellm_read_page sets these for the answer. */
     bool no_memory;
 
     /* Of a new subject. litellm_find_key uses `id`, too. */
@@ -95,6 +97,9 @@ void litellm_answer_as(struct litellm_job *j, const char *name, yyjson_mut_val *
 /* The message begins with the name of the field. */
 __attribute__((format(printf, 4, 5))) void
 litellm_fail(struct litellm_job *j, int status, enum litellm_field field, const char *format, ...);
+/* Runs the next step if the condition holds. Otherwise it fails, as litellm_fail does. */
+void litellm_require(struct litellm_job *j, bool condition, int status, enum litellm_field field,
+                     const char *why);
 /* The zeroed body of the next command. litellm_submit sends it, and goes on with `then`. */
 #define LITELLM_COMMAND(j, name) (&litellm_command(j, PROTO_CMD_##name)->body.name)
 struct proto_command *litellm_command(struct litellm_job *j, uint8_t kind);
@@ -104,6 +109,10 @@ void litellm_submit_if(struct litellm_job *j, bool needed);
 /* Repeats the steps from here to litellm_repeat for each j->item of a list that is not empty. */
 void litellm_each(struct litellm_job *j, yyjson_mut_val *list);
 litellm_step litellm_repeat;
+/* Does the same for the list in the field j->needed. */
+litellm_step litellm_each_needed;
+/* Returns the name of the subject: the loop's current item, or else the text of j->needed. */
+struct proto_str litellm_name(const struct litellm_job *j);
 
 /* ---- find.c ---- */
 /* Read j->it and set j->exists. If there is none, j->it is an empty subject with that id. */
@@ -130,10 +139,8 @@ static inline size_t litellm_found_count(const struct litellm_job *j)
 uint32_t litellm_found_take(struct litellm_job *j); /* the first one */
 /* Reads one page of j->found into j->list, and returns to the steps. j->rows: how many were found. */
 void litellm_read_page(struct litellm_job *j, uint8_t kind, bool descending);
-/* As the request says; how many pages j->rows make. */
-uint64_t litellm_page(const struct litellm_job *j);
-uint64_t litellm_page_size(const struct litellm_job *j);
-uint64_t litellm_pages(const struct litellm_job *j);
+/* This step adds j->it to j->list, if it exists. */
+litellm_step litellm_list_it;
 /* Steps that answer with j->it; with j->list. */
 litellm_step litellm_answer_it, litellm_answer_list;
 yyjson_mut_val *litellm_write_it(struct litellm_job *j);
@@ -152,6 +159,8 @@ bool litellm_prepare_note(struct litellm_job *j);
 /* Each sends a command if j->it differs from what it is to become. */
 litellm_step litellm_put_budget, litellm_put_soft_budget, litellm_put_limit, litellm_put_note;
 #define LITELLM_PUT_TERMS litellm_put_budget, litellm_put_soft_budget, litellm_put_limit
+/* These steps act as if the request had `blocked: true` or `blocked: false`. */
+litellm_step litellm_want_blocked, litellm_want_unblocked;
 /* Revokes the keys in j->found. */
 litellm_step litellm_revoke_found;
 

@@ -62,8 +62,8 @@ static void answer_page(struct litellm_job *j)
     for (yyjson_mut_val *key; (key = yyjson_mut_arr_iter_next(&all)) != NULL;)
         yyjson_mut_arr_add_str(doc, tokens, yyjson_mut_get_str(yyjson_mut_obj_get(key, "token")));
     yyjson_mut_obj_add_uint(doc, out, "total_count", j->rows);
-    yyjson_mut_obj_add_uint(doc, out, "current_page", litellm_page(j));
-    yyjson_mut_obj_add_uint(doc, out, "total_pages", litellm_pages(j));
+    yyjson_mut_obj_add_uint(doc, out, "current_page", j->page);
+    yyjson_mut_obj_add_uint(doc, out, "total_pages", j->pages);
     litellm_answer_as(j, "keys",
                       litellm_value(j, LITELLM_return_full_object)->number == 1 ? j->list : tokens);
 }

@@ -13,10 +13,8 @@ enum { OWN_TEXT_MIN = 16 }; /* bytes of a key's text that the request brings alo
 
 static void check_found(struct litellm_job *j)
 {
-    if (j->exists)
-        litellm_next(j);
-    else
-        litellm_fail(j, 404, j->item != NULL ? LITELLM_keys : LITELLM_key, ": no such key");
+    litellm_require(j, j->exists, 404, j->item != NULL ? LITELLM_keys : LITELLM_key,
+                    ": no such key");
 }
 
 /* The ledger knows its own keys only by the hash of LiteLLM's hash. */
@@ -180,19 +178,11 @@ static void create(struct litellm_job *j)
     litellm_submit(j, litellm_next);
 }
 
-static void set_blocked(struct litellm_job *j, bool blocked)
-{
-    *LITELLM_COMMAND(j, key_set) = (struct proto_key_set){
-        .key = j->it.row.subject, .given = LITELLM_GIVEN(key_set, blocked), .blocked = blocked};
-    litellm_submit(j, litellm_next);
-}
-
 static void open_key(struct litellm_job *j)
 {
-    if (j->it.row.blocked && litellm_value(j, LITELLM_blocked)->number != 1)
-        set_blocked(j, false);
-    else
-        litellm_next(j);
+    *LITELLM_COMMAND(j, key_set) = (struct proto_key_set){
+        .key = j->it.row.subject, .given = LITELLM_GIVEN(key_set, blocked), .blocked = false};
+    litellm_submit_if(j, j->it.row.blocked && litellm_value(j, LITELLM_blocked)->number != 1);
 }
 
 /* ---- update, block, regenerate ---- */
@@ -212,11 +202,9 @@ static void set(struct litellm_job *j)
         (litellm_value(j, LITELLM_duration)->given ? LITELLM_GIVEN(key_set, expires_us) : 0) |
         (litellm_value(j, LITELLM_models)->json != NULL ? LITELLM_GIVEN(key_set, models) : 0) |
         (litellm_value(j, LITELLM_team_id)->given ? LITELLM_GIVEN(key_set, team) : 0) |
-        (litellm_value(j, LITELLM_blocked)->json != NULL ? LITELLM_GIVEN(key_set, blocked) : 0);
-    if (k->given != 0)
-        litellm_submit(j, litellm_next);
-    else
-        litellm_next(j);
+        (litellm_value(j, LITELLM_blocked)->number != LITELLM_NONE ? LITELLM_GIVEN(key_set, blocked)
+                                                                   : 0);
+    litellm_submit_if(j, k->given != 0);
 }
 
 static void answer_update(struct litellm_job *j)
@@ -224,16 +212,6 @@ static void answer_update(struct litellm_job *j)
     yyjson_mut_val *key = litellm_write_it(j);
     yyjson_mut_obj_add_str(j->call->doc, key, "key", litellm_value(j, LITELLM_key)->text.p);
     litellm_answer(j, key);
-}
-
-static void block(struct litellm_job *j)
-{
-    set_blocked(j, true);
-}
-
-static void unblock(struct litellm_job *j)
-{
-    set_blocked(j, false);
 }
 
 static void choose_new_text(struct litellm_job *j)
@@ -340,9 +318,11 @@ const struct litellm_route litellm_key_routes[] = {
                    LITELLM_PUT_TERMS, set, rotate, litellm_put_note, litellm_read_again,
                    answer_with_text)},
     {"/key/block", "POST", LITELLM_HAS(key), 0,
-     LITELLM_STEPS(litellm_need_key, block, litellm_read_again, litellm_answer_it)},
+     LITELLM_STEPS(litellm_need_key, litellm_want_blocked, set, litellm_read_again,
+                   litellm_answer_it)},
     {"/key/unblock", "POST", LITELLM_HAS(key), 0,
-     LITELLM_STEPS(litellm_need_key, unblock, litellm_read_again, litellm_answer_it)},
+     LITELLM_STEPS(litellm_need_key, litellm_want_unblocked, set, litellm_read_again,
+                   litellm_answer_it)},
     {"/key/delete", "POST", 0, LITELLM_HAS(keys) | LITELLM_HAS(key_aliases),
      LITELLM_STEPS(each_to_delete, find_to_delete, litellm_repeat, litellm_revoke_found,
                    answer_deleted)},

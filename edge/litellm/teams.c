@@ -3,8 +3,8 @@
  */
 #include "edge/litellm/job.h"
 
+#include <stdio.h>
 #include <stdlib.h>
-#include <strings.h>
 
 /* ---- finding ---- */
 
@@ -20,11 +20,8 @@ static void find(struct litellm_job *j, struct proto_str id, litellm_step *then)
 static void take_team(struct litellm_job *j)
 {
     j->team = j->it.row.subject;
-    if (j->exists)
-        litellm_next(j);
-    else
-        litellm_fail(j, 404, j->item != NULL ? LITELLM_team_ids : LITELLM_team_id,
-                     ": no such team");
+    litellm_require(j, j->exists, 404, j->item != NULL ? LITELLM_team_ids : LITELLM_team_id,
+                    ": no such team");
 }
 
 void litellm_find_team(struct litellm_job *j)
@@ -41,10 +38,7 @@ void litellm_find_team(struct litellm_job *j)
 
 static void check_new(struct litellm_job *j)
 {
-    if (j->exists)
-        litellm_fail(j, 400, LITELLM_team_id, ": a team with this id already exists");
-    else
-        litellm_next(j);
+    litellm_require(j, !j->exists, 400, LITELLM_team_id, ": a team with this id already exists");
 }
 
 static void begin(struct litellm_job *j)
@@ -94,22 +88,7 @@ static void put_access(struct litellm_job *j)
                                 .blocked = blocked == 1,
                                 .given = (lists ? LITELLM_GIVEN(team_set, models) : 0) |
                                          (blocks ? LITELLM_GIVEN(team_set, blocked) : 0)};
-    if (lists || blocks)
-        litellm_submit(j, litellm_next);
-    else
-        litellm_next(j);
-}
-
-static void block(struct litellm_job *j)
-{
-    j->request.of[LITELLM_blocked].number = 1;
-    check_access(j);
-}
-
-static void unblock(struct litellm_job *j)
-{
-    j->request.of[LITELLM_blocked].number = 0;
-    check_access(j);
+    litellm_submit_if(j, lists || blocks);
 }
 
 static void create(struct litellm_job *j)
@@ -130,11 +109,6 @@ static void answer_update(struct litellm_job *j)
 {
     add_id(j);
     litellm_answer_as(j, "data", litellm_write_it(j));
-}
-
-static void each_team(struct litellm_job *j)
-{
-    litellm_each(j, litellm_value(j, LITELLM_team_ids)->json);
 }
 
 static void collect_key(struct litellm_job *j, const struct proto_note_row *row)
@@ -232,14 +206,6 @@ static void add_keys(struct litellm_job *j)
     litellm_scan(j, PROTO_NOTE_key, add_to_team, litellm_check_rows);
 }
 
-static bool has_part(struct proto_str text, struct proto_str part)
-{
-    for (uint32_t i = 0; i + part.n <= text.n; i++)
-        if (strncasecmp(text.p + i, part.p, part.n) == 0)
-            return true;
-    return false;
-}
-
 static void collect_wanted(struct litellm_job *j, const struct proto_note_row *row)
 {
     char room[PROTO_HASH_TEXT];
@@ -249,7 +215,9 @@ static void collect_wanted(struct litellm_job *j, const struct proto_note_row *r
         return;
     litellm_subject_read(&s, j->call->doc, row);
     const struct proto_str alias = litellm_text(yyjson_mut_obj_get(s.note, "team_alias"));
-    if (has_part(alias.n > 0 ? alias : row->name, litellm_value(j, LITELLM_team_alias)->text))
+    char name[PROTO_NAME_MAX + 1];
+    (void)snprintf(name, sizeof name, "%.*s", (int)row->name.n, row->name.p);
+    if (strcasestr(alias.n > 0 ? alias.p : name, litellm_value(j, LITELLM_team_alias)->text.p))
         litellm_collect(j, row);
 }
 
@@ -267,9 +235,9 @@ static void answer_page(struct litellm_job *j)
 {
     yyjson_mut_doc *doc = j->call->doc;
     yyjson_mut_obj_add_uint(doc, j->call->out, "total", j->rows);
-    yyjson_mut_obj_add_uint(doc, j->call->out, "page", litellm_page(j));
-    yyjson_mut_obj_add_uint(doc, j->call->out, "page_size", litellm_page_size(j));
-    yyjson_mut_obj_add_uint(doc, j->call->out, "total_pages", litellm_pages(j));
+    yyjson_mut_obj_add_uint(doc, j->call->out, "page", j->page);
+    yyjson_mut_obj_add_uint(doc, j->call->out, "page_size", j->page_size);
+    yyjson_mut_obj_add_uint(doc, j->call->out, "total_pages", j->pages);
     litellm_answer_as(j, "teams", j->list);
 }
 
@@ -287,15 +255,16 @@ const struct litellm_route litellm_team_routes[] = {
                    check_access, put_access, LITELLM_PUT_TERMS, litellm_put_note,
                    litellm_read_again, litellm_read_spend, answer_update)},
     {"/team/block", "POST", LITELLM_HAS(team_id), 0,
-     LITELLM_STEPS(litellm_find_team, block, put_access, litellm_read_again, litellm_read_spend,
-                   litellm_answer_it)},
+     LITELLM_STEPS(litellm_find_team, litellm_want_blocked, check_access, put_access,
+                   litellm_read_again, litellm_read_spend, litellm_answer_it)},
     {"/team/unblock", "POST", LITELLM_HAS(team_id), 0,
-     LITELLM_STEPS(litellm_find_team, unblock, put_access, litellm_read_again, litellm_read_spend,
-                   litellm_answer_it)},
+     LITELLM_STEPS(litellm_find_team, litellm_want_unblocked, check_access, put_access,
+                   litellm_read_again, litellm_read_spend, litellm_answer_it)},
     {"/team/delete", "POST", LITELLM_HAS(team_ids), 0,
-     LITELLM_STEPS(each_team, litellm_find_team, litellm_repeat, /* all exist, or none is deleted */
-                   each_team, litellm_find_team, collect_keys, litellm_revoke_found, delete_team,
-                   litellm_repeat, answer_deleted)},
+     LITELLM_STEPS(litellm_each_needed, litellm_find_team,
+                   litellm_repeat, /* all exist, or none is deleted */
+                   litellm_each_needed, litellm_find_team, collect_keys, litellm_revoke_found,
+                   delete_team, litellm_repeat, answer_deleted)},
     {"/team/info", "GET", LITELLM_HAS(team_id), 0,
      LITELLM_STEPS(litellm_find_team, litellm_read_spend, list_keys, answer_info)},
     {"/team/list", "GET", 0, 0, LITELLM_STEPS(list_teams, add_keys, litellm_answer_list)},
