@@ -72,6 +72,8 @@ static int complete(struct subject *s, int rv)
 static int import_template(struct import *im, const struct dump_row *row)
 {
     struct subject s;
+    if (dump_is_own_budget(row->id))
+        return CTL_OK;
     const int rv = begin(im, &s, row, PROTO_NOTE_budget);
     return subject_finish(&s, rv == CTL_OK ? subject_put_note(&s) : rv);
 }
@@ -80,6 +82,8 @@ static int import_template(struct import *im, const struct dump_row *row)
 static int import_customer(struct import *im, const struct dump_row *row)
 {
     struct subject s;
+    if (!row->budget && !row->blocked && !row->alias)
+        return CTL_OK;
     int rv = begin(im, &s, row, PROTO_NOTE_customer);
     if (rv == CTL_OK && row->blocked && !s.now.blocked)
         rv = subject_send(&s,
@@ -130,13 +134,10 @@ static const char *list_of_team(struct import *im, const struct subject *s,
     if (models_are_all(row->models))
         return NULL;
     const struct models models = models_resolve_team(im->config, row->models);
-    const char *list = "";
-    bool fits = true;
-    TREE_EACH (name, models.names) {
-        fits = fits && strlen(list) <= PROTO_LIST_MAX && !strchr(yyjson_mut_get_str(name), ',');
-        if (fits)
-            list = tree_print(doc, "%s%s%s", list, *list ? "," : "", yyjson_mut_get_str(name));
-    }
+    const char *list = tree_join(doc, models.names, ",");
+    bool fits = strlen(list) <= PROTO_LIST_MAX;
+    TREE_EACH (name, models.names)
+        fits &= !strchr(yyjson_mut_get_str(name), ',');
     if (!fits || !proto_utf8_clean(proto_str_of(list)) || !proto_list_valid(proto_str_of(list))) {
         (void)plan_gives_up(im->plan, s->about, "models",
                             tree_print(doc,
@@ -150,7 +151,7 @@ static const char *list_of_team(struct import *im, const struct subject *s,
         (void)plan_gives_up(
             im->plan, s->about, "same_model",
             tree_print(doc, "a later key could also call %s: the same model under another name",
-                       tree_join(doc, models.opens)));
+                       tree_join(doc, models.opens, ", ")));
     return list;
 }
 
@@ -244,8 +245,9 @@ static struct models models_of(struct import *im, const struct key *key)
     const bool follows_team = key->has_team && models_are_all(key->row->models) &&
                               im->holders[key->holder - im->dump->rows].has_list;
     yyjson_mut_val *other = key->holder && !follows_team ? key->holder->models : NULL;
-    const char *name = tree_print(doc, "%zu %s\n%s", yyjson_mut_arr_size(key->row->models),
-                                  tree_join(doc, key->row->models), tree_join(doc, other));
+    const char *name =
+        tree_print(doc, "%zu %s\n%s", yyjson_mut_arr_size(key->row->models),
+                   tree_join(doc, key->row->models, ", "), tree_join(doc, other, ", "));
     yyjson_mut_val *known = yyjson_mut_obj_get(im->lists, name);
     if (known)
         return (struct models){yyjson_mut_arr_get(known, 0), yyjson_mut_arr_get(known, 1)};
@@ -272,10 +274,10 @@ static const char *want_models(struct import *im, struct key *key)
         key->held |= !plan_gives_up(
             im->plan, key->s.about, "same_model",
             tree_print(doc, "it could also call %s: the same model under another name",
-                       tree_join(doc, models.opens)));
+                       tree_join(doc, models.opens, ", ")));
     TREE_EACH (name, models.names)
         key->wanted.models.e[key->wanted.models.n++].model = proto_str_of(yyjson_mut_get_str(name));
-    return tree_says(models.names) ? tree_print(doc, "only %s", tree_join(doc, models.names))
+    return tree_says(models.names) ? tree_print(doc, "only %s", tree_join(doc, models.names, ", "))
                                    : "all models";
 }
 
@@ -364,7 +366,7 @@ static int set_key(struct import *im, struct key *key, const char *models)
                : subject_send(
                      &key->s,
                      &(struct proto_command){.head.kind = PROTO_CMD_key_set, .body.key_set = *w},
-                     tree_says(changes) ? tree_join(im->plan->doc, changes) : NULL, NULL);
+                     tree_says(changes) ? tree_join(im->plan->doc, changes, ", ") : NULL, NULL);
 }
 
 static int put_key(struct import *im, struct key *key)
@@ -494,25 +496,17 @@ bool accounts_check(struct plan *p, const struct dump *d)
     return good;
 }
 
-static int import_row(struct import *im, const struct dump_row *row)
-{
-    switch (row->table) {
-    case DUMP_BUDGET:
-        return dump_is_own_budget(row->id) ? CTL_OK : import_template(im, row);
-    case DUMP_TEAM:
-        return import_team(im, row);
-    case DUMP_CUSTOMER:
-        return row->budget || row->blocked || row->alias ? import_customer(im, row) : CTL_OK;
-    default:
-        return import_key(im, row);
-    }
-}
-
 int accounts_import(struct site *b, const struct dump *d, struct config *k,
                     const struct vault *secret)
 {
     /* Keys come last, so all that binds their calls is there. */
-    static const enum dump_table order[] = {DUMP_BUDGET, DUMP_CUSTOMER, DUMP_TEAM, DUMP_KEY};
+    static const struct {
+        enum dump_table table;
+        int (*import)(struct import *im, const struct dump_row *row);
+    } order[] = {{DUMP_BUDGET, import_template},
+                 {DUMP_CUSTOMER, import_customer},
+                 {DUMP_TEAM, import_team},
+                 {DUMP_KEY, import_key}};
     yyjson_mut_doc *doc = b->plan->doc;
     struct import im = {b,
                         b->plan,
@@ -530,8 +524,8 @@ int accounts_import(struct site *b, const struct dump *d, struct config *k,
     b->level = b->offline ? PROTO_LEVEL_LATEST : ledger_client_level(b->plan->c->client);
     for (size_t t = 0; t < sizeof order / sizeof *order; t++)
         for (size_t i = 0; rv == CTL_OK && i < d->n; i++)
-            if (d->rows[i].table == order[t])
-                rv = import_row(&im, &d->rows[i]);
+            if (d->rows[i].table == order[t].table)
+                rv = order[t].import(&im, &d->rows[i]);
     if (im.expired + im.sessions > 0)
         plan_tell(b->plan, (struct plan_subject){"key", "(several)"}, PLAN_skip,
                   "keys that have expired: %u; sessions of LiteLLM's dashboard: %u", im.expired,

@@ -152,15 +152,6 @@ static int put_dump(struct run *r)
     return rv;
 }
 
-/* As --without takes them. */
-static const char *kept_names(const struct plan *p)
-{
-    const char *names = "";
-    TREE_EACH (name, p->kept)
-        names = tree_print(p->doc, "%s%s%s", names, *names ? "," : "", yyjson_mut_get_str(name));
-    return names;
-}
-
 static const char *next_step(const struct run *r, const char *stopped_by)
 {
     if (stopped_by)
@@ -190,7 +181,7 @@ static int import(struct run *r)
         config_tell_settings(k);
     }
     const bool stopped = (!accounts_check(&r->plan, &r->dump) || k->loosens);
-    const char *stopped_by = stopped ? kept_names(&r->plan) : NULL;
+    const char *stopped_by = stopped ? tree_join(r->plan.doc, r->plan.kept, ",") : NULL;
     r->plan.apply &= !stopped;
     rv = put_config(r);
     if (rv == CTL_OK && r->has_dump)

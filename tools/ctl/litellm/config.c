@@ -141,7 +141,7 @@ bool config_tell_rest(struct config *k, struct plan_subject about, yyjson_mut_va
             plan_tell(k->plan, about, PLAN_skip, "%s: %s", name, known[i].why);
     }
     if (tree_says(others))
-        plan_tell(k->plan, about, PLAN_skip, "no counterpart: %s", tree_join(k->doc, others));
+        plan_tell(k->plan, about, PLAN_skip, "no counterpart: %s", tree_join(k->doc, others, ", "));
     return good;
 }
 

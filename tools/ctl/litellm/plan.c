@@ -66,5 +66,5 @@ void plan_show(struct plan *p)
                 (void)yyjson_mut_arr_append(rows, yyjson_mut_val_mut_copy(c->doc, row));
     }
     if (!c->json)
-        out_text(c, c->out, "result", tree_join(p->doc, parts));
+        out_text(c, c->out, "result", tree_join(p->doc, parts, ", "));
 }

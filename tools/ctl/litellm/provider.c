@@ -152,11 +152,10 @@ static const char *take_base(struct draft *p, const char *otherwise, const char 
 
 static void put_base(struct draft *p, const char *base, const char *path)
 {
-    static const char *const local[] = {"http://127.*", "http://localhost", "http://localhost[:/]*",
-                                        "http://\\[::1]*"};
-    bool exposed = strncmp(base, "http://", 7) == 0;
-    for (size_t i = 0; i < sizeof local / sizeof *local; i++)
-        exposed &= fnmatch(local[i], base, 0) != 0;
+    const bool local =
+        fnmatch("http://@(127.*|localhost|localhost[:/]*)", base, FNM_EXTMATCH) == 0 ||
+        fnmatch("http://\\[::1]*", base, 0) == 0;
+    const bool exposed = strncmp(base, "http://", 7) == 0 && !local;
     put(p, "base_url", tree_print(p->k->doc, "%s%s", base, path));
     if (exposed) /* LiteLLM has sent the key in this way, too */
         put(p, "allow_plain_http", "true");
@@ -258,10 +257,7 @@ static void read_bedrock(struct draft *p)
     }
     put(p, "aws_region", region);
     const char *id = tree_text(p->params, "aws_access_key_id");
-    if (!id || config_variable_in(id))
-        id = id ? config_variable_in(id) : "AWS_ACCESS_KEY_ID";
-    else
-        id = NULL;
+    id = id ? config_variable_in(id) : "AWS_ACCESS_KEY_ID";
     if (id && !tree_text(yyjson_mut_obj_get(p->k->root, "environment_variables"), id))
         put_secret(p, "aws_access_key_id", "aws_access_key_id", id);
     else /* the id is no secret: every request shows it */

@@ -19,6 +19,15 @@ static bool is_taken(struct config *k, const char *kind, const char *name)
     return tree_lists(k->taken, tree_print(k->doc, "%s %s", kind, name));
 }
 
+/* The number of edge.conf's own sections that match the pattern. */
+static size_t count_taken(const struct config *k, const char *pattern)
+{
+    size_t n = 0;
+    TREE_EACH (section, k->taken)
+        n += fnmatch(pattern, yyjson_mut_get_str(section), FNM_EXTMATCH) == 0;
+    return n;
+}
+
 /* The first target of a group; NULL: it has none. */
 static const struct config_target *route_of(const struct config *k, const char *group)
 {
@@ -43,14 +52,11 @@ static bool serves(const struct config *k, const char *group, const char *provid
 static const char *provider_for(struct config *k, const char *group,
                                 const struct config_deployment *d)
 {
-    size_t count = yyjson_mut_obj_size(k->providers);
     TREE_KEYS (name, k->providers)
         if (yyjson_mut_equals_str(TREE_VALUE(name), d->provider) &&
             !serves(k, group, yyjson_mut_get_str(name)))
             return yyjson_mut_get_str(name);
-    TREE_EACH (section, k->taken)
-        count += fnmatch("provider *", yyjson_mut_get_str(section), 0) == 0;
-    if (count >= CONFIG_PROVIDERS_MAX)
+    if (yyjson_mut_obj_size(k->providers) + count_taken(k, "provider *") >= CONFIG_PROVIDERS_MAX)
         return NULL;
     const char *name = d->family;
     for (unsigned nth = 2; yyjson_mut_obj_get(k->providers, name) || is_taken(k, "provider", name);)
@@ -95,14 +101,6 @@ static void find_price(struct config *k, struct config_target *t)
 
 /* ---- targets ---- */
 
-static size_t room_for_targets(const struct config *k)
-{
-    size_t used = k->n_targets;
-    TREE_EACH (section, k->taken)
-        used += fnmatch("@(route|target) *", yyjson_mut_get_str(section), FNM_EXTMATCH) == 0;
-    return used < CONFIG_TARGETS_MAX ? CONFIG_TARGETS_MAX - used : 0;
-}
-
 static bool add_target(struct config *k, struct config_target t)
 {
     const struct plan_subject about = {"model", t.group};
@@ -114,7 +112,8 @@ static bool add_target(struct config *k, struct config_target t)
         plan_tell(k->plan, about, PLAN_refuse, "a name with a blank can have only one target");
         return true;
     }
-    t.provider = room_for_targets(k) > 0 ? provider_for(k, t.group, t.from) : NULL;
+    const bool has_room = k->n_targets + count_taken(k, "@(route|target) *") < CONFIG_TARGETS_MAX;
+    t.provider = has_room ? provider_for(k, t.group, t.from) : NULL;
     if (!t.provider) {
         plan_tell(k->plan, about, PLAN_refuse, "an edge takes %d providers and %d targets",
                   CONFIG_PROVIDERS_MAX, CONFIG_TARGETS_MAX);
@@ -268,9 +267,7 @@ static void read_fallbacks(struct config *k)
 
 static void read_aliases(struct config *k, yyjson_mut_val *map)
 {
-    size_t others = 0;
-    TREE_EACH (section, k->taken)
-        others += fnmatch("alias *", yyjson_mut_get_str(section), 0) == 0;
+    const size_t others = count_taken(k, "alias *");
     TREE_KEYS (key, map) {
         const char *name = yyjson_mut_get_str(key), *group = yyjson_mut_get_str(TREE_VALUE(key));
         const struct plan_subject about = {"alias", name};

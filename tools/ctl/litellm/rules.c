@@ -140,7 +140,7 @@ static void check_key(struct check *k)
     const struct dump_row *row = k->row, *user = named(k, DUMP_USER, row->user, "user_limits");
     yyjson_mut_val *routes = yyjson_mut_obj_get(row->all, "allowed_routes");
     const char *list =
-        yyjson_mut_is_arr(routes) ? tree_join(k->p->doc, routes) : yyjson_mut_get_str(routes);
+        yyjson_mut_is_arr(routes) ? tree_join(k->p->doc, routes, ", ") : yyjson_mut_get_str(routes);
     if (tree_says(routes) &&
         !(list && (strstr(list, "llm_api_routes") || strstr(list, "openai_routes"))))
         lose(k, "allowed_routes", "a key of Holdfast may call every API");

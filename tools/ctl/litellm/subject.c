@@ -187,9 +187,9 @@ static int64_t note_spend(struct subject *s, yyjson_mut_val *old)
     const int64_t before = number_in(old, "spend", 9), ends_us = number_in(old, "spend_ends_us", 0);
     const bool new_window =
         ends_us > 0 && ends_us <= s->site->now_us && s->limits.reset_us > ends_us;
-    if (before != DUMP_NONE && !new_window &&
-        (s->spend_nanos <= before || (s->limits.reset_us > 0 && s->limits.reset_us < ends_us &&
-                                      s->limits.reset_us <= s->site->now_us)))
+    const bool older_window = s->limits.reset_us > 0 && s->limits.reset_us < ends_us &&
+                              s->limits.reset_us <= s->site->now_us;
+    if (before != DUMP_NONE && !new_window && (s->spend_nanos <= before || older_window))
         return 0; /* the same dump, or an older one */
     note_number(s, s->note, "spend", tree_dollars(doc_of(s), s->spend_nanos));
     if (s->limits.reset_us > 0)
@@ -342,7 +342,7 @@ int subject_finish(struct subject *s, int rv)
                   !s->found    ? PLAN_add
                   : s->changes ? PLAN_update
                                : PLAN_same,
-                  "%s", tree_join(p->doc, s->changes));
+                  "%s", tree_join(p->doc, s->changes, ", "));
     }
     return rv == CTL_REFUSED ? CTL_OK : rv;
 }

@@ -112,15 +112,15 @@ void tree_add(yyjson_mut_doc *doc, yyjson_mut_val *array, const char *text)
         (void)yyjson_mut_arr_add_str(doc, array, text);
 }
 
-const char *tree_join(yyjson_mut_doc *doc, yyjson_mut_val *array)
+const char *tree_join(yyjson_mut_doc *doc, yyjson_mut_val *array, const char *between)
 {
     size_t n = 1;
     TREE_EACH (v, array)
-        n += yyjson_mut_get_len(v) + 2;
+        n += yyjson_mut_get_len(v) + strlen(between);
     char *text = tree_alloc(doc, n), *end = text;
     TREE_EACH (v, array)
         if (yyjson_mut_is_str(v))
-            end = stpcpy(stpcpy(end, end > text ? ", " : ""), yyjson_mut_get_str(v));
+            end = stpcpy(stpcpy(end, end > text ? between : ""), yyjson_mut_get_str(v));
     return text;
 }
 

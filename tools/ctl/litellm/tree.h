@@ -38,7 +38,7 @@ bool tree_lists(yyjson_mut_val *array, const char *text);
 /* Adds the text to an array that lacks it. It must live as long as the document. */
 void tree_add(yyjson_mut_doc *doc, yyjson_mut_val *array, const char *text);
 /* The texts of an array, with ", " between them. */
-const char *tree_join(yyjson_mut_doc *doc, yyjson_mut_val *array);
+const char *tree_join(yyjson_mut_doc *doc, yyjson_mut_val *array, const char *between);
 /* Whether `word` is one of `words`, which are separated by blanks. */
 bool tree_among(const char *word, const char *words);
 

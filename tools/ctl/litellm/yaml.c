@@ -17,9 +17,8 @@ struct reader {
     char *error;
 };
 
-static yyjson_mut_val *refuse(struct reader *r, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-static yyjson_mut_val *refuse(struct reader *r, const char *format, ...)
+__attribute__((format(printf, 2, 3))) static yyjson_mut_val *refuse(struct reader *r,
+                                                                    const char *format, ...)
 {
     va_list ap;
     va_start(ap, format);

@@ -41,14 +41,6 @@ struct sheet {
 
 /* ---- the map ---- */
 
-static void put_fields(struct proto_text *t)
-{
-    for (unsigned f = 0; f < BILL_FIELDS; f++) {
-        proto_text_put(t, f > 0 ? ", " : "");
-        proto_text_put(t, fields[f]);
-    }
-}
-
 /* The field whose name and "=" begin the text; BILL_FIELDS: none. */
 static enum bill_field field_at(const char *text)
 {
@@ -74,7 +66,10 @@ bool bill_map(struct bill *b, const char *text)
         if (field == BILL_FIELDS) {
             char room[256];
             struct proto_text all = proto_text_over(room, sizeof room);
-            put_fields(&all);
+            for (unsigned f = 0; f < BILL_FIELDS; f++) {
+                proto_text_put(&all, f > 0 ? ", " : "");
+                proto_text_put(&all, fields[f]);
+            }
             return bill_fail(b, "--map: expected FIELD=COLUMN at '%s'. The fields are %s", text,
                              room);
         }

@@ -217,8 +217,7 @@ static bool read_item(struct reader *r, yyjson_val *item)
         if (!add_row(r, get(item, "group"), figures))
             return false;
     }
-    yyjson_arr_iter all;
-    yyjson_arr_iter_init(results, &all);
+    yyjson_arr_iter all = yyjson_arr_iter_with(results);
     for (yyjson_val *result; (result = yyjson_arr_iter_next(&all)) != NULL;) {
         s->content += hash_of(result); /* in any order */
         if (!add_row(r, result, result))
@@ -231,9 +230,8 @@ static bool read_item(struct reader *r, yyjson_val *item)
 static bool read_page(struct reader *r, yyjson_val *data, bool more)
 {
     enum bill_series of_page = BILL_IDLE;
-    yyjson_arr_iter all;
+    yyjson_arr_iter all = yyjson_arr_iter_with(data);
     yyjson_val *item;
-    yyjson_arr_iter_init(data, &all);
     while (of_page == BILL_IDLE && (item = yyjson_arr_iter_next(&all)) != NULL)
         of_page = series_of(item);
     yyjson_arr_iter_init(data, &all);

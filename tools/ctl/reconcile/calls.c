@@ -90,9 +90,8 @@ static int refuse_provider(const struct reading *r)
 {
     char room[CTL_ERROR_MAX / 2];
     struct proto_text names = proto_text_over(room, sizeof room);
-    yyjson_mut_obj_iter all;
+    yyjson_mut_obj_iter all = yyjson_mut_obj_iter_with(r->others);
     uint32_t nth = 0;
-    yyjson_mut_obj_iter_init(r->others, &all);
     for (yyjson_mut_val *name; (name = yyjson_mut_obj_iter_next(&all)) != NULL; nth++)
         price_add_name(&names, yyjson_mut_get_str(name), nth, PROVIDERS_SHOWN);
     return ctl_fail(r->k->c, CTL_USAGE, "provider",

@@ -116,10 +116,9 @@ static int print_csv(const struct books *k)
                                    .query = &(const struct proto_query){.head.kind = 0}};
     struct base_buf text = {0};
     yyjson_mut_val *rows = yyjson_mut_arr(k->c->doc), *row;
-    yyjson_mut_arr_iter all;
     add_rows(k, rows, rows, true);
     bool ok = admin_export_head(&e, &text);
-    yyjson_mut_arr_iter_init(rows, &all);
+    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(rows);
     while (ok && (row = yyjson_mut_arr_iter_next(&all)) != NULL)
         ok = admin_export_object(&e, row, &text);
     if (ok)
