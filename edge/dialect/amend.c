@@ -33,8 +33,7 @@ static bool names_customer(const struct edge_call *call)
 /* OpenAI takes metadata only for what it can store. */
 static bool is_stored(const struct edge_call *call)
 {
-    return call->dialect == &edge_dialect_responses ||
-           yyjson_is_true(yyjson_obj_get(call->root, "store"));
+    return call->dialect->stores_by_default || yyjson_is_true(yyjson_obj_get(call->root, "store"));
 }
 
 bool edge_call_hides_customer(const struct edge_call *call, const struct edge_route *route)
@@ -183,7 +182,7 @@ static bool names_window(const char *words)
 static const char *switch_member(const struct edge_call *call, const struct edge_route *route,
                                  int64_t max_output, const char *words, struct edge_amends *amends)
 {
-    if (edge_dialect_upstream(call->dialect, route) != &edge_dialect_chat ||
+    if (!edge_dialect_upstream(call->dialect, route)->has_newer_bound ||
         route->bound_member != EDGE_BOUND_AS_SENT || amends->switched || amends->no_bound)
         return NULL;
     const enum edge_bound_member sent = edge_body_bound_member(call, route);
@@ -225,15 +224,14 @@ static const char *leave_out(const struct edge_call *call, const struct edge_rou
     const struct edge_dialect *dialect = call->dialect;
     const struct edge_dialect *upstream = edge_dialect_upstream(dialect, route);
     if (upstream != dialect)
-        return upstream == &edge_dialect_chat ? leave_out_hints(call, words, amends) : NULL;
+        return upstream->schema == EDGE_SCHEMA_CHAT ? leave_out_hints(call, words, amends) : NULL;
     if (refuses(words, "metadata") && names_customer(call) &&
         !edge_call_hides_customer(call, route)) {
         *(is_stored(call) ? &amends->no_customer : &amends->refuses_metadata) = true;
         return "no metadata.customer_id";
     }
     if (refuses(words, "stream_options") && call->stream && !call->wants_usage &&
-        !amends->no_report &&
-        (dialect == &edge_dialect_chat || dialect == &edge_dialect_completions)) {
+        !amends->no_report && dialect->usage_on_request) {
         amends->no_report = true;
         return "no stream_options";
     }
@@ -254,7 +252,7 @@ static const char *change_own_bound(const struct edge_call *call, const struct e
     if (!call->bounds_output || call->max_output > 0 || amends->no_bound ||
         (!names_bound(words) && !names_window(words)))
         return NULL;
-    const bool needs_one = edge_dialect_upstream(call->dialect, route) == &edge_dialect_messages;
+    const bool needs_one = edge_dialect_upstream(call->dialect, route)->needs_bound;
     if (!needs_one && (names_window(words) || calls_unsupported(words, "max_", max_output) ||
                        amends->lowered == EDGE_AMENDS_MAX - 1)) {
         amends->no_bound = true;

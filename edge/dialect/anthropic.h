@@ -8,7 +8,8 @@
 
 /* The members of a dialect that are the same for all of them. */
 #define EDGE_ANTHROPIC                                                                             \
-    .query = "beta=true", .request_id = "request-id",                                              \
+    .schema = EDGE_SCHEMA_MESSAGES, .translation = &edge_dialect_chat,                             \
+    .version_header = EDGE_ANTHROPIC_VERSION, .query = "beta=true", .request_id = "request-id",    \
     .request_fields = edge_anthropic_request_fields,                                               \
     .stream_fields = edge_anthropic_stream_fields, .event = edge_anthropic_event,                  \
     .answer = edge_anthropic_answer, .cut = edge_anthropic_cut, .error = edge_anthropic_error

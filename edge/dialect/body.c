@@ -163,7 +163,7 @@ bool edge_body_foreign_customer(struct edge_call *call, const char *named, struc
     if (named[0] != '\0')
         (void)snprintf(call->customer, sizeof call->customer, "%s", named);
     /* The dialect of messages has judged metadata.user_id: an agent's own id names nobody. */
-    if (call->customer[0] != '\0' || strstr(call->dialect->path, "/messages") != NULL)
+    if (call->customer[0] != '\0' || call->dialect->schema == EDGE_SCHEMA_MESSAGES)
         return true;
     return edge_body_customer(call,
                               yyjson_obj_get(yyjson_obj_get(call->root, "metadata"), "user_id"),

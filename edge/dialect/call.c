@@ -91,7 +91,7 @@ static bool read_members(struct edge_call *call, struct edge_error *error)
             continue;
         if (strcmp(m->name, "extra_body") == 0 && only_thinks(yyjson_obj_get(call->root, m->name)))
             continue;
-        if (call->dialect == &edge_dialect_messages && strcmp(m->name, "fallbacks") == 0)
+        if (call->dialect->reads_fallbacks && strcmp(m->name, "fallbacks") == 0)
             continue;                       /* Anthropic's own: others.h */
         if (strcmp(m->name, "thread") == 0) /* by this code, Anthropic's SDKs go on without one */
             return edge_error_of_request(

@@ -7,25 +7,13 @@ const struct edge_dialect *const edge_dialects[] = {EDGE_DIALECTS(ROW) NULL};
 
 const struct edge_dialect *edge_dialect_translation(const struct edge_dialect *dialect)
 {
-    static const struct {
-        const struct edge_dialect *from, *to;
-    } pairs[] = {
-        {&edge_dialect_chat, &edge_dialect_messages},
-        {&edge_dialect_messages, &edge_dialect_chat},
-        {&edge_dialect_count_tokens, &edge_dialect_chat},
-        {&edge_dialect_responses, &edge_dialect_chat},
-        {&edge_dialect_input_tokens, &edge_dialect_chat},
-    };
-    for (size_t i = 0; i < sizeof pairs / sizeof *pairs; i++)
-        if (pairs[i].from == dialect)
-            return pairs[i].to;
-    return NULL;
+    return dialect->translation;
 }
 
 const struct edge_dialect *edge_dialect_upstream(const struct edge_dialect *dialect,
                                                  const struct edge_route *route)
 {
-    const struct edge_dialect *translation = edge_dialect_translation(dialect);
+    const struct edge_dialect *translation = dialect->translation;
     if (translation == NULL || edge_provider_speaks(route->provider, dialect->upstream_path))
         return dialect;
     return translation;
@@ -34,7 +22,7 @@ const struct edge_dialect *edge_dialect_upstream(const struct edge_dialect *dial
 bool edge_dialect_reaches(const struct edge_dialect *dialect, const struct edge_route *route)
 {
     const struct edge_dialect *upstream = edge_dialect_upstream(dialect, route);
-    const bool becomes_chat = upstream != dialect && upstream == &edge_dialect_chat;
+    const bool becomes_chat = edge_dialect_becomes_chat(dialect, upstream);
     return edge_provider_speaks(route->provider, upstream->upstream_path) &&
            (!becomes_chat || route->provider->translate == EDGE_TRANSLATE_ALWAYS);
 }
@@ -42,7 +30,8 @@ bool edge_dialect_reaches(const struct edge_dialect *dialect, const struct edge_
 /* [route *] names no model. It would send a prompt for Claude to a provider that has no Claude. */
 bool edge_dialect_falls_back(const struct edge_dialect *dialect, const struct edge_route *route)
 {
-    return edge_dialect_translation(dialect) == &edge_dialect_chat &&
-           edge_provider_speaks(route->provider, edge_dialect_chat.upstream_path) &&
+    const struct edge_dialect *translation = dialect->translation;
+    return translation != NULL && edge_dialect_becomes_chat(dialect, translation) &&
+           edge_provider_speaks(route->provider, translation->upstream_path) &&
            route->provider->translate == EDGE_TRANSLATE_IF_NEEDED && strcmp(route->model, "*") != 0;
 }

@@ -4,7 +4,8 @@
  * requests come from and go to, how they are read, bounded and edited, what their answers cost, and
  * how an error looks. The exchange knows an API by its dialect alone.
  *
- * A new API is a file that defines edge_dialect_NAME, and NAME in EDGE_DIALECTS.
+ * A new API is a file that defines edge_dialect_NAME, and NAME in EDGE_DIALECTS. Other code asks
+ * the columns of a dialect, and never compares its address.
  *
  * All functions are pure: they keep nothing between two calls, and may run on any thread.
  */
@@ -196,6 +197,16 @@ struct edge_media {
     bool reported;     /* call->pieces is only a bound; the answer tells how many are billed */
 };
 
+/* How the requests and answers of an API write a conversation. An API shares its schema with the
+ * paths below it, such as the one that counts tokens. */
+enum edge_schema {
+    EDGE_SCHEMA_OTHER, /* It has no conversation, or one that the edge never translates. */
+    EDGE_SCHEMA_CHAT,
+    EDGE_SCHEMA_MESSAGES,
+    EDGE_SCHEMA_RESPONSES,
+    EDGE_SCHEMAS
+};
+
 struct edge_dialect {
     const char *path;          /* at the edge: "/v1/chat/completions" */
     const char *upstream_path; /* at the provider, behind its base_url */
@@ -212,6 +223,30 @@ struct edge_dialect {
     bool takes_form;                /* the body is multipart/form-data: form.h */
     const char *default_model;      /* NULL: a request must name one */
     const struct edge_media *media; /* NULL: the output is text */
+
+    /* Batches, the probe and the list of models call the API by this name. NULL: none uses it. */
+    const char *name;
+    /* OpenTelemetry's conventions call the operation by this name. NULL: the end of `path`. */
+    const char *operation;
+    enum edge_schema schema;
+    /* A provider that does not speak the API gets its calls in this one (edge/translate). NULL:
+     * calls are not translated. */
+    const struct edge_dialect *translation;
+    /* A request that the edge writes itself must have this header. NULL: it needs none. */
+    const char *version_header;
+
+    /* This field of a request bounds its output. NULL: the API has no such field. */
+    const char *bound_field;
+    bool has_newer_bound; /* Some providers want max_completion_tokens in its place. */
+    bool needs_bound;     /* Providers refuse a request without that field. */
+    bool writes_unbound;  /* The model writes text, although the API has no such field. */
+
+    bool by_id; /* The path names a stored response. There is no body, and no model runs. */
+    bool stores_by_default; /* The provider stores an answer unless the request forbids that. */
+    bool always_streams;    /* The path asks for a stream; the body does not. */
+    bool usage_on_request;  /* A stream reports its usage only if stream_options asks for it. */
+    bool reads_fallbacks;   /* `read` bounds the cost of the field `fallbacks`: others.h. */
+    bool all_verbose;       /* Every model of the API can answer in `verbose_json`. */
 
     /* Which models can take the place of the one that a call names, if a budget asks for a cheaper
      * one (F16). */
@@ -262,6 +297,12 @@ const struct edge_dialect *edge_dialect_translation(const struct edge_dialect *d
 /* The API in which the route's provider gets such a call: the same, or its translation. */
 const struct edge_dialect *edge_dialect_upstream(const struct edge_dialect *dialect,
                                                  const struct edge_route *route);
+/* Whether a call is translated to a chat if its provider gets it in the API `upstream`. */
+static inline bool edge_dialect_becomes_chat(const struct edge_dialect *dialect,
+                                             const struct edge_dialect *upstream)
+{
+    return upstream != dialect && upstream->schema == EDGE_SCHEMA_CHAT;
+}
 /* Whether a call of this API can go to the route's provider. It becomes a chat only if the provider's
  * section asks for that. */
 bool edge_dialect_reaches(const struct edge_dialect *dialect, const struct edge_route *route);

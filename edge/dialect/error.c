@@ -61,6 +61,12 @@ void edge_error_of_http(struct edge_error *e, int status, const char *reason)
                    "%s", reason);
 }
 
+bool edge_error_of_memory(struct edge_error *e)
+{
+    edge_error_of_http(e, 503, "Out of memory.");
+    return false;
+}
+
 /* ---- the ledger's codes ---- */
 
 static enum edge_ceiling ceiling_of(unsigned code)

@@ -60,6 +60,8 @@ __attribute__((format(printf, 4, 5))) bool edge_error_of_request(struct edge_err
                                                                  const char *format, ...);
 /* A refusal by the HTTP server. */
 void edge_error_of_http(struct edge_error *e, int status, const char *reason);
+/* 503: memory ran out. Returns false, as edge_error_of_request does. */
+bool edge_error_of_memory(struct edge_error *e);
 /* The ledger has decided against a command or a query. of_result: with the figures that decided it,
  * and what to do (refusal.c). */
 void edge_error_of_result(struct edge_error *e, const struct proto_result *result, uint64_t index);

@@ -133,7 +133,7 @@ static bool read_input(struct edge_call *call, yyjson_val *request, struct edge_
 
 static bool read_generate(struct edge_call *call, struct edge_error *error)
 {
-    call->stream = call->dialect == &edge_dialect_gemini_stream;
+    call->stream = call->dialect->always_streams;
     call->bounds_output = true;
     edge_tier_name(&call->tier, edge_gemini_get(call->root, "serviceTier"));
     return read_input(call, call->root, error) && read_customer(call, error) &&
@@ -263,11 +263,13 @@ static const char *const no_fields[] = {NULL};
     .cost_members = members, .no_comments = true, .event = edge_gemini_event,                      \
     .answer = edge_gemini_answer, .error = edge_gemini_error
 #define GENERATE                                                                                   \
-    .turns = "contents", .swap = EDGE_SWAP_PROVIDER, .read = read_generate, .edit = edit_generate, \
+    .operation = "generate_content", .bound_field = "maxOutputTokens", .turns = "contents",        \
+    .swap = EDGE_SWAP_PROVIDER, .read = read_generate, .edit = edit_generate,                      \
     .cut = edge_gemini_cut
 
 const struct edge_dialect edge_dialect_gemini = {ACTION(":generateContent"), GENERATE};
-const struct edge_dialect edge_dialect_gemini_stream = {ACTION(":streamGenerateContent"), GENERATE};
+static const struct edge_dialect stream = {ACTION(":streamGenerateContent"), GENERATE,
+                                           .always_streams = true};
 static const struct edge_dialect count = {ACTION(":countTokens"), .free = true, .read = read_count,
                                           .edit = edit_models};
 static const struct edge_dialect embed = {ACTION(":embedContent"), .read = read_embed,
@@ -276,4 +278,4 @@ static const struct edge_dialect embed_all = {ACTION(":batchEmbedContents"), .re
                                               .edit = edit_models};
 
 const struct edge_dialect *const edge_gemini_dialects[] = {
-    &edge_dialect_gemini, &edge_dialect_gemini_stream, &count, &embed, &embed_all, NULL};
+    &edge_dialect_gemini, &stream, &count, &embed, &embed_all, NULL};

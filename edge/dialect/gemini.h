@@ -17,7 +17,6 @@ enum {
 };
 
 EDGE_DIALECT_DECLARE(gemini)
-EDGE_DIALECT_DECLARE(gemini_stream)
 /* All actions of the API; ends with NULL. They are not in EDGE_DIALECTS. */
 extern const struct edge_dialect *const edge_gemini_dialects[];
 

@@ -31,6 +31,13 @@ yyjson_doc *edge_json_read(const char *text, size_t n, const char **why, size_t 
     return read_with(NULL, text, n, NULL, why, at);
 }
 
+yyjson_doc *edge_json_parse(const char *text, size_t n)
+{
+    const char *why;
+    size_t at;
+    return read_with(NULL, text, n, NULL, &why, &at);
+}
+
 yyjson_doc *edge_json_read_answer(const char *text, size_t n)
 {
     return yyjson_read(text, n,

@@ -21,8 +21,10 @@ enum {
 /* NULL: the text is not JSON, or memory ran out. *why is then static text, and *at the place of the
  * fault. Free the result with yyjson_doc_free. */
 yyjson_doc *edge_json_read(const char *text, size_t n, const char **why, size_t *at);
-/* The same for a client's text, which may have EDGE_JSON_VALUES_MAX values. With more, *why is
- * EDGE_JSON_TOO_MANY. */
+/* The same for a caller that needs no reason. */
+yyjson_doc *edge_json_parse(const char *text, size_t n);
+/* As edge_json_read, for a client's text, which may have EDGE_JSON_VALUES_MAX values. With more,
+ * *why is EDGE_JSON_TOO_MANY. */
 #define EDGE_JSON_TOO_MANY "too many values"
 yyjson_doc *edge_json_read_bounded(const char *text, size_t n, const char **why, size_t *at);
 /* The same, and faster if the text is an edited copy of one that was parsed before. like->doc may be

@@ -315,9 +315,19 @@ static void edit_messages(const struct edge_call *call, const struct edge_route 
 }
 
 const struct edge_dialect edge_dialect_messages = {
-    EDGE_ANTHROPIC,        .path = "/v1/messages",     .upstream_path = "/messages",
-    .turns = "messages",   .swap = EDGE_SWAP_PROVIDER, .cost_members = members,
-    .read = read_messages, .edit = edit_messages,
+    EDGE_ANTHROPIC,
+    .path = "/v1/messages",
+    .upstream_path = "/messages",
+    .name = "messages",
+    .operation = "chat",
+    .bound_field = "max_tokens",
+    .needs_bound = true,
+    .reads_fallbacks = true,
+    .turns = "messages",
+    .swap = EDGE_SWAP_PROVIDER,
+    .cost_members = members,
+    .read = read_messages,
+    .edit = edit_messages,
 };
 
 /* What a request would have as input. */

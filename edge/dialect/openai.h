@@ -6,17 +6,18 @@
 
 #include "edge/dialect/body.h"
 
-/* The members of a dialect that are the same for all of them. */
-#define EDGE_OPENAI                                                                                \
+/* The members of a dialect that are the same for all of them: its headers and its errors. */
+#define EDGE_OPENAI_HTTP                                                                           \
     .request_id = "x-request-id", .request_fields = edge_openai_request_fields,                    \
-    .stream_fields = edge_openai_stream_fields, .cost_members = edge_openai_cost_members,          \
-    .event = edge_openai_event, .answer = edge_openai_answer, .error = edge_openai_error
+    .stream_fields = edge_openai_stream_fields, .error = edge_openai_error
+
+/* Those, and the members for an API that is read and metered like a chat. */
+#define EDGE_OPENAI                                                                                \
+    EDGE_OPENAI_HTTP, .cost_members = edge_openai_cost_members, .event = edge_openai_event,        \
+        .answer = edge_openai_answer
 
 /* The same for images and speech, which have cost members of their own. */
-#define EDGE_OPENAI_MEDIA                                                                          \
-    .request_id = "x-request-id", .request_fields = edge_openai_request_fields,                    \
-    .stream_fields = edge_openai_stream_fields, .event = edge_media_event,                         \
-    .answer = edge_media_answer, .error = edge_openai_error
+#define EDGE_OPENAI_MEDIA EDGE_OPENAI_HTTP, .event = edge_media_event, .answer = edge_media_answer
 
 extern const char *const edge_openai_request_fields[], *const edge_openai_stream_fields[];
 extern const struct edge_cost_member edge_openai_cost_members[];

@@ -142,20 +142,11 @@ static int64_t no_output(const struct edge_call *call, const struct edge_route *
 
 static const struct edge_media media = {PROTO_UNIT_request, PROTO_UNIT_input, no_output, "", true};
 
-#define RERANK(at)                                                                                 \
-    {.path = (at),                                                                                 \
-     .upstream_path = "/rerank",                                                                   \
-     .request_id = "x-request-id",                                                                 \
-     .request_fields = edge_openai_request_fields,                                                 \
-     .stream_fields = edge_openai_stream_fields,                                                   \
-     .cost_members = members,                                                                      \
-     .media = &media,                                                                              \
-     .read = read_rerank,                                                                          \
-     .edit = edit_rerank,                                                                          \
-     .event = edge_openai_event,                                                                   \
-     .answer = meter_answer,                                                                       \
-     .error = edge_openai_error}
+#define RERANK                                                                                     \
+    EDGE_OPENAI_HTTP, .upstream_path = "/rerank", .cost_members = members, .media = &media,        \
+        .read = read_rerank, .edit = edit_rerank, .event = edge_openai_event,                      \
+        .answer = meter_answer
 
-const struct edge_dialect edge_dialect_rerank_v2 = RERANK("/v2/rerank");
-const struct edge_dialect edge_dialect_rerank_v1 = RERANK("/v1/rerank");
-const struct edge_dialect edge_dialect_rerank = RERANK("/rerank");
+const struct edge_dialect edge_dialect_rerank_v2 = {RERANK, .path = "/v2/rerank"};
+const struct edge_dialect edge_dialect_rerank_v1 = {RERANK, .path = "/v1/rerank"};
+const struct edge_dialect edge_dialect_rerank = {RERANK, .path = "/rerank"};

@@ -513,14 +513,18 @@ static bool read_stored(struct edge_call *call, struct edge_error *error)
 }
 
 #define RESPONSES                                                                                  \
-    .request_id = "x-request-id", .request_fields = edge_openai_request_fields,                    \
-    .stream_fields = edge_openai_stream_fields, .cost_members = members, .event = event_responses, \
-    .answer = answer_responses, .cut = cut_responses, .error = edge_openai_error
+    EDGE_OPENAI_HTTP, .schema = EDGE_SCHEMA_RESPONSES, .cost_members = members,                    \
+        .event = event_responses, .answer = answer_responses, .cut = cut_responses
 
 const struct edge_dialect edge_dialect_responses = {
     RESPONSES,
     .path = "/v1/responses",
     .upstream_path = "/responses",
+    .name = "responses",
+    .operation = "chat",
+    .translation = &edge_dialect_chat,
+    .bound_field = "max_output_tokens",
+    .stores_by_default = true,
     .turns = "input",
     .swap = EDGE_SWAP_PROVIDER,
     .read = read_responses,
@@ -532,6 +536,7 @@ const struct edge_dialect edge_dialect_input_tokens = {
     RESPONSES,
     .path = "/v1/responses/input_tokens",
     .upstream_path = "/responses/input_tokens",
+    .translation = &edge_dialect_chat,
     .free = true,
     .read = read_count,
     .edit = edit_ids,
@@ -541,11 +546,17 @@ const struct edge_dialect edge_dialect_compact = {
     RESPONSES,
     .path = "/v1/responses/compact",
     .upstream_path = "/responses/compact",
+    .writes_unbound = true,
     .read = read_compact,
     .edit = edit_ids,
 };
 
 const struct edge_dialect edge_dialect_stored = {
-    RESPONSES,    .path = "/v1/responses/", .upstream_path = "/responses/", .default_model = "",
-    .free = true, .read = read_stored,
+    RESPONSES,
+    .path = "/v1/responses/",
+    .upstream_path = "/responses/",
+    .default_model = "",
+    .free = true,
+    .by_id = true,
+    .read = read_stored,
 };

@@ -74,15 +74,12 @@ static const struct edge_media media = {PROTO_UNIT_web_search, PROTO_UNIT_web_se
                                         true};
 
 const struct edge_dialect edge_dialect_search = {
+    EDGE_OPENAI_HTTP,
     .path = "/v1/alpha/search",
     .upstream_path = "/alpha/search",
-    .request_id = "x-request-id",
-    .request_fields = edge_openai_request_fields,
-    .stream_fields = edge_openai_stream_fields,
     .cost_members = members,
     .media = &media,
     .read = read_search,
     .event = edge_openai_event,
     .answer = edge_openai_answer,
-    .error = edge_openai_error,
 };

@@ -137,7 +137,7 @@ void edge_transcript_fit(struct edge_call *call, const struct edge_route *route)
 {
     call->verbose = call->by_piece && call->form != NULL &&
                     call->format < EDGE_TRANSCRIPT_VERBOSE &&
-                    (call->dialect == &edge_dialect_translations ||
+                    (call->dialect->all_verbose ||
                      strcasestr(edge_route_model(route, call->model), "whisper") != NULL ||
                      strcasestr(route->price_model, "whisper") != NULL);
 }
@@ -368,20 +368,10 @@ static const struct edge_media media = {PROTO_UNIT_second, PROTO_UNIT_audio_inpu
                                         tokens_of_transcript, "", true};
 
 #define TRANSCRIPTION(name)                                                                        \
-    {.path = "/v1/audio/" name,                                                                    \
-     .upstream_path = "/audio/" name,                                                              \
-     .request_id = "x-request-id",                                                                 \
-     .request_fields = edge_openai_request_fields,                                                 \
-     .stream_fields = edge_openai_stream_fields,                                                   \
-     .cost_members = members,                                                                      \
-     .media = &media,                                                                              \
-     .takes_form = true,                                                                           \
-     .read = read_transcription,                                                                   \
-     .write = write_form,                                                                          \
-     .event = meter_event,                                                                         \
-     .answer = meter_answer,                                                                       \
-     .cut = cut_stream,                                                                            \
-     .error = edge_openai_error}
+    EDGE_OPENAI_HTTP, .path = "/v1/audio/" name, .upstream_path = "/audio/" name,                  \
+        .cost_members = members, .media = &media, .takes_form = true, .read = read_transcription,  \
+        .write = write_form, .event = meter_event, .answer = meter_answer, .cut = cut_stream
 
-const struct edge_dialect edge_dialect_transcriptions = TRANSCRIPTION("transcriptions");
-const struct edge_dialect edge_dialect_translations = TRANSCRIPTION("translations");
+const struct edge_dialect edge_dialect_transcriptions = {TRANSCRIPTION("transcriptions")};
+const struct edge_dialect edge_dialect_translations = {TRANSCRIPTION("translations"),
+                                                       .all_verbose = true};

@@ -124,7 +124,7 @@ void edge_unsigned_remove(const struct edge_call *call, const struct edge_member
 {
     if (!call->has_unsigned)
         return;
-    const bool messages = strstr(call->dialect->upstream_path, "/messages") != NULL;
+    const bool messages = call->dialect->schema == EDGE_SCHEMA_MESSAGES;
     const char *name = messages ? "messages" : "input";
     yyjson_val *list = yyjson_obj_get(call->root, name);
     const size_t at = members->value[edge_member_of(call->root, name)].at;

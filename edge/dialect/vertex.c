@@ -50,9 +50,8 @@ static bool edit(const struct edge_dialect *upstream, const char *name, const ch
         return false;
     const size_t inside = members.value[model].at + 1;
     edge_edits_init(&edits, out);
-    if (upstream != &edge_dialect_chat)
-        edit_claude(text.p, &members, model, version, upstream == &edge_dialect_count_tokens,
-                    &edits);
+    if (upstream->schema == EDGE_SCHEMA_MESSAGES)
+        edit_claude(text.p, &members, model, version, upstream->free, &edits);
     else if (strchr(name, '/') == NULL) /* a chat names its model's publisher */
         edge_edits_put(&edits, (struct edge_span){inside, inside}, "google/");
     return edge_edits_apply(&edits, text.p, text.n) == 0;
@@ -68,10 +67,9 @@ bool edge_vertex_edit(const struct edge_call *call, const struct edge_route *rou
     if (route->provider->layout != EDGE_LAYOUT_VERTEX)
         return true;
     const struct edge_dialect *upstream = edge_dialect_upstream(call->dialect, route);
-    if (upstream != &edge_dialect_chat && upstream != &edge_dialect_messages &&
-        upstream != &edge_dialect_count_tokens)
+    if (upstream->schema != EDGE_SCHEMA_CHAT && upstream->schema != EDGE_SCHEMA_MESSAGES)
         return true;
-    if (version == NULL || upstream == &edge_dialect_chat)
+    if (version == NULL || upstream->version_header == NULL)
         version = strchr(EDGE_ANTHROPIC_VERSION, ' ') + 1;
     if (strlen(version) > VERSION_MAX || version[strspn(version, FETCH_UNRESERVED)] != '\0')
         return edge_error_of_request(error, NULL, "invalid_value",

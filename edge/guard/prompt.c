@@ -4,16 +4,15 @@
 #include "edge/dialect/gemini.h"
 
 struct api {
-    const char *path;   /* how its upstream paths begin */
     const char *member; /* that has the system prompt */
     const char *item;   /* if that may be a list: how our item begins */
     bool last;          /* ... and it comes last. Claude Code's first block must stay first */
 };
 
-static const struct api apis[] = {
-    {"/chat/", "messages", "{\"role\":\"system\",\"content\":\"", false},
-    {"/messages", "system", "{\"type\":\"text\",\"text\":\"", true},
-    {"/responses", "instructions", NULL, false},
+static const struct api apis[EDGE_SCHEMAS] = {
+    [EDGE_SCHEMA_CHAT] = {"messages", "{\"role\":\"system\",\"content\":\"", false},
+    [EDGE_SCHEMA_MESSAGES] = {"system", "{\"type\":\"text\",\"text\":\"", true},
+    [EDGE_SCHEMA_RESPONSES] = {"instructions", NULL, false},
 };
 
 static void insert(struct edge_edits *edits, size_t at, const char *const *texts)
@@ -77,12 +76,10 @@ static bool add_to_gemini(const struct edge_call *call, const char *prompt,
 bool edge_prompt_add(const struct edge_call *call, const char *prompt, struct edge_edits *edits)
 {
     struct edge_members members;
-    const struct api *api = apis, *end = apis + sizeof apis / sizeof *apis;
+    const struct api *api = &apis[call->dialect->schema];
     if (call->dialect->action != NULL && call->bounds_output)
         return add_to_gemini(call, prompt, edits);
-    while (api < end && strncmp(call->dialect->upstream_path, api->path, strlen(api->path)) != 0)
-        api++;
-    if (api == end || yyjson_obj_size(call->root) == 0)
+    if (api->member == NULL || yyjson_obj_size(call->root) == 0)
         return true;
     if (!edge_members_of_root(call->doc, call->body, call->body_len, &members))
         return false;

@@ -197,11 +197,11 @@ static void send_request(struct probe_call *c)
         give_up(c, error.message);
         return;
     }
-    if (c->upstream == &edge_dialect_chat)
+    if (c->upstream->has_newer_bound)
         c->member = edge_body_bound_member(call, c->route);
     const struct proto_str body =
         base_buf_len(&c->forwarded) > 0 ? edge_buf_str(&c->forwarded) : proto_str_of(c->body);
-    const char *version = c->upstream == &edge_dialect_messages ? EDGE_ANTHROPIC_VERSION : NULL;
+    const char *version = c->upstream->version_header;
     char at_cloud[FETCH_URL_MAX];
     const char *path =
         edge_path_at(c->route->provider, c->upstream->upstream_path,
@@ -217,22 +217,23 @@ static void send_request(struct probe_call *c)
 static size_t write_body(struct probe_call *c, const struct edge_dialect *dialect,
                          const char *model, bool stream)
 {
+    static const char turn[] = ",\"messages\":[{\"role\":\"user\",\"content\":" PROMPT "}],";
+    static const char *const prompts[EDGE_SCHEMAS] = {
+        [EDGE_SCHEMA_OTHER] = ",\"prompt\":" PROMPT ",",
+        [EDGE_SCHEMA_CHAT] = turn,
+        [EDGE_SCHEMA_MESSAGES] = turn,
+        [EDGE_SCHEMA_RESPONSES] = ",\"input\":" PROMPT ","};
     struct proto_text t = proto_text_over(c->body, sizeof c->body);
     proto_text_put(&t, "{\"model\":");
     proto_text_json(&t, proto_str_of(model));
-    if (dialect == &edge_dialect_embeddings) {
+    if (!probe_makes_text(dialect)) {
         proto_text_put(&t, ",\"input\":\"probe\"}");
         return t.n;
     }
-    if (dialect == &edge_dialect_responses) {
-        proto_text_put(&t, ",\"input\":" PROMPT ",\"max_output_tokens\":");
-    } else if (dialect == &edge_dialect_completions) {
-        proto_text_put(&t, ",\"prompt\":" PROMPT ",\"max_tokens\":");
-    } else {
-        proto_text_put(&t, ",\"messages\":[{\"role\":\"user\",\"content\":" PROMPT "}],");
-        proto_text_put(&t, dialect == &edge_dialect_chat && stream ? "\"max_completion_tokens\":"
-                                                                   : "\"max_tokens\":");
-    }
+    const bool newer = dialect->has_newer_bound && stream;
+    proto_text_put(&t, prompts[dialect->schema]);
+    proto_text_json(&t, proto_str_of(newer ? "max_completion_tokens" : dialect->bound_field));
+    proto_text_put(&t, ":");
     proto_text_int(&t, PROBE_BOUND);
     proto_text_put(&t, stream ? ",\"stream\":true}" : "}");
     return t.n;
@@ -255,10 +256,10 @@ void probe_call_start(struct probe_call *c, const struct edge_dialect *dialect, 
 void probe_call_list(struct probe_call *c)
 {
     struct fetch_request r = {.method = "GET", .path = "/models"};
-    if (edge_dialect_upstream(&edge_dialect_chat, c->route) == &edge_dialect_messages &&
-        edge_dialect_reaches(&edge_dialect_messages, c->route)) {
+    const struct edge_dialect *api = edge_dialect_upstream(&edge_dialect_chat, c->route);
+    if (api->version_header != NULL && edge_dialect_reaches(api, c->route)) {
         r.path = "/models?limit=1000"; /* else Anthropic lists 20 */
-        r.fields[0] = EDGE_ANTHROPIC_VERSION;
+        r.fields[0] = api->version_header;
     }
     begin_fetch(c, &r);
 }

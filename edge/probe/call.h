@@ -56,6 +56,12 @@ struct probe_call {
     char body[PROBE_BODY_BYTES];
 };
 
+/* Returns whether the API generates text. The only other API that is probed makes embeddings. */
+static inline bool probe_makes_text(const struct edge_dialect *api)
+{
+    return api->bound_field != NULL;
+}
+
 /* price: NULL if the model has none. A chat carries its bound in max_completion_tokens if it is
  * streamed, else in max_tokens: clients send both. */
 void probe_call_start(struct probe_call *c, const struct edge_dialect *dialect, const char *model,

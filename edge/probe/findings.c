@@ -40,11 +40,6 @@ say(struct findings *f, const char *finding, enum probe_verdict verdict, const c
     f->worst = MAX(f->worst, verdict);
 }
 
-static const char *name_of_api(const struct edge_dialect *api)
-{
-    return api == &edge_dialect_chat ? "chat" : api->upstream_path + 1;
-}
-
 static const char *name_of_member(enum edge_bound_member member)
 {
     return member == EDGE_BOUND_MAX_TOKENS ? "max_tokens" : "max_completion_tokens";
@@ -199,7 +194,7 @@ static void say_ignored(struct findings *f, const struct probe_call *c, const ch
     const enum edge_bound_member other = c->member == EDGE_BOUND_MAX_TOKENS
                                              ? EDGE_BOUND_MAX_COMPLETION_TOKENS
                                              : EDGE_BOUND_MAX_TOKENS;
-    if (c->upstream == &edge_dialect_chat)
+    if (c->upstream->has_newer_bound)
         say(f, "bound obeyed", PROBE_FAILED,
             "%s The provider ignores %s, so calls can overrun a budget.\n"
             "Fix: set the right kind, or max_output_field = %s, in %s. A value in %s comes first.",
@@ -208,7 +203,7 @@ static void say_ignored(struct findings *f, const struct probe_call *c, const ch
         say(f, "bound obeyed", PROBE_FAILED,
             "%s The provider ignores the bound, so calls can overrun a budget.\n"
             "Fix: take %s out of dialects in %s, or limit the output at the provider.",
-            seen, name_of_api(c->upstream), f->at_provider);
+            seen, c->upstream->name, f->at_provider);
 }
 
 static void find_bound(struct findings *f, const struct probe_call *c)
@@ -218,7 +213,7 @@ static void find_bound(struct findings *f, const struct probe_call *c)
     char seen[128];
     (void)snprintf(seen, sizeof seen, "%s: %s%" PRId64 " tokens for %s %d.", name_of_call(c),
                    out.reported ? "" : "at least ", out.all,
-                   c->upstream == &edge_dialect_chat ? name_of_member(c->member) : "a bound of",
+                   c->upstream->has_newer_bound ? name_of_member(c->member) : "a bound of",
                    PROBE_BOUND);
     if (probe_call_ran_out(c))
         say(f, finding, PROBE_OK, "%s: an error says that the bound has ended it.",
@@ -326,10 +321,10 @@ static void find_by_calls(struct findings *f)
         say(f, "API", PROBE_UNPROVEN,
             "The provider refuses %s for this model (status %d), and serves %s. If that holds "
             "for all its models, set dialects in %s.",
-            name_of_api(t->asked), t->whole.status, name_of_api(t->api), f->at_provider);
+            t->asked->name, t->whole.status, t->api->name, f->at_provider);
     for (size_t i = 0; i < served; i++)
         say_amended(f, calls[i]);
-    for (size_t i = 0; i < served && t->api != &edge_dialect_embeddings; i++)
+    for (size_t i = 0; i < served && probe_makes_text(t->api); i++)
         find_bound(f, calls[i]);
     for (size_t i = 0; i < served; i++)
         find_usage(f, calls[i]);
@@ -352,7 +347,7 @@ enum probe_verdict probe_findings_print(const struct probe_trial *t)
                        f.provider->name);
     probe_print("", "%s at %s (kind %s%s%s%s%s)", route->model, f.provider->name,
                 f.provider->kind->name, other_name ? ", model " : "", other_name ? t->model : "",
-                t->api != NULL ? ", " : "", t->api != NULL ? name_of_api(t->api) : "");
+                t->api != NULL ? ", " : "", t->api != NULL ? t->api->name : "");
     const struct probe_call *first = t->first != NULL ? t->first : &t->list;
     if (find_token(&f, first) && find_reachable(&f, first))
         (t->first != NULL ? find_by_calls : find_by_list)(&f);

@@ -172,7 +172,7 @@ const char *probe_fix_request(const struct probe_call *c)
     if (c->route->provider->layout == EDGE_LAYOUT_VERTEX)
         return "check the model's name (upstream_model), and that this location serves it; Claude "
                "needs dialects = messages";
-    if (strcmp(c->route->provider->kind->name, "vertex") == 0)
+    if (c->route->provider->kind->layout == EDGE_LAYOUT_VERTEX)
         return "let base_url end with /v1/projects/PROJECT/locations/LOCATION";
     if (c->upstream != NULL && has(text, "deployment"))
         return "set the route's upstream_model to the name of the deployment; check base_url and "

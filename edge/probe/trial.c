@@ -50,7 +50,7 @@ static void on_whole(void *arg)
 {
     struct probe_trial *t = arg;
     struct probe_call *c = t->api == t->asked ? &t->whole : &t->other;
-    const bool is_text = t->api != &edge_dialect_embeddings;
+    const bool is_text = probe_makes_text(t->api);
     const struct edge_dialect *next = is_text ? probe_next_api(t->route, t->api) : NULL;
     if (lacks_api(c) && next != NULL) {
         t->api = next;
@@ -107,7 +107,7 @@ unsigned probe_trial_paid_calls(const struct probe_trial *t)
 {
     if (t->model[0] == '\0')
         return 2;
-    return t->api == NULL ? 0 : t->api == &edge_dialect_embeddings ? 1 : 2;
+    return t->api == NULL ? 0 : probe_makes_text(t->api) ? 2 : 1;
 }
 
 void probe_trial_start(struct probe_trial *t, void (*on_end)(void *arg, struct probe_trial *t),

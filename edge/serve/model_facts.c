@@ -63,23 +63,19 @@ static void put_facts(struct proto_text *t, const struct edge_price *price)
 /* The APIs for conversations that reach one of the model's targets. Nothing, if that is not known. */
 static void put_dialects(struct proto_text *t, const struct edge_route *first)
 {
-    static const struct {
-        const struct edge_dialect *dialect;
-        const char *name;
-    } apis[] = {{&edge_dialect_chat, "chat"},
-                {&edge_dialect_messages, "messages"},
-                {&edge_dialect_responses, "responses"}};
+    static const struct edge_dialect *const apis[] = {&edge_dialect_chat, &edge_dialect_messages,
+                                                      &edge_dialect_responses};
     unsigned n = 0;
     if (first->provider->dialects == 0)
         return;
     proto_text_put(t, ",\"dialects\":[");
-    for (size_t i = 0; i < sizeof apis / sizeof *apis; i++) {
+    for (size_t i = 0; i < sizeof apis / sizeof apis[0]; i++) {
         const struct edge_route *route = first;
-        while (route != NULL && !edge_dialect_reaches(apis[i].dialect, route) &&
-               !edge_dialect_falls_back(apis[i].dialect, route))
+        while (route != NULL && !edge_dialect_reaches(apis[i], route) &&
+               !edge_dialect_falls_back(apis[i], route))
             route = route->next;
         if (route != NULL)
-            put_name(t, n++ > 0 ? "," : "", apis[i].name);
+            put_name(t, n++ > 0 ? "," : "", apis[i]->name);
     }
     proto_text_put(t, "]");
 }

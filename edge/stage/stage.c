@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/stage/stage.h"
 
-#include "edge/dialect/gemini.h"
 #include "edge/dialect/path.h"
 #include "proto/http/request.h"
 
@@ -19,7 +18,7 @@ static bool check_encoding(struct edge_request *r, struct edge_error *error)
 
 static bool read_path(struct edge_request *r, struct edge_error *error)
 {
-    if (r->call.dialect == &edge_dialect_gemini_stream &&
+    if (r->call.dialect->always_streams &&
         !proto_str_eq(edge_query_value(http_request_query(r->http), "alt"), proto_str_of("sse")))
         return edge_error_of_request(
             error, NULL, "not_served",
@@ -57,7 +56,7 @@ bool edge_request_check_head(struct edge_request *r, struct edge_error *error)
 bool edge_request_check_body(struct edge_request *r, struct edge_error *error)
 {
     size_t n;
-    if (r->call.dialect == &edge_dialect_stored) /* it has neither a body nor a model */
+    if (r->call.dialect->by_id) /* it has neither a body nor a model */
         return edge_call_read(&r->call, "{}", 2, error);
     const char *body = http_request_body(r->http, &n);
     if (!(r->call.dialect->takes_form ? read_form(r, body, n, error)

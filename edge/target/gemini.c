@@ -39,6 +39,6 @@ void edge_gemini_aim(const struct edge_route *route, const char *model, const ch
     proto_text_put(&t, action);
     proto_text_put(&t, stream ? "?alt=sse" : "");
     r->path = way->path;
-    if (strcmp(route->provider->kind->name, "gemini") == 0)
+    if (route->provider->kind->gemini_apart)
         aim_at_google(&route->provider->server, way, r);
 }

@@ -28,18 +28,18 @@ static int add_version(struct edge_extras *e, const char *version)
 bool edge_path_is_vertex(const struct edge_provider *p)
 {
     const char *location = strstr(p->server.base_url, "/locations/");
-    return strcmp(p->kind->name, "vertex") == 0 && location != NULL &&
+    return p->kind->layout == EDGE_LAYOUT_VERTEX && location != NULL &&
            fnmatch("/locations/*", location, FNM_PATHNAME) == 0;
 }
 
 static void warn_of_url(const struct edge_provider *p, struct base_conf *conf, const char *section)
 {
     const char *url = p->server.base_url;
-    if (strcmp(p->kind->name, "azure") == 0 && fnmatch("*://*/openai", url, 0) == 0 &&
+    if (p->kind->layout == EDGE_LAYOUT_DEPLOYMENTS && fnmatch("*://*/openai", url, 0) == 0 &&
         (p->extras.query == NULL || strstr(p->extras.query, "api-version=") == NULL))
         base_conf_warn(conf, section, "base_url",
                        "Azure's /openai needs api_version. Without one, end it with /openai/v1");
-    if (strcmp(p->kind->name, "vertex") == 0 && fnmatch("*/projects/[!/]*", url, 0) != 0)
+    if (p->kind->layout == EDGE_LAYOUT_VERTEX && fnmatch("*/projects/[!/]*", url, 0) != 0)
         base_conf_warn(conf, section, "base_url",
                        "it names no project: expected /v1/projects/PROJECT/locations/LOCATION");
 }
@@ -55,7 +55,7 @@ int edge_path_read(struct edge_provider *p, struct base_conf *conf, const char *
         warn_of_url(p, conf, section);
         return 0;
     }
-    if (strcmp(p->kind->name, "azure") != 0)
+    if (p->kind->layout != EDGE_LAYOUT_DEPLOYMENTS)
         return base_conf_fail(conf, section, "api_version", error, "this needs kind = azure");
     const size_t n = strspn(version, FETCH_UNRESERVED);
     if (n == 0 || n > VERSION_MAX || version[n] != '\0')

@@ -19,9 +19,6 @@ enum {
 /* For requests to Anthropic's API that the edge writes itself. */
 #define EDGE_ANTHROPIC_VERSION "anthropic-version: 2023-06-01"
 
-/* Where a call's path has its model: path.h */
-enum edge_layout { EDGE_LAYOUT_PLAIN, EDGE_LAYOUT_DEPLOYMENTS, EDGE_LAYOUT_VERTEX };
-
 struct edge_provider {
     char name[PROTO_NAME_MAX + 1];
     const struct edge_provider_kind *kind;

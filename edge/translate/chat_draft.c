@@ -48,7 +48,7 @@ static void mark_last(struct chat_draft *c, struct base_buf *text, struct base_b
 /* OpenAI takes a system message anywhere but between a call and its result. */
 static bool user_says_system(const struct chat_draft *c)
 {
-    return c->role == CHAT_SYSTEM && c->begun && (!c->at_openai || c->unanswered > 0);
+    return c->role == CHAT_SYSTEM && c->begun && (!c->exact_chat || c->unanswered > 0);
 }
 
 void chat_mark(struct chat_draft *c, yyjson_val *block)
@@ -256,7 +256,7 @@ void chat_text_of(struct chat_draft *c, yyjson_val *object, const char *place, c
 
 void chat_reasoning(struct chat_draft *c, struct proto_str text, yyjson_val *signature)
 {
-    if (yyjson_equals_str(signature, EDGE_UNSIGNED) && !c->at_openai &&
+    if (yyjson_equals_str(signature, EDGE_UNSIGNED) && !c->exact_chat &&
         !edge_hint_is_refused(c->call, EDGE_HINT_REASONING))
         add_paragraph(c, &c->reasoning, text);
 }
@@ -276,7 +276,7 @@ void chat_call(struct chat_draft *c, yyjson_val *id, const struct tool *tool, yy
         edge_write(&inner, "%v", arguments);
     edge_write(&w, ",{'id':%s,'type':'function','function':{'name':%s,'arguments':%s}",
                edge_json_str(id), proto_str_of(tool->function), edge_buf_str(&json));
-    edge_write(&w, first && c->at_google ? NO_SIGNATURE "}" : "}");
+    edge_write(&w, first && c->wants_signatures ? NO_SIGNATURE "}" : "}");
     base_buf_close(&json);
     c->d.w.failed |= w.failed || inner.failed;
     c->unanswered++;

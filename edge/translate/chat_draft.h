@@ -22,8 +22,8 @@ struct chat_draft {
     struct draft d;
     const struct edge_call *call;
     struct base_buf *tools;
-    bool at_openai, at_google; /* by the provider's kind */
-    bool wants_reasoning;      /* The provider refuses an assistant's message without reasoning. */
+    bool exact_chat, wants_signatures; /* by the provider's kind */
+    bool wants_reasoning; /* The provider refuses an assistant's message without reasoning. */
     bool offers_deferred; /* A hosted search for tools was dropped, so nothing would load them. */
     const char *mark;     /* The field of cache marks; NULL: the provider gets none. */
     enum chat_role role;  /* who speaks */

@@ -339,7 +339,7 @@ static void put_settings(struct chat_draft *c, yyjson_val *root)
         edge_write_copy(w, root, c->mark);
     if (yyjson_arr_size(stop) > 0)
         edge_write_member(w, "stop", stop);
-    if (c->at_openai && yyjson_equals_str(yyjson_obj_get(root, "service_tier"), "standard_only"))
+    if (c->exact_chat && yyjson_equals_str(yyjson_obj_get(root, "service_tier"), "standard_only"))
         edge_write(w, ",'service_tier':'default'");
     if (c->call->customer[0] != '\0') /* an agent's own id names nobody */
         chat_put_hint(c, EDGE_HINT_USER,

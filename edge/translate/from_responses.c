@@ -321,7 +321,7 @@ static void put_settings(struct chat_draft *c, yyjson_val *root)
     edge_write_copy(w, root, "temperature");
     edge_write_copy(w, root, "top_p");
     edge_write_copy(w, root, "service_tier");
-    if (c->at_openai) {
+    if (c->exact_chat) {
         edge_write_copy(w, root, "safety_identifier");
         edge_write_copy(w, root, "prompt_cache_key");
         chat_put_hint(c, EDGE_HINT_CACHE_OPTIONS, yyjson_obj_get(root, "prompt_cache_options"));

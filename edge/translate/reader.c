@@ -272,7 +272,7 @@ static void read_chunk(struct edge_chat_reader *r, yyjson_val *root, bool whole)
 
 static void init(struct edge_chat_reader *r, const struct edge_chat_source *source, size_t room)
 {
-    const bool messages = source->call->dialect == &edge_dialect_messages;
+    const bool messages = source->call->dialect->schema == EDGE_SCHEMA_MESSAGES;
     *r = (struct edge_chat_reader){
         .source = *source, .shape = messages ? &shape_messages : &shape_responses, .room = room};
     struct proto_text t = proto_text_over(r->id, sizeof r->id);

@@ -6,12 +6,7 @@
 
 static bool is_of_messages(const struct edge_call *call)
 {
-    return call->dialect == &edge_dialect_messages || call->dialect == &edge_dialect_count_tokens;
-}
-
-static bool is_kind(const struct edge_route *route, const char *name)
-{
-    return strcmp(route->provider->kind->name, name) == 0;
+    return call->dialect->schema == EDGE_SCHEMA_MESSAGES;
 }
 
 static void put_bound(struct chat_draft *c, const struct edge_route *route, int64_t max_output)
@@ -46,7 +41,7 @@ static const char *mark_of(const struct chat_draft *c, const struct edge_route *
     const bool messages = is_of_messages(c->call);
     const enum edge_hint hint = messages ? EDGE_HINT_CACHE_CONTROL : EDGE_HINT_CACHE_BREAKPOINT;
     const char *name = edge_hint_names[hint];
-    const bool taken = messages ? route->provider->cache_marks : c->at_openai;
+    const bool taken = messages ? route->provider->cache_marks : c->exact_chat;
     return taken && !edge_hint_is_refused(c->call, hint) &&
                    memmem(c->call->body, c->call->body_len, name, strlen(name)) != NULL
                ? name
@@ -79,9 +74,9 @@ bool edge_to_chat_request(const struct edge_call *call, const struct edge_route 
               .root = call->root},
         .call = call,
         .tools = tools,
-        .at_openai = is_kind(route, "openai") || is_kind(route, "azure"),
-        .at_google = (is_kind(route, "gemini") || is_kind(route, "vertex")) &&
-                     strstr(model, "gemini") != NULL,
+        .exact_chat = route->provider->kind->exact_chat,
+        .wants_signatures =
+            route->provider->kind->wants_signatures && strstr(model, "gemini") != NULL,
         .wants_reasoning = route->provider->kind->wants_reasoning || call->amends.blank_reasoning,
     };
     c.mark = mark_of(&c, route);
