@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/batch/job.h"
 
+#include "edge/dialect/identity.h"
 #include "edge/exchange/exchange.h"
-#include "edge/serve/identity.h"
 #include "edge/serve/reply.h"
 #include "proto/base/bytes.h"
 #include "proto/http/request.h"

@@ -41,6 +41,16 @@ void edge_error_set(struct edge_error *e, int status, const char *type, const ch
     va_end(ap);
 }
 
+void edge_error_add(struct edge_error *e, const char *format, ...)
+{
+    const size_t n = strlen(e->message);
+    va_list ap;
+    va_start(ap, format);
+    vsnprintf(e->message + n, sizeof e->message - n, format, ap);
+    va_end(ap);
+    clean(e->message + n);
+}
+
 bool edge_error_of_request(struct edge_error *e, const char *param, const char *code,
                            const char *format, ...)
 {
@@ -61,7 +71,7 @@ void edge_error_of_http(struct edge_error *e, int status, const char *reason)
                    "%s", reason);
 }
 
-bool edge_error_of_memory(struct edge_error *e)
+bool edge_error_no_memory(struct edge_error *e)
 {
     edge_error_of_http(e, 503, "Out of memory.");
     return false;

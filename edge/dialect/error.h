@@ -52,6 +52,9 @@ struct edge_error {
 __attribute__((format(printf, 5, 6))) void edge_error_set(struct edge_error *e, int status,
                                                           const char *type, const char *code,
                                                           const char *format, ...);
+/* Appends to the message. */
+__attribute__((format(printf, 2, 3))) void edge_error_add(struct edge_error *e, const char *format,
+                                                          ...);
 /* 400: the request itself is wrong, in its member `param` (NULL: in no single member). Returns
  * false, for functions that return false when they refuse. */
 __attribute__((format(printf, 4, 5))) bool edge_error_of_request(struct edge_error *e,
@@ -61,7 +64,7 @@ __attribute__((format(printf, 4, 5))) bool edge_error_of_request(struct edge_err
 /* A refusal by the HTTP server. */
 void edge_error_of_http(struct edge_error *e, int status, const char *reason);
 /* 503: memory ran out. Returns false, as edge_error_of_request does. */
-bool edge_error_of_memory(struct edge_error *e);
+bool edge_error_no_memory(struct edge_error *e);
 /* The ledger has decided against a command or a query. of_result: with the figures that decided it,
  * and what to do (refusal.c). */
 void edge_error_of_result(struct edge_error *e, const struct proto_result *result, uint64_t index);

@@ -49,6 +49,16 @@ bool edge_json_count(yyjson_val *value, int64_t *out);
 bool edge_json_number_up(yyjson_val *value, int64_t *out);
 /* The bytes of a string; an empty view for any other value. */
 struct proto_str edge_json_str(yyjson_val *value);
+/* The same for a member of the object. */
+static inline struct proto_str edge_json_text(yyjson_val *object, const char *name)
+{
+    return edge_json_str(yyjson_obj_get(object, name));
+}
+/* Whether the object's member `type` is this string. */
+static inline bool edge_json_is(yyjson_val *object, const char *type)
+{
+    return yyjson_equals_str(yyjson_obj_get(object, "type"), type);
+}
 /* A string that is one of these; NULL ends the list. */
 bool edge_json_among(yyjson_val *value, const char *const *texts);
 /* A string that begins with one of these; NULL ends the list. */
@@ -60,6 +70,24 @@ __attribute__((warn_unused_result)) int edge_json_escape(struct base_buf *out, s
 static inline struct proto_str edge_buf_str(struct base_buf *b)
 {
     return (struct proto_str){b->base != NULL ? b->base + b->off : "", (uint32_t)base_buf_len(b)};
+}
+
+/* Adds a text without its NUL. False: an error of base_buf_add. */
+static inline bool edge_buf_put(struct base_buf *out, const char *text)
+{
+    return base_buf_add(out, text, strlen(text)) == 0;
+}
+
+static inline bool edge_json_is_blank(char c)
+{
+    return c == ' ' || c == '\t' || c == '\n' || c == '\r';
+}
+/* The place of the first byte from i on that is not white space; n: there is none. */
+static inline size_t edge_json_skip_blanks(const char *text, size_t n, size_t i)
+{
+    while (i < n && edge_json_is_blank(text[i]))
+        i++;
+    return i;
 }
 
 /* The bytes [at, end) of a text. */

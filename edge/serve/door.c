@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/serve/door.h"
 
-#include "edge/serve/identity.h"
+#include "edge/dialect/identity.h"
 #include "edge/serve/reply.h"
 #include "edge/stage/stage.h"
 #include "proto/http/request.h"

@@ -4,7 +4,7 @@
  */
 #include "edge/serve/key_info.h"
 
-#include "edge/serve/identity.h"
+#include "edge/dialect/identity.h"
 #include "edge/serve/models.h"
 #include "edge/serve/reply.h"
 #include "edge/stage/stage.h"

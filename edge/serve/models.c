@@ -3,8 +3,8 @@
 
 #include "edge/dialect/allowed.h"
 #include "edge/dialect/gemini.h"
+#include "edge/dialect/identity.h"
 #include "edge/exchange/exchange.h"
-#include "edge/serve/identity.h"
 #include "edge/serve/model_facts.h"
 #include "edge/serve/reply.h"
 #include "edge/stage/stage.h"

@@ -81,9 +81,7 @@ static int read_route_provider(struct base_conf *conf, const char *section, cons
     int rc = name == NULL ? base_conf_need(conf, section, key, &name, error) : 0;
     if (rc < 0)
         return rc;
-    for (unsigned i = 0; i < t->n_providers; i++)
-        if (strcmp(t->providers[i].name, name) == 0)
-            route->provider = &t->providers[i];
+    route->provider = edge_targets_provider(t, proto_str_of(name));
     if (route->provider == NULL)
         return base_conf_fail(conf, section, key, error, "no [provider %s]", name);
     for (const struct edge_route *other = t->routes; other < route; other++)
@@ -305,6 +303,15 @@ const struct edge_alias *edge_targets_alias(const struct edge_targets *t, const 
     for (unsigned i = 0; i < t->n_aliases; i++)
         if (strcmp(t->aliases[i].name, name) == 0)
             return &t->aliases[i];
+    return NULL;
+}
+
+const struct edge_provider *edge_targets_provider(const struct edge_targets *t,
+                                                  struct proto_str name)
+{
+    for (unsigned i = t->n_providers; i-- > 0;)
+        if (proto_str_eq(name, proto_str_of(t->providers[i].name)))
+            return &t->providers[i];
     return NULL;
 }
 

@@ -81,6 +81,9 @@ void edge_targets_close(struct edge_targets *t); /* wipes the API keys */
 const struct edge_route *edge_targets_route(const struct edge_targets *t, const char *model);
 /* NULL: there is none of that name. */
 const struct edge_alias *edge_targets_alias(const struct edge_targets *t, const char *name);
+/* NULL: no provider has that name. Of two sections with one name, the last one counts. */
+const struct edge_provider *edge_targets_provider(const struct edge_targets *t,
+                                                  struct proto_str name);
 
 /* A target's lot for a conversation: of those with the same priority, the highest lot wins. The
  * chance to win is in proportion to the weight. All edges draw the same lots. If a target is added or

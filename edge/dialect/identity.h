@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The ledger's answer to the question whose key it is. Pure.
  */
-#ifndef HOLDFAST_EDGE_SERVE_IDENTITY_H
-#define HOLDFAST_EDGE_SERVE_IDENTITY_H
+#ifndef HOLDFAST_EDGE_DIALECT_IDENTITY_H
+#define HOLDFAST_EDGE_DIALECT_IDENTITY_H
 
 #include "edge/dialect/error.h"
 #include "proto/client/client.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "edge/serve/identity.h"
+#include "edge/dialect/identity.h"
 
 bool edge_identity_read(const struct ledger_answer *a, struct proto_identity *who,
                         struct edge_error *error)
