@@ -23,7 +23,8 @@ struct ledger_item *ledger_item_new(enum ledger_kind kind, unsigned timeout_ms, 
 
 void ledger_item_complete(struct ledger_item *item, const struct ledger_answer *answer)
 {
-    item->done(item->arg, answer);
+    if (item->done)
+        item->done(item->arg, answer);
     free(item);
 }
 
