@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * holdfast-ledger prepare: decides how an empty data directory is filled, where nobody is there to
- * decide it. A container runs it before each start of its node. Main thread.
+ * The command `holdfast-ledger prepare` decides without an operator how to fill an empty data
+ * directory. A container runs it before each start of its node. It runs on the main thread, and
+ * acts as follows:
  *
  *   the directory is a node's             nothing is done
  *   another node leads, and a majority    this one is seeded
@@ -9,18 +10,21 @@
  *   empty or were never in an election
  *   anything else                         it waits
  *
- * Why a new ledger is safe then: this node may have forgotten a vote or an entry. But the node that
- * got the vote, or sent the entry, has a term above 1. So silence never counts as "empty". To be
- * counted itself, a node that waits answers each question on its peer port with SEED_GONE.
+ * A new ledger is safe in the third case. This node may have lost a vote or an entry with its data,
+ * but then the node that received the vote or sent the entry would report a term above 1. That is
+ * why a node that does not answer never counts as empty. While this node waits, it answers
+ * SEED_GONE on its peer port, so that the others can count it as empty.
  *
- * If all nodes have lost their data, none can tell that from a first start. --new-until covers that.
+ * If all nodes lose their data, that looks like a first start. The deadline --new-until prevents a
+ * new ledger in that case.
  */
 #ifndef HOLDFAST_LEDGER_PREPARE_H
 #define HOLDFAST_LEDGER_PREPARE_H
 
 #include "proto/args/args.h"
 
-/* Its context is a struct node_config. It returns an enum node_exit. */
+/* The command's `run` callback takes a struct node_config as its context, and returns an enum
+ * node_exit. */
 extern const struct args_command prepare_command;
 
 #endif

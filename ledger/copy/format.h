@@ -1,15 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Tells data that this version must leave alone from data that it can use:
+ * Checks whether this version of the program can use stored data. The checks never write data. They
+ * return:
  *
- *   -ENOEXEC  the first format, of the release b675346: 'holdfast-ledger migrate' brings it over
- *   -ENOTSUP  a newer version wrote it: a format or a feature level is above what this one knows
- *   0         neither. That includes missing, empty and damaged data: their readers say so
+ *   -ENOEXEC  The data has the first format, of the release b675346. 'holdfast-ledger migrate'
+ *             converts it.
+ *   -ENOTSUP  A newer version wrote the data, with a format or a feature level that this one does
+ *             not know.
+ *   0         Neither applies. Missing, empty or damaged data also gives 0; the code that reads it
+ *             reports that.
  *
- * With the first two, *why has the message for the operator. Nothing here writes data.
+ * With either error, *why holds the message for the operator.
  *
- * The first format has the same numbers as the second. Its state is known by the size of the group
- * record. Its log is known by the first command whose fields differ between the two. A log without
- * such a command has no org, and so no books.
+ * The first two formats carry the same version numbers. So an old state is recognised by the size
+ * of its group record, and an old log by the first command whose number of fields has changed
+ * since. A log without such a command has created no org, and so holds no money.
  */
 #ifndef HOLDFAST_LEDGER_COPY_FORMAT_H
 #define HOLDFAST_LEDGER_COPY_FORMAT_H
@@ -17,22 +21,25 @@
 #include "ledger/store/archive.h"
 #include "ledger/store/state_store.h"
 
-/* dir: a node's directory (the node may be running), a backup or an archive. Reads in a child
- * process, as data_dir_open does. Call it before this process opens a store in dir. */
+/* Checks `dir`, which is a node's data directory (the node may be running), a backup or an archive.
+ * It reads in a child process, as data_dir_open does. Call it before this process opens a store in
+ * `dir`. */
 __attribute__((warn_unused_result)) int format_check(const char *dir, struct store_why *why);
-/* The same where no node is running. Does not even write to LMDB's lock files. */
+/* Works like format_check for a directory in which no node is running. It does not even write
+ * LMDB's lock files. */
 __attribute__((warn_unused_result)) int format_check_copy(const char *dir, struct store_why *why);
 
-/* Whether a node's directory or a backup has been migrated. Then its log and its archive still begin
- * with entries of the first format. copy: no node is running. */
+/* Returns whether a node's directory or a backup has been migrated. If so, its log and its archive
+ * still begin with entries of the first format. Set `copy` if no node is running there. */
 bool format_is_migrated(const char *dir, bool copy);
 
-/* As format_check, for parts that are open. name: what the message calls them. */
+/* These two work like format_check for a state store or an archive that is already open. `name`
+ * identifies it in the error message. */
 __attribute__((warn_unused_result)) int format_check_state(struct state_store *state,
                                                            const char *name, struct store_why *why);
 __attribute__((warn_unused_result)) int format_check_archive(struct archive *a, const char *name,
                                                              struct store_why *why);
-/* 0 or -ENOTSUP. */
+/* Returns -ENOTSUP if a newer version wrote this log entry, and 0 otherwise. */
 __attribute__((warn_unused_result)) int format_check_entry(const struct log_entry *e,
                                                            struct store_why *why);
 

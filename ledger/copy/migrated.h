@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds the migration in a log that b675346 began (ledger/core/migration.h), for those who execute
- * a log from its first entry.
+ * Finds the migration's entries in a log that the old release b675346 began
+ * (ledger/core/migration.h). Code that replays a log from its first entry needs to know where they
+ * are.
  */
 #ifndef HOLDFAST_LEDGER_COPY_MIGRATED_H
 #define HOLDFAST_LEDGER_COPY_MIGRATED_H
@@ -9,30 +10,33 @@
 #include "ledger/store/archive.h"
 #include "ledger/store/log_store.h"
 
-/* Entries of a node's log, and those before it from an archive. */
+/* Presents a node's log and the archive of its older entries as one log. */
 struct whole_log {
     struct log_store *log;
-    struct archive *archive; /* NULL: none */
+    struct archive *archive; /* The archive is optional, and may be NULL. */
 };
-uint64_t whole_log_first(const struct whole_log *w); /* 0: there are no entries */
-/* Reads a page from `first` on, at most up to `last`. -ERANGE: entry `first` is in neither. */
+/* Returns the index of the oldest available entry, or 0 if there are no entries. */
+uint64_t whole_log_first(const struct whole_log *w);
+/* Reads one page of entries from index `first` on, and not beyond `last`. Returns -ERANGE if entry
+ * `first` is neither in the log nor in the archive. */
 __attribute__((warn_unused_result)) int whole_log_read(const struct whole_log *w, uint64_t first,
                                                        uint64_t last, struct log_page *page,
                                                        struct store_why *why);
 
 struct migrated {
-    bool began_old;                  /* the first org was made by b675346 */
-    struct core_migration migration; /* all zero: the log has none */
+    bool began_old;                  /* The log's first org was created by the release b675346. */
+    struct core_migration migration; /* This is all zero if the log has no migration. */
 };
-/* Reads up to the migration. In a log that a later release began, it stops at the first org. */
+/* Scans the log from its start until it finds the migration, and fills in *out. If a later release
+ * began the log, the scan stops at the first org_create. */
 __attribute__((warn_unused_result)) int migrated_find(const struct whole_log *w,
                                                       struct migrated *out, struct store_why *why);
 
-/* Whether the log ends with an entry of a migration: no leader has added to it since. Then *old is
- * the position at N. */
+/* Returns whether the log's last entry belongs to a migration, which means that no leader has
+ * appended anything since. If so, *old is set to the position of the old release's last entry. */
 bool migrated_ends_log(struct log_store *log, struct core_position *old);
 
-/* The kind of an encoded command of any release; 0: it is none. */
+/* Returns the kind of an encoded command of any release, or 0 if the bytes are not a command. */
 unsigned migrated_command_kind(struct proto_str command);
 
 #endif

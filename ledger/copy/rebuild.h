@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Makes the state of a stopped node again from its log (F50). The whole log is executed into
- * DIR/state.new first. Only if that gives the chains that are on record, one rename replaces the
- * state, and then the mark of divergence goes. A failure or a kill before that changes nothing.
+ * Rebuilds the state of a stopped node from its log (F50). The whole log is first replayed into
+ * DIR/state.new. If that reproduces the recorded chain hashes, one rename replaces the old state,
+ * and the file that marks the node as diverged is deleted. A failure or a kill before the rename
+ * changes nothing.
  *
- * The end of a log may not be committed. So the new state stands where the old one stood, or, if
- * that is unknown, before entry 1. The next start applies the rest.
+ * The last entries of a log may be uncommitted. So the new state is saved at the same log index as
+ * the old one, or is left empty if that index is unknown. The node applies the remaining entries at
+ * its next start.
  */
 #ifndef HOLDFAST_LEDGER_COPY_REBUILD_H
 #define HOLDFAST_LEDGER_COPY_REBUILD_H
@@ -12,18 +14,21 @@
 #include "ledger/store/why.h"
 #include "proto/types.h"
 
-/* The chain at one entry. */
+/* Holds the value of the hash chain after one log entry. */
 struct rebuild_head {
-    uint64_t index; /* 0: none */
+    uint64_t index; /* The entry's index is 0 if no hash is known. */
     struct proto_hash chain;
 };
 
-/* "INDEX:CHAIN"; false: the text is something else. */
+/* Parses a text of the form "INDEX:CHAIN". Returns false if it has another form. */
 bool rebuild_head_parse(const char *text, struct rebuild_head *out);
 
-/* expected: a chain that the operator knows to be right; NULL: none. Forks: call it before any
- * thread is started. -EBUSY: the node is running. -ENODATA: the log does not begin with entry 1.
- * -EUCLEAN: it is damaged, or gives other chains. -ENOEXEC, -ENOTSUP: see format.h. */
+/* Rebuilds the state in `dir`. `expected` is a chain hash that the operator knows to be right, or
+ * NULL. The function forks, so call it before any thread is started. Its errors include:
+ *   -EBUSY              The node is running.
+ *   -ENODATA            The log does not begin with entry 1.
+ *   -EUCLEAN            The log is damaged, or does not reproduce the recorded hashes.
+ *   -ENOEXEC, -ENOTSUP  The data is too old or too new (see format.h). */
 __attribute__((warn_unused_result)) int
 rebuild_state(const char *dir, const struct rebuild_head *expected, struct store_why *why);
 

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Gives a restored node its usage store. That is the backup's own, if it is whole. Otherwise it is
- * made from the log, if that begins with entry 1, with the help of an archive or without. Otherwise
- * it is the backup's with its gaps, or none.
+ * Creates the usage store (the database for reports) of a node that is restored from a backup. The
+ * backup's own store is copied if it is complete. Otherwise the store is rebuilt from the log, if
+ * the log and the optional archive reach back to entry 1. Failing that, the node gets the backup's
+ * incomplete store, or none.
  *
- * The store waits in DATA/usage.restored until the node starts. Older scripts make DATA/usage with
- * holdfast-replay after a restore, and that refuses a store that is there.
+ * The store stays in DATA/usage.restored until the node starts. This is for older scripts that
+ * create DATA/usage with holdfast-replay after a restore, which fails if that store exists.
  */
 #ifndef HOLDFAST_LEDGER_COPY_RESTORE_USAGE_H
 #define HOLDFAST_LEDGER_COPY_RESTORE_USAGE_H
@@ -15,19 +16,24 @@
 #define RESTORED_USAGE "usage.restored"
 
 struct restore_usage {
-    const char *from, *data; /* the backup, and the new directory */
-    const char *archive;     /* NULL: none */
+    /* `from` is the backup's directory, and `data` is the node's new data directory. */
+    const char *from, *data;
+    const char *archive; /* This directory holds archived log entries. It may be NULL. */
     struct backup_manifest *manifest;
-    struct log_store *log; /* restored, with the new cluster's entry behind the backup's last one */
+    /* The restored log holds the backup's entries, followed by the entry that starts the new
+     * cluster. */
+    struct log_store *log;
     const struct copy_watch *watch;
 };
 
-/* Sets manifest->usage_index and usage_gaps to what the node has. If the backup's store is missing,
- * or none can be made without an archive, no_usage says so. -EUCLEAN: it is damaged, or the archive
- * is of another history. -ERANGE: the archive has too few entries. */
+/* Creates the usage store, and sets manifest->usage_index and usage_gaps to describe it. If the
+ * backup's store is missing, or none could be made and no archive was given, manifest->no_usage
+ * gets the reason. Returns -EUCLEAN if the backup's store is damaged or the archive belongs to
+ * another log, and -ERANGE if the archive lacks entries. */
 __attribute__((warn_unused_result)) int restore_usage(const struct restore_usage *r,
                                                       struct store_why *why);
-/* At a node's start: the restored store becomes its own, unless it has one. */
+/* Moves the restored store to DATA/usage, unless the node already has a store there. Call it when
+ * the node starts. */
 void restore_usage_adopt(const char *data);
 
 #endif

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Virtual keys, as far as the commands of members need them.
+ * Lets the commands that remove a member revoke that member's API keys.
  */
 #ifndef HOLDFAST_LEDGER_CORE_APIKEY_H
 #define HOLDFAST_LEDGER_CORE_APIKEY_H
 
 #include "ledger/core/handler.h"
 
-/* Revokes a key of x->org that is not revoked yet. */
+/* Revokes the key of x->org that has this number. The key must not be revoked already. */
 void core_apikey_revoke(struct core_machine *m, struct core_command *x, uint32_t number);
 
 #endif

@@ -1,25 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What strangers have tried with an address. Addresses with and without an account are treated alike.
- * All whose ids begin with the same 2 bytes share a record, so there are at most 65,536. Nobody
- * without the vault knows which addresses these are.
+ * Throttles password attempts and sign-up mails for each e-mail address, whether it has an account
+ * or not. `person` is the address's id, a keyed hash. Addresses whose ids begin with the same 2
+ * bytes share one record, so there are at most 65,536 records. Nobody can tell which addresses
+ * share a record without the vault key.
  *
- * After CORE_PASSWORD_TRIES wrong passwords, passwords are blocked for 30 seconds. Each further wrong
- * one doubles that, up to 15 minutes. A try during the block does not count. A day without a wrong
- * password, a right one or a new one begins the count again.
+ * After CORE_PASSWORD_TRIES wrong passwords, sign-in by password is blocked for 30 seconds. Each
+ * further wrong password doubles that time, up to 15 minutes. Attempts during a block are not
+ * counted. The count is reset by a correct password, a new password, or a day without a wrong one.
  */
 #ifndef HOLDFAST_LEDGER_CORE_ATTEMPT_H
 #define HOLDFAST_LEDGER_CORE_ATTEMPT_H
 
 #include "ledger/core/state.h"
 
-#define CORE_MAIL_PAUSE_US INT64_C(300000000) /* 5 min: between two mails to an address */
+/* Two mails to the same address must be at least 5 minutes apart. */
+#define CORE_MAIL_PAUSE_US INT64_C(300000000)
 
-/* How long passwords are still blocked; 0: they are not. */
+/* Returns how much longer sign-in by password is blocked for this address, or 0 if it is not
+ * blocked. */
 int64_t core_attempt_wait_us(struct core_machine *m, const struct proto_hash *person);
 void core_attempt_fail(struct core_machine *m, const struct proto_hash *person);
 void core_attempt_forgive(struct core_machine *m, const struct proto_hash *person);
 
-/* When the last mail for signing up was allowed, on the clock; 0: never. */
+/* Returns when a sign-up mail to this address was last allowed, on the ledger's clock, or 0 if none
+ * was. */
 int64_t core_attempt_mailed_us(struct core_machine *m, const struct proto_hash *person);
 void core_attempt_mail(struct core_machine *m, const struct proto_hash *person);
 

@@ -1,20 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds and changes the records of batches; it decides about no command. proto/batches.h has the rules.
+ * Looks up and updates the records of providers' batch jobs. The command handlers make the
+ * decisions, by the rules in proto/batches.h.
  *
- * m->batches has the batches that have not ended, by the time when they are due. There
- * core_open_hold.index is the org's number, and `ordinal` the batch's. It is in memory only: a restart
- * fills it from the table batch_ref.
+ * The queue m->batches orders the unfinished batches by the time of their next poll. It reuses
+ * struct core_open_hold, with the org's number in `index` and the batch's number in `ordinal`. The
+ * queue is kept in memory only, and a restart rebuilds it from the table batch_ref.
  */
 #ifndef HOLDFAST_LEDGER_CORE_BATCH_H
 #define HOLDFAST_LEDGER_CORE_BATCH_H
 
 #include "ledger/core/handler.h"
 
-/* A batch with what belongs to it. */
+/* A lookup returns the batch's record together with the org and the number that identify it. */
 struct core_batching {
     struct proto_uuid org_id;
     uint32_t number;
-    struct core_batch *b; /* NULL: there is none, or it is forgotten */
+    struct core_batch *b; /* The record is NULL if the batch does not exist or has expired. */
 };
 
 struct core_batching core_batch_get(struct core_machine *m, const struct proto_uuid *org,
@@ -23,39 +24,46 @@ struct core_batching core_batch_of_hold(struct core_machine *m, const struct pro
                                         const struct proto_uuid *hold);
 struct core_batching core_batch_of_id(struct core_machine *m, struct proto_str id);
 uint32_t core_batch_last(struct core_machine *m, const struct proto_uuid *org);
-/* Whose personal key this is; 0: it is shared. */
+/* Returns the number of the member who owns this personal key, or 0 for a shared key. */
 uint32_t core_batch_member(struct core_machine *m, const struct proto_uuid *org, uint32_t key);
-/* How a batch stands to a key of its org. */
+/* Says what access an API key has to a batch of its org. OWN: this key, or a key of the same
+ * member, created the batch. OPEN: another, shared key created it. CLOSED: the batch is private to
+ * a member, and this key may not see it. */
 enum core_batch_tie { CORE_BATCH_OWN, CORE_BATCH_OPEN, CORE_BATCH_CLOSED };
 enum core_batch_tie core_batch_tie(struct core_machine *m, const struct core_batching *y,
                                    const struct core_authority *who);
-/* For the other commands than batch_open. False: there is no such batch, or it has ended, and x is
- * answered. */
+/* Finds the unfinished batch of `hold` and stores it in *y. If there is none, it answers command x
+ * with an error and returns false. batch_open does not use it. */
 bool core_batch_live(struct core_machine *m, struct core_command *x, const struct proto_uuid *hold,
                      struct core_batching *y);
 
-/* The org's next one. The caller fills it in, and schedules it. */
+/* Creates a batch record with the org's next batch number. The caller must fill it in and schedule
+ * it. */
 struct core_batching core_batch_make(struct core_machine *m, const struct core_command *x,
                                      const struct proto_uuid *hold);
 void core_batch_set_id(struct core_machine *m, const struct core_batching *y, struct proto_str id);
-/* Times on the clock, as core_batch_ref.due_us. */
+/* These two get and set the time of the batch's next poll, on the ledger's clock. See
+ * core_batch_ref.due_us for the special values. */
 int64_t core_batch_due_us(struct core_machine *m, const struct core_batching *y);
 void core_batch_schedule(struct core_machine *m, const struct core_batching *y, int64_t due_us);
-/* Its hold has been paid or given back. command: that did it; NULL: time has. */
+/* Marks a batch as ended after its hold was charged or released. `command` is the command that
+ * ended the hold, or NULL if the hold timed out. */
 void core_batch_end(struct core_machine *m, const struct proto_uuid *org,
                     const struct proto_uuid *hold, const struct proto_command *command,
                     int64_t charged);
-/* For core_machine_restore_open. */
+/* Puts a stored batch_ref record back into the queue m->batches. core_machine_restore_open calls it
+ * at startup. */
 __attribute__((warn_unused_result)) int core_batch_restore(struct core_machine *m,
                                                            const void *value, size_t vlen);
 
 /* ---- batch_quota.c ---- */
-/* The org's settings, with the defaults filled in. */
+/* Returns the org's batch settings, with the defaults filled in. */
 struct core_batch_quota core_batch_quota(struct core_machine *m, const struct proto_uuid *org);
 void core_batch_give_back(struct core_machine *m, const struct proto_uuid *org, uint64_t name);
 
 /* ---- batch_keep.c ---- */
-/* Adds the object of batch_keep to `to`, if there is one. */
+/* Appends to `to` the provider's final description of the batch, if the command batch_keep has
+ * stored one. */
 void core_batch_object(struct core_machine *m, const struct core_batching *y,
                        struct proto_writer *to);
 

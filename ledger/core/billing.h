@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds and changes the records of billing and payments; it decides about no command.
+ * Looks up and updates the records of billing and payments. The command handlers make the
+ * decisions.
  *
- * A payment that needs a try has a record in the table `due`. m->due has these by their time. There
- * core_open_hold.index is the org's number, and `ordinal` the payment's. It is in memory only: a restart
- * fills it from that table.
+ * A *try* is one attempt by an edge to process a payment at Stripe. Each payment that needs a try
+ * has a record in the table `due`, and the queue m->due orders these payments by due time. It
+ * reuses struct core_open_hold, with the org's number in `index` and the payment's number in
+ * `ordinal`. The queue is kept in memory only, and a restart rebuilds it from the table.
  */
 #ifndef HOLDFAST_LEDGER_CORE_BILLING_H
 #define HOLDFAST_LEDGER_CORE_BILLING_H
@@ -12,41 +14,45 @@
 
 #define CORE_TRY_US (PROTO_TRY_S * INT64_C(1000000))
 
-/* All zero for an org that has no such record. */
+/* Returns the org's billing record, or an all-zero record if the org has none. */
 const struct core_billing *core_billing_get(struct core_machine *m, const struct proto_uuid *org);
-/* The caller changes it. */
+/* Returns the org's billing record for writing, and creates it if necessary. */
 struct core_billing *core_billing_change(struct core_machine *m, const struct proto_uuid *org);
 
-/* A payment with what belongs to it. */
+/* A lookup returns the payment's record together with its org and its number. */
 struct core_paying {
     struct proto_uuid org_id;
     struct core_org *org;
     uint32_t number;
-    struct core_payment *p; /* NULL: there is none */
+    struct core_payment *p; /* The record is NULL if the payment does not exist. */
 };
 
 struct core_paying core_payment_get(struct core_machine *m, const struct proto_uuid *org,
                                     uint32_t number);
-/* By a session's or an intent's id. */
+/* Finds a payment by the id of its Stripe Checkout session or PaymentIntent. */
 struct core_paying core_payment_find(struct core_machine *m, struct proto_str stripe_id);
-/* An open one, which is not due yet. */
+/* Creates a payment in the state `open`. No try is scheduled for it yet. */
 struct core_paying core_payment_make(struct core_machine *m, const struct proto_uuid *org,
                                      int64_t amount, const struct core_actor *by);
-/* Keeps the first id in `field`, and lets core_payment_find find it. */
+/* Stores a Stripe id in `field` of the payment, and indexes it for core_payment_find. Does nothing
+ * if the field already holds an id. */
 void core_payment_note_id(struct core_machine *m, const struct core_paying *y,
                           struct core_text *field, struct proto_str stripe_id);
-/* It is paid, has failed or is cancelled. */
+/* Ends the payment with the given state: paid, failed or cancelled. */
 void core_payment_end(struct core_machine *m, const struct core_paying *y,
                       enum proto_payment_state state);
-/* It is cancelled at once, and needs no try. One that runs cannot report. */
+/* Cancels the payment at once, without a further try. If a try is running, its report will be
+ * refused. */
 void core_payment_drop(struct core_machine *m, const struct core_paying *y);
 
-/* Times on the clock. 0: it needs no try. */
+/* These two get and set the time of the payment's next try, on the ledger's clock. 0 means that no
+ * try is needed. */
 int64_t core_payment_due_us(const struct core_machine *m, const struct core_paying *y);
 void core_payment_schedule(struct core_machine *m, const struct core_paying *y, int64_t due_us);
-/* It is due now, or at the end of the try that runs. */
+/* Makes the payment due now or, if a try is running, as soon as that try ends. */
 void core_payment_hurry(struct core_machine *m, const struct core_paying *y);
-/* For core_machine_restore_open. */
+/* Puts a stored record of the table `due` back into the queue m->due. core_machine_restore_open
+ * calls it at startup. */
 __attribute__((warn_unused_result)) int core_due_restore(struct core_machine *m, const uint8_t *key,
                                                          size_t klen, const void *value,
                                                          size_t vlen);

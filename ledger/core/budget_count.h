@@ -1,19 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The field `counted` of budget_put: a budget begins with what was spent before it was made. The
- * sender has the amounts from the usage store. They change counters, but no account.
+ * Lets a new budget start with the money that was spent before it existed. The sender of budget_put
+ * reads these amounts from the usage store, and passes them in the field `counted`. They change the
+ * budget's counters, but no account balance.
  */
 #ifndef HOLDFAST_LEDGER_CORE_BUDGET_COUNT_H
 #define HOLDFAST_LEDGER_CORE_BUDGET_COUNT_H
 
 #include "ledger/core/handler.h"
 
-/* Whether the amounts of x fit the budget b. */
+/* Validates the `counted` amounts of command x for budget b. Returns OK or an error code. */
 enum proto_code core_budget_count_check(const struct core_command *x, const struct core_budget *b);
-/* Raises the counters of b, which is stored, and tells the audit trail by how much. */
+/* Raises the counters of b to the `counted` amounts of command x, and writes the total increase to
+ * the audit trail. b must be the stored record. */
 void core_budget_count(struct core_machine *m, struct core_command *x, struct core_budget *b);
-/* A member's own budget takes the place of defaults, or gives it back (budget_member.h). Among those of
- * one window, the one that counts from now on gets at least what the other has spent. So nobody begins
- * a month twice. Does nothing for other budgets. */
+/* Carries spending over when a member's own budget replaces the default budgets (to_own is true),
+ * or when the defaults apply again (see budget_member.h). If both have the same window, the budget
+ * that now applies starts with at least what the other has counted. So a member cannot spend a
+ * month's allowance twice. Does nothing unless `own` is the budget of a single member. */
 void core_budget_carry(struct core_machine *m, struct core_command *x, struct core_budget *own,
                        bool to_own);
 

@@ -1,16 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Budgets of the scope `member` (F69). Each counts all personal keys of a user.
+ * Implements the budgets of scope `member` (F69). Such a budget counts the spending of all personal
+ * keys of a user.
  *
- * One with the selector `*` is a default: it has a counter for each member. A member's own budget
- * replaces the defaults that count the same models, whatever their window. But one that only alerts
- * replaces no default that refuses calls, nor the other way round.
+ * A budget with the selector `*` is a default: it has a separate counter for each member. A
+ * member's own budget replaces the defaults that cover the same models, even if their windows
+ * differ. However, an alert-only budget replaces only alert-only defaults, and an enforcing budget
+ * replaces only enforcing defaults.
  */
 #ifndef HOLDFAST_LEDGER_CORE_BUDGET_MEMBER_H
 #define HOLDFAST_LEDGER_CORE_BUDGET_MEMBER_H
 
 #include "ledger/core/state.h"
 
-enum { CORE_MEMBER_MARK = 12 }; /* bytes of 0xfe before the number, in the place of a name's hash */
+/* The id of a member's counter is this many 0xfe bytes, followed by the member's number. Other
+ * counters use the hash of a name as their id. */
+enum { CORE_MEMBER_MARK = 12 };
 
 static inline struct core_short_hash core_member_instance(uint32_t user)
 {
@@ -27,7 +31,8 @@ static inline bool core_budget_is_default(const struct core_budget *b)
 {
     return b->scope == PROTO_SCOPE_member && b->wildcard;
 }
-/* The number of the team, key or member whose counter it is; 0 for the other scopes. */
+/* Returns the number of the team, key or member that the counter belongs to, or 0 if the budget has
+ * another scope. */
 static inline uint32_t core_budget_subject(const struct core_budget *b,
                                            const struct core_counter_ref *ref)
 {
@@ -35,13 +40,14 @@ static inline uint32_t core_budget_subject(const struct core_budget *b,
                                      : b->subject;
 }
 
-/* The user that a name in decimal stands for; 0: it is no number. */
+/* Parses `name` as a user's number in decimal. Returns 0 if it is not a number. */
 uint32_t core_member_named(struct proto_str name);
-/* The user's own budgets; user 0: the defaults. NULL: there are none. */
+/* Returns the list of the user's own budgets, or of the default budgets if `user` is 0. Returns
+ * NULL if there are none. */
 const struct core_budget_index *core_member_budgets(struct core_machine *m,
                                                     const struct proto_uuid *org, uint32_t user);
 bool core_budget_replaces(const struct core_budget *own, const struct core_budget *by_default);
-/* Whether an own budget of the user replaces this default. */
+/* Returns whether one of the user's own budgets replaces this default budget. */
 bool core_budget_is_replaced(struct core_machine *m, const struct proto_uuid *org,
                              const struct core_budget *by_default, uint32_t user);
 

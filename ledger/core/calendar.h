@@ -1,38 +1,41 @@
 /* SPDX-License-Identifier: Apache-2.0
- * When an org's windows begin: by its billing day, and by its UTC offset or time zone.
+ * Computes an org's budget windows (such as days and months) from its billing day, and from its UTC
+ * offset or time zone.
  */
 #ifndef HOLDFAST_LEDGER_CORE_CALENDAR_H
 #define HOLDFAST_LEDGER_CORE_CALENDAR_H
 
 #include "ledger/core/state.h"
 
-/* The budget's present window. Its counters are named after the start.
+/* Returns the budget's current window. Its start time is part of the key of the budget's counters.
  *
- * Money that was spent stays spent when an operator changes the budget's window, or the org's
- * billing day or time zone: until the end of the new window the budget goes on with the counters
- * that it has, under the start that they are named after. So the holds need no change, and the
- * change costs the same however many counters there are. */
+ * An operator may change the budget's window, or the org's billing day or time zone. That must not
+ * reset the spending. So the old start time is returned until the new window ends, and the budget
+ * keeps its counters. No hold or counter has to be rewritten, and the change takes constant
+ * time. */
 struct proto_span core_budget_window(struct core_machine *m, const struct core_org *org,
                                      const struct core_budget *b);
-/* When the org's present day began, in the same way. */
+/* Returns when the org's current day began. Like core_budget_window, it keeps the old start time
+ * after a change of the calendar. */
 int64_t core_day_start_us(struct core_machine *m, const struct core_org *org);
 
-/* By the org's calendar alone: the present window, and the one at any time. */
+/* These two return the window that contains the current time, or time_us. They use only the org's
+ * current calendar settings, and ignore earlier ones. */
 struct proto_span core_org_window_now(struct core_machine *m, const struct core_org *org,
                                       unsigned window);
 struct proto_span core_org_window_at(struct core_machine *m, const struct core_org *org,
                                      unsigned window, int64_t time_us);
 
-/* NULL: the org has only a utc_offset. */
+/* Returns the org's time zone, or NULL if the org has only a fixed utc_offset. */
 struct core_zone *core_org_zone(struct core_machine *m, const struct core_org *org);
-/* Minutes east of UTC, now. */
+/* Returns the org's current offset from UTC, in minutes east. */
 int core_org_minutes(struct core_machine *m, const struct core_org *org);
 
-/* Takes billing day, UTC offset and zone from `s`, whose texts may be views of the org's zone. The
- * caller touches the org. */
+/* Sets a new org's billing day, UTC offset and time zone from `s`. The strings of `s` may point
+ * into the org's zone record. The caller must mark the org as changed (core_touch). */
 void core_calendar_start(struct core_machine *m, struct core_org *org,
                          const struct proto_org_create *s);
-/* The same for an org that may have counters. */
+/* Works like core_calendar_start for an existing org, whose budgets keep their current counters. */
 void core_calendar_set(struct core_machine *m, struct core_org *org,
                        const struct proto_org_create *s);
 

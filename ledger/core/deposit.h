@@ -1,22 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Booking money that comes from a payer, or goes back to one. All is about x->org.
+ * Books deposits from a payer, and money that is returned to a payer. The functions work on the
+ * command's org, x->org.
  */
 #ifndef HOLDFAST_LEDGER_CORE_DEPOSIT_H
 #define HOLDFAST_LEDGER_CORE_DEPOSIT_H
 
 #include "ledger/core/handler.h"
 
-/* Whether all accounts stay int64 if so much is booked, taken back or restored. */
+/* Returns whether this amount can be booked, taken back or restored without overflowing an
+ * account. */
 bool core_deposit_has_room(const struct core_org *org, int64_t amount);
-/* Into `available`. */
+/* Credits the amount to the org's account `available`. */
 void core_deposit_book(struct core_machine *m, struct core_command *x, int64_t amount,
                        enum core_transfer_kind kind);
-/* As `chargeback` does. Returns the part that is written off. */
+/* Takes a deposited amount back from the org, as the command `chargeback` does. Returns the part
+ * that the org cannot cover, which is written off. */
 int64_t core_deposit_take_back(struct core_machine *m, struct core_command *x, int64_t amount);
-/* The reverse of that. written_off: a part of the amount. */
+/* Undoes core_deposit_take_back. `written_off` is the part of `amount` that had been written
+ * off. */
 void core_deposit_restore(struct core_machine *m, struct core_command *x, int64_t amount,
                           int64_t written_off);
-/* The balance, for the audit trail. */
+/* Prints the org's balance to t, for the audit trail. */
 void core_deposit_print(const struct core_command *x, struct proto_text *t);
 
 #endif

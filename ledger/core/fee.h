@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A call pays the fee that its org had at the reserve, however it ends, and for each extend. So each
- * change of the fee leaves a record of the old one, with the place in the log where it ended.
+ * Keeps the history of an org's fee rate. A call pays the rate that applied when its hold was
+ * reserved, however the hold is extended or ended. So each change of the rate stores the old rate,
+ * with the log position at which it ended.
  *
- * Below PROTO_LEVEL_BILLING a change leaves none, and so counts for the calls that run.
+ * Below PROTO_LEVEL_BILLING no history is stored, so a new rate also applies to running calls.
  */
 #ifndef HOLDFAST_LEDGER_CORE_FEE_H
 #define HOLDFAST_LEDGER_CORE_FEE_H
 
 #include "ledger/core/handler.h"
 
-/* Changes the fee of x->org. If x is a reserve, it gets the new one. */
+/* Changes the fee rate of x->org. If command x is itself a reserve, its hold gets the new rate. */
 void core_fee_set(struct core_machine *m, const struct core_command *x, uint32_t fee_ppm);
 
 uint32_t core_fee_earlier(struct core_machine *m, const struct proto_uuid *org_id,

@@ -1,20 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the ledger adds to the method of proto/forecast.h (F70). All of it is of PROTO_LEVEL_BILLING.
+ * Applies the spending forecast of proto/forecast.h to the ledger's budgets (F70), from
+ * PROTO_LEVEL_BILLING on.
  *
- * A counter counts since the start that it is named after, or since its budget's since_us if that is
- * later and not in the future. A budget's since_us is
- *  - the time at which it was made, or got another subject; 0 for one of an earlier level;
- *  - at most the org's created_us, once a budget_put with `counted` was accepted for the window;
- *  - at most that of the default, once a member's own budget has taken money over from it.
- * The names of an `absolute` budget with the selector `*` begin at unknown times: they have no forecast.
- * The limit is what 100 % is for the thresholds. Held money does not count.
+ * A forecast needs the time at which a counter began to count. That is the start of its window, or
+ * the budget's since_us if that is later and not in the future. A budget's since_us is
+ *  - the time at which the budget was created or got another subject, or 0 if that was at an
+ *    earlier feature level;
+ *  - no later than the org's created_us, once budget_put has added the window's earlier spending
+ *    (`counted`);
+ *  - no later than the default budget's since_us, once a member's own budget has taken over its
+ *    spending.
+ * An `absolute` budget with the selector `*` has no forecast, because each of its counters began at
+ * an unknown time. The forecast uses the same limit as the alert thresholds, and ignores held
+ * money.
  *
- * The alert. A counter is watched while its budget has forecast_alert, and it has had no such alert.
- * Each look at its thresholds (threshold.h), but not that of a refusal, ends with a look at its
- * forecast. If that is at_risk, an alert of the kind `forecast` is written, and the counter is never
- * watched again: also not after a raise, and also if the org has had all its alerts of the day.
- * A look that leaves a counter watched makes every further reserve and every end of a hold look again,
- * if anything is spent. Counters that are not watched cost nothing.
+ * A counter is *watched* if its budget has forecast_alert, and the counter has not caused that
+ * alert yet. Its forecast is checked whenever its thresholds are (threshold.h), except for a
+ * refused call. If the forecast is at_risk, the ledger writes a `forecast` alert and never watches
+ * the counter again. This holds even if the limit is raised, or if the org's daily limit on alerts
+ * has dropped the alert. While a watched counter has any spending, every reserve and every end of a
+ * hold repeats the check. Other counters cause no extra work.
  */
 #ifndef HOLDFAST_LEDGER_CORE_FORECAST_H
 #define HOLDFAST_LEDGER_CORE_FORECAST_H
@@ -22,7 +27,8 @@
 #include "ledger/core/state.h"
 #include "proto/forecast.h"
 
-/* 0: it is not known. window: the budget's present one. */
+/* Returns the time at which the budget began to count in its current window `window`, or 0 if that
+ * is unknown. */
 static inline int64_t core_forecast_since(const struct core_machine *m, const struct core_budget *b,
                                           const struct proto_span *window)
 {
@@ -45,7 +51,8 @@ static inline struct proto_forecast core_forecast(const struct core_machine *m,
                                                       .window = b->window});
 }
 
-/* The budget's counters now have money that was spent from that time on. */
+/* Moves the budget's since_us back to the given time. Call it after adding earlier spending to the
+ * budget's counters. */
 static inline void core_forecast_counts_from(struct core_machine *m, struct core_budget *stored,
                                              int64_t since_us)
 {

@@ -1,28 +1,33 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Writes the heads (proto/head.h), from PROTO_LEVEL_BILLING on. They follow from the log, and change
- * no result and no chain.
+ * Writes the *heads* (proto/head.h): hourly Merkle roots over the ledger's decisions. They exist
+ * from PROTO_LEVEL_BILLING on. They are derived from the log, and affect neither results nor the
+ * hash chain.
  *
- *  - Each batch adds a leaf to the open tree, at its end. So does each hold that it has charged or
- *    waived because its time was up. Other entries add none: the next batch's chain covers them.
- *  - The first leaf sets when the head is due: an hour later. That moment
- *    is kept on the clock, so cluster_set_time does not delay it.
- *  - The first batch from then on ends with the head, and is its last entry. The tree is empty
- *    again, and nothing is due until the next batch. So a quiet cluster stays quiet.
+ *  - Each log entry with a batch of commands adds a leaf to the current tree. So does each
+ *    timed-out hold that the entry charges or waives. Other entries add no leaf, because the chain
+ *    hash of the next batch covers them.
+ *  - A head is due one hour after the tree's first leaf. That deadline is on the ledger's clock, so
+ *    cluster_set_time does not delay it.
+ *  - The first batch from the deadline on writes the head, and is the last entry that it covers.
+ *    The tree is then empty, and no head is due until the next batch. So an idle cluster writes
+ *    nothing.
  */
 #ifndef HOLDFAST_LEDGER_CORE_HEAD_H
 #define HOLDFAST_LEDGER_CORE_HEAD_H
 
 #include "ledger/core/state.h"
 
-/* At the machine's start. */
+/* Loads the time at which the next head is due. Call it when the state machine starts. */
 void core_head_load(struct core_machine *m);
-/* The machine has ended the hold by itself, and has charged so much. */
+/* Adds the leaf for a hold that the ledger has ended by timeout, with the cost and the fee that it
+ * charged. */
 void core_head_add_ending(struct core_machine *m, const struct proto_uuid *org,
                           const struct proto_uuid *hold, int64_t cost, int64_t fee);
-/* After the chain has moved. */
+/* Adds the leaf for the current log entry, and writes the head if it is due. Call it after the
+ * entry has been added to the hash chain. */
 void core_head_add_entry(struct core_machine *m);
-/* The courier has posted all heads up to this one. A lower number than before, or that of a head
- * that does not exist, changes nothing. */
+/* Records that the courier has published all heads up to `number`. Does nothing if the number is
+ * lower than the last one, or if no such head exists. */
 void core_head_posted(struct core_machine *m, uint32_t number);
 
 #endif

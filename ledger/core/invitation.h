@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The record of an invitation (F34), as logins and the outbox need it. invite.c has the commands.
+ * Reads and updates the records of invitations (F34), for sign-in and for the outbox. The commands
+ * are in invite.c. An invitation has these states:
  *
  *   invite_make --> pending --> accepted, revoked or replaced: stored, and final
- *                    |   ^ '--> expired: follows from the time
+ *
+ *   ^ '--> expired: computed from the current time
  *                    v   |
- *                    void: its maker may not give the role now
+ *                    void: the inviter is currently not allowed to grant the role
  */
 #ifndef HOLDFAST_LEDGER_CORE_INVITATION_H
 #define HOLDFAST_LEDGER_CORE_INVITATION_H
@@ -16,12 +18,14 @@ static inline struct core_invite *core_invite_get(struct core_machine *m,
 {
     return number != 0 ? core_get_numbered(m, CORE_TABLE_invite, org, number) : NULL;
 }
-/* enum proto_invite_state; 0: there is no such invitation. */
+/* Returns the invitation's state (enum proto_invite_state), or 0 if it does not exist. */
 unsigned core_invite_state(struct core_machine *m, const struct proto_uuid *org, uint32_t number);
-/* OK, or why it cannot be accepted now. by_sso: the person has signed in by SSO. */
+/* Returns OK if the invitation can be accepted now, and otherwise the error code. by_sso says that
+ * the invited person has signed in by SSO. */
 enum proto_code core_invite_refusal(struct core_machine *m, const struct proto_uuid *org,
                                     uint32_t number, bool by_sso);
-/* What has become of its mail (enum proto_mail_state). Unless that is `waiting`, the item is gone. */
+/* Records the delivery state of the invitation's mail (enum proto_mail_state). Any state but
+ * `waiting` also clears the invitation's reference to its outbox item. */
 void core_invite_note_mail(struct core_machine *m, struct core_invite *invite, unsigned state,
                            struct proto_str note);
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Ending a membership, as far as SCIM needs it. The user is one of x->org.
+ * Declares the steps of removing a member that the SCIM commands also use. The user must belong to
+ * x->org.
  */
 #ifndef HOLDFAST_LEDGER_CORE_MEMBER_H
 #define HOLDFAST_LEDGER_CORE_MEMBER_H
@@ -8,11 +9,13 @@
 
 bool core_member_is_last_owner(struct core_machine *m, const struct core_command *x,
                                const struct core_user *u);
-/* Takes role, identity and password, and ends sessions, links, tokens, invitations and personal keys
- * for good. It adds the number of keys to x->after. */
+/* Clears the user's role, SSO identity and password. It permanently ends the user's sessions,
+ * sign-in links, tokens, invitations and personal keys. The number of revoked keys is appended to
+ * the audit text x->after. */
 void core_member_end_access(struct core_machine *m, struct core_command *x, uint32_t number,
                             struct core_user *u);
-/* The same, and the user loses the team and what admins have set for this member. */
+/* Does what core_member_end_access does, and also deletes the member's own budgets and takes the
+ * member out of the team. */
 void core_member_take_all(struct core_machine *m, struct core_command *x, uint32_t number,
                           struct core_user *u);
 

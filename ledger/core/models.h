@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A list of models as keys and budgets store it: for each a length byte and the text.
+ * Encodes and decodes the list of models in a key's or a budget's record. Each model is stored as a
+ * length byte followed by its name.
  */
 #ifndef HOLDFAST_LEDGER_CORE_MODELS_H
 #define HOLDFAST_LEDGER_CORE_MODELS_H
 
 #include "ledger/core/record.h"
 
-/* Returns the number of bytes. */
+/* Encodes the n models of `e` into `out`, and returns the number of bytes written. */
 static inline size_t core_models_pack(uint32_t n, const struct proto_allowed *e, uint8_t *out)
 {
     size_t bytes = 0;
@@ -18,7 +19,7 @@ static inline size_t core_models_pack(uint32_t n, const struct proto_allowed *e,
     return bytes;
 }
 
-/* Gives views, and returns their number. */
+/* Decodes the list at p into `e`, and returns the number of models. The names point into p. */
 static inline uint32_t core_models_unpack(const uint8_t *p, size_t bytes,
                                           struct proto_allowed e[PROTO_MAX_allowed])
 {

@@ -1,20 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Billing months, for statements (F70). From PROTO_LEVEL_BILLING on, each transfer counts for the
- * month that has its time of day. No result of a command depends on anything here.
+ * Keeps the totals of each billing month, for statements (F70). From PROTO_LEVEL_BILLING on, each
+ * transfer counts for the month that contains its wall-clock time. No command's result depends on
+ * this file.
  *
- * An org has at most one open month. A transfer at a time outside of it first opens another: it
- * adds a `month` record, which notes the accounts as they are. So a record's figures end where those
- * of the next one begin, and a quiet month has no record. After cluster_set_time a month can have
- * several records. The query adds them up.
+ * An org has at most one open month. A transfer outside that month first opens a new one, by adding
+ * a `month` record with a snapshot of the account balances. So one record's closing balances are
+ * the next record's opening balances, and a month without transfers has no record. After
+ * cluster_set_time a month can have several records. The query adds them up.
  *
  * A month is the org's monthly window, with two exceptions. Months never overlap, and each name
  * stands for one month:
  *  - When the org's billing day or zone changes, the present month keeps its name and its start. It
- *    ends when the next month begins by the new calendar. If that has passed, it ends with the day.
+ *    ends when the next month begins by the new calendar. If that time has passed, the month ends
+ *    at the next midnight.
  *    An org that has no record yet simply follows the new calendar.
- *  - A month begins no earlier than the open month before it has ended.
+ *  - A month begins no earlier than the end of the previous open month.
  *
- * The figures (proto/month.h) follow from the accounts of a transfer:
+ * The source and destination accounts of a transfer decide which total (proto/month.h) it counts
+ * for:
  *
  *   payments      funding -> available, of any kind but chargeback and draw
  *   grants        funding -> promo
@@ -25,8 +28,8 @@
  *   spend, fee    -> usage, -> fees; but not from writeoff, because the org has not paid that
  *   given_back    usage, fees -> any other account: corrections, adjustments and rebates
  *
- * A month is `booked` if all its transfers were counted: it began at that level or later, or the
- * org was made at that level.
+ * A month is `booked` if all its transfers were counted: it began at PROTO_LEVEL_BILLING or later,
+ * or the org was made at that level.
  */
 #ifndef HOLDFAST_LEDGER_CORE_MONTH_H
 #define HOLDFAST_LEDGER_CORE_MONTH_H
@@ -35,7 +38,8 @@
 
 void core_month_open(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org);
 
-/* Before an account of the org changes. */
+/* Opens a new month if the current time is outside the org's open month. Call it before changing
+ * any account of the org. */
 static inline void core_month_enter(struct core_machine *m, const struct proto_uuid *org_id,
                                     struct core_org *org)
 {
@@ -43,31 +47,35 @@ static inline void core_month_enter(struct core_machine *m, const struct proto_u
         core_month_open(m, org_id, org);
 }
 
-/* Whether core_month_count must see the transfer. Those of an ordinary call need not be counted:
- * the accounts tell their sums. */
+/* Returns whether a transfer between these accounts must be passed to core_month_count. The
+ * transfers of an ordinary call need not be, because their totals follow from the balances. */
 static inline bool core_month_counts(enum core_account from, enum core_account to)
 {
     return from > CORE_HELD || to == CORE_FUNDING;
 }
-/* Not for draws and repayments. */
+/* Adds a transfer to the totals of the open month. Do not call it for draws on the credit line or
+ * for their repayments. */
 void core_month_count(struct core_machine *m, const struct proto_uuid *org_id,
                       const struct core_org *org, enum core_account from, enum core_account to,
                       int64_t amount, enum core_transfer_kind kind);
 
-/* Around a change of the org's settings. */
+/* Call these two before and after changing the org's settings. They move the end of the open month
+ * to fit a new billing day or time zone. */
 void core_month_before_calendar(struct core_machine *m, const struct proto_uuid *org_id,
                                 struct core_org *org);
 void core_month_after_calendar(struct core_machine *m, const struct proto_uuid *org_id,
                                struct core_org *org);
 
-/* The level is raised to PROTO_LEVEL_BILLING or beyond, from below it. The record number 0 of no org
- * keeps that time as its start_us. */
+/* Records when monthly totals began. Call it when the feature level first reaches or passes
+ * PROTO_LEVEL_BILLING. The time is stored as start_us of month record 0, under the all-zero org
+ * id. */
 void core_month_begin(struct core_machine *m);
 
-/* ---- for the query. Names count the months since January 1970 ---- */
+/* ---- for the query `month`. A month's `name` is the number of months since January 1970 ---- */
 struct core_month *core_month_get(struct core_machine *m, const struct proto_uuid *org_id,
                                   uint32_t number);
-/* By the org's present calendar alone. */
+/* These two return the current month's name, and the start and end of a named month. They use only
+ * the org's current calendar settings, and read no month record. */
 int32_t core_month_name_now(struct core_machine *m, const struct core_org *org);
 struct proto_span core_month_window(struct core_machine *m, const struct core_org *org,
                                     int32_t name);

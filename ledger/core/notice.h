@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The mail that tells a user when the personal keys and admin tokens will stop (standing.h).
+ * Queues *notices*: mails that warn a user of the date on which their personal keys and admin
+ * tokens will stop working (standing.h).
  *
- * Each lease of a courier that mails notices looks at the next few users of the cluster. So no call
- * does any work for it, and nothing waits in the outbox of a cluster without mail. The user's record
- * notes the date that was told, so each date is told once.
+ * Whenever a courier that can send these mails leases the outbox, the ledger checks the next few
+ * users of the cluster. So API calls do no work for notices, and a cluster without mail queues
+ * none. The user's record stores the announced date, so each date is announced once.
  */
 #ifndef HOLDFAST_LEDGER_CORE_NOTICE_H
 #define HOLDFAST_LEDGER_CORE_NOTICE_H
@@ -12,24 +13,28 @@
 #include "proto/bounds.h"
 
 enum {
-    CORE_NOTICE_STEPS = 1024, /* records that one lease reads before it leaves off */
-    /* With so many items in the org's outbox, notices wait. The other places are for alerts. */
+    CORE_NOTICE_STEPS = 1024, /* One search stops after reading this many records. */
+    /* No notice is queued while the org's outbox holds this many items. The rest of the outbox is
+     * reserved for alerts. */
     CORE_NOTICE_ITEMS_MAX = CORE_ITEMS_MAX / 2,
 };
 
 struct core_notice {
     struct core_standing standing;
-    bool keys, tokens; /* what the user has that stops; neither: there is nothing to tell */
+    /* These say whether the user has keys, and tokens, that will stop. If both are false, no mail
+     * is needed. */
+    bool keys, tokens;
 };
 
-/* What this item of the outbox has to tell now. */
+/* Returns what the mail for this outbox item must announce, given the user's current state. */
 struct core_notice core_notice_of_item(struct core_machine *m, const struct proto_uuid *org,
                                        const struct core_outbox_item *item);
 
-/* Adds the item of a notice to the outbox. false: there is no room. */
+/* This callback adds a notice to the outbox. It returns false if the outbox is full. */
 typedef bool core_notice_add(struct core_machine *m, const struct proto_uuid *org_id,
                              struct core_org *org, uint32_t user, uint32_t serial);
-/* Goes on where the last search left off, at most to the last user of the last org. */
+/* Looks for users who need a notice, and calls `add` for each. It resumes where the previous search
+ * stopped, and goes no further than the last user of the last org. */
 void core_notice_search(struct core_machine *m, core_notice_add *add);
 
 #endif

@@ -1,27 +1,33 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Payments (F41): one record for one PaymentIntent. proto/billing.h tells what an edge does in a try.
+ * These are the ledger's rules for payments (F41). Each payment record stands for one Stripe
+ * PaymentIntent. An edge processes a payment in attempts called *tries* (see proto/billing.h).
  *
  *   payment_start, auto-topup --> open --paid--> paid     credited once, whichever state it had
  *                                  |---cancelled--> cancelled; failed, if its card has not worked
  *                                  '---paid, but another amount or currency--> failed; not credited
  *
- * payment_try gives a payment that is due to one edge: it is due again PROTO_TRY_S later. Only the latest
- * try can report, until it has ended. A report ends it unless it is `noted`. Then the payment is due:
+ * payment_try leases a due payment to one edge for PROTO_TRY_S. Only the latest try may send
+ * reports. Any report but `noted` ends the try. The next try is then due:
  *
- *   at once          if an event or a change came during the try, or it is given up by this report
- *   after the pause  if it is declined: 1, 6 and 24 hours. The fourth decline is like `rejected`: the
- *                    payment is given up, and auto-topup has failed. A charge is counted only once
+ *   at once          if a Stripe event or a change arrived during the try, or if this report makes
+ *                    the ledger give the payment up
+ *   after the pause  if the card was declined. The pauses are 1, 6 and 24 hours. The fourth decline
+ *                    is like `rejected`: the payment is given up, and auto-topup has failed. A
+ *                    charge is counted only once
  *   in PROTO_TRY_S   if the report is `waiting`, or a decline that is not counted; not before a pause ends
- *   never            if it has ended. An event makes it due again, in each state
+ *   never            if the payment has ended. A Stripe event makes it due again, in any state
  *
- * The intent's id is the reference of the credit. If `deposit` has used it, the payment is paid without a
- * second credit. No two payments have one session or intent, and each keeps its first. A report with
- * another customer replaces the org's, which Stripe has lost. Then the org has no saved card.
+ * The money is credited with the intent's id as the deposit's reference. If a `deposit` command has
+ * already used that reference, the payment becomes paid without a second credit. A payment keeps
+ * its first session and intent, and never shares them with another payment. If a report names
+ * another Stripe customer, Stripe has lost the old one. The org then gets the new customer, and has
+ * no saved card.
  *
- * A report of a paid payment has the total that was taken back, of which at most its amount counts. The
- * difference to the last total is booked. A rise is booked like `chargeback`, halts auto-topup, and ends
- * the plan that the payment bought. A fall first undoes the write-off, and then refills `available`.
- * Like `chargeback`, a rise takes at most the org's deposits. The payment notes only what is booked.
+ * The report of a paid payment includes the total that was refunded or disputed, which is capped at
+ * the payment's amount. The ledger books the difference from the previous total. An increase is
+ * booked like `chargeback`, so it takes at most the org's deposits. It also halts auto-topup, and
+ * ends the plan that the payment bought. A decrease first undoes the write-off, and then refills
+ * `available`. The payment records only what was actually booked.
  *
  * A restored cluster starts and tries no payment until outbox_resume.
  */

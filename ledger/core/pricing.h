@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What units cost at the prices of a hold: for settle and batch_settle. Inline, because every call comes
- * this way.
+ * Computes the cost of used units (such as tokens) at the prices that a hold was reserved with. The
+ * commands settle and batch_settle use it. The functions are inline because they are on the hot
+ * path.
  */
 #ifndef HOLDFAST_LEDGER_CORE_PRICING_H
 #define HOLDFAST_LEDGER_CORE_PRICING_H
@@ -10,16 +11,19 @@
 
 #include <errno.h>
 
-/* The fields are those of a settle. */
+/* Describes the usage to be priced. The fields mean the same as in the command `settle`. */
 struct core_priced {
     const struct proto_usage *units;
     uint32_t n, factor_ppm;
     unsigned class;
     struct proto_str option;
-    int64_t input; /* that chooses the price points; negative: the sum of the input units */
+    /* This input size selects the price tier. If it is negative, the sum of the input units is
+     * used. */
+    int64_t input;
 };
 
-/* Each unit is known, comes once and is not negative. */
+/* Returns whether each unit is known, appears only once and has no negative count, and whether
+ * `option` is empty or begins with '@' or '+'. */
 static inline bool core_units_valid(const struct proto_usage *units, uint32_t n,
                                     struct proto_str option)
 {
@@ -32,7 +36,8 @@ static inline bool core_units_valid(const struct proto_usage *units, uint32_t n,
     return option.n == 0 || option.p[0] == '@' || option.p[0] == '+';
 }
 
-/* NULL: the hold's version has no row for the option. */
+/* Returns the catalogue row whose name is the model's name followed by `option`. Returns NULL if
+ * the hold's version of the catalogue has no such row. */
 static inline const struct core_price *core_option_of(struct core_machine *m,
                                                       const struct core_hold *h,
                                                       const struct core_price *price,
@@ -48,7 +53,8 @@ static inline const struct core_price *core_option_of(struct core_machine *m,
     return row != 0 ? core_price_get(m, h->price_version, row) : NULL;
 }
 
-/* The hold has a price row. Sets *by_option if the option's row is used. False: the cost does not fit. */
+/* Computes the cost of `what` into *cost, and returns false on overflow. The hold must have a price
+ * row. Sets *by_option if the row for what->option was used instead of the model's own. */
 static inline bool core_units_cost(struct core_machine *m, const struct core_hold *h,
                                    const struct core_priced *what, int64_t *cost, bool *by_option)
 {

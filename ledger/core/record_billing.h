@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The records of payments, auto-topup and plans. record.h has the rules for records, and includes this.
+ * Defines the stored records of payments, auto-topup and plans. record.h includes this file, and
+ * explains how records are laid out.
  */
 #ifndef HOLDFAST_LEDGER_CORE_RECORD_BILLING_H
 #define HOLDFAST_LEDGER_CORE_RECORD_BILLING_H
@@ -12,15 +13,16 @@ struct core_text {
     char p[PROTO_NAME_MAX];
 };
 
-/* Who sent a command, for the audit records of what it causes later. */
+/* Identifies the sender of a command, so that the audit trail can attribute later effects to that
+ * sender. */
 struct core_actor {
-    uint32_t user; /* 0: none */
+    uint32_t user; /* The user's number is 0 if the sender was not a user. */
     uint8_t role, ip_n;
     uint8_t pad[2];
     uint8_t ip[PROTO_IP_MAX];
 };
 
-/* What a plan writes into an org. */
+/* These settings are copied from a plan into each org that takes the plan. */
 struct core_terms {
     uint32_t fee_ppm, max_rpm, max_tpm, max_parallel;
 };
@@ -34,24 +36,33 @@ struct core_plan {
     struct core_text name;
 };
 
-/* A fee that the org had until the command at this place of the log. */
+/* Records an org's earlier fee rate. It applied until command number `ordinal` of log entry
+ * `index`. */
 struct core_fee {
     uint64_t index;
     uint32_t ordinal, fee_ppm;
 };
 
 struct core_billing {
-    int64_t threshold, amount, cap;    /* as in topup_set */
-    int64_t topped_up, month_until_us; /* the second one on the clock */
-    int64_t topup_ended_us;            /* on the clock: the last automatic payment that had a try */
+    int64_t threshold, amount, cap; /* The command topup_set gives these auto-topup settings. */
+    /* Auto-topup has paid `topped_up` in the billing month that ends at month_until_us, on the
+     * ledger's clock. */
+    int64_t topped_up, month_until_us;
+    /* The last automatic payment that an edge attempted ended at this time on the ledger's
+     * clock. */
+    int64_t topup_ended_us;
     struct core_actor topup_by;
-    struct core_terms own_terms;         /* those from before its plan */
-    uint32_t payments, fees;             /* the last number given out */
-    uint32_t started_today, started_day; /* payments by hand; the day is counted from 1970 */
-    uint32_t plan;                       /* 0: none */
-    uint32_t plan_serial;                /* another one each time that it takes a plan */
-    uint32_t failed_payment;             /* that has stopped auto-topup */
-    uint8_t topup;                       /* enum proto_topup_state; 0: off */
+    struct core_terms own_terms; /* The org had these terms before it took a plan. */
+    /* These are the numbers of the org's latest payment record and latest core_fee record. */
+    uint32_t payments, fees;
+    /* The org started `started_today` manual payments on the day `started_day`, counted from
+     * 1970. */
+    uint32_t started_today, started_day;
+    uint32_t plan;        /* This is the number of the org's plan, or 0 if it has none. */
+    uint32_t plan_serial; /* This number is incremented whenever the org takes a plan. */
+    /* This is the number of the payment whose failure stopped auto-topup. */
+    uint32_t failed_payment;
+    uint8_t topup; /* The state of auto-topup is an enum proto_topup_state; 0 also means off. */
     uint8_t card, plan_bought;
     uint8_t pad[1];
     struct core_text customer;
@@ -60,25 +71,28 @@ struct core_billing {
 struct core_payment {
     int64_t amount, taken_back, written_off;
     int64_t created_us, ended_us;
-    int64_t rest_until_us; /* on the clock: the card is not tried before */
+    /* After a decline, the card is not charged again before this time on the ledger's clock. */
+    int64_t rest_until_us;
     struct core_actor by;
-    uint32_t turn;              /* the last try's number */
-    uint32_t plan, plan_serial; /* the second one when it is paid */
+    uint32_t turn; /* This is the number of the latest attempt to process the payment. */
+    /* `plan` is the plan that the payment buys. plan_serial is copied from core_billing when the
+     * payment succeeds. */
+    uint32_t plan, plan_serial;
     uint16_t receipt_n;
-    uint8_t state; /* enum proto_payment_state */
+    uint8_t state; /* The state is an enum proto_payment_state. */
     uint8_t automatic, save_card, capped, declines;
-    uint8_t trying;  /* try `turn` has not ended */
-    uint8_t woken;   /* during that try: another one follows at once */
-    uint8_t cancel;  /* it is not wanted any more */
-    uint8_t failing; /* ... because the card does not work */
+    uint8_t trying;  /* The latest attempt is still running. */
+    uint8_t woken;   /* Another attempt must follow as soon as the running one ends. */
+    uint8_t cancel;  /* The payment is no longer wanted, and must be cancelled. */
+    uint8_t failing; /* The payment is being cancelled because the card does not work. */
     uint8_t pad[1];
     struct core_text session, intent, charge, note;
     char receipt[PROTO_RECEIPT_URL_MAX];
 };
 
-/* A payment that needs a try. */
+/* This record exists for each payment that an edge still has to process. */
 struct core_due {
-    int64_t due_us; /* on the clock */
+    int64_t due_us; /* The next attempt is due at this time on the ledger's clock. */
     uint32_t org_number;
     uint8_t pad[4];
 };
@@ -100,7 +114,7 @@ static inline struct proto_str core_text_str(const struct core_text *t)
 {
     return (struct proto_str){t->p, t->n};
 }
-/* s has at most PROTO_NAME_MAX bytes, and is no view of t. */
+/* Copies s into t. s must have at most PROTO_NAME_MAX bytes, and must not point into t. */
 static inline void core_text_set(struct core_text *t, struct proto_str s)
 {
     *t = (struct core_text){.n = (uint8_t)s.n};

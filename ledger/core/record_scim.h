@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The records of SCIM (scim_entry.h). record.h says how records are laid out.
+ * Defines the stored records of SCIM provisioning (scim_entry.h). record.h explains how records are
+ * laid out.
  */
 #ifndef HOLDFAST_LEDGER_CORE_RECORD_SCIM_H
 #define HOLDFAST_LEDGER_CORE_RECORD_SCIM_H
@@ -7,7 +8,8 @@
 #include "proto/bounds.h"
 
 struct core_scim {
-    /* The org's last SCIM tokens, and when each ends on the clock; 0: the place was never used. */
+    /* These two arrays hold the org's latest SCIM tokens: token[i] is valid until until_us[i] on
+     * the ledger's clock. A slot that was never used has the time 0. */
     int64_t until_us[CORE_SCIM_TOKENS_MAX];
     uint32_t token[CORE_SCIM_TOKENS_MAX];
     uint32_t entries;
@@ -18,11 +20,14 @@ struct core_scim {
 enum { CORE_SCIM_IDS = 3 };
 struct core_scim_entry {
     int64_t created_us, changed_us;
-    struct proto_hash id[CORE_SCIM_IDS]; /* user_name, external_id and email, as in scim_put */
+    /* These are the hashes user_name, external_id and email from the command scim_put, in that
+     * order. */
+    struct proto_hash id[CORE_SCIM_IDS];
     uint16_t profile_n;
-    uint8_t active;  /* what the identity provider has said last */
-    uint8_t removed; /* the member was removed in Holdfast after that */
-    /* What a deactivated member had, and gets back. role 0: the person was no member. */
+    uint8_t active;  /* The identity provider last reported the person as active. */
+    uint8_t removed; /* The member was removed in Holdfast after the provider last set `active`. */
+    /* role, no_rule and identity are saved from the user's record at deactivation, and are restored
+     * at reactivation. role is 0 if the person was not a member. */
     uint8_t role, no_rule;
     uint8_t pad[2];
     struct proto_hash identity;

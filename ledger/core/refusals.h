@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Counts what the credentials of each org were refused (F36): rights that they lack, and attempts on
- * other orgs. The counts are in memory only. They are no part of the state or of the chain, and only
- * the query `refusals` reads them.
+ * Counts how often each org's credentials got FORBIDDEN (F36), either for a missing right or for
+ * trying to access another org. The counts are kept in memory only, outside the replicated state
+ * and the hash chain. Only the query `refusals` reads them.
  *
- * Nodes differ in them. Every node counts the refused commands of the log that it applies. Only the
- * leader counts queries, and commands that it refuses without an entry.
+ * The counts differ between nodes. Every node counts the refused commands in the log that it
+ * applies. Only the leader counts refused queries, and commands that it refuses without logging
+ * them.
  */
 #ifndef HOLDFAST_LEDGER_CORE_REFUSALS_H
 #define HOLDFAST_LEDGER_CORE_REFUSALS_H
@@ -12,11 +13,14 @@
 #include "ledger/core/authority.h"
 
 enum {
-    CORE_REFUSAL_HOURS = 24,  /* whole hours of the clock that are kept, besides the present one */
-    CORE_REFUSAL_ORGS = 4096, /* when there is no room, an org with few refusals is forgotten */
+    /* Counts are kept for the current hour and for this many hours before it. */
+    CORE_REFUSAL_HOURS = 24,
+    /* The table holds this many orgs. When there is no room, an org with few refusals is
+     * evicted. */
+    CORE_REFUSAL_ORGS = 4096,
 };
 
-/* `who` has got FORBIDDEN. */
+/* Counts one FORBIDDEN answer to `who`. other_org says that the request named another org. */
 void core_refusals_note(struct core_machine *m, const struct core_authority *who, bool other_org);
 static inline bool core_is_other_org(const struct core_authority *who,
                                      const struct proto_uuid *named)

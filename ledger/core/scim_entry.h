@@ -1,48 +1,56 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The records of SCIM, as the other rules about people need them. scim.c has the commands.
+ * Looks up and updates the records of SCIM provisioning. The commands are in scim.c.
  *
- * An entry belongs to a user's number. A deactivated or provisioned person is a user without a role,
- * like a removed one. So such a person has no access, and reserves no address.
+ * An *entry* holds what the identity provider has sent about one person, and is stored under that
+ * user's number. A person who is deactivated, or provisioned but not yet signed in, is a user
+ * without a role, like a removed member. Such a person has no access, and the e-mail address may
+ * still join another org.
  */
 #ifndef HOLDFAST_LEDGER_CORE_SCIM_ENTRY_H
 #define HOLDFAST_LEDGER_CORE_SCIM_ENTRY_H
 
 #include "ledger/core/state.h"
 
-/* NULL: the org never had a SCIM token. */
+/* Returns the org's SCIM record, or NULL if the org has never had a SCIM token. */
 struct core_scim *core_scim_get(struct core_machine *m, const struct proto_uuid *org);
-/* Notes a new SCIM token. false: CORE_SCIM_TOKENS_MAX work already, and nothing has changed. */
+/* Registers a new SCIM token. Returns false and changes nothing if the org already has
+ * CORE_SCIM_TOKENS_MAX valid ones. */
 bool core_scim_token_add(struct core_machine *m, const struct proto_uuid *org, uint32_t token,
                          int64_t expires_us);
-/* Notes that a token was revoked. It may be of any role. */
+/* Records that a token was revoked. Does nothing if it is not a SCIM token. */
 void core_scim_token_end(struct core_machine *m, const struct proto_uuid *org, uint32_t token);
 
-/* NULL: the user has none. */
+/* Returns the user's SCIM entry, or NULL if the user has none. */
 struct core_scim_entry *core_scim_entry(struct core_machine *m, const struct proto_uuid *org,
                                         uint32_t user);
-/* The user whose entry has got this id last, and still has it; 0: none. */
+/* Looks up a user by the hash of a userName, externalId or email. Returns the number of the user
+ * who was given that value last, or 0 if there is none or that user no longer has it. */
 uint32_t core_scim_find(struct core_machine *m, const struct proto_uuid *org,
                         const struct proto_hash *id);
 void core_scim_set_ids(struct core_machine *m, const struct proto_uuid *org, uint32_t user,
                        struct core_scim_entry *e, const struct proto_hash id[CORE_SCIM_IDS]);
-/* The user was removed in Holdfast. The entry admits and bars nobody until the identity provider
- * turns it. drop: the entry goes, too. */
+/* Records that the user was removed in Holdfast. The entry then neither allows nor prevents
+ * joining, until the identity provider deactivates or reactivates the person. If `drop` is set, the
+ * entry is deleted. */
 void core_scim_remove(struct core_machine *m, const struct proto_uuid *org, uint32_t user,
                       bool drop);
 
-/* The user whose entry stands for an address: its own user, or one with this work email. 0: none. */
+/* Returns the number of the user whose SCIM entry applies to the e-mail address `person`, or 0. The
+ * address's own user is preferred to a user who has it as work email. */
 uint32_t core_scim_user_of(struct core_machine *m, const struct proto_uuid *org,
                            const struct proto_hash *person);
-/* e may be NULL. */
+/* Returns whether the entry keeps its person from joining, because SCIM has deactivated them. e may
+ * be NULL. */
 static inline bool core_scim_bars(const struct core_scim_entry *e)
 {
     return e && !e->active && !e->removed;
 }
 bool core_scim_bars_address(struct core_machine *m, const struct proto_uuid *org,
                             const struct proto_hash *person);
-/* For a member: until when on the clock SCIM manages the user. 0: it does not. INT64_MAX: no end is
- * known. After a long time without a token, a new one wakes no stopped key by itself: the user must
- * sign in, or SCIM must call the user active again. */
+/* Returns until when, on the ledger's clock, SCIM manages this member. The result is 0 if SCIM does
+ * not, and INT64_MAX if no end is known. If the org was without a SCIM token for a long time, a new
+ * token alone does not re-enable stopped keys. The user must first sign in, or SCIM must report the
+ * user as active again. */
 static inline int64_t core_scim_manages_until(const struct core_people *people,
                                               const struct core_user *u)
 {
@@ -50,7 +58,7 @@ static inline int64_t core_scim_manages_until(const struct core_people *people,
         return 0;
     return u->scim_until_us < people->scim_until_us ? u->scim_until_us : people->scim_until_us;
 }
-/* enum proto_scim_state; 0: none of them. */
+/* Returns the user's enum proto_scim_state, or 0 if none of those states applies. */
 unsigned core_scim_state(struct core_machine *m, const struct proto_uuid *org, uint32_t user);
 
 #endif

@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Whether and when a user's personal keys stop. From PROTO_LEVEL_LEAVERS on, the admin tokens and
- * invitations that the user has made stop with them. core_user_standing has every cause.
+ * Computes a user's *standing*: whether the user's personal keys work, and when they will stop
+ * working. From PROTO_LEVEL_LEAVERS on, the admin tokens and invitations that the user has created
+ * stop with the keys. core_user_standing checks all causes.
  *
- * A user must sign in once in the org's key_days in these cases:
+ * In these cases, the keys stop unless the user signs in at least every key_days (a setting of the
+ * org):
  *
  *   the user has an SSO identity    key_days count from the last sign-in by SSO
  *   the identity was detached       the same, until the user's next sign-in
  *   the org is sso_only             they count from the start of sso_only, or from a later sign-in
  *
- * Only a sign-in, or a higher key_days, ends such a stop. What worked below PROTO_LEVEL_LEAVERS goes
- * on for at least PROTO_NOTICE_DAYS after the level was raised.
+ * Such keys work again only after a sign-in, or if key_days is raised. A credential that worked
+ * below PROTO_LEVEL_LEAVERS keeps working for at least PROTO_NOTICE_DAYS after the upgrade to that
+ * level.
  *
  * A user whom SCIM manages need not sign in. That holds for PROTO_NOTICE_DAYS after SCIM has ended.
  */
@@ -19,35 +22,41 @@
 #include "ledger/core/state.h"
 
 struct core_standing {
-    uint8_t stop;     /* why they do not work now (enum proto_key_stop); 0: they work */
-    uint8_t coming;   /* why they will stop without a sign-in; 0: they will not, or have stopped */
-    bool soon;        /* the time of the notice has begun */
-    int64_t stops_us; /* on the clock: when `coming` stops them */
+    /* Says why the credentials do not work now (enum proto_key_stop). It is 0 if they work. */
+    uint8_t stop;
+    /* Says why the credentials will stop unless the user signs in. It is 0 if no stop is ahead, or
+     * if they have stopped already. */
+    uint8_t coming;
+    bool soon;        /* The stop is near enough that the user should be warned. */
+    int64_t stops_us; /* The credentials will stop at this time on the ledger's clock. */
 };
 
-/* Of all personal keys of the user. */
+/* Returns the standing that all personal keys of the user share. */
 struct core_standing core_user_standing(struct core_machine *m, const struct proto_uuid *org,
                                         const struct core_user *u);
-/* Of one key of that user. */
+/* Returns the standing of one personal key. A key also stops if its user has moved to another
+ * team. */
 struct core_standing core_key_standing(struct core_machine *m, const struct proto_uuid *org,
                                        const struct core_user *u, const struct core_apikey *key);
-/* Of the admin tokens and invitations that the user has made. u may be NULL. */
+/* Returns the standing of the admin tokens and invitations that user u has created. u may be
+ * NULL. */
 struct core_standing core_maker_standing(struct core_machine *m, const struct proto_uuid *org,
                                          const struct core_user *u);
 /* Returns true if the user `maker` (see struct core_cred) is no longer an active admin or owner.
  * Returns false for 0, which means that no maker is known. */
 bool core_maker_left(struct core_machine *m, const struct proto_uuid *org, uint32_t maker);
-/* Of one admin token, which need not have a user. */
+/* Returns the standing of one admin token. A token that no user has created is never stopped. */
 struct core_standing core_token_standing(struct core_machine *m, const struct proto_uuid *org,
                                          uint32_t number, const struct core_token *t);
 
-/* The time of day of the coming stop; 0: none is coming. */
+/* Returns the wall-clock time at which the credentials will stop, or 0 if no stop is ahead. */
 static inline int64_t core_standing_date(const struct core_machine *m, struct core_standing s)
 {
     return s.coming != 0 ? core_time_of_day(m, s.stops_us) : 0;
 }
 
-/* The org is about to turn sso_only on or off. The caller has `people` to change. */
+/* Updates the times in `people` from which stops are computed. Call it just before the org's
+ * sso_only is turned on or off. `people` must come from core_people_change. */
 void core_standing_switch(struct core_machine *m, struct core_people *people, bool sso_only);
 
 #endif

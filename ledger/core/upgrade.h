@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Raising the feature level rewrites no record. Where a new rule counts otherwise, an org's records
- * are brought over by its first administrative command at that level, once. core_org.level says how
- * far they are.
+ * Upgrades an org's records lazily. Raising the cluster's feature level rewrites no record. If the
+ * new level counts something differently, the org's first admin command at that level converts the
+ * org's records. core_org.level is the level to which they have been converted.
  */
 #ifndef HOLDFAST_LEDGER_CORE_UPGRADE_H
 #define HOLDFAST_LEDGER_CORE_UPGRADE_H

@@ -1,29 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Users: the people of an org (F33, F35). This file finds and changes their records; it decides about
- * no command.
+ * Looks up and updates the records of an org's users (F33, F35). The command handlers make the
+ * decisions. An *address id* (`person`) is a keyed hash of an e-mail address. Users are found in
+ * these ways:
  *
  *   address id --person--> org, user --person--> address (in that org) --> user, latest invitation
  *   SSO identity --identity--> org, user
  *
- * A record of `person` or `identity` counts only while its user is in an org that is not deleted. So a
- * person has one org. A removed user keeps the number, and gets it again on joining the same org.
+ * An index record in the table `person` or `identity` is valid only while its user is a member of
+ * an org that is not deleted. So a person belongs to one org at a time. A removed user who rejoins
+ * the same org gets the old user number again.
  */
 #ifndef HOLDFAST_LEDGER_CORE_USER_H
 #define HOLDFAST_LEDGER_CORE_USER_H
 
 #include "ledger/core/state.h"
 
-/* All zero for an org that has no such record. */
+/* Returns the org's settings and counts of users, or an all-zero record if the org has none. */
 const struct core_people *core_people_get(struct core_machine *m, const struct proto_uuid *org);
-/* The caller changes it. */
+/* Returns the org's core_people record for writing, and creates it if necessary. */
 struct core_people *core_people_change(struct core_machine *m, const struct proto_uuid *org);
-/* The org's name if it has no title. */
+/* Returns the org's display title, or its name if it has no title. */
 struct proto_str core_people_title(struct core_machine *m, const struct proto_uuid *org);
 bool core_org_is_deleted(struct core_machine *m, const struct proto_uuid *org);
-/* The team's number; 0 if it is deleted or unknown. */
+/* Returns `team` if that team exists and is not deleted, and 0 otherwise. */
 uint32_t core_team_if_live(struct core_machine *m, const struct proto_uuid *org, uint32_t team);
 
-/* Also a removed one. NULL: there never was one. */
+/* Returns the user with this number, even if the user was removed. Returns NULL if there never was
+ * such a user. */
 static inline struct core_user *core_user_get(struct core_machine *m, const struct proto_uuid *org,
                                               uint32_t number)
 {
@@ -35,52 +38,59 @@ static inline struct core_user *core_user_live(struct core_machine *m, const str
     struct core_user *u = core_user_get(m, org, number);
     return u && u->role != 0 ? u : NULL;
 }
-/* table: person or identity. The record, whether it counts or not. */
+/* Returns the index record for `id`, even if it is no longer valid. `table` is CORE_TABLE_person or
+ * CORE_TABLE_identity. */
 const struct core_user_ref *core_user_ref_get(struct core_machine *m, enum core_table table,
                                               const struct proto_hash *id);
-/* The user that such a record names, if it counts; then *ref is set. */
+/* Finds a current member by address id or SSO identity, and sets *ref to the org and the user
+ * number. Returns NULL if `table` has no valid record for `id`. */
 struct core_user *core_user_find(struct core_machine *m, enum core_table table,
                                  const struct proto_hash *id, struct core_user_ref *ref);
 
 struct core_address *core_address_get(struct core_machine *m, const struct proto_uuid *org,
                                       const struct proto_hash *person);
-/* Makes the record if there is none. The caller may change it. */
+/* Returns the org's record of an e-mail address for writing, and creates it if necessary. */
 struct core_address *core_address_put(struct core_machine *m, const struct proto_uuid *org,
                                       const struct proto_hash *person, struct proto_str sealed);
-/* Sealed; empty if there is none. */
+/* These two return an encrypted e-mail address, or an empty string if none is stored. */
 struct proto_str core_address_of(struct core_machine *m, const struct proto_uuid *org,
                                  const struct proto_hash *person);
 struct proto_str core_user_address(struct core_machine *m, const struct proto_uuid *org,
                                    uint32_t number);
 
-/* Whether passwords and mailed links are closed to the user. */
+/* Returns whether the user must sign in by SSO, and cannot use a password or a mailed link. */
 bool core_user_needs_sso(struct core_machine *m, const struct proto_uuid *org,
                          const struct core_user *u);
 
 /* ---- changes ---- */
 bool core_user_has_room(struct core_machine *m, const struct proto_uuid *org);
-/* Makes a user of the address, whose record the org has, and returns the number. The caller has checked
- * that there is room, and that the person has no org. */
+/* Adds the person to the org, and returns the user's number. The org must already have the
+ * address's record. The caller must have checked core_user_has_room, and that the person is in no
+ * org. */
 uint32_t core_user_join(struct core_machine *m, const struct proto_uuid *org,
                         const struct proto_hash *person, unsigned role, uint32_t team);
-/* Notes that a user's address gets a sign-up credit. false: it has had one. */
+/* Records that this e-mail address gets a sign-up credit. Returns false if it has had one
+ * before. */
 bool core_person_credit(struct core_machine *m, const struct proto_hash *person);
-/* role 0 removes the user. */
+/* Sets the user's role. The role 0 removes the user from the org. */
 void core_user_set_role(struct core_machine *m, const struct proto_uuid *org, struct core_user *u,
                         unsigned role);
-/* identity NULL: none. */
+/* Sets the user's SSO identity, or clears it if `identity` is NULL. */
 void core_user_set_identity(struct core_machine *m, const struct proto_uuid *org, uint32_t number,
                             struct core_user *u, const struct proto_hash *identity);
-/* Takes the identity away. From PROTO_LEVEL_LEAVERS on, that ends no stop (standing.h). */
+/* Removes the user's SSO identity. From PROTO_LEVEL_LEAVERS on, this does not re-enable keys that
+ * have stopped (standing.h). */
 void core_user_detach(struct core_machine *m, const struct proto_uuid *org, uint32_t number,
                       struct core_user *u);
-/* The user has joined or signed in. */
+/* Records that the user has just joined or signed in. */
 void core_user_seen(struct core_machine *m, struct core_user *u);
 void core_user_set_name(struct core_machine *m, struct core_user *u, struct proto_str sealed);
-/* Ends the user's links, and all sessions but the one with the serial `kept`. */
+/* Ends all sign-in links of the user, and all sessions except the one whose serial number is
+ * `kept`. */
 void core_user_sign_out(struct core_machine *m, struct core_user *u, uint32_t kept);
 
-/* For the audit trail. It begins with "member=NUMBER", by which audit.c finds the address. */
+/* Prints the user for the audit trail. The text begins with "member=NUMBER", which audit.c uses to
+ * look up the e-mail address. */
 void core_user_print(struct proto_text *t, uint32_t number, const struct core_user *u);
 
 #endif

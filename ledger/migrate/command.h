@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The command `holdfast-ledger migrate`: its options and what it prints.
+ * Defines the options and the output of the command `holdfast-ledger migrate`.
  */
 #ifndef HOLDFAST_LEDGER_MIGRATE_COMMAND_H
 #define HOLDFAST_LEDGER_MIGRATE_COMMAND_H
 
 #include "proto/args/args.h"
 
-/* Its `run` takes the struct node_config. */
+/* The command's `run` callback takes a struct node_config as its context. */
 extern const struct args_command migrate_command;
 
 #endif

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Turns the records of b675346 into those of today. A pure function of the old records and of its
- * three other inputs. Migrated logs name the digest of its output, and replay computes that again.
- * So the output must never change, whatever later feature levels add. A test pins it.
+ * Converts the records of the old release b675346 to the current format. The output depends only on
+ * struct convert_input. A migrated log stores the digest of this output, and holdfast-replay
+ * recomputes it. So the output must never change, whatever later feature levels add. A test checks
+ * that.
  */
 #ifndef HOLDFAST_LEDGER_MIGRATE_CONVERT_H
 #define HOLDFAST_LEDGER_MIGRATE_CONVERT_H
@@ -10,18 +11,21 @@
 #include "ledger/store/state_store.h"
 
 struct convert_input {
-    struct state_reader *old;  /* the store of an old machine (old_machine.h) */
-    int64_t clock_us;          /* where it stands */
-    struct proto_uuid cluster; /* as in struct core_migration_head */
-    bool from_state;           /* the same */
+    /* The old records are read from the store of the old state machine (old_machine.h). */
+    struct state_reader *old;
+    int64_t clock_us;          /* This is the ledger's clock after the last old entry. */
+    struct proto_uuid cluster; /* This is the UUID of the cluster that is migrated. */
+    /* The old records come from a node's checkpoint, and not from a replay of the whole log. */
+    bool from_state;
 };
 
-/* Gets each record as an item of a log entry (ledger/core/migration.h). 0, or a negative code that
- * ends the conversion. */
+/* This callback receives each converted record, encoded as an item of a log entry
+ * (ledger/core/migration.h). It returns 0, or a negative code to abort the conversion. */
 typedef int convert_visit(void *ctx, struct proto_str item);
 
-/* visit may be NULL. Fills *head. -EUCLEAN: an old record is damaged. Memory: about 100 bytes for
- * each key that was used, and for each name under a `*` budget. */
+/* Converts all records, passes each to `visit` (which may be NULL), and fills in *head. Returns
+ * -EUCLEAN if an old record is damaged. It needs about 100 bytes of memory for each API key that
+ * was used, and for each name that a wildcard (`*`) budget counts. */
 __attribute__((warn_unused_result)) int convert(const struct convert_input *in,
                                                 convert_visit *visit, void *ctx,
                                                 struct core_migration_head *head,

@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Packs the converted records into log entries (ledger/core/migration.h). They have the term of
- * entry N, so all nodes with the same old log make the same entries.
+ * Packs the converted records into log entries (ledger/core/migration.h). The new entries get the
+ * Raft term of the last old entry, so all nodes with the same old log make the same entries.
  */
 #ifndef HOLDFAST_LEDGER_MIGRATE_ENTRIES_H
 #define HOLDFAST_LEDGER_MIGRATE_ENTRIES_H
 
 #include "ledger/migrate/convert.h"
 
-/* 0, or a negative code that ends the packing. */
+/* This callback receives each new log entry. It returns 0, or a negative code to abort. */
 typedef int migrate_entry_visit(void *ctx, const struct log_entry *e);
 
-/* head: as convert() gave it for this input. old: where the old machine stands. */
+/* Builds the migration's log entries, and passes each to `visit`. `head` is the result of convert()
+ * for the same input. `old` is the position of the last old entry. */
 __attribute__((warn_unused_result)) int migrate_entries(const struct convert_input *in,
                                                         const struct core_migration_head *head,
                                                         const struct core_position *old,

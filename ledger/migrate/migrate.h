@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Brings the data directory of a stopped node of b675346 to today's format.
+ * Converts a stopped node's data directory from the old release b675346 to the current format:
  *
- *   1. The old machine executes the log from entry 1 to its last one, N. Its chain must be that of
- *      the node's checkpoint, and of the leaders.
- *   2. Its records are converted, and packed into the entries N + 1 ... Today's machine applies
- *      them to a new state in DIR/migrate.
- *   3. The vote gets a newer format. From here on no earlier release opens the directory.
+ *   1. The old state machine replays the log from entry 1 to its last entry, N. The chain hashes
+ *      must match those in the node's checkpoint, and those that leaders wrote into the log.
+ *   2. The resulting records are converted, and packed into new entries from N + 1 on. The current
+ *      state machine applies them to a new state in DIR/migrate.
+ *   3. The store of the Raft vote is marked with a newer format. From here on no earlier release
+ *      opens the directory.
  *   4. The entries are appended to the log.
  *   5. The new state takes the place of the old one, by one rename.
  *
@@ -23,34 +24,43 @@
 
 struct migrate_config {
     const char *data;
-    const char *archive;  /* NULL: none */
-    const char *programs; /* NULL: they are looked for */
+    const char *archive; /* This directory holds archived log entries. It may be NULL. */
+    /* This directory holds the old release's programs. If it is NULL, the usual places are
+     * searched. */
+    const char *programs;
     struct node_identity id;
     uint64_t segment_bytes;
-    bool dry_run;          /* ends after step 2, and leaves nothing */
-    bool without_history;  /* step 1 begins at the node's checkpoint */
-    bool drop_new_entries; /* N is the entry before those that de8a761 has added */
+    bool dry_run;         /* A dry run stops after step 2, and changes nothing. */
+    bool without_history; /* Step 1 starts from the node's checkpoint instead of entry 1. */
+    /* Entries that the later release de8a761 has appended to the old log are discarded. */
+    bool drop_new_entries;
     const struct copy_watch *watch;
-    FILE *prices; /* gets what migrate_prices writes */
+    FILE *prices; /* The models whose price may change are listed in this stream (see prices.h). */
 };
 
 enum migrate_result { MIGRATE_NOT_NEEDED, MIGRATE_DONE_BEFORE, MIGRATE_DONE };
 
 struct migrate_facts {
     enum migrate_result result;
-    struct core_migration migration; /* not for MIGRATE_NOT_NEEDED */
-    /* These two also for MIGRATE_DONE_BEFORE, if the node has not served since. Else zero. */
-    struct proto_hash old_chain; /* at N */
-    struct core_position at;     /* of the new state */
-    /* The rest only for MIGRATE_DONE. */
-    uint64_t dropped;      /* entries, by drop_new_entries */
-    uint64_t records[256]; /* by table */
+    /* The migration's record is valid unless the result is MIGRATE_NOT_NEEDED. */
+    struct core_migration migration;
+    /* The next two fields are set for MIGRATE_DONE, and for MIGRATE_DONE_BEFORE if the node has not
+     * served since. Otherwise they are zero. */
+    struct proto_hash old_chain; /* This is the chain hash after the last old entry. */
+    struct core_position at;     /* This is the log position of the new state. */
+    /* The remaining fields are set only for MIGRATE_DONE. */
+    uint64_t dropped;      /* drop_new_entries has discarded this many entries. */
+    uint64_t records[256]; /* The converted records are counted for each table. */
     uint32_t open_holds;
 };
 
-/* -EBUSY: the node runs. -ENOENT: no node's directory, or the old programs are missing. -EXDEV: of
- * another node. -ERANGE: the log's beginning is missing. -EUCLEAN: the log is not proven. -ENOSPC.
- * Call it before any thread is started. */
+/* Runs the migration. Call it before any thread is started. Its errors include:
+ *   -EBUSY    The node is running.
+ *   -ENOENT   The directory is not a node's, or the old programs are missing.
+ *   -EXDEV    The directory belongs to another node.
+ *   -ERANGE   The beginning of the log is missing.
+ *   -EUCLEAN  The log could not be verified.
+ *   -ENOSPC   The disk has too little free space. */
 __attribute__((warn_unused_result)) int migrate(const struct migrate_config *config,
                                                 struct migrate_facts *out, struct store_why *why);
 

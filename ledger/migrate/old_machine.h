@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Executes entries by the rules of b675346, in a child process: the program holdfast-machine, which
- * tools/old-programs builds from that release. Its records are in a store without a name, so they
- * are gone however the two processes end.
+ * Applies log entries by the rules of the old release b675346. The work is done by a child process,
+ * holdfast-machine, which tools/old-programs builds from that release. The child keeps its records
+ * in unlinked files, so they disappear however the two processes end.
  *
- * Errors: a negative code, its cause in `why`. -ENOENT: the program is missing. -EUCLEAN: it refuses
- * an entry. After one, only close may be called. One thread.
+ * On an error, a function returns a negative code and writes the cause to `why`. -ENOENT means that
+ * the program is missing, and -EUCLEAN that it has rejected an entry. After an error, only
+ * old_machine_close may be called. Use a machine from one thread only.
  */
 #ifndef HOLDFAST_LEDGER_MIGRATE_OLD_MACHINE_H
 #define HOLDFAST_LEDGER_MIGRATE_OLD_MACHINE_H
@@ -19,28 +20,34 @@
 #define OLD_PROGRAMS_HELP "where the programs of b675346 are; default: see docs/migrate.md"
 
 struct old_machine_config {
-    const char *programs;          /* their directory; NULL: it is looked for */
-    const char *scratch;           /* a directory on the disk that takes the records */
-    struct state_store *state;     /* the machine begins with a copy of it; NULL: before entry 1 */
-    uint64_t texts_from, texts_to; /* the entries whose results are told */
+    /* This directory holds the old release's programs. If it is NULL, the usual places are
+     * searched. */
+    const char *programs;
+    const char *scratch; /* The child's temporary store is created in this directory. */
+    /* The child starts from a copy of this state, or from an empty state if this is NULL. */
+    struct state_store *state;
+    /* The child reports each command's result as text for the entries in this range. */
+    uint64_t texts_from, texts_to;
     void *ctx;
-    /* Each event of an entry. 0, or a negative code, which old_machine_apply returns. */
+    /* This callback receives each event that an entry causes. It returns 0, or a negative code that
+     * old_machine_apply then returns. */
     int (*on_event)(void *ctx, const struct log_entry *e, const struct old_event *event,
                     struct proto_str text);
 };
 
-/* All zero: closed. */
+/* An all-zero struct is a closed machine. */
 struct old_machine {
     struct old_machine_config config;
     pid_t child;
     FILE *to, *from;
     char *text;
     struct state_store *store;
-    struct state_reader view; /* of the records, after old_machine_finish */
-    struct core_position at;  /* of the last entry applied */
-    /* Leaders name their chains. A chain covers all before it, so one that agrees ends a dispute. */
-    uint64_t confirmed; /* up to here somebody had our chain */
-    uint64_t disputed;  /* the first entry since then that names another one; 0: none */
+    struct state_reader view; /* The child's records can be read here after old_machine_finish. */
+    struct core_position at;  /* This is the position of the last applied entry. */
+    /* Leaders write their chain hashes into the log, and the next two fields track the comparison
+     * with ours. A hash covers all earlier entries, so a match cancels earlier mismatches. */
+    uint64_t confirmed; /* A recorded hash has matched ours at this index. */
+    uint64_t disputed;  /* This is the first entry with a mismatch since the last match, or 0. */
 };
 
 __attribute__((warn_unused_result)) int old_machine_open(struct old_machine *m,
@@ -50,7 +57,7 @@ void old_machine_close(struct old_machine *m);
 __attribute__((warn_unused_result)) int old_machine_apply(struct old_machine *m,
                                                           const struct log_entry *entries,
                                                           unsigned n, struct store_why *why);
-/* Ends the child, and opens m->view. */
+/* Lets the child process write its records and exit, and then opens m->view. */
 __attribute__((warn_unused_result)) int old_machine_finish(struct old_machine *m,
                                                            struct store_why *why);
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The records of b675346 whose layout differs from today's. This file never changes.
+ * Defines the records of the old release b675346 whose layout differs from the current one. These
+ * layouts must never change.
  */
 #ifndef HOLDFAST_LEDGER_MIGRATE_OLD_RECORD_H
 #define HOLDFAST_LEDGER_MIGRATE_OLD_RECORD_H
@@ -37,7 +38,7 @@ struct old_team {
     char name[128];
 };
 
-/* Followed by the allowed models. */
+/* In the store, the key's list of allowed models follows this struct. */
 struct old_key {
     struct proto_hash cred;
     int64_t expires_us, created_us;
@@ -62,7 +63,7 @@ struct old_counter {
     uint32_t open, fired;
 };
 
-/* Followed by its counters, each a struct core_counter_ref. */
+/* In the store, one struct core_counter_ref for each of the hold's counters follows this struct. */
 struct old_hold {
     struct core_short_hash digest, token;
     uint64_t index;

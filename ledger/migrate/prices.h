@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Edges of b675346 priced a call by the row MODEL. Today's take PROVIDER/MODEL if there is one.
+ * Finds the models whose price a migration may change. The old release b675346 priced a call by the
+ * catalogue's row MODEL. Current edges prefer the row PROVIDER/MODEL if it exists.
  */
 #ifndef HOLDFAST_LEDGER_MIGRATE_PRICES_H
 #define HOLDFAST_LEDGER_MIGRATE_PRICES_H
@@ -8,8 +9,9 @@
 
 #include <stdio.h>
 
-/* Writes a line PROVIDER/MODEL for each such row of the active catalogue whose prices are not those
- * of MODEL. old: records of b675346. 0, or a negative code. */
+/* Writes to `out` the name of each row PROVIDER/MODEL in the active catalogue whose prices differ
+ * from the row MODEL, one name a line. `old` reads the old release's records. Returns 0 or a
+ * negative code. */
 __attribute__((warn_unused_result)) int migrate_prices(struct state_reader *old, FILE *out);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Step 1 of a migration (migrate.h): an old machine executes a node's log, and is compared with
- * what the node and the leaders have noted.
+ * Verifies a node's log, as step 1 of a migration (migrate.h). The old release's state machine
+ * replays the log, and its chain hashes are compared with those that the node and the leaders have
+ * recorded.
  */
 #ifndef HOLDFAST_LEDGER_MIGRATE_PROVE_H
 #define HOLDFAST_LEDGER_MIGRATE_PROVE_H
@@ -13,16 +14,21 @@ struct proof {
     const struct migrate_config *config;
     struct whole_log log;
     const char *scratch;
-    struct state_store *state; /* the node's; NULL: `rebuild` has deleted that of b675346 */
-    struct state_meta meta;    /* where that stands */
-    uint64_t last;             /* N. prove() lowers it for drop_new_entries */
+    /* This is the node's state in the old format. It is NULL if the command `rebuild` has deleted
+     * that state. */
+    struct state_store *state;
+    struct state_meta meta; /* This is the log position of the node's state. */
+    /* This is the index of the last old entry. prove() lowers it if config->drop_new_entries
+     * discards entries. */
+    uint64_t last;
 
-    /* Set by prove(). The caller closes the machine, also after a failure. */
-    struct old_machine machine; /* finished, at N */
-    struct log_conf conf;       /* the members at N */
+    /* prove() sets the next two fields. The caller must close the machine, even after a failure. */
+    struct old_machine machine; /* The old state machine has finished at entry `last`. */
+    struct log_conf conf;       /* This is the cluster's membership at entry `last`. */
 
-    /* Of prove.c: the first batch, and the first change of the books, of the term that is
-     * disputed. Without a dispute, of the newest term. */
+    /* The remaining fields are private to prove.c. `term` is the Raft term in which the hashes
+     * began to differ, or else the newest term. term_first is that term's first entry with
+     * commands, and `change` is its first entry that changes the ledger's data. */
     uint64_t term, term_first, change;
     unsigned change_kind;
     struct store_why *why;

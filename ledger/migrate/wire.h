@@ -1,58 +1,71 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What old_machine.c and the program holdfast-machine (b675346/main.c) write to each other, over
- * two pipes on one host. Both releases compile this file, so it includes none of theirs.
+ * Defines the messages between old_machine.c and its child process holdfast-machine
+ * (b675346/main.c), which travel over two pipes. Both the old and the current release compile this
+ * file, so it includes no other header of the project.
  *
- *   to the program     a page: entries, each followed by its payload; then one with index 0
- *   from the program   for each entry its events, the last one OLD_APPLIED or OLD_FAILED
+ * The parent sends a *page*: several struct old_entry, each followed by its payload, and then one
+ * with index 0. For each entry the child answers with events, of which the last is OLD_APPLIED or
+ * OLD_FAILED.
  *
- * The program reads a whole page before it answers, so neither side waits for the other for ever.
- * When its input ends it writes all records to its store, and exits with 0.
+ * The child reads a whole page before it answers, so the pipes cannot deadlock. At the end of its
+ * input, it writes all records to its store and exits with status 0.
  */
 #ifndef HOLDFAST_LEDGER_MIGRATE_WIRE_H
 #define HOLDFAST_LEDGER_MIGRATE_WIRE_H
 
 #include <stdint.h>
 
-#define OLD_WIRE_VERSION "1" /* the program's first argument */
+#define OLD_WIRE_VERSION "1" /* The child gets this protocol version as its first argument. */
 
 enum {
-    OLD_PAGE_MAX = 16 << 20, /* bytes */
+    OLD_PAGE_MAX = 16 << 20, /* A page has at most this many bytes. */
     OLD_TEXT_MAX = 512 * 1024,
-    /* A table that the program adds to its store: first half of a name's SHA-256 -> the name. */
+    /* The child adds a table with this number to its store. It maps the first half of a name's
+     * SHA-256 to the name, such as that of a customer. */
     OLD_TABLE_NAMES = 255,
 };
 
 struct old_entry {
     uint64_t index, term;
     uint32_t len;
-    uint16_t kind;  /* enum entry_kind */
-    uint16_t texts; /* 1: each OLD_RESULT is wanted with its text */
+    uint16_t kind;  /* The kind is an enum entry_kind. */
+    uint16_t texts; /* If this is 1, the child sends an OLD_RESULT event for each command. */
 };
 
 enum old_event_type {
-    OLD_READY = 1, /* the store is open; index, time and chain say where it stands */
+    /* The child has opened its store. index, time_us and chain give the store's log position. */
+    OLD_READY = 1,
     OLD_TRANSFER,
-    OLD_ORG,    /* an org was made or renamed; text: its name */
-    OLD_RESULT, /* only if wanted; text: the members "command" and "result", as JSON */
+    OLD_ORG, /* An org was created or renamed. The text is its name. */
+    /* The text has the JSON fields "command" and "result" for one command. This event is sent only
+     * if old_entry.texts is set. */
+    OLD_RESULT,
     OLD_APPLIED,
-    OLD_FAILED, /* text: the cause */
+    OLD_FAILED, /* The child has failed. The text gives the cause. */
 };
 
-/* Followed by text_n bytes. */
+/* On the pipe, each event is followed by text_n bytes of text. */
 struct old_event {
     uint32_t type, text_n;
     uint64_t index;
     int64_t time_us;
-    uint32_t ordinal;           /* of a transfer or result */
-    uint8_t org[16], ref[16];   /* of a transfer; org also of OLD_ORG */
-    uint8_t from, to, kind;     /* of a transfer */
-    uint8_t disagrees;          /* OLD_APPLIED: the leader had another chain at `checked` */
-    int64_t amount;             /* of a transfer */
-    uint64_t checked;           /* OLD_APPLIED: the entry whose chain was compared; 0: none */
-    uint8_t chain[32];          /* OLD_APPLIED: after this entry */
-    uint32_t commands, refused; /* OLD_APPLIED */
-    uint32_t expired;           /* OLD_APPLIED */
-    uint32_t damaged;           /* OLD_FAILED: 1 if the entry is to blame */
+    /* For OLD_TRANSFER and OLD_RESULT, this is the command's position in its entry. */
+    uint32_t ordinal;
+    /* For OLD_TRANSFER, these UUIDs name the org, and the hold or command that moved the money.
+     * OLD_ORG sets only `org`. */
+    uint8_t org[16], ref[16];
+    /* For OLD_TRANSFER, these are the two accounts and the kind of transfer. */
+    uint8_t from, to, kind;
+    /* For OLD_APPLIED, this says that the leader had a different chain hash at entry `checked`. */
+    uint8_t disagrees;
+    int64_t amount; /* For OLD_TRANSFER, this is the amount of money. */
+    /* For OLD_APPLIED, this is the entry whose chain hash was compared with the leader's, or 0. */
+    uint64_t checked;
+    uint8_t chain[32]; /* For OLD_APPLIED, this is the chain hash after the entry. */
+    /* For OLD_APPLIED, these count the entry's commands, and the refused ones among them. */
+    uint32_t commands, refused;
+    uint32_t expired; /* For OLD_APPLIED, this counts the holds that have expired. */
+    uint32_t damaged; /* For OLD_FAILED, this is 1 if the entry itself is damaged. */
 };
 
 #endif

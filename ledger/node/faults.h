@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What is wrong with a node that runs and answers. Each fault has a word, and a text that names the
- * cause and the mend. `holdfastctl status` takes the first one for the node's state, and the metric
- * holdfast_ledger_fault has them all. A new one is a row here, and a rule in holdfast-alerts.yml.
+ * Reports the faults of a node that is still running and answering. Each fault has a one-word name,
+ * and a text with the cause and the fix. `holdfastctl status` shows the worst fault as the node's
+ * state, and the metric holdfast_ledger_fault shows all of them. A new fault needs a row in
+ * NODE_FAULTS, and a rule in holdfast-alerts.yml.
  */
 #ifndef HOLDFAST_LEDGER_NODE_FAULTS_H
 #define HOLDFAST_LEDGER_NODE_FAULTS_H
 
 #include "proto/envelope.h"
 
-/* The worst comes first. */
+/* The faults are listed from the most severe to the least severe. */
 #define NODE_FAULTS(X)                                                                             \
     X(stalled) X(gone_back) X(map_full) X(usage_damaged) X(usage_failing) X(unarchived)
 
@@ -19,18 +20,21 @@ enum fault {
         FAULT_COUNT
 };
 
-enum { FAULT_STALLED_MS = 5000 /* a write of the log that takes so long is a fault */ };
+enum { FAULT_STALLED_MS = 5000 /* A log write that takes this long is a fault. */ };
 
-/* The number of its fact in the status. A note leaves the node well. A cause may be why the node is
- * behind or has no leader, so it is named in place of that. */
+/* A fault's severity is sent as this number in the node's status. With FAULT_NOTE the node still
+ * counts as healthy. A FAULT_CAUSE may explain why the node lags or has no leader, so it is shown
+ * instead of that symptom. */
 enum fault_weight { FAULT_NOTE, FAULT_UNWELL, FAULT_CAUSE };
 
 struct faults {
     enum fault_weight weight[FAULT_COUNT];
-    char text[FAULT_COUNT][PROTO_REASON_MAX]; /* "": the node does not have it */
+    /* A text is empty if the node does not have that fault. */
+    char text[FAULT_COUNT][PROTO_REASON_MAX];
 };
 
-/* Since when the log has stood at `stored` although writes were under way. */
+/* Tracks a stalled disk. The log's last stored index has been `stored` since since_ms, although
+ * writes are pending. */
 struct stall {
     uint64_t stored, since_ms;
 };
@@ -38,10 +42,11 @@ struct stall {
 struct node;
 
 const char *fault_word(enum fault which);
-/* A text that is too long is cut, so the cause should come last. */
+/* Records a fault with a printf-style text. A text that is too long is truncated, so put the
+ * underlying error message last. */
 __attribute__((format(printf, 4, 5))) void
 faults_set(struct faults *f, enum fault which, enum fault_weight weight, const char *format, ...);
-/* To be called about once a second. */
+/* Checks whether writes to the log are making progress. Call it about once a second. */
 void node_watch_log(struct node *n);
 void node_faults(const struct node *n, struct faults *out);
 

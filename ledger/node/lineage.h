@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Each node of b675346 is migrated on its own (ledger/core/migration.h). Two nodes whose logs ended
- * at different entries then have different entries of the same index and term. Consensus must not
- * see that, so they drop each other's messages.
+ * Keeps nodes apart that were migrated from different logs. Each node of the old release b675346 is
+ * migrated separately (ledger/core/migration.h). If two logs ended at different entries, they now
+ * hold different entries with the same index and term. That breaks an invariant of Raft, so such
+ * nodes drop each other's messages.
  *
- * A majority with the same migration had the same log. So it has every entry that was committed,
- * and could have elected one of its nodes, which would have committed the rest.
+ * A majority of nodes with the same migration can safely go on. They had the same log, so it holds
+ * every committed entry. They could also have elected a leader, which would have committed the
+ * rest.
  */
 #ifndef HOLDFAST_LEDGER_NODE_LINEAGE_H
 #define HOLDFAST_LEDGER_NODE_LINEAGE_H
@@ -13,8 +15,8 @@
 #include "ledger/raft/notice.h"
 
 void lineage_tell(const struct core_machine *m, struct notice *out);
-/* False: the message is to be dropped; the log says why. A node that joins learns here where the
- * entries of b675346 end. */
+/* Returns false, and logs the reason, if the peer's message must be dropped because its migration
+ * differs from ours. A joining node also learns here where the old release's entries end. */
 bool lineage_accepts(struct core_machine *m, uint64_t peer, const struct notice *in);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Remembers whose personal keys an org's keys are. Any member can ask for a report by member, and to
- * read every key each time would delay the loop. A key never changes its member, so it is read once.
+ * Caches which member owns each API key of an org. Any member can ask for a report by member, and
+ * reading every key each time would delay the event loop. A key's owner never changes, so each key
+ * is read only once.
  */
 #ifndef HOLDFAST_LEDGER_SERVER_KEY_MEMBERS_H
 #define HOLDFAST_LEDGER_SERVER_KEY_MEMBERS_H
@@ -8,9 +9,10 @@
 #include "ledger/core/core.h"
 #include "ledger/usage/members.h"
 
-enum { KEY_MEMBERS_ORGS = 16 }; /* the one with the fewest keys makes room */
+/* The cache holds this many orgs. When it is full, the org with the fewest keys is evicted. */
+enum { KEY_MEMBERS_ORGS = 16 };
 
-/* All zero: it knows nothing yet. */
+/* An all-zero struct is an empty cache. */
 struct key_members {
     struct key_members_org {
         struct proto_uuid org;
@@ -18,7 +20,8 @@ struct key_members {
     } of[KEY_MEMBERS_ORGS];
 };
 
-/* The caller frees out->of_key. False: no memory. */
+/* Copies the org's table of key owners to *out. The caller frees out->of_key. Returns false if
+ * memory runs out. */
 bool key_members_copy(struct key_members *known, struct core_machine *m,
                       const struct proto_uuid *org, struct usage_members *out);
 void key_members_close(struct key_members *known);

@@ -10,7 +10,8 @@
 #ifndef HOLDFAST_LEDGER_STORE_READER_ID_H
 #define HOLDFAST_LEDGER_STORE_READER_ID_H
 
-/* Around the calls of LMDB that create, open and close an environment. */
+/* Call these two before and after the LMDB functions that create, open or close an environment.
+ * Between them, getpid() returns the random number on this thread. */
 void reader_id_lend(void);
 void reader_id_lent_back(void);
 

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What a node remembers of the other nodes, to notice one that was put back to an old copy of its
- * data (ledger/raft/gone_back.h). Two text files of the data directory:
+ * Stores what a node remembers about the other nodes, so that it can detect one whose data was
+ * rolled back to an old copy (ledger/raft/gone_back.h). It uses two text files in the data
+ * directory:
  *
- *   WITNESS     one line: "NODE TERM HELD" for each other node. To lose it does no harm.
- *   GONE_BACK   this node was found to have gone back, and has not caught up yet.
+ *   WITNESS     has one line, with "NODE TERM HELD" for each other node. Losing it does no harm.
+ *   GONE_BACK   exists while this node is known to be rolled back, and has not caught up yet.
  *
- * Programs before 0.4.0 ignore both.
+ * Releases before 0.4.0 ignore both files.
  */
 #ifndef HOLDFAST_LEDGER_STORE_WITNESS_H
 #define HOLDFAST_LEDGER_STORE_WITNESS_H
@@ -16,11 +17,11 @@
 
 enum { WITNESS_ROWS = 9 };
 
-/* Both numbers only grow on a node that keeps its disk. */
+/* Describes one other node. Its `term` and `held` never decrease unless its disk is rolled back. */
 struct witness_row {
     uint64_t id;
-    uint64_t term; /* it has been in this term */
-    uint64_t held; /* it has stored the committed entries up to this one */
+    uint64_t term; /* The node has reached this Raft term. */
+    uint64_t held; /* The node has stored the committed entries up to this index. */
 };
 
 struct witness {
@@ -28,13 +29,14 @@ struct witness {
     unsigned n;
 };
 
-/* A file that is missing, damaged or of a later format gives no rows. */
+/* Reads the file WITNESS. *out gets no rows if the file is missing, damaged or of a newer
+ * format. */
 void witness_read(const char *dir, struct witness *out);
 __attribute__((warn_unused_result)) int witness_write(const char *dir, const struct witness *w,
                                                       struct store_why *why);
 
 bool gone_back_read(const char *dir);
-/* Makes or deletes the mark. Durable when it returns 0. */
+/* Creates or deletes the file GONE_BACK. If it returns 0, the change is durable. */
 __attribute__((warn_unused_result)) int gone_back_write(const char *dir, bool gone_back,
                                                         struct store_why *why);
 

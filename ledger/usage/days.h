@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * How an org's time is cut into days when a call ends. One number tells it, in facts and in books:
+ * Encodes in one number where an org's local day begins and how long it is. The usage store saves
+ * this number with calls and their sums, as it was when the call ended.
  *
- *   -12 to 14   days of 24 hours that begin so many hours before midnight UTC. Format 1 has no other
- *   above       minute of the start << USAGE_DAYS_BITS | minutes of the length.
- *               Days of 24 hours repeat, so their start is a minute of January 1, 1970.
- *               A day on which clocks are set is longer or shorter, and has a number of its own.
+ * A number from -12 to 14 stands for 24-hour days that begin that many hours before midnight UTC.
+ * Format 1 of the store has only these numbers.
+ *
+ * A higher number is (start << USAGE_DAYS_BITS) + length, both in minutes. All 24-hour days of a
+ * zone share one number, whose start is a minute of January 1, 1970. A day on which daylight saving
+ * time changes is longer or shorter, and gets its own number with its real start.
  */
 #ifndef HOLDFAST_LEDGER_USAGE_DAYS_H
 #define HOLDFAST_LEDGER_USAGE_DAYS_H
@@ -22,13 +25,14 @@ struct usage_days {
     int64_t start_us, length_us;
 };
 
-/* Whether a program that knows only format 1 can read the number. */
+/* Returns whether the number is a whole-hour UTC offset, which a program that knows only format 1
+ * can read. */
 static inline bool usage_days_are_plain(int64_t number)
 {
     return number <= USAGE_DAYS_HOURS_MAX;
 }
 
-/* The number for a day of a zone that is so many minutes ahead of UTC. */
+/* Encodes the day from start_us to end_us, in a time zone that is offset_minutes ahead of UTC. */
 static inline int64_t usage_days_number(int64_t start_us, int64_t end_us, int offset_minutes)
 {
     const bool usual = end_us - start_us == USAGE_DAY_US;

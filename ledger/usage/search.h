@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds the facts of one call. No index has every call: that would cost a row for each.
+ * Finds the *facts* of one call: the usage store's records of its events. There is no index of all
+ * calls, because that would cost a database row for each call.
  *
- * A place in the log is a part of a fact's id, so its block is found at once. A call's own id begins
- * with the time of its start, and nearly all calls end within USAGE_NEAR_US. So only that time is
- * read, and only up to the call's end. The few other facts have a row in the table `late`.
+ * A fact's id contains its log index, so a search by log position finds the right block of facts at
+ * once. A search by call id uses the start time at the beginning of that id. Nearly all calls end
+ * within USAGE_NEAR_US, so only that period is scanned, until the call's end is found. The few
+ * later facts are indexed in the table `late`.
  *
- * Earlier releases write no such rows. A query with a period reads all of that period instead.
+ * Earlier releases did not fill that table. So a query that names a period scans the whole period
+ * instead.
  */
 #ifndef HOLDFAST_LEDGER_USAGE_SEARCH_H
 #define HOLDFAST_LEDGER_USAGE_SEARCH_H
@@ -14,7 +17,8 @@
 
 #define USAGE_NEAR_US (15 * USAGE_MINUTE_US)
 
-/* Call it for each fact that goes into the blocks. */
+/* usage_search_note_late adds a fact to the table `late`. Call usage_search_note for every stored
+ * fact; it adds only those that need it. */
 void usage_search_note_late(struct usage_db *db, const struct usage_fact *f);
 static inline void usage_search_note(struct usage_db *db, const struct usage_fact *f)
 {
@@ -22,11 +26,12 @@ static inline void usage_search_note(struct usage_db *db, const struct usage_fac
         f->time_us - proto_uuid_time_ms(&f->hold) * 1000 >= USAGE_NEAR_US)
         usage_search_note_late(db, f);
 }
-/* Forgets the facts whose blocks were deleted. */
+/* Deletes the rows of the table `late` whose facts the store no longer keeps. */
 void usage_search_tidy(struct usage_db *db);
 
-/* Gives on_fact the facts that the query's search names, the oldest first, until it returns false.
- * Returns the id after which the next page begins, if it has read `most` facts; else 0. */
+/* Calls on_fact for each fact that matches the query, oldest first, until on_fact returns false. If
+ * the search stops because it has scanned `most` facts, it returns the id after which the next page
+ * begins. Otherwise it returns 0. */
 uint64_t usage_search(struct usage_blocks *b, const struct proto_query *q, uint32_t most,
                       bool (*on_fact)(void *ctx, const struct usage_fact *f), void *ctx);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A copy of a node's usage, made by another process. The node may be running.
+ * Copies a node's usage store from another process. The node may be running meanwhile.
  */
 #ifndef HOLDFAST_LEDGER_USAGE_SNAPSHOT_H
 #define HOLDFAST_LEDGER_USAGE_SNAPSHOT_H
@@ -7,13 +7,15 @@
 #include "ledger/usage/store.h"
 
 struct usage_snapshot {
-    uint64_t index; /* it has the entries up to this one, but for its gaps */
+    /* The copy covers the log up to this index, except for `gaps` missing ranges. */
+    uint64_t index;
     uint64_t gaps;
 };
 
-/* Makes the folder `to`, with the one file usage.sqlite. That has the store of the folder `from`,
- * and the facts that waited for it. So it reaches at least to the node's last checkpoint, if the
- * node keeps usage. A store that is damaged is not copied. After a failure `to` is gone. */
+/* Creates the directory `to` with a single file, usage.sqlite. It holds the store from the
+ * directory `from`, and the spooled records that the node had not yet written into it. So the copy
+ * reaches at least to the node's last checkpoint, if the node keeps usage. A damaged store is not
+ * copied. On failure, `to` is removed. */
 __attribute__((warn_unused_result)) int usage_snapshot_make(const char *from, const char *to,
                                                             struct usage_snapshot *out,
                                                             struct store_why *why);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The time zone in which a report is made: a copy of the org's, for the store's thread.
+ * Holds the time zone in which a report is made. It is a copy of the org's zone, for the usage
+ * store's thread.
  */
 #ifndef HOLDFAST_LEDGER_USAGE_ZONE_H
 #define HOLDFAST_LEDGER_USAGE_ZONE_H
@@ -9,11 +10,12 @@
 #include "proto/zone.h"
 
 struct usage_zone {
-    uint32_t n; /* bytes of offsets; 0: UTC */
+    uint32_t n; /* This many bytes of `offsets` are used. With 0, the zone is UTC. */
     char offsets[PROTO_OFFSETS_MAX];
 };
 
-/* offsets, utc_offset: as in the org's row. */
+/* Copies the org's list of offsets (proto/zone.h) into z. If the list is empty, the fixed
+ * utc_offset in hours is used. */
 static inline void usage_zone_set(struct usage_zone *z, struct proto_str offsets,
                                   int64_t utc_offset)
 {
@@ -23,8 +25,9 @@ static inline void usage_zone_set(struct usage_zone *z, struct proto_str offsets
     memcpy(z->offsets, list.p, list.n);
 }
 
-/* The day, hour or minute that has this time. Days are those of budgets. Hours are counted from the
- * start of the day, so that none lies in two days. */
+/* Returns the day, hour or minute (chosen by `step`) that contains time_us. Days are the same as
+ * for daily budgets. Hours are counted from the start of the day, so that no hour spans two
+ * days. */
 static inline struct proto_span usage_zone_span(const struct usage_zone *z, unsigned step,
                                                 int64_t time_us)
 {
