@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * An audit of one machine, for core-shadow and holdfast-sim. It knows no rules of payments and does not
- * read the shadow. It sees transfers, commands, results and records, and checks:
+ * Audits the payments and monthly statements of one state machine, for the simulators core-shadow
+ * and holdfast-sim. The audit does not reimplement the rules, and does not use the reference model
+ * (shadow.h). It watches transfers, commands, results and records, and checks these invariants:
  *
- *  - An intent is credited at most once, and only with the amount of its payment.
+ *  - A PaymentIntent is credited at most once, and only with the amount of its payment.
  *  - The automatic payments of a month never pass the cap that they were made under.
  *  - At most one automatic payment of an org is open.
  *  - No open payment is stuck: each is due within a month.
- *  - The statements of the months follow each other, and have the sums of the transfers of their time.
+ *  - Monthly statements follow each other without gaps, and match the transfers of their month.
  */
 #ifndef HOLDFAST_TESTS_SIM_BOOKS_H
 #define HOLDFAST_TESTS_SIM_BOOKS_H
@@ -14,13 +15,16 @@
 #include "ledger/core/core.h"
 
 void books_open(struct core_machine *m);
-/* From the machine's observer. */
+/* Records one transfer. Call it from the state machine's observer. */
 void books_transfer(const struct core_transfer *t);
-/* Each command of an entry that was applied, with the machine's result. */
+/* Records a command and the state machine's result. Call it for each command of an applied
+ * entry. */
 void books_command(const struct proto_command *c, const struct proto_result *r);
-/* After those. NULL: all is right. */
+/* Checks the invariants of payments after an entry's commands were recorded. Returns a description
+ * of a violation, or NULL. */
 const char *books_wrong(void);
-/* The same for the months. It takes a while. operator_hash: of the operator's token. */
+/* Checks the monthly statements, which is slow. Returns a description of a violation, or NULL.
+ * operator_hash is the hash of the operator's token. */
 const char *books_months_wrong(const struct proto_hash *operator_hash);
 
 #endif

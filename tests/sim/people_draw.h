@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Random commands of and about people, for core-shadow and holdfast-sim. They are drawn from what the
- * shadow has, so most of them make sense. Some have the wrong sender, a dead credential or bad values.
+ * Generates random commands about users, for the simulators core-shadow and holdfast-sim. The
+ * values come from the state of the shadow (the reference model in shadow.h), so most commands are
+ * valid. Some deliberately have the wrong sender, an invalid credential or bad values.
  */
 #ifndef HOLDFAST_TESTS_SIM_PEOPLE_DRAW_H
 #define HOLDFAST_TESTS_SIM_PEOPLE_DRAW_H
@@ -11,22 +12,24 @@
 struct people_dice {
     const struct shadow *s;
     uint64_t (*below)(uint64_t n);
-    int64_t scale;    /* of amounts */
-    unsigned longest; /* run of one command */
-    uint32_t secrets; /* given out, after SECRET_FIRST_LOGIN */
-    /* Only a run of one command reaches a quota. `again` more of this one follow. */
+    int64_t scale;    /* Random amounts of money are multiples of this. */
+    unsigned longest; /* One command is repeated at most this many times in a row. */
+    uint32_t secrets; /* This many secrets are in use, numbered after SECRET_FIRST_LOGIN. */
+    /* The command `last` will be repeated `again` more times in `org`. Only such repeats can
+     * exhaust a quota. */
     unsigned again, org;
-    uint32_t leaver; /* the user who has asked to leave last */
+    uint32_t leaver; /* This user was the last to send member_leave. */
     struct proto_command last;
 };
 
-/* Sets all of the command but its id. False: the shadow is nearly full, and nothing is to be sent. */
+/* Fills in a random command, except for its id. Returns false if the shadow's arrays are nearly
+ * full; nothing may be sent then. */
 bool people_draw(struct people_dice *d, struct proto_command *c);
-/* The same about payments, auto-topup and plans. */
+/* Works like people_draw, for commands about payments, auto-topup and plans. */
 bool billing_draw(struct people_dice *d, struct proto_command *c);
-/* Makes it a budget of members, or one for some models, or both. */
+/* Randomly changes *v into a budget for members, a budget for certain models, or both. */
 void people_budget(struct people_dice *d, unsigned org, struct proto_budget_put *v);
-/* One of the org's latest personal keys; 0: it has none. */
+/* Returns one of the org's latest personal keys, or 0 if it has none. */
 uint32_t people_key(struct people_dice *d, unsigned org);
 
 #endif

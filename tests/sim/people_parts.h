@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What people_draw.c, people_draw_keys.c and billing_draw.c share.
+ * Declares the helpers that the generators of random commands share (people_draw*.c and
+ * billing_draw.c).
  */
 #ifndef HOLDFAST_TESTS_SIM_PEOPLE_PARTS_H
 #define HOLDFAST_TESTS_SIM_PEOPLE_PARTS_H
 
 #include "tests/sim/people_draw.h"
 
-/* One command in the making. */
+/* Holds the command that is being generated, and the org that it is for. */
 struct draw {
     struct people_dice *d;
     const struct shadow *s;
@@ -15,7 +16,8 @@ struct draw {
     struct proto_command *c;
 };
 
-/* Kinds of logins, as bits. RANKS: the sessions of users with these ranks. */
+/* These bits select kinds of credentials for draw_send_by. RANKS selects the sessions of users
+ * whose role has a rank from `from` to `to` (viewer is 1, owner is 4). */
 #define RANKS(from, to) ((2u << (to)) - (1u << (from)))
 enum { LINKS = 1 << 5, INVITES = 1 << 6, TOKENS = 1 << 7, SCIM_TOKENS = 1 << 8 };
 
@@ -30,12 +32,15 @@ static inline bool rare(const struct draw *x, uint64_t one_in)
 }
 
 /* ---- people_draw.c ---- */
-uint32_t draw_new_number(const struct draw *x); /* of a secret; now and then one that is taken */
-uint32_t draw_any_user(const struct draw *x);   /* most often not a removed one */
+/* Returns the number of a new secret, or occasionally that of a secret in use. */
+uint32_t draw_new_number(const struct draw *x);
+/* Returns a random user, who is usually still a member. */
+uint32_t draw_any_user(const struct draw *x);
 uint32_t draw_any_team(const struct draw *x);
 unsigned draw_any_org(struct people_dice *d);
 void draw_repeat(const struct draw *x, uint64_t one_in, unsigned times);
-/* One of these kinds of logins sends it. NULL: there is none, and the operator sends it. */
+/* Makes a random credential of one of these kinds the command's sender, and returns it. If there is
+ * none, it returns NULL and the operator stays the sender. */
 const struct shadow_login *draw_send_by(const struct draw *x, unsigned kinds);
 void draw_send_by_admin(const struct draw *x);
 void draw_org_found(const struct draw *x);

@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The shadow's lists of models and blocks beyond one key (feature level 8), as a part of shadow.h.
+ * This part of the shadow (the ledger's reference model, see shadow.h) covers the lists of allowed
+ * models and the blocks of orgs, teams and members. They exist from feature level 8 on.
  */
 #ifndef HOLDFAST_TESTS_SIM_SHADOW_ACCESS_H
 #define HOLDFAST_TESTS_SIM_SHADOW_ACCESS_H
 
 #include "ledger/core/core.h"
 
-enum { SHADOW_HOLDERS = 100 }; /* teams of an org, and its users */
+/* The shadow has room for this many teams in an org, and as many users. */
+enum { SHADOW_HOLDERS = 100 };
 
-/* What binds all keys of the org, of a team or of a member. */
+/* These restrictions apply to all keys of an org, a team or a member. */
 struct shadow_bars {
-    char models[40]; /* with commas between them; "": all */
+    char models[40]; /* The allowed models are separated by commas. An empty list allows all. */
     bool blocked;
 };
 
@@ -22,15 +24,17 @@ struct shadow;
 struct shadow_org;
 struct shadow_sender;
 
-/* Whether the command needs feature level 8 for these rules. */
+/* Returns whether the command uses one of these restrictions, and so needs feature level 8. */
 bool shadow_access_is_new(const struct proto_command *c);
 bool shadow_access_malformed(const struct proto_command *c);
-/* What these rules forbid a sender who has the command's right. */
+/* Returns OK, or the error code if these rules forbid the command. The caller has already checked
+ * the sender's rights. */
 unsigned shadow_access_may(const struct shadow *s, const struct shadow_org *o,
                            const struct shadow_sender *by, const struct proto_command *c);
-/* Takes the lists and blocks out of a command that has succeeded. */
+/* Stores in the org the lists and blocks that a successful command has set. */
 void shadow_access_take(struct shadow_org *o, const struct proto_command *c);
-/* Whose list, other than the key's, lacks the model (enum proto_list_owner); 0: nobody's. */
+/* Returns the owner (enum proto_list_owner) of a list that forbids the model, or 0 if none does.
+ * The key's own list is not checked. */
 unsigned shadow_access_lacks(const struct shadow_org *o, uint32_t key,
                              const struct proto_candidate *model);
 

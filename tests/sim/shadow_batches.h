@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The shadow's batches and notes: feature levels 7 and 8 (proto/batches.h, proto/note.h).
+ * This part of the shadow (the ledger's reference model, see shadow.h) covers batches and notes,
+ * which belong to feature levels 7 and 8 (proto/batches.h, proto/note.h).
  */
 #ifndef HOLDFAST_TESTS_SIM_SHADOW_BATCHES_H
 #define HOLDFAST_TESTS_SIM_SHADOW_BATCHES_H
@@ -9,9 +10,10 @@
 enum {
     SHADOW_BATCHES = 1000,
     SHADOW_NOTES = 1000,
-    SHADOW_UPLOADS = 16, /* the names that are drawn */
+    SHADOW_UPLOADS = 16, /* Random commands choose among this many names of uploads. */
     SHADOW_RATIONS = 256,
-    SHADOW_TIER = 1000, /* above so much input, a line has its second price */
+    /* A batch's request with more input tokens than this is charged at the second price tier. */
+    SHADOW_TIER = 1000,
 };
 
 struct shadow;
@@ -20,14 +22,16 @@ struct shadow_sender;
 
 struct shadow_batch {
     struct shadow_hold *hold;
-    struct proto_batch_row row; /* without its texts, and what changes by itself */
+    /* This is the expected query row, without its strings and the fields that are computed at query
+     * time. */
+    struct proto_batch_row row;
     struct shadow_name provider, id;
-    int64_t opened_us, due_us; /* on the clock */
-    uint32_t object_n;         /* the object is so many bytes of shadow_object */
+    int64_t opened_us, due_us; /* Both times are on the ledger's clock. */
+    uint32_t object_n; /* batch_keep has stored the bytes shadow_object(object_at, object_n). */
     uint8_t object_at;
 };
 
-/* Of one org. Times are on the clock. */
+/* Holds one org's batch settings and their use. All times are on the ledger's clock. */
 struct shadow_quota {
     bool shared_list;
     int64_t max_stored;
@@ -35,31 +39,34 @@ struct shadow_quota {
     struct {
         int64_t bytes, ends_us;
     } upload[SHADOW_UPLOADS];
-    int64_t key_us[SHADOW_RATIONS], member_us[SHADOW_RATIONS], org_us; /* all is paid off */
+    /* At these times, each key, each member and the org have their full allowance of requests
+     * again. */
+    int64_t key_us[SHADOW_RATIONS], member_us[SHADOW_RATIONS], org_us;
 };
 
 struct shadow_note {
     unsigned org, kind;
     uint32_t subject;
-    struct shadow_name id, text; /* no text: it was deleted */
+    struct shadow_name id, text; /* An empty text marks a deleted note. */
 };
 
 /* ---- shadow_batches.c ---- */
 unsigned shadow_batch_values(const struct proto_command *c);
-/* batch_open and batch_note, which a hold's token authorises. */
+/* Executes batch_open or batch_note, the commands that a hold's token authorises. */
 void shadow_batch_by_token(struct shadow *s, const struct proto_command *c, struct proto_result *r);
 void shadow_batch_by_poller(struct shadow *s, unsigned org, const struct proto_command *c,
                             struct proto_result *r);
-/* Its batch, if it has one that has not ended, ends in this state. */
+/* Ends the hold's batch in this state. Does nothing if the hold has no unfinished batch. */
 void shadow_batch_end(const struct shadow *s, struct shadow_hold *h, unsigned state,
                       int64_t charged);
 bool shadow_batch_is_kept(const struct shadow *s, const struct shadow_batch *b);
 
 /* ---- shadow_batches_quota.c ---- */
-/* n bytes that count up from `at`; at most PROTO_BATCH_OBJECT_MAX. */
+/* Returns n bytes of test data whose values count up from `at`. n is at most
+ * PROTO_BATCH_OBJECT_MAX. */
 struct proto_str shadow_object(uint8_t at, uint32_t n);
 unsigned shadow_quota_values(const struct proto_command *c);
-/* batch_keep, batch_store, batch_use and batch_set. */
+/* Executes batch_keep, batch_store, batch_use or batch_set. */
 void shadow_quota(struct shadow *s, unsigned org, const struct shadow_sender *by,
                   const struct proto_command *c, struct proto_result *r);
 struct proto_batch_quota_row shadow_quota_row(const struct shadow *s, unsigned org);
@@ -74,7 +81,8 @@ unsigned shadow_note_put(struct shadow *s, unsigned org, const struct proto_note
 bool shadow_note_is_there(const struct shadow *s, const struct shadow_note *n);
 
 /* ---- shadow_batches_check.c ---- */
-/* NULL: the machine answers the same about batches and notes. */
+/* Compares the real state machine's batches and notes with the shadow's. Returns a description of a
+ * difference, or NULL. */
 const char *shadow_batches_differ(const struct shadow *s, struct core_machine *m);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The shadow's payments, auto-topup, plans and heads (feature level 6), as a part of shadow.h. It has
- * no index: an id at Stripe, the open automatic payment and the default plan are searched each time.
+ * This part of the shadow (the ledger's reference model, see shadow.h) covers payments, auto-topup,
+ * plans and Merkle heads, which belong to feature level 6. It keeps no index: Stripe's ids, the
+ * open automatic payment and the default plan are found by linear search.
  */
 #ifndef HOLDFAST_TESTS_SIM_SHADOW_BILLING_H
 #define HOLDFAST_TESTS_SIM_SHADOW_BILLING_H
@@ -8,7 +9,7 @@
 #include "tests/sim/shadow_people.h"
 
 enum {
-    SHADOW_PAYMENTS = 1000, /* of all orgs */
+    SHADOW_PAYMENTS = 1000, /* The shadow has room for this many payments in all orgs together. */
     SHADOW_PLANS = 60,
     SHADOW_CREDITED = 8,
     SHADOW_LEAVES = 20000,
@@ -34,20 +35,24 @@ struct shadow_payment {
     unsigned org, state, declines;
     uint32_t number, turn, member, plan;
     int64_t amount, taken_back, written_off, created_us, ended_us;
-    int64_t due_us, rest_us; /* on the clock; 0: none */
+    /* due_us is the time of the next attempt, and rest_us ends the pause after a decline. Both are
+     * on the ledger's clock, or are 0 if unset. */
+    int64_t due_us, rest_us;
     bool automatic, save_card, capped;
     bool trying, woken;
     bool given_up, failing;
-    bool carries_plan; /* it has bought or prolonged the plan that the org has now */
-    bool unchecked;    /* it may have changed since shadow_billing_differs */
+    bool carries_plan; /* The payment has bought or extended the org's current plan. */
+    /* The payment may have changed since shadow_billing_differs last compared it. */
+    bool unchecked;
     struct shadow_name session, intent, charge, note, receipt;
 };
 
-/* Of one org. */
+/* Holds the billing state of one org. */
 struct shadow_billing {
-    unsigned topup; /* 0: off */
+    unsigned topup; /* The state of auto-topup is an enum proto_topup_state, or 0 for off. */
     int64_t threshold, amount, cap;
-    int64_t topped_up, month_until_us, topup_ended_us; /* on the clock */
+    /* The two times are on the ledger's clock. */
+    int64_t topped_up, month_until_us, topup_ended_us;
     uint32_t topup_by, failed_payment, payments;
     int64_t started, started_day;
     struct shadow_name customer;
@@ -59,23 +64,25 @@ struct shadow_billing {
     bool unchecked;
 };
 
-/* Of the cluster. Plans count from 1. */
+/* Holds the payments and plans of the whole cluster. Plans are numbered from 1. */
 struct shadow_till {
     uint32_t payments, plans, crediteds;
     struct shadow_payment payment[SHADOW_PAYMENTS];
     struct shadow_plan plan[SHADOW_PLANS];
-    struct proto_hash credited[SHADOW_CREDITED]; /* addresses that had their sign-up credit */
+    /* These e-mail addresses have already received a sign-up credit. */
+    struct proto_hash credited[SHADOW_CREDITED];
 };
 
 struct shadow_heads {
-    struct proto_head_row last; /* number 0: none yet */
+    struct proto_head_row last; /* This is the latest head. Its number is 0 if there is none yet. */
     uint32_t posted, leaves;
     uint64_t first;
-    int64_t due_us; /* on the clock; 0: none */
+    int64_t due_us; /* The next head is due at this time on the ledger's clock, or never if 0. */
     struct proto_hash leaf[SHADOW_LEAVES];
 };
 
-/* What the streams must reach. The shadow counts it, over all seeds of the process. */
+/* The random commands must reach each of these situations. shadow_seen counts how often they do,
+ * over all seeds that the process runs. */
 #define SHADOW_CASES(X)                                                                            \
     X(notice_of_a_stop)                                                                            \
     X(scim_ends_keys)                                                                              \
@@ -140,8 +147,9 @@ struct shadow_alert;
 bool shadow_reference_used(const struct shadow *s, unsigned org, struct proto_str reference);
 void shadow_reference_use(struct shadow *s, unsigned org, struct proto_str reference);
 void shadow_deposit(struct shadow_org *o, int64_t amount);
-int64_t shadow_take_back(struct shadow_org *o, int64_t amount); /* returns what is written off */
-/* deposit, grant, refund, chargeback, adjust and rebate. */
+/* Takes a deposited amount back from the org, and returns the part that is written off. */
+int64_t shadow_take_back(struct shadow_org *o, int64_t amount);
+/* Executes deposit, grant, refund, chargeback, adjust or rebate. */
 void shadow_money(struct shadow *s, unsigned org, const struct proto_command *c,
                   struct proto_result *r);
 unsigned shadow_rebate_values(const struct proto_rebate *v);
@@ -149,18 +157,20 @@ unsigned shadow_rebate_values(const struct proto_rebate *v);
 /* ---- shadow_payments.c ---- */
 struct shadow_payment *shadow_payment_new(struct shadow *s, unsigned org, int64_t amount,
                                           uint32_t member);
-/* NULL: there is none. */
+/* Returns the org's payment with this number, or NULL if there is none. */
 struct shadow_payment *shadow_payment_get(struct shadow *s, unsigned org, uint32_t number);
 void shadow_payment_end(struct shadow *s, struct shadow_payment *p, unsigned state);
 void shadow_payment_hurry(const struct shadow *s, struct shadow_payment *p);
 unsigned shadow_billing_values(const struct proto_command *c);
-/* Commands about payments, auto-topup and plans. */
+/* Executes a command about payments, auto-topup or plans. */
 void shadow_billing(struct shadow *s, unsigned org, const struct shadow_sender *by,
                     const struct proto_command *c, struct proto_result *r);
 
 /* ---- shadow_topup.c ---- */
-struct shadow_payment *shadow_topup_open(struct shadow *s, unsigned org); /* NULL: none */
-void shadow_topup_turn(struct shadow *s, unsigned org, unsigned state);   /* 0: off */
+/* Returns the org's open automatic payment, or NULL if there is none. */
+struct shadow_payment *shadow_topup_open(struct shadow *s, unsigned org);
+/* Sets the state of the org's auto-topup. The state 0 turns it off. */
+void shadow_topup_turn(struct shadow *s, unsigned org, unsigned state);
 void shadow_topup_look(struct shadow *s, unsigned org);
 void shadow_topup_paid(struct shadow *s, const struct shadow_payment *p);
 unsigned shadow_topup_set(struct shadow *s, unsigned org, uint32_t member,
@@ -169,33 +179,39 @@ unsigned shadow_topup_set(struct shadow *s, unsigned org, uint32_t member,
 /* ---- shadow_plans.c ---- */
 void shadow_fee_set(struct shadow *s, unsigned org, uint32_t fee_ppm);
 struct shadow_terms shadow_terms_of(const struct shadow_org *o);
-/* The number of a live plan; 0: there is none. */
+/* These two return the number of the plan with this name, and of the default plan. They return 0 if
+ * there is no such plan, or if it is retired. */
 uint32_t shadow_plan_named(const struct shadow *s, struct proto_str name);
 uint32_t shadow_plan_default(const struct shadow *s);
 bool shadow_plan_is_over(const struct shadow *s, unsigned org);
-void shadow_plan_end(struct shadow *s, unsigned org); /* it takes the default */
+/* Ends the org's plan, and gives it the default plan. */
+void shadow_plan_end(struct shadow *s, unsigned org);
 void shadow_plan_pay(struct shadow *s, struct shadow_payment *p);
 void shadow_sign_up_credit(struct shadow *s, unsigned org, const struct proto_hash *person);
 void shadow_plans(struct shadow *s, unsigned org, const struct shadow_sender *by,
                   const struct proto_command *c, struct proto_result *r);
 
 /* ---- shadow_forecast.c ---- */
-/* Since when the counters of the present window count. They outlast a change of the org's calendar,
- * and of the budget's window. */
+/* These two return when the counters of the current budget window began to count. That time is kept
+ * when the org's calendar or the budget's window changes. */
 int64_t shadow_named_start(const struct shadow *s, unsigned org, unsigned window);
 int64_t shadow_budget_start(const struct shadow *s, unsigned org, const struct shadow_budget *b);
-/* a: as for a threshold. True: the budget is at risk, and `a` has the forecast. */
+/* Returns whether the budget is forecast to exceed its limit, and if so adds the forecast to *a.
+ * The caller first fills in *a as for a threshold alert. */
 bool shadow_at_risk(const struct shadow *s, const struct shadow_budget *b, struct shadow_alert *a);
 
 /* ---- shadow_heads.c ---- */
 void shadow_head_ending(struct shadow *s, const struct shadow_hold *h);
-/* A batch is over. Only its chain is taken from the machine. NULL: they have the same heads. */
+/* Updates the shadow's heads after a log entry, taking only the chain hash from the real state
+ * machine. It then compares the heads of both, and returns a description of a difference, or
+ * NULL. */
 const char *shadow_heads_differ(struct shadow *s, struct core_machine *m);
 
 /* ---- shadow_billing_check.c ---- */
-/* The answer is valid until the next one. */
+/* Runs a query on the real state machine. The answer is valid until the next call. */
 struct proto_answer shadow_ask(struct core_machine *m, struct proto_query_head head);
-/* NULL: the machine answers the queries about billing as the shadow does. */
+/* Compares the real state machine's answers about billing with the shadow's. Returns a description
+ * of a difference, or NULL. */
 const char *shadow_billing_differs(struct shadow *s, struct core_machine *m);
 
 #endif

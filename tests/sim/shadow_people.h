@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The shadow's people (feature level 5), as a part of shadow.h. It has no index and keeps no counts:
- * a person, an identity or the owners of an org are searched each time. What ends for good is marked
- * where it stands.
+ * This part of the shadow (the ledger's reference model, see shadow.h) covers users, invitations
+ * and sign-in, which belong to feature level 5. It keeps no indexes or counts: a person, an SSO
+ * identity or an org's owners are found by linear search. Records that have ended are marked, not
+ * deleted.
  */
 #ifndef HOLDFAST_TESTS_SIM_SHADOW_PEOPLE_H
 #define HOLDFAST_TESTS_SIM_SHADOW_PEOPLE_H
@@ -10,7 +11,7 @@
 #include "shadow_scim.h"
 
 enum {
-    SHADOW_USERS = 100, /* of an org */
+    SHADOW_USERS = 100, /* The shadow has room for this many users in each org. */
     SHADOW_INVITES = 400,
     SHADOW_SERVICES = 40,
     SHADOW_IDENTITIES = 32,
@@ -18,14 +19,22 @@ enum {
 };
 
 struct shadow_user {
-    unsigned role; /* 0: removed */
+    unsigned role; /* The role is 0 if the user was removed. */
     uint32_t team;
-    struct proto_hash person, identity, password; /* none: erased; no SSO; no password */
+    /* `person` is all zero if the address was erased. The others are all zero if the user has no
+     * SSO identity, or no password. */
+    struct proto_hash person, identity, password;
     bool no_rule;
-    int64_t sso_us, mailed_us; /* on the clock */
-    uint32_t sessions;         /* ever started */
-    bool detached, lapsed;    /* since the last sign-in; lapsed: an ended sso_only has stopped it */
-    int64_t seen_us, told_us; /* the last sign-in at level 8; the stop of the last notice */
+    /* These are the times of the last SSO sign-in and the last sign-in mail, on the ledger's
+     * clock. */
+    int64_t sso_us, mailed_us;
+    uint32_t sessions; /* The user has started this many sessions in total. */
+    /* `detached` says that the SSO identity was removed. `lapsed` says that sso_only had stopped
+     * the user's keys before it was turned off. A sign-in clears both. */
+    bool detached, lapsed;
+    /* seen_us is the last sign-in from feature level 8 on. told_us is the date for the stop of the
+     * keys that the last warning mail announced. */
+    int64_t seen_us, told_us;
     uint32_t notices;
     struct shadow_entry entry;
     int64_t changes, changes_hour;
@@ -33,58 +42,62 @@ struct shadow_user {
 
 struct shadow_invite {
     struct proto_hash person;
-    unsigned role, end; /* end: accepted, revoked or replaced; 0: none of them */
+    /* `end` is the final state (accepted, revoked or replaced), or 0 if there is none yet. */
+    unsigned role, end;
     uint32_t team, maker, token;
-    bool by_operator, orphan; /* orphan: its maker was removed since */
+    bool by_operator, orphan; /* `orphan` says that the inviter has since been removed. */
     int64_t until_us;
 };
 
-/* Of one org. */
+/* Holds the users, invitations and sign-in settings of one org. */
 struct shadow_people {
     struct shadow_user user[SHADOW_USERS];
     struct shadow_invite invite[SHADOW_INVITES];
     struct shadow_scim scim;
     uint32_t users, invites;
     char title[PROTO_NAME_MAX + 1];
-    unsigned invite_days, key_days; /* 0: the default */
+    unsigned invite_days, key_days; /* For both settings, 0 selects the default. */
     bool sso_only, signed_up;
-    int64_t sso_only_us; /* when it began, if that was at level 8 */
-    bool had_owner;      /* by the machine's records */
+    /* sso_only was turned on at this time. It is recorded only from feature level 8 on. */
+    int64_t sso_only_us;
+    bool had_owner; /* The real state machine's records have shown an owner at some time. */
     int64_t tries, tries_day, changes, changes_hour;
 };
 
 struct shadow_service {
-    struct proto_hash hash; /* none: revoked */
+    struct proto_hash hash; /* The hash of the service's token is all zero once it is revoked. */
     uint32_t rights;
 };
 
-/* Of all addresses whose ids begin alike. */
+/* Tracks wrong passwords and mails for all addresses whose ids begin with the same two bytes. */
 struct shadow_attempt {
     uint8_t id[2];
     unsigned failures;
     int64_t failed_us, mailed_us;
 };
 
-/* Of the cluster. */
+/* Holds the sign-in state that the whole cluster shares. */
 struct shadow_site {
-    struct proto_hash vault; /* none: not known yet */
+    struct proto_hash vault; /* The proof of the vault key is all zero until one is registered. */
     int64_t sign_ups, sign_ups_day;
-    int64_t level_8_us; /* when that level came, if the vault was known by then */
+    /* The cluster reached feature level 8 at this time. It is recorded only if a vault key was
+     * registered by then. */
+    int64_t level_8_us;
     struct shadow_service service[SHADOW_SERVICES];
     struct shadow_attempt attempt[SHADOW_ATTEMPTS];
     struct {
         struct proto_hash id;
-        unsigned org; /* where it has signed in last */
+        unsigned org; /* The identity last signed in to this org. */
         uint32_t user;
     } identity[SHADOW_IDENTITIES];
     uint32_t services, attempts, identities;
-    bool unchecked; /* a command about people has come since shadow_people_differ */
+    bool unchecked; /* A command about users has run since the last shadow_people_differ. */
 };
 
-/* Whose credential a command has. */
+/* Identifies the sender of a command, as found from its credential. */
 struct shadow_sender {
-    unsigned role; /* none: nobody's */
-    unsigned org;  /* SHADOW_ORGS: it belongs to none */
+    unsigned role; /* The role is PROTO_ROLE_none if the credential is not valid. */
+    unsigned org;  /* This is SHADOW_ORGS if the sender belongs to no org. */
     uint32_t user, service_rights;
     const struct shadow_cred *key;
     struct shadow_login *login;
@@ -99,69 +112,81 @@ struct shadow_item;
 /* ---- shadow_sender.c ---- */
 struct shadow_sender shadow_sender_of(struct shadow *s, const struct proto_hash *cred);
 bool shadow_secret_taken(struct shadow *s, const struct proto_hash *secret);
-/* Whether it may send the command, and for which org (SHADOW_ORGS: none). */
+/* Returns OK if the sender may send the command, and otherwise the error code. *org is set to the
+ * command's org, or to SHADOW_ORGS if it has none. */
 unsigned shadow_admit(const struct shadow *s, const struct shadow_sender *by,
                       const struct proto_command *c, unsigned *org);
-unsigned shadow_rank(unsigned role); /* viewer 1 to owner 4; else 0 */
+/* Returns the role's rank, from 1 for a viewer to 4 for an owner, or 0 for a role that no user
+ * has. */
+unsigned shadow_rank(unsigned role);
 bool shadow_manages(const struct shadow_sender *by, unsigned role);
 unsigned shadow_fresh(const struct shadow *s, const struct shadow_sender *by);
-/* What a login has left of its uses, and one more use. */
+/* shadow_allowance returns OK if the sender's session, link or token may be used once more, and
+ * otherwise the error code. shadow_allowance_use counts that use. */
 unsigned shadow_allowance(struct shadow *s, const struct shadow_sender *by,
                           const struct proto_command *c);
 void shadow_allowance_use(struct shadow *s, const struct shadow_sender *by,
                           const struct proto_command *c);
-/* The latest one; NULL: no service has the right. */
+/* Returns the newest service that has this right, or NULL if none has. */
 const struct shadow_service *shadow_service_with(const struct shadow *s, uint32_t right);
 void shadow_service(struct shadow *s, const struct proto_command *c, struct proto_result *r);
 
 /* ---- shadow_users.c ---- */
-/* The user in an org that is not deleted; 0: there is none. */
+/* These two find a user by address id or by SSO identity, in any org that is not deleted. They
+ * return the user's number and set *org, or return 0. */
 uint32_t shadow_find_person(const struct shadow *s, const struct proto_hash *id, unsigned *org);
 uint32_t shadow_find_identity(const struct shadow *s, const struct proto_hash *id, unsigned *org);
-/* The org's user with this address, also a removed one. */
+/* Returns the number of the org's user with this address, even if that user was removed. */
 uint32_t shadow_known_as(const struct shadow_org *o, const struct proto_hash *person);
-unsigned shadow_role(const struct shadow_org *o, uint32_t user); /* 0: no member */
+/* Returns the user's role, or 0 if the user is not a member. */
+unsigned shadow_role(const struct shadow_org *o, uint32_t user);
 unsigned shadow_owners(const struct shadow_org *o);
 uint32_t shadow_join(struct shadow_org *o, const struct proto_hash *person, unsigned role,
                      uint32_t team);
-/* What a deactivation takes from a user; what a removal takes. */
+/* shadow_end_access ends a user's role and credentials, as a deactivation does. shadow_take_all
+ * also clears everything else that a removal clears. */
 void shadow_end_access(struct shadow *s, unsigned org, uint32_t user);
 void shadow_take_all(struct shadow *s, unsigned org, uint32_t user);
-/* Whether the sender may touch this member, invitation or setting. */
+/* Returns OK if the sender may change the member, invitation or setting that the command names, and
+ * otherwise the error code. */
 unsigned shadow_people_may(const struct shadow *s, unsigned org, const struct shadow_sender *by,
                            const struct proto_command *c);
-/* Commands about members, accounts and the org's settings. */
+/* Executes a command about members, accounts or the org's settings. */
 void shadow_users(struct shadow *s, unsigned org, const struct shadow_sender *by,
                   const struct proto_command *c, struct proto_result *r);
 bool shadow_people_malformed(const struct proto_command *c);
 
 /* ---- shadow_standing.c ---- */
 struct shadow_standing {
-    unsigned stop; /* its cause; 0: not stopped now */
-    int64_t at_us; /* of the coming stop, on the clock; 0: none */
+    unsigned stop; /* Says why the credentials have stopped (enum proto_key_stop), or is 0. */
+    /* The credentials will stop at this time on the ledger's clock. It is 0 if no stop is ahead. */
+    int64_t at_us;
     bool soon;
 };
 struct shadow_standing shadow_user_standing(const struct shadow *s, const struct shadow_org *o,
                                             uint32_t user);
-/* Of the tokens and invitations of this maker; 0: no user has made them. */
+/* Returns whether and when the tokens and invitations that the user `maker` has created stop
+ * working. `maker` is 0 if no user created them. */
 struct shadow_standing shadow_maker_standing(const struct shadow *s, const struct shadow_org *o,
                                              uint32_t maker);
-/* Why a personal key is stopped; 0: it is not. In shadow_keys.c. */
+/* Returns why a personal key has stopped working, or 0 if it works. shadow_keys.c defines it. */
 unsigned shadow_key_stop(const struct shadow *s, const struct shadow_org *o, uint32_t key);
 void shadow_user_seen(const struct shadow *s, struct shadow_user *u);
 void shadow_switch_sso_only(const struct shadow *s, struct shadow_people *p, bool on);
-/* Adds its cause to the refusal of a stopped key or token. */
+/* If *r refuses a key or token because it has stopped, this adds the reason to *r. */
 void shadow_tell_stop(struct shadow *s, const struct proto_command *c, struct proto_result *r);
 void shadow_notices(struct shadow *s);
 bool shadow_notice_is_needed(const struct shadow *s, const struct shadow_item *item);
 
 /* ---- shadow_invites.c ---- */
 unsigned shadow_invite_state(const struct shadow *s, unsigned org, uint32_t number);
-/* The address's invitation that has no final state; 0: none. */
+/* Returns the number of this address's invitation that is not accepted, revoked or replaced, or 0
+ * if there is none. */
 uint32_t shadow_invite_of(const struct shadow_org *o, const struct proto_hash *person);
 unsigned shadow_invite_refusal(const struct shadow *s, unsigned org, uint32_t number, bool by_sso);
 void shadow_invite_end(struct shadow *s, unsigned org, uint32_t number, unsigned end);
-uint32_t shadow_invite_accept(struct shadow *s, unsigned org, uint32_t number); /* the user */
+/* Accepts the invitation, and returns the number of the user who has joined. */
+uint32_t shadow_invite_accept(struct shadow *s, unsigned org, uint32_t number);
 void shadow_invites(struct shadow *s, unsigned org, const struct shadow_sender *by,
                     const struct proto_command *c, struct proto_result *r);
 
@@ -172,33 +197,37 @@ bool shadow_needs_sso(const struct shadow_org *o, uint32_t user);
 struct shadow_attempt *shadow_attempt(struct shadow *s, const struct proto_hash *person);
 void shadow_identity_used(struct shadow_site *site, const struct proto_hash *identity, unsigned org,
                           uint32_t user);
-/* What a service sends for strangers, and vault_replace. */
+/* Executes vault_replace, or a command that a service sends for someone who is not signed in
+ * yet. */
 void shadow_sign_in(struct shadow *s, unsigned org, const struct shadow_sender *by,
                     const struct proto_command *c, struct proto_result *r);
 
-/* ---- shadow_logins.c: of users ---- */
+/* ---- shadow_logins.c: users' sessions and sign-in links ---- */
 void shadow_session_add(struct shadow *s, unsigned org, uint32_t user, unsigned method,
                         const struct proto_hash *secret, struct proto_result *r);
 void shadow_link_add(struct shadow *s, unsigned org, uint32_t user, unsigned method,
                      const struct proto_hash *secret, int64_t ttl_us);
-/* A session of the user that was not ended, even if its time is over. serial 0: any but `but`. */
+/* Returns the user's session with this serial number, even if it has expired, unless it was
+ * revoked. If `serial` is 0, any session other than `but` matches. */
 struct shadow_login *shadow_session_find(struct shadow *s, unsigned org, uint32_t user,
                                          uint32_t serial, const struct shadow_login *but);
-/* Ends all links and sessions but `kept`, which may be NULL. */
+/* Ends all sign-in links and sessions of the user except `kept`, which may be NULL. */
 void shadow_sign_out(struct shadow *s, unsigned org, uint32_t user,
                      const struct shadow_login *kept);
 
 /* ---- shadow_member_budgets.c ---- */
 bool shadow_counts_model(const struct shadow_budget *b, const struct proto_candidate *model);
 bool shadow_counts_member(const struct shadow_org *o, const struct shadow_budget *b, uint32_t user);
-/* The number that the name is in decimal; 0: it is none. */
+/* Parses `name` as a user's number in decimal. Returns 0 if it is not a number. */
 uint32_t shadow_member_named(struct proto_str name);
-/* What a member has spent goes from the defaults to the own budget that replaces them, or back. */
+/* Carries a member's spending from the default budgets over to the member's own budget that
+ * replaces them, or back if to_own is false. */
 void shadow_carry(struct shadow *s, unsigned org, uint32_t own, bool to_own);
 void shadow_left(const struct shadow_line *line, unsigned n, struct proto_reserved *r);
 
 /* ---- shadow_people_check.c ---- */
-/* NULL: the machine's records of people keep their invariants, and are the shadow's. */
+/* Checks the invariants of the real state machine's user records, and compares the records with the
+ * shadow's. Returns a description of a problem, or NULL. */
 const char *shadow_people_differ(struct shadow *s, struct core_machine *m);
 
 #endif

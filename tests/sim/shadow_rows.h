@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Compares a row of the machine's answer with one that the shadow has made.
+ * Compares a query row from the real state machine with the row that the reference model (shadow.h)
+ * expects.
  */
 #ifndef HOLDFAST_TESTS_SIM_SHADOW_ROWS_H
 #define HOLDFAST_TESTS_SIM_SHADOW_ROWS_H
@@ -10,7 +11,9 @@ enum { ROW_MAX = 2048 };
 
 static char why[2 * ROW_MAX];
 
-/* Defines NAME_is: whether the answer's next row is this one. If not, `why` has both. */
+/* Defines a function NAME_is, which returns whether the answer's next row equals *wanted. If not,
+ * it prints both rows to `why`. The statement `ignore` may first clear fields of the actual row
+ * `v`. */
 #define ROW_IS(name, ignore)                                                                       \
     static bool name##_is(struct proto_answer *a, const struct proto_##name *wanted)               \
     {                                                                                              \

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The shadow's SCIM, as a part of shadow_people.h.
+ * This part of the shadow (the ledger's reference model, see shadow.h) covers SCIM provisioning.
+ * shadow_people.h includes it.
  */
 #ifndef HOLDFAST_TESTS_SIM_SHADOW_SCIM_H
 #define HOLDFAST_TESTS_SIM_SHADOW_SCIM_H
@@ -9,27 +10,31 @@
 enum { SHADOW_SCIM_TOKENS = 60 };
 enum { SHADOW_USER_NAME, SHADOW_EXTERNAL_ID, SHADOW_EMAIL, SHADOW_SCIM_IDS };
 
-/* Of one user. All zero: SCIM has no entry. */
+/* Holds what SCIM knows about one user. It is all zero if the user has no SCIM entry. */
 struct shadow_entry {
     bool listed, inactive, removed;
     struct proto_hash id[SHADOW_SCIM_IDS];
-    bool found_by[SHADOW_SCIM_IDS]; /* no other entry has got this id since */
-    /* What a deactivation has taken. */
+    /* A lookup of id[i] finds this entry, because no other entry was given that id later. */
+    bool found_by[SHADOW_SCIM_IDS];
+    /* The next three fields are saved at deactivation, so that reactivation can restore them. */
     unsigned role;
     bool no_rule;
     struct proto_hash identity;
-    int64_t told_us;    /* the last change while it was active */
-    int64_t refused_us; /* the first deactivation that was refused; 0: none stands */
+    int64_t told_us; /* SCIM last changed the entry at this time while it was active. */
+    /* A deactivation was first refused at this time, because the user is the last owner. It is 0 if
+     * there was none, or if it was withdrawn. */
+    int64_t refused_us;
 };
 
-/* Of one org: every SCIM token that it has had. */
+/* Lists every SCIM token that one org has had. */
 struct shadow_scim {
     struct {
         uint32_t number;
         int64_t end_us;
     } token[SHADOW_SCIM_TOKENS];
     unsigned tokens;
-    int64_t began_us; /* the first token, or the first one after a week without any */
+    /* At this time the org got its first token, or its first token after a week without any. */
+    int64_t began_us;
 };
 
 struct shadow;
@@ -37,20 +42,21 @@ struct shadow_org;
 struct shadow_people;
 struct shadow_sender;
 
-/* false: the org has too many. */
+/* Registers a new SCIM token. Returns false if the org already has too many. */
 bool shadow_scim_token_add(struct shadow *s, struct shadow_org *o, int64_t expires_us);
 void shadow_scim_token_end(struct shadow *s, struct shadow_org *o, uint32_t token);
-/* Revokes the tokens whose makers' keys have stopped. */
+/* Revokes each SCIM token whose creator's keys have stopped working. */
 void shadow_scim_follow_makers(struct shadow *s, unsigned org);
-/* Until when SCIM manages the user; 0: it does not. */
+/* Returns until when SCIM manages the user, or 0 if it does not. */
 int64_t shadow_scim_until(const struct shadow_people *p, uint32_t user);
 unsigned shadow_scim_state(const struct shadow *s, const struct shadow_org *o, uint32_t user);
-/* The user whom SCIM knows by this address; 0: none. */
+/* Returns the number of the user whom SCIM knows by this e-mail address, or 0. */
 uint32_t shadow_scim_user(const struct shadow_org *o, const struct proto_hash *person);
-/* The provisioned user who may join by this sign-in; 0: none. */
+/* Returns the number of the provisioned user who may join through this SSO sign-in, or 0. */
 uint32_t shadow_scim_awaits(const struct shadow *s, const struct shadow_org *o,
                             const struct proto_sso_use *v);
-/* The only owner, or the only one who is not blocked. shadow_users.c defines it. */
+/* Returns whether the user is the org's only owner, or its only owner who is not blocked.
+ * shadow_users.c defines it. */
 bool shadow_is_last_owner(const struct shadow_org *o, uint32_t user);
 void shadow_scim_removed(struct shadow_entry *e, bool erased);
 void shadow_scim(struct shadow *s, unsigned org, const struct shadow_sender *by,

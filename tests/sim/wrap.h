@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Defines what the linker calls instead of NAME. CMakeLists.txt must list the name.
+ * WRAP begins the definition of a function that replaces `name` through the linker's option --wrap.
+ * CMakeLists.txt must list the name for that option.
  */
 #ifndef HOLDFAST_TESTS_SIM_WRAP_H
 #define HOLDFAST_TESTS_SIM_WRAP_H

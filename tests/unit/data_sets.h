@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The two sets of test data: our samples, and the shared data of others, which may be missing. See
- * tests/samples/README.md. The tests run in the project's root.
+ * Runs a test on two data sets: the repository's own samples, and shared third-party data, which
+ * may be missing. See tests/samples/README.md. The tests run in the project's root.
  */
 #ifndef HOLDFAST_TESTS_UNIT_DATA_SETS_H
 #define HOLDFAST_TESTS_UNIT_DATA_SETS_H
@@ -15,7 +15,8 @@
 
 #include <cmocka.h>
 
-/* Two rows for a table of tests. The test's state names its set. */
+/* Expands to two entries of a cmocka test table, one for each data set. The test gets the set's
+ * name as its state. */
 #define DATA_TESTS(test) DATA_TEST(test, "sample"), DATA_TEST(test, "shared")
 #define DATA_TEST(test, set) DATA_TEST_WITH(test, set, NULL)
 #define DATA_TEST_WITH(test, set, teardown)                                                        \
@@ -26,8 +27,8 @@ static inline bool data_is_sample(void **state)
     return strcmp(*state, "sample") == 0;
 }
 
-/* The path of a file or folder in the test's set. It is valid until the next call. If it is
- * missing, a test of the shared data is skipped, and a test of the sample fails. */
+/* Returns the path of a file or folder in the test's set. It is valid until the next call. If the
+ * file is missing, a test of the shared data is skipped, and a test of the sample fails. */
 static inline const char *data_path(void **state, const char *name)
 {
     static char path[512];

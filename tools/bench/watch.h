@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The CPU time that the processes of --watch use while the load is measured, of all their threads.
+ * Measures the CPU time that the processes named by --watch use during a benchmark, summed over
+ * their threads.
  */
 #ifndef HOLDFAST_TOOLS_BENCH_WATCH_H
 #define HOLDFAST_TOOLS_BENCH_WATCH_H
@@ -7,11 +8,12 @@
 #include "tools/bench/options.h"
 
 struct watch {
-    double seconds; /* from begin to end; 0: it has not ended */
+    double seconds; /* This is the duration of the measurement. It is 0 until watch_end. */
     double cpu_seconds[BENCH_WATCHED_MAX];
 };
 
-/* False: one of the processes does not exist. */
+/* These two start and end the measurement. They return false if a watched process does not
+ * exist. */
 bool watch_begin(struct watch *w, const struct bench_options *o);
 bool watch_end(struct watch *w, const struct bench_options *o, uint64_t lasted_ns);
 

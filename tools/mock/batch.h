@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Batches of OpenAI and Anthropic, and OpenAI's files for them. Each line is answered like a call, at
- * half the price, and has its line in the bill with the member `batch`. So mock_status=400 in a line's
- * metadata fails that line. A batch ends as soon as it is created, unless a test says otherwise:
+ * Mocks the batch APIs of OpenAI and Anthropic, and OpenAI's file API for batches. Each line of a
+ * batch is answered like a call, at half the price. It appears in the mock's bill with the field
+ * `batch`. So mock_status=400 in a line's metadata fails that line. A batch ends as soon as it is
+ * created, unless a test says otherwise:
  *
  *   POST /mock/batches/wait      from now on, batches run until they are ended or cancelled. A cancelled
  *                                one has done the first half of its lines, rounded down
- *   POST /mock/batches/end       ends all that run. With id=ID only that one. With expire=N it expires
- *                                after N lines. With fail=1 none of its lines is valid
+ *   POST /mock/batches/end       ends all running batches, or with id=ID only that one. With
+ *                                expire=N a batch expires after N lines. With fail=1 all its lines
+ *                                are invalid
  *   GET  /mock/batches           [{"id", "status", "lines", "done"}], the oldest first
  *
- * Everything stays in memory until the mock ends. One lock protects it; any worker may ask.
+ * Everything stays in memory until the mock ends. One lock protects it, so any worker thread may
+ * serve these requests.
  */
 #ifndef HOLDFAST_TOOLS_MOCK_BATCH_H
 #define HOLDFAST_TOOLS_MOCK_BATCH_H
@@ -23,36 +26,39 @@ enum { MOCK_ID_MAX = 48 };
 struct mock_file {
     struct mock_file *older;
     char id[MOCK_ID_MAX];
-    char name[256]; /* as a JSON string's inside */
+    char name[256]; /* The file's name is safe to print inside a JSON string. */
     const char *purpose;
     int64_t created;
     bool deleted;
-    struct base_buf bytes; /* never change once a client can know the id */
+    struct base_buf bytes; /* The content never changes once a client can know the file's id. */
 };
 
 enum mock_batch_state { MOCK_RUNS, MOCK_COMPLETED, MOCK_EXPIRED, MOCK_CANCELLED, MOCK_FAILED };
 
-/* One line of results. status 0: the line was not done, because the batch has ended in that state. */
+/* Describes the result of one line of a batch. `status` is the HTTP status, or 0 if the batch ended
+ * before the line was processed. */
 struct mock_result {
-    const char *custom_id; /* a JSON string */
+    const char *custom_id; /* The id is encoded as JSON, with its quotes. */
     int status;
     struct base_buf *body;
 };
 struct mock_batch;
-/* Adds it to the batch's files. Not 0: no memory. */
+/* This callback appends a result to the batch's output or error file. It returns nonzero if memory
+ * runs out. */
 typedef int mock_result_write(struct mock_batch *b, const struct mock_result *r);
 
 struct mock_batch {
     mock_result_write *write;
     struct mock_batch *older, *newer;
     char id[MOCK_ID_MAX];
-    enum mock_endpoint endpoint; /* MOCK_MESSAGES: it is Anthropic's */
+    enum mock_endpoint endpoint; /* MOCK_MESSAGES marks an Anthropic batch. */
     enum mock_batch_state state;
     bool deleted;
     int64_t created, ended;
-    struct mock_file *input;           /* a request on each line */
-    struct mock_file *output, *errors; /* NULL: there is none. Anthropic's has only `output` */
-    char *metadata;                    /* JSON; NULL: none */
+    struct mock_file *input; /* The input file has one request on each line. */
+    /* Each result file is NULL until it has a line. An Anthropic batch uses only `output`. */
+    struct mock_file *output, *errors;
+    char *metadata; /* The client's metadata is kept as JSON text, or is NULL. */
     uint32_t lines, succeeded, errored;
     uint64_t input_tokens, cached_tokens, output_tokens;
 };
@@ -62,11 +68,13 @@ bool mock_is_batch_path(const char *path);
 void mock_batch_serve(struct mock_worker *worker, struct http_request *req);
 
 /* ---- batch.c ---- */
-/* For a request with such a path. */
+/* These two continue a file download when the connection is writable, and abort it when the client
+ * is gone. Call them for requests that match mock_is_batch_path. */
 void mock_batch_writable(struct http_request *req);
 void mock_batch_gone(struct http_request *req);
 
-/* With the lock. NULL: no memory, or there is none. */
+/* The functions below need the lock that mock_batch_serve holds. The _new functions return NULL if
+ * memory runs out, and the _find functions if the id is unknown. */
 struct mock_file *mock_file_new(const char *purpose, const char *name);
 struct mock_file *mock_file_find(const char *id);
 void mock_file_send(struct http_request *req, struct mock_file *file);
@@ -74,22 +82,25 @@ struct mock_batch *mock_batch_new(enum mock_endpoint endpoint, struct mock_file 
                                   mock_result_write *write);
 struct mock_batch *mock_batch_find(const char *id, bool anthropic);
 void mock_batch_control(struct mock_worker *worker, struct http_request *req, const char *rest);
-/* Its creation has been answered. */
+/* Starts a batch after the request that created it has been answered. The batch completes at once,
+ * unless a test has asked batches to wait. */
 void mock_batch_begin(struct mock_worker *worker, struct mock_batch *b);
-/* Answers the first `done` lines. */
+/* Ends the batch in `state`. Only its first `done` lines are processed. */
 void mock_batch_end(struct mock_worker *worker, struct mock_batch *b, enum mock_batch_state state,
                     uint32_t done);
 typedef int mock_batch_print(struct base_buf *out, const struct mock_batch *b,
                              const struct http_request *req);
 void mock_batch_reply(struct http_request *req, const struct mock_batch *b,
                       mock_batch_print *print);
-/* A page, the latest first. cursor: the name of its parameter. */
+/* Replies with one page of batches, newest first. `cursor` is the name of the query parameter that
+ * holds the pagination cursor. */
 void mock_batch_list(struct http_request *req, bool anthropic, const char *cursor,
                      mock_batch_print *print);
-/* Splits "/ID/REST". Returns REST with its slash, or "". */
+/* Splits a path of the form "/ID/REST", and copies ID to `id`. Returns "/REST", or "" if there is
+ * no rest. */
 const char *mock_batch_split(const char *path, char id[MOCK_ID_MAX]);
 
-/* ---- batch_openai.c, batch_anthropic.c. rest: the path behind the resource's name ---- */
+/* ---- batch_openai.c, batch_anthropic.c. `rest` is the path after a prefix like /v1/files ---- */
 void mock_files_serve(struct http_request *req, const char *rest);
 void mock_openai_batches(struct mock_worker *worker, struct http_request *req, const char *rest);
 void mock_anthropic_batches(struct mock_worker *worker, struct http_request *req, const char *rest);

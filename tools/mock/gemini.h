@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Gemini's own API: any path that ends with /models/MODEL:ACTION. The key is in x-goog-api-key, and
- * the overrides of mock.h are in `labels`. Like Google, it takes names in snake_case, numbers in
- * quotes, and one item in place of a list.
+ * Mocks Gemini's native API, on any path that ends with /models/MODEL:ACTION. The API key is in the
+ * header x-goog-api-key, and a test's overrides (see mock.h) are in the field `labels`. Like
+ * Google, the mock accepts names in snake_case, numbers in quotes, and a single item in place of a
+ * list.
  */
 #ifndef HOLDFAST_TOOLS_MOCK_GEMINI_H
 #define HOLDFAST_TOOLS_MOCK_GEMINI_H
 
 #include "tools/mock/mock.h"
 
-/* MOCK_ENDPOINTS: the path is not of this API. */
+/* Returns the Gemini endpoint for this path, or MOCK_ENDPOINTS if the path is not Gemini's. */
 enum mock_endpoint mock_gemini_endpoint(const char *path);
-/* As mock_ask_read. */
+/* Parses a Gemini request into *ask. Like mock_ask_read, it returns 0, or an HTTP error status with
+ * the reason in *message. */
 int mock_gemini_read(struct mock_ask *ask, const struct mock_options *options,
                      struct http_request *req, const char **message);
 

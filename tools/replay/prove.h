@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Makes the proof of one charge. Results are not stored, so it executes the log again: from its
- * start, or from a backup's state. It stops at the head that the proof needs, and compares nothing
- * with the node's state. Scanning process only.
+ * Builds the proof of one charge. The log stores no results of commands, so it is replayed, either
+ * from its start or from a backup's state. The replay stops at the head (the published hash) that
+ * the proof needs, and compares nothing with the node's state. Use it only in the child process
+ * that scans the log.
  *
- * Whatever names the call, the proof is of the last step that has decided its charge: the first
- * settle, release or hold_end, or else the ledger's own ending of the hold.
+ * However the user identifies the call, the proof covers the step that finally decided its charge.
+ * That is the first settle, release or hold_end, or else the timeout of the hold.
  */
 #ifndef HOLDFAST_TOOLS_REPLAY_PROVE_H
 #define HOLDFAST_TOOLS_REPLAY_PROVE_H
@@ -12,7 +13,7 @@
 #include "tools/replay/proof.h"
 #include "tools/replay/replay.h"
 
-/* False: the verdict has the reason. */
+/* Builds the proof in *out. On failure, it returns false with the reason in *v. */
 bool replay_prove(struct proof *out, const struct replay_options *o, struct replay_trace *trace,
                   struct replay_verdict *v);
 

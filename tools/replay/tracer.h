@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Follows one call while the machine executes the log, and collects the parts of its proof. No I/O.
+ * Follows one call while the state machine replays the log, and collects the parts of its proof
+ * (proof.h). It does no I/O. The tracer has these states:
  *
  *   WAITING --its charge--> IN_TREE --the next head--> HEADED --the saved head--> WHOLE
  *
- * A hold that the ledger has ended can still be settled. Then all begins again at IN_TREE.
+ * A hold that has timed out can still be settled later. The tracer then starts again at IN_TREE.
  */
 #ifndef HOLDFAST_TOOLS_REPLAY_TRACER_H
 #define HOLDFAST_TOOLS_REPLAY_TRACER_H
@@ -14,18 +15,24 @@
 enum tracer_state { TRACER_WAITING, TRACER_IN_TREE, TRACER_HEADED, TRACER_WHOLE };
 
 struct tracer {
-    /* Set by the caller. */
+    /* The caller sets these fields. */
     struct proof *proof;
-    struct proto_uuid org, hold;    /* none: not known yet */
-    uint64_t fact;                  /* the id of a row of `calls`, which gives the hold; 0: none */
-    const struct proto_hash *saved; /* the head at which the proof ends; NULL: the charge's own */
-    /* What it has seen. */
+    /* These ids identify the call. Each is all zero while it is unknown. */
+    struct proto_uuid org, hold;
+    /* The call may instead be identified by the id of its row in the report `calls`. Otherwise this
+     * is 0. */
+    uint64_t fact;
+    /* The proof must end at the head with this hash. If it is NULL, the proof ends at the first
+     * head after the charge. */
+    const struct proto_hash *saved;
+    /* The tracer reports its findings in these fields. */
     enum tracer_state state;
-    enum proto_event event; /* the call's last one; 0: there was none */
-    uint64_t index;         /* of the entry that has decided the charge; 0: there was none */
-    bool too_far;           /* more than PROOF_HEADS_MAX heads */
-    uint64_t mismatch;      /* the last entry whose leader had another chain */
-    /* Its own. */
+    enum proto_event event; /* This is the call's latest event, or 0 if none was seen. */
+    uint64_t index;         /* This log entry decided the charge. It is 0 if none has yet. */
+    bool too_far;           /* The proof would need more than PROOF_HEADS_MAX heads. */
+    /* This is the last entry at which the leader's chain hash differed from ours. */
+    uint64_t mismatch;
+    /* The remaining fields are private to tracer.c. */
     uint64_t last_fact;
     bool wants_result, by_command;
     uint32_t ordinal;
@@ -33,7 +40,8 @@ struct tracer {
 };
 
 struct core_observer tracer_observer(struct tracer *t);
-/* After each batch. before: the chain before it. */
+/* Call this after each log entry with commands has been applied. `before` is the chain hash before
+ * that entry. */
 void tracer_entry(struct tracer *t, struct core_machine *m, struct proto_str payload,
                   const struct core_outcome *out, const struct proto_hash *before);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * yyjson, for the builds of tests/fuzz/run. Its loop over a missing object adds to NULL, and then does
- * nothing with the sum. This loop does not, so UBSan can go on checking our own pointers.
+ * Wraps yyjson.h for the builds of tests/fuzz/run. The library's yyjson_obj_foreach does pointer
+ * arithmetic on NULL if the object is missing. That is harmless, but UBSan reports it. This
+ * replacement avoids it, so that UBSan can keep checking our own pointers.
  */
 #ifndef HOLDFAST_TESTS_FUZZ_INCLUDE_YYJSON_H
 #define HOLDFAST_TESTS_FUZZ_INCLUDE_YYJSON_H
