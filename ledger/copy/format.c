@@ -102,7 +102,7 @@ enum age { AGE_UNKNOWN, AGE_FIRST, AGE_LATER };
 
 static enum age age_of_command(struct proto_str command)
 {
-    /* The commands that have had more fields ever since. */
+    /* For each command that has gained fields, the number of fields that it had at first. */
     static const uint8_t first_fields[PROTO_CMD_MAX] = {
         [PROTO_CMD_org_create] = 5, [PROTO_CMD_org_set] = 5,     [PROTO_CMD_key_create] = 7,
         [PROTO_CMD_key_rotate] = 3, [PROTO_CMD_budget_put] = 12, [PROTO_CMD_reserve] = 11,

@@ -124,11 +124,15 @@ static int copy_store(const struct restore_usage *r, const char *dir, struct sto
 static int open_archive(struct making *k, struct store_why *why)
 {
     const struct restore_usage *r = k->r;
-    int rv = r->archive ? archive_open(&k->log.archive, r->archive, ARCHIVE_READ, why) : 0;
-    if (rv || !r->archive || r->manifest->log_first == 1 ||
-        (archive_first(k->log.archive) == 1 &&
-         archive_last(k->log.archive) + 1 >= r->manifest->log_first))
+    if (!r->archive)
+        return 0;
+    const int rv = archive_open(&k->log.archive, r->archive, ARCHIVE_READ, why);
+    if (rv || r->manifest->log_first == 1)
         return rv;
+    const bool completes_log = archive_first(k->log.archive) == 1 &&
+                               archive_last(k->log.archive) + 1 >= r->manifest->log_first;
+    if (completes_log)
+        return 0;
     return store_why_set(why, -ERANGE, "%s must hold the entries 1 to %" PRIu64, r->archive,
                          r->manifest->log_first - 1);
 }

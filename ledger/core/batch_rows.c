@@ -18,9 +18,9 @@ static void add_price(struct core_machine *m, const struct core_batching *y,
                       struct proto_batch_row *v)
 {
     const struct core_hold *h = core_hold_get(m, &y->org_id, &y->b->hold);
-    const struct core_price *price = h && h->price_row != 0 && h->price_row != CORE_ROW_TOLD
-                                         ? core_price_get(m, h->price_version, h->price_row)
-                                         : NULL;
+    const bool has_price = h && h->price_row != 0 && h->price_row != CORE_ROW_TOLD;
+    const struct core_price *price =
+        has_price ? core_price_get(m, h->price_version, h->price_row) : NULL;
     if (!price)
         return;
     v->price = core_str(price->model, price->model_n);
@@ -106,7 +106,8 @@ static bool batch_row(struct page *p, const struct core_batching *y)
         v.due_us = core_time_of_day(p->m, core_batch_due_us(p->m, y));
     if (live && p->who.role == PROTO_ROLE_service) {
         add_price(p->m, y, &v);
-        if (p->q->kind == PROTO_QUERY_batches && p->q->of != 0 && b->id.n == 0)
+        const bool asked_by_number = p->q->kind == PROTO_QUERY_batches && p->q->of != 0;
+        if (asked_by_number && b->id.n == 0)
             v.twins = count_twins(p->m, b);
     }
     if (only_looks(p, member)) {
@@ -158,8 +159,12 @@ static void read_batches(struct page *p)
         return;
     }
     const bool open = y.b && tie_of(p, &y) == CORE_BATCH_OPEN;
-    if (y.b && !is_listed(p, &y) && !(open && p->q->of == 0)) {
-        p->next = p->q->of != 0 && !(open && proto_batch_ended(y.b->state));
+    const bool by_id = p->q->of == 0;
+    const bool hidden = y.b && !is_listed(p, &y) && !(open && by_id);
+    if (hidden) {
+        /* `next` keeps an older edge from deleting the results (proto/batches.h). */
+        const bool may_delete = open && proto_batch_ended(y.b->state);
+        p->next = !by_id && !may_delete;
         y.b = NULL;
     }
     one_row(p, &y);

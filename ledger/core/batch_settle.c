@@ -15,8 +15,8 @@ static enum proto_code settle_check(const struct proto_command *c)
     const struct proto_batch_settle *v = &c->body.batch_settle;
     struct proto_reader r = proto_reader_over(v->groups.p, v->groups.n);
     struct proto_batch_group g;
-    if (proto_uuid_none(&v->hold) || v->unread > v->answered ||
-        (v->id.n == 0 && (v->groups.n > 0 || v->answered > 0)))
+    const bool usage_without_id = v->id.n == 0 && (v->groups.n > 0 || v->answered > 0);
+    if (proto_uuid_none(&v->hold) || v->unread > v->answered || usage_without_id)
         return PROTO_MALFORMED;
     while (r.p != r.end)
         if (!proto_batch_group_get(&r, &g) || !core_units_valid(g.units.e, g.units.n, g.option) ||

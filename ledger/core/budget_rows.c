@@ -45,7 +45,8 @@ static bool budget_row_of(struct page *p, uint32_t number, struct proto_str name
         return true;
     if (p->who.role == PROTO_ROLE_key) {
         user = asking_user(p);
-        if ((b->scope != PROTO_SCOPE_key || b->subject != p->who.key) && !binds_member(p, b, user))
+        const bool of_this_key = b->scope == PROTO_SCOPE_key && b->subject == p->who.key;
+        if (!of_this_key && !binds_member(p, b, user))
             return true;
     }
     const bool personal = b->scope == PROTO_SCOPE_member;

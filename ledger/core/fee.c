@@ -18,6 +18,11 @@ void core_fee_set(struct core_machine *m, const struct core_command *x, uint32_t
     core_touch(m, org);
 }
 
+static bool ended_after(const struct core_fee *f, const struct core_hold *h)
+{
+    return f->index > h->index || (f->index == h->index && f->ordinal > h->ordinal);
+}
+
 /* A binary search for the first fee that ended after the reserve. */
 uint32_t core_fee_earlier(struct core_machine *m, const struct proto_uuid *org_id,
                           const struct core_org *org, const struct core_hold *h)
@@ -26,7 +31,7 @@ uint32_t core_fee_earlier(struct core_machine *m, const struct proto_uuid *org_i
     for (uint32_t low = 0, high = core_billing_get(m, org_id)->fees; low < high;) {
         const uint32_t middle = low + (high - low) / 2;
         const struct core_fee *f = core_get_numbered(m, CORE_TABLE_fee, org_id, middle + 1);
-        if (f && (f->index > h->index || (f->index == h->index && f->ordinal > h->ordinal))) {
+        if (f && ended_after(f, h)) {
             fee_ppm = f->fee_ppm;
             high = middle;
         } else {

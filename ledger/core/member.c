@@ -153,7 +153,8 @@ static void remove_user(struct core_machine *m, struct core_command *x, uint32_t
 {
     struct core_user *u = core_user_get(m, &x->org_id, number);
     const bool listed = u && (u->role != 0 || core_scim_state(m, &x->org_id, number) != 0);
-    if (!u || (!listed && (!erase || proto_hash_none(&u->person)))) {
+    const bool erases_address = u && erase && !proto_hash_none(&u->person);
+    if (!listed && !erases_address) {
         core_answer(x, PROTO_MEMBER_UNKNOWN);
         return;
     }
@@ -203,13 +204,18 @@ static void remove_run(struct core_machine *m, struct core_command *x)
 
 const struct core_handler core_handle_member_remove = {.may = remove_may, .run = remove_run};
 
+static bool is_restricted(struct core_machine *m, const struct core_command *x,
+                          const struct core_user *u)
+{
+    return u->blocked || core_limit_of_member(m, &x->org_id, x->who.user) ||
+           core_list_get(m, &x->org_id, PROTO_LIST_member, x->who.user).n > 0;
+}
+
 /* A user who erases the address could join as a new one, without list, limit and block. */
 static enum proto_code leave_may(struct core_machine *m, const struct core_command *x)
 {
     const struct core_user *u = core_user_get(m, &x->org_id, x->who.user);
-    if (u && x->c->body.member_leave.erase &&
-        (u->blocked || core_limit_of_member(m, &x->org_id, x->who.user) ||
-         core_list_get(m, &x->org_id, PROTO_LIST_member, x->who.user).n > 0))
+    if (u && x->c->body.member_leave.erase && is_restricted(m, x, u))
         return PROTO_FORBIDDEN;
     return x->who.rights & PROTO_RIGHT_access ? core_authority_fresh(m, &x->who) : PROTO_OK;
 }

@@ -7,6 +7,11 @@
 #include "ledger/core/site.h"
 #include "ledger/core/user.h"
 
+static bool is_live(const struct core_machine *m, const struct core_token *t)
+{
+    return !t->revoked && (t->expires_us == 0 || core_now_us(m) < t->expires_us);
+}
+
 /* Only the org's last CORE_TOKENS_MAX tokens are read. If there are older ones, they may be the
  * user's. */
 static bool has_token(struct core_machine *m, const struct proto_uuid *org_id, uint32_t user,
@@ -17,9 +22,7 @@ static bool has_token(struct core_machine *m, const struct proto_uuid *org_id, u
         return false;
     for (uint32_t i = org->tokens; i > u->tokens_before; i--, ++*steps) {
         const struct core_token *t = core_get_numbered(m, CORE_TABLE_token, org_id, i);
-        if (org->tokens - i == CORE_TOKENS_MAX ||
-            (t && t->user == user && !t->revoked &&
-             (t->expires_us == 0 || core_now_us(m) < t->expires_us)))
+        if (org->tokens - i == CORE_TOKENS_MAX || (t && t->user == user && is_live(m, t)))
             return true;
     }
     return false;
@@ -63,8 +66,9 @@ static uint32_t look_at_next(struct core_machine *m, const struct core_site *at,
     if (!org || org->paused == CORE_ORG_DELETED)
         return 0;
     const struct core_notice notice = next_stop(m, id, u);
-    if (notice.standing.soon && notice.standing.stops_us != u->told_us &&
-        org->items < CORE_NOTICE_ITEMS_MAX && (notice.keys || has_token(m, id, user, u, steps)) &&
+    const bool not_told_yet = notice.standing.soon && notice.standing.stops_us != u->told_us;
+    if (not_told_yet && org->items < CORE_NOTICE_ITEMS_MAX &&
+        (notice.keys || has_token(m, id, user, u, steps)) &&
         add(m, id, org, user, u->notices + 1)) {
         u->notices++;
         u->told_us = notice.standing.stops_us;

@@ -77,6 +77,11 @@ static void fail(struct report *r)
     audit_end(r, "failed=", p->amount);
 }
 
+static bool is_counted(const struct report *r, const struct core_payment *p)
+{
+    return r->v->charge.n > 0 && proto_str_eq(r->v->charge, core_text_str(&p->charge));
+}
+
 static void declined(struct report *r)
 {
     struct core_payment *p = r->y.p;
@@ -84,7 +89,7 @@ static void declined(struct report *r)
         r->due_us = 0;
         return;
     }
-    if (p->cancel || (r->v->charge.n > 0 && proto_str_eq(r->v->charge, core_text_str(&p->charge))))
+    if (p->cancel || is_counted(r, p))
         return;
     core_text_set(&p->charge, r->v->charge);
     core_text_set(&p->note, r->v->note);

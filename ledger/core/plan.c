@@ -167,7 +167,8 @@ void core_plan_pay(struct core_machine *m, const struct core_command *x, struct 
     struct core_billing *b = core_billing_change(m, &x->org_id);
     const struct core_plan *plan = core_plan_get(m, p->plan != 0 ? p->plan : b->plan);
     int64_t *until_us = &x->org->plan_until_us;
-    if (!plan || plan->days == 0 || p->amount < plan->prepayment || (p->plan == 0 && plan->retired))
+    const bool pays_for_plan = plan && plan->days > 0 && p->amount >= plan->prepayment;
+    if (!pays_for_plan || (p->plan == 0 && plan->retired))
         return;
     if (p->plan != 0 && p->plan != b->plan) {
         take(m, x, p->plan, plan->days)->plan_bought = 1;

@@ -210,9 +210,10 @@ static void reactivate(struct core_machine *m, struct core_command *x, uint32_t 
 {
     struct core_user_ref ref;
     const bool sso = !proto_hash_none(&e->identity);
-    if (e->role != 0 && core_user_has_room(m, &x->org_id) &&
-        !core_user_find(m, CORE_TABLE_person, &u->person, &ref) &&
-        !(sso && core_user_find(m, CORE_TABLE_identity, &e->identity, &ref))) {
+    const bool can_rejoin = e->role != 0 && core_user_has_room(m, &x->org_id) &&
+                            !core_user_find(m, CORE_TABLE_person, &u->person, &ref) &&
+                            !(sso && core_user_find(m, CORE_TABLE_identity, &e->identity, &ref));
+    if (can_rejoin) {
         const int64_t joined_us = u->joined_us;
         (void)core_user_join(m, &x->org_id, &u->person, e->role, u->team);
         core_user_set_identity(m, &x->org_id, number, u, sso ? &e->identity : NULL);
@@ -277,9 +278,11 @@ static void put_run(struct core_machine *m, struct core_command *x)
     if (u)
         store(m, x, number, u);
     const struct core_scim_entry *e = core_scim_entry(m, &x->org_id, number);
-    if (ends && e &&
+    const bool keeps_access =
+        ends && e &&
         (is_unmanaged(m, x, number, &v->alias) || is_unmanaged(m, x, number, &v->email) ||
-         is_unmanaged(m, x, number, &e->id[EMAIL])))
+         is_unmanaged(m, x, number, &e->id[EMAIL]));
+    if (keeps_access)
         answer_unmanaged(x);
     else
         core_answer_created(x, number);
@@ -368,7 +371,8 @@ uint32_t core_scim_awaits(struct core_machine *m, const struct core_command *x)
     if (!u || core_scim_state(m, &x->org_id, number) != PROTO_SCIM_provisioned ||
         (!v->role_rules && core_people_get(m, &x->org_id)->scim_until_us <= m->at.clock_us))
         return 0;
-    return (a && a->user != 0 ? a->user == number : u->joined_us == 0) ? number : 0;
+    const bool address_fits = a && a->user != 0 ? a->user == number : u->joined_us == 0;
+    return address_fits ? number : 0;
 }
 
 void core_scim_arrive(struct core_machine *m, const struct core_command *x)

@@ -58,6 +58,12 @@ static enum proto_code by_attaching(struct core_machine *m, const struct core_co
                    : core_authority_fresh(m, &by);
 }
 
+static bool was_removed(const struct core_command *x, const struct core_address *address,
+                        const struct core_user_ref *before)
+{
+    return (address && address->user != 0) || (before && proto_uuid_eq(&before->org, &x->org_id));
+}
+
 static enum proto_code by_address(struct core_machine *m, const struct core_command *x,
                                   struct arrival *who)
 {
@@ -71,8 +77,7 @@ static enum proto_code by_address(struct core_machine *m, const struct core_comm
     const struct core_user_ref *before = core_user_ref_get(m, CORE_TABLE_identity, &v->identity);
     if (address && core_invite_state(m, &x->org_id, address->invite) == PROTO_INVITE_pending)
         who->invite = address->invite;
-    else if (core_scim_awaits(m, x) == 0 && (!v->role_rules || (address && address->user != 0) ||
-                                             (before && proto_uuid_eq(&before->org, &x->org_id))))
+    else if (core_scim_awaits(m, x) == 0 && (!v->role_rules || was_removed(x, address, before)))
         return PROTO_NOT_INVITED;
     return core_user_has_room(m, &x->org_id) ? PROTO_OK : PROTO_QUOTA_EXCEEDED;
 }

@@ -88,8 +88,10 @@ static int inspect(struct migration *k)
     if (rv)
         return rv;
     const bool at_end = migrated_ends_log(k->proof.log.log, &old);
-    if (at_end && k->facts->migration.last > 0 && k->facts->migration.left == 0 &&
-        meta->applied_index == log_store_last(k->proof.log.log)) {
+    const bool unused_since_migration = at_end && k->facts->migration.last > 0 &&
+                                        k->facts->migration.left == 0 &&
+                                        meta->applied_index == log_store_last(k->proof.log.log);
+    if (unused_since_migration) {
         k->facts->old_chain = old.chain;
         k->facts->at =
             (struct core_position){meta->applied_index, old.term, old.clock_us, meta->chain};

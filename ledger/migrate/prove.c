@@ -91,8 +91,9 @@ static int check_history(const struct proof *p, struct store_why *why)
 {
     const uint64_t first = log_store_first(p->log.log);
     const uint64_t needed = first > 0 ? first - 1 : p->last;
-    if (needed == 0 || (p->config->without_history && p->state) ||
-        (p->log.archive && whole_log_first(&p->log) == 1 && archive_last(p->log.archive) >= needed))
+    const bool archived =
+        p->log.archive && whole_log_first(&p->log) == 1 && archive_last(p->log.archive) >= needed;
+    if (needed == 0 || (p->config->without_history && p->state) || archived)
         return 0;
     return store_why_set(why, -ERANGE,
                          "entries 1 to %" PRIu64 " are needed, and this node's log lacks them. "

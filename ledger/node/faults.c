@@ -43,8 +43,9 @@ void node_faults(const struct node *n, struct faults *out)
     const uint64_t stalled_ms = n->view.now.mono_ms - n->stall.since_ms;
     const enum gone_back_phase phase = pump_gone_back(n->pump)->phase;
     *out = (struct faults){0};
-    if (n->stall.since_ms > 0 && n->stall.stored == pump_last_stored(n->pump) &&
-        stalled_ms >= FAULT_STALLED_MS && !n->quarantine.on)
+    const bool stalled = n->stall.since_ms > 0 && n->stall.stored == pump_last_stored(n->pump) &&
+                         stalled_ms >= FAULT_STALLED_MS;
+    if (stalled && !n->quarantine.on)
         faults_set(out, FAULT_stalled, FAULT_CAUSE,
                    "its disk has not finished a write for %u s%s: mend the disk, or stop this node",
                    (unsigned)(stalled_ms / 1000),

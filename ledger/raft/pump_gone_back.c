@@ -107,8 +107,9 @@ static int end_asking(struct pump *p, uint64_t peer)
 {
     struct gone_back *g = &p->gone_back;
     const struct pump_roll roll = pump_roll_call(p);
-    if (roll.answered < roll.others &&
-        roll.answered - roll.gone_back < roll.voters - roll.voters / 2)
+    const bool overlaps_majorities =
+        roll.answered - roll.gone_back >= roll.voters - roll.voters / 2;
+    if (roll.answered < roll.others && !overlaps_majorities)
         return 0;
     g->phase = GONE_BACK_CATCHES_UP;
     return enter_term(p, most(most(g->term, roll.term), raft_current_term(&p->raft)) + 1, peer);
@@ -143,6 +144,13 @@ static void note_leader(struct pump *p, const struct message *m)
                    m->head.notice.memory.tip.index);
 }
 
+static bool has_seen_later_messages(const struct pump *p, const struct peer *peer,
+                                    const struct notice *in)
+{
+    return in->memory.incarnation > p->incarnation ||
+           (in->memory.incarnation == p->incarnation && in->memory.sequence > peer->sequence_out);
+}
+
 int pump_gone_back_heard(struct pump *p, struct peer *peer, const struct message *m)
 {
     struct gone_back *g = &p->gone_back;
@@ -156,9 +164,7 @@ int pump_gone_back_heard(struct pump *p, struct peer *peer, const struct message
     /* A node with an empty log knows no members that it could ask. It is judged when it has some. */
     if (g->phase == GONE_BACK_SOUND && p->runs.last > 0 && shows_loss(p, in, &row)) {
         rv = begin_asking(p, peer, in, &row);
-    } else if (in->memory.incarnation > p->incarnation ||
-               (in->memory.incarnation == p->incarnation &&
-                in->memory.sequence > peer->sequence_out)) {
+    } else if (has_seen_later_messages(p, peer, in)) {
         raise_incarnation(p, in->memory.incarnation);
         rv = save(p);
     }

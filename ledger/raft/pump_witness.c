@@ -164,5 +164,6 @@ bool pump_may_support(struct pump *p, struct notice_tip candidate)
         return false;
     if (g->phase == GONE_BACK_SOUND)
         return roll.answered == roll.others || timeouts >= GONE_BACK_WAIT;
-    return roll.tips == roll.others && roll.others - roll.gone_back <= roll.voters / 2;
+    const bool too_few_sound = roll.others - roll.gone_back <= roll.voters / 2;
+    return roll.tips == roll.others && too_few_sound;
 }

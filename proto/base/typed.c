@@ -142,7 +142,8 @@ static size_t plain_lines(char *text, size_t n)
 {
     size_t size = 0;
     for (size_t at = 0; at < n; at++) {
-        if ((size == 0 || text[size - 1] == '\n') && n - at >= 3 && !memcmp(text + at, MARK, 3)) {
+        const bool begins_line = size == 0 || text[size - 1] == '\n';
+        if (begins_line && n - at >= 3 && !memcmp(text + at, MARK, 3)) {
             at += 2;
         } else if (text[at] == '\r') {
             at += at + 1 < n && text[at + 1] == '\n';

@@ -180,8 +180,9 @@ static bool borrow(struct http_claim *c, size_t bytes, size_t most)
     const size_t loan =
         MIN(MAX(MIN(less(most, c->shared), m->reserve / 4 * 3), bytes - c->shared), m->reserve);
     const size_t shared = MAX(c->shared, less(bytes, loan));
-    if ((c->org != NULL && c->org->borrowed > c->borrowed) ||
-        m->borrowed - c->borrowed + loan > m->reserve ||
+    const bool org_has_other_loan = c->org != NULL && c->org->borrowed > c->borrowed;
+    const bool exceeds_reserve = m->borrowed - c->borrowed + loan > m->reserve;
+    if (org_has_other_loan || exceeds_reserve ||
         http_memory_used(m) - http_claim_bytes(c) + shared + loan > m->limit)
         return false;
     const bool enough = shared == c->shared || http_claim_fits(c, shared);

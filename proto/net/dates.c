@@ -78,7 +78,8 @@ int net_dates_check(const char *file, enum net_dates_file kind, char *error, siz
         char text[BASE_CONF_ERROR];
         const bool valid = is_valid(dates[i], now_s);
         const size_t number = n > 1 ? i + 1 : 0;
-        if (!valid && (kind == NET_DATES_CHAIN ? i < CHAIN_NEEDED : !any_valid)) {
+        const bool required = kind == NET_DATES_CHAIN ? i < CHAIN_NEEDED : !any_valid;
+        if (!valid && required) {
             describe(file, number, dates[i], now_s, error, cap);
             return -EKEYEXPIRED;
         }
