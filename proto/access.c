@@ -4,14 +4,11 @@
 #include "proto/access.h"
 
 #include "proto/budget.h"
+#include "proto/fields.h"
 
-const char *proto_list_owner_name(unsigned owner)
-{
 #define X(number, name) [number] = #name,
-    static const char *const names[] = {"?", PROTO_LIST_OWNERS(X)};
+PROTO_DEFINE_NAME(proto_list_owner_name, PROTO_LIST_OWNERS)
 #undef X
-    return names[owner < sizeof names / sizeof *names ? owner : 0];
-}
 
 static struct proto_str take_until(struct proto_str *text, char sign)
 {

@@ -66,10 +66,6 @@ struct proto_cause proto_cause_of(const struct proto_result *r)
     }
 }
 
-const char *proto_cause_name(unsigned kind)
-{
 #define X(number, name) [number] = #name,
-    static const char *const names[] = {"?", PROTO_CAUSES(X)};
+PROTO_DEFINE_NAME(proto_cause_name, PROTO_CAUSES)
 #undef X
-    return names[kind < sizeof names / sizeof *names ? kind : 0];
-}

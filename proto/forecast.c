@@ -2,6 +2,7 @@
 #include "proto/forecast.h"
 
 #include "proto/budget.h"
+#include "proto/fields.h"
 #include "proto/money.h"
 
 #define MINUTE_US INT64_C(60000000)
@@ -55,10 +56,6 @@ struct proto_forecast proto_forecast_of(const struct proto_spending *s)
     return f;
 }
 
-const char *proto_outlook_name(unsigned outlook)
-{
 #define X(number, name) [number] = #name,
-    static const char *const names[] = {PROTO_OUTLOOKS(X)};
+PROTO_DEFINE_NAME(proto_outlook_name, PROTO_OUTLOOKS)
 #undef X
-    return outlook >= 1 && outlook <= PROTO_OUTLOOK_LAST ? names[outlook] : "?";
-}

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/foreign.h"
 
+#include "proto/base/bytes.h"
+
 #include <sodium.h>
 
 static bool begins(struct proto_str text, const char *prefix)
@@ -42,9 +44,7 @@ static bool is_well_known(const struct proto_hash *token)
         UINT64_C(0x6ae3fb244ca2b0ed),
         UINT64_C(0xaebd495f557d3e0e),
     };
-    uint64_t first = 0;
-    for (size_t i = 0; i < sizeof first; i++)
-        first = first << 8 | token->b[i];
+    const uint64_t first = base_get_be(token->b, sizeof first);
     for (size_t i = 0; i < sizeof known / sizeof *known; i++)
         if (known[i] == first)
             return true;

@@ -167,12 +167,6 @@ static int check_entries(struct entries *s, const char *name, struct store_why *
     return age == AGE_FIRST ? first_format(name, why) : rv;
 }
 
-static int check_log(struct log_store *log, const char *name, struct store_why *why)
-{
-    struct entries s = {.log = log, .first = log_store_first(log), .last = log_store_last(log)};
-    return check_entries(&s, name, why);
-}
-
 int format_check_archive(struct archive *a, const char *name, struct store_why *why)
 {
     struct entries s = {.archive = a, .first = archive_first(a), .last = archive_last(a)};
@@ -198,12 +192,12 @@ static int part_texts(const char *dir, struct store_why *why)
     return rv ? rv : backup_manifest_read(dir, &m, why);
 }
 
-static int part_state(const char *dir, bool live, struct store_why *why)
+static int part_state(const char *dir, void *live, struct store_why *why)
 {
     char path[PATH_MAX];
     struct state_store *state;
     int rv = state_store_open(&state, files_path(dir, "state", path),
-                              live ? STATE_STORE_LIVE : STATE_STORE_COPY, NULL, why);
+                              *(bool *)live ? STATE_STORE_LIVE : STATE_STORE_COPY, NULL, why);
     if (rv)
         return rv;
     rv = format_check_state(state, dir, why);
@@ -219,7 +213,8 @@ static int part_log(const char *dir, bool live, struct store_why *why)
                             live ? LOG_STORE_LIVE : LOG_STORE_COPY, NULL, why);
     if (rv)
         return rv;
-    rv = check_log(log, dir, why);
+    struct entries s = {.log = log, .first = log_store_first(log), .last = log_store_last(log)};
+    rv = check_entries(&s, dir, why);
     log_store_close(log);
     return rv;
 }
@@ -245,11 +240,6 @@ static int check_others(const char *dir, void *live, struct store_why *why)
     rv = worse(rv, part_files(dir, &cause), &cause, why);
     rv = worse(rv, part_vote(dir, &cause), &cause, why);
     return rv == -ENOTSUP ? rv : worse(rv, part_log(dir, *(bool *)live, &cause), &cause, why);
-}
-
-static int check_state(const char *dir, void *live, struct store_why *why)
-{
-    return part_state(dir, *(bool *)live, why);
 }
 
 /* ---- a migrated directory ---- */
@@ -316,7 +306,7 @@ static int check(const char *dir, bool live, struct store_why *why)
     int rv = worse(0, data_dir_apart(dir, check_others, &live, &cause), &cause, why);
     if (rv == -ENOEXEC && format_is_migrated(dir, !live)) /* its log keeps the old entries */
         rv = 0;
-    return worse(rv, data_dir_apart(dir, check_state, &live, &cause), &cause, why);
+    return worse(rv, data_dir_apart(dir, part_state, &live, &cause), &cause, why);
 }
 
 /* A node may be running where LMDB has its lock files. A backup has none, and gets none. */

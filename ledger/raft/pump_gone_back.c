@@ -6,13 +6,9 @@
 #include "proto/base/log.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 enum { STARTS_FORGOTTEN = 16 }; /* a guess: starts that no witness has seen */
-
-static uint64_t most(uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
-}
 
 static int save(struct pump *p)
 {
@@ -24,7 +20,7 @@ static int save(struct pump *p)
 static void raise_incarnation(struct pump *p, uint64_t seen)
 {
     const uint64_t now_s = p->now.wall_us > 0 ? (uint64_t)p->now.wall_us / 1000000 : 0;
-    p->incarnation = most(most(p->incarnation, seen) + STARTS_FORGOTTEN, now_s);
+    p->incarnation = MAX(MAX(p->incarnation, seen) + STARTS_FORGOTTEN, now_s);
 }
 
 /* The engine has no event for this. It is given a request that it must refuse, of that term. */
@@ -90,7 +86,7 @@ static int begin_asking(struct pump *p, const struct peer *witness, const struct
              "caught up",
              BASE_I("witness", witness->id), BASE_I("term", raft_current_term(&p->raft)),
              BASE_I("seen_in_term", row->term), BASE_I("last_index", p->raft.last_stored),
-             BASE_I("acknowledged", most(row->held, in->memory.acknowledged)), NULL);
+             BASE_I("acknowledged", MAX(row->held, in->memory.acknowledged)), NULL);
     p->gone_back = (struct gone_back){.phase = GONE_BACK_ASKS, .found = p->gone_back.found + 1};
     for (unsigned i = 0; i < PEERS_MAX; i++)
         p->peers[i].answered = false;
@@ -112,7 +108,7 @@ static int end_asking(struct pump *p, uint64_t peer)
     if (roll.answered < roll.others && !overlaps_majorities)
         return 0;
     g->phase = GONE_BACK_CATCHES_UP;
-    return enter_term(p, most(most(g->term, roll.term), raft_current_term(&p->raft)) + 1, peer);
+    return enter_term(p, MAX(MAX(g->term, roll.term), raft_current_term(&p->raft)) + 1, peer);
 }
 
 /* A node that has gone back counts only what was sent after the peer had heard of that. A version
@@ -140,8 +136,8 @@ static void note_leader(struct pump *p, const struct message *m)
     if (g->phase != GONE_BACK_CATCHES_UP || a->term == g->goal_term)
         return;
     g->goal_term = a->term;
-    g->goal = most(most(a->prev_log_index + a->n_entries, a->leader_commit),
-                   m->head.notice.memory.tip.index);
+    g->goal = MAX(MAX(a->prev_log_index + a->n_entries, a->leader_commit),
+                  m->head.notice.memory.tip.index);
 }
 
 static bool has_seen_later_messages(const struct pump *p, const struct peer *peer,
@@ -168,7 +164,7 @@ int pump_gone_back_heard(struct pump *p, struct peer *peer, const struct message
         raise_incarnation(p, in->memory.incarnation);
         rv = save(p);
     }
-    g->term = most(g->term, row.term);
+    g->term = MAX(g->term, row.term);
     note_answer(p, peer, m);
     if (rv == 0 && g->phase == GONE_BACK_ASKS)
         rv = end_asking(p, peer->id);

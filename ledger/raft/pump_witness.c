@@ -4,12 +4,9 @@
  */
 #include "ledger/raft/pump_state.h"
 
-_Static_assert((int)WITNESS_ROWS >= (int)PUMP_SERVERS_MAX, "a row for each node");
+#include <sys/param.h>
 
-static uint64_t least(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
+_Static_assert((int)WITNESS_ROWS >= (int)PUMP_SERVERS_MAX, "a row for each node");
 
 /* ---- the rows ---- */
 
@@ -50,10 +47,8 @@ static void remember(struct pump *p, struct witness_row told)
         return;
     if (at == w->n)
         w->row[w->n++] = (struct witness_row){.id = told.id};
-    if (told.term > w->row[at].term)
-        w->row[at].term = told.term;
-    if (least(told.held, p->applied) > w->row[at].held)
-        w->row[at].held = least(told.held, p->applied);
+    w->row[at].term = MAX(w->row[at].term, told.term);
+    w->row[at].held = MAX(w->row[at].held, MIN(told.held, p->applied));
 }
 
 void pump_witness_update(struct pump *p)
@@ -98,7 +93,7 @@ void pump_witness_tell(struct pump *p, const struct peer *to, struct notice *out
                                 .witness = p->witness};
     for (unsigned i = 0; i < m->witness.n; i++) {
         struct witness_row *r = &m->witness.row[i];
-        r->held = least(r->held, p->raft.last_stored); /* the file may be newer than the log */
+        r->held = MIN(r->held, p->raft.last_stored); /* the file may be newer than the log */
         if (r->id == to->id)
             m->held_term = term_runs_of(&p->runs, r->held);
     }
