@@ -3,8 +3,7 @@
  * are in invite.c. An invitation has these states:
  *
  *   invite_make --> pending --> accepted, revoked or replaced: stored, and final
- *
- *   ^ '--> expired: computed from the current time
+ *                    |   ^ '--> expired: computed from the current time
  *                    v   |
  *                    void: the inviter is currently not allowed to grant the role
  */

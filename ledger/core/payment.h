@@ -14,7 +14,8 @@
  *   after the pause  if the card was declined. The pauses are 1, 6 and 24 hours. The fourth decline
  *                    is like `rejected`: the payment is given up, and auto-topup has failed. A
  *                    charge is counted only once
- *   in PROTO_TRY_S   if the report is `waiting`, or a decline that is not counted; not before a pause ends
+ *   in PROTO_TRY_S   if the report is `waiting`, or a decline that is not counted; not before a
+ *                    pause ends
  *   never            if the payment has ended. A Stripe event makes it due again, in any state
  *
  * The money is credited with the intent's id as the deposit's reference. If a `deposit` command has

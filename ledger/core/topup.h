@@ -21,8 +21,8 @@
  * confirm only stored intents. Otherwise an edge must cancel the intent, and may find that it is
  * already paid.
  *
- * A payment counts for the month in which it is credited. The first such payment fixes the end of that
- * month. So a new billing day does not reset the month's total.
+ * A payment counts for the month in which it is credited. The first such payment fixes the end of
+ * that month. So a new billing day does not reset the month's total.
  */
 #ifndef HOLDFAST_LEDGER_CORE_TOPUP_H
 #define HOLDFAST_LEDGER_CORE_TOPUP_H

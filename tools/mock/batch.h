@@ -4,8 +4,8 @@
  * `batch`. So mock_status=400 in a line's metadata fails that line. A batch ends as soon as it is
  * created, unless a test says otherwise:
  *
- *   POST /mock/batches/wait      from now on, batches run until they are ended or cancelled. A cancelled
- *                                one has done the first half of its lines, rounded down
+ *   POST /mock/batches/wait      from now on, batches run until they are ended or cancelled. A
+ *                                cancelled one has done the first half of its lines, rounded down
  *   POST /mock/batches/end       ends all running batches, or with id=ID only that one. With
  *                                expire=N a batch expires after N lines. With fail=1 all its lines
  *                                are invalid

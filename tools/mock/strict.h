@@ -59,10 +59,9 @@ struct mock_kind {
     struct mock_refusal bad_key, no_credit;
     bool only_max_tokens; /* The provider ignores max_completion_tokens. */
     bool usage_unasked;   /* Chat streams report their usage even if the client does not ask. */
-    bool
-        /* In a chat, reasoning tokens count neither towards the output limit nor as completion
-         * tokens. */
-        reasoning_beside;
+    /* In a chat, reasoning tokens count neither towards the output limit nor as completion
+     * tokens. */
+    bool reasoning_beside;
 };
 
 /* ---- kinds.c ---- */
