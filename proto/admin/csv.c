@@ -66,8 +66,9 @@ static void on_row(int terminator, void *arg)
 {
     struct admin_csv *csv = arg;
     const struct admin_csv_row next = {.cell = csv->end->cell + csv->end->cells};
+    const bool is_fence = csv->end->cells == 1 && strncmp(csv->end->cell[0], "```", 3) == 0;
     (void)terminator;
-    if (csv->end->filled > 0)
+    if (csv->end->filled > 0 && !is_fence)
         csv->end++;
     *csv->end = next;
 }

@@ -4,7 +4,7 @@
  *
  * - The separator is a comma, a semicolon, a tab or "|". The caller rates the rows that each gives.
  * - A first line such as "sep=;" names the separator. It is used unless the caller rates it 0.
- * - Cells have no white space at their ends. A row whose cells are all empty is dropped.
+ * - Cells have no white space at their ends. Empty rows and Markdown's code fences are dropped.
  * - Lines are counted correctly if they end with LF, as admin_csv_file and typed.h return them.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_CSV_H

@@ -265,6 +265,19 @@ test('F58_what_cannot_be_imported_is_named', async (t) => {
     assert.doesNotMatch(JSON.stringify(json), /sk-hidden/);
 });
 
+test('F58_a_table_from_a_spreadsheet_gives_the_same_plan', async (t) => {
+    const dir = temporary(t);
+    const added = async (text) => said((await planOf(dir, write(dir, { 'teams.csv': text }))).json, 'add');
+    const clean = await added(TEAMS);
+    assert.match(clean, /^research: /m);
+    for (const saved of [`${TEAMS}Total,,1.25,100,,,,,,,\r\n`, ['```csv', TEAMS, '```'].join('\n'),
+        `\ufeffsep=;\nOur teams\n\n${TEAMS.replace(/,(?!own)/g, ';').replace('1.25', '1,25')}`,
+        `sep=;\n${TEAMS}`, TEAMS.replaceAll(',,', ',NULL,')]) {
+        assert.equal(await added(saved), clean, saved);
+    }
+    assert.match(await added(`${TEAMS}Total,,0,5,,,,,{},f,{}`), /^Total: /m);
+});
+
 /** Imports into a copy of the edge's file, and lets the edge check that. Returns the plan. */
 async function checked(cluster, yaml, given = {}) {
     const conf = join(cluster.dir, 'copy.conf');

@@ -61,6 +61,7 @@ static void F34_spreadsheets_and_people_write_a_list_in_many_ways(void **state)
         {"Address,Manager,Email\n1 Main St,m@x.io,a@x.io", "2 a@x.io  ;"},
         {"team,role,Login\nML,admin,a@x.io", "2 a@x.io admin ML;"},
         {"email,role\na@x.io,admin\nemail,role\nb@x.io,", "2 a@x.io admin ;4 b@x.io  ;"},
+        {"```csv\na@x.io,admin\n```\n", "2 a@x.io admin ;"},
         {"Ann,a@x.io,admin", "1 a@x.io admin ;"},
     };
     (void)state;

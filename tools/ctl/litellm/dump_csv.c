@@ -3,7 +3,7 @@
  *
  * - The head line is the first that has the columns of a table. The separator is the one of , ; tab
  *   and | that gives such a line. What is above it is skipped.
- * - Blank rows, repeated head lines and psql's "(3 rows)" are skipped.
+ * - Blank rows, repeated head lines, sums and psql's "(3 rows)" are skipped.
  * - With another separator than the comma, the dollars tell their decimal mark.
  */
 #include "proto/admin/csv.h"
@@ -71,6 +71,14 @@ static bool is_skipped(const struct sheet *s, const struct admin_csv_row *row)
     return is_remark || is_head;
 }
 
+/* A team may have the id "Total". But LiteLLM gives each key, team and user its metadata. */
+static bool is_total(const struct admin_csv_row *row, yyjson_mut_val *object)
+{
+    return cell_is_total(row->cell[0], ":") &&
+           yyjson_mut_equals_str(yyjson_mut_obj_get(object, "metadata"), "") &&
+           !tree_text(object, "models") && !tree_text(object, "blocked");
+}
+
 static char decimal_mark(yyjson_mut_val *rows)
 {
     static const char *const columns[] = {"spend", "max_budget", "soft_budget"};
@@ -96,7 +104,8 @@ static bool add_rows(const struct sheet *s)
         yyjson_mut_val *object = object_of(s, row);
         tree_put(d->doc, object, "",
                  yyjson_mut_str(d->doc, tree_print(d->doc, "line %zu", row->line)));
-        (void)yyjson_mut_arr_append(objects, object);
+        if (!is_total(row, object))
+            (void)yyjson_mut_arr_append(objects, object);
     }
     if (s->csv.broken_line != 0)
         return dump_fail(d, "line %zu: a quotation mark is misplaced or open", s->csv.broken_line);

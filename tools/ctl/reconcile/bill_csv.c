@@ -158,21 +158,15 @@ static const char *cell_of(const struct sheet *s, enum bill_field f)
     return admin_csv_cell(s->row, s->column[f]);
 }
 
-/* ends: the signs at which the word ends. */
-static bool is_sum(const char *cell, const char *ends)
-{
-    const struct proto_str word = {cell, (uint32_t)strcspn(cell, ends)};
-    return proto_plain_word("total|totals|subtotal|grand|grand total|sum|summe|gesamt", word).n > 0;
-}
-
 /* In a row with a date, "Total Rewards" is a project. To skip it would make the bill too small. */
 static bool is_skipped(const struct sheet *s)
 {
     int64_t time_us;
     const char *day = cell_of(s, BILL_FIELD_day);
     const bool dated = cell_time(proto_str_of(day), s->b->first, &time_us);
-    const bool is_total = is_sum(day, " :") || is_sum(s->row->cell[0], dated ? ":" : " :") ||
-                          is_sum(cell_of(s, BILL_FIELD_model), " :");
+    const bool is_total = cell_is_total(day, " :") ||
+                          cell_is_total(s->row->cell[0], dated ? ":" : " :") ||
+                          cell_is_total(cell_of(s, BILL_FIELD_model), " :");
     const bool is_head = strcmp(day, admin_csv_cell(s->head, s->column[BILL_FIELD_day])) == 0;
     return is_total || is_head || (s->row->filled == 1 && !dated);
 }

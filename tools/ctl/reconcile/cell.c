@@ -97,6 +97,12 @@ bool cell_money(struct proto_str text, bool cents, int64_t *nanos)
     return true;
 }
 
+bool cell_is_total(const char *cell, const char *ends)
+{
+    const struct proto_str word = {cell, (uint32_t)strcspn(cell, ends)};
+    return proto_plain_word("total|totals|subtotal|grand|grand total|sum|summe|gesamt", word).n > 0;
+}
+
 /* ---- times ---- */
 
 /* Three numbers with the same sign between them. Returns what follows; NULL: it is no such text. */

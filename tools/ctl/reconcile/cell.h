@@ -17,6 +17,8 @@ bool cell_number(struct proto_str text, char mark, char out[PROTO_PLAIN_MAX]);
 /* These two read a number as JSON writes it. A count is whole, from 0 to BILL_TOKENS_MAX. */
 bool cell_count(struct proto_str text, int64_t *n);
 bool cell_money(struct proto_str text, bool cents, int64_t *nanos);
+/* Tells whether the cell, up to the first of the characters in `ends`, is a word like "Total". */
+bool cell_is_total(const char *cell, const char *ends);
 
 /* RFC 3339, seconds since 1970, or a date with or without a time of day, which is then UTC.
  * first: 'd' or 'm', which of them begins a date as 01/02/2027; 0: such a date is refused. */
