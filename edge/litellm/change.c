@@ -87,7 +87,8 @@ static void prepare_members(struct litellm_job *j)
         set_member(j, LITELLM_tags, NULL);
     for (unsigned i = 0; i < LITELLM_FIELD_COUNT; i++) {
         const struct litellm_value *v = litellm_value(j, i);
-        if ((members >> i & 1) && (v->json != NULL || (v->given && (ended_by_null >> i & 1))))
+        const bool changes = v->json != NULL || (v->given && (ended_by_null >> i & 1));
+        if ((members >> i & 1) && changes)
             set_member(j, i, copy_of(j, v->json));
     }
     if (j->counted > 0 && !j->exists)

@@ -40,9 +40,9 @@ static const char *also_allowed(const struct naming *n, const char *row)
     for (unsigned i = 0; !is_asked(n, row) && i < n->targets->n_routes; i++) {
         const struct edge_route *r = &n->targets->routes[i];
         const struct edge_price *priced = edge_prices_row(n->prices, r, r->model);
-        if ((strcmp(known_as(n, r, r->model), row) == 0 ||
-             (priced != NULL && strcmp(priced->model, row) == 0)) &&
-            !is_fallback(n, r) && !is_asked(n, r->model))
+        const bool has_row = strcmp(known_as(n, r, r->model), row) == 0 ||
+                             (priced != NULL && strcmp(priced->model, row) == 0);
+        if (has_row && !is_fallback(n, r) && !is_asked(n, r->model))
             return r->model;
     }
     return NULL;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads a request to one of LiteLLM's routes: its JSON body and the parameters of its URL. Pure.
+ * Reads a request to one of LiteLLM's routes: its JSON body and the parameters of its URL. It does no I/O.
  *
  * A route names the fields that it takes. Any other field passes only if it changes nothing: it is
  * null, false, empty, at LiteLLM's default, or one that only answers have. So nothing is ignored.
@@ -11,14 +11,14 @@
 
 enum {
     LITELLM_BODY_MAX = 128 * 1024,
-    LITELLM_LIST_MAX = 1000, /* keys, teams, customers or templates that one request names */
-    LITELLM_PAGE_MAX = 100,  /* rows of a page */
+    LITELLM_LIST_MAX = 1000, /* A list in a request has at most this many entries. */
+    LITELLM_PAGE_MAX = 100,  /* A page of results has at most this many rows. */
 };
-#define LITELLM_NONE INT64_C(-1) /* the number of a field that is missing or null */
+#define LITELLM_NONE INT64_C(-1) /* A field that is missing or null has this numeric value. */
 
-/* X(name, type). The types are the functions read_TYPE in request.c. */
+/* Each X(name, type) is a field of a request. The function read_TYPE in request.c parses it. */
 #define LITELLM_FIELDS(X)                                                                          \
-    /* the terms of a key, team, customer or template come first */                                \
+    /* The terms (budgets and rate limits) must be the first fields. */                            \
     X(max_budget, dollars)                                                                         \
     X(soft_budget, dollars)                                                                        \
     X(budget_duration, window)                                                                     \
@@ -63,21 +63,27 @@ enum { LITELLM_TERM_COUNT = LITELLM_max_parallel_requests + 1 };
 #define LITELLM_TERMS ((UINT64_C(1) << LITELLM_TERM_COUNT) - 1)
 
 struct litellm_value {
-    bool given;            /* also if it is null */
-    yyjson_mut_val *json;  /* NULL: it is missing, null, or an empty text */
-    struct proto_str text; /* of a text or number; else empty */
-    /* Nano-dollars, a count, enum proto_window, microseconds from now, or 1 for true and "desc". */
+    bool given; /* The request has this field, perhaps with the value null. */
+    /* The value is NULL if the field is missing, null, or an empty string. */
+    yyjson_mut_val *json;
+    /* This is the text of a string or number. It is empty for other values. */
+    struct proto_str text;
+    /* The parsed value depends on the field's type: it is nano-dollars, a count, an enum
+     * proto_window, or a duration in microseconds. It is 1 for true and for "desc". */
     int64_t number;
 };
 
 struct litellm_request {
     struct litellm_value of[LITELLM_FIELD_COUNT];
-    uint32_t n_models; /* 0: all */
+    uint32_t n_models; /* `models` has this many entries. 0 allows all models. */
     struct proto_allowed models[PROTO_LIST_ENTRIES];
-    bool of_team;   /* the models are a team's, which has more of them, and patterns */
-    int64_t now_us; /* set by the caller: months of a duration are counted from here */
-    /* Of a refusal. `why` is a whole sentence, and never has the value of a field. */
-    char field[PROTO_NAME_MAX + 1]; /* "": it is about none */
+    /* The request is about a team, whose list of models may be longer and may have wildcards. */
+    bool of_team;
+    /* The caller sets the current time. A duration in months is counted from it. */
+    int64_t now_us;
+    /* When a request is refused, `why` has the message, which never quotes a value. `field` names
+     * the wrong field, or is empty. */
+    char field[PROTO_NAME_MAX + 1];
     char why[ADMIN_WHY_MAX];
 };
 
@@ -86,25 +92,27 @@ static inline unsigned litellm_models_max(const struct litellm_request *r)
     return r->of_team ? (unsigned)PROTO_LIST_ENTRIES : (unsigned)PROTO_MAX_allowed;
 }
 
-/* A JSON object in `doc`, with each number as its text. An empty text counts as {}. Wipes `text`.
- * NULL: refused. */
+/* Parses a body into a JSON object in `doc`, and wipes `text`. Numbers keep their text, and an
+ * empty body counts as {}. On failure, it returns NULL and fills r->why. */
 yyjson_mut_val *litellm_request_parse(struct litellm_request *r, yyjson_mut_doc *doc, char *text,
                                       size_t n);
-/* Reads the members of `object`, which must outlive *r. takes, needs: sets of LITELLM_HAS.
- * false: refused. */
+/* Reads the fields of `object`, which must outlive *r. `takes` has the optional fields and `needs`
+ * the required ones, as sets of LITELLM_HAS. On failure, it returns false and fills r->why. */
 __attribute__((warn_unused_result)) bool litellm_request_read(struct litellm_request *r,
                                                               yyjson_mut_val *object,
                                                               uint64_t takes, uint64_t needs);
-/* Wipes the texts of keys in an object. Accepts NULL. */
+/* Overwrites the API keys in a request's JSON object with zeros. The object may be NULL. */
 void litellm_request_wipe(yyjson_mut_val *object);
 
 const char *litellm_field_name(enum litellm_field field);
-/* The number of a field in another object, such as a note; LITELLM_NONE if it has no valid one. */
+/* Parses a field of any JSON object, and returns its numeric value. Returns LITELLM_NONE if the
+ * field is missing or invalid. */
 int64_t litellm_number_in(yyjson_mut_val *object, enum litellm_field field);
-/* As "30d". NULL: the window does not end, or is LITELLM_NONE. */
+/* Returns LiteLLM's name for a budget window, such as "30d". Returns NULL for a window that never
+ * resets, and for LITELLM_NONE. */
 const char *litellm_window_name(int64_t window);
 
-/* Of a JSON text; else empty. */
+/* Returns the text of a JSON string, or an empty text for any other value. */
 static inline struct proto_str litellm_text(yyjson_mut_val *v)
 {
     return yyjson_mut_is_str(v)

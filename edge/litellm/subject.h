@@ -1,42 +1,47 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A key, team, customer or budget template as LiteLLM sees it, made from a row of the query `notes`.
- * proto/note.h says what stands where. Pure.
+ * Converts a subject (a key, team, customer or budget template) from a row of the ledger's query
+ * `notes` to LiteLLM's JSON. proto/note.h says where each field is stored. It does no I/O.
  */
 #ifndef HOLDFAST_EDGE_LITELLM_SUBJECT_H
 #define HOLDFAST_EDGE_LITELLM_SUBJECT_H
 
 #include "edge/litellm/request.h"
 
-/* A team whose note has no id is known by this text and its number. */
+/* A team that has no id from LiteLLM gets this prefix and its number as its `team_id`. */
 #define LITELLM_TEAM_PREFIX "holdfast-"
 
-/* Budgets, window and limits, by enum litellm_field. LITELLM_NONE: it has no such term. */
+/* The terms are a subject's budgets, budget window and rate limits. They are indexed by enum
+ * litellm_field. A term that is not set is LITELLM_NONE. */
 struct litellm_terms {
     int64_t of[LITELLM_TERM_COUNT];
 };
 
 struct litellm_subject {
     struct proto_note_row row;
-    yyjson_mut_val *note; /* an object */
+    yyjson_mut_val *note; /* This is the row's note, parsed into a JSON object. */
     struct litellm_terms terms;
-    int64_t spend; /* LITELLM_NONE: only the usage store knows it */
+    /* The spend is in nano-dollars. It is LITELLM_NONE if it must be read from the usage store. */
+    int64_t spend;
 };
 
-/* Reads the note into `doc`. The row's texts must outlive *s. */
+/* Fills *s from the row, and parses the row's note into `doc`. The row's strings must outlive
+ * *s. */
 void litellm_subject_read(struct litellm_subject *s, yyjson_mut_doc *doc,
                           const struct proto_note_row *row);
-/* As LiteLLM's routes answer. Texts of the row are copied; `doc` is the one that has the note. */
+/* Returns the subject as the JSON object that LiteLLM would send. It copies the row's strings.
+ * `doc` must be the document that holds s->note. */
 yyjson_mut_val *litellm_subject_write(const struct litellm_subject *s, yyjson_mut_doc *doc);
 
-/* Whether the row's note has this text as that member. */
+/* Tells whether the field `name` of the row's note equals `text`. */
 bool litellm_note_has(const struct proto_note_row *row, const char *name, struct proto_str text);
-/* The `token` of a key, or the `team_id` of a team. Both return a view of the row, or of `room`. */
+/* These functions return a key's `token` and a team's `team_id`. The result points into the
+ * arguments. `noted` is the id in the team's note, and may be empty. */
 struct proto_str litellm_token(const struct proto_note_row *key, char room[PROTO_HASH_TEXT]);
 struct proto_str litellm_team_id(uint32_t team, struct proto_str noted, char room[PROTO_HASH_TEXT]);
-/* The number in an id that begins with LITELLM_TEAM_PREFIX; else 0. */
+/* Returns the team number in an id that begins with LITELLM_TEAM_PREFIX, or 0 for any other id. */
 uint32_t litellm_team_number(struct proto_str id);
 
-/* The JSON of a field's number; null for LITELLM_NONE. */
+/* Converts a field's numeric value to JSON. LITELLM_NONE becomes null. */
 yyjson_mut_val *litellm_number_write(yyjson_mut_doc *doc, enum litellm_field field, int64_t number);
 
 #endif

@@ -9,15 +9,16 @@
 
 struct scim_change {
     struct scim_user user;
-    enum proto_scim_turn turn; /* by the last `active` in the body */
-    const char *type;          /* the scimType of the first error; NULL: there was none */
+    /* This says whether to activate or deactivate the user. The body's last `active` decides. */
+    enum proto_scim_turn turn;
+    const char *type; /* This is the scimType of the first error, or NULL if there was no error. */
     char why[160];
 };
 
-/* Keeps the first error. */
+/* Records an error in `type` and `why`, unless an earlier error is there. */
 __attribute__((format(printf, 3, 4))) void
 scim_change_refuse(struct scim_change *ch, const char *type, const char *format, ...);
-/* The body is a whole user. */
+/* Replaces all attributes of the user by those in the body of a POST or PUT. */
 void scim_change_replace(struct scim_change *ch, yyjson_val *body);
 void scim_change_patch(struct scim_change *ch, yyjson_val *body);
 

@@ -14,11 +14,12 @@ struct scim_term {
 };
 struct scim_filter {
     unsigned n;
-    struct scim_term
-        term[SCIM_TERMS_MAX]; /* the first is about id, userName, externalId or email */
+    /* The first term always compares id, userName, externalId or email. */
+    struct scim_term term[SCIM_TERMS_MAX];
 };
 
-/* The values live as long as doc. false: the filter is not of that kind. */
+/* Parses a filter into *f, which must be zeroed. The values are stored in `doc`. Returns false if
+ * the filter is malformed or not supported. */
 bool scim_filter_read(yyjson_mut_doc *doc, const char *text, struct scim_filter *f);
 bool scim_filter_matches(const struct scim_filter *f, const struct vault *v,
                          const struct scim_user *u);

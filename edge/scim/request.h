@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * One SCIM request: the `own` of an admin call (edge/admin/call.h), which says how a call ends.
+ * Holds the state of one SCIM request. It is attached to an admin call as its field `own`, and is
+ * freed when the response is sent (edge/admin/call.h).
  */
 #ifndef HOLDFAST_EDGE_SCIM_REQUEST_H
 #define HOLDFAST_EDGE_SCIM_REQUEST_H
@@ -7,27 +8,29 @@
 #include "edge/scim/filter.h"
 
 struct scim_request {
-    const char *id;   /* the path's part behind the endpoint; "": there is none */
-    const char *type; /* the scimType of the error; NULL: none */
+    /* This is the resource's id, such as "7" in /Users/7. It is empty if the path has none. */
+    const char *id;
+    const char *type; /* An error response gets this scimType, unless it is NULL. */
     yyjson_doc *body;
-    char *text; /* the body's memory. It may have a password, so it is wiped */
+    char *text; /* This copy of the body may contain a password, so it is wiped at the end. */
     size_t text_n;
-    /* of a list */
+    /* The remaining fields are used only by requests that list users. */
     struct scim_filter filter;
     yyjson_mut_val *resources;
     uint32_t start, count, total;
 };
 
-/* Gives the call its scim_request, and SCIM's errors and content type. false: it has failed. */
+/* Attaches a new scim_request to the call, and selects SCIM's error format and content type.
+ * Without memory, it sends an error response and returns false. */
 bool scim_request_begin(struct admin_call *c);
-/* false: the call has failed. */
+/* Parses the body. If that is not a JSON object, it sends an error response and returns false. */
 bool scim_request_read_body(struct admin_call *c);
-/* Returns false. type: the scimType; NULL: none. */
+/* Sends a SCIM error response, and returns false. `type` is the scimType, and may be NULL. */
 bool scim_fail(struct admin_call *c, int status, const char *type, const char *detail);
 void scim_reply_list(struct admin_call *c, yyjson_mut_val *resources, uint32_t start,
                      uint32_t total);
 
-/* The endpoints. The ledger has said that the credential is a SCIM token. */
+/* These functions serve the endpoints. They run after the ledger has accepted the SCIM token. */
 void scim_users_serve(struct admin_call *c);
 void scim_config_serve(struct admin_call *c);
 void scim_types_serve(struct admin_call *c);

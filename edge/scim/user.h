@@ -8,9 +8,10 @@
 
 #define SCIM_USER_SCHEMA "urn:ietf:params:scim:schemas:core:2.0:User"
 
-enum { SCIM_TEXT_MAX = 256 }; /* bytes of one attribute */
+enum { SCIM_TEXT_MAX = 256 }; /* An attribute's value has at most this many bytes. */
 
-/* The ledger's profiles have the texts in this order: only append to them. */
+/* The ledger stores a user's string attributes in this order. Add new ones only just before
+ * SCIM_TEXTS. */
 enum scim_attribute {
     SCIM_USER_NAME,
     SCIM_EXTERNAL_ID,
@@ -22,32 +23,37 @@ enum scim_attribute {
     SCIM_TEXTS,
     SCIM_ID = SCIM_TEXTS,
     SCIM_ACTIVE,
-    SCIM_NAME,   /* the object */
-    SCIM_EMAILS, /* the list, or its work entry */
-    SCIM_OTHER,  /* is ignored */
+    SCIM_NAME,   /* This is the whole `name` object. */
+    SCIM_EMAILS, /* This is the list `emails`, or its entry of the type "work". */
+    SCIM_OTHER,  /* Holdfast ignores all other attributes. */
 };
 
 struct scim_user {
     uint32_t member;
     bool active;
     int64_t created_us, changed_us;
-    char text[SCIM_TEXTS][SCIM_TEXT_MAX + 1]; /* "": it has no value */
+    /* An attribute without a value is an empty string. */
+    char text[SCIM_TEXTS][SCIM_TEXT_MAX + 1];
 };
 
-/* The attribute that a path of RFC 7644 3.10 names. */
+/* Returns the attribute that a path (RFC 7644 3.10) names, or SCIM_OTHER. */
 enum scim_attribute scim_attribute_of(struct proto_str path);
-/* The full name of an attribute up to SCIM_EMAILS. */
+/* Returns an attribute's full name, such as "name.givenName". `a` must not be SCIM_OTHER. */
 const char *scim_attribute_name(enum scim_attribute a);
-/* Takes a beginning off the text, in any letter case. false: it has another one. */
+/* Removes the prefix `start` from the text, ignoring case. Returns false if the text has no such
+ * prefix. */
 bool scim_take(struct proto_str *text, const char *start);
-/* A member's number in decimal; 0: the text is none. */
+/* Parses a user's id, which is the member's number in decimal. Returns 0 if the id is invalid. */
 uint32_t scim_number_of(const char *text);
 
-/* The id under which the ledger finds a userName, externalId or email. None: it finds none. */
+/* Returns the keyed hash by which the ledger looks up a userName, externalId or email. The hash is
+ * all zeros for an empty text or an invalid email. */
 struct proto_hash scim_id_of(const struct vault *v, enum scim_attribute a, const char *text);
-/* A member without a readable profile has the address as userName and email. */
+/* Decrypts a row of the ledger into *u. A member without readable SCIM attributes gets their email
+ * address as both userName and email. */
 void scim_user_read(const struct vault *v, const struct proto_scim_row *row, struct scim_user *u);
-/* Sets name, profile and ids in the scim_put of c->command. false: the texts are too long in all. */
+/* Encrypts the user's attributes into the scim_put command in c->command, and adds the hashes for
+ * lookups. Returns false if the attributes together are too long. */
 bool scim_user_seal(struct admin_call *c, const struct scim_user *u);
 yyjson_mut_val *scim_user_write(struct admin_call *c, const struct scim_user *u);
 

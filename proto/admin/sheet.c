@@ -234,7 +234,8 @@ static yyjson_mut_val *people_of(yyjson_mut_doc *doc, const struct grid *g)
     for (const struct admin_csv_row *row = g->csv->rows; row < g->csv->end; row++) {
         const bool above = g->head && row <= g->head;
         const size_t at = above ? first_address(row) : g->column[EMAIL];
-        if (above ? at == 0 : head[0] && strcmp(head, admin_csv_cell(row, at)) == 0)
+        const bool repeats_head = head[0] && strcmp(head, admin_csv_cell(row, at)) == 0;
+        if (above ? at == 0 : repeats_head)
             continue;
         yyjson_mut_val *to = yyjson_mut_arr_add_obj(doc, people);
         yyjson_mut_obj_add_uint(doc, to, "line", row->line);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The words in exports of HR systems and directories: what a column's name means, and whether a cell
- * says that the person has left. Letter case, accents and punctuation do not count. Pure.
+ * says that the person has left. Case, accents and punctuation are ignored. It does no I/O.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_SHEET_WORDS_H
 #define HOLDFAST_PROTO_ADMIN_SHEET_WORDS_H
@@ -12,22 +12,23 @@ enum sheet_kind {
     SHEET_EMAIL,
     SHEET_ROLE,
     SHEET_TEAM,
-    SHEET_STATUS,  /* words such as Active and Terminated */
-    SHEET_STATE,   /* the same, or a part of a postal address */
-    SHEET_ACTIVE,  /* yes or no */
-    SHEET_TICKED,  /* yes, or no, or empty for no */
-    SHEET_GONE,    /* yes if the person has left */
-    SHEET_END,     /* the date of leaving */
-    SHEET_NOT_OWN, /* another person's address, or a private one */
+    SHEET_STATUS,  /* The column has words such as Active and Terminated. */
+    SHEET_STATE,   /* The column has a status, or the state of a postal address. */
+    SHEET_ACTIVE,  /* The column says "no" if the person has left. */
+    SHEET_TICKED,  /* The column says "no" or is empty if the person has left. */
+    SHEET_GONE,    /* The column says "yes" if the person has left. */
+    SHEET_END,     /* The column has the date on which the person leaves. */
+    SHEET_NOT_OWN, /* The column has another person's email address, or a private one. */
     SHEET_UNKNOWN,
 };
 
-/* The ranks of addresses from this one on belong to names that may mean something else. */
+/* An email column with this rank or a higher one has a name such as "Login", so it may hold
+ * something else. */
 enum { SHEET_RANK_VAGUE = 100 };
 
 struct sheet_name {
     uint8_t kind;
-    uint8_t rank; /* among the columns of a kind, the lowest wins */
+    uint8_t rank; /* Of several columns of one kind, the one with the lowest rank is used. */
 };
 
 struct sheet_name sheet_name_of(const char *cell);

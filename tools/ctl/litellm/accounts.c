@@ -378,8 +378,8 @@ static int put_key(struct import *im, struct key *key)
     key->wanted.expires_us = row->expires_us;
     const char *models = want_models(im, key);
     /* A key that is held stays out of the team, whose block would not reach it. */
-    key->wanted.blocked = row->blocked || (row->team && key->holder && key->holder->blocked &&
-                                           (key->held || !teams_bind(im)));
+    const bool team_is_blocked = row->team && key->holder && key->holder->blocked;
+    key->wanted.blocked = row->blocked || (team_is_blocked && (key->held || !teams_bind(im)));
     if (rv != CTL_OK || (key->held && key->s.now.text.n == 0))
         return rv;
     if (key->held)
@@ -452,9 +452,10 @@ static int see_note(struct ctl *c, struct proto_str row, void *arg)
         v.text.n > 0 ? tree_text(tree_read_json(im->plan->doc, &v.text, true), "first_id") : NULL;
     if (first)
         (void)yyjson_mut_arr_add_str(im->plan->doc, im->regenerated, first);
-    if (v.kind == PROTO_NOTE_key && foreign_is_public(v.public) && v.id.n > 0 && !v.blocked &&
-        !dump_find(im->dump, DUMP_KEY,
-                   first ? first : tree_print(im->plan->doc, "%.*s", (int)v.id.n, v.id.p)))
+    const bool is_imported_key =
+        v.kind == PROTO_NOTE_key && foreign_is_public(v.public) && v.id.n > 0;
+    const char *token = first ? first : tree_print(im->plan->doc, "%.*s", (int)v.id.n, v.id.p);
+    if (is_imported_key && !v.blocked && !dump_find(im->dump, DUMP_KEY, token))
         plan_tell(
             im->plan, (struct plan_subject){"key", name}, PLAN_note,
             "the dump no longer has it, but it works here: 'holdfastctl key revoke --key %.*s'",

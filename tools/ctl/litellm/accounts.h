@@ -12,10 +12,10 @@
 #include "tools/ctl/litellm/config.h"
 #include "tools/ctl/litellm/subject.h"
 
-/* Tells the restrictions of customers and tags that cannot be kept. Any key could pass those. False:
- * one of them was not given up. */
+/* Adds to the plan the restrictions on customers and tags that Holdfast cannot enforce. They
+ * concern all keys. Returns false if the user has not waived one of them with --without. */
 bool accounts_check(struct plan *p, const struct dump *d);
-/* Returns an enum ctl_exit. */
+/* Plans the import of the dump, and carries it out with --apply. Returns an enum ctl_exit. */
 int accounts_import(struct site *b, const struct dump *d, struct config *k,
                     const struct vault *secret);
 

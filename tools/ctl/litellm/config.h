@@ -10,7 +10,7 @@
 #include "tools/ctl/litellm/plan.h"
 #include "tools/prices/edit.h"
 
-/* What an edge takes (edge/target/targets.h). */
+/* These limits repeat those of the edge's configuration (edge/target/targets.h). */
 enum {
     CONFIG_PROVIDERS_MAX = 64,
     CONFIG_TARGETS_MAX = 1024,
@@ -18,25 +18,30 @@ enum {
     CONFIG_WEIGHT_MAX = 100,
 };
 
-/* An entry of model_list. */
+/* A deployment is one entry of model_list in config.yaml. */
 struct config_deployment {
     struct config_deployment *next;
-    const char *group;                  /* model_name */
-    const char *family;                 /* "azure" of "azure/gpt-4o" */
-    const char *model;                  /* "gpt-4o" */
-    const char *provider;               /* the lines of its [provider] */
-    const char *base_model, *own_price; /* rows of the catalogue; NULL: none */
+    const char *group;    /* The group is the entry's model_name, which clients ask for. */
+    const char *family;   /* The family is the provider's prefix: "azure" in "azure/gpt-4o". */
+    const char *model;    /* The model is the part after that prefix: "gpt-4o". */
+    const char *provider; /* This is the body of its [provider] section for edge.conf. */
+    /* `base_model` names the model whose public price applies. `own_price` names the catalogue row
+     * with the entry's own prices. Each may be NULL. */
+    const char *base_model, *own_price;
     yyjson_mut_val *access_groups;
     int64_t order, weight, max_output;
     bool embeds;
 };
 
-/* A [route], or a [target] of one. */
+/* A target becomes one [route] or [target] section of edge.conf. */
 struct config_target {
     const char *group, *provider, *model;
-    const char *price_model; /* NULL: the edge finds the row itself */
-    const char *known_as;    /* what a key's list of models must have */
-    const char *priced_by;   /* the row of the catalogue; NULL: there is none */
+    /* This is the section's price_model. It is NULL if the edge finds the right price without
+     * it. */
+    const char *price_model;
+    const char *known_as; /* A key's list of models must have this name to allow the target. */
+    /* This catalogue row prices the target. It is NULL if there is no price. */
+    const char *priced_by;
     const struct config_deployment *from;
     int64_t priority, weight;
     bool falls_back;
@@ -45,52 +50,61 @@ struct config_target {
 struct config {
     struct plan *plan;
     yyjson_mut_doc *doc;
-    const char *dir; /* of config.yaml */
+    const char *dir; /* This directory contains config.yaml. */
     yyjson_mut_val *root;
-    struct prices *catalogue; /* gets the prices that config.yaml sets */
+    struct prices *catalogue; /* The prices that config.yaml sets are added to this catalogue. */
     bool changes_prices;
-    yyjson_mut_val *taken; /* the sections that edge.conf has of its own, as "route gpt-4o" */
-    bool loosens;          /* a restriction would be lost, and nobody has given it up */
+    /* This array names the sections that the user has written in edge.conf, such as "route
+     * gpt-4o". */
+    yyjson_mut_val *taken;
+    /* The import would lose a restriction that the user has not waived with --without. */
+    bool loosens;
     struct config_deployment *deployments;
     struct config_target targets[CONFIG_TARGETS_MAX];
     unsigned n_targets;
-    yyjson_mut_val *providers; /* lines by name */
-    yyjson_mut_val *aliases;   /* group by name */
-    yyjson_mut_val *secrets;   /* content by the name of its file */
+    /* This object maps each provider's name to the body of its section. */
+    yyjson_mut_val *providers;
+    yyjson_mut_val *aliases; /* This object maps each alias to its model_name. */
+    yyjson_mut_val *secrets; /* This object maps file names to the secrets that go into them. */
 };
 
 /* ---- config.c ---- */
 /* Reads the file and its includes into k->root. Returns an enum ctl_exit. */
 int config_load(struct config *k, const char *path);
-/* Takes a member out of an object. */
+/* Removes a field from an object, and returns its value or NULL. */
 yyjson_mut_val *config_take(yyjson_mut_val *object, const char *key);
-/* A variable of environment_variables, else of this process. NULL: it is not set. */
+/* Looks a variable up in config.yaml's environment_variables, and then in the process's
+ * environment. Returns NULL if it is unset or empty. */
 const char *config_variable(struct config *k, const char *name);
-/* The variable that a value "os.environ/NAME" names; NULL: it is no such value. */
+/* Returns NAME for a value "os.environ/NAME", and NULL for any other value. */
 const char *config_variable_in(const char *value);
-/* Whether a name can stand in edge.conf as it is. */
+/* Tells whether a name can be written to edge.conf without escaping. */
 bool config_is_name(const char *name);
-/* Names the keys that are left in a mapping. False: one of them is a restriction that stays. */
+/* Lists the remaining keys of a mapping in the plan, as not imported. Returns false if one of them
+ * is a restriction that the user has not waived. */
 bool config_tell_rest(struct config *k, struct plan_subject about, yyjson_mut_val *object);
-/* The same for all settings. */
+/* Calls config_tell_rest for each section of global settings, and sets k->loosens if one fails. */
 void config_tell_settings(struct config *k);
 
 /* ---- provider.c ---- */
-/* Sets family, model and provider. NULL, or why the deployment cannot be taken. */
+/* Sets d->family, d->model and d->provider from litellm_params. Returns NULL on success, or the
+ * reason why the deployment cannot be imported. */
 const char *config_read_provider(struct config *k, struct config_deployment *d,
                                  yyjson_mut_val *params);
-/* The provider's name for a row of the catalogue. NULL: the row is not one of its family. */
+/* Returns the model name that the deployment's provider uses for a catalogue row. Returns NULL if
+ * the row belongs to another provider. */
 const char *config_family_model(const struct config_deployment *d, const char *row);
 
 /* ---- deployment.c ---- */
 void config_read_deployments(struct config *k);
 
 /* ---- routes.c ---- */
-/* Makes targets, providers and aliases of the deployments. */
+/* Builds k->targets, k->providers and k->aliases from the deployments. */
 void config_make_routes(struct config *k);
-/* The row that an edge finds: PROVIDER/MODEL, else MODEL. NULL: there is none. */
+/* Returns the name of the catalogue row that an edge would use: PROVIDER/MODEL, or else MODEL.
+ * Returns NULL if neither exists. */
 const char *config_row_at(struct config *k, const char *provider, const char *model);
-/* The sections for edge.conf. */
+/* Returns the text of the imported sections for edge.conf. */
 const char *config_print(struct config *k);
 
 #endif

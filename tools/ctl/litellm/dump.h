@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A dump of LiteLLM's database: the JSON of its list routes, or CSV from its PostgreSQL tables. The
- * members or columns of a row tell which table it is from. No ledger and no file is touched here.
+ * fields or columns of a row tell which table it is from. No ledger and no file is touched here.
  *
  * A value that cannot be read is an error for the whole dump, because it may be a restriction.
  * Errors never quote a value: a dump may hold a key in clear text.
@@ -11,7 +11,7 @@
 #include "tools/ctl/litellm/tree.h"
 
 enum { DUMP_FILE_MAX = 256 * 1024 * 1024, DUMP_COLUMNS_MAX = 128, DUMP_NONE = -1 };
-/* Higher amounts become this one: a billion dollars. */
+/* Amounts are capped at this value, which is a billion dollars. */
 #define DUMP_NANOS_MAX INT64_C(1000000000000000000)
 
 enum dump_table {
@@ -20,7 +20,7 @@ enum dump_table {
     DUMP_BUDGET,
     DUMP_CUSTOMER,
     DUMP_USER,
-    DUMP_MEMBERSHIP, /* its id is "TEAM USER" */
+    DUMP_MEMBERSHIP, /* The id of a membership is the team's id, a space, and the user's id. */
     DUMP_ORGANIZATION,
     DUMP_TAG,
     DUMP_PROJECT,
@@ -30,68 +30,74 @@ enum dump_table {
 /* Numbers are DUMP_NONE if the row has none. Dollars are rounded up to whole nano-dollars. */
 struct dump_limits {
     int64_t max_nanos, soft_nanos, rpm, tpm, parallel;
-    const char *duration;     /* NULL: the budget never begins again */
-    int64_t reset_us;         /* when `spend` goes back to zero; 0: not known */
-    yyjson_mut_val *by_model; /* model_max_budget */
+    const char *duration;     /* This is budget_duration. It is NULL if the budget never resets. */
+    int64_t reset_us;         /* LiteLLM resets the spend at this time. 0 means unknown. */
+    yyjson_mut_val *by_model; /* This object is model_max_budget: a budget for each model. */
 };
 
-/* Texts are NULL if they are missing or empty. */
+/* In a row, a string is NULL if its column is missing or empty. */
 struct dump_row {
     enum dump_table table;
-    size_t order;           /* in which it was read */
-    const char *id, *alias; /* a key's id is its hash, as 64 small hex digits */
+    size_t order;           /* Rows are numbered in the order in which they were read. */
+    const char *id, *alias; /* The id of a key is its hash, as 64 lower-case hex digits. */
     const char *team, *user, *budget, *organization;
     struct dump_limits limits;
-    int64_t spend_nanos, expires_us; /* 0: never */
+    int64_t spend_nanos, expires_us; /* `expires_us` is 0 if the key never expires. */
     bool blocked;
-    yyjson_mut_val *models;   /* an array of texts; empty: all */
-    yyjson_mut_val *metadata; /* an object, as JSON has it */
-    yyjson_mut_val *all;      /* every member */
+    yyjson_mut_val *models;   /* This array names the allowed models. An empty one allows all. */
+    yyjson_mut_val *metadata; /* The metadata is always a JSON object, perhaps an empty one. */
+    yyjson_mut_val *all;      /* This object has all fields of the row, as they were read. */
 };
 
 struct dump {
     yyjson_mut_doc *doc;
     struct dump_row *rows;
     size_t n, cap;
-    bool has[DUMP_TABLES];      /* a file had that table, perhaps without a row */
-    int64_t total[DUMP_TABLES]; /* how many rows LiteLLM has said there are; 0: it has not */
+    /* An entry is true if a file contained that table, even without rows. */
+    bool has[DUMP_TABLES];
+    /* LiteLLM's paged responses gave these row counts. 0 means unknown. */
+    int64_t total[DUMP_TABLES];
     char error[TREE_ERROR];
 };
 
-/* Adds the rows of a file. False: see d->error. */
+/* Adds the rows in a file's text to the dump. On failure, it returns false and fills d->error. */
 bool dump_read(struct dump *d, const char *text);
-/* Sorts the rows by table and id. Of two with the same id, the later one stays. False: pages of a
- * list are missing. */
+/* Sorts the rows by table and id. Of two rows with the same id, it keeps the later one. Returns
+ * false if pages of a list are missing. */
 bool dump_finish(struct dump *d);
 void dump_close(struct dump *d);
-/* After dump_finish. NULL: there is none, or id is NULL. */
+/* Returns the row with this id, or NULL. `id` may be NULL. Call dump_finish first. */
 const struct dump_row *dump_find(const struct dump *d, enum dump_table table, const char *id);
-const char *dump_table_name(enum dump_table table); /* "key" */
+/* Returns the table's name in the singular, such as "key". */
+const char *dump_table_name(enum dump_table table);
 
-/* A route has given this budget inside another row, and without an id. So the id is made up. */
+/* Tells whether the reader has generated this budget id. It does so for a budget that is nested in
+ * another row and has no id. */
 static inline bool dump_is_own_budget(const char *id)
 {
     return id && id[0] == '\n';
 }
 
-/* Dollars as JSON writes them. A negative amount is 0. */
+/* Parses a JSON number of dollars into nano-dollars. A negative amount becomes 0. Returns false if
+ * the text is not a number. */
 bool dump_dollars(const char *text, int64_t *nanos);
 
-/* An entry of model_max_budget. */
+/* This is the budget of one model in model_max_budget. */
 struct dump_model_budget {
-    int64_t nanos; /* DUMP_NONE: it has none */
+    int64_t nanos; /* The amount is DUMP_NONE if the entry sets none. */
     const char *duration;
-    bool limits_rate; /* it has rpm_limit or tpm_limit, too */
+    bool limits_rate; /* The entry also sets rpm_limit or tpm_limit. */
 };
-/* False: it cannot be read. */
+/* Parses an entry of model_max_budget. Returns false if its amount is invalid. */
 bool dump_model_budget(yyjson_mut_val *entry, struct dump_model_budget *out);
 
 /* ---- for the readers ---- */
-/* DUMP_TABLES: these are not the members of a known table. */
+/* Recognizes a row's table by the names of its fields. Returns DUMP_TABLES if no table matches. */
 enum dump_table dump_table_of(yyjson_mut_val *row);
-/* The first column that the table needs and the row lacks; NULL: none. */
+/* Returns the first required column that the row lacks, or NULL if it has all of them. */
 const char *dump_lacks(enum dump_table table, yyjson_mut_val *row);
-/* where: "line 7". mark: the decimal mark; 0: not known. */
+/* Parses a row, and adds it to the dump. Errors begin with `where`, such as "line 7". `mark` is the
+ * decimal separator, or 0 if that is unknown. */
 bool dump_add(struct dump *d, enum dump_table table, yyjson_mut_val *row, const char *where,
               char mark);
 bool dump_fail(struct dump *d, const char *format, ...) __attribute__((format(printf, 2, 3)));

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The edge's configuration file, and the files beside it that an import writes. The imported sections
- * stand between two marks, and the next import replaces only those lines. Functions that return int
+ * lie between two marker lines, and the next import replaces only them. Functions that return int
  * give an enum ctl_exit.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_EDGE_FILE_H
@@ -10,17 +10,22 @@
 
 struct edge_file {
     struct plan *plan;
-    const char *path, *dir, *name;      /* path NULL: there is no file */
-    const char *before, *block, *after; /* its text; block: between the marks */
-    yyjson_mut_val *sections;           /* outside the marks, as "route gpt-4o" */
-    const char *foreign_keys;           /* the path of that file; NULL: it names none */
+    const char *path, *dir, *name; /* `path` is NULL if the plan is made without an edge.conf. */
+    /* These are the parts of the file before, between and after the two marker lines. */
+    const char *before, *block, *after;
+    /* This array names the sections outside the markers, such as "route gpt-4o". */
+    yyjson_mut_val *sections;
+    /* This is the path that [edge] foreign_keys names, or NULL if that is not set. */
+    const char *foreign_keys;
     bool needs_restart;
 };
 
 int edge_file_read(struct edge_file *f, struct plan *p, const char *path);
-/* Plans, and with --apply writes, the sections and the files of their secrets. */
+/* Adds the imported sections and the files for their secrets to the plan. With --apply, it also
+ * writes them. */
 int edge_file_put_config(struct edge_file *f, struct config *k, const char *sections);
-/* Reads the secret of foreign keys. Without one it makes one, which only --apply keeps. */
+/* Reads the secret that protects imported API keys. If there is none, it generates one, which is
+ * saved only with --apply. */
 int edge_file_secret(struct edge_file *f, struct vault *out);
 
 #endif

@@ -11,15 +11,20 @@
 #include "tools/ctl/litellm/config.h"
 
 struct models {
-    yyjson_mut_val *names; /* empty: all models. It may be too long for a key */
-    yyjson_mut_val
-        *opens; /* groups that the lists forbid, but that share a row with one of `names` */
+    /* This array names the allowed models; an empty one allows all. It may have more names than a
+     * key can hold. */
+    yyjson_mut_val *names;
+    /* This array names the models that LiteLLM forbids but Holdfast would allow, because they share
+     * a price row with one of `names`. */
+    yyjson_mut_val *opens;
 };
 
 bool models_are_all(yyjson_mut_val *list);
-/* other: the list of the team or the user; NULL: there is none. k may have no targets. */
+/* Returns the models that both of LiteLLM's lists allow. `own` is the key's list. `other` is its
+ * team's or user's list, or NULL. `k` need not have targets. */
 struct models models_resolve(struct config *k, yyjson_mut_val *own, yyjson_mut_val *other);
-/* The same for a team. A wildcard stays one, unless it would match a forbidden model's row. */
+/* Returns the models that a team's list allows. A wildcard is kept, unless it would match the price
+ * row of a forbidden model. */
 struct models models_resolve_team(struct config *k, yyjson_mut_val *list);
 
 #endif

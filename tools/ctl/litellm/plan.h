@@ -11,11 +11,11 @@
 #define PLAN_VERDICTS(X)                                                                           \
     X(add)                                                                                         \
     X(update)                                                                                      \
-    X(same)   /* it is so already. Only counted */                                                 \
-    X(note)   /* it is taken, but works in another way */                                          \
-    X(skip)   /* it has no counterpart, and restricts nothing */                                   \
-    X(looser) /* a restriction without a counterpart, which --without has given up */              \
-    X(refuse) /* it is not imported, and somebody must decide */
+    X(same)   /* Nothing must change. Such items are counted, but not listed. */                   \
+    X(note)   /* The item is imported, but works differently in Holdfast. */                       \
+    X(skip)   /* The item has no counterpart, and restricts nothing. */                            \
+    X(looser) /* A restriction is lost, and the user has waived it with --without. */              \
+    X(refuse) /* The item is not imported, and the user must decide what to do. */
 
 #define X(name) PLAN_##name,
 enum plan_verdict { PLAN_VERDICTS(X) PLAN_VERDICT_COUNT };
@@ -23,24 +23,27 @@ enum plan_verdict { PLAN_VERDICTS(X) PLAN_VERDICT_COUNT };
 
 struct plan {
     struct ctl *c;
-    yyjson_mut_doc *doc;     /* for all that is read and made */
-    yyjson_mut_val *without; /* the names of --without */
-    yyjson_mut_val *kept;    /* the restrictions that were refused, by their names */
+    yyjson_mut_doc *doc; /* This document owns all values that the import reads or builds. */
+    /* This array names the restrictions that the user waives with --without. */
+    yyjson_mut_val *without;
+    /* This array names the restrictions that cannot be imported and are not waived. */
+    yyjson_mut_val *kept;
     bool apply;
     yyjson_mut_val *rows;
     unsigned count[PLAN_VERDICT_COUNT];
 };
 
-/* Whom a row is about, as {"key", "alice"}. */
+/* This names what a row of the plan is about, such as {"key", "alice"}. */
 struct plan_subject {
     const char *what, *name;
 };
 
 void plan_tell(struct plan *p, struct plan_subject about, enum plan_verdict verdict,
                const char *format, ...) __attribute__((format(printf, 4, 5)));
-/* Tells of a restriction that Holdfast cannot keep. True: --without NAME has given it up. */
+/* Adds a row for a restriction that Holdfast cannot enforce. Returns true if the user has waived it
+ * with --without NAME. */
 bool plan_gives_up(struct plan *p, struct plan_subject about, const char *name, const char *why);
-/* Puts rows and counts into the command's answer. */
+/* Writes the plan's rows, and the count of each verdict, into the command's output. */
 void plan_show(struct plan *p);
 
 #endif

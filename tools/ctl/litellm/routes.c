@@ -272,10 +272,11 @@ static void read_aliases(struct config *k, yyjson_mut_val *map)
         const char *name = yyjson_mut_get_str(key), *group = yyjson_mut_get_str(TREE_VALUE(key));
         const struct plan_subject about = {"alias", name};
         group = group ? group : tree_text(TREE_VALUE(key), "model");
+        const bool in_use = route_of(k, name) || is_taken(k, "route", name) ||
+                            is_taken(k, "alias", name) || yyjson_mut_obj_get(k->aliases, name);
         if (!group || !route_of(k, group) || strpbrk(group, " *"))
             plan_tell(k->plan, about, PLAN_refuse, "it stands for no imported model");
-        else if (!config_is_name(name) || route_of(k, name) || is_taken(k, "route", name) ||
-                 is_taken(k, "alias", name) || yyjson_mut_obj_get(k->aliases, name))
+        else if (!config_is_name(name) || in_use)
             plan_tell(k->plan, about, PLAN_refuse, "the name is in use, or has an odd character");
         else if (others + yyjson_mut_obj_size(k->aliases) >= CONFIG_ALIASES_MAX)
             plan_tell(k->plan, about, PLAN_refuse, "an edge takes %d aliases", CONFIG_ALIASES_MAX);

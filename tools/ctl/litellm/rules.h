@@ -10,14 +10,17 @@
 #include "tools/ctl/litellm/dump.h"
 #include "tools/ctl/litellm/plan.h"
 
-/* How the plan names a row. */
+/* Returns the kind and name under which the plan shows a row of the dump. */
 struct plan_subject rules_subject(const struct dump *d, const struct dump_row *row);
-/* Its own limits, and where it has none, those of its budget_id. */
+/* Returns the row's limits. A limit that the row does not set comes from the budget that its
+ * budget_id names. */
 struct dump_limits rules_limits(const struct dump *d, const struct dump_row *row);
 bool rules_limit_anything(const struct dump_limits *l);
-/* Tells each restriction of the row that cannot be kept. False: one of them was not given up. */
+/* Adds to the plan each restriction of the row that Holdfast cannot enforce. Returns false if the
+ * user has not waived one of them with --without. */
 bool rules_check(struct plan *p, const struct dump *d, const struct dump_row *row);
-/* The members of its note (proto/note.h), without `spend`. */
+/* Returns the JSON object that the ledger will keep as the row's note (proto/note.h), without
+ * `spend`. */
 yyjson_mut_val *rules_note(struct plan *p, const struct dump *d, const struct dump_row *row);
 
 #endif

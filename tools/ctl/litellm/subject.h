@@ -12,46 +12,56 @@
 #include "tools/ctl/litellm/dump.h"
 #include "tools/ctl/litellm/plan.h"
 
-/* A subject has CORE_BUDGETS_PER_SUBJECT, and two are for max_budget and soft_budget. */
+/* A subject can have this many budgets for single models. The ledger allows two more, which are for
+ * max_budget and soft_budget. */
 enum { SUBJECT_MODEL_BUDGETS = 6 };
 
-/* The organisation that is imported into. */
+/* A site is the organisation that receives the import. */
 struct site {
     struct plan *plan;
     struct proto_uuid org;
-    bool offline;   /* there is no ledger to compare with */
+    bool offline;   /* No ledger is configured, so the plan assumes an empty one. */
     unsigned level; /* This is the ledger's feature level; without a ledger, the highest one. */
     int64_t now_us;
-    yyjson_mut_val *aliases;       /* of config.yaml: group by name */
-    yyjson_mut_val *model_budgets; /* that exist: [number, limit, window] by subject and model */
+    yyjson_mut_val *aliases; /* This object maps each alias in config.yaml to its model_name. */
+    /* This object has the ledger's budgets for single models. It maps a subject and its models to
+     * [budget number, limit, window]. */
+    yyjson_mut_val *model_budgets;
 };
 
 struct subject {
     struct site *site;
     struct plan_subject about;
-    const char *id; /* of its note */
+    const char *id; /* This is the subject's id in LiteLLM, which its note keeps. */
     struct dump_limits limits;
     int64_t spend_nanos;
-    yyjson_mut_val *note; /* the members that the dump gives */
-    /* in the ledger */
+    yyjson_mut_val *note; /* This object has the fields that the dump gives to the note. */
+    /* `found` is true if the ledger had the subject before this run. */
     bool found;
-    struct proto_note_row now; /* its `subject` is the number, also of one that was just made */
-    yyjson_mut_val *changes;   /* for the plan */
+    /* This is the subject's state in the ledger. now.subject is its number, also if this run has
+     * created it. */
+    struct proto_note_row now;
+    /* This array describes each change, for the subject's row in the plan. */
+    yyjson_mut_val *changes;
 };
 
-/* Reads what `site` needs from the ledger. */
+/* Reads the ledger's budgets for single models into b->model_budgets. */
 int site_open(struct site *b);
 
-/* Sets `found` and `now`. name: as the query `notes` takes it; NULL: by now.subject. */
+/* Looks the subject up in the ledger, and sets `found` and `now`. `name` is its id or a key's hash.
+ * If `name` is NULL, the number in now.subject is used. */
 int subject_find(struct subject *s, const char *name);
-/* Notes a change for the plan, and makes it with --apply. *number, if not NULL: what was made. */
+/* Records the text `change` for the plan, and sends the command if --apply is given. Unless
+ * `number` is NULL, it receives the number of what the command has created. */
 int subject_send(struct subject *s, struct proto_command *command, const char *change,
                  uint32_t *number);
-/* Budgets with their spend, and the limit. */
+/* Imports the subject's budgets, its spend and its rate limits. */
 int subject_restrict(struct subject *s);
-/* The last step: a subject with a note is complete. */
+/* Writes the subject's note. Call it last, because the note marks the subject as completely
+ * imported. */
 int subject_put_note(struct subject *s);
-/* Writes its row of the plan. rv: of the steps. Returns CTL_OK if the import can go on. */
+/* Adds the subject's row to the plan. `rv` is the result of the earlier steps. Returns CTL_OK if
+ * the import can continue. */
 int subject_finish(struct subject *s, int rv);
 
 #endif

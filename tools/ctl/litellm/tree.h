@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What LiteLLM's files say, as one kind of tree: objects, arrays, texts and null. Numbers and truth
- * values stay texts, so no float touches a dollar. Everything lives until the document is freed, and
+ * Holds LiteLLM's YAML, JSON and CSV as trees of yyjson values. Numbers keep their text, so that
+ * floating point never rounds money. Everything lives until the document is freed, and
  * is wiped then. Without memory the program aborts.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_TREE_H
@@ -12,14 +12,17 @@
 
 enum {
     TREE_DEPTH_MAX = 64,
-    TREE_YAML_MAX = 4 * 1024 * 1024, /* bytes of a YAML file */
-    TREE_YAML_NODES = 500000,        /* its values, with those that aliases repeat */
-    TREE_YAML_MEMBERS = 4096,        /* keys of one mapping; anchors of a file */
+    TREE_YAML_MAX = 4 * 1024 * 1024, /* A YAML file has at most this many bytes. */
+    /* A YAML file has at most this many values after its aliases are expanded. */
+    TREE_YAML_NODES = 500000,
+    /* This limits both the keys of one mapping and the anchors of a file. */
+    TREE_YAML_MEMBERS = 4096,
     TREE_ERROR = 400,
 };
 
 yyjson_mut_doc *tree_new(void);
-void *tree_alloc(yyjson_mut_doc *doc, size_t n); /* zeroed */
+/* Returns n zeroed bytes, which the document owns. */
+void *tree_alloc(yyjson_mut_doc *doc, size_t n);
 const char *tree_print(yyjson_mut_doc *doc, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 const char *tree_vprint(yyjson_mut_doc *doc, const char *format, va_list ap)
@@ -27,22 +30,24 @@ const char *tree_vprint(yyjson_mut_doc *doc, const char *format, va_list ap)
 /* Returns an amount of nano-dollars as a decimal number of dollars. */
 const char *tree_dollars(yyjson_mut_doc *doc, int64_t nanos);
 
-/* The text of a member. NULL: it is missing, empty, or no text. */
+/* Returns the string in a field, or NULL if the field is missing, empty, or not a string. */
 const char *tree_text(yyjson_mut_val *object, const char *key);
-/* Sets a member. The key must live as long as the document. */
+/* Sets a field to a copy of the value. The key must live as long as the document. */
 void tree_put(yyjson_mut_doc *doc, yyjson_mut_val *object, const char *key, yyjson_mut_val *value);
-/* Whether a value says anything: it is not missing, null, "", false, [] or {}, also as a text. */
+/* Tells whether a value is set. It is not set if it is missing, null, "", false, [] or {}, or a
+ * string that spells one of these. */
 bool tree_says(yyjson_mut_val *v);
-/* Whether an array has the text. */
+/* Tells whether an array contains the string. */
 bool tree_lists(yyjson_mut_val *array, const char *text);
-/* Adds the text to an array that lacks it. It must live as long as the document. */
+/* Appends the string unless the array contains it. The string must live as long as the document. */
 void tree_add(yyjson_mut_doc *doc, yyjson_mut_val *array, const char *text);
-/* The texts of an array, with ", " between them. */
+/* Joins the strings of an array, with `between` as the separator. */
 const char *tree_join(yyjson_mut_doc *doc, yyjson_mut_val *array, const char *between);
-/* Whether `word` is one of `words`, which are separated by blanks. */
+/* Tells whether `word` is one of `words`, which are separated by spaces. */
 bool tree_among(const char *word, const char *words);
 
-/* A loop over an array, or over the keys of an object. The value of a key is TREE_VALUE(key). */
+/* TREE_EACH loops over an array, and TREE_KEYS over the keys of an object. TREE_VALUE gives a key's
+ * value. */
 #define TREE_EACH(v, array)                                                                        \
     for (yyjson_mut_val *v##_last = yyjson_mut_arr_get_last(array),                                \
                         *(v) = yyjson_mut_arr_get_first(array);                                    \
@@ -53,12 +58,14 @@ bool tree_among(const char *word, const char *words);
 #define TREE_VALUE(key) yyjson_mut_obj_iter_get_val(key)
 yyjson_mut_val *tree_first_key(yyjson_mut_val *object);
 
-/* Reads the first JSON value of the text, and moves *text behind it. NULL: it is none, is too deep,
- * or has a NUL in a text; *text is then at the fault. json: keep numbers and truth values as such. */
+/* Parses the first JSON value of the text, and advances *text past it. Numbers and booleans become
+ * strings unless `json` is true. Returns NULL if the value is malformed, is nested too deeply, or
+ * has a NUL in a string; *text then begins at the error. */
 yyjson_mut_val *tree_read_json(yyjson_mut_doc *doc, struct proto_str *text, bool json);
 
-/* Reads one YAML document as PyYAML does, with anchors and merge keys. Of two equal keys the last
- * counts. NULL: `error` has "line N: cause", and never quotes the text. */
+/* Parses one YAML document as PyYAML does, with anchors and merge keys. Of two equal keys, the last
+ * one wins. On failure, it returns NULL and writes "line N: cause" to `error`, without quoting the
+ * text. */
 yyjson_mut_val *tree_read_yaml(yyjson_mut_doc *doc, struct proto_str text, char error[TREE_ERROR]);
 
 #endif

@@ -14,62 +14,71 @@
 #include "proto/units.h"
 
 #define BILL_DAY_US INT64_C(86400000000)
-#define BILL_END_US INT64_C(4102444800000000)     /* the year 2100: no row is that late */
-#define BILL_TOKENS_MAX INT64_C(1000000000000000) /* of one kind in a row */
+/* All rows lie before this time, the start of the year 2100. */
+#define BILL_END_US INT64_C(4102444800000000)
+/* A row has at most this many tokens of one kind. */
+#define BILL_TOKENS_MAX INT64_C(1000000000000000)
 
 enum {
     BILL_FILE_MAX = 64 * 1024 * 1024,
-    BILL_DAYS_MAX = 400, /* of one comparison */
+    BILL_DAYS_MAX = 400, /* One comparison covers at most this many days. */
     BILL_MAP_MAX = 32,
     BILL_WHY_MAX = 900,
 };
 
-/* The kinds of export. Those before BILL_IDLE have a bucket for each span of time, also if nothing
- * was used in it. The others have only rows with use. */
+/* A series is a kind of export. Those before BILL_IDLE have a bucket for every time interval, even
+ * without usage. Those after it have rows only where there was usage. */
 enum bill_series {
     BILL_COMPLETIONS,
     BILL_EMBEDDINGS,
     BILL_MESSAGES,
     BILL_COSTS,
-    BILL_IDLE, /* a page of empty buckets, which can be of any of these */
+    BILL_IDLE, /* The page has only empty buckets, so it may belong to any series above. */
     BILL_USAGE_ROWS,
     BILL_COST_ROWS,
     BILL_CSV,
 };
 
-/* What an export says about something that raises prices. */
+/* This tells whether a surcharge, such as for long context, applies according to the export. */
 enum bill_answer { BILL_UNSAID, BILL_NO, BILL_YES };
 
 struct bill_row {
     int64_t time_us;
     const char *file;
-    size_t span;     /* the `place` of its span; 0: it has none */
-    uint64_t source; /* tells downloads apart; for buckets it is their series */
+    size_t span; /* This is the `place` of the row's bill_span, or 0 if the row has no span. */
+    /* Rows from different exports have different sources. For a bucket, the source is its
+     * series. */
+    uint64_t source;
     bool has_tokens, has_cost;
     int64_t cost;
     char model[PROTO_NAME_MAX + 1];
-    int64_t tokens[PROTO_UNIT_request]; /* by enum proto_unit; each token is counted once */
-    int64_t calls;                      /* 0: it does not count them */
-    bool any_input;                     /* the kinds of input are not told apart */
-    unsigned class;                     /* PROTO_CLASS_COUNT: it names none */
+    /* The counts are indexed by enum proto_unit. No token is in two of them. */
+    int64_t tokens[PROTO_UNIT_request];
+    int64_t calls;  /* The number of calls is 0 if the export does not give it. */
+    bool any_input; /* The export does not separate cached from uncached input tokens. */
+    unsigned class; /* This is the service tier, or PROTO_CLASS_COUNT if the export names none. */
     enum bill_answer long_context, fast, regional;
 };
 
-/* A bucket, or a row that a page may have again. */
+/* A span is the time interval of one bucket or row in a JSON export. Spans reveal missing and
+ * repeated pages. */
 struct bill_span {
     enum bill_series series;
     int64_t start_us, end_us;
-    uint64_t group, content; /* hashes; a bucket's group is 0 */
+    /* These are hashes of a row's grouping fields and of its figures. A bucket's `group` is 0. */
+    uint64_t group, content;
     const char *file;
-    size_t place;    /* from 1, in the order of reading */
-    bool more, last; /* it ends a page that announces another one; one that does not */
+    size_t place; /* Spans are numbered from 1, in the order in which they were read. */
+    /* `more` is set if this span ends a page and another page follows. `last` is set if it ends the
+     * final page. */
+    bool more, last;
 };
 
 enum bill_field {
     BILL_FIELD_day,
     BILL_FIELD_model,
     BILL_FIELD_tier,
-    BILL_FIELD_input, /* from here on: numbers */
+    BILL_FIELD_input, /* This field and all later ones are numbers. */
     BILL_FIELD_uncached,
     BILL_FIELD_cached,
     BILL_FIELD_cache_write,
@@ -81,16 +90,25 @@ enum bill_field {
 };
 
 struct bill {
-    /* The caller may set these. */
-    char decimal;               /* of CSV: '.' or ','; 0: each file's own numbers tell */
-    char first;                 /* of dates as 01/02/2027: 'd' or 'm'; 0: they are refused */
-    int64_t since_us, until_us; /* midnights; 0: bill_finish takes them from the exports */
-    /* Set by bill_finish. */
+    /* The caller may set the next four fields before it reads files. */
+    /* This is the decimal separator in CSV, '.' or ','. With 0, it is detected for each file. */
+    char decimal;
+    /* A date such as 01/02/2027 begins with the day ('d') or the month ('m'). With 0, such dates
+     * are refused. */
+    char first;
+    /* The compared period lies between these midnights. bill_finish takes a bound that is 0 from
+     * the exports. */
+    int64_t since_us, until_us;
+    /* bill_finish sets the next four fields. */
     bool has_tokens, has_cost;
-    bool loose_cost;      /* some is from pages of rows, of which one can be missing unnoticed */
-    struct base_buf rows; /* of struct bill_row: each once, and only of those days */
+    /* Some costs come from an export in which a missing page cannot be detected. */
+    bool loose_cost;
+    /* This array of struct bill_row has the rows of the period, without duplicates. */
+    struct base_buf rows;
 
-    struct base_buf spans, sheets; /* sheets: a hash of each CSV */
+    /* `spans` is an array of struct bill_span. `sheets` has a hash of each CSV file, so that none
+     * is counted twice. */
+    struct base_buf spans, sheets;
     struct bill_column {
         enum bill_field field;
         struct proto_str name;
@@ -101,11 +119,13 @@ struct bill {
 };
 
 /* ---- bill_read.c ---- */
-/* text: JSON or CSV, as UTF-8. file: its name, which must live as long as the bill. */
+/* Adds the rows of one export, which is JSON or CSV in UTF-8. `file` is its name, and must live as
+ * long as the bill. */
 bool bill_read(struct bill *b, const char *file, const char *text);
 
 /* ---- bill.c ---- */
-/* Drops what was given twice. False: a page is missing, or exports contradict each other. */
+/* Removes duplicate rows. Returns false if a page is missing, or if exports contradict each
+ * other. */
 bool bill_finish(struct bill *b);
 void bill_close(struct bill *b);
 
@@ -118,26 +138,28 @@ static inline struct bill_row *bill_rows(const struct bill *b, size_t *n)
 struct bill_date {
     char text[40];
 };
-/* "2027-01-31", and the time of day unless it is midnight. */
+/* Formats a time as "2027-01-31", and adds the time of day unless it is midnight. */
 struct bill_date bill_date(int64_t us);
 
-/* For the readers. bill_fail returns false. */
+/* The readers of JSON and CSV share these helpers. bill_fail fills b->why, and returns false. */
 __attribute__((format(printf, 2, 3))) bool bill_fail(struct bill *b, const char *format, ...);
 bool bill_add(struct bill *b, struct base_buf *to, const void *item, size_t size);
 uint64_t bill_hash(const char *text);
-/* False: it is empty, too long, or no clean text. */
+/* Sets the row's model. Returns false if the name is empty, too long, or not printable UTF-8. */
 bool bill_set_model(struct bill_row *row, struct proto_str name);
-/* The class of a provider's service tier; PROTO_CLASS_COUNT: not known. */
+/* Returns the price class for a provider's service tier, or PROTO_CLASS_COUNT for an unknown
+ * tier. */
 unsigned bill_class(const char *tier);
-/* Takes the other kinds of input out of `input`, and those of output out of `output`. False: the
- * parts are more than their sum. */
+/* Subtracts the special kinds of tokens, such as cached and audio, from the row's input and output
+ * totals. Returns false if a total becomes negative. */
 bool bill_take_parts(struct bill_row *row);
 
 /* ---- bill_json.c: OpenAI's and Anthropic's pages ---- */
 bool bill_read_json(struct bill *b, const char *file, const char *text);
 
 /* ---- bill_csv.c ---- */
-/* Names columns: "day=Date,cost=Amount (USD)". The text must live as long as the bill. */
+/* Parses a value of --map, which assigns CSV columns to fields: "day=Date,cost=Amount (USD)". The
+ * text must live as long as the bill. */
 bool bill_map(struct bill *b, const char *text);
 bool bill_read_csv(struct bill *b, const char *file, const char *text);
 

@@ -4,13 +4,13 @@
  *
  *   books_open      books.c     takes the bill
  *   books_read      calls.c     adds the calls of all orgs, and earlier rebates
- *   books_check     books.c     refuses a bill that cannot be whole
+ *   books_check     books.c     refuses an incomplete bill
  *   books_price     surplus.c   finds what was overcharged, and whom
  *   books_explain   causes.c    names causes, and applies the tolerance
  *   books_report    report.c    prints
  *
  * A call is *exact* if its provider has reported its tokens, else *uncertain*. Its day is that of
- * its hold's id. A call *crosses* if the provider may have billed it on another day.
+ * its hold's id. A call *crosses* midnight if the provider may have billed it on another day.
  * "Charged" is the cost that orgs have paid: without the fee, and without what was written off.
  * Functions that return int give an enum ctl_exit.
  */
@@ -21,8 +21,9 @@
 #include "tools/ctl/reconcile/bill.h"
 
 enum {
-    BOOKS_READY_DAYS = 9, /* from a day's start: by then each of its holds has ended */
-    BOOKS_LATE_DAYS = 7,  /* after its end, a call can still be corrected or adjusted */
+    BOOKS_READY_DAYS = 9, /* This many days after a day begins, all of its holds have ended. */
+    /* A call can be corrected or adjusted for this many days after it ends. */
+    BOOKS_LATE_DAYS = 7,
 };
 
 #define BOOKS_CAUSES(X)                                                                            \
@@ -41,29 +42,37 @@ enum books_cause {
 };
 
 struct books_tokens {
-    int64_t input, cached, output; /* input: with the cached ones */
+    int64_t input, cached, output; /* `input` includes the cached tokens. */
 };
 
-/* One model on one day. */
+/* A line has the figures of one model on one day. */
 struct books_line {
-    struct books_line *next;        /* by name */
-    char model[PROTO_NAME_MAX + 1]; /* as books_model() gives it */
-    char ours[PROTO_NAME_MAX + 1];  /* what a call has named it */
-    bool skipped;                   /* by --skip-model */
-    const struct bill_row *first;   /* of the bill; NULL: it has none */
+    struct books_line *next;        /* A day's lines are sorted by `model`. */
+    char model[PROTO_NAME_MAX + 1]; /* This is the normalized name from books_model(). */
+    char ours[PROTO_NAME_MAX + 1];  /* This is the model's name in one of the ledger's calls. */
+    bool skipped; /* The user has excluded this model's tokens with --skip-model. */
+    /* This is the bill's first row for this line, or NULL if it has none. */
+    const struct bill_row *first;
     struct books_tokens billed, counted;
-    struct books_tokens exact;                      /* of exact calls that do not cross */
-    int64_t calls, uncertain_calls, crossing_calls; /* crossing: also those of the day before */
-    int64_t billed_calls, answered_calls;           /* answered: with 200, and they do not cross */
-    int64_t charged, rebated;                       /* charged: before rebates */
-    /* Parts of `charged`. by_hand: the part of `uncertain` that `hold end` has decided. */
+    /* These are the tokens of the exact calls that do not cross midnight. */
+    struct books_tokens exact;
+    /* `crossing_calls` also counts calls that cross into this day from a neighbouring one. */
+    int64_t calls, uncertain_calls, crossing_calls;
+    /* `answered_calls` counts the calls with status 200 that do not cross midnight. */
+    int64_t billed_calls, answered_calls;
+    int64_t charged, rebated; /* `charged` is the amount before `rebated` is subtracted. */
+    /* `crossing` and `uncertain` are the parts of `charged` for such calls. `by_hand` is the part
+     * of `uncertain` that an admin has set with `hold end`. */
     int64_t crossing, uncertain, by_hand;
-    int64_t listed;   /* what the exact calls that do not cross have cost by the catalogue */
-    int64_t forgiven; /* written off or adjusted */
-    /* The price of the billed tokens that are not exact; negative: the model has no price. */
+    /* This is the catalogue price of the exact calls that do not cross midnight. */
+    int64_t listed;
+    int64_t forgiven; /* This amount was written off, or refunded by adjustments. */
+    /* This is the price of the billed tokens that exact calls do not account for. It is negative if
+     * the model has no price. */
     int64_t rest;
-    int64_t surplus, due; /* overcharged; of that, still to be given back */
-    unsigned causes;      /* a bit for each enum books_cause */
+    /* `surplus` was overcharged, and `due` is the part of it that is still to be refunded. */
+    int64_t surplus, due;
+    unsigned causes; /* This has a bit for each enum books_cause that may explain a difference. */
 };
 
 struct books_day {
@@ -72,11 +81,13 @@ struct books_day {
     const struct bill_row *first_cost;
     int64_t billed;
     unsigned causes;
-    bool above;       /* the tolerance */
-    bool provisional; /* the surplus of some of its calls has not been given back */
+    bool above; /* The day differs from the bill by more than the tolerance. */
+    /* Some of the day's calls have a provisional price, and still wait for `price rebate`. */
+    bool provisional;
 };
 
-/* The uncertain calls that one rebate is for. The texts are in c->doc. */
+/* A share adds up the uncertain calls that one rebate refunds. The command's JSON document owns its
+ * strings. */
 struct books_share {
     struct books_day *day;
     struct books_line *line;
@@ -84,7 +95,7 @@ struct books_share {
     uint32_t key;
     const char *customer, *provider, *model;
     int64_t charged, fee;
-    bool rebated; /* the ledger has its rebate */
+    bool rebated; /* The ledger has paid this share's rebate already. */
     int64_t due, due_fee;
 };
 
@@ -93,26 +104,28 @@ struct books {
     const struct args *a;
     const struct bill *bill;
     int64_t now_us, tolerance_ppm;
-    int64_t unseen; /* what the cost export lacks of --total: less than a cent */
+    /* --total exceeds the cost export by this amount, which is less than a cent. */
+    int64_t unseen;
     struct books_day days[BILL_DAYS_MAX];
     size_t n_days;
     struct base_buf shares;
-    int64_t given, given_fee, rebates; /* by this run */
+    /* This run has refunded `given` in costs and `given_fee` in fees, by `rebates` commands. */
+    int64_t given, given_fee, rebates;
 };
 
 /* ---- books.c ---- */
 int books_open(struct books *k);
 int books_check(struct books *k);
 void books_close(struct books *k);
-/* NULL: it is not among the days. */
+/* Returns the day that contains this time, or NULL if that day is not compared. */
 struct books_day *books_day(struct books *k, int64_t time_us);
-/* The name under which both sides count a model: "gpt-4o" for "openai/gpt-4o-2024-08-06". ours: it
- * is a call's name, to which --model applies. */
+/* Normalizes a model's name, so that ledger and bill agree: "openai/gpt-4o-2024-08-06" becomes
+ * "gpt-4o". If `ours` is true, the name is from the ledger, and --model may rename it. */
 void books_model(const struct books *k, struct proto_str name, bool ours,
                  char out[PROTO_NAME_MAX + 1]);
-/* Finds or makes it. NULL: no memory. */
+/* Returns the day's line for this model, and creates it if needed. Returns NULL without memory. */
 struct books_line *books_line(const struct books *k, struct books_day *day, const char *model);
-/* The sums of a day's lines. */
+/* Returns the sums of all lines of a day. */
 struct books_line books_sum(const struct books_day *day);
 
 static inline struct books_share *books_shares(const struct books *k, size_t *n)
@@ -121,13 +134,15 @@ static inline struct books_share *books_shares(const struct books *k, size_t *n)
     return (void *)k->shares.base;
 }
 
-/* A day waits for `price rebate`. Otherwise both commands could give the same money back. */
+/* Tells whether the day's rebates may be paid. A day with provisional prices must wait for `price
+ * rebate`, or both commands could refund the same money. */
 static inline bool books_ready(const struct books *k, const struct books_day *day)
 {
     return k->now_us >= day->ready_us && !day->provisional;
 }
 
-/* Sums stop far above any real figure, so that a few of them can be added without a check. */
+/* Adds n to *sum. The sum saturates far above any real figure, so that a few sums can be added
+ * without overflow. */
 static inline void books_add(int64_t *sum, int64_t n)
 {
     const __int128 most = INT64_MAX / 8, all = (__int128)*sum + n;
