@@ -6,18 +6,17 @@
  */
 #include "edge/admin/port.h"
 #include "edge/base/metrics.h"
-#include "edge/billing/counts.h"
+#include "edge/base/sign_in_log.h"
 #include "edge/cmd_scan.h"
 #include "edge/courier/courier.h"
 #include "edge/journal/journal.h"
 #include "edge/mirror/refusals.h"
-#include "edge/people/counts.h"
-#include "edge/batch/poller/counts.h"
 #include "edge/probe/authorities.h"
 #include "edge/probe/names.h"
 #include "edge/probe/probe.h"
 #include "edge/recovery.h"
 #include "edge/reload.h"
+#include "edge/service/service.h"
 #include "edge/trace/exporter.h"
 #include "edge/worker.h"
 #include "proto/args/args.h"
@@ -131,7 +130,7 @@ static int open_workers(struct edge *edge, char error[BASE_CONF_ERROR])
         edge->n_workers++;
     }
     edge_worker_check_spelling(edge->workers[0]);
-    if (config->batches.enabled && edge_worker_poll_batches(edge->workers[n - 1]) < 0)
+    if (edge_worker_open_services(edge->workers[n - 1], false) < 0)
         return -ENOMEM;
     return config->web.host[0] != '\0' ? edge_worker_serve_web(edge->workers[0], error) : 0;
 }
@@ -149,12 +148,11 @@ static void write_metrics(void *arg, struct metrics_text *t)
                        HOLDFAST_VERSION);
     edge_generation_release(g);
     if (edge->config->otel.enabled)
-        trace_counts_put(t);
-    people_counts_put(t);
-    if (edge->config->billing.enabled)
-        billing_counts_put(t);
-    if (edge->config->batches.enabled)
-        poller_counts_put(t);
+        edge_counter_put(t, &trace_spans);
+    for (struct edge_service *const *s = edge_services; *s != NULL; s++)
+        if ((*s)->token != NULL || (*s)->always_in_metrics)
+            edge_service_put(t, *s);
+    edge_sign_in_log_put(t);
     metrics_reloads_put(t, "edge", &edge->reload.counts);
 }
 
@@ -293,7 +291,8 @@ static int serve(struct edge *edge, const char *path)
         if (edge_worker_start(edge->workers[i]) < 0)
             return fail("a thread cannot be started");
     if (edge->config->courier.enabled &&
-        courier_start(&edge->courier, &edge->config->courier, &edge->config->link, error) < 0)
+        courier_start(&edge->courier, &edge->config->courier, &edge->config->tokens[EDGE_COURIER],
+                      &edge->config->link, error) < 0)
         return fail(error);
     edge->reload.path = path;
     edge->reload.config = edge->config;

@@ -46,19 +46,11 @@ static int publish(struct edge_reload *r, struct edge_generation *g,
     return 0;
 }
 
-static bool is_stopped(struct edge_reload *r)
-{
-    pthread_mutex_lock(&r->mutex);
-    const bool stopped = r->stopped;
-    pthread_mutex_unlock(&r->mutex);
-    return stopped;
-}
-
 /* Meanwhile the old generation serves. A token that does not come fails only its own provider. */
 static int await_tokens(struct edge_reload *r, const struct edge_targets *targets)
 {
     const int rc = edge_renewer_add(&r->renewer, targets);
-    for (unsigned ms = 0; rc == 0 && ms < TOKENS_WAIT_MS && !is_stopped(r); ms += LOOK_MS)
+    for (unsigned ms = 0; rc == 0 && ms < TOKENS_WAIT_MS && !r->stopped; ms += LOOK_MS)
         if (edge_renewer_await(targets, LOOK_MS))
             break;
     return rc;
@@ -97,6 +89,7 @@ static void reload(struct edge_reload *r)
     const int rc = read_and_publish(r, text);
     if (rc == -ECANCELED)
         return;
+    edge_tokens_renew(r->config->tokens, r->generation->config->tokens);
     metrics_reloads_count(&r->counts, rc == 0);
     if (rc < 0) {
         base_log(BASE_LOG_ERROR, "reload_failed", BASE_S("cause", text),
@@ -115,22 +108,30 @@ static void reload(struct edge_reload *r)
 
 /* ---- the thread ---- */
 
-/* False: the edge shuts down. */
+/* Returns false after a second without SIGHUP, or when the edge shuts down. */
 static bool wait_to_be_asked(struct edge_reload *r)
 {
+    struct timespec until;
+    (void)clock_gettime(CLOCK_MONOTONIC, &until);
+    until.tv_sec++;
     pthread_mutex_lock(&r->mutex);
-    while (!r->asked && !r->stopped)
-        pthread_cond_wait(&r->wake, &r->mutex);
-    const bool go_on = !r->stopped;
+    if (!r->asked && !r->stopped)
+        (void)pthread_cond_clockwait(&r->wake, &r->mutex, CLOCK_MONOTONIC, &until);
+    const bool asked = r->asked && !r->stopped;
     r->asked = false;
     pthread_mutex_unlock(&r->mutex);
-    return go_on;
+    return asked;
 }
 
 static void *run(void *arg)
 {
-    while (wait_to_be_asked(arg))
-        reload(arg);
+    struct edge_reload *r = arg;
+    while (!r->stopped) {
+        if (wait_to_be_asked(r))
+            reload(r);
+        else
+            edge_tokens_renew(r->config->tokens, r->generation->config->tokens);
+    }
     return NULL;
 }
 

@@ -4,9 +4,10 @@
  *
  * - The keyrings of both ports and of the ledger clients get the new certificates (proto/net/keyring.h).
  * - Each worker is offered a view of the new generation (edge/exchange/generation.h).
- * - The worker with the port of [web] takes the secrets of [billing] from that view.
+ * - Each service takes its reloadable settings from that view.
  *
  * Everything else is used as it was read at the start. A change to it is named in a warning.
+ * The same thread also reads the service tokens again every second (edge/service/token.h).
  */
 #ifndef HOLDFAST_EDGE_RELOAD_H
 #define HOLDFAST_EDGE_RELOAD_H
@@ -23,7 +24,7 @@ struct edge_worker;
 struct edge_reload {
     /* The owner sets these before edge_reload_start. */
     const char *path;
-    const struct edge_config *config; /* of the start */
+    struct edge_config *config; /* of the start */
     struct edge_certificates certificates;
     struct edge_worker *const *workers;
     unsigned n_workers;
@@ -35,7 +36,7 @@ struct edge_reload {
     pthread_t thread;
     pthread_mutex_t mutex;
     pthread_cond_t wake;
-    bool asked, stopped;
+    _Atomic bool asked, stopped;
 };
 
 void edge_reload_init(struct edge_reload *r);

@@ -13,12 +13,13 @@
 #include "edge/admin/port.h"
 #include "edge/base/sign_in_log.h"
 #include "edge/batch/desk.h"
+#include "edge/batch/poller/poller.h"
 #include "edge/billing/billing.h"
 #include "edge/exchange/exchange.h"
 #include "edge/litellm/litellm.h"
 #include "edge/mirror/spelling.h"
 #include "edge/people/people.h"
-#include "edge/batch/poller/poller.h"
+#include "edge/people/sso.h"
 #include "edge/scim/scim.h"
 #include "edge/serve/cors.h"
 #include "edge/serve/health.h"
@@ -38,6 +39,9 @@ enum { TICK_MS = EDGE_SWEEP_MS, SETTLE_GRACE_MS = 5000 };
 
 enum phase { PHASE_SERVE, PHASE_DRAIN, PHASE_SETTLE, PHASE_CLOSE };
 
+struct edge_service *const edge_services[] = {&people_service, &billing_service, &poller_service,
+                                              NULL};
+
 struct edge_worker {
     uv_loop_t loop;
     uv_thread_t thread;
@@ -52,7 +56,7 @@ struct edge_worker {
     bool checks_spelling;
     struct edge_admin admin;
     struct edge_admin litellm; /* for LiteLLM's routes on the port for calls */
-    struct poller *poller;     /* NULL: this worker settles no batches */
+    struct edge_service *services; /* This list has the services that run on this worker. */
     uv_async_t stop;
     uv_timer_t tick;
     atomic_uint stops; /* calls of edge_worker_drain */
@@ -78,7 +82,9 @@ static void take_offer(struct edge_worker *w)
     struct edge_view *view = atomic_exchange(&w->offered, NULL);
     view->older = w->ctx.view;
     w->ctx.view = view;
-    billing_adopt(&w->admin, &view->generation->config->billing);
+    for (struct edge_service *s = w->services; s != NULL; s = s->next)
+        if (s->on_reload != NULL && view->generation->config->tokens[s->token_id].file != NULL)
+            s->on_reload(s->own, view->generation->config);
     check_spelling(w);
 }
 
@@ -194,7 +200,6 @@ static void close_all(struct edge_worker *w)
      * outcome; for a reserve that leaves a release to settle. */
     ledger_client_free(w->ctx.ledger);
     w->ctx.ledger = NULL;
-    poller_free(w->poller);
     w->abandoned = edge_settlements_count(w->ctx.settlements);
     edge_settlements_close(w->ctx.settlements, NULL, NULL);
     edge_exchange_cut_all(&w->ctx);
@@ -209,8 +214,7 @@ static void close_all(struct edge_worker *w)
 
 static bool is_drained(const struct edge_worker *w)
 {
-    return w->drained && edge_admin_is_idle(&w->admin) && people_is_idle(&w->admin) &&
-           billing_is_idle(&w->admin);
+    return w->drained && edge_admin_is_idle(&w->admin) && edge_services_are_idle(w->services);
 }
 
 static void advance(struct edge_worker *w)
@@ -218,8 +222,7 @@ static void advance(struct edge_worker *w)
     uint64_t now_ms = uv_now(&w->loop);
     bool over = now_ms >= w->phase_until_ms || atomic_load(&w->stops) > 1;
     if (w->phase == PHASE_DRAIN && (is_drained(w) || over)) {
-        people_close(&w->admin);
-        billing_close(&w->admin);
+        edge_services_close(w->services);
         edge_admin_close(&w->admin);
         http_server_close(w->server, NULL, NULL); /* cuts the clients that are left */
         w->server = NULL;
@@ -279,7 +282,7 @@ static void on_tick(uv_timer_t *timer)
         publish(w);
         trace_exporter_tick(w->ctx.exporter, w->phase == PHASE_SETTLE);
         edge_sign_in_log_tick(w->phase != PHASE_SERVE);
-        poller_tick(w->poller, w->ctx.view->generation, uv_now(&w->loop));
+        edge_services_tick(w->services);
         edge_tallies_send(&w->ctx.tallies, w->ctx.ledger, uv_now(&w->loop));
     }
     if (w->phase != PHASE_SERVE)
@@ -294,8 +297,7 @@ static void on_stop(uv_async_t *async)
     enter(w, PHASE_DRAIN, w->config->drain_timeout_ms);
     http_server_drain(w->server, on_drained, w);
     edge_admin_drain(&w->admin);
-    billing_drain(&w->admin);
-    poller_stop(w->poller);
+    edge_services_drain(w->services);
 }
 
 void edge_worker_drain(struct edge_worker *w)
@@ -346,7 +348,7 @@ static int listen_on(struct edge_worker *w, struct http_tls *tls, uint16_t port,
     return rc;
 }
 
-static int open_services(struct edge_worker *w, struct edge_generation *g, char *error)
+static int open_context(struct edge_worker *w, struct edge_generation *g, char *error)
 {
     struct ledger_client_config link = w->config->link;
     struct edge_context *ctx = &w->ctx;
@@ -413,8 +415,8 @@ int edge_worker_new(struct edge_worker **out, const struct edge_config *config,
     w->stop.data = w->tick.data = w;
     uv_timer_start(&w->tick, on_tick, TICK_MS, TICK_MS);
     /* After a failure main reports it and exits, so nothing is freed here. */
-    int rc = open_services(w, generation, error);
-    w->litellm.config = config;
+    int rc = open_context(w, generation, error);
+    w->litellm.config = w->admin.config = config;
     w->litellm.calls_context = w->admin.calls_context = &w->ctx;
     if (rc == 0 && config->litellm_routes)
         rc = edge_admin_connect(&w->litellm, &w->loop, error);
@@ -450,18 +452,31 @@ static bool serve_more_apis(struct edge_admin *port, struct http_request *req)
 
 int edge_worker_serve_web(struct edge_worker *w, char error[BASE_CONF_ERROR])
 {
-    w->admin.config = w->config;
     w->admin.more_apis = serve_more_apis;
-    int rc = edge_admin_open(&w->admin, &w->loop, error);
-    if (rc == 0)
-        rc = people_open(&w->admin, &w->loop, error);
-    return rc < 0 ? rc : billing_open(&w->admin, &w->loop);
+    w->admin.more_routes = people_routes;
+    w->admin.more_pages = sso_callback_reply;
+    w->admin.billing_routes = billing_routes;
+    const int rc = edge_admin_open(&w->admin, &w->loop, error);
+    return rc < 0 ? rc : edge_worker_open_services(w, true);
 }
 
-int edge_worker_poll_batches(struct edge_worker *w)
+int edge_worker_open_services(struct edge_worker *w, bool on_web)
 {
-    w->poller = poller_new(w->ctx.ledger, w->ctx.fetcher, &w->config->batches);
-    return w->poller != NULL ? 0 : -ENOMEM;
+    int rc = 0;
+    for (unsigned i = 0; rc == 0 && edge_services[i] != NULL; i++) {
+        struct edge_service *s = edge_services[i];
+        if (s->on_web != on_web || w->config->tokens[s->token_id].file == NULL)
+            continue;
+        s->ctx = &w->ctx;
+        s->port = &w->admin;
+        s->loop = &w->loop;
+        s->ledger = on_web ? w->admin.ledger : w->ctx.ledger;
+        s->token = &w->config->tokens[s->token_id];
+        s->next = w->services;
+        w->services = s;
+        rc = edge_service_open(s);
+    }
+    return rc;
 }
 
 void edge_worker_check_spelling(struct edge_worker *w)
@@ -490,8 +505,7 @@ unsigned edge_worker_join(struct edge_worker *w)
 void edge_worker_free(struct edge_worker *w)
 {
     uv_loop_close(&w->loop);
-    people_free(&w->admin);
-    billing_free(&w->admin);
+    edge_services_free(w->services);
     edge_keys_free(w->ctx.keys);
     edge_scanner_free(w->ctx.scanner);
     edge_keys_free(w->ctx.cleared);

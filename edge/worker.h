@@ -49,7 +49,12 @@ void edge_worker_drain(struct edge_worker *w);
 unsigned edge_worker_join(struct edge_worker *w);
 /* After edge_worker_join, when nobody can call edge_worker_drain any more. */
 void edge_worker_free(struct edge_worker *w);
-/* Before the start: this worker also settles batches. 0 or -ENOMEM. */
-__attribute__((warn_unused_result)) int edge_worker_poll_batches(struct edge_worker *w);
+/* Gives this worker the configured services whose on_web matches. edge_worker_serve_web does so for
+ * those of the admin port. Call it for one worker, before the start. 0 or a negative errno. */
+__attribute__((warn_unused_result)) int edge_worker_open_services(struct edge_worker *w,
+                                                                  bool on_web);
+
+/* This table lists every service that an edge can run. A NULL ends it. */
+extern struct edge_service *const edge_services[];
 
 #endif

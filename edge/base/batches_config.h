@@ -10,11 +10,9 @@
 #define HOLDFAST_EDGE_BASE_BATCHES_CONFIG_H
 
 #include "proto/base/conf.h"
-#include "proto/hash.h"
 
 struct edge_batches_config {
     bool enabled;
-    struct proto_hash cred; /* SHA-256 of the token. Never log it */
     int64_t poll_ms, patience_ms;
 };
 

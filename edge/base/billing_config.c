@@ -3,11 +3,9 @@
  */
 #include "edge/base/billing_config.h"
 
-#include "edge/base/service_token.h"
 #include "edge/courier/secrets.h"
-#include "edge/fetch/trust.h"
 #include "edge/oidc/oidc.h"
-#include "edge/target/connection.h"
+#include "edge/service/section.h"
 #include "edge/target/provider.h"
 #include "proto/plain.h"
 
@@ -106,49 +104,27 @@ static int read_url(struct fetch_server *server, struct base_conf *conf, char *e
     return server->base_url != NULL ? 0 : -ENOMEM;
 }
 
-static int read_server(struct fetch_server *s, struct base_conf *conf, char *error)
-{
-    int64_t ms = 20000;
-    int rc = edge_connection_read_way(s, conf, section, error);
-    if (rc == 0)
-        rc = read_url(s, conf, error);
-    if (rc == 0)
-        rc = base_conf_int(conf, section, "timeout_ms", 100, EDGE_BILLING_TIMEOUT_MAX_MS, &ms,
-                           error);
-    s->connect_timeout_ms = s->first_byte_timeout_ms = ms;
-    s->idle_timeout_ms = s->request_timeout_ms = ms;
-    s->keep_alive_ms = KEEP_ALIVE_MS;
-    const char *fault = rc == 0 && s->ca_file != NULL ? fetch_trust_file_fault(s->ca_file) : NULL;
-    return fault != NULL ? base_conf_fail(conf, section, "ca", error, "%s: %s", s->ca_file, fault)
-                         : rc;
-}
-
 int edge_billing_config_read(struct edge_billing_config *c, struct base_conf *conf,
                              const struct edge_web_config *web, char error[BASE_CONF_ERROR])
 {
-    const char *name;
-    for (unsigned i = 0; (name = base_conf_section(conf, i)) != NULL; i++)
-        c->enabled |= strcmp(name, section) == 0;
+    c->enabled = edge_section_exists(conf, section);
     if (!c->enabled)
         return 0;
     if (web->host[0] == '\0')
         return base_conf_fail(conf, section, "", error,
                               "payments need a section [web] with listen and url");
-    int rc = edge_service_token_read(conf, section, &c->secrets.cred, error);
-    if (rc == 0)
-        rc = read_key(&c->secrets, conf, error);
+    int rc = read_key(&c->secrets, conf, error);
     if (rc == 0)
         rc = read_webhook_secrets(&c->secrets, conf, error);
-    return rc == 0 ? read_server(&c->server, conf, error) : rc;
+    if (rc == 0)
+        rc = edge_section_read_server(&c->server, conf, section, 20000, EDGE_BILLING_TIMEOUT_MAX_MS,
+                                      error);
+    c->server.keep_alive_ms = KEEP_ALIVE_MS;
+    return rc == 0 ? read_url(&c->server, conf, error) : rc;
 }
 
 void edge_billing_config_close(struct edge_billing_config *c)
 {
     sodium_memzero(&c->secrets, sizeof c->secrets);
     edge_connection_close(&c->server);
-}
-
-bool edge_billing_config_reloads(const char *key)
-{
-    return strcmp(key, "token_file") == 0 || strstr(key, "secret_") != NULL;
 }

@@ -22,7 +22,6 @@ enum {
 
 /* What SIGHUP replaces. Never log it. */
 struct edge_billing_secrets {
-    struct proto_hash cred; /* SHA-256 of the token */
     char key[EDGE_BILLING_SECRET_MAX + 1];
     char webhook[EDGE_BILLING_WEBHOOK_SECRETS][EDGE_BILLING_SECRET_MAX + 1]; /* "": none */
     bool test_mode;                                                          /* by the key */
@@ -40,7 +39,5 @@ __attribute__((warn_unused_result)) int edge_billing_config_read(struct edge_bil
                                                                  const struct edge_web_config *web,
                                                                  char error[BASE_CONF_ERROR]);
 void edge_billing_config_close(struct edge_billing_config *c);
-/* Whether this key of the section names one of edge_billing_secrets. */
-bool edge_billing_config_reloads(const char *key);
 
 #endif

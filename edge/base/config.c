@@ -290,10 +290,12 @@ static bool is_fixed(const char *section, const char *key)
 {
     if (strcmp(section, "ledger") == 0 || strcmp(section, "web") == 0)
         return strcmp(key, "cert") != 0 && strcmp(key, "key") != 0 && strcmp(key, "ca") != 0;
+    if (strcmp(key, "token_file") == 0)
+        return false;
     if (strcmp(section, "otel") == 0)
         return true;
     if (strcmp(section, "billing") == 0)
-        return !edge_billing_config_reloads(key);
+        return strstr(key, "secret_") == NULL;
     return strcmp(section, "edge") == 0 || strcmp(section, "courier") == 0 ||
            strcmp(section, "people") == 0 || base_conf_name(section, "sso") != NULL;
 }
@@ -392,6 +394,8 @@ static int read_all(struct base_conf *conf, struct edge_config *c, char *error)
     if (rc == 0)
         rc = edge_otel_config_read(&c->otel, conf, error);
     if (rc == 0)
+        rc = edge_tokens_read(c->tokens, conf, error);
+    if (rc == 0)
         rc = courier_config_read(&c->courier, conf, error);
     if (rc == 0)
         rc = edge_web_config_read(&c->web, conf, c->trusted_proxies.n > 0, error);
@@ -449,6 +453,7 @@ void edge_config_free(struct edge_config *c)
     edge_config_retire(c);
     base_buf_close(&c->fixed);
     edge_otel_config_close(&c->otel);
+    edge_tokens_close(c->tokens);
     courier_config_close(&c->courier);
     edge_web_config_close(&c->web);
     edge_people_config_close(&c->people);

@@ -14,6 +14,7 @@
 #include "edge/base/web_config.h"
 #include "edge/courier/config.h"
 #include "edge/oidc/sso_config.h"
+#include "edge/service/token.h"
 #include "edge/target/targets.h"
 #include "proto/client/cluster_conf.h"
 
@@ -101,6 +102,7 @@ struct edge_config {
     struct edge_targets targets;
     struct edge_guard_config guard;
     struct edge_otel_config otel;
+    struct edge_token tokens[EDGE_TOKENS]; /* The reload thread renews them in place. */
     struct courier_config courier;
     struct edge_web_config web;
     struct edge_people_config people;

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/base/otel_config.h"
 
-#include "edge/fetch/trust.h"
-#include "edge/target/connection.h"
+#include "edge/service/section.h"
 #include "proto/base/typed.h"
 #include "proto/wire.h"
 
@@ -68,31 +67,19 @@ static int read_credential(struct fetch_server *s, struct base_conf *conf, char 
 
 static int read_server(struct fetch_server *s, struct base_conf *conf, char *error)
 {
-    int64_t ms = 10000;
+    s->keep_alive_ms = KEEP_ALIVE_MS;
     int rc = read_endpoint(s, conf, error);
     if (rc == 0)
-        rc = edge_connection_read_way(s, conf, section, error);
+        rc = edge_section_read_server(s, conf, section, 10000, TIMEOUT_MAX_MS, error);
     if (rc == 0)
         rc = read_credential(s, conf, error);
-    if (rc == 0)
-        rc = edge_connection_check(s, conf, section, "endpoint", error);
-    if (rc == 0)
-        rc = base_conf_int(conf, section, "timeout_ms", 100, TIMEOUT_MAX_MS, &ms, error);
-    s->connect_timeout_ms = s->first_byte_timeout_ms = ms;
-    s->idle_timeout_ms = s->request_timeout_ms = ms;
-    s->keep_alive_ms = KEEP_ALIVE_MS;
-    const char *fault = rc == 0 && s->ca_file != NULL ? fetch_trust_file_fault(s->ca_file) : NULL;
-    return fault != NULL ? base_conf_fail(conf, section, "ca", error, "%s: %s", s->ca_file, fault)
-                         : rc;
+    return rc == 0 ? edge_connection_check(s, conf, section, "endpoint", error) : rc;
 }
 
 int edge_otel_config_read(struct edge_otel_config *c, struct base_conf *conf,
                           char error[BASE_CONF_ERROR])
 {
-    const char *name;
-    for (unsigned i = 0; (name = base_conf_section(conf, i)) != NULL; i++)
-        c->enabled |= strcmp(name, section) == 0;
-    if (!c->enabled)
+    if (!edge_section_exists(conf, section))
         return 0;
     *c = (struct edge_otel_config){.enabled = true,
                                    .obey_client = true,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/base/people_config.h"
 
-#include "edge/courier/secrets.h"
+#include "edge/service/section.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -58,34 +58,17 @@ static int read_sign_up(struct edge_people_config *c, struct base_conf *conf, bo
     return 0;
 }
 
-static int read_token(struct edge_people_config *c, struct base_conf *conf, char *error)
-{
-    struct courier_secrets secrets;
-    char why[VAULT_ERROR];
-    const int rc = base_conf_path_of(conf, section, "token_file", true, &c->token_file, error);
-    if (rc < 0)
-        return rc;
-    if (!courier_read_token(&secrets, c->token_file, why))
-        return base_conf_fail(conf, section, "token_file", error, "%s", why);
-    c->cred = secrets.cred;
-    return 0;
-}
-
 int edge_people_config_read(struct edge_people_config *c, struct base_conf *conf,
                             struct edge_web_config *web, bool has_mail, char error[BASE_CONF_ERROR])
 {
     const struct base_conf_number most = {"sign_ups_a_day", &c->sign_ups_a_day, 200, 1, 1000000};
-    const char *name;
-    for (unsigned i = 0; (name = base_conf_section(conf, i)) != NULL; i++)
-        c->enabled |= strcmp(name, section) == 0;
+    c->enabled = edge_section_exists(conf, section);
     if (!c->enabled)
         return 0;
-    int rc = read_token(c, conf, error);
-    if (rc == 0 && !web->has_vault)
-        rc = base_conf_fail(conf, section, "token_file", error,
-                            "signing in needs a section [web] with listen, url and vault");
-    if (rc == 0)
-        rc = read_sign_up(c, conf, has_mail, error);
+    if (!web->has_vault)
+        return base_conf_fail(conf, section, "token_file", error,
+                              "signing in needs a section [web] with listen, url and vault");
+    int rc = read_sign_up(c, conf, has_mail, error);
     if (rc == 0)
         rc = base_conf_ints(conf, section, &most, 1, error);
     return rc == 0 ? base_conf_bool(conf, section, "show_links", &web->show_links, error) : rc;
@@ -93,7 +76,5 @@ int edge_people_config_read(struct edge_people_config *c, struct base_conf *conf
 
 void edge_people_config_close(struct edge_people_config *c)
 {
-    explicit_bzero(&c->cred, sizeof c->cred);
-    free(c->token_file);
     free(c->sign_up_domains);
 }

@@ -13,8 +13,6 @@
 
 struct edge_people_config {
     bool enabled;
-    char *token_file;
-    struct proto_hash cred; /* SHA-256 of the token, as it was when this was read */
     bool sign_up;
     char *sign_up_domains; /* in lower case, separated by blanks or commas; NULL: any */
     int64_t sign_ups_a_day;

@@ -17,7 +17,7 @@
  */
 #include "edge/batch/job.h"
 
-#include "edge/batch/poller/counts.h"
+#include "edge/batch/poller/poller.h"
 #include "proto/base/clock.h"
 #include "proto/http/request.h"
 
@@ -376,7 +376,7 @@ static void hold(struct batch_job *j)
     c->stale_rules = false;
     if (!has_same_terms(j, c)) {
         batch_job_fail(j);
-    } else if (poller_has_trouble()) {
+    } else if (poller_service.has_trouble) {
         edge_error_set(&j->error, 503, "api_error", "batch_poller_unavailable",
                        "This edge could not settle the batch. For the operator: the ledger does "
                        "not accept the token of [batches].");

@@ -19,12 +19,11 @@ static bool submit(struct batch_job *j, struct proto_command *c, ledger_done *do
 {
     const int64_t wait_ms =
         done == ignore ? EDGE_SETTLE_TRY_MS : j->ctx->config->reserve_timeout_ms;
-    const struct edge_batches_config *latest = &j->view->generation->config->batches;
     ledger_new_id(&c->head.id);
     c->head.org = j->org;
-    c->head.cred = c->head.kind == PROTO_CMD_batch_use ? j->request.cred
-                   : latest->enabled                   ? latest->cred
-                                                       : j->ctx->config->batches.cred;
+    c->head.cred = c->head.kind == PROTO_CMD_batch_use
+                       ? j->request.cred
+                       : edge_token_cred(&j->ctx->config->tokens[EDGE_BATCHES]);
     return j->has_quota && !j->desk->closing &&
            ledger_client_submit(j->ctx->ledger, c, (unsigned)wait_ms, false, done, j) == 0;
 }

@@ -155,11 +155,3 @@ bool stripe_is_of_test_mode(const struct stripe_answer *a)
 {
     return a->end == STRIPE_refused && strstr(a->why, "exists in test mode") != NULL;
 }
-
-const char *stripe_end_name(enum stripe_end end)
-{
-#define X(name) #name,
-    static const char *const names[] = {STRIPE_ENDS(X)};
-#undef X
-    return names[end];
-}

@@ -59,7 +59,6 @@ __attribute__((format(printf, 3, 4))) void stripe_addf(struct stripe_request *r,
 void stripe_answer_read(struct stripe_answer *a, int status, yyjson_val *body);
 /* Whether the object was not found because it is one of test mode, and the key is a live one. */
 bool stripe_is_of_test_mode(const struct stripe_answer *a);
-const char *stripe_end_name(enum stripe_end end);
 
 /* These accept NULL as the object. The text of a member; "": it has none. */
 const char *stripe_text(yyjson_val *object, const char *name);

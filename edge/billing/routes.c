@@ -126,7 +126,7 @@ void billing_route_start(struct admin_call *c)
 static void on_woken(void *arg, const struct ledger_answer *a)
 {
     struct admin_call *c = arg;
-    c->port->billing->hurry = true;
+    c->port->billing->service->hurry = true;
     if (a->outcome == LEDGER_ANSWERED && a->result->code == PROTO_OK)
         admin_call_reply(c, 200);
     else
@@ -153,7 +153,7 @@ static void on_own_row(struct admin_call *c, const struct ledger_answer *a)
     struct proto_query query = c->query;
     (void)a;
     if (billing_call_is_served(c) && take_ration(c) &&
-        !billing_ask(c->port->billing, &query, on_service_row, c))
+        !edge_service_ask(c->port->billing->service, &query, on_service_row, c))
         on_service_row(c, &(struct ledger_answer){.outcome = LEDGER_UNAVAILABLE});
 }
 

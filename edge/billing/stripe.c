@@ -1,12 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/billing/stripe.h"
 
-#include "edge/billing/counts.h"
 #include "proto/base/log.h"
 
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
+
+#define X(name) #name,
+struct edge_counter stripe_requests = {"holdfast_edge_stripe_requests_total",
+                                       "Requests to Stripe, by their end.", "end",
+                                       .values = {STRIPE_ENDS(X)}};
+#undef X
 
 struct stripe_call {
     TAILQ_ENTRY(stripe_call) link;
@@ -24,14 +29,14 @@ static void log_failure(const struct stripe_call *call, const struct stripe_answ
     char id[STRIPE_ID_TEXT];
     stripe_quote(field != NULL ? field : "", id, sizeof id);
     base_log_seldom(a->end == STRIPE_key_refused ? BASE_LOG_ERROR : BASE_LOG_WARN, "stripe_failed",
-                    stripe_end_name(a->end), BASE_S("step", call->request.what),
+                    stripe_requests.values[a->end], BASE_S("step", call->request.what),
                     BASE_I("status", a->status), BASE_S("code", stripe_id(a->object, "code")),
                     BASE_S("why", a->why), BASE_S("request", id), NULL);
 }
 
 static void finish(struct stripe_call *call, const struct stripe_answer *a)
 {
-    billing_count_request(a->end);
+    stripe_requests.n[a->end]++;
     if (a->end != STRIPE_ok && a->end != STRIPE_declined)
         log_failure(call, a);
     fetch_free(call->fetch);

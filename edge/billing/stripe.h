@@ -10,11 +10,14 @@
 
 #include "edge/base/billing_config.h"
 #include "edge/billing/message.h"
+#include "edge/service/counter.h"
 
 enum {
     STRIPE_CALLS_MAX = 64,               /* under way; stripe_send refuses a further one */
     STRIPE_ANSWER_MAX = 4 * 1024 * 1024, /* a larger one counts as `failed` */
 };
+
+extern struct edge_counter stripe_requests;
 
 typedef void stripe_done(void *arg, const struct stripe_answer *a);
 

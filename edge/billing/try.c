@@ -3,13 +3,24 @@
  */
 #include "edge/billing/try.h"
 
-#include "edge/billing/counts.h"
 #include "edge/billing/request.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+
+/* A try ends with a finding of proto/billing.h, or with one of these. */
+enum { TRY_LOST = PROTO_FOUND_cancelled + 1, TRY_MISMATCH };
+struct edge_counter billing_tries = {"holdfast_edge_payment_tries_total",
+                                     "Tries of payments, by their end.", "end",
+                                     .values = {[PROTO_FOUND_waiting] = "waiting",
+                                                [PROTO_FOUND_paid] = "paid",
+                                                [PROTO_FOUND_declined] = "declined",
+                                                [PROTO_FOUND_rejected] = "rejected",
+                                                [PROTO_FOUND_cancelled] = "cancelled",
+                                                [TRY_LOST] = "lost",
+                                                [TRY_MISMATCH] = "mismatch"}};
 
 struct attempt {
     struct billing *billing;
@@ -29,7 +40,7 @@ static void end(struct attempt *t)
 {
     if (t->done != NULL)
         t->done(t->arg, t->payment, billing_step_link(&t->work));
-    t->billing->tries--;
+    t->billing->service->jobs--;
     free(t->row_bytes);
     free(t);
 }
@@ -45,7 +56,7 @@ static void tell(const struct attempt *t, enum base_log_level level, const char 
 
 static void give_up(struct attempt *t, const char *cause)
 {
-    billing_count_try(BILLING_TRY_LOST);
+    billing_tries.n[TRY_LOST]++;
     tell(t, BASE_LOG_WARN, "payment_try_lost", cause);
     end(t);
 }
@@ -91,7 +102,7 @@ static void read_row(struct attempt *t)
 {
     struct proto_query query = {
         .head = {.kind = PROTO_QUERY_payments, .org = t->org, .of = t->payment}};
-    if (!billing_ask(t->billing, &query, on_row, t))
+    if (!edge_service_ask(t->billing->service, &query, on_row, t))
         give_up(t, no_ledger);
 }
 
@@ -99,9 +110,9 @@ static void tell_finding(const struct attempt *t)
 {
     const struct billing_work *w = &t->work;
     char text[sizeof w->note + 16];
-    (void)snprintf(text, sizeof text, "%s%s%s", billing_try_end_name(w->found),
+    (void)snprintf(text, sizeof text, "%s%s%s", billing_tries.values[w->found],
                    w->note[0] != '\0' ? ": " : "", w->note);
-    billing_count_try(w->found);
+    billing_tries.n[w->found]++;
     tell(t, w->found == PROTO_FOUND_waiting ? BASE_LOG_DEBUG : BASE_LOG_INFO, "payment_reported",
          text);
 }
@@ -112,7 +123,7 @@ static void on_reported(void *arg, const struct ledger_answer *a)
     if (a->outcome != LEDGER_ANSWERED) {
         give_up(t, no_ledger);
     } else if (a->result->code == PROTO_PAYMENT_DIFFERS) {
-        billing_count_try(BILLING_TRY_MISMATCH);
+        billing_tries.n[TRY_MISMATCH]++;
         tell(t, BASE_LOG_ERROR, "payment_not_credited", proto_code_text(a->result->code));
         end(t);
     } else if (a->result->code != PROTO_OK) {
@@ -130,7 +141,7 @@ static void report(struct attempt *t, enum billing_step step)
     struct proto_command command = {.head = {.kind = PROTO_CMD_payment_report, .org = t->org},
                                     .body.payment_report = billing_step_report(&t->work)};
     t->step = step;
-    if (!billing_submit(t->billing, &command, on_reported, t))
+    if (!edge_service_submit(t->billing->service, &command, on_reported, t))
         give_up(t, no_ledger);
 }
 
@@ -184,7 +195,7 @@ static struct attempt *begin(struct billing *b, const struct proto_uuid *org, ui
     t->payment = payment;
     t->until_ms = asked_ms + PROTO_TRY_S * UINT64_C(1000);
     t->work.cluster = b->port->config->link.cluster;
-    b->tries++;
+    b->service->jobs++;
     return t;
 }
 
@@ -196,7 +207,7 @@ static void on_taken(void *arg, const struct ledger_answer *a)
     } else if (a->result->code == PROTO_PAYMENT_TAKEN) {
         end(t);
     } else if (a->result->code != PROTO_OK) {
-        t->billing->hurry = false; /* it stays due */
+        t->billing->service->hurry = false; /* it stays due */
         give_up(t, proto_code_text(a->result->code));
     } else {
         t->turn = a->result->body.created.number;
@@ -204,13 +215,18 @@ static void on_taken(void *arg, const struct ledger_answer *a)
     }
 }
 
-void billing_try_take(struct billing *b, const struct proto_due_row *due)
+void billing_try_take(void *billing, struct proto_str due_row)
 {
-    struct attempt *t = begin(b, &due->org, due->payment, base_mono_ms());
+    struct billing *b = billing;
+    struct proto_reader r = proto_reader_over(due_row.p, due_row.n);
+    struct proto_due_row due;
+    if (!proto_due_row_get(&r, &due))
+        return;
+    struct attempt *t = begin(b, &due.org, due.payment, base_mono_ms());
     struct proto_command command = {
-        .head = {.kind = PROTO_CMD_payment_try, .org = due->org},
-        .body.payment_try = {b->port->config->link.cluster, due->payment}};
-    if (t != NULL && !billing_submit(b, &command, on_taken, t))
+        .head = {.kind = PROTO_CMD_payment_try, .org = due.org},
+        .body.payment_try = {b->port->config->link.cluster, due.payment}};
+    if (t != NULL && !edge_service_submit(b->service, &command, on_taken, t))
         end(t);
 }
 

@@ -9,11 +9,13 @@
 
 #include "edge/billing/service.h"
 
+extern struct edge_counter billing_tries;
+
 /* link: of Checkout, valid during the call. NULL: there is none. */
 typedef void billing_try_done(void *arg, uint32_t payment, const char *link);
 
 /* Asks for a try of a payment that is due. Another edge may get it. */
-void billing_try_take(struct billing *b, const struct proto_due_row *due);
+void billing_try_take(void *billing, struct proto_str due_row);
 /* The first try, which payment_start has given. asked_ms: base_mono_ms() before that was sent. */
 void billing_try_checkout(struct billing *b, const struct proto_uuid *org, uint32_t payment,
                           uint64_t asked_ms, billing_try_done *done, void *arg);

@@ -1,31 +1,34 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/billing/webhook.h"
 
-#include "edge/billing/counts.h"
-#include "edge/billing/service.h"
 #include "edge/billing/signature.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 
+enum event_end { TAKEN, REPEATED, FOREIGN, REFUSED, UNAVAILABLE };
+struct edge_counter billing_events = {
+    "holdfast_edge_stripe_events_total", "Requests to Stripe's webhook, by their end.", "end",
+    .values = {"taken", "repeated", "foreign", "refused", "unavailable"}};
+
 static void refuse(struct admin_call *c, const char *code, const char *why)
 {
-    billing_count_event(BILLING_EVENT_refused);
+    billing_events.n[REFUSED]++;
     base_log_seldom(BASE_LOG_WARN, "stripe_event_refused", why, NULL);
     admin_call_fail(c, 400, code, "%s", why);
 }
 
 static void postpone(struct admin_call *c, const char *why)
 {
-    billing_count_event(BILLING_EVENT_unavailable);
+    billing_events.n[UNAVAILABLE]++;
     base_log_seldom(BASE_LOG_WARN, "stripe_event_postponed", why, NULL);
     admin_call_fail(c, 503, "unavailable", "%s; send the event again", why);
 }
 
 /* Stripe's dashboard shows the answer. */
-static void accept_as(struct admin_call *c, enum billing_event_end end, const char *result)
+static void accept_as(struct admin_call *c, enum event_end end)
 {
-    billing_count_event(end);
-    yyjson_mut_obj_add_str(c->doc, c->out, "result", result);
+    billing_events.n[end]++;
+    yyjson_mut_obj_add_str(c->doc, c->out, "result", billing_events.values[end]);
     admin_call_reply(c, 200);
 }
 
@@ -34,7 +37,7 @@ static void ignore(struct admin_call *c)
 {
     base_log_seldom(BASE_LOG_INFO, "stripe_event_ignored", "it is about no payment of this cluster",
                     BASE_S("id", yyjson_mut_get_str(yyjson_mut_obj_get(c->out, "event"))), NULL);
-    accept_as(c, BILLING_EVENT_foreign, "foreign");
+    accept_as(c, FOREIGN);
 }
 
 static void on_woken(void *arg, const struct ledger_answer *a)
@@ -43,10 +46,10 @@ static void on_woken(void *arg, const struct ledger_answer *a)
     if (a->outcome != LEDGER_ANSWERED) {
         postpone(c, "the ledger does not answer");
     } else if (a->result->code == PROTO_OK) {
-        c->port->billing->hurry = true;
-        accept_as(c, BILLING_EVENT_taken, "taken");
+        c->port->billing->service->hurry = true;
+        accept_as(c, TAKEN);
     } else if (a->result->code == PROTO_REFERENCE_USED) {
-        accept_as(c, BILLING_EVENT_repeated, "repeated");
+        accept_as(c, REPEATED);
     } else if (a->result->code == PROTO_NOT_FOUND) {
         ignore(c);
     } else {
@@ -71,8 +74,8 @@ static void take(struct admin_call *c, yyjson_val *event)
         refuse(c, "invalid", "the body is no event: expected a JSON object with an id");
     else if (subject[0] == '\0')
         ignore(c);
-    else if (c->port->billing->trouble == PROTO_LEVEL_TOO_LOW)
-        postpone(c, "the cluster's feature level is below 6");
+    else if (c->port->billing->service->trouble.code == PROTO_LEVEL_TOO_LOW)
+        postpone(c, c->port->billing->service->trouble.cause);
     else if (!billing_wake(c->port->billing, proto_str_of(subject), id, on_woken, c))
         postpone(c, "the ledger does not answer");
 }

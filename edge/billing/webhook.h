@@ -6,7 +6,9 @@
 #ifndef HOLDFAST_EDGE_BILLING_WEBHOOK_H
 #define HOLDFAST_EDGE_BILLING_WEBHOOK_H
 
-#include "edge/admin/call.h"
+#include "edge/billing/service.h"
+
+extern struct edge_counter billing_events;
 
 void billing_webhook(struct admin_call *c);
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/courier/config.h"
 
+#include "edge/service/section.h"
+
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -156,24 +158,13 @@ static int read_heads(struct base_conf *conf, struct courier_config *c, char *er
     return rc;
 }
 
-static bool has_section(struct base_conf *conf)
-{
-    const char *name;
-    for (unsigned i = 0; (name = base_conf_section(conf, i)) != NULL; i++)
-        if (strcmp(name, section) == 0)
-            return true;
-    return false;
-}
-
 int courier_config_read(struct courier_config *c, struct base_conf *conf,
                         char error[BASE_CONF_ERROR])
 {
-    c->enabled = has_section(conf);
+    c->enabled = edge_section_exists(conf, section);
     if (!c->enabled)
         return 0;
-    int rc = read_secret(conf, c, "token_file", true, courier_read_token, &c->files.token, error);
-    if (rc == 0)
-        rc = read_secret(conf, c, "vault", true, courier_read_vault, &c->files.vault, error);
+    int rc = read_secret(conf, c, "vault", true, courier_read_vault, &c->files.vault, error);
     if (rc == 0)
         rc = read_mail(conf, c, error);
     if (rc == 0)
@@ -188,7 +179,6 @@ int courier_config_read(struct courier_config *c, struct base_conf *conf,
 void courier_config_close(struct courier_config *c)
 {
     explicit_bzero(&c->secrets, sizeof c->secrets);
-    free(c->files.token);
     free(c->files.vault);
     free(c->files.smtp_password);
     free(c->files.heads);

@@ -50,6 +50,8 @@ struct courier {
     atomic_uint stops;
     struct parcel_sender sender;
     struct ledger_client *ledger;
+    const struct edge_token *token;
+    unsigned token_version; /* The last request for the lease used this version. */
     uint64_t holder;
     uint64_t lease_until_ms; /* 0: we have none */
     uint64_t ask_at_ms, asked_at_ms;
@@ -70,7 +72,7 @@ static void report(struct parcel *p);
 static int submit(struct courier *c, struct proto_command *command, ledger_done *done, void *arg)
 {
     ledger_new_id(&command->head.id);
-    command->head.cred = c->sender.secrets.cred;
+    command->head.cred = edge_token_cred(c->token);
     return ledger_client_submit(c->ledger, command, COURIER_LEDGER_MS, false, done, arg);
 }
 
@@ -78,7 +80,7 @@ static struct reading reading_of(struct courier *c, uint8_t kind)
 {
     return (struct reading){.ledger = c->ledger,
                             .closing = &c->closing,
-                            .query = {.kind = kind, .cred = c->sender.secrets.cred}};
+                            .query = {.kind = kind, .cred = edge_token_cred(c->token)}};
 }
 
 static void renew_secrets(struct courier *c)
@@ -146,6 +148,7 @@ static void on_lease(void *arg, const struct ledger_answer *a)
 static void ask_lease(struct courier *c, uint64_t ttl_ms)
 {
     struct proto_command command = {.head.kind = PROTO_CMD_outbox_lease};
+    c->token_version = c->token->version;
     renew_secrets(c);
     c->told_no_mail = tells_no_mail(c);
     c->told_notices = tells_notices(c);
@@ -394,7 +397,7 @@ static void on_tick(uv_timer_t *tick)
         stop(c, now_ms);
         return;
     }
-    if (!c->asking && now_ms >= c->ask_at_ms)
+    if (!c->asking && (now_ms >= c->ask_at_ms || c->token_version != c->token->version))
         ask_lease(c, lease_ms(c));
     if (!c->reading && now_ms >= c->read_at_ms && may_send(c))
         begin_read(c);
@@ -410,7 +413,8 @@ static void run(void *arg)
 }
 
 int courier_start(struct courier **out, const struct courier_config *config,
-                  const struct ledger_client_config *link, char error[BASE_CONF_ERROR])
+                  const struct edge_token *token, const struct ledger_client_config *link,
+                  char error[BASE_CONF_ERROR])
 {
     struct ledger_client_config own = *link;
     struct courier *c = calloc(1, sizeof *c);
@@ -422,6 +426,7 @@ int courier_start(struct courier **out, const struct courier_config *config,
     c->mails.under_way_max = MAILS_MAX;
     c->posts.under_way_max = POSTS_MAX;
     c->invites.under_way_max = INVITES_MAX;
+    c->token = token;
     c->tick.data = c;
     own.loop = &c->loop;
     TAILQ_INIT(&c->parcels);

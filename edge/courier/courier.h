@@ -10,13 +10,15 @@
 #define HOLDFAST_EDGE_COURIER_COURIER_H
 
 #include "edge/courier/config.h"
+#include "edge/service/token.h"
 #include "proto/client/client.h"
 
 struct courier;
 
-/* config and what link points to must outlive it. 0, or a negative errno with the cause in error. */
+/* config, token and what link points to must outlive it. 0, or a negative errno with the cause in error. */
 __attribute__((warn_unused_result)) int courier_start(struct courier **out,
                                                       const struct courier_config *config,
+                                                      const struct edge_token *token,
                                                       const struct ledger_client_config *link,
                                                       char error[BASE_CONF_ERROR]);
 /* Any thread. Ends deliveries that are under way, then gives the lease back. A second call ends it

@@ -3,7 +3,6 @@
 
 #include "edge/courier/format.h"
 #include "proto/base/log.h"
-#include "proto/key.h"
 
 #include <stdio.h>
 
@@ -11,17 +10,6 @@ static bool refuse(char why[VAULT_ERROR], const char *path, const char *cause)
 {
     (void)snprintf(why, VAULT_ERROR, "%.150s: %s", path, cause);
     return false;
-}
-
-bool courier_read_token(struct courier_secrets *s, const char *path, char why[VAULT_ERROR])
-{
-    char cause[BASE_TYPED_WHY] = "it is empty";
-    char *token = base_typed_key_file(path, COURIER_SECRET_FILE_MAX, cause);
-    const bool good = token != NULL && token[0] != '\0';
-    if (good)
-        proto_key_hash(proto_str_of(token), &s->cred);
-    base_typed_free(token);
-    return good || refuse(why, path, cause);
 }
 
 bool courier_read_vault(struct courier_secrets *s, const char *path, char why[VAULT_ERROR])
@@ -76,7 +64,6 @@ static void renew(struct courier_secrets *s, courier_secret_reader *read_file, c
 
 void courier_secrets_renew(struct courier_secrets *s, const struct courier_secret_files *files)
 {
-    renew(s, courier_read_token, files->token);
     renew(s, courier_read_vault, files->vault);
     renew(s, courier_read_password, files->smtp_password);
     renew(s, courier_read_heads, files->heads);

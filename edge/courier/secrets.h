@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The courier's secrets, and their files. The courier reads the files again before it uses them, so
- * a new token, vault or password needs neither a signal nor a restart.
+ * a new vault or password needs neither a signal nor a restart.
  */
 #ifndef HOLDFAST_EDGE_COURIER_SECRETS_H
 #define HOLDFAST_EDGE_COURIER_SECRETS_H
@@ -11,7 +11,6 @@
 enum { COURIER_SECRET_FILE_MAX = 4096 };
 
 struct courier_secrets {
-    struct proto_hash cred; /* SHA-256 of the service's token */
     struct vault vault;
     char smtp_password[COURIER_SECRET_FILE_MAX + 1];
     char heads[VAULT_SECRET_TEXT]; /* signs the posts of heads */
@@ -19,13 +18,13 @@ struct courier_secrets {
 
 /* NULL: that secret has no file. */
 struct courier_secret_files {
-    char *token, *vault, *smtp_password, *heads;
+    char *vault, *smtp_password, *heads;
 };
 
 /* Each reads one file. false: *s is as before, and `why` has the file's name and the cause. */
 typedef bool courier_secret_reader(struct courier_secrets *s, const char *path,
                                    char why[VAULT_ERROR]);
-courier_secret_reader courier_read_token, courier_read_vault, courier_read_heads;
+courier_secret_reader courier_read_vault, courier_read_heads;
 /* The password is the first line that is not blank, whole. */
 courier_secret_reader courier_read_password;
 

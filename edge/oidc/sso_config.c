@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/oidc/sso_config.h"
 
-#include "edge/fetch/trust.h"
-#include "edge/target/connection.h"
+#include "edge/service/section.h"
 #include "edge/target/provider.h"
 #include "proto/base/typed.h"
 #include "proto/plain.h"
@@ -85,20 +84,6 @@ static int read_scopes(const struct reading *r, struct oidc_client *client)
     return rc;
 }
 
-/* No connection is kept. Sign-ins are rare, and a code cannot be sent again if one was dead. */
-static int read_server(const struct reading *r, struct fetch_server *server)
-{
-    int64_t ms = 10000;
-    int rc = edge_connection_read_way(server, r->conf, r->section, r->error);
-    if (rc == 0)
-        rc = base_conf_int(r->conf, r->section, "timeout_ms", 100, 60000, &ms, r->error);
-    server->connect_timeout_ms = server->first_byte_timeout_ms = ms;
-    server->idle_timeout_ms = server->request_timeout_ms = ms;
-    const char *fault =
-        rc == 0 && server->ca_file != NULL ? fetch_trust_file_fault(server->ca_file) : NULL;
-    return fault != NULL ? FAIL(r, "ca", "%s: %s", server->ca_file, fault) : rc;
-}
-
 /* ---- rules ---- */
 
 /* 0: it names no role of a user. */
@@ -175,7 +160,8 @@ static int read_hosted(const struct reading *r, struct sso_section *s)
 
 static int read_section(const struct reading *r, struct sso_section *s)
 {
-    int rc = read_server(r, &s->server);
+    /* No connection is kept. Sign-ins are rare, and a code cannot be sent again if one was dead. */
+    int rc = edge_section_read_server(&s->server, r->conf, r->section, 10000, 60000, r->error);
     if (rc == 0)
         rc = read_issuer(r, s);
     if (rc == 0)

@@ -2,7 +2,6 @@
 #include "edge/people/link.h"
 
 #include "edge/courier/smtp.h"
-#include "edge/people/counts.h"
 #include "edge/people/letters.h"
 #include "edge/people/ticket.h"
 #include "proto/base/log.h"
@@ -47,7 +46,7 @@ static void end(struct people_mail *m)
 
 static void lose(struct people_mail *m, const char *cause)
 {
-    people_count(PEOPLE_EVENT_mail_lost);
+    people_events.n[PEOPLE_EVENT_mail_lost]++;
     base_log_seldom(BASE_LOG_WARN, "sign_in_mail_lost", cause, NULL);
     end(m);
 }
@@ -61,14 +60,14 @@ static void on_sent(void *arg, const struct verdict *how)
     struct people_mail *m = arg;
     struct people *p = m->people;
     if (how->outcome == PROTO_OUTCOME_DONE) {
-        people_count(PEOPLE_EVENT_mail_sent);
+        people_events.n[PEOPLE_EVENT_mail_sent]++;
         end(m);
     } else if (how->outcome == PROTO_OUTCOME_DEAD || m->attempts == PEOPLE_MAIL_ATTEMPTS) {
         lose(m, how->note);
     } else {
         base_log_seldom(BASE_LOG_WARN, "sign_in_mail_delayed", how->note, NULL);
         m->state = WAITING;
-        m->due_ms = uv_now(p->loop) + ((uint64_t)FIRST_PAUSE_MS << (m->attempts - 1));
+        m->due_ms = uv_now(p->service->loop) + ((uint64_t)FIRST_PAUSE_MS << (m->attempts - 1));
         smtp_free(m->smtp);
         m->smtp = NULL;
     }
@@ -85,7 +84,7 @@ static int send_letter(struct people_mail *m)
         return -ENOMEM;
     courier_secrets_renew(&p->secrets, &file);
     people_letter_write(l, m->kind, config->web.url, m->to.address, m->secret);
-    const struct smtp_order order = {.loop = p->loop,
+    const struct smtp_order order = {.loop = p->service->loop,
                                      .config = &config->courier,
                                      .password = p->secrets.smtp_password,
                                      .to = m->to.address,
@@ -105,7 +104,7 @@ static int send_letter(struct people_mail *m)
 static void on_turn(uv_timer_t *timer)
 {
     struct people *p = timer->data;
-    const uint64_t now_ms = uv_now(p->loop);
+    const uint64_t now_ms = uv_now(p->service->loop);
     uint64_t next_ms = UINT64_MAX;
     unsigned sending = count(p, SENDING);
     for (struct people_mail *m = TAILQ_FIRST(&p->mails), *next; m != NULL; m = next) {
@@ -132,7 +131,7 @@ static void on_asked(void *arg, const struct ledger_answer *a)
 {
     struct people_mail *m = arg;
     struct people *p = m->people;
-    if (a->outcome != LEDGER_ANSWERED || p->closed) {
+    if (a->outcome != LEDGER_ANSWERED || p->service->closed) {
         lose(m, "the ledger has not answered");
         return;
     }
@@ -181,8 +180,7 @@ static bool ask_ledger(struct admin_call *c, const char *address, bool sign_up)
     v->sign_up = sign_up && edge_people_may_sign_up(&c->port->config->people, address);
     m->domain_closed = sign_up && !v->sign_up;
     m->attempt = c->attempt;
-    if (ledger_client_submit(c->port->ledger, &c->command, PEOPLE_LEDGER_MS, false, on_asked, m) ==
-        0)
+    if (edge_service_submit(p->service, &c->command, on_asked, m))
         return true;
     end(m);
     return false;
@@ -204,7 +202,7 @@ static void serve(struct admin_call *c, bool sign_up)
     if (ask_ledger(c, address, sign_up)) {
         admin_call_reply(c, 200);
     } else {
-        people_count(PEOPLE_EVENT_busy);
+        people_events.n[PEOPLE_EVENT_busy]++;
         admin_call_fail(c, 503, "unavailable", "too many mails wait: try again in a few minutes");
     }
 }
@@ -227,12 +225,13 @@ void people_links_init(struct people *p)
 {
     TAILQ_INIT(&p->mails);
     people_throttle_init(&p->asks, PEOPLE_ASKS_MAX);
-    uv_timer_init(p->loop, &p->mail_turn);
+    uv_timer_init(p->service->loop, &p->mail_turn);
     p->mail_turn.data = p;
 }
 
-bool people_links_are_idle(const struct people *p)
+bool people_links_are_idle(const void *people)
 {
+    const struct people *p = people;
     const struct people_mail *m = TAILQ_FIRST(&p->mails);
     while (m != NULL && m->state == WAITING && m->attempts > 0)
         m = TAILQ_NEXT(m, link);

@@ -25,7 +25,7 @@ void people_link_ask_sign_up(struct admin_call *c);
 
 void people_links_init(struct people *p);
 /* Whether all mails that are left have failed, and wait for another attempt. */
-bool people_links_are_idle(const struct people *p);
+bool people_links_are_idle(const void *people);
 /* Mails that are ASKING end when the ledger client is freed. */
 void people_links_close(struct people *p);
 

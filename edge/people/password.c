@@ -3,8 +3,6 @@
  */
 #include "edge/people/password.h"
 
-#include "edge/people/counts.h"
-
 /* It may be empty. false: the call has failed. */
 static bool read_password(struct admin_call *c, struct people_password *out)
 {
@@ -24,7 +22,7 @@ static bool is_wanted(void *arg)
 
 static void fail_busy(struct admin_call *c)
 {
-    people_count(PEOPLE_EVENT_busy);
+    people_events.n[PEOPLE_EVENT_busy]++;
     people_call_retry_in(c, 2000);
     admin_call_fail(c, 503, "unavailable",
                     "too many passwords are being checked: try again in a moment");
@@ -53,7 +51,8 @@ static void do_not_count(struct admin_call *c)
 static void on_used(struct admin_call *c, const struct ledger_answer *a)
 {
     const struct proto_result *r = a->result;
-    people_count(r->code == PROTO_OK ? PEOPLE_EVENT_password_taken : PEOPLE_EVENT_password_refused);
+    people_events
+        .n[r->code == PROTO_OK ? PEOPLE_EVENT_password_taken : PEOPLE_EVENT_password_refused]++;
     if (r->code != PROTO_SIGN_IN_FAILED && r->code != PROTO_SIGN_IN_BLOCKED)
         do_not_count(c);
     if (r->shape == PROTO_SHAPE_limited)

@@ -5,9 +5,7 @@
 #include "edge/people/password.h"
 #include "edge/people/sign_up.h"
 #include "edge/people/sso.h"
-
-#include <errno.h>
-#include <stdlib.h>
+#include "proto/base/log.h"
 
 static void serve_methods(struct admin_call *c)
 {
@@ -21,7 +19,7 @@ static void serve_methods(struct admin_call *c)
     admin_call_reply(c, 200);
 }
 
-static const struct admin_route routes[] = {
+const struct admin_route people_routes[] = {
     {"/admin/v1/sign-in/methods", "GET", serve_methods},
     {"/admin/v1/sign-in/password", "POST", people_password_use},
     {"/admin/v1/sign-in/link", "POST", people_link_ask},
@@ -34,43 +32,58 @@ static const struct admin_route routes[] = {
     {0},
 };
 
-int people_open(struct edge_admin *port, uv_loop_t *loop, char error[BASE_CONF_ERROR])
+static int open_people(void *own, struct edge_service *s)
 {
-    struct people *p = calloc(1, sizeof *p);
-    (void)error;
-    if (p == NULL)
-        return -ENOMEM;
-    p->port = port;
-    p->loop = loop;
-    people_service_open(p);
-    people_prover_init(&p->prover, loop);
+    struct people *p = s->port->people = own;
+    p->service = s;
+    p->port = s->port;
+    p->secrets = s->port->config->courier.secrets;
+    people_prover_init(&p->prover, s->loop);
     people_throttle_init(&p->failures, PEOPLE_FAILURES_MAX);
     people_links_init(p);
-    port->people = p;
-    port->more_routes = routes;
-    port->more_pages = sso_callback_reply;
     return sso_open(p);
 }
 
-bool people_is_idle(const struct edge_admin *port)
+static void check(void *own, struct proto_command *c)
 {
-    return port->people == NULL || people_links_are_idle(port->people);
+    const struct people *p = own;
+    c->head.kind = PROTO_CMD_vault_check;
+    vault_proof(&p->port->config->web.vault, &c->body.vault_check.vault);
 }
 
-void people_close(struct edge_admin *port)
+static void on_ready(void *own)
 {
-    struct people *p = port->people;
-    if (p == NULL)
-        return;
-    people_service_close(p);
+    (void)own;
+    base_log(BASE_LOG_INFO, "sign_in_ready", NULL);
+}
+
+static void close_people(void *own)
+{
+    struct people *p = own;
     people_prover_close(&p->prover);
     people_links_close(p);
     sso_close(p);
 }
 
-void people_free(struct edge_admin *port)
-{
-    if (port->people != NULL)
-        explicit_bzero(port->people, sizeof *port->people);
-    free(port->people);
-}
+struct edge_service people_service = {
+    .token_id = EDGE_PEOPLE,
+    .on_web = true,
+    .level = PROTO_LEVEL_PEOPLE,
+    .troubles = {{PROTO_MALFORMED,
+                  "the ledger's nodes are of an older version, or this edge's clock is ahead",
+                  "upgrade the nodes, or set the clock"},
+                 {PROTO_VAULT_DIFFERS,
+                  "this edge has another vault.key than the one that sealed the addresses",
+                  "name the cluster's vault.key in [web], and restart the edge"}},
+    .trouble_event = "sign_in_unavailable",
+    .gauge = "holdfast_edge_sign_in_unavailable",
+    .gauge_help = "1 while the ledger refuses the token or the vault of [people].",
+    .counters = {&people_events},
+    .always_in_metrics = true,
+    .size = sizeof(struct people),
+    .open = open_people,
+    .check = check,
+    .on_ready = on_ready,
+    .is_idle = people_links_are_idle,
+    .close = close_people,
+};

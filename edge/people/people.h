@@ -6,16 +6,10 @@
 #define HOLDFAST_EDGE_PEOPLE_PEOPLE_H
 
 #include "edge/admin/port.h"
+#include "edge/service/service.h"
 
-/* Adds the routes to the open port, also without a section [people]: they then say that it is
- * missing. 0, or a negative errno with the cause in error. */
-__attribute__((warn_unused_result)) int people_open(struct edge_admin *port, uv_loop_t *loop,
-                                                    char error[BASE_CONF_ERROR]);
-/* Whether an edge that drains has sent its mails. */
-bool people_is_idle(const struct edge_admin *port);
-/* Call it before the port is closed. Ends the calls that wait for something else than the ledger. */
-void people_close(struct edge_admin *port);
-/* After the loop has ended. */
-void people_free(struct edge_admin *port);
+extern struct edge_service people_service;
+/* Without a section [people], these routes answer that the section is missing. */
+extern const struct admin_route people_routes[];
 
 #endif

@@ -8,34 +8,32 @@
 #include "edge/admin/call.h"
 #include "edge/people/prover.h"
 #include "edge/people/throttle.h"
+#include "edge/service/service.h"
 #include "proto/address.h"
 
-enum { PEOPLE_LEDGER_MS = 10000 }; /* for a command that no request waits for */
+#define PEOPLE_EVENTS(X)                                                                           \
+    X(password_taken) X(password_refused) X(limited) X(busy) X(mail_sent) X(mail_lost)
+#define X(name) PEOPLE_EVENT_##name,
+enum people_event { PEOPLE_EVENTS(X) };
+#undef X
+extern struct edge_counter people_events;
 
 /* c->port->people */
 struct people {
     struct edge_admin *port;
-    uv_loop_t *loop;
+    struct edge_service *service;
     struct sso *sso; /* NULL: there is no section [sso] */
-    bool closed;
-    /* service.c */
-    struct courier_secrets secrets; /* cred is the service's */
-    unsigned trouble;               /* the code with which the ledger refuses it; PROTO_OK: none */
-    uv_timer_t look;                /* runs until a check has passed */
-    bool checking;
-    uint64_t check_ms, renew_ms; /* not before these times of the loop */
     /* password.c */
     struct people_prover prover;
     struct people_throttle failures;
     /* link.c */
     TAILQ_HEAD(, people_mail) mails; /* the oldest first */
     unsigned n_mails;
+    struct courier_secrets secrets; /* Only the SMTP password is used. */
     uv_timer_t mail_turn;
     struct people_throttle asks;
 };
 
-void people_service_open(struct people *p);
-void people_service_close(struct people *p);
 /* Takes the code of a refused command of the service. true: the service itself is the cause. */
 bool people_service_note(struct people *p, unsigned code);
 

@@ -29,7 +29,7 @@ int sso_open(struct people *p)
     if (n == 0)
         return 0;
     struct sso *sso = calloc(1, sizeof *sso + n * sizeof *sso->known);
-    if (sso == NULL || fetch_new(&sso->fetcher, p->loop, SSO_REQUESTS_MAX) < 0) {
+    if (sso == NULL || fetch_new(&sso->fetcher, p->service->loop, SSO_REQUESTS_MAX) < 0) {
         free(sso);
         return -ENOMEM;
     }

@@ -185,7 +185,7 @@ void sso_visit_fetch(struct sso_visit *v, const char *what, const char *url, con
 
 static uint64_t now_ms(const struct sso_visit *v)
 {
-    return uv_now(v->call->port->people->loop);
+    return uv_now(v->call->port->people->service->loop);
 }
 
 static void on_document(struct sso_visit *v)

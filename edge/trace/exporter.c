@@ -4,7 +4,6 @@
 #include "proto/base/log.h"
 
 #include <limits.h>
-#include <stdatomic.h>
 #include <stdlib.h>
 #include <sys/param.h>
 #include <unistd.h>
@@ -16,8 +15,10 @@ enum {
     RETRY_AFTER_MAX_S = 30,
 };
 
-enum span_end { SPAN_SENT, SPAN_FAILED, SPAN_DROPPED, SPAN_ENDS };
-static _Atomic int64_t counts[SPAN_ENDS];
+enum span_end { SPAN_SENT, SPAN_FAILED, SPAN_DROPPED };
+struct edge_counter trace_spans = {"holdfast_edge_spans_total",
+                                   "Spans for OpenTelemetry, by their end.", "end",
+                                   .values = {"sent", "failed", "dropped"}};
 
 struct spans {
     struct base_buf bytes;
@@ -52,7 +53,7 @@ struct trace_exporter *trace_exporter_new(const struct edge_otel_config *config,
 void trace_exporter_add(struct trace_exporter *e, const struct otlp_message *span)
 {
     if (span->full || base_buf_add(&e->waiting.bytes, span->bytes, span->n) < 0) {
-        counts[SPAN_DROPPED]++;
+        trace_spans.n[SPAN_DROPPED]++;
         base_log_seldom(BASE_LOG_WARN, "spans_dropped", "otel",
                         BASE_S("hint", "the collector is slow or away. Calls go on"), NULL);
     } else if (e->waiting.n++ == 0) {
@@ -64,7 +65,7 @@ void trace_exporter_add(struct trace_exporter *e, const struct otlp_message *spa
 
 static void end_spans(struct spans *s, enum span_end end)
 {
-    counts[end] += s->n;
+    trace_spans.n[end] += s->n;
     s->n = 0;
     base_buf_clear(&s->bytes);
 }
@@ -153,14 +154,4 @@ void trace_exporter_free(struct trace_exporter *e)
     base_buf_close(&e->waiting.bytes);
     base_buf_close(&e->request.bytes);
     free(e);
-}
-
-void trace_counts_put(struct metrics_text *t)
-{
-    static const char name[] = "holdfast_edge_spans_total";
-    static const char *const ends[SPAN_ENDS] = {"sent", "failed", "dropped"};
-    metrics_family(t, name, METRICS_COUNTER, "Spans for OpenTelemetry, by their end.");
-    for (unsigned i = 0; i < SPAN_ENDS; i++)
-        metrics_sample(t, name, (struct metrics_label[]){{"end", ends[i]}, {NULL, NULL}},
-                       counts[i]);
 }

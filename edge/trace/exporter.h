@@ -7,8 +7,8 @@
 #define HOLDFAST_EDGE_TRACE_EXPORTER_H
 
 #include "edge/base/otel_config.h"
+#include "edge/service/counter.h"
 #include "edge/trace/otlp.h"
-#include "proto/metrics/prometheus.h"
 
 enum {
     TRACE_WAITING_MAX = 2 * 1024 * 1024, /* bytes of spans that wait for the next request */
@@ -29,6 +29,6 @@ bool trace_exporter_is_idle(const struct trace_exporter *e);
 void trace_exporter_free(struct trace_exporter *e); /* before its fetcher */
 
 /* The metrics of all exporters. Any thread. */
-void trace_counts_put(struct metrics_text *t);
+extern struct edge_counter trace_spans;
 
 #endif

@@ -155,7 +155,8 @@ static void make_service(const struct proto_hash *cred)
 static void F20_after_an_outage_a_channel_gets_one_message(void **state)
 {
     struct courier_config config = {
-        .enabled = true, .secrets = {.cred = {{3}}, .vault = {{4}}}, .timeout_ms = 2000};
+        .enabled = true, .secrets = {.vault = {{4}}}, .timeout_ms = 2000};
+    struct edge_token token = {.cred = {{3}}};
     struct ledger_client_config link = {0};
     struct courier *courier;
     char error[BASE_CONF_ERROR];
@@ -164,13 +165,13 @@ static void F20_after_an_outage_a_channel_gets_one_message(void **state)
     open_receiver();
     test_ledger_open_ago(HOUR_S);
     link.cluster = test_ledger_cluster();
-    make_service(&config.secrets.cred);
+    make_service(&token.cred);
     const uint32_t first = add_channel(&config.secrets.vault),
                    second = add_channel(&config.secrets.vault);
     add_alerts(first, 40);
     add_alerts(second, 3);
     test_ledger_set_ago(0);
-    assert_int_equal(courier_start(&courier, &config, &link, error), 0);
+    assert_int_equal(courier_start(&courier, &config, &token, &link, error), 0);
     wait_messages(2);
     add_alerts(first, 1);
     wait_messages(3);

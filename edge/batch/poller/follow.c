@@ -31,8 +31,8 @@ static void keep(struct poller_job *j, yyjson_val *root)
         .head = {.kind = PROTO_CMD_batch_keep, .org = j->row.org},
         .body.batch_keep = {j->row.batch, poller_kept_seal(j->provider, j->id, root, room)}};
     if (c.body.batch_keep.object.n > 0 &&
-        ledger_client_level(j->poller->ledger) >= PROTO_LEVEL_OWN_BATCHES)
-        (void)poller_send(j->poller, &c, NULL, NULL);
+        ledger_client_level(j->poller->ctx->ledger) >= PROTO_LEVEL_OWN_BATCHES)
+        (void)edge_service_submit(j->poller->service, &c, NULL, NULL);
 }
 
 static void on_ended(struct poller_job *j, yyjson_val *root)

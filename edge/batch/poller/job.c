@@ -15,9 +15,18 @@
 #define STUCK_US INT64_C(93600000000) /* 26 hours: providers end a batch after 24 */
 enum { DOWNLOAD_MS = 4 * 3600 * 1000, WHY_BYTES = 320 };
 
+#define X(name) #name,
+struct edge_counter poller_polls = {"holdfast_edge_batch_polls_total",
+                                    "Polls of batches, by their end.", "end",
+                                    .values = {POLLER_ENDS(X)}};
+#undef X
+struct edge_counter poller_stuck_polls = {
+    .name = "holdfast_edge_batch_stuck_polls_total",
+    .help = "Polls that left a batch unsettled although it is more than 26 hours old."};
+
 /* ---- life ---- */
 
-struct poller_job *poller_job_new(struct poller *p, struct poller_job **place, struct proto_str row)
+struct poller_job *poller_job_new(struct poller *p, struct proto_str row)
 {
     struct poller_job *j = calloc(1, sizeof *j + row.n);
     if (j == NULL)
@@ -31,12 +40,13 @@ struct poller_job *poller_job_new(struct poller *p, struct poller_job **place, s
     (void)snprintf(j->id, sizeof j->id, "%.*s", (int)j->row.id.n,
                    j->row.id.n > 0 ? j->row.id.p : "");
     j->poller = p;
-    j->place = place;
-    j->generation = edge_generation_take(p->generation);
+    j->generation = edge_generation_take(p->ctx->view->generation);
     j->begun_us = base_wall_us();
     base_buf_init(&j->answer, POLLER_ANSWER_MAX);
     base_buf_init(&j->candidates, POLLER_ANSWER_MAX);
-    return *place = j;
+    LIST_INSERT_HEAD(&p->jobs, j, link);
+    p->service->jobs++;
+    return j;
 }
 
 static void stop_fetch(struct poller_job *j)
@@ -61,19 +71,20 @@ void poller_job_log(const struct poller_job *j, bool warns, const char *event, c
 
 void poller_job_end(struct poller_job *j, enum poller_end end)
 {
-    if ((end == POLLER_waiting || end == POLLER_failed) && !j->poller->stopped &&
+    if ((end == POLLER_waiting || end == POLLER_failed) && !j->poller->service->draining &&
         base_wall_us() - j->row.created_us > STUCK_US) {
-        poller_count_stuck();
+        poller_stuck_polls.n[0]++;
         poller_job_log(j, true, "batch_stuck",
                        "it is not settled after 26 hours; after 7 days its hold is unconfirmed");
     }
-    poller_count_end(end);
+    poller_polls.n[end]++;
     stop_fetch(j);
     poller_results_close(&j->results);
     base_buf_close(&j->answer);
     base_buf_close(&j->candidates);
     edge_generation_release(j->generation);
-    *j->place = NULL;
+    LIST_REMOVE(j, link);
+    j->poller->service->jobs--;
     free(j);
 }
 
@@ -90,24 +101,10 @@ void poller_job_fail(struct poller_job *j, const char *why, ...)
 
 /* ---- the ledger ---- */
 
-static void ignore(void *arg, const struct ledger_answer *a)
-{
-    (void)arg;
-    (void)a;
-}
-
-bool poller_send(struct poller *p, struct proto_command *c, ledger_done *done, void *arg)
-{
-    ledger_new_id(&c->head.id);
-    c->head.cred = p->config.cred;
-    return ledger_client_submit(p->ledger, c, POLLER_LEDGER_MS, false, done != NULL ? done : ignore,
-                                arg) == 0;
-}
-
 static void on_ledger(void *arg, const struct ledger_answer *a)
 {
     struct poller_job *j = arg;
-    if (j->poller->stopped) {
+    if (j->poller->service->draining) {
         poller_job_end(j, POLLER_waiting);
         return;
     }
@@ -128,15 +125,14 @@ void poller_job_send(struct poller_job *j, struct proto_command *c, poller_told 
 {
     c->head.org = j->row.org;
     j->told = told;
-    if (!poller_send(j->poller, c, on_ledger, j))
+    if (!edge_service_submit(j->poller->service, c, on_ledger, j))
         poller_job_fail(j, "too many requests wait for the ledger");
 }
 
 void poller_job_ask(struct poller_job *j, struct proto_query *q, poller_told *told)
 {
-    q->head.cred = j->poller->config.cred;
     j->told = told;
-    if (ledger_client_query(j->poller->ledger, q, false, POLLER_LEDGER_MS, on_ledger, j) < 0)
+    if (!edge_service_ask(j->poller->service, q, on_ledger, j))
         poller_job_fail(j, "too many requests wait for the ledger");
 }
 
@@ -232,8 +228,8 @@ static void start(struct poller_job *j, bool post, const char *path)
     j->server = j->provider->server;
     if (j->read == NULL)
         j->server.request_timeout_ms = MAX(j->server.request_timeout_ms, DOWNLOAD_MS);
-    const int rc =
-        edge_provider_fetch(j->provider, j->poller->fetcher, &request, on_progress, j, &j->fetch);
+    const int rc = edge_provider_fetch(j->provider, j->poller->ctx->fetcher, &request, on_progress,
+                                       j, &j->fetch);
     if (rc < 0)
         poller_job_fail(j, "provider %s: %s", j->provider->name,
                         rc == -ENOKEY ? "there is no token for it" : "out of memory");

@@ -11,27 +11,30 @@
 #ifndef HOLDFAST_EDGE_POLLER_JOB_H
 #define HOLDFAST_EDGE_POLLER_JOB_H
 
-#include "edge/exchange/generation.h"
-#include "edge/batch/poller/counts.h"
 #include "edge/batch/poller/remote.h"
 #include "edge/batch/poller/results.h"
+#include "edge/exchange/context.h"
+#include "edge/service/service.h"
 
 enum {
     POLLER_JOBS_MAX = 8, /* at once; further batches stay due in the ledger */
-    POLLER_LEDGER_MS = 10000,
     POLLER_ANSWER_MAX =
         8 * 1024 * 1024, /* of a batch or a page of them; with more the poll fails */
 };
 
+/* A poll of a batch ends in one of these ways. `waiting`: nothing is decided yet. `taken`: another edge
+ * has the batch. `absent`: the provider never created it. `found`: its id is now stored. */
+#define POLLER_ENDS(X) X(waiting) X(taken) X(settled) X(absent) X(found) X(lost) X(failed)
+#define X(name) POLLER_##name,
+enum poller_end { POLLER_ENDS(X) };
+#undef X
+extern struct edge_counter poller_polls, poller_stuck_polls;
+
 struct poller {
-    struct ledger_client *ledger;
-    struct fetcher *fetcher;
-    struct edge_generation *generation; /* the newest one; NULL: before the first tick */
+    struct edge_service *service;
+    const struct edge_context *ctx;
     struct edge_batches_config config;
-    struct poller_job *job[POLLER_JOBS_MAX]; /* NULL: a free place */
-    uint64_t now_ms, ask_at_ms;
-    unsigned trouble; /* the code with which the ledger refuses everything; OK: none */
-    bool asking, more_due, stopped;
+    LIST_HEAD(, poller_job) jobs;
 };
 
 struct poller_job;
@@ -42,7 +45,7 @@ typedef void poller_told(struct poller_job *j, const struct ledger_answer *a);
 
 struct poller_job {
     struct poller *poller;
-    struct poller_job **place;
+    LIST_ENTRY(poller_job) link;
     struct proto_batch_row row; /* has views of `bytes` */
     char id[PROTO_NAME_MAX + 1];
     struct edge_generation *generation;
@@ -68,8 +71,7 @@ struct poller_job {
 };
 
 /* NULL: no memory, or the bytes are no row. */
-struct poller_job *poller_job_new(struct poller *p, struct poller_job **place,
-                                  struct proto_str row);
+struct poller_job *poller_job_new(struct poller *p, struct proto_str row);
 void poller_job_end(struct poller_job *j, enum poller_end end);
 __attribute__((format(printf, 2, 3))) void poller_job_fail(struct poller_job *j, const char *why,
                                                            ...);
@@ -77,8 +79,6 @@ __attribute__((format(printf, 2, 3))) void poller_job_fail(struct poller_job *j,
 void poller_job_log(const struct poller_job *j, bool warns, const char *event, const char *text);
 
 /* ---- the ledger ---- */
-/* False: it was not sent. done may be NULL. */
-bool poller_send(struct poller *p, struct proto_command *c, ledger_done *done, void *arg);
 /* `told` is called only with OK. If another edge was faster, the job ends as `taken`. */
 void poller_job_send(struct poller_job *j, struct proto_command *c, poller_told *told);
 /* `told` is called with OK and with NOT_FOUND. */

@@ -1,20 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Asks the ledger which batches are due, and takes them. The question also shows whether the ledger
- * accepts the token. So the operator reads of a wrong one before any batch waits for it.
+ * Takes the batches that are due, and renews their leases while their jobs run.
  */
 #include "edge/batch/poller/poller.h"
 
 #include "edge/batch/poller/job.h"
 #include "proto/base/clock.h"
-#include "proto/base/log.h"
 
-#include <sodium.h>
-#include <stdlib.h>
 #include <sys/param.h>
 
 enum {
-    ASK_MS = 1000,       /* between two questions at most, unless more is known to be due */
-    LEASE_MIN_MS = 2000, /* while a job runs */
+    LEASE_MIN_MS = 2000,  /* while a job runs */
+    UNTAKEN_US = 5000000, /* Any edge takes a batch that has been due for so long. */
 };
 
 /* ---- a job's beginning ---- */
@@ -57,7 +53,8 @@ static void on_taken(struct poller_job *j, const struct ledger_answer *a)
     j->provider = provider_of(j->generation, j->row.provider);
     j->dialect = dialect_of(j->row.api);
     j->anthropic = j->dialect == &edge_dialect_messages;
-    j->keep_at_ms = j->poller->now_ms + (uint64_t)MAX(j->poller->config.poll_ms, LEASE_MIN_MS) / 2;
+    j->keep_at_ms =
+        uv_now(j->poller->ctx->loop) + (uint64_t)MAX(j->poller->config.poll_ms, LEASE_MIN_MS) / 2;
     if (j->provider == NULL)
         poller_job_fail(j, "this edge has no [provider %.*s]", (int)j->row.provider.n,
                         j->row.provider.p);
@@ -71,155 +68,81 @@ static void on_taken(struct poller_job *j, const struct ledger_answer *a)
  * such batches would fill the list of those that are due. */
 static bool is_for_us(const struct poller *p, const struct proto_batch_row *row)
 {
-    for (unsigned i = 0; i < POLLER_JOBS_MAX; i++)
-        if (p->job[i] != NULL && proto_uuid_eq(&p->job[i]->row.hold, &row->hold))
+    for (const struct poller_job *j = LIST_FIRST(&p->jobs); j != NULL; j = LIST_NEXT(j, link))
+        if (proto_uuid_eq(&j->row.hold, &row->hold))
             return false;
-    return provider_of(p->generation, row->provider) != NULL ||
-           base_wall_us() - row->due_us > INT64_C(5000) * ASK_MS;
+    return provider_of(p->ctx->view->generation, row->provider) != NULL ||
+           base_wall_us() - row->due_us > UNTAKEN_US;
 }
 
-/* NULL: there is none. */
-static struct poller_job **free_place(struct poller *p)
+static void begin(void *own, struct proto_str bytes)
 {
-    for (unsigned i = 0; i < POLLER_JOBS_MAX; i++)
-        if (p->job[i] == NULL)
-            return &p->job[i];
-    return NULL;
-}
-
-static void begin(struct poller *p, struct proto_str bytes)
-{
+    struct poller *p = own;
     struct proto_reader r = proto_reader_over(bytes.p, bytes.n);
     struct proto_batch_row row;
-    struct poller_job **place = free_place(p);
     if (!proto_batch_row_get(&r, &row) || !is_for_us(p, &row))
         return;
-    struct poller_job *j = place != NULL ? poller_job_new(p, place, bytes) : NULL;
-    p->more_due |= place == NULL;
+    struct poller_job *j = poller_job_new(p, bytes);
     if (j != NULL) {
         struct proto_command c = take(j, p->config.poll_ms, false);
         poller_job_send(j, &c, on_taken);
     }
 }
 
-/* ---- the question ---- */
-
-static void note_trouble(struct poller *p, unsigned code)
-{
-    const bool too_low = code == PROTO_LEVEL_TOO_LOW;
-    if (code != PROTO_OK && !too_low && code != PROTO_UNAUTHENTICATED && code != PROTO_FORBIDDEN)
-        return;
-    if (code != PROTO_OK && code != p->trouble)
-        base_log(
-            BASE_LOG_ERROR, "batch_poller_unavailable",
-            BASE_S(
-                "cause",
-                too_low
-                    ? "the cluster's feature level is below 7"
-                    : "the token of [batches] is unknown or revoked, or lacks the right 'batches'"),
-            BASE_S("hint", too_low ? "run 'holdfastctl cluster upgrade'"
-                                   : "put a token of 'holdfastctl service make --rights batches' "
-                                     "into token_file, and send SIGHUP"),
-            NULL);
-    p->trouble = code;
-    poller_count_trouble(code != PROTO_OK);
-}
-
-static void on_due(void *arg, const struct ledger_answer *a)
-{
-    struct poller *p = arg;
-    struct proto_str bytes;
-    p->asking = false;
-    if (a->outcome != LEDGER_ANSWERED || p->stopped)
-        return;
-    note_trouble(p, a->answer->code);
-    while (proto_answer_row(a->answer, &bytes))
-        begin(p, bytes);
-}
-
-static bool has_level(const struct poller *p)
-{
-    return ledger_client_level(p->ledger) >= PROTO_LEVEL_BATCHES;
-}
-
-static void on_level(void *arg, const struct ledger_answer *a)
-{
-    struct poller *p = arg;
-    p->asking = false;
-    if (a->outcome == LEDGER_ANSWERED && !has_level(p))
-        note_trouble(p, PROTO_LEVEL_TOO_LOW);
-}
-
-/* Any answer tells the level. An older node would not know the query for batches. */
-static void ask(struct poller *p)
-{
-    const bool can = has_level(p);
-    const struct proto_query query = {
-        .head = {.kind = can ? PROTO_QUERY_batches_due : PROTO_QUERY_whoami,
-                 .cred = p->config.cred}};
-    p->more_due = false;
-    p->ask_at_ms = p->now_ms + (uint64_t)MIN(p->config.poll_ms, ASK_MS);
-    p->asking = ledger_client_query(p->ledger, &query, false, POLLER_LEDGER_MS,
-                                    can ? on_due : on_level, p) == 0;
-}
+/* ---- the service ---- */
 
 /* A long download keeps other edges from doing the same work. */
-static void keep_leases(struct poller *p)
+static void keep_leases(void *own)
 {
+    struct poller *p = own;
     const int64_t lease_ms = MAX(p->config.poll_ms, LEASE_MIN_MS);
-    for (unsigned i = 0; i < POLLER_JOBS_MAX; i++) {
-        struct poller_job *j = p->job[i];
-        if (j == NULL || j->keep_at_ms == 0 || p->now_ms < j->keep_at_ms)
+    for (struct poller_job *j = LIST_FIRST(&p->jobs); j != NULL; j = LIST_NEXT(j, link)) {
+        if (j->keep_at_ms == 0 || uv_now(p->ctx->loop) < j->keep_at_ms)
             continue;
         struct proto_command c = take(j, lease_ms, true);
-        j->keep_at_ms = p->now_ms + (uint64_t)lease_ms / 2;
-        (void)poller_send(p, &c, NULL, NULL);
+        j->keep_at_ms = uv_now(p->ctx->loop) + (uint64_t)lease_ms / 2;
+        (void)edge_service_submit(p->service, &c, NULL, NULL);
     }
 }
 
-/* ---- life ---- */
-
-struct poller *poller_new(struct ledger_client *ledger, struct fetcher *fetcher,
-                          const struct edge_batches_config *config)
+static void configure(void *own, const struct edge_config *config)
 {
-    struct poller *p = calloc(1, sizeof *p);
-    if (p != NULL)
-        *p = (struct poller){.ledger = ledger, .fetcher = fetcher, .config = *config};
-    return p;
+    struct poller *p = own;
+    p->config = config->batches;
+    p->service->ask_ms = (uint64_t)MIN(p->config.poll_ms, EDGE_SERVICE_ASK_MS);
 }
 
-void poller_tick(struct poller *p, struct edge_generation *g, uint64_t now_ms)
+static int open_poller(void *own, struct edge_service *s)
 {
-    if (p == NULL || p->stopped)
-        return;
-    if (g != p->generation) {
-        edge_generation_release(p->generation);
-        p->generation = edge_generation_take(g);
-        if (g->config->batches.enabled)
-            p->config = g->config->batches;
-    }
-    p->now_ms = now_ms;
-    keep_leases(p);
-    if (!p->asking && (now_ms >= p->ask_at_ms || p->more_due) && free_place(p) != NULL)
-        ask(p);
+    *(struct poller *)own = (struct poller){.service = s, .ctx = s->ctx};
+    configure(own, s->ctx->config);
+    return 0;
 }
 
 /* A job that waits for the ledger ends with its answer. */
-void poller_stop(struct poller *p)
+static void end_fetches(void *own)
 {
-    if (p == NULL)
-        return;
-    p->stopped = true;
-    for (unsigned i = 0; i < POLLER_JOBS_MAX; i++)
-        if (p->job[i] != NULL && p->job[i]->fetch != NULL)
-            poller_job_end(p->job[i], POLLER_waiting);
+    struct poller *p = own;
+    for (struct poller_job *j = LIST_FIRST(&p->jobs), *next; j != NULL; j = next) {
+        next = LIST_NEXT(j, link);
+        if (j->fetch != NULL)
+            poller_job_end(j, POLLER_waiting);
+    }
 }
 
-void poller_free(struct poller *p)
-{
-    if (p == NULL)
-        return;
-    edge_generation_release(p->generation);
-    sodium_memzero(p, sizeof *p);
-    free(p);
-}
+struct edge_service poller_service = {
+    .token_id = EDGE_BATCHES,
+    .level = PROTO_LEVEL_BATCHES,
+    .due_query = PROTO_QUERY_batches_due,
+    .jobs_max = POLLER_JOBS_MAX,
+    .trouble_event = "batch_poller_unavailable",
+    .gauge = "holdfast_edge_batch_poller_unavailable",
+    .gauge_help = "1 while the ledger does not let this edge settle batches.",
+    .counters = {&poller_polls, &poller_stuck_polls},
+    .size = sizeof(struct poller),
+    .open = open_poller,
+    .take = begin,
+    .on_reload = configure,
+    .on_tick = keep_leases,
+    .on_drain = end_fetches,
+};

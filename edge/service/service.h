@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The driver of an edge's services. A service is work that the edge does on its own behalf, with a
+ * service token. The driver asks the ledger which work is due and hands it to the service. The
+ * answer also shows whether the ledger accepts the token, so the operator learns of a wrong token
+ * before anybody needs the service.
+ *
+ *   open --> tick ... tick --> drain --> (idle, or timed out) --> close --> free
+ *
+ * To add a service, define a struct edge_service and add it to the table in edge/worker.c.
+ * A process runs each service once. All callbacks except `open` run on the thread of its worker.
+ */
+#ifndef HOLDFAST_EDGE_SERVICE_SERVICE_H
+#define HOLDFAST_EDGE_SERVICE_SERVICE_H
+
+#include "edge/service/counter.h"
+#include "edge/service/token.h"
+#include "proto/client/client.h"
+
+enum {
+    EDGE_SERVICE_ASK_MS = 1000,     /* This is the default interval between polls of the ledger. */
+    EDGE_SERVICE_LEDGER_MS = 10000, /* A command or a query times out after this time. */
+};
+
+struct edge_config;
+
+/* A trouble is a result code with which the ledger refuses everything that a service sends. */
+struct edge_trouble {
+    unsigned code;
+    char cause[128], remedy[128];
+};
+
+struct edge_service {
+    /* ---- The service's definition sets these fields. ---- */
+    enum edge_token_id token_id; /* The service runs if this token's section is configured. */
+    bool on_web;                 /* The service runs on the worker that has the admin port. */
+    unsigned level;              /* The cluster needs at least this feature level. */
+    uint8_t due_query;           /* This query lists the work that is due. */
+    unsigned jobs_max;           /* While this many jobs run, due work waits in the ledger. */
+    /* The driver knows the troubles of level and token. A service may add its own here. */
+    struct edge_trouble troubles[2];
+    const char *trouble_event;              /* This event is logged when a trouble begins. */
+    const char *gauge, *gauge_help;         /* This gauge is 1 while a trouble lasts. */
+    const struct edge_counter *counters[8]; /* A NULL ends this list. */
+    bool always_in_metrics; /* The metrics are printed even if the service does not run. */
+    size_t size;            /* The driver allocates this many zeroed bytes as `own`. */
+
+    /* Initialises `own` before the worker starts. Returns 0 or a negative errno. */
+    int (*open)(void *own, struct edge_service *s);
+    /* Starts a job for one row of the answer to due_query. */
+    void (*take)(void *own, struct proto_str row);
+    /* A service without a due_query has this callback instead. It fills a command that tests the
+     * token. The driver sends it until the ledger accepts it, and again for each new token. */
+    void (*check)(void *own, struct proto_command *c);
+    /* The remaining callbacks may be NULL. */
+    void (*on_ready)(void *own); /* The ledger has begun to accept the service. */
+    void (*on_reload)(void *own, const struct edge_config *fresh);
+    void (*on_tick)(void *own);
+    void (*on_drain)(void *own);
+    bool (*is_idle)(const void *own); /* The edge's shutdown waits until this returns true. */
+    void (*close)(void *own);         /* The ledger client may still call back after this. */
+
+    /* ---- The worker sets these fields before edge_service_open. ---- */
+    const struct edge_context *ctx;
+    struct edge_admin *port; /* The admin port is open only for a service with on_web. */
+    uv_loop_t *loop;
+    struct ledger_client *ledger;
+    const struct edge_token *token;
+    struct edge_service *next; /* The services of one worker form a list. */
+
+    /* ---- The running service may change these fields. ---- */
+    unsigned jobs;   /* The service counts its running jobs here. */
+    uint64_t ask_ms; /* The driver polls the ledger at this interval. */
+    bool hurry;      /* More work may be due, so the driver polls at the next tick. */
+    bool ready;      /* on_ready was called. Clear this flag to have it called again. */
+
+    /* ---- Only the driver changes these fields. ---- */
+    void *own;
+    struct edge_trouble trouble; /* Its code is PROTO_OK while the service has no trouble. */
+    _Atomic bool has_trouble;    /* Other threads read this flag instead of `trouble`. */
+    bool asking, draining, closed;
+    unsigned token_version;
+    uint64_t ask_at_ms;
+};
+
+/* Allocates and opens the service. Returns 0 or a negative errno. */
+__attribute__((warn_unused_result)) int edge_service_open(struct edge_service *s);
+/* Prints the service's counters and its gauge. Any thread may call this. */
+void edge_service_put(struct metrics_text *t, const struct edge_service *s);
+
+/* These two send a request with the service's token. A command without an id gets a new one, and its
+ * `done` may be NULL. They return false if nothing was sent; then `done` is not called. */
+bool edge_service_submit(struct edge_service *s, struct proto_command *c, ledger_done *done,
+                         void *arg);
+bool edge_service_ask(struct edge_service *s, struct proto_query *q, ledger_done *done, void *arg);
+/* Records the code of a refused command. Returns true if the code is a trouble. */
+bool edge_service_refused(struct edge_service *s, unsigned code);
+
+/* The worker calls the following functions with the list of its services, which may be NULL. */
+void edge_services_tick(struct edge_service *list);
+/* Stops taking due work. Running jobs continue. */
+void edge_services_drain(struct edge_service *list);
+bool edge_services_are_idle(const struct edge_service *list);
+/* Call this before the ledger clients are freed. */
+void edge_services_close(struct edge_service *list);
+/* Call this after the loop has ended. It wipes the services' secrets. */
+void edge_services_free(struct edge_service *list);
+
+#endif
