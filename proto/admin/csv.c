@@ -116,7 +116,7 @@ bool admin_csv_read(struct admin_csv *csv, const char *text, size_t (*rate)(void
 {
     csv->size = strlen(text) + 1; /* a cell's NUL takes the place of the byte that ends it */
     csv->text = malloc(csv->size);
-    csv->cells = calloc(count_pieces(text, SEPARATORS "\r\n"), sizeof *csv->cells);
+    csv->cells = (const char **)calloc(count_pieces(text, SEPARATORS "\r\n"), sizeof *csv->cells);
     csv->rows = calloc(count_pieces(text, "\r\n") + 1, sizeof *csv->rows);
     if (!csv->text || !csv->cells || !csv->rows)
         return false;
@@ -151,7 +151,7 @@ void admin_csv_close(struct admin_csv *csv)
     if (csv->text)
         explicit_bzero(csv->text, csv->size);
     free(csv->text);
-    free(csv->cells);
+    free((void *)csv->cells);
     free(csv->rows);
 }
 
