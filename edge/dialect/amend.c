@@ -5,6 +5,7 @@
 #include "edge/dialect/amend.h"
 
 #include "edge/dialect/body.h"
+#include "edge/dialect/find.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -46,14 +47,6 @@ bool edge_call_hides_customer(const struct edge_call *call, const struct edge_ro
 }
 
 /* ---- the words of errors ---- */
-
-static bool says(const char *error, const char *const *words)
-{
-    for (; *words != NULL; words++)
-        if (strcasestr(error, *words) != NULL)
-            return true;
-    return false;
-}
 
 /* Errors quote the request in members of their own. Those are left out, and so are the members' names. */
 static void put_words(struct proto_text *t, yyjson_val *value, unsigned depth)
@@ -122,7 +115,7 @@ static bool is_about_value(const char *words)
                                         " <",
                                         " >",
                                         NULL};
-    return says(words, value);
+    return edge_text_mentions(words, value);
 }
 
 /* An error that repeats the bound is about its value, unless it says clearly that it is not. */
@@ -136,8 +129,8 @@ static bool calls_unsupported(const char *words, const char *member, int64_t max
                                           "additional propert", "deprecated",  NULL};
     if (strstr(words, member) == NULL || is_about_value(words))
         return false;
-    return says(words, clear) ||
-           (says(words, unknown) && largest_number(words, max_output) != max_output);
+    return edge_text_mentions(words, clear) ||
+           (edge_text_mentions(words, unknown) && largest_number(words, max_output) != max_output);
 }
 
 static bool refuses(const char *words, const char *member)
@@ -160,7 +153,7 @@ static bool names_bound(const char *words)
                                         "token limit",
                                         "too many tokens",
                                         NULL};
-    return says(words, bound);
+    return edge_text_mentions(words, bound);
 }
 
 static bool names_window(const char *words)
@@ -174,7 +167,8 @@ static bool names_window(const char *words)
                                          NULL};
     static const char *const prompt[] = {"messages resulted in", "input exceeds",
                                          "prompt is too long", "input is too long", NULL};
-    return says(words, window) && (names_bound(words) || !says(words, prompt));
+    return edge_text_mentions(words, window) &&
+           (names_bound(words) || !edge_text_mentions(words, prompt));
 }
 
 /* ---- what to change: each returns that as text, or NULL ---- */
@@ -201,7 +195,8 @@ static const char *leave_out_hints(const struct edge_call *call, const char *wor
 {
     static const char *const missing[] = {"passed back", "missing", NULL};
     const unsigned before = amends->no_hints;
-    if (strstr(words, edge_hint_names[EDGE_HINT_REASONING]) != NULL && says(words, missing)) {
+    if (strstr(words, edge_hint_names[EDGE_HINT_REASONING]) != NULL &&
+        edge_text_mentions(words, missing)) {
         const bool tried = amends->blank_reasoning;
         amends->blank_reasoning = true;
         return tried ? NULL : "with a blank reasoning_content";
@@ -277,7 +272,7 @@ bool edge_amend_reads_body(int status, const char *error)
     if (!may_amend(status))
         return false;
     words_of(error, words);
-    return says(words, members);
+    return edge_text_mentions(words, members);
 }
 
 const char *edge_call_amend(const struct edge_call *call, const struct edge_route *route,

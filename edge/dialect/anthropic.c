@@ -101,9 +101,7 @@ static void meter_totals(const struct edge_call *call, struct edge_meter *meter,
 /* NULL: it is not JSON. */
 static yyjson_doc *parse(struct edge_meter *meter, const char *text, size_t n)
 {
-    const char *why;
-    size_t at;
-    yyjson_doc *doc = edge_json_read(text, n, &why, &at);
+    yyjson_doc *doc = edge_json_parse(text, n);
     if (doc == NULL)
         edge_meter_broken(meter, text, n);
     return doc;

@@ -150,10 +150,8 @@ void edge_body_tier(struct edge_call *call)
 bool edge_body_customer(struct edge_call *call, yyjson_val *value, const char *param,
                         struct edge_error *error)
 {
-    struct proto_str name = edge_json_str(value);
-    if (yyjson_is_raw(value)) /* a number, as it was written */
-        name = (struct proto_str){yyjson_get_raw(value), (uint32_t)yyjson_get_len(value)};
-    else if (edge_json_given(value) && !yyjson_is_str(value))
+    const struct proto_str name = edge_json_scalar(value);
+    if (edge_json_given(value) && name.p == NULL)
         return edge_error_of_request(error, param, "invalid_type", "'%s' must be a string.", param);
     return call->customer[0] != '\0' || copy_name(name, param, call->customer, error);
 }

@@ -41,7 +41,7 @@ int64_t edge_call_max_output(const struct edge_call *call, const struct edge_rou
 int64_t edge_call_allowance(const struct edge_call *call, const struct edge_route *route,
                             const char *name)
 {
-    const char *upstream = route->upstream_model[0] != '\0' ? route->upstream_model : call->model;
+    const char *upstream = edge_route_model(route, call->model);
     if (!call->bounds_output)
         return 0;
     if (route->reasoning_allowance >= 0)
@@ -112,7 +112,7 @@ static int64_t image_tokens(const struct edge_call *call, const struct edge_rout
 {
     enum { MINI_TOKENS = 48200 }; /* 2,833 and eight tiles of 5,667 */
     const struct edge_parts *parts = &call->parts;
-    const char *upstream = route->upstream_model[0] != '\0' ? route->upstream_model : call->model;
+    const char *upstream = edge_route_model(route, call->model);
     name = name != NULL ? name : "";
     if (strstr(name, "gpt-4o-mini") != NULL || strstr(upstream, "gpt-4o-mini") != NULL)
         return parts->images * MINI_TOKENS;

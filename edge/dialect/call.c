@@ -156,10 +156,8 @@ void edge_call_close(struct edge_call *call)
 
 bool edge_call_reopen(struct edge_call *call, struct edge_error *error)
 {
-    const char *why;
-    size_t at;
     if (call->doc == NULL)
-        call->doc = edge_json_read(call->body, call->body_len, &why, &at);
+        call->doc = edge_json_parse(call->body, call->body_len);
     call->root = yyjson_doc_get_root(call->doc);
     if (call->root == NULL) /* the same bytes were valid before */
         edge_error_set(error, 503, "server_error", "overloaded", "Out of memory.");

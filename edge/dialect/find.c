@@ -56,3 +56,10 @@ bool edge_text_has(const char *text, size_t n, const char *word)
     }
     return false;
 }
+
+bool edge_text_mentions(const char *text, const char *const *words)
+{
+    while (*words != NULL && strcasestr(text, *words) == NULL)
+        words++;
+    return *words != NULL;
+}

@@ -12,4 +12,7 @@ bool edge_text_has(const char *text, size_t n, const char *word);
 /* It has only letters and digits of ASCII, and + / =. */
 bool edge_text_is_base64(const char *text, size_t n);
 
+/* Returns whether the text contains one of the words, ignoring case. NULL ends the list. */
+bool edge_text_mentions(const char *text, const char *const *words);
+
 #endif

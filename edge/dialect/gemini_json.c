@@ -5,26 +5,11 @@
 
 #include <ctype.h>
 
-static bool is_snake_case_of(struct proto_str key, const char *name)
-{
-    uint32_t at = 0;
-    for (; *name != '\0'; name++, at++) {
-        if (isupper((unsigned char)*name)) {
-            if (at == key.n || key.p[at] != '_')
-                return false;
-            at++;
-        }
-        if (at == key.n || key.p[at] != tolower((unsigned char)*name))
-            return false;
-    }
-    return at == key.n;
-}
-
 static bool spells(yyjson_val *key, const char *name)
 {
     if (*yyjson_get_str(key) != *name) /* a name begins with a small letter */
         return false;
-    return yyjson_equals_str(key, name) || is_snake_case_of(edge_json_str(key), name);
+    return yyjson_equals_str(key, name) || edge_key_is_snake_case(edge_json_str(key), name);
 }
 
 int edge_gemini_member_of(yyjson_val *object, const char *name)
@@ -125,15 +110,14 @@ bool edge_gemini_number(yyjson_val *object, const char *name, int64_t max, int64
                         struct edge_error *error)
 {
     yyjson_val *value = edge_gemini_get(object, name);
-    const char *p = yyjson_is_raw(value) ? yyjson_get_raw(value) : yyjson_get_str(value);
-    const size_t length = p != NULL ? yyjson_get_len(value) : 0;
+    const struct proto_str digits = edge_json_scalar(value);
     size_t at = 0;
     int64_t n = 0;
     if (!edge_json_given(value))
         return true;
-    for (; at < length && isdigit((unsigned char)p[at]) && n <= max; at++)
-        n = 10 * n + (p[at] - '0');
-    if (at < length || n < 1 || n > max)
+    for (; at < digits.n && isdigit((unsigned char)digits.p[at]) && n <= max; at++)
+        n = 10 * n + (digits.p[at] - '0');
+    if (at < digits.n || n < 1 || n > max)
         return edge_error_of_request(error, name, "invalid_value",
                                      "'%s' must be a whole number from 1 to %lld.", name,
                                      (long long)max);

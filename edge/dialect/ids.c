@@ -61,9 +61,7 @@ static void walk_object(const struct walk *w, size_t at, const struct place *pla
 
 static bool ends_list(const struct walk *w, size_t at)
 {
-    while (isspace((unsigned char)w->text[at]))
-        at++;
-    return w->text[at] == ']';
+    return w->text[edge_json_skip_blanks(w->text, w->n, at)] == ']';
 }
 
 static void walk_list(const struct walk *w, size_t at, const struct place *places)

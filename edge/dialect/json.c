@@ -7,6 +7,7 @@
 #include "proto/base/check.h"
 #include "proto/money.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 
 static yyjson_doc *read_with(const yyjson_alc *memory, const char *text, size_t n,
@@ -139,6 +140,13 @@ struct proto_str edge_json_str(yyjson_val *value)
                               (uint32_t)yyjson_get_len(value) * (uint32_t)yyjson_is_str(value)};
 }
 
+struct proto_str edge_json_scalar(yyjson_val *value)
+{
+    if (!yyjson_is_raw(value))
+        return edge_json_str(value);
+    return (struct proto_str){yyjson_get_raw(value), (uint32_t)yyjson_get_len(value)};
+}
+
 /* Most texts of a list differ in their first byte. A string ends with a NUL, so it has one. */
 bool edge_json_among(yyjson_val *value, const char *const *texts)
 {
@@ -192,18 +200,6 @@ int edge_json_escape(struct base_buf *out, struct proto_str s)
 
 /* ---- places ---- */
 
-static bool is_blank(char c)
-{
-    return c == ' ' || c == '\t' || c == '\n' || c == '\r';
-}
-
-static size_t skip_blanks(const char *text, size_t n, size_t i)
-{
-    while (i < n && is_blank(text[i]))
-        i++;
-    return i;
-}
-
 static bool is_escaped(const char *quote)
 {
     const char *p = quote;
@@ -236,7 +232,7 @@ static size_t skip_value(const char *text, size_t n, size_t i)
 {
     size_t depth = 0;
     do {
-        i = skip_blanks(text, n, i);
+        i = edge_json_skip_blanks(text, n, i);
         if (i >= n)
             return n;
         switch (text[i]) {
@@ -268,11 +264,11 @@ static size_t skip_value(const char *text, size_t n, size_t i)
 bool edge_members_find(const char *text, size_t n, size_t object, struct edge_members *out)
 {
     out->n = 0;
-    size_t i = skip_blanks(text, n, object);
+    size_t i = edge_json_skip_blanks(text, n, object);
     CHECK(i < n && text[i] == '{');
     out->open = ++i;
     for (;;) {
-        i = skip_blanks(text, n, i);
+        i = edge_json_skip_blanks(text, n, i);
         if (i >= n || text[i] == '}')
             return true;
         if (text[i] == ',') {
@@ -283,8 +279,8 @@ bool edge_members_find(const char *text, size_t n, size_t object, struct edge_me
             return false;
         size_t name_end = skip_string(text, n, i);
         out->name[out->n] = (struct edge_span){i, name_end};
-        i = skip_blanks(text, n, name_end);
-        i = skip_blanks(text, n, i + 1); /* past ':' */
+        i = edge_json_skip_blanks(text, n, name_end);
+        i = edge_json_skip_blanks(text, n, i + 1); /* past ':' */
         size_t end = skip_value(text, n, i);
         out->value[out->n++] = (struct edge_span){i, end};
         i = end;
@@ -294,7 +290,7 @@ bool edge_members_find(const char *text, size_t n, size_t object, struct edge_me
 /* The place behind the last byte before i that is no blank. */
 static size_t back_over_blanks(const char *text, size_t i)
 {
-    while (is_blank(text[i - 1]))
+    while (edge_json_is_blank(text[i - 1]))
         i--;
     return i;
 }
@@ -305,23 +301,23 @@ bool edge_members_of_root(yyjson_doc *doc, const char *text, size_t n, struct ed
     out->n = yyjson_obj_size(yyjson_doc_get_root(doc));
     if (out->n == 0 || out->n > EDGE_JSON_MEMBERS_MAX || !edge_lift_names(doc, names))
         return edge_members_find(text, n, 0, out);
-    out->open = skip_blanks(text, n, 0) + 1;
+    out->open = edge_json_skip_blanks(text, n, 0) + 1;
     for (size_t i = 0; i < out->n; i++) {
         const size_t name_end = skip_string(text, n, names[i]);
-        const size_t colon = skip_blanks(text, n, name_end);
+        const size_t colon = edge_json_skip_blanks(text, n, name_end);
         const size_t comma =
             back_over_blanks(text, i + 1 < out->n ? names[i + 1] : n) - 1; /* or } */
         out->name[i] = (struct edge_span){names[i], name_end};
-        out->value[i] =
-            (struct edge_span){skip_blanks(text, n, colon + 1), back_over_blanks(text, comma)};
+        out->value[i] = (struct edge_span){edge_json_skip_blanks(text, n, colon + 1),
+                                           back_over_blanks(text, comma)};
     }
     return true;
 }
 
 struct edge_span edge_item_next(const char *text, size_t n, size_t at)
 {
-    size_t i = skip_blanks(text, n, at);
-    i = skip_blanks(text, n, i + 1); /* past '[' or ',' */
+    size_t i = edge_json_skip_blanks(text, n, at);
+    i = edge_json_skip_blanks(text, n, i + 1); /* past '[' or ',' */
     return (struct edge_span){i, skip_value(text, n, i)};
 }
 
@@ -391,4 +387,19 @@ bool edge_key_looks_like(struct proto_str key, const char *name)
         if (next_folded(&p, end) != (unsigned char)*name)
             return false;
     return (p == end || *p == '\0') && *name == '\0'; /* Some parsers end a name at a NUL. */
+}
+
+bool edge_key_is_snake_case(struct proto_str key, const char *name)
+{
+    uint32_t at = 0;
+    for (; *name != '\0'; name++, at++) {
+        if (isupper((unsigned char)*name)) {
+            if (at == key.n || key.p[at] != '_')
+                return false;
+            at++;
+        }
+        if (at == key.n || key.p[at] != tolower((unsigned char)*name))
+            return false;
+    }
+    return at == key.n;
 }

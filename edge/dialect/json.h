@@ -54,6 +54,8 @@ static inline struct proto_str edge_json_text(yyjson_val *object, const char *na
 {
     return edge_json_str(yyjson_obj_get(object, name));
 }
+/* The bytes of a string, or of a number as it was written; an empty view for any other value. */
+struct proto_str edge_json_scalar(yyjson_val *value);
 /* Whether the object's member `type` is this string. */
 static inline bool edge_json_is(yyjson_val *object, const char *type)
 {
@@ -121,5 +123,7 @@ struct proto_str edge_member_duplicate(yyjson_val *object);
 /* A parser that ignores case (Go's does) would take `key` for `name`, though they differ. `name` is
  * in lower case. */
 bool edge_key_looks_like(struct proto_str key, const char *name);
+/* Whether `key` is the snake_case spelling of `name`, which is in camelCase. */
+bool edge_key_is_snake_case(struct proto_str key, const char *name);
 
 #endif

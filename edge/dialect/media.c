@@ -56,9 +56,7 @@ static bool meter_json(const struct edge_call *call, struct edge_meter *meter, c
                        size_t n)
 {
     static const char *const last[] = {"image_generation.completed", "speech.audio.done", NULL};
-    const char *why;
-    size_t at;
-    yyjson_doc *doc = edge_json_read(text, n, &why, &at);
+    yyjson_doc *doc = edge_json_parse(text, n);
     yyjson_val *root = yyjson_doc_get_root(doc);
     meter_usage(call, &meter->usage, yyjson_obj_get(root, "usage"));
     if (call->dialect->media->piece == PROTO_UNIT_image)

@@ -114,26 +114,19 @@ static size_t end_of_string(const char *json, size_t n, size_t at)
     return at < n ? at : n;
 }
 
-static bool is_blank(char c)
-{
-    return c == ' ' || c == '\t' || c == '\r' || c == '\n';
-}
-
 void edge_meter_broken(struct edge_meter *meter, const char *json, size_t n)
 {
-    size_t at = 0;
     bool is_text = false; /* the last string was the name of a member with text */
     if (meter->outline != NULL) {
         json = meter->outline->answer.p;
         n = meter->outline->answer.n;
     }
-    while (at < n && is_blank(json[at]))
-        at++;
+    size_t at = edge_json_skip_blanks(json, n, 0);
     if (at == n || json[at] != '{')
         return;
     for (; at < n; at++) {
         if (json[at] != '"') {
-            is_text = is_text && (json[at] == ':' || is_blank(json[at]));
+            is_text = is_text && (json[at] == ':' || edge_json_is_blank(json[at]));
             continue;
         }
         const size_t start = at + 1;

@@ -73,25 +73,17 @@ static bool is_valid_text(struct outline *o, struct edge_span string)
     return true;
 }
 
-static size_t skip_blanks(struct proto_str text, size_t at)
-{
-    while (at < text.n &&
-           (text.p[at] == ' ' || text.p[at] == '\t' || text.p[at] == '\r' || text.p[at] == '\n'))
-        at++;
-    return at;
-}
-
 /* Checks the array that opens at *at, and moves *at to where the check ends. True: it is valid and
  * not empty, and *at is its bracket. */
 static bool is_valid_list(struct outline *o, size_t *at, bool only_numbers)
 {
     const struct proto_str a = o->is.answer;
     for (size_t piece = *at + 1;;) {
-        const size_t item = skip_blanks(a, *at + 1);
+        const size_t item = edge_json_skip_blanks(a.p, a.n, *at + 1);
         if (item == a.n || a.p[item] == ']' ||
             (only_numbers && a.p[item] != '-' && !isdigit((unsigned char)a.p[item])))
             return false;
-        *at = skip_blanks(a, edge_item_next(a.p, a.n, *at).end);
+        *at = edge_json_skip_blanks(a.p, a.n, edge_item_next(a.p, a.n, *at).end);
         if (*at == a.n || (a.p[*at] != ',' && a.p[*at] != ']'))
             return false;
         if (a.p[*at] == ',' && *at - piece < PIECE_BYTES / 2)
@@ -198,10 +190,10 @@ static void pass_token(struct outline *o, struct place *p)
 static void write_outline(struct outline *o)
 {
     const struct proto_str a = o->is.answer;
-    struct place p = {.at = skip_blanks(a, 0)};
+    struct place p = {.at = edge_json_skip_blanks(a.p, a.n, 0)};
     if (p.at == a.n || a.p[p.at] != '{') /* sound, perhaps. No dialect finds anything in it */
         return;
-    for (; p.at < a.n; p.at = skip_blanks(a, p.at + 1))
+    for (; p.at < a.n; p.at = edge_json_skip_blanks(a.p, a.n, p.at + 1))
         pass_token(o, &p);
     replace(o, (struct edge_span){a.n, a.n}, "");
 }

@@ -414,9 +414,7 @@ static void meter_response(struct edge_meter *meter, yyjson_val *response)
 static yyjson_doc *parse(const struct edge_call *call, struct edge_meter *meter, const char *text,
                          size_t n)
 {
-    const char *why;
-    size_t at;
-    yyjson_doc *doc = edge_json_read(text, n, &why, &at);
+    yyjson_doc *doc = edge_json_parse(text, n);
     if (doc == NULL)
         edge_meter_broken(meter, text, n);
     meter->stored = call->stores && yyjson_is_obj(yyjson_doc_get_root(doc));

@@ -179,8 +179,8 @@ static int write_form(const struct edge_call *call, const char *model, struct ba
 static int64_t seconds_of(yyjson_val *value)
 {
     int64_t n = 0;
-    const struct proto_str text = edge_json_str(value);
-    if (text.n > 0 ? proto_decimal_scale(text, 0, &n) < 0 : !edge_json_number_up(value, &n))
+    const struct proto_str text = edge_json_scalar(value);
+    if (text.n == 0 || proto_decimal_scale(text, 0, &n) < 0)
         return 0;
     return MIN(MAX(n, 0), EDGE_RECORDING_SECONDS_MAX);
 }
@@ -269,7 +269,7 @@ static size_t cut_stream(const struct edge_call *call, const struct edge_cut *cu
 
 static int64_t milliseconds_of(yyjson_val *value)
 {
-    const char *text = yyjson_is_raw(value) ? yyjson_get_raw(value) : yyjson_get_str(value);
+    const char *text = edge_json_scalar(value).p;
     const double seconds = text != NULL ? strtod(text, NULL) : 0;
     return seconds > 0 ? (int64_t)(MIN(seconds, EDGE_RECORDING_SECONDS_MAX) * 1000 + 0.5) : 0;
 }
@@ -297,10 +297,9 @@ static bool add_subtitles(struct base_buf *out, const struct edge_call *call, yy
 {
     const bool srt = call->format == EDGE_TRANSCRIPT_SRT;
     const int64_t told_ms = milliseconds_of(yyjson_obj_get(root, "duration"));
-    static const char head[] = "WEBVTT\\n\\n";
     size_t i, n;
     yyjson_val *segment, *segments = yyjson_obj_get(root, "segments");
-    bool ok = srt || base_buf_add(out, head, strlen(head)) == 0;
+    bool ok = srt || edge_buf_put(out, "WEBVTT\\n\\n");
     yyjson_arr_foreach(segments, i, n, segment)
     {
         ok = ok && add_cue(out, srt ? i + 1 : 0, segment,
@@ -328,7 +327,6 @@ static bool add_brief(struct base_buf *out, yyjson_doc *doc)
 
 bool edge_transcript_wrap(const struct edge_call *call, struct base_buf *answer)
 {
-    static const char begin[] = "{\"text\":\"", end[] = "\"}";
     const struct proto_str text = edge_buf_str(answer);
     yyjson_doc *doc = asks_verbose(call) ? edge_json_read_answer(text.p, text.n) : NULL;
     yyjson_val *root = yyjson_doc_get_root(doc);
@@ -338,9 +336,9 @@ bool edge_transcript_wrap(const struct edge_call *call, struct base_buf *answer)
     if (verbose && call->format <= EDGE_TRANSCRIPT_TEXT)
         ok = add_brief(&json, doc);
     else if (verbose || (call->plain && (text.n == 0 || text.p[0] != '{')))
-        ok = base_buf_add(&json, begin, strlen(begin)) == 0 &&
+        ok = edge_buf_put(&json, "{\"text\":\"") &&
              (verbose ? add_subtitles(&json, call, root) : edge_json_escape(&json, text) == 0) &&
-             base_buf_add(&json, end, strlen(end)) == 0;
+             edge_buf_put(&json, "\"}");
     yyjson_doc_free(doc);
     const bool changed = ok && base_buf_len(&json) > 0;
     base_buf_close(changed ? answer : &json);

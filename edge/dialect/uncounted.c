@@ -7,7 +7,6 @@
 #include "edge/dialect/json.h"
 #include "proto/base/log.h"
 
-#include <ctype.h>
 #include <stdio.h>
 
 enum { DEPTH_MAX = 8 }; /* a deeper object or list is named as a whole */
@@ -154,24 +153,13 @@ struct step {
     bool any_spelling; /* Google's token_count is tokenCount, too */
 };
 
-static bool is_snake_case_of(const char *snake, const char *camel)
-{
-    for (; *camel != '\0'; camel++, snake++) {
-        if (isupper((unsigned char)*camel) && *snake++ != '_')
-            return false;
-        if (*snake != tolower((unsigned char)*camel))
-            return false;
-    }
-    return *snake == '\0';
-}
-
 /* NULL: the step's name is not among the fields. */
 static const struct known *find(const struct known *fields, const struct step *s)
 {
     for (; fields != NULL && fields->name != NULL; fields++)
         if (fields->name[0] == s->name[0] &&
             (strcmp(fields->name, s->name) == 0 ||
-             (s->any_spelling && is_snake_case_of(s->name, fields->name))))
+             (s->any_spelling && edge_key_is_snake_case(proto_str_of(s->name), fields->name))))
             return fields;
     return NULL;
 }

@@ -191,11 +191,6 @@ void edge_usage_name(char name[PROTO_NAME_MAX + 1], yyjson_val *value)
         memcpy(name, text.p, text.n + 1);
 }
 
-static bool has_type(yyjson_val *item, const char *type)
-{
-    return yyjson_equals_str(yyjson_obj_get(item, "type"), type);
-}
-
 /* Whether the item is the first call of a fallback model. before: the last call so far. */
 static bool begins_attempt(yyjson_val *before, yyjson_val *item)
 {
@@ -203,8 +198,8 @@ static bool begins_attempt(yyjson_val *before, yyjson_val *item)
     const struct proto_str model = edge_json_str(yyjson_obj_get(item, "model"));
     if (earlier.n > 0 && model.n > 0)
         return !proto_str_eq(earlier, model);
-    return before != NULL && has_type(item, "fallback_message") &&
-           !has_type(before, "fallback_message");
+    return before != NULL && edge_json_is(item, "fallback_message") &&
+           !edge_json_is(before, "fallback_message");
 }
 
 static void add_declined(struct edge_usage *u, const struct edge_usage_beside *used)
@@ -228,7 +223,8 @@ static struct edge_usage_beside read_iterations(struct edge_usage *u, yyjson_val
     size_t i, max;
     yyjson_val *item, *before = NULL;
     u->beside = u->advice = last;
-    yyjson_arr_foreach(iterations, i, max, item) f->listed |= has_type(item, "fallback_message");
+    yyjson_arr_foreach(iterations, i, max, item) f->listed |=
+        edge_json_is(item, "fallback_message");
     f->ran |= f->listed;
     f->n_declined = f->listed ? 0 : f->n_declined;
     yyjson_arr_foreach(iterations, i, max, item)
@@ -238,7 +234,7 @@ static struct edge_usage_beside read_iterations(struct edge_usage *u, yyjson_val
         read_tokens(&one, item);
         if (edge_json_begins(yyjson_obj_get(item, "type"), besides)) {
             add_call(&u->beside, &one);
-        } else if (has_type(item, "message") || has_type(item, "fallback_message")) {
+        } else if (edge_json_is(item, "message") || edge_json_is(item, "fallback_message")) {
             if (f->listed && begins_attempt(before, item)) {
                 add_declined(u, &last);
                 last = (struct edge_usage_beside){0};
@@ -248,7 +244,7 @@ static struct edge_usage_beside read_iterations(struct edge_usage *u, yyjson_val
                 edge_usage_name(f->last, model);
             before = item;
         }
-        if (has_type(item, "advisor_message") && edge_json_str(model).n > 0) {
+        if (edge_json_is(item, "advisor_message") && edge_json_str(model).n > 0) {
             edge_usage_name(u->advisor, model);
             add_call(&u->advice, &one);
         }
@@ -286,15 +282,6 @@ static void replace_counters(struct edge_usage *u, struct edge_usage *report, yy
         u->completion = u->reasoning = 0;
 }
 
-/* A number of dollars, also in quotes. */
-static bool read_dollars(yyjson_val *value, int64_t *nanos)
-{
-    if (!yyjson_is_raw(value))
-        return edge_usage_cost(edge_json_str(value), nanos);
-    return edge_usage_cost(
-        (struct proto_str){yyjson_get_raw(value), (uint32_t)yyjson_get_len(value)}, nanos);
-}
-
 /* With a key of the operator's own, OpenRouter's `cost` is only its fee. Without the rest it says
  * nothing. False: the report names no cost. */
 static bool read_cost(struct edge_usage *u, yyjson_val *object)
@@ -306,8 +293,9 @@ static bool read_cost(struct edge_usage *u, yyjson_val *object)
     yyjson_val *upstream =
         yyjson_obj_get(yyjson_obj_get(object, "cost_details"), "upstream_inference_cost");
     const bool own_key = yyjson_is_true(yyjson_obj_get(object, "is_byok"));
-    if (!read_dollars(cost, &nanos) ||
-        (own_key && (!read_dollars(upstream, &upstream_nanos) || upstream_nanos == 0)))
+    if (!edge_usage_cost(edge_json_scalar(cost), &nanos) ||
+        (own_key &&
+         (!edge_usage_cost(edge_json_scalar(upstream), &upstream_nanos) || upstream_nanos == 0)))
         return true;
     u->has_cost = true;
     u->cost_nanos = MAX(u->cost_nanos, nanos + upstream_nanos);

@@ -235,9 +235,7 @@ bool edge_guard_redact(struct edge_guard *g, const struct edge_call *call, struc
 
 yyjson_doc *edge_guard_read(struct edge_guard *g, struct proto_str json, struct edge_texts *texts)
 {
-    const char *why;
-    size_t at;
-    yyjson_doc *doc = edge_json_read(json.p, json.n, &why, &at);
+    yyjson_doc *doc = edge_json_parse(json.p, json.n);
     if (edge_texts_find(texts, yyjson_doc_get_root(doc), true)) {
         g->spelled |= texts->spelled;
         for (size_t i = 0; g->unsigned_answer && i < texts->n; i++)

@@ -4,6 +4,7 @@
 #include "edge/guard/encoded.h"
 
 #include "edge/dialect/data.h"
+#include "edge/dialect/find.h"
 #include "edge/dialect/unescape.h"
 
 #include <errno.h>
@@ -17,20 +18,13 @@ enum { HEAD_BYTES = 256 }; /* So many bytes tell what a string or a file is. */
 
 #define BASE64 "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/-_=\r\n"
 
-static bool has_any(const char *type, const char *const *words)
-{
-    while (*words != NULL && strcasestr(type, *words) == NULL)
-        words++;
-    return *words != NULL;
-}
-
 static bool is_text(const char *type, struct proto_str base64)
 {
     static const char *const texts[] = {"text/", "/json", "+json", "/xml", "+xml", "yaml", NULL};
     static const char *const media[] = {"image/", "audio/", "video/", NULL};
     char head[HEAD_BYTES];
-    if (has_any(type, texts) || has_any(type, media))
-        return has_any(type, texts);
+    if (edge_text_mentions(type, texts) || edge_text_mentions(type, media))
+        return edge_text_mentions(type, texts);
     const size_t n = edge_data_decode(base64, head, sizeof head);
     if (n >= 2 && (memcmp(head, "\xff\xfe", 2) == 0 || memcmp(head, "\xfe\xff", 2) == 0))
         return true; /* UTF-16 */

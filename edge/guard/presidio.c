@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/guard/presidio.h"
 
+#include "edge/dialect/unescape.h"
+
 #include <ctype.h>
 #include <errno.h>
 #include <stdlib.h>
@@ -43,14 +45,12 @@ static bool add_point(struct edge_presidio *q, struct edge_guard *g, struct edge
     return true;
 }
 
-/* The number of a \uXXXX at this place; -1: there is none. */
+/* The number of a \uXXXX at this place; below 0: there is none. */
 static long unit_at(struct proto_str s, size_t at)
 {
-    char digits[5] = "";
     if (at + 6 > s.n || memcmp(s.p + at, "\\u", 2) != 0)
         return -1;
-    memcpy(digits, s.p + at + 2, 4);
-    return strspn(digits, "0123456789abcdefABCDEF") == 4 ? strtol(digits, NULL, 16) : -1;
+    return edge_hex4(s.p + at + 2);
 }
 
 /* Reads an escape of JSON that is one code point. False: there is none. */

@@ -1,15 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/probe/choice.h"
 
-#include <string.h>
+#include "edge/dialect/find.h"
 
-static bool has_word(const char *name, const char *const *words)
-{
-    for (; *words != NULL; words++)
-        if (strcasestr(name, *words) != NULL)
-            return true;
-    return false;
-}
+#include <string.h>
 
 static int64_t price_of(const struct edge_price *price, unsigned unit)
 {
@@ -38,9 +32,9 @@ const struct edge_dialect *probe_choose_api(const struct edge_route *route, cons
     static const char *const no_text[] = {"dall-e",     "image",      "tts",    "whisper",
                                           "transcribe", "realtime",   "-audio", "sora",
                                           "rerank",     "moderation", NULL};
-    const char *name = route->upstream_model[0] != '\0' ? route->upstream_model : model;
+    const char *name = edge_route_model(route, model);
     const struct edge_dialect *text = probe_next_api(route, NULL);
-    if (has_word(name, no_text) ||
+    if (edge_text_mentions(name, no_text) ||
         (price != NULL && edge_media_only(price->points, price->n_points)))
         return NULL;
     const bool only_input = price != NULL && price_of(price, PROTO_UNIT_input) > 0 &&

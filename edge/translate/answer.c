@@ -11,28 +11,6 @@
 
 enum { HEAD_MAX = 1024 }; /* bytes that begin each chunk: the answer's id and model */
 
-static bool is(yyjson_val *object, const char *type)
-{
-    return yyjson_equals_str(yyjson_obj_get(object, "type"), type);
-}
-
-static struct proto_str text_of(yyjson_val *object, const char *name)
-{
-    return edge_json_str(yyjson_obj_get(object, name));
-}
-
-static struct proto_str bytes_of(struct base_buf *b)
-{
-    return (struct proto_str){base_buf_at(b), (uint32_t)base_buf_len(b)};
-}
-
-static yyjson_doc *parse(const char *text, size_t n)
-{
-    const char *why;
-    size_t at;
-    return edge_json_read(text, n, &why, &at);
-}
-
 /* ---- parts of both answers and streams ---- */
 
 static struct proto_str finish_of(yyjson_val *object)
@@ -49,7 +27,8 @@ static void put_head(struct edge_writer *w, yyjson_val *message, const char *obj
                      int64_t created_s)
 {
     edge_write(w, "{'id':%s,'object':'%r','created':%d,'model':%s,'choices':[",
-               text_of(message, "id"), proto_str_of(object), created_s, text_of(message, "model"));
+               edge_json_text(message, "id"), proto_str_of(object), created_s,
+               edge_json_text(message, "model"));
 }
 
 /* Here cached and written tokens are part of the prompt. */
@@ -68,38 +47,38 @@ static void put_error(struct edge_writer *w, yyjson_val *root)
 {
     yyjson_val *error = yyjson_obj_get(root, "error");
     edge_write(w, "{'error':{'message':%s,'type':%s,'param':null,'code':%v}}",
-               text_of(error, "message"), text_of(error, "type"),
+               edge_json_text(error, "message"), edge_json_text(error, "type"),
                yyjson_obj_get(yyjson_obj_get(error, "details"), "error_code"));
 }
 
 static void put_call(struct edge_writer *w, yyjson_val *block, struct proto_str arguments)
 {
     edge_write(w, ",'id':%s,'type':'function','function':{'name':%s,'arguments':%s}",
-               text_of(block, "id"), text_of(block, "name"), arguments);
+               edge_json_text(block, "id"), edge_json_text(block, "name"), arguments);
 }
 
 /* ---- whole answers ---- */
 
 static void pick_text(struct edge_writer *w, yyjson_val *block)
 {
-    edge_write(w, "%r", text_of(block, "text"));
+    edge_write(w, "%r", edge_json_text(block, "text"));
 }
 
 static void pick_reasoning(struct edge_writer *w, yyjson_val *block)
 {
-    edge_write(w, "%r", text_of(block, "thinking"));
+    edge_write(w, "%r", edge_json_text(block, "thinking"));
 }
 
 static void pick_thinking(struct edge_writer *w, yyjson_val *block)
 {
-    if (is(block, "thinking") || is(block, "redacted_thinking"))
+    if (edge_json_is(block, "thinking") || edge_json_is(block, "redacted_thinking"))
         edge_write(w, ",%v", block);
 }
 
 static void pick_call(struct edge_writer *w, yyjson_val *block)
 {
     size_t n = 0;
-    if (!is(block, "tool_use"))
+    if (!edge_json_is(block, "tool_use"))
         return;
     char *arguments = yyjson_val_write(yyjson_obj_get(block, "input"), 0, &n);
     w->failed = w->failed || arguments == NULL;
@@ -122,7 +101,7 @@ static bool put_picked(struct edge_writer *w, const char *pattern, yyjson_val *c
     const bool any = base_buf_len(&picked) > 0;
     w->failed = w->failed || picker.failed;
     if (any)
-        edge_write(w, pattern, bytes_of(&picked));
+        edge_write(w, pattern, edge_buf_str(&picked));
     base_buf_close(&picked);
     return any;
 }
@@ -149,10 +128,10 @@ bool edge_translate_answer(struct base_buf *answer, const struct edge_usage *usa
 {
     struct base_buf out;
     struct edge_writer w = {.out = &out};
-    yyjson_doc *doc = parse(base_buf_at(answer), base_buf_len(answer));
+    yyjson_doc *doc = edge_json_parse(base_buf_at(answer), base_buf_len(answer));
     yyjson_val *root = yyjson_doc_get_root(doc);
     base_buf_init(&out, answer->limit);
-    if (is(root, "error"))
+    if (edge_json_is(root, "error"))
         put_error(&w, root);
     else if (yyjson_is_arr(yyjson_obj_get(root, "content")))
         put_answer(&w, root, usage, created_s);
@@ -184,7 +163,7 @@ struct edge_translator {
 
 static void begin_chunk(struct edge_translator *t)
 {
-    edge_write(&t->w, "data: %r{'index':0,'delta':{", bytes_of(&t->head));
+    edge_write(&t->w, "data: %r{'index':0,'delta':{", edge_buf_str(&t->head));
 }
 
 static void end_chunk(struct edge_translator *t)
@@ -220,21 +199,23 @@ static void keep(struct edge_translator *t, struct base_buf *b, struct proto_str
 static void add_to_block(struct edge_translator *t, yyjson_val *more)
 {
     if (t->block == THINKING) {
-        keep(t, &t->thinking, text_of(more, "thinking"));
-        keep(t, &t->signature, text_of(more, "signature"));
-        send_text(t, "reasoning_content", text_of(more, "thinking"));
+        keep(t, &t->thinking, edge_json_text(more, "thinking"));
+        keep(t, &t->signature, edge_json_text(more, "signature"));
+        send_text(t, "reasoning_content", edge_json_text(more, "thinking"));
     } else if (t->block == OTHER) {
-        send_text(t, "content", text_of(more, "text"));
+        send_text(t, "content", edge_json_text(more, "text"));
     } else {
-        send_arguments(t, text_of(more, "partial_json"));
+        send_arguments(t, edge_json_text(more, "partial_json"));
     }
 }
 
 static void begin_block(struct edge_translator *t, yyjson_val *block)
 {
     struct edge_writer thoughts = {.out = &t->thoughts};
-    t->block = is(block, "thinking") ? THINKING : is(block, "tool_use") ? CALL_BEGUN : OTHER;
-    if (is(block, "redacted_thinking"))
+    t->block = edge_json_is(block, "thinking")   ? THINKING
+               : edge_json_is(block, "tool_use") ? CALL_BEGUN
+                                                 : OTHER;
+    if (edge_json_is(block, "redacted_thinking"))
         edge_write(&thoughts, ",%v", block);
     t->w.failed |= thoughts.failed;
     if (t->block == CALL_BEGUN) {
@@ -256,7 +237,7 @@ static void end_block(struct edge_translator *t)
         t->calls++;
     if (t->block == THINKING)
         edge_write(&thoughts, ",{'type':'thinking','thinking':%s,'signature':%s}",
-                   bytes_of(&t->thinking), bytes_of(&t->signature));
+                   edge_buf_str(&t->thinking), edge_buf_str(&t->signature));
     t->w.failed |= thoughts.failed;
     base_buf_clear(&t->thinking);
     base_buf_clear(&t->signature);
@@ -279,7 +260,7 @@ static void finish_message(struct edge_translator *t, yyjson_val *delta)
         return;
     begin_chunk(t);
     if (base_buf_len(&t->thoughts) > 0)
-        edge_write(&t->w, "'thinking_blocks':[%r]", bytes_of(&t->thoughts));
+        edge_write(&t->w, "'thinking_blocks':[%r]", edge_buf_str(&t->thoughts));
     base_buf_clear(&t->thoughts);
     edge_write(&t->w, "},'finish_reason':'%r'}]}\n\n", finish_of(delta));
 }
@@ -287,12 +268,12 @@ static void finish_message(struct edge_translator *t, yyjson_val *delta)
 /* event: `message_stop` or `error`. */
 static void end_stream(struct edge_translator *t, yyjson_val *event)
 {
-    if (is(event, "error")) {
+    if (edge_json_is(event, "error")) {
         edge_write(&t->w, "data: ");
         put_error(&t->w, event);
         edge_write(&t->w, "\n\n");
     } else if (t->call->wants_usage && t->meter->usage.seen) {
-        edge_write(&t->w, "data: %r]", bytes_of(&t->head));
+        edge_write(&t->w, "data: %r]", edge_buf_str(&t->head));
         put_usage(&t->w, &t->meter->usage);
         edge_write(&t->w, "}\n\n");
     }
@@ -305,17 +286,17 @@ static void translate_event(struct edge_translator *t, yyjson_val *event)
     static const char *const of_message[] = {"message_", "content_block_", NULL};
     if (base_buf_len(&t->head) == 0 && edge_json_begins(yyjson_obj_get(event, "type"), of_message))
         begin_message(t, yyjson_obj_get(event, "message"));
-    if (is(event, "content_block_delta"))
+    if (edge_json_is(event, "content_block_delta"))
         add_to_block(t, yyjson_obj_get(event, "delta"));
-    else if (is(event, "content_block_start"))
+    else if (edge_json_is(event, "content_block_start"))
         begin_block(t, yyjson_obj_get(event, "content_block"));
-    else if (is(event, "content_block_stop"))
+    else if (edge_json_is(event, "content_block_stop"))
         end_block(t);
-    else if (is(event, "message_delta"))
+    else if (edge_json_is(event, "message_delta"))
         finish_message(t, yyjson_obj_get(event, "delta"));
-    else if (is(event, "message_stop") || is(event, "error"))
+    else if (edge_json_is(event, "message_stop") || edge_json_is(event, "error"))
         end_stream(t, event);
-    else if (is(event, "ping"))
+    else if (edge_json_is(event, "ping"))
         edge_write(&t->w, ": ping\n\n");
 }
 
@@ -326,7 +307,7 @@ static bool on_event(void *arg, const char *data, size_t n)
         return true;
     edge_dialect_messages.event(t->call, t->meter, data, n);
     t->meter->done = t->meter->failed = false; /* until edge_translated_event sees that end */
-    yyjson_doc *doc = parse(data, n);
+    yyjson_doc *doc = edge_json_parse(data, n);
     t->w.failed |= doc == NULL;
     translate_event(t, yyjson_doc_get_root(doc));
     yyjson_doc_free(doc);
@@ -345,7 +326,7 @@ bool edge_translated_event(const struct edge_call *call, struct edge_meter *mete
 
 bool edge_translator_feed(struct edge_translator *t, struct base_buf *bytes, bool last)
 {
-    keep(t, &t->in, bytes_of(bytes));
+    keep(t, &t->in, edge_buf_str(bytes));
     base_buf_clear(bytes);
     t->w.out = bytes;
     if (edge_sse_feed(&t->sse, base_buf_at(&t->in), base_buf_len(&t->in), &t->comments) < 0 ||

@@ -41,7 +41,7 @@ void draft_refuse_because(struct draft *d, const char *place, const char *name, 
 
 void draft_refuse_type(struct draft *d, const char *place, yyjson_val *object)
 {
-    const struct proto_str type = draft_text(object, "type");
+    const struct proto_str type = edge_json_text(object, "type");
     draft_refuse_because(d, place, "type", "%.64s", type.n > 0 ? type.p : "none");
 }
 
@@ -87,7 +87,7 @@ void draft_drop(struct draft *d, const char *place, struct proto_str name)
 
 void draft_drop_type(struct draft *d, const char *place, yyjson_val *object)
 {
-    const struct proto_str type = draft_text(object, "type");
+    const struct proto_str type = edge_json_text(object, "type");
     add_loss(d, place, type, true);
     if (d->strict || type.n == 0)
         draft_refuse_type(d, place, object);
@@ -99,7 +99,7 @@ void draft_drop_tool(struct draft *d, yyjson_val *tool)
                                           "wait_", "browser_",     "local_shell", "apply_patch",
                                           NULL};
     if (edge_json_begins(yyjson_obj_get(tool, "type"), clients) ||
-        draft_is(yyjson_obj_get(tool, "environment"), "local"))
+        edge_json_is(yyjson_obj_get(tool, "environment"), "local"))
         draft_refuse_type(d, "", tool);
     draft_drop_type(d, "", tool);
     d->lacks_tool = true;

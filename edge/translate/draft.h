@@ -64,17 +64,6 @@ yyjson_val *draft_array(struct draft *d, yyjson_val *object, const char *name);
 /* The text without the white space at its end, which is that of Unicode. */
 struct proto_str draft_trimmed(struct proto_str text);
 
-static inline bool draft_is(yyjson_val *object, const char *type)
-{
-    return yyjson_equals_str(yyjson_obj_get(object, "type"), type);
-}
-
-/* Empty if the member is no string. */
-static inline struct proto_str draft_text(yyjson_val *object, const char *name)
-{
-    return edge_json_str(yyjson_obj_get(object, name));
-}
-
 /* words.c: drops the object as draft_drop_type does, and returns the words that tell it. They are
  * valid until the next call. If the object has no text they are empty, unless `always` is set. */
 struct proto_str draft_tell(struct draft *d, const char *place, yyjson_val *object, bool always);

@@ -2,7 +2,6 @@
  * The errors of providers that speak chat completions. They have many shapes. The edge judges an error
  * by its words after the translation (edge/exchange/retry.c), so message, type and code are kept.
  */
-#include "edge/translate/draft.h"
 #include "edge/translate/reader.h"
 
 /* An error that comes with status 200 may name a status as its code. */
@@ -11,7 +10,7 @@ static int status_of(yyjson_val *error, bool too_long)
     int64_t code;
     if (edge_json_count(yyjson_obj_get(error, "code"), &code) && code >= 400 && code <= 599)
         return (int)code;
-    return too_long || draft_is(error, "invalid_request_error") ? 400 : 502;
+    return too_long || edge_json_is(error, "invalid_request_error") ? 400 : 502;
 }
 
 bool failure_read(struct failure *f, yyjson_val *root, int status, struct proto_str json)
@@ -25,13 +24,13 @@ bool failure_read(struct failure *f, yyjson_val *root, int status, struct proto_
     if (!yyjson_is_obj(error))
         error = root;
     if (f->message.n == 0)
-        f->message = draft_text(error, "message");
+        f->message = edge_json_text(error, "message");
     if (f->message.n == 0)
         f->message = json;
-    f->type = draft_text(error, "type");
-    f->code = draft_text(error, "code");
+    f->type = edge_json_text(error, "type");
+    f->code = edge_json_text(error, "code");
     f->too_long = proto_str_eq(f->code, proto_str_of("context_length_exceeded")) ||
-                  draft_is(error, "exceed_context_size_error"); /* llama.cpp's */
+                  edge_json_is(error, "exceed_context_size_error"); /* llama.cpp's */
     if (status < 300)
         f->status = status_of(error, f->too_long);
     return true;

@@ -19,7 +19,7 @@ static void add_tool(struct chat_draft *c, yyjson_val *definition, bool offered)
     draft_allow(&c->d, definition, "",
                 DRAFT_NAMES("type", "name", "description", "input_schema", "input_examples",
                             "strict", "defer_loading", "cache_control", "eager_input_streaming"));
-    if (!chat_name_tool(c, &t, NULL, draft_text(definition, "name")))
+    if (!chat_name_tool(c, &t, NULL, edge_json_text(definition, "name")))
         return;
     t.definition = definition;
     t.offered = offered;
@@ -41,9 +41,9 @@ static void offer_tool(struct chat_draft *c, struct proto_str name, bool offered
 
 static void change_tool(struct chat_draft *c, yyjson_val *tool, bool offered)
 {
-    if (draft_is(tool, "tool_reference"))
-        offer_tool(c, draft_text(tool, "name"), offered);
-    else if (draft_is(tool, "tool_definition") && offered)
+    if (edge_json_is(tool, "tool_reference"))
+        offer_tool(c, edge_json_text(tool, "name"), offered);
+    else if (edge_json_is(tool, "tool_definition") && offered)
         add_tool(c, yyjson_obj_get(tool, "definition"), true);
     else
         draft_drop_type(&c->d, "content.tool.", tool);
@@ -52,12 +52,12 @@ static void change_tool(struct chat_draft *c, yyjson_val *tool, bool offered)
 static void put_tools(struct chat_draft *c, yyjson_val *choice)
 {
     struct tool chosen;
-    const char *word = draft_is(choice, "auto")   ? "auto"
-                       : draft_is(choice, "none") ? "none"
-                       : draft_is(choice, "any")  ? "required"
-                                                  : NULL;
-    const bool named =
-        draft_is(choice, "tool") && chat_name_tool(c, &chosen, NULL, draft_text(choice, "name"));
+    const char *word = edge_json_is(choice, "auto")   ? "auto"
+                       : edge_json_is(choice, "none") ? "none"
+                       : edge_json_is(choice, "any")  ? "required"
+                                                      : NULL;
+    const bool named = edge_json_is(choice, "tool") &&
+                       chat_name_tool(c, &chosen, NULL, edge_json_text(choice, "name"));
     if (edge_json_given(choice) && word == NULL && !named)
         draft_refuse(&c->d, "", "tool_choice");
     draft_tolerate(&c->d, choice, "tool_choice.",
@@ -79,14 +79,14 @@ static void put_image(struct chat_draft *c, yyjson_val *block)
     yyjson_val *media = yyjson_obj_get(source, "media_type");
     draft_allow(&c->d, block, "content.", DRAFT_NAMES("type", "source", "cache_control"));
     draft_tolerate(&c->d, source, "content.source.", SOURCE_FIELDS);
-    if (draft_is(source, "url") &&
+    if (edge_json_is(source, "url") &&
         edge_json_begins(yyjson_obj_get(source, "url"), DRAFT_NAMES("https://", "http://"))) {
-        chat_image(c, "", draft_text(source, "url"), NULL);
-    } else if (draft_is(source, "base64") &&
+        chat_image(c, "", edge_json_text(source, "url"), NULL);
+    } else if (edge_json_is(source, "base64") &&
                edge_json_among(media,
                                DRAFT_NAMES("image/png", "image/jpeg", "image/gif", "image/webp"))) {
         (void)snprintf(head, sizeof head, "data:%s;base64,", yyjson_get_str(media));
-        chat_image(c, head, draft_text(source, "data"), NULL);
+        chat_image(c, head, edge_json_text(source, "data"), NULL);
     } else {
         draft_refuse(&c->d, "content.", "source");
     }
@@ -103,12 +103,12 @@ static void put_document(struct chat_draft *c, yyjson_val *block)
     draft_tolerate(&c->d, source, "content.source.", SOURCE_FIELDS);
     chat_text_of(c, block, "content.", "title");
     chat_text_of(c, block, "content.", "context");
-    if (draft_is(source, "text"))
+    if (edge_json_is(source, "text"))
         chat_text_of(c, source, "content.source.", "data");
-    else if (draft_is(source, "content"))
+    else if (edge_json_is(source, "content"))
         put_content(c, yyjson_obj_get(source, "content"), true);
-    else if (draft_is(source, "base64"))
-        chat_file(c, "data:application/pdf;base64,", draft_text(source, "data"), NULL);
+    else if (edge_json_is(source, "base64"))
+        chat_file(c, "data:application/pdf;base64,", edge_json_text(source, "data"), NULL);
     else
         draft_refuse_type(&c->d, "content.source.", source);
 }
@@ -118,7 +118,7 @@ static void put_call(struct chat_draft *c, yyjson_val *block)
     struct tool t;
     draft_allow(&c->d, block, "content.",
                 DRAFT_NAMES("type", "id", "name", "input", "caller", "cache_control"));
-    if (chat_name_tool(c, &t, NULL, draft_text(block, "name")))
+    if (chat_name_tool(c, &t, NULL, edge_json_text(block, "name")))
         chat_call(c, yyjson_obj_get(block, "id"), &t, yyjson_obj_get(block, "input"));
 }
 
@@ -140,24 +140,25 @@ static void put_block(struct chat_draft *c, yyjson_val *block, bool nested)
     static const char *const placed[] = {"tool_use", "tool_result", "thinking", "redacted_thinking",
                                          NULL};
     const bool by_model = c->role == CHAT_ASSISTANT && !nested;
-    if (draft_is(block, "text")) {
+    if (edge_json_is(block, "text")) {
         draft_allow(&c->d, block, "content.",
                     DRAFT_NAMES("type", "text", "citations", "cache_control"));
         chat_text_of(c, block, "content.", "text");
-    } else if (draft_is(block, "image")) {
+    } else if (edge_json_is(block, "image")) {
         put_image(c, block);
-    } else if (draft_is(block, "document")) {
+    } else if (edge_json_is(block, "document")) {
         put_document(c, block);
-    } else if (draft_is(block, "tool_use") && by_model) {
+    } else if (edge_json_is(block, "tool_use") && by_model) {
         put_call(c, block);
-    } else if ((draft_is(block, "thinking") || draft_is(block, "redacted_thinking")) && by_model) {
-        chat_reasoning(c, draft_text(block, "thinking"), yyjson_obj_get(block, "signature"));
-    } else if (draft_is(block, "tool_reference")) {
-        offer_tool(c, draft_text(block, "tool_name"), true);
+    } else if ((edge_json_is(block, "thinking") || edge_json_is(block, "redacted_thinking")) &&
+               by_model) {
+        chat_reasoning(c, edge_json_text(block, "thinking"), yyjson_obj_get(block, "signature"));
+    } else if (edge_json_is(block, "tool_reference")) {
+        offer_tool(c, edge_json_text(block, "tool_name"), true);
         chat_text(c, proto_str_of("This tool can now be called:"));
         chat_text_of(c, block, "content.", "tool_name");
-    } else if (draft_is(block, "tool_addition") || draft_is(block, "tool_removal")) {
-        change_tool(c, yyjson_obj_get(block, "tool"), draft_is(block, "tool_addition"));
+    } else if (edge_json_is(block, "tool_addition") || edge_json_is(block, "tool_removal")) {
+        change_tool(c, yyjson_obj_get(block, "tool"), edge_json_is(block, "tool_addition"));
     } else if (edge_json_among(yyjson_obj_get(block, "type"), placed)) {
         draft_refuse_type(&c->d, "content.", block);
     } else {
@@ -188,7 +189,7 @@ static void put_user(struct chat_draft *c, yyjson_val *content)
     }
     yyjson_arr_foreach(content, i, max, block)
     {
-        if (draft_is(block, "tool_result")) {
+        if (edge_json_is(block, "tool_result")) {
             put_result(c, block);
             continue;
         }
@@ -218,7 +219,7 @@ static void put_system(struct chat_draft *c, yyjson_val *system)
     yyjson_arr_foreach(system, i, max, block)
     {
         c->d.item = i;
-        if (!draft_is(block, "text")) {
+        if (!edge_json_is(block, "text")) {
             chat_tell(c, "", block);
         } else if (i > 0 || !is_billing_line(block)) {
             draft_tolerate(&c->d, block, "",
@@ -259,15 +260,15 @@ static const char *effort_of(struct chat_draft *c, yyjson_val *thinking)
 {
     enum { LOW_TOKENS = 4096, MEDIUM_TOKENS = 16384 };
     int64_t budget;
-    if (draft_is(thinking, "disabled"))
+    if (edge_json_is(thinking, "disabled"))
         return "none";
-    if (draft_is(thinking, "enabled") &&
+    if (edge_json_is(thinking, "enabled") &&
         edge_json_count(yyjson_obj_get(thinking, "budget_tokens"), &budget))
         return budget <= LOW_TOKENS ? "low" : budget <= MEDIUM_TOKENS ? "medium" : "high";
-    if (draft_is(thinking, "enabled") ||
-        (edge_json_given(thinking) && draft_text(thinking, "type").n == 0))
+    if (edge_json_is(thinking, "enabled") ||
+        (edge_json_given(thinking) && edge_json_text(thinking, "type").n == 0))
         draft_refuse(&c->d, "", "thinking");
-    else if (edge_json_given(thinking) && !draft_is(thinking, "adaptive"))
+    else if (edge_json_given(thinking) && !edge_json_is(thinking, "adaptive"))
         draft_drop(&c->d, "", proto_str_of("thinking"));
     return NULL;
 }
@@ -278,7 +279,7 @@ static void put_effort(struct chat_draft *c, yyjson_val *effort)
     const char *by_thinking = effort_of(c, thinking);
     draft_tolerate(&c->d, thinking, "thinking.",
                    DRAFT_NAMES("type", "budget_tokens", "display", "block_binding"));
-    if (by_thinking != NULL && (!edge_json_given(effort) || draft_is(thinking, "disabled"))) {
+    if (by_thinking != NULL && (!edge_json_given(effort) || edge_json_is(thinking, "disabled"))) {
         yyjson_set_str(&word, by_thinking);
         effort = &word;
     }
@@ -292,7 +293,7 @@ static void put_format(struct chat_draft *c, yyjson_val *config)
         format = yyjson_obj_get(c->call->root, "output_format");
     draft_allow(&c->d, config, "output_config.", DRAFT_NAMES("effort", "format"));
     draft_tolerate(&c->d, format, "output_config.format.", DRAFT_NAMES("type", "schema"));
-    if (draft_is(format, "json_schema"))
+    if (edge_json_is(format, "json_schema"))
         edge_write(&c->d.w,
                    ",'response_format':{'type':'json_schema','json_schema':{'name':'answer',"
                    "'schema':%v,'strict':true}}",

@@ -13,11 +13,11 @@
 static void add_tool(struct chat_draft *c, yyjson_val *definition, yyjson_val *space, bool loaded)
 {
     struct tool t;
-    const bool custom = draft_is(definition, "custom");
-    const bool search = draft_is(definition, SEARCH) &&
+    const bool custom = edge_json_is(definition, "custom");
+    const bool search = edge_json_is(definition, SEARCH) &&
                         yyjson_equals_str(yyjson_obj_get(definition, "execution"), "client");
-    if (!custom && !search && !draft_is(definition, "function")) {
-        c->offers_deferred |= draft_is(definition, SEARCH);
+    if (!custom && !search && !edge_json_is(definition, "function")) {
+        c->offers_deferred |= edge_json_is(definition, SEARCH);
         draft_drop_tool(&c->d, definition);
         return;
     }
@@ -25,7 +25,7 @@ static void add_tool(struct chat_draft *c, yyjson_val *definition, yyjson_val *s
                 DRAFT_NAMES("type", "name", "description", "parameters", "strict", "format",
                             "output_schema", "defer_loading", "execution"));
     if (!chat_name_tool(c, &t, yyjson_obj_get(space, "name"),
-                        search ? proto_str_of(SEARCH) : draft_text(definition, "name")))
+                        search ? proto_str_of(SEARCH) : edge_json_text(definition, "name")))
         return;
     t.kind = custom ? TOOL_CUSTOM : search ? TOOL_SEARCH : TOOL_FUNCTION;
     t.definition = definition;
@@ -40,7 +40,7 @@ static void add_tool_or_space(struct chat_draft *c, yyjson_val *tool, bool loade
 {
     size_t i, max;
     yyjson_val *member;
-    if (!draft_is(tool, "namespace")) {
+    if (!edge_json_is(tool, "namespace")) {
         add_tool(c, tool, NULL, loaded);
         return;
     }
@@ -60,9 +60,9 @@ static void put_tools(struct chat_draft *c, yyjson_val *root)
 {
     struct tool chosen;
     yyjson_val *choice = yyjson_obj_get(root, "tool_choice");
-    const bool named =
-        (draft_is(choice, "function") || draft_is(choice, "custom")) &&
-        chat_name_tool(c, &chosen, yyjson_obj_get(choice, "namespace"), draft_text(choice, "name"));
+    const bool named = (edge_json_is(choice, "function") || edge_json_is(choice, "custom")) &&
+                       chat_name_tool(c, &chosen, yyjson_obj_get(choice, "namespace"),
+                                      edge_json_text(choice, "name"));
     if (!named)
         draft_allow_only(&c->d, root, "", "tool_choice", DRAFT_NAMES("auto", "none", "required"));
     chat_put_tools(c, yyjson_get_str(choice), named ? &chosen : NULL,
@@ -76,25 +76,25 @@ static void put_part(struct chat_draft *c, yyjson_val *part, const char *place)
     yyjson_val *type = yyjson_obj_get(part, "type");
     yyjson_val *sealed = yyjson_obj_get(part, "encrypted_content");
     if (edge_json_among(type, DRAFT_NAMES("input_text", "output_text", "text", "refusal"))) {
-        const char *name = draft_is(part, "refusal") ? "refusal" : "text";
+        const char *name = edge_json_is(part, "refusal") ? "refusal" : "text";
         draft_allow(&c->d, part, place,
                     DRAFT_NAMES("type", name, "annotations", "logprobs", "parsed",
                                 "prompt_cache_breakpoint"));
         chat_text_of(c, part, place, name);
-    } else if (draft_is(part, "input_image")) {
+    } else if (edge_json_is(part, "input_image")) {
         draft_allow(&c->d, part, place,
                     DRAFT_NAMES("type", "image_url", "detail", "prompt_cache_breakpoint"));
-        if (draft_text(part, "image_url").n == 0)
+        if (edge_json_text(part, "image_url").n == 0)
             draft_refuse(&c->d, place, "image_url");
-        chat_image(c, "", draft_text(part, "image_url"), yyjson_obj_get(part, "detail"));
-    } else if (draft_is(part, "input_file")) {
+        chat_image(c, "", edge_json_text(part, "image_url"), yyjson_obj_get(part, "detail"));
+    } else if (edge_json_is(part, "input_file")) {
         draft_forbid(&c->d, part, place, DRAFT_NAMES("file_url"));
         draft_allow(&c->d, part, place,
                     DRAFT_NAMES("type", "file_data", "filename", "prompt_cache_breakpoint"));
-        chat_file(c, "", draft_text(part, "file_data"), yyjson_obj_get(part, "filename"));
-    } else if (draft_is(part, "input_audio")) {
+        chat_file(c, "", edge_json_text(part, "file_data"), yyjson_obj_get(part, "filename"));
+    } else if (edge_json_is(part, "input_audio")) {
         draft_refuse_type(&c->d, place, part);
-    } else if (draft_is(part, "encrypted_content") && !c->d.strict &&
+    } else if (edge_json_is(part, "encrypted_content") && !c->d.strict &&
                draft_is_checked(&c->d, sealed)) {
         /* Nobody encrypts what a chat model writes, so Codex has its plain text here. */
         draft_drop_type(&c->d, place, part);
@@ -139,7 +139,8 @@ static void put_agent_message(struct chat_draft *c, yyjson_val *item)
  * being written and the conversation goes on. No message may stand between calls and their results. */
 static void put_told(struct chat_draft *c, yyjson_val *item)
 {
-    const struct proto_str type = draft_text(item, "type"), id = draft_text(item, "call_id");
+    const struct proto_str type = edge_json_text(item, "type"),
+                           id = edge_json_text(item, "call_id");
     const bool call = type.n > 0 && strstr(type.p, "_call") != NULL && !strstr(type.p, "_output");
     const bool last = c->d.item + 1 == yyjson_arr_size(yyjson_obj_get(c->call->root, "input"));
     const bool by_model = c->role == CHAT_ASSISTANT && (c->unanswered > 0 || (call && !last));
@@ -156,7 +157,7 @@ static void put_told(struct chat_draft *c, yyjson_val *item)
 static bool answers_told_call(const struct chat_draft *c, yyjson_val *item)
 {
     for (size_t i = 0; i < c->n_told_calls && i < CHAT_TOLD_CALLS; i++)
-        if (proto_str_eq(c->told_calls[i], draft_text(item, "call_id")))
+        if (proto_str_eq(c->told_calls[i], edge_json_text(item, "call_id")))
             return true;
     return false;
 }
@@ -169,7 +170,7 @@ static void put_call(struct chat_draft *c, yyjson_val *item, enum tool_kind kind
                 DRAFT_NAMES(LABELS, "call_id", "name", "namespace", arguments, "parsed_arguments",
                             "caller", "execution"));
     if (!chat_name_tool(c, &t, yyjson_obj_get(item, "namespace"),
-                        kind == TOOL_SEARCH ? proto_str_of(SEARCH) : draft_text(item, "name")))
+                        kind == TOOL_SEARCH ? proto_str_of(SEARCH) : edge_json_text(item, "name")))
         return;
     t.kind = kind;
     chat_begin(c, CHAT_ASSISTANT);
@@ -180,7 +181,7 @@ static void put_result(struct chat_draft *c, yyjson_val *item)
 {
     draft_allow(&c->d, item, "",
                 DRAFT_NAMES(LABELS, "call_id", "output", "name", "namespace", "caller"));
-    if (draft_text(item, "call_id").n == 0)
+    if (edge_json_text(item, "call_id").n == 0)
         draft_refuse(&c->d, "", "call_id");
     chat_begin_result(c, yyjson_obj_get(item, "call_id"));
     put_content(c, item, "output", "output.");
@@ -205,13 +206,13 @@ static void put_reasoning(struct chat_draft *c, yyjson_val *item)
     yyjson_arr_foreach(content, i, max, part)
     {
         /* The hold leaves out the bytes of other parts, so they must count as a loss. */
-        if (!draft_is(part, "reasoning_text") && !draft_is(part, "text"))
+        if (!edge_json_is(part, "reasoning_text") && !edge_json_is(part, "text"))
             draft_drop_type(&c->d, "content.", part);
     }
     chat_begin(c, CHAT_ASSISTANT);
     yyjson_arr_foreach(summary, i, max, part)
     {
-        chat_reasoning(c, draft_text(part, "text"), yyjson_obj_get(item, "encrypted_content"));
+        chat_reasoning(c, edge_json_text(part, "text"), yyjson_obj_get(item, "encrypted_content"));
     }
 }
 
@@ -220,31 +221,31 @@ static void put_item(struct chat_draft *c, yyjson_val *item)
     const bool hosted = yyjson_equals_str(yyjson_obj_get(item, "execution"), "server");
     if (c->d.strict)
         draft_allow_only(&c->d, item, "", "execution", DRAFT_NAMES("client"));
-    if (draft_is(item, "message") || !edge_json_given(yyjson_obj_get(item, "type"))) {
+    if (edge_json_is(item, "message") || !edge_json_given(yyjson_obj_get(item, "type"))) {
         put_message(c, item);
-    } else if (draft_is(item, "agent_message")) {
+    } else if (edge_json_is(item, "agent_message")) {
         put_agent_message(c, item);
-    } else if (draft_is(item, "mcp_list_tools") || hosted) {
+    } else if (edge_json_is(item, "mcp_list_tools") || hosted) {
         /* The model gets the tools themselves, if it can call them. */
         draft_drop_type(&c->d, "", item);
         c->offers_deferred |= hosted;
-    } else if (draft_is(item, "function_call")) {
+    } else if (edge_json_is(item, "function_call")) {
         put_call(c, item, TOOL_FUNCTION);
-    } else if (draft_is(item, "custom_tool_call")) {
+    } else if (edge_json_is(item, "custom_tool_call")) {
         put_call(c, item, TOOL_CUSTOM);
-    } else if (draft_is(item, "tool_search_call")) {
+    } else if (edge_json_is(item, "tool_search_call")) {
         put_call(c, item, TOOL_SEARCH);
-    } else if (draft_is(item, "function_call_output") ||
-               draft_is(item, "custom_tool_call_output")) {
+    } else if (edge_json_is(item, "function_call_output") ||
+               edge_json_is(item, "custom_tool_call_output")) {
         (answers_told_call(c, item) ? put_told : put_result)(c, item);
-    } else if (draft_is(item, "tool_search_output")) {
+    } else if (edge_json_is(item, "tool_search_output")) {
         put_found_tools(c, item);
-    } else if (draft_is(item, "reasoning")) {
+    } else if (edge_json_is(item, "reasoning")) {
         put_reasoning(c, item);
-    } else if (draft_is(item, "additional_tools")) {
+    } else if (edge_json_is(item, "additional_tools")) {
         draft_allow(&c->d, item, "", DRAFT_NAMES(LABELS, "role", "tools"));
         add_tools_of(c, item, false);
-    } else if (draft_is(item, "compaction_trigger")) { /* it is a request, and no history */
+    } else if (edge_json_is(item, "compaction_trigger")) { /* it is a request, and no history */
         draft_refuse_type(&c->d, "", item);
     } else {
         put_told(c, item);
@@ -258,16 +259,16 @@ static void put_format(struct chat_draft *c, yyjson_val *format)
     struct edge_writer *w = &c->d.w;
     draft_tolerate(&c->d, format, "text.format.",
                    DRAFT_NAMES("type", "name", "description", "schema", "strict"));
-    if (draft_is(format, "json_schema")) {
+    if (edge_json_is(format, "json_schema")) {
         edge_write(w, ",'response_format':{'type':'json_schema','json_schema':{");
         edge_write_copy(w, format, "name");
         edge_write_copy(w, format, "description");
         edge_write_copy(w, format, "schema");
         edge_write_copy(w, format, "strict");
         edge_write(w, "}}");
-    } else if (draft_is(format, "json_object")) {
+    } else if (edge_json_is(format, "json_object")) {
         edge_write(w, ",'response_format':{'type':'json_object'}");
-    } else if (edge_json_given(format) && !draft_is(format, "text")) {
+    } else if (edge_json_given(format) && !edge_json_is(format, "text")) {
         draft_refuse_type(&c->d, "text.format.", format);
     }
 }

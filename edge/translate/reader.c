@@ -188,7 +188,8 @@ static void read_call(struct edge_chat_reader *r, yyjson_val *piece, bool whole)
     struct edge_writer w = {.out = &json};
     yyjson_val *function = yyjson_obj_get(piece, "function");
     yyjson_val *arguments = yyjson_obj_get(function, "arguments");
-    const struct proto_str id = draft_text(piece, "id"), name = draft_text(function, "name");
+    const struct proto_str id = edge_json_text(piece, "id"),
+                           name = edge_json_text(function, "name");
     const uint64_t id_hash = id.n > 0 ? tools_hash(id) : 0;
     int64_t index = -1;
     (void)edge_json_count(yyjson_obj_get(piece, "index"), &index);
@@ -222,7 +223,7 @@ static void read_content(struct edge_chat_reader *r, enum item_kind kind, yyjson
     read_text(r, kind, edge_json_str(content));
     yyjson_arr_foreach(content, i, max, part)
     {
-        read_text(r, kind, draft_text(part, "text"));
+        read_text(r, kind, edge_json_text(part, "text"));
         if (kind == ITEM_TEXT)
             read_content(r, ITEM_REASONING, yyjson_obj_get(part, "thinking"));
     }
@@ -238,7 +239,7 @@ static void read_finish(struct edge_chat_reader *r, yyjson_val *choice)
               : yyjson_equals_str(reason, "content_filter")                  ? STOP_FILTER
                                                                              : STOP_DONE;
     base_buf_clear(&r->stop_sequence);
-    keep(r, &r->stop_sequence, draft_text(choice, "stop_reason")); /* vLLM tells it */
+    keep(r, &r->stop_sequence, edge_json_text(choice, "stop_reason")); /* vLLM tells it */
 }
 
 static void begin(struct edge_chat_reader *r, struct proto_str model)
@@ -256,13 +257,13 @@ static void read_chunk(struct edge_chat_reader *r, yyjson_val *root, bool whole)
     yyjson_val *call, *choice = yyjson_arr_get_first(yyjson_obj_get(root, "choices"));
     yyjson_val *said = yyjson_obj_get(choice, whole ? "message" : "delta");
     yyjson_val *calls = yyjson_obj_get(said, "tool_calls");
-    const struct proto_str reasoning = draft_text(said, "reasoning_content");
+    const struct proto_str reasoning = edge_json_text(said, "reasoning_content");
     if (choice == NULL)
         return;
-    begin(r, draft_text(root, "model"));
-    read_text(r, ITEM_REASONING, reasoning.n > 0 ? reasoning : draft_text(said, "reasoning"));
+    begin(r, edge_json_text(root, "model"));
+    read_text(r, ITEM_REASONING, reasoning.n > 0 ? reasoning : edge_json_text(said, "reasoning"));
     read_content(r, ITEM_TEXT, yyjson_obj_get(said, "content"));
-    read_text(r, ITEM_REFUSAL, draft_text(said, "refusal"));
+    read_text(r, ITEM_REFUSAL, edge_json_text(said, "refusal"));
     yyjson_arr_foreach(calls, i, max, call) read_call(r, call, whole);
     read_finish(r, choice);
     pass_items(r, false);
@@ -288,19 +289,14 @@ static void close_reader(struct edge_chat_reader *r)
     base_buf_close(&r->stop_sequence);
 }
 
-/* Providers write NaN among figures that are not translated. Broken UTF-8 fails the writer. */
-static yyjson_doc *parse_answer(struct proto_str text)
-{
-    return edge_json_read_answer(text.p, text.n);
-}
-
 bool edge_chat_answer(const struct edge_chat_source *source, int status, struct base_buf *answer)
 {
     struct edge_chat_reader r;
     struct failure failure;
     struct base_buf out = {.limit = answer->limit};
     struct edge_writer w = {.out = &out};
-    yyjson_doc *doc = parse_answer(edge_buf_str(answer));
+    /* Providers write NaN among figures that are not translated. Broken UTF-8 fails the writer. */
+    yyjson_doc *doc = edge_json_read_answer(base_buf_at(answer), base_buf_len(answer));
     init(&r, source, SIZE_MAX);
     r.events = (struct edge_writer){.out = &out, .failed = true}; /* so it writes nothing */
     if (failure_read(&failure, yyjson_doc_get_root(doc), status, edge_buf_str(answer))) {
@@ -342,7 +338,7 @@ static bool on_event(void *arg, const char *data, size_t n)
         end_stream(r);
         return true;
     }
-    yyjson_doc *doc = parse_answer(text);
+    yyjson_doc *doc = edge_json_read_answer(data, n);
     r->failed = doc == NULL;
     r->ended = failure_read(&failure, yyjson_doc_get_root(doc), 200, text);
     if (r->ended)

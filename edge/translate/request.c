@@ -101,7 +101,7 @@ static bool has_function(yyjson_val *tools, yyjson_val *name)
     yyjson_arr_foreach(tools, i, max, tool)
     {
         yyjson_val *its = yyjson_obj_get(yyjson_obj_get(tool, "function"), "name");
-        if (draft_is(tool, "function") && (name == NULL || yyjson_equals(its, name)))
+        if (edge_json_is(tool, "function") && (name == NULL || yyjson_equals(its, name)))
             return true;
     }
     return false;
@@ -110,8 +110,8 @@ static bool has_function(yyjson_val *tools, yyjson_val *name)
 static void put_tool(struct draft *d, yyjson_val *tool)
 {
     yyjson_val *function = yyjson_obj_get(tool, "function");
-    if (!draft_is(tool, "function")) {
-        if (d->strict || draft_is(tool, "custom") || draft_text(tool, "type").n == 0)
+    if (!edge_json_is(tool, "function")) {
+        if (d->strict || edge_json_is(tool, "custom") || edge_json_text(tool, "type").n == 0)
             draft_refuse(d, "", "type");
         draft_drop_tool(d, tool);
         return;
@@ -257,14 +257,12 @@ static void put_user(struct draft *d, struct proto_str user)
 {
     enum { USER_MAX = 256 };
     struct proto_hash hash;
-    char hex[2 * sizeof hash.b + 1];
+    char hex[PROTO_HASH_TEXT];
     if (user.n == 0)
         return;
     if (user.n > USER_MAX || user.p[0] == '+' || memchr(user.p, '@', user.n) != NULL) {
-        struct proto_text t = proto_text_over(hex, sizeof hex);
         proto_sha256_of(user.p, user.n, &hash);
-        proto_text_hex(&t, hash.b, sizeof hash.b);
-        user = proto_str_of(hex);
+        user = proto_str_of(proto_hash_print(&hash, hex));
     }
     edge_write(&d->w, ",'metadata':{'user_id':%s}", user);
 }
@@ -292,7 +290,7 @@ bool edge_translate_request(const struct edge_call *call, const struct edge_rout
                       .guarded = call->guarded,
                       .losses = losses,
                       .root = call->root};
-    const char *model = route->upstream_model[0] != '\0' ? route->upstream_model : call->model;
+    const char *model = edge_route_model(route, call->model);
     edge_write(&d.w, "{'model':%s,'max_tokens':%d", proto_str_of(model), max_output);
     put_same(&d, call->root);
     put_settings(&d, call->root);

@@ -17,16 +17,9 @@ struct tokens reader_tokens(const struct edge_chat_reader *r)
     return t;
 }
 
-static yyjson_doc *parse(struct proto_str text)
-{
-    const char *why;
-    size_t at;
-    return edge_json_read(text.p, text.n, &why, &at);
-}
-
 yyjson_doc *reader_arguments(struct item *call)
 {
-    yyjson_doc *doc = parse(edge_buf_str(&call->text));
+    yyjson_doc *doc = edge_json_parse(base_buf_at(&call->text), base_buf_len(&call->text));
     if (yyjson_is_obj(yyjson_doc_get_root(doc)))
         return doc;
     yyjson_doc_free(doc);
