@@ -28,18 +28,12 @@ static inline void edge_allowed_tell(struct edge_error *e, unsigned owner, struc
                                         [PROTO_LIST_team] = "its team",
                                         [PROTO_LIST_org] = "its organisation",
                                         [PROTO_LIST_operator] = "the operator"};
-    const size_t n = strlen(e->message);
-    struct proto_text t = proto_text_over(e->message + n, sizeof e->message - n);
     if (owner <= PROTO_LIST_key || owner > PROTO_LIST_operator)
         return;
-    proto_text_put(&t, " The list of models of ");
-    proto_text_put(&t, whose[owner]);
-    if (owner == PROTO_LIST_team && team.n > 0) {
-        proto_text_put(&t, " '");
-        proto_text_raw(&t, team.p, team.n);
-        proto_text_put(&t, "'");
-    }
-    proto_text_put(&t, " does not allow it.");
+    edge_error_add(e, " The list of models of %s", whose[owner]);
+    if (owner == PROTO_LIST_team && team.n > 0)
+        edge_error_add(e, " '%.*s'", (int)team.n, team.p);
+    edge_error_add(e, " does not allow it.");
 }
 
 #endif

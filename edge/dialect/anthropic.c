@@ -163,21 +163,14 @@ static void put_start(struct proto_text *t, const struct edge_call *call,
 size_t edge_anthropic_cut(const struct edge_call *call, const struct edge_cut *cut, char *out,
                           size_t cap)
 {
-    char body[EDGE_ERROR_BODY];
     struct proto_text t = proto_text_over(out, cap);
-    size_t n = edge_anthropic_error(cut->error, body, sizeof body - 1);
-    if (cut->error->ceiling == EDGE_CEILING_guardrail && cut->error->status == 400) {
-        if (cut->first)
-            put_start(&t, call, cut);
-        proto_text_put(&t, "event: message_delta\ndata: {\"type\":\"message_delta\",\"delta\":{"
-                           "\"stop_reason\":\"refusal\",\"stop_sequence\":null},"
-                           "\"usage\":{\"output_tokens\":0}}\n\n"
-                           "event: message_stop\ndata: {\"type\":\"message_stop\"}\n\n");
-        return t.full ? 0 : t.n;
-    }
-    body[n] = '\0';
-    proto_text_put(&t, "event: error\ndata: ");
-    proto_text_put(&t, body);
-    proto_text_put(&t, "\n\n");
-    return t.full || n == 0 ? 0 : t.n;
+    if (cut->error->ceiling != EDGE_CEILING_guardrail || cut->error->status != 400)
+        return edge_error_event(cut->error, "event: error\n", edge_anthropic_error, out, cap);
+    if (cut->first)
+        put_start(&t, call, cut);
+    proto_text_put(&t, "event: message_delta\ndata: {\"type\":\"message_delta\",\"delta\":{"
+                       "\"stop_reason\":\"refusal\",\"stop_sequence\":null},"
+                       "\"usage\":{\"output_tokens\":0}}\n\n"
+                       "event: message_stop\ndata: {\"type\":\"message_stop\"}\n\n");
+    return t.full ? 0 : t.n;
 }

@@ -159,15 +159,7 @@ bool edge_call_reopen(struct edge_call *call, struct edge_error *error)
     if (call->doc == NULL)
         call->doc = edge_json_parse(call->body, call->body_len);
     call->root = yyjson_doc_get_root(call->doc);
-    if (call->root == NULL) /* the same bytes were valid before */
-        edge_error_set(error, 503, "server_error", "overloaded", "Out of memory.");
-    return call->root != NULL;
-}
-
-static bool fail_memory(struct edge_error *error)
-{
-    edge_error_set(error, 503, "server_error", "overloaded", "Out of memory.");
-    return false;
+    return call->root != NULL || edge_error_no_memory(error); /* the bytes were valid before */
 }
 
 static void edit_model(const struct edge_call *call, const struct edge_route *route,
@@ -230,9 +222,9 @@ bool edge_call_edit(const struct edge_call *call, const struct edge_route *route
     struct edge_edits edits;
     if (call->dialect->write != NULL)
         return call->dialect->write(call, edge_route_model(route, call->model), out) == 0 ||
-               fail_memory(error);
+               edge_error_no_memory(error);
     edge_edits_init(&edits, out);
     if (!edge_call_find_edits(call, route, max_output, &edits, error))
         return false;
-    return edge_edits_apply(&edits, call->body, call->body_len) == 0 || fail_memory(error);
+    return edge_edits_apply(&edits, call->body, call->body_len) == 0 || edge_error_no_memory(error);
 }

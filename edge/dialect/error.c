@@ -79,53 +79,38 @@ bool edge_error_no_memory(struct edge_error *e)
 
 /* ---- the ledger's codes ---- */
 
-static enum edge_ceiling ceiling_of(unsigned code)
-{
-    switch (code) {
-    case PROTO_INSUFFICIENT_CREDIT:
-    case PROTO_CREDIT_IN_FLIGHT:
-    case PROTO_CREDIT_UNCONFIRMED:
-        return EDGE_CEILING_credit;
-    case PROTO_BUDGET_EXCEEDED:
-    case PROTO_BUDGET_IN_FLIGHT:
-    case PROTO_BUDGET_UNCONFIRMED:
-    case PROTO_REQUEST_EXCEEDS_BUDGET:
-        return EDGE_CEILING_budget;
-    case PROTO_LIMIT_REQUESTS:
-    case PROTO_LIMIT_TOKENS:
-    case PROTO_LIMIT_PARALLEL:
-    case PROTO_REQUEST_EXCEEDS_LIMIT:
-        return EDGE_CEILING_rate;
-    default:
-        return EDGE_CEILING_none;
-    }
-}
-
-/* Other calls give back money or places when they end, or a minute passes. */
-static bool helps_to_wait(unsigned code)
-{
-    return code == PROTO_CREDIT_IN_FLIGHT || code == PROTO_BUDGET_IN_FLIGHT ||
-           code == PROTO_LIMIT_REQUESTS || code == PROTO_LIMIT_TOKENS ||
-           code == PROTO_LIMIT_PARALLEL;
-}
+static const struct code {
+    const char *name; /* for clients; NULL: the code's type */
+    enum edge_ceiling ceiling;
+    bool
+        helps_to_wait; /* Other calls give back money or places when they end, or a minute passes. */
+} codes[PROTO_CODE_COUNT] = {
+    [PROTO_MALFORMED] = {.name = "invalid_request"},
+    [PROTO_UNAUTHENTICATED] = {.name = "invalid_api_key"},
+    [PROTO_FORBIDDEN] = {.name = "forbidden"},
+    [PROTO_KEY_REVOKED] = {.name = "key_revoked"},
+    [PROTO_KEY_EXPIRED] = {.name = "key_expired"},
+    [PROTO_KEY_STOPPED] = {.name = "key_stopped"},
+    [PROTO_KEY_BLOCKED] = {.name = "key_blocked"},
+    [PROTO_UNAUTHORISED_HOLD] = {.name = "unauthorised_hold"},
+    [PROTO_INSUFFICIENT_CREDIT] = {.ceiling = EDGE_CEILING_credit},
+    [PROTO_CREDIT_IN_FLIGHT] = {.ceiling = EDGE_CEILING_credit, .helps_to_wait = true},
+    [PROTO_CREDIT_UNCONFIRMED] = {.ceiling = EDGE_CEILING_credit},
+    [PROTO_BUDGET_EXCEEDED] = {.ceiling = EDGE_CEILING_budget},
+    [PROTO_BUDGET_IN_FLIGHT] = {.ceiling = EDGE_CEILING_budget, .helps_to_wait = true},
+    [PROTO_BUDGET_UNCONFIRMED] = {.ceiling = EDGE_CEILING_budget},
+    [PROTO_REQUEST_EXCEEDS_BUDGET] = {.ceiling = EDGE_CEILING_budget},
+    [PROTO_REQUEST_EXCEEDS_LIMIT] = {.ceiling = EDGE_CEILING_rate},
+    [PROTO_LIMIT_REQUESTS] = {"rate_limit_exceeded", EDGE_CEILING_rate, .helps_to_wait = true},
+    [PROTO_LIMIT_TOKENS] = {"rate_limit_exceeded", EDGE_CEILING_rate, .helps_to_wait = true},
+    [PROTO_LIMIT_PARALLEL] = {"rate_limit_exceeded", EDGE_CEILING_rate, .helps_to_wait = true},
+};
 
 void edge_error_of_code(struct edge_error *e, unsigned code)
 {
-    static const char *const snake[PROTO_CODE_COUNT] = {
-        [PROTO_MALFORMED] = "invalid_request",
-        [PROTO_UNAUTHENTICATED] = "invalid_api_key",
-        [PROTO_FORBIDDEN] = "forbidden",
-        [PROTO_KEY_REVOKED] = "key_revoked",
-        [PROTO_KEY_EXPIRED] = "key_expired",
-        [PROTO_KEY_STOPPED] = "key_stopped",
-        [PROTO_KEY_BLOCKED] = "key_blocked",
-        [PROTO_UNAUTHORISED_HOLD] = "unauthorised_hold",
-        [PROTO_LIMIT_REQUESTS] = "rate_limit_exceeded",
-        [PROTO_LIMIT_TOKENS] = "rate_limit_exceeded",
-        [PROTO_LIMIT_PARALLEL] = "rate_limit_exceeded",
-    };
+    const struct code known = code < PROTO_CODE_COUNT ? codes[code] : (struct code){0};
     const char *type = proto_code_type(code);
-    const char *short_code = code < PROTO_CODE_COUNT && snake[code] != NULL ? snake[code] : type;
+    const char *short_code = known.name != NULL ? known.name : type;
     if (code == PROTO_UNAUTHENTICATED)
         edge_error_set(e, 401, type, short_code, "The API key is not known.");
     else
@@ -133,8 +118,8 @@ void edge_error_of_code(struct edge_error *e, unsigned code)
                        proto_code_text(code)[0] - ('a' - 'A'), proto_code_text(code) + 1,
                        code == PROTO_KEY_STOPPED ? " The dashboard's page My keys says what to do."
                                                  : "");
-    e->ceiling = ceiling_of(code);
-    e->retry = helps_to_wait(code);
+    e->ceiling = known.ceiling;
+    e->retry = known.helps_to_wait;
     if (code == PROTO_QUOTA_EXCEEDED || e->retry)
         e->retry_after_s = 1;
     else if (code == PROTO_NO_ROOM)
@@ -178,4 +163,36 @@ void edge_error_of_ledger(struct edge_error *e, enum ledger_outcome outcome)
 const char *edge_error_should_retry(const struct edge_error *e)
 {
     return e->no_retry ? "false" : e->retry ? "true" : NULL;
+}
+
+struct edge_status_names edge_status_names(int status)
+{
+    static const struct edge_status_names names[] = {
+        {401, "authentication_error", "UNAUTHENTICATED"},
+        {402, "billing_error", "RESOURCE_EXHAUSTED"},
+        {403, "permission_error", "PERMISSION_DENIED"},
+        {404, "not_found_error", "NOT_FOUND"},
+        {409, "conflict_error", "ALREADY_EXISTS"},
+        {429, "rate_limit_error", "RESOURCE_EXHAUSTED"},
+        {502, "api_error", "UNAVAILABLE"},
+        {503, "overloaded_error", "UNAVAILABLE"},
+        {504, "timeout_error", "DEADLINE_EXCEEDED"},
+    };
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        if (names[i].status == status)
+            return names[i];
+    if (status < 500)
+        return (struct edge_status_names){status, "invalid_request_error", "INVALID_ARGUMENT"};
+    return (struct edge_status_names){status, "api_error", "INTERNAL"};
+}
+
+size_t edge_error_event(const struct edge_error *e, const char *head,
+                        size_t (*shape)(const struct edge_error *, char *, size_t), char *out,
+                        size_t cap)
+{
+    char body[EDGE_ERROR_BODY];
+    if (shape(e, body, sizeof body) == 0)
+        return 0;
+    const size_t n = (size_t)snprintf(out, cap, "%sdata: %s\n\n", head, body);
+    return n < cap ? n : 0;
 }

@@ -99,7 +99,16 @@ const char *edge_error_should_retry(const struct edge_error *e);
 size_t edge_openai_error(const struct edge_error *e, char *out, size_t cap);
 size_t edge_anthropic_error(const struct edge_error *e, char *out, size_t cap);
 size_t edge_gemini_error(const struct edge_error *e, char *out, size_t cap);
-const char *edge_anthropic_error_type(int status);
+/* The same as a server-sent event, in one of those shapes. head: the lines before its data. */
+size_t edge_error_event(const struct edge_error *e, const char *head,
+                        size_t (*shape)(const struct edge_error *, char *, size_t), char *out,
+                        size_t cap);
+/* What an HTTP status is called in the `type` of Anthropic's errors and the `status` of Google's. */
+struct edge_status_names {
+    int status;
+    const char *anthropic, *google;
+};
+struct edge_status_names edge_status_names(int status);
 /* For the shapes: further members, each after a comma. An empty text becomes null. */
 void edge_error_put_text(struct proto_text *t, const char *name, const char *value);
 void edge_error_put_fields(struct proto_text *t, const struct edge_error *e);

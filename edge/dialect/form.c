@@ -13,12 +13,6 @@
 
 /* ---- from the client ---- */
 
-static bool fail_memory(struct edge_error *error)
-{
-    edge_error_set(error, 503, "server_error", "overloaded", "Out of memory.");
-    return false;
-}
-
 /* Providers choose their decoder by it. Browsers often name the wrong one, or none. */
 static void name_extension(struct edge_form *form, struct proto_str filename)
 {
@@ -80,7 +74,7 @@ static bool read_parts(struct edge_form *form, struct edge_multipart *m, yyjson_
                 "The fields beside 'file' are too long: the limit is %d MiB.",
                 EDGE_FORM_TEXT_MAX >> 20);
         } else if (!add_member(doc, &part)) {
-            return fail_memory(error);
+            return edge_error_no_memory(error);
         }
     }
     if (m->why != NULL)
@@ -96,12 +90,12 @@ static bool write_json(struct edge_form *form, yyjson_mut_doc *doc, struct edge_
 {
     yyjson_write_err fault;
     if (!yyjson_mut_obj_add_str(doc, yyjson_mut_doc_get_root(doc), EDGE_FORM_FILE, "file"))
-        return fail_memory(error);
+        return edge_error_no_memory(error);
     form->json = yyjson_mut_write_opts(doc, 0, NULL, &form->json_len, &fault);
     if (form->json == NULL && fault.code == YYJSON_WRITE_ERROR_INVALID_STRING)
         return edge_error_of_request(error, NULL, "invalid_form",
                                      "The form is not valid: a field beside 'file' is not UTF-8.");
-    return form->json != NULL || fail_memory(error);
+    return form->json != NULL || edge_error_no_memory(error);
 }
 
 bool edge_form_read(struct edge_form *form, const char *content_type, const char *body, size_t n,
@@ -115,7 +109,7 @@ bool edge_form_read(struct edge_form *form, const char *content_type, const char
     edge_multipart_open(&m, content_type, body, n);
     yyjson_mut_doc *doc = yyjson_mut_doc_new(NULL);
     if (doc == NULL)
-        return fail_memory(error);
+        return edge_error_no_memory(error);
     yyjson_mut_doc_set_root(doc, yyjson_mut_obj(doc));
     const bool ok = read_parts(form, &m, doc, error) && write_json(form, doc, error);
     yyjson_mut_doc_free(doc);

@@ -231,23 +231,17 @@ void edge_gemini_answer(const struct edge_call *call, struct edge_meter *meter, 
 size_t edge_gemini_cut(const struct edge_call *call, const struct edge_cut *cut, char *out,
                        size_t cap)
 {
-    char body[EDGE_ERROR_BODY];
     struct proto_text t = proto_text_over(out, cap);
     const struct edge_error *error = cut->error;
     (void)call;
-    proto_text_put(&t, "data: ");
-    if (cut->broken || error->nm_exact) {
-        proto_text_raw(&t, body, edge_gemini_error(error, body, sizeof body));
-    } else {
-        proto_text_put(&t, "{\"candidates\":[{\"content\":{\"role\":\"model\",\"parts\":[{\"text\":"
-                           "\"\"}]},\"index\":0,\"finishReason\":");
-        proto_text_put(&t,
-                       error->ceiling == EDGE_CEILING_guardrail ? "\"SAFETY\"" : "\"MAX_TOKENS\"");
-        edge_error_put_text(&t, "finishMessage", error->message);
-        proto_text_put(&t, "}]");
-        edge_error_put_text(&t, "responseId", cut->id);
-        proto_text_put(&t, "}");
-    }
-    proto_text_put(&t, "\n\n");
+    if (cut->broken || error->nm_exact)
+        return edge_error_event(error, "", edge_gemini_error, out, cap);
+    proto_text_put(&t, "data: {\"candidates\":[{\"content\":{\"role\":\"model\",\"parts\":["
+                       "{\"text\":\"\"}]},\"index\":0,\"finishReason\":");
+    proto_text_put(&t, error->ceiling == EDGE_CEILING_guardrail ? "\"SAFETY\"" : "\"MAX_TOKENS\"");
+    edge_error_put_text(&t, "finishMessage", error->message);
+    proto_text_put(&t, "}]");
+    edge_error_put_text(&t, "responseId", cut->id);
+    proto_text_put(&t, "}\n\n");
     return t.full ? 0 : t.n;
 }

@@ -4,37 +4,13 @@
  */
 #include "edge/dialect/error.h"
 
-static const char *status_of(int code)
-{
-    switch (code) {
-    case 401:
-        return "UNAUTHENTICATED";
-    case 402:
-    case 429:
-        return "RESOURCE_EXHAUSTED";
-    case 403:
-        return "PERMISSION_DENIED";
-    case 404:
-        return "NOT_FOUND";
-    case 409:
-        return "ALREADY_EXISTS";
-    case 502:
-    case 503:
-        return "UNAVAILABLE";
-    case 504:
-        return "DEADLINE_EXCEEDED";
-    default:
-        return code < 500 ? "INVALID_ARGUMENT" : "INTERNAL";
-    }
-}
-
 size_t edge_gemini_error(const struct edge_error *e, char *out, size_t cap)
 {
     struct proto_text t = proto_text_over(out, cap);
     proto_text_put(&t, "{\"error\":{\"code\":");
     proto_text_int(&t, e->status);
     edge_error_put_text(&t, "message", e->message);
-    edge_error_put_text(&t, "status", status_of(e->status));
+    edge_error_put_text(&t, "status", edge_status_names(e->status).google);
     if (e->nm_exact)
         edge_error_put_text(&t, "type", e->code);
     proto_text_put(&t, ",\"details\":[{\"@type\":\"type.googleapis.com/google.rpc.ErrorInfo\"");

@@ -260,25 +260,13 @@ void edge_openai_answer(const struct edge_call *call, struct edge_meter *meter, 
     meter_hour_cache(call, &meter->usage);
 }
 
-/* Without [DONE], which tells some clients that the answer is whole. */
-static size_t write_error_event(const struct edge_error *error, char *out, size_t cap)
-{
-    char body[EDGE_ERROR_BODY];
-    struct proto_text t = proto_text_over(out, cap);
-    if (edge_openai_error(error, body, sizeof body) == 0)
-        return 0;
-    proto_text_put(&t, "data: ");
-    proto_text_put(&t, body);
-    proto_text_put(&t, "\n\n");
-    return t.full ? 0 : t.n;
-}
-
 size_t edge_openai_cut(const struct edge_call *call, const char *object, const char *choice,
                        const struct edge_cut *cut, char *out, size_t cap)
 {
     struct proto_text t = proto_text_over(out, cap);
-    if (cut->broken || cut->error->nm_exact) /* such a client waits for an error */
-        return write_error_event(cut->error, out, cap);
+    /* Such a client waits for an error. [DONE] would tell some clients that the answer is whole. */
+    if (cut->broken || cut->error->nm_exact)
+        return edge_error_event(cut->error, "", edge_openai_error, out, cap);
     proto_text_put(&t, "data: {\"id\":");
     proto_text_json(&t, proto_str_of(cut->id));
     proto_text_put(&t, ",\"object\":");

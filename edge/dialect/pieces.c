@@ -51,7 +51,5 @@ bool edge_call_edit_pieces(const struct edge_call *call, const struct edge_route
                         ? cut(&edits, call->body, call->body_len, pieces)
                         : edge_edits_apply(&edits, call->body, call->body_len) == 0;
     edge_edits_close(&edits);
-    if (!ok)
-        edge_error_set(error, 503, "server_error", "overloaded", "Out of memory.");
-    return ok;
+    return ok || edge_error_no_memory(error);
 }

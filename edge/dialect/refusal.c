@@ -91,10 +91,8 @@ void edge_error_advise(struct edge_error *e, const char *cause, const char *smal
         place = p + 2; /* the last one: a budget's name can have any text */
     if (place != NULL && smaller != NULL)
         replace_remedy(e, place, strlen(usual) - 2, cause, smaller);
-    const size_t n = strlen(e->message);
     if (batches && e->retry && !e->has_limit)
-        (void)snprintf(e->message + n, sizeof e->message - n,
-                       " A batch holds its money until it ends, which can take a day.");
+        edge_error_add(e, " A batch holds its money until it ends, which can take a day.");
 }
 
 /* ---- budgets ---- */

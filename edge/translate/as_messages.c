@@ -83,7 +83,7 @@ static void write_error(struct edge_writer *w, const struct failure *f)
     struct edge_writer words = {.out = &message};
     edge_write(&words, f->too_long ? "prompt is too long: %r" : "%r", f->message);
     edge_write(w, "{'type':'error','error':{'type':'%r','message':%s",
-               proto_str_of(edge_anthropic_error_type(f->status)), edge_buf_str(&message));
+               proto_str_of(edge_status_names(f->status).anthropic), edge_buf_str(&message));
     if (f->code.n > 0 || f->type.n > 0)
         edge_write(w, ",'details':{'error_code':%s}", f->code.n > 0 ? f->code : f->type);
     edge_write(w, "}}");

@@ -69,7 +69,8 @@ struct proto_str draft_trimmed(struct proto_str text);
 struct proto_str draft_tell(struct draft *d, const char *place, yyjson_val *object, bool always);
 /* Returns whether guardrails check this string of the request, and can redact it. */
 bool draft_is_checked(struct draft *d, yyjson_val *string);
-void draft_close(struct draft *d);
+/* Frees the draft's memory. False: the request is refused or memory ran out; the error is set. */
+bool draft_close(struct draft *d);
 
 /* turns.c: writes `system` and `messages`. */
 void draft_turns(struct draft *d, yyjson_val *messages);

@@ -298,8 +298,5 @@ bool edge_translate_request(const struct edge_call *call, const struct edge_rout
     put_tools(&d, call->root);
     draft_turns(&d, yyjson_obj_get(call->root, "messages"));
     edge_write(&d.w, "}");
-    draft_close(&d);
-    if (d.w.failed)
-        edge_error_set(error, 503, "server_error", "overloaded", "Out of memory.");
-    return !d.refused && !d.w.failed;
+    return draft_close(&d);
 }

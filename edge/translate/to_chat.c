@@ -48,15 +48,15 @@ static const char *mark_of(const struct chat_draft *c, const struct edge_route *
                : NULL;
 }
 
-static void close_draft(struct chat_draft *c)
+static bool close_draft(struct chat_draft *c)
 {
-    draft_close(&c->d);
     base_buf_close(&c->text);
     base_buf_close(&c->parts);
     base_buf_close(&c->reasoning);
     base_buf_close(&c->calls);
     base_buf_close(&c->user.parts);
     base_buf_close(&c->user.text);
+    return draft_close(&c->d);
 }
 
 bool edge_to_chat_request(const struct edge_call *call, const struct edge_route *route,
@@ -90,10 +90,7 @@ bool edge_to_chat_request(const struct edge_call *call, const struct edge_route 
     put_metadata(&c, route);
     (is_of_messages(call) ? chat_from_messages : chat_from_responses)(&c);
     edge_write(&c.d.w, "}");
-    close_draft(&c);
-    if (c.d.w.failed && !c.d.refused)
-        edge_error_set(error, 503, "server_error", "overloaded", "Out of memory.");
-    return !c.d.refused && !c.d.w.failed;
+    return close_draft(&c);
 }
 
 /* In a text the quotes would be escaped, so only a part has these bytes. */

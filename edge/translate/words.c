@@ -123,8 +123,9 @@ struct proto_str draft_tell(struct draft *d, const char *place, yyjson_val *obje
     return w.failed || (silent && !always) ? proto_str_of("") : edge_buf_str(&d->words);
 }
 
-void draft_close(struct draft *d)
+bool draft_close(struct draft *d)
 {
     free(d->texts);
     base_buf_close(&d->words);
+    return !d->refused && (!d->w.failed || edge_error_no_memory(d->error));
 }
