@@ -85,6 +85,40 @@ bool edge_body_object(const struct edge_call *call, yyjson_val *object, const ch
                                  param != NULL ? param : "the body");
 }
 
+bool edge_body_each(struct edge_call *call, yyjson_val *list, edge_body_reader *read,
+                    struct edge_error *error)
+{
+    size_t i, n;
+    yyjson_val *item;
+    if (!yyjson_is_arr(list))
+        return !edge_json_given(list) || read(call, list, error);
+    yyjson_arr_foreach(list, i, n, item)
+    {
+        if (!read(call, item, error))
+            return false;
+    }
+    return true;
+}
+
+bool edge_body_messages(struct edge_call *call, edge_body_reader *read, struct edge_error *error)
+{
+    size_t i, max;
+    yyjson_val *message, *messages = yyjson_obj_get(call->root, "messages");
+    if (yyjson_arr_size(messages) == 0)
+        return edge_error_of_request(error, "messages", "missing_required_parameter",
+                                     "'messages' must be an array that is not empty.");
+    yyjson_arr_foreach(messages, i, max, message)
+    {
+        if (!yyjson_is_obj(message))
+            return edge_error_of_request(error, "messages", "invalid_type",
+                                         "Each of 'messages' must be an object.");
+        if (!read(call, message, error))
+            return false;
+    }
+    call->parts.tokens += (int64_t)max * EDGE_MESSAGE_OVERHEAD_TOKENS;
+    return true;
+}
+
 enum edge_bound_member edge_body_bound_member(const struct edge_call *call,
                                               const struct edge_route *route)
 {
@@ -140,11 +174,6 @@ bool edge_body_own(yyjson_val *object, const char *name, struct edge_error *erro
         return true;
     return edge_error_of_request(error, name, "not_served",
                                  "'%s' is not served: it concerns the provider's account.", name);
-}
-
-void edge_body_tier(struct edge_call *call)
-{
-    edge_tier_read(&call->tier, call->root);
 }
 
 bool edge_body_customer(struct edge_call *call, yyjson_val *value, const char *param,

@@ -55,6 +55,13 @@ bool edge_body_name(yyjson_val *value, const char *param, char out[PROTO_NAME_MA
 bool edge_body_object(const struct edge_call *call, yyjson_val *object, const char *param,
                       size_t max, struct edge_error *error);
 
+typedef bool edge_body_reader(struct edge_call *call, yyjson_val *item, struct edge_error *error);
+/* Reads each item of a list. A value that is neither a list nor null is read as the only item. */
+bool edge_body_each(struct edge_call *call, yyjson_val *list, edge_body_reader *read,
+                    struct edge_error *error);
+/* Reads each of `messages`, which must be a list of objects, and adds their overhead. */
+bool edge_body_messages(struct edge_call *call, edge_body_reader *read, struct edge_error *error);
+
 /* Takes the customer from `value`, unless a source before it has named one. An empty text names
  * nobody. A number stands for its text. Any other value is refused even then: it is a mistake of
  * the client, and must not lead past the customer's budget. */
@@ -67,8 +74,6 @@ bool edge_body_foreign_customer(struct edge_call *call, const char *named,
 /* Refuses a member that refers to something which the provider keeps for its account: all
  * organisations share that account. */
 bool edge_body_own(yyjson_val *object, const char *name, struct edge_error *error);
-/* Reads the service tier that is asked for. */
-void edge_body_tier(struct edge_call *call);
 
 /* The member that carries a chat's bound: the configured one, else that of call->amends, else the
  * kind's. AS_SENT: the client has sent both, and both pass. The call must be open. */

@@ -58,44 +58,16 @@ static bool read_part(struct edge_call *call, yyjson_val *part, struct edge_erro
            check_data(call, part, error);
 }
 
-/* A string, a list of parts, or one part without a list, which some providers accept. */
-static bool read_content(struct edge_call *call, yyjson_val *content, struct edge_error *error)
+/* Its content is a string, a list of parts, or one part without a list, which some providers accept. */
+static bool read_message(struct edge_call *call, yyjson_val *message, struct edge_error *error)
 {
-    size_t i, max;
-    yyjson_val *part;
-    if (yyjson_is_obj(content))
-        return read_part(call, content, error);
-    yyjson_arr_foreach(content, i, max, part)
-    {
-        if (!read_part(call, part, error))
-            return false;
-    }
-    return true;
-}
-
-static bool read_messages(struct edge_call *call, struct edge_error *error)
-{
-    yyjson_val *messages = yyjson_obj_get(call->root, "messages");
-    if (!yyjson_is_arr(messages) || yyjson_arr_size(messages) == 0)
-        return edge_error_of_request(error, "messages", "missing_required_parameter",
-                                     "'messages' must be an array that is not empty.");
-    size_t i, max;
-    yyjson_val *message;
-    yyjson_arr_foreach(messages, i, max, message)
-    {
-        if (!yyjson_is_obj(message))
-            return edge_error_of_request(error, "messages", "invalid_type",
-                                         "Each of 'messages' must be an object.");
-        if (edge_json_given(yyjson_obj_get(message, "audio"))) /* its id may be anybody's */
-            return edge_error_of_request(error, "messages", "not_served",
-                                         "The 'audio' of an earlier answer is not served: send its "
-                                         "transcript as the 'content'.");
-        if (!edge_body_object(call, message, "messages", EDGE_PART_MEMBERS_MAX, error) ||
-            !read_content(call, yyjson_obj_get(message, "content"), error))
-            return false;
-    }
-    call->parts.tokens += (int64_t)max * EDGE_MESSAGE_OVERHEAD_TOKENS;
-    return true;
+    yyjson_val *content = yyjson_obj_get(message, "content");
+    if (edge_json_given(yyjson_obj_get(message, "audio"))) /* its id may be anybody's */
+        return edge_error_of_request(error, "messages", "not_served",
+                                     "The 'audio' of an earlier answer is not served: send its "
+                                     "transcript as the 'content'.");
+    return edge_body_object(call, message, "messages", EDGE_PART_MEMBERS_MAX, error) &&
+           (!yyjson_is_ctn(content) || edge_body_each(call, content, read_part, error));
 }
 
 static bool read_tools(struct edge_call *call, struct edge_error *error)
@@ -138,7 +110,7 @@ static bool read_chat(struct edge_call *call, struct edge_error *error)
 {
     int64_t older = 0;
     call->bounds_output = true;
-    if (!edge_openai_read(call, error) || !read_messages(call, error) ||
+    if (!edge_openai_read(call, error) || !edge_body_messages(call, read_message, error) ||
         !edge_openai_read_stream(call, error) ||
         !edge_body_number(call, "n", 1, EDGE_CHOICES_MAX, &call->choices, error) ||
         !edge_body_number(call, "max_tokens", 1, EDGE_OUTPUT_MAX, &older, error) ||

@@ -192,7 +192,8 @@ struct edge_cut {
 /* What is not billed as text. A model has a price for its pieces, or for their tokens. */
 struct edge_media {
     uint8_t piece, token; /* enum proto_unit */
-    int64_t (*tokens)(const struct edge_call *call, const struct edge_route *route); /* at most */
+    /* The tokens of output, at most. NULL: there are none. */
+    int64_t (*tokens)(const struct edge_call *call, const struct edge_route *route);
     const char *usual; /* the option that the model's own row is for */
     bool reported;     /* call->pieces is only a bound; the answer tells how many are billed */
 };

@@ -73,9 +73,9 @@ static bool read_settings(struct edge_call *call, yyjson_val *config, struct edg
                               error) &&
            edge_gemini_number(config, "candidateCount", EDGE_GEMINI_CANDIDATES_MAX, &call->choices,
                               error) &&
-           edge_gemini_each(call, edge_gemini_get(config, "responseModalities"), read_modality,
-                            error) &&
-           edge_gemini_each(call, edge_gemini_get(config, "responseFormat"), read_format, error);
+           edge_body_each(call, edge_gemini_get(config, "responseModalities"), read_modality,
+                          error) &&
+           edge_body_each(call, edge_gemini_get(config, "responseFormat"), read_format, error);
 }
 
 /* ---- the requests ---- */
@@ -126,9 +126,9 @@ static bool read_input(struct edge_call *call, yyjson_val *request, struct edge_
     if (edge_json_given(tools))
         call->parts.tokens += EDGE_TOOLS_OVERHEAD_TOKENS;
     return edge_gemini_object(request, NULL, names, error) && needs(contents, "contents", error) &&
-           edge_gemini_each(call, contents, edge_gemini_read_content, error) &&
+           edge_body_each(call, contents, edge_gemini_read_content, error) &&
            edge_gemini_read_content(call, edge_gemini_get(request, "systemInstruction"), error) &&
-           edge_gemini_each(call, tools, edge_gemini_read_tool, error);
+           edge_body_each(call, tools, edge_gemini_read_tool, error);
 }
 
 static bool read_generate(struct edge_call *call, struct edge_error *error)
@@ -149,8 +149,8 @@ static bool read_count(struct edge_call *call, struct edge_error *error)
     if (!edge_json_given(whole))
         return read_input(call, call->root, error);
     return read_input(call, whole, error) &&
-           edge_gemini_each(call, yyjson_obj_get(call->root, "contents"), edge_gemini_read_content,
-                            error);
+           edge_body_each(call, yyjson_obj_get(call->root, "contents"), edge_gemini_read_content,
+                          error);
 }
 
 /* Each content has a context of its own. */
@@ -178,7 +178,7 @@ static bool read_embed_all(struct edge_call *call, struct edge_error *error)
     yyjson_val *requests = yyjson_obj_get(call->root, "requests");
     return edge_gemini_object(call->root, NULL, names, error) &&
            needs(requests, "requests", error) &&
-           edge_gemini_each(call, requests, read_embedding, error);
+           edge_body_each(call, requests, read_embedding, error);
 }
 
 /* ---- the edits ---- */

@@ -33,15 +33,11 @@ bool edge_gemini_object(yyjson_val *object, const char *param, const char *const
 /* A whole number from 1 to max. If it is absent or null, *out stays. */
 bool edge_gemini_number(yyjson_val *object, const char *name, int64_t max, int64_t *out,
                         struct edge_error *error);
-/* Reads each item of a list, or the value itself if it is no list. */
-typedef bool edge_gemini_reader(struct edge_call *call, yyjson_val *item, struct edge_error *error);
-bool edge_gemini_each(struct edge_call *call, yyjson_val *list, edge_gemini_reader *read,
-                      struct edge_error *error);
 
 /* ---- gemini_content.c ---- */
 
-edge_gemini_reader edge_gemini_read_content; /* a turn, or the system instruction */
-edge_gemini_reader edge_gemini_read_tool;
+edge_body_reader edge_gemini_read_content; /* a turn, or the system instruction */
+edge_body_reader edge_gemini_read_tool;
 
 /* ---- gemini_answer.c: members of the dialects ---- */
 

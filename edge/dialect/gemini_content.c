@@ -75,7 +75,7 @@ static bool read_result(struct edge_call *call, yyjson_val *result, struct edge_
 {
     static const char *const names[] = {"parts", NULL};
     return edge_gemini_object(result, "functionResponse", names, error) &&
-           edge_gemini_each(call, yyjson_obj_get(result, "parts"), read_result_part, error);
+           edge_body_each(call, yyjson_obj_get(result, "parts"), read_result_part, error);
 }
 
 static bool read_part(struct edge_call *call, yyjson_val *part, struct edge_error *error)
@@ -118,7 +118,7 @@ bool edge_gemini_read_content(struct edge_call *call, yyjson_val *content, struc
     static const char *const names[] = {"parts", "role", NULL};
     call->parts.tokens += EDGE_MESSAGE_OVERHEAD_TOKENS;
     return edge_gemini_object(content, "contents", names, error) &&
-           edge_gemini_each(call, yyjson_obj_get(content, "parts"), read_part, error);
+           edge_body_each(call, yyjson_obj_get(content, "parts"), read_part, error);
 }
 
 /* ---- tools ---- */

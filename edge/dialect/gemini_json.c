@@ -104,7 +104,7 @@ bool edge_gemini_object(yyjson_val *object, const char *param, const char *const
     return true;
 }
 
-/* ---- numbers and lists ---- */
+/* ---- numbers ---- */
 
 bool edge_gemini_number(yyjson_val *object, const char *name, int64_t max, int64_t *out,
                         struct edge_error *error)
@@ -122,20 +122,5 @@ bool edge_gemini_number(yyjson_val *object, const char *name, int64_t max, int64
                                      "'%s' must be a whole number from 1 to %lld.", name,
                                      (long long)max);
     *out = n;
-    return true;
-}
-
-bool edge_gemini_each(struct edge_call *call, yyjson_val *list, edge_gemini_reader *read,
-                      struct edge_error *error)
-{
-    size_t i, n;
-    yyjson_val *item;
-    if (!yyjson_is_arr(list))
-        return !edge_json_given(list) || read(call, list, error);
-    yyjson_arr_foreach(list, i, n, item)
-    {
-        if (!read(call, item, error))
-            return false;
-    }
     return true;
 }

@@ -21,7 +21,7 @@ bool edge_media_fit(struct edge_call *call, const struct edge_route *route,
     call->least_pieces =
         media->piece == PROTO_UNIT_second ? route->provider->kind->least_seconds : 0;
     edge_transcript_fit(call, route);
-    call->extra_output = call->by_piece ? 0 : media->tokens(call, route);
+    call->extra_output = call->by_piece || media->tokens == NULL ? 0 : media->tokens(call, route);
     return call->by_piece || by_token || (media->reported && token == 0); /* a free model */
 }
 

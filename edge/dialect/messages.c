@@ -150,25 +150,10 @@ static bool read_content(struct edge_call *call, yyjson_val *content, unsigned d
     return true;
 }
 
-static bool read_all_messages(struct edge_call *call, struct edge_error *error)
+static bool read_message(struct edge_call *call, yyjson_val *message, struct edge_error *error)
 {
-    size_t i, max;
-    yyjson_val *message;
-    yyjson_val *list = yyjson_obj_get(call->root, "messages");
-    if (!yyjson_is_arr(list) || yyjson_arr_size(list) == 0)
-        return edge_error_of_request(error, "messages", "missing_required_parameter",
-                                     "'messages' must be an array that is not empty.");
-    yyjson_arr_foreach(list, i, max, message)
-    {
-        if (!yyjson_is_obj(message))
-            return edge_error_of_request(error, "messages", "invalid_type",
-                                         "Each of 'messages' must be an object.");
-        if (!edge_body_object(call, message, "messages", EDGE_PART_MEMBERS_MAX, error) ||
-            !read_content(call, yyjson_obj_get(message, "content"), 0, error))
-            return false;
-    }
-    call->parts.tokens += (int64_t)max * EDGE_MESSAGE_OVERHEAD_TOKENS;
-    return true;
+    return edge_body_object(call, message, "messages", EDGE_PART_MEMBERS_MAX, error) &&
+           read_content(call, yyjson_obj_get(message, "content"), 0, error);
 }
 
 /* ---- tools ---- */
@@ -260,8 +245,8 @@ static bool read_messages(struct edge_call *call, struct edge_error *error)
         return edge_error_of_request(error, "stream", "invalid_type",
                                      "'stream' must be a boolean.");
     call->stream = yyjson_is_true(stream);
-    edge_body_tier(call);
-    if (!read_customer(call, error) || !read_all_messages(call, error) ||
+    edge_tier_read(&call->tier, call->root);
+    if (!read_customer(call, error) || !edge_body_messages(call, read_message, error) ||
         !read_tools(call, error) ||
         !edge_body_number(call, "max_tokens", 0, EDGE_OUTPUT_MAX, &call->max_output, error))
         return false;
@@ -273,7 +258,7 @@ static bool read_messages(struct edge_call *call, struct edge_error *error)
 
 static bool read_count(struct edge_call *call, struct edge_error *error)
 {
-    return read_customer(call, error) && read_all_messages(call, error);
+    return read_customer(call, error) && edge_body_messages(call, read_message, error);
 }
 
 /* Bounds the calls of the tools that the provider runs. */

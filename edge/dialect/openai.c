@@ -83,7 +83,7 @@ const struct edge_cost_member edge_openai_cost_members[] = {
 bool edge_openai_read(struct edge_call *call, struct edge_error *error)
 {
     yyjson_val *metadata = yyjson_obj_get(call->root, "metadata");
-    edge_body_tier(call);
+    edge_tier_read(&call->tier, call->root);
     if (edge_member_duplicate(metadata).p != NULL)
         return edge_error_of_request(error, "metadata", "duplicate_key",
                                      "A member appears twice in 'metadata'.");

@@ -207,26 +207,31 @@ static bool is_data(yyjson_val *text)
     return s.n > 0 && (edge_data_url(s).n > 0 || edge_text_is_base64(s.p, s.n));
 }
 
-/* The value of `image_url`, `input_audio`, `file` or `source`. Any member that is not known may refer to
- * content elsewhere, as `file_id` does. */
-static bool holds_data(yyjson_val *value)
+/* Whether the object has members of `data`, which all pass the test, and else only those of `about`.
+ * Any member that is not known may refer to content elsewhere, as `file_id` does. */
+static bool has_only(yyjson_val *object, const char *const *data, const char *const *about,
+                     bool (*test)(yyjson_val *value))
 {
-    static const char *const data[] = {"url", "data", "file_data", NULL};
-    static const char *const about[] = {"detail", "format", "filename", "type", "media_type", NULL};
     size_t i, max;
     yyjson_val *name, *item;
     bool found = false;
-    if (yyjson_is_str(value))
-        return is_data(value);
-    yyjson_obj_foreach(value, i, max, name, item)
+    yyjson_obj_foreach(object, i, max, name, item)
     {
         if (edge_json_among(name, about))
             continue;
-        if (!edge_json_among(name, data) || !is_data(item))
+        if (!edge_json_among(name, data) || !test(item))
             return false;
         found = true;
     }
     return found;
+}
+
+/* The value of `image_url`, `input_audio`, `file` or `source`. */
+static bool holds_data(yyjson_val *value)
+{
+    static const char *const data[] = {"url", "data", "file_data", NULL};
+    static const char *const about[] = {"detail", "format", "filename", "type", "media_type", NULL};
+    return yyjson_is_str(value) ? is_data(value) : has_only(value, data, about, is_data);
 }
 
 /* All content of the part stands in it. */
@@ -234,18 +239,7 @@ static bool has_data(yyjson_val *part)
 {
     static const char *const data[] = {"image_url", "input_audio", "file", "source", NULL};
     static const char *const about[] = {"type", "cache_control", "detail", NULL};
-    size_t i, max;
-    yyjson_val *name, *item;
-    bool found = false;
-    yyjson_obj_foreach(part, i, max, name, item)
-    {
-        if (edge_json_among(name, about))
-            continue;
-        if (!edge_json_among(name, data) || !holds_data(item))
-            return false;
-        found = true;
-    }
-    return found;
+    return has_only(part, data, about, holds_data);
 }
 
 /* Some templates leave out the thinking that is marked in an earlier answer's text. */

@@ -134,13 +134,7 @@ static void meter_answer(const struct edge_call *call, struct edge_meter *meter,
     yyjson_doc_free(doc);
 }
 
-static int64_t no_output(const struct edge_call *call, const struct edge_route *route)
-{
-    (void)call, (void)route;
-    return 0;
-}
-
-static const struct edge_media media = {PROTO_UNIT_request, PROTO_UNIT_input, no_output, "", true};
+static const struct edge_media media = {PROTO_UNIT_request, PROTO_UNIT_input, NULL, "", true};
 
 #define RERANK                                                                                     \
     EDGE_OPENAI_HTTP, .upstream_path = "/rerank", .cost_members = members, .media = &media,        \

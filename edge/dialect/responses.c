@@ -95,16 +95,7 @@ static bool read_part(struct edge_call *call, yyjson_val *part, struct edge_erro
 /* A string, a list of parts, or one part. */
 static bool read_content(struct edge_call *call, yyjson_val *content, struct edge_error *error)
 {
-    size_t i, max;
-    yyjson_val *part;
-    if (yyjson_is_obj(content))
-        return read_part(call, content, error);
-    yyjson_arr_foreach(content, i, max, part)
-    {
-        if (!read_part(call, part, error))
-            return false;
-    }
-    return true;
+    return !yyjson_is_ctn(content) || edge_body_each(call, content, read_part, error);
 }
 
 static bool read_tools(struct edge_call *call, yyjson_val *tools, bool in_item,
@@ -161,8 +152,6 @@ static bool read_item(struct edge_call *call, yyjson_val *item, struct edge_erro
 
 static bool read_input(struct edge_call *call, struct edge_error *error)
 {
-    size_t i, max;
-    yyjson_val *item;
     yyjson_val *input = yyjson_obj_get(call->root, "input");
     yyjson_val *instructions = yyjson_obj_get(call->root, "instructions");
     const bool needed = call->previous[0] == '\0' && !call->dialect->free;
@@ -172,13 +161,8 @@ static bool read_input(struct edge_call *call, struct edge_error *error)
     if (yyjson_is_obj(input) || (needed && !yyjson_is_str(input) && yyjson_arr_size(input) == 0))
         return edge_error_of_request(error, "input", "missing_required_parameter",
                                      "'input' must be a string or an array that is not empty.");
-    yyjson_arr_foreach(input, i, max, item)
-    {
-        if (!read_item(call, item, error))
-            return false;
-    }
     call->parts.tokens += (int64_t)yyjson_arr_size(input) * EDGE_MESSAGE_OVERHEAD_TOKENS;
-    return true;
+    return !yyjson_is_arr(input) || edge_body_each(call, input, read_item, error);
 }
 
 /* ---- tools ---- */

@@ -29,7 +29,7 @@ static int64_t queries_of(yyjson_val *commands)
 }
 
 /* Other items, and files, could name what the provider keeps for its account, which all orgs share. */
-static bool read_message(const struct edge_call *call, yyjson_val *item, struct edge_error *error)
+static bool read_message(struct edge_call *call, yyjson_val *item, struct edge_error *error)
 {
     static const char *const types[] = {"message", "agent_message", NULL};
     size_t i, n;
@@ -50,27 +50,14 @@ static bool read_message(const struct edge_call *call, yyjson_val *item, struct 
 
 static bool read_search(struct edge_call *call, struct edge_error *error)
 {
-    size_t i, n;
-    yyjson_val *item, *input = yyjson_obj_get(call->root, "input");
-    if (!edge_openai_read(call, error))
-        return false;
-    yyjson_arr_foreach(input, i, n, item)
-    {
-        if (!read_message(call, item, error))
-            return false;
-    }
+    yyjson_val *input = yyjson_obj_get(call->root, "input");
     call->pieces = MAX(1, queries_of(yyjson_obj_get(call->root, "commands")));
     call->counted_pieces = call->pieces;
-    return true;
+    return edge_openai_read(call, error) &&
+           (!yyjson_is_arr(input) || edge_body_each(call, input, read_message, error));
 }
 
-static int64_t no_output(const struct edge_call *call, const struct edge_route *route)
-{
-    (void)call, (void)route;
-    return 0;
-}
-
-static const struct edge_media media = {PROTO_UNIT_web_search, PROTO_UNIT_web_search, no_output, "",
+static const struct edge_media media = {PROTO_UNIT_web_search, PROTO_UNIT_web_search, NULL, "",
                                         true};
 
 const struct edge_dialect edge_dialect_search = {
