@@ -13,7 +13,6 @@ struct source {
     const struct edge_provider *provider;
     struct fetch_server server; /* the provider's, with a shorter deadline */
     struct fetch_call *fetch;
-    struct base_buf answer;
     struct base_buf list; /* the names in its last good answer */
 };
 
@@ -92,7 +91,6 @@ static void end_question(struct source *s)
     struct edge_listed_waiter *w;
     fetch_free(s->fetch);
     s->fetch = NULL;
-    base_buf_close(&s->answer);
     if (--l->n_asked > 0)
         return;
     collect_names(l);
@@ -102,32 +100,34 @@ static void end_question(struct source *s)
     }
 }
 
-static void on_progress(void *arg, struct fetch_call *call)
+static void on_answer(void *arg, struct fetch_call *call)
 {
     struct source *s = arg;
-    const bool fits =
-        base_buf_add(&s->answer, base_buf_at(&call->in), base_buf_len(&call->in)) == 0;
-    base_buf_take(&call->in, base_buf_len(&call->in));
-    if (fits && call->end == FETCH_RUNNING && !call->timed_out)
-        return;
-    if (!fits || call->end != FETCH_COMPLETE || call->status != 200 ||
-        !edge_listed_read(s->provider, base_buf_at(&s->answer), base_buf_len(&s->answer), &s->list))
+    if (call->end != FETCH_COMPLETE || call->status != 200 ||
+        !edge_listed_read(s->provider, base_buf_at(&call->in), base_buf_len(&call->in), &s->list))
         base_log_seldom(BASE_LOG_WARN, "models_not_listed", s->provider->name,
                         BASE_I("status", call->status), BASE_S("why", call->why), NULL);
     end_question(s);
 }
 
-static void ask(struct source *s)
+struct fetch_request edge_listed_request(const struct edge_provider *provider)
 {
-    struct fetch_request r = {.server = &s->server, .method = "GET", .path = "/models"};
-    if (!edge_provider_speaks(s->provider, "/chat") &&
-        edge_provider_speaks(s->provider, "/messages")) {
+    struct fetch_request r = {.method = "GET", .path = "/models"};
+    if (!edge_provider_speaks(provider, "/chat") && edge_provider_speaks(provider, "/messages")) {
         r.path = "/models?limit=1000"; /* else Anthropic lists 20 */
         r.fields[0] = EDGE_ANTHROPIC_VERSION;
     }
-    base_buf_init(&s->answer, EDGE_LISTED_BYTES);
-    if (edge_provider_fetch(s->provider, s->listed->fetcher, &r, on_progress, s, &s->fetch) == 0)
-        s->listed->n_asked++;
+    return r;
+}
+
+static void ask(struct source *s)
+{
+    struct fetch_request r = edge_listed_request(s->provider);
+    r.server = &s->server;
+    if (edge_provider_fetch(s->provider, s->listed->fetcher, &r, on_answer, s, &s->fetch) < 0)
+        return;
+    fetch_collect(s->fetch, EDGE_LISTED_BYTES);
+    s->listed->n_asked++;
 }
 
 void edge_listed_wait(struct edge_listed *l, struct edge_listed_waiter *w, uint64_t now_ms)

@@ -37,4 +37,7 @@ const char *edge_listed_at(const struct edge_listed *l, size_t i);
 bool edge_listed_read(const struct edge_provider *provider, const char *answer, size_t length,
                       struct base_buf *names);
 
+/* The request that asks the provider for its list of models. */
+struct fetch_request edge_listed_request(const struct edge_provider *provider);
+
 #endif

@@ -162,10 +162,9 @@ static void give_up(struct probe_call *c, const char *why)
     c->on_end(c->arg);
 }
 
-static void begin_fetch(struct probe_call *c, const struct fetch_request *request)
+static void begin_fetch(struct probe_call *c, struct fetch_request r)
 {
     const struct edge_provider *provider = c->route->provider;
-    struct fetch_request r = *request;
     c->server = provider->server;
     c->server.request_timeout_ms = MIN(c->server.request_timeout_ms, c->ctx->timeout_ms);
     c->server.refused_ms = NULL; /* the token stays, so that it is hidden if an error quotes it */
@@ -206,11 +205,11 @@ static void send_request(struct probe_call *c)
     const char *path =
         edge_path_at(c->route->provider, c->upstream->upstream_path,
                      edge_route_model(c->route, call->model), call->stream, at_cloud);
-    begin_fetch(c, &(struct fetch_request){.path = path,
-                                           .body = body.p,
-                                           .body_len = body.n,
-                                           .whole = !call->stream,
-                                           .fields = {"Content-Type: application/json", version}});
+    begin_fetch(c, (struct fetch_request){.path = path,
+                                          .body = body.p,
+                                          .body_len = body.n,
+                                          .whole = !call->stream,
+                                          .fields = {"Content-Type: application/json", version}});
 }
 
 /* What a client would send. Returns its length. */
@@ -255,13 +254,7 @@ void probe_call_start(struct probe_call *c, const struct edge_dialect *dialect, 
 
 void probe_call_list(struct probe_call *c)
 {
-    struct fetch_request r = {.method = "GET", .path = "/models"};
-    const struct edge_dialect *api = edge_dialect_upstream(&edge_dialect_chat, c->route);
-    if (api->version_header != NULL && edge_dialect_reaches(api, c->route)) {
-        r.path = "/models?limit=1000"; /* else Anthropic lists 20 */
-        r.fields[0] = api->version_header;
-    }
-    begin_fetch(c, &r);
+    begin_fetch(c, edge_listed_request(c->route->provider));
 }
 
 void probe_call_close(struct probe_call *c)

@@ -8,6 +8,7 @@
 #include "edge/serve/model_facts.h"
 #include "edge/serve/reply.h"
 #include "edge/stage/stage.h"
+#include "edge/translate/writer.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
 #include "proto/query.h"
@@ -128,19 +129,8 @@ static void answer_one(const struct listing *l, const struct proto_identity *who
     edge_reply_json(l->ctx, l->req, 200, t.base, t.n);
 }
 
-struct list {
-    struct base_buf text;
-    bool failed; /* no memory */
-};
-
-static void add(struct list *list, const char *text, size_t n)
-{
-    if (base_buf_add(&list->text, text, n) < 0)
-        list->failed = true;
-}
-
-static void add_model(struct list *list, const struct listing *l, const struct proto_identity *who,
-                      const char *name)
+static void add_model(struct edge_writer *list, const struct listing *l,
+                      const struct proto_identity *who, const char *name)
 {
     const struct offer o = offer_of(l, who, name);
     if (o.route == NULL)
@@ -148,8 +138,7 @@ static void add_model(struct list *list, const struct listing *l, const struct p
     char text[EDGE_MODEL_BYTES];
     struct proto_text t = proto_text_over(text, sizeof text);
     l->put(&t, name, o.route, o.price);
-    proto_text_put(&t, ",");
-    add(list, t.base, t.n);
+    edge_write(list, ",%r", proto_str_of(text));
 }
 
 /* A row MODEL@OPTION is no model. In Vertex's names a date, "default" or "latest" follows the '@'. */
@@ -184,7 +173,7 @@ static const char *prefixed_model(const struct listing *l, const struct edge_pri
     return first == row ? slash + 1 : NULL;
 }
 
-static void add_prefixed(struct list *list, const struct listing *l,
+static void add_prefixed(struct edge_writer *list, const struct listing *l,
                          const struct proto_identity *who)
 {
     const struct edge_price *row;
@@ -196,7 +185,8 @@ static void add_prefixed(struct list *list, const struct listing *l,
 }
 
 /* False: the providers of `*` list no model that has a price. */
-static bool add_listed(struct list *list, const struct listing *l, const struct proto_identity *who)
+static bool add_listed(struct edge_writer *list, const struct listing *l,
+                       const struct proto_identity *who)
 {
     const char *name;
     bool found = false;
@@ -210,7 +200,8 @@ static bool add_listed(struct list *list, const struct listing *l, const struct 
     return found;
 }
 
-static void add_models(struct list *list, const struct listing *l, const struct proto_identity *who)
+static void add_models(struct edge_writer *list, const struct listing *l,
+                       const struct proto_identity *who)
 {
     const struct edge_targets *targets = l->view->targets;
     const struct edge_price *price;
@@ -241,34 +232,29 @@ static void refuse_list(const struct listing *l)
 
 static void answer_list(const struct listing *l, const struct proto_identity *who)
 {
-    const char *head = is_gemini(l) ? "{\"models\":[" : "{\"object\":\"list\",\"data\":[";
-    const char *end = is_gemini(l) ? "]}" : "],\"has_more\":false}";
-    struct list list = {.failed = false};
+    struct base_buf text = {0}; /* bounded by the routes and the catalogue */
+    struct edge_writer list = {.out = &text};
     const uint64_t now_ms = uv_now(l->ctx->loop);
     if (edge_pace_too_fast(&l->ctx->listings, &l->org, now_ms)) {
         refuse_list(l);
         return;
     }
-    base_buf_init(&list.text, 0); /* bounded by the routes and the catalogue */
-    add(&list, head, strlen(head));
+    edge_write(&list, is_gemini(l) ? "{'models':[" : "{'object':'list','data':[");
     add_models(&list, l, who);
-    if (base_buf_len(&list.text) > strlen(head))
-        list.text.end--; /* the last comma */
-    add(&list, end, strlen(end));
-    edge_pace_use(&l->ctx->listings, &l->org, now_ms,
-                  1 + base_buf_len(&list.text) / LIST_BYTES_PER_MS);
+    edge_write(&list, is_gemini(l) ? "]}" : "],'has_more':false}");
+    edge_pace_use(&l->ctx->listings, &l->org, now_ms, 1 + base_buf_len(&text) / LIST_BYTES_PER_MS);
     struct http_claim *claim = http_request_claim(l->req);
     http_claim_assign(claim, &l->org, edge_key_number(&l->query.head.cred));
     if (list.failed) {
         http_abort(l->req);
-    } else if (http_claim_fits(claim, http_claim_bytes(claim) + list.text.cap)) {
-        edge_reply_json(l->ctx, l->req, 200, base_buf_at(&list.text), base_buf_len(&list.text));
+    } else if (http_claim_fits(claim, http_claim_bytes(claim) + text.cap)) {
+        edge_reply_json(l->ctx, l->req, 200, base_buf_at(&text), base_buf_len(&text));
     } else {
         struct edge_error error;
         edge_refuse_memory(l->ctx, &error);
         edge_reply_error(l->ctx, l->req, &error, NULL);
     }
-    base_buf_close(&list.text);
+    base_buf_close(&text);
 }
 
 static void on_listed(void *arg)
