@@ -134,18 +134,33 @@ enum edge_bound_member edge_body_bound_member(const struct edge_call *call,
                : EDGE_BOUND_MAX_COMPLETION_TOKENS;
 }
 
+void edge_body_edit_set(const struct edge_members *members, int member, const char *name,
+                        const char *value, struct edge_edits *edits)
+{
+    char text[6 * PROTO_NAME_MAX + 64];
+    if (member >= 0) {
+        edge_edits_put(edits, members->value[member], value);
+        return;
+    }
+    /* In an empty object, a comma stands only between the members that are added. */
+    const bool follows =
+        members->n == 0 && edits->n > 0 && edits->list[edits->n - 1].span.at == members->open;
+    struct proto_text t = proto_text_over(text, sizeof text);
+    proto_text_put(&t, follows ? ",\"" : "\"");
+    proto_text_put(&t, name);
+    proto_text_put(&t, "\":");
+    proto_text_put(&t, value);
+    proto_text_put(&t, members->n > 0 ? "," : "");
+    edge_edits_put(edits, (struct edge_span){members->open, members->open}, text);
+}
+
 void edge_body_edit_number(const struct edge_call *call, const char *field, int64_t n,
                            const struct edge_members *members, struct edge_edits *edits)
 {
-    char text[96];
-    int member = edge_member_of(call->root, field);
-    if (member >= 0) {
-        snprintf(text, sizeof text, "%lld", (long long)n);
-        edge_edits_put(edits, members->value[member], text);
-        return;
-    }
-    snprintf(text, sizeof text, "\"%s\":%lld,", field, (long long)n);
-    edge_edits_put(edits, (struct edge_span){members->open, members->open}, text);
+    char digits[24];
+    struct proto_text t = proto_text_over(digits, sizeof digits);
+    proto_text_int(&t, n);
+    edge_body_edit_set(members, edge_member_of(call->root, field), field, digits, edits);
 }
 
 void edge_body_edit_remove(const struct edge_members *members, int member, int kept,

@@ -79,6 +79,10 @@ bool edge_body_own(yyjson_val *object, const char *name, struct edge_error *erro
  * kind's. AS_SENT: the client has sent both, and both pass. The call must be open. */
 enum edge_bound_member edge_body_bound_member(const struct edge_call *call,
                                               const struct edge_route *route);
+/* Gives member number `member` of an object this value, which is JSON. If `member` is -1, the member
+ * is added under `name`. The value is at most as long as the escaped name of a model. */
+void edge_body_edit_set(const struct edge_members *members, int member, const char *name,
+                        const char *value, struct edge_edits *edits);
 /* Sets a member of the body, which is added if it is absent. */
 void edge_body_edit_number(const struct edge_call *call, const char *name, int64_t n,
                            const struct edge_members *members, struct edge_edits *edits);

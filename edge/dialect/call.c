@@ -171,16 +171,7 @@ static void edit_model(const struct edge_call *call, const struct edge_route *ro
         return;
     struct proto_text t = proto_text_over(text, sizeof text);
     proto_text_json(&t, proto_str_of(name));
-    const int member = edge_member_of(call->root, "model");
-    if (member >= 0) {
-        edge_edits_put(edits, members->value[member], text);
-        return;
-    }
-    const struct edge_span first = {members->open, members->open};
-    edge_edits_put(edits, first, "\"model\":");
-    edge_edits_put(edits, first, text);
-    if (members->n > 0)
-        edge_edits_put(edits, first, ",");
+    edge_body_edit_set(members, edge_member_of(call->root, "model"), "model", text, edits);
 }
 
 /* Removes metadata.customer_id, and the object if it is then empty. */

@@ -219,20 +219,6 @@ static void edit_models(const struct edge_call *call, const struct edge_route *r
     }
 }
 
-/* Gives a member that is absent or null this value. */
-static void set_member(yyjson_val *object, const struct edge_members *found, const char *name,
-                       const char *value, struct edge_edits *edits)
-{
-    char text[96];
-    const int member = edge_gemini_member_of(object, name);
-    if (member >= 0) {
-        edge_edits_put(edits, found->value[member], value);
-        return;
-    }
-    (void)snprintf(text, sizeof text, "\"%s\":%s%s", name, value, found->n > 0 ? "," : "");
-    edge_edits_put(edits, (struct edge_span){found->open, found->open}, text);
-}
-
 static void edit_generate(const struct edge_call *call, const struct edge_route *route,
                           int64_t max_output, const struct edge_members *found,
                           struct edge_edits *edits)
@@ -246,10 +232,11 @@ static void edit_generate(const struct edge_call *call, const struct edge_route 
         return;
     if (!yyjson_is_obj(config)) {
         (void)snprintf(value, sizeof value, "{\"maxOutputTokens\":%lld}", (long long)max_output);
-        set_member(call->root, found, "generationConfig", value, edits);
+        edge_body_edit_set(found, member, "generationConfig", value, edits);
     } else if (edge_members_find(call->body, call->body_len, found->value[member].at, &inner)) {
         (void)snprintf(value, sizeof value, "%lld", (long long)max_output);
-        set_member(config, &inner, "maxOutputTokens", value, edits);
+        edge_body_edit_set(&inner, edge_gemini_member_of(config, "maxOutputTokens"),
+                           "maxOutputTokens", value, edits);
     }
 }
 

@@ -279,12 +279,8 @@ static void edit_tools(const struct edge_call *call, struct edge_span tools,
             edge_json_given(yyjson_obj_get(tool, "max_uses")) ||
             !edge_members_find(call->body, call->body_len, item.at, &inner))
             continue;
-        int member = edge_member_of(tool, "max_uses"); /* null */
-        snprintf(text, sizeof text, member >= 0 ? "%d" : "\"max_uses\":%d,",
-                 (int)call->hosted_calls);
-        edge_edits_put(
-            edits, member >= 0 ? inner.value[member] : (struct edge_span){inner.open, inner.open},
-            text);
+        snprintf(text, sizeof text, "%d", (int)call->hosted_calls);
+        edge_body_edit_set(&inner, edge_member_of(tool, "max_uses"), "max_uses", text, edits);
     }
 }
 

@@ -149,25 +149,12 @@ void edge_openai_edit_stream(const struct edge_call *call, const struct edge_mem
     if (!call->stream || call->wants_usage || call->amends.no_report)
         return;
     int member = edge_member_of(call->root, "stream_options");
-    if (member < 0) {
-        edge_edits_put(edits, (struct edge_span){members->open, members->open},
-                       "\"stream_options\":{\"include_usage\":true},");
-        return;
-    }
-    yyjson_val *options = yyjson_obj_get(call->root, "stream_options");
-    struct edge_span span = members->value[member];
-    if (!yyjson_is_obj(options)) { /* null */
-        edge_edits_put(edits, span, "{\"include_usage\":true}");
-        return;
-    }
-    /* edge_call_read has found few members in it, and no deep nesting. */
-    bool found = edge_members_find(call->body, call->body_len, span.at, &inner);
-    int include = edge_member_of(options, "include_usage");
-    if (found && include >= 0)
-        edge_edits_put(edits, inner.value[include], "true");
-    else if (found)
-        edge_edits_put(edits, (struct edge_span){inner.open, inner.open},
-                       inner.n > 0 ? "\"include_usage\":true," : "\"include_usage\":true");
+    yyjson_val *options = member >= 0 ? yyjson_obj_get(call->root, "stream_options") : NULL;
+    if (!yyjson_is_obj(options))
+        edge_body_edit_set(members, member, "stream_options", "{\"include_usage\":true}", edits);
+    else if (edge_members_find(call->body, call->body_len, members->value[member].at, &inner))
+        edge_body_edit_set(&inner, edge_member_of(options, "include_usage"), "include_usage",
+                           "true", edits);
 }
 
 /* ---- answers ---- */
