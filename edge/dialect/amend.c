@@ -225,8 +225,9 @@ static const char *leave_out(const struct edge_call *call, const struct edge_rou
         *(is_stored(call) ? &amends->no_customer : &amends->refuses_metadata) = true;
         return "no metadata.customer_id";
     }
-    if (refuses(words, "stream_options") && call->stream && !call->wants_usage &&
-        !amends->no_report && dialect->usage_on_request) {
+    const bool added_options =
+        dialect->usage_on_request && call->stream && !call->wants_usage && !amends->no_report;
+    if (added_options && refuses(words, "stream_options")) {
         amends->no_report = true;
         return "no stream_options";
     }
@@ -244,8 +245,8 @@ static const char *change_own_bound(const struct edge_call *call, const struct e
                                     int64_t max_output, const char *words,
                                     struct edge_amends *amends)
 {
-    if (!call->bounds_output || call->max_output > 0 || amends->no_bound ||
-        (!names_bound(words) && !names_window(words)))
+    const bool added_bound = call->bounds_output && call->max_output == 0 && !amends->no_bound;
+    if (!added_bound || (!names_bound(words) && !names_window(words)))
         return NULL;
     const bool needs_one = edge_dialect_upstream(call->dialect, route)->needs_bound;
     if (!needs_one && (names_window(words) || calls_unsupported(words, "max_", max_output) ||

@@ -109,10 +109,10 @@ static void read_format(struct edge_call *call)
            !yyjson_equals_str(format, formats[call->format]))
         call->format++;
     call->plain = call->format >= EDGE_TRANSCRIPT_TEXT && call->format <= EDGE_TRANSCRIPT_VTT;
-    if (call->format != EDGE_TRANSCRIPT_VERBOSE &&
-        ((stream != NULL && !edge_json_among(stream, no)) ||
-         yyjson_obj_get(call->root, "include[]") != NULL ||
-         yyjson_obj_get(call->root, "timestamp_granularities[]") != NULL))
+    const bool streams = stream != NULL && !edge_json_among(stream, no);
+    const bool wants_extras = yyjson_obj_get(call->root, "include[]") != NULL ||
+                              yyjson_obj_get(call->root, "timestamp_granularities[]") != NULL;
+    if (call->format != EDGE_TRANSCRIPT_VERBOSE && (streams || wants_extras))
         call->format = EDGE_TRANSCRIPT_OWN;
 }
 

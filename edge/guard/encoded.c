@@ -38,8 +38,8 @@ static bool is_text(const char *type, struct proto_str base64)
     size_t whole = n;
     while (whole > 0 && n - whole < 4 && !edge_is_utf8(head, whole))
         whole--;
-    return n > 0 && memmem(head, n, "%PDF-", 5) == NULL &&
-           ((whole > 0 && n - whole < 4) || beyond_ascii < n / 8);
+    const bool is_utf8 = whole > 0 && n - whole < 4, mostly_ascii = beyond_ascii < n / 8;
+    return n > 0 && memmem(head, n, "%PDF-", 5) == NULL && (is_utf8 || mostly_ascii);
 }
 
 enum edge_encoded edge_encoded_kind(struct proto_str *string, yyjson_val *attachment)

@@ -25,9 +25,9 @@ const char *probe_call_text(const struct probe_call *c)
 bool probe_call_served(const struct probe_call *c)
 {
     const struct edge_meter *m = &c->meter;
-    return c->status / 100 == 2 && c->why[0] == '\0' && !m->failed &&
-           (m->usage.seen || m->text_bytes > 0 || m->done || c->at_bound ||
-            strstr(probe_call_text(c), "\"embedding\"") != NULL);
+    const bool succeeded = c->status / 100 == 2 && c->why[0] == '\0' && !m->failed;
+    const bool has_run = m->usage.seen || m->text_bytes > 0 || m->done || c->at_bound;
+    return succeeded && (has_run || strstr(probe_call_text(c), "\"embedding\"") != NULL);
 }
 
 bool probe_call_ran_out(const struct probe_call *c)

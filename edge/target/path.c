@@ -35,8 +35,10 @@ bool edge_path_is_vertex(const struct edge_provider *p)
 static void warn_of_url(const struct edge_provider *p, struct base_conf *conf, const char *section)
 {
     const char *url = p->server.base_url;
+    const bool has_version =
+        p->extras.query != NULL && strstr(p->extras.query, "api-version=") != NULL;
     if (p->kind->layout == EDGE_LAYOUT_DEPLOYMENTS && fnmatch("*://*/openai", url, 0) == 0 &&
-        (p->extras.query == NULL || strstr(p->extras.query, "api-version=") == NULL))
+        !has_version)
         base_conf_warn(conf, section, "base_url",
                        "Azure's /openai needs api_version. Without one, end it with /openai/v1");
     if (p->kind->layout == EDGE_LAYOUT_VERTEX && fnmatch("*/projects/[!/]*", url, 0) != 0)

@@ -18,7 +18,8 @@ bool failure_read(struct failure *f, yyjson_val *root, int status, struct proto_
     if (yyjson_is_arr(root)) /* Google's */
         root = yyjson_arr_get_first(root);
     yyjson_val *error = yyjson_obj_get(root, "error");
-    if (root == NULL || (status < 300 && !yyjson_is_obj(error) && edge_json_str(error).n == 0))
+    const bool has_error = yyjson_is_obj(error) || edge_json_str(error).n > 0;
+    if (root == NULL || (status < 300 && !has_error))
         return false;
     *f = (struct failure){.status = status, .message = edge_json_str(error)};
     if (!yyjson_is_obj(error))

@@ -195,9 +195,9 @@ static void read_call(struct edge_chat_reader *r, yyjson_val *piece, bool whole)
     (void)edge_json_count(yyjson_obj_get(piece, "index"), &index);
     struct item *call =
         whole ? NULL : find_call(r, index, name.n > 0, yyjson_get_len(arguments) > 0);
-    if (call != NULL && name.n > 0 && id.n > 0 && call->id_hash != 0 && call->id_hash != id_hash)
-        call = NULL;
-    if (call == NULL)
+    const bool other_id =
+        call != NULL && id.n > 0 && call->id_hash != 0 && call->id_hash != id_hash;
+    if (call == NULL || (other_id && name.n > 0))
         call = new_item(r, ITEM_CALL);
     if (call == NULL)
         return;

@@ -42,10 +42,9 @@ static const char *mark_of(const struct chat_draft *c, const struct edge_route *
     const enum edge_hint hint = messages ? EDGE_HINT_CACHE_CONTROL : EDGE_HINT_CACHE_BREAKPOINT;
     const char *name = edge_hint_names[hint];
     const bool taken = messages ? route->provider->cache_marks : c->exact_chat;
-    return taken && !edge_hint_is_refused(c->call, hint) &&
-                   memmem(c->call->body, c->call->body_len, name, strlen(name)) != NULL
-               ? name
-               : NULL;
+    if (!taken || edge_hint_is_refused(c->call, hint))
+        return NULL;
+    return memmem(c->call->body, c->call->body_len, name, strlen(name)) != NULL ? name : NULL;
 }
 
 static bool close_draft(struct chat_draft *c)
