@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Whether a key may use a model that no hold names, and how a refusal says whose list lacks it. The
- * ledger checks the model of a hold by the same rules (proto/access.h). Pure.
+ * Checks a model against the allow-lists of an API key, in cases where the ledger does not check it
+ * as part of a hold. The ledger uses the same rules (proto/access.h). This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_ALLOWED_H
 #define HOLDFAST_EDGE_DIALECT_ALLOWED_H
@@ -8,7 +8,9 @@
 #include "edge/dialect/error.h"
 #include "proto/query.h"
 
-/* The owner of a list that has neither name; 0: the key may use the model. price may be "". */
+/* Returns 0 if the key may use the model. Otherwise returns the owner (a PROTO_LIST_ value) of an
+ * allow-list that has neither `model` nor `price`. `price` is the name of the model's row in the
+ * price catalogue, or "". */
 static inline unsigned edge_allowed_lacks(const struct proto_identity *who, const char *model,
                                           const char *price)
 {
@@ -21,7 +23,8 @@ static inline unsigned edge_allowed_lacks(const struct proto_identity *who, cons
     return who->models.n > 0 ? PROTO_LIST_key : 0;
 }
 
-/* Adds a sentence to the error's message, unless the list is the key's own. team: its name. */
+/* Appends a sentence to the error's message that says whose allow-list lacks the model. Appends
+ * nothing if that is the key's own list. `team` is the name of the key's team. */
 static inline void edge_allowed_tell(struct edge_error *e, unsigned owner, struct proto_str team)
 {
     static const char *const whose[] = {[PROTO_LIST_member] = "its member",

@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the edge puts into a request must not break a call that works without a gateway: the output
- * bound, the wish for a report of usage, the customer's name. If a provider refuses one of them, the
- * request is amended and sent again. The refusal has cost nothing. Pure.
+ * The edge adds or uses fields that some providers refuse: the limit on output tokens, the request
+ * for a usage report, and the customer's name. That must not break a call that works without a
+ * gateway. So after such a refusal, which costs nothing, the request is amended and sent again.
+ * This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_AMEND_H
 #define HOLDFAST_EDGE_DIALECT_AMEND_H
 
 #include "edge/dialect/dialect.h"
 
-enum { EDGE_AMENDS_MAX = 4 }; /* further tries of one call */
+enum { EDGE_AMENDS_MAX = 4 }; /* A call is amended and sent again at most this often. */
 
-/* Members of a translated chat that many providers do not know, and that agents cannot leave out. */
+/* A hint is an optional field of a request that was translated to a chat. Many providers refuse
+ * these fields, and coding agents always send them, so the edge drops those that are refused. */
 enum edge_hint {
     EDGE_HINT_EFFORT,
     EDGE_HINT_VERBOSITY,
@@ -30,18 +32,20 @@ static inline bool edge_hint_is_refused(const struct edge_call *call, enum edge_
     return (call->amends.no_hints >> hint & 1) != 0;
 }
 
-/* Whether metadata.customer_id is kept from the provider. The call must be open. */
+/* Returns whether metadata.customer_id is removed before the provider gets the request. The call's
+ * parsed body must not have been freed by edge_call_close. */
 bool edge_call_hides_customer(const struct edge_call *call, const struct edge_route *route);
 
-/* The provider has refused the call with this status and text. The call is as it was
- * forwarded with the bound max_output.
- * Returns what to change, as static text for the log, and sets *amends for the next try.
- * NULL: the refusal is not about anything that the edge has added. */
+/* Decides how to retry a call that the provider has refused with `status` and the body `error`.
+ * `max_output` is the limit on output tokens that was sent. Sets *amends for the next try, and
+ * returns a static description of the change for the log. Returns NULL if the refusal is not about
+ * anything that the edge has added. */
 const char *edge_call_amend(const struct edge_call *call, const struct edge_route *route,
                             int64_t max_output, int status, const char *error,
                             struct edge_amends *amends);
 
-/* Whether edge_call_amend needs an open call for this error. To open a long one takes time. */
+/* Returns whether edge_call_amend needs the parsed request body to handle this error. If not, the
+ * caller can save the time of parsing a long body again. */
 bool edge_amend_reads_body(int status, const char *error);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Tests 64 bytes of a text at once, for the passes over a whole body. The compiler's vectors of 16
- * bytes become SSE2 or NEON, which every x86-64 and arm64 has. Pure.
+ * SIMD helpers that test a block of 64 bytes at once, for scans over a whole request body. They use
+ * the compiler's 16-byte vectors, which become SSE2 on x86-64 and NEON on arm64.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_BLOCK_H
 #define HOLDFAST_EDGE_DIALECT_BLOCK_H
@@ -12,10 +12,10 @@
 enum {
     EDGE_LANES = 16,
     EDGE_BLOCK = 64,
-    EDGE_BLOCK_AHEAD = 16, /* bytes behind its place that a test may read */
+    EDGE_BLOCK_AHEAD = 16, /* A test may read this many bytes past the position that it tests. */
 };
 
-/* A comparison gives -1 in each lane where it holds, and 0 in the others. */
+/* This is the result of comparing two vectors: each lane is -1 for true, or 0 for false. */
 typedef char edge_lanes __attribute__((vector_size(EDGE_LANES)));
 typedef unsigned char edge_bytes __attribute__((vector_size(EDGE_LANES)));
 
@@ -26,7 +26,7 @@ static inline edge_bytes edge_bytes_at(const char *p)
     return v;
 }
 
-/* The highest bit of each lane; bit 0 is the first lane's. */
+/* Returns a mask of the highest bit of each lane. Bit 0 comes from the first lane. */
 static inline uint64_t edge_lanes_bits(edge_lanes v)
 {
 #ifdef __SSE2__
@@ -39,10 +39,12 @@ static inline uint64_t edge_lanes_bits(edge_lanes v)
 #endif
 }
 
-/* Tests the 16 places from p on. A lane's highest bit is the result. */
+/* A function of this type tests the 16 positions that start at p. It sets the highest bit of each
+ * lane whose position matches. */
 typedef edge_lanes edge_block_test(const char *p, const void *arg);
 
-/* Bit i is the result for p + i. All bytes that the test reads must be there. */
+/* Tests the 64 positions that start at p, and returns a mask whose bit i is the result for p + i.
+ * All bytes that the test reads must be readable. */
 __attribute__((always_inline)) static inline uint64_t
 edge_block_whole(const char *p, edge_block_test *test, const void *arg)
 {
@@ -53,7 +55,8 @@ edge_block_whole(const char *p, edge_block_test *test, const void *arg)
     return bits;
 }
 
-/* The same where only `left` bytes are there. The test sees zeros behind them. */
+/* Works like edge_block_whole when only `left` bytes are readable. The test sees zeros after
+ * them. */
 __attribute__((always_inline)) static inline uint64_t
 edge_block_bits(const char *p, size_t left, edge_block_test *test, const void *arg)
 {
@@ -63,8 +66,9 @@ edge_block_bits(const char *p, size_t left, edge_block_test *test, const void *a
     return edge_block_whole(p, test, arg);
 }
 
-/* For a test that seldom holds: passes over the blocks from `at` on in which it does not, and returns
- * the place of the next block. It leaves the text's last block to the caller. */
+/* Skips blocks without a match, starting at offset `at`. Returns the offset of the first block that
+ * has a match, or that is too near the end of the text to be read in full. It is fast for tests
+ * that seldom match. */
 __attribute__((always_inline)) static inline size_t
 edge_block_skip(const char *text, size_t n, size_t at, edge_block_test *test, const void *arg)
 {
@@ -79,13 +83,13 @@ edge_block_skip(const char *text, size_t n, size_t at, edge_block_test *test, co
     return at;
 }
 
-/* A test for the byte at `arg`. */
+/* This test matches each byte that equals the byte to which `arg` points. */
 static inline edge_lanes edge_block_is(const char *p, const void *arg)
 {
     return (edge_lanes)(edge_bytes_at(p) == *(const unsigned char *)arg);
 }
 
-/* The place of the lowest bit; there must be one. */
+/* Returns the index of the lowest set bit. `bits` must not be 0. */
 static inline size_t edge_block_first(uint64_t bits)
 {
     return (unsigned)__builtin_ctzll(bits);

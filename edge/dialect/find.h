@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Searches in a long text. glibc's memmem and strspn take several times as long for these. Pure.
+ * Searches in texts. The first two functions are for long texts, on which glibc's memmem and strspn
+ * are several times slower.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_FIND_H
 #define HOLDFAST_EDGE_DIALECT_FIND_H
@@ -7,9 +8,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* The word has 1 to 16 bytes. */
+/* Returns whether the text contains the word, which must have 1 to 16 bytes. */
 bool edge_text_has(const char *text, size_t n, const char *word);
-/* It has only letters and digits of ASCII, and + / =. */
+/* Returns whether the text consists only of ASCII letters, digits, '+', '/' and '='. */
 bool edge_text_is_base64(const char *text, size_t n);
 
 /* Returns whether the text contains one of the words, ignoring case. NULL ends the list. */

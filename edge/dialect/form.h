@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A request that comes as a form with a recording. Its fields become a JSON object, so the dialect, the
- * guardrails and the exchange treat it like any other body. The provider gets a form that is written
- * from that object, with a random boundary. So it reads exactly what the edge has read.
+ * Reads and writes a multipart form that uploads an audio recording. Its fields become a JSON
+ * object, so the rest of the edge treats the request like any other. The provider gets a new form
+ * that is written from that object, with a random boundary. So the provider reads exactly what the
+ * edge has read.
  *
  * Each field is a string. Fields whose name ends with "[]" are lists. EDGE_FORM_FILE stands for the
  * recording. The file's name is not passed on, because it can contain personal data.
@@ -13,31 +14,36 @@
 #include "edge/dialect/json.h"
 #include "edge/dialect/recording.h"
 
-#define EDGE_FORM_FILE "input_audio" /* guardrails know this name as an attachment */
+/* This JSON field stands for the recording. Guardrails treat it as an attachment. */
+#define EDGE_FORM_FILE "input_audio"
 
-enum { EDGE_FORM_TEXT_MAX = 8 << 20 }; /* bytes of all fields but the file; more are refused */
+/* A form is refused if its fields other than the file have more bytes than this in total. */
+enum { EDGE_FORM_TEXT_MAX = 8 << 20 };
 
 struct edge_form {
     char *json;
     size_t json_len;
-    struct proto_str file; /* a view of the client's body */
+    struct proto_str file; /* The uploaded file. Its bytes stay in the client's request body. */
     struct proto_str file_type;
     char extension[8];
     struct edge_recording recording;
-    char content_type[96]; /* the header field of the form that is written */
+    char content_type[96]; /* This is the Content-Type header of the form that the provider gets. */
 };
 
-/* *form is zero before. False: error is set. The form is to be closed in either case. */
+/* Parses the client's body into *form, which must be zeroed. Returns false and sets `error` on
+ * failure. Call edge_form_close in either case. */
 bool edge_form_read(struct edge_form *form, const char *content_type, const char *body, size_t n,
                     struct edge_error *error);
 void edge_form_close(struct edge_form *form);
 
-/* These add to the provider's form, and return 0 or an error of base_buf_add. */
-/* value: a member of the object, which is a string or a list of strings. */
+/* The next three functions append to `out`, the body of the form for the provider. They return 0 or
+ * an error of base_buf_add. */
+/* Appends one form field for a JSON string, or one for each string of a JSON array. */
 int edge_form_add_member(const struct edge_form *form, const char *name, yyjson_val *value,
                          struct base_buf *out);
 int edge_form_add_field(const struct edge_form *form, const char *name, struct proto_str text,
                         struct base_buf *out);
-int edge_form_add_file(const struct edge_form *form, struct base_buf *out); /* ends the form */
+/* Appends the recording and the closing boundary, so it must be called last. */
+int edge_form_add_file(const struct edge_form *form, struct base_buf *out);
 
 #endif

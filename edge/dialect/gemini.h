@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Gemini's own API. The model is in the path, and so is the choice between a stream and a whole
- * answer. Calls pass through to a provider that speaks the API; nothing is translated.
+ * Reads requests and responses of Gemini's own API. The path names the model, and says whether the
+ * response is streamed. Calls go only to providers that speak this API; they are never translated.
  *
- * Google reads JSON as a protocol buffer. So a member has two names, maxOutputTokens and
- * max_output_tokens. A number may stand in quotes, and a list of one item may be that item alone.
- * Requests are read only by the functions here, which know these spellings. Pure.
+ * Google reads JSON as a protocol buffer. So a field has two spellings, such as maxOutputTokens and
+ * max_output_tokens. A number may be quoted, and a list of one item may be that item alone.
+ * Requests must be read with functions that know these forms. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_GEMINI_H
 #define HOLDFAST_EDGE_DIALECT_GEMINI_H
@@ -12,34 +12,42 @@
 #include "edge/dialect/body.h"
 
 enum {
-    EDGE_GEMINI_CANDIDATES_MAX = 64, /* a bit for each in edge_meter.ended */
-    EDGE_GEMINI_MEMBERS_MAX = 64,    /* of an object that is read */
+    /* A request may ask for this many candidates. Each has one bit in edge_meter.ended. */
+    EDGE_GEMINI_CANDIDATES_MAX = 64,
+    /* edge_gemini_object refuses an object with more fields than this. */
+    EDGE_GEMINI_MEMBERS_MAX = 64,
 };
 
 EDGE_DIALECT_DECLARE(gemini)
-/* All actions of the API; ends with NULL. They are not in EDGE_DIALECTS. */
+/* This NULL-terminated list has one dialect for each action, such as ":countTokens". These dialects
+ * are not in EDGE_DIALECTS. */
 extern const struct edge_dialect *const edge_gemini_dialects[];
 
-/* ---- gemini_json.c. Names are given in camelCase. What returns false has set error. ---- */
+/* The next functions are in gemini_json.c. Pass field names to them in camelCase. A function that
+ * takes `error` sets it when it returns false. */
 
-/* The member of either spelling; NULL: there is none. */
+/* Returns the object's field of this name in either spelling, or NULL if there is none. */
 yyjson_val *edge_gemini_get(yyjson_val *object, const char *name);
-int edge_gemini_member_of(yyjson_val *object, const char *name); /* as edge_member_of */
+/* Returns the index of that field within the object, or -1 if there is none. */
+int edge_gemini_member_of(yyjson_val *object, const char *name);
 bool edge_gemini_is_among(yyjson_val *key, const char *const *names);
-/* Refuses a value that is neither an object nor null, and an object that two parsers could read
- * differently. That has one member under two names, or a third spelling of one of `names`. */
+/* Refuses a value that is neither an object nor null. Also refuses an object that two parsers could
+ * read differently: one in which a field of `names` appears twice, or is spelled in neither
+ * camelCase nor snake_case. */
 bool edge_gemini_object(yyjson_val *object, const char *param, const char *const *names,
                         struct edge_error *error);
-/* A whole number from 1 to max. If it is absent or null, *out stays. */
+/* Reads a field that must be an integer from 1 to `max`. If the field is absent or null, *out is
+ * unchanged. */
 bool edge_gemini_number(yyjson_val *object, const char *name, int64_t max, int64_t *out,
                         struct edge_error *error);
 
 /* ---- gemini_content.c ---- */
 
-edge_body_reader edge_gemini_read_content; /* a turn, or the system instruction */
+/* Reads one turn of the conversation, or the system instruction. */
+edge_body_reader edge_gemini_read_content;
 edge_body_reader edge_gemini_read_tool;
 
-/* ---- gemini_answer.c: members of the dialects ---- */
+/* ---- gemini_answer.c: the callbacks `event`, `answer` and `cut` of struct edge_dialect ---- */
 
 bool edge_gemini_event(const struct edge_call *call, struct edge_meter *meter, const char *data,
                        size_t n);

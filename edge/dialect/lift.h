@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Parses JSON that is mostly long strings, as a conversation is. yyjson reads a string byte by byte.
- * So long strings are lifted out of the text and read by unescape.h. yyjson parses the rest, in which
- * they are empty, and then they are put into its document. Pure.
+ * Parses JSON that consists mostly of long strings, such as a conversation. yyjson reads strings
+ * byte by byte, which is slow. So long strings are "lifted" out of the text and decoded by
+ * unescape.h. yyjson parses the rest, in which they are empty, and then they are put into its
+ * document.
  *
- * The document's str_pool is that block. Its read size is that of the rest, not of the text.
+ * One block of memory holds the lifted strings, their places in the text, and the rest of the JSON.
+ * It becomes the document's str_pool. yyjson_doc_get_read_size counts only that rest.
  *
  *   the text    {"role":"user","content":"line 1\nline 2 ..."}
  *   one block   | place | line 1 LF line 2 ... NUL | {"role":"user","content":""}
@@ -13,15 +15,18 @@
 
 #include "edge/dialect/json.h"
 
-/* The document that yyjson_read_opts gives with YYJSON_READ_NUMBER_AS_RAW. NULL: the text has no long
- * string or is not JSON, or memory ran out; yyjson then tells which. `memory` is NULL, or frees by
- * free(). `like` may be NULL; else the strings that the text shares with it are copied, not read. */
+/* Returns the same document as yyjson_read_opts with YYJSON_READ_NUMBER_AS_RAW. Returns NULL if the
+ * text has no long string or is not JSON, or if memory ran out; the caller then falls back to
+ * yyjson. `memory` is NULL, or an allocator whose blocks free() can release. `like` is NULL, or a
+ * similar text that was parsed before: strings that both have are copied, not decoded again. */
 yyjson_doc *edge_lift_read(const char *text, size_t n, const yyjson_alc *memory,
                            const struct edge_parsed *like);
-/* Where a whole string of the document is in the text, between its quotes. False: it was not lifted. */
+/* Sets *span to the position of one of the document's strings in the original text, without its
+ * quotes. Returns false if that string was not lifted. */
 bool edge_lift_span(yyjson_doc *doc, const char *string, struct edge_span *span);
-/* Writes for each member of the document's root where its name's opening quote is in the text. False:
- * that is not known, because the document is not one of edge_lift_read, or a name is long. */
+/* Sets at[i] to the offset in the original text at which the quoted name of the root object's i-th
+ * field begins. Returns false if the document was not made by edge_lift_read, or if a name was
+ * itself long enough to be lifted. */
 bool edge_lift_names(yyjson_doc *doc, size_t *at);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Walks the parts of a multipart/form-data body (RFC 7578) that stands in contiguous memory. It
- * copies and allocates nothing: a part consists of views into the body. Pure; any thread.
+ * Iterates over the parts of a multipart/form-data body (RFC 7578) in contiguous memory. It copies
+ * and allocates nothing: a part points into the body. It may run on any thread.
  *
  * The provider parses the same bytes again, and must find the same parts. So whatever two parsers
  * could read differently is refused: text before the first part or behind the last, a boundary inside
@@ -13,35 +13,41 @@
 #include "proto/types.h"
 
 enum {
-    EDGE_BOUNDARY_MAX = 70,    /* bytes; RFC 2046 */
-    EDGE_FORM_PARTS_MAX = 256, /* more are refused */
-    EDGE_FORM_HEAD_MAX = 4096, /* bytes of one part's header fields; more are refused */
+    EDGE_BOUNDARY_MAX = 70,    /* A boundary has at most this many bytes (RFC 2046). */
+    EDGE_FORM_PARTS_MAX = 256, /* A form with more parts than this is refused. */
+    EDGE_FORM_HEAD_MAX = 4096, /* A part whose headers have more bytes than this is refused. */
 };
 
 struct edge_form_part {
-    struct proto_str name;         /* printable ASCII, not empty */
-    struct proto_str filename;     /* as it was sent, without its quotes; p NULL: it has none */
-    struct proto_str content_type; /* p NULL: it has none */
+    struct proto_str name; /* The name is printable ASCII, and is never empty. */
+    /* The file name is as the client sent it, without quotes. Its `p` is NULL if the part has
+     * none. */
+    struct proto_str filename;
+    struct proto_str content_type; /* Its `p` is NULL if the part has no Content-Type. */
     const char *bytes;
     size_t n;
-    /* Its place in the body, from its boundary to the next. Without these bytes the body is valid. */
+    /* The part takes up the bytes [at, end) of the body, from its boundary to the next one. The
+     * body stays valid if they are removed. */
     size_t at, end;
 };
 
 struct edge_multipart {
     const char *body;
     size_t n, at;
-    char delimiter[2 + EDGE_BOUNDARY_MAX + 1]; /* "--" and the boundary */
+    char delimiter[2 + EDGE_BOUNDARY_MAX + 1]; /* The delimiter is "--" followed by the boundary. */
     unsigned parts;
-    const char *why; /* static text that follows "The form is not valid: "; NULL: no fault so far */
+    /* This static text says why the form is invalid. It is NULL while no error has been found. */
+    const char *why;
 };
 
-/* content_type: the request's header field; NULL: it has none. The body must outlive the walk. A
- * fault is in m->why, and the first edge_multipart_next returns false. */
+/* Starts the iteration. `content_type` is the value of the request's Content-Type header, or NULL.
+ * The body must outlive *m. On an error, m->why is set, and the first edge_multipart_next returns
+ * false. */
 void edge_multipart_open(struct edge_multipart *m, const char *content_type, const char *body,
                          size_t n);
-/* Gives the next part. It reads all bytes of that part once. False: the form has ended, or m->why
- * names a fault. A form is valid only if the walk has reached its end without one. */
+/* Fills *part with the next part. Returns false at the end of the form, or on an error, which sets
+ * m->why. The form is known to be valid only after this has returned false with m->why still
+ * NULL. */
 bool edge_multipart_next(struct edge_multipart *m, struct edge_form_part *part);
 
 #endif

@@ -1,28 +1,34 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Other models that the provider runs within one call: Anthropic's server-side fallback and advisor,
- * and the image model of OpenAI's tool image_generation. These functions read them from a request and
- * from its answer; edge/exchange/others.h prices them. Pure.
+ * Handles further models that a provider runs within one call: Anthropic's server-side fallback and
+ * advisor, and the image model of OpenAI's image_generation tool. These functions find them in a
+ * request and in its response; edge/exchange/others.h prices them. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_OTHERS_H
 #define HOLDFAST_EDGE_DIALECT_OTHERS_H
 
 #include "edge/dialect/body.h"
 
-#define EDGE_IMAGE_TOOL_MODEL "gpt-image-1" /* of a tool that names none */
+/* An image_generation tool that names no model uses this one. */
+#define EDGE_IMAGE_TOOL_MODEL "gpt-image-1"
 
-/* These return false when they refuse the request; error is then set. */
+/* Reads the request's `fallbacks` into call->parts. Returns false and sets `error` if the request
+ * is refused. */
 bool edge_fallbacks_read(struct edge_call *call, struct edge_error *error);
-/* calls: how often the provider may run the tool. */
+/* Reads an image_generation tool into call->parts. The provider may run the tool `calls` times.
+ * Returns false and sets `error` if the request is refused. */
 bool edge_image_tool_read(struct edge_call *call, yyjson_val *tool, int64_t calls,
                           struct edge_error *error);
-/* A tool that Anthropic runs without a bound. If it is an advisor, its model is noted. */
+/* Marks the call's cost as unbounded, because Anthropic may run this tool any number of times. If
+ * the tool is an advisor, its model is recorded. */
 void edge_provider_tool_read(struct edge_call *call, yyjson_val *tool);
 
-/* Whether Anthropic waives a refusal before any output. details: stop_details, or a trigger. */
+/* Returns whether Anthropic bills nothing when a model refuses for this reason before any output.
+ * `details` is the response's `stop_details`, or the `trigger` of a fallback block. */
 bool edge_refusal_is_waived(yyjson_val *details);
-/* Meters a content block of the type `fallback`. */
+/* Records a content block of type `fallback`, which says that one model has declined and another
+ * takes over. */
 void edge_fallback_meter(struct edge_meter *meter, yyjson_val *block);
-/* Meters tool_usage.image_gen of a response. */
+/* Records the tokens that a response reports for the image tool in tool_usage.image_gen. */
 void edge_image_tool_meter(struct edge_usage *usage, yyjson_val *report);
 
 #endif

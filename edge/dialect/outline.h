@@ -1,27 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Meters a long answer without parsing all of it at once: that takes up to ten times its bytes.
+ * Reads the usage of a long response without parsing all of it, which would take up to ten times
+ * its size in memory.
  *
- * The dialect reads an outline of the answer instead. There a long text is a short stub that names
- * its place, and a vector or a list of logprobs is [0]. Only valid JSON is replaced, so the outline
- * is valid if and only if the answer is. The meter ends as if the dialect had read the answer.
+ * The dialect parses an outline of the response instead. In the outline, each long string is
+ * replaced by a short stub with its offsets, and each vector or list of logprobs by [0]. Only valid
+ * JSON is replaced, so the outline is valid exactly if the response is. The counts are the same as
+ * for the full response.
  *
- * Any thread.
+ * This code may run on any thread.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_OUTLINE_H
 #define HOLDFAST_EDGE_DIALECT_OUTLINE_H
 
 #include "edge/dialect/dialect.h"
 
-enum { EDGE_OUTLINE_BYTES = 256 << 10 }; /* a shorter answer is parsed as it is */
+/* A response with fewer bytes than this is parsed directly, without an outline. */
+enum { EDGE_OUTLINE_BYTES = 256 << 10 };
 
-/* In the place of dialect->answer. */
+/* Counts the usage and text of a non-streaming response into *meter. Call it instead of
+ * dialect->answer. */
 void edge_outline_meter(const struct edge_dialect *dialect, const struct edge_call *call,
                         struct edge_meter *meter, struct proto_str answer);
 
-/* What meter.c finds in meter->outline meanwhile. */
+/* While edge_outline_meter runs, meter->outline points to this struct, so that meter.c can reach
+ * the full response. */
 struct edge_outline {
     struct proto_str answer;
-    /* True: the value is a stub, and the text that it stands for has been counted. */
+    /* If `value` is a stub, this counts the text that it replaces and returns true. */
     bool (*count)(struct edge_meter *meter, yyjson_val *value);
 };
 

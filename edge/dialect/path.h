@@ -1,25 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The path of a client's request. Azure's clients and Gemini's name the model there:
+ * Parses the path of a client's request. Azure's and Gemini's clients name the model there:
  *
  *   /openai/deployments/MODEL/REST, /openai/v1/REST, /openai/REST   the same as /v1/REST
  *   /v1beta/models/MODEL:ACTION, /v1/models/MODEL:ACTION            Gemini's API
  *
- * Pure.
+ * This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_PATH_H
 #define HOLDFAST_EDGE_DIALECT_PATH_H
 
 #include "edge/dialect/dialect.h"
 
-enum { EDGE_PATH_BYTES = 512 }; /* a longer REST belongs to no API */
+/* A rewritten path must fit in this many bytes; a longer one matches no API. */
+enum { EDGE_PATH_BYTES = 512 };
 
-/* The path under /v1/ that one of Azure's stands for, in `out`. Any other path is returned itself. */
+/* Rewrites an Azure-style path to its /v1/ form in `out`, and returns `out`. Returns any other path
+ * unchanged. */
 const char *edge_path_plain(const char *path, char out[EDGE_PATH_BYTES]);
-/* Whether it belongs to Gemini's API, served or not. */
+/* Returns whether the path belongs to Gemini's API, even if the edge does not serve it. */
 bool edge_path_is_gemini(const char *path);
-/* Sets call->model and call->named_by_path, if the path names a model. False: error is set. */
+/* Sets call->model and call->named_by_path if the path names a model. Returns false and sets
+ * `error` if that name is invalid. */
 bool edge_path_read_model(const char *path, struct edge_call *call, struct edge_error *error);
-/* The value of a parameter, still percent-encoded. Its `p` is NULL if the query has none. */
+/* Returns the value of a query parameter, still percent-encoded. The result's `p` is NULL if the
+ * parameter is absent. */
 struct proto_str edge_query_value(const char *query, const char *name);
 
 #endif

@@ -1,26 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0
- * How long a recording lasts, without decoding it. A header may lie, so the frames are counted. Where
- * a header says more than the frames, the header counts. Pure.
+ * Finds the duration of an audio recording without decoding it. A file's header may lie, so its
+ * frames are counted, too, and the longer of the two durations is used. This code does no I/O.
  *
- * Known are WAV without compression, MP3, FLAC, Opus and Vorbis in Ogg, Opus in WebM, and AAC or Opus in MP4.
- * A file with a video track, or with a feature that recorders do not use, has no known length.
+ * The supported formats are uncompressed WAV, MP3, FLAC, Opus or Vorbis in Ogg, Opus in WebM, and
+ * AAC or Opus in MP4. The duration is unknown for a file with a video track, or with a feature that
+ * recorders do not use.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_RECORDING_H
 #define HOLDFAST_EDGE_DIALECT_RECORDING_H
 
 #include "proto/types.h"
 
-/* A recording that passes one of these has no known length. The second one keeps the count short. */
+/* If a recording exceeds one of these limits, its duration counts as unknown. */
 enum {
     EDGE_RECORDING_SECONDS_MAX = 1000000,
-    EDGE_RECORDING_PARTS_MAX = 1000000, /* segments of Ogg, elements of WebM, boxes of MP4 */
+    /* At most this many Ogg segments, WebM elements or MP4 boxes are read. */
+    EDGE_RECORDING_PARTS_MAX = 1000000,
 };
 
 struct edge_recording {
-    const char *extension; /* of its format; NULL: its length is not known */
-    const char *type;      /* its media type, or NULL with the extension */
-    int64_t seconds; /* rounded up, at least 1. Not known: a second for EDGE_AUDIO_SECOND bytes */
-    int64_t most_seconds; /* the same, if all bytes that were skipped are sound */
+    /* This is the file extension of the detected format, or NULL if the duration is unknown. */
+    const char *extension;
+    const char *type; /* This is the media type, or NULL if the duration is unknown. */
+    /* The duration is rounded up, and is at least 1. An unknown duration is estimated as one second
+     * per EDGE_AUDIO_SECOND bytes. */
+    int64_t seconds;
+    /* This upper bound of the duration assumes that all unrecognized bytes are audio, too. */
+    int64_t most_seconds;
 };
 
 void edge_recording_read(struct edge_recording *out, const void *bytes, size_t n);

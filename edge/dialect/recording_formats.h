@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * For the files behind recording.h. Each reader gets a whole file, and returns its length in
- * microseconds, or EDGE_NO_LENGTH. It may set *most_us to the length if all bytes that it has skipped
- * were sound.
+ * The readers of the audio formats, and their helpers. Each reader gets a whole file, and returns
+ * its duration in microseconds, or EDGE_NO_LENGTH. It may set *most_us to an upper bound, which
+ * assumes that all bytes that it has skipped are audio, too.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_RECORDING_FORMATS_H
 #define HOLDFAST_EDGE_DIALECT_RECORDING_FORMATS_H
@@ -13,13 +13,14 @@
 
 enum { EDGE_NO_LENGTH = -1, EDGE_SECOND_US = 1000000 };
 
-/* Reading beyond the end gives zeros. */
+/* This is a view of a file's bytes. The functions below return 0 for a number that lies past its
+ * end. */
 struct edge_bytes {
     const uint8_t *p;
     size_t n;
 };
 
-/* At most n bytes from that place. */
+/* Returns a view of at most n bytes, starting at offset `at`. */
 static inline struct edge_bytes edge_bytes_at(struct edge_bytes b, size_t at, uint64_t n)
 {
     at = MIN(at, b.n);
@@ -46,13 +47,14 @@ static inline bool edge_bytes_are(struct edge_bytes b, size_t at, const char *te
     return at + strlen(text) <= b.n && memcmp(b.p + at, text, strlen(text)) == 0;
 }
 
-/* FFmpeg reads such a file as QuickTime, whatever its first four bytes are. */
+/* Returns whether FFmpeg would read the file as QuickTime, whatever its first four bytes are. */
 static inline bool edge_may_be_mov(struct edge_bytes file)
 {
     return edge_bytes_are(file, 4, "moov") || edge_bytes_are(file, 4, "udta");
 }
 
-/* Of so many ticks, rounded up. A rate of 0 gives more than a recording may last. */
+/* Converts ticks, at `rate` ticks per second, to microseconds, rounded up. For a rate of 0, the
+ * result exceeds EDGE_RECORDING_SECONDS_MAX. */
 static inline int64_t edge_ticks_us(uint64_t ticks, uint64_t rate)
 {
     const int64_t too_long = (EDGE_RECORDING_SECONDS_MAX + INT64_C(1)) * EDGE_SECOND_US;
@@ -61,20 +63,21 @@ static inline int64_t edge_ticks_us(uint64_t ticks, uint64_t rate)
     return (int64_t)(((unsigned __int128)ticks * EDGE_SECOND_US + rate - 1) / rate);
 }
 
-/* The length of so many bytes at the lowest bit rate. Without padding, a second of MP3 at 8 kbit/s has
- * only 995 bytes. */
+/* Returns how long this many bytes would play at the lowest bit rate. That is MP3 at 8 kbit/s,
+ * which has 995 bytes per second without padding. */
 static inline int64_t edge_skipped_us(size_t bytes)
 {
     return edge_ticks_us(bytes, 995);
 }
 
-/* recording_frames.c */
+/* The next four functions are in recording_frames.c. */
 int64_t edge_wav_us(struct edge_bytes file, int64_t *most_us);
 int64_t edge_mp3_us(struct edge_bytes file, int64_t *most_us);
 int64_t edge_flac_us(struct edge_bytes file, int64_t *most_us);
-/* Returns how many bytes of a file's head show that it is dense (audio.h); 0: it is not. */
+/* Checks whether the start of a file shows a bit rate of at least EDGE_AUDIO_SECOND bytes per
+ * second (audio.h). Returns the number of bytes that were read to show it, or 0 if it does not. */
 size_t edge_dense_head(struct edge_bytes head);
-/* recording_containers.c */
+/* The next three functions are in recording_containers.c. */
 int64_t edge_ogg_us(struct edge_bytes file, int64_t *most_us);
 int64_t edge_webm_us(struct edge_bytes file, int64_t *most_us);
 int64_t edge_mp4_us(struct edge_bytes file, int64_t *most_us);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A transcript that its client wants as plain text: the formats text, srt and vtt. Inside the edge it
- * is {"text": ...}, which guardrails and moderators can read. Pure.
+ * Converts transcripts between the provider's format and the client's. Inside the edge, a
+ * plain-text transcript (text, srt or vtt) is wrapped as {"text": ...}, so that guardrails and
+ * moderators can read it. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_TRANSCRIPTION_H
 #define HOLDFAST_EDGE_DIALECT_TRANSCRIPTION_H
@@ -9,12 +10,15 @@
 
 #define EDGE_TRANSCRIPT_TYPE "text/plain; charset=utf-8"
 
-/* Decides whether this route is asked for `verbose_json`. call->by_piece must be set. */
+/* Sets call->verbose if the provider is to be asked for `verbose_json`, which reports the billed
+ * seconds. call->by_piece must already be set. */
 void edge_transcript_fit(struct edge_call *call, const struct edge_route *route);
-/* Makes JSON of a provider's answer in plain text, and the client's format of a `verbose_json` that
- * the edge has asked for. Other answers stay. False: no memory. */
+/* Wraps a plain-text response in JSON. If the edge has asked for `verbose_json`, it converts the
+ * response to the client's format first. Other responses are unchanged. Returns false if memory ran
+ * out. */
 bool edge_transcript_wrap(const struct edge_call *call, struct base_buf *answer);
-/* Makes plain text of the answer if the client wants that. False: the answer stays. */
+/* Unwraps the response to plain text if the client has asked for that. Returns whether it has
+ * changed the response. */
 bool edge_transcript_unwrap(const struct edge_call *call, struct base_buf *answer);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads one string of JSON by RFC 8259, 64 bytes at a time. Pure.
+ * Decodes one JSON string (RFC 8259), 64 bytes at a time.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_UNESCAPE_H
 #define HOLDFAST_EDGE_DIALECT_UNESCAPE_H
@@ -10,25 +10,27 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { EDGE_UNESCAPE_SLACK = 128 }; /* bytes behind its result that edge_unescape may write */
+/* edge_unescape may write up to this many bytes past the end of its result. */
+enum { EDGE_UNESCAPE_SLACK = 128 };
 
-/* `text` begins behind the opening quote, and has n bytes. Writes the string to `out`, and its length
- * to *length. Returns the bytes read, with the closing quote. 0: the string has no end, a control
- * character or a wrong escape. UTF-8 is not checked. */
+/* Decodes a JSON string to `out`, and sets *length. `text` starts after the opening quote, and has
+ * n bytes. Returns the number of bytes read, including the closing quote. Returns 0 if the string
+ * is unterminated, or has a control character or an invalid escape. UTF-8 is not checked. */
 size_t edge_unescape(const char *text, size_t n, char *out, size_t *length);
-/* Whether the text is UTF-8 by RFC 3629. */
+/* Returns whether the text is valid UTF-8 (RFC 3629). */
 bool edge_is_utf8(const char *text, size_t n);
 
-/* An edge_block_test for a quote, a backslash or a control character. */
+/* This edge_block_test (block.h) matches quotes, backslashes and control characters. */
 static inline edge_lanes edge_needs_escape(const char *p, const void *arg)
 {
     const edge_bytes v = edge_bytes_at(p);
     (void)arg;
-    /* The quote is 0x22. With bit 1 flipped, it is next to the control characters. */
+    /* XOR with 2 turns the quote (0x22) into 0x20, so one comparison finds it and all control
+     * characters. */
     return (edge_lanes)(((v ^ 2) <= ' ') | (v == '\\'));
 }
 
-/* The value of four hex digits; below 0: they are none. */
+/* Returns the value of the four hex digits at p, or a negative number if one is not a hex digit. */
 static inline int32_t edge_hex4(const char *p)
 {
     extern const int8_t edge_hex_plus_one[256];

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reasoning that has come from a chat (edge/translate) has no signature of a provider. Clients send it
- * back, and a later turn may go to a provider that checks signatures. So it is removed for every
- * provider that speaks the client's own API. In the same way, what a chat model writes to another of
- * Codex's agents is not encrypted. Such a provider gets it as plain text. Pure.
+ * Removes unsigned reasoning from requests. When the edge translates a chat response to another
+ * API, the model's reasoning has no provider's signature. Clients send it back in later turns, and
+ * a provider that checks signatures would refuse it. So it is removed from every request that is
+ * not translated. Likewise, a chat model's message to another Codex agent is labelled as encrypted
+ * but is not, so it is relabelled as plain text. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_UNSIGNED_H
 #define HOLDFAST_EDGE_DIALECT_UNSIGNED_H
@@ -12,15 +13,17 @@
 struct edge_call;
 struct edge_edits;
 
-/* Stands where such reasoning would have its `signature` or its `encrypted_content`. */
+/* The edge marks unsigned reasoning with this value in `signature` or `encrypted_content`. */
 #define EDGE_UNSIGNED "holdfast-unsigned"
 
-/* Whether a block of a message, or an item of `input`, is such reasoning or such a message. */
+/* Returns whether a content block or an item of `input` is unsigned reasoning, or is an agent's
+ * message that is wrongly labelled as encrypted. */
 bool edge_is_unsigned(yyjson_val *value);
-/* Returns whether an `encrypted_content` can be a provider's. In the messages between Codex's agents
- * it is plain text if a chat model has written it. */
+/* Returns whether the value of an `encrypted_content` field looks like a provider's ciphertext,
+ * rather than plain text that a chat model has written. */
 bool edge_is_ciphertext(struct proto_str text);
-/* Adds the edits that remove it, if call->has_unsigned. members: those of the body. */
+/* If call->has_unsigned is set, adds the edits that remove unsigned reasoning and relabel
+ * unencrypted messages. `members` has the positions of the body's top-level fields. */
 void edge_unsigned_remove(const struct edge_call *call, const struct edge_members *members,
                           struct edge_edits *edits);
 

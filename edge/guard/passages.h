@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The different texts of a request or an answer, as copies that outlive the parsed document, and the
- * ranges that moderators want redacted in them. Equal texts are one passage, so they are redacted
- * alike. Names (edge_text_is_name) are left out. Pure; all zero is an empty set.
+ * A passage is a copy of one text of a request or response, with the ranges that moderators want
+ * redacted in it. It outlives the parsed document. Equal texts share one passage, so they are
+ * redacted alike. Identifiers such as tool names (edge_text_is_name) are left out. A zeroed struct
+ * edge_passages is an empty set.
  */
 #ifndef HOLDFAST_EDGE_GUARD_PASSAGES_H
 #define HOLDFAST_EDGE_GUARD_PASSAGES_H
@@ -10,35 +11,38 @@
 #include "edge/guard/texts.h"
 
 struct edge_range {
-    uint32_t at, end; /* bytes of the text */
+    uint32_t at, end; /* The range covers the bytes [at, end) of the text. */
     char label[EDGE_LABEL_BYTES];
 };
 
-/* All zero: none. The owner frees `e`. */
+/* This is a growing array of ranges, which is empty when zeroed. Its owner frees `e`. */
 struct edge_ranges {
     struct edge_range *e;
     size_t n, room;
 };
-__attribute__((warn_unused_result)) int
-edge_ranges_add(struct edge_ranges *to, const struct edge_range *range); /* -ENOMEM */
+/* Appends a range. Returns 0 or -ENOMEM. */
+__attribute__((warn_unused_result)) int edge_ranges_add(struct edge_ranges *to,
+                                                        const struct edge_range *range);
 
 struct edge_passage {
-    struct edge_text is; /* its first appearance, without `member` and further parts */
-    uint32_t places;     /* the set of all places where it stands */
+    /* This describes the text where it first appeared. Its fields `member` and `next` are not
+     * set. */
+    struct edge_text is;
+    uint32_t places; /* This mask has a bit for each enum proto_place in which the text occurs. */
     struct edge_ranges redact;
     char top[48];
 };
 
 struct edge_passages {
-    struct edge_passage **e; /* in the order of their first appearance */
+    struct edge_passage **e; /* The passages are in the order of their first appearance. */
     size_t n, room;
-    void *tree; /* of search.h */
+    void *tree; /* This tsearch() tree finds a passage by its text. */
 };
 
-/* 0 or -ENOMEM. */
+/* Adds a copy of the text, unless the set already has it. Returns 0 or -ENOMEM. */
 __attribute__((warn_unused_result)) int edge_passages_add(struct edge_passages *p,
                                                           const struct edge_text *t);
-/* NULL: the text is not in the set. */
+/* Returns the passage with this text, or NULL if the set has none. */
 const struct edge_passage *edge_passages_find(const struct edge_passages *p,
                                               const struct edge_text *t);
 /* Wipes the texts, and leaves an empty set. */

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * One question to Presidio's analyzer (POST /analyze), and its reply. Pure.
+ * Writes one request to Presidio's analyzer (POST /analyze), and reads its reply. This code does no
+ * I/O.
  *
- * The analyzer takes one text, so the passages are joined by empty lines. It names ranges of code
- * points, which may overlap. They become ranges of bytes of the passages. A range is split where it
- * meets a placeholder, the end of a passage, or the syntax of a passage that is JSON. So what is
- * redacted never breaks one of these.
+ * The analyzer takes one text, so the passages (passages.h) are joined by empty lines. It replies
+ * with ranges of code points, which may overlap. These are converted to byte ranges within the
+ * passages. A range is split at a placeholder, at the end of a passage, and at JSON syntax, so
+ * redaction never breaks those.
  *
- * Bound: EDGE_PRESIDIO_CHARACTERS_MAX, which is also that of the analyzer's library spaCy. A call with
- * more is refused.
+ * A call with more than EDGE_PRESIDIO_CHARACTERS_MAX characters is refused. The analyzer's library,
+ * spaCy, has the same limit.
  */
 #ifndef HOLDFAST_EDGE_GUARD_PRESIDIO_H
 #define HOLDFAST_EDGE_GUARD_PRESIDIO_H
@@ -16,23 +17,28 @@
 
 enum { EDGE_PRESIDIO_CHARACTERS_MAX = 1000000 };
 
-/* All zero: it is about no passage yet. */
+/* This is the state of one request to the analyzer. Zero it before the first passage is added. */
 struct edge_presidio {
-    struct edge_presidio_point *points; /* one for each code point of the joined text */
+    /* Each entry maps one code point of the joined text back to its passage. */
+    struct edge_presidio_point *points;
     size_t n_points, room;
-    uint32_t n;                /* passages */
-    struct edge_ranges *found; /* in each of them, after edge_presidio_read */
+    uint32_t n; /* This many passages have been added. */
+    /* After edge_presidio_read, found[i] has the ranges that were found in passage i. */
+    struct edge_ranges *found;
 };
 
-/* These three return edge_guard_ok. The first two write the question's body. */
+/* edge_presidio_add appends one passage to the request's `body`, and edge_presidio_end completes
+ * the body. Both return false if the guard has refused the call. */
 bool edge_presidio_add(struct edge_presidio *q, struct edge_guard *g, const struct edge_text *t,
                        struct base_buf *body);
 bool edge_presidio_end(struct edge_guard *g, const struct edge_moderator *m, struct base_buf *body);
-/* A reply that is not a list of ranges in the text refuses the call. */
+/* Reads the analyzer's reply into q->found. If the reply is not a list of ranges within the text,
+ * it refuses the call and returns false. */
 bool edge_presidio_read(struct edge_presidio *q, struct edge_guard *g, struct proto_str reply);
 void edge_presidio_close(struct edge_presidio *q);
 
-/* Flags or blocks for what was found in a passage, or notes it there to be redacted. */
+/* Applies the guardrail's action to the ranges found in a passage: it flags the call, blocks it, or
+ * adds the ranges to passage->redact. */
 void edge_presidio_act(struct edge_guard *g, const struct edge_guardrail *rail,
                        struct edge_passage *passage, const struct edge_ranges *found);
 

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The ranges that moderators have lately found in texts, by a hash of key, moderator and text. No
- * text is kept. An agent sends the same texts in every turn. They are not asked about again, and are
- * redacted as before. For one thread.
+ * A cache of the ranges that moderators have found in recent texts. Its key is a hash of the API
+ * key, the moderator and the text; the text itself is not kept. An agent sends the same texts in
+ * every turn. They are redacted as before, without asking the moderator again. A cache belongs to
+ * one thread.
  *
- * Bounds: EDGE_RECALL_TEXTS texts and EDGE_RECALL_RANGES ranges. Beyond them others are forgotten.
+ * It holds at most EDGE_RECALL_TEXTS texts and EDGE_RECALL_RANGES ranges. When it is full, a new
+ * entry evicts others.
  */
 #ifndef HOLDFAST_EDGE_GUARD_RECALL_H
 #define HOLDFAST_EDGE_GUARD_RECALL_H
@@ -14,18 +16,19 @@
 enum {
     EDGE_RECALL_TEXTS = 65536,
     EDGE_RECALL_RANGES = 262144,
-    EDGE_RECALL_MS = 10 * 60 * 1000, /* since a text was last seen */
+    EDGE_RECALL_MS = 10 * 60 * 1000, /* An entry expires this long after its last use. */
 };
 
 struct edge_recall;
 
-struct edge_recall *edge_recall_new(void);    /* NULL: no memory */
-void edge_recall_free(struct edge_recall *r); /* accepts NULL */
+struct edge_recall *edge_recall_new(void);    /* Returns NULL if memory ran out. */
+void edge_recall_free(struct edge_recall *r); /* `r` may be NULL. */
 
-/* Keeps a copy, if there is memory. */
+/* Stores a copy of the ranges under the hash `text`. Stores nothing if memory ran out. */
 void edge_recall_put(struct edge_recall *r, const struct proto_hash *text,
                      const struct edge_ranges *ranges, uint64_t now_ms);
-/* NULL: the text is not known. The result is valid until the next put. */
+/* Returns the ranges stored under the hash `text`, or NULL if there is no entry. The result is
+ * valid until the next edge_recall_put. */
 const struct edge_ranges *edge_recall_get(struct edge_recall *r, const struct proto_hash *text,
                                           uint64_t now_ms);
 

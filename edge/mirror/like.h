@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds the priced model that a model without a price is like: the newest one of its family
- * (proto/family.h). Provisional prices and the advice in a refusal use it.
+ * For a model without a price, finds the newest priced model of the same family (proto/family.h).
+ * The result is used for provisional prices, and for the advice in a refusal.
  */
 #ifndef HOLDFAST_EDGE_MIRROR_LIKE_H
 #define HOLDFAST_EDGE_MIRROR_LIKE_H
@@ -8,16 +8,19 @@
 #include "edge/mirror/prices.h"
 
 struct edge_like {
-    const char *name;             /* the row that the catalogue lacks */
-    const struct edge_price *row; /* valid as that of edge_prices_find; NULL: the family has none */
-    bool provisional;             /* the model is newer than `row`, and `row` is not free */
+    const char *name; /* This is the model name for which the catalogue has no price. */
+    /* This is the price of the family's newest model, or NULL if there is none. It is valid as long
+     * as a result of edge_prices_find. */
+    const struct edge_price *row;
+    /* A provisional price may be derived from `row`: the model is newer, and `row` is not free. */
+    bool provisional;
 };
 
-/* Searches the rows MODEL and PROVIDER/MODEL. */
+/* Searches the catalogue for the family of `name`, among the rows named MODEL or PROVIDER/MODEL. */
 struct edge_like edge_like_of(const struct edge_prices *prices, const char *provider,
                               const char *name);
-/* Tries the names of edge_prices_row in the same order, and takes the first that has a family with a
- * price. `name` points into the route or is `model`. */
+/* Calls edge_like_of with the route's price_model if that is set. Otherwise it tries the route's
+ * upstream_model, and then `model`. The result's `name` points to the name that was used. */
 struct edge_like edge_like_find(const struct edge_prices *prices, const struct edge_route *route,
                                 const char *model);
 

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Names in the configuration that the price catalogue spells in another letter case. Calls and prices
- * are matched letter for letter, so such a name usually matches nothing.
+ * Warns of names in the configuration that differ only in case from a name in the price catalogue.
+ * Matching is case-sensitive, so such a name is usually a mistake.
  */
 #ifndef HOLDFAST_EDGE_MIRROR_SPELLING_H
 #define HOLDFAST_EDGE_MIRROR_SPELLING_H
 
 #include "edge/mirror/prices.h"
 
-/* Whether the configuration has a name that a catalogue could spell otherwise. */
+/* Returns whether the configuration has any name that is worth comparing with the catalogue. */
 bool edge_spelling_matters(const struct edge_targets *targets);
-/* Tells each such name, and each price_model without a row, by base_conf_tell. */
+/* Warns, through base_conf_tell, of each name in the wrong case, and of each price_model that is
+ * not in the catalogue. */
 void edge_spelling_warn(const struct edge_prices *prices, const struct edge_targets *targets);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * One call of the probe. It is read, edited, amended and metered by the code that does so for a
- * client's call. on_end comes once, from the loop, or from the start if nothing can be sent.
+ * Makes one test call to a provider, with the same code that edits, retries and meters a client's
+ * call. on_end is called exactly once: from the event loop, or from the starting function if
+ * nothing can be sent.
  */
 #ifndef HOLDFAST_EDGE_PROBE_CALL_H
 #define HOLDFAST_EDGE_PROBE_CALL_H
@@ -10,45 +11,54 @@
 #include "edge/mirror/prices.h"
 
 enum {
-    PROBE_BOUND = 16,                  /* tokens; OpenAI's responses refuse less */
-    PROBE_TEXT_MAX = 16384,            /* bytes of generated text, after which a stream is closed */
-    PROBE_WORDS_MAX = 4 * PROBE_BOUND, /* a late stream with more has ignored its bound */
+    /* A test call limits its output to this many tokens. OpenAI's Responses API refuses a lower
+     * limit. */
+    PROBE_BOUND = 16,
+    PROBE_TEXT_MAX = 16384, /* The probe closes a stream after this many bytes of generated text. */
+    /* A stream that times out after more words than this has ignored its output limit. */
+    PROBE_WORDS_MAX = 4 * PROBE_BOUND,
     PROBE_BODY_BYTES = 6 * PROTO_NAME_MAX + 512,
 };
 
-/* What all calls of a probe share. */
+/* All calls of one probe share this context. */
 struct probe_context {
     const struct edge_config *config;
     struct fetcher *fetcher;
     struct edge_prices *prices;
-    char no_prices[LEDGER_DETAIL_MAX]; /* why the ledger gave none; "": it has answered */
+    /* This says why the ledger has sent no prices. It is empty if the ledger has answered. */
+    char no_prices[LEDGER_DETAIL_MAX];
     int64_t timeout_ms;
 };
 
 struct probe_call {
-    /* Set these before the start; the rest is zero. */
+    /* The caller sets the first four fields before the call starts, and zeroes the rest. */
     const struct probe_context *ctx;
     const struct edge_route *route;
     void (*on_end)(void *arg);
     void *arg;
-    /* The result. */
+    /* The next fields hold the result once on_end is called. */
     struct edge_call request;
     const struct edge_dialect *upstream;
-    enum edge_bound_member member;        /* that carried the bound of a chat */
-    int64_t allowance;                    /* tokens that the edge would hold beyond the bound */
-    const char *amended[EDGE_AMENDS_MAX]; /* what each further try has changed */
+    /* For a chat request, this is the field that carried the output limit. */
+    enum edge_bound_member member;
+    /* The edge would hold money for this many reasoning tokens beyond the output limit. */
+    int64_t allowance;
+    const char *amended[EDGE_AMENDS_MAX]; /* Each text says what one retry has changed. */
     unsigned n_amended;
-    int status;    /* 0: no answer */
-    char why[160]; /* the answer is missing or broke off; "": it is complete, or `closed` */
+    int status; /* This is the HTTP status, or 0 if no response came. */
+    /* This says why the response is missing or incomplete. It is empty if the response is complete,
+     * or if `closed` is set. */
+    char why[160];
     bool timed_out;
-    bool unsent;   /* it failed before the request had left */
-    bool no_token; /* so it was not made */
-    bool closed;   /* by the probe: the stream went on far beyond its bound */
-    bool at_bound; /* the provider says that the bound has ended the answer */
+    bool unsent;   /* The call failed before the request was sent. */
+    bool no_token; /* The call was not made, because there is no token for the provider. */
+    bool closed;   /* The probe closed the stream, because it ran far beyond its output limit. */
+    bool at_bound; /* The provider says that the output limit has ended the response. */
     unsigned events;
     struct edge_meter meter;
-    struct base_buf answer; /* see probe_call_text; of a stream only its last event */
-    /* private */
+    /* This is the response body, or the last event of a stream. Read it with probe_call_text. */
+    struct base_buf answer;
+    /* Only call.c uses the remaining fields. */
     struct fetch_server server;
     struct fetch_call *fetch;
     struct edge_sse sse;
@@ -62,20 +72,22 @@ static inline bool probe_makes_text(const struct edge_dialect *api)
     return api->bound_field != NULL;
 }
 
-/* price: NULL if the model has none. A chat carries its bound in max_completion_tokens if it is
- * streamed, else in max_tokens: clients send both. */
+/* Starts a call of the model. `price` is NULL if the model has none. A streamed chat puts its limit
+ * in max_completion_tokens, and any other chat in max_tokens, because clients use both fields. */
 void probe_call_start(struct probe_call *c, const struct edge_dialect *dialect, const char *model,
                       const struct edge_price *price, bool stream);
-/* Asks for the list of models instead, which costs nothing. */
+/* Starts a request for the provider's list of models, which costs nothing. */
 void probe_call_list(struct probe_call *c);
-void probe_call_close(struct probe_call *c); /* after its end, or if it was never started */
+/* Frees the call's memory. The call must have ended, or never have started. */
+void probe_call_close(struct probe_call *c);
 
-const char *probe_call_text(const struct probe_call *c); /* the answer, with a NUL at its end */
-/* Whether a model has answered: there is text or a report, and no error. */
+/* Returns c->answer as a NUL-terminated string. */
+const char *probe_call_text(const struct probe_call *c);
+/* Returns whether a model has answered: the response has output or a usage report, and no error. */
 bool probe_call_served(const struct probe_call *c);
-/* Whether the bound was used up by reasoning. OpenAI may answer that with an error. */
+/* Returns whether the response is OpenAI's error for an output limit that reasoning has used up. */
 bool probe_call_ran_out(const struct probe_call *c);
-/* Whether the provider refuses the edge's key or account. */
+/* Returns whether the provider has refused the edge's key or account. */
 bool probe_call_locked_out(const struct probe_call *c);
 
 #endif

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the calls to a target have shown. Each failed finding names its cause and what to change.
+ * Judges the results of the test calls to one target, and prints them. Each failed check names its
+ * cause and what to change.
  */
 #ifndef HOLDFAST_EDGE_PROBE_FINDINGS_H
 #define HOLDFAST_EDGE_PROBE_FINDINGS_H

@@ -1,24 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What to do about a call that has failed, the most likely cause first. Each text is static, and
- * reads well with " in [provider NAME]" behind it.
+ * Chooses the advice for a failed test call, with the most likely cause first. Each advice is a
+ * static string, worded so that " in [provider NAME]" can be appended.
  */
 #ifndef HOLDFAST_EDGE_PROBE_FIX_H
 #define HOLDFAST_EDGE_PROBE_FIX_H
 
 #include "edge/probe/call.h"
 
-/* The answer is missing or broke off. */
+/* Returns the advice for a call whose response is missing or incomplete. */
 const char *probe_fix_connection(const struct probe_call *c);
-/* The answer says that the port has TLS, or base_url ends with the path of an API. NULL: neither. */
+/* Returns the advice for a base_url that uses http:// on a TLS port, or that ends with the path of
+ * an API. Returns NULL if neither is the case. */
 const char *probe_fix_url(const struct probe_call *c);
-/* The provider has no token. */
+/* Returns the advice for a provider for which the edge could not get a token. */
 const char *probe_fix_token(const struct cloud_source *s, const struct cloud_fault *fault);
-/* The provider refuses the key or the account. */
+/* Returns the advice for a call whose key or account the provider has refused. */
 const char *probe_fix_key(const struct probe_call *c);
-/* The provider refuses the request, and no list of models has shown that base_url is right. */
+/* Returns the advice for a refused request, when it is not known whether base_url is right. */
 const char *probe_fix_request(const struct probe_call *c);
 
-/* The file of authorities for the handshake that has failed. NULL: the system's. */
+/* Returns the CA file that the failed TLS handshake used, or NULL if it used the system's CAs. */
 const char *probe_fix_authorities(const struct probe_call *c);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The probe's text on stdout. It is wrapped to the terminal, else to 80 columns. Characters that
- * could steer a terminal are replaced.
+ * Prints the probe's output to stdout, wrapped to the terminal's width or else to 80 columns.
+ * Control characters are replaced, so that a provider's text cannot control the terminal.
  */
 #ifndef HOLDFAST_EDGE_PROBE_PRINT_H
 #define HOLDFAST_EDGE_PROBE_PRINT_H

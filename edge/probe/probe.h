@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * holdfast-edge --check --probe: makes the smallest calls to each target, and prints what they show.
- * The calls have no hold. The ledger is only asked for its prices. Main thread, on a loop of its own.
+ * Implements holdfast-edge --check --probe, which makes minimal test calls to each target and
+ * prints the results. No money is held for these calls; the ledger is asked only for its prices.
+ * The probe runs on the main thread, with its own event loop.
  */
 #ifndef HOLDFAST_EDGE_PROBE_PROBE_H
 #define HOLDFAST_EDGE_PROBE_PROBE_H
@@ -8,12 +9,13 @@
 #include "edge/base/config.h"
 
 struct edge_probe_options {
-    const char *model;  /* only the targets of this model or alias; NULL: all */
-    int64_t timeout_ms; /* of one call */
+    const char *model;  /* Only the targets of this model or alias are probed. NULL means all. */
+    int64_t timeout_ms; /* Each test call may take this long. */
 };
 
-/* Returns how many targets have a failed finding. Or a negative errno with the cause in `error`; no
- * call has left then. -ENOENT: there is no such target. */
+/* Runs the probe, and returns the number of targets that failed a check. If the probe cannot start,
+ * it makes no call, and returns a negative errno with the cause in `error`. -ENOENT means that no
+ * route serves the model. */
 __attribute__((warn_unused_result)) int edge_probe_run(const struct edge_config *config,
                                                        const struct edge_probe_options *options,
                                                        char error[BASE_CONF_ERROR]);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A provider's words, made short and without the secrets that it was shown. Pure.
+ * Makes a short quotation of a provider's response, in which the secrets that were sent to that
+ * provider are hidden.
  */
 #ifndef HOLDFAST_EDGE_PROBE_QUOTE_H
 #define HOLDFAST_EDGE_PROBE_QUOTE_H
@@ -9,7 +10,8 @@
 enum { PROBE_QUOTE_MAX = 200, PROBE_QUOTE_BYTES = PROBE_QUOTE_MAX + 16 };
 
 bool probe_is_html(const char *answer);
-/* Writes an error's message, a page's title, or else the answer's beginning. Returns `out`. */
+/* Writes the quotation to `out`, and returns `out`. It is the message of a JSON error, the title of
+ * an HTML page, or else the start of the response. */
 const char *probe_quote(const struct edge_provider *provider, const char *answer,
                         char out[PROBE_QUOTE_BYTES]);
 

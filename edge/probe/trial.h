@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The calls to one target, one after the other. The first that fails is the last.
+ * A trial is the sequence of test calls to one target. It stops at the first call that fails.
  *
- *   the list of models   if the route is `*` and no model is named, or if the model is not called
- *   a whole answer       in the next API, too, if the provider has none such for this model
- *   a stream             unless the model makes embeddings
+ * It asks for the list of models if the route is a wildcard and no model is named, or if the model
+ * makes neither text nor embeddings. Then it makes a non-streaming call, which it repeats in the
+ * next API if the provider lacks the first. Last, it makes a streaming call to a text model.
  *
- * on_end comes once, from the loop or from the start. The trial may be closed in it.
+ * on_end is called exactly once, from the event loop or from probe_trial_start. It may close the
+ * trial.
  */
 #ifndef HOLDFAST_EDGE_PROBE_TRIAL_H
 #define HOLDFAST_EDGE_PROBE_TRIAL_H
@@ -15,27 +16,34 @@
 struct probe_trial {
     const struct probe_context *ctx;
     const struct edge_route *route;
-    char model[PROTO_NAME_MAX + 1];               /* "": none is found yet */
-    const struct edge_dialect *api;               /* NULL: the model is not called */
-    const struct edge_dialect *asked;             /* the first API that was tried */
-    bool listed;                                  /* the provider has sent a list of models */
-    bool all_elsewhere;                           /* ... and other routes serve all of them */
-    struct probe_call list, whole, other, stream; /* those with a route were made */
-    struct probe_call *first; /* `whole`, or `other` if that was served in its place; NULL: none */
+    char model[PROTO_NAME_MAX + 1]; /* The name is empty until a model has been chosen. */
+    /* The calls use this API. NULL means that the model is not called. */
+    const struct edge_dialect *api;
+    const struct edge_dialect *asked; /* This API was tried first. */
+    bool listed;                      /* The provider has sent its list of models. */
+    bool all_elsewhere;               /* Other routes serve all the models in that list. */
+    /* `whole` is the non-streaming call, and `other` repeats it in another API. A call that was not
+     * made has a NULL route. */
+    struct probe_call list, whole, other, stream;
+    /* This points to `other` if that call succeeded, or else to `whole`. It is NULL if neither was
+     * made. */
+    struct probe_call *first;
     void (*on_end)(void *arg, struct probe_trial *t);
     void *arg;
 };
 
-/* model: NULL for the route's own. No call leaves. */
+/* Prepares the trial without sending anything. If `model` is NULL, the route's own model is
+ * used. */
 void probe_trial_init(struct probe_trial *t, const struct probe_context *ctx,
                       const struct edge_route *route, const char *model);
-/* How many of its calls can be billed. */
+/* Returns how many of the trial's calls the provider can bill, at most. */
 unsigned probe_trial_paid_calls(const struct probe_trial *t);
 void probe_trial_start(struct probe_trial *t, void (*on_end)(void *arg, struct probe_trial *t),
                        void *arg);
 void probe_trial_close(struct probe_trial *t);
 
-/* NULL: the model has none. Valid as that of edge_prices_of. */
+/* Returns the price of the trial's model, or NULL if it has none. It is valid as long as a result
+ * of edge_prices_of. */
 const struct edge_price *probe_trial_price(const struct probe_trial *t);
 
 #endif

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds passwords in the options of curl and wget. There even a plain word is a password.
+ * Finds passwords in the options of curl and wget command lines. In such an option, even an
+ * ordinary word is reported as a password.
  */
 #ifndef HOLDFAST_EDGE_SCAN_COMMAND_H
 #define HOLDFAST_EDGE_SCAN_COMMAND_H
 
 #include "edge/scan/report.h"
 
-/* Each reads the command whose arguments begin at `at`, up to 4 KiB. */
+/* These functions scan up to 4 KiB of a command's arguments, which begin at offset `at`, and add
+ * the passwords to the report. */
 void scan_curl(struct scan_report *report, struct scan_text text, uint32_t at);
 void scan_wget(struct scan_report *report, struct scan_text text, uint32_t at);
 

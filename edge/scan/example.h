@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Addresses that belong to no person: reserved networks, example domains, mailing lists.
- * A query with `spare_examples` does not report them.
+ * Recognizes addresses that belong to no person: reserved networks, example domains and mailing
+ * lists. A scan whose query sets `spare_examples` does not report them.
  */
 #ifndef HOLDFAST_EDGE_SCAN_EXAMPLE_H
 #define HOLDFAST_EDGE_SCAN_EXAMPLE_H
@@ -10,7 +10,8 @@
 bool scan_is_reserved_ipv4(const uint8_t address[4]);
 bool scan_is_reserved_ipv6(const uint8_t address[16]);
 
-/* A domain, an IPv4 address, or an IPv6 address without its brackets. */
+/* Returns whether the host is a reserved or example one. `host` is a domain, an IPv4 address, or an
+ * IPv6 address without brackets. */
 bool scan_is_example_host(struct scan_text host);
 bool scan_is_example_mailbox(struct scan_text text, struct scan_mailbox mailbox);
 

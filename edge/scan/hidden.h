@@ -7,7 +7,7 @@
 
 #include "edge/scan/report.h"
 
-/* Reads a text before it is folded. */
+/* Adds the hidden text to the report. Pass the original text, not the normalized one of fold.h. */
 void scan_hidden(struct scan_report *report, struct scan_text text);
 
 #endif

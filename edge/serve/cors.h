@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Calls from pages in a browser (CORS, in the Fetch standard). Only for the port of the API.
+ * Handles CORS (Fetch standard) on the API's port, so that web pages can call the gateway.
  *
- * A key is the only credential here, and a browser never adds one by itself. So a page of an allowed
- * origin may send any request, and read every answer. Cookies are never allowed. A request that names
- * another origin is still served: the browser enforces the rule, and other clients send Origin, too.
- * On the worker's loop thread.
+ * An API key is the only credential here, and a browser never adds one by itself. So a page of an
+ * allowed origin may send any request, and read every response. Cookies are never allowed. A
+ * request from another origin is still served: the browser enforces the rule, and other clients
+ * send Origin, too. These functions run on the worker's loop thread.
  */
 #ifndef HOLDFAST_EDGE_SERVE_CORS_H
 #define HOLDFAST_EDGE_SERVE_CORS_H
@@ -14,11 +14,13 @@
 struct http_header;
 struct http_request;
 
-/* A browser asks whether it may send a request. */
+/* Returns whether the request is a CORS preflight, by which a browser asks if it may send a
+ * request. */
 bool edge_cors_is_preflight(const struct http_request *req);
-/* Answers that question, without a key and without the ledger. */
+/* Answers a preflight request. This needs neither an API key nor the ledger. */
 void edge_cors_preflight(struct edge_context *ctx, struct http_request *req);
-/* common_fields of the HTTP server: the fields that let a page read the answer. */
+/* Writes to `out` the CORS headers that let a page read the response, and returns their number, at
+ * most 3. The HTTP server's common_fields callback uses it. */
 size_t edge_cors_fields(const struct edge_config *config, const struct http_request *req,
                         int status, struct http_header *out);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * GET /v1/key: what the calling key has spent, and what is left of its budgets and of its member's.
- * On the worker's loop thread.
+ * Serves GET /v1/key. The response says what the calling key has spent, and what is left of its
+ * budgets and of those of the member who owns it. This code runs on the worker's loop thread.
  */
 #ifndef HOLDFAST_EDGE_SERVE_KEY_INFO_H
 #define HOLDFAST_EDGE_SERVE_KEY_INFO_H

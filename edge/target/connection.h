@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The keys of a [provider] that say how it is reached: URL, authorities, proxy, deadlines.
- * Functions return 0, -ENOMEM, or another negative errno with "FILE:LINE: cause" in error.
+ * Reads the settings of a [provider] section that say how to connect: URL, CA files, proxy and
+ * timeouts. The functions that take `error` return 0, -ENOMEM, or another negative errno with
+ * "FILE:LINE: cause" in `error`.
  */
 #ifndef HOLDFAST_EDGE_TARGET_CONNECTION_H
 #define HOLDFAST_EDGE_TARGET_CONNECTION_H
@@ -8,24 +9,27 @@
 #include "edge/fetch/fetch.h"
 #include "proto/base/conf.h"
 
-/* Fills *server, which is zero before, but not its credential. It must be closed in either case. */
+/* Reads all connection settings except the credential into *server, which must be zeroed. Call
+ * edge_connection_close afterwards, even on failure. */
 __attribute__((warn_unused_result)) int edge_connection_read(struct fetch_server *server,
                                                              struct base_conf *conf,
                                                              const char *section,
                                                              char error[BASE_CONF_ERROR]);
-/* The same for only the authorities and the proxy. */
+/* Works like edge_connection_read, but reads only the CA file and the proxy settings. */
 __attribute__((warn_unused_result)) int edge_connection_read_way(struct fetch_server *server,
                                                                  struct base_conf *conf,
                                                                  const char *section,
                                                                  char error[BASE_CONF_ERROR]);
-/* ... and for only the proxy. */
+/* Reads only the proxy settings. */
 __attribute__((warn_unused_result)) int edge_connection_read_proxy(struct fetch_proxy *proxy,
                                                                    struct base_conf *conf,
                                                                    const char *section,
                                                                    char error[BASE_CONF_ERROR]);
-/* url has "://" and no login. No name is resolved. */
+/* Returns whether the URL's host is "localhost" or a loopback address, without a DNS lookup. The
+ * URL must contain "://", and no user name or password. */
 bool edge_url_is_loopback(const char *url);
-/* Refuses a credential that would cross the network in clear text. key: that has the URL. */
+/* Fails if the credential would cross the network in clear text, unless allow_plain_http is set.
+ * `key` is the configuration key of the URL, for the error message. */
 __attribute__((warn_unused_result)) int edge_connection_check(const struct fetch_server *server,
                                                               struct base_conf *conf,
                                                               const char *section, const char *key,

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A provider's credential that is more than a fixed key: its source, and the pass that came from it
- * last. The renewer writes it (renewer.h). Any thread may read it, and none waits for a renewal.
+ * Holds a provider's credential that is not a fixed API key. It consists of a source, such as a
+ * token server or a file, and the latest "pass" from that source: a token, or AWS keys. The renewer
+ * (renewer.h) updates the pass. Any thread may read it, and none waits for a renewal.
  *
- * A provider has a reference, and so has the renewer. A reload makes a new credential, which
- * inherits from the old one. Times are of the monotonic clock.
+ * The provider and the renewer each hold a reference. A reload creates a new credential, which
+ * inherits from the old one. All times use the monotonic clock.
  */
 #ifndef HOLDFAST_EDGE_TARGET_CREDENTIAL_H
 #define HOLDFAST_EDGE_TARGET_CREDENTIAL_H
@@ -15,57 +16,69 @@
 #include <pthread.h>
 
 enum {
-    EDGE_KEY_PART_MIN = 16, /* a shorter key is no secret, such as "EMPTY" */
+    /* A key with fewer bytes, such as "EMPTY", is not treated as a secret. */
+    EDGE_KEY_PART_MIN = 16,
     EDGE_KEY_PART_MAX = 32,
-    EDGE_TOKENS_KEPT = 8, /* that are kept out of answers; the oldest is forgotten */
-    /* No hold is made in the last tenth of a token's life, or in so much of it if that is less. */
+    /* Responses are searched for this many of the latest tokens, so that none leaks to a client. */
+    EDGE_TOKENS_KEPT = 8,
+    /* No call starts this shortly before its token expires. For a short-lived token, the margin is
+     * a tenth of its lifetime. */
     EDGE_TOKEN_MARGIN_MS = 30000,
 };
 
 struct edge_credential_state {
     bool has_pass;
-    uint64_t got_ms, ends_ms; /* of that pass; ends_ms is UINT64_MAX if its end is not known */
-    struct cloud_fault fault; /* of the last try */
+    /* These tell when the pass was received and when it expires. ends_ms is UINT64_MAX if the
+     * expiry is unknown. */
+    uint64_t got_ms, ends_ms;
+    struct cloud_fault fault; /* This tells why the last renewal failed, if it did. */
     uint64_t renewals, failures;
 };
 
 struct edge_credential {
-    /* Fixed once the configuration is read. */
+    /* The next three fields do not change after the configuration is read. */
     char provider[PROTO_NAME_MAX + 1];
     struct cloud_source source;
-    struct fetch_server token_server; /* without a URL: the source has those */
-    /* Any thread. */
+    /* These are the connection settings for the token server. Its URL is in `source`. */
+    struct fetch_server token_server;
+    /* Any thread may use the two atomic fields. */
     _Atomic unsigned references;
-    _Atomic uint64_t refused_ms; /* see struct fetch_server */
-    /* private */
+    /* This is when the provider last refused the credential; see struct fetch_server. */
+    _Atomic uint64_t refused_ms;
+    /* Only credential.c uses the remaining fields. */
     pthread_rwlock_t lock;
     struct edge_credential_state state;
     struct cloud_pass pass;
-    char parts[EDGE_TOKENS_KEPT][EDGE_KEY_PART_MAX + 1]; /* of tokens, the newest first */
+    /* These are the results of edge_key_part for the latest tokens, newest first. */
+    char parts[EDGE_TOKENS_KEPT][EDGE_KEY_PART_MAX + 1];
 };
 
-/* Has one reference. NULL: no memory. */
+/* Returns a new credential with one reference, or NULL if memory ran out. */
 struct edge_credential *edge_credential_new(const char *provider);
-void edge_credential_release(struct edge_credential *c); /* accepts NULL */
-/* Before another thread knows c. It takes the figures, and a token of the same source. */
+void edge_credential_release(struct edge_credential *c); /* Drops one reference. `c` may be NULL. */
+/* Copies the counters from `before`, the credential that a reload replaces. Also copies its pass if
+ * `c` has none and both have the same source. Call this before other threads can see `c`. */
 void edge_credential_inherit(struct edge_credential *c, struct edge_credential *before);
 
-/* The result of a try to renew it. A fault leaves the pass as it is. True: the pass is a new one. */
+/* These two functions record the result of a renewal. edge_credential_put stores the pass, and
+ * returns whether it differs from the previous one. edge_credential_fail keeps the previous
+ * pass. */
 bool edge_credential_put(struct edge_credential *c, const struct cloud_pass *pass);
 void edge_credential_fail(struct edge_credential *c, const struct cloud_fault *fault);
 
 struct edge_credential_state edge_credential_state(struct edge_credential *c);
-/* Whether the first try has not ended yet. c may be NULL. */
+/* Returns whether the first attempt to get a pass is still running. `c` may be NULL. */
 bool edge_credential_is_pending(struct edge_credential *c);
-/* Whether it has a pass that lasts until a call leaves. */
+/* Returns whether there is a pass that stays valid long enough to send a call. */
 bool edge_credential_lasts(struct edge_credential *c);
-/* False: it has no pass, or that has expired. */
+/* Copies the current pass to *out. Returns false if there is none, or if it has expired. */
 bool edge_credential_get(struct edge_credential *c, struct cloud_pass *out);
 
-/* What is looked for in answers: the longest run of characters that every encoding of texts leaves as
- * they are; of a long run, its end. An empty view: no run can be told from other text. */
+/* Returns the part of a key by which a leak in a response is detected. It is the longest run of
+ * characters that JSON, HTML and URL escaping leave unchanged, cut to its last EDGE_KEY_PART_MAX
+ * bytes. The result is empty if that run is shorter than EDGE_KEY_PART_MIN. */
 struct proto_str edge_key_part(const char *key);
-/* Whether the bytes contain that part of one of the last tokens. */
+/* Returns whether the bytes contain the edge_key_part of one of the latest tokens. */
 bool edge_credential_in(struct edge_credential *c, const char *bytes, size_t n);
 
 #endif

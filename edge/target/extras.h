@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the operator adds to each request to a provider, or keeps out of it: the keys `header`,
- * `query` and `betas` of a [provider].
+ * Implements the settings `header`, `query` and `betas` of a [provider] section. With them the
+ * operator adds headers and query parameters to each request, and filters its anthropic-beta
+ * header.
  */
 #ifndef HOLDFAST_EDGE_TARGET_EXTRAS_H
 #define HOLDFAST_EDGE_TARGET_EXTRAS_H
@@ -8,31 +9,36 @@
 #include "edge/fetch/fetch.h"
 #include "proto/base/conf.h"
 
-enum { EDGE_EXTRA_FIELDS = 8 }; /* header, header_2 ... header_8 */
+/* A provider can have this many extra headers, in the keys header and header_2 to header_8. */
+enum { EDGE_EXTRA_FIELDS = 8 };
 
 struct edge_extras {
-    char *fields[EDGE_EXTRA_FIELDS]; /* "Name: value"; may hold a secret */
+    /* Each header has the form "Name: value", and may contain a secret. */
+    char *fields[EDGE_EXTRA_FIELDS];
     unsigned n_fields;
-    char *query; /* NULL: none */
-    char *
-        betas; /* the values of anthropic-beta that pass, separated by blanks or commas; NULL: all */
+    char *query; /* These query parameters are added to each URL. NULL means none. */
+    /* Only these values of anthropic-beta are forwarded. Spaces or commas separate them. NULL
+     * allows all values. */
+    char *betas;
 };
 
-/* Fills *e, which is zero before. betas: the default for that key; NULL: none. 0, -ENOMEM, or -EINVAL
- * with "FILE:LINE: cause" in error. *e must be closed in either case. */
+/* Reads the settings into *e, which must be zeroed. `betas` is the default for the key of that
+ * name, or NULL. Returns 0, -ENOMEM, or -EINVAL with "FILE:LINE: cause" in `error`. Call
+ * edge_extras_close afterwards, even on failure. */
 __attribute__((warn_unused_result)) int edge_extras_read(struct edge_extras *e,
                                                          struct base_conf *conf,
                                                          const char *section, const char *betas,
                                                          char error[BASE_CONF_ERROR]);
 void edge_extras_close(struct edge_extras *e);
 
-/* Whether it is "Name: value" in printable ASCII. */
+/* Returns whether the text is a header of the form "Name: value" in printable ASCII. */
 bool edge_extras_is_field(const char *text);
-/* Adds fields and query to a request with at most FETCH_FIELDS_MAX - EDGE_EXTRA_FIELDS fields. A field
- * replaces the request's own of that name. r->path may then point to `path`, but not before. */
+/* Adds the extra headers and query parameters to the request, which must have room for
+ * EDGE_EXTRA_FIELDS more headers. An extra header replaces one of the same name. `path` is a buffer
+ * for the new r->path, and must not hold the current one. */
 void edge_extras_add(const struct edge_extras *e, struct fetch_request *r,
                      char path[FETCH_URL_MAX]);
-/* Removes from a value of anthropic-beta what must not pass. */
+/* Removes the values that e->betas does not allow from an anthropic-beta header value, in place. */
 void edge_extras_filter_betas(const struct edge_extras *e, char *value);
 
 #endif

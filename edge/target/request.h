@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The one way to call a provider. It adds what every request to it needs: the operator's fields and
- * query, and the credential. That is a key, a token, or a signature of the whole request.
- * Any thread.
+ * Every request to a provider goes through this file. It adds the operator's extra headers and
+ * query parameters, and the credential: a key, a token, or a signature of the request. It may run
+ * on any thread.
  */
 #ifndef HOLDFAST_EDGE_TARGET_REQUEST_H
 #define HOLDFAST_EDGE_TARGET_REQUEST_H
@@ -10,20 +10,23 @@
 
 enum { EDGE_LACK_BYTES = 256 };
 
-/* As fetch_start. The request has at most FETCH_FIELDS_MAX - EDGE_EXTRA_FIELDS fields. Its server is
- * NULL, or a copy of the provider's with other deadlines. It never waits for a token.
- * 0, -ENOMEM, -ENOKEY (its token is missing or has expired), or -E2BIG (it cannot be signed). */
+/* Starts a request to the provider, like fetch_start. The request must have room for
+ * EDGE_EXTRA_FIELDS more headers. request->server is NULL, or a copy of the provider's with other
+ * timeouts. This never waits for a token. Returns 0, -ENOMEM, -ENOKEY if the token is missing or
+ * has expired, or -E2BIG if the request cannot be signed. */
 __attribute__((warn_unused_result)) int edge_provider_fetch(const struct edge_provider *p,
                                                             struct fetcher *f,
                                                             const struct fetch_request *request,
                                                             fetch_progress *on_progress, void *arg,
                                                             struct fetch_call **out);
 
-/* Whether its requests are signed, with a hash of their body. */
+/* Returns whether requests to the provider are signed (AWS SigV4), which needs a hash of the
+ * body. */
 bool edge_provider_signs(const struct edge_provider *p);
 
-/* Ask this before money is held. True: the provider needs a token, and has none that lasts until a
- * call leaves. `why` (may be NULL) then gets a sentence that a client may read. */
+/* Returns true if the provider needs a token, and has none that stays valid long enough to send a
+ * call. It then writes a message for the client to `why`, unless that is NULL. Call this before
+ * money is held. */
 bool edge_provider_lacks_token(const struct edge_provider *p, char why[EDGE_LACK_BYTES]);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Secrets that the configuration names: in a file, or in the environment. Free them with
- * base_typed_free.
+ * Reads secrets from the files or environment variables that the configuration names. Free each
+ * secret with base_typed_free.
  */
 #ifndef HOLDFAST_EDGE_TARGET_SECRET_H
 #define HOLDFAST_EDGE_TARGET_SECRET_H
@@ -10,9 +10,11 @@
 
 enum { EDGE_API_KEY_MAX = 4096 };
 
-/* The first line of a file. NULL: `why` says why. */
+/* Returns the secret in the file's first line. On failure, returns NULL and writes the reason to
+ * `why`. */
 char *edge_secret_of_file(const char *path, char why[BASE_TYPED_WHY]);
-/* Reads a secret by the key NAME_env or NAME_file. *key stays NULL if neither is given. */
+/* Reads into *key the secret to which the setting NAME_env or NAME_file refers, where NAME is
+ * `name`. *key is unchanged if the section has neither setting. */
 __attribute__((warn_unused_result)) int edge_secret_read(struct base_conf *conf,
                                                          const char *section, const char *name,
                                                          char **key, char error[BASE_CONF_ERROR]);

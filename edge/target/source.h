@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The keys of a [provider] that name a source of credentials: watch_key_file, entra_*, google_* and
- * aws_*. The edge uses the one that is named, and searches for no other.
+ * Reads the settings of a [provider] section that name a source of credentials: watch_key_file,
+ * entra_*, google_* and aws_*. The edge uses only the configured source, and never searches for
+ * another.
  */
 #ifndef HOLDFAST_EDGE_TARGET_SOURCE_H
 #define HOLDFAST_EDGE_TARGET_SOURCE_H
@@ -10,9 +11,9 @@
 
 enum { EDGE_TOKEN_TIMEOUT_MAX_MS = 60000 };
 
-/* server: the provider's, with its fixed key if it has one. *out stays NULL if the section names no
- * source; else release it, also after a failure. 0, -ENOMEM, or another negative errno with
- * "FILE:LINE: cause" in error. */
+/* Creates *out from the section's source of credentials, or leaves it NULL if the section names
+ * none. The caller releases *out, even on failure. `server` has the provider's connection settings.
+ * Returns 0, -ENOMEM, or another negative errno with "FILE:LINE: cause" in `error`. */
 __attribute__((warn_unused_result)) int
 edge_source_read(struct edge_credential **out, const struct fetch_server *server,
                  struct base_conf *conf, const char *section, char error[BASE_CONF_ERROR]);

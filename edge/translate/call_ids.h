@@ -1,22 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Private to this folder: the ids of a conversation's tool calls, as Anthropic takes them. It wants
- * 1 to 64 of the characters a-z, A-Z, 0-9, '_' and '-', and no id twice in a request. Other providers
- * make ids with other characters, or empty ones, or the same ones in each turn.
+ * Rewrites the ids of a conversation's tool calls so that Anthropic accepts them. Anthropic wants 1
+ * to 64 of the characters a-z, A-Z, 0-9, '_' and '-', and no id twice in a request. Other providers
+ * make ids with other characters, empty ids, or the same ids in each turn. Only this folder uses
+ * this header.
  *
- * A good id stays. Any other becomes "hf_N", where N counts calls and results from the start of the
- * conversation. A client's id of that form is replaced, too. So no two calls get the same id. No id
- * depends on a later message, so the provider's prompt cache still fits in the next turn. The new
- * ids are short, so a hold that counts the client's bytes (edge/dialect/prefix.h) covers them. Pure.
+ * A valid id stays. Any other becomes "hf_N", where N counts calls and results from the start of
+ * the conversation. A client's id of that form is replaced, too, so no two calls get the same id.
+ * No id depends on a later message, so the provider's prompt cache still matches in the next turn.
+ * The new ids are short, so a hold that is based on the client's bytes (edge/dialect/prefix.h)
+ * covers them.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_CALL_IDS_H
 #define HOLDFAST_EDGE_TRANSLATE_CALL_IDS_H
 
 #include "edge/translate/writer.h"
 
-/* One number for each item of an assistant's `tool_calls` and for each `tool` message, in their
- * order: its N, or 0 if its id stays. NULL: no memory. The caller frees it. */
+/* Returns an array with one entry for each tool call and each `tool` message, in order. An entry is
+ * the N of the new id "hf_N", or 0 if the id stays. The caller frees the array. Returns NULL if
+ * memory ran out. */
 uint32_t *call_ids_number(yyjson_val *messages);
-/* Appends the id that stands for the client's. */
+/* Writes the client's `id` if `number` is 0, or else "hf_" followed by the number. */
 void call_ids_write(struct edge_writer *w, yyjson_val *id, uint32_t number);
 
 #endif

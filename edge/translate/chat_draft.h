@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Private to this folder: a chat request while it is written from another API. The readers of those
- * APIs tell who speaks and what is said, in the client's order. This file makes of it the messages
- * that every chat template takes:
+ * Builds a chat request from a request in another API. Only this folder uses this header. The
+ * caller passes on each role and its content in the client's order. This file arranges them into
+ * messages that every chat template accepts:
  *
  *   - one system message, at the start. Later system texts are the user's, between <system> tags
  *   - no two messages of the user, or of the assistant, in a row
@@ -22,67 +22,89 @@ struct chat_draft {
     struct draft d;
     const struct edge_call *call;
     struct base_buf *tools;
-    bool exact_chat, wants_signatures; /* by the provider's kind */
+    /* These come from the fields of the same names in edge/target/kind.h. */
+    bool exact_chat, wants_signatures;
     bool wants_reasoning; /* The provider refuses an assistant's message without reasoning. */
-    bool offers_deferred; /* A hosted search for tools was dropped, so nothing would load them. */
-    const char *mark;     /* The field of cache marks; NULL: the provider gets none. */
-    enum chat_role role;  /* who speaks */
-    bool begun;           /* somebody other than the system has spoken */
-    bool open;            /* there is a message of `role` that is not written yet */
-    struct base_buf text, reasoning, calls; /* ... unless that is the user */
-    struct base_buf parts;                  /* With marks, `text` follows these parts. */
-    yyjson_val *late_mark;         /* It is that of a system text which the user will say. */
-    const struct base_buf *marked; /* The last mark ends these parts, if they have so many bytes. */
+    /* Deferred tools are offered at once, because the provider-side tool search that would load
+     * them was dropped. */
+    bool offers_deferred;
+    /* This is the name of the field that marks content for the prompt cache, or NULL if the
+     * provider gets no such marks. */
+    const char *mark;
+    enum chat_role role; /* This is the role of the current message. */
+    bool begun;          /* A message with a role other than the system's has begun. */
+    bool open;           /* The current message has not been written to the output yet. */
+    /* These collect the current message, unless it is the user's; see `user` below. */
+    struct base_buf text, reasoning, calls;
+    /* If cache marks are used, these are the finished content parts that come before `text`. */
+    struct base_buf parts;
+    /* This is the cache mark of a system text that will be moved into a user message. */
+    yyjson_val *late_mark;
+    /* These record the list of parts that got the last cache mark, and its length then, so that no
+     * part is marked twice. */
+    const struct base_buf *marked;
     size_t marked_bytes;
     struct proto_str result_id;
-    /* The ids of the last calls that were told in words, as a ring. Their results are told, too. */
+    /* This ring buffer has the ids of the latest tool calls that were rendered as plain text. Their
+     * results must become plain text, too. */
     struct proto_str told_calls[CHAT_TOLD_CALLS];
     size_t n_told_calls;
-    size_t unanswered; /* calls of the assistant's last message */
+    size_t unanswered; /* This many tool calls of the last assistant message have no result yet. */
     struct {
         bool open;
-        struct base_buf parts, text; /* the text follows the parts */
+        /* The user's message consists of `parts`, followed by `text`. */
+        struct base_buf parts, text;
     } user;
 };
 
 /* ---- the conversation ---- */
 
-void chat_begin(struct chat_draft *c, enum chat_role role); /* not CHAT_TOOL */
+/* Begins a message, or continues the current one if it has this role. For CHAT_TOOL, use
+ * chat_begin_result instead. */
+void chat_begin(struct chat_draft *c, enum chat_role role);
 void chat_begin_result(struct chat_draft *c, yyjson_val *call_id);
 void chat_text(struct chat_draft *c, struct proto_str text);
-/* A member with a text. place: as for draft_refuse. */
+/* Adds the text in the object's field `name`. If the field is not a string, the request is refused;
+ * `place` is the object's path for that error. */
 void chat_text_of(struct chat_draft *c, yyjson_val *object, const char *place, const char *name);
 /* Passes on the cache mark of the block that was just added, if it has one. */
 void chat_mark(struct chat_draft *c, yyjson_val *block);
-/* Adds a block or a part in words: see draft_tell. */
+/* Adds a plain-text description (draft_tell) of a content block that a chat cannot represent. */
 void chat_tell(struct chat_draft *c, const char *place, yyjson_val *block);
-/* The URL is `head`, which needs no escapes, and then `rest`. detail may be NULL. */
+/* Adds an image whose URL is `head` followed by `rest`. Only `rest` gets JSON escapes. `detail` may
+ * be NULL. */
 void chat_image(struct chat_draft *c, const char *head, struct proto_str rest, yyjson_val *detail);
 void chat_file(struct chat_draft *c, const char *head, struct proto_str rest, yyjson_val *name);
-/* Reasoning goes back only if its signature shows that it has come from a chat. */
+/* Adds an earlier turn's reasoning, but only if its signature shows that a chat model has written
+ * it. */
 void chat_reasoning(struct chat_draft *c, struct proto_str text, yyjson_val *signature);
-/* arguments: a string with JSON, or the value itself; of TOOL_CUSTOM: its text. */
+/* Adds a tool call to the assistant's message. `arguments` is a JSON value, or a string that
+ * contains JSON. For a TOOL_CUSTOM, it is the tool's input text. */
 void chat_call(struct chat_draft *c, yyjson_val *id, const struct tool *tool,
                yyjson_val *arguments);
 void chat_end_messages(struct chat_draft *c);
 
 /* ---- tools ---- */
 
-/* As tool_name, but refuses. */
+/* Sets the names of *t by tool_name. If a name is invalid, it refuses the request and returns
+ * false. */
 bool chat_name_tool(struct chat_draft *c, struct tool *t, yyjson_val *space, struct proto_str name);
 /* Adds the tool, or replaces an earlier definition. */
 void chat_add_tool(struct chat_draft *c, const struct tool *t);
-/* Writes the tools that are offered. choice: "auto", "none" or "required", unless one is `chosen`.
- * NULL: the client does not say. */
+/* Writes the request's `tools` and `tool_choice`. `chosen` is the tool that the model must call, or
+ * NULL. Without it, `choice` is "auto", "none", "required", or NULL if the client has made no
+ * choice. */
 void chat_put_tools(struct chat_draft *c, const char *choice, const struct tool *chosen,
                     bool one_call);
 
 /* ---- settings ---- */
 
-/* Writes the member, unless the provider has refused it for this call (edge/dialect/amend.h). */
+/* Writes the optional field that `hint` names, unless the provider has refused that field earlier
+ * in this call (edge/dialect/amend.h). */
 void chat_put_hint(struct chat_draft *c, enum edge_hint hint, yyjson_val *value);
 
-/* from_messages.c, from_responses.c: write all but model, bound, stream and metadata. */
+/* These functions translate a request of Anthropic's Messages API or of OpenAI's Responses API.
+ * They write all fields except the model, the output limit, `stream` and `metadata`. */
 void chat_from_messages(struct chat_draft *c);
 void chat_from_responses(struct chat_draft *c);
 

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The names of what a translation has left out of a request, or has only told in words.
+ * Lists the parts of a request that a translation has dropped, or has replaced by a description in
+ * plain text.
  *
  * A field is named by its path without indexes, as `messages.content.novel`. A tool, an item or a
- * block is named by its list and its type, as `tools:web_search`. Clients choose these names, so each
- * byte other than a letter, a digit, '_', '-', '.' and '/' is percent-encoded, and the list is bounded.
- * Pure.
+ * block is named by its list and its type, as `tools:web_search`. Clients choose these names, so
+ * each byte other than a letter, a digit, '_', '-', '.' and '/' is percent-encoded, and the list
+ * has a size limit.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_LOSSES_H
 #define HOLDFAST_EDGE_TRANSLATE_LOSSES_H
@@ -20,13 +21,16 @@ enum {
 #define EDGE_LOSSES_MORE "..." /* This entry ends a list that has no room for all names. */
 
 struct edge_losses {
-    char
-        names[EDGE_LOSSES_BYTES]; /* Each name stands once. The text is empty if nothing is lost. */
+    /* The list has each name once. It is empty if nothing was lost. */
+    char names[EDGE_LOSSES_BYTES];
     bool full;
-    bool told; /* Something was told in words, which can be longer than it was. */
+    /* Some content was replaced by a plain-text description, which can be longer than the
+     * original. */
+    bool told;
 };
 
-/* Adds a name. `path` is the edge's own text, and `name` is the client's. */
+/* Adds an entry that is `path` followed by `name`. Only `name`, which comes from the client, is
+ * percent-encoded. */
 void edge_losses_add(struct edge_losses *losses, const char *path, struct proto_str name);
 
 static inline bool edge_losses_any(const struct edge_losses *losses)

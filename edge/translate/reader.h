@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Private to this folder: the reader of a chat's answer, and the shapes that write it in another API.
+ * Declares the reader of a chat response, and the "shapes" that write the response in another API.
+ * Only this folder uses this header.
  *
- * A chat's chunks add to reasoning, text and calls in any order. The reader makes items of them, and
- * hands them to the shape one after the other: open, more, close. What comes for a later item waits
- * until the open one is complete. A whole answer is read as one chunk, and its events are dropped.
+ * The chunks of a chat stream add to reasoning, text and tool calls in any order. The reader groups
+ * them into items, and passes one item at a time to the shape's callbacks open, more and close.
+ * Data for a later item is buffered until the open item is complete. A non-streaming response is
+ * read as one chunk, and no events are written for it.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_READER_H
 #define HOLDFAST_EDGE_TRANSLATE_READER_H
@@ -15,37 +17,39 @@ enum { READER_ID_MAX = 64 };
 
 struct item {
     enum item_kind { ITEM_REASONING, ITEM_TEXT, ITEM_REFUSAL, ITEM_CALL } kind;
-    struct base_buf text; /* of a call: its arguments */
-    bool has_ink;         /* the text is more than white space */
-    /* of a call */
-    int64_t index; /* in the chunks; -1: they have none */
+    struct base_buf text; /* This is the item's text, or the arguments of a tool call. */
+    bool has_ink;         /* The text has a character other than white space. */
+    /* The remaining fields are used only for a tool call. */
+    /* This is the call's `index` in the provider's chunks, or -1 if they have none. */
+    int64_t index;
     char id[READER_ID_MAX + 1];
-    uint64_t id_hash; /* of the id in the chunks; 0: they have none */
+    /* This is the hash of the provider's id for the call, or 0 if it has sent none. */
+    uint64_t id_hash;
     struct tool tool;
     struct {
         uint32_t depth;
         bool in_string, escaped, complete;
-    } json; /* where its arguments stand */
+    } json; /* This state tracks the arguments' JSON, to detect where it ends. */
 };
 
 enum stop { STOP_UNKNOWN, STOP_DONE, STOP_LENGTH, STOP_FILTER };
 
-/* A provider's error. Its texts are valid during the call that gets it. */
+/* This is a provider's error. Its strings are valid only during the callback that receives it. */
 struct failure {
     int status;
-    struct proto_str message, type, code; /* type and code may be empty */
-    bool too_long;                        /* the prompt does not fit the model's window */
+    struct proto_str message, type, code; /* `type` and `code` may be empty. */
+    bool too_long;                        /* The prompt does not fit the model's context window. */
 };
 
 struct shape {
-    /* These write events. The item is number r->at. */
+    /* The next six callbacks write stream events to r->events. `item` is always r->items[r->at]. */
     void (*begin)(struct edge_chat_reader *r);
     void (*open)(struct edge_chat_reader *r, struct item *item);
     void (*more)(struct edge_chat_reader *r, struct item *item, struct proto_str text);
     void (*close)(struct edge_chat_reader *r, struct item *item);
     void (*end)(struct edge_chat_reader *r);
     void (*fail)(struct edge_chat_reader *r, const struct failure *f);
-    /* These write bodies. */
+    /* The last two callbacks write the body of a non-streaming response. */
     void (*answer)(struct edge_chat_reader *r, struct edge_writer *w);
     void (*error)(struct edge_writer *w, const struct failure *f);
 };
@@ -55,16 +59,17 @@ struct edge_chat_reader {
     struct edge_chat_source source;
     const struct shape *shape;
     struct edge_writer events;
-    int64_t sequence; /* for the shape: events that it has written */
+    int64_t sequence; /* A shape may use this counter to number the events that it writes. */
     char id[2 * sizeof(struct proto_uuid) + 1];
-    struct base_buf model;         /* as the provider names it */
-    struct base_buf stop_sequence; /* that has ended the text; empty: not known */
+    struct base_buf model; /* This is the model's name in the provider's response. */
+    /* This stop sequence has ended the text. It is empty if the provider has named none. */
+    struct base_buf stop_sequence;
     struct item *items;
-    size_t n_items, at; /* those before `at` are closed */
-    size_t room;        /* bytes that the items can still take */
+    size_t n_items, at; /* `at` is the index of the current item; all earlier ones are closed. */
+    size_t room;        /* The items may grow by this many more bytes in total. */
     bool begun, open, ended, failed;
     enum stop stop;
-    /* of a stream */
+    /* The remaining fields are used only for a stream. */
     struct edge_sse sse;
     struct base_buf in, comments;
     edge_sse_judge *meter;
@@ -73,20 +78,24 @@ struct edge_chat_reader {
 
 /* ---- shape.c ---- */
 
-/* Tokens, of which each counts once. */
+/* These are the token counts of a response. The input is split, without overlap, into uncached
+ * tokens (`fresh`), cache reads (`cached`) and cache writes (`written`). */
 struct tokens {
     int64_t fresh, cached, written, output;
-    int64_t reasoning; /* part of the output */
+    int64_t reasoning; /* These tokens are also counted in `output`. */
 };
 struct tokens reader_tokens(const struct edge_chat_reader *r);
-/* A call's arguments. NULL: they are no JSON object. The caller frees it. */
+/* Parses the arguments of a tool call. Returns NULL if they are not a JSON object. The caller frees
+ * the document. */
 yyjson_doc *reader_arguments(struct item *call);
-/* Writes them as an object in any case. */
+/* Writes the arguments of a tool call as a JSON object. Invalid ones become {"INVALID_JSON":
+ * "..."}. */
 void reader_put_arguments(struct edge_writer *w, struct item *call);
 
 /* ---- failure.c ---- */
 
-/* False: the value is no error. status: of the answer. json: the value's own text. */
+/* Reads a provider's error into *f, or returns false if the response is not an error. `root` is the
+ * parsed form of `json`, and `status` is the response's HTTP status. */
 bool failure_read(struct failure *f, yyjson_val *root, int status, struct proto_str json);
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Private to this folder: the tools of a request that becomes a chat. A chat has only functions, with
- * names of at most 64 bytes and without namespaces. So this list gives each tool such a name, and finds
- * the tool again when the model calls it. A name depends only on its tool, so it is the same in each
- * turn. The list is an array in a base_buf. Pure.
+ * Keeps the tools of a request that is translated to a chat. A chat has only functions, with names
+ * of at most 64 bytes and no namespaces. So this list gives each tool such a name, and finds the
+ * tool again when the model calls it. A tool gets the same name in each turn. The list is an array
+ * of struct tool in a base_buf. Only this folder uses this header.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_TOOLS_H
 #define HOLDFAST_EDGE_TRANSLATE_TOOLS_H
@@ -13,25 +13,27 @@ enum { TOOL_FUNCTION_MAX = 64 };
 
 enum tool_kind {
     TOOL_FUNCTION,
-    TOOL_CUSTOM, /* takes a text, which a chat has in the argument `input` */
-    TOOL_SEARCH, /* by which the client finds more tools */
+    TOOL_CUSTOM, /* The tool takes free text, which a chat passes in the argument `input`. */
+    TOOL_SEARCH, /* The client runs this tool to search for more tools. */
 };
 
 struct tool {
-    uint64_t hash;                        /* of `function` */
-    char function[TOOL_FUNCTION_MAX + 1]; /* its name in the chat */
+    uint64_t hash;                        /* This is tools_hash of `function`. */
+    char function[TOOL_FUNCTION_MAX + 1]; /* This is the tool's name in the chat request. */
     char space[EDGE_TRANSLATED_NAME_MAX + 1], name[EDGE_TRANSLATED_NAME_MAX + 1];
     enum tool_kind kind;
-    bool offered; /* to the model; false: it is deferred, or was removed */
+    bool offered; /* The model is offered the tool. This is false for a deferred or removed tool. */
     bool removed;
-    /* In the request, so they are valid only while that is translated. */
+    /* These point into the parsed request, so they are valid only while it is translated. */
     yyjson_val *definition, *space_description;
 };
 
-/* Sets the names of *t, and clears the rest. False: one is too long or has a NUL, or `name` is empty. */
+/* Zeroes *t, and sets its names from the namespace `space` and `name`. Returns false if either is
+ * too long or contains a NUL, or if `name` is empty. */
 bool tool_name(struct tool *t, struct proto_str space, struct proto_str name);
 uint64_t tools_hash(struct proto_str s);
-/* By the name in the chat. NULL: there is none. Valid until the list grows. */
+/* Returns the tool that has this name in the chat, or NULL. The pointer is valid until the list
+ * grows. */
 struct tool *tools_find(struct base_buf *tools, struct proto_str function);
 
 static inline size_t tools_count(const struct base_buf *tools)
