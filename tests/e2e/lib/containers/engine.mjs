@@ -9,6 +9,10 @@ import { Program, run } from '../process.mjs';
 /** Each edge has a mock on its own loopback. */
 export const PROVIDER_URL = 'http://127.0.0.1:8000/v1';
 
+// A bridge without a MAC address of its own takes the lowest one of its ports. That changes when containers
+// come and go, and the responses to running requests then go to the old address.
+const BRIDGE_MAC = '02:00:00:00:00:01';
+
 // Arguments: the root, the host's name, then SOURCE TARGET ro|rw for each mount, --, and the command.
 const ENTER = `set -e; root=$1; hostname "$2"; shift 2
     mount -o bind,ro "$root" "$root"; mount -t proc proc "$root/proc"
@@ -29,10 +33,10 @@ class Network {
         return run('nsenter', [...this.enter, 'sh', '-ec', script]);
     }
 
-    /** {status, body}. The status is 0 if nothing answers. */
+    /** {status, body}. If nothing answers, the status is 0 and the body is curl's error. */
     async fetch(url, ...options) {
-        const { stdout } = await run('nsenter', [...this.enter, 'curl', '-s', '--noproxy', '*', '-m', '20', '-w', '%{http_code}', ...options, url], { check: false });
-        return { status: Number(stdout.slice(-3)), body: stdout.slice(0, -3) };
+        const { stdout, stderr } = await run('nsenter', [...this.enter, 'curl', '-sS', '--noproxy', '*', '-m', '20', '-w', '%{http_code}', ...options, url], { check: false });
+        return { status: Number(stdout.slice(-3)), body: stdout.slice(0, -3) + stderr };
     }
 
     async startMock(...args) {
@@ -114,7 +118,7 @@ export class Engine {
         engine.hosts = join(engine.place, 'hosts');
         engine.setName('localhost', '127.0.0.1');
         t.after(() => engine.#close());
-        await engine.host.sh('ip link add bridge0 type bridge; ip address add 192.0.2.1/24 dev bridge0; ip link set bridge0 up');
+        await engine.host.sh(`ip link add bridge0 address ${BRIDGE_MAC} type bridge; ip address add 192.0.2.1/24 dev bridge0; ip link set bridge0 up`);
         return engine;
     }
 
@@ -131,6 +135,15 @@ export class Engine {
         await this.host.sh(`ip link add v${n} type veth peer name eth0 netns ${network.holder.pid}; ip link set v${n} master bridge0 up`);
         await network.sh(`ip address add ${network.address}/24 dev eth0; ip link set eth0 up`);
         return network;
+    }
+
+    /** Returns a text for a failed test: the names, and the last lines, connections and ARP entries of each running container. */
+    async story() {
+        const stories = this.#containers.filter((one) => !one.process.exit).map(async (one) => {
+            const { stdout, message } = await one.network.sh('ss -tno; ip neighbour').catch((error) => error);
+            return `${one.network.address}: ${one.process.story(40)}\n${stdout ?? message}`;
+        });
+        return [new Date().toISOString(), readFileSync(this.hosts, 'utf8'), ...await Promise.all(stories)].join('\n');
     }
 
     /** In place of DNS. Without an address the name is unknown. */

@@ -5,7 +5,9 @@ import assert from 'node:assert/strict';
 import { chmodSync, chownSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
-import { until } from '../wait.mjs';
+import { until, within } from '../wait.mjs';
+
+const READY_MS = 60_000;
 
 export const objectsOf = (text) => parseAllDocuments(text).map((document) => {
     assert.deepEqual(document.errors, []);
@@ -86,18 +88,33 @@ class Pod {
     async passes(kind) {
         const { exec, httpGet } = this.main[`${kind}Probe`] ?? {};
         if (httpGet) {
-            return (await this.cluster.engine.host.fetch(this.url(httpGet.port, httpGet.path, httpGet.scheme), '-k')).status === 200;
+            const { status, body } = await this.cluster.engine.host.fetch(this.url(httpGet.port, httpGet.path, httpGet.scheme), '-k');
+            this.probeSaid = `status ${status}: ${body}`;
+            return status === 200;
         }
         const { status = 0, stderr = '' } = exec ? await this.container.exec(exec.command, { check: false }) : {};
         this.probeSaid = stderr;
         return status === 0;
     }
 
+    /** Returns a text for a failed test: the ledger's status as this pod sees it, or how its container has ended. */
+    async #story() {
+        if (this.container.process.exit) {
+            return this.container.process.story();
+        }
+        const { stdout, message } = await this.container.exec(['holdfastctl', 'status']).catch((error) => error);
+        return stdout ?? message;
+    }
+
     async ready() {
-        await this.started;
-        for (const kind of ['startup', 'liveness', 'readiness']) {
-            await until(`the ${kind} probe of ${this.name}`, async () => await this.passes(kind) || Promise.reject(new Error(`${this.probeSaid ?? ''}${this.container.process.story()}`)),
-                { everyMs: 200, deadlineMs: 60_000 });
+        try {
+            await within(`the init containers of ${this.name}`, this.started, READY_MS);
+            for (const kind of ['startup', 'liveness', 'readiness']) {
+                await until(`the ${kind} probe of ${this.name}`, async () => await this.passes(kind) || Promise.reject(new Error(this.probeSaid)),
+                    { everyMs: 200, deadlineMs: READY_MS });
+            }
+        } catch (error) {
+            throw new Error([error.message, await this.#story(), await this.cluster.engine.story()].join('\n'), { cause: error });
         }
         return this;
     }
