@@ -15,6 +15,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -466,6 +467,16 @@ void net_conn_shake(struct net_conn *c)
         end(c, "out of memory");
 }
 
+/* A machine that vanishes closes no connection, and TCP would retransmit to it for 15 minutes. Its
+ * node may be back at another address long before, but only a new dial resolves the name again. */
+static void limit_retransmission(struct net_conn *c)
+{
+    const unsigned limit_ms = NET_ACK_LIMIT_MS;
+    uv_os_fd_t fd;
+    if (uv_fileno((uv_handle_t *)&c->tcp, &fd) == 0)
+        (void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &limit_ms, sizeof limit_ms);
+}
+
 static void on_connected(uv_connect_t *req, int status)
 {
     struct net_conn *c = req->data;
@@ -476,6 +487,7 @@ static void on_connected(uv_connect_t *req, int status)
         end(c, uv_strerror(status));
         return;
     }
+    limit_retransmission(c);
     begin_handshake(c, &to);
     pump(c);
 }

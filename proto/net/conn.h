@@ -5,7 +5,8 @@
  *
  * A connection ends if
  *   - a frame is longer than frame_max, or takes longer than NET_FRAME_LIMIT_MS to arrive;
- *   - the handshake takes longer than NET_HANDSHAKE_LIMIT_MS.
+ *   - the handshake takes longer than NET_HANDSHAKE_LIMIT_MS;
+ *   - we have dialled it, and the other side's TCP acknowledges no data for NET_ACK_LIMIT_MS.
  * Bytes that the other side does not read wait in a queue of at most queue_max bytes. When it is
  * full, net_conn_send refuses.
  */
@@ -18,7 +19,7 @@
 
 #include <stdbool.h>
 
-enum { NET_HANDSHAKE_LIMIT_MS = 5000, NET_FRAME_LIMIT_MS = 30000 };
+enum { NET_HANDSHAKE_LIMIT_MS = 5000, NET_ACK_LIMIT_MS = 5000, NET_FRAME_LIMIT_MS = 30000 };
 
 struct net_conn;
 

@@ -36,9 +36,11 @@ const ctlIn = async (container, ...args) => (await container.exec(['holdfastctl'
 const spent = async (container) => (await ctlIn(container, 'org', 'show', '--org', 'main')).usage_nanos;
 const ask = (engine, base, key, ...options) => engine.host.fetch(`${base}/chat/completions`, '-H', `Authorization: Bearer ${key}`,
     '--json', JSON.stringify({ model: 'gpt-4o-mini', max_tokens: 16, messages: [{ role: 'user', content: 'Hello' }] }), ...options);
-async function call(...args) {
-    const { status, body } = await ask(...args);
-    assert.equal(status, 200, body);
+async function call(engine, ...args) {
+    const { status, body } = await ask(engine, ...args);
+    if (status !== 200) {
+        assert.fail(`a call got the status ${status}: ${body}\n${await engine.story()}`);
+    }
 }
 /** Its edge has a token that settles batches, and a spool. */
 const upload = (engine, base, key, ...options) => until('an upload', async () => {
@@ -254,6 +256,14 @@ async function chartLife(t) {
             rolling = false;
         }
         await calls;
+    });
+
+    await t.test("a follower's machine vanishes, and the node is back at once at another address", async () => {
+        const i = (await ctlIn(ctl.container, 'status')).leader % 3;
+        await nodes[i].network.sh('ip link set eth0 down'); // the others get no FIN or RST
+        await nodes[i].delete('kill');
+        nodes[i] = await (await startNode(nodes[i].name)).ready();
+        await callAll();
     });
 
     await t.test("a provider's new key is used without a restart", async () => {
