@@ -85,6 +85,11 @@ for name in $names; do
         continue
     fi
     got=$(count "$name")
+    if [ "$got" = 0 ]; then
+        echo "$name: no instruction was counted; was it renamed, moved or inlined?"
+        status=1
+        continue
+    fi
     percent=$(awk -v g="$got" -v w="$wanted" 'BEGIN { printf "%+.1f", (g / w - 1) * 100 }')
     echo "$name: $got instructions, baseline $wanted ($percent %)"
     if awk -v p="$percent" -v t=$tolerance 'BEGIN { exit !(p > t) }'; then

@@ -54,6 +54,24 @@ test('a_verdict_is_the_median_of_the_ratios_of_alternating_pairs', async () => {
     assert.equal(Math.round(ours / theirs), 4);
 });
 
+test('no_bar_is_met_without_its_measurement', async () => {
+    async function verdicts(scenario, names, runs) {
+        const result = { rows: names.map((name) => ({ name, runs })), verdicts: [] };
+        (await import(`../bench/scenarios/${scenario}.mjs`)).default.judge(result);
+        return result.verdicts;
+    }
+    const good = { per_second: 50_000, p50: 1, reserve_p50: 1, reserve_p99: 1, gap: 1, growth: 0, served: 1000, cpu: 1 };
+    const idle = { ...good, per_second: 0, served: 0, cpu: Infinity }; // nothing was served, so nothing was slow
+    const names = ['reserve', 'settle', 'bare LMDB', 'loopback round trip, mutual'];
+    for (const scenario of ['burst', 'failover', 'keys', 'lone', 'offered', 'slow', 'soak']) {
+        for (const [runs, met] of [[[good], true], [[idle], false], [[good, {}, {}], false]]) {
+            assert.deepEqual(new Set((await verdicts(scenario, names, runs)).map((one) => one.met)), new Set([met]), scenario);
+        }
+    }
+    assert.deepEqual(await verdicts('keys', ['1,000 keys', '100,000 keys'], [good]),
+        [{ goal: 'the rows up to 100,000 keys within 25 % of each other', measured: '0 %', met: true }]);
+});
+
 test('the_load_grows_its_conversations_and_counts_only_whole_answers', async (t) => {
     const { ca, cert, key } = await makeAuthority(t);
     const chats = new Map(); // of each connection

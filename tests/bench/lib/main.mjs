@@ -66,6 +66,7 @@ async function measure(scenario) {
     } finally {
         await ends.run();
     }
+    scenario.judge?.(result);
     for (const row of result.rows) {
         row.summary = Object.fromEntries(result.columns.map(({ key }) => [key, of(row, key)]));
     }

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures the rows of a table in turn, and judges two rows by the ratios of their runs in the same round.
 import { OTHERS_MAX, quiet } from './machine.mjs';
-import { figure, summary } from './table.mjs';
+import { figure, median, summary } from './table.mjs';
+
+/** A run is evidence for an offered rate only if it has reached this part of it. */
+export const REACHED = 0.9;
 
 /**
  * Runs all cases once, then all again in the opposite order, and so on. Changes of the machine over time then
@@ -49,6 +52,18 @@ export function judge(result, goal, values, bar) {
     if (values.length > 0) {
         result.verdicts.push({ goal, measured: spread(values, bar.unit), met: meets(values, bar) });
     }
+}
+
+/** The median of a row's column, for a verdict. It is NaN unless every run has that figure, and did at least `perSecond`. */
+export function measured(row, key, perSecond) {
+    const counts = (run) => Number.isFinite(run[key]) && (perSecond === undefined || run.per_second >= perSecond);
+    return row.runs.every(counts) ? median(row.runs.map((run) => run[key])) : NaN;
+}
+
+/** Adds a verdict on one figure. Without a figure the bar is not met. */
+export function judgeFigure(result, goal, value, { unit = '', digits = 0, ...bar }) {
+    const text = Number.isFinite(value) ? figure(value, digits) + unit : 'nothing: a run failed, was too short, or missed its rate';
+    result.verdicts.push({ goal, measured: text, met: meets([value], bar) });
 }
 
 /** The bar against Portkey and LiteLLM. what: the unit that is counted. */

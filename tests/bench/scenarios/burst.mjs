@@ -8,9 +8,11 @@ import { fullBundle, skipWithoutMounts, withStore } from '../../e2e/lib/authorit
 import { startNginx } from '../../e2e/lib/nginx.mjs';
 import { chat, edgesReady } from '../../e2e/lib/tenant.mjs';
 import { cpuSeconds } from '../lib/machine.mjs';
-import { figure, of } from '../lib/table.mjs';
+import { judgeFigure, measured } from '../lib/pairs.mjs';
+import { figure } from '../lib/table.mjs';
 import { MODEL, Web } from '../lib/web.mjs';
 
+const CALLS = 1000;
 const CPU_MS_MOST = 10; // a new connection
 const HEALTH_EVERY_MS = 50;
 
@@ -44,7 +46,7 @@ export default {
     runs: 2,
     async run(ctx) {
         const { result, quick } = ctx;
-        const load = quick ? { calls: 20, latencyMs: 100 } : { calls: 1000, latencyMs: 8000 };
+        const load = quick ? { calls: 20, latencyMs: 100 } : { calls: CALLS, latencyMs: 8000 };
         const web = await (await Web.make(ctx, { initArgs: ['--plain-http'] })).start();
         const { cluster } = web;
         const nginx = await startNginx(ctx.t, cluster.providerUrl);
@@ -71,9 +73,11 @@ export default {
         }
         result.notes.push(`the system's whole bundle of authorities${noMounts ? `, named by 'ca' because ${noMounts}` : ''}`,
             "the CPU is all of the edge's, the call itself included");
-        const fewest = Math.min(...result.rows.map((row) => of(row, 'served').min));
-        const cpu = Math.max(...result.rows.map((row) => of(row, 'cpu').median));
-        result.verdicts.push({ goal: `${figure(load.calls)} calls served`, measured: figure(fewest), met: fewest === load.calls },
-            { goal: `a new connection under ${CPU_MS_MOST} ms of CPU`, measured: `${figure(cpu, 1)} ms`, met: cpu < CPU_MS_MOST });
+    },
+    judge(result) {
+        const fewest = Math.min(...result.rows.flatMap((row) => row.runs.map((run) => run.served)));
+        const cpu = Math.max(...result.rows.map((row) => measured(row, 'cpu')));
+        judgeFigure(result, `${figure(CALLS)} calls served`, fewest, { least: CALLS });
+        judgeFigure(result, `a new connection under ${CPU_MS_MOST} ms of CPU`, cpu, { most: CPU_MS_MOST, unit: ' ms', digits: 1 });
     },
 };

@@ -7,6 +7,7 @@ import { program } from '../../e2e/lib/place.mjs';
 import { Program } from '../../e2e/lib/process.mjs';
 import { nodesAgree } from '../../e2e/lib/tenant.mjs';
 import { Ledger } from '../lib/ledger.mjs';
+import { judgeFigure, measured } from '../lib/pairs.mjs';
 import { figure, of } from '../lib/table.mjs';
 
 const RATE = 2000;
@@ -34,7 +35,8 @@ async function kill(ctx, ledger, population, number) {
     await cluster.startNode(leader);
     await nodesAgree(cluster);
     ctx.say(`node ${leader} killed: ${json.longest_gap_ms} ms`);
-    return { gap: json.longest_gap_ms, p99: json.latency_us.cycle.p99 / 1000, unknown: json.counts['outcome unknown'] ?? 0, bench: json };
+    return { gap: json.longest_gap_ms, per_second: json.per_second, p99: json.latency_us.cycle.p99 / 1000,
+        unknown: json.counts['outcome unknown'] ?? 0, bench: json };
 }
 
 export default {
@@ -55,7 +57,9 @@ export default {
         ];
         result.rows = [row];
         result.notes.push(`the worst of ${ctx.runs}: ${figure(of(row, 'gap').max)} ms`);
-        const { median } = of(row, 'gap');
-        result.verdicts.push({ goal: 'median at most 700 ms', measured: `${figure(median)} ms`, met: median <= 700 });
+    },
+    judge(result) {
+        // A gap is measured only when it ends. A ledger that never comes back does a quarter of the cycles.
+        judgeFigure(result, 'median at most 700 ms', measured(result.rows[0], 'gap', RATE / 2), { most: 700, unit: ' ms' });
     },
 };

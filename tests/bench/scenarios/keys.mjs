@@ -2,12 +2,13 @@
 // Whether the number of keys matters: the same load, where each cycle uses a random key.
 import { CYCLES, Ledger } from '../lib/ledger.mjs';
 import { memory } from '../lib/machine.mjs';
-import { alternating, noteRuns } from '../lib/pairs.mjs';
-import { figure, of } from '../lib/table.mjs';
+import { alternating, judgeFigure, measured, noteRuns } from '../lib/pairs.mjs';
+import { figure } from '../lib/table.mjs';
 
 // [orgs, keys of each]. An org has at most 100, because making a budget reads all others of the org: the
 // set-up would take most of the time.
 const SIZES = [[1000, 1], [1000, 100], [10_000, 100], [50_000, 100]];
+const JUDGED = 3; // the bar is for so many of them: up to a million keys
 
 export default {
     name: 'keys',
@@ -29,8 +30,11 @@ export default {
         result.rows = await alternating(ctx, cases);
         await ledger.checkSettled();
         noteRuns(result);
-        const speeds = result.rows.slice(0, 3).map((row) => of(row, 'per_second').median);
+    },
+    judge(result) {
+        const rows = result.rows.slice(0, JUDGED);
+        const speeds = rows.map((row) => measured(row, 'per_second'));
         const apart = 100 * (1 - Math.min(...speeds) / Math.max(...speeds));
-        result.verdicts.push({ goal: 'the rows up to a million keys within 25 % of each other', measured: `${figure(apart)} %`, met: apart <= 25 });
+        judgeFigure(result, `the rows up to ${rows.at(-1).name} within 25 % of each other`, apart, { most: 25, unit: ' %' });
     },
 };

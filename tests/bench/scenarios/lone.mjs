@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { program } from '../../e2e/lib/place.mjs';
 import { run } from '../../e2e/lib/process.mjs';
 import { Ledger } from '../lib/ledger.mjs';
-import { alternating, noteRuns } from '../lib/pairs.mjs';
-import { figure, of } from '../lib/table.mjs';
+import { alternating, judgeFigure, measured, noteRuns } from '../lib/pairs.mjs';
+import { figure } from '../lib/table.mjs';
 
 const ALLOWED_MS = 0.3; // on top of the commit and two round trips
 
@@ -30,37 +30,30 @@ export default {
         const { result } = ctx;
         const ledger = await Ledger.start(ctx);
         const hot = await ledger.prepare('hot', 1);
-        let found;
-        let last;
-        const commit = async () => {
-            found = await probe(ledger.cluster, ctx.quick ? 50 : 2000);
-            return probed('lmdb_commit_us');
-        };
-        const probed = (key) => ({ p50: found[key].p50 / 1000, p99: found[key].p99 / 1000 });
-        const cycle = async () => {
-            last = await ledger.cycles(hot, { clients: 1, inFlight: 1 });
-            return { ...last, p50: last.reserve_p50, p99: last.reserve_p99 };
-        };
         result.columns = [
             { key: 'p50', head: 'p50, ms', digits: 3 },
             { key: 'p99', head: 'p99, ms', digits: 3 },
         ];
-        result.rows = await alternating(ctx, [
-            { name: 'reserve', measure: cycle },
-            { name: 'settle', measure: () => ({ p50: last.settle_p50, p99: last.settle_p99 }) },
-            { name: 'bare LMDB commit of 400 bytes, its blocks written before', measure: commit },
-            { name: 'the same to a file that grows', measure: () => probed('lmdb_growing_us') },
-            { name: 'bare write and fdatasync of 4 KiB', measure: () => probed('flush_us') },
-            { name: 'loopback round trip, mutual TLS', measure: () => probed('tls_round_trip_us') },
-            { name: 'loopback round trip, TCP', measure: () => probed('tcp_round_trip_us') },
+        const [cycles, probes] = await alternating(ctx, [
+            { name: 'cycles', measure: () => ledger.cycles(hot, { clients: 1, inFlight: 1 }) },
+            { name: 'probes', measure: () => probe(ledger.cluster, ctx.quick ? 50 : 2000) },
         ]);
+        const probed = (name, key) => ({ name, runs: probes.runs.map((one) => ({ p50: one[key].p50 / 1000, p99: one[key].p99 / 1000 })) });
+        result.rows = [
+            { name: 'reserve', runs: cycles.runs.map((one) => ({ ...one, p50: one.reserve_p50, p99: one.reserve_p99 })) },
+            { name: 'settle', runs: cycles.runs.map((one) => ({ p50: one.settle_p50, p99: one.settle_p99 })) },
+            probed('bare LMDB commit of 400 bytes, its blocks written before', 'lmdb_commit_us'),
+            probed('the same to a file that grows', 'lmdb_growing_us'),
+            probed('bare write and fdatasync of 4 KiB', 'flush_us'),
+            probed('loopback round trip, mutual TLS', 'tls_round_trip_us'),
+            probed('loopback round trip, TCP', 'tcp_round_trip_us'),
+        ];
         noteRuns(result);
-        const at = (name) => of(result.rows.find((row) => row.name.startsWith(name)), 'p50').median;
-        const allowed = at('bare LMDB') + 2 * at('loopback round trip, mutual') + ALLOWED_MS;
-        const measured = Math.max(at('reserve'), at('settle'));
-        result.verdicts.push({
-            goal: `p50 of a command at most one LMDB commit, 2 round trips (TLS) and 0.3 ms: ${figure(allowed, 3)} ms`,
-            measured: `${figure(measured, 3)} ms`, met: measured <= allowed,
-        });
+    },
+    judge(result) {
+        const at = (name, perSecond) => measured(result.rows.find((row) => row.name.startsWith(name)), 'p50', perSecond);
+        const most = at('bare LMDB') + 2 * at('loopback round trip, mutual') + ALLOWED_MS;
+        judgeFigure(result, `p50 of a command at most one LMDB commit, 2 round trips (TLS) and 0.3 ms: ${figure(most, 3)} ms`,
+            Math.max(at('reserve', 1), at('settle')), { most, unit: ' ms', digits: 3 });
     },
 };

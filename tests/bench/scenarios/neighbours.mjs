@@ -16,7 +16,8 @@ async function beside(ctx, target, neighbour, { small, large }) {
     const load = startLoad(neighbour, 'http', [...large, '--warmup', 0, '--seconds', 3600, '--watch', 0]);
     const run = await calls(ctx, target, small).finally(() => load.signal('SIGTERM'));
     const { json, failed } = await endOf(load);
-    return { p99: failed ? NaN : run.p99, failed: run.failed + failed, large: json.per_second }; // a refused body disturbs less
+    const disturbed = failed === 0 && json.per_second > 0; // a refused body disturbs less
+    return { p99: disturbed ? run.p99 : NaN, failed: run.failed + failed, large: json.per_second };
 }
 
 /** Both runs of a round. Each comes first in every other round. */

@@ -2,8 +2,10 @@
 // Latency at a fixed rate: a cycle is due at its time, even if earlier ones have no answer yet, and its
 // latency counts from then.
 import { CYCLES, Ledger } from '../lib/ledger.mjs';
-import { alternating, noteRuns } from '../lib/pairs.mjs';
-import { figure, of } from '../lib/table.mjs';
+import { alternating, judgeFigure, measured, noteRuns, REACHED } from '../lib/pairs.mjs';
+import { figure } from '../lib/table.mjs';
+
+const RATES = [1000, 10_000, 20_000];
 
 export default {
     name: 'offered',
@@ -13,7 +15,7 @@ export default {
         const { result, quick } = ctx;
         const ledger = await Ledger.start(ctx);
         const many = await ledger.prepare('many', quick ? 20 : 1000);
-        const rates = quick ? [500] : [1000, 10_000, 20_000];
+        const rates = quick ? [500] : RATES;
         result.columns = CYCLES;
         result.rows = await alternating(ctx, rates.map((rate) => ({
             name: `${figure(rate)} cycles/s offered`,
@@ -21,11 +23,12 @@ export default {
         })));
         await ledger.checkSettled();
         noteRuns(result);
-        const row = result.rows.at(-1);
-        for (const [key, name, goal] of [['reserve_p50', 'p50', 3], ['reserve_p99', 'p99', 10]]) {
-            const { median } = of(row, key);
-            result.verdicts.push({ goal: `${name} of one command at 20,000 cycles/s at most ${goal} ms`,
-                measured: `${figure(median, 2)} ms`, met: median <= goal });
+    },
+    judge(result) {
+        const rate = RATES.at(-1);
+        for (const [name, most] of [['p50', 3], ['p99', 10]]) {
+            judgeFigure(result, `${name} of one command at ${figure(rate)} cycles/s at most ${most} ms`,
+                measured(result.rows.at(-1), `reserve_${name}`, REACHED * rate), { most, unit: ' ms', digits: 2 });
         }
     },
 };

@@ -4,10 +4,11 @@
 import { Shim } from '../../chaos/lib/shim.mjs';
 import { temporary } from '../../e2e/lib/place.mjs';
 import { CYCLES, Ledger } from '../lib/ledger.mjs';
-import { alternating, noteRuns } from '../lib/pairs.mjs';
-import { figure, of } from '../lib/table.mjs';
+import { alternating, judgeFigure, measured, noteRuns, REACHED } from '../lib/pairs.mjs';
+import { figure } from '../lib/table.mjs';
 
 const SLOWER_US = 1000;
+const RATE = 10_000;
 
 export default {
     name: 'slow',
@@ -34,16 +35,18 @@ export default {
                     measure: () => ledger.cycles(population, { clients }) });
             }
         }
-        for (const rate of quick ? [300] : [10_000]) {
+        for (const rate of quick ? [300] : [RATE]) {
             cases.push({ name: `${figure(rate)} cycles/s offered`, measure: () => ledger.cycles(many, { rate }) });
         }
         result.columns = CYCLES;
         result.rows = await alternating(ctx, cases);
         await ledger.checkSettled();
         noteRuns(result);
-        const best = Math.max(...result.rows.filter((row) => / clients?$/.test(row.name)).map((row) => of(row, 'per_second').median));
-        result.verdicts.push({ goal: 'at least 40,000 cycles/s', measured: figure(best), met: best >= 40_000 });
-        const p50 = of(result.rows.find((row) => row.name.includes('offered')), 'reserve_p50').median;
-        result.verdicts.push({ goal: 'p50 of one command at 10,000 cycles/s offered at most 8 ms', measured: `${figure(p50, 2)} ms`, met: p50 <= 8 });
+    },
+    judge(result) {
+        const best = Math.max(...result.rows.slice(0, -1).map((row) => measured(row, 'per_second')));
+        judgeFigure(result, 'at least 40,000 cycles/s in the best row', best, { least: 40_000 });
+        judgeFigure(result, `p50 of one command at ${figure(RATE)} cycles/s offered at most 8 ms`,
+            measured(result.rows.at(-1), 'reserve_p50', REACHED * RATE), { most: 8, unit: ' ms', digits: 2 });
     },
 };

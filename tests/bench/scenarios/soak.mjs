@@ -2,7 +2,7 @@
 // A steady load for a long time, to see whether memory grows or balances drift.
 import { Ledger } from '../lib/ledger.mjs';
 import { memory } from '../lib/machine.mjs';
-import { alternating, noteRuns } from '../lib/pairs.mjs';
+import { alternating, judgeFigure, measured, noteRuns, REACHED } from '../lib/pairs.mjs';
 import { figure } from '../lib/table.mjs';
 
 const RATE = 2000;
@@ -36,6 +36,7 @@ export default {
         load.runs[0].samples = samples;
         const own = (sample, i) => sample.nodes[i].own;
         const most = Math.max(...[0, 1, 2].map((i) => own(settled.at(-1), i) / own(settled[0], i) - 1));
+        load.runs[0].growth = settled.length > 1 ? most : NaN;
         for (const [key, sample] of Object.entries({ start: samples[0], settled: settled[0], end: settled.at(-1) })) {
             load.runs[0][key] = Math.max(...[0, 1, 2].map((i) => own(sample, i)));
         }
@@ -46,7 +47,9 @@ export default {
         result.rows = [load];
         await ledger.checkSettled();
         noteRuns(result);
-        result.verdicts.push({ goal: `no growth of a node's own memory in the second half (5 % allowed)`,
-            measured: `${figure(100 * most, 1)} %`, met: most <= 0.05 });
+    },
+    judge(result) {
+        judgeFigure(result, "no growth of a node's own memory in the second half (5 % allowed)",
+            100 * measured(result.rows[0], 'growth', REACHED * RATE), { most: 5, unit: ' %', digits: 1 });
     },
 };
