@@ -12,8 +12,12 @@ export const ROLE = { operator: 1, admin: 4, viewer: 5, owner: 6, member: 7, sci
 
 export const sha256 = (text) => createHash('sha256').update(text).digest();
 export const word = () => randomBytes(6).toString('hex');
+
+// Public parts are counted: among thousands of random ones, two would sometimes be equal.
+let publicParts = 0;
+const publicPart = () => String(++publicParts).padStart(12, '0');
 /** The text of a new credential. kind: sk, ad, wb, sv or op (proto/key.h). */
-export const credential = (kind) => `${kind}-hf-${['sk', 'ad', 'sc'].includes(kind) ? `0000${word().slice(4)}-` : ''}${randomBytes(32).toString('base64url')}`;
+export const credential = (kind) => `${kind}-hf-${['sk', 'ad', 'sc'].includes(kind) ? `${publicPart()}-` : ''}${randomBytes(32).toString('base64url')}`;
 /** The fields of key_create and token_create for this text. */
 export const named = (text) => ({ public: text.split('-')[2], secret: sha256(text) });
 export const uuidText = (bytes) => bytes.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
