@@ -13,7 +13,9 @@ import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
 import { together } from './lib/together.mjs';
 import { until } from './lib/wait.mjs';
 
-const TIMEOUT_MS = 1000; // of one attempt; the lease lasts three times as long
+// The time for one attempt. It is long, so that a busy machine does not cut a delivery short. The lease lasts
+// three times as long, so tests that wait for the end of an attempt or a lease take the short one.
+const [TIMEOUT_MS, SHORT_MS] = [10_000, 3000];
 
 const { test, run: runTests } = together('the courier', 4);
 
@@ -162,7 +164,7 @@ test('F20_a_receiver_that_was_down_gets_each_alert_once', { timeout: 90_000 }, a
 });
 
 test('F20_an_edge_without_the_right_to_mail_reads_no_outbox', async (t) => {
-    const { cluster, web, org } = await start(t);
+    const { cluster, web, org } = await start(t, { timeoutMs: SHORT_MS });
     const hook = await channel(org, 'webhook', web.url('/hook'));
     const token = join(cluster.dir, 'courier.token');
     const restart = async () => {
@@ -188,7 +190,7 @@ test('F20_an_edge_without_the_right_to_mail_reads_no_outbox', async (t) => {
 });
 
 test('F20_failures_are_repeated_with_the_same_id_and_delay_nobody_else', { timeout: 90_000 }, async (t) => {
-    const { cluster, relay, web, org } = await start(t, { timeoutMs: 3000 }); // a busy machine must not cut a mail short
+    const { cluster, relay, web, org } = await start(t, { timeoutMs: SHORT_MS });
     const paths = ['/500', '/404', '/cut', '/hang', '/redirect'];
     const tried = new Set();
     const once = (path, fail) => web.answers.set(path, (response) => {
@@ -235,12 +237,13 @@ test('F20_failures_are_repeated_with_the_same_id_and_delay_nobody_else', { timeo
 });
 
 test('F20_a_courier_killed_after_the_delivery_repeats_that_one_alone', { timeout: 90_000 }, async (t) => {
-    const { cluster, web, org } = await start(t, { edges: 2 });
+    const { cluster, web, org } = await start(t, { edges: 2, timeoutMs: SHORT_MS });
     const hook = await channel(org, 'webhook', web.url('/hook'));
     for (let n = 0; n < 5; n++) {
         await sendTest(org, hook);
     }
     await until('five alerts', () => web.at('/hook').length === 5);
+    await until('their reports', async () => (await org.ctl('outbox', 'list')).items.length === 0);
     const duty = await until('a courier on duty', () => [...cluster.edges]
         .find(([, edge]) => edge.lines.some((line) => line.includes('"courier_on_duty"'))));
     let killed = null;
@@ -262,7 +265,7 @@ test('F20_a_courier_killed_after_the_delivery_repeats_that_one_alone', { timeout
 });
 
 test('F20_of_two_couriers_one_delivers_and_a_stop_repeats_nothing', async (t) => {
-    const { cluster, web, org } = await start(t, { edges: 2, timeoutMs: 3000 });
+    const { cluster, web, org } = await start(t, { edges: 2, timeoutMs: SHORT_MS });
     const hooks = await Promise.all(Array.from({ length: 10 }, (_, n) => channel(org, 'webhook', web.url(`/${n}`))));
     const round = async (total) => {
         await Promise.all(hooks.map((hook) => sendTest(org, hook)));

@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
+import { pauseProvider } from './lib/paused.mjs';
 import { Tenant, chat, importPrices, post, priced, readLog } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 import { NONE, REQUEST, STATUS, Wire, bytesOf, command, decode, request, uuid7 } from './lib/wire.mjs';
@@ -111,10 +112,11 @@ test('F51_a_paused_org_fills_no_log_and_is_served_once_it_goes_on', async (t) =>
 test('F51_money_of_a_running_call_is_there_for_the_next_one_at_once', async (t) => {
     const org = await Tenant.create(cluster, 'single', { deposit: '0.0015' });
     const { api_key: key } = await org.key('k');
-    const running = post(cluster.edgeUrl(1), key,
-        chat('flat', { metadata: { mock_latency_ms: '6000', mock_status: '400' } })); // it costs nothing
+    const provider = pauseProvider(t, cluster);
+    const running = post(cluster.edgeUrl(1), key, chat('flat', { metadata: { mock_status: '400' } })); // it costs nothing
     await until('a hold', async () => (await org.show()).open_holds > 0);
     await fillsNoLog(t, reserve(key), 44, 'CREDIT_IN_FLIGHT');
+    provider.resume();
     assert.equal((await running).status, 400);
     assert.equal(await call(key), 200);
 });

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
 import { Load } from './lib/load.mjs';
+import { pauseProvider } from './lib/paused.mjs';
 import { program, temporary } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { until } from './lib/wait.mjs';
@@ -18,21 +19,23 @@ const PRICE = 1_000_003;
 const cluster = await Cluster.start({ after }, { nodes: 3, edges: 2, mockArgs: ['--latency-ms', '3'] });
 await importPrices(cluster, { flat: priced({ input_cost_per_request: dollars(PRICE) }) });
 
-test('F31_an_edge_that_is_told_to_stop_finishes_and_settles_what_is_under_way', async () => {
+test('F31_an_edge_that_is_told_to_stop_finishes_and_settles_what_is_under_way', async (t) => {
     const tenant = await Tenant.create(cluster, 'drained', { deposit: '10' });
     const key = await tenant.key('k');
     const [one, two] = [chat('flat', { stream: true, max_tokens: 40, metadata: { mock_tokens: '40', mock_interval_ms: '25' } }),
         chat('flat', { metadata: { mock_latency_ms: '700' } })];
     const url = cluster.edgeUrl(2);
-    const { in_flight } = await mockStats(cluster);
     let begun;
     const first = new Promise((resolve) => { begun = resolve; });
-    const calls = [post(url, key.api_key, one, { onData: begun }), post(url, key.api_key, two)];
+    const calls = [post(url, key.api_key, one, { onData: begun })];
     await first;
-    await until('both calls at the provider', async () => (await mockStats(cluster)).in_flight === in_flight + 2);
+    const provider = pauseProvider(t, cluster);
+    calls.push(post(url, key.api_key, two));
+    await provider.called();
 
     const edge = cluster.edges.get(2);
     const ended = cluster.endEdge(2);
+    provider.resume();
     await until('the edge to take no more calls', async () => {
         try {
             const answer = await post(url, key.api_key, chat('flat'));

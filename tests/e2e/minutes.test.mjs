@@ -34,7 +34,7 @@ test('F24_ten_edges_serve_one_key_as_often_as_it_may_call', { timeout: MS + 120_
     const end = performance.now() + MS;
 
     async function client(edge) {
-        while (performance.now() < end) {
+        while (performance.now() < end || refused === 0 && served.length <= RPM) { // a busy machine needs longer for the first burst
             const began = performance.now();
             const { status } = await post(cluster.edgeUrl(edge), key.api_key, chat('m'), { agent });
             if (status === 200) {

@@ -71,6 +71,7 @@ const moderators = {
 /**
  * What the servers do in this test, and what they have got. says: the model's text. instead(question): may give
  * a moderator's [status, body]. ends(events): the stream's events that are sent before it breaks off.
+ * gate: a promise that the provider waits for.
  */
 let scene;
 const server = createServer(async (request, answer) => {
@@ -82,6 +83,7 @@ const server = createServer(async (request, answer) => {
         return;
     }
     Object.assign(scene, { got: body, path: request.url });
+    await scene.gate;
     const args = JSON.stringify({ text: scene.says });
     if (!body.stream) {
         send(200, wholes[request.url](scene.says, args));
@@ -425,11 +427,17 @@ test('F25_an_answer_that_waits_for_a_thread_when_the_edge_ends_goes_to_no_modera
     const edge = cluster.edges.get(1);
     const [, port] = await edge.waitLine(/"event":"metrics_listening".*"port":(\d+)/);
     const org = await guarded('--pii flag --secrets flag --injection flag --moderation block --moderator openai --moderate-answers yes');
-    // The first call goes on when a hostile text has taken the org's thread.
-    play('word '.repeat(60_000), { instead: () => edge.waitLine(/"event":"long_check"/).then(() => null) });
+    // The provider answers the first call when a hostile text has taken the org's thread. That thread has a low
+    // priority, so on a busy machine this takes longer than the edge would wait for a moderator.
+    const taken = Promise.withResolvers();
+    play('word '.repeat(60_000), { gate: taken.promise });
     const calls = [call(org, ask('hello')).catch(() => null)];
-    await until('the question about the request', () => scene.questions.length > 0);
-    calls.push(call(org, ask('%2531 é '.repeat(2_000_000))).catch(() => null));
+    await until('the first call at the provider', () => scene.got);
+    // A check is given up only between two texts. One long text could outlast the time that the edge has to settle.
+    const messages = Array.from({ length: 1000 }, (_, i) => user(`${i} ${'%2531 é '.repeat(2000)}`));
+    calls.push(call(org, { ...ask(''), messages }).catch(() => null));
+    await edge.waitLine(/"event":"long_check"/, { deadlineMs: 120_000 });
+    taken.resolve();
     await until('the answer waits', async () => (await (await fetch(`http://127.0.0.1:${port}/metrics`)).text()).includes('guardrail_checks 2\n'));
     assert.equal((await cluster.endEdge(1)).code, 0);
     await Promise.all(calls);

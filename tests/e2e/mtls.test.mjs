@@ -10,6 +10,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
+import { pauseProvider } from './lib/paused.mjs';
 import { program } from './lib/place.mjs';
 import { Tenant, chat, importPrices, nodesAgree, post, priced } from './lib/tenant.mjs';
 import { until, within } from './lib/wait.mjs';
@@ -204,9 +205,9 @@ test('F51_without_a_credential_nothing_is_done', async () => {
     assert.deepEqual(await tenant.show(), before);
 });
 
-test('F51_a_hold_is_closed_only_by_who_has_its_token', async () => {
-    const slow = post(cluster.edgeUrl(1), key.api_key,
-        chat('flat', { metadata: { mock_latency_ms: '1500' } }));
+test('F51_a_hold_is_closed_only_by_who_has_its_token', async (t) => {
+    const provider = pauseProvider(t, cluster);
+    const slow = post(cluster.edgeUrl(1), key.api_key, chat('flat'));
     const open = await until('an open hold', async () => (await tenant.show()).open_holds > 0);
     assert.ok(open);
     const log = await cluster.replay(await cluster.leader(), '--log');
@@ -221,6 +222,7 @@ test('F51_a_hold_is_closed_only_by_who_has_its_token', async () => {
         assert.equal(decode(items[0][3])[0], 36); // UNAUTHORISED_HOLD
     }
     await wire.close();
+    provider.resume();
     assert.equal((await slow).status, 200);
 });
 

@@ -6,6 +6,7 @@ import test, { after } from 'node:test';
 import Anthropic, { APIError as AnthropicError, RateLimitError as AnthropicRateError } from '@anthropic-ai/sdk';
 import { APIError, RateLimitError } from 'openai';
 import { Cluster } from './lib/cluster.mjs';
+import { pauseProvider } from './lib/paused.mjs';
 import { Tenant, chat, importPrices, mockStats, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -95,17 +96,16 @@ for (const [name, { call, classes, errorOf, codeOf }] of Object.entries(clients)
         }
     });
 
-    test(`F17_F26_F52_${name}_waits_where_that_helps`, async () => {
+    test(`F17_F26_F52_${name}_waits_where_that_helps`, async (t) => {
         for (const [code, status, prepare] of waits) {
             const apiKey = await prepared(`${name} ${code}`, prepare);
-            const { received } = await mockStats(cluster);
+            const provider = pauseProvider(t, cluster);
             // It fails in the end, so its money comes back.
-            const running = assert.rejects(clients.openai.call(apiKey, { maxRetries: 0 },
-                { mock_latency_ms: '1500', mock_status: '500' }));
-            await until('a call at the provider', async () => (await mockStats(cluster)).received === received + 1);
+            const running = assert.rejects(clients.openai.call(apiKey, { maxRetries: 0 }, { mock_status: '500' }));
+            await provider.called();
             const answers = [];
-            await call(apiKey, watched(answers, { maxRetries: 10 }));
-            await running;
+            await Promise.all([running, call(apiKey, watched(answers, { maxRetries: 10 })),
+                until('the first answer', () => answers.length > 0).then(provider.resume)]);
             assert.deepEqual([answers[0].status, answers[0].headers.get('x-should-retry')], [status, 'true'], code);
             assert.equal(answers.at(-1).status, 200);
         }

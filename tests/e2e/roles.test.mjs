@@ -7,6 +7,7 @@ import { join as path } from 'node:path';
 import test, { after } from 'node:test';
 import { Admin } from './lib/admin.mjs';
 import { Cluster } from './lib/cluster.mjs';
+import { pauseProvider } from './lib/paused.mjs';
 import { join, linkIn, secretOf, sessionOf, signedIn, startWithPeople, stranger } from './lib/people.mjs';
 import { freePorts, temporary } from './lib/place.mjs';
 import { Port, ROLE, credential, named, sha256, word } from './lib/port.mjs';
@@ -161,7 +162,7 @@ test('F37_the_audit_trail_names_the_person_until_erased', async () => {
     assert.equal((await owner.ok('audit')).audit.find(({ number }) => number === set.number).about, null);
 });
 
-test('F35_an_org_is_deleted_during_a_stream', async () => {
+test('F35_an_org_is_deleted_during_a_stream', async (t) => {
     const [{ org, owner }, other] = [await found(), await found()];
     const key = await owner.ok('key/create', {});
     const token = new Admin(url).bearer((await owner.ok('token/create', { label: 'ci' })).admin_token);
@@ -172,7 +173,9 @@ test('F35_an_org_is_deleted_during_a_stream', async () => {
     const { promise: begun, resolve: onData } = Promise.withResolvers();
     const stream = post(cluster.edgeUrl(1), key.api_key, chat('flat', { stream: true, metadata: { mock_interval_ms: '150' } }), { onData });
     await begun;
+    const provider = pauseProvider(t, cluster);
     const deleted = await owner.ok('org/delete', { confirm: name });
+    provider.resume();
     assert.deepEqual([await call(key), await call(key, 2), await outcome(owner.send('whoami')), await outcome(token.send('whoami'))],
         [401, 401, 'UNAUTHENTICATED', 'UNAUTHENTICATED']);
     assert.notEqual((await stranger(url).send('invite/accept', { token: link })).status, 200);

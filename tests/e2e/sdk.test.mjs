@@ -6,6 +6,7 @@ import test, { after } from 'node:test';
 import Anthropic from '@anthropic-ai/sdk';
 import { APIError, APIUserAbortError, AuthenticationError, RateLimitError } from 'openai';
 import { Cluster } from './lib/cluster.mjs';
+import { pauseProvider } from './lib/paused.mjs';
 import { until } from './lib/wait.mjs';
 import {
     Tenant, chat, closingComment, dollars, importPrices, mockStats, nanos, nodesAgree, post, priced,
@@ -75,16 +76,16 @@ test('F10_a_stream_tells_its_cost_in_a_comment_and_in_trailers', async () => {
     assert.equal(proof.status, 0, proof.stderr);
 });
 
-test('F28_a_client_that_leaves_before_the_answer_still_pays_for_what_it_asked', async () => {
-    const { received } = await mockStats(cluster);
+test('F28_a_client_that_leaves_before_the_answer_still_pays_for_what_it_asked', async (t) => {
+    const provider = pauseProvider(t, cluster);
     const { spent } = await spentBy(acme, async () => {
         const controller = new AbortController();
         const call = cluster.openai(1, main.api_key).chat.completions.create(
             chat('tokens', { max_tokens: 4, metadata: { mock_latency_ms: '300' } }), { signal: controller.signal });
-        await until('the provider to have the call', async () =>
-            (await mockStats(cluster)).received === received + 1);
+        await provider.called();
         controller.abort();
         await assert.rejects(call, APIUserAbortError);
+        provider.resume();
         await until('the call to be over', async () => (await acme.show()).open_holds === 0);
     });
     assert.equal(spent, cost(1, 4));

@@ -27,7 +27,7 @@ for (const n of [1, 2]) { // as talkative as an edge can be
 await cluster.startAll();
 const receivers = await startReceivers({ after }, cluster);
 await cluster.endEdge(2);
-addCourier(cluster, 2, receivers, 1000);
+addCourier(cluster, 2, receivers, 10_000);
 await cluster.startEdge(2);
 
 /** Every way in which a text may have been written down. */

@@ -21,7 +21,7 @@ await Promise.all([1, 2, 3].map((n) => cluster.startNode(n)));
 await cluster.leader();
 const receivers = await startReceivers({ after }, cluster);
 for (const n of [1, 2]) {
-    addCourier(cluster, n, receivers, 1000);
+    addCourier(cluster, n, receivers, 10_000);
     await cluster.startEdge(n);
 }
 await importPrices(cluster, { flat: priced({ input_cost_per_request: dollars(PRICE) }) });

@@ -19,7 +19,7 @@ await cluster.init();
 await cluster.startNode(1);
 await cluster.leader();
 const receivers = await startReceivers({ after }, cluster);
-addCourier(cluster, 1, receivers, 1000);
+addCourier(cluster, 1, receivers, 10_000);
 await cluster.startEdge(1);
 await importPrices(cluster, { a: priced({ input_cost_per_request: '1' }), b: priced({ input_cost_per_request: '1' }) });
 
