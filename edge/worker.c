@@ -370,6 +370,9 @@ static int open_context(struct edge_worker *w, struct edge_generation *g, char *
     if (rc == 0 && w->config->otel.enabled &&
         (ctx->exporter = trace_exporter_new(&w->config->otel, &w->loop, ctx->fetcher)) == NULL)
         rc = -ENOMEM;
+    if (rc == 0 &&
+        ((ctx->keys = edge_keys_new()) == NULL || (ctx->billed = edge_billed_new()) == NULL))
+        rc = -ENOMEM;
     if (rc == 0 && (ctx->recall = edge_recall_new()) == NULL)
         rc = -ENOMEM;
     if (rc == 0 && ((ctx->checker = edge_checker_new(&w->loop, false, meter)) == NULL ||
@@ -402,13 +405,7 @@ int edge_worker_new(struct edge_worker **out, const struct edge_config *config,
     w->ctx.policies = &w->policies;
     w->desk.ctx = &w->ctx;
     w->ctx.loop = &w->loop;
-    w->ctx.keys = edge_keys_new();
     w->ctx.refusals = refusals;
-    w->ctx.billed = edge_billed_new();
-    if (w->ctx.keys == NULL || w->ctx.billed == NULL) {
-        snprintf(error, BASE_CONF_ERROR, "cannot start a worker: out of memory");
-        return -ENOMEM;
-    }
     TAILQ_INIT(&w->ctx.exchanges);
     uv_async_init(&w->loop, &w->stop, on_stop);
     uv_timer_init(&w->loop, &w->tick);

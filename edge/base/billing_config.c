@@ -3,6 +3,7 @@
  */
 #include "edge/base/billing_config.h"
 
+#include "edge/cloud/pass.h"
 #include "edge/courier/secrets.h"
 #include "edge/oidc/oidc.h"
 #include "edge/service/section.h"
@@ -22,13 +23,8 @@ static bool take_secret(struct proto_str s, const char *prefix,
                         char out[EDGE_BILLING_SECRET_MAX + 1])
 {
     const size_t n = strlen(prefix);
-    if (s.n <= n || s.n > EDGE_BILLING_SECRET_MAX || memcmp(s.p, prefix, n) != 0)
-        return false;
-    for (uint32_t i = 0; i < s.n; i++)
-        if (s.p[i] <= ' ' || s.p[i] > '~')
-            return false;
-    memcpy(out, s.p, s.n);
-    return true;
+    return s.n > n && memcmp(s.p, prefix, n) == 0 &&
+           cloud_word(out, EDGE_BILLING_SECRET_MAX + 1, s);
 }
 
 static int read_key(struct edge_billing_secrets *s, struct base_conf *conf, char *error)

@@ -13,25 +13,15 @@
 #include <string.h>
 #include <sys/param.h>
 
-static bool prefix_is_valid(const char *prefix)
-{
-    size_t n = strlen(prefix);
-    if (n == 0 || n > EDGE_PREFIX_MAX)
-        return false;
-    for (const char *p = prefix; *p != '\0'; p++)
-        if (!((*p >= 'a' && *p <= 'z') || (*p >= '0' && *p <= '9') || *p == '-'))
-            return false;
-    return true;
-}
-
-/* A key that names a field of requests, in place of the one with the prefix. */
+/* Reads the name of a header, or the prefix of such names. Without the key, `out` stays. */
 static int read_field(struct base_conf *conf, const char *key, char out[EDGE_FIELD_NAME],
                       char *error)
 {
     const char *name = base_conf_get(conf, "edge", key);
     if (name == NULL)
         return 0;
-    if (!prefix_is_valid(name))
+    const size_t n = strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-");
+    if (n == 0 || n > EDGE_PREFIX_MAX || name[n] != '\0')
         return base_conf_fail(conf, "edge", key, error,
                               "expected 1 to %d characters a-z, 0-9 and '-'", EDGE_PREFIX_MAX);
     memcpy(out, name, strlen(name) + 1);
@@ -62,15 +52,13 @@ static int read_prefix(struct base_conf *conf, struct edge_field_names *f, char 
                   {"user", f->user},
                   {"agent", f->agent},
                   {"env", f->env}};
-    const char *prefix = base_conf_get(conf, "edge", "header_prefix");
-    if (prefix == NULL)
-        prefix = "x-holdfast";
-    if (!prefix_is_valid(prefix))
-        return base_conf_fail(conf, "edge", "header_prefix", error,
-                              "expected 1 to %d characters a-z, 0-9 and '-'", EDGE_PREFIX_MAX);
+    char prefix[EDGE_FIELD_NAME] = "x-holdfast";
+    int rc = read_field(conf, "header_prefix", prefix, error);
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++)
-        snprintf(fields[i].out, EDGE_FIELD_NAME, "%s-%s", prefix, fields[i].name);
-    int rc = read_field(conf, "user_header", f->user, error);
+        snprintf(fields[i].out, EDGE_FIELD_NAME, "%.*s-%s", EDGE_PREFIX_MAX, prefix,
+                 fields[i].name);
+    if (rc == 0)
+        rc = read_field(conf, "user_header", f->user, error);
     if (rc == 0)
         rc = read_field(conf, "agent_header", f->agent, error);
     return rc == 0 ? read_field(conf, "env_header", f->env, error) : rc;

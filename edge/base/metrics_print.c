@@ -37,45 +37,47 @@ struct page {
         total_;                                                                                    \
     })
 
+/* Writes a sample with one label. */
+static void put_by(const struct page *p, const char *name, const char *label, const char *value,
+                   int64_t n)
+{
+    metrics_sample(p->t, name, (struct metrics_label[]){{label, value}, {NULL, NULL}}, n);
+}
+
+static void put_dollars(const struct page *p, const char *name, const char *help, int64_t nanos)
+{
+    metrics_family(p->t, name, METRICS_COUNTER, help);
+    metrics_sample_scaled(p->t, name, NULL, nanos, 9);
+}
+
 static void put_statuses(const struct page *p)
 {
     static const char name[] = "holdfast_edge_responses_total";
     metrics_family(p->t, name, METRICS_COUNTER, "Answers to requests, by HTTP status.");
     for (unsigned s = 100; s < EDGE_METRICS_STATUS_MAX; s++) {
         char text[16];
-        const struct metrics_label labels[] = {{"status", text}, {NULL, NULL}};
         int64_t n = SUM(p, status[s]);
         snprintf(text, sizeof text, "%u", s);
         if (n > 0)
-            metrics_sample(p->t, name, labels, n);
+            put_by(p, name, "status", text, n);
     }
 }
 
-/* Whether an earlier worker has the same error: then the sum over all workers is written already.
- */
-static bool summed_before(const struct page *p, unsigned worker, const struct edge_error_count *e)
+/* Sums the error over all workers. Returns false if `e` is not its first counter: then the sum is
+ * written already. */
+static bool sum_error(const struct page *p, const struct edge_error_count *e, int64_t *sum)
 {
-    for (unsigned w = 0; w < worker; w++) {
+    const struct edge_error_count *first = NULL;
+    for (unsigned w = 0; w < p->n; w++) {
         const struct edge_metrics *m = p->w[w];
         unsigned n = atomic_load_explicit(&m->n_errors, memory_order_acquire);
-        for (unsigned i = 0; i < n; i++)
-            if (strcmp(m->errors[i].type, e->type) == 0 && strcmp(m->errors[i].code, e->code) == 0)
-                return true;
+        for (const struct edge_error_count *c = m->errors; c < m->errors + n; c++)
+            if (strcmp(c->type, e->type) == 0 && strcmp(c->code, e->code) == 0) {
+                first = first != NULL ? first : c;
+                *sum += (int64_t)atomic_load_explicit(&c->n, memory_order_relaxed);
+            }
     }
-    return false;
-}
-
-static int64_t sum_error(const struct page *p, unsigned worker, const struct edge_error_count *e)
-{
-    int64_t sum = 0;
-    for (unsigned w = worker; w < p->n; w++) {
-        const struct edge_metrics *m = p->w[w];
-        unsigned n = atomic_load_explicit(&m->n_errors, memory_order_acquire);
-        for (unsigned i = 0; i < n; i++)
-            if (strcmp(m->errors[i].type, e->type) == 0 && strcmp(m->errors[i].code, e->code) == 0)
-                sum += (int64_t)atomic_load_explicit(&m->errors[i].n, memory_order_relaxed);
-    }
-    return sum;
+    return first == e;
 }
 
 static void put_errors(const struct page *p)
@@ -91,8 +93,9 @@ static void put_errors(const struct page *p)
             const struct edge_error_count *e = &p->w[w]->errors[i];
             const struct metrics_label labels[] = {
                 {"type", e->type}, {"code", e->code}, {NULL, NULL}};
-            if (!summed_before(p, w, e))
-                metrics_sample(p->t, name, labels, sum_error(p, w, e));
+            int64_t sum = 0;
+            if (sum_error(p, e, &sum))
+                metrics_sample(p->t, name, labels, sum);
         }
     }
     metrics_sample(p->t, name, other, SUM(p, other_errors));
@@ -105,10 +108,8 @@ static void put_ceilings(const struct page *p)
 #undef X
     static const char name[] = "holdfast_edge_refusals_total";
     metrics_family(p->t, name, METRICS_COUNTER, "Calls refused or ended, by the ceiling.");
-    for (unsigned c = EDGE_CEILING_none + 1; c < EDGE_CEILING_COUNT; c++) {
-        const struct metrics_label labels[] = {{"ceiling", names[c]}, {NULL, NULL}};
-        metrics_sample(p->t, name, labels, SUM(p, ceilings[c]));
-    }
+    for (unsigned c = EDGE_CEILING_none + 1; c < EDGE_CEILING_COUNT; c++)
+        put_by(p, name, "ceiling", names[c], SUM(p, ceilings[c]));
 }
 
 static void put_skipped(const struct page *p)
@@ -141,11 +142,9 @@ static void put_findings(const struct page *p)
 static void put_checked(const struct page *p)
 {
     static const char name[] = "holdfast_edge_guardrail_bytes_total";
-    static const struct metrics_label scanned[] = {{"how", "scanned"}, {NULL, NULL}},
-                                      remembered[] = {{"how", "remembered"}, {NULL, NULL}};
     metrics_family(p->t, name, METRICS_COUNTER, "Text of requests that guardrails have checked.");
-    metrics_sample(p->t, name, scanned, SUM(p, scanned_bytes));
-    metrics_sample(p->t, name, remembered, SUM(p, remembered_bytes));
+    put_by(p, name, "how", "scanned", SUM(p, scanned_bytes));
+    put_by(p, name, "how", "remembered", SUM(p, remembered_bytes));
 }
 
 static void put_holds(const struct page *p)
@@ -164,27 +163,17 @@ static void put_holds(const struct page *p)
         [EDGE_HOLD_CUT] = "cut",
     };
     metrics_family(p->t, name, METRICS_COUNTER, "Holds, by what became of them.");
-    for (unsigned e = 0; e < EDGE_HOLD_EVENTS; e++) {
-        const struct metrics_label labels[] = {{"event", events[e]}, {NULL, NULL}};
-        metrics_sample(p->t, name, labels, SUM(p, holds[e]));
-    }
-    static const struct metrics_label alias[] = {{"event", "forestalled"}, {NULL, NULL}};
-    metrics_sample(p->t, name, alias, SUM(p, holds[EDGE_HOLD_RELEASED_UNSURE]));
-    metrics_family(p->t, "holdfast_edge_held_dollars_total", METRICS_COUNTER,
-                   "Money held for calls so far.");
-    metrics_sample_scaled(p->t, "holdfast_edge_held_dollars_total", NULL, SUM(p, held_nanos), 9);
-    metrics_family(p->t, "holdfast_edge_charged_dollars_total", METRICS_COUNTER,
-                   "Money charged for calls so far, as answered to clients.");
-    metrics_sample_scaled(p->t, "holdfast_edge_charged_dollars_total", NULL, SUM(p, charged_nanos),
-                          9);
-    metrics_family(p->t, "holdfast_edge_held_dollar_seconds_total", METRICS_COUNTER,
-                   "Money held x time, of the holds that have ended.");
-    metrics_sample_scaled(p->t, "holdfast_edge_held_dollar_seconds_total", NULL, SUM(p, held_area),
-                          9);
-    metrics_family(p->t, "holdfast_edge_unspent_dollar_seconds_total", METRICS_COUNTER,
-                   "The part of that money x time that was held and not charged.");
-    metrics_sample_scaled(p->t, "holdfast_edge_unspent_dollar_seconds_total", NULL,
-                          SUM(p, unspent_area), 9);
+    for (unsigned e = 0; e < EDGE_HOLD_EVENTS; e++)
+        put_by(p, name, "event", events[e], SUM(p, holds[e]));
+    put_by(p, name, "event", "forestalled", SUM(p, holds[EDGE_HOLD_RELEASED_UNSURE]));
+    put_dollars(p, "holdfast_edge_held_dollars_total",
+                "Money held for calls so far.", SUM(p, held_nanos));
+    put_dollars(p, "holdfast_edge_charged_dollars_total",
+                "Money charged for calls so far, as answered to clients.", SUM(p, charged_nanos));
+    put_dollars(p, "holdfast_edge_held_dollar_seconds_total",
+                "Money held x time, of the holds that have ended.", SUM(p, held_area));
+    put_dollars(p, "holdfast_edge_unspent_dollar_seconds_total",
+                "The part of that money x time that was held and not charged.", SUM(p, unspent_area));
 }
 
 static void put_unnoted(const struct page *p)
@@ -199,11 +188,9 @@ static void put_overruns(const struct page *p)
     static const char name[] = "holdfast_edge_overruns_total";
     metrics_family(p->t, name, METRICS_COUNTER, "Calls that cost more than was held, by route.");
     const struct edge_route *routes = p->targets->routes;
-    for (unsigned r = 0; r < p->targets->n_routes; r++) {
-        const struct metrics_label labels[] = {{"route", routes[r].model}, {NULL, NULL}};
+    for (unsigned r = 0; r < p->targets->n_routes; r++)
         if (routes[r].next == NULL) /* once for each model */
-            metrics_sample(p->t, name, labels, (int64_t)*routes[r].overruns);
-    }
+            put_by(p, name, "route", routes[r].model, (int64_t)*routes[r].overruns);
 }
 
 static void put_above_bound(const struct page *p)
@@ -310,13 +297,10 @@ static void put_tokens(const struct page *p)
     const uint64_t now_ms = base_mono_ms();
     struct edge_credential_state s;
     metrics_family(p->t, left, METRICS_GAUGE, "Time until a provider's token expires; 0: none.");
-    for (unsigned i = 0; i < p->targets->n_providers; i++) {
-        const struct metrics_label labels[] = {{"provider", p->targets->providers[i].name},
-                                               {NULL, NULL}};
+    for (unsigned i = 0; i < p->targets->n_providers; i++)
         if (token_of(p, i, &s) && s.ends_ms != UINT64_MAX)
-            metrics_sample(p->t, left, labels,
-                           s.ends_ms > now_ms ? (int64_t)(s.ends_ms - now_ms) / 1000 : 0);
-    }
+            put_by(p, left, "provider", p->targets->providers[i].name,
+                   s.ends_ms > now_ms ? (int64_t)(s.ends_ms - now_ms) / 1000 : 0);
     metrics_family(p->t, tries, METRICS_COUNTER, "Tries to get a new token for a provider.");
     for (unsigned i = 0; i < p->targets->n_providers; i++)
         for (unsigned failed = 0; failed < 2 && token_of(p, i, &s); failed++) {
@@ -391,16 +375,13 @@ static void put_gauges(const struct page *p)
 static void put_certificates(const struct page *p, const struct edge_expiries *ends)
 {
     static const char name[] = "holdfast_edge_certificate_remaining_seconds";
-    static const struct metrics_label ledger[] = {{"certificate", "ledger"}, {NULL, NULL}};
-    static const struct metrics_label web[] = {{"certificate", "web"}, {NULL, NULL}};
-    static const struct metrics_label dashboard[] = {{"certificate", "dashboard"}, {NULL, NULL}};
     int64_t now_s = (int64_t)time(NULL);
     metrics_family(p->t, name, METRICS_GAUGE, "Time until this edge's certificates expire.");
-    metrics_sample(p->t, name, ledger, ends->ledger_s - now_s);
+    put_by(p, name, "certificate", "ledger", ends->ledger_s - now_s);
     if (ends->api_s != 0)
-        metrics_sample(p->t, name, web, ends->api_s - now_s);
+        put_by(p, name, "certificate", "web", ends->api_s - now_s);
     if (ends->web_s != 0)
-        metrics_sample(p->t, name, dashboard, ends->web_s - now_s);
+        put_by(p, name, "certificate", "dashboard", ends->web_s - now_s);
 }
 
 void edge_metrics_print(struct metrics_text *t, const struct edge_targets *targets,

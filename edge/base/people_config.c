@@ -1,40 +1,30 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/base/people_config.h"
 
+#include "edge/oidc/sso_rules.h"
 #include "edge/service/section.h"
+#include "proto/plain.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 
 static const char section[] = "people", between[] = ", \t";
 
-/* Moves *p to the next word of a list, and returns its length; 0: there is none. */
-static size_t next_word(const char **p)
-{
-    *p += strspn(*p, between);
-    return strcspn(*p, between);
-}
-
 bool edge_people_may_sign_up(const struct edge_people_config *c, const char *address)
 {
-    const char *domain = strrchr(address, '@') + 1, *p = c->sign_up_domains;
-    if (p == NULL)
+    if (c->sign_up_domains == NULL)
         return c->sign_up;
-    for (size_t n; (n = next_word(&p)) > 0; p += n)
-        if (n == strlen(domain) && memcmp(p, domain, n) == 0)
-            return true;
-    return false;
+    return sso_domains_have(c->sign_up_domains, strrchr(address, '@') + 1);
 }
 
 /* A domain has a dot, so `yes` or a misspelt `closed` is none. */
-static bool are_domains(const char *p)
+static bool are_domains(const char *text)
 {
-    unsigned found = 0;
-    for (size_t n; (n = next_word(&p)) > 0; p += n, found++)
-        if (strspn(p, "abcdefghijklmnopqrstuvwxyz0123456789.-") < n || memchr(p, '.', n) == NULL ||
-            p[0] == '.' || p[n - 1] == '.')
+    for (struct proto_str list = proto_str_of(text); list.n > 0;) {
+        const struct proto_str d = proto_plain_item(&list, between);
+        if (d.n > 0 && (memchr(d.p, '.', d.n) == NULL || d.p[0] == '.' || d.p[d.n - 1] == '.'))
             return false;
-    return found > 0;
+    }
+    return sso_domains_valid(text);
 }
 
 static int read_sign_up(struct edge_people_config *c, struct base_conf *conf, bool has_mail,
@@ -46,8 +36,6 @@ static int read_sign_up(struct edge_people_config *c, struct base_conf *conf, bo
         c->sign_up_domains = strdup(value);
         if (c->sign_up_domains == NULL)
             return base_conf_fail(conf, section, "sign_up", error, "out of memory");
-        for (char *p = c->sign_up_domains; *p != '\0'; p++)
-            *p = (char)tolower((unsigned char)*p);
         if (!are_domains(c->sign_up_domains))
             return base_conf_fail(conf, section, "sign_up", error,
                                   "expected closed, open, or domains, as example.com, example.org");

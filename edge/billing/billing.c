@@ -21,7 +21,6 @@ static int open_billing(void *own, struct edge_service *s)
 {
     struct billing *b = s->port->billing = own;
     b->service = s;
-    b->port = s->port;
     b->secrets = s->port->config->billing.secrets;
     return stripe_open(&b->stripe, s->loop, &s->port->config->billing.server, &b->secrets);
 }

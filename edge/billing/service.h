@@ -12,7 +12,6 @@
 /* port->billing; NULL without the section. */
 struct billing {
     struct edge_service *service;
-    struct edge_admin *port;
     struct edge_billing_secrets secrets;
     struct stripe stripe;
     /* routes.c. By the last byte of an org's id: when its ration is whole again */

@@ -194,7 +194,7 @@ static struct attempt *begin(struct billing *b, const struct proto_uuid *org, ui
     t->org = *org;
     t->payment = payment;
     t->until_ms = asked_ms + PROTO_TRY_S * UINT64_C(1000);
-    t->work.cluster = b->port->config->link.cluster;
+    t->work.cluster = b->service->port->config->link.cluster;
     b->service->jobs++;
     return t;
 }
@@ -225,7 +225,7 @@ void billing_try_take(void *billing, struct proto_str due_row)
     struct attempt *t = begin(b, &due.org, due.payment, base_mono_ms());
     struct proto_command command = {
         .head = {.kind = PROTO_CMD_payment_try, .org = due.org},
-        .body.payment_try = {b->port->config->link.cluster, due.payment}};
+        .body.payment_try = {b->service->port->config->link.cluster, due.payment}};
     if (t != NULL && !edge_service_submit(b->service, &command, on_taken, t))
         end(t);
 }
@@ -239,7 +239,7 @@ void billing_try_checkout(struct billing *b, const struct proto_uuid *org, uint3
         return;
     }
     t->turn = 1;
-    t->work.web_url = b->port->config->web.url;
+    t->work.web_url = b->service->port->config->web.url;
     t->done = done;
     t->arg = arg;
     read_row(t);

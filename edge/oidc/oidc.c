@@ -24,18 +24,13 @@ bool oidc_url_valid(const char *url, bool plain)
     return n > 0 && memchr(host, '@', n) == NULL && strlen(url) <= OIDC_URL_MAX;
 }
 
-static bool is(yyjson_val *value, const char *text)
-{
-    return yyjson_equals_strn(value, text, strlen(text));
-}
-
 static bool lists(yyjson_val *array, const char *text)
 {
     size_t i, n;
     yyjson_val *item;
     yyjson_arr_foreach(array, i, n, item)
     {
-        if (is(item, text))
+        if (yyjson_equals_str(item, text))
             return true;
     }
     return false;
@@ -58,8 +53,8 @@ bool oidc_is_google(const struct oidc_client *client)
 /* Google documents both spellings. */
 bool oidc_is_issuer(const struct oidc_client *client, yyjson_val *value)
 {
-    return is(value, client->issuer) ||
-           (is(value, "accounts.google.com") && oidc_is_google(client));
+    return yyjson_equals_str(value, client->issuer) ||
+           (yyjson_equals_str(value, "accounts.google.com") && oidc_is_google(client));
 }
 
 static bool read_endpoint(const struct oidc_client *client, yyjson_val *value,
@@ -162,13 +157,13 @@ const char *oidc_token_check(const struct oidc_client *client, yyjson_val *claim
     const struct proto_str subject = oidc_text(yyjson_obj_get(claims, "sub"));
     if (!oidc_is_issuer(client, yyjson_obj_get(claims, "iss")))
         return "the ID token is from another issuer (iss)";
-    if (!is(audience, client->id) && !lists(audience, client->id))
+    if (!yyjson_equals_str(audience, client->id) && !lists(audience, client->id))
         return "the ID token is for another client (aud)";
-    if ((party != NULL || yyjson_arr_size(audience) > 1) && !is(party, client->id))
+    if ((party != NULL || yyjson_arr_size(audience) > 1) && !yyjson_equals_str(party, client->id))
         return "the ID token was given to another client (azp)";
     if (yyjson_get_num(yyjson_obj_get(claims, "exp")) <= (double)(now_s - OIDC_SKEW_S))
         return "the ID token has expired (exp), or a clock is wrong";
-    if (!is(yyjson_obj_get(claims, "nonce"), nonce))
+    if (!yyjson_equals_str(yyjson_obj_get(claims, "nonce"), nonce))
         return "the ID token is of another sign-in (nonce)";
     if (subject.n == 0 || subject.n > OIDC_SUBJECT_MAX)
         return "the ID token names no person (sub)";

@@ -149,7 +149,7 @@ bool sso_domains_valid(const char *domains)
            domains[strspn(domains, ".," BLANKS)] != '\0';
 }
 
-static bool is_among(const char *domains, const char *domain)
+bool sso_domains_have(const char *domains, const char *domain)
 {
     for (struct proto_str list = proto_str_of(domains); list.n > 0 && domain[0] != '\0';)
         if (equals_in_any_case(proto_plain_item(&list, "," BLANKS), domain))
@@ -186,7 +186,7 @@ static const char *read_address(const struct sso_rules *rules, const struct sso_
     if (given.n == 0 || address_read(given, who->address) != NULL ||
         !equals_in_any_case(given, who->address))
         return "the provider gave no e-mail address";
-    if (!is_among(rules->domains, strrchr(who->address, '@') + 1))
+    if (!sso_domains_have(rules->domains, strrchr(who->address, '@') + 1))
         return "your e-mail address is in no domain of this sign-in";
     who->unverified = !rules->trust_unverified &&
                       (is_unverified(claims->token) || is_unverified(claims->userinfo));
@@ -205,8 +205,8 @@ static bool is_foreign(const struct sso_rules *rules, const struct sso_claims *c
         return false;
     if (!yyjson_is_str(hd))
         return who->no_address != NULL || strcmp(strrchr(who->address, '@'), "@gmail.com") != 0 ||
-               !is_among(rules->hosted, "gmail.com");
-    return !is_among(rules->hosted, yyjson_get_str(hd)) &&
+               !sso_domains_have(rules->hosted, "gmail.com");
+    return !sso_domains_have(rules->hosted, yyjson_get_str(hd)) &&
            !(rules->hosted_by_rules && sso_rules_name_hd(rules, hd));
 }
 

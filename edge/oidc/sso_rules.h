@@ -50,6 +50,8 @@ struct sso_person {
 
 bool sso_tests_valid(const char *tests);
 bool sso_domains_valid(const char *domains);
+/* Returns true if the list `domains` contains `domain`, ignoring case. */
+bool sso_domains_have(const char *domains, const char *domain);
 /* Whether a claim that matters is not there. */
 bool sso_claims_lack(const struct sso_rules *rules, const struct sso_claims *claims);
 /* Whether role, team and `foreign` are the same, whatever UserInfo adds to the ID token. */
