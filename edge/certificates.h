@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Loads and checks the certificates and authorities that an edge's configuration names. The
- * certificate of [web] is loaded with the configuration; only its dates are checked here.
+ * This file loads and checks the certificates and CAs that an edge's configuration names. The
+ * certificate of [web] is loaded with the configuration, so only its validity dates are checked
+ * here.
  */
 #ifndef HOLDFAST_EDGE_CERTIFICATES_H
 #define HOLDFAST_EDGE_CERTIFICATES_H
@@ -8,19 +9,24 @@
 #include "edge/base/config.h"
 
 struct edge_certificates {
-    struct http_tls *api; /* NULL: plain HTTP */
+    struct http_tls *api; /* This is NULL if the API port uses plain HTTP. */
     struct net_keyring *ledger;
 };
 
 enum edge_certificates_use {
-    EDGE_CERTIFICATES_START,  /* one that is not valid today is logged, and loaded all the same */
-    EDGE_CERTIFICATES_CHECK,  /* it is an error, and so is one that the ledger would refuse */
-    EDGE_CERTIFICATES_RELOAD, /* so is a provider's file of authorities that cannot be read */
+    /* At startup, a certificate outside its validity period is logged but still loaded. */
+    EDGE_CERTIFICATES_START,
+    /* With --check, a certificate is an error if it is outside its validity period or the ledger
+     * would refuse it. */
+    EDGE_CERTIFICATES_CHECK,
+    /* A reload is as strict as --check, and also fails if a provider's CA file is unreadable. */
+    EDGE_CERTIFICATES_RELOAD,
 };
 
-/* *c is zero before; close it in either case. The providers in *config get their authorities.
- * running: for a reload, else NULL. A bad file of authorities that it has already is only logged.
- * 0, or a negative errno with file and cause in `error`. */
+/* Loads the certificates into *c, and the providers' CAs into *config. *c must be zeroed, and
+ * must be closed even after a failure. For a reload, `running` is the current configuration, and
+ * a CA file that was already bad there is only logged; otherwise pass NULL. Returns 0, or a
+ * negative errno with the file and the cause in `error`. */
 __attribute__((warn_unused_result)) int edge_certificates_load(struct edge_certificates *c,
                                                                struct edge_config *config,
                                                                enum edge_certificates_use use,

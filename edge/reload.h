@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * SIGHUP: a thread of its own reads the configuration and all files that it names, and compiles the
- * patterns. It waits for the first tokens of new credentials. Only if all of that has worked does anything change:
+ * On SIGHUP, the reload thread reads the configuration and all files that it names, and compiles
+ * the patterns. It waits for the first tokens of new credentials. If all that works, it applies them:
  *
  * - The keyrings of both ports and of the ledger clients get the new certificates (proto/net/keyring.h).
  * - Each worker is offered a view of the new generation (edge/exchange/generation.h).
@@ -22,17 +22,19 @@
 struct edge_worker;
 
 struct edge_reload {
-    /* The owner sets these before edge_reload_start. */
+    /* The caller sets the following fields before edge_reload_start. */
     const char *path;
-    struct edge_config *config; /* of the start */
+    struct edge_config *config; /* This is the configuration that was read at startup. */
     struct edge_certificates certificates;
     struct edge_worker *const *workers;
     unsigned n_workers;
-    struct edge_generation *generation; /* the newest; after the start, under the mutex */
-    struct edge_renewer *renewer;       /* NULL: no provider has needed it */
-    /* Any thread may read it. */
+    /* This is the newest generation. Once the thread runs, the mutex guards the pointer. */
+    struct edge_generation *generation;
+    /* The renewer is NULL until a provider needs its credential renewed. */
+    struct edge_renewer *renewer;
+    /* Any thread may read these counters. */
     struct metrics_reloads counts;
-    /* private */
+    /* The remaining fields are private to reload.c. */
     pthread_t thread;
     pthread_mutex_t mutex;
     pthread_cond_t wake;
@@ -40,17 +42,20 @@ struct edge_reload {
 };
 
 void edge_reload_init(struct edge_reload *r);
-/* Starts the thread. 0, or a negative errno. */
+/* Starts the reload thread. Returns 0 or a negative errno. */
 __attribute__((warn_unused_result)) int edge_reload_start(struct edge_reload *r);
-/* Any thread; does not wait. All that ask during a reload are served by one more. */
+/* Requests a reload, from any thread, without waiting. Requests that arrive during a reload are
+ * combined into one further reload. */
 void edge_reload_ask(struct edge_reload *r);
-/* Any thread. The caller releases it. */
+/* Returns a reference to the newest generation, which the caller must release. Any thread may
+ * call this. */
 struct edge_generation *edge_reload_newest(struct edge_reload *r);
-/* Any thread; call it before the workers are drained. No reload changes anything afterwards. */
+/* Prevents any further reload from taking effect. Call it, from any thread, before the workers
+ * are drained. */
 void edge_reload_stop(struct edge_reload *r);
-/* After edge_reload_stop, when nobody else uses the certificates. Waits for the thread, and frees all.
- * False: the thread hangs, as in a pipe or a network drive. It still uses the configuration and the
- * libraries, so the process must end by _exit(). */
+/* Joins the thread and frees everything. Call it after edge_reload_stop, when the certificates
+ * are no longer in use. Returns false if the thread is stuck, for example on a network drive;
+ * then the process must end with _exit(). */
 __attribute__((warn_unused_result)) bool edge_reload_close(struct edge_reload *r);
 
 #endif

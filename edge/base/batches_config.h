@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The section [batches]. An edge with it takes batches from clients, and settles those of all edges.
+ * This file reads the section [batches]. An edge with that section accepts batches from clients,
+ * and settles the batches of all edges. docs/configuration.md describes the keys.
  *
- *   token_file = batches.token    of a service with the right `batches`
- *   poll_ms = 30000               between two questions to the provider about one batch
- *   patience_ms = 600000          after a request to create a batch must have ended: until the provider
- *                                 certainly lists what it has made of it
+ * poll_ms is the interval at which the provider is polled about one batch. patience_ms is how long
+ * a provider may take to list a new batch, after the deadline of the request that created it.
  */
 #ifndef HOLDFAST_EDGE_BASE_BATCHES_CONFIG_H
 #define HOLDFAST_EDGE_BASE_BATCHES_CONFIG_H
@@ -16,7 +15,8 @@ struct edge_batches_config {
     int64_t poll_ms, patience_ms;
 };
 
-/* *c is zero before. */
+/* Reads the section into *c, which must be zeroed. Returns 0, or a negative errno with the cause
+ * in `error`. */
 __attribute__((warn_unused_result)) int edge_batches_config_read(struct edge_batches_config *c,
                                                                  struct base_conf *conf,
                                                                  char error[BASE_CONF_ERROR]);

@@ -1,12 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The section [billing]. An edge with it takes payments through Stripe, on the port of [web].
- *
- *   token_file = billing.token            of a service with the right `billing`
- *   secret_key_file = stripe.key          or secret_key_env
- *   webhook_secret_file = stripe.whsec    one or two secrets, one a line
- *   api_url = https://api.stripe.com
- *   timeout_ms = 20000                    of one request
- *   ca, proxy, proxy_ca, proxy_password_file    as in a [provider]
+ * This file reads the section [billing]. An edge with that section takes payments through Stripe,
+ * on its admin port. docs/configuration.md describes the keys.
  */
 #ifndef HOLDFAST_EDGE_BASE_BILLING_CONFIG_H
 #define HOLDFAST_EDGE_BASE_BILLING_CONFIG_H
@@ -15,25 +9,28 @@
 #include "edge/fetch/fetch.h"
 
 enum {
-    EDGE_BILLING_SECRET_MAX = 255, /* Stripe promises no more for its keys */
+    EDGE_BILLING_SECRET_MAX = 255, /* Stripe's keys have at most this many characters. */
     EDGE_BILLING_WEBHOOK_SECRETS = 2,
-    EDGE_BILLING_TIMEOUT_MAX_MS = 30000, /* half of a try */
+    /* One request may take at most half of the time that an attempt at a payment has. */
+    EDGE_BILLING_TIMEOUT_MAX_MS = 30000,
 };
 
-/* What SIGHUP replaces. Never log it. */
+/* A reload replaces these secrets. Never log them. */
 struct edge_billing_secrets {
     char key[EDGE_BILLING_SECRET_MAX + 1];
-    char webhook[EDGE_BILLING_WEBHOOK_SECRETS][EDGE_BILLING_SECRET_MAX + 1]; /* "": none */
-    bool test_mode;                                                          /* by the key */
+    /* These secrets verify webhook signatures. An unused entry is "". */
+    char webhook[EDGE_BILLING_WEBHOOK_SECRETS][EDGE_BILLING_SECRET_MAX + 1];
+    /* The API key is one of Stripe's test keys. */
+    bool test_mode;
 };
 
 struct edge_billing_config {
     bool enabled;
     struct edge_billing_secrets secrets;
-    struct fetch_server server; /* without a credential */
+    struct fetch_server server; /* These connection settings do not include the API key. */
 };
 
-/* *c is zero before. Close it also after a failure. */
+/* Reads the section into *c, which must be zeroed, and must be closed even after a failure. */
 __attribute__((warn_unused_result)) int edge_billing_config_read(struct edge_billing_config *c,
                                                                  struct base_conf *conf,
                                                                  const struct edge_web_config *web,

@@ -11,17 +11,22 @@
 
 #include "proto/metrics/prometheus.h"
 
-enum { EDGE_NOVELTIES_MAX = 64, EDGE_NOVELTY_LABEL_MAX = 128 /* bytes; the rest is cut off */ };
+/* A label value is truncated to EDGE_NOVELTY_LABEL_MAX bytes. */
+enum { EDGE_NOVELTIES_MAX = 64, EDGE_NOVELTY_LABEL_MAX = 128 };
 
 enum edge_novelty {
-    EDGE_NOVELTY_PROVISIONAL, /* labels: the model, and the priced model that it is charged like */
-    EDGE_NOVELTY_DROPPED,     /* labels: the provider, and what a translation has left out */
-    EDGE_NOVELTY_UNCOUNTED,   /* labels: the provider, and the count in its report of usage */
+    /* The labels are the unpriced model, and the model whose price is used for it. */
+    EDGE_NOVELTY_PROVISIONAL,
+    /* The labels are the provider, and the field that a translation has dropped. */
+    EDGE_NOVELTY_DROPPED,
+    /* The labels are the provider, and the unpriced field of its usage report. */
+    EDGE_NOVELTY_UNCOUNTED,
     EDGE_NOVELTY_KINDS,
 };
 
-/* Counts one call. Returns true if the caller is to log the pair: when it gets its own counter, and
- * about once a minute if there is none left. Of these a kind has at most 64 a minute. */
+/* Counts one call with this pair of labels. Returns true if the caller should log the pair. That
+ * happens when the pair is first seen or, if the table is full, about once a minute for at most
+ * 64 pairs of each kind. */
 bool edge_novelty_count(enum edge_novelty kind, const char *first, const char *second);
 /* Writes the metrics of all kinds. */
 void edge_novelties_print(struct metrics_text *t);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * `cors_origins` in [edge]: the origins whose pages may call the API from a browser.
+ * This file handles `cors_origins` in [edge], which lists the origins whose pages may call the API
+ * from a browser.
  */
 #ifndef HOLDFAST_EDGE_BASE_ORIGINS_H
 #define HOLDFAST_EDGE_BASE_ORIGINS_H
@@ -10,14 +11,15 @@
 
 struct edge_origins {
     bool any;
-    char *list; /* separated by blanks or commas; NULL: any origin, or none */
+    /* The allowed origins are separated by spaces or commas. If the list is NULL, `any` decides. */
+    char *list;
 };
 
-/* 0, or a negative errno with the cause in error. */
+/* Reads `cors_origins` into *o. Returns 0, or a negative errno with the cause in `error`. */
 __attribute__((warn_unused_result)) int edge_origins_read(struct edge_origins *o,
                                                           struct base_conf *conf, char *error);
 void edge_origins_close(struct edge_origins *o);
-/* origin: the value of a request's Origin field; NULL: it has none. */
+/* Returns true if `origin` is allowed. Pass the request's Origin header, or NULL if it has none. */
 bool edge_origins_allow(const struct edge_origins *o, const char *origin);
 
 #endif

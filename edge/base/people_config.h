@@ -1,10 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The section [people]. An edge with it signs users in, on the port and with the vault of [web].
- *
- *   token_file = people.token     of a service with the right `people`
- *   sign_up = closed              or open, or domains: example.com, example.org
- *   sign_ups_a_day = 200
- *   show_links = true             whoever invites sees the link
+ * This file reads the section [people]. An edge with that section signs users in, using the port
+ * and the vault key that [web] configures. docs/configuration.md describes the keys.
  */
 #ifndef HOLDFAST_EDGE_BASE_PEOPLE_CONFIG_H
 #define HOLDFAST_EDGE_BASE_PEOPLE_CONFIG_H
@@ -14,17 +10,20 @@
 struct edge_people_config {
     bool enabled;
     bool sign_up;
-    char *sign_up_domains; /* in lower case, separated by blanks or commas; NULL: any */
+    /* Only these email domains, separated by spaces or commas, may sign up. NULL allows any
+     * domain. */
+    char *sign_up_domains;
     int64_t sign_ups_a_day;
 };
 
-/* Sets web->show_links. has_mail: [courier] names a mail server. Close *c also after a failure. */
+/* Reads the section into *c, and its key show_links into *web. has_mail tells whether [courier]
+ * names an SMTP server. Close *c even after a failure. */
 __attribute__((warn_unused_result)) int
 edge_people_config_read(struct edge_people_config *c, struct base_conf *conf,
                         struct edge_web_config *web, bool has_mail, char error[BASE_CONF_ERROR]);
 void edge_people_config_close(struct edge_people_config *c);
 
-/* address: as address_read has written it. */
+/* Returns true if this email address may sign up. address_read must have normalised it. */
 bool edge_people_may_sign_up(const struct edge_people_config *c, const char *address);
 
 #endif

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The trace of refused sign-ins: the log line sign_in_refused, and a metric by way and cause. It holds
- * nothing that the client has typed, because that may be a password. Any thread.
+ * This file records refused sign-ins, in the log event sign_in_refused and in a metric. It records
+ * nothing that the client typed, because that may be a password. Any thread may call it.
  *
- * Strangers cause these lines, so each way and cause has three bounds a minute. A flood of one kind
- * therefore hides no other kind, and one sender hides no other. What is left out is counted in the
- * line sign_in_refusals_left_out.
+ * Anybody can cause these log lines, so three limits apply per minute to each pair of sign-in
+ * method and error code. A flood of one kind, or from one client, therefore hides no other.
+ * The event sign_in_refusals_left_out reports how many lines were suppressed.
  */
 #ifndef HOLDFAST_EDGE_BASE_SIGN_IN_LOG_H
 #define HOLDFAST_EDGE_BASE_SIGN_IN_LOG_H
@@ -13,21 +13,26 @@
 #include "proto/metrics/prometheus.h"
 
 enum {
-    EDGE_ACCOUNT_LINES_MAX = 10, /* for one account or credential from one sender */
-    EDGE_SENDER_LINES_MAX = 30,  /* for one IP address, or one /64 of IPv6 */
+    /* One client may cause this many lines a minute about one account or credential. */
+    EDGE_ACCOUNT_LINES_MAX = 10,
+    /* One IP address, or one IPv6 /64, may cause this many lines a minute. */
+    EDGE_SENDER_LINES_MAX = 30,
     EDGE_CAUSE_LINES_MAX = 200,
 };
 
-/* A text that is NULL or empty is unknown. */
+/* This struct describes a sign-in attempt. A string is NULL or empty if its value is unknown. */
 struct edge_sign_in {
-    const char *way; /* static text; NULL: the request is no sign-in */
+    /* This static string names the sign-in method. It is NULL if the request is not a sign-in. */
+    const char *way;
     uint8_t ip[16], ip_n;
     char account[ADDRESS_LOG_ID_TEXT];
-    char credential[17]; /* a token's public part, or else as `actor` in the audit trail */
+    /* This is a token's public part. Other credentials get the id that the audit trail shows as
+     * `actor`. */
+    char credential[17];
     const char *sso, *subject, *why;
 };
 
-/* cause: the code of an error; static text. */
+/* Counts and logs a refused sign-in. `cause` is the error code, and must be a static string. */
 void edge_sign_in_refused(const struct edge_sign_in *a, const char *cause);
 /* Logs how many lines were left out: at most once a second, or at once if the edge is `ending`. */
 void edge_sign_in_log_tick(bool ending);

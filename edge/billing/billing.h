@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Payments through Stripe (F41, docs/payments.md): the worker for due payments, the webhook, and the
- * routes /admin/v1/payment/. The edge tells the ledger as a service with the right `billing`. All on
- * the thread of the port of [web].
+ * This folder takes payments through Stripe (F41, docs/payments.md). It processes due payments, and
+ * serves the webhook and the routes under /admin/v1/payment/. It reports to the ledger with a
+ * service token that has the right `billing`. Everything runs on the admin port's thread.
  */
 #ifndef HOLDFAST_EDGE_BILLING_BILLING_H
 #define HOLDFAST_EDGE_BILLING_BILLING_H

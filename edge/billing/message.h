@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Requests to Stripe's API and its answers, as data. Pure: no I/O and no clock.
+ * These functions build requests to Stripe's API and parse its responses. They do no I/O and read
+ * no clock.
  */
 #ifndef HOLDFAST_EDGE_BILLING_MESSAGE_H
 #define HOLDFAST_EDGE_BILLING_MESSAGE_H
@@ -8,32 +9,35 @@
 
 #include <yyjson.h>
 
-/* That of the npm package `stripe` in tests/e2e/package.json, whose types check our requests. */
+/* This API version must match the npm package `stripe` in tests/e2e/package.json, because the
+ * tests check our requests against that package's types. */
 #define STRIPE_VERSION "2026-12-16.endive"
 
 enum {
     STRIPE_PATH_MAX = 512,
-    STRIPE_FORM_MAX = 3072, /* more than the longest form, a Checkout Session's */
+    /* This size is enough for the longest form, which creates a Checkout Session. */
+    STRIPE_FORM_MAX = 3072,
     STRIPE_KEY_MAX = 128,
     STRIPE_WHY_MAX = 400,
     STRIPE_ID_TEXT = PROTO_NAME_MAX + 1,
 };
 
 struct stripe_request {
-    const char *what; /* for the log, as "confirm_intent"; static text */
+    /* This static string names the request in the log, for example "confirm_intent". */
+    const char *what;
     bool post;
     char path[STRIPE_PATH_MAX];
-    char key[STRIPE_KEY_MAX];   /* Idempotency-Key; "": none */
-    char form[STRIPE_FORM_MAX]; /* the body of a POST, or the query of a GET */
+    char key[STRIPE_KEY_MAX];   /* This is the Idempotency-Key header's value, or "" for none. */
+    char form[STRIPE_FORM_MAX]; /* The form is the body of a POST, or the query string of a GET. */
 };
 
-/* How a request has ended.
- *   declined     402: the card
- *   key_refused  the secret key is wrong, lacks a permission, or is a test key for a live object
- *   refused      another 4xx. The same request would get it again
- *   limited      Stripe is busy, or the object is
- *   failed       5xx, or an answer that is no JSON object. Stripe may have acted
- *   unreachable  no answer. The same */
+/* A request that does not succeed ends in one of these ways:
+ *   declined     The card was declined (status 402).
+ *   key_refused  The secret key is wrong, lacks a permission, or is a test key for a live object.
+ *   refused      Stripe has rejected the request (400 or 404), and would do so again.
+ *   limited      Stripe has applied a rate limit, or another request has locked the object.
+ *   failed       The response was a server error or unreadable. Stripe may have acted.
+ *   unreachable  No response has arrived. Stripe may have acted. */
 #define STRIPE_ENDS(X)                                                                             \
     X(ok) X(declined) X(key_refused) X(refused) X(limited) X(failed) X(unreachable)
 #define X(name) STRIPE_##name,
@@ -42,32 +46,38 @@ enum stripe_end { STRIPE_ENDS(X) STRIPE_END_COUNT };
 
 struct stripe_answer {
     enum stripe_end end;
-    int status;               /* 0: there was no answer */
-    yyjson_val *object;       /* with `ok` the whole body, else its member `error`. May be NULL */
-    char why[STRIPE_WHY_MAX]; /* for the log: it has no key, address or link */
+    int status; /* The HTTP status is 0 if no response arrived. */
+    /* This is the response body on success, and otherwise its field `error`. It may be NULL. */
+    yyjson_val *object;
+    /* This error message is safe to log: it contains no key, email address or URL. */
+    char why[STRIPE_WHY_MAX];
 };
 
-/* Begins a request. The path is "/v1/" and `collection`, then `id` and `action` unless empty. */
+/* Initialises a request with the path /v1/COLLECTION/ID/ACTION. An empty id or action is
+ * omitted. */
 void stripe_request_begin(struct stripe_request *r, bool post, const char *collection,
                           struct proto_str id, const char *action);
-/* Each adds a parameter, as "metadata[org]". */
+/* These two functions append a form parameter with a name such as "metadata[org]". */
 void stripe_add(struct stripe_request *r, const char *name, struct proto_str value);
 __attribute__((format(printf, 3, 4))) void stripe_addf(struct stripe_request *r, const char *name,
                                                        const char *format, ...);
 
-/* body: NULL if it is no JSON. *a points into it. */
+/* Classifies a response. Pass NULL as `body` if it is not JSON. *a keeps pointers into `body`. */
 void stripe_answer_read(struct stripe_answer *a, int status, yyjson_val *body);
-/* Whether the object was not found because it is one of test mode, and the key is a live one. */
+/* Returns true if the request failed because a live key asked for a test-mode object. */
 bool stripe_is_of_test_mode(const struct stripe_answer *a);
 
-/* These accept NULL as the object. The text of a member; "": it has none. */
+/* Returns the string field `name`, or "" if there is none. This function and the next three
+ * accept NULL as `object`. */
 const char *stripe_text(yyjson_val *object, const char *name);
 bool stripe_is(yyjson_val *object, const char *name, const char *text);
-/* The id in a member, which may be expanded to an object. "": there is none, or it is no valid id. */
+/* Returns the Stripe id in the field `name`, which holds either the id or the expanded object.
+ * Returns "" if the id is missing or invalid. */
 const char *stripe_id(yyjson_val *object, const char *name);
-/* A link that a browser may follow; "": the member is none. */
+/* Returns the field `name` if it is a URL that a browser may safely open, and otherwise "". */
 const char *stripe_link(yyjson_val *object, const char *name);
-/* Copies as much as fits, in ASCII, and without words that may be a key, an address or a link. */
+/* Copies as much of `text` as fits, as ASCII. Words that may be a key, an email address or a URL
+ * are redacted. */
 void stripe_quote(const char *text, char *out, size_t cap);
 
 #endif

@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What each step (step.h) sends to Stripe. Pure: no I/O and no clock.
+ * These functions build the Stripe request for each step of a payment (step.h). They do no I/O and
+ * read no clock.
  */
 #ifndef HOLDFAST_EDGE_BILLING_REQUEST_H
 #define HOLDFAST_EDGE_BILLING_REQUEST_H
 
 #include "edge/billing/step.h"
 
-/* A POST gets an idempotency key of cluster, org, payment, try and step. */
+/* Builds the request for `step`. A POST gets an idempotency key that consists of the cluster,
+ * org, payment, attempt and step. */
 void billing_request_of_step(struct stripe_request *r, const struct billing_work *w,
                              enum billing_step step, int64_t now_s);
-/* A session of the portal, where an owner changes cards. id: of the command, for the key. */
+/* Builds the request that opens Stripe's customer portal, where an org's owner changes cards.
+ * `id` becomes the idempotency key. */
 void billing_request_of_portal(struct stripe_request *r, struct proto_str customer,
                                const char *web_url, const struct proto_uuid *id);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The routes under /admin/v1/payment/ that need Stripe. Those that only read the ledger are in
- * proto/admin. Each serves an admin_route.
+ * These handlers serve the routes under /admin/v1/payment/ that need Stripe. The routes that only
+ * read the ledger are in proto/admin.
  */
 #ifndef HOLDFAST_EDGE_BILLING_ROUTES_H
 #define HOLDFAST_EDGE_BILLING_ROUTES_H

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The edge as a service with the right `billing`: what worker, webhook and routes share. Private to
- * edge/billing.
+ * This header has the state and helpers that payment attempts, the webhook and the routes share. It
+ * is private to edge/billing.
  */
 #ifndef HOLDFAST_EDGE_BILLING_SERVICE_H
 #define HOLDFAST_EDGE_BILLING_SERVICE_H
@@ -9,23 +9,27 @@
 #include "edge/billing/stripe.h"
 #include "edge/service/service.h"
 
-/* port->billing; NULL without the section. */
+/* The admin port's field `billing` points to this state, or is NULL if [billing] is not
+ * configured. */
 struct billing {
     struct edge_service *service;
     struct edge_billing_secrets secrets;
     struct stripe stripe;
-    /* routes.c. By the last byte of an org's id: when its ration is whole again */
+    /* These token buckets limit each org's requests to Stripe. The index is the last byte of the
+     * org's id, and the value is the time at which the bucket is full again. */
     uint64_t ration_ms[UINT8_MAX + 1];
 };
 
-/* Sends payment_wake. event: "" if no event has caused it. The same result as edge_service_submit. */
+/* Asks the ledger to make a payment due now. `id` is its Stripe session or intent, and `event`
+ * is the id of the webhook event, or "". Returns false if nothing was sent; then `done` is not
+ * called. */
 bool billing_wake(struct billing *b, struct proto_str id, const char *event, ledger_done *done,
                   void *arg);
 
-/* ---- calls. false: the call has failed ---- */
-/* Whether this edge has the section. */
+/* If one of the following checks fails, it answers the request with an error and returns false. */
+/* Checks that this edge has a section [billing]. */
 bool billing_call_is_offered(struct admin_call *c);
-/* Whether the ledger lets it work. */
+/* Checks that the ledger currently lets this edge process payments. */
 bool billing_call_is_served(struct admin_call *c);
 
 #endif

@@ -68,7 +68,8 @@ enum billing_step billing_step_by_row(struct billing_work *w)
         return undecided(w); /* it was noted just now */
     if (row->session.n > 0)
         return BILLING_read_session;
-    if (row->cancel || row->state != PROTO_PAYMENT_open || (!row->automatic && w->web_url == NULL))
+    const bool browser_is_gone = !row->automatic && w->web_url == NULL;
+    if (row->cancel || row->state != PROTO_PAYMENT_open || browser_is_gone)
         return report(w, PROTO_FOUND_cancelled);
     if (!row->automatic)
         return begin_checkout(w);
@@ -85,7 +86,8 @@ static enum billing_step on_customer(struct billing_work *w, const struct stripe
     const bool deleted =
         stripe_is_of_test_mode(a) ||
         (a->end == STRIPE_ok && yyjson_is_true(yyjson_obj_get(a->object, "deleted")));
-    if (!w->row.automatic && (deleted || (a->end == STRIPE_refused && a->status == 404)))
+    const bool unknown = a->end == STRIPE_refused && a->status == 404;
+    if (!w->row.automatic && (deleted || unknown))
         return BILLING_make_customer;
     if (deleted)
         return reject(w, "The saved card is gone: Stripe no longer has this customer.");

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The decisions of one try (proto/billing.h): the ledger's row and Stripe's answers go in, the next
- * step comes out. Pure: no I/O and no clock. try.c carries out the steps.
+ * This state machine decides the steps of one attempt at a payment (proto/billing.h). It takes the
+ * ledger's payment row and Stripe's responses, and returns the next step. try.c does the I/O.
  *
  *   a new Checkout   read_customer ─► [make_customer ─► NOTE] ─► make_session ─► NOTE ─► REPORT
  *   a later try      read_session ─► [expire_session] ─► NOTE ─► read_intent
@@ -8,8 +8,8 @@
  *                                                                       └─► cancel_intent
  *   has succeeded    [save_card] ─► [list_refunds ─► list_disputes] ─► REPORT
  *
- * Only an id that the row has is confirmed or handed to a browser. What is not certain is reported
- * as `waiting`, so a wrong key or an outage ends no payment.
+ * An intent is confirmed, or a session shown to a browser, only after the ledger has stored its id.
+ * An uncertain outcome is reported as `waiting`, so a wrong key or an outage cancels no payment.
  */
 #ifndef HOLDFAST_EDGE_BILLING_STEP_H
 #define HOLDFAST_EDGE_BILLING_STEP_H
@@ -18,11 +18,11 @@
 #include "proto/billing.h"
 
 enum {
-    BILLING_LINK_MAX = 4096, /* of Checkout, with the NUL */
+    BILLING_LINK_MAX = 4096, /* A Checkout URL and its NUL must fit into this many bytes. */
     BILLING_SESSION_S = 3600,
 };
 
-/* Each is one request to Stripe. */
+/* Each of these steps is one request to Stripe. */
 /* clang-format off */
 #define BILLING_REQUESTS(X) \
     X(read_customer) X(make_customer) X(save_card) \
@@ -33,40 +33,47 @@ enum {
 
 #define X(name) BILLING_##name,
 enum billing_step {
-    BILLING_REQUESTS(X) /* then those to the ledger: */
-    BILLING_NOTE,       /* report the new id, read the row again, and call billing_step_by_row */
-    BILLING_REPORT,     /* report what was found; this ends the try */
+    BILLING_REQUESTS(X) /* The remaining steps go to the ledger. */
+    /* The caller reports a new Stripe id to the ledger, reads the payment row again, and calls
+     * billing_step_by_row. */
+    BILLING_NOTE,
+    BILLING_REPORT, /* The caller reports the outcome to the ledger, which ends the attempt. */
 };
 #undef X
 
-/* What a try knows. It begins as zeros. */
+/* This is the state of one attempt at a payment. It must start zeroed. */
 struct billing_work {
-    /* The owner sets these. */
+    /* The caller sets the next three fields. */
     struct proto_uuid cluster;
     struct proto_payment_row row;
-    const char *web_url; /* of the dashboard; NULL: no browser waits for Checkout */
+    /* This is the dashboard's URL, or NULL if no browser is waiting for a Checkout page. */
+    const char *web_url;
 
-    /* For the report. */
+    /* The next fields collect what will be reported to the ledger. */
     enum proto_finding found;
-    char customer[STRIPE_ID_TEXT], session[STRIPE_ID_TEXT], intent[STRIPE_ID_TEXT]; /* to note */
+    /* The step BILLING_NOTE stores these new Stripe ids in the ledger. */
+    char customer[STRIPE_ID_TEXT], session[STRIPE_ID_TEXT], intent[STRIPE_ID_TEXT];
     char charge[STRIPE_ID_TEXT], currency[STRIPE_ID_TEXT];
     char receipt_url[PROTO_RECEIPT_URL_MAX + 1], note[PROTO_NAME_MAX + 1];
     int64_t amount_cents, back_cents;
     bool card_saved;
 
-    char link[BILLING_LINK_MAX]; /* of the session; billing_step_link says when it may be used */
-    char card[STRIPE_ID_TEXT];   /* the payment method to charge, or to save */
-    char after[STRIPE_ID_TEXT];  /* the last id of a list's page */
-    bool has_losses;             /* the charge may have refunds or disputes */
-    uint32_t done;               /* a bit for each step that Stripe was asked */
+    /* This is the Checkout session's URL. Read it only through billing_step_link. */
+    char link[BILLING_LINK_MAX];
+    char card[STRIPE_ID_TEXT]; /* This is the id of the payment method to charge or to save. */
+    /* This pagination cursor is the last id on the previous page of a list. */
+    char after[STRIPE_ID_TEXT];
+    bool has_losses; /* The charge may have refunds or disputes. */
+    uint32_t done;   /* Bit n is set once the Stripe request of step n has ended. */
 };
 
 enum billing_step billing_step_by_row(struct billing_work *w);
 enum billing_step billing_step_by_answer(struct billing_work *w, enum billing_step step,
                                          const struct stripe_answer *a);
-/* Checkout's link, if the ledger has its session; else NULL. */
+/* Returns the Checkout URL once the ledger has stored the session's id, and otherwise NULL. */
 const char *billing_step_link(const struct billing_work *w);
-/* The body for BILLING_NOTE or BILLING_REPORT. It points into *w. */
+/* Returns the body of the ledger command for BILLING_NOTE or BILLING_REPORT. Its strings point
+ * into *w. */
 struct proto_payment_report billing_step_report(const struct billing_work *w);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The client of Stripe's API. It counts each request, and logs each failure but a card's decline.
- * It repeats nothing: the payment's next try does that.
+ * This is the client of Stripe's API. It counts each request, and logs each failure except a
+ * declined card. It never retries a request; the next attempt at the payment does that.
  *
  * Completion: `done` is called exactly once, on the loop's thread, from the loop or from
  * stripe_close; never from inside stripe_send. The answer is valid during that call.
@@ -13,8 +13,10 @@
 #include "edge/service/counter.h"
 
 enum {
-    STRIPE_CALLS_MAX = 64,               /* under way; stripe_send refuses a further one */
-    STRIPE_ANSWER_MAX = 4 * 1024 * 1024, /* a larger one counts as `failed` */
+    /* stripe_send refuses a request while this many are in flight. */
+    STRIPE_CALLS_MAX = 64,
+    /* A request ends as `failed` if its response has more bytes than this. */
+    STRIPE_ANSWER_MAX = 4 * 1024 * 1024,
 };
 
 extern struct edge_counter stripe_requests;
@@ -23,19 +25,21 @@ typedef void stripe_done(void *arg, const struct stripe_answer *a);
 
 struct stripe {
     const struct fetch_server *server;
-    const struct edge_billing_secrets *secrets; /* read at each request */
-    struct fetcher *fetcher;                    /* NULL: it is closed */
+    /* Each request reads the current API key from here. */
+    const struct edge_billing_secrets *secrets;
+    struct fetcher *fetcher; /* The fetcher is NULL after stripe_close. */
     TAILQ_HEAD(, stripe_call) calls;
     unsigned n_calls;
 };
 
-/* server and secrets must outlive it. 0, or a negative errno. */
+/* Initialises the client. `server` and `secrets` must outlive it. Returns 0 or a negative errno. */
 __attribute__((warn_unused_result)) int stripe_open(struct stripe *s, uv_loop_t *loop,
                                                     const struct fetch_server *server,
                                                     const struct edge_billing_secrets *secrets);
-/* Calls that are under way end as `unreachable`. */
+/* Closes the client. Requests in flight end as `unreachable`. */
 void stripe_close(struct stripe *s);
-/* The request is copied. false: it is closed, full or without memory; `done` is not called. */
+/* Sends a copy of the request. Returns false, without calling `done`, if the client is closed,
+ * has too many requests in flight, or is out of memory. */
 __attribute__((warn_unused_result)) bool
 stripe_send(struct stripe *s, const struct stripe_request *r, stripe_done *done, void *arg);
 

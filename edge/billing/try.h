@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * One try of a payment: it carries out the steps of step.h, one at a time, at the ledger and at Stripe.
- *
- * Completion: a try frees itself. It waits for one answer at any time, and both clients answer when
- * they are closed. `done` is called exactly once; if nothing can be sent, before the function returns.
+ * A try is one attempt at a payment. It performs the steps of step.h one at a time, each as a
+ * request to the ledger or to Stripe. A try frees itself when it ends, also at shutdown. `done` is
+ * called exactly once; if nothing can be sent, that happens before the starting function returns.
  */
 #ifndef HOLDFAST_EDGE_BILLING_TRY_H
 #define HOLDFAST_EDGE_BILLING_TRY_H
@@ -11,12 +10,14 @@
 
 extern struct edge_counter billing_tries;
 
-/* link: of Checkout, valid during the call. NULL: there is none. */
+/* `link` is the Checkout URL, or NULL if none was created. It is valid only during the callback. */
 typedef void billing_try_done(void *arg, uint32_t payment, const char *link);
 
-/* Asks for a try of a payment that is due. Another edge may get it. */
+/* Claims the due payment in `due_row` from the ledger and starts a try, unless another edge
+ * claims it first. */
 void billing_try_take(void *billing, struct proto_str due_row);
-/* The first try, which payment_start has given. asked_ms: base_mono_ms() before that was sent. */
+/* Starts the first try of a payment that the command payment_start has just created. asked_ms is
+ * the value of base_mono_ms() before that command was sent. */
 void billing_try_checkout(struct billing *b, const struct proto_uuid *org, uint32_t payment,
                           uint64_t asked_ms, billing_try_done *done, void *arg);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * POST /stripe/webhook. An event only makes its payment due; the try then reads the state from Stripe.
- * So events may come twice, late or in any order. The answer is 200 after the commit, else 503, and
+ * This handler serves POST /stripe/webhook. An event only marks its payment as due; the edge then
+ * reads the payment's state from Stripe. So events may arrive twice, late or in any order. The
+ * handler answers 200 once the ledger has committed the event. If that fails, it answers 503, and
  * Stripe sends the event again.
  */
 #ifndef HOLDFAST_EDGE_BILLING_WEBHOOK_H

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The answer of a token server. Its words may quote a secret, so none of them is passed on: a
- * refusal is told by its status and by codes that are known here. Pure.
+ * This file parses a token server's response. The server's messages may quote a secret, so errors
+ * report only the HTTP status and well-known error codes. It does no I/O.
  */
 #ifndef HOLDFAST_EDGE_CLOUD_ANSWER_H
 #define HOLDFAST_EDGE_CLOUD_ANSWER_H
 
 #include "edge/cloud/pass.h"
 
-enum { CLOUD_LIFE_MAX_S = 86400 }; /* a token with a longer life counts as if it had this one */
+enum { CLOUD_LIFE_MAX_S = 86400 }; /* A token's lifetime is capped at this many seconds. */
 
-/* Why no pass came. */
+/* A fault tells why no credential could be obtained. */
 struct cloud_fault {
     enum cloud_cause {
         CLOUD_FINE,
@@ -21,14 +21,14 @@ struct cloud_fault {
         CLOUD_NOT_IMPERSONATED,
         CLOUD_NO_TOKEN,
     } cause;
-    char text[192]; /* has no secret */
+    char text[192]; /* This message contains no secret. */
 };
 
 __attribute__((format(printf, 3, 4))) void cloud_fail(struct cloud_fault *f, enum cloud_cause cause,
                                                       const char *format, ...);
 
-/* asked_ms: when the request left, by the wall clock. True: *out has a token that ends after that.
- * False: *fault is set. */
+/* Parses the response to a request that was sent at the wall-clock time asked_ms. Returns true
+ * with an unexpired token in *out, or false with the cause in *fault. */
 bool cloud_answer_read(int status, struct proto_str body, int64_t asked_ms, struct cloud_pass *out,
                        struct cloud_fault *fault);
 

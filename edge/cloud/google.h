@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Google's file of credentials, and the signature of a service account. The formats are those of
- * google-auth-library. Pure.
+ * These functions parse Google's credentials file and sign a service account's token request. The
+ * formats follow google-auth-library. They do no I/O.
  */
 #ifndef HOLDFAST_EDGE_CLOUD_GOOGLE_H
 #define HOLDFAST_EDGE_CLOUD_GOOGLE_H
@@ -10,10 +10,11 @@
 
 #define CLOUD_GOOGLE_SCOPE "https://www.googleapis.com/auth/cloud-platform"
 
-/* Fills *s, which is zero before, and must be closed in either case. Returns NULL, or static text
- * that says what is wrong with the file. */
+/* Parses a credentials file into *s, which must be zeroed, and must be closed even after a
+ * failure. Returns NULL on success, and otherwise a static error message. */
 const char *cloud_google_read(struct cloud_source *s, const char *json);
-/* Adds the JWT by which a service account asks for a token (RFC 7523). False: it cannot be signed. */
+/* Appends the JWT with which a service account requests a token (RFC 7523). Returns false if
+ * signing fails. */
 bool cloud_google_assertion(const struct cloud_source *s, int64_t now_s, struct proto_text *t);
 
 #endif

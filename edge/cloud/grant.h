@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The bodies of requests to token servers. They hold secrets: wipe them after use. Pure.
+ * These functions build the bodies of requests to token servers. The bodies contain secrets, so
+ * wipe them after use.
  */
 #ifndef HOLDFAST_EDGE_CLOUD_GRANT_H
 #define HOLDFAST_EDGE_CLOUD_GRANT_H
@@ -9,11 +10,12 @@
 
 enum { CLOUD_GRANT_BYTES = 32768 };
 
-/* The form for s->url. subject: the workload's token from s->file, if there is such a file.
- * False: it does not fit, or cannot be signed. */
+/* Writes the form that requests a token from s->url. `subject` is the workload identity token
+ * from s->file, if the source has one. Returns false if the form does not fit or cannot be
+ * signed. */
 bool cloud_grant_form(const struct cloud_source *s, const char *subject, int64_t now_s,
                       struct proto_text *t);
-/* The JSON for s->impersonation_url. */
+/* Writes the JSON body that requests a service account's token from s->impersonation_url. */
 void cloud_grant_impersonation(const struct cloud_source *s, struct proto_text *t);
 
 #endif

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The files that another program renews: a key, a workload's token, or temporary keys of AWS.
+ * These functions read credential files that another program renews: an API key, a workload
+ * identity token, or temporary AWS keys.
  */
 #ifndef HOLDFAST_EDGE_CLOUD_KEYS_H
 #define HOLDFAST_EDGE_CLOUD_KEYS_H
@@ -8,10 +9,12 @@
 #include "edge/cloud/source.h"
 #include "proto/base/typed.h"
 
-/* Reads the text of s->file. Returns NULL, or static text that says what is wrong with it. Pure. */
+/* Parses `text`, the content of s->file, into *out. Returns NULL on success, and otherwise a
+ * static error message. */
 const char *cloud_keys_of_text(const struct cloud_source *s, const char *text,
                                struct cloud_pass *out);
-/* Reads s->file. False: `why` has the cause; it quotes nothing of the file. Blocks. */
+/* Reads s->file into *out, and may block. On failure it returns false and writes the cause to
+ * `why`, without quoting the file. */
 bool cloud_keys_read(const struct cloud_source *s, struct cloud_pass *out,
                      char why[BASE_TYPED_WHY]);
 

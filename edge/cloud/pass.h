@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A pass is what lets the edge call a provider for a while: a token, or keys of AWS. This file also
- * has what the readers of passes share. Pure.
+ * A pass is a temporary credential for a provider: a token, or AWS keys. This file also has the
+ * helpers that the parsers of passes share. It does no I/O.
  */
 #ifndef HOLDFAST_EDGE_CLOUD_PASS_H
 #define HOLDFAST_EDGE_CLOUD_PASS_H
@@ -12,14 +12,16 @@
 enum {
     CLOUD_TOKEN_MAX = 8192,
     CLOUD_AWS_KEY_MAX = 128,
-    CLOUD_TEXT_MAX = 65536, /* bytes of a file with credentials, or of a token server's answer */
+    /* A credentials file or a token server's response may have this many bytes. */
+    CLOUD_TEXT_MAX = 65536,
 };
 
-/* Its texts are visible ASCII, with zeros behind them. Wipe it after use. */
+/* The strings of a pass are printable ASCII, padded with zeros. Wipe a pass after use. */
 struct cloud_pass {
-    char token[CLOUD_TOKEN_MAX + 1]; /* for AWS: the session's, or "" */
+    /* For AWS, this is the session token, or "" if there is none. */
+    char token[CLOUD_TOKEN_MAX + 1];
     char key_id[CLOUD_AWS_KEY_MAX + 1], secret[CLOUD_AWS_KEY_MAX + 1];
-    int64_t ends_ms; /* of the wall clock; 0: not known */
+    int64_t ends_ms; /* The pass expires at this wall-clock time; 0 means unknown. */
 };
 
 static inline bool cloud_pass_has_ended(const struct cloud_pass *pass, int64_t now_ms)
@@ -27,15 +29,18 @@ static inline bool cloud_pass_has_ended(const struct cloud_pass *pass, int64_t n
     return pass->ends_ms != 0 && pass->ends_ms <= now_ms;
 }
 
-/* Copies a text of 1 to cap - 1 visible ASCII characters. False: it is another one. */
+/* Copies `text` if it consists of 1 to cap - 1 printable ASCII characters without spaces.
+ * Otherwise it returns false. */
 bool cloud_word(char *out, size_t cap, struct proto_str text);
-/* Reads a time of RFC 3339, to the second. False: it is none. */
+/* Parses an RFC 3339 timestamp, ignoring fractions of a second. Returns false if it is
+ * malformed. */
 bool cloud_time(struct proto_str text, int64_t *ms);
 
-/* NULL: the text is no JSON. cloud_json_free wipes the strings, and accepts NULL. */
+/* Parses JSON that contains secrets, or returns NULL if it is invalid. cloud_json_free wipes the
+ * strings, and accepts NULL. */
 yyjson_doc *cloud_json_read(struct proto_str text);
 void cloud_json_free(yyjson_doc *doc);
-/* A member that is a string; else an empty view. */
+/* Returns the string field `name`, or an empty text if there is none. */
 struct proto_str cloud_json_str(yyjson_val *object, const char *name);
 
 #endif

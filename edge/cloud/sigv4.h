@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * AWS's Signature Version 4. It covers the method, the URL, all of the request's fields, and the body.
- * libcurl's own signer differs from AWS's for a colon in the path and for some queries. Pure.
+ * This file signs requests with AWS Signature Version 4, over the method, URL, headers and body.
+ * libcurl's signer is not used, because it differs from AWS's for a colon in the path and for some
+ * query strings.
  */
 #ifndef HOLDFAST_EDGE_CLOUD_SIGV4_H
 #define HOLDFAST_EDGE_CLOUD_SIGV4_H
@@ -9,15 +10,16 @@
 #include "edge/cloud/source.h"
 #include "edge/fetch/fetch.h"
 
-enum { CLOUD_SIGV4_PARAMETERS = 64 }; /* of a query */
+enum { CLOUD_SIGV4_PARAMETERS = 64 }; /* A signed URL may have this many query parameters. */
 
-/* The header fields that a signed request gets. Wipe them after use. */
+/* These are the headers to add to a signed request. Wipe them after use. */
 struct cloud_signature {
-    const char *fields[5]; /* NULL ends them */
+    const char *fields[5]; /* A NULL ends this list of headers. */
     char date[32], hash[96], token[CLOUD_TOKEN_MAX + 32], authorization[2048];
 };
 
-/* False: the URL or the fields are too long, or the query has too many parameters. */
+/* Signs the request `r`. Returns false if its URL or headers are too long, or if it has too many
+ * query parameters. */
 bool cloud_sigv4(const struct cloud_source *s, const struct cloud_pass *keys,
                  const struct fetch_request *r, int64_t now_s, struct cloud_signature *out);
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Where a provider's credential comes from, if it is more than a fixed key.
+ * A source describes how the edge obtains a provider's credential, when that is not a fixed API
+ * key.
  */
 #ifndef HOLDFAST_EDGE_CLOUD_SOURCE_H
 #define HOLDFAST_EDGE_CLOUD_SOURCE_H
@@ -8,35 +9,38 @@
 #include <stdint.h>
 
 enum cloud_kind {
-    CLOUD_KEY_FILE,        /* another program renews the token in a file */
-    CLOUD_ENTRA,           /* by a client's secret, or by a workload's token in a file */
-    CLOUD_GOOGLE_KEY,      /* by the key of a service account */
-    CLOUD_GOOGLE_WORKLOAD, /* by a workload's token in a file */
-    CLOUD_AWS,             /* keys that sign each request: lasting ones, or those in a file */
+    CLOUD_KEY_FILE, /* Another program renews a token in a file. */
+    /* Microsoft Entra ID issues a token for a client secret or a workload identity token. */
+    CLOUD_ENTRA,
+    CLOUD_GOOGLE_KEY,      /* Google issues a token for a service account's key. */
+    CLOUD_GOOGLE_WORKLOAD, /* Google issues a token for a workload identity token in a file. */
+    /* Each request is signed with AWS keys, which are fixed or come from a file. */
+    CLOUD_AWS,
 };
 
-/* Each is on the heap, or NULL if the source has none. */
+/* Each of these strings is allocated on the heap, or is NULL if the source does not need it. */
 #define CLOUD_SOURCE_TEXTS(X)                                                                      \
-    X(file)              /* with a key, a workload's token, or AWS's keys */                       \
-    X(part)              /* of that file: a member of its JSON, or AWS's profile */                \
-    X(client)            /* an application's id, an account's address, or the id of AWS's key */   \
-    X(secret)            /* of that client; Google's is PEM. Never log it */                       \
-    X(scope)             /* Entra's scope, or the audience of Google's workload */                 \
-    X(token_type)        /* of that workload's token */                                            \
-    X(url)               /* of the token server */                                                 \
-    X(impersonation_url) /* where its token is exchanged for that of a service account */          \
-    X(region) X(service) /* of AWS's signature */
+    X(file)              /* This file has a key, a workload token or AWS keys. */                  \
+    X(part)              /* This JSON field or AWS profile is read from the file. */               \
+    X(client)            /* This is the client id, account email or AWS key id. */                 \
+    X(secret)            /* This is the client's secret or PEM key. Never log it. */               \
+    X(scope)             /* This is Entra's scope, or Google's workload audience. */               \
+    X(token_type)        /* This is the OAuth type of the workload token. */                       \
+    X(url)               /* This is the token server's URL. */                                     \
+    X(impersonation_url) /* This URL trades the token for a service account's token. */            \
+    X(region) X(service) /* AWS signatures name this region and service. */
 
 struct cloud_source {
     enum cloud_kind kind;
 #define CLOUD_SOURCE_TEXT(name) char *name;
     CLOUD_SOURCE_TEXTS(CLOUD_SOURCE_TEXT)
 #undef CLOUD_SOURCE_TEXT
-    int64_t impersonation_s; /* the life that is asked for that token */
+    /* This lifetime is requested for the impersonated service account's token. */
+    int64_t impersonation_s;
 };
 
-/* Whether a token from one is as good as a token from the other. */
+/* Returns true if both sources yield interchangeable tokens. */
 bool cloud_source_same(const struct cloud_source *a, const struct cloud_source *b);
-void cloud_source_close(struct cloud_source *s); /* wipes it */
+void cloud_source_close(struct cloud_source *s); /* Wipes and frees the source's strings. */
 
 #endif

@@ -1,20 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Which alerts go into one message.
+ * These functions decide which alerts the courier combines into one message.
  *
- * - Alerts of one budget. After the first, the others wait until a minute has passed, unless they tell
- *   of a higher percentage.
- * - After an outage, all of a channel that are old, whether they are due or not.
+ * - After a message about a budget, further alerts about it wait for a minute and are combined,
+ *   unless they report a higher percentage.
+ * - After an outage, all old alerts of a channel are combined, even if their retry is not yet due.
  */
 #ifndef HOLDFAST_EDGE_COURIER_GATHER_H
 #define HOLDFAST_EDGE_COURIER_GATHER_H
 
 #include "edge/courier/parcel.h"
 
-enum {
-    GATHER_TOLD_MAX = 1024
-}; /* beyond it, the oldest is forgotten, and its alerts do not wait */
+/* This many sent messages are remembered. Beyond that the oldest is forgotten, and alerts about
+ * its budget are no longer delayed. */
+enum { GATHER_TOLD_MAX = 1024 };
 
-/* The budgets that channels were told of in the last minute. All zero: none. */
+/* This ring buffer records which channels were recently alerted about which budgets. It starts
+ * zeroed. */
 struct gather {
     struct gather_told {
         struct proto_uuid org;
@@ -25,13 +26,16 @@ struct gather {
 };
 
 bool gather_is_old(const struct proto_item_row *r);
-/* Whether r goes into the message that begins with `first`. Both are of one channel. */
+/* Returns true if the alert `r` belongs in the same message as `first`. Both must be for the
+ * same channel. */
 bool gather_belongs(const struct proto_item_row *first, const struct proto_item_row *r);
-/* Whether r waits for the next message about its budget. */
+/* Returns true if the alert `r` must wait, because its channel has just had a message about the
+ * same budget. */
 bool gather_holds_back(const struct gather *g, const struct proto_item_row *r, uint64_t now_ms);
-/* For a reading of all items of an org, into a parcel that begins with an old alert. */
+/* This row callback (reading.h) adds `r` to the parcel if it is an old alert for the same
+ * channel. It returns false when the parcel can take no more. */
 bool gather_backlog(void *parcel, const struct proto_item_row *r);
-/* A message that begins with `first` is sent. */
+/* Records that a message is being sent whose first alert is `first`. */
 void gather_note_sent(struct gather *g, const struct proto_item_row *first, uint64_t now_ms);
 
 #endif

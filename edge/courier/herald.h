@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Posts each head (F59) to the webhook of `heads_url`: in order, one at a time, until it has arrived.
- * The courier tells the ledger `posted` with its lease, so the next courier goes on from there. A head
- * may arrive twice; it has the same id then. On the courier's thread.
+ * The herald posts each head of the ledger's hash chain (F59) to the webhook `heads_url`. It posts
+ * them in order, and retries each until it is delivered. The courier stores the progress in the
+ * ledger when it renews its lease, so its successor continues there. A head may be delivered twice,
+ * with the same id. The herald runs on the courier's thread.
  */
 #ifndef HOLDFAST_EDGE_COURIER_HERALD_H
 #define HOLDFAST_EDGE_COURIER_HERALD_H
@@ -9,21 +10,24 @@
 #include "edge/courier/parcel.h"
 
 struct herald {
-    struct parcel parcel; /* the delivery; it has no items. First, so it leads to its herald */
-    /* Set by the courier. */
+    /* The parcel performs the HTTP post. It must be the first field, because its callback casts
+     * it to the herald. */
+    struct parcel parcel;
+    /* The courier sets the next two fields. */
     struct parcel_sender *sender;
     struct ledger_client *ledger;
-    /* For it to read. */
-    uint32_t posted; /* the number of the last head that has arrived; 0: none */
-    bool busy;       /* with a question to the ledger, or a delivery */
-    /* Its own. */
-    struct proto_head_row next; /* number 0: none is known */
+    /* The courier may read the next two fields. */
+    uint32_t posted; /* This is the number of the last delivered head, or 0. */
+    bool busy;       /* A ledger query or a delivery is in progress. */
+    /* The remaining fields are private to herald.c. */
+    struct proto_head_row next; /* This head is posted next. Its number is 0 if none is known. */
     uint64_t wake_at_ms, pause_ms;
 };
 
-/* Takes the next step. Call it often, but only while the lease lasts for an attempt. */
+/* Queries or posts the next head, if that is due. Call it often, but only while the courier's
+ * lease will outlast one delivery attempt. */
 void herald_tick(struct herald *h);
-/* After the ledger's client is freed. Stops a delivery. */
+/* Cancels a running delivery. Call it after the ledger client has been freed. */
 void herald_close(struct herald *h);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the mail of an invitation says. No I/O.
+ * This file has the wording of the invitation email. It does no I/O.
  */
 #ifndef HOLDFAST_EDGE_COURIER_INVITATION_H
 #define HOLDFAST_EDGE_COURIER_INVITATION_H
@@ -7,7 +7,8 @@
 #include "edge/courier/letter.h"
 #include "proto/vault.h"
 
-/* url: of the dashboard. The letter has the link, which is a secret: wipe it. */
+/* Writes the invitation email into *l. `url` is the dashboard's URL. l->link contains a secret,
+ * so wipe it after use. */
 void invitation_write(struct letter *l, const struct proto_item_row *r, const struct vault *vault,
                       const char *url);
 

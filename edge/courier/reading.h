@@ -7,18 +7,21 @@
 
 #include "proto/client/client.h"
 
-enum { COURIER_LEDGER_MS = 5000 }; /* for an answer of the ledger */
+/* The courier's requests to the ledger time out after this time. */
+enum { COURIER_LEDGER_MS = 5000 };
 
 struct reading {
     struct ledger_client *ledger;
     const bool *closing;
     struct proto_query_head query;
-    bool (*on_row)(void *arg, const struct proto_item_row *r); /* false: no more are needed */
+    /* This callback gets each row. It returns false to stop the reading. */
+    bool (*on_row)(void *arg, const struct proto_item_row *r);
     void (*on_end)(void *arg);
     void *arg;
 };
 
-/* *r lives until on_end. false: nothing was asked, and no callback comes. */
+/* Starts the query. *r must stay valid until on_end is called. Returns false if the query was
+ * not sent; then no callback is called. */
 bool reading_begin(struct reading *r);
 
 #endif

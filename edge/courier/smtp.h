@@ -14,21 +14,25 @@
 
 struct smtp_order {
     uv_loop_t *loop;
-    const struct courier_config *config; /* with a mail server. It outlives the mail */
-    const char *password;                /* of its smtp_user */
+    /* The configuration must name an SMTP server, and must outlive the mail. */
+    const struct courier_config *config;
+    const char *password; /* This is the password of config->smtp_user. */
     const char *to;
-    const char *id; /* the part of the Message-ID before the @. A repetition has the same */
+    /* This is the part of the Message-ID before the @. A retry must use the same id. */
+    const char *id;
     const struct letter *letter;
-    void (*done)(void *arg, const struct verdict *how); /* it calls smtp_free */
+    /* This callback gets the result, and must call smtp_free. */
+    void (*done)(void *arg, const struct verdict *how);
     void *arg;
 };
 
 struct smtp_mail;
 
-/* Copies the texts and the letter. 0 or a negative errno. `done` is not called before this returns. */
+/* Starts sending, with copies of the order's strings and letter. Returns 0 or a negative errno.
+ * `done` is not called before this function returns. */
 __attribute__((warn_unused_result)) int smtp_send(const struct smtp_order *order,
                                                   struct smtp_mail **out);
-/* Stops the mail if it runs. NULL is allowed. */
+/* Frees the mail, and cancels it if it is still being sent. `m` may be NULL. */
 void smtp_free(struct smtp_mail *m);
 
 #endif

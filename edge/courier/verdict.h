@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What a receiver's answer means for a message: it has arrived, it is tried again, or it is given
- * up. The note goes into the ledger, and the org's users read it. No I/O.
+ * A verdict classifies a delivery attempt: the message was delivered, will be retried, or has
+ * failed for good. Its note is stored in the ledger, where the org's users can read it. This file
+ * does no I/O.
  */
 #ifndef HOLDFAST_EDGE_COURIER_VERDICT_H
 #define HOLDFAST_EDGE_COURIER_VERDICT_H
@@ -10,13 +11,15 @@
 
 struct verdict {
     enum proto_outcome outcome;
-    char note[PROTO_NAME_MAX + 1]; /* one line of clean UTF-8 */
+    char note[PROTO_NAME_MAX + 1]; /* The note is one line of valid UTF-8. */
 };
 
-/* A failure that may pass. why: any bytes; it is cut to fit. */
+/* Returns the verdict for a temporary failure. `why` is sanitised and truncated to become the
+ * note. */
 struct verdict verdict_failed(const char *why);
 struct verdict verdict_of_http(int status);
-/* address: the recipient's. The ledger must not learn it, so the note has it as "a***@example.com". */
+/* Returns the verdict for an SMTP result. The ledger must not learn the recipient's `address`,
+ * so the note masks it as "a***@example.com". */
 struct verdict verdict_of_mail(const struct fetch_mail_end *end, const char *address);
 
 #endif

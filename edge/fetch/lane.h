@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Private to edge/fetch: one of libcurl's multi handles on a uv_loop, with its connections.
+ * A lane is one libcurl multi handle on a uv_loop, with its connections. It is private to edge/fetch.
  *
  * libcurl walks through all connections of a multi handle when a call begins, and again when it ends.
  * With 10,000 open streams that takes milliseconds. So a lane has at most FETCH_LANE_CALLS calls, and
@@ -14,7 +14,8 @@
 
 enum {
     FETCH_LANE_CALLS = 64,
-    FETCH_LANE_IDLE_MS = 60000, /* an empty lane is closed after that, but for the first one */
+    /* Every lane except the first is closed when it has had no calls for this long. */
+    FETCH_LANE_IDLE_MS = 60000,
 };
 
 struct fetch_lanes;
@@ -24,29 +25,32 @@ struct fetch_lane {
     struct fetch_lanes *lanes;
     CURLM *multi;
     struct fetch_sockets sockets;
-    uv_timer_t timer; /* libcurl's */
+    uv_timer_t timer; /* This timer implements libcurl's timeouts. */
     LIST_HEAD(, fetch_call) calls;
     unsigned n_calls;
-    uint64_t left_ms; /* when a call has last left it */
+    uint64_t left_ms; /* A call last left the lane at this time. */
 };
 
 struct fetch_lanes {
     uv_loop_t *loop;
-    unsigned connections; /* of all lanes; beyond that, idle ones are closed */
+    /* If all lanes together have more connections than this, idle ones are closed. */
+    unsigned connections;
     void (*on_ended)(struct fetch_call *call, CURLcode code);
-    void (*on_worked)(void *arg); /* after an event of the loop */
+    /* This is called after libcurl has handled a socket or timer event. */
+    void (*on_worked)(void *arg);
     void *arg;
     struct fetch_lane *first;
 };
 
-/* Sets call->lane. 0 or -ENOMEM. */
+/* Assigns the call to a lane with room, and sets call->lane. Returns 0 or -ENOMEM. */
 __attribute__((warn_unused_result)) int fetch_lane_enter(struct fetch_lanes *lanes,
                                                          struct fetch_call *call);
-void fetch_lane_leave(struct fetch_call *call); /* libcurl no longer has it */
-/* Lets libcurl do what is due now, such as to begin a call. on_worked does not follow. */
+/* Takes the call out of its lane. It must already be removed from the multi handle. */
+void fetch_lane_leave(struct fetch_call *call);
+/* Lets libcurl do its pending work now, such as starting a call. on_worked is not called. */
 void fetch_lane_run(struct fetch_lane *lane);
-/* Closes one lane that has been empty for long. */
+/* Closes at most one lane that has been empty for FETCH_LANE_IDLE_MS. */
 void fetch_lanes_sweep(struct fetch_lanes *lanes);
-void fetch_lanes_close(struct fetch_lanes *lanes); /* all are empty */
+void fetch_lanes_close(struct fetch_lanes *lanes); /* Closes all lanes. They must have no calls. */
 
 #endif

@@ -14,51 +14,58 @@
 
 enum {
     FETCH_MAIL_FIELDS = 8,
-    FETCH_MAIL_WORDS = 1024, /* bytes of a reply that are kept */
-    /* A server that has the whole mail gets so much more time. It may deliver the mail even if we
-     * hang up, and then each attempt would be one more copy (RFC 5321, section 4.5.3.2.6). */
+    FETCH_MAIL_WORDS = 1024, /* A server's reply is truncated to this buffer size. */
+    /* The timeout grows by this much once the server asks for the content. The server may
+     * deliver the mail even if we hang up, so each retry could send a duplicate (RFC 5321,
+     * section 4.5.3.2.6). */
     FETCH_MAIL_VERDICT_MS = 30000,
 };
 
-/* A mail with the same content as plain text and as HTML, in UTF-8 with CRLF. All is copied. */
+/* A mail has the same content as plain text and as HTML, in UTF-8 with CRLF. fetch_mail_start
+ * copies all strings. */
 struct fetch_mail_request {
     const char
-        *server; /* "smtp://HOST:PORT", with STARTTLS unless plain is set, or "smtps://..." */
-    const char *ca_file;                   /* the only authorities that count; NULL: the system's */
-    bool plain;                            /* no TLS */
-    const char *user, *password;           /* NULL: no login */
-    const char *from, *to;                 /* addresses alone, without names */
-    const char *fields[FETCH_MAIL_FIELDS]; /* of the header: "Name: value"; NULL ends the list */
+        *server; /* The server's URL is "smtps://HOST:PORT", or "smtp://HOST:PORT" for STARTTLS. */
+    /* Only the CAs in this file are trusted. NULL selects the system's CAs. */
+    const char *ca_file;
+    /* If this is set, an smtp:// server is used without TLS. */
+    bool plain;
+    const char *user, *password; /* If `user` is NULL, the client does not log in. */
+    const char *from, *to;       /* These envelope addresses have no display names. */
+    /* Each header has the form "Name: value". A NULL ends the list. */
+    const char *fields[FETCH_MAIL_FIELDS];
     const char *text, *html;
-    int64_t timeout_ms; /* until the server has the whole mail */
+    /* This timeout covers the SMTP dialogue up to the transfer of the content. */
+    int64_t timeout_ms;
 };
 
-/* What the server has answered last. */
+/* The stage tells which part of the SMTP dialogue the server's last reply belongs to. */
 enum fetch_mail_stage {
-    FETCH_MAIL_GREETING, /* the connection, EHLO or STARTTLS */
+    FETCH_MAIL_GREETING, /* The server replied to the connection, EHLO or STARTTLS. */
     FETCH_MAIL_LOGIN,
-    FETCH_MAIL_MESSAGE, /* this mail's sender, recipient or content */
+    FETCH_MAIL_MESSAGE, /* The server replied to the sender, the recipient or the content. */
 };
 
 struct fetch_mail_end {
     bool taken;
     enum fetch_mail_stage stage;
-    int code; /* of the server's refusal, 400 to 599; 0: it has not refused anything */
-    /* With a code: the refusal's lines without that code, joined by blanks. They may have any bytes
-     * but NUL. Without a code: why the mail was not taken. */
+    int code; /* This is the SMTP error code, 400 to 599, or 0 if the server has refused nothing. */
+    /* If `code` is set, this is the text of the server's reply, with its lines joined by spaces;
+     * it is not sanitised. Otherwise it describes why sending failed. */
     char words[FETCH_MAIL_WORDS];
 };
 
 struct fetch_mail;
 typedef void fetch_mail_ended(void *arg, const struct fetch_mail_end *end);
 
-/* 0 or a negative errno. on_end is not called before this returns. */
+/* Starts sending. Returns 0 or a negative errno. on_end is not called before this function
+ * returns. */
 __attribute__((warn_unused_result)) int fetch_mail_start(uv_loop_t *loop,
                                                          const struct fetch_mail_request *request,
                                                          fetch_mail_ended *on_end, void *arg,
                                                          struct fetch_mail **out);
-/* Also in on_end. It does not wait: a mail that runs ends within a second or so, and the loop runs
- * until then. */
+/* Frees the mail; on_end may call this too. It does not block: a mail in progress is cancelled
+ * within about a second, and keeps the loop alive until then. */
 void fetch_mail_free(struct fetch_mail *mail);
 
 #endif

@@ -1,39 +1,41 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The certificate authorities of TLS connections, parsed once for each loop.
+ * This file caches the trusted CAs of outbound TLS connections, so that each loop parses them once.
  *
- * Parsing the system's bundle takes some 70 ms. libcurl would do it for each new connection: its own
- * cache holds one file at a time, and is off while a folder of authorities is set. So libcurl is
- * given no file, and each connection gets a store from here.
+ * Parsing the system's bundle takes about 70 ms. libcurl would do that for each new connection,
+ * because its own cache holds only one file and is off while a CA directory is set. So libcurl is
+ * given no file, and each connection gets its certificate store from here.
  */
 #ifndef HOLDFAST_EDGE_FETCH_TRUST_H
 #define HOLDFAST_EDGE_FETCH_TRUST_H
 
 #include <curl/curl.h>
 
-/* A list with one entry for each file that the configuration names. NULL: it is empty. */
+/* This cache is a list with one entry for each CA file. A NULL pointer is an empty cache. */
 struct fetch_trust;
 
-/* The authorities of one file, as they were when it was read. Any thread may use them. */
+/* This is a snapshot of the CAs in one file. Any thread may use it. */
 struct fetch_authorities;
-/* NULL, and *out is set; else why the file cannot be used. */
+/* Reads a CA file into *out. Returns NULL on success, and otherwise an error message. */
 const char *fetch_authorities_read(struct fetch_authorities **out, const char *file);
-void fetch_authorities_free(struct fetch_authorities *a); /* accepts NULL */
-/* As fetch_trust_apply. CURLE_SSL_CACERT_BADFILE: a is NULL. */
+void fetch_authorities_free(struct fetch_authorities *a); /* `a` may be NULL. */
+/* Makes ssl_ctx, an SSL_CTX, trust only the CAs in `a`. Returns CURLE_SSL_CACERT_BADFILE if `a`
+ * is NULL. */
 CURLcode fetch_authorities_apply(const struct fetch_authorities *a, void *ssl_ctx);
-/* For fetch_trust_prepare: a name for this version of the file, so that no connection or session of
- * another version is used. If a is NULL: `file`. */
+/* Returns a name that identifies this version of the CA file, or `file` if `a` is NULL. Pass it
+ * to fetch_trust_prepare, so that connections verified with another version are not reused. */
 const char *fetch_authorities_name(const struct fetch_authorities *a, const char *file);
 
-/* Keeps easy from reading authorities itself, and from using a connection or a TLS session that
- * other authorities have checked. A file that is NULL stands for the system's. */
+/* Stops the handle `easy` from loading CAs itself, and from reusing a connection or TLS session
+ * that was verified with other CAs. A NULL file means the system's CAs. */
 void fetch_trust_prepare(CURL *easy, const char *ca_file, const char *proxy_ca_file);
-/* Has the connection of ssl_ctx (an SSL_CTX) trust the authorities of that file alone. NULL: those
- * of the system's bundle and folder. They are read again if they have changed.
- * CURLE_SSL_CACERT_BADFILE: the file cannot be read or has no certificate. */
+/* Makes ssl_ctx, an SSL_CTX, trust only the CAs in `file`, or the system's CAs if `file` is
+ * NULL. A changed file is read again. Returns CURLE_SSL_CACERT_BADFILE if the file is unreadable
+ * or has no certificate. */
 CURLcode fetch_trust_apply(struct fetch_trust **list, CURL *easy, void *ssl_ctx, const char *file);
-/* NULL if authorities can be read from the file; else why not. */
+/* Returns NULL if CAs can be read from the file, and otherwise an error message. */
 const char *fetch_trust_file_fault(const char *file);
-/* Why a certificate was refused. result is CURLINFO_SSL_VERIFYRESULT. */
+/* Returns a message that explains why a certificate was rejected. `result` is the value of
+ * CURLINFO_SSL_VERIFYRESULT. */
 const char *fetch_trust_fault(long result);
 void fetch_trust_free(struct fetch_trust *list);
 

@@ -13,8 +13,8 @@
 
 bool oidc_url_valid(const char *url, bool plain)
 {
-    if (strncmp(url, "https://", 8) != 0 &&
-        !(plain && strncmp(url, "http://", 7) == 0 && edge_url_is_loopback(url)))
+    const bool is_local_http = strncmp(url, "http://", 7) == 0 && edge_url_is_loopback(url);
+    if (strncmp(url, "https://", 8) != 0 && !(plain && is_local_http))
         return false;
     for (const char *p = url; *p != '\0'; p++)
         if (*p <= ' ' || *p > '~' || *p == '#' || *p == '\\')

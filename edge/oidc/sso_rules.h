@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What a provider's claims mean here: address, name, role and team. Pure.
+ * These functions map an OIDC provider's claims to an email address, a name, a role and a team.
  *
  * A rule is a list of tests, CLAIM:VALUE, of which one must match. Either part may be in double
  * quotes. Without them, CLAIM ends at the first colon that does not begin "://", and VALUE at a comma.
  * CLAIM is a claim's whole name, or a path through objects, as realm_access.roles. The claim must
- * be VALUE, or be an array that has it. The VALUE * stands for any.
+ * be VALUE, or be an array that has it. The VALUE * matches any value.
  */
 #ifndef HOLDFAST_EDGE_OIDC_SSO_RULES_H
 #define HOLDFAST_EDGE_OIDC_SSO_RULES_H
@@ -13,52 +13,65 @@
 
 #include <yyjson.h>
 
-enum { SSO_RULES_MAX = 256 }; /* of a section */
+enum { SSO_RULES_MAX = 256 }; /* One section [sso] may have this many rules. */
 
 struct sso_rule {
-    uint8_t role; /* 0: it gives a team */
+    uint8_t role; /* The role is 0 if the rule assigns a team instead. */
     char *team;
-    char *tests; /* sso_tests_valid */
+    char *tests; /* This list of CLAIM:VALUE tests has passed sso_tests_valid. */
 };
 
 struct sso_rules {
-    char *domains;        /* of addresses; separated by commas or blanks */
-    char *hosted;         /* the claim `hd` must be one of these domains; NULL: it is not checked */
-    bool hosted_by_rules; /* an `hd` that a role rule names is accepted, too */
-    bool trust_unverified; /* an address counts even if the provider calls it unverified */
+    char *domains; /* The accepted email domains are separated by commas or spaces. */
+    /* Google's hosted-domain claim `hd` must be one of these domains. NULL disables the check. */
+    char *hosted;
+    bool hosted_by_rules; /* A value of `hd` is also accepted if a role rule tests for it. */
+    /* An email address is accepted even if the provider marks it as unverified. */
+    bool trust_unverified;
     unsigned n;
     struct sso_rule rule[SSO_RULES_MAX];
 };
 
-/* Objects. A claim of the ID token hides that of UserInfo, which may be NULL. */
+/* The claims come from two JSON objects. The ID token takes precedence over UserInfo, which may
+ * be NULL. */
 struct sso_claims {
     yyjson_val *token, *userinfo;
-    bool unconfirmed; /* UserInfo was not read, and it may call the address unverified */
+    /* UserInfo has not been fetched, and might still mark the email address as unverified. */
+    bool unconfirmed;
 };
 
 struct sso_person {
-    char address[PROTO_ADDRESS_MAX + 1]; /* "": none counts */
-    const char *no_address;              /* then why; static text */
-    bool unverified;                     /* trust_unverified would make the address count */
-    bool foreign;                        /* `hd` is not accepted, so nobody signs in */
+    /* The email address is "" if the claims have no acceptable one. */
+    char address[PROTO_ADDRESS_MAX + 1];
+    const char *no_address; /* If `address` is empty, this static string tells why. */
+    /* The address was rejected only because the provider has not verified it. */
+    bool unverified;
+    /* The claim `hd` is not an accepted domain, so the sign-in must be refused. */
+    bool foreign;
     char name[PROTO_NAME_MAX + 1];
-    bool role_rules, team_rules; /* there are such rules */
-    uint8_t role;                /* the highest that matches; 0: none */
-    const char *team;            /* the first that matches; NULL: none. It points into the rules */
-    bool groups_omitted; /* a rule needs `groups`, and the person has too many for a token */
+    /* These flags tell whether any role rules, and any team rules, are configured. */
+    bool role_rules, team_rules;
+    uint8_t role; /* This is the highest role whose rule matches, or 0. */
+    /* This points to the team of the first matching team rule, or is NULL. */
+    const char *team;
+    /* A rule needs the claim `groups`, but the provider omitted it because the user has too many
+     * groups. */
+    bool groups_omitted;
 };
 
 bool sso_tests_valid(const char *tests);
 bool sso_domains_valid(const char *domains);
 /* Returns true if the list `domains` contains `domain`, ignoring case. */
 bool sso_domains_have(const char *domains, const char *domain);
-/* Whether a claim that matters is not there. */
+/* Returns true if a claim is missing that a rule or the check of the address needs. */
 bool sso_claims_lack(const struct sso_rules *rules, const struct sso_claims *claims);
-/* Whether role, team and `foreign` are the same, whatever UserInfo adds to the ID token. */
+/* Returns true if the ID token alone determines the role, the team and the `hd` check, so that
+ * UserInfo could not change them. */
 bool sso_claims_decide(const struct sso_rules *rules, const struct sso_claims *claims);
-/* Whether UserInfo could change if the address counts. */
+/* Returns true if UserInfo is needed to decide whether the email address is accepted. */
 bool sso_address_is_open(const struct sso_rules *rules, const struct sso_claims *claims);
-/* Whether a role rule tests `hd` for this value; NULL: for any. */
+/* Returns true if a role rule tests the claim `hd` for this value. If `hd` is NULL, any test of
+ * that claim counts. */
 bool sso_rules_name_hd(const struct sso_rules *rules, yyjson_val *hd);
 void sso_person_read(const struct sso_rules *rules, const struct sso_claims *claims,
                      struct sso_person *out);

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the mails for signing in say. Strangers can cause them, so they hold no text of a user. No I/O.
+ * This file has the wording of the sign-in emails. Anybody can trigger them, so they contain no
+ * free text from a user. It does no I/O.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_LETTERS_H
 #define HOLDFAST_EDGE_PEOPLE_LETTERS_H
 
 #include "edge/courier/letter.h"
 
-/* url: of [web]. secret: the end of the link; the letter about SSO does not use it. */
+/* Writes the email of this kind into *l. Its link begins with `url`, the dashboard's URL, and
+ * ends with `secret`. The email about SSO omits the secret. */
 void people_letter_write(struct letter *l, enum proto_letter kind, const char *url,
                          const char *address, const char *secret);
 

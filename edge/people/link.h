@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Mails with a link. The request is answered first, so neither the answer nor its time tells who has
- * an account. Then the ledger says which letter the address may get, and the edge sends it.
+ * This file sends emails with a sign-in or sign-up link. The HTTP request is answered first, so
+ * neither the response nor its timing reveals who has an account. An email then has three states:
  *
- *   ASKING --a letter--> WAITING <--it may pass-- SENDING --> sent, or lost
- *      +--none              +------its turn---------^
+ *   ASKING   The ledger decides which email the address gets, if any.
+ *   WAITING  The email waits for a free slot, or for its next attempt.
+ *   SENDING  The email goes to the SMTP server. After a temporary failure it waits again.
  *
- * Only the edge knows the link, so a mail is lost when the edge ends. The person then asks again.
+ * Only the edge knows the link, so an unsent email is lost when the edge stops.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_LINK_H
 #define HOLDFAST_EDGE_PEOPLE_LINK_H
@@ -13,20 +14,23 @@
 #include "edge/people/service.h"
 
 enum {
-    PEOPLE_ASKS_MAX = 20,     /* of a sender in a minute; further ones get 429 */
-    PEOPLE_MAILS_MAX = 256,   /* in all states; further requests get 503 */
-    PEOPLE_MAILS_AT_ONCE = 8, /* SENDING; further ones wait */
-    PEOPLE_MAIL_ATTEMPTS = 8, /* with pauses of 1, 2, 4 ... seconds */
+    /* One client IP address may request this many emails a minute; further requests get 429. */
+    PEOPLE_ASKS_MAX = 20,
+    PEOPLE_MAILS_MAX = 256,   /* While this many emails are pending, further requests get 503. */
+    PEOPLE_MAILS_AT_ONCE = 8, /* At most this many emails are sent at once; the others wait. */
+    /* An email is attempted this many times, with pauses of 1, 2, 4 ... seconds. */
+    PEOPLE_MAIL_ATTEMPTS = 8,
 };
 
-/* The routes. The second one may also send the letter for signing up. */
+/* These route handlers email a sign-in link. The second one may email a sign-up link instead. */
 void people_link_ask(struct admin_call *c);
 void people_link_ask_sign_up(struct admin_call *c);
 
 void people_links_init(struct people *p);
-/* Whether all mails that are left have failed, and wait for another attempt. */
+/* Returns true if no email is pending, apart from those that wait for a retry. */
 bool people_links_are_idle(const void *people);
-/* Mails that are ASKING end when the ledger client is freed. */
+/* Drops the pending emails. Those in the state ASKING are dropped when the ledger client is
+ * freed. */
 void people_links_close(struct people *p);
 
 #endif

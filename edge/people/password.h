@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The routes that take a password. The ledger gets only its proof (prover.h), and compares that.
+ * These handlers serve the routes that take a password. The ledger receives and compares only the
+ * password's hash (prover.h).
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_PASSWORD_H
 #define HOLDFAST_EDGE_PEOPLE_PASSWORD_H
@@ -7,7 +8,9 @@
 #include "edge/people/service.h"
 
 enum {
-    PEOPLE_FAILURES_MAX = 10, /* in a minute: wrong passwords of a sender; new ones of a user */
+    /* In one minute, a client IP address may send this many wrong passwords, and a user may set
+     * this many new ones. */
+    PEOPLE_FAILURES_MAX = 10,
 };
 
 void people_password_use(struct admin_call *c);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Signing in (docs/sign-in.md): the routes that the port of [web] has beside its own. The edge proves
- * who asks, and tells the ledger as a service with the right `people`. All on the port's thread.
+ * This folder adds the sign-in routes to the admin port (docs/sign-in.md). The edge authenticates
+ * the user, and reports that to the ledger with a service token that has the right `people`.
+ * Everything runs on the admin port's thread.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_PEOPLE_H
 #define HOLDFAST_EDGE_PEOPLE_PEOPLE_H

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Turns passwords into their proofs, by Argon2id. That takes 64 MiB and a good tenth of a second. So
- * it runs on threads of its own, with a low priority: libuv's pool is left to those that need it.
+ * The prover hashes passwords with Argon2id; the hash is called a proof. One hash takes 64 MiB and
+ * over 0.1 s, so it runs on a low-priority thread of its own and not in libuv's thread pool.
  *
  * All functions and callbacks are on the loop's thread. A job that was added gets exactly one `done`,
  * never before people_prover_add has returned.
@@ -25,15 +25,18 @@ struct people_password {
     char text[PEOPLE_PASSWORD_MAX];
 };
 
-/* Gives the form NFKC, so that "é" is the same on every keyboard. false: it is too long then. */
+/* Normalises a password to Unicode NFKC, so that "é" is the same on every keyboard. Returns
+ * false if the input is not UTF-8 or the result is too long. */
 bool people_password_normalize(struct proto_str typed, struct people_password *out);
 
 struct people_proof_order {
-    const struct people_password *password; /* it is copied */
-    const struct vault *vault;              /* gives the salt of `person` */
+    const struct people_password *password; /* The prover copies the password. */
+    const struct vault *vault;              /* The salt is derived from this vault and `person`. */
     const struct proto_hash *person;
-    bool (*is_wanted)(void *arg); /* asked when a job that has waited has its turn */
-    /* proof: NULL: it was not wanted, there was no memory, or the prover was closed. */
+    /* The prover calls this before it starts a queued job, and skips the job if it returns
+     * false. */
+    bool (*is_wanted)(void *arg);
+    /* `proof` is NULL if the job was skipped, memory ran out, or the prover was closed. */
     void (*done)(void *arg, const struct proto_hash *proof);
     void *arg;
 };
@@ -45,10 +48,11 @@ struct people_prover {
 };
 
 void people_prover_init(struct people_prover *p, uv_loop_t *loop);
-/* 0, -EBUSY (too many wait), or another negative errno. */
+/* Adds a job. Returns 0, -EBUSY if the queue is full, or another negative errno. */
 __attribute__((warn_unused_result)) int people_prover_add(struct people_prover *p,
                                                           const struct people_proof_order *order);
-/* Ends all jobs. It does not wait: the loop runs, and *p must stay, until the threads have ended. */
+/* Cancels all jobs without waiting for their threads. *p must stay valid until the loop has
+ * ended. */
 void people_prover_close(struct people_prover *p);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The edge as a service with the right `people`: what all ways to sign in share. Private to
+ * This header has the state and helpers that all sign-in methods share. It is private to
  * edge/people.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_SERVICE_H
@@ -18,43 +18,48 @@ enum people_event { PEOPLE_EVENTS(X) };
 #undef X
 extern struct edge_counter people_events;
 
-/* c->port->people */
+/* The admin port's field `people` points to this state, or is NULL if [people] is not
+ * configured. */
 struct people {
     struct edge_admin *port;
     struct edge_service *service;
-    struct sso *sso; /* NULL: there is no section [sso] */
-    /* password.c */
+    struct sso *sso; /* This is NULL if no section [sso] is configured. */
+    /* The next two fields belong to password.c. */
     struct people_prover prover;
     struct people_throttle failures;
-    /* link.c */
-    TAILQ_HEAD(, people_mail) mails; /* the oldest first */
+    /* The remaining fields belong to link.c. */
+    TAILQ_HEAD(, people_mail) mails; /* The pending emails are listed oldest first. */
     unsigned n_mails;
-    struct courier_secrets secrets; /* Only the SMTP password is used. */
+    struct courier_secrets secrets; /* Of these secrets, only the SMTP password is used. */
     uv_timer_t mail_turn;
     struct people_throttle asks;
 };
 
-/* Takes the code of a refused command of the service. true: the service itself is the cause. */
+/* Records the code with which the ledger has refused a command. Returns true if the cause is the
+ * edge's own setup, such as its token, and not the user's request. */
 bool people_service_note(struct people *p, unsigned code);
 
-/* ---- calls. false: the call has failed ---- */
-/* Whether this edge can sign people in. */
+/* If one of the following functions returns false, it has answered the request with an error. */
+/* Checks that this edge can currently sign people in. */
 bool people_call_is_served(struct admin_call *c);
-/* The same, and that our own page asks. Gives c->command the service's credential and a new id.
- * admin_call_vault is not NULL afterwards. */
+/* Checks that sign-in works and that the request comes from the dashboard's origin. Then it
+ * gives c->command the service's credential and a new id. After success, admin_call_vault is not
+ * NULL. */
 bool people_call_begin(struct admin_call *c);
-/* Reads `email` of the body. */
+/* Reads the email address from the field `email` of the request body. */
 bool people_call_address(struct admin_call *c, char out[PROTO_ADDRESS_MAX + 1]);
-/* address: NULL: whether anybody may. */
+/* Checks that `address` may sign up. If it is NULL, checks only that sign-up is not closed. */
 bool people_call_may_sign_up(struct admin_call *c, const char *address);
-/* Counts a try of the sender, at c->began_ms. what: for the refusal, behind "too many". */
+/* Counts an attempt by `sender` against the rate limit `t`, and stores the time in c->began_ms.
+ * Above the limit, the error message is "too many " followed by `what`. */
 bool people_call_counts(struct admin_call *c, struct people_throttle *t, struct proto_str sender,
                         const char *what);
-/* Sets Retry-After. */
+/* Sets the response's Retry-After header. */
 void people_call_retry_in(struct admin_call *c, uint64_t wait_ms);
-/* Fails with the ledger's refusal of a command that the service has sent. */
+/* Answers the request with the error for a command that the ledger has refused. */
 void people_call_refused(struct admin_call *c, const struct proto_result *result);
-/* For admin_call_submit after admin_session_make: answers with the cookie, or with the refusal. */
+/* This callback for admin_call_submit finishes a sign-in. It answers with the session cookie
+ * that admin_session_make has prepared, or with the ledger's refusal. */
 admin_step people_call_signed_in;
 
 #endif

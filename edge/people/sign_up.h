@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The routes behind a mailed link for signing up (ticket.h). Looking at it does not use it up.
+ * These handlers serve the page that an emailed sign-up link opens (ticket.h). Only finishing the
+ * sign-up consumes the link.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_SIGN_UP_H
 #define HOLDFAST_EDGE_PEOPLE_SIGN_UP_H

@@ -75,6 +75,13 @@ static void send_to_provider(struct sso_visit *v)
     admin_call_reply(c, 200);
 }
 
+static bool may_attach(enum sso_purpose purpose, const struct proto_identity *who)
+{
+    if (purpose == SSO_ACCEPT)
+        return who->invite == PROTO_INVITE_pending;
+    return who->member != 0 && who->fresh_us > base_wall_us();
+}
+
 /* The ledger decides at the finish. This only spares the person the way to the provider. */
 static void on_known(struct admin_call *c, const struct ledger_answer *a)
 {
@@ -82,9 +89,7 @@ static void on_known(struct admin_call *c, const struct ledger_answer *a)
     struct proto_str bytes;
     union admin_row row;
     if (proto_answer_row(a->answer, &bytes) && admin_row_get(PROTO_QUERY_whoami, bytes, &row) &&
-        (v->flow.purpose == SSO_ACCEPT
-             ? row.whoami.invite == PROTO_INVITE_pending
-             : row.whoami.member != 0 && row.whoami.fresh_us > base_wall_us()))
+        may_attach(v->flow.purpose, &row.whoami))
         sso_visit_discover(v, send_to_provider);
     else
         sso_refuse_attaching(c, v->flow.purpose);

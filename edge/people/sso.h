@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Signing in with a company's OIDC provider (docs/sso.md). On the thread of the port of [web].
+ * This file signs users in through a company's OIDC provider (docs/sso.md), on the admin port's
+ * thread. A sign-in takes three requests:
  *
- *   page -> POST sso/start             the provider's URL, and the flow in a cookie
- *   provider -> GET /sso/callback/NAME sends the browser on to the page
- *   page -> POST sso/finish            code -> ID token -> UserInfo -> sso_use -> session
+ *   POST sso/start          returns the provider's URL, and stores the sign-in's state in a cookie.
+ *   GET /sso/callback/NAME  redirects the returning browser to the dashboard's page.
+ *   POST sso/finish         exchanges the authorization code for claims, and creates a session.
  *
  * The page posts the code because the provider's redirect carries no cookie that is SameSite=Strict.
  */
@@ -12,15 +13,15 @@
 
 #include "edge/people/service.h"
 
-/* Sets p->sso, if there are sections [sso]. 0 or -ENOMEM. */
+/* Allocates p->sso if any section [sso] is configured. Returns 0 or -ENOMEM. */
 __attribute__((warn_unused_result)) int sso_open(struct people *p);
 void sso_close(struct people *p);
 
-/* Adds the list `sso` to c->out. */
+/* Adds the configured providers to the JSON response, as the array `sso`. */
 void sso_list(struct admin_call *c);
 void sso_start(struct admin_call *c);
 void sso_finish(struct admin_call *c);
-/* false: it is another request, and has no answer yet. */
+/* Answers a GET of /sso/callback/NAME. Returns false, without answering, for any other request. */
 bool sso_callback_reply(struct http_request *req);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What must be known of a sign-in while the person is at the provider. The browser keeps it in a
- * sealed cookie, so strangers fill no table, and any edge can finish. Pure.
+ * A flow is the state of an SSO sign-in while the user is at the identity provider. The browser
+ * keeps it in an encrypted cookie, so the edge stores nothing and any edge can finish the sign-in.
+ * This file does no I/O.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_SSO_FLOW_H
 #define HOLDFAST_EDGE_PEOPLE_SSO_FLOW_H
@@ -12,22 +13,26 @@ enum { SSO_FLOW_S = 600, SSO_FLOW_TEXT = 208 };
 
 enum sso_purpose { SSO_SIGN_IN, SSO_ATTACH, SSO_ACCEPT };
 
-/* Only bytes, so it has the same layout on each edge. */
+/* All fields are bytes, so the struct has the same layout on every edge. */
 struct sso_flow {
     uint8_t random[32];
     uint8_t expires_s[8];
-    struct proto_hash attach; /* as in sso_use */
+    /* This is the hash of the session or invitation to which the SSO identity will be attached,
+     * if any. */
+    struct proto_hash attach;
     uint8_t purpose;
-    char name[SSO_NAME_MAX + 1]; /* of the section */
+    char name[SSO_NAME_MAX + 1]; /* This is the NAME of the section [sso NAME]. */
 };
 
-/* Sets `expires_s`, too. */
+/* Sets flow->expires_s, and encrypts the flow into a cookie value. */
 void sso_flow_seal(struct sso_flow *flow, const struct vault *vault, int64_t now_s,
                    char out[SSO_FLOW_TEXT]);
-/* false: it is damaged, of another vault, or has expired. */
+/* Decrypts a cookie value. Returns false if it is damaged, has expired, or was encrypted with
+ * another vault key. */
 bool sso_flow_open(struct sso_flow *out, const struct vault *vault, int64_t now_s,
                    struct proto_str text);
-/* The state is NAME.RANDOM. */
+/* Derives the OIDC state, nonce and PKCE verifier from the flow. The state has the form
+ * NAME.RANDOM. */
 void sso_flow_secrets(const struct sso_flow *flow, struct oidc_secrets *out);
 
 #endif

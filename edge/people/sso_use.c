@@ -188,7 +188,8 @@ static void find_team(struct admin_call *c)
 {
     struct sso_visit *v = c->own;
     c->command.head.org = c->lookup.org;
-    if (v->person.team == NULL || (v->person.role_rules && v->person.role == 0))
+    const bool has_lost_role = v->person.role_rules && v->person.role == 0;
+    if (v->person.team == NULL || has_lost_role)
         submit(v, 0);
     else if (is_id(c, ADMIN_TEAM, v->person.team, on_teams))
         submit(v, c->lookup.number);

@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The last step of a sign-in by SSO: the edge tells the ledger whom the provider has named.
+ * In this last step of an SSO sign-in, the edge tells the ledger whom the identity provider has
+ * authenticated.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_SSO_USE_H
 #define HOLDFAST_EDGE_PEOPLE_SSO_USE_H
 
 #include "edge/people/sso_visit.h"
 
-/* v->identity and v->person are set. Ends the call: with a session, or with what the person can do. */
+/* Signs in the user that v->identity and v->person describe. It answers the request with a
+ * session, or with an error that tells the user what to do. */
 void sso_use(struct sso_visit *v);
-/* Fails the call because its session or invitation cannot get an identity. */
+/* Answers the request with an error, because its session or invitation is no longer valid for
+ * attaching an SSO identity. */
 void sso_refuse_attaching(struct admin_call *c, enum sso_purpose purpose);
 
 #endif

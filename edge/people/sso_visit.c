@@ -170,7 +170,8 @@ void sso_visit_fetch(struct sso_visit *v, const char *what, const char *url, con
         .fields = {"Accept: application/json", "User-Agent: Holdfast", field}};
     v->server = v->section->server;
     v->server.base_url = (char *)url;
-    if (v->otherwise != NULL && !v->address_open && v->server.request_timeout_ms > SSO_OPTIONAL_MS)
+    const bool is_optional = v->otherwise != NULL && !v->address_open;
+    if (is_optional && v->server.request_timeout_ms > SSO_OPTIONAL_MS)
         v->server.request_timeout_ms = v->server.connect_timeout_ms = SSO_OPTIONAL_MS;
     v->what = what;
     v->then = then;

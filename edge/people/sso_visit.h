@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A call of sso/start or sso/finish, and its requests to the provider. Private to the files sso*.c.
+ * A visit is the state of one request to sso/start or sso/finish, including the edge's own requests
+ * to the identity provider. It is freed with its admin_call, and is private to the files sso*.c.
  *
- * The visit belongs to its call and is freed with it. A function that takes `then` calls it once,
- * perhaps before it returns, or else fails the call.
- *
- * Strangers can start these requests. Each section has its own bounds, so a provider that hangs
- * delays no other one. Beyond a bound the call gets 429.
+ * A function that takes `then` either calls it once, perhaps before it returns, or answers the
+ * client with an error. Anybody can start a visit, so each provider has its own limits, and a
+ * provider that hangs delays no other. Above a limit, the client gets 429.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_SSO_VISIT_H
 #define HOLDFAST_EDGE_PEOPLE_SSO_VISIT_H
@@ -14,23 +13,25 @@
 #include "edge/people/sso_flow.h"
 
 enum {
-    SSO_REQUESTS_MAX = 32,       /* under way to one provider */
-    SSO_SENDER_REQUESTS_MAX = 8, /* of them for one IP address */
-    SSO_DISCOVERY_S = 3600,      /* how long a discovery document is used */
-    SSO_OPTIONAL_MS = 2000,      /* the wait for an answer that the sign-in does not need */
+    SSO_REQUESTS_MAX = 32, /* At most this many requests to one provider are in flight. */
+    /* One client IP address may have this many requests to a provider in flight. */
+    SSO_SENDER_REQUESTS_MAX = 8,
+    SSO_DISCOVERY_S = 3600, /* A discovery document is cached for this many seconds. */
+    /* This timeout applies to a request without which the sign-in can still succeed. */
+    SSO_OPTIONAL_MS = 2000,
     SSO_QUOTE_MAX = 240,
 };
 
 struct sso_visit;
 typedef void sso_step(struct sso_visit *v);
 
-/* c->port->people->sso */
+/* All visits share this state. struct people points to it. */
 struct sso {
     struct fetcher *fetcher;
     struct sso_known {
         struct oidc_endpoints at;
-        uint64_t until_ms; /* of the loop's clock */
-    } known[];             /* one for each section */
+        uint64_t until_ms; /* The cached endpoints expire at this time of the loop's clock. */
+    } known[];             /* The discovery cache has one entry for each section [sso]. */
 };
 
 struct sso_visit {
@@ -39,15 +40,17 @@ struct sso_visit {
     struct sso_flow flow;
     struct oidc_secrets secrets;
     struct oidc_endpoints at;
-    char body[OIDC_MESSAGE_MAX]; /* of the token request */
-    yyjson_doc *answer;          /* the provider's last one: an object */
-    yyjson_doc *token;           /* the claims of the ID token */
+    char body[OIDC_MESSAGE_MAX]; /* This buffer holds the body of the token request. */
+    yyjson_doc *answer;          /* This is the provider's latest JSON response. */
+    yyjson_doc *token;           /* These are the claims of the ID token. */
     struct proto_hash identity;
     struct sso_person person;
-    bool address_open; /* UserInfo is needed for the address */
-    /* If set, a failure of the next request is only logged, and this step follows. */
+    /* The user's email address cannot be accepted without the UserInfo response. */
+    bool address_open;
+    /* If this callback is set and the next request fails, the failure is only logged and the
+     * sign-in continues here. */
     sso_step *otherwise;
-    /* private */
+    /* The remaining fields are private to sso_visit.c. */
     struct sso_known *known;
     struct fetch_server server;
     struct fetch_call *fetch;
@@ -55,21 +58,25 @@ struct sso_visit {
     sso_step *then, *discovered;
 };
 
-/* NULL: the call has failed. */
+/* Starts a visit for the section [sso `name`]. On failure, it answers the client with an error
+ * and returns NULL. */
 struct sso_visit *sso_visit_begin(struct admin_call *c, const char *name);
-/* Sets v->at. */
+/* Loads the provider's endpoints into v->at, from the cache or by OIDC discovery. */
 void sso_visit_discover(struct sso_visit *v, sso_step *then);
-/* Sets v->answer. what: the endpoint, for messages. url: must live as long as the visit.
- * field: one more of the request; NULL: none. post: v->body is sent. */
+/* Requests `url`, which must live as long as the visit, and stores the response in v->answer.
+ * `what` names the endpoint in error messages. `field` is an extra header, or NULL. If `post` is
+ * true, v->body is posted. */
 void sso_visit_fetch(struct sso_visit *v, const char *what, const char *url, const char *field,
                      bool post, sso_step *then);
-/* Fails the call because of the provider or the section, and logs the cause. */
+/* Logs a fault of the provider or of its configuration. Then it answers the client with that
+ * error, unless v->otherwise is set. */
 __attribute__((format(printf, 4, 5))) void
 sso_visit_fail(struct sso_visit *v, int status, const char *code, const char *format, ...);
-/* Fails the port's calls that wait for a provider. */
+/* Answers with 503 all requests on this port that are waiting for an identity provider. */
 void sso_visits_end(struct edge_admin *port);
 
-/* Somebody else's text, made fit for a message: short, and ASCII. NULL gives "". Returns out. */
+/* Copies untrusted text into `out` for an error message, truncated and reduced to printable
+ * ASCII. NULL is treated as "". Returns `out`. */
 const char *sso_quote(const char *text, char out[SSO_QUOTE_MAX]);
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Counts what each sender does in a minute, which begins with its first try. No I/O.
- *
- * The table has a fixed size, and a secret hash gives each sender its place. A sender whose place is
- * taken replaces the one there. So a crowd of senders gets some more tries, and locks nobody out.
+ * This rate limiter counts each sender's attempts in a one-minute window that starts with the first
+ * attempt. The counters are in a hash table of fixed size with a secret key. On a collision, the
+ * new sender evicts the old one. So a flood of senders may gain extra attempts, but locks nobody
+ * out.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_THROTTLE_H
 #define HOLDFAST_EDGE_PEOPLE_THROTTLE_H
@@ -20,12 +20,13 @@ struct people_throttle {
     } of[PEOPLE_THROTTLE_SENDERS];
 };
 
-/* *t is zero before. */
+/* Initialises *t, which must be zeroed, to allow each sender `most` attempts a minute. */
 void people_throttle_init(struct people_throttle *t, unsigned most);
-/* Counts a try, and returns 0; or returns the milliseconds until the sender may try again.
- * sender: an IP address or an id. Its first 8 bytes count, which are the /64 of an IPv6 address. */
+/* Counts an attempt and returns 0, or returns the milliseconds until the sender may try again.
+ * `sender` is an IP address or an id. Only its first 8 bytes are used, which are the /64 of an
+ * IPv6 address. */
 uint64_t people_throttle_take(struct people_throttle *t, struct proto_str sender, uint64_t now_ms);
-/* The try that was counted at taken_ms does not count. */
+/* Refunds the attempt that people_throttle_take counted at the time taken_ms. */
 void people_throttle_return(struct people_throttle *t, struct proto_str sender, uint64_t taken_ms);
 
 #endif

@@ -145,7 +145,8 @@ static bool wants_token(struct edge_renewal *r, uint64_t now_ms)
 {
     const struct edge_credential_state s = edge_credential_state(r->credential);
     const bool refused = s.has_pass && r->credential->refused_ms >= s.got_ms;
-    if (s.has_pass && !refused && now_ms < s.got_ms + (s.ends_ms - s.got_ms) / 2) {
+    const bool is_young = s.has_pass && now_ms < s.got_ms + (s.ends_ms - s.got_ms) / 2;
+    if (is_young && !refused) {
         if (now_ms > r->tried_ms + EDGE_RENEWAL_PAUSE_MAX_MS)
             r->pause_ms = 0;
         return false;

@@ -17,18 +17,19 @@ enum { EDGE_RENEWAL_PAUSE_MS = 1000, EDGE_RENEWAL_PAUSE_MAX_MS = 30000 };
 struct edge_renewal {
     SLIST_ENTRY(edge_renewal) entry;
     struct edge_credential *credential;
-    /* private */
+    /* The remaining fields are private to renewal.c. */
     struct fetcher *fetcher;
-    uint64_t tried_ms, pause_ms; /* the end of the last try; no other begins so long after it */
-    struct fetch_call *fetch;    /* NULL: no request is under way */
+    /* The last attempt ended at tried_ms, and the next one starts at least pause_ms later. */
+    uint64_t tried_ms, pause_ms;
+    struct fetch_call *fetch; /* This is NULL while no request is in flight. */
     struct fetch_server server;
-    int64_t asked_ms; /* of the wall clock */
+    int64_t asked_ms; /* The request was sent at this wall-clock time. */
     char body[CLOUD_GRANT_BYTES];
 };
 
-/* Takes a reference. NULL: no memory. */
+/* Returns a new renewal that holds a reference to `c`, or NULL if memory runs out. */
 struct edge_renewal *edge_renewal_new(struct edge_credential *c);
-/* Begins a try if one is due. */
+/* Starts an attempt to renew the credential, if one is due. */
 void edge_renewal_tick(struct edge_renewal *r, struct fetcher *fetcher);
 void edge_renewal_free(struct edge_renewal *r);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The thread that renews the credentials of all providers (renewal.h). So a process has one token for
- * each provider, and no worker reads a file or waits for a token server. The thread begins with the
- * first credential that needs it.
+ * The renewer is the thread that renews the credentials of all providers (renewal.h). So a process
+ * has one token for each provider, and no worker reads a file or waits for a token server. The
+ * thread starts with the first credential that needs it.
  *
  * One thread at a time may call these functions.
  */
@@ -12,13 +12,15 @@
 
 struct edge_renewer;
 
-/* Renews their credentials for as long as a provider has them. *r is NULL before the first call.
- * 0, or a negative errno. */
+/* Keeps the credentials of the providers in `t` fresh for as long as they are in use. *r must be
+ * NULL before the first call. Returns 0 or a negative errno. */
 __attribute__((warn_unused_result)) int edge_renewer_add(struct edge_renewer **r,
                                                          const struct edge_targets *t);
-/* Blocks until each of them has a token or a fault. False: that took more than wait_ms. */
+/* Blocks until each provider in `t` has a token or has failed to get one. Returns false if that
+ * takes longer than wait_ms. */
 bool edge_renewer_await(const struct edge_targets *t, uint64_t wait_ms);
-/* Accepts NULL. False: the thread hangs, as in a network drive, so the process must end by _exit(). */
+/* Stops and frees the renewer, which may be NULL. Returns false if its thread is stuck, for
+ * example on a network drive; then the process must end with _exit(). */
 __attribute__((warn_unused_result)) bool edge_renewer_close(struct edge_renewer *r);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Brings a worker's spans to the collector, over OTLP/HTTP. No call ever waits for it: one request is
- * under way at a time, and spans that find no room meanwhile are dropped and counted. On the worker's
- * loop thread.
+ * The exporter sends a worker's spans to the collector over OTLP/HTTP, on the worker's thread. It
+ * never delays an LLM call. One request is in flight at a time; spans that do not fit into the
+ * buffer meanwhile are dropped and counted.
  */
 #ifndef HOLDFAST_EDGE_TRACE_EXPORTER_H
 #define HOLDFAST_EDGE_TRACE_EXPORTER_H
@@ -11,24 +11,28 @@
 #include "edge/trace/otlp.h"
 
 enum {
-    TRACE_WAITING_MAX = 2 * 1024 * 1024, /* bytes of spans that wait for the next request */
-    TRACE_TRIES_MAX = 5,                 /* of one request */
+    /* This many bytes of spans may wait for the next request. */
+    TRACE_WAITING_MAX = 2 * 1024 * 1024,
+    /* A request to the collector is attempted at most this many times. */
+    TRACE_TRIES_MAX = 5,
 };
 
 struct trace_exporter;
 
-/* NULL: no memory. */
+/* Returns a new exporter, or NULL if memory runs out. */
 struct trace_exporter *trace_exporter_new(const struct edge_otel_config *config, uv_loop_t *loop,
                                           struct fetcher *fetcher);
 void trace_exporter_add(struct trace_exporter *e, const struct otlp_message *span);
 
-/* These accept NULL. */
-/* Sends what is due. ending: the edge stops, so everything is due, and nothing is tried again. */
+/* The next three functions accept NULL as the exporter. */
+/* Sends the spans that have waited long enough. Set `ending` at shutdown to send all spans now,
+ * without retries. */
 void trace_exporter_tick(struct trace_exporter *e, bool ending);
 bool trace_exporter_is_idle(const struct trace_exporter *e);
-void trace_exporter_free(struct trace_exporter *e); /* before its fetcher */
+/* Free the exporter before its fetcher is closed. */
+void trace_exporter_free(struct trace_exporter *e);
 
-/* The metrics of all exporters. Any thread. */
+/* This metric counts the spans of all exporters. Any thread may read it. */
 extern struct edge_counter trace_spans;
 
 #endif

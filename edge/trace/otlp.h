@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Writes spans in the binary encoding of OTLP (opentelemetry/proto/trace/v1/trace.proto). Some
- * collectors do not read its JSON. Pure.
+ * These functions write spans in OTLP's protobuf encoding
+ * (opentelemetry/proto/trace/v1/trace.proto), because some collectors do not accept OTLP's JSON.
+ * They do no I/O.
  */
 #ifndef HOLDFAST_EDGE_TRACE_OTLP_H
 #define HOLDFAST_EDGE_TRACE_OTLP_H
@@ -9,11 +10,12 @@
 
 #include <stddef.h>
 
-enum { OTLP_BYTES_MAX = 6144 }; /* enough for a span in which every name is as long as it can be */
+/* This size is enough for a span in which every name has its maximum length. */
+enum { OTLP_BYTES_MAX = 6144 };
 
 struct otlp_message {
     size_t n;
-    bool full; /* something did not fit, so the bytes are useless */
+    bool full; /* The buffer has overflowed, so the message must not be sent. */
     uint8_t bytes[OTLP_BYTES_MAX];
 };
 
@@ -21,23 +23,25 @@ enum otlp_kind { OTLP_SERVER = 2, OTLP_CLIENT = 3 };
 
 struct otlp_span {
     const struct trace_parent *parent;
-    const uint8_t *id; /* TRACE_SPAN_ID_BYTES */
+    const uint8_t *id; /* The span's id has TRACE_SPAN_ID_BYTES bytes. */
     const char *name;
     enum otlp_kind kind;
-    int64_t start_us, end_us; /* UTC */
+    int64_t start_us, end_us; /* These times are microseconds since the Unix epoch. */
     bool failed;
 };
 
-/* A span is otlp_span_begin, its attributes, and otlp_span_end. */
+/* To write a span, call otlp_span_begin, add the attributes, and call otlp_span_end. */
 void otlp_span_begin(struct otlp_message *m, const struct otlp_span *span);
-/* Leaves out a text that is NULL, empty, or not clean UTF-8: a collector would refuse all spans. */
+/* Adds a string attribute. A value that is NULL, empty or invalid UTF-8 is omitted; invalid
+ * UTF-8 would make the collector reject all spans. */
 void otlp_text(struct otlp_message *m, const char *key, const char *value);
 void otlp_int(struct otlp_message *m, const char *key, int64_t value);
 void otlp_bool(struct otlp_message *m, const char *key, bool value);
 void otlp_double(struct otlp_message *m, const char *key, double value);
 void otlp_span_end(struct otlp_message *m);
 
-/* The beginning of a request to a collector. So many bytes of spans must follow it. */
+/* Writes the start of an export request. The caller must append exactly span_bytes bytes of
+ * encoded spans. */
 void otlp_request_head(struct otlp_message *m, const char *service, const char *host,
                        size_t span_bytes);
 
