@@ -109,10 +109,10 @@ static bool is_json(struct proto_str text)
 
 void batch_call_refuse(struct batch_job *j)
 {
-    char why[EDGE_LACK_BYTES] = "The call to the provider failed.";
     if (j->fetched != FETCH_COMPLETE) {
-        (void)edge_provider_lacks_token(j->id.provider, why);
-        edge_error_set(&j->error, 502, "provider_error", "provider_unreachable", "%s", why);
+        if (edge_check_token(j->id.provider, &j->error))
+            edge_error_set(&j->error, 502, "provider_error", "provider_unreachable",
+                           "The call to the provider failed.");
     } else if (blames_gateway(j)) {
         base_log_seldom(BASE_LOG_ERROR, "provider_misconfigured", j->id.provider->name,
                         BASE_I("status", j->status), NULL);

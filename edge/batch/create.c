@@ -21,14 +21,11 @@
 #include "proto/base/clock.h"
 #include "proto/http/request.h"
 
-#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 enum {
-    HOLD_MS = 60000,  /* until batch_open */
-    MARGIN_MS = 1000, /* for noticing a deadline */
-    STALE_TRIES = 3,
+    MARGIN_MS = 1000,   /* for noticing a deadline */
     REPEAT_S = 30 * 60, /* an SDK's repeat is recognised for so long */
 };
 
@@ -39,12 +36,9 @@ struct creation {
     char *body;           /* the order's text */
     batch_step *admitted; /* of an upload; NULL: a batch is created */
     struct batch_target target;
-    unsigned tries;
-    struct proto_uuid hold;
-    struct proto_hash token;
-    struct edge_note *note;
+    struct edge_reserve reserve;
     unsigned waiting; /* answers of the ledger */
-    bool may_be_held, held, stale_rules, reopened;
+    bool held, stale_rules, reopened;
     bool repeats;     /* by its Idempotency-Key; j->error names the earlier hold */
     uint16_t opening; /* the code of batch_open */
 };
@@ -54,8 +48,7 @@ static void close_creation(struct batch_job *j)
     struct creation *c = j->own;
     yyjson_mut_doc_free(c->order);
     free(c->body);
-    edge_note_drop(c->note);
-    sodium_memzero(&c->token, sizeof c->token);
+    edge_reserve_close(&c->reserve);
 }
 
 static struct proto_command command_of(const struct batch_job *j, uint8_t kind)
@@ -78,18 +71,10 @@ static bool submit(struct batch_job *j, const struct proto_command *command, int
 static void release(struct batch_job *j)
 {
     struct creation *c = j->own;
-    struct edge_settlement_request r = {
-        .command = command_of(j, PROTO_CMD_release), .cred = j->request.cred, .note = c->note};
-    r.command.body.release = (struct proto_release){.hold = c->hold, .token = c->token};
-    if (j->status >= 400) {
-        r.command.body.release.status = (uint16_t)j->status;
-        r.command.body.release.provider = proto_str_of(j->id.provider->name);
-    }
-    if (!c->held) /* the release may come before its reserve */
-        r.command.head.org = (struct proto_uuid){{0}};
-    c->note = NULL;
-    edge_metrics_hold(j->ctx->metrics, c->held ? EDGE_HOLD_RELEASED : EDGE_HOLD_RELEASED_UNSURE);
-    (void)edge_settlement_start(j->ctx->settlements, &r, NULL, NULL);
+    const struct proto_release refused = {.status = (uint16_t)j->status,
+                                          .provider = proto_str_of(j->id.provider->name)};
+    edge_reserve_release(&c->reserve, j->org,
+                         j->status >= 400 ? refused : (struct proto_release){0});
 }
 
 /* ---- the provider has answered ---- */
@@ -132,7 +117,8 @@ static void note_id(struct batch_job *j)
 {
     const struct creation *c = j->own;
     struct proto_command command = command_of(j, PROTO_CMD_batch_note);
-    command.body.batch_note = (struct proto_batch_note){c->hold, c->token, proto_str_of(j->id.own)};
+    command.body.batch_note =
+        (struct proto_batch_note){c->reserve.id, c->reserve.token, proto_str_of(j->id.own)};
     if (!submit(j, &command, EDGE_SETTLE_TRY_MS, on_noted))
         batch_show(j);
 }
@@ -168,7 +154,7 @@ static bool write_body(struct creation *c)
 {
     char hold[PROTO_UUID_TEXT];
     yyjson_mut_val *metadata = yyjson_mut_obj_get(yyjson_mut_doc_get_root(c->order), "metadata");
-    proto_uuid_print(&c->hold, hold);
+    proto_uuid_print(&c->reserve.id, hold);
     return yyjson_mut_obj_add_strcpy(c->order, metadata, PROTO_BATCH_METADATA, hold) &&
            (c->body = yyjson_mut_write(c->order, 0, NULL)) != NULL;
 }
@@ -184,9 +170,9 @@ static void call_provider(struct batch_job *j)
         batch_job_fail(j);
         return;
     }
-    edge_note_drop(c->note);
-    c->note = NULL;
-    j->hold = c->hold;
+    edge_note_drop(c->reserve.note);
+    c->reserve.note = NULL;
+    j->hold = c->reserve.id;
     j->id.kind = batch_kind_of(j);
     j->id.member = j->member;
     batch_call(j,
@@ -222,11 +208,11 @@ static void decide(struct batch_job *j)
         if (open_batch(j))
             return;
     }
-    if (c->held)
+    if (c->held) {
         edge_error_of_ledger(&j->error, LEDGER_UNAVAILABLE);
-    if (c->may_be_held)
         release(j);
-    if (c->stale_rules && c->tries < STALE_TRIES)
+    }
+    if (c->stale_rules)
         batch_job_read_rules(j, hold);
     else if (c->repeats)
         find_earlier(j);
@@ -247,21 +233,15 @@ static void on_opened(void *arg, const struct ledger_answer *a)
 
 static void explain(struct batch_job *j, struct creation *c, const struct ledger_answer *a)
 {
-    const struct edge_config *config = j->ctx->config;
     const struct proto_result *r = a->result;
     struct edge_error *e = &j->error;
-    edge_error_of_result(e, r, a->index);
     edge_error_advise(e, "", "Send fewer requests, lower max_tokens", true);
-    if (config->nm_budget_errors || config->nm_exact)
-        edge_error_as_nm(e, j->request.agent, config->nm_exact);
+    edge_reserve_explain(&c->reserve, a, c->terms.model, c->target.bound.known_as, e);
     c->repeats = r->code == PROTO_IDEMPOTENT_REPEAT;
     if (r->code == PROTO_STALE_CONFIG) {
         c->stale_rules =
-            r->shape == PROTO_SHAPE_versions && r->body.versions.rules != j->rules_version;
+            edge_reserve_may_repeat(&c->reserve, r, j->rules_version, uv_now(j->ctx->loop));
         edge_prices_refresh(j->ctx->prices);
-        e->status = 503;
-        e->no_retry = false;
-        e->retry_after_s = 1;
     } else if (r->code == PROTO_UNBOUNDED_REQUEST) {
         (void)snprintf(e->message, sizeof e->message,
                        "The cost of this request has no upper bound, and the organisation does not "
@@ -275,17 +255,9 @@ static void on_reserved(void *arg, const struct ledger_answer *a)
 {
     struct batch_job *j = arg;
     struct creation *c = j->own;
-    const bool answered = a->outcome == LEDGER_ANSWERED && a->result != NULL;
-    c->held = answered && a->result->code == PROTO_OK;
-    c->may_be_held = c->held || a->outcome == LEDGER_UNKNOWN;
-    if (c->held) {
-        edge_note_held(c->note, &j->org);
-        edge_metrics_hold(j->ctx->metrics, EDGE_HOLD_RESERVED);
-    } else if (answered) {
+    c->held = edge_reserve_answered(&c->reserve, a, &j->error);
+    if (!c->held && a->outcome == LEDGER_ANSWERED && a->result != NULL)
         explain(j, c, a);
-    } else {
-        edge_error_of_ledger(&j->error, a->outcome);
-    }
     decide(j);
 }
 
@@ -298,8 +270,8 @@ static bool open_batch(struct batch_job *j)
     const int64_t until_call_ms = j->anthropic && j->has_quota ? 2 * wait_ms : wait_ms;
     struct proto_command command = command_of(j, PROTO_CMD_batch_open);
     command.body.batch_open = (struct proto_batch_open){
-        .hold = c->hold,
-        .token = c->token,
+        .hold = c->reserve.id,
+        .token = c->reserve.token,
         .provider = proto_str_of(j->id.provider->name),
         .api = proto_str_of(batch_api_names[c->terms.api]),
         .model = proto_str_of(c->terms.model),
@@ -317,34 +289,16 @@ static bool open_batch(struct batch_job *j)
 
 static bool reserve(struct batch_job *j, struct creation *c)
 {
-    const struct edge_request *r = &j->request;
-    const struct batch_target *t = &c->target;
-    struct proto_command command = command_of(j, PROTO_CMD_reserve);
-    c->hold = command.head.id;
-    base_random(c->token.b, sizeof c->token.b);
-    command.head.org = (struct proto_uuid){{0}};
-    command.head.cred = r->cred;
-    command.body.reserve =
-        (struct proto_reserve){.token = c->token,
-                               .price_version = edge_prices_version(j->ctx->prices),
-                               .rules_version = j->rules_version,
-                               .ttl_us = (j->ctx->config->reserve_timeout_ms + HOLD_MS) * 1000,
-                               .flags = c->terms.unbounded_line != 0 ? PROTO_RESERVE_UNBOUNDED : 0,
-                               .customer = proto_str_of(c->terms.customer),
-                               .user = proto_str_of(r->user),
-                               .agent = proto_str_of(r->agent),
-                               .env = proto_str_of(r->env),
-                               .session = proto_str_of(r->session),
-                               .idempotency = r->idempotency,
-                               .candidates.n = 1};
-    command.body.reserve.candidates.e[0] = (struct proto_candidate){
-        .model = proto_str_of(t->known_as),
-        .amount = c->terms.amount_nanos,
-        .alias = proto_str_of(strcmp(t->known_as, c->terms.model) != 0 ? c->terms.model : ""),
-        .price = proto_str_of(strcmp(t->known_as, t->row) != 0 ? t->row : "")};
-    edge_note_drop(c->note); /* of a reserve that was refused */
-    c->note = edge_note_new(j->ctx->journal, &c->hold, &c->token, &r->cred);
-    c->waiting = submit(j, &command, j->ctx->config->reserve_timeout_ms, on_reserved);
+    const struct edge_reserve_terms terms = {
+        .price_version = edge_prices_version(j->ctx->prices),
+        .rules_version = j->rules_version,
+        .run_ms = j->ctx->config->reserve_timeout_ms, /* until batch_open */
+        .customer = c->terms.customer,
+        .n_models = 1,
+        .models = {{c->terms.model, &c->target.bound}}};
+    c->target.bound.amount_nanos = c->terms.amount_nanos;
+    c->target.bound.flags = c->terms.unbounded_line != 0 ? PROTO_RESERVE_UNBOUNDED : 0;
+    c->waiting = !j->desk->closing && edge_reserve_send(&c->reserve, &terms, on_reserved, j);
     return c->waiting > 0;
 }
 
@@ -372,7 +326,6 @@ static bool has_same_terms(struct batch_job *j, struct creation *c)
 static void hold(struct batch_job *j)
 {
     struct creation *c = j->own;
-    c->tries++;
     c->stale_rules = false;
     if (!has_same_terms(j, c)) {
         batch_job_fail(j);
@@ -453,6 +406,7 @@ void batch_create(struct batch_job *j, const struct batch_terms *terms, yyjson_m
         yyjson_mut_doc_free(order);
         return;
     }
+    c->reserve = edge_context_reserve(j->ctx, &j->request);
     c->terms = *terms;
     if (j->request.customer[0] != '\0')
         memcpy(c->terms.customer, j->request.customer, sizeof c->terms.customer);
@@ -469,6 +423,7 @@ void batch_admit(struct batch_job *j, batch_step *then)
     struct creation *c = batch_job_own(j, sizeof *c, close_creation);
     if (c == NULL)
         return;
+    c->reserve = edge_context_reserve(j->ctx, &j->request);
     c->terms = j->id.terms;
     c->admitted = then;
     j->request.idempotency = (struct proto_hash){{0}}; /* the batch may come with the same one */

@@ -41,26 +41,13 @@ void batch_job_free(struct batch_job *j)
     free(j);
 }
 
-/* For the reports of refusals. The ledger has counted those that it has decided. */
-static void tally(struct batch_job *j)
-{
-    const struct edge_error *e = &j->error;
-    struct proto_tally call = {.status = (uint16_t)e->status,
-                               .blocked = true,
-                               .reason = proto_str_of(e->code),
-                               .user = proto_str_of(j->request.user),
-                               .agent = proto_str_of(j->request.agent),
-                               .env = proto_str_of(j->request.env),
-                               .session = proto_str_of(j->request.session),
-                               .cause = {e->cause.kind != 0, {e->cause}}};
-    call.cause.e->label = proto_str_of(e->label);
-    (void)edge_tallies_count(&j->ctx->tallies, &j->request.cred, &call);
-}
-
 void batch_job_fail(struct batch_job *j)
 {
-    if (j->error.ceiling == EDGE_CEILING_guardrail && j->error.status < 500)
-        tally(j);
+    if (j->error.ceiling == EDGE_CEILING_guardrail && j->error.status < 500) {
+        /* The ledger's reports have the refusals that it has decided itself. */
+        const struct proto_tally refusal = edge_refusal_tally(&j->request, &j->error);
+        (void)edge_tallies_count(&j->ctx->tallies, &j->request.cred, &refusal);
+    }
     edge_reply_error(j->ctx, j->request.http, &j->error, NULL);
     batch_job_free(j);
 }
@@ -119,17 +106,14 @@ bool batch_job_next_row(const struct ledger_answer *a, struct proto_batch_row *r
 bool batch_job_id_of(const struct batch_job *j, const struct proto_batch_row *row,
                      struct batch_id *id)
 {
-    const struct edge_targets *t = j->view->targets;
     const bool anthropic =
         proto_str_eq(row->api, proto_str_of(batch_api_names[BATCH_API_MESSAGES]));
     *id = (struct batch_id){.kind = anthropic ? BATCH_ANTHROPIC : BATCH_OPENAI,
                             .batch = row->batch,
                             .member = row->member};
-    for (const struct edge_provider *p = t->providers; p < t->providers + t->n_providers; p++)
-        if (proto_str_eq(row->provider, proto_str_of(p->name)) &&
-            edge_provider_signer(p, 0) != NULL)
-            id->provider = p;
-    return id->provider != NULL && batch_id_take(id, row->id);
+    id->provider = edge_targets_provider(j->view->targets, row->provider);
+    return id->provider != NULL && edge_provider_signer(id->provider, 0) != NULL &&
+           batch_id_take(id, row->id);
 }
 
 /* ---- the key's rules ---- */
@@ -294,6 +278,8 @@ static void on_identity(void *arg, const struct ledger_answer *a)
     j->paused = who.paused;
     j->has_quota = ledger_client_level(j->ctx->ledger) >= PROTO_LEVEL_OWN_BATCHES;
     j->member = j->has_quota ? who.member : 0;
+    if (who.team_name.n > 0)
+        memcpy(j->team, who.team_name.p, who.team_name.n);
     j->lists = who.lists.n > 0 ? strndup(who.lists.p, who.lists.n) : NULL;
     for (; j->n_models < who.models.n; j->n_models++)
         memcpy(j->models[j->n_models], who.models.e[j->n_models].model.p,

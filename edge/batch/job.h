@@ -12,7 +12,7 @@
 #include "edge/batch/intake.h"
 #include "edge/batch/lines.h"
 #include "edge/batch/spool.h"
-#include "edge/stage/stage.h"
+#include "edge/hold/refusal.h"
 
 enum {
     BATCH_ANSWER_MAX = 1 << 20, /* of the provider, but for a file's content */
@@ -42,6 +42,7 @@ struct batch_job {
     uint32_t member; /* whose personal key it is; 0: it is shared, or the ledger lacks that level */
     uint32_t n_models; /* that it may use; 0: all */
     char models[PROTO_MAX_allowed][PROTO_NAME_MAX + 1];
+    char team[PROTO_NAME_MAX + 1];
     char *lists;            /* as in its identity; NULL: `models` decides, which allows no more */
     uint32_t rules_version; /* this and the next two: after batch_job_read_rules */
     uint64_t rules_mark;

@@ -3,6 +3,7 @@
 
 #include "edge/dialect/body.h"
 #include "edge/guard/document.h"
+#include "edge/hold/refusal.h"
 
 #include <stdio.h>
 #include <sys/param.h>
@@ -204,38 +205,23 @@ static bool guard(struct line *x, struct edge_scanner *scanner)
 
 /* ---- its bound ---- */
 
-/* Tokens of each answer that are held. */
-static int64_t most_output(struct line *x, int64_t max_output)
-{
-    const struct batch_target *t = &x->all->target;
-    struct edge_call *call = &x->call;
-    const int64_t longest = t->max_output > 0 ? t->max_output : t->max_input;
-    if (!call->bounds_output)
-        return 0;
-    if (call->lifted_output < 0 && longest == 0)
-        call->unbounded = "an output without an end";
-    return MAX(max_output, call->lifted_output < 0 ? longest : call->lifted_output) +
-           edge_call_allowance(call, t->route, t->row);
-}
-
 static bool add_bound(struct line *x, int64_t max_output)
 {
     const struct batch_target *t = &x->all->target;
     struct batch_terms *terms = &x->all->terms;
-    struct edge_call *call = &x->call;
-    int64_t nanos;
-    const int64_t once = x->body.n + t->route->input_overhead_tokens + call->input_tokens;
-    const int64_t input = edge_call_hosted_input(call, once, max_output, t->max_input);
-    const int64_t output = most_output(x, max_output);
-    if (edge_call_bound(call, input, output, t->points, t->n_points, &nanos) < 0 ||
-        __builtin_add_overflow(terms->amount_nanos, nanos, &terms->amount_nanos)) {
+    const struct edge_price price = {.model = t->bound.price_model,
+                                     .max_input = t->max_input,
+                                     .max_output = t->max_output,
+                                     .n_points = t->n_points,
+                                     .points = t->points};
+    struct edge_bound b = {.max_output = max_output};
+    edge_bound_input(&b, &x->call, t->route, &price, x->body.n, INT64_MAX);
+    if (!edge_bound_cover(&b, &x->call, t->route, &price, t->max_input, t->learnt_output) ||
+        __builtin_add_overflow(terms->amount_nanos, b.cover.most_nanos, &terms->amount_nanos)) {
         edge_error_of_code(x->error, PROTO_AMOUNT_OVERFLOW);
         return false;
     }
-    const bool unpriced_search =
-        call->parts.searches > 0 &&
-        proto_price_of(t->points, t->n_points, PROTO_CLASS_standard, PROTO_UNIT_web_search, 0) < 0;
-    if ((call->unbounded != NULL || unpriced_search) && terms->unbounded_line == 0)
+    if (x->call.unbounded != NULL && terms->unbounded_line == 0)
         terms->unbounded_line = x->number;
     terms->marks += proto_batch_mark(x->custom_id);
     terms->lines++;
@@ -247,10 +233,8 @@ static bool bound(struct line *x)
     const struct batch_target *t = &x->all->target;
     struct edge_call *call = &x->call;
     if (call->bounds_output && edge_media_only(t->points, t->n_points)) {
-        edge_error_of_code(x->error, PROTO_MODEL_UNPRICED);
-        edge_error_set(x->error, x->error->status, x->error->type, x->error->code,
-                       "The model '%s' has no price for '%s', so it cannot run in a batch.",
-                       x->all->terms.model, call->dialect->path);
+        edge_refuse_unpriced(x->error, x->all->terms.model);
+        edge_error_add(x->error, " for '%s', so it cannot run in a batch.", call->dialect->path);
         return false;
     }
     memcpy(call->model, x->all->terms.model, sizeof call->model);
@@ -258,9 +242,10 @@ static bool bound(struct line *x)
     if (has_other_advisor(call, call->model) ||
         has_other_advisor(call, edge_route_model(t->route, call->model)))
         return refuse_other_model(x, "advisor");
+    call->amends = t->amends;
     const int64_t max_output =
         edge_call_max_output(call, t->route, x->all->config, t->max_output, t->max_input);
-    edge_call_fit(call, t->route, t->row, t->max_input, max_output);
+    edge_call_fit(call, t->route, t->bound.price_model, t->max_input, max_output);
     if (!edge_call_edit(call, t->route, max_output, &x->edited, x->error))
         return false;
     x->body = base_buf_len(&x->edited) > 0

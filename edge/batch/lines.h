@@ -9,8 +9,8 @@
 #define HOLDFAST_EDGE_BATCH_LINES_H
 
 #include "edge/batch/tail.h"
-#include "edge/dialect/dialect.h"
 #include "edge/guard/guard.h"
+#include "edge/hold/bound.h"
 
 enum {
     BATCH_FILE_LINES_MAX = 50000, /* the providers' own limits */
@@ -26,8 +26,9 @@ extern const char *const batch_api_names[BATCH_APIS]; /* at the ledger */
 /* Where a batch runs, and at which prices. */
 struct batch_target {
     const struct edge_route *route;
-    char row[PROTO_NAME_MAX + 1];      /* of the catalogue */
-    char known_as[PROTO_NAME_MAX + 1]; /* to keys, budgets and reports */
+    struct edge_bound bound;   /* The bound of the whole batch has only names, amount and flags. */
+    struct edge_amends amends; /* Earlier calls have shown that the model needs these changes. */
+    int64_t learnt_output; /* Each answer may exceed its limit by this: edge_habits_allowance. */
     uint32_t max_input, max_output;
     uint32_t n_points;
     struct proto_point points[PROTO_MAX_point]; /* those that can apply to a batch */

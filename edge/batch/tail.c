@@ -165,7 +165,8 @@ static bool read_tail(struct batch_id *id, struct proto_str text, const struct p
         n <= offsetof(struct tail, facts))
         return false;
     for (unsigned p = 0; p < targets->n_providers; p++) {
-        id->provider = &targets->providers[p];
+        /* Two sections can have one name. Only the one that routes use has made ids. */
+        id->provider = edge_targets_provider(targets, proto_str_of(targets->providers[p].name));
         tag_of(id->provider, tag);
         if (memcmp(tag, t.tag, TAG_BYTES) != 0)
             continue;

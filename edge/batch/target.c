@@ -5,7 +5,6 @@
 #include "edge/batch/job.h"
 
 #include "edge/dialect/allowed.h"
-#include "edge/target/request.h"
 #include "proto/base/bytes.h"
 
 #include <stdio.h>
@@ -37,7 +36,7 @@ static uint64_t mark_of(const struct batch_target *t)
     struct proto_hash hash;
     proto_sha256_init(&h);
     proto_sha256_add(&h, t->route->upstream_model, strlen(t->route->upstream_model) + 1);
-    proto_sha256_add(&h, t->row, strlen(t->row) + 1);
+    proto_sha256_add(&h, t->bound.price_model, strlen(t->bound.price_model) + 1);
     for (const struct proto_point *p = t->points; p < t->points + t->n_points; p++) {
         add_number(&h, (uint64_t)p->above << 16 | (unsigned)p->class << 8 | p->unit);
         add_number(&h, (uint64_t)p->price);
@@ -64,18 +63,17 @@ static bool find_prices(struct edge_prices *prices, const char *model, struct ba
     const struct edge_price *price = edge_prices_of(prices, t->route, model);
     if (price == NULL) {
         edge_prices_refresh(prices); /* for the next try: our copy may be out of date */
-        edge_error_of_code(error, PROTO_MODEL_UNPRICED);
-        edge_error_set(error, error->status, error->type, error->code,
-                       "The model '%s' has no price, so it cannot run in a batch. The operator can "
-                       "add one: holdfastctl price update, or holdfastctl price set with --like.",
-                       model);
+        edge_refuse_unpriced(error, model);
+        edge_error_add(error, ", so it cannot run in a batch. The operator can add one: "
+                              "holdfastctl price update, or holdfastctl price set with --like.");
         if (!edge_prices_loaded(prices))
             edge_error_of_ledger(error, LEDGER_UNAVAILABLE);
         return false;
     }
     const struct edge_price *named = edge_prices_named(prices, t->route, model);
-    (void)snprintf(t->row, sizeof t->row, "%s", price->model);
-    (void)snprintf(t->known_as, sizeof t->known_as, "%s", named != NULL ? named->model : model);
+    (void)snprintf(t->bound.price_model, sizeof t->bound.price_model, "%s", price->model);
+    (void)snprintf(t->bound.known_as, sizeof t->bound.known_as, "%s",
+                   named != NULL ? named->model : model);
     t->max_input = price->max_input;
     t->max_output = price->max_output;
     price = dearest_row(prices, t->route, price);
@@ -128,38 +126,35 @@ static bool is_allowed(const struct batch_job *j, const struct batch_target *t, 
     struct proto_identity who = {.lists = proto_str_of(j->lists != NULL ? j->lists : "")};
     for (; who.models.n < j->n_models; who.models.n++)
         who.models.e[who.models.n].model = proto_str_of(j->models[who.models.n]);
-    const unsigned owner = edge_allowed_lacks(&who, t->known_as, t->row);
-    if (owner == 0)
-        return true;
-    edge_error_of_code(error, PROTO_MODEL_NOT_ALLOWED);
-    edge_error_set(error, error->status, error->type, error->code,
-                   "The key may not use the model '%s'.", model);
-    edge_allowed_tell(error, owner, proto_str_of(""));
-    error->param = "model";
-    return false;
+    const unsigned owner = edge_allowed_lacks(&who, t->bound.known_as, t->bound.price_model);
+    if (owner != 0)
+        edge_refuse_unlisted(error, model, t->bound.known_as, owner, proto_str_of(j->team));
+    return owner == 0;
 }
 
-static bool is_usable(const struct edge_provider *provider, struct edge_error *error)
+/* The lines are read on another thread, so they get a copy of what this worker has learnt. */
+static void copy_habits(const struct batch_job *j, struct batch_target *t)
 {
-    char why[EDGE_LACK_BYTES];
-    if (edge_provider_signer(provider, 0) == NULL)
-        return edge_error_of_request(error, "model", "not_served",
-                                     "The model's provider has no secret that can sign the ids of "
-                                     "batches. For the operator: set id_secret_file.");
-    if (!edge_provider_lacks_token(provider, why))
-        return true;
-    edge_error_set(error, 502, "provider_error", "provider_unreachable", "%s", why);
-    return false;
+    const struct edge_profiles *profiles = &t->route->profiles[j->ctx->metrics->worker];
+    const struct edge_habits *habits = &edge_profiles_read(profiles, t->bound.price_model)->habits;
+    const uint64_t now_ms = uv_now(j->ctx->loop);
+    t->amends = edge_habits_amends(habits, now_ms);
+    t->learnt_output = edge_habits_allowance(habits, edge_key_number(&j->request.cred), now_ms);
 }
 
 bool batch_find_target(struct batch_job *j, const char *asked, struct batch_terms *terms,
                        struct batch_target *target, struct edge_error *error)
 {
     struct batch_target t = {0};
-    if (!find_route(j, asked, terms, &t, error) ||
+    if (!find_route(j, asked, terms, &t, error) || !edge_check_token(t.route->provider, error) ||
         !find_prices(j->ctx->prices, terms->model, &t, error) ||
-        !is_allowed(j, &t, terms->model, error) || !is_usable(t.route->provider, error))
+        !is_allowed(j, &t, terms->model, error))
         return false;
+    if (edge_provider_signer(t.route->provider, 0) == NULL)
+        return edge_error_of_request(error, "model", "not_served",
+                                     "The model's provider has no secret that can sign the ids of "
+                                     "batches. For the operator: set id_secret_file.");
+    copy_habits(j, &t);
     terms->price_mark = mark_of(&t);
     j->id.provider = t.route->provider;
     *target = t;

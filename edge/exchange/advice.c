@@ -69,10 +69,7 @@ static int64_t with_fee(const struct edge_exchange *x, int64_t nanos)
 static int64_t price_of_call(const struct edge_exchange *x)
 {
     const struct edge_price *p = edge_prices_find(x->ctx->prices, x->bound.price_model);
-    if (p == NULL)
-        return 0;
-    return proto_price_of(p->points, p->n_points, PROTO_CLASS_standard, PROTO_UNIT_request, 0) /
-           EDGE_PRICE_UNITS;
+    return p != NULL ? edge_unit_price(p, PROTO_UNIT_request) / EDGE_PRICE_UNITS : 0;
 }
 
 /* Ends a sentence about the hold with what has a price of its own. Returns the remedy. */
@@ -186,9 +183,8 @@ static void explain_unbounded(struct edge_exchange *x)
                                                 : "Leave that out";
     char way_out[PROTO_NAME_MAX + 96] = "allow it: holdfastctl org set --allow-unbounded yes";
     const struct edge_price *row = edge_prices_find(x->ctx->prices, x->bound.price_model);
-    const bool lacks_search = call->parts.searches > 0 && row != NULL &&
-                              proto_price_of(row->points, row->n_points, PROTO_CLASS_standard,
-                                             PROTO_UNIT_web_search, 0) < 0;
+    const bool lacks_search =
+        call->parts.searches > 0 && row != NULL && edge_unit_price(row, PROTO_UNIT_web_search) < 0;
     if (lacks_search)
         (void)snprintf(way_out, sizeof way_out,
                        "add that price: holdfastctl price set %s --per-search DOLLARS", row->model);
@@ -212,6 +208,8 @@ void exchange_advise(struct edge_exchange *x, const struct proto_result *r)
     struct edge_error *e = &x->error;
     if (r->code == PROTO_UNBOUNDED_REQUEST && x->request.call.unbounded != NULL) {
         explain_unbounded(x);
+    } else if (r->code == PROTO_MODEL_UNPRICED) {
+        exchange_refuse_unpriced(x);
     } else if (r->code == PROTO_REQUEST_EXCEEDS_LIMIT) {
         edge_error_advise(e, text, need_less(x, &cause), false);
     } else if (e->has_budget || e->has_credit) {

@@ -51,7 +51,7 @@ static void write_charge(const struct edge_exchange *x, struct head *h)
         proto_text_hex(&t, x->hold.chain.b, sizeof x->hold.chain.b);
     }
     if (!proto_uuid_none(&x->org)) /* there was a hold */
-        proto_uuid_print(&x->hold_id, h->hold);
+        proto_uuid_print(&x->reserve.id, h->hold);
 }
 
 static void add_charge(const struct edge_exchange *x, struct head *h)
@@ -116,7 +116,7 @@ static void write_cut(const struct edge_exchange *x)
 {
     char id[PROTO_UUID_TEXT], out[EDGE_CUT_BYTES], line[EDGE_ERROR_MESSAGE * 6 + 64];
     const struct edge_call *call = &x->request.call;
-    proto_uuid_print(&x->hold_id, id);
+    proto_uuid_print(&x->reserve.id, id);
     const struct edge_cut cut = {.id = id,
                                  .created_s = base_wall_us() / 1000000,
                                  .error = &x->error,

@@ -5,7 +5,6 @@
  */
 #include "edge/exchange/others.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -13,7 +12,7 @@
 struct exchange_option {
     const struct edge_route *route;
     struct edge_call call;
-    struct exchange_bound bound;
+    struct edge_bound bound;
     int64_t price_nanos; /* see price_of */
 };
 
@@ -51,17 +50,11 @@ static int64_t price_of(const struct edge_exchange *x, const struct edge_route *
                         const struct edge_call *call)
 {
     const struct edge_price *p = edge_prices_of(x->ctx->prices, route, call->model);
-    int64_t nanos;
     if (p == NULL && exchange_is_provisional(x)) /* only the model that was asked for can be so */
         p = edge_prices_provisional(x->ctx->prices,
                                     edge_prices_find(x->ctx->prices, x->bound.price_model),
                                     exchange_factor_ppm(x));
-    if (p == NULL)
-        return x->bound.amount_nanos;
-    return edge_call_bound(call, x->bound.input_tokens, x->bound.max_output, p->points, p->n_points,
-                           &nanos) < 0
-               ? INT64_MAX
-               : nanos;
+    return p != NULL ? edge_bound_cost(&x->bound, call, p) : x->bound.amount_nanos;
 }
 
 /* Leaves out those that would cost as much. */
@@ -198,43 +191,21 @@ enum exchange_state exchange_estimate(struct edge_exchange *x)
     return exchange_check_others(x, others_checked);
 }
 
-/* The name of a row, without the option if the settle is to choose that. */
-static struct proto_str held_row(const struct exchange_bound *b, const char *name)
+static void add_model(const struct edge_exchange *x, const struct edge_route *route,
+                      const struct edge_call *call, const struct edge_bound *bound,
+                      struct edge_reserve_terms *terms)
 {
-    return (struct proto_str){name, (uint32_t)strcspn(name, b->plain_bytes > 0 ? "@" : "")};
+    terms->models[terms->n_models++] = (struct edge_reserve_model){call->model, bound};
+    terms->run_ms = MAX(terms->run_ms, route->provider->server.request_timeout_ms);
+    terms->provisional |= exchange_has_new_other(x, &call->parts);
 }
 
-static struct proto_candidate candidate(const struct exchange_bound *b, const char *model)
+void exchange_name_models(const struct edge_exchange *x, struct edge_reserve_terms *terms)
 {
-    const struct proto_str row = held_row(b, b->lacking[0] != '\0' ? b->lacking : b->price_model);
-    return (struct proto_candidate){
-        .model = proto_str_of(b->known_as),
-        .amount = b->amount_nanos,
-        .alias = proto_str_of(strcmp(b->known_as, model) != 0 ? model : ""),
-        .price = proto_str_eq(row, proto_str_of(b->known_as)) ? proto_str_of("") : row};
-}
-
-void exchange_name_models(const struct edge_exchange *x, struct proto_reserve *r)
-{
-    r->flags |= x->bound.by_option ? PROTO_RESERVE_OPTION : 0;
-    /* `like` may be the model's own row. It then only asks whether the org has provisional prices. */
-    bool provisional = exchange_is_provisional(x) || exchange_has_new_other(x, &x->request.call.parts);
+    terms->provisional = exchange_is_provisional(x);
+    add_model(x, x->request.route, &x->request.call, &x->bound, terms);
     for (unsigned i = 0; i < x->n_options; i++)
-        provisional |= exchange_has_new_other(x, &x->options[i].call.parts);
-    if (provisional)
-        r->like = held_row(&x->bound, x->bound.price_model);
-    r->candidates.n = 1 + x->n_options;
-    r->candidates.e[0] = candidate(&x->bound, x->request.call.model);
-    for (unsigned i = 0; i < x->n_options; i++)
-        r->candidates.e[1 + i] = candidate(&x->options[i].bound, x->options[i].call.model);
-}
-
-int64_t exchange_longest_ms(const struct edge_exchange *x)
-{
-    int64_t ms = x->request.route->provider->server.request_timeout_ms;
-    for (unsigned i = 0; i < x->n_options; i++)
-        ms = MAX(ms, x->options[i].route->provider->server.request_timeout_ms);
-    return ms;
+        add_model(x, x->options[i].route, &x->options[i].call, &x->options[i].bound, terms);
 }
 
 /* ---- after it ---- */

@@ -209,8 +209,8 @@ enum edge_hold_event exchange_cost(struct edge_exchange *x, struct proto_settle 
     const struct edge_usage *usage = &x->reply.meter.usage;
     const bool by_piece = x->request.call.by_piece;
     enum edge_hold_event event = EDGE_HOLD_SETTLED_ESTIMATE;
-    *s =
-        (struct proto_settle){.hold = x->hold_id, .token = x->token, .source = PROTO_COST_ESTIMATE};
+    *s = (struct proto_settle){
+        .hold = x->reserve.id, .token = x->reserve.token, .source = PROTO_COST_ESTIMATE};
     if (x->reply.whole && usage->has_cost && x->request.route->provider->trust_cost) {
         event = EDGE_HOLD_SETTLED_PROVIDER;
         s->source = PROTO_COST_PROVIDER;
@@ -232,7 +232,7 @@ enum edge_hold_event exchange_cost(struct edge_exchange *x, struct proto_settle 
 /* What an earlier call has sent is probably in the provider's cache. */
 int64_t exchange_input_overcharge(const struct edge_exchange *x)
 {
-    const struct exchange_bound *b = &x->bound;
+    const struct edge_bound *b = &x->bound;
     const struct edge_price *price = edge_prices_find(x->ctx->prices, b->price_model);
     struct proto_units reported, estimated = {{0}}, likely = {{0}}, thousand = {{0}};
     edge_usage_units(&x->reply.meter.usage, &reported);

@@ -15,11 +15,10 @@
 #include "edge/exchange/topup.h"
 #include "edge/fetch/fetch.h"
 #include "edge/guard/recall.h"
-#include "edge/journal/journal.h"
+#include "edge/hold/reserve.h"
 #include "edge/mirror/keys.h"
 #include "edge/mirror/prices.h"
 #include "edge/mirror/refusals.h"
-#include "edge/settle/settlement.h"
 #include "edge/settle/tally.h"
 
 #include <sys/queue.h>
@@ -65,5 +64,16 @@ struct edge_context {
         uint64_t asked_ms;
     } permits[EDGE_PERMITS];
 };
+
+/* Prepares the reserves of a request that this worker serves. */
+static inline struct edge_reserve edge_context_reserve(const struct edge_context *ctx,
+                                                       const struct edge_request *request)
+{
+    return (struct edge_reserve){.request = request,
+                                 .ledger = ctx->ledger,
+                                 .journal = ctx->journal,
+                                 .settlements = ctx->settlements,
+                                 .metrics = ctx->metrics};
+}
 
 #endif

@@ -29,7 +29,7 @@
  *
  * The states from ADMIT to TOPUP go to DONE when the call is refused: nothing is held then. A
  * reserve without an answer may have made a hold, so a release is left behind that ends it
- * (exchange_release_unsure). From MODERATE on there is a hold, and only SETTLE and RELEASE lead to
+ * (edge_reserve_answered). From MODERATE on there is a hold, and only SETTLE and RELEASE lead to
  * DONE, whatever the client does meanwhile: SETTLE where the provider may have worked, RELEASE
  * where it has not, or says that it failed. (RESERVE goes to RELEASE if the client has left
  * meanwhile, and FORWARD to SETTLE if the answer never came.)
@@ -243,8 +243,8 @@ static void log_request(const struct edge_exchange *x)
     char hold[PROTO_UUID_TEXT] = "", org[PROTO_UUID_TEXT] = "";
     if (!x->ctx->config->debug_log)
         return;
-    if (!proto_uuid_none(&x->hold_id))
-        proto_uuid_print(&x->hold_id, hold);
+    if (!proto_uuid_none(&x->reserve.id))
+        proto_uuid_print(&x->reserve.id, hold);
     if (!proto_uuid_none(&x->org))
         proto_uuid_print(&x->org, org);
     base_log(BASE_LOG_DEBUG, "request", BASE_S("path", x->request.call.dialect->path),
@@ -262,7 +262,7 @@ static void free_exchange(struct edge_exchange *x)
     CHECK(x->reply.fetch == NULL && x->hold.settlement == NULL && !x->aside.busy);
     log_request(x);
     exchange_trace_end(x);
-    edge_note_drop(x->note);
+    edge_reserve_close(&x->reserve);
     metrics_histogram_add(&x->ctx->metrics->request, (uv_now(x->ctx->loop) - x->started_ms) * 1000);
     edge_prices_unwait(x->ctx->prices, &x->waiter);
     edge_rules_unwait(&x->rules_waiter);
@@ -279,7 +279,6 @@ static void free_exchange(struct edge_exchange *x)
     base_buf_close(&x->tools);
     http_claim_close(&x->room.claim);
     explicit_bzero(&x->request.cred, sizeof x->request.cred);
-    explicit_bzero(&x->token, sizeof x->token);
     free(x);
 }
 
@@ -313,6 +312,7 @@ void edge_exchange_start(struct edge_context *ctx, struct http_request *req,
     x->view->calls++;
     x->request.config = ctx->config;
     x->request.targets = x->view->targets;
+    x->reserve = edge_context_reserve(ctx, &x->request);
     x->aside.on_done = on_aside;
     x->request.http = req;
     x->request.call.dialect = dialect;

@@ -9,14 +9,13 @@
 #ifndef HOLDFAST_EDGE_EXCHANGE_EXCHANGE_STATE_H
 #define HOLDFAST_EDGE_EXCHANGE_EXCHANGE_STATE_H
 
-#include "edge/cost/cover.h"
 #include "edge/cost/output.h"
 #include "edge/dialect/pieces.h"
 #include "edge/dialect/sse.h"
 #include "edge/exchange/exchange.h"
 #include "edge/exchange/notice.h"
 #include "edge/guard/stream.h"
-#include "edge/stage/stage.h"
+#include "edge/hold/refusal.h"
 #include "edge/translate/to_chat.h"
 #include "edge/translate/translate.h"
 
@@ -125,33 +124,6 @@ struct exchange_guard {
     char summary[EDGE_GUARD_SUMMARY];
 };
 
-/* What the call can cost on one target. */
-struct exchange_bound {
-    int64_t max_output;          /* tokens of each answer, as the provider is told */
-    int64_t allowed_output;      /* that it may have: with reasoning that the bound leaves out */
-    int64_t most_output;         /* that are held: more if the provider has not kept to bounds */
-    int64_t input_tokens;        /* at most */
-    int64_t round_input;         /* the same, before any hosted tool has run */
-    int64_t likely_input;        /* the same, as it usually is */
-    int64_t stored_tokens;       /* part of input_tokens: stored context that ids have bounded */
-    bool tells_context;          /* the answer's ids may carry a bound: every edge reads that */
-    bool truncates;              /* the provider may leave out input that is too long */
-    struct edge_dearest dearest; /* units that an estimate charges */
-    struct edge_billed_call billed;
-    struct edge_cover cover;
-    char price_model[PROTO_NAME_MAX + 1];
-    char known_as[PROTO_NAME_MAX + 1]; /* to keys, budgets and reports; mostly the same name */
-    bool by_option;                    /* that row is MODEL@OPTION */
-    /* The row that the catalogue lacks, if price_model is a provisional price; else "". */
-    char lacking[PROTO_NAME_MAX + 1];
-    /* The ledger holds by the row of so many first bytes of price_model, and the settle names the rest.
-     * So an answer can take back the speed that was asked for. 0: by price_model itself. */
-    uint8_t plain_bytes;
-    char unpriced[PROTO_NAME_MAX + 96]; /* call.unbounded, if that names a missing price */
-    int64_t amount_nanos;
-    uint32_t flags; /* of the reserve */
-};
-
 /* The money of one try, from the ledger's consent to its last decision. */
 struct exchange_hold {
     bool open; /* the ledger holds money, and no settlement has taken it over */
@@ -249,7 +221,7 @@ struct edge_exchange {
     struct proto_hash body_hash; /* of what is forwarded, if the provider's signature needs it */
     struct base_buf tools;     /* of a request that has become a chat */
     struct edge_losses losses; /* The translation has left these out of `forwarded`. */
-    struct exchange_bound bound;
+    struct edge_bound bound;
     struct {
         uint32_t price_version; /* at its beginning */
         uint32_t tried;         /* of the cheaper models */
@@ -265,15 +237,13 @@ struct edge_exchange {
     struct exchange_option *options; /* NULL: there never was one */
     unsigned n_options;
     /* its reserve */
-    struct proto_uuid hold_id, org;
+    struct edge_reserve reserve;
+    struct proto_uuid org;
     uint32_t member; /* for whom ids are signed (stored.c); 0: for the whole org */
-    struct proto_hash token;
-    struct edge_note *note; /* of that hold; NULL: none, or the settlement has it */
     uint32_t price_version;
     bool repriced; /* a refused reserve was tried again with newer prices */
     struct edge_prices_waiter waiter;
     struct proto_versions stale; /* that the ledger has instead; no org: ours are good */
-    uint64_t stale_until_ms;     /* the reserve is tried again until then */
     struct edge_rules_waiter rules_waiter;
     struct proto_uuid short_org; /* whose balance has refused the call */
     uint16_t refusal;    /* the ledger's code for the last reserve */
@@ -490,9 +460,8 @@ bool exchange_bound_again(struct edge_exchange *x);
 
 /* candidates.c */
 enum exchange_state exchange_estimate(struct edge_exchange *x);
-void exchange_name_models(const struct edge_exchange *x, struct proto_reserve *r);
-/* How long the call may take, whichever of these models the ledger chooses. */
-int64_t exchange_longest_ms(const struct edge_exchange *x);
+/* Adds the models, and how long the call may take, whichever of them the ledger chooses. */
+void exchange_name_models(const struct edge_exchange *x, struct edge_reserve_terms *terms);
 /* The ledger has taken one of them; 0: the one that was asked for. The body of another
  * one is still to be written. False: x->error is set. */
 bool exchange_take_model(struct edge_exchange *x, unsigned chosen);
@@ -510,8 +479,6 @@ enum exchange_state exchange_topup(struct edge_exchange *x, void (*on_told)(void
 void exchange_advise(struct edge_exchange *x, const struct proto_result *r);
 
 /* limits.c */
-/* x->error is a refusal by the ledger. Gives it the shape that nm_budget_errors asks for. */
-void exchange_shape_refusal(struct edge_exchange *x);
 /* Input and output that the call is likely to need. */
 uint32_t exchange_likely_tokens(const struct edge_exchange *x);
 /* ... and can need at most. UINT32_MAX: there is no bound. */
@@ -565,7 +532,6 @@ bool exchange_catch_up(struct edge_exchange *x, void (*on_done)(void *x));
 void exchange_ask_permit(struct edge_exchange *x);
 
 /* note.c: for the next process, should this one die. */
-void exchange_note_hold(struct edge_exchange *x); /* before the reserve leaves */
 void exchange_note_sent(void *exchange);          /* before the first byte leaves */
 void exchange_note_cost(struct edge_exchange *x); /* what the answer has shown so far */
 void exchange_note_time(struct edge_exchange *x); /* nothing came, but time has passed */
@@ -573,8 +539,6 @@ void exchange_note_time(struct edge_exchange *x); /* nothing came, but time has 
 void exchange_note_charge(struct edge_exchange *x);
 
 /* forward.c */
-/* False: x->request.route needs a token and has none; x->error is set. */
-bool exchange_has_token(struct edge_exchange *x);
 enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on_progress);
 enum exchange_state exchange_forwarded(struct edge_exchange *x);
 
@@ -699,8 +663,6 @@ enum exchange_state exchange_release(struct edge_exchange *x, edge_settlement_do
 enum exchange_state exchange_settled(struct edge_exchange *x, const struct edge_settled *settled);
 /* The client has waited long enough for the ledger's decision. */
 enum exchange_state exchange_settle_late(struct edge_exchange *x);
-/* Releases a hold that may exist: its reserve got no answer. Nobody waits for the outcome. */
-void exchange_release_unsure(struct edge_exchange *x);
 
 /* answer.c: completes the client's request as x->finish says, unless that was done before. */
 void exchange_answer(struct edge_exchange *x);

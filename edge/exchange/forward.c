@@ -51,15 +51,6 @@ static void pass_fields(const struct edge_exchange *x, struct fetch_request *r,
         r->fields[1 + n] = EDGE_ANTHROPIC_VERSION;
 }
 
-bool exchange_has_token(struct edge_exchange *x)
-{
-    char why[EDGE_LACK_BYTES];
-    if (!edge_provider_lacks_token(x->request.route->provider, why))
-        return true;
-    edge_error_set(&x->error, 502, "provider_error", "provider_token_missing", "%s", why);
-    return false;
-}
-
 enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on_progress)
 {
     char path[FETCH_URL_MAX], at_cloud[FETCH_URL_MAX];
@@ -103,7 +94,7 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
     }
     if (rc == -E2BIG)
         edge_error_of_http(&x->error, 414, "the query has too many parameters");
-    else if (rc != -ENOKEY || exchange_has_token(x))
+    else if (rc != -ENOKEY || edge_check_token(route->provider, &x->error))
         edge_error_set(&x->error, 503, "server_error", "overloaded", "Out of memory.");
     return EX_RELEASE;
 }

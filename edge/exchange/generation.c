@@ -50,10 +50,7 @@ static void unshare_data(void *data)
 
 static bool link_provider(struct edge_provider *p, const struct edge_targets *old, unsigned workers)
 {
-    const struct edge_provider *was = NULL;
-    for (unsigned i = 0; i < old->n_providers; i++)
-        if (strcmp(old->providers[i].name, p->name) == 0)
-            was = &old->providers[i];
+    const struct edge_provider *was = edge_targets_provider(old, proto_str_of(p->name));
     p->metrics = share(was != NULL ? was->metrics : NULL, workers * sizeof *p->metrics);
     return p->metrics != NULL && (was == NULL || edge_provider_inherit(p, was));
 }

@@ -96,7 +96,10 @@ static void explain(struct edge_exchange *x, const struct ledger_answer *a)
     } else {
         edge_error_of_result(&x->error, a->result, a->index);
         advise(x, a->result);
-        exchange_shape_refusal(x);
+        /* Only the exact shape changes how a running stream ends. */
+        const struct edge_config *config = x->ctx->config;
+        if (config->nm_exact || (config->nm_budget_errors && x->reply.fetch == NULL))
+            edge_error_as_nm(&x->error, x->request.agent, config->nm_exact);
         x->hold.extend_refused = !may_pass(a->result->code);
     }
 }
@@ -151,8 +154,8 @@ static void extend(struct edge_exchange *x, int64_t output, void (*on_done)(void
     command.head.ip = (struct proto_str){(const char *)x->request.ip, x->request.ip_len};
     ledger_new_id(&command.head.id);
     command.body.extend = (struct proto_extend){
-        .hold = x->hold_id,
-        .token = x->token,
+        .hold = x->reserve.id,
+        .token = x->reserve.token,
         .amount = e->nanos - x->bound.amount_nanos,
         .ttl_us = 1, /* the deadline stays */
         .whole = e->tokens == c->most,

@@ -34,7 +34,7 @@ static void begin_stream(struct edge_exchange *x)
     char hold[PROTO_UUID_TEXT], trailer[2 * EDGE_FIELD_NAME + 2];
     const struct edge_field_names *names = &x->ctx->config->fields;
     (void)snprintf(trailer, sizeof trailer, "%s, %s", names->cost, names->receipt);
-    proto_uuid_print(&x->hold_id, hold);
+    proto_uuid_print(&x->reserve.id, hold);
     struct exchange_limit_fields limits;
     struct exchange_notices notices;
     struct http_header headers[FIELDS_MAX + 5 + EXCHANGE_NOTICES_MAX + EXCHANGE_LIMIT_FIELDS] = {

@@ -53,7 +53,7 @@ int64_t exchange_least_input(const struct edge_exchange *x)
 /* What an earlier call has sent, the provider probably has in its cache. */
 static int64_t cached_input(const struct edge_exchange *x)
 {
-    const struct exchange_bound *b = &x->bound;
+    const struct edge_bound *b = &x->bound;
     if (b->billed.known == 0 || b->billed.known > b->likely_input)
         return MIN(b->billed.known + b->stored_tokens / USUAL_TOKEN_BYTES, b->likely_input);
     return b->likely_input - (b->likely_input - b->billed.known) / USUAL_TOKEN_BYTES;
@@ -236,12 +236,4 @@ const char *exchange_own_bound(const struct edge_exchange *x, char out[EXCHANGE_
     struct proto_text t = proto_text_over(out, EXCHANGE_NUMBER_TEXT);
     proto_text_int(&t, x->bound.max_output);
     return out;
-}
-
-void exchange_shape_refusal(struct edge_exchange *x)
-{
-    const bool exact = x->ctx->config->nm_exact;
-    /* Only the exact shape changes how a running stream ends. */
-    if (exact || (x->ctx->config->nm_budget_errors && x->reply.fetch == NULL))
-        edge_error_as_nm(&x->error, x->request.agent, exact);
 }

@@ -5,32 +5,24 @@
 
 enum { AGAIN_MS = 1000 }; /* the cost may grow while nothing comes: the model thinks unseen */
 
-void exchange_note_hold(struct edge_exchange *x)
-{
-    edge_note_drop(x->note); /* of a reserve that was refused */
-    x->note = edge_note_new(x->ctx->journal, &x->hold_id, &x->token, &x->request.cred);
-    if (x->note == NULL)
-        edge_metrics_add(&x->ctx->metrics->unnoted, 1);
-}
-
 void exchange_note_sent(void *exchange)
 {
     const struct edge_exchange *x = exchange;
-    edge_note_sent(x->note);
+    edge_note_sent(x->reserve.note);
 }
 
 void exchange_note_charge(struct edge_exchange *x)
 {
     struct proto_settle settle;
     (void)exchange_cost(x, &settle);
-    edge_note_cost(x->note, &settle);
+    edge_note_cost(x->reserve.note, &settle);
 }
 
 /* As if the client left now. Without a report or a visible text nobody can tell what the call
  * costs. */
 void exchange_note_cost(struct edge_exchange *x)
 {
-    if (x->note == NULL || (x->reply.meter.text_bytes == 0 && !x->reply.meter.usage.seen))
+    if (x->reserve.note == NULL || (x->reply.meter.text_bytes == 0 && !x->reply.meter.usage.seen))
         return;
     x->reply.whole = x->reply.meter.done && !x->reply.meter.opens;
     exchange_note_charge(x);

@@ -37,11 +37,6 @@ static inline bool exchange_is_fast_row(const struct edge_price *price)
     return strstr(price->model, "@fast") != NULL;
 }
 
-static inline int64_t exchange_unit_price(const struct edge_price *price, unsigned unit)
-{
-    return proto_price_of(price->points, price->n_points, PROTO_CLASS_standard, unit, 0);
-}
-
 /* INT64_MAX: it is too much for a number. */
 static inline int64_t exchange_units_cost(const struct edge_price *price, unsigned class,
                                           const struct proto_units *units)

@@ -182,16 +182,16 @@ static int64_t cost_of_images(struct bill *b, const struct edge_other *tool, int
 {
     struct proto_units used = b->usage->image_tool;
     const struct edge_price *price = exchange_other_price(b->x, tool->model, false, "");
-    if (price == NULL || (exchange_unit_price(price, PROTO_UNIT_image_output) < 0 &&
-                          exchange_unit_price(price, PROTO_UNIT_image) < 0))
+    if (price == NULL || (edge_unit_price(price, PROTO_UNIT_image_output) < 0 &&
+                          edge_unit_price(price, PROTO_UNIT_image) < 0))
         price = b->price;
     if (price == b->price || price->provisional)
         edge_uncounted_add(b->unpriced, "model:", tool->model);
     if (guessed > 0)
         return exchange_images_bound(b->x, tool, price, guessed);
-    if (exchange_unit_price(price, PROTO_UNIT_image_output) <= 0)
+    if (edge_unit_price(price, PROTO_UNIT_image_output) <= 0)
         used.n[PROTO_UNIT_image] = MAX(b->usage->images, 1);
-    if (exchange_unit_price(price, PROTO_UNIT_output) < 0)
+    if (edge_unit_price(price, PROTO_UNIT_output) < 0)
         used.n[PROTO_UNIT_image_output] += used.n[PROTO_UNIT_output];
     return exchange_units_cost(price, PROTO_CLASS_standard, &used);
 }
@@ -240,7 +240,7 @@ static void add_grounding(struct bill *b)
     if (u->maps == 0 && !(call->parts.by_maps && untold))
         return;
     const struct edge_price *maps = exchange_part_price(b->x, b->price, "maps");
-    if (maps == NULL || exchange_unit_price(maps, PROTO_UNIT_web_search) < 0) {
+    if (maps == NULL || edge_unit_price(maps, PROTO_UNIT_web_search) < 0) {
         edge_uncounted_add(b->unpriced, "groundingMetadata.maps", "");
         maps = b->price;
     }
@@ -287,7 +287,7 @@ static void fit_tokens(struct bill *b, struct proto_settle *s)
 {
     const struct edge_price *p = b->price;
     const unsigned unit =
-        exchange_unit_price(p, PROTO_UNIT_output) > 0 ? PROTO_UNIT_output : PROTO_UNIT_input;
+        edge_unit_price(p, PROTO_UNIT_output) > 0 ? PROTO_UNIT_output : PROTO_UNIT_input;
     int64_t each =
         proto_price_of(p->points, p->n_points, b->class, unit, edge_units_input(&b->units));
     const int64_t room = b->x->bound.amount_nanos - MAX(each, 0) / EDGE_PRICE_UNITS - 1;
@@ -322,7 +322,7 @@ bool exchange_charge_others(const struct edge_exchange *x, const struct edge_pri
     const bool images =
         parts->image_calls > 0 || u->images > 0 || u->image_tool.n[PROTO_UNIT_image_output] > 0;
     const bool video = u->video_input > 0 || (!u->seen && parts->windows > 0);
-    if (u->searches > 0 && price != NULL && exchange_unit_price(price, PROTO_UNIT_web_search) < 0)
+    if (u->searches > 0 && price != NULL && edge_unit_price(price, PROTO_UNIT_web_search) < 0)
         edge_uncounted_add(unpriced, "web_search", "");
     if (!attempts && !images && !video && parts->queries + u->maps == 0)
         return false;

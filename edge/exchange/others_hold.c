@@ -4,9 +4,9 @@
 #include "edge/dialect/allowed.h"
 #include "edge/exchange/others.h"
 
+#include "edge/hold/region.h"
 #include "edge/mirror/like.h"
 #include "proto/provisional.h"
-#include "proto/region.h"
 
 #include <stdio.h>
 #include <sys/param.h>
@@ -90,8 +90,8 @@ const struct edge_price *exchange_other_price(const struct edge_exchange *x, con
     const struct edge_price *local = find_joined(x, row->model, row != plain ? '+' : '@', region);
     if (local != NULL)
         row = local;
-    else if (strcmp(region, "us") == 0)
-        factor_ppm = proto_factor_in_us(factor_ppm);
+    else
+        factor_ppm = edge_region_factor(region, factor_ppm);
     if (like == NULL)
         return edge_prices_scaled(x->ctx->prices, row, factor_ppm);
     factor_ppm = factor_ppm != 0 ? factor_ppm : PROTO_FACTOR_ONE;
@@ -135,7 +135,7 @@ int64_t exchange_images_bound(const struct edge_exchange *x, const struct edge_o
                     : MIN(call->parts.images + tool->masks + i, IMAGE_INPUTS_MAX));
     most.n[PROTO_UNIT_input] = images * MIN(x->bound.max_output, IMAGE_PROMPT_TOKENS);
     most.n[PROTO_UNIT_image_output] = images * tool->size * x->request.route->image_tokens;
-    if (exchange_unit_price(price, PROTO_UNIT_image_output) <= 0)
+    if (edge_unit_price(price, PROTO_UNIT_image_output) <= 0)
         most.n[PROTO_UNIT_image] = images;
     return exchange_units_cost(price, PROTO_CLASS_standard, &most);
 }
@@ -146,8 +146,8 @@ static int64_t bound_images(struct edge_exchange *x)
     int64_t most = 0;
     for (const struct edge_other *o = parts->others; o < parts->others + parts->n_others; o++) {
         const struct edge_price *price = exchange_other_price(x, o->model, false, "");
-        if (price == NULL || (exchange_unit_price(price, PROTO_UNIT_image_output) < 0 &&
-                              exchange_unit_price(price, PROTO_UNIT_image) < 0))
+        if (price == NULL || (edge_unit_price(price, PROTO_UNIT_image_output) < 0 &&
+                              edge_unit_price(price, PROTO_UNIT_image) < 0))
             return lack_price(x, o->model, "");
         most = MAX(most, exchange_images_bound(x, o, price, parts->image_calls));
     }
@@ -206,7 +206,7 @@ int64_t exchange_others_bound(struct edge_exchange *x, const struct edge_price *
     const bool others = parts->n_others > 0 && !is_translated(x);
     int64_t nanos = 0;
     if ((others || parts->by_maps) &&
-        (price == NULL || exchange_unit_price(price, PROTO_UNIT_output) <= 0))
+        (price == NULL || edge_unit_price(price, PROTO_UNIT_output) <= 0))
         call->unbounded = "a part with its own price, beside a model without a price for output";
     if (price == NULL)
         return 0;
@@ -214,7 +214,7 @@ int64_t exchange_others_bound(struct edge_exchange *x, const struct edge_price *
         nanos = parts->image_calls > 0 ? bound_images(x) : bound_fallbacks(x);
     if (parts->by_maps) {
         const struct edge_price *maps = exchange_part_price(x, price, "maps");
-        if (maps == NULL || exchange_unit_price(maps, PROTO_UNIT_web_search) < 0)
+        if (maps == NULL || edge_unit_price(maps, PROTO_UNIT_web_search) < 0)
             return lack_price(x, x->bound.price_model, "@maps");
         nanos = bound_part(maps, PROTO_UNIT_web_search, parts->queries);
     }
@@ -235,15 +235,13 @@ static bool may_use(struct edge_exchange *x, const struct proto_identity *who, c
     const unsigned owner = edge_allowed_lacks(who, model, row != NULL ? row->model : "");
     if (owner == 0)
         return true;
-    edge_error_of_code(e, PROTO_MODEL_NOT_ALLOWED);
-    if (*model != '\0')
-        edge_error_set(e, e->status, e->type, e->code, "The key may not use the model '%s'.",
-                       model);
-    else
+    edge_refuse_unlisted(e, model, "", owner, who->team_name);
+    if (*model == '\0') {
         edge_error_set(e, e->status, e->type, e->code, "The key may use only some models, so %s.",
                        strcmp(param, "tools") == 0 ? "its advisors must all name the same one"
                                                    : "'fallbacks' must name them");
     edge_allowed_tell(e, owner, who->team_name);
+    }
     e->param = param;
     x->refusal = PROTO_MODEL_NOT_ALLOWED;
     return false;

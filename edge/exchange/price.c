@@ -6,8 +6,8 @@
 #include "edge/exchange/exchange_state.h"
 
 #include "edge/dialect/json.h"
+#include "edge/hold/region.h"
 #include "proto/base/log.h"
-#include "proto/region.h"
 
 #include <stdio.h>
 #include <sys/param.h>
@@ -40,11 +40,8 @@ static bool has_options(const struct edge_exchange *x, const struct edge_price *
 
 static bool refuse(struct edge_exchange *x, const char *what)
 {
-    edge_error_of_code(&x->error, PROTO_MODEL_UNPRICED);
-    edge_error_set(&x->error, x->error.status, x->error.type, x->error.code,
-                   "The model '%s' has no price for '%s', so the call cannot be budgeted.",
-                   x->request.call.model, what);
-    x->error.param = "model";
+    edge_refuse_unpriced(&x->error, x->request.call.model);
+    edge_error_add(&x->error, " for '%s', so the call cannot be budgeted.", what);
     return false;
 }
 
@@ -52,8 +49,7 @@ static bool refuse_option(struct edge_exchange *x, const struct edge_price *plai
 {
     const char *option = x->request.call.option;
     (void)refuse(x, option);
-    const size_t n = strlen(x->error.message);
-    (void)snprintf(x->error.message + n, sizeof x->error.message - n,
+    edge_error_add(&x->error,
                    " Leave that out, or ask the operator to add it: holdfastctl price set %s@%s "
                    "--input DOLLARS --output DOLLARS",
                    plain->model, option);
@@ -93,7 +89,7 @@ static bool name_lacking(struct edge_exchange *x)
 {
     const struct edge_call *call = &x->request.call;
     const char *price_model = x->request.route->price_model;
-    struct exchange_bound *b = &x->bound;
+    struct edge_bound *b = &x->bound;
     char lacking[PROTO_NAME_MAX + 1];
     memcpy(lacking, b->lacking, sizeof lacking);
     const char *known_as = price_model[0] != '\0' ? price_model : call->model;
@@ -136,7 +132,7 @@ static bool name_row(struct edge_exchange *x, const struct edge_price *price)
 {
     const struct edge_call *call = &x->request.call;
     const struct edge_route *route = x->request.route;
-    struct exchange_bound *b = &x->bound;
+    struct edge_bound *b = &x->bound;
     const char *name = price != NULL ? price->model : call->model;
     memcpy(b->price_model, name, strlen(name) + 1);
     const size_t plain = strcspn(name, "@");
@@ -201,15 +197,6 @@ const struct edge_price *exchange_row_with(const struct edge_exchange *x, const 
     return edge_prices_find(x->ctx->prices, name);
 }
 
-static int64_t most_nanos(const struct edge_exchange *x, const struct edge_price *price)
-{
-    int64_t nanos;
-    return edge_call_bound(&x->request.call, x->bound.input_tokens, x->bound.max_output,
-                           price->points, price->n_points, &nanos) < 0
-               ? INT64_MAX
-               : nanos;
-}
-
 /* An account can have "us" as its default, so a request that names no region may be billed for it. */
 const struct edge_price *exchange_price_to_hold(const struct edge_exchange *x,
                                                 const struct edge_price *price)
@@ -220,7 +207,8 @@ const struct edge_price *exchange_price_to_hold(const struct edge_exchange *x,
     for (size_t i = 0; i < sizeof options / sizeof *options; i++) {
         const struct edge_price *other =
             scaled(x, exchange_row_with(x, options[i]), exchange_factor_ppm(x));
-        if (other != NULL && most_nanos(x, other) > most_nanos(x, price))
+        if (other != NULL &&
+            edge_bound_cost(&x->bound, call, other) > edge_bound_cost(&x->bound, call, price))
             price = other;
     }
     return price;
@@ -238,18 +226,8 @@ static const struct edge_price *billed_tier(const struct edge_exchange *x,
     return asked != NULL && edge_price_blended(asked) > edge_price_blended(held) ? asked : NULL;
 }
 
-/* Returns the region that the answer names, or "" if the call's price row already includes it. */
-static const char *further_region(const struct edge_exchange *x)
-{
-    const char *region = x->reply.meter.usage.region, *options = strchr(x->bound.price_model, '@');
-    if (options == NULL)
-        return region;
-    const char *last = strrchr(options, '+');
-    return strcmp((last != NULL ? last : options) + 1, region) == 0 ? "" : region;
-}
-
 /* The bytes of price_model that name the ledger's row of the hold. */
-static size_t held_bytes(const struct exchange_bound *b)
+static size_t held_bytes(const struct edge_bound *b)
 {
     return b->plain_bytes > 0 ? b->plain_bytes : strlen(b->price_model);
 }
@@ -276,9 +254,11 @@ const struct edge_price *exchange_billed_price(const struct edge_exchange *x,
                                                struct proto_settle *s)
 {
     const struct edge_price *held = edge_prices_find(x->ctx->prices, x->bound.price_model);
-    const char *region = further_region(x);
+    const char *region = x->reply.meter.usage.region;
     if (!ledger_can_price(x))
         return held;
+    if (*region != '\0' && edge_region_is_in(region, proto_str_of(x->bound.price_model)))
+        region = "";
     const struct edge_price *row = billed_tier(x, held);
     if (row == NULL && (row = exchange_row_with(x, region)) != NULL)
         region = "";
@@ -289,8 +269,6 @@ const struct edge_price *exchange_billed_price(const struct edge_exchange *x,
         row = NULL;
     s->option =
         proto_str_of((row != NULL ? row->model : x->bound.price_model) + held_bytes(&x->bound));
-    s->factor_ppm = exchange_factor_ppm(x);
-    if (strcmp(region, "us") == 0)
-        s->factor_ppm = proto_factor_in_us(s->factor_ppm);
+    s->factor_ppm = edge_region_factor(region, exchange_factor_ppm(x));
     return scaled(x, row != NULL ? row : held, s->factor_ppm);
 }

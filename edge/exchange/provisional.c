@@ -18,7 +18,7 @@ bool exchange_find_like(struct edge_exchange *x, const struct edge_price **row)
 {
     const struct edge_call *call = &x->request.call;
     const struct edge_route *route = x->request.route;
-    struct exchange_bound *b = &x->bound;
+    struct edge_bound *b = &x->bound;
     if (x->plan.not_provisional || call->dialect->free ||
         ledger_client_level(x->ctx->ledger) < PROTO_LEVEL_PROVISIONAL)
         return false;
@@ -62,34 +62,27 @@ void exchange_count_provisional(const struct edge_exchange *x)
              BASE_S("provider", x->request.route->provider->name), BASE_S("hint", hint), NULL);
 }
 
-/* Other gateways take the provider as a part of the model's name. */
-static void name_plain_model(struct proto_text *t, const char *model)
-{
-    if (strncmp(model, "openai/", 7) != 0 && strncmp(model, "anthropic/", 10) != 0)
-        return;
-    proto_text_put(t, ". If the provider knows it as '");
-    proto_text_put(t, strchr(model, '/') + 1);
-    proto_text_put(t, "', send that name");
-}
-
 void exchange_refuse_unpriced(struct edge_exchange *x)
 {
     struct edge_error *e = &x->error;
     const char *own = x->request.call.model, *other = x->request.route->price_model;
     const bool two = other[0] != '\0' && strcmp(own, other) != 0;
     const struct edge_like like = edge_like_find(x->ctx->prices, x->request.route, own);
-    char advice[EDGE_ERROR_MESSAGE] = "";
-    struct proto_text t = proto_text_over(advice, sizeof advice);
-    if (x->plan.not_provisional && like.provisional)
-        proto_text_put(&t, ". Or serve new models at a provisional price: holdfastctl org set "
-                           "--provisional-prices yes");
-    if (!two)
-        name_plain_model(&t, own);
+    const uint64_t index = e->ledger_index;
     edge_error_set(e, e->status, e->type, e->code,
                    "The model '%s'%s%s%s has no price and cannot be budgeted. GET /v1/models lists "
                    "the models that have one. The operator can add one: holdfastctl price set %s "
                    "--like %s, with --input DOLLARS --output DOLLARS (per million tokens) if they "
-                   "differ. Or get today's prices: holdfastctl price update%s",
+                   "differ. Or get today's prices: holdfastctl price update",
                    own, two ? " (its price_model: '" : "", two ? other : "", two ? "')" : "",
-                   like.name, like.row != NULL ? like.row->model : "SIMILAR_MODEL", advice);
+                   like.name, like.row != NULL ? like.row->model : "SIMILAR_MODEL");
+    e->param = "model";
+    e->ledger_index = index;
+    if (x->plan.not_provisional && like.provisional)
+        edge_error_add(e, ". Or serve new models at a provisional price: holdfastctl org set "
+                          "--provisional-prices yes");
+    /* Other gateways take the provider as a part of the model's name. */
+    if (!two && (strncmp(own, "openai/", 7) == 0 || strncmp(own, "anthropic/", 10) == 0))
+        edge_error_add(e, ". If the provider knows it as '%s', send that name",
+                       strchr(own, '/') + 1);
 }

@@ -47,24 +47,13 @@ struct proto_uuid exchange_report_refusal(struct edge_exchange *x)
     const struct edge_error *e = &x->error;
     const bool blocked = e->ceiling == EDGE_CEILING_guardrail;
     if (x->plan.tries > 0 || x->refusal_logged || e->status == 401 || e->status >= CLIENT_LEFT)
-        return x->refusal_logged || !proto_uuid_none(&x->org) ? x->hold_id : none;
+        return x->refusal_logged || !proto_uuid_none(&x->org) ? x->reserve.id : none;
     /* Strangers must not cause commands. */
     if (!blocked && x->refusal == PROTO_OK &&
         !edge_keys_knows(x->ctx->keys, &r->cred, uv_now(x->ctx->loop)))
         return none;
-    struct proto_tally call = {.status = (uint16_t)e->status,
-                               .code = x->refusal,
-                               .blocked = blocked,
-                               .reason = proto_str_of(e->code ? e->code : ""),
-                               .model = proto_str_of(x->bound.known_as),
-                               .customer = proto_str_of(r->call.customer),
-                               .user = proto_str_of(r->user),
-                               .agent = proto_str_of(r->agent),
-                               .env = proto_str_of(r->env),
-                               .session = proto_str_of(r->session)};
-    call.cause.n = e->cause.kind != 0;
-    *call.cause.e = e->cause;
-    call.cause.e->instance = proto_str_of(e->instance);
-    call.cause.e->label = proto_str_of(e->label);
+    struct proto_tally call = edge_refusal_tally(r, e);
+    call.code = x->refusal;
+    call.model = proto_str_of(x->bound.known_as);
     return edge_tallies_count(&x->ctx->tallies, &r->cred, &call);
 }

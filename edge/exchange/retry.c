@@ -212,10 +212,10 @@ void exchange_try_ends(struct edge_exchange *x, bool charged)
         return;
     /* The events of a stream that has not begun are in x->reply.answer. */
     const bool relayed = x->finish == FINISH_ANSWER || x->finish == FINISH_STREAM;
-    *f = (struct exchange_failure){x->hold_id, relayed ? FINISH_ANSWER : FINISH_ERROR, x->error};
+    *f = (struct exchange_failure){x->reserve.id, relayed ? FINISH_ANSWER : FINISH_ERROR, x->error};
     x->finish = FINISH_ERROR;
     x->repriced = false; /* the next reserve may wait for newer prices and rules, too */
-    x->stale_until_ms = 0;
+    x->reserve.stale_until_ms = 0;
 }
 
 enum exchange_state exchange_hold_ended(const struct edge_exchange *x)
@@ -250,7 +250,7 @@ void exchange_recall_failure(struct edge_exchange *x)
     if (f == NULL)
         return;
     exchange_skip_target(x);
-    x->hold_id = f->hold;
+    x->reserve.id = f->hold;
     x->finish = f->finish;
     x->error = f->error;
 }

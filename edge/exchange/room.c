@@ -177,7 +177,7 @@ bool exchange_has_room(struct edge_exchange *x)
     if (x->state == EX_GUARD) { /* A waiting call keeps only its body. */
         edge_call_close(&x->request.call);
         exchange_count_room(x);
-        x->stale_until_ms = 0;
+        x->reserve.stale_until_ms = 0;
     }
     return false;
 }

@@ -25,14 +25,11 @@ static enum exchange_state start(struct edge_exchange *x, struct edge_settlement
                                  edge_settlement_done *on_settled)
 {
     r->command.head.org = x->org;
-    r->note = x->note;
-    x->note = NULL;
-    r->command.head.ip = (struct proto_str){(const char *)x->request.ip, x->request.ip_len};
     x->until_ms = uv_now(x->ctx->loop) + (uint64_t)x->ctx->config->settle_wait_ms;
     x->hold.open = false; /* the settlement has it now */
     x->asked_us = exchange_now_us();
     exchange_report_ending(x, &r->command, x->asked_us);
-    x->hold.settlement = edge_settlement_start(x->ctx->settlements, r, on_settled, x);
+    x->hold.settlement = edge_reserve_end(&x->reserve, r, on_settled, x);
     if (x->hold.settlement != NULL)
         return x->state;
     x->hold.pending = true;
@@ -63,20 +60,10 @@ enum exchange_state exchange_settle(struct edge_exchange *x, edge_settlement_don
 enum exchange_state exchange_release(struct edge_exchange *x, edge_settlement_done *on_settled)
 {
     struct edge_settlement_request r = {.command.head.kind = PROTO_CMD_release};
-    r.command.body.release = (struct proto_release){.hold = x->hold_id, .token = x->token};
+    r.command.body.release =
+        (struct proto_release){.hold = x->reserve.id, .token = x->reserve.token};
     edge_metrics_hold(x->ctx->metrics, EDGE_HOLD_RELEASED);
     return start(x, &r, on_settled);
-}
-
-void exchange_release_unsure(struct edge_exchange *x)
-{
-    struct edge_settlement_request r = {
-        .command.head.kind = PROTO_CMD_release, .cred = x->request.cred, .note = x->note};
-    x->note = NULL;
-    r.command.head.ip = (struct proto_str){(const char *)x->request.ip, x->request.ip_len};
-    r.command.body.release = (struct proto_release){.hold = x->hold_id, .token = x->token};
-    edge_metrics_hold(x->ctx->metrics, EDGE_HOLD_RELEASED_UNSURE);
-    (void)edge_settlement_start(x->ctx->settlements, &r, NULL, NULL);
 }
 
 /* ---- the ledger's decision ---- */
@@ -88,7 +75,7 @@ static void note_overrun(const struct edge_exchange *x, const struct proto_resul
 {
     char hold[PROTO_UUID_TEXT];
     int64_t cost_nanos = r->shape == PROTO_SHAPE_settled ? r->body.settled.cost : 0;
-    proto_uuid_print(&x->hold_id, hold);
+    proto_uuid_print(&x->reserve.id, hold);
     edge_metrics_overrun(x->ctx->metrics, x->request.route);
     base_log_seldom(BASE_LOG_WARN, "overrun", x->request.route->model,
                     BASE_S("provider", x->request.route->provider->name), BASE_S("hold", hold),

@@ -181,7 +181,7 @@ static void put_settlement(struct otlp_message *m, const struct edge_exchange *x
                                           [PROTO_COST_PROVIDER] = "provider",
                                           [PROTO_COST_ESTIMATE] = "estimate"};
     const struct exchange_trace *t = x->trace;
-    put_id(m, "holdfast.hold", &x->hold_id);
+    put_id(m, "holdfast.hold", &x->reserve.id);
     otlp_int(m, "holdfast.held_nanos", x->hold.held_nanos);
     otlp_text(m, "holdfast.settlement",
               !x->hold.decided           ? "pending"
@@ -270,7 +270,7 @@ static void put_decision(struct otlp_message *m, const struct edge_exchange *x)
     if (x->refusal != PROTO_OK)
         otlp_text(m, "holdfast.refusal", proto_code_name(x->refusal));
     if (held || x->refusal_logged) {
-        put_id(m, "holdfast.hold", &x->hold_id);
+        put_id(m, "holdfast.hold", &x->reserve.id);
         otlp_int(m, "holdfast.ledger_index",
                  (int64_t)(held ? x->hold.index : x->error.ledger_index));
     }

@@ -174,7 +174,7 @@ bool exchange_holds_window_for_id(const struct edge_exchange *x)
 static int64_t tokens_kept(const struct edge_exchange *x)
 {
     const struct edge_call *call = &x->request.call;
-    const struct exchange_bound *b = &x->bound;
+    const struct edge_bound *b = &x->bound;
     const bool windowed = call->parts.windows > 0;
     struct proto_units units;
     if (call->parts.hosted > 0 || call->parts.unbounded != NULL ||

@@ -29,7 +29,7 @@ static struct edge_chat_source source_of(struct edge_exchange *x)
     return (struct edge_chat_source){.call = &x->request.call,
                                      .tools = &x->tools,
                                      .usage = &x->reply.meter.usage,
-                                     .id = x->hold_id,
+                                     .id = x->reserve.id,
                                      .created_s = base_wall_us() / 1000000};
 }
 

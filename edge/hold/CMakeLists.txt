@@ -1,1 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
+target_sources(holdfast_edge PRIVATE bound.c refusal.c reserve.c)

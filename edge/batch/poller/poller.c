@@ -31,16 +31,6 @@ static const struct edge_dialect *dialect_of(struct proto_str api)
     return NULL;
 }
 
-static const struct edge_provider *provider_of(const struct edge_generation *g,
-                                               struct proto_str name)
-{
-    const struct edge_targets *targets = &g->config->targets;
-    for (unsigned i = 0; i < targets->n_providers; i++)
-        if (proto_str_eq(name, proto_str_of(targets->providers[i].name)))
-            return &targets->providers[i];
-    return NULL;
-}
-
 static struct proto_command take(const struct poller_job *j, int64_t rest_ms, bool keep)
 {
     return (struct proto_command){.head = {.kind = PROTO_CMD_batch_take, .org = j->row.org},
@@ -50,7 +40,7 @@ static struct proto_command take(const struct poller_job *j, int64_t rest_ms, bo
 static void on_taken(struct poller_job *j, const struct ledger_answer *a)
 {
     (void)a;
-    j->provider = provider_of(j->generation, j->row.provider);
+    j->provider = edge_targets_provider(&j->generation->config->targets, j->row.provider);
     j->dialect = dialect_of(j->row.api);
     j->anthropic = j->dialect == &edge_dialect_messages;
     j->keep_at_ms =
@@ -71,7 +61,7 @@ static bool is_for_us(const struct poller *p, const struct proto_batch_row *row)
     for (const struct poller_job *j = LIST_FIRST(&p->jobs); j != NULL; j = LIST_NEXT(j, link))
         if (proto_uuid_eq(&j->row.hold, &row->hold))
             return false;
-    return provider_of(p->ctx->view->generation, row->provider) != NULL ||
+    return edge_targets_provider(p->ctx->view->targets, row->provider) != NULL ||
            base_wall_us() - row->due_us > UNTAKEN_US;
 }
 

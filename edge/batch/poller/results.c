@@ -2,7 +2,7 @@
 #include "edge/batch/poller/results.h"
 
 #include "edge/dialect/json.h"
-#include "proto/region.h"
+#include "edge/hold/region.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -123,26 +123,16 @@ void poller_results_add(struct poller_results *r, const char *p, size_t n)
 
 /* ---- for the ledger ---- */
 
-/* The hold's row is MODEL, or MODEL@OPTION+OPTION. */
-static bool has_option(struct proto_str price, const char *option)
-{
-    const size_t n = strlen(option);
-    if (price.n <= n || memcmp(price.p + price.n - n, option, n) != 0)
-        return false;
-    return price.p[price.n - n - 1] == '@' || price.p[price.n - n - 1] == '+';
-}
-
 static void put_group(struct proto_writer *w, const struct proto_batch_row *row,
                       const struct poller_group *g)
 {
     char option[PROTO_OPTION_MAX + 1];
     struct proto_batch_group v = {.input = g->input};
-    if (g->region[0] != '\0' && !has_option(row->price, g->region)) {
+    if (g->region[0] != '\0' && !edge_region_is_in(g->region, row->price)) {
         const bool further = row->price.n > 0 && memchr(row->price.p, '@', row->price.n) != NULL;
         (void)snprintf(option, sizeof option, "%c%s", further ? '+' : '@', g->region);
         v.option = proto_str_of(option);
-        if (strcmp(g->region, "us") == 0)
-            v.factor_ppm = proto_factor_in_us(row->factor_ppm);
+        v.factor_ppm = edge_region_factor(g->region, row->factor_ppm);
     }
     for (unsigned i = 0; i < PROTO_UNIT_COUNT; i++)
         if (g->units.n[i] > 0)

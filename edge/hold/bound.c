@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/hold/bound.h"
+
+#include <sys/param.h>
+
+enum { BYTES_PER_TOKEN = 4 }; /* in a usual request */
+
+static void check_prices(struct edge_call *call, const struct edge_price *price)
+{
+    const bool endless = call->lifted_output < 0 || call->amends.endless;
+    if (call->parts.searches > 0 && edge_unit_price(price, PROTO_UNIT_web_search) < 0)
+        call->unbounded = "a web search, for which this model has no price";
+    if (endless && price->max_output == 0 && price->max_input == 0)
+        call->unbounded = "an output without an end, of a model whose longest answer is not known";
+}
+
+/* Each byte counts as a token, unless a bill for the same beginning shows that there are fewer. */
+void edge_bound_input(struct edge_bound *b, struct edge_call *call, const struct edge_route *route,
+                      const struct edge_price *price, size_t bytes, int64_t known)
+{
+    const int64_t most = (int64_t)bytes + route->input_overhead_tokens + call->input_tokens;
+    const uint32_t window = price != NULL ? price->max_input : 0;
+    if (price != NULL)
+        check_prices(call, price);
+    b->flags = call->unbounded != NULL ? PROTO_RESERVE_UNBOUNDED : 0;
+    b->likely_input = known < most ? known : most / BYTES_PER_TOKEN;
+    b->round_input = MIN(known, most);
+    b->input_tokens = edge_call_hosted_input(call, b->round_input, b->max_output, window);
+    b->most_output = b->allowed_output = b->max_output;
+}
+
+/* Finds the tokens that each answer may have, and those that are held for it. An answer is never
+ * longer than the model's context window. */
+static void find_output(struct edge_bound *b, const struct edge_call *call,
+                        const struct edge_route *route, const struct edge_price *price,
+                        int64_t learnt)
+{
+    const int64_t longest = price->max_output > 0 ? price->max_output : price->max_input;
+    if (call->dialect->writes_unbound)
+        b->most_output = MAX((int64_t)price->max_output - call->extra_output, 0);
+    if (!call->bounds_output)
+        return;
+    int64_t told = MAX(b->max_output, call->lifted_output);
+    if (call->amends.no_bound || call->lifted_output < 0)
+        told = MAX(told, longest);
+    const int64_t most = longest > 0 ? MAX(told, longest) : INT64_MAX;
+    b->allowed_output = told + edge_call_allowance(call, route, price->model);
+    b->most_output = MIN(b->allowed_output + learnt, most);
+}
+
+/* Each round between hosted tools may write max_output tokens, and each later round reads them
+ * again. That is nearly all of the call's bound, and it never comes. So the cover counts the output
+ * of all rounds, and a stream's hold grows with it. All tokens have the largest call's prices. */
+static bool cover_rounds(struct edge_bound *b, struct edge_call call, const struct edge_price *p,
+                         uint32_t window)
+{
+    struct edge_cover *c = &b->cover;
+    const int64_t rounds = (call.parts.hosted - call.parts.summaries) * b->max_output;
+    const int64_t input = b->input_tokens, output = c->most + call.extra_output;
+    int64_t fixed, with_input;
+    c->most += rounds;
+    c->beside -= rounds;
+    call.extra_output = 0;
+    if (edge_call_bound(&call, 0, 0, p->points, p->n_points, &fixed) < 0 ||
+        edge_call_bound(&call, input, 0, p->points, p->n_points, &with_input) < 0)
+        return false;
+    const int64_t each_in = (with_input - fixed) / input + 1;
+    const int64_t each_out = (c->most_nanos - with_input) / output + 1;
+    const int64_t unwritten = edge_call_hosted_input(&call, b->round_input, 0, window);
+    c->input_nanos = MIN(fixed + unwritten * each_in + c->beside * each_out, c->most_nanos);
+    c->token_nanos = each_out + call.parts.hosted * each_in;
+    return true;
+}
+
+bool edge_bound_cover(struct edge_bound *b, const struct edge_call *call,
+                      const struct edge_route *route, const struct edge_price *price,
+                      uint32_t window, int64_t learnt)
+{
+    struct edge_cover *c = &b->cover;
+    find_output(b, call, route, price, learnt);
+    const int64_t input = b->input_tokens, output = b->most_output;
+    *c = (struct edge_cover){.beside = call->extra_output};
+    if (edge_call_bound(call, input, 0, price->points, price->n_points, &c->input_nanos) < 0 ||
+        edge_call_bound(call, input, output, price->points, price->n_points, &c->most_nanos) < 0 ||
+        __builtin_mul_overflow(call->choices, output, &c->most))
+        return false;
+    const bool has_rounds = call->bounds_round && call->parts.hosted > call->parts.summaries;
+    if (has_rounds && output > 0 && !cover_rounds(b, *call, price, window))
+        return false;
+    c->tokens = c->first = c->most;
+    return true;
+}
+
+int64_t edge_bound_cost(const struct edge_bound *b, const struct edge_call *call,
+                        const struct edge_price *price)
+{
+    int64_t nanos;
+    const int rc = edge_call_bound(call, b->input_tokens, b->max_output, price->points,
+                                   price->n_points, &nanos);
+    return rc < 0 ? INT64_MAX : nanos;
+}

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Finds the most that a call can cost on one target. A line of a batch is bounded in the same way:
+ *
+ *   edge_call_max_output -> edge_call_fit -> edit the body -> edge_bound_input -> edge_bound_cover
+ *
+ * These functions do no I/O, and may run on any thread.
+ */
+#ifndef HOLDFAST_EDGE_HOLD_BOUND_H
+#define HOLDFAST_EDGE_HOLD_BOUND_H
+
+#include "edge/cost/billed.h"
+#include "edge/cost/cover.h"
+#include "edge/mirror/prices.h"
+
+/* A bound has the token counts, the price row and the amount of one call on one target. */
+struct edge_bound {
+    int64_t max_output;     /* The provider is told this limit on the tokens of each answer. */
+    int64_t allowed_output; /* This is max_output plus reasoning that the limit does not count. */
+    int64_t most_output;    /* Money is held for this many tokens of each answer. */
+    int64_t input_tokens;   /* The provider bills at most this many input tokens. */
+    int64_t round_input;    /* The input has at most this many tokens before a hosted tool runs. */
+    int64_t likely_input;   /* The input probably has about this many tokens. */
+    int64_t stored_tokens;  /* This part of input_tokens is context that the provider stores. */
+    bool tells_context;     /* The ids in the answer may carry the size of the stored context. */
+    bool truncates;         /* The provider may leave out input that is too long. */
+    struct edge_dearest dearest;          /* Estimated tokens are charged as these units. */
+    struct edge_billed_call billed;       /* This tells what earlier bills show about the input. */
+    struct edge_cover cover;              /* This tells how the amount grows with the output. */
+    char price_model[PROTO_NAME_MAX + 1]; /* This row of the catalogue prices the call. */
+    char known_as[PROTO_NAME_MAX + 1];    /* Keys, budgets and reports use this model name. */
+    bool by_option;                       /* price_model has the form MODEL@OPTION. */
+    /* If the price is provisional, this names the row that the catalogue lacks. Else it is "". */
+    char lacking[PROTO_NAME_MAX + 1];
+    /* If this is not 0, the reserve names only this many bytes of price_model, and the settle
+     * names the option. So a call can be charged at another speed than it has asked for. */
+    uint8_t plain_bytes;
+    /* If a part of the call has no price, edge_call.unbounded points to the message in here. */
+    char unpriced[PROTO_NAME_MAX + 96];
+    int64_t amount_nanos; /* The ledger is asked to hold this amount. */
+    uint32_t flags;       /* The reserve gets these PROTO_RESERVE_ flags. */
+};
+
+/* Sets the input tokens and flags of `b`, whose max_output must be set. Sets call->unbounded if the
+ * prices cannot bound the call. `price` is NULL for a model without a price. The edited body has
+ * `bytes` bytes. Earlier bills limit its tokens to `known`, which is INT64_MAX without them. */
+void edge_bound_input(struct edge_bound *b, struct edge_call *call, const struct edge_route *route,
+                      const struct edge_price *price, size_t bytes, int64_t known);
+/* Sets the output tokens and b->cover, after edge_bound_input. `window` is the model's context
+ * window, or 0 if unknown. `learnt` more tokens are held for each answer, because the provider has
+ * ignored limits (edge_habits_allowance). Returns false if the amount overflows. */
+bool edge_bound_cover(struct edge_bound *b, const struct edge_call *call,
+                      const struct edge_route *route, const struct edge_price *price,
+                      uint32_t window, int64_t learnt);
+/* Returns what the tokens of `b` cost at `price`, to compare prices. Overflow gives INT64_MAX. */
+int64_t edge_bound_cost(const struct edge_bound *b, const struct edge_call *call,
+                        const struct edge_price *price);
+
+/* Returns the row's standard price for an enum proto_unit, or -1 if the row has none. */
+static inline int64_t edge_unit_price(const struct edge_price *price, unsigned unit)
+{
+    return proto_price_of(price->points, price->n_points, PROTO_CLASS_standard, unit, 0);
+}
+
+#endif

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+// docs/batches.md: a batch's line gets the same edits, the same hold and the same errors as a single call.
+import assert from 'node:assert/strict';
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import test, { after } from 'node:test';
+import { toFile } from 'openai';
+import { Batches } from './lib/batches.mjs';
+import { Tenant, chat, priced, readLog } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const CHAT = '/v1/chat/completions';
+// These models have no batch prices, so equal amounts are equal tokens.
+const PRICE = priced({ input_cost_per_token: '0.000001', output_cost_per_token: '0.00001', max_output_tokens: 50_000 });
+const models = {
+    plain: PRICE, newer: PRICE, strict: PRICE, wordy: PRICE, doubled: PRICE, tokenless: PRICE,
+    'grok-short': { ...PRICE, max_output_tokens: 1000 },
+};
+const sections = (url) => `
+[provider cloud]\nbase_url = ${url}\nkind = azure\nentra_tenant = t\nentra_client_id = c
+entra_client_secret_env = HOLDFAST_E2E_PROVIDER_KEY\ntoken_url = ${url}/no-tokens
+[route tokenless*]\nprovider = cloud
+[provider twice]\nbase_url = ${url}/nowhere\napi_key_env = HOLDFAST_E2E_PROVIDER_KEY
+[provider  twice]\nbase_url = ${url}\napi_key_env = HOLDFAST_E2E_PROVIDER_KEY
+[route doubled]\nprovider = twice
+`;
+const rig = await Batches.start({ after }, {
+    nodes: 1, edges: 1, models, prepare: (made) => appendFileSync(join(made.dir, 'edge-1.conf'), sections(made.providerUrl)),
+});
+const { cluster } = rig;
+const tenant = await Tenant.create(cluster, 'lines', { deposit: '100' });
+const clientOf = async (...key) => cluster.openai(1, (await tenant.key(...key)).api_key, { maxRetries: 0 });
+const openai = await clientOf('all');
+
+/** The body of the last call that the provider has got. */
+let received;
+rig.meddle = async (from, response) => {
+    const reply = (status, body) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+    if (from.url.includes('/nowhere')) {
+        reply(404, {});
+        return true;
+    }
+    if (from.url !== CHAT) {
+        return false;
+    }
+    received = await json(from);
+    if (received.model === 'newer' && received.max_tokens) {
+        reply(400, { error: { message: "Unsupported parameter: 'max_tokens' is not supported with this model. Use 'max_completion_tokens' instead." } });
+    } else if (received.model === 'strict' && received.metadata) {
+        reply(400, { error: { message: "The 'metadata' parameter is only allowed when 'store' is enabled." } });
+    } else {
+        reply(200, { usage: { prompt_tokens: 3, completion_tokens: received.model === 'wordy' ? 500 : 5 } });
+    }
+    return true;
+};
+
+const call = (client, body) => client.chat.completions.create(body);
+async function upload(client, body) {
+    const line = JSON.stringify({ custom_id: 'a', method: 'POST', url: CHAT, body });
+    return client.files.create({ file: await toFile(Buffer.from(line), 'in.jsonl'), purpose: 'batch' });
+}
+
+for (const [what, model, more] of [
+    ['the_default_bound', 'plain', { max_tokens: undefined, n: 2 }],
+    ['a_refused_bound_field', 'newer'],
+    ['refused_metadata', 'strict', { metadata: { customer_id: 'c' } }],
+    ['an_ignored_bound', 'wordy'],
+    ['reasoning_beyond_the_longest_answer', 'grok-short'],
+]) {
+    test(`a_line_is_edited_and_held_like_a_call_with_${what}`, async () => {
+        const body = chat(model, more);
+        await call(openai, body); // The edge learns the model's habits from this call.
+        const fresh = await clientOf(model); // A key's earlier bills would lower the input of its call.
+        const file = await upload(fresh, body);
+        await call(fresh, body);
+        assert.deepEqual((await (await openai.files.content(file.id)).json()).body, received);
+        const reserves = (await readLog(cluster, 1)).commands.filter(({ command }) => command.command === 'reserve');
+        const [ofLine, ofCall] = reserves.slice(-2).map(({ command }) => command.body.candidates);
+        assert.equal(ofCall[0].model, model);
+        assert.deepEqual(ofLine, ofCall);
+    });
+}
+
+await tenant.ctl('team', 'create', '--name', 'research', '--models', 'plain');
+const limited = await clientOf('limited', '--team', 'research');
+for (const [code, client, body, message] of [
+    ['provider_token_missing', openai, chat('tokenless'), /no token/],
+    ['provider_token_missing', openai, chat('tokenless-and-unpriced'), /no token/],
+    ['model_unpriced', openai, chat('unknown'), /no price/],
+    ['model_not_allowed', limited, chat('wordy'), /its team 'research'/],
+    ['unbounded_request', openai, chat('plain', { web_search_options: {} }), /no upper bound/],
+]) {
+    test(`a_line_is_refused_like_a_call_with_${code}: ${body.model}`, async () => {
+        const refusal = (send) => send(client, body).then(() => assert.fail('it was served'), (error) => {
+            assert.match(error.message, message);
+            return { status: error.status, type: error.type, code: error.code, param: error.param };
+        });
+        const ofCall = await refusal(call);
+        assert.equal(ofCall.code, code);
+        assert.deepEqual(await refusal(upload), ofCall);
+    });
+}
+
+test('of_two_providers_with_one_name_a_batch_uses_the_one_that_calls_use', async () => {
+    await call(openai, chat('doubled'));
+    const file = await upload(openai, chat('doubled'));
+    await openai.batches.create({ input_file_id: file.id, endpoint: CHAT, completion_window: '24h' });
+    await until('the poller to settle the batch', async () => (await tenant.ctl('batch', 'list')).batches[0].state === 'settled');
+});
