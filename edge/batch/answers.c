@@ -5,30 +5,27 @@
 
 #include <sys/param.h>
 
-static bool add(struct base_buf *out, const char *text)
-{
-    return base_buf_add(out, text, strlen(text)) == 0;
-}
-
 static bool add_member(struct base_buf *out, yyjson_val *root, const char *name)
 {
     yyjson_val *value = yyjson_obj_get(root, name);
     return !yyjson_is_str(value) ||
-           (add(out, "\"") && add(out, name) && add(out, "\":\"") &&
-            edge_json_escape(out, edge_json_str(value)) == 0 && add(out, "\","));
+           (edge_buf_put(out, "\"") && edge_buf_put(out, name) && edge_buf_put(out, "\":\"") &&
+            edge_json_escape(out, edge_json_str(value)) == 0 && edge_buf_put(out, "\","));
 }
 
 static bool add_error(const struct batch_answers *a, yyjson_val *root, const struct edge_error *e,
                       struct base_buf *out)
 {
     char body[EDGE_ERROR_BODY];
-    (a->anthropic ? edge_anthropic_error : edge_openai_error)(e, body, sizeof body);
-    if (!add(out, "{") || !add_member(out, root, "id") || !add_member(out, root, "custom_id"))
+    a->api->dialect->error(e, body, sizeof body);
+    if (!edge_buf_put(out, "{") || !add_member(out, root, "id") ||
+        !add_member(out, root, "custom_id"))
         return false;
-    if (a->anthropic)
-        return add(out, "\"result\":{\"type\":\"errored\",\"error\":") && add(out, body) &&
-               add(out, "}}");
-    return add(out, "\"response\":null,") && add(out, body + 1); /* its only member is `error` */
+    if (!a->api->has_files)
+        return edge_buf_put(out, "\"result\":{\"type\":\"errored\",\"error\":") &&
+               edge_buf_put(out, body) && edge_buf_put(out, "}}");
+    return edge_buf_put(out, "\"response\":null,") &&
+           edge_buf_put(out, body + 1); /* its only member is `error` */
 }
 
 /* Goes into a member that is an object. NULL: there is none. */
@@ -48,8 +45,8 @@ static struct edge_span find_answer(const struct batch_answers *a, yyjson_val *r
                                     struct proto_str line)
 {
     struct edge_span span = {0, line.n};
-    yyjson_val *outer = enter(root, a->anthropic ? "result" : "response", line, &span);
-    yyjson_val *answer = enter(outer, a->anthropic ? "message" : "body", line, &span);
+    yyjson_val *outer = enter(root, a->api->result, line, &span);
+    yyjson_val *answer = enter(outer, a->api->answer, line, &span);
     if (yyjson_equals_str(yyjson_obj_get(answer, "object"), "list"))
         span.end = span.at;
     return span;
@@ -84,16 +81,14 @@ bool batch_answers_pass(struct batch_answers *a, struct edge_scanner *scanner,
 {
     const bool shows_key = edge_provider_key_in(a->provider, line.p, line.n);
     struct edge_error error;
-    const char *why;
-    size_t at;
     if (!shows_key && a->policy == NULL)
-        return base_buf_add(out, line.p, line.n) == 0 && add(out, "\n");
-    yyjson_doc *doc = edge_json_read(line.p, line.n, &why, &at);
+        return base_buf_add(out, line.p, line.n) == 0 && edge_buf_put(out, "\n");
+    yyjson_doc *doc = edge_json_parse(line.p, line.n);
     yyjson_val *root = yyjson_doc_get_root(doc);
     edge_error_set(&error, 502, "provider_error", "provider_misconfigured",
                    "The provider's answer is withheld: it contains the gateway's key.");
     const bool ok =
         shows_key ? add_error(a, root, &error, out) : add_guarded(a, scanner, root, line, out);
     yyjson_doc_free(doc);
-    return ok && add(out, "\n");
+    return ok && edge_buf_put(out, "\n");
 }

@@ -6,14 +6,14 @@
 #ifndef HOLDFAST_EDGE_BATCH_ANSWERS_H
 #define HOLDFAST_EDGE_BATCH_ANSWERS_H
 
+#include "edge/batch/poller/api.h"
 #include "edge/guard/guard.h"
-#include "edge/target/provider.h"
 
 struct batch_answers {
     const struct edge_provider *provider;
     struct edge_policy *policy; /* NULL: no rule reads answers */
     struct proto_hash salt;
-    bool anthropic;
+    const struct batch_api *api;
     uint8_t done[PROTO_DETECTOR_COUNT]; /* as in struct edge_guard */
 };
 

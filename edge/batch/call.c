@@ -17,9 +17,9 @@ int64_t batch_call_timeout_ms(const struct edge_provider *provider)
     return MIN(provider->server.request_timeout_ms, LONGEST_MS);
 }
 
-void batch_call_collect(struct batch_job *j)
+void batch_call_collect(void *job, struct fetch_call *up)
 {
-    struct fetch_call *up = j->fetch;
+    struct batch_job *j = job;
     const bool fits = base_buf_add(&j->answer, base_buf_at(&up->in), base_buf_len(&up->in)) == 0;
     base_buf_clear(&up->in);
     if (fits && up->end == FETCH_RUNNING && !up->timed_out)
@@ -32,40 +32,37 @@ void batch_call_collect(struct batch_job *j)
     j->then(j);
 }
 
-static void on_progress(void *arg, struct fetch_call *call)
-{
-    (void)call; /* j->fetch */
-    batch_call_collect(arg);
-}
-
 /* Anthropic's API needs its version. Of the client's other fields only the betas pass. */
 static void add_fields(const struct batch_job *j, const char **fields, char line[FIELD_BYTES])
 {
     static const char name[] = "anthropic-beta";
     const char *betas = http_request_header(j->request.http, name);
-    fields[0] = EDGE_ANTHROPIC_VERSION;
+    fields[0] = j->api->dialect->version_header;
     if (betas == NULL || snprintf(line, FIELD_BYTES, "%s: %s", name, betas) >= FIELD_BYTES)
         return;
     edge_extras_filter_betas(&j->id.provider->extras, line + strlen(name) + 2);
     fields[1] = line;
 }
 
-void batch_call(struct batch_job *j, const struct batch_call *call, batch_step *then)
+void batch_call(struct batch_job *j, const char *method, const char *action, batch_step *then)
 {
     char path[BATCH_ID_MAX + 64], betas[FIELD_BYTES];
-    const bool with_id = call->action != NULL, streams = call->on_progress != NULL;
-    struct fetch_request r = {
-        .server = &j->server,
-        .method = call->method,
-        .path = path,
-        .body = call->body.n > 0 ? call->body.p : "",
-        .body_len = j->spool.open ? j->spool.bytes : call->body.n,
-        .body_file = j->spool.open ? &j->spool.file : NULL,
-        .whole = !streams,
-        .fields = {call->content_type ? call->content_type : "Content-Type: application/json"}};
-    (void)snprintf(path, sizeof path, "%s%s%s%s", call->path, with_id ? "/" : "",
-                   with_id ? j->id.own : "", with_id ? call->action : "");
-    if (j->anthropic)
+    const bool with_id = action != NULL, streams = j->on_progress != NULL;
+    const char *body = j->body != NULL && !with_id ? j->body : "";
+    struct fetch_request r = {.server = &j->server,
+                              .method = method,
+                              .path = path,
+                              .body = body,
+                              .body_len = j->spool.open ? j->spool.bytes : strlen(body),
+                              .body_file = j->spool.open ? &j->spool.file : NULL,
+                              .whole = !streams,
+                              .fields = {j->content_type[0] != '\0'
+                                             ? j->content_type
+                                             : "Content-Type: application/json"}};
+    (void)snprintf(path, sizeof path, "%s%s%s%s",
+                   (j->id.kind & BATCH_FILES) != 0 ? "/files" : j->api->path, with_id ? "/" : "",
+                   with_id ? j->id.own : "", with_id ? action : "");
+    if (j->api->dialect->version_header != NULL)
         add_fields(j, r.fields + 1, betas);
     j->server = j->id.provider->server;
     j->server.request_timeout_ms = streams ? LONGEST_MS : batch_call_timeout_ms(j->id.provider);
@@ -75,7 +72,7 @@ void batch_call(struct batch_job *j, const struct batch_call *call, batch_step *
     base_buf_clear(&j->answer);
     if (j->desk->closing ||
         edge_provider_fetch(j->id.provider, j->ctx->fetcher, &r,
-                            streams ? call->on_progress : on_progress, j, &j->fetch) < 0)
+                            streams ? j->on_progress : batch_call_collect, j, &j->fetch) < 0)
         then(j);
 }
 

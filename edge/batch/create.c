@@ -22,7 +22,6 @@
 #include "proto/http/request.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 enum {
     MARGIN_MS = 1000,   /* for noticing a deadline */
@@ -33,7 +32,6 @@ struct creation {
     struct batch_terms terms;
     char hash[PROTO_HASH_TEXT]; /* of the request; the ledger keeps it as `file` */
     yyjson_mut_doc *order;
-    char *body;           /* the order's text */
     batch_step *admitted; /* of an upload; NULL: a batch is created */
     struct batch_target target;
     struct edge_reserve reserve;
@@ -47,15 +45,15 @@ static void close_creation(struct batch_job *j)
 {
     struct creation *c = j->own;
     yyjson_mut_doc_free(c->order);
-    free(c->body);
     edge_reserve_close(&c->reserve);
 }
 
 static struct proto_command command_of(const struct batch_job *j, uint8_t kind)
 {
     struct proto_command command = {
-        .head = {
-            .kind = kind, .org = j->org, .ip = {(const char *)j->request.ip, j->request.ip_len}}};
+        .head = {.kind = kind,
+                 .org = j->who.org,
+                 .ip = {(const char *)j->request.ip, j->request.ip_len}}};
     ledger_new_id(&command.head.id);
     return command;
 }
@@ -73,7 +71,7 @@ static void release(struct batch_job *j)
     struct creation *c = j->own;
     const struct proto_release refused = {.status = (uint16_t)j->status,
                                           .provider = proto_str_of(j->id.provider->name)};
-    edge_reserve_release(&c->reserve, j->org,
+    edge_reserve_release(&c->reserve, j->who.org,
                          j->status >= 400 ? refused : (struct proto_release){0});
 }
 
@@ -106,8 +104,7 @@ static void on_noted(void *arg, const struct ledger_answer *a)
     if (a->outcome == LEDGER_UNKNOWN || a->outcome == LEDGER_UNAVAILABLE)
         note_id(j);
     else if (a->result != NULL && a->result->code == PROTO_HOLD_CLOSED)
-        batch_call(j, &(struct batch_call){.path = batch_path_of(j), .action = "/cancel"},
-                   fail_closed);
+        batch_call(j, NULL, "/cancel", fail_closed);
     else
         batch_show(j);
 }
@@ -140,7 +137,7 @@ static void on_created(struct batch_job *j)
         note_id(j);
     } else if (j->fetched == FETCH_NOT_SENT || j->status / 100 == 4) {
         release(j);
-        if (j->anthropic)
+        if (!j->api->has_files)
             batch_give_back(j, j->id.batch, NULL);
         batch_call_refuse(j);
     } else {
@@ -150,20 +147,20 @@ static void on_created(struct batch_job *j)
 
 /* ---- the ledger has answered ---- */
 
-static bool write_body(struct creation *c)
+static bool write_body(struct batch_job *j, struct creation *c)
 {
     char hold[PROTO_UUID_TEXT];
     yyjson_mut_val *metadata = yyjson_mut_obj_get(yyjson_mut_doc_get_root(c->order), "metadata");
     proto_uuid_print(&c->reserve.id, hold);
     return yyjson_mut_obj_add_strcpy(c->order, metadata, PROTO_BATCH_METADATA, hold) &&
-           (c->body = yyjson_mut_write(c->order, 0, NULL)) != NULL;
+           (j->body = yyjson_mut_write(c->order, 0, NULL)) != NULL;
 }
 
 /* j->error says whether it may begin. */
 static void call_provider(struct batch_job *j)
 {
     struct creation *c = j->own;
-    if (c->order != NULL && !write_body(c))
+    if (c->order != NULL && !write_body(j, c))
         edge_error_of_http(&j->error, 503, "Out of memory.");
     if (j->error.status != 0) {
         release(j);
@@ -173,12 +170,9 @@ static void call_provider(struct batch_job *j)
     edge_note_drop(c->reserve.note);
     c->reserve.note = NULL;
     j->hold = c->reserve.id;
-    j->id.kind = batch_kind_of(j);
+    j->id.kind = j->api->kind;
     j->id.member = j->member;
-    batch_call(j,
-               &(struct batch_call){.path = batch_path_of(j),
-                                    .body = proto_str_of(c->body != NULL ? c->body : "")},
-               on_created);
+    batch_call(j, NULL, NULL, on_created);
 }
 
 static void hold(struct batch_job *j);
@@ -197,7 +191,7 @@ static void decide(struct batch_job *j)
     }
     if (c->held && c->opening == PROTO_OK && !batch_job_is_gone(j)) {
         j->error.status = 0;
-        if (j->anthropic)
+        if (!j->api->has_files)
             batch_store(j, j->id.batch, call_provider);
         else
             call_provider(j);
@@ -247,7 +241,7 @@ static void explain(struct batch_job *j, struct creation *c, const struct ledger
                        "The cost of this request has no upper bound, and the organisation does not "
                        "allow such requests. Change that line, or ask the operator to allow it: "
                        "holdfastctl org set --allow-unbounded yes");
-        batch_blame_line(j->anthropic, c->terms.unbounded_line, (struct proto_str){0}, e);
+        batch_blame_line(j->api, c->terms.unbounded_line, (struct proto_str){0}, e);
     }
 }
 
@@ -267,13 +261,13 @@ static bool open_batch(struct batch_job *j)
 {
     struct creation *c = j->own;
     const int64_t wait_ms = j->ctx->config->reserve_timeout_ms;
-    const int64_t until_call_ms = j->anthropic && j->has_quota ? 2 * wait_ms : wait_ms;
+    const int64_t until_call_ms = !j->api->has_files && j->has_quota ? 2 * wait_ms : wait_ms;
     struct proto_command command = command_of(j, PROTO_CMD_batch_open);
     command.body.batch_open = (struct proto_batch_open){
         .hold = c->reserve.id,
         .token = c->reserve.token,
         .provider = proto_str_of(j->id.provider->name),
-        .api = proto_str_of(batch_api_names[c->terms.api]),
+        .api = proto_str_of(batch_endpoints[c->terms.endpoint]->name),
         .model = proto_str_of(c->terms.model),
         .file = proto_str_of(c->hash),
         .factor_ppm = c->target.route->factor_ppm,
@@ -312,7 +306,7 @@ static bool has_same_terms(struct batch_job *j, struct creation *c)
     if (same_rules && now.price_mark == c->terms.price_mark)
         return true;
     const char *what = same_rules ? "prices" : "guardrails or system prompts";
-    if (!j->anthropic)
+    if (j->api->has_files)
         return edge_error_of_request(&j->error, "input_file_id", "file_outdated",
                                      "The file was read under other %s than this key has now. "
                                      "Upload it again with this key.",
@@ -351,14 +345,14 @@ static bool is_earlier_try(const struct batch_job *j, const struct proto_batch_r
     if (c->repeats)
         return proto_uuid_eq(&row->hold, &j->error.repeat.hold);
     const bool never_made = proto_batch_ended(row->state) && row->id.n == 0 && !row->guessed;
-    return row->key == j->key && proto_str_eq(row->file, proto_str_of(c->hash)) && !never_made &&
-           base_wall_us() - row->created_us < REPEAT_S * INT64_C(1000000);
+    return row->key == j->who.key && proto_str_eq(row->file, proto_str_of(c->hash)) &&
+           !never_made && base_wall_us() - row->created_us < REPEAT_S * INT64_C(1000000);
 }
 
 static void name_earlier(struct batch_job *j, const struct batch_id *id)
 {
     char shown[BATCH_SHOWN_BYTES];
-    batch_id_show(id, &j->org, shown);
+    batch_id_show(id, &j->who.org, shown);
     (void)snprintf(j->error.message, sizeof j->error.message,
                    "This Idempotency-Key has made the batch %s already.", shown);
 }

@@ -1,33 +1,34 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/batch/job.h"
 
-#include "edge/serve/cors.h"
 #include "edge/serve/door.h"
 #include "edge/serve/reply.h"
 #include "proto/http/request.h"
 
 #define ANTHROPIC "/messages/batches"
 
-/* Behind /v1 a path is `front`, and if `back` is not NULL, an id and `back`. */
+/* Behind /v1 a path is `front`. If `kinds` is not 0, an id of such a kind and `back` follow. */
 static const struct route {
     enum http_method method;
-    const char *front, *back;
+    const char *front;
+    unsigned kinds;
+    const char *back;
     batch_step *step;
 } routes[] = {
-    {HTTP_METHOD_POST, "/files", NULL, batch_upload},
-    {HTTP_METHOD_GET, "/files/", "", batch_retrieve_file},
-    {HTTP_METHOD_GET, "/files/", "/content", batch_download},
-    {HTTP_METHOD_DELETE, "/files/", "", batch_delete_file},
-    {HTTP_METHOD_POST, "/batches", NULL, batch_order},
-    {HTTP_METHOD_GET, "/batches", NULL, batch_list},
-    {HTTP_METHOD_GET, "/batches/", "", batch_retrieve},
-    {HTTP_METHOD_POST, "/batches/", "/cancel", batch_cancel},
-    {HTTP_METHOD_POST, ANTHROPIC, NULL, batch_upload},
-    {HTTP_METHOD_GET, ANTHROPIC, NULL, batch_list},
-    {HTTP_METHOD_GET, ANTHROPIC "/", "", batch_retrieve},
-    {HTTP_METHOD_POST, ANTHROPIC "/", "/cancel", batch_cancel},
-    {HTTP_METHOD_GET, ANTHROPIC "/", "/results", batch_download},
-    {HTTP_METHOD_DELETE, ANTHROPIC "/", "", batch_delete},
+    {HTTP_METHOD_POST, "/files", 0, "", batch_upload},
+    {HTTP_METHOD_GET, "/files/", BATCH_FILES, "", batch_retrieve_file},
+    {HTTP_METHOD_GET, "/files/", BATCH_FILES, "/content", batch_download},
+    {HTTP_METHOD_DELETE, "/files/", BATCH_FILES, "", batch_delete},
+    {HTTP_METHOD_POST, "/batches", 0, "", batch_order},
+    {HTTP_METHOD_GET, "/batches", 0, "", batch_list},
+    {HTTP_METHOD_GET, "/batches/", BATCH_OPENAI, "", batch_retrieve},
+    {HTTP_METHOD_POST, "/batches/", BATCH_OPENAI, "/cancel", batch_cancel},
+    {HTTP_METHOD_POST, ANTHROPIC, 0, "", batch_upload},
+    {HTTP_METHOD_GET, ANTHROPIC, 0, "", batch_list},
+    {HTTP_METHOD_GET, ANTHROPIC "/", BATCH_ANTHROPIC, "", batch_retrieve},
+    {HTTP_METHOD_POST, ANTHROPIC "/", BATCH_ANTHROPIC, "/cancel", batch_cancel},
+    {HTTP_METHOD_GET, ANTHROPIC "/", BATCH_ANTHROPIC, "/results", batch_download},
+    {HTTP_METHOD_DELETE, ANTHROPIC "/", BATCH_ANTHROPIC, "", batch_delete},
 };
 
 static bool begins(const char *text, const char *front)
@@ -56,7 +57,7 @@ static const struct route *find(const struct http_request *req, struct proto_str
             continue;
         const char *rest = path + strlen(r->front);
         *id = (struct proto_str){rest, (uint32_t)strcspn(rest, "/")};
-        if (r->back == NULL ? *rest == '\0' : id->n > 0 && strcmp(rest + id->n, r->back) == 0)
+        if (r->kinds == 0 ? *rest == '\0' : id->n > 0 && strcmp(rest + id->n, r->back) == 0)
             return r;
     }
     return NULL;
@@ -78,7 +79,8 @@ static bool is_served(struct batch_desk *d, struct http_request *req)
 static void start(struct batch_desk *d, struct http_request *req, const struct route *r,
                   struct proto_str id)
 {
-    batch_job_start(d, req, begins(r->front, ANTHROPIC), id, r->step);
+    const struct batch_api *api = begins(r->front, ANTHROPIC) ? &batch_anthropic : &batch_openai;
+    batch_job_start(d, req, api, id, r->kinds, r->step);
 }
 
 bool batch_desk_has_path(const struct http_request *req)

@@ -7,7 +7,6 @@
 
 #include "edge/batch/answers.h"
 #include "edge/batch/split.h"
-#include "proto/base/bytes.h"
 #include "proto/http/response.h"
 #include "proto/http/server.h"
 
@@ -104,7 +103,7 @@ static void on_progress(void *arg, struct fetch_call *up)
     struct batch_job *j = arg;
     struct download *d = j->own;
     if (up->status != 200) {
-        batch_call_collect(j);
+        batch_call_collect(j, up);
         return;
     }
     if (!d->began) {
@@ -152,21 +151,17 @@ static void begin(struct batch_job *j)
     d->answers = (struct batch_answers){.provider = j->id.provider,
                                         .policy = guarded ? j->policy : NULL,
                                         .salt = j->request.cred,
-                                        .anthropic = j->anthropic};
+                                        .api = j->api};
     d->split.item_max = LINE_BYTES_MAX;
-    d->check = (struct edge_check){.org = j->org,
-                                   .key = base_get_le(j->request.cred.b, sizeof(uint64_t)) | 1,
+    d->check = (struct edge_check){.org = j->who.org,
+                                   .key = edge_key_number(&j->request.cred),
                                    .bytes = FETCH_IN_HIGH,
                                    .work = pass_lines,
                                    .done = on_passed,
                                    .arg = j};
     j->on_gone = on_gone;
-    batch_call(j,
-               &(struct batch_call){.method = "GET",
-                                    .path = j->anthropic ? batch_path_of(j) : "/files",
-                                    .action = j->anthropic ? "/results" : "/content",
-                                    .on_progress = on_progress},
-               batch_call_refuse);
+    j->on_progress = on_progress;
+    batch_call(j, "GET", j->api->has_files ? "/content" : "/results", batch_call_refuse);
 }
 
 static void read_rules(struct batch_job *j)
@@ -176,6 +171,5 @@ static void read_rules(struct batch_job *j)
 
 void batch_download(struct batch_job *j)
 {
-    if (batch_job_read_id(j, j->anthropic ? BATCH_ANTHROPIC : BATCH_INPUT | BATCH_RESULTS))
-        batch_use_id(j, read_rules);
+    batch_use_id(j, read_rules);
 }

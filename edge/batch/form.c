@@ -123,10 +123,8 @@ bool batch_form_read(struct batch_form *f, bool last, struct base_buf *file,
                      struct edge_error *error)
 {
     keep_bytes(f);
-    if (f->place == BATCH_FORM_FILE && !pass_file(f, file)) {
-        edge_error_of_http(error, 503, "Out of memory.");
-        return false;
-    }
+    if (f->place == BATCH_FORM_FILE && !pass_file(f, file))
+        return edge_error_no_memory(error);
     keep_bytes(f);
     if (f->place == BATCH_FORM_FILE || base_buf_len(&f->in) == 0)
         return !last || read_fields(f, error);

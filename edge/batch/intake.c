@@ -8,16 +8,17 @@
 
 enum { FLUSH_BYTES = 256 << 10 };
 
-size_t batch_intake_limit(bool anthropic)
+size_t batch_intake_limit(const struct batch_api *api)
 {
-    return anthropic ? BATCH_INLINE_MAX : BATCH_FILE_MAX + BATCH_FORM_BYTES;
+    return api->bytes_max + (api->has_files ? BATCH_FORM_BYTES : 0);
 }
 
-void batch_intake_refuse_size(bool anthropic, const char *when, struct edge_error *error)
+void batch_intake_refuse_size(const struct batch_api *api, const char *when,
+                              struct edge_error *error)
 {
     edge_error_set(error, 413, "invalid_request_error", "batch_too_large",
-                   "The batch is too large%s: the limit is %d MiB. Split it.", when,
-                   (anthropic ? BATCH_INLINE_MAX : BATCH_FILE_MAX) >> 20);
+                   "The batch is too large%s: the limit is %u MiB. Split it.", when,
+                   api->bytes_max >> 20);
 }
 
 void batch_intake_init(struct batch_intake *in)
@@ -27,7 +28,7 @@ void batch_intake_init(struct batch_intake *in)
     base_random(random, sizeof random);
     proto_text_hex(&t, random, sizeof random);
     proto_sha256_init(&in->hash);
-    in->split.array = in->lines.anthropic;
+    in->split.array = !in->lines.api->has_files;
     in->split.item_max = (size_t)in->lines.config->max_body;
 }
 
@@ -47,9 +48,7 @@ size_t batch_intake_memory(const struct batch_intake *in)
 
 static bool has_memory(int rc, struct edge_error *error)
 {
-    if (rc < 0)
-        edge_error_of_http(error, 503, "Out of memory.");
-    return rc == 0;
+    return rc == 0 || edge_error_no_memory(error);
 }
 
 __attribute__((format(printf, 3, 4))) static bool
@@ -67,7 +66,7 @@ put(struct batch_intake *in, struct edge_error *error, const char *format, ...)
 
 static bool put_head(struct batch_intake *in, struct edge_error *error)
 {
-    if (in->lines.anthropic)
+    if (!in->lines.api->has_files)
         return put(in, error, "{\"requests\":[");
     return put(in, error,
                PART "\"file\"; filename=\"%s\"\r\nContent-Type: application/octet-stream\r\n\r\n",
@@ -77,7 +76,7 @@ static bool put_head(struct batch_intake *in, struct edge_error *error)
 static bool put_end(struct batch_intake *in, struct edge_error *error)
 {
     const char *b = in->boundary;
-    if (in->lines.anthropic)
+    if (!in->lines.api->has_files)
         return put(in, error, "]}");
     return put(in, error, "\n\r\n" PART "\"purpose\"\r\n\r\nbatch\r\n", b) &&
            put(in, error,
@@ -93,8 +92,8 @@ static bool flush(struct batch_intake *in, struct edge_error *error)
     if (in->bytes == 0 && !put_head(in, error))
         return false;
     in->bytes += out.n;
-    if (in->bytes >= (in->lines.anthropic ? BATCH_INLINE_MAX : BATCH_FILE_MAX)) {
-        batch_intake_refuse_size(in->lines.anthropic, " with its output bounds and prompts", error);
+    if (in->bytes >= in->lines.api->bytes_max) {
+        batch_intake_refuse_size(in->lines.api, " with its output bounds and prompts", error);
         return false;
     }
     proto_sha256_add(&in->hash, out.p, out.n);
@@ -107,7 +106,7 @@ static bool flush(struct batch_intake *in, struct edge_error *error)
 static enum batch_verdict read_line(struct batch_intake *in, struct edge_scanner *scanner,
                                     struct proto_str line, struct edge_error *error)
 {
-    const char *between = in->lines.anthropic ? "," : "\n";
+    const char *between = in->lines.api->has_files ? "\n" : ",";
     if (in->lines.terms.lines > 0 && !has_memory(base_buf_add(&in->out, between, 1), error))
         return BATCH_REFUSED;
     const enum batch_verdict verdict =
@@ -129,7 +128,7 @@ static bool end_with(struct batch_intake *in, enum batch_cut cut, struct edge_er
         edge_error_set(error, 413, "invalid_request_error", "body_too_large",
                        "The request is too large: the limit is %zu bytes (max_body).",
                        in->split.item_max);
-        batch_blame_line(in->lines.anthropic, in->split.passed + 1, (struct proto_str){0}, error);
+        batch_blame_line(in->lines.api, in->split.passed + 1, (struct proto_str){0}, error);
         return false;
     }
     if (in->lines.terms.lines == 0)
@@ -141,7 +140,7 @@ static bool end_with(struct batch_intake *in, enum batch_cut cut, struct edge_er
 static void unwrap(struct batch_intake *in, struct proto_str piece, bool last)
 {
     struct edge_error *error = &in->error;
-    if (in->lines.anthropic)
+    if (!in->lines.api->has_files)
         (void)has_memory(base_buf_add(&in->split.in, piece.p, piece.n), error);
     else if (!in->form_failed)
         in->form_failed = !has_memory(base_buf_add(&in->form.in, piece.p, piece.n), error) ||

@@ -14,11 +14,7 @@
 #include "edge/batch/split.h"
 #include "proto/hash.h"
 
-enum {
-    BATCH_FILE_MAX = 200 << 20, /* the providers' own limits, in bytes */
-    BATCH_INLINE_MAX = 256 << 20,
-    BATCH_BOUNDARY_BYTES = 33,
-};
+enum { BATCH_BOUNDARY_BYTES = 33 };
 
 /* False: error is set. */
 typedef bool batch_write(void *arg, const char *bytes, size_t n, struct edge_error *error);
@@ -48,7 +44,8 @@ enum batch_verdict batch_intake_read(struct batch_intake *in, struct edge_scanne
                                      struct proto_str piece, bool last);
 size_t batch_intake_memory(const struct batch_intake *in);
 /* The limit for the client's body. */
-size_t batch_intake_limit(bool anthropic);
-void batch_intake_refuse_size(bool anthropic, const char *when, struct edge_error *error);
+size_t batch_intake_limit(const struct batch_api *api);
+void batch_intake_refuse_size(const struct batch_api *api, const char *when,
+                              struct edge_error *error);
 
 #endif

@@ -29,7 +29,8 @@ void batch_job_free(struct batch_job *j)
     if (j->close != NULL)
         j->close(j);
     free(j->own);
-    free(j->lists);
+    free(j->body);
+    base_buf_close(&j->identity);
     batch_call_stop(j, FETCH_UNKNOWN);
     base_buf_close(&j->answer);
     batch_spool_close(&j->spool, j->ctx->loop);
@@ -72,7 +73,7 @@ void batch_job_reply(struct batch_job *j, int status, struct proto_str json)
 
 void batch_job_ask(struct batch_job *j, struct proto_query *query, ledger_done *done)
 {
-    query->head.org = j->org;
+    query->head.org = j->who.org;
     query->head.cred = j->request.cred;
     if (!j->desk->closing &&
         ledger_client_query(j->ctx->ledger, query, false,
@@ -106,9 +107,7 @@ bool batch_job_next_row(const struct ledger_answer *a, struct proto_batch_row *r
 bool batch_job_id_of(const struct batch_job *j, const struct proto_batch_row *row,
                      struct batch_id *id)
 {
-    const bool anthropic =
-        proto_str_eq(row->api, proto_str_of(batch_api_names[BATCH_API_MESSAGES]));
-    *id = (struct batch_id){.kind = anthropic ? BATCH_ANTHROPIC : BATCH_OPENAI,
+    *id = (struct batch_id){.kind = batch_api_of(batch_endpoint_named(row->api))->kind,
                             .batch = row->batch,
                             .member = row->member};
     id->provider = edge_targets_provider(j->view->targets, row->provider);
@@ -157,7 +156,7 @@ static bool take_rules(struct batch_job *j, struct proto_answer *answer)
     if (!proto_rules_row_get(&reader, &row))
         return false;
     edge_policy_release(j->policy);
-    j->policy = row.binding != 0 ? edge_policy_new(j->ctx->policies, &j->org, &row,
+    j->policy = row.binding != 0 ? edge_policy_new(j->ctx->policies, &j->who.org, &row,
                                                    &j->view->generation->config->guard)
                                  : NULL;
     j->rules_version = row.version;
@@ -226,7 +225,7 @@ void *batch_job_own(struct batch_job *j, size_t bytes, batch_step *close)
 
 void batch_job_miss_id(struct batch_job *j, unsigned kinds)
 {
-    const bool file = (kinds & (BATCH_INPUT | BATCH_RESULTS)) != 0;
+    const bool file = (kinds & BATCH_FILES) != 0;
     edge_error_set(&j->error, 404, "invalid_request_error",
                    file ? "file_not_found" : "batch_not_found",
                    "The organisation has no %s '%.*s'.",
@@ -238,72 +237,67 @@ void batch_job_miss_id(struct batch_job *j, unsigned kinds)
 
 bool batch_job_find_id(struct batch_job *j, unsigned kinds)
 {
-    if (batch_id_read(&j->id, j->named, &j->org, j->member, j->view->targets) &&
+    if (batch_id_read(&j->id, j->named, &j->who.org, j->member, j->view->targets) &&
         (j->id.kind & kinds) != 0)
         return true;
     batch_job_miss_id(j, kinds);
     return false;
 }
 
-bool batch_job_read_id(struct batch_job *j, unsigned kinds)
+/* j->who points into its row, so the row is read from a copy. */
+static bool take_identity(struct batch_job *j, const struct ledger_answer *a)
 {
-    if (batch_job_find_id(j, kinds))
-        return true;
-    batch_job_fail(j);
-    return false;
+    struct proto_reader *rows = &a->answer->r;
+    if (base_buf_add(&j->identity, rows->p, (size_t)(rows->end - rows->p)) < 0)
+        return edge_error_no_memory(&j->error);
+    *rows = proto_reader_over(edge_buf_str(&j->identity).p, base_buf_len(&j->identity));
+    return edge_identity_read(a, &j->who, &j->error);
 }
 
-static void on_identity(void *arg, const struct ledger_answer *a)
+/* Returns false and sets j->error if the key cannot use batches now. */
+static bool admit(struct batch_job *j)
 {
-    struct batch_job *j = arg;
-    struct proto_identity who;
-    if (!edge_identity_read(a, &who, &j->error)) {
-        batch_job_fail(j);
-        return;
-    }
-    if (!batch_job_has_rows(j, a))
-        return;
-    if (who.maker_left) {
+    if (j->who.maker_left) {
         edge_error_set(&j->error, 403, "permission_error", "key_maker_left",
                        "This key cannot use batches and files, because the person who made or "
                        "rotated it is no longer an active admin. Rotate it yourself, or make a new "
                        "key.");
-        batch_job_fail(j);
-        return;
+        return false;
     }
-    j->org = j->spool.org = who.org;
-    j->key = who.key;
-    if (who.stops_soon)
-        edge_key_tell_stop(j->ctx->config, j->request.http, who.stops_us);
-    j->paused = who.paused;
+    j->spool.org = j->who.org;
+    if (j->who.stops_soon)
+        edge_key_tell_stop(j->ctx->config, j->request.http, j->who.stops_us);
     j->has_quota = ledger_client_level(j->ctx->ledger) >= PROTO_LEVEL_OWN_BATCHES;
-    j->member = j->has_quota ? who.member : 0;
-    if (who.team_name.n > 0)
-        memcpy(j->team, who.team_name.p, who.team_name.n);
-    j->lists = who.lists.n > 0 ? strndup(who.lists.p, who.lists.n) : NULL;
-    for (; j->n_models < who.models.n; j->n_models++)
-        memcpy(j->models[j->n_models], who.models.e[j->n_models].model.p,
-               who.models.e[j->n_models].model.n);
+    j->member = j->has_quota ? j->who.member : 0;
     http_request_vouch(j->request.http);
-    http_claim_assign(&j->claim, &j->org, edge_key_number(&j->request.cred));
+    http_claim_assign(&j->claim, &j->who.org, edge_key_number(&j->request.cred));
     http_claim_assign_to(http_request_claim(j->request.http), j->claim.org, j->claim.key);
-    if (!batch_job_has_room(j, 0))
-        return;
-    if (ledger_client_level(j->ctx->ledger) >= PROTO_LEVEL_BATCHES) {
-        j->then(j);
-        return;
-    }
+    if (!batch_job_fits(j, 0))
+        return false;
+    if (ledger_client_level(j->ctx->ledger) >= PROTO_LEVEL_BATCHES)
+        return true;
     edge_error_of_code(&j->error, PROTO_LEVEL_TOO_LOW);
     edge_error_set(&j->error, 503, j->error.type, j->error.code,
                    "Batches need feature level %d. For the operator: run 'holdfastctl cluster "
                    "upgrade'.",
                    PROTO_LEVEL_BATCHES);
     j->error.no_retry = true;
-    batch_job_fail(j);
+    return false;
 }
 
-void batch_job_start(struct batch_desk *d, struct http_request *req, bool anthropic,
-                     struct proto_str named, batch_step *then)
+static void on_identity(void *arg, const struct ledger_answer *a)
+{
+    struct batch_job *j = arg;
+    if (!batch_job_has_rows(j, a))
+        return;
+    if (take_identity(j, a) && admit(j) && (j->kinds == 0 || batch_job_find_id(j, j->kinds)))
+        j->then(j);
+    else
+        batch_job_fail(j);
+}
+
+void batch_job_start(struct batch_desk *d, struct http_request *req, const struct batch_api *api,
+                     struct proto_str named, unsigned kinds, batch_step *then)
 {
     struct batch_job *j = malloc(sizeof *j);
     struct edge_context *ctx = d->ctx;
@@ -317,12 +311,13 @@ void batch_job_start(struct batch_desk *d, struct http_request *req, bool anthro
         .view = ctx->view,
         .request = {.config = ctx->config, .targets = ctx->view->targets, .http = req},
         .claim.memory = ctx->memory,
-        .anthropic = anthropic,
+        .api = api,
         .named = named,
+        .kinds = kinds,
         .spool.config = ctx->config,
         .answer.limit = BATCH_ANSWER_MAX,
         .then = then};
-    j->request.call.dialect = anthropic ? &edge_dialect_messages : &edge_dialect_chat;
+    j->request.call.dialect = api->dialect;
     j->view->calls++;
     LIST_INSERT_HEAD(&d->jobs, j, entry);
     if (edge_request_check_head(&j->request, &j->error))

@@ -28,22 +28,18 @@ struct batch_job {
     struct edge_context *ctx;
     struct edge_view *view; /* it counts among its calls */
     struct edge_request request;
-    bool anthropic;
+    const struct batch_api *api;
     struct proto_str named; /* the id in the path */
+    unsigned kinds;
     struct batch_id id;     /* what that names, or what is made */
     struct edge_error error;
     struct proto_uuid hold;                 /* that it has made; else none */
     char findings[EDGE_GUARD_SUMMARY + 16]; /* for a header field; "": none */
     /* the key */
-    struct proto_uuid org;
-    uint32_t key; /* its number there */
-    bool paused;
+    struct proto_identity who;
+    struct base_buf identity;
     bool has_quota;  /* the ledger has PROTO_LEVEL_OWN_BATCHES */
     uint32_t member; /* whose personal key it is; 0: it is shared, or the ledger lacks that level */
-    uint32_t n_models; /* that it may use; 0: all */
-    char models[PROTO_MAX_allowed][PROTO_NAME_MAX + 1];
-    char team[PROTO_NAME_MAX + 1];
-    char *lists;            /* as in its identity; NULL: `models` decides, which allows no more */
     uint32_t rules_version; /* this and the next two: after batch_job_read_rules */
     uint64_t rules_mark;
     struct edge_policy *policy; /* NULL: none. No other job has it */
@@ -51,6 +47,8 @@ struct batch_job {
     struct batch_spool spool;                     /* the body of an upload */
     char content_type[64 + BATCH_BOUNDARY_BYTES]; /* a file's whole header field */
     struct proto_batch_store stored;              /* what the provider keeps of an upload */
+    char *body;
+    fetch_progress *on_progress;
     struct fetch_server server;
     struct fetch_call *fetch; /* NULL: no call is under way */
     enum fetch_end fetched;   /* how the last one has ended */
@@ -68,14 +66,12 @@ struct batch_job {
 /* ---- the start ---- */
 
 /* `then` follows if the ledger knows the key. */
-void batch_job_start(struct batch_desk *d, struct http_request *req, bool anthropic,
-                     struct proto_str named, batch_step *then);
+void batch_job_start(struct batch_desk *d, struct http_request *req, const struct batch_api *api,
+                     struct proto_str named, unsigned kinds, batch_step *then);
 void batch_job_read_rules(struct batch_job *j, batch_step *then);
 /* Reads j->named into j->id. kinds: a set of enum batch_kind. False: j->error is set. */
 bool batch_job_find_id(struct batch_job *j, unsigned kinds);
 void batch_job_miss_id(struct batch_job *j, unsigned kinds); /* sets that error */
-bool batch_job_read_id(struct batch_job *j,
-                       unsigned kinds); /* the same; false: the job has ended */
 /* Sets j->own to so many zeros. NULL: the job has ended. */
 void *batch_job_own(struct batch_job *j, size_t bytes, batch_step *close);
 /* The job needs so many bytes for its pieces and lines. False: they do not fit, and j->error is set. */
@@ -96,18 +92,8 @@ bool batch_job_id_of(const struct batch_job *j, const struct proto_batch_row *ro
 
 /* ---- the provider: call.c ---- */
 
-struct batch_call {
-    const char *method; /* NULL: POST */
-    const char *path;   /* "/files" */
-    const char *action; /* follows the path and j->id.own: "" or "/cancel". NULL: no id follows */
-    const char *content_type;    /* a whole header field; NULL: JSON */
-    struct proto_str body;       /* unless the spool is open */
-    fetch_progress *on_progress; /* NULL: the whole answer is read into j->answer */
-};
-/* Calls j->id.provider. `then` follows in every case, maybe at once; with on_progress only if the
- * call cannot begin, or after batch_call_collect. */
-void batch_call(struct batch_job *j, const struct batch_call *call, batch_step *then);
-void batch_call_collect(struct batch_job *j); /* for on_progress */
+void batch_call(struct batch_job *j, const char *method, const char *action, batch_step *then);
+fetch_progress batch_call_collect;
 /* How long a call can take whose answer is read as a whole. */
 int64_t batch_call_timeout_ms(const struct edge_provider *provider);
 /* Whether the answer is whole, and its status is 2xx. */
@@ -174,16 +160,6 @@ void batch_admit(struct batch_job *j, batch_step *then);
 /* Answers with the batch j->id. row: the ledger's; NULL: it has none. */
 void batch_retrieve_row(struct batch_job *j, const struct proto_batch_row *row);
 batch_step batch_retrieve, batch_cancel, batch_delete, batch_list;
-batch_step batch_retrieve_file, batch_delete_file, batch_download;
-
-static inline enum batch_kind batch_kind_of(const struct batch_job *j)
-{
-    return j->anthropic ? BATCH_ANTHROPIC : BATCH_OPENAI;
-}
-
-static inline const char *batch_path_of(const struct batch_job *j)
-{
-    return j->anthropic ? "/messages/batches" : "/batches";
-}
+batch_step batch_retrieve_file, batch_download;
 
 #endif

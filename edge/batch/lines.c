@@ -10,33 +10,24 @@
 
 enum { QUOTED_MAX = 64 };
 
-const struct edge_dialect *const batch_apis[BATCH_APIS] = {
-    [BATCH_API_MESSAGES] = &edge_dialect_messages,
-    &edge_dialect_chat,
-    &edge_dialect_responses,
-    &edge_dialect_embeddings,
-    &edge_dialect_completions,
-};
-const char *const batch_api_names[BATCH_APIS] = {"messages", "chat", "responses", "embeddings",
-                                                 "completions"};
-
 struct line {
     struct batch_lines *all;
     uint32_t number;
     struct edge_error *error;
     yyjson_doc *doc;
     struct proto_str custom_id, body;
-    unsigned api;
+    unsigned endpoint;
     struct edge_call call;
     struct base_buf guarded, edited; /* empty: that step has changed nothing */
 };
 
-void batch_blame_line(bool anthropic, uint32_t number, struct proto_str custom_id,
+void batch_blame_line(const struct batch_api *api, uint32_t number, struct proto_str custom_id,
                       struct edge_error *error)
 {
     char place[32], id[QUOTED_MAX + 32] = "";
     struct edge_error text;
-    (void)snprintf(place, sizeof place, anthropic ? "requests[%u]" : "Line %u", number - anthropic);
+    (void)snprintf(place, sizeof place, api->has_files ? "Line %u" : "requests[%u]",
+                   number - !api->has_files);
     if (custom_id.n > 0)
         (void)snprintf(id, sizeof id, " (custom_id '%.*s')",
                        (int)MIN(custom_id.n, (uint32_t)QUOTED_MAX), custom_id.p);
@@ -54,9 +45,9 @@ size_t batch_characters(struct proto_str text)
     return n;
 }
 
-bool batch_names_api(yyjson_val *url, unsigned api)
+bool batch_names_endpoint(yyjson_val *url, unsigned endpoint)
 {
-    const char *path = batch_apis[api]->path;
+    const char *path = batch_endpoints[endpoint]->path;
     return yyjson_equals_str(url, path) || yyjson_equals_str(url, path + strlen("/v1"));
 }
 
@@ -65,8 +56,8 @@ static bool read_url(struct line *x, yyjson_val *root)
     if (!yyjson_equals_str(yyjson_obj_get(root, "method"), "POST"))
         return edge_error_of_request(x->error, "method", "invalid_value",
                                      "'method' must be 'POST'.");
-    for (x->api = BATCH_API_MESSAGES + 1; x->api < BATCH_APIS; x->api++)
-        if (batch_names_api(yyjson_obj_get(root, "url"), x->api))
+    for (x->endpoint = BATCH_ENDPOINT_MESSAGES + 1; x->endpoint < BATCH_ENDPOINTS; x->endpoint++)
+        if (batch_names_endpoint(yyjson_obj_get(root, "url"), x->endpoint))
             return true;
     return edge_error_of_request(x->error, "url", "not_served",
                                  "'url' must be /v1/chat/completions, /v1/responses, "
@@ -75,9 +66,9 @@ static bool read_url(struct line *x, yyjson_val *root)
 
 static bool read_envelope(struct line *x, struct proto_str text)
 {
-    const bool anthropic = x->all->anthropic;
-    const char *why, *name = anthropic ? "params" : "body";
-    const char *form = anthropic ? "" : " The file must have one request on each line, in UTF-8.";
+    const bool in_file = x->all->api->has_files;
+    const char *why, *name = x->all->api->request;
+    const char *form = in_file ? " The file must have one request on each line, in UTF-8." : "";
     struct edge_members members;
     size_t at;
     x->doc = edge_json_read_bounded(text.p, text.n, &why, &at);
@@ -94,16 +85,16 @@ static bool read_envelope(struct line *x, struct proto_str text)
         return edge_error_of_request(x->error, "custom_id", "string_above_max_length",
                                      "'custom_id' is too long: the limit is %d characters.",
                                      BATCH_CUSTOM_ID_MAX);
-    if (!anthropic && !read_url(x, root))
+    if (in_file && !read_url(x, root))
         return false;
     if (!yyjson_is_obj(yyjson_obj_get(root, name)))
         return edge_error_of_request(x->error, name, "missing_required_parameter",
                                      "'%s' must be an object.", name);
-    if (yyjson_obj_size(root) != (anthropic ? 2 : 4) ||
+    if (yyjson_obj_size(root) != (in_file ? 4 : 2) ||
         !edge_members_find(text.p, text.n, 0, &members))
         return edge_error_of_request(
             x->error, NULL, "invalid_value", "A request has only these members, once each: %s.",
-            anthropic ? "custom_id, params" : "custom_id, method, url, body");
+            in_file ? "custom_id, method, url, body" : "custom_id, params");
     const struct edge_span body = members.value[edge_member_of(root, name)];
     x->body = (struct proto_str){text.p + body.at, (uint32_t)(body.end - body.at)};
     return true;
@@ -114,7 +105,7 @@ static bool read_envelope(struct line *x, struct proto_str text)
 static bool read_call(struct line *x, struct proto_str body)
 {
     edge_call_close(&x->call);
-    x->call = (struct edge_call){.dialect = batch_apis[x->api],
+    x->call = (struct edge_call){.dialect = batch_endpoints[x->endpoint],
                                  .hosted_calls = x->all->config->hosted_calls};
     return edge_call_read(&x->call, body.p, body.n, x->error);
 }
@@ -167,23 +158,24 @@ static bool is_as_first(struct line *x, const char *what, const char *first, con
 static bool joins(struct line *x)
 {
     struct batch_lines *l = x->all;
-    const uint32_t most = l->anthropic ? BATCH_INLINE_LINES_MAX : BATCH_FILE_LINES_MAX;
+    const uint32_t most = l->api->lines_max;
+    const char *customer = x->call.dialect->schema == EDGE_SCHEMA_MESSAGES
+                               ? "customer (metadata.user_id)"
+                               : "customer (user, or metadata.customer_id)";
     if (l->customer != NULL && !edge_body_foreign_customer(&x->call, l->customer, x->error))
         return false;
     if (l->terms.lines == 0) {
-        l->terms.api = (uint8_t)x->api;
+        l->terms.endpoint = (uint8_t)x->endpoint;
         memcpy(l->asked, x->call.model, sizeof l->asked);
         memcpy(l->terms.customer, x->call.customer, sizeof l->terms.customer);
     }
     if (l->terms.lines == most)
         return edge_error_of_request(x->error, NULL, "batch_too_large",
                                      "The batch has too many requests: the limit is %u.", most);
-    return is_as_first(x, "url", batch_apis[l->terms.api]->path, batch_apis[x->api]->path) &&
+    return is_as_first(x, "url", batch_endpoints[l->terms.endpoint]->path,
+                       batch_endpoints[x->endpoint]->path) &&
            is_as_first(x, "model", l->asked, x->call.model) &&
-           is_as_first(x,
-                       l->anthropic ? "customer (metadata.user_id)"
-                                    : "customer (user, or metadata.customer_id)",
-                       l->terms.customer, x->call.customer);
+           is_as_first(x, customer, l->terms.customer, x->call.customer);
 }
 
 static bool guard(struct line *x, struct edge_scanner *scanner)
@@ -256,11 +248,6 @@ static bool bound(struct line *x)
 
 /* ---- what the provider gets ---- */
 
-static bool add(struct base_buf *out, const char *text)
-{
-    return base_buf_add(out, text, strlen(text)) == 0;
-}
-
 /* A CR between two values would end the line for some readers. */
 static bool add_unbroken(struct base_buf *out, struct proto_str json)
 {
@@ -274,15 +261,15 @@ static bool add_unbroken(struct base_buf *out, struct proto_str json)
 
 static bool write_line(struct line *x, struct base_buf *out)
 {
-    const bool ok =
-        add(out, "{\"custom_id\":\"") && edge_json_escape(out, x->custom_id) == 0 &&
-        (x->all->anthropic ? add(out, "\",\"params\":")
-                           : add(out, "\",\"method\":\"POST\",\"url\":\"") &&
-                                 add(out, batch_apis[x->api]->path) && add(out, "\",\"body\":")) &&
-        add_unbroken(out, x->body) && add(out, "}");
-    if (!ok)
-        edge_error_of_http(x->error, 503, "Out of memory.");
-    return ok;
+    const struct batch_api *api = x->all->api;
+    char middle[128];
+    (void)snprintf(middle, sizeof middle,
+                   "%s%s\",\"%s\":", api->has_files ? "\",\"method\":\"POST\",\"url\":\"" : "",
+                   api->has_files ? x->call.dialect->path : "", api->request);
+    const bool ok = edge_buf_put(out, "{\"custom_id\":\"") &&
+                    edge_json_escape(out, x->custom_id) == 0 && edge_buf_put(out, middle) &&
+                    add_unbroken(out, x->body) && edge_buf_put(out, "}");
+    return ok || edge_error_no_memory(x->error);
 }
 
 enum batch_verdict batch_lines_add(struct batch_lines *l, struct edge_scanner *scanner,
@@ -298,7 +285,7 @@ enum batch_verdict batch_lines_add(struct batch_lines *l, struct edge_scanner *s
             verdict = BATCH_TAKEN;
     }
     if (verdict == BATCH_REFUSED)
-        batch_blame_line(l->anthropic, number, x.custom_id, error);
+        batch_blame_line(l->api, number, x.custom_id, error);
     edge_call_close(&x.call);
     yyjson_doc_free(x.doc);
     base_buf_close(&x.guarded);

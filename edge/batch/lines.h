@@ -12,16 +12,7 @@
 #include "edge/guard/guard.h"
 #include "edge/hold/bound.h"
 
-enum {
-    BATCH_FILE_LINES_MAX = 50000, /* the providers' own limits */
-    BATCH_INLINE_LINES_MAX = 100000,
-    BATCH_CUSTOM_ID_MAX = 512, /* characters */
-};
-
-/* The APIs that a batch can have. Ids contain these numbers. */
-enum { BATCH_API_MESSAGES, BATCH_APIS = 5 };
-extern const struct edge_dialect *const batch_apis[BATCH_APIS];
-extern const char *const batch_api_names[BATCH_APIS]; /* at the ledger */
+enum { BATCH_CUSTOM_ID_MAX = 512 }; /* A custom_id has at most this many characters. */
 
 /* Where a batch runs, and at which prices. */
 struct batch_target {
@@ -39,7 +30,7 @@ struct batch_lines {
     const struct edge_config *config;
     struct edge_policy *policy; /* NULL: there is no guardrail and no prompt */
     struct proto_hash salt;
-    bool anthropic;
+    const struct batch_api *api;
     const char *customer; /* see edge_body_foreign_customer; NULL: `foreign_keys` is not set */
     char asked[PROTO_NAME_MAX + 1]; /* the model that the first line names */
     struct batch_target target;
@@ -51,7 +42,7 @@ struct batch_lines {
 enum batch_verdict {
     BATCH_TAKEN,
     BATCH_REFUSED, /* error is set, and names the line */
-    /* `asked` and terms.api are known. Set `target` and terms.model, and give the line again. */
+    /* `asked` and terms.endpoint are known. Set `target` and terms.model, and give the line again. */
     BATCH_NEEDS_TARGET,
 };
 
@@ -61,11 +52,11 @@ enum batch_verdict batch_lines_add(struct batch_lines *l, struct edge_scanner *s
                                    struct proto_str line, uint32_t number, struct base_buf *out,
                                    struct edge_error *error);
 /* Puts the line before the error's message. custom_id may be empty. */
-void batch_blame_line(bool anthropic, uint32_t number, struct proto_str custom_id,
+void batch_blame_line(const struct batch_api *api, uint32_t number, struct proto_str custom_id,
                       struct edge_error *error);
 /* Providers count lengths in characters. The text is UTF-8. */
 size_t batch_characters(struct proto_str text);
 /* Whether it is that API's path. Clients of Azure leave out /v1. */
-bool batch_names_api(yyjson_val *url, unsigned api);
+bool batch_names_endpoint(yyjson_val *url, unsigned endpoint);
 
 #endif

@@ -46,7 +46,8 @@ static void reply(struct batch_job *j, struct page *p, bool ok)
 {
     yyjson_mut_doc *doc = p->doc;
     yyjson_mut_val *list = yyjson_mut_obj(doc);
-    ok = ok && (j->anthropic || yyjson_mut_obj_add_str(doc, list, "object", "list")) &&
+    const char *object = j->api->list_object;
+    ok = ok && (object == NULL || yyjson_mut_obj_add_str(doc, list, "object", object)) &&
          yyjson_mut_obj_add_val(doc, list, "data", p->data) &&
          add_id(p, list, "first_id", yyjson_mut_arr_get_first(p->data)) &&
          add_id(p, list, "last_id", yyjson_mut_arr_get_last(p->data)) &&
@@ -94,8 +95,7 @@ static void fetch_next(struct batch_job *j)
     } else if (p->fetched < p->n) {
         j->id = p->entries[p->fetched++].id;
         j->on_gone = batch_job_fail;
-        batch_call(j, &(struct batch_call){.method = "GET", .path = batch_path_of(j), .action = ""},
-                   on_fetched);
+        batch_call(j, "GET", "", on_fetched);
     } else if (yyjson_mut_arr_size(p->data) == 0 && p->has_more) { /* SDKs stop at an empty page */
         const uint32_t after = p->before == 0 ? p->entries[p->n - 1].id.batch : 0;
         p->before = p->before == 0 ? 0 : p->entries[0].id.batch;
@@ -115,7 +115,7 @@ static bool add_row(struct batch_job *j, struct page *p, const struct proto_batc
     struct entry e = {.ended = proto_batch_ended(row->state)};
     if (row->batch <= p->before)
         return false;
-    if (row->gone || !batch_job_id_of(j, row, &e.id) || e.id.kind != batch_kind_of(j))
+    if (row->gone || !batch_job_id_of(j, row, &e.id) || e.id.kind != j->api->kind)
         return true;
     if (p->n == p->limit) {
         p->has_more = true;
@@ -167,7 +167,7 @@ static bool read_cursor(struct batch_job *j, const char *name, uint32_t *batch)
     j->named = edge_query_value(http_request_query(j->request.http), name);
     if (j->named.n == 0)
         return true;
-    if (!batch_job_find_id(j, batch_kind_of(j)))
+    if (!batch_job_find_id(j, j->api->kind))
         return false;
     *batch = j->id.batch;
     return true;
@@ -200,8 +200,8 @@ void batch_list(struct batch_job *j)
         return;
     p->doc = yyjson_mut_doc_new(NULL);
     p->data = yyjson_mut_arr(p->doc);
-    if (read_limit(j, p) && read_cursor(j, j->anthropic ? "after_id" : "after", &after) &&
-        (!j->anthropic || read_cursor(j, "before_id", &p->before)))
+    if (read_limit(j, p) && read_cursor(j, j->api->after, &after) &&
+        (j->api->before == NULL || read_cursor(j, j->api->before, &p->before)))
         ask_ledger(j, after);
     else
         batch_job_fail(j);

@@ -7,27 +7,18 @@
 
 #include "edge/batch/poller/kept.h"
 
-static void pass(struct batch_job *j, const char *method, const char *action, batch_step *then)
-{
-    const bool file = j->id.kind == BATCH_INPUT || j->id.kind == BATCH_RESULTS;
-    batch_call(j,
-               &(struct batch_call){
-                   .method = method, .path = file ? "/files" : batch_path_of(j), .action = action},
-               then);
-}
-
 /* ---- retrieve ---- */
 
 static void on_retrieved(struct batch_job *j)
 {
-    if (j->id.kind == batch_kind_of(j))
+    if (j->id.kind == j->api->kind)
         batch_keep(j);
     batch_show(j);
 }
 
 static void retrieve(struct batch_job *j)
 {
-    pass(j, "GET", "", on_retrieved);
+    batch_call(j, "GET", "", on_retrieved);
 }
 
 void batch_retrieve_row(struct batch_job *j, const struct proto_batch_row *row)
@@ -55,29 +46,25 @@ static void on_named(void *arg, const struct ledger_answer *a)
 void batch_retrieve(struct batch_job *j)
 {
     struct proto_query query = {.head.kind = PROTO_QUERY_batches};
-    if (!batch_job_read_id(j, batch_kind_of(j)))
-        return;
     query.head.name = proto_str_of(j->id.own);
     batch_job_ask(j, &query, on_named);
 }
 
 void batch_retrieve_file(struct batch_job *j)
 {
-    if (batch_job_read_id(j, BATCH_INPUT | BATCH_RESULTS))
-        batch_use_id(j, retrieve);
+    batch_use_id(j, retrieve);
 }
 
 /* ---- cancel ---- */
 
 static void cancel(struct batch_job *j)
 {
-    pass(j, NULL, "/cancel", batch_show);
+    batch_call(j, NULL, "/cancel", batch_show);
 }
 
 void batch_cancel(struct batch_job *j)
 {
-    if (batch_job_read_id(j, batch_kind_of(j)))
-        batch_use_id(j, cancel);
+    batch_use_id(j, cancel);
 }
 
 /* ---- delete ---- */
@@ -96,7 +83,7 @@ static void on_deleted(struct batch_job *j)
 
 static void delete_there(struct batch_job *j)
 {
-    pass(j, "DELETE", "", on_deleted);
+    batch_call(j, "DELETE", "", on_deleted);
 }
 
 static void on_row(void *arg, const struct ledger_answer *a)
@@ -114,24 +101,12 @@ static void on_row(void *arg, const struct ledger_answer *a)
     batch_job_fail(j);
 }
 
-static void delete_if_settled(struct batch_job *j, unsigned kinds)
+void batch_delete(struct batch_job *j)
 {
-    if (!batch_job_read_id(j, kinds))
-        return;
     if (j->has_quota || j->id.kind == BATCH_INPUT)
         batch_use(j, (struct proto_batch_use){j->id.batch, 1, .deletes = true}, delete_there);
     else
         batch_job_ask(
             j, &(struct proto_query){.head = {.kind = PROTO_QUERY_batches, .of = j->id.batch}},
             on_row);
-}
-
-void batch_delete(struct batch_job *j)
-{
-    delete_if_settled(j, BATCH_ANTHROPIC);
-}
-
-void batch_delete_file(struct batch_job *j)
-{
-    delete_if_settled(j, BATCH_INPUT | BATCH_RESULTS);
 }

@@ -62,8 +62,8 @@ static bool check_members(yyjson_val *root, struct edge_error *error)
 static bool check_endpoint(yyjson_val *root, const struct batch_terms *terms,
                            struct edge_error *error)
 {
-    const char *path = batch_apis[terms->api]->path;
-    return batch_names_api(yyjson_obj_get(root, "endpoint"), terms->api) ||
+    const char *path = batch_endpoints[terms->endpoint]->path;
+    return batch_names_endpoint(yyjson_obj_get(root, "endpoint"), terms->endpoint) ||
            edge_error_of_request(error, "endpoint", "invalid_value",
                                  "'endpoint' must be '%s', as 'url' is in the file's lines.", path);
 }
@@ -78,7 +78,8 @@ static yyjson_mut_doc *write_order(struct batch_job *j, yyjson_val *root)
         yyjson_is_obj(given) ? yyjson_val_mut_copy(doc, given) : yyjson_mut_obj(doc);
     yyjson_mut_doc_set_root(doc, order);
     if (yyjson_mut_obj_add_strcpy(doc, order, "input_file_id", j->id.own) &&
-        yyjson_mut_obj_add_str(doc, order, "endpoint", batch_apis[j->id.terms.api]->path) &&
+        yyjson_mut_obj_add_str(doc, order, "endpoint",
+                               batch_endpoints[j->id.terms.endpoint]->path) &&
         yyjson_mut_obj_add_str(doc, order, "completion_window", "24h") &&
         yyjson_mut_obj_add_strcpy(doc, metadata, BATCH_FILE_KEY, j->named.p + strlen(j->id.own)) &&
         yyjson_mut_obj_add_val(doc, order, "metadata", metadata))
@@ -90,11 +91,10 @@ static yyjson_mut_doc *write_order(struct batch_job *j, yyjson_val *root)
 
 static void read_order(struct batch_job *j)
 {
-    const char *why;
-    size_t n, at;
+    size_t n;
     struct proto_hash hash;
     const char *body = http_request_body(j->request.http, &n);
-    yyjson_doc *doc = edge_json_read(body, n, &why, &at);
+    yyjson_doc *doc = edge_json_parse(body, n);
     yyjson_val *root = yyjson_doc_get_root(doc);
     j->named = edge_json_str(yyjson_obj_get(root, "input_file_id"));
     const bool ok = check_members(root, &j->error) && batch_job_find_id(j, BATCH_INPUT) &&

@@ -6,7 +6,6 @@
 #include "edge/batch/job.h"
 
 #include "edge/batch/poller/kept.h"
-#include "edge/batch/poller/remote.h"
 
 static void ignore(void *arg, const struct ledger_answer *a)
 {
@@ -20,7 +19,7 @@ static bool submit(struct batch_job *j, struct proto_command *c, ledger_done *do
     const int64_t wait_ms =
         done == ignore ? EDGE_SETTLE_TRY_MS : j->ctx->config->reserve_timeout_ms;
     ledger_new_id(&c->head.id);
-    c->head.org = j->org;
+    c->head.org = j->who.org;
     c->head.cred = c->head.kind == PROTO_CMD_batch_use
                        ? j->request.cred
                        : edge_token_cred(&j->ctx->config->tokens[EDGE_BATCHES]);
@@ -149,7 +148,7 @@ void batch_keep(struct batch_job *j)
     const struct proto_str text = edge_buf_str(&j->answer);
     yyjson_doc *doc = batch_call_succeeded(j) ? edge_json_read_answer(text.p, text.n) : NULL;
     yyjson_val *root = yyjson_doc_get_root(doc);
-    if (root != NULL && poller_remote_read(&remote, root, j->anthropic) && remote.ended)
+    if (root != NULL && j->api->read(&remote, root) && remote.ended)
         c.body.batch_keep.object = poller_kept_seal(j->id.provider, j->id.own, root, room);
     yyjson_doc_free(doc);
     if (c.body.batch_keep.object.n > 0)

@@ -30,7 +30,7 @@ static bool sign_results(const struct batch_job *j, yyjson_mut_doc *doc, yyjson_
     file.kind = BATCH_RESULTS;
     if (!batch_id_take(&file, text_of(batch, name)))
         return true;
-    batch_id_show(&file, &j->org, shown);
+    batch_id_show(&file, &j->who.org, shown);
     return set(doc, batch, name, shown);
 }
 
@@ -101,16 +101,14 @@ static bool show_anthropic(const struct batch_job *j, yyjson_mut_doc *doc, yyjso
 yyjson_mut_val *batch_shown(struct batch_job *j, yyjson_mut_doc *doc)
 {
     char shown[BATCH_SHOWN_BYTES];
-    const char *why;
-    size_t at;
     const struct proto_str text = edge_buf_str(&j->answer);
-    yyjson_doc *answer = edge_json_read(text.p, text.n, &why, &at);
+    yyjson_doc *answer = edge_json_parse(text.p, text.n);
     yyjson_mut_val *object = yyjson_val_mut_copy(doc, yyjson_doc_get_root(answer));
     yyjson_doc_free(answer);
     if (edge_provider_key_in(j->id.provider, text.p, text.n) ||
         (j->id.own[0] == '\0' && !batch_id_take(&j->id, text_of(object, "id"))))
         return NULL;
-    batch_id_show(&j->id, &j->org, shown);
+    batch_id_show(&j->id, &j->who.org, shown);
     const bool ok = set(doc, object, "id", shown) &&
                     (j->id.kind == BATCH_OPENAI      ? show_openai(j, doc, object)
                      : j->id.kind == BATCH_ANTHROPIC ? show_anthropic(j, doc, object, shown)

@@ -12,8 +12,8 @@
 /* X(member, bytes) */
 /* clang-format off */
 #define NUMBERS(X)                                                                                 \
-    X(api, 1) X(lines, 3) X(unbounded_line, 4) X(marks, 8) X(amount_nanos, 8) X(rules_mark, 8)     \
-    X(price_mark, 8)
+    X(endpoint, 1) X(lines, 3) X(unbounded_line, 4) X(marks, 8) X(amount_nanos, 8)                  \
+    X(rules_mark, 8) X(price_mark, 8)
 /* clang-format on */
 
 enum {

@@ -12,7 +12,7 @@
 #ifndef HOLDFAST_EDGE_BATCH_TAIL_H
 #define HOLDFAST_EDGE_BATCH_TAIL_H
 
-#include "edge/target/targets.h"
+#include "edge/batch/poller/api.h"
 
 enum {
     BATCH_ID_MAX = 128,   /* the provider's own id: letters, digits, '-' and '_' */
@@ -22,20 +22,13 @@ enum {
 
 /* What the lines of a batch ask for. */
 struct batch_terms {
-    uint8_t api; /* place in batch_apis */
+    uint8_t endpoint; /* place in batch_endpoints */
     uint32_t lines;
     uint32_t unbounded_line; /* the first whose cost has no bound; 0: none */
     uint64_t marks;          /* of its custom_ids: proto/batches.h */
     int64_t amount_nanos;
     uint64_t rules_mark, price_mark; /* stand for the guardrails and prices that were applied */
     char model[PROTO_NAME_MAX + 1], customer[PROTO_NAME_MAX + 1];
-};
-
-enum batch_kind {
-    BATCH_INPUT = 1,   /* a file of requests */
-    BATCH_RESULTS = 2, /* a file of answers or of errors */
-    BATCH_OPENAI = 4,
-    BATCH_ANTHROPIC = 8,
 };
 
 struct batch_id {

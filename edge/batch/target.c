@@ -5,6 +5,7 @@
 #include "edge/batch/job.h"
 
 #include "edge/dialect/allowed.h"
+#include "edge/target/request.h"
 #include "proto/base/bytes.h"
 
 #include <stdio.h>
@@ -83,18 +84,11 @@ static bool find_prices(struct edge_prices *prices, const char *model, struct ba
     return true;
 }
 
-/* Bedrock and Vertex have batches of their own design. AWS would sign the body, too. */
-static bool may_have_batches(const struct edge_provider *p)
+/* AWS would need a signature of the whole body. With a file's id, only its provider will do. */
+static bool suits(const struct batch_job *j, const struct edge_route *route, unsigned endpoint)
 {
-    return strcmp(p->kind->name, "bedrock") != 0 && strcmp(p->kind->name, "vertex") != 0 &&
-           (p->credential == NULL || p->credential->source.kind != CLOUD_AWS);
-}
-
-/* With a file's id, only its provider will do. */
-static bool suits(const struct batch_job *j, const struct edge_route *route, unsigned api)
-{
-    return may_have_batches(route->provider) &&
-           edge_provider_speaks(route->provider, batch_apis[api]->upstream_path) &&
+    return !route->provider->kind->own_batches && !edge_provider_signs(route->provider) &&
+           edge_provider_speaks(route->provider, batch_endpoints[endpoint]->upstream_path) &&
            (j->id.provider == NULL || j->id.provider == route->provider);
 }
 
@@ -107,14 +101,14 @@ static bool find_route(struct batch_job *j, const char *asked, struct batch_term
     r->alias = j->id.provider == NULL ? edge_targets_alias(r->targets, asked) : NULL;
     for (unsigned i = 0; (model = edge_request_model(r, i)) != NULL; i++)
         for (t->route = edge_targets_route(r->targets, model); t->route; t->route = t->route->next)
-            if (suits(j, t->route, terms->api)) {
+            if (suits(j, t->route, terms->endpoint)) {
                 (void)snprintf(terms->model, sizeof terms->model, "%s", model);
                 return true;
             }
     edge_error_set(error, 404, "invalid_request_error", "model_not_found",
                    "The model '%s' has no provider here that takes batches for %s. A batch is "
                    "not translated, and does not go to Bedrock or Vertex.",
-                   asked, batch_apis[terms->api]->path);
+                   asked, batch_endpoints[terms->endpoint]->path);
     error->param = "model";
     return false;
 }
@@ -123,12 +117,9 @@ static bool find_route(struct batch_job *j, const char *asked, struct batch_term
 static bool is_allowed(const struct batch_job *j, const struct batch_target *t, const char *model,
                        struct edge_error *error)
 {
-    struct proto_identity who = {.lists = proto_str_of(j->lists != NULL ? j->lists : "")};
-    for (; who.models.n < j->n_models; who.models.n++)
-        who.models.e[who.models.n].model = proto_str_of(j->models[who.models.n]);
-    const unsigned owner = edge_allowed_lacks(&who, t->bound.known_as, t->bound.price_model);
+    const unsigned owner = edge_allowed_lacks(&j->who, t->bound.known_as, t->bound.price_model);
     if (owner != 0)
-        edge_refuse_unlisted(error, model, t->bound.known_as, owner, proto_str_of(j->team));
+        edge_refuse_unlisted(error, model, t->bound.known_as, owner, j->who.team_name);
     return owner == 0;
 }
 

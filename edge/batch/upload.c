@@ -7,7 +7,6 @@
  */
 #include "edge/batch/job.h"
 
-#include "proto/base/bytes.h"
 #include "proto/base/random.h"
 #include "proto/http/request.h"
 
@@ -63,7 +62,7 @@ static void send_file(struct batch_job *j)
         return;
     }
     j->on_gone = batch_job_fail; /* nobody would know the file's id */
-    batch_call(j, &(struct batch_call){.path = "/files", .content_type = j->content_type}, on_sent);
+    batch_call(j, NULL, NULL, on_sent);
 }
 
 /* The name's highest bit keeps it apart from the numbers of batches. */
@@ -82,8 +81,9 @@ static void hand_on(struct batch_job *j, struct upload *u)
     terms.rules_mark = j->rules_mark;
     j->on_gone = NULL;
     j->stored.bytes = (int64_t)u->intake.bytes + 1; /* with the last line's end */
-    j->stored.ttl_us = j->anthropic ? PROTO_BATCH_STORE_US : u->intake.form.expires_s * 1000000;
-    if (j->anthropic) {
+    j->stored.ttl_us =
+        j->api->has_files ? u->intake.form.expires_s * 1000000 : PROTO_BATCH_STORE_US;
+    if (!j->api->has_files) {
         proto_sha256_out(&u->intake.hash, &hash);
         batch_create(j, &terms, NULL, &hash);
         return;
@@ -171,7 +171,7 @@ static void on_news(void *arg, int status, const char *reason)
     u->offered = true;
     u->ended = status != 0;
     if (status == 413)
-        batch_intake_refuse_size(j->anthropic, "", &u->broken);
+        batch_intake_refuse_size(j->api, "", &u->broken);
     else if (status != 0 && status != 200)
         edge_error_of_http(&u->broken, status, reason);
     else if (status == 0 && uv_now(j->ctx->loop) > u->until_ms)
@@ -191,7 +191,7 @@ static void close_upload(struct batch_job *j)
 
 static void check_key(struct batch_job *j, struct edge_error *error)
 {
-    if (j->paused)
+    if (j->who.paused)
         edge_error_of_code(error, PROTO_PAUSED);
     for (unsigned i = 0; j->policy != NULL && i < j->policy->n; i++) {
         const struct edge_guardrail *rail = &j->policy->rails[i];
@@ -214,32 +214,30 @@ static void begin(struct batch_job *j)
     u->intake.write = write_spool;
     u->intake.arg = &j->spool;
     u->intake.form.content_type = http_request_header(req, "content-type");
-    u->intake.lines = (struct batch_lines){.config = j->ctx->config,
-                                           .policy = j->policy,
-                                           .salt = j->request.cred,
-                                           .anthropic = j->anthropic};
+    u->intake.lines = (struct batch_lines){
+        .config = j->ctx->config, .policy = j->policy, .salt = j->request.cred, .api = j->api};
     if (j->ctx->config->foreign_keys)
         u->intake.lines.customer = j->request.customer;
     batch_intake_init(&u->intake);
     check_key(j, &u->intake.error);
-    u->check = (struct edge_check){.org = j->org,
-                                   .key = base_get_le(j->request.cred.b, sizeof(uint64_t)) | 1,
+    u->check = (struct edge_check){.org = j->who.org,
+                                   .key = edge_key_number(&j->request.cred),
                                    .bytes = HTTP_BODY_PIECE,
                                    .work = read_piece,
                                    .done = on_read,
                                    .arg = j};
     u->until_ms = uv_now(j->ctx->loop) + UPLOAD_MS;
     j->on_gone = go_on;
-    http_request_stream_body(req, batch_intake_limit(j->anthropic), on_news, j);
+    http_request_stream_body(req, batch_intake_limit(j->api), on_news, j);
 }
 
 void batch_upload(struct batch_job *j)
 {
     const uint64_t announced = http_request_body_announced(j->request.http);
-    if (announced == HTTP_BODY_UNTOLD || announced <= batch_intake_limit(j->anthropic)) {
+    if (announced == HTTP_BODY_UNTOLD || announced <= batch_intake_limit(j->api)) {
         batch_job_read_rules(j, begin);
         return;
     }
-    batch_intake_refuse_size(j->anthropic, "", &j->error);
+    batch_intake_refuse_size(j->api, "", &j->error);
     batch_job_fail(j);
 }

@@ -48,8 +48,9 @@ static void upload(struct upload *u, const struct edge_guard *g, bool anthropic,
                    struct proto_str body, uint32_t step)
 {
     *u = (struct upload){.in = {.write = keep, .arg = &u->written, .form.content_type = type}};
-    u->in.lines =
-        (struct batch_lines){.config = &config, .policy = g->policy, .anthropic = anthropic};
+    u->in.lines = (struct batch_lines){.config = &config,
+                                       .policy = g->policy,
+                                       .api = anthropic ? &batch_anthropic : &batch_openai};
     batch_intake_init(&u->in);
     memset(u->in.boundary, 'b', sizeof u->in.boundary - 1);
     for (uint32_t at = 0, n; at < body.n; at += n) {
@@ -71,7 +72,7 @@ static void read_again(struct upload *first, const struct edge_guard *g)
     char type[128];
     const struct edge_guard none = {.scanner = g->scanner};
     const struct proto_str written = edge_buf_str(&first->written);
-    const bool anthropic = first->in.lines.anthropic;
+    const bool anthropic = first->in.lines.api == &batch_anthropic;
     if (memmem(written.p + 40, written.n > 200 ? written.n - 200 : 0, "bbbbbbbbbbbbbbbb", 16))
         return; /* only this test's boundary can be guessed */
     (void)snprintf(type, sizeof type, "multipart/form-data; boundary=%s", first->in.boundary);
@@ -111,8 +112,9 @@ static void as_upload(const struct edge_guard *g, bool anthropic, struct proto_s
 
 static void as_result(const struct edge_guard *g, bool anthropic, struct proto_str line)
 {
-    struct batch_answers a = {
-        .provider = targets.providers, .policy = g->policy, .anthropic = anthropic};
+    struct batch_answers a = {.provider = targets.providers,
+                              .policy = g->policy,
+                              .api = anthropic ? &batch_anthropic : &batch_openai};
     struct base_buf out = {0};
     const char *why, *end = memchr(line.p, '\n', line.n);
     size_t at;
@@ -178,7 +180,7 @@ static void as_one_line(const struct poller_results *r, struct proto_str text)
     yyjson_doc *doc = edge_json_read(text.p, text.n, &why, &at);
     if (doc == NULL)
         return;
-    if (poller_remote_read(&remote, yyjson_doc_get_root(doc), r->dialect == &edge_dialect_messages))
+    if (batch_api_of(r->dialect)->read(&remote, yyjson_doc_get_root(doc)))
         FUZZ_HOLDS(remote.id[0] != '\0' && !strpbrk(remote.id, "/?#% \r\n") &&
                    !strpbrk(remote.output, "/?#% \r\n"));
     poller_skim_init(&skim, true);
@@ -271,7 +273,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
         if (what < 4)
             as_result(&g, what == 3, rest);
         else if (what == 7)
-            as_results(batch_apis[data[1] % BATCH_APIS], rest, 1u + data[1] / BATCH_APIS);
+            as_results(batch_endpoints[data[1] % BATCH_ENDPOINTS], rest,
+                       1u + data[1] / BATCH_ENDPOINTS);
         else
             as_id(rest);
     }

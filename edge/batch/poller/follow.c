@@ -39,7 +39,7 @@ static void on_ended(struct poller_job *j, yyjson_val *root)
 {
     const struct poller_remote *r = &j->remote;
     keep(j, root);
-    if (j->anthropic ? r->billed != 0 : r->output[0] != '\0')
+    if (j->api->has_files ? r->output[0] != '\0' : r->billed != 0)
         poller_job_download(j, r, poller_job_settle);
     else if (r->billed <= 0)
         poller_job_settle(j);
@@ -50,7 +50,7 @@ static void on_ended(struct poller_job *j, yyjson_val *root)
 
 static void on_batch(struct poller_job *j, yyjson_val *root)
 {
-    if (!poller_remote_read(&j->remote, root, j->anthropic) || strcmp(j->remote.id, j->id) != 0)
+    if (!j->api->read(&j->remote, root) || strcmp(j->remote.id, j->id) != 0)
         poller_job_fail(j, "provider %s does not answer with this batch", j->provider->name);
     else if (j->remote.ended)
         on_ended(j, root);

@@ -42,18 +42,10 @@ struct poller_job *poller_job_new(struct poller *p, struct proto_str row)
     j->poller = p;
     j->generation = edge_generation_take(p->ctx->view->generation);
     j->begun_us = base_wall_us();
-    base_buf_init(&j->answer, POLLER_ANSWER_MAX);
     base_buf_init(&j->candidates, POLLER_ANSWER_MAX);
     LIST_INSERT_HEAD(&p->jobs, j, link);
     p->service->jobs++;
     return j;
-}
-
-static void stop_fetch(struct poller_job *j)
-{
-    if (j->fetch != NULL)
-        fetch_free(j->fetch);
-    j->fetch = NULL;
 }
 
 void poller_job_log(const struct poller_job *j, bool warns, const char *event, const char *text)
@@ -78,9 +70,8 @@ void poller_job_end(struct poller_job *j, enum poller_end end)
                        "it is not settled after 26 hours; after 7 days its hold is unconfirmed");
     }
     poller_polls.n[end]++;
-    stop_fetch(j);
+    fetch_free(j->fetch);
     poller_results_close(&j->results);
-    base_buf_close(&j->answer);
     base_buf_close(&j->candidates);
     edge_generation_release(j->generation);
     LIST_REMOVE(j, link);
@@ -171,50 +162,50 @@ void poller_job_settle(struct poller_job *j)
 
 /* ---- the provider ---- */
 
-static void end_answer(struct poller_job *j)
+/* Ends the job if the call has failed. No text of the provider is logged: it may quote the key. */
+static bool has_failed(struct poller_job *j, const struct fetch_call *call)
 {
-    const struct proto_str text = edge_buf_str(&j->answer);
-    yyjson_doc *doc = edge_json_read_answer(text.p, text.n);
-    base_buf_clear(&j->answer);
+    if (call->status != 0 && call->status != 200)
+        poller_job_fail(j, "provider %s answers with status %d", j->provider->name, call->status);
+    else if (call->too_large)
+        poller_job_fail(j, "provider %s answers with more than 8 MiB", j->provider->name);
+    else if (call->timed_out || (call->end != FETCH_RUNNING && call->end != FETCH_COMPLETE))
+        poller_job_fail(j, "provider %s: %s", j->provider->name, call->why);
+    else
+        return false;
+    return true;
+}
+
+static void on_answer(void *arg, struct fetch_call *call)
+{
+    struct poller_job *j = arg;
+    if (has_failed(j, call))
+        return;
+    yyjson_doc *doc = edge_json_read_answer(edge_buf_str(&call->in).p, base_buf_len(&call->in));
+    fetch_free(call);
+    j->fetch = NULL;
     j->read(j, yyjson_doc_get_root(doc));
     yyjson_doc_free(doc);
 }
 
-/* A page of a proxy or a firewall must not be charged as answers without reports. */
-static void end_download(struct poller_job *j)
+static void on_results(void *arg, struct fetch_call *call)
 {
+    struct poller_job *j = arg;
+    if (has_failed(j, call))
+        return;
+    poller_results_add(&j->results, edge_buf_str(&call->in).p, base_buf_len(&call->in));
+    base_buf_clear(&call->in);
+    if (call->end != FETCH_COMPLETE)
+        return;
+    fetch_free(call);
+    j->fetch = NULL;
     poller_results_end(&j->results);
+    /* A page of a proxy or a firewall must not be charged as answers without reports. */
     const bool rightly_empty = j->results.lines == 0 && j->remote.billed == 0;
     if (j->results.broken == j->results.lines && !rightly_empty)
         poller_job_fail(j, "provider %s sends no results", j->provider->name);
     else
         j->then(j);
-}
-
-/* No text of the provider is logged: it may quote the key. */
-static void on_progress(void *arg, struct fetch_call *call)
-{
-    struct poller_job *j = arg;
-    const struct proto_str in = edge_buf_str(&call->in);
-    if (call->timed_out || (call->end != FETCH_RUNNING && call->end != FETCH_COMPLETE)) {
-        poller_job_fail(j, "provider %s: %s", j->provider->name, call->why);
-        return;
-    }
-    if (call->status != 0 && call->status != 200) {
-        poller_job_fail(j, "provider %s answers with status %d", j->provider->name, call->status);
-        return;
-    }
-    if (j->read == NULL) {
-        poller_results_add(&j->results, in.p, in.n);
-    } else if (in.n > 0 && base_buf_add(&j->answer, in.p, in.n) < 0) {
-        poller_job_fail(j, "provider %s answers with more than 8 MiB", j->provider->name);
-        return;
-    }
-    base_buf_clear(&call->in);
-    if (call->end == FETCH_COMPLETE) {
-        stop_fetch(j);
-        (j->read != NULL ? end_answer : end_download)(j);
-    }
 }
 
 static void start(struct poller_job *j, bool post, const char *path)
@@ -224,21 +215,23 @@ static void start(struct poller_job *j, bool post, const char *path)
         .method = post ? NULL : "GET",
         .path = path,
         .body = post ? "" : NULL,
-        .fields = {"Content-Type:", j->anthropic ? EDGE_ANTHROPIC_VERSION : NULL}};
+        .fields = {"Content-Type:", j->api->dialect->version_header}};
     j->server = j->provider->server;
     if (j->read == NULL)
         j->server.request_timeout_ms = MAX(j->server.request_timeout_ms, DOWNLOAD_MS);
-    const int rc = edge_provider_fetch(j->provider, j->poller->ctx->fetcher, &request, on_progress,
-                                       j, &j->fetch);
+    const int rc = edge_provider_fetch(j->provider, j->poller->ctx->fetcher, &request,
+                                       j->read != NULL ? on_answer : on_results, j, &j->fetch);
     if (rc < 0)
         poller_job_fail(j, "provider %s: %s", j->provider->name,
                         rc == -ENOKEY ? "there is no token for it" : "out of memory");
+    else if (j->read != NULL)
+        fetch_collect(j->fetch, POLLER_ANSWER_MAX);
 }
 
 void poller_job_fetch(struct poller_job *j, bool post, const char *rest, poller_read *read)
 {
     char path[FETCH_URL_MAX];
-    (void)snprintf(path, sizeof path, "%s/batches%s", j->anthropic ? "/messages" : "", rest);
+    (void)snprintf(path, sizeof path, "%s%s", j->api->path, rest);
     j->read = read;
     start(j, post, path);
 }
@@ -247,8 +240,8 @@ void poller_job_fetch(struct poller_job *j, bool post, const char *rest, poller_
 void poller_job_download(struct poller_job *j, const struct poller_remote *of, poller_step *then)
 {
     char path[FETCH_URL_MAX];
-    if (j->anthropic)
-        (void)snprintf(path, sizeof path, "/messages/batches/%s/results", of->id);
+    if (!j->api->has_files)
+        (void)snprintf(path, sizeof path, "%s/%s/results", j->api->path, of->id);
     else
         (void)snprintf(path, sizeof path, "/files/%s/content", of->output);
     poller_results_close(&j->results);

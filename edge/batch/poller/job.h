@@ -11,7 +11,6 @@
 #ifndef HOLDFAST_EDGE_POLLER_JOB_H
 #define HOLDFAST_EDGE_POLLER_JOB_H
 
-#include "edge/batch/poller/remote.h"
 #include "edge/batch/poller/results.h"
 #include "edge/exchange/context.h"
 #include "edge/service/service.h"
@@ -51,7 +50,7 @@ struct poller_job {
     struct edge_generation *generation;
     const struct edge_provider *provider;
     const struct edge_dialect *dialect;
-    bool anthropic;
+    const struct batch_api *api;
     uint64_t keep_at_ms; /* when the lease is made longer */
     struct poller_remote remote;
     struct poller_results results;
@@ -63,7 +62,6 @@ struct poller_job {
     /* the present wait */
     struct fetch_server server;
     struct fetch_call *fetch;
-    struct base_buf answer;
     poller_read *read;
     poller_step *then;
     poller_told *told;

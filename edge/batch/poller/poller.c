@@ -15,22 +15,6 @@ enum {
 
 /* ---- a job's beginning ---- */
 
-static const struct edge_dialect *dialect_of(struct proto_str api)
-{
-    static const struct {
-        const char *name;
-        const struct edge_dialect *dialect;
-    } apis[] = {{"chat", &edge_dialect_chat},
-                {"completions", &edge_dialect_completions},
-                {"embeddings", &edge_dialect_embeddings},
-                {"messages", &edge_dialect_messages},
-                {"responses", &edge_dialect_responses}};
-    for (size_t i = 0; i < sizeof apis / sizeof *apis; i++)
-        if (proto_str_eq(api, proto_str_of(apis[i].name)))
-            return apis[i].dialect;
-    return NULL;
-}
-
 static struct proto_command take(const struct poller_job *j, int64_t rest_ms, bool keep)
 {
     return (struct proto_command){.head = {.kind = PROTO_CMD_batch_take, .org = j->row.org},
@@ -41,8 +25,8 @@ static void on_taken(struct poller_job *j, const struct ledger_answer *a)
 {
     (void)a;
     j->provider = edge_targets_provider(&j->generation->config->targets, j->row.provider);
-    j->dialect = dialect_of(j->row.api);
-    j->anthropic = j->dialect == &edge_dialect_messages;
+    j->dialect = batch_endpoint_named(j->row.api);
+    j->api = batch_api_of(j->dialect);
     j->keep_at_ms =
         uv_now(j->poller->ctx->loop) + (uint64_t)MAX(j->poller->config.poll_ms, LEASE_MIN_MS) / 2;
     if (j->provider == NULL)

@@ -34,12 +34,14 @@ static int64_t count_of(yyjson_val *object, const char *name)
     return edge_json_count(yyjson_obj_get(object, name), &n) && n <= UINT32_MAX ? n : -1;
 }
 
-static bool read_openai(struct poller_remote *r, yyjson_val *object, yyjson_val *counts)
+bool poller_remote_of_openai(struct poller_remote *r, yyjson_val *object)
 {
     static const char *const ends[] = {"completed", "failed", "expired", "cancelled", NULL};
+    yyjson_val *counts = yyjson_obj_get(object, "request_counts");
     yyjson_val *status = yyjson_obj_get(object, "status");
     yyjson_val *output = yyjson_obj_get(object, "output_file_id");
     yyjson_val *hold = yyjson_obj_get(yyjson_obj_get(object, "metadata"), PROTO_BATCH_METADATA);
+    *r = (struct poller_remote){0};
     if (!proto_uuid_parse(edge_json_str(hold), &r->hold))
         r->hold = (struct proto_uuid){{0}};
     r->created_us = count_of(object, "created_at") * 1000000;
@@ -48,17 +50,20 @@ static bool read_openai(struct poller_remote *r, yyjson_val *object, yyjson_val 
     r->ended = edge_json_among(status, ends);
     r->cancelling = yyjson_equals_str(status, "cancelling");
     r->failed = yyjson_equals_str(status, "failed");
-    return yyjson_is_str(status) && r->created_us >= 0 &&
+    return read_id(yyjson_obj_get(object, "id"), r->id) && yyjson_is_str(status) &&
+           r->created_us >= 0 &&
            (!edge_json_given(output) || yyjson_equals_str(output, "") ||
             read_id(output, r->output));
 }
 
-static bool read_anthropic(struct poller_remote *r, yyjson_val *object, yyjson_val *counts)
+bool poller_remote_of_anthropic(struct poller_remote *r, yyjson_val *object)
 {
     static const char *const parts[] = {"processing", "succeeded", "errored", "canceled",
                                         "expired"};
+    yyjson_val *counts = yyjson_obj_get(object, "request_counts");
     yyjson_val *status = yyjson_obj_get(object, "processing_status");
     const char *created = yyjson_get_str(yyjson_obj_get(object, "created_at"));
+    *r = (struct poller_remote){0};
     for (size_t i = 0; i < sizeof parts / sizeof *parts && r->lines >= 0; i++) {
         const int64_t n = count_of(counts, parts[i]);
         r->lines = n < 0 ? -1 : r->lines + n;
@@ -66,13 +71,6 @@ static bool read_anthropic(struct poller_remote *r, yyjson_val *object, yyjson_v
     r->billed = count_of(counts, "succeeded");
     r->ended = yyjson_equals_str(status, "ended");
     r->cancelling = yyjson_equals_str(status, "canceling");
-    return yyjson_is_str(status) && created != NULL && args_date_parse(created, &r->created_us);
-}
-
-bool poller_remote_read(struct poller_remote *r, yyjson_val *object, bool anthropic)
-{
-    yyjson_val *counts = yyjson_obj_get(object, "request_counts");
-    *r = (struct poller_remote){0};
-    return read_id(yyjson_obj_get(object, "id"), r->id) &&
-           (anthropic ? read_anthropic : read_openai)(r, object, counts);
+    return read_id(yyjson_obj_get(object, "id"), r->id) && yyjson_is_str(status) &&
+           created != NULL && args_date_parse(created, &r->created_us);
 }

@@ -22,6 +22,7 @@ struct poller_remote {
 /* Whether the text can stand in a path as it is. */
 bool poller_is_id(struct proto_str text);
 /* The value is one of edge_json_read_answer. False: it is no such object. */
-bool poller_remote_read(struct poller_remote *r, yyjson_val *object, bool anthropic);
+bool poller_remote_of_openai(struct poller_remote *r, yyjson_val *object);
+bool poller_remote_of_anthropic(struct poller_remote *r, yyjson_val *object);
 
 #endif

@@ -15,7 +15,7 @@ void poller_results_init(struct poller_results *r, const struct edge_dialect *di
                          const struct proto_batch_row *row)
 {
     *r = (struct poller_results){.dialect = dialect, .row = row};
-    poller_skim_init(&r->skim, dialect == &edge_dialect_messages);
+    poller_skim_init(&r->skim, !batch_api_of(dialect)->has_metadata);
 }
 
 void poller_results_close(struct poller_results *r)
@@ -68,33 +68,22 @@ static bool meter_answer(struct poller_results *r, yyjson_val *answer)
     return g != NULL || (meter.usage.waived && input == 0);
 }
 
-static void add_answer(struct poller_results *r, yyjson_val *answer)
+/* Returns false if the line is no result. */
+static bool read_line(struct poller_results *r, yyjson_val *line)
 {
-    if (meter_answer(r, answer))
+    const struct batch_api *api = batch_api_of(r->dialect);
+    yyjson_val *result = yyjson_obj_get(line, api->result), *type = yyjson_obj_get(result, "type");
+    int64_t status = 0;
+    if (!api->has_metadata)
+        r->marks += proto_batch_mark(edge_json_str(yyjson_obj_get(line, "custom_id")));
+    if (api->has_files && !edge_json_count(yyjson_obj_get(result, "status_code"), &status))
+        return yyjson_is_null(result);
+    const bool answered = api->has_files ? status / 100 == 2 : yyjson_equals_str(type, "succeeded");
+    if (answered && meter_answer(r, yyjson_obj_get(result, api->answer)))
         r->metered++;
-    else
+    else if (answered)
         r->unread++;
-}
-
-/* False: it is no result. */
-static bool read_anthropic(struct poller_results *r, yyjson_val *line)
-{
-    yyjson_val *result = yyjson_obj_get(line, "result"), *type = yyjson_obj_get(result, "type");
-    r->marks += proto_batch_mark(edge_json_str(yyjson_obj_get(line, "custom_id")));
-    if (yyjson_equals_str(type, "succeeded"))
-        add_answer(r, yyjson_obj_get(result, "message"));
-    return yyjson_is_str(type);
-}
-
-static bool read_openai(struct poller_results *r, yyjson_val *line)
-{
-    yyjson_val *response = yyjson_obj_get(line, "response");
-    int64_t status;
-    if (!edge_json_count(yyjson_obj_get(response, "status_code"), &status))
-        return yyjson_is_null(response);
-    if (status >= 200 && status < 300)
-        add_answer(r, yyjson_obj_get(response, "body"));
-    return true;
+    return api->has_files || yyjson_is_str(type);
 }
 
 void poller_results_end(struct poller_results *r)
@@ -102,10 +91,8 @@ void poller_results_end(struct poller_results *r)
     const struct proto_str kept = edge_buf_str(&r->skim.kept);
     if (kept.n > 0 || r->skim.full) {
         yyjson_doc *doc = r->skim.full ? NULL : edge_json_read_answer(kept.p, kept.n);
-        yyjson_val *line = yyjson_doc_get_root(doc);
         r->lines++;
-        r->broken +=
-            !(r->dialect == &edge_dialect_messages ? read_anthropic : read_openai)(r, line);
+        r->broken += !read_line(r, yyjson_doc_get_root(doc));
         yyjson_doc_free(doc);
     }
     poller_skim_next(&r->skim);

@@ -8,7 +8,7 @@
 #ifndef HOLDFAST_EDGE_POLLER_RESULTS_H
 #define HOLDFAST_EDGE_POLLER_RESULTS_H
 
-#include "edge/dialect/dialect.h"
+#include "edge/batch/poller/api.h"
 #include "edge/batch/poller/skim.h"
 
 enum { POLLER_GROUPS_MAX = 96 }; /* a line that needs a further one counts as unread */

@@ -48,8 +48,9 @@ static void on_lost(struct poller_job *j, const struct ledger_answer *a)
 /* id "": it is lost. */
 static void report(struct poller_job *j, const char *id)
 {
-    struct proto_command c = {.head.kind = PROTO_CMD_batch_find,
-                              .body.batch_find = {j->row.hold, proto_str_of(id), j->anthropic}};
+    struct proto_command c = {
+        .head.kind = PROTO_CMD_batch_find,
+        .body.batch_find = {j->row.hold, proto_str_of(id), !j->api->has_metadata}};
     poller_job_send(j, &c, *id != '\0' ? on_found : on_lost);
 }
 
@@ -139,7 +140,7 @@ static void ask_next(struct poller_job *j)
 
 static bool is_candidate(const struct poller_job *j, const struct poller_remote *r)
 {
-    return j->anthropic && (r->lines < 0 || r->lines == j->row.lines) &&
+    return !j->api->has_metadata && (r->lines < 0 || r->lines == j->row.lines) &&
            r->created_us <= sure_us(j) + SKEW_US;
 }
 
@@ -149,9 +150,9 @@ static void on_page(struct poller_job *j, yyjson_val *root);
 
 static void fetch_page(struct poller_job *j, const char *after)
 {
-    char rest[2 * PROTO_NAME_MAX];
-    const char *cursor = *after == '\0' ? "" : j->anthropic ? "&after_id=" : "&after=";
-    (void)snprintf(rest, sizeof rest, "?limit=100%s%s", cursor, after);
+    char rest[2 * PROTO_NAME_MAX] = "?limit=100";
+    if (*after != '\0')
+        (void)snprintf(rest, sizeof rest, "?limit=100&%s=%s", j->api->after, after);
     if (++j->pages > PAGES_MAX)
         poller_job_fail(j, "provider %s lists too many later batches", j->provider->name);
     else
@@ -165,7 +166,7 @@ static void on_page(struct poller_job *j, yyjson_val *root)
     yyjson_arr_iter each = yyjson_arr_iter_with(data);
     bool sound = yyjson_is_arr(data) && yyjson_is_bool(more), older = false;
     while (sound && !older && (item = yyjson_arr_iter_next(&each)) != NULL) {
-        sound = poller_remote_read(&j->remote, item, j->anthropic);
+        sound = j->api->read(&j->remote, item);
         if (sound && proto_uuid_eq(&j->remote.hold, &j->row.hold)) {
             report(j, j->remote.id);
             return;
@@ -186,7 +187,7 @@ static void on_page(struct poller_job *j, yyjson_val *root)
 
 void poller_search(struct poller_job *j)
 {
-    if (j->anthropic && j->begun_us < sure_us(j))
+    if (!j->api->has_metadata && j->begun_us < sure_us(j))
         poller_job_end(j, POLLER_waiting);
     else
         fetch_page(j, "");
