@@ -161,7 +161,7 @@ static void call_provider(struct batch_job *j)
 {
     struct creation *c = j->own;
     if (c->order != NULL && !write_body(j, c))
-        edge_error_of_http(&j->error, 503, "Out of memory.");
+        edge_error_no_memory(&j->error);
     if (j->error.status != 0) {
         release(j);
         batch_job_fail(j);

@@ -218,7 +218,7 @@ void *batch_job_own(struct batch_job *j, size_t bytes, batch_step *close)
     j->close = j->own != NULL ? close : NULL;
     if (j->own != NULL)
         return j->own;
-    edge_error_of_http(&j->error, 503, "Out of memory.");
+    edge_error_no_memory(&j->error);
     batch_job_fail(j);
     return NULL;
 }

@@ -85,7 +85,7 @@ static yyjson_mut_doc *write_order(struct batch_job *j, yyjson_val *root)
         yyjson_mut_obj_add_val(doc, order, "metadata", metadata))
         return doc;
     yyjson_mut_doc_free(doc);
-    edge_error_of_http(&j->error, 503, "Out of memory.");
+    edge_error_no_memory(&j->error);
     return NULL;
 }
 

@@ -9,13 +9,6 @@
 
 enum { CAUSE_BYTES = 256 };
 
-static const char *how_to_lower_output(const struct edge_call *call)
-{
-    if (call->dialect == &edge_dialect_responses)
-        return "Lower max_output_tokens";
-    return call->dialect->action != NULL ? "Lower maxOutputTokens" : "Lower max_tokens";
-}
-
 /* Ends a sentence about the input with what makes it large. Returns the remedy. */
 static const char *blame_input(const struct edge_exchange *x, struct proto_text *t)
 {
@@ -87,7 +80,8 @@ static const char *blame_others(const struct edge_parts *parts, struct proto_tex
     return "Leave grounding out";
 }
 
-static const char *spend_less(const struct edge_exchange *x, int64_t room, struct proto_text *cause)
+static const char *spend_less(const struct edge_exchange *x, int64_t room, const char *lower,
+                              struct proto_text *cause)
 {
     const struct edge_call *call = &x->request.call;
     const struct edge_cover *c = &x->bound.cover;
@@ -101,7 +95,7 @@ static const char *spend_less(const struct edge_exchange *x, int64_t room, struc
     const bool outgrown =
         x->bound.stored_tokens > x->bound.input_tokens / 2 && input > room / 10 * 9;
     if (call->bounds_output && least <= room && !outgrown)
-        return how_to_lower_output(call);
+        return lower;
     if (call->bounds_output && least - input + with_fee(x, price_of_call(x)) > room)
         return "";
     const bool others = call->parts.n_others > 0 || call->parts.queries > 0;
@@ -112,18 +106,17 @@ static const char *spend_less(const struct edge_exchange *x, int64_t room, struc
 
 static void name_allowance(struct edge_exchange *x)
 {
-    struct edge_error *e = &x->error;
-    const size_t n = strlen(e->message);
     if (beyond_bound(x) > 0 && x->request.call.bounds_output &&
         edge_cover_is_whole(&x->bound.cover))
-        (void)snprintf(e->message + n, sizeof e->message - n,
+        edge_error_add(&x->error,
                        " This model can write more than max_tokens, so %lld more tokens are held.",
                        (long long)beyond_bound(x));
 }
 
 /* ---- tokens ---- */
 
-static const char *need_less(const struct edge_exchange *x, struct proto_text *cause)
+static const char *need_less(const struct edge_exchange *x, const char *lower,
+                             struct proto_text *cause)
 {
     char own[EXCHANGE_NUMBER_TEXT];
     const struct edge_call *call = &x->request.call;
@@ -155,7 +148,7 @@ static const char *need_less(const struct edge_exchange *x, struct proto_text *c
         proto_text_put(cause, "A bound of ");
         proto_text_int(cause, (l->limit - input - beyond) / call->choices);
         proto_text_put(cause, " tokens fits.");
-        return how_to_lower_output(call);
+        return lower;
     }
     if (beyond >= l->limit) {
         proto_text_put(cause, "This model can write more than max_tokens.");
@@ -203,17 +196,19 @@ static void explain_unbounded(struct edge_exchange *x)
 
 void exchange_advise(struct edge_exchange *x, const struct proto_result *r)
 {
-    char text[CAUSE_BYTES] = "";
+    char text[CAUSE_BYTES] = "", lower[CAUSE_BYTES] = "";
     struct proto_text cause = proto_text_over(text, sizeof text);
     struct edge_error *e = &x->error;
+    if (x->request.call.bounds_output)
+        (void)snprintf(lower, sizeof lower, "Lower %s", x->request.call.dialect->bound_field);
     if (r->code == PROTO_UNBOUNDED_REQUEST && x->request.call.unbounded != NULL) {
         explain_unbounded(x);
     } else if (r->code == PROTO_MODEL_UNPRICED) {
         exchange_refuse_unpriced(x);
     } else if (r->code == PROTO_REQUEST_EXCEEDS_LIMIT) {
-        edge_error_advise(e, text, need_less(x, &cause), false);
+        edge_error_advise(e, text, need_less(x, lower, &cause), false);
     } else if (e->has_budget || e->has_credit) {
-        edge_error_advise(e, text, spend_less(x, room_of(e, r), &cause),
+        edge_error_advise(e, text, spend_less(x, room_of(e, r), lower, &cause),
                           x->ctx->config->batches.enabled);
         name_allowance(x);
     }

@@ -38,10 +38,9 @@ static bool lacks_output(const struct edge_exchange *x, const struct proto_units
     if (zeros_are_true(x) || x->reply.meter.usage.waived || x->reply.meter.usage.fallback.listed)
         return false;
     /* A stream's report may stand before most of its text. */
-    const bool early =
-        x->reply.mode == RELAY_STREAM &&
-        (x->upstream == x->request.call.dialect || x->upstream == &edge_dialect_chat) &&
-        x->reply.meter.text_bytes > x->reply.reported_bytes;
+    const bool early = x->reply.mode == RELAY_STREAM &&
+                       (x->upstream == x->request.call.dialect || exchange_becomes_chat(x)) &&
+                       x->reply.meter.text_bytes > x->reply.reported_bytes;
     const int64_t output = edge_units_output(units);
     return output == 0 ? shows_output(&x->reply.meter)
                        : early && output < exchange_output_at_least(x);

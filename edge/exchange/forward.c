@@ -21,7 +21,7 @@ static const char *path_of(const struct edge_exchange *x, char out[FETCH_URL_MAX
 {
     const struct edge_dialect *dialect = x->upstream;
     const char *query = http_request_query(x->request.http);
-    if (dialect == &edge_dialect_stored)
+    if (dialect->by_id)
         return exchange_stored_path(x, out);
     if (dialect->query == NULL || strcmp(query, dialect->query) != 0)
         return dialect->upstream_path;
@@ -46,9 +46,9 @@ static void pass_fields(const struct edge_exchange *x, struct fetch_request *r,
         r->fields[1 + n] = lines[n];
         n++;
     }
-    if (x->upstream != x->request.call.dialect && x->upstream == &edge_dialect_messages &&
+    if (x->upstream != x->request.call.dialect && x->upstream->version_header != NULL &&
         http_request_header(x->request.http, "anthropic-version") == NULL)
-        r->fields[1 + n] = EDGE_ANTHROPIC_VERSION;
+        r->fields[1 + n] = x->upstream->version_header;
 }
 
 enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on_progress)
@@ -71,7 +71,7 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
         edge_gemini_aim(x->request.route, call->model, x->upstream->action, call->stream, &way, &r);
     r.path = edge_path_at(route->provider, r.path, edge_route_model(route, call->model),
                           call->stream, at_cloud);
-    if (call->dialect == &edge_dialect_stored) {
+    if (call->dialect->by_id) {
         r.method = http_request_method_name(x->request.http);
     } else {
         r.body = base_buf_len(&x->forwarded) > 0 ? base_buf_at(&x->forwarded) : call->body;
@@ -95,7 +95,7 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
     if (rc == -E2BIG)
         edge_error_of_http(&x->error, 414, "the query has too many parameters");
     else if (rc != -ENOKEY || edge_check_token(route->provider, &x->error))
-        edge_error_set(&x->error, 503, "server_error", "overloaded", "Out of memory.");
+        edge_error_no_memory(&x->error);
     return EX_RELEASE;
 }
 

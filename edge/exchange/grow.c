@@ -8,7 +8,6 @@
  */
 #include "edge/exchange/exchange_state.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 enum {
@@ -81,9 +80,7 @@ static void advise(struct edge_exchange *x, const struct proto_result *r)
     if (x->bound.amount_nanos <= room)
         return;
     memmove(at, at + strlen(wait), strlen(at + strlen(wait)) + 1);
-    const size_t n = strlen(e->message);
-    (void)snprintf(e->message + n, sizeof e->message - n, " Ask an administrator to %s.",
-                   e->has_budget ? "raise the limit" : "top up");
+    edge_error_add(e, " Ask an administrator to %s.", e->has_budget ? "raise the limit" : "top up");
 }
 
 /* NULL: the ledger has not answered. */

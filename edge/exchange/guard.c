@@ -200,7 +200,7 @@ enum exchange_state exchange_guard(struct edge_exchange *x, void (*on_checked)(v
     if (rules->policy == NULL)
         return EX_ESTIMATE;
     if (!edge_call_reopen(call, &x->error) || (g = calloc(1, sizeof *g)) == NULL) {
-        edge_error_set(&x->error, 503, "server_error", "overloaded", "Out of memory.");
+        edge_error_no_memory(&x->error);
         return EX_DONE;
     }
     x->guard = g;
@@ -253,9 +253,8 @@ bool exchange_guard_redact(struct edge_exchange *x)
 /* The other APIs answer with numbers, images or sound. */
 bool exchange_guards_answer(const struct edge_exchange *x)
 {
-    const struct edge_dialect *dialect = x->request.call.dialect;
     return x->guard != NULL && edge_guard_wants_answer(&x->guard->is) &&
-           (dialect->cut != NULL || strncmp(dialect->upstream_path, "/responses", 10) == 0);
+           x->request.call.dialect->cut != NULL;
 }
 
 void exchange_guard_try(struct edge_exchange *x)

@@ -69,7 +69,7 @@ struct proto_tokens exchange_tokens(const struct edge_exchange *x)
     const bool named = t.likely == with_answers(x, x->bound.likely_input, call->max_output);
     t.least = with_answers(x, exchange_least_input(x), named ? call->max_output : 0);
     t.cached = with_answers(x, cached_input(x), 0);
-    t.cacheable = call->bounds_output || call->dialect == &edge_dialect_compact;
+    t.cacheable = call->bounds_output || call->dialect->writes_unbound;
     return t;
 }
 

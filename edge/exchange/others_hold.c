@@ -2,6 +2,7 @@
  * The rows of other models and parts, what they add to a hold, and whether the key may use them.
  */
 #include "edge/dialect/allowed.h"
+#include "edge/dialect/identity.h"
 #include "edge/exchange/others.h"
 
 #include "edge/hold/region.h"
@@ -256,30 +257,12 @@ static bool may_use_others(struct edge_exchange *x, const struct proto_identity 
     return !parts->has_advisor || may_use(x, who, parts->advisor, "tools");
 }
 
-static bool read_identity(struct edge_exchange *x, const struct ledger_answer *a)
-{
-    struct proto_str bytes;
-    struct proto_identity who;
-    if (a->outcome != LEDGER_ANSWERED || a->answer == NULL) {
-        edge_error_of_ledger(&x->error, a->outcome);
-    } else if (a->answer->code != PROTO_OK) {
-        edge_error_of_answer(&x->error, a->answer);
-    } else if (!proto_answer_row(a->answer, &bytes)) {
-        edge_error_of_code(&x->error, PROTO_UNAUTHENTICATED);
-    } else {
-        struct proto_reader r = proto_reader_over(bytes.p, bytes.n);
-        if (proto_identity_get(&r, &who))
-            return may_use_others(x, &who);
-        edge_error_of_ledger(&x->error, LEDGER_REFUSED);
-    }
-    return false;
-}
-
 static void on_identity(void *arg, const struct ledger_answer *a)
 {
     struct edge_exchange *x = arg;
+    struct proto_identity who;
     x->aside.asks = false;
-    x->aside.ok = read_identity(x, a);
+    x->aside.ok = edge_identity_read(a, &who, &x->error) && may_use_others(x, &who);
     x->aside.on_done(x);
 }
 

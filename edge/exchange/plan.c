@@ -100,9 +100,8 @@ static bool serves(const struct edge_exchange *x, const struct edge_provider *pr
 static bool stands_in(const struct edge_exchange *x, const struct edge_provider *provider,
                       const char *model)
 {
-    return serves(x, provider, model) ||
-           (provider->translate == EDGE_TRANSLATE_ALWAYS &&
-            edge_dialect_translation(x->request.call.dialect) != NULL);
+    return serves(x, provider, model) || (provider->translate == EDGE_TRANSLATE_ALWAYS &&
+                                          x->request.call.dialect->translation != NULL);
 }
 
 /* instead_of: see exchange_target; NULL: the client has asked for this model. but: is left out. */
@@ -234,7 +233,7 @@ void exchange_skip_unsuited(struct edge_exchange *x)
 enum exchange_state exchange_plan(struct edge_exchange *x)
 {
     struct edge_request *r = &x->request;
-    if (r->call.dialect == &edge_dialect_stored)
+    if (r->call.dialect->by_id)
         return exchange_plan_stored(x);
     if (x->plan.begun && !x->plan.again) {
         exchange_skip_target(x);

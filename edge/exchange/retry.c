@@ -77,7 +77,7 @@ static void log_target(const struct edge_route *route, enum base_log_level level
 /* A GET or DELETE of a stored response borrows a route, and says nothing of that route's model. */
 static bool tests_target(const struct edge_exchange *x)
 {
-    return x->request.call.dialect != &edge_dialect_stored;
+    return !x->request.call.dialect->by_id;
 }
 
 /* Once for each try. */

@@ -95,36 +95,21 @@ static void put_callers(struct otlp_message *m, const struct edge_exchange *x)
 
 /* ---- a try ---- */
 
-struct word {
-    const char *ours, *theirs;
-};
-
 /* An API that the conventions do not know is named by the end of its path. */
 static const char *operation_of(const struct edge_dialect *dialect)
 {
-    static const struct word words[] = {{"/v1/chat/completions", "chat"},
-                                        {"/v1/messages", "chat"},
-                                        {"/v1/responses", "chat"},
-                                        {"/v1/completions", "text_completion"}};
-    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
-        if (strcmp(dialect->path, words[i].ours) == 0)
-            return words[i].theirs;
-    if (strstr(dialect->path, "enerateContent") != NULL)
-        return "generate_content";
+    if (dialect->operation != NULL)
+        return dialect->operation;
     const char *verb = strrchr(dialect->path, ':');
     return (verb != NULL ? verb : strrchr(dialect->path, '/')) + 1;
 }
 
 static const char *provider_of(const struct edge_provider *provider)
 {
-    static const struct word words[] = {{"azure", "azure.ai.openai"}, {"bedrock", "aws.bedrock"},
-                                        {"vertex", "gcp.vertex_ai"},  {"gemini", "gcp.gemini"},
-                                        {"mistral", "mistral_ai"},    {"xai", "x_ai"}};
-    const char *kind = provider->kind->name;
-    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
-        if (strcmp(kind, words[i].ours) == 0)
-            return words[i].theirs;
-    return strcmp(kind, "other") == 0 ? provider->name : kind;
+    const struct edge_provider_kind *kind = provider->kind;
+    if (kind->generic)
+        return provider->name;
+    return kind->trace_name != NULL ? kind->trace_name : kind->name;
 }
 
 static void put_server(struct otlp_message *m, const char *url)

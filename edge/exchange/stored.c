@@ -196,7 +196,7 @@ static int64_t tokens_kept(const struct edge_exchange *x)
 /* What the ids of the answer carry. A response that is read again has the ids that it had. */
 static uint32_t context_of_answer(const struct edge_exchange *x)
 {
-    if (x->request.call.dialect == &edge_dialect_stored)
+    if (x->request.call.dialect->by_id)
         return context_of(x, proto_str_of(x->request.call.previous));
     const int64_t tokens = x->bound.tells_context ? tokens_kept(x) : 0;
     if (tokens == 0 || tokens > CONTEXT_TOKENS_MAX)
@@ -224,7 +224,7 @@ static bool miss_item(struct edge_exchange *x, const char *id)
 enum exchange_state exchange_miss_previous(struct edge_exchange *x)
 {
     const struct edge_call *call = &x->request.call;
-    if (call->dialect == &edge_dialect_stored)
+    if (call->dialect->by_id)
         edge_error_set(&x->error, 404, "invalid_request_error", "response_not_found",
                        "The organisation has no stored response '%s'.", call->previous);
     else if (call->previous[0] == '\0')
@@ -270,7 +270,7 @@ static bool owns(struct edge_exchange *x, struct proto_str id)
         return true;
     x->member = 0;
     const bool shared = member != 0 && is_signed(x, id);
-    if (!shared || x->request.call.dialect != &edge_dialect_stored)
+    if (!shared || !x->request.call.dialect->by_id)
         x->member = member;
     return shared;
 }
@@ -294,7 +294,7 @@ static bool owns_items(struct edge_exchange *x)
 bool exchange_owns_previous(struct edge_exchange *x)
 {
     const struct edge_call *call = &x->request.call;
-    const bool names_one = call->previous[0] != '\0' || call->dialect == &edge_dialect_stored;
+    const bool names_one = call->previous[0] != '\0' || call->dialect->by_id;
     if (names_one && !owns(x, proto_str_of(call->previous))) {
         exchange_miss_previous(x);
         return false;

@@ -23,9 +23,7 @@ static struct edge_topup *place_of(struct edge_context *ctx, const struct proto_
 
 static void tell(struct edge_exchange *x, const struct proto_topup_row *row)
 {
-    const struct edge_config *c = x->ctx->config;
-    edge_error_add_topup(&x->error, row, c->web.url[0] != '\0' ? c->web.url : c->courier.url,
-                         base_wall_us());
+    edge_error_add_topup(&x->error, row, edge_config_dashboard(x->ctx->config), base_wall_us());
 }
 
 /* State 0: it is not known. */

@@ -21,7 +21,7 @@ static bool translates(const struct edge_exchange *x)
 
 bool exchange_becomes_chat(const struct edge_exchange *x)
 {
-    return translates(x) && x->upstream == &edge_dialect_chat;
+    return edge_dialect_becomes_chat(x->request.call.dialect, x->upstream);
 }
 
 static struct edge_chat_source source_of(struct edge_exchange *x)
@@ -125,7 +125,7 @@ bool exchange_count_here(struct edge_exchange *x)
         return false;
     exchange_note_losses(x, false);
     if (!edge_to_chat_count(&x->request.call, edge_buf_str(&x->forwarded), &reply->answer)) {
-        edge_error_set(&x->error, 503, "server_error", "overloaded", "Out of memory.");
+        edge_error_no_memory(&x->error);
         return true;
     }
     (void)snprintf(reply->content_type, sizeof reply->content_type, "application/json");
