@@ -141,7 +141,7 @@ bool batch_find_target(struct batch_job *j, const char *asked, struct batch_term
 
 /* Copies j->answer, an object about j->id, into doc, with the ids that the client knows. If j->id has
  * no id of the provider, it takes the object's. NULL: the answer is no such object. */
-yyjson_mut_val *batch_shown(struct batch_job *j, yyjson_mut_doc *doc);
+yyjson_mut_val *batch_shown(struct batch_job *j, struct base_buf *json, yyjson_mut_doc *doc);
 /* Ends the job with that object, or with the error of the call. */
 void batch_show(struct batch_job *j);
 /* Ends the job with this value of doc, and frees doc. NULL: the provider's answer was unreadable. */

@@ -67,29 +67,22 @@ static void on_fetched(struct batch_job *j)
     batch_keep(j);
     if (!deleted && !batch_call_succeeded(j))
         batch_call_refuse(j);
-    else if (deleted || yyjson_mut_arr_append(p->data, batch_shown(j, p->doc)))
+    else if (deleted || yyjson_mut_arr_append(p->data, batch_shown(j, &j->answer, p->doc)))
         fetch_next(j);
     else
         reply(j, p, false);
-}
-
-static bool add_kept(struct batch_job *j, struct page *p, struct entry *e)
-{
-    j->id = e->id;
-    base_buf_clear(&j->answer);
-    const bool ok =
-        base_buf_add(&j->answer, base_buf_at(&e->object), base_buf_len(&e->object)) == 0;
-    base_buf_close(&e->object);
-    return ok && yyjson_mut_arr_append(p->data, batch_shown(j, p->doc));
 }
 
 static void fetch_next(struct batch_job *j)
 {
     struct page *p = j->own;
     bool ok = true;
-    for (; ok && p->fetched < p->n && base_buf_len(&p->entries[p->fetched].object) > 0;
-         p->fetched++)
-        ok = add_kept(j, p, &p->entries[p->fetched]);
+    while (ok && p->fetched < p->n && base_buf_len(&p->entries[p->fetched].object) > 0) {
+        struct entry *e = &p->entries[p->fetched++];
+        j->id = e->id;
+        ok = yyjson_mut_arr_append(p->data, batch_shown(j, &e->object, p->doc));
+        base_buf_close(&e->object);
+    }
     if (!ok) {
         reply(j, p, false);
     } else if (p->fetched < p->n) {

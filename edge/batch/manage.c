@@ -28,7 +28,7 @@ void batch_retrieve_row(struct batch_job *j, const struct proto_batch_row *row)
         return;
     }
     yyjson_mut_doc *doc = yyjson_mut_doc_new(NULL);
-    batch_show_value(j, doc, batch_shown(j, doc));
+    batch_show_value(j, doc, batch_shown(j, &j->answer, doc));
 }
 
 static bool is_unknown(const struct ledger_answer *a)

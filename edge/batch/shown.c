@@ -98,10 +98,10 @@ static bool show_anthropic(const struct batch_job *j, yyjson_mut_doc *doc, yyjso
     return set(doc, batch, "results_url", url);
 }
 
-yyjson_mut_val *batch_shown(struct batch_job *j, yyjson_mut_doc *doc)
+yyjson_mut_val *batch_shown(struct batch_job *j, struct base_buf *json, yyjson_mut_doc *doc)
 {
     char shown[BATCH_SHOWN_BYTES];
-    const struct proto_str text = edge_buf_str(&j->answer);
+    const struct proto_str text = edge_buf_str(json);
     yyjson_doc *answer = edge_json_parse(text.p, text.n);
     yyjson_mut_val *object = yyjson_val_mut_copy(doc, yyjson_doc_get_root(answer));
     yyjson_doc_free(answer);
@@ -138,5 +138,5 @@ void batch_show(struct batch_job *j)
         return;
     }
     yyjson_mut_doc *doc = yyjson_mut_doc_new(NULL);
-    batch_show_value(j, doc, batch_shown(j, doc));
+    batch_show_value(j, doc, batch_shown(j, &j->answer, doc));
 }

@@ -46,18 +46,6 @@ static uint64_t mark_of(const struct batch_target *t)
     return base_get_le(hash.b, sizeof(uint64_t));
 }
 
-/* An account can have the region "us" as its default. The poller then charges that row. */
-static const struct edge_price *dearest_row(const struct edge_prices *prices,
-                                            const struct edge_route *route,
-                                            const struct edge_price *price)
-{
-    char name[PROTO_NAME_MAX + sizeof "@us"];
-    (void)snprintf(name, sizeof name, "%s@us", price->model);
-    const struct edge_price *us =
-        edge_prices_scaled(prices, edge_prices_find(prices, name), route->factor_ppm);
-    return us != NULL && edge_price_blended(us) > edge_price_blended(price) ? us : price;
-}
-
 static bool find_prices(struct edge_prices *prices, const char *model, struct batch_target *t,
                         struct edge_error *error)
 {
@@ -77,7 +65,11 @@ static bool find_prices(struct edge_prices *prices, const char *model, struct ba
                    named != NULL ? named->model : model);
     t->max_input = price->max_input;
     t->max_output = price->max_output;
-    price = dearest_row(prices, t->route, price);
+    /* An account can have the region "us" as its default. The poller then charges that row. */
+    const struct edge_price *us = edge_row_joined(prices, price->model, '@', "us");
+    us = edge_prices_scaled(prices, us, t->route->factor_ppm);
+    if (us != NULL && edge_price_blended(us) > edge_price_blended(price))
+        price = us;
     for (uint32_t i = 0; i < price->n_points; i++)
         if (can_apply(price, &price->points[i]))
             t->points[t->n_points++] = price->points[i];

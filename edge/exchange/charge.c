@@ -233,7 +233,7 @@ int64_t exchange_input_overcharge(const struct edge_exchange *x)
 {
     const struct edge_bound *b = &x->bound;
     const struct edge_price *price = edge_prices_find(x->ctx->prices, b->price_model);
-    struct proto_units reported, estimated = {{0}}, likely = {{0}}, thousand = {{0}};
+    struct proto_units reported, estimated = {{0}}, likely = {{0}};
     edge_usage_units(&x->reply.meter.usage, &reported);
     if (price == NULL || edge_units_input(&reported) > 0)
         return 0;
@@ -241,10 +241,9 @@ int64_t exchange_input_overcharge(const struct edge_exchange *x)
     estimated.n[b->dearest.input] = b->input_tokens;
     likely.n[PROTO_UNIT_cache_read] = cached;
     likely.n[PROTO_UNIT_input] = (b->input_tokens - cached) / TOKEN_BYTES;
-    thousand.n[b->dearest.output] = 1000;
     const int64_t over_nanos = exchange_units_cost(price, PROTO_CLASS_standard, &estimated) -
                                exchange_units_cost(price, PROTO_CLASS_standard, &likely);
-    const __int128 tokens = (__int128)over_nanos * 1000 /
-                            MAX(exchange_units_cost(price, PROTO_CLASS_standard, &thousand), 1);
+    const __int128 tokens =
+        (__int128)over_nanos * 1000 / MAX(exchange_unit_cost(price, b->dearest.output, 1000), 1);
     return tokens < 0 ? 0 : tokens < EDGE_TOKENS_MAX ? (int64_t)tokens : EDGE_TOKENS_MAX;
 }

@@ -652,6 +652,8 @@ int64_t exchange_estimate_output(const struct edge_exchange *x);
 int64_t exchange_input_overcharge(const struct edge_exchange *x);
 
 /* learn.c */
+/* Returns whether the present target has refused an earlier try, which was then amended. */
+bool exchange_was_amended(const struct edge_exchange *x);
 /* The amends of the next try on x->request.route. */
 struct edge_amends exchange_amends(const struct edge_exchange *x);
 /* Takes from a try that is charged what it shows about later calls. */

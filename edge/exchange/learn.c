@@ -5,15 +5,16 @@
 
 #include "proto/base/log.h"
 
-static bool was_amended(const struct edge_exchange *x)
+bool exchange_was_amended(const struct edge_exchange *x)
 {
     return x->plan.n_amended > 0 && x->plan.amended == exchange_target_mark(x);
 }
 
 struct edge_amends exchange_amends(const struct edge_exchange *x)
 {
-    return was_amended(x) ? x->plan.amends
-                          : edge_habits_amends(&exchange_profile(x)->habits, uv_now(x->ctx->loop));
+    return exchange_was_amended(x)
+               ? x->plan.amends
+               : edge_habits_amends(&exchange_profile(x)->habits, uv_now(x->ctx->loop));
 }
 
 /* A report tells what to hold for the next calls, and how to estimate. Returns the answer's tokens. */
@@ -76,7 +77,7 @@ void exchange_learn(struct edge_exchange *x)
     tell_uncounted(x);
     if (x->reply.mode == RELAY_ERROR || x->request.call.unbounded != NULL)
         return;
-    if (was_amended(x) && x->reply.status != 0 && !x->reply.meter.failed)
+    if (exchange_was_amended(x) && x->reply.status != 0 && !x->reply.meter.failed)
         edge_habits_served(&exchange_own_profile(x)->habits, &x->plan.amends, uv_now(x->ctx->loop));
     exchange_check_bound(x,
                          exchange_is_reported(x) ? learn_report(x) : exchange_output_at_least(x));

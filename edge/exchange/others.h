@@ -46,6 +46,14 @@ static inline int64_t exchange_units_cost(const struct edge_price *price, unsign
                                                                                       : nanos;
 }
 
+/* Returns what n of one unit cost at the row's standard price, or 0 if the row is NULL. */
+static inline int64_t exchange_unit_cost(const struct edge_price *row, unsigned unit, int64_t n)
+{
+    struct proto_units units = {{0}};
+    units.n[unit] = n;
+    return row != NULL ? exchange_units_cost(row, PROTO_CLASS_standard, &units) : 0;
+}
+
 static inline int64_t exchange_sum(int64_t a, int64_t b)
 {
     return a > INT64_MAX - b ? INT64_MAX : a + b;

@@ -220,12 +220,6 @@ static void add_images(struct bill *b)
 
 /* ---- Google: grounding and video ---- */
 
-static int64_t cost_of_queries(const struct edge_price *price, int64_t n)
-{
-    return exchange_units_cost(price, PROTO_CLASS_standard,
-                               &(struct proto_units){.n[PROTO_UNIT_web_search] = n});
-}
-
 /* Only the end of an answer tells its queries. Without a price for Maps they cost as much as searches. */
 static void add_grounding(struct bill *b)
 {
@@ -236,7 +230,7 @@ static void add_grounding(struct bill *b)
     const int64_t guessed =
         untold ? MIN(call->parts.queries, call->hosted_calls * call->choices) : 0;
     if (call->parts.by_search)
-        add_guess(b, cost_of_queries(b->price, guessed));
+        add_guess(b, exchange_unit_cost(b->price, PROTO_UNIT_web_search, guessed));
     if (u->maps == 0 && !(call->parts.by_maps && untold))
         return;
     const struct edge_price *maps = exchange_part_price(b->x, b->price, "maps");
@@ -244,8 +238,8 @@ static void add_grounding(struct bill *b)
         edge_uncounted_add(b->unpriced, "groundingMetadata.maps", "");
         maps = b->price;
     }
-    b->nanos = exchange_sum(b->nanos, cost_of_queries(maps, u->maps));
-    add_guess(b, cost_of_queries(maps, guessed));
+    b->nanos = exchange_sum(b->nanos, exchange_unit_cost(maps, PROTO_UNIT_web_search, u->maps));
+    add_guess(b, exchange_unit_cost(maps, PROTO_UNIT_web_search, guessed));
 }
 
 /* The tokens of a video have been counted as other input, so this adds the difference. Without a

@@ -20,25 +20,18 @@ enum {
 
 /* ---- rows ---- */
 
-static const struct edge_price *find_joined(const struct edge_exchange *x, const char *first,
-                                            char sign, const char *second)
-{
-    char name[PROTO_NAME_MAX + 1];
-    return snprintf(name, sizeof name, "%s%c%s", first, sign, second) <= PROTO_NAME_MAX
-               ? edge_prices_find(x->ctx->prices, name)
-               : NULL;
-}
-
 const struct edge_price *exchange_other_row(const struct edge_exchange *x, const char *model)
 {
-    const struct edge_price *row = find_joined(x, x->request.route->provider->name, '/', model);
+    const struct edge_price *row =
+        edge_row_joined(x->ctx->prices, x->request.route->provider->name, '/', model);
     return row != NULL ? row : edge_prices_find(x->ctx->prices, model);
 }
 
 static const struct edge_price *at_speed(const struct edge_exchange *x,
                                          const struct edge_price *row, bool fast)
 {
-    const struct edge_price *faster = fast ? find_joined(x, row->model, '@', "fast") : NULL;
+    const struct edge_price *faster =
+        fast ? edge_row_joined(x->ctx->prices, row->model, '@', "fast") : NULL;
     return faster != NULL ? faster : row;
 }
 
@@ -88,7 +81,8 @@ const struct edge_price *exchange_other_price(const struct edge_exchange *x, con
     if (plain == NULL)
         return NULL;
     const struct edge_price *row = at_speed(x, plain, fast);
-    const struct edge_price *local = find_joined(x, row->model, row != plain ? '+' : '@', region);
+    const struct edge_price *local =
+        edge_row_joined(x->ctx->prices, row->model, row != plain ? '+' : '@', region);
     if (local != NULL)
         row = local;
     else
@@ -102,7 +96,8 @@ const struct edge_price *exchange_other_price(const struct edge_exchange *x, con
 const struct edge_price *exchange_part_price(const struct edge_exchange *x,
                                              const struct edge_price *price, const char *part)
 {
-    return edge_prices_scaled(x->ctx->prices, find_joined(x, x->bound.price_model, '@', part),
+    return edge_prices_scaled(x->ctx->prices,
+                              edge_row_joined(x->ctx->prices, x->bound.price_model, '@', part),
                               price->factor_ppm);
 }
 
@@ -187,13 +182,6 @@ static int64_t bound_fallbacks(struct edge_exchange *x)
     return sum;
 }
 
-static int64_t bound_part(const struct edge_price *row, unsigned unit, int64_t n)
-{
-    struct proto_units units = {{0}};
-    units.n[unit] = n;
-    return row != NULL ? exchange_units_cost(row, PROTO_CLASS_standard, &units) : 0;
-}
-
 static bool is_translated(const struct edge_exchange *x)
 {
     const struct edge_dialect *dialect = x->request.call.dialect;
@@ -217,11 +205,11 @@ int64_t exchange_others_bound(struct edge_exchange *x, const struct edge_price *
         const struct edge_price *maps = exchange_part_price(x, price, "maps");
         if (maps == NULL || edge_unit_price(maps, PROTO_UNIT_web_search) < 0)
             return lack_price(x, x->bound.price_model, "@maps");
-        nanos = bound_part(maps, PROTO_UNIT_web_search, parts->queries);
+        nanos = exchange_unit_cost(maps, PROTO_UNIT_web_search, parts->queries);
     }
     if (parts->windows > 0) /* such a part may be a video */
-        nanos = exchange_sum(nanos, bound_part(exchange_part_price(x, price, "video"),
-                                               PROTO_UNIT_input, x->bound.input_tokens));
+        nanos = exchange_sum(nanos, exchange_unit_cost(exchange_part_price(x, price, "video"),
+                                                       PROTO_UNIT_input, x->bound.input_tokens));
     return nanos;
 }
 

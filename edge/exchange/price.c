@@ -18,16 +18,6 @@ static bool name_option(const char *model, const char *option, char out[PROTO_NA
     return snprintf(out, PROTO_NAME_MAX + 1, "%s@%s", model, option) <= PROTO_NAME_MAX;
 }
 
-static const struct edge_price *option_of(const struct edge_exchange *x,
-                                          const struct edge_price *plain)
-{
-    char name[PROTO_NAME_MAX + 1];
-    const char *option = x->request.call.option;
-    if (*option == '\0' || !name_option(plain->model, option, name))
-        return NULL;
-    return edge_prices_find(x->ctx->prices, name);
-}
-
 static bool has_options(const struct edge_exchange *x, const struct edge_price *plain)
 {
     const size_t n = strlen(plain->model);
@@ -65,7 +55,9 @@ static bool choose_row(struct edge_exchange *x, const struct edge_price *plain,
     x->bound.by_option = call->by_piece = false;
     if (plain == NULL || call->dialect->free)
         return true;
-    const struct edge_price *option = option_of(x, plain);
+    const struct edge_price *option =
+        call->option[0] != '\0' ? edge_row_joined(x->ctx->prices, plain->model, '@', call->option)
+                                : NULL;
     if (call->dialect->media == NULL) {
         if (call->bounds_output && edge_media_only(plain->points, plain->n_points))
             return refuse(x, call->dialect->path);
@@ -189,12 +181,10 @@ bool exchange_find_price(struct edge_exchange *x, const struct edge_price **pric
 
 const struct edge_price *exchange_row_with(const struct edge_exchange *x, const char *option)
 {
-    char name[PROTO_NAME_MAX + 1];
-    if (*option == '\0' || strlen(option) >= PROTO_OPTION_MAX || !ledger_can_price(x) ||
-        snprintf(name, sizeof name, "%s%c%s", x->bound.price_model, x->bound.by_option ? '+' : '@',
-                 option) > PROTO_NAME_MAX)
+    if (*option == '\0' || strlen(option) >= PROTO_OPTION_MAX || !ledger_can_price(x))
         return NULL;
-    return edge_prices_find(x->ctx->prices, name);
+    return edge_row_joined(x->ctx->prices, x->bound.price_model, x->bound.by_option ? '+' : '@',
+                           option);
 }
 
 /* An account can have "us" as its default, so a request that names no region may be billed for it. */

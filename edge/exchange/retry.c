@@ -127,14 +127,14 @@ static bool wants_retry(const struct edge_exchange *x, enum verdict verdict, boo
 void exchange_try_begins(struct edge_exchange *x)
 {
     const struct edge_route *route = x->request.route;
+    const bool amended = exchange_was_amended(x);
     x->plan.tries++;
-    exchange_note_losses(x, x->plan.n_amended > 0 && x->plan.amended == exchange_target_mark(x));
+    exchange_note_losses(x, amended);
     memcpy(x->plan.ran, x->request.call.model, sizeof x->plan.ran);
     if (!tests_target(x))
         return;
     edge_metrics_target(x->ctx->metrics, route, EDGE_TARGET_TRIED);
-    if (x->plan.tries - x->plan.n_amended > 1 &&
-        !(x->plan.n_amended > 0 && x->plan.amended == exchange_target_mark(x)))
+    if (x->plan.tries - x->plan.n_amended > 1 && !amended)
         edge_metrics_target(x->ctx->metrics, route, EDGE_TARGET_TOOK_OVER);
     edge_breaker_sent(route->breaker, uv_now(x->ctx->loop));
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/hold/bound.h"
 
+#include <stdio.h>
 #include <sys/param.h>
 
 enum { BYTES_PER_TOKEN = 4 }; /* in a usual request */
@@ -98,4 +99,12 @@ int64_t edge_bound_cost(const struct edge_bound *b, const struct edge_call *call
     const int rc = edge_call_bound(call, b->input_tokens, b->max_output, price->points,
                                    price->n_points, &nanos);
     return rc < 0 ? INT64_MAX : nanos;
+}
+
+const struct edge_price *edge_row_joined(const struct edge_prices *prices, const char *first,
+                                         char sign, const char *second)
+{
+    char name[PROTO_NAME_MAX + 1];
+    const int n = snprintf(name, sizeof name, "%s%c%s", first, sign, second);
+    return n <= PROTO_NAME_MAX ? edge_prices_find(prices, name) : NULL;
 }

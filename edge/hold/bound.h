@@ -3,7 +3,7 @@
  *
  *   edge_call_max_output -> edge_call_fit -> edit the body -> edge_bound_input -> edge_bound_cover
  *
- * These functions do no I/O, and may run on any thread.
+ * These functions do no I/O, and those for bounds may run on any thread.
  */
 #ifndef HOLDFAST_EDGE_HOLD_BOUND_H
 #define HOLDFAST_EDGE_HOLD_BOUND_H
@@ -54,6 +54,11 @@ bool edge_bound_cover(struct edge_bound *b, const struct edge_call *call,
 /* Returns what the tokens of `b` cost at `price`, to compare prices. Overflow gives INT64_MAX. */
 int64_t edge_bound_cost(const struct edge_bound *b, const struct edge_call *call,
                         const struct edge_price *price);
+
+/* Returns the catalogue's row whose name is these three parts, as in MODEL@OPTION, or NULL. Call
+ * it only on the loop thread that owns `prices`. */
+const struct edge_price *edge_row_joined(const struct edge_prices *prices, const char *first,
+                                         char sign, const char *second);
 
 /* Returns the row's standard price for an enum proto_unit, or -1 if the row has none. */
 static inline int64_t edge_unit_price(const struct edge_price *price, unsigned unit)

@@ -175,7 +175,7 @@ static void as_one_line(const struct poller_results *r, struct proto_str text)
 {
     const char *why;
     size_t at;
-    struct poller_skim skim;
+    struct poller_skim skim = {.keeps_ids = true};
     struct poller_remote remote;
     yyjson_doc *doc = edge_json_read(text.p, text.n, &why, &at);
     if (doc == NULL)
@@ -183,7 +183,6 @@ static void as_one_line(const struct poller_results *r, struct proto_str text)
     if (batch_api_of(r->dialect)->read(&remote, yyjson_doc_get_root(doc)))
         FUZZ_HOLDS(remote.id[0] != '\0' && !strpbrk(remote.id, "/?#% \r\n") &&
                    !strpbrk(remote.output, "/?#% \r\n"));
-    poller_skim_init(&skim, true);
     poller_skim_add(&skim, text.p, text.n);
     const struct proto_str kept = edge_buf_str(&skim.kept);
     yyjson_doc *small = edge_json_read(kept.p, kept.n, &why, &at);
@@ -192,7 +191,7 @@ static void as_one_line(const struct poller_results *r, struct proto_str text)
         compare_with_whole(r, yyjson_doc_get_root(doc));
     yyjson_doc_free(small);
     yyjson_doc_free(doc);
-    poller_skim_close(&skim);
+    base_buf_close(&skim.kept);
 }
 
 static void as_results(const struct edge_dialect *dialect, struct proto_str text, size_t piece)

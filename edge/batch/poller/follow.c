@@ -6,15 +6,6 @@
 
 #include "edge/batch/poller/kept.h"
 
-#include <stdio.h>
-
-static void fetch(struct poller_job *j, bool post, const char *action, poller_read *read)
-{
-    char rest[2 * PROTO_NAME_MAX];
-    (void)snprintf(rest, sizeof rest, "/%s%s", j->id, action);
-    poller_job_fetch(j, post, rest, read);
-}
-
 static void on_cancelled(struct poller_job *j, yyjson_val *root)
 {
     (void)root;
@@ -55,7 +46,7 @@ static void on_batch(struct poller_job *j, yyjson_val *root)
     else if (j->remote.ended)
         on_ended(j, root);
     else if (j->row.cancel && !j->remote.cancelling)
-        fetch(j, true, "/cancel", on_cancelled);
+        poller_job_fetch(j, true, "/cancel", on_cancelled);
     else
         poller_job_end(j, POLLER_waiting);
 }
@@ -63,7 +54,7 @@ static void on_batch(struct poller_job *j, yyjson_val *root)
 void poller_follow(struct poller_job *j)
 {
     if (poller_is_id(j->row.id))
-        fetch(j, false, "", on_batch);
+        poller_job_fetch(j, false, "", on_batch);
     else
         poller_job_fail(j, "its id cannot stand in a path");
 }

@@ -231,7 +231,8 @@ static void start(struct poller_job *j, bool post, const char *path)
 void poller_job_fetch(struct poller_job *j, bool post, const char *rest, poller_read *read)
 {
     char path[FETCH_URL_MAX];
-    (void)snprintf(path, sizeof path, "%s%s", j->api->path, rest);
+    (void)snprintf(path, sizeof path, "%s%s%s%s", j->api->path, j->id[0] != '\0' ? "/" : "", j->id,
+                   rest);
     j->read = read;
     start(j, post, path);
 }

@@ -15,12 +15,12 @@ void poller_results_init(struct poller_results *r, const struct edge_dialect *di
                          const struct proto_batch_row *row)
 {
     *r = (struct poller_results){.dialect = dialect, .row = row};
-    poller_skim_init(&r->skim, !batch_api_of(dialect)->has_metadata);
+    r->skim.keeps_ids = !batch_api_of(dialect)->has_metadata;
 }
 
 void poller_results_close(struct poller_results *r)
 {
-    poller_skim_close(&r->skim);
+    base_buf_close(&r->skim.kept);
 }
 
 /* ---- one line ---- */

@@ -11,17 +11,6 @@ static const char *const wholes[] = {"\"usage\"", "\"tool_usage\"",  "\"status_c
                                      NULL};
 static const char *const ids[] = {"\"custom_id\"", NULL};
 
-void poller_skim_init(struct poller_skim *s, bool keeps_ids)
-{
-    *s = (struct poller_skim){.keeps_ids = keeps_ids};
-    base_buf_init(&s->kept, 0);
-}
-
-void poller_skim_close(struct poller_skim *s)
-{
-    base_buf_close(&s->kept);
-}
-
 void poller_skim_next(struct poller_skim *s)
 {
     base_buf_clear(&s->kept);

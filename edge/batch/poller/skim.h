@@ -27,8 +27,6 @@ struct poller_skim {
     size_t name_at;                                  /* of the last string in `kept` */
 };
 
-void poller_skim_init(struct poller_skim *s, bool keeps_ids);
-void poller_skim_close(struct poller_skim *s);
 /* Adds bytes of the present line. They have no line feed. */
 void poller_skim_add(struct poller_skim *s, const char *p, size_t n);
 /* Begins the next line. */
