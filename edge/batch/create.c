@@ -48,19 +48,12 @@ static void close_creation(struct batch_job *j)
     edge_reserve_close(&c->reserve);
 }
 
-static struct proto_command command_of(const struct batch_job *j, uint8_t kind)
-{
-    struct proto_command command = {
-        .head = {.kind = kind,
-                 .org = j->who.org,
-                 .ip = {(const char *)j->request.ip, j->request.ip_len}}};
-    ledger_new_id(&command.head.id);
-    return command;
-}
-
-static bool submit(struct batch_job *j, const struct proto_command *command, int64_t timeout_ms,
+static bool submit(struct batch_job *j, struct proto_command *command, int64_t timeout_ms,
                    ledger_done *done)
 {
+    ledger_new_id(&command->head.id);
+    command->head.org = j->who.org;
+    command->head.ip = (struct proto_str){(const char *)j->request.ip, j->request.ip_len};
     return !j->desk->closing &&
            ledger_client_submit(j->ctx->ledger, command, (unsigned)timeout_ms, false, done, j) == 0;
 }
@@ -113,7 +106,7 @@ static void on_noted(void *arg, const struct ledger_answer *a)
 static void note_id(struct batch_job *j)
 {
     const struct creation *c = j->own;
-    struct proto_command command = command_of(j, PROTO_CMD_batch_note);
+    struct proto_command command = {.head.kind = PROTO_CMD_batch_note};
     command.body.batch_note =
         (struct proto_batch_note){c->reserve.id, c->reserve.token, proto_str_of(j->id.own)};
     if (!submit(j, &command, EDGE_SETTLE_TRY_MS, on_noted))
@@ -124,8 +117,7 @@ static bool take_id(struct batch_job *j)
 {
     const struct proto_str text = edge_buf_str(&j->answer);
     yyjson_doc *doc = edge_json_read_answer(text.p, text.n);
-    const bool ok =
-        batch_id_take(&j->id, edge_json_str(yyjson_obj_get(yyjson_doc_get_root(doc), "id")));
+    const bool ok = batch_id_take(&j->id, edge_json_text(yyjson_doc_get_root(doc), "id"));
     yyjson_doc_free(doc);
     return ok;
 }
@@ -262,7 +254,7 @@ static bool open_batch(struct batch_job *j)
     struct creation *c = j->own;
     const int64_t wait_ms = j->ctx->config->reserve_timeout_ms;
     const int64_t until_call_ms = !j->api->has_files && j->has_quota ? 2 * wait_ms : wait_ms;
-    struct proto_command command = command_of(j, PROTO_CMD_batch_open);
+    struct proto_command command = {.head.kind = PROTO_CMD_batch_open};
     command.body.batch_open = (struct proto_batch_open){
         .hold = c->reserve.id,
         .token = c->reserve.token,

@@ -76,7 +76,7 @@ static bool read_envelope(struct line *x, struct proto_str text)
         return edge_error_of_request(x->error, NULL, "invalid_json",
                                      "This is not valid JSON: %s at byte %zu.%s", why, at, form);
     yyjson_val *root = yyjson_doc_get_root(x->doc);
-    x->custom_id = edge_json_str(yyjson_obj_get(root, "custom_id"));
+    x->custom_id = edge_json_text(root, "custom_id");
     if (x->custom_id.n == 0)
         return edge_error_of_request(x->error, "custom_id", "missing_required_parameter",
                                      "A request is an object with a string as 'custom_id'.%s",

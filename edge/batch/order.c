@@ -96,7 +96,7 @@ static void read_order(struct batch_job *j)
     const char *body = http_request_body(j->request.http, &n);
     yyjson_doc *doc = edge_json_parse(body, n);
     yyjson_val *root = yyjson_doc_get_root(doc);
-    j->named = edge_json_str(yyjson_obj_get(root, "input_file_id"));
+    j->named = edge_json_text(root, "input_file_id");
     const bool ok = check_members(root, &j->error) && batch_job_find_id(j, BATCH_INPUT) &&
                     check_endpoint(root, &j->id.terms, &j->error);
     yyjson_mut_doc *order = ok ? write_order(j, root) : NULL;

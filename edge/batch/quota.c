@@ -7,17 +7,10 @@
 
 #include "edge/batch/poller/kept.h"
 
-static void ignore(void *arg, const struct ledger_answer *a)
-{
-    (void)arg;
-    (void)a;
-}
-
 /* All but batch_use need the poller's token. Else a key could give its own bytes back. */
 static bool submit(struct batch_job *j, struct proto_command *c, ledger_done *done)
 {
-    const int64_t wait_ms =
-        done == ignore ? EDGE_SETTLE_TRY_MS : j->ctx->config->reserve_timeout_ms;
+    const int64_t wait_ms = done == NULL ? EDGE_SETTLE_TRY_MS : j->ctx->config->reserve_timeout_ms;
     ledger_new_id(&c->head.id);
     c->head.org = j->who.org;
     c->head.cred = c->head.kind == PROTO_CMD_batch_use
@@ -39,7 +32,7 @@ static void tell(struct batch_job *j, struct proto_command *c, batch_step *then)
 {
     if (then != NULL)
         j->then = then;
-    if (!submit(j, c, then != NULL ? on_any_answer : ignore) && then != NULL)
+    if (!submit(j, c, then != NULL ? on_any_answer : NULL) && then != NULL)
         then(j);
 }
 

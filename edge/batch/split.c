@@ -1,12 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/batch/split.h"
 
-#include <sys/param.h>
+#include "edge/dialect/json.h"
 
-static bool is_blank(char c)
-{
-    return c == ' ' || c == '\t' || c == '\r' || c == '\n';
-}
+#include <sys/param.h>
 
 /* Takes `word` from the front. BATCH_CUT_ITEM: it stood there. */
 static enum batch_cut take_word(struct batch_split *s, const char *word, bool last)
@@ -33,7 +30,7 @@ static enum batch_cut find_line(struct batch_split *s, bool last, struct proto_s
             return BATCH_CUT_MORE;
         s->whole = s->scanned + (end != NULL);
         *item = (struct proto_str){p, (uint32_t)s->scanned};
-        while (item->n > 0 && is_blank(p[item->n - 1]))
+        while (item->n > 0 && edge_json_is_blank(p[item->n - 1]))
             item->n--;
         if (item->n > 0)
             return BATCH_CUT_ITEM;
@@ -75,8 +72,7 @@ static enum batch_cut walk_array(struct batch_split *s, bool last, struct proto_
     static const char *const words[] = {[OPEN] = "{", [NAME] = "\"requests\"", [COLON] = ":",
                                         [LIST] = "[", [BETWEEN] = ",",         [CLOSE] = "}"};
     for (;;) {
-        while (base_buf_len(&s->in) > 0 && is_blank(*base_buf_at(&s->in)))
-            base_buf_take(&s->in, 1);
+        base_buf_take(&s->in, edge_json_skip_blanks(base_buf_at(&s->in), base_buf_len(&s->in), 0));
         if (base_buf_len(&s->in) == 0)
             return !last ? BATCH_CUT_MORE : s->place == CLOSED ? BATCH_CUT_END : BATCH_CUT_BAD;
         if ((s->place == FIRST || s->place == BETWEEN) &&

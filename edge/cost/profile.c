@@ -2,6 +2,7 @@
 #include "edge/cost/profile.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 enum {
     LENGTHS_KEPT = 4096,  /* answers that count for the usual length; then all classes are halved */
@@ -12,11 +13,6 @@ enum {
 static bool known(const struct edge_profile *p)
 {
     return p->reports >= PROFILE_REPORTS;
-}
-
-static int64_t larger(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
 }
 
 static unsigned place_of(const struct edge_profiles *t, const char *model)
@@ -94,7 +90,7 @@ static int64_t pace_of(int64_t tokens, uint64_t ms)
  * text, with two bytes or more each, they are taken to be. */
 static int64_t shown_of(const struct edge_profile_answer *a)
 {
-    return a->tokens <= a->text_bytes / 2 ? a->tokens : larger(a->tokens - a->hidden, 0);
+    return a->tokens <= a->text_bytes / 2 ? a->tokens : MAX(a->tokens - a->hidden, 0);
 }
 
 static void learn_unseen(struct edge_profile_most *most, const struct edge_profile_answer *a,
@@ -105,8 +101,7 @@ static void learn_unseen(struct edge_profile_most *most, const struct edge_profi
         return;
     int64_t as_text = shown * (int64_t)a->silent_ms / (int64_t)a->text_ms + 1;
     int64_t percent = (unseen * 100 + as_text - 1) / as_text;
-    most->unseen_percent =
-        larger(most->unseen_percent, percent < PERCENT_MAX ? percent : PERCENT_MAX);
+    most->unseen_percent = MAX(most->unseen_percent, percent < PERCENT_MAX ? percent : PERCENT_MAX);
 }
 
 /* So one odd answer does not count for ever. */
@@ -130,21 +125,20 @@ void edge_profile_learn(struct edge_profile *p, const struct edge_profile_answer
     bool tells_ratio = shown >= PROFILE_LONG && a->text_bytes > 0;
     if (tells_ratio)
         count_report(p);
-    most->pace =
-        larger(most->pace, pace_of(a->tokens, a->ms > PACE_LEAST_MS ? a->ms : PACE_LEAST_MS));
+    most->pace = MAX(most->pace, pace_of(a->tokens, a->ms > PACE_LEAST_MS ? a->ms : PACE_LEAST_MS));
     if (a->text_ms >= PACE_LEAST_MS)
-        most->pace = larger(most->pace, pace_of(shown, a->text_ms));
+        most->pace = MAX(most->pace, pace_of(shown, a->text_ms));
     learn_unseen(most, a, shown);
     if (tells_ratio)
         most->per_1000_bytes =
-            larger(most->per_1000_bytes,
-                   ((shown - PROFILE_MARKS) * 1000 + a->text_bytes - 1) / a->text_bytes);
+            MAX(most->per_1000_bytes,
+                ((shown - PROFILE_MARKS) * 1000 + a->text_bytes - 1) / a->text_bytes);
 }
 
 /* A quarter more than the highest ratio that was seen; twice as much while there are few reports. */
 static int64_t ratio_of(const struct edge_profile *p)
 {
-    int64_t most = larger(p->most.per_1000_bytes, p->before.per_1000_bytes);
+    int64_t most = MAX(p->most.per_1000_bytes, p->before.per_1000_bytes);
     if (p->reports < PROFILE_REPORTS_FEW)
         return 0;
     return most + most / (known(p) ? 4 : 1);
@@ -185,13 +179,13 @@ bool edge_profile_knows_text(const struct edge_profile *p)
 
 int64_t edge_profile_pace(const struct edge_profile *p)
 {
-    int64_t most = larger(p->most.pace, p->before.pace);
-    return known(p) ? most : larger(most, PROFILE_PACE_ASSUMED);
+    int64_t most = MAX(p->most.pace, p->before.pace);
+    return known(p) ? most : MAX(most, PROFILE_PACE_ASSUMED);
 }
 
 int64_t edge_profile_unseen(const struct edge_profile *p, uint64_t ms, int64_t text_pace)
 {
-    int64_t most = larger(p->most.unseen_percent, p->before.unseen_percent);
-    int64_t percent = known(p) ? larger(most, 100) * 5 / 4 : 0;
+    int64_t most = MAX(p->most.unseen_percent, p->before.unseen_percent);
+    int64_t percent = known(p) ? MAX(most, 100) * 5 / 4 : 0;
     return (int64_t)ms * text_pace / 1000 * percent / 100;
 }

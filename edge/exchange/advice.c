@@ -167,7 +167,6 @@ static void explain_unbounded(struct edge_exchange *x)
 {
     struct edge_error *e = &x->error;
     const struct edge_call *call = &x->request.call;
-    const uint64_t index = e->ledger_index;
     const bool lacks_window = x->estimate.window == 0 && call->parts.unbounded == NULL &&
                               (call->parts.windowed != NULL || call->parts.found == EDGE_FOUND_ANY);
     const char *remedy = exchange_holds_window_for_id(x) && lacks_window
@@ -191,7 +190,6 @@ static void explain_unbounded(struct edge_exchange *x)
                    "not allow such requests. %s%s, or ask the operator to %s",
                    call->unbounded, lacks_window ? "The model's context window is not known. " : "",
                    remedy, way_out);
-    e->ledger_index = index;
 }
 
 void exchange_advise(struct edge_exchange *x, const struct proto_result *r)
@@ -199,6 +197,7 @@ void exchange_advise(struct edge_exchange *x, const struct proto_result *r)
     char text[CAUSE_BYTES] = "", lower[CAUSE_BYTES] = "";
     struct proto_text cause = proto_text_over(text, sizeof text);
     struct edge_error *e = &x->error;
+    const uint64_t index = e->ledger_index;
     if (x->request.call.bounds_output)
         (void)snprintf(lower, sizeof lower, "Lower %s", x->request.call.dialect->bound_field);
     if (r->code == PROTO_UNBOUNDED_REQUEST && x->request.call.unbounded != NULL) {
@@ -212,4 +211,5 @@ void exchange_advise(struct edge_exchange *x, const struct proto_result *r)
                           x->ctx->config->batches.enabled);
         name_allowance(x);
     }
+    e->ledger_index = index; /* A new message has reset it. */
 }

@@ -9,6 +9,7 @@
 #include "edge/exchange/exchange_state.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 enum {
     TOKENS_LEAST = 256,
@@ -28,11 +29,6 @@ struct exchange_extend {
     int64_t tokens, nanos;    /* what the hold covers afterwards */
 };
 
-static int64_t larger(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
-}
-
 void exchange_start_small(struct edge_exchange *x)
 {
     const struct edge_call *call = &x->request.call;
@@ -41,8 +37,8 @@ void exchange_start_small(struct edge_exchange *x)
     if (!call->stream || call->choices != 1 || x->bound.flags != 0 ||
         x->request.route->provider->bills_all)
         return;
-    c->first = larger(edge_profile_usual(p), FIRST_S * edge_profile_pace(p));
-    c->first = larger(c->first, TOKENS_LEAST);
+    const int64_t usual = edge_profile_usual(p), soon = FIRST_S * edge_profile_pace(p);
+    c->first = MAX(MAX(usual, soon), TOKENS_LEAST);
     if (c->first >= c->most)
         return;
     c->tokens = c->first;
@@ -143,7 +139,7 @@ static void extend(struct edge_exchange *x, int64_t output, void (*on_done)(void
     e->x = x;
     e->on_done = on_done;
     e->tokens = output < c->most ? output : c->most;
-    e->nanos = larger(edge_cover_nanos(c, e->tokens), x->bound.amount_nanos);
+    e->nanos = MAX(edge_cover_nanos(c, e->tokens), x->bound.amount_nanos);
     const int64_t tokens =
         x->state == EX_MODERATE ? exchange_likely_tokens(x) : x->bound.likely_input + e->tokens;
     struct proto_command command = {.head = {.kind = PROTO_CMD_extend, .org = x->org}};

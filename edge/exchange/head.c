@@ -118,8 +118,7 @@ static enum relay_mode mode_of_bytes(const char *p, size_t n, enum relay_mode by
     size_t at = 0;
     while (at < n && at < sizeof mark - 1 && p[at] == mark[at])
         at++;
-    while (at < n && (p[at] == ' ' || p[at] == '\t' || p[at] == '\r' || p[at] == '\n'))
-        at++;
+    at = edge_json_skip_blanks(p, n, at);
     if (at < n && (p[at] == '{' || p[at] == '[' || p[at] == '<'))
         return RELAY_ANSWER;
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {

@@ -5,6 +5,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/dialect/identity.h"
 #include "proto/base/bytes.h"
 
 #include <stdlib.h>
@@ -24,17 +25,14 @@ static bool has_key(const struct edge_exchange *x, const struct proto_hash *cred
 /* Why the key's calls must end; PROTO_OK: they may go on, or it is not known. */
 static unsigned verdict(const struct ledger_answer *a)
 {
-    struct proto_str bytes;
+    struct edge_error error;
     struct proto_identity who;
     if (a->outcome != LEDGER_ANSWERED || a->answer == NULL)
         return PROTO_OK;
     if (a->answer->code == PROTO_KEY_REVOKED || a->answer->code == PROTO_KEY_STOPPED ||
         a->answer->code == PROTO_KEY_BLOCKED)
         return a->answer->code;
-    if (a->answer->code != PROTO_OK || !proto_answer_row(a->answer, &bytes))
-        return PROTO_OK;
-    struct proto_reader r = proto_reader_over(bytes.p, bytes.n);
-    return proto_identity_get(&r, &who) && who.paused ? PROTO_PAUSED : PROTO_OK;
+    return edge_identity_read(a, &who, &error) && who.paused ? PROTO_PAUSED : PROTO_OK;
 }
 
 static void on_answer(void *arg, const struct ledger_answer *a)

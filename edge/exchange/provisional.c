@@ -68,7 +68,6 @@ void exchange_refuse_unpriced(struct edge_exchange *x)
     const char *own = x->request.call.model, *other = x->request.route->price_model;
     const bool two = other[0] != '\0' && strcmp(own, other) != 0;
     const struct edge_like like = edge_like_find(x->ctx->prices, x->request.route, own);
-    const uint64_t index = e->ledger_index;
     edge_error_set(e, e->status, e->type, e->code,
                    "The model '%s'%s%s%s has no price and cannot be budgeted. GET /v1/models lists "
                    "the models that have one. The operator can add one: holdfastctl price set %s "
@@ -77,7 +76,6 @@ void exchange_refuse_unpriced(struct edge_exchange *x)
                    own, two ? " (its price_model: '" : "", two ? other : "", two ? "')" : "",
                    like.name, like.row != NULL ? like.row->model : "SIMILAR_MODEL");
     e->param = "model";
-    e->ledger_index = index;
     if (x->plan.not_provisional && like.provisional)
         edge_error_add(e, ". Or serve new models at a provisional price: holdfastctl org set "
                           "--provisional-prices yes");

@@ -67,12 +67,6 @@ struct proto_uuid edge_tallies_count(struct edge_tallies *t, const struct proto_
     return id;
 }
 
-static void on_told(void *arg, const struct ledger_answer *a)
-{
-    (void)arg;
-    (void)a;
-}
-
 void edge_tallies_send(struct edge_tallies *t, struct ledger_client *ledger, uint64_t now_ms)
 {
     if (now_ms < t->due_ms)
@@ -90,7 +84,7 @@ void edge_tallies_send(struct edge_tallies *t, struct ledger_client *ledger, uin
         *tally->cause.e = e->first;
         if (ledger_client_level(ledger) < PROTO_LEVEL_BILLING)
             tally->cause.n = 0;
-        if (ledger_client_submit(ledger, &c, TIMEOUT_MS, false, on_told, NULL) != 0)
+        if (ledger_client_submit(ledger, &c, TIMEOUT_MS, false, NULL, NULL) != 0)
             break;
     }
     t->n = 0;

@@ -75,7 +75,7 @@ static bool read_line(struct poller_results *r, yyjson_val *line)
     yyjson_val *result = yyjson_obj_get(line, api->result), *type = yyjson_obj_get(result, "type");
     int64_t status = 0;
     if (!api->has_metadata)
-        r->marks += proto_batch_mark(edge_json_str(yyjson_obj_get(line, "custom_id")));
+        r->marks += proto_batch_mark(edge_json_text(line, "custom_id"));
     if (api->has_files && !edge_json_count(yyjson_obj_get(result, "status_code"), &status))
         return yyjson_is_null(result);
     const bool answered = api->has_files ? status / 100 == 2 : yyjson_equals_str(type, "succeeded");
