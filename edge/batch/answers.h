@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * One line of a batch's results on its way to a client. The answer in it passes the guardrails of the
- * key that reads it. If it must not be shown, an error of the same custom_id stands in its place.
- * No I/O; for one thread at a time, which alone uses the policy.
+ * Checks each line of a batch's results before a client gets it. The answer in the line passes the
+ * guardrails of the key that downloads it. An answer that must not be shown is replaced by an error
+ * with the same custom_id. This code does no I/O, and is for one thread at a time.
  */
 #ifndef HOLDFAST_EDGE_BATCH_ANSWERS_H
 #define HOLDFAST_EDGE_BATCH_ANSWERS_H
@@ -11,13 +11,14 @@
 
 struct batch_answers {
     const struct edge_provider *provider;
-    struct edge_policy *policy; /* NULL: no rule reads answers */
+    struct edge_policy *policy; /* This is NULL if no guardrail checks answers. */
     struct proto_hash salt;
     const struct batch_api *api;
-    uint8_t done[PROTO_DETECTOR_COUNT]; /* as in struct edge_guard */
+    /* For each detector, this is the strictest action that was taken. */
+    uint8_t done[PROTO_DETECTOR_COUNT];
 };
 
-/* Adds the line and its end to `out`. False: no memory. */
+/* Appends the checked line and a line feed to `out`. Returns false if memory runs out. */
 bool batch_answers_pass(struct batch_answers *a, struct edge_scanner *scanner,
                         struct proto_str line, struct base_buf *out);
 

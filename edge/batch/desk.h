@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The paths of batches and of their files, as one worker serves them. On its loop's thread.
+ * A desk serves the HTTP routes for batches and their files. Each worker has one, and uses it only
+ * on its loop thread.
  */
 #ifndef HOLDFAST_EDGE_BATCH_DESK_H
 #define HOLDFAST_EDGE_BATCH_DESK_H
@@ -8,23 +9,25 @@
 
 struct http_request;
 
-/* Set ctx; the other members begin as zero. */
+/* The caller sets ctx. The other fields start as zero. */
 struct batch_desk {
     struct edge_context *ctx;
     LIST_HEAD(, batch_job) jobs;
     bool closing;
 };
 
-/* The HTTP server's callbacks. False: the request is for another path. */
+/* These three return false if the request is not for a batch route. The HTTP server calls `admit`
+ * when the headers have arrived, and `serve` when the body has. */
 bool batch_desk_has_path(const struct http_request *req);
 bool batch_desk_admit(struct batch_desk *d, struct http_request *req);
 bool batch_desk_serve(struct batch_desk *d, struct http_request *req);
-/* These two accept any request. */
+/* These report that a client has left, or can take more bytes. They ignore other routes'
+ * requests. */
 void batch_desk_client_gone(struct batch_desk *d, const struct http_request *req);
 void batch_desk_writable(struct batch_desk *d, const struct http_request *req);
 
-/* The clients are gone. Stops the calls to providers, and lets nothing new begin. The other jobs end
- * when the checker and the ledger's client are closed. */
+/* Stops all requests to providers, and prevents new ones. Call it after the clients are gone. The
+ * remaining jobs end when the checker and the ledger client are closed. */
 void batch_desk_close(struct batch_desk *d);
 
 #endif

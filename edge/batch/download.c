@@ -60,7 +60,8 @@ static void take_piece(struct batch_job *j, struct download *d)
 {
     struct fetch_call *up = j->fetch;
     d->last = up->end == FETCH_COMPLETE;
-    d->busy = (d->last || (up->end == FETCH_RUNNING && !up->timed_out)) &&
+    const bool is_sound = d->last || (up->end == FETCH_RUNNING && !up->timed_out);
+    d->busy = is_sound &&
               base_buf_add(&d->split.in, base_buf_at(&up->in), base_buf_len(&up->in)) == 0 &&
               fits(j, d) && edge_checker_start(j->ctx->checker, &d->check);
     base_buf_clear(&up->in);

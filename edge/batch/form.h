@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads the form of POST /v1/files as it comes. The bytes of its part `file` are handed on. All else
- * is kept, and edge/dialect/multipart.h reads it as a form with an empty file. Pure; any thread.
+ * Parses the multipart form of POST /v1/files while it arrives. The content of the part `file` goes
+ * to the caller at once. The rest is buffered, and edge/dialect/multipart.h parses it as a form
+ * with an empty file. This code does no I/O, and may run on any thread.
  */
 #ifndef HOLDFAST_EDGE_BATCH_FORM_H
 #define HOLDFAST_EDGE_BATCH_FORM_H
@@ -10,26 +11,32 @@
 #include "proto/base/buf.h"
 
 enum {
-    BATCH_FORM_BYTES = 8192,      /* beside the file; more are refused */
-    BATCH_FILE_NAME = 256,        /* with the NUL; a longer name keeps its end */
-    BATCH_FILE_LIFE_MIN_S = 3600, /* OpenAI's limits for expires_after */
-    BATCH_FILE_LIFE_S = 2592000,  /* also the default, because Azure keeps a file for ever */
+    BATCH_FORM_BYTES = 8192, /* A form may have this many bytes besides the file's content. */
+    /* A file name has this many bytes with its NUL. A longer one loses its start. */
+    BATCH_FILE_NAME = 256,
+    BATCH_FILE_LIFE_MIN_S = 3600, /* OpenAI accepts no shorter expires_after. */
+    /* This is the longest expires_after. It is also the default, because Azure would keep a file
+     * for ever. */
+    BATCH_FILE_LIFE_S = 2592000,
 };
 
-/* Set content_type; the other members begin as zero. Add the pieces to `in`, and close it. */
+/* The caller sets content_type, appends the received bytes to `in`, and closes `in` at the end. The
+ * other fields start as zero. */
 struct batch_form {
     const char *content_type;
     struct base_buf in;
     enum { BATCH_FORM_BEFORE, BATCH_FORM_FILE, BATCH_FORM_BEHIND } place;
-    char filename[BATCH_FILE_NAME]; /* from BATCH_FORM_FILE on; fit for a header field */
-    int64_t expires_s;              /* after the last piece */
-    /* private */
-    char end[2 + 2 + EDGE_BOUNDARY_MAX + 1]; /* of a part */
+    /* The name is set when the file begins. It is safe to use in a header. */
+    char filename[BATCH_FILE_NAME];
+    int64_t expires_s; /* The file's lifetime is set after the last piece. */
+    /* The remaining fields are private. */
+    char end[2 + 2 + EDGE_BOUNDARY_MAX + 1]; /* This delimiter ends a part. */
     size_t n;
     char kept[BATCH_FORM_BYTES + 2 + 2 + EDGE_BOUNDARY_MAX + 2];
 };
 
-/* Adds the file's next bytes to `file`. last: no more bytes will come. False: error is set. */
+/* Parses f->in, and appends the file's bytes to `file`. `last` says that no more bytes will come.
+ * Returns false and sets `error` on failure. */
 bool batch_form_read(struct batch_form *f, bool last, struct base_buf *file,
                      struct edge_error *error);
 

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * From the body that a client sends to the body that the provider gets, piece by piece:
+ * Converts a client's upload, piece by piece, into the body that the provider gets:
  *
  *   OpenAI      form -> lines of its file -> each line (lines.h) -> a form with the new file
  *   Anthropic   objects of `requests`     -> each line           -> {"requests":[...]}
  *
- * It keeps one piece and one line. No I/O but `write`; for one thread at a time.
+ * Only one piece and one line are in memory. All output goes through the callback `write`.
+ * Only one thread at a time may use an intake.
  */
 #ifndef HOLDFAST_EDGE_BATCH_INTAKE_H
 #define HOLDFAST_EDGE_BATCH_INTAKE_H
@@ -16,19 +17,21 @@
 
 enum { BATCH_BOUNDARY_BYTES = 33 };
 
-/* False: error is set. */
+/* Writes the next bytes of the provider's body. Returns false and sets `error` on failure. */
 typedef bool batch_write(void *arg, const char *bytes, size_t n, struct edge_error *error);
 
-/* Set `write`, `arg`, what `lines` needs, and form.content_type. Then call batch_intake_init. */
+/* The caller sets `write`, `arg`, form.content_type and the first fields of `lines`, and then calls
+ * batch_intake_init. */
 struct batch_intake {
     batch_write *write;
     void *arg;
     struct batch_lines lines;
     struct batch_form form;
-    char boundary[BATCH_BOUNDARY_BYTES]; /* of the form that is written */
-    struct proto_sha256 hash;            /* of the lines that are written */
-    struct edge_error error;             /* status 0: not refused. The caller may refuse, too */
-    /* private */
+    char boundary[BATCH_BOUNDARY_BYTES]; /* The written form has this multipart boundary. */
+    struct proto_sha256 hash;            /* This hash covers the written lines. */
+    /* The upload is refused if error.status is not 0. The caller may set it, too. */
+    struct edge_error error;
+    /* The remaining fields are private. */
     bool form_failed;
     struct batch_split split;
     struct base_buf out;
@@ -37,14 +40,15 @@ struct batch_intake {
 
 void batch_intake_init(struct batch_intake *in);
 void batch_intake_close(struct batch_intake *in);
-/* last: no more bytes will come; BATCH_TAKEN then says that all is written. After BATCH_NEEDS_TARGET,
- * call it again with an empty piece. After BATCH_REFUSED, go on to the last piece: the form may have
- * a fault that explains more. */
+/* Processes the next piece of the upload. For the `last` piece, BATCH_TAKEN means that the whole
+ * body is written. After BATCH_NEEDS_TARGET, set the target and pass an empty piece. After
+ * BATCH_REFUSED, still pass the remaining pieces: a fault in the form may give a better error. */
 enum batch_verdict batch_intake_read(struct batch_intake *in, struct edge_scanner *scanner,
                                      struct proto_str piece, bool last);
 size_t batch_intake_memory(const struct batch_intake *in);
-/* The limit for the client's body. */
+/* Returns the most bytes that a client's upload may have. */
 size_t batch_intake_limit(const struct batch_api *api);
+/* Sets the error for a batch that is too large. `when` is inserted into the message. */
 void batch_intake_refuse_size(const struct batch_api *api, const char *when,
                               struct edge_error *error);
 

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Private to the desk: one request of a client, and the steps that all such requests share.
+ * A job serves one client request about a batch or a file. This header is private to edge/batch.
  *
- * A job waits for one thing at a time: the ledger, the provider, a checker thread, or its client. It
- * ends exactly once, by one of the functions under "the end". These complete the request and free the
- * job. A function that takes `then` ends the job itself if it cannot go on, so call it last.
+ * A job waits for one thing at a time: the ledger, the provider, a checker thread, or its client.
+ * It ends exactly once, by one of the functions under "the end". These complete the request and
+ * free the job. A function that takes `then` ends the job itself if it cannot go on, so call it
+ * last.
  */
 #ifndef HOLDFAST_EDGE_BATCH_JOB_H
 #define HOLDFAST_EDGE_BATCH_JOB_H
@@ -15,8 +16,10 @@
 #include "edge/hold/refusal.h"
 
 enum {
-    BATCH_ANSWER_MAX = 1 << 20, /* of the provider, but for a file's content */
-    BATCH_JOB_BYTES = 96 << 10, /* Each job counts so much memory, with libcurl's buffers. */
+    /* This limits the bytes of a provider's response, except for downloads. */
+    BATCH_ANSWER_MAX = 1 << 20,
+    /* Each job claims this much memory, which includes libcurl's buffers. */
+    BATCH_JOB_BYTES = 96 << 10,
 };
 
 struct batch_job;
@@ -26,138 +29,170 @@ struct batch_job {
     LIST_ENTRY(batch_job) entry;
     struct batch_desk *desk;
     struct edge_context *ctx;
-    struct edge_view *view; /* it counts among its calls */
+    struct edge_view *view; /* The job keeps this version of the configuration alive. */
     struct edge_request request;
     const struct batch_api *api;
-    struct proto_str named; /* the id in the path */
+    struct proto_str named; /* The client has sent this id. */
+    /* The path's id must have one of these enum batch_kind bits; 0: it has no id. */
     unsigned kinds;
-    struct batch_id id;     /* what that names, or what is made */
+    struct batch_id id; /* This is the decoded id, or the id of the object that is being created. */
     struct edge_error error;
-    struct proto_uuid hold;                 /* that it has made; else none */
-    char findings[EDGE_GUARD_SUMMARY + 16]; /* for a header field; "": none */
-    /* the key */
+    struct proto_uuid hold; /* This is the hold of the created batch, or all zero. */
+    /* The guardrail response header gets this value, unless it is "". */
+    char findings[EDGE_GUARD_SUMMARY + 16];
+    /* These fields describe the client's API key. */
     struct proto_identity who;
-    struct base_buf identity;
-    bool has_quota;  /* the ledger has PROTO_LEVEL_OWN_BATCHES */
-    uint32_t member; /* whose personal key it is; 0: it is shared, or the ledger lacks that level */
-    uint32_t rules_version; /* this and the next two: after batch_job_read_rules */
+    struct base_buf identity; /* The strings of `who` point into this buffer. */
+    bool has_quota;           /* The ledger enforces quotas: it has PROTO_LEVEL_OWN_BATCHES. */
+    /* This member owns the key. It is 0 for a shared key, and without has_quota. */
+    uint32_t member;
+    /* batch_job_read_rules sets the version of the key's rules, their hash, and the policy. */
+    uint32_t rules_version;
     uint64_t rules_mark;
-    struct edge_policy *policy; /* NULL: none. No other job has it */
-    /* the provider */
-    struct batch_spool spool;                     /* the body of an upload */
-    char content_type[64 + BATCH_BOUNDARY_BYTES]; /* a file's whole header field */
-    struct proto_batch_store stored;              /* what the provider keeps of an upload */
-    char *body;
-    fetch_progress *on_progress;
+    struct edge_policy *policy; /* The job owns the key's guardrails; NULL if there are none. */
+    /* These fields belong to the request to the provider. */
+    struct batch_spool spool; /* The body of an upload waits in this temporary file. */
+    /* This is the Content-Type header line of a file upload; "" means JSON. */
+    char content_type[64 + BATCH_BOUNDARY_BYTES];
+    struct proto_batch_store stored; /* This has the upload's size and lifetime, for the quota. */
+    char *body; /* This JSON creates the batch, unless it is NULL. The job frees it. */
+    fetch_progress *on_progress; /* A download sets this to get the response in pieces. */
     struct fetch_server server;
-    struct fetch_call *fetch; /* NULL: no call is under way */
-    enum fetch_end fetched;   /* how the last one has ended */
+    struct fetch_call *fetch; /* This is the running request, or NULL. */
+    enum fetch_end fetched;   /* This tells how the last request has ended. */
     int status;
     struct base_buf answer;
-    struct http_claim claim; /* in the worker's memory budget */
-    /* waiting */
+    struct http_claim claim; /* This is the job's share of the worker's memory budget. */
+    /* The job continues with this step when its present wait ends. */
     batch_step *then;
-    batch_step *on_gone, *on_writable; /* NULL: the job does not wait for its client */
-    /* What only one kind of job needs. `close` frees it at the end; NULL: there is nothing. */
+    /* These run when the client disconnects or can take more bytes. Each may be NULL. */
+    batch_step *on_gone, *on_writable;
+    /* `own` is the state of one kind of job, such as an upload. `close` releases what that state
+     * holds, before it is freed. Both may be NULL. */
     void *own;
     batch_step *close;
 };
 
 /* ---- the start ---- */
 
-/* `then` follows if the ledger knows the key. */
+/* Starts a job. Calls `then` if the ledger accepts the key. Unless `kinds` is 0, `named` must also
+ * be a valid id of one of these kinds, and is decoded into j->id. */
 void batch_job_start(struct batch_desk *d, struct http_request *req, const struct batch_api *api,
                      struct proto_str named, unsigned kinds, batch_step *then);
+/* Loads the key's guardrails and system prompt from the ledger, and calls `then`. */
 void batch_job_read_rules(struct batch_job *j, batch_step *then);
-/* Reads j->named into j->id. kinds: a set of enum batch_kind. False: j->error is set. */
+/* Decodes j->named into j->id. `kinds` is a set of enum batch_kind. Returns false and sets j->error
+ * if the id is invalid or of another kind. */
 bool batch_job_find_id(struct batch_job *j, unsigned kinds);
-void batch_job_miss_id(struct batch_job *j, unsigned kinds); /* sets that error */
-/* Sets j->own to so many zeros. NULL: the job has ended. */
+/* Sets j->error to the 404 for the id j->named. */
+void batch_job_miss_id(struct batch_job *j, unsigned kinds);
+/* Replaces j->own by zeroed memory and returns it. On failure, ends the job and returns NULL. */
 void *batch_job_own(struct batch_job *j, size_t bytes, batch_step *close);
-/* The job needs so many bytes for its pieces and lines. False: they do not fit, and j->error is set. */
+/* Claims `memory` bytes for the job's buffers. Returns false and sets j->error if the worker's
+ * memory budget has no room. */
 bool batch_job_fits(struct batch_job *j, size_t memory);
-bool batch_job_has_room(struct batch_job *j, size_t memory); /* the same; false: it has ended */
+/* Works like batch_job_fits, but also ends the job if it returns false. */
+bool batch_job_has_room(struct batch_job *j, size_t memory);
 bool batch_job_is_gone(const struct batch_job *j);
 
 /* ---- the ledger ---- */
 
-/* As the job's key. `done` gets the job. */
+/* Sends a query with the client's key. `done` gets the job as its argument. */
 void batch_job_ask(struct batch_job *j, struct proto_query *query, ledger_done *done);
-/* False: the query has failed, and the job has ended. */
+/* Returns true if the query has succeeded and the client still waits. Else it ends the job. */
 bool batch_job_has_rows(struct batch_job *j, const struct ledger_answer *a);
 bool batch_job_next_row(const struct ledger_answer *a, struct proto_batch_row *row);
-/* False: the batch has no id, or its provider is not configured any more. */
+/* Builds the id of the batch in a ledger row. Returns false if the provider's id is not known, or
+ * if the provider is no longer configured. */
 bool batch_job_id_of(const struct batch_job *j, const struct proto_batch_row *row,
                      struct batch_id *id);
 
 /* ---- the provider: call.c ---- */
 
+/* Sends a request about files or batches, as j->id.kind says, to j->id.provider. A NULL method
+ * means POST. `action` follows the id in the path, as "" or "/cancel". If it is NULL, the path has
+ * no id, and the spool or j->body is sent. `then` is always called, maybe at once, with the
+ * response in j->answer. With j->on_progress, it is only called if the request cannot start, or
+ * from batch_call_collect. */
 void batch_call(struct batch_job *j, const char *method, const char *action, batch_step *then);
+/* Adds the received bytes to j->answer, and calls j->then when the request has ended. */
 fetch_progress batch_call_collect;
-/* How long a call can take whose answer is read as a whole. */
+/* Returns the timeout for requests to the provider other than downloads. */
 int64_t batch_call_timeout_ms(const struct edge_provider *provider);
-/* Whether the answer is whole, and its status is 2xx. */
+/* Returns whether the provider's response is complete and has a 2xx status. */
 bool batch_call_succeeded(const struct batch_job *j);
-bool batch_call_misses(const struct batch_job *j); /* the same for 404 */
-/* The call has not succeeded. Ends the job with the provider's error, or with ours about it. */
+/* Returns whether the provider's response is complete and has status 404. */
+bool batch_call_misses(const struct batch_job *j);
+/* Ends the job after a failed request. The client gets the provider's error if that is safe to
+ * show, else an error of the edge. */
 void batch_call_refuse(struct batch_job *j);
 
 /* ---- quota.c ---- */
 
-/* `then` follows if the key may make these requests to the provider now. */
+/* Counts requests to the provider against the key's rate limit, and calls `then` if they fit. */
 void batch_use(struct batch_job *j, struct proto_batch_use use, batch_step *then);
-static inline void batch_use_id(struct batch_job *j, batch_step *then) /* one, about j->id */
+/* Calls batch_use for one request about j->id. */
+static inline void batch_use_id(struct batch_job *j, batch_step *then)
 {
     batch_use(j, (struct proto_batch_use){.batch = j->id.batch, .requests = 1}, then);
 }
+/* Sets the error for deleting results before their batch is charged. */
 void batch_refuse_unsettled(struct edge_error *error);
-/* Counts j->stored under this name. `then` follows in every case; j->error.status 0: it fits. */
+/* Adds j->stored to the org's storage quota under `name`, and always calls `then`. j->error.status
+ * is 0 if the upload fits. */
 void batch_store(struct batch_job *j, uint64_t name, batch_step *then);
-/* The provider does not have this upload, or the batch j->id. `then` follows in every case, or is NULL. */
+/* These tell the ledger that the provider does not store the upload `name`, or the batch j->id.
+ * They always call `then`, unless it is NULL. */
 void batch_give_back(struct batch_job *j, uint64_t name, batch_step *then);
 void batch_forget(struct batch_job *j, batch_step *then);
-/* If the call's answer is the batch j->id, and that has ended, the ledger gets it. */
+/* If j->answer describes a batch that has ended, stores that description in the ledger. */
 void batch_keep(struct batch_job *j);
 
 /* ---- the end ---- */
 
-void batch_call_stop(struct batch_job *j, enum fetch_end how); /* if one is under way */
-void batch_job_fail(struct batch_job *j);                      /* with j->error */
+/* Stops the running request to the provider, if there is one. The job goes on. */
+void batch_call_stop(struct batch_job *j, enum fetch_end how);
+void batch_job_fail(struct batch_job *j); /* Sends j->error to the client. */
 void batch_job_reply(struct batch_job *j, int status, struct proto_str json);
-void batch_job_free(struct batch_job *j); /* the caller has completed the request */
+void batch_job_free(struct batch_job *j); /* The caller must have answered the client. */
 
 /* ---- target.c ---- */
 
-/* Finds the target of a model or an alias, and sets j->id.provider. `terms` has the API, and gets
- * the model that runs and the mark of its prices. False: error is set. */
+/* Finds the route and prices for the model or alias `asked` and for terms->endpoint. Sets
+ * j->id.provider, terms->model and terms->price_mark. Returns false and sets `error` on refusal. */
 bool batch_find_target(struct batch_job *j, const char *asked, struct batch_terms *terms,
                        struct batch_target *target, struct edge_error *error);
 
 /* ---- shown.c ---- */
 
-/* Keys of a batch's metadata that are the edge's begin so. Clients do not see them. */
+/* The edge's own keys in a batch's metadata have this prefix. Clients do not see them. */
 #define BATCH_OUR_KEYS "holdfast_"
-#define BATCH_FILE_KEY BATCH_OUR_KEYS "file" /* the tail of its input file */
+/* This metadata key stores the signed suffix of the input file's id (tail.h). */
+#define BATCH_FILE_KEY BATCH_OUR_KEYS "file"
 
-/* Copies j->answer, an object about j->id, into doc, with the ids that the client knows. If j->id has
- * no id of the provider, it takes the object's. NULL: the answer is no such object. */
+/* Copies `json`, the provider's description of j->id, into `doc`, and replaces its ids by the
+ * signed ones that clients know. Fills j->id.own if that is empty. Returns NULL if the description
+ * cannot be read or shown. */
 yyjson_mut_val *batch_shown(struct batch_job *j, struct base_buf *json, yyjson_mut_doc *doc);
-/* Ends the job with that object, or with the error of the call. */
+/* Ends the job with the description in j->answer, or with the error of the failed request. */
 void batch_show(struct batch_job *j);
-/* Ends the job with this value of doc, and frees doc. NULL: the provider's answer was unreadable. */
+/* Sends `value` to the client, ends the job, and frees `doc`. If `value` is NULL, the client is
+ * told that the provider's response cannot be read. */
 void batch_show_value(struct batch_job *j, yyjson_mut_doc *doc, yyjson_mut_val *value);
 
 /* ---- the jobs ---- */
 
-batch_step batch_upload; /* a file, or Anthropic's requests */
-batch_step batch_order;  /* reads POST /v1/batches */
-/* Creates the batch of the file j->id, by the client's `order`, which it frees. order NULL: of the
- * requests in the spool. hash: of the one or the other. The key's rules have been read. */
+batch_step batch_upload; /* Receives a file, or the requests of an Anthropic batch. */
+batch_step batch_order;  /* Serves POST /v1/batches. */
+/* Holds the money for a batch, and creates it. `order` is the JSON for OpenAI, and is freed here.
+ * If it is NULL, the requests in the spool are sent. `hash` identifies the request, so that a retry
+ * is recognised. Call batch_job_read_rules first. */
 void batch_create(struct batch_job *j, const struct batch_terms *terms, yyjson_mut_doc *order,
                   const struct proto_hash *hash);
-/* `then` follows if a batch of the file j->id would pass the ceilings now. Nothing stays held. */
+/* Calls `then` if credit, budgets and limits would allow a batch of the file j->id now. No money
+ * stays held. */
 void batch_admit(struct batch_job *j, batch_step *then);
-/* Answers with the batch j->id. row: the ledger's; NULL: it has none. */
+/* Sends the client the description of the batch j->id. `row` is its ledger record, or NULL. */
 void batch_retrieve_row(struct batch_job *j, const struct proto_batch_row *row);
 batch_step batch_retrieve, batch_cancel, batch_delete, batch_list;
 batch_step batch_retrieve_file, batch_download;

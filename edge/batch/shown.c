@@ -68,8 +68,10 @@ static void put_origin(struct proto_text *t, const struct http_request *req)
 {
     const char *scheme = http_request_header(req, "x-forwarded-proto");
     const char *host = http_request_header(req, "x-forwarded-host");
-    if (scheme == NULL && host == NULL && http_request_header(req, "x-forwarded-for") == NULL &&
-        http_request_header(req, "forwarded") == NULL) {
+    const bool is_direct = scheme == NULL && host == NULL &&
+                           http_request_header(req, "x-forwarded-for") == NULL &&
+                           http_request_header(req, "forwarded") == NULL;
+    if (is_direct) {
         host = http_request_host(req);
         const char *colon = strrchr(host, ':');
         const bool has_port = colon != NULL && strchr(colon, ']') == NULL;

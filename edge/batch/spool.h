@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A file without a name in [edge] spool_dir. A batch waits there until all its lines are good.
- * The spools of the process have at most spool_max bytes, and those of one organisation half of that.
- * For one thread at a time.
+ * A spool is an unlinked temporary file in [edge] spool_dir. An upload waits there until all its
+ * lines are checked. All spools of the process together have at most spool_max bytes, and those of
+ * one organisation half of that. Only one thread at a time may use a spool.
  */
 #ifndef HOLDFAST_EDGE_BATCH_SPOOL_H
 #define HOLDFAST_EDGE_BATCH_SPOOL_H
@@ -9,7 +9,7 @@
 #include "edge/base/config.h"
 #include "edge/dialect/error.h"
 
-/* Set the first two members; the others begin as zero. */
+/* The caller sets `config` and `org`. The other fields start as zero. */
 struct batch_spool {
     const struct edge_config *config;
     struct proto_uuid org;
@@ -18,10 +18,11 @@ struct batch_spool {
     size_t bytes;
 };
 
-/* It blocks, so never call it on a loop. False: error is set. */
+/* Appends bytes to the spool. This blocks, so never call it on an event loop. Returns false and
+ * sets `error` on failure. */
 bool batch_spool_write(struct batch_spool *s, const char *bytes, size_t n,
                        struct edge_error *error);
-/* On that loop's thread. Another thread frees the file's pages. */
+/* Discards the spool. Call it on the thread of `loop`; the file is closed in the background. */
 void batch_spool_close(struct batch_spool *s, uv_loop_t *loop);
 
 #endif

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The ids that clients are told. All organisations share the provider's account, and edges keep no
- * state. So the provider's id of a file or a batch gets a tail:
+ * Signs and verifies the ids that clients see. All organisations share the provider's account, and
+ * edges keep no state. So the provider's id of a file or a batch gets a suffix, called its tail.
+ * The tail carries facts about the object, which are fields of struct batch_id:
  *
  *   "_hf"  base64url( a tag of the provider's name | a MAC | the facts, encrypted )
  *
  * The MAC covers the organisation, the provider's id and the facts. It is also the nonce of the
  * cipher (as in SIV), so the same facts always give the same id. Both keys are made from the
- * provider's secret for ids, which all edges have. For what a personal key has made, they are made
- * from its member's number, too. So no other key can read such an id. Pure; any thread.
+ * provider's secret for ids, which all edges have. For an object of a personal API key, they also
+ * depend on its member's number, so no other key can use the id. Any thread may call this code.
  */
 #ifndef HOLDFAST_EDGE_BATCH_TAIL_H
 #define HOLDFAST_EDGE_BATCH_TAIL_H
@@ -15,38 +16,40 @@
 #include "edge/batch/poller/api.h"
 
 enum {
-    BATCH_ID_MAX = 128,   /* the provider's own id: letters, digits, '-' and '_' */
-    BATCH_TAIL_MAX = 448, /* OpenAI's metadata can hold it */
+    BATCH_ID_MAX = 128,   /* A provider's id has at most this many letters, digits, '-' and '_'. */
+    BATCH_TAIL_MAX = 448, /* A tail of this length fits a value of OpenAI's metadata. */
     BATCH_SHOWN_BYTES = BATCH_ID_MAX + BATCH_TAIL_MAX + 1,
 };
 
-/* What the lines of a batch ask for. */
+/* The terms sum up the requests of a batch, so that its file need not be read again. */
 struct batch_terms {
-    uint8_t endpoint; /* place in batch_endpoints */
+    uint8_t endpoint; /* This is an index into batch_endpoints. */
     uint32_t lines;
-    uint32_t unbounded_line; /* the first whose cost has no bound; 0: none */
-    uint64_t marks;          /* of its custom_ids: proto/batches.h */
+    uint32_t unbounded_line; /* This is the first line whose cost has no bound, or 0. */
+    uint64_t marks;          /* This is the sum of proto_batch_mark over all custom_ids. */
     int64_t amount_nanos;
-    uint64_t rules_mark, price_mark; /* stand for the guardrails and prices that were applied */
+    /* These are hashes of the guardrails and prices that applied at the upload. */
+    uint64_t rules_mark, price_mark;
     char model[PROTO_NAME_MAX + 1], customer[PROTO_NAME_MAX + 1];
 };
 
 struct batch_id {
     const struct edge_provider *provider;
-    char own[BATCH_ID_MAX + 1]; /* the provider's */
+    char own[BATCH_ID_MAX + 1]; /* This is the provider's id, without the tail. */
     enum batch_kind kind;
-    struct batch_terms terms; /* of BATCH_INPUT */
-    uint64_t upload;          /* of BATCH_INPUT: its name in batch_store; 0: it has none */
-    uint32_t batch;           /* of the other kinds: its number at the ledger */
-    uint32_t member;          /* for whom it is signed; 0: for the whole organisation */
+    struct batch_terms terms; /* Only an input file has terms. */
+    uint64_t upload; /* The storage quota knows an input file by this number, or it is 0. */
+    uint32_t batch;  /* For a batch or its results, this is the batch's number in the ledger. */
+    uint32_t member; /* Only this member may use the id. 0 means the whole organisation. */
 };
 
-/* Sets id->own. False: that is no id which can stand in a path. */
+/* Sets id->own. Returns false if `own` is empty, too long, or not safe in a URL path. */
 bool batch_id_take(struct batch_id *id, struct proto_str own);
-/* The provider must have a secret for ids. */
+/* Writes the id with its tail. The provider must have a secret for signing ids. */
 void batch_id_show(const struct batch_id *id, const struct proto_uuid *org,
                    char out[BATCH_SHOWN_BYTES]);
-/* False: no edge has told that id to this organisation, or to this member of it (0: none). */
+/* Verifies and decodes an id from a client. Returns false unless it was signed for the whole of
+ * `org`, or for its `member`. Pass 0 as the member of a shared key. */
 bool batch_id_read(struct batch_id *id, struct proto_str shown, const struct proto_uuid *org,
                    uint32_t member, const struct edge_targets *targets);
 

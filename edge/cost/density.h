@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * How many tokens a text has, by the bills for texts like it. Prose has a token for four or five
- * bytes, code for three, random letters for less than two. A text is known by its mix: the shares of
- * some classes of bytes in a sample. What a text has in common with a billed one counts as that one
- * did. The rest counts a token a byte. No text can be read from a mix. Pure.
+ * Estimates the tokens of a text from the bills for similar texts. Prose has a token for four or
+ * five bytes, code for three, random letters for less than two. Texts are compared by their mix:
+ * the share of each class of bytes (digits, capitals and so on) in a sample. As far as a text
+ * resembles a billed one, it gets that one's tokens per byte. The rest counts one token per byte. A
+ * mix does not reveal its text. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_COST_DENSITY_H
 #define HOLDFAST_EDGE_COST_DENSITY_H
@@ -12,29 +13,31 @@
 
 enum {
     EDGE_MIX_CLASSES = 14,
-    EDGE_MIX_BYTES_MIN = 512, /* a shorter text has no mix */
-    EDGE_DENSITY_BILLS = 16,  /* unlike ones; the oldest makes room */
+    EDGE_MIX_BYTES_MIN = 512, /* A shorter text is too small to sample. */
+    /* This many different mixes are remembered. A new one replaces the oldest. */
+    EDGE_DENSITY_BILLS = 16,
 };
 
 struct edge_mix {
-    uint16_t share[EDGE_MIX_CLASSES]; /* in thousandths */
+    uint16_t share[EDGE_MIX_CLASSES]; /* Each class has this share of the sample, in thousandths. */
 };
 
-/* All zeros: no bill yet. */
+/* This table remembers recent bills. It starts as all zeros. */
 struct edge_density {
     struct {
         struct edge_mix mix;
-        uint32_t per_1000_bytes; /* tokens; 0: the place is free */
+        uint32_t per_1000_bytes; /* 1,000 bytes had this many tokens. 0 marks a free slot. */
     } bills[EDGE_DENSITY_BILLS];
     unsigned next;
 };
 
-/* n >= EDGE_MIX_BYTES_MIN. Reads at most 4 KiB of the text, at places that `secret` chooses. */
+/* Computes the mix of a text of at least EDGE_MIX_BYTES_MIN bytes. It samples at most 4 KiB, at
+ * positions that depend on `secret`. */
 void edge_mix_of(struct edge_mix *mix, const char *text, size_t n, uint64_t secret);
 
 void edge_density_learn(struct edge_density *d, const struct edge_mix *mix, int64_t bytes,
                         int64_t tokens);
-/* Rather too many tokens than too few, and at most `bytes`. */
+/* Estimates the tokens of a text. The result errs on the high side, but is at most `bytes`. */
 int64_t edge_density_tokens(const struct edge_density *d, const struct edge_mix *mix,
                             int64_t bytes);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A generation: the providers, routes, aliases, patterns and moderators of one reading of the
+ * A generation has the providers, routes, aliases, patterns and moderators of one reading of the
  * configuration. SIGHUP makes a new one (edge/reload.h).
  *
  * Who owns what:
@@ -23,36 +23,37 @@
 
 struct edge_generation {
     _Atomic unsigned references;
-    struct edge_config
-        *config; /* read only its `targets`, `guard` and `batches`, and secrets of `billing` */
-    struct edge_memo *memo; /* what the detectors have found, also by its patterns */
+    /* Use only the parts that are reloaded: `targets`, `guard`, `batches`, and billing's secrets. */
+    struct edge_config *config;
+    struct edge_memo *memo; /* This caches what the guardrails' detectors have found in texts. */
     bool first;
 };
 
-/* Has one reference. before: the newest one so far; the new one then owns `config`. NULL: it is the
- * first. Then it owns only config's `targets` and `guard`, and the rest must outlive it.
- * Returns NULL without memory; the caller then frees `config`. */
+/* Makes a generation with one reference. It inherits from `before`, the newest one so far, and owns
+ * `config`. The first generation has NULL as `before`. It owns only config's `targets` and `guard`,
+ * and the rest must outlive it. Returns NULL without memory; the caller then frees `config`. */
 struct edge_generation *edge_generation_new(struct edge_config *config,
                                             const struct edge_generation *before, unsigned workers);
 struct edge_generation *edge_generation_take(struct edge_generation *g);
-void edge_generation_release(struct edge_generation *g); /* accepts NULL */
+void edge_generation_release(struct edge_generation *g); /* `g` may be NULL. */
 
-/* A generation as one worker uses it, with the copies that point into it. */
+/* A view is one worker's reference to a generation, with the caches that depend on it. */
 struct edge_view {
     struct edge_generation *generation;
     const struct edge_targets *targets;
     struct edge_rules *rules;
     struct edge_listed *listed;
     unsigned calls;
-    struct edge_view *older; /* the worker's list */
+    struct edge_view *older; /* This links the worker's views, from the newest to the oldest. */
 };
 
-/* Any thread: it only keeps the three pointers. NULL: no memory. */
+/* Makes a view, or returns NULL without memory. Any thread may call it, because `ledger`, `fetcher`
+ * and `policies` are only stored. */
 struct edge_view *edge_view_new(struct edge_generation *g, struct ledger_client *ledger,
                                 struct fetcher *fetcher, struct edge_policies *policies);
-/* No call and no question to the ledger needs it. */
+/* Returns whether no call and no ledger query uses the view. */
 bool edge_view_is_idle(const struct edge_view *v);
-/* Accepts NULL. Requests that still wait for a list of models are answered. */
+/* Frees the view, which may be NULL. Requests that still wait for a list of models are answered. */
 void edge_view_free(struct edge_view *v);
 
 #endif

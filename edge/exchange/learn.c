@@ -63,8 +63,9 @@ static void check_tier(const struct edge_exchange *x)
 static void tell_uncounted(struct edge_exchange *x)
 {
     struct edge_usage *u = &x->reply.meter.usage;
-    if (u->speed[0] != '\0' && strcmp(u->speed, "standard") != 0 && !u->fallback.ran &&
-        x->request.call.speed_bytes == 0 && exchange_row_at_speed(x, x->bound.price_model) == NULL)
+    const bool unasked_speed = u->speed[0] != '\0' && strcmp(u->speed, "standard") != 0 &&
+                               !u->fallback.ran && x->request.call.speed_bytes == 0;
+    if (unasked_speed && exchange_row_at_speed(x, x->bound.price_model) == NULL)
         edge_uncounted_add(&u->uncounted, "usage.speed.", u->speed);
     edge_uncounted_merge(&u->uncounted, &x->reply.unpriced);
     edge_uncounted_tell(&u->uncounted, x->request.route->provider->name, x->request.call.model);

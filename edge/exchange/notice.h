@@ -35,23 +35,25 @@ struct exchange_notices {
     struct edge_losses skipped;
 };
 
-/* Finds the headers that streams, non-streaming answers and errors have in common.
- * guardrail: see exchange_guard_field. */
+/* Fills the headers that streams, non-streaming answers and errors have in common. `guardrail` is
+ * the value of the guardrail header, or NULL. */
 void exchange_notices(const struct edge_exchange *x, const char *guardrail,
                       struct exchange_notices *notices);
 
-/* Notes that a model cannot take the call. The client is told only if the call has needed it. */
+/* Records why a cheaper model or a failover target cannot take the call. The client is told only if
+ * a cheaper model or a failover was needed. */
 void exchange_skip(struct edge_exchange *x, enum edge_skipped what, enum edge_skip_reason reason,
                    const char *model);
 /* Forgets the cheaper models that were noted, because they are judged again. */
 void exchange_forget_cheaper_skips(struct edge_exchange *x);
 /* Returns the reason that an error of the edge or the ledger stands for. */
 enum edge_skip_reason exchange_skip_reason(const struct edge_error *error);
-/* Counts what the client is told of skips. Call it once, at the end of the call. */
+/* Adds the skips that the client is told of to the metrics. Call it once, at the end of the
+ * call. */
 void exchange_count_skips(const struct edge_exchange *x);
 
-/* Takes note that the body with x->losses is used. Its names are counted, and new ones logged.
- * amended: the same target gets the call again, so the same losses are not counted twice. */
+/* Counts the fields that a translation has dropped (x->losses), and logs new ones. `amended` says
+ * that the same target gets the call again; equal losses are then not counted twice. */
 void exchange_note_losses(struct edge_exchange *x, bool amended);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What a provider bills within a call at other prices than those of the hold's row: fallback models, an
- * advisor, the image tool, grounding with Maps, and video. Private to this folder.
+ * Holds and charges the parts of a call that have other prices than its main model: fallback
+ * models, an advisor, the image tool, grounding with Maps, and video. This header is private to
+ * edge/exchange.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_OTHERS_H
 #define HOLDFAST_EDGE_EXCHANGE_OTHERS_H
@@ -9,26 +10,28 @@
 
 /* ---- others_hold.c ---- */
 
-/* The most that all this can cost; 0 for a usual call. price: the hold's row, or NULL. Sets
- * x->request.call.unbounded if a price is missing. */
+/* Returns the most that these parts can cost, which is 0 for a usual call. `price` is that of the
+ * main model, or NULL. Sets x->request.call.unbounded if a price is missing. */
 int64_t exchange_others_bound(struct edge_exchange *x, const struct edge_price *price);
-/* Asks the ledger whether the key may use the other models that the call names. Not ok: x->error is
- * set. The exchange waits in its state meanwhile. */
+/* Asks the ledger whether the key may use the other models that the call names, and then calls
+ * `then`. On refusal, `then` gets false and x->error is set. The exchange keeps its state
+ * meanwhile. */
 enum exchange_state exchange_check_others(struct edge_exchange *x, exchange_then *then);
 
-/* The catalogue's row of a model that the provider runs, without a factor. NULL: there is none. */
+/* Returns the catalogue's price row for a model at the call's provider, or NULL. The route's price
+ * factor is not applied. */
 const struct edge_price *exchange_other_row(const struct edge_exchange *x, const char *model);
-/* Its price at a speed and in a region, with the route's factor; a new model has a provisional one.
- * "" is the most expensive model that Anthropic could choose as a fallback. NULL: it has none. */
+/* Returns a model's price at a speed and in a region, with the route's factor, or NULL. A new model
+ * gets a provisional price. The model "" stands for Anthropic's most expensive fallback. */
 const struct edge_price *exchange_other_price(const struct edge_exchange *x, const char *model,
                                               bool fast, const char *region);
-/* Whether one of the other models has a provisional price. */
+/* Returns whether one of the other models in `parts` has a provisional price. */
 bool exchange_has_new_other(const struct edge_exchange *x, const struct edge_parts *parts);
-/* The row MODEL@part of the hold's model, with the factor of `price`. NULL: there is none. */
+/* Returns the main model's row MODEL@part, with the same factor as `price`, or NULL. */
 const struct edge_price *exchange_part_price(const struct edge_exchange *x,
                                              const struct edge_price *price, const char *part);
 bool exchange_runs_fast(const struct edge_call *call, const struct edge_other *other);
-/* What so many images of the tool cost at most, at these prices. */
+/* Returns the most that this many images of the image tool can cost at `price`. */
 int64_t exchange_images_bound(const struct edge_exchange *x, const struct edge_other *tool,
                               const struct edge_price *price, int64_t images);
 
@@ -37,7 +40,7 @@ static inline bool exchange_is_fast_row(const struct edge_price *price)
     return strstr(price->model, "@fast") != NULL;
 }
 
-/* INT64_MAX: it is too much for a number. */
+/* Returns what the units cost in a price class, or INT64_MAX on overflow. */
 static inline int64_t exchange_units_cost(const struct edge_price *price, unsigned class,
                                           const struct proto_units *units)
 {
@@ -61,9 +64,9 @@ static inline int64_t exchange_sum(int64_t a, int64_t b)
 
 /* ---- others_charge.c ---- */
 
-/* Changes the units so that at `price`, the row as it is charged, and in the class of `s`,
- * they cost the whole bill. Adds to
- * `unpriced` what has no price. True: a part of the bill is an estimate. */
+/* The ledger charges a call by one price row. So this changes `units` until they cost the whole
+ * bill at `price`, in the class of `s`. Parts without a price are added to `unpriced`. Returns true
+ * if a part of the bill is estimated. */
 bool exchange_charge_others(const struct edge_exchange *x, const struct edge_price *price,
                             struct proto_settle *s, struct proto_units *units,
                             struct edge_uncounted *unpriced);

@@ -43,8 +43,9 @@ static const struct edge_price *any_fallback(const struct edge_exchange *x, bool
     const struct edge_price *p, *most = NULL;
     for (uint32_t i = 0; (p = edge_prices_at(x->ctx->prices, i)) != NULL; i++) {
         const bool its = strncmp(p->model, provider, n) == 0 && p->model[n] == '/';
-        if (strncmp(p->model + (its ? n + 1 : 0), "claude-", strlen("claude-")) == 0 &&
-            strchr(p->model, '@') == NULL &&
+        const bool is_claude =
+            strncmp(p->model + (its ? n + 1 : 0), "claude-", strlen("claude-")) == 0;
+        if (is_claude && strchr(p->model, '@') == NULL &&
             (most == NULL || edge_price_blended(at_speed(x, p, fast)) >
                                  edge_price_blended(at_speed(x, most, fast))))
             most = p;
@@ -229,7 +230,7 @@ static bool may_use(struct edge_exchange *x, const struct proto_identity *who, c
         edge_error_set(e, e->status, e->type, e->code, "The key may use only some models, so %s.",
                        strcmp(param, "tools") == 0 ? "its advisors must all name the same one"
                                                    : "'fallbacks' must name them");
-    edge_allowed_tell(e, owner, who->team_name);
+        edge_allowed_tell(e, owner, who->team_name);
     }
     e->param = param;
     x->refusal = PROTO_MODEL_NOT_ALLOWED;

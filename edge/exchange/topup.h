@@ -1,22 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What a worker knows of the auto-topup of orgs whose calls are refused for lack of credit (F41).
- *
- * Bound: EDGE_TOPUP_ORGS places. An org that loses its place to another one is asked for again.
+ * A worker caches the auto-topup state of orgs whose calls are refused for lack of credit (F41).
+ * The cache has EDGE_TOPUP_ORGS slots. If an org loses its slot, the ledger is asked again.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_TOPUP_H
 #define HOLDFAST_EDGE_EXCHANGE_TOPUP_H
 
 #include "proto/billing.h"
 
-/* EDGE_TOPUP_MS: an answer is kept so long, and a question may take so long. */
+/* EDGE_TOPUP_MS is both the lifetime of a cached state and the timeout of its query. */
 enum { EDGE_TOPUP_ORGS = 256, EDGE_TOPUP_MS = 1000 };
 
-/* It begins as zeros. */
+/* The cache starts as all zeros. */
 struct edge_topups {
     struct edge_topup {
         struct proto_uuid org;
         bool asking;
-        uint64_t until_ms; /* of `row` */
+        uint64_t until_ms; /* `row` is valid until this time. */
         struct proto_topup_row row;
     } orgs[EDGE_TOPUP_ORGS];
 };

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * One poll of one batch. Private to edge/batch/poller.
+ * A job polls one batch once. This header is private to edge/batch/poller.
  *
  *   take --> has an id:  follow.c   retrieve --> cancel, or read the results --> settle
  *       '--> has none:   search.c   list --> store the id, give the hold back, or call it lost
@@ -16,9 +16,10 @@
 #include "edge/service/service.h"
 
 enum {
-    POLLER_JOBS_MAX = 8, /* at once; further batches stay due in the ledger */
-    POLLER_ANSWER_MAX =
-        8 * 1024 * 1024, /* of a batch or a page of them; with more the poll fails */
+    /* At most this many jobs run at once. Further batches stay due in the ledger. */
+    POLLER_JOBS_MAX = 8,
+    /* A poll fails if the description of a batch, or a page of the list, has more bytes. */
+    POLLER_ANSWER_MAX = 8 * 1024 * 1024,
 };
 
 /* A poll of a batch ends in one of these ways. `waiting`: nothing is decided yet. `taken`: another edge
@@ -38,28 +39,30 @@ struct poller {
 
 struct poller_job;
 typedef void poller_step(struct poller_job *j);
-/* root: of the provider's answer; NULL: that is no JSON. It is freed afterwards. */
+/* Receives the provider's parsed response, or NULL if that is not JSON. `root` is freed
+ * afterwards. */
 typedef void poller_read(struct poller_job *j, yyjson_val *root);
 typedef void poller_told(struct poller_job *j, const struct ledger_answer *a);
 
 struct poller_job {
     struct poller *poller;
     LIST_ENTRY(poller_job) link;
-    struct proto_batch_row row; /* has views of `bytes` */
+    struct proto_batch_row row; /* The strings of this ledger record point into `bytes`. */
     char id[PROTO_NAME_MAX + 1];
     struct edge_generation *generation;
     const struct edge_provider *provider;
     const struct edge_dialect *dialect;
     const struct batch_api *api;
-    uint64_t keep_at_ms; /* when the lease is made longer */
+    uint64_t keep_at_ms; /* The job renews its lease on the batch at this time. */
     struct poller_remote remote;
     struct poller_results results;
-    /* search.c */
+    /* search.c uses the next fields to find a batch whose id is not known. */
     int64_t begun_us;
-    struct base_buf candidates; /* of struct poller_remote */
-    size_t at;                  /* the present one's place */
+    /* This array of struct poller_remote has the batches that may match. */
+    struct base_buf candidates;
+    size_t at; /* This is the byte offset of the present candidate. */
     unsigned pages, matches;
-    /* the present wait */
+    /* The next fields describe the request that the job waits for. */
     struct fetch_server server;
     struct fetch_call *fetch;
     poller_read *read;
@@ -68,26 +71,29 @@ struct poller_job {
     uint8_t bytes[];
 };
 
-/* NULL: no memory, or the bytes are no row. */
+/* Makes a job for an encoded ledger row. Returns NULL without memory, or if the row is invalid. */
 struct poller_job *poller_job_new(struct poller *p, struct proto_str row);
 void poller_job_end(struct poller_job *j, enum poller_end end);
 __attribute__((format(printf, 2, 3))) void poller_job_fail(struct poller_job *j, const char *why,
                                                            ...);
-/* Logs an event with what names the batch, and with one more field. */
+/* Logs an event with the batch's org, number and hold, and with `text`. */
 void poller_job_log(const struct poller_job *j, bool warns, const char *event, const char *text);
 
 /* ---- the ledger ---- */
-/* `told` is called only with OK. If another edge was faster, the job ends as `taken`. */
+/* Sends a command, and calls `told` if the ledger accepts it. Else the job ends, as `taken` if
+ * another edge was faster. */
 void poller_job_send(struct poller_job *j, struct proto_command *c, poller_told *told);
-/* `told` is called with OK and with NOT_FOUND. */
+/* Sends a query, and calls `told` if the answer is OK or NOT_FOUND. Else the job ends. */
 void poller_job_ask(struct poller_job *j, struct proto_query *q, poller_told *told);
-/* Settles by j->results and j->remote. A batch without an id is given back. */
+/* Charges the batch by j->results and j->remote, and ends the job. A batch without an id costs
+ * nothing. */
 void poller_job_settle(struct poller_job *j);
 
 /* ---- the provider ---- */
-/* GET, or POST without a body. `rest` follows the path of the provider's batches. */
+/* Sends a GET, or a POST without a body. The path is that of the batch, or of the list of batches
+ * if the job has no id. `rest` is appended to it. */
 void poller_job_fetch(struct poller_job *j, bool post, const char *rest, poller_read *read);
-/* Reads the results of that batch into j->results. */
+/* Downloads the results of the batch `of`, adds them up in j->results, and calls `then`. */
 void poller_job_download(struct poller_job *j, const struct poller_remote *of, poller_step *then);
 
 void poller_follow(struct poller_job *j);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What a provider says about a batch that has ended. The ledger keeps it (batch_keep), so that no edge
- * need ask again. It has the client's metadata and the ids of files. So it is encrypted with a key that
- * is made from the provider's secret for ids, which all edges have and no node has.
+ * Encrypts and decrypts a provider's description of a batch that has ended. The ledger stores it
+ * (batch_keep), so that no edge needs to ask again. It contains the client's metadata and file ids.
+ * The key is derived from the provider's secret for ids, which edges have and ledger nodes do not.
  */
 #ifndef HOLDFAST_EDGE_POLLER_KEPT_H
 #define HOLDFAST_EDGE_POLLER_KEPT_H
@@ -12,11 +12,12 @@
 
 #include <yyjson.h>
 
-/* id: the provider's id of the batch. Of a long list of errors only the first ones are kept. The
- * result is a view of `room`; empty: the object cannot be kept. */
+/* Encrypts `object` into `room`, and returns those bytes, or an empty string on failure. `id` is
+ * the provider's id of the batch. A long list of errors is shortened to fit. */
 struct proto_str poller_kept_seal(const struct edge_provider *provider, const char *id,
                                   yyjson_val *object, uint8_t room[PROTO_BATCH_OBJECT_MAX]);
-/* Adds the object's JSON to `to`. False: it is not that batch's, or its secret is gone. */
+/* Decrypts `sealed`, and appends the JSON to `to`. Returns false if it belongs to another batch, or
+ * if its secret is no longer configured. */
 bool poller_kept_open(const struct edge_provider *provider, const char *id, struct proto_str sealed,
                       struct base_buf *to);
 

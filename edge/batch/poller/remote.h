@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What a provider says about a batch: OpenAI's object `batch`, or Anthropic's `message_batch`.
- * Pure; any thread.
+ * Reads a provider's description of a batch: OpenAI's object `batch`, or Anthropic's
+ * `message_batch`. This code does no I/O, and may run on any thread.
  */
 #ifndef HOLDFAST_EDGE_POLLER_REMOTE_H
 #define HOLDFAST_EDGE_POLLER_REMOTE_H
@@ -11,17 +11,19 @@
 
 struct poller_remote {
     char id[PROTO_NAME_MAX + 1];
-    char output[PROTO_NAME_MAX + 1]; /* OpenAI's file with the answers; "": none */
-    struct proto_uuid hold;          /* of its metadata; none: it names none */
+    char output[PROTO_NAME_MAX + 1]; /* This is the id of OpenAI's output file, or "". */
+    struct proto_uuid hold; /* The batch's metadata names this hold. Else it is all zero. */
     int64_t created_us;
-    int64_t lines, billed; /* all requests; those that were answered. Negative: it does not say */
+    /* `lines` counts all requests, and `billed` the answered ones. Each is negative if unknown. */
+    int64_t lines, billed;
     bool ended, cancelling;
-    bool failed; /* as a whole, before any line was worked on */
+    bool failed; /* The provider has rejected the whole batch before running any line. */
 };
 
-/* Whether the text can stand in a path as it is. */
+/* Returns whether the text is an id that needs no escaping in a URL path. */
 bool poller_is_id(struct proto_str text);
-/* The value is one of edge_json_read_answer. False: it is no such object. */
+/* These fill `r` from JSON that edge_json_read_answer has parsed. They return false if it does not
+ * describe a batch. */
 bool poller_remote_of_openai(struct poller_remote *r, yyjson_val *object);
 bool poller_remote_of_anthropic(struct poller_remote *r, yyjson_val *object);
 

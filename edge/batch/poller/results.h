@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Adds up what the lines of a batch's results have used, while they come in pieces. Each answer is metered
- * by its dialect, like that of a call. Lines with the same price points are one group. Pure; any thread.
+ * Adds up the usage in a batch's results while they are downloaded. Each answer is metered like
+ * that of a single call. Lines with the same price tier and region form one group. This code does
+ * no I/O, and may run on any thread. A line has one of these forms:
  *
  *   OpenAI     {"custom_id", "response": {"status_code", "body": ANSWER}}
  *   Anthropic  {"custom_id", "result": {"type": "succeeded", "message": ANSWER}}
@@ -11,39 +12,40 @@
 #include "edge/batch/poller/api.h"
 #include "edge/batch/poller/skim.h"
 
-enum { POLLER_GROUPS_MAX = 96 }; /* a line that needs a further one counts as unread */
+/* A batch has at most this many groups. A line that fits none of them counts as unread. */
+enum { POLLER_GROUPS_MAX = 96 };
 
 struct poller_group {
-    uint32_t tier;  /* how many of the row's tiers its lines are above */
-    uint32_t input; /* of its first line */
+    uint32_t tier;  /* The input of each line exceeds this many of the price tiers' thresholds. */
+    uint32_t input; /* The group's first line has this many input tokens. */
     char region[sizeof((struct edge_usage *)0)->region];
     struct proto_units units;
 };
 
 struct poller_results {
-    uint64_t lines;   /* that are not blank */
-    uint64_t metered; /* answers whose report is in the groups */
-    uint64_t unread;  /* other answers */
-    uint64_t broken;  /* lines that are no result */
-    uint64_t marks;   /* as in batch_open; only of Anthropic's */
+    uint64_t lines;   /* This counts all lines that are not blank. */
+    uint64_t metered; /* This counts the answers whose usage is in the groups. */
+    uint64_t unread;  /* This counts the answers whose usage could not be added. */
+    uint64_t broken;  /* This counts the lines that cannot be parsed as a result. */
+    uint64_t marks;   /* This is the sum of proto_batch_mark over Anthropic's custom_ids. */
     struct edge_uncounted uncounted;
     uint32_t n_groups;
     struct poller_group group[POLLER_GROUPS_MAX];
-    /* private */
+    /* The remaining fields are private. */
     const struct edge_dialect *dialect;
     const struct proto_batch_row *row;
     struct poller_skim skim;
 };
 
-/* The row must outlive it. */
+/* Starts an empty sum for a batch. `row` must outlive `r`. */
 void poller_results_init(struct poller_results *r, const struct edge_dialect *dialect,
                          const struct proto_batch_row *row);
-void poller_results_close(struct poller_results *r); /* accepts one that is all zero */
+void poller_results_close(struct poller_results *r); /* `r` may be all zero. */
 void poller_results_add(struct poller_results *r, const char *p, size_t n);
-/* The last line needs no line feed. */
+/* Processes the buffered line. Call it at the end, because the last line may lack a line feed. */
 void poller_results_end(struct poller_results *r);
-/* Fills groups, answered and unread. billed: the answers that the provider counts; negative: it does
- * not say. Those that the results lack are unread. */
+/* Fills the fields groups, answered and unread of `s`. `billed` is the provider's count of answers,
+ * or negative if unknown. Answers that are missing from the results count as unread. */
 void poller_results_settle(const struct poller_results *r, int64_t billed,
                            uint8_t room[PROTO_BATCH_GROUPS_BYTES], struct proto_batch_settle *s);
 

@@ -99,7 +99,8 @@ static void compare_next(struct poller_job *j)
     const struct poller_remote *c;
     while ((c = candidate(j)) != NULL && c->id[0] == '\0')
         j->at += sizeof *c;
-    if (j->matches > 1 || (c != NULL && j->row.marks == 0))
+    const bool undecidable = j->matches > 1 || (c != NULL && j->row.marks == 0);
+    if (undecidable)
         report(j, "");
     else if (c != NULL)
         poller_job_download(j, c, on_results);

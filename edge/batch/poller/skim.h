@@ -2,8 +2,8 @@
  * Reads JSON lines that come in pieces, and keeps of each only what its cost depends on. One line of
  * embeddings or images can have 100 MB; what is kept of it has a few hundred bytes.
  *
- * A member with another name becomes "":0, whatever its value is. So JSON stays JSON. The result does not
- * depend on how the text is cut into pieces. Pure; any thread.
+ * Each field that is not needed becomes "":0, so valid JSON stays valid. The result does not depend
+ * on how the text is cut into pieces. This code does no I/O, and may run on any thread.
  */
 #ifndef HOLDFAST_EDGE_POLLER_SKIM_H
 #define HOLDFAST_EDGE_POLLER_SKIM_H
@@ -12,22 +12,23 @@
 
 #include <stdbool.h>
 
-enum {
-    POLLER_KEPT_MAX = 1024 * 1024
-}; /* bytes that are kept of one line; with more it is `full` */
+/* At most this many bytes of a line are kept. If it needs more, `full` is set. */
+enum { POLLER_KEPT_MAX = 1024 * 1024 };
 
+/* The caller sets keeps_ids, and closes `kept` at the end. The other fields start as zero. */
 struct poller_skim {
-    struct base_buf kept; /* of the present line, without blanks between its values */
+    struct base_buf kept; /* This is the shortened line so far, without white space. */
     bool full;
-    bool keeps_ids; /* custom_id */
-    /* private */
+    bool keeps_ids; /* The field custom_id is kept, too. */
+    /* The remaining fields are private. */
     bool quoted, escaped;
-    enum { SKIM_CHOOSE, SKIM_KEEP, SKIM_DROP } mode; /* the last two: a member's whole value */
-    size_t depth;                                    /* in that value */
-    size_t name_at;                                  /* of the last string in `kept` */
+    /* The reader chooses fields by their names, or keeps or drops one field's whole value. */
+    enum { SKIM_CHOOSE, SKIM_KEEP, SKIM_DROP } mode;
+    size_t depth;   /* This is the nesting depth within the value that is kept or dropped. */
+    size_t name_at; /* The last string begins at this offset of `kept`. */
 };
 
-/* Adds bytes of the present line. They have no line feed. */
+/* Adds bytes of the present line. They must not contain a line feed. */
 void poller_skim_add(struct poller_skim *s, const char *p, size_t n);
 /* Begins the next line. */
 void poller_skim_next(struct poller_skim *s);
