@@ -7,13 +7,15 @@ const struct edge_dialect *const edge_dialects[] = {EDGE_DIALECTS(ROW) NULL};
 
 const struct edge_dialect *edge_dialect_translation(const struct edge_dialect *dialect)
 {
-    return dialect->translation;
+    static const struct edge_dialect *const of_schema[EDGE_SCHEMAS] = {
+        [EDGE_SCHEMA_CHAT] = &edge_dialect_chat, [EDGE_SCHEMA_MESSAGES] = &edge_dialect_messages};
+    return of_schema[dialect->translated_to];
 }
 
 const struct edge_dialect *edge_dialect_upstream(const struct edge_dialect *dialect,
                                                  const struct edge_route *route)
 {
-    const struct edge_dialect *translation = dialect->translation;
+    const struct edge_dialect *translation = edge_dialect_translation(dialect);
     if (translation == NULL || edge_provider_speaks(route->provider, dialect->upstream_path))
         return dialect;
     return translation;
@@ -30,8 +32,7 @@ bool edge_dialect_reaches(const struct edge_dialect *dialect, const struct edge_
 /* [route *] names no model. It would send a prompt for Claude to a provider that has no Claude. */
 bool edge_dialect_falls_back(const struct edge_dialect *dialect, const struct edge_route *route)
 {
-    const struct edge_dialect *translation = dialect->translation;
-    return translation != NULL && edge_dialect_becomes_chat(dialect, translation) &&
-           edge_provider_speaks(route->provider, translation->upstream_path) &&
+    return dialect->translated_to == EDGE_SCHEMA_CHAT &&
+           edge_provider_speaks(route->provider, edge_dialect_chat.upstream_path) &&
            route->provider->translate == EDGE_TRANSLATE_IF_NEEDED && strcmp(route->model, "*") != 0;
 }

@@ -230,9 +230,9 @@ struct edge_dialect {
     /* OpenTelemetry's conventions call the operation by this name. NULL: the end of `path`. */
     const char *operation;
     enum edge_schema schema;
-    /* A provider that does not speak the API gets its calls in this one (edge/translate). NULL:
-     * calls are not translated. */
-    const struct edge_dialect *translation;
+    /* A provider that does not speak the API gets its calls in this schema (edge/translate).
+     * EDGE_SCHEMA_OTHER: calls are not translated. */
+    enum edge_schema translated_to;
     /* A request that the edge writes itself must have this header. NULL: it needs none. */
     const char *version_header;
 

@@ -100,8 +100,9 @@ static bool serves(const struct edge_exchange *x, const struct edge_provider *pr
 static bool stands_in(const struct edge_exchange *x, const struct edge_provider *provider,
                       const char *model)
 {
-    return serves(x, provider, model) || (provider->translate == EDGE_TRANSLATE_ALWAYS &&
-                                          x->request.call.dialect->translation != NULL);
+    return serves(x, provider, model) ||
+           (provider->translate == EDGE_TRANSLATE_ALWAYS &&
+            edge_dialect_translation(x->request.call.dialect) != NULL);
 }
 
 /* instead_of: see exchange_target; NULL: the client has asked for this model. but: is left out. */
