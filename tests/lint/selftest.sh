@@ -77,6 +77,10 @@ fails names.sh 'edge/main.c:2:TO''DO'
 fresh
 plant tests/e2e/package-lock.json '"resolved": "https://host/x.tgz"'
 fails names.sh 'lock file'
+fresh
+plant edge/main.c "$spdx" 'a = d == &edge_dialect_chat;' 'b = strcmp(p->kind->name, "azure");'
+fails names.sh 'edge/main.c:2:== &edge_dialect_chat'
+fails names.sh 'edge/main.c:3:cmp(p->kind->name'
 
 fresh
 plant edge/main.c 'int x;'
