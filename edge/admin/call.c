@@ -109,6 +109,7 @@ void admin_call_reply(struct admin_call *c, int status)
     TAILQ_REMOVE(&c->port->calls, c, link);
     if (c->release != NULL)
         c->release(c->own);
+    admin_task_close(&c->task);
     wipe_password(c);
     yyjson_mut_doc_free(c->doc);
     http_claim_close(&c->claim);
@@ -175,7 +176,7 @@ void admin_call_refused(struct admin_call *c, const struct proto_result *result)
 
 static void unavailable(struct admin_call *c)
 {
-    if (c->advice)
+    if (c->task.takes_failures)
         c->then(c, &(struct ledger_answer){.outcome = LEDGER_UNAVAILABLE});
     else
         admin_call_fail_as(c, 503, "unavailable",
@@ -217,7 +218,8 @@ static bool has_room(struct admin_call *c, uint32_t rows)
 {
     enum { ROW_BYTES = 1024, FEW_BYTES = 512 << 10 };
     struct proto_uuid org;
-    if (c->release == NULL || c->streaming || c->advice)
+    const bool is_document = c->task.own != NULL && c->op->author != NULL;
+    if (c->release == NULL && !is_document)
         return true;
     const size_t bytes = http_claim_bytes(&c->claim) + (size_t)rows * ROW_BYTES;
     memcpy(org.b, c->party.id, sizeof org.b);
@@ -239,7 +241,7 @@ static void take_rows(struct admin_call *c, const struct ledger_answer *a)
     const unsigned code = a->answer->code;
     if (!has_room(c, a->answer->n))
         return;
-    if (code == PROTO_OK || c->advice || c->takes_refusals)
+    if (code == PROTO_OK || c->task.takes_failures || c->takes_refusals)
         c->then(c, a);
     else if (code == PROTO_ORG_NOT_OPEN && !c->opened)
         open_org(c);
@@ -295,7 +297,7 @@ static void on_result(void *arg, const struct ledger_answer *a)
     proto_uuid_print(&c->command.head.id, id);
     if (a->outcome == LEDGER_ANSWERED && a->result != NULL)
         c->then(c, a);
-    else if (a->outcome == LEDGER_UNKNOWN && !c->advice)
+    else if (a->outcome == LEDGER_UNKNOWN && !c->task.takes_failures)
         admin_call_fail(c, 504, "outcome_unknown",
                         "the ledger did not answer in time; command %s may have been done", id);
     else

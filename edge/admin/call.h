@@ -11,16 +11,12 @@
 
 #include "edge/admin/port.h"
 #include "edge/base/sign_in_log.h"
-#include "proto/admin/advice.h"
-#include "proto/admin/file_name.h"
-#include "proto/admin/import.h"
-#include "proto/admin/lookup.h"
 #include "proto/admin/refusal.h"
+#include "proto/admin/task.h"
 #include "proto/http/memory.h"
 #include "proto/http/request.h"
 
 enum {
-    ADMIN_CALL_NAMES = 4, /* in one request */
     ADMIN_COOKIE_MAX = 320,
     ADMIN_CALLS_MAX = 32,        /* of a party; further ones get 429 */
     ADMIN_MEMBER_CALLS_MAX = 16, /* of one member in a party */
@@ -37,15 +33,6 @@ struct admin_party {
 };
 enum admin_work { ADMIN_OTHER_WORK, ADMIN_READS, ADMIN_REPORTS, ADMIN_PAUSES };
 enum admin_turn { ADMIN_NO_QUERY, ADMIN_WAITS, ADMIN_ASKS };
-
-/* A list, while other queries prepare it. */
-struct admin_report {
-    struct proto_query query;
-    admin_step *then;
-    struct admin_period period; /* of usage, calls and facts */
-    struct admin_file_names names;
-    uint32_t own_key; /* the number of the API key that asks; 0: it is none */
-};
 
 struct admin_call {
     TAILQ_ENTRY(admin_call) link;
@@ -84,19 +71,9 @@ struct admin_call {
     const char *org_text; /* NULL: it names none */
     uint64_t after;
     enum admin_format format; /* 0: one page of JSON */
-    unsigned form;            /* of a document, as admin_form_name() takes it */
     bool streaming;           /* the head of the answer is sent */
-    struct admin_report report;
-    struct admin_reader reader;
-    struct admin_import import;
-    struct admin_lookup lookup;
-    uint32_t
-        found[ADMIN_CALL_NAMES]; /* numbers of its names, in the order in which they are read */
-    unsigned n_found, n_used;
-    uint32_t wanted_budget; /* the reader waits for it; 0: it waits for the lookup */
-    struct proto_budget_row budget;
-    struct admin_advice
-        *advice;              /* not NULL: the operation is done, and `then` gets failures, too */
+    struct admin_task task;
+    struct admin_lookup lookup; /* for a route that is no operation */
     struct admin_cause cause; /* for the text of a refusal */
     uint16_t refused;         /* the code of one that waits for its cause */
 };
@@ -105,6 +82,12 @@ struct admin_call {
 static inline const struct vault *admin_call_vault(const struct admin_call *c)
 {
     return c->port->config->web.has_vault ? &c->port->config->web.vault : NULL;
+}
+
+/* A copy that lives as long as the call. */
+static inline struct proto_str admin_report_keep(struct admin_call *c, struct proto_str name)
+{
+    return admin_copy(c->doc, name);
 }
 
 /* ---- call.c ---- */
@@ -168,38 +151,19 @@ void admin_session_end(struct admin_call *c);
 /* ---- heads.c ---- */
 void admin_heads_serve(struct admin_call *c);
 
-/* ---- import.c ---- */
-/* Once operation.c has read its request. */
-void admin_import_run(struct admin_call *c);
-
 /* ---- invitation.c ---- */
 void admin_invitation_show(struct admin_call *c);
 void admin_invitation_accept(struct admin_call *c);
 
-/* ---- report.c ---- */
-/* Sends c->query, after what a report or a download needs first. */
-void admin_report_begin(struct admin_call *c, admin_step *then);
-/* A copy that lives as long as the call. */
-struct proto_str admin_report_keep(struct admin_call *c, struct proto_str name);
-
-/* ---- download.c: a whole list as CSV or NDJSON ---- */
+/* ---- download.c: answers that are not JSON ---- */
 /* Takes the parameter `format`. false: the call has failed. */
 bool admin_download_read(struct admin_call *c);
-admin_step admin_download_page;
-/* For on_writable and on_client_gone. */
-void admin_download_resume(void *context, struct http_request *req);
-
-/* ---- document.c: statements and comparisons ---- */
-/* Takes the parameter `format`. false: the call has failed. */
-bool admin_document_read_form(struct admin_call *c);
-/* Once operation.c has read its request. */
-void admin_document_run(struct admin_call *c);
-
-/* ---- advice.c ---- */
-/* Adds notices to c->out, and sends it. result: of c->command; NULL: c->query was answered. */
-void admin_call_advise(struct admin_call *c, const struct proto_result *result);
+/* Sends the task's output. Returns the bytes that the client has yet to take. */
+size_t admin_download_write(struct admin_call *c);
 
 /* ---- operation.c ---- */
 void admin_operation_run(struct admin_call *c);
+/* For on_writable and on_client_gone. */
+void admin_operation_resume(void *context, struct http_request *req);
 
 #endif

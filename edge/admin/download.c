@@ -1,75 +1,59 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Streams all pages of a list. While the client is behind, no further page is asked for: the call
- * waits as the request's user pointer.
+ * Answers that are not JSON: all pages of a list, or a document.
  */
 #include "edge/admin/call.h"
 
+#include "proto/admin/document.h"
 #include "proto/http/response.h"
-#include "proto/http/server.h"
+
+/* A document has the names that callers chose. It may use its own style, and nothing else. */
+static const char policy[] = "default-src 'none'; style-src 'unsafe-inline'; form-action 'none'; "
+                             "frame-ancestors 'none'; base-uri 'none'";
 
 bool admin_download_read(struct admin_call *c)
 {
     const char *name = admin_input_take(c, "format");
     for (c->format = 0; c->format < ADMIN_FORMATS; c->format++)
-        if (name == NULL || strcmp(name, admin_format_name(c->format)) == 0)
+        if (admin_has_format(c->op, c->format) &&
+            (name == NULL || strcmp(name, admin_format_name(c->format)) == 0))
             return true;
-    return admin_call_fail_field(c, "format", ": expected json, csv, raw-csv, excel or ndjson");
+    return admin_call_fail_field(c, "format",
+                                 c->op->author
+                                     ? ": expected json, text, html, csv, raw-csv or excel"
+                                     : ": expected json, csv, raw-csv, excel or ndjson");
 }
 
-static void begin(struct admin_call *c, const struct admin_export *e)
+static void begin(struct admin_call *c)
 {
-    const bool csv = c->format != ADMIN_NDJSON;
+    static const char *const types[] = {[ADMIN_NDJSON] = "application/x-ndjson",
+                                        [ADMIN_PLAIN] = "text/plain; charset=utf-8",
+                                        [ADMIN_HTML] = "text/html; charset=utf-8"};
+    const struct admin_document *d = c->op->author ? c->task.own : NULL;
+    const struct admin_export e = admin_task_export(&c->task);
     char file[ADMIN_DISPOSITION_MAX];
-    admin_file_disposition(e, &c->report.names, file);
+    if (d != NULL)
+        admin_file_of_document(d->name, d->subject, d->whose, file);
+    else
+        admin_file_disposition(&e, &c->task.names, file);
     const struct http_header headers[] = {
-        {"Content-Type", csv ? "text/csv; charset=utf-8" : "application/x-ndjson"},
-        {"Content-Disposition", file},
+        {"Content-Type", types[c->format] ? types[c->format] : "text/csv; charset=utf-8"},
+        {"Content-Disposition", admin_is_export(c->format) ? file : NULL},
+        {"Content-Security-Policy", d ? policy : NULL},
+        {"Cross-Origin-Resource-Policy", d ? "same-origin" : NULL},
+        {"Referrer-Policy", d ? "no-referrer" : NULL},
         {"Cache-Control", "no-store"},
         {"X-Content-Type-Options", "nosniff"}};
     http_begin(c->req, 200, headers, sizeof headers / sizeof *headers, HTTP_LENGTH_UNKNOWN, NULL);
     c->streaming = true;
 }
 
-/* *queued: bytes that the client has yet to take. */
-static bool write_page(struct admin_call *c, struct proto_answer *answer, size_t *queued)
+size_t admin_download_write(struct admin_call *c)
 {
-    const struct admin_export e = {
-        c->format,           c->op,  &c->query, admin_is_report(c->op) ? &c->report.period : NULL,
-        admin_call_vault(c), c->body};
-    struct base_buf lines = {0};
-    struct proto_str row;
-    bool ok = c->streaming || admin_export_head(&e, &lines);
-    for (uint32_t i = 0; ok && i < answer->n; i++)
-        ok = proto_answer_row(answer, &row) && admin_export_row(&e, row, &lines);
-    if (ok && !c->streaming)
-        begin(c, &e);
-    if (ok && base_buf_len(&lines) > 0)
-        *queued = http_write(c->req, base_buf_at(&lines), base_buf_len(&lines));
-    base_buf_close(&lines);
-    return ok;
-}
-
-void admin_download_page(struct admin_call *c, const struct ledger_answer *a)
-{
-    size_t queued = 0;
-    c->query.head.after = a->answer->next;
-    if (!write_page(c, a->answer, &queued))
-        admin_call_fail(c, 502, "protocol", "the ledger's answer cannot be read");
-    else if (a->answer->next == 0)
-        admin_call_reply(c, 200);
-    else if (queued >= HTTP_HIGH_WATER)
-        http_request_set_user(c->req, c);
-    else
-        admin_call_ask(c, admin_download_page);
-}
-
-void admin_download_resume(void *context, struct http_request *req)
-{
-    struct admin_call *c = http_request_user(req);
-    (void)context;
-    http_request_set_user(req, NULL);
-    if (c != NULL && http_request_is_gone(req))
-        admin_call_reply(c, 503);
-    else if (c != NULL)
-        admin_call_ask(c, admin_download_page);
+    struct base_buf *bytes = &c->task.output;
+    if (!c->streaming)
+        begin(c);
+    const size_t n = base_buf_len(bytes),
+                 queued = n ? http_write(c->req, base_buf_at(bytes), n) : 0;
+    base_buf_close(bytes); /* a call that waits for its client keeps no page */
+    return queued;
 }

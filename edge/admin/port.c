@@ -4,6 +4,7 @@
 #include "edge/admin/call.h"
 #include "edge/web/files.h"
 #include "proto/admin/head.h"
+#include "proto/admin/import.h"
 #include "proto/http/server.h"
 
 #include <stdio.h>
@@ -21,7 +22,6 @@ static void serve_uuid(struct admin_call *c)
 static void serve_import(struct admin_call *c)
 {
     c->op = &admin_member_import;
-    c->instead = admin_import_run;
     admin_operation_run(c);
 }
 
@@ -167,8 +167,8 @@ int edge_admin_open(struct edge_admin *port, uv_loop_t *loop, char error[BASE_CO
     http.limits.body_bytes = port->config->billing.enabled ? WEBHOOK_BODY_MAX : BODY_MAX;
     http.handler = (struct http_handler){.on_head = on_head,
                                          .on_request = on_request,
-                                         .on_client_gone = admin_download_resume,
-                                         .on_writable = admin_download_resume,
+                                         .on_client_gone = admin_operation_resume,
+                                         .on_writable = admin_operation_resume,
                                          .may_stream = may_be_long,
                                          .refusal_body = refusal_body};
     http.context = port;

@@ -8,5 +8,6 @@ add_library(holdfast_admin STATIC alert.c audit.c batch.c billing.c budget.c cha
     lines.c refusal_counts.c word_list.c
     compare.c compare_period.c document.c invoice.c paper.c statement.c statement_org.c
     csv.c head.c import.c litellm.c outbox.c sheet.c sheet_words.c
+    json.c task.c task_list.c task_read.c
     account.c invite.c member.c person.c reader.c settings.c)
 target_link_libraries(holdfast_admin PUBLIC holdfast_args holdfast_proto holdfast_vault hf::yyjson hf::utf8proc hf::csv)

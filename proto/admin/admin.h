@@ -20,11 +20,10 @@
 #ifndef HOLDFAST_PROTO_ADMIN_ADMIN_H
 #define HOLDFAST_PROTO_ADMIN_ADMIN_H
 
+#include "proto/admin/json.h"
 #include "proto/key.h"
 #include "proto/query.h"
 #include "proto/result.h"
-
-#include <yyjson.h>
 
 enum {
     ADMIN_EXPECTED_MAX = 160,
@@ -173,6 +172,7 @@ enum admin_org { ADMIN_ORG_NAMED, ADMIN_ORG_NEW, ADMIN_ORG_NONE, ADMIN_ORG_OR_GR
 
 struct admin_author;
 struct admin_reader;
+struct admin_task;
 struct vault;
 
 struct admin_operation {
@@ -199,6 +199,8 @@ struct admin_operation {
     /* The answer is made of several queries (document.h). `query` is the one that tells who may
      * ask, and `row` has the members of the answer. NULL: it is not. */
     const struct admin_author *author;
+    /* The first stage of an operation that sends several commands (task.h). NULL: it sends one. */
+    void (*run)(struct admin_task *t);
     const char *notes;   /* more for the help; NULL: none */
     const char *example; /* options for an example; NULL: none are needed */
 };

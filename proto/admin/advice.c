@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Runs the parts of an advice, and reads all pages of their questions.
+ * Runs the parts of an advice, as the last stages of a task.
  */
 #include "proto/admin/advice_state.h"
 
@@ -7,74 +7,14 @@
 
 #include <stdlib.h>
 
-/* ---- answers ---- */
-
-/* false: no more rows are needed. */
-static bool read_page(struct admin_advice *a, struct proto_answer *answer)
-{
-    struct proto_str bytes;
-    union admin_row row;
-    for (uint32_t i = 0; i < answer->n; i++) {
-        if (!proto_answer_row(answer, &bytes) ||
-            !admin_row_get(a->question.head.kind, bytes, &row)) {
-            a->code = PROTO_MALFORMED;
-            return false;
-        }
-        if (!a->on_row(a, &row))
-            return false;
-    }
-    return true;
-}
-
-void admin_advice_rows(struct admin_advice *a, struct proto_answer *answer)
-{
-    struct proto_query *q = &a->question;
-    a->code = answer ? answer->code : ADVICE_NO_ANSWER;
-    a->silent = !answer;
-    if (a->code == PROTO_USAGE_INCOMPLETE && !q->usage.partial) {
-        q->usage.partial = a->gap = true;
-    } else if (a->code == PROTO_USAGE_BUSY && a->patience > 0) {
-        a->patience--;
-    } else if (answer && a->code == PROTO_OK && read_page(a, answer) && answer->next != 0) {
-        q->head.after = answer->next;
-    } else {
-        a->step.query = NULL;
-        if (a->code == PROTO_USAGE_OFF || a->code == PROTO_USAGE_BUSY)
-            a->usage_code = a->code;
-    }
-}
-
-void admin_advice_result(struct admin_advice *a, const struct proto_result *result)
-{
-    a->code = result ? result->code : ADVICE_NO_ANSWER;
-    a->silent = !result;
-    a->step.command = NULL;
-}
-
-/* Ends the step at once if it has no chance. */
-static void give_up_if_vain(struct admin_advice *a)
-{
-    const struct proto_query *q = a->step.query;
-    if (a->silent || (q && base_mono_ms() > a->until_ms))
-        a->code = ADVICE_NO_ANSWER;
-    else if (q && proto_query_about_usage(q->head.kind) && a->usage_code != PROTO_OK)
-        a->code = a->usage_code;
-    else
-        return;
-    a->step = (struct admin_advice_step){0};
-}
-
 /* ---- the budget that a command is about ---- */
 
 static bool keep_budget(struct admin_advice *a, const union admin_row *row)
 {
-    struct proto_budget_row *b = &a->budget;
-    *b = row->budget;
-    b->selector = advice_keep(a, b->selector);
-    b->downgrade_to = advice_keep(a, b->downgrade_to);
-    for (uint32_t i = 0; i < b->models.n; i++)
-        b->models.e[i].model = advice_keep(a, b->models.e[i].model);
-    b->name = b->label = b->alerts = proto_str_of("");
+    union admin_row copy;
+    (void)row; /* Its strings do not outlive this call. */
+    if (admin_row_get(PROTO_QUERY_budget, admin_copy(a->doc, a->task->encoded), &copy))
+        a->budget = copy.budget;
     return false;
 }
 
@@ -102,19 +42,75 @@ static bool (*const parts[])(struct admin_advice *a) = {
     advice_spent,    advice_same, advice_patterns,      advice_defaults,   advice_stopped,
     advice_credit,   advice_risk, advice_search};
 
-struct admin_advice_step admin_advice_next(struct admin_advice *a)
+static admin_stage run_parts, after_question;
+
+static bool pass_row(struct admin_task *t, const union admin_row *row)
 {
-    while (a->part < sizeof parts / sizeof *parts) {
-        if (a->step.query || a->step.command)
-            give_up_if_vain(a);
-        if (a->step.query || a->step.command)
-            break;
-        if (parts[a->part](a)) {
-            a->part++;
-            a->stage = 0;
-        }
+    struct admin_advice *a = t->own;
+    return a->on_row(a, row);
+}
+
+/* A question that has no chance fails at once. */
+static void ask(struct admin_task *t, struct admin_advice *a)
+{
+    t->then = run_parts;
+    if (a->silent || base_mono_ms() > a->until_ms) {
+        a->code = ADMIN_NO_ANSWER;
+    } else if (proto_query_about_usage(a->question.head.kind) && a->usage_code != PROTO_OK) {
+        a->code = a->usage_code;
+    } else {
+        admin_task_ask(t, &a->question, pass_row, after_question);
+        t->query.head.org = a->question.head.org;
+        t->by_page = true; /* The time may run out between two pages. */
     }
-    return a->step;
+}
+
+static void after_question(struct admin_task *t)
+{
+    struct admin_advice *a = t->own;
+    a->code = t->code;
+    a->silent = t->code == ADMIN_NO_ANSWER;
+    if (a->code == PROTO_USAGE_INCOMPLETE && !a->question.usage.partial) {
+        a->question.usage.partial = a->gap = true;
+    } else if (a->code == PROTO_USAGE_BUSY && a->patience > 0) {
+        a->patience--;
+    } else if (t->next != 0) {
+        a->question.head.after = t->next;
+    } else {
+        if (a->code == PROTO_USAGE_OFF || a->code == PROTO_USAGE_BUSY)
+            a->usage_code = a->code;
+        t->then = run_parts;
+        return;
+    }
+    ask(t, a);
+}
+
+static void after_command(struct admin_task *t, const struct proto_result *result)
+{
+    struct admin_advice *a = t->own;
+    a->code = result ? result->code : ADMIN_NO_ANSWER;
+    a->silent = !result;
+    t->then = run_parts;
+}
+
+static void run_parts(struct admin_task *t)
+{
+    struct admin_advice *a = t->own;
+    t->takes_failures = true;
+    a->level = t->level;
+    while (parts[a->part](a)) {
+        a->stage = 0;
+        if (++a->part == sizeof parts / sizeof *parts)
+            return;
+    }
+    if (a->on_row) {
+        ask(t, a);
+    } else if (a->silent) {
+        after_command(t, NULL);
+    } else {
+        t->new_id(&t->command->head.id);
+        admin_task_send(t, after_command);
+    }
 }
 
 bool admin_advises(const struct admin_operation *op)
@@ -146,35 +142,9 @@ static uint32_t number_of(const struct proto_command *c, const struct proto_resu
     return c->head.kind == PROTO_CMD_key_set ? c->body.key_set.key : 0;
 }
 
-struct admin_advice *admin_advice_new(const struct admin_occasion *o)
+static void release(void *advice)
 {
-    struct admin_advice *a = admin_advises(o->op) ? calloc(1, sizeof *a) : NULL;
-    if (!a)
-        return NULL;
-    a->op = o->op;
-    a->doc = o->reader->doc;
-    a->request = o->reader->object;
-    a->vault = o->reader->vault;
-    a->out = o->out;
-    a->level = o->level;
-    a->shelf = o->shelf;
-    a->until_ms = base_mono_ms() + (o->op->shows ? ADMIN_SECRET_ADVICE_MS : ADMIN_ADVICE_MS);
-    a->count_spent = yyjson_mut_get_bool(yyjson_mut_obj_get(o->reader->object, "count_spent"));
-    if (o->op->command) {
-        a->command = *o->command;
-        a->org = o->command->head.org;
-        a->number = number_of(o->command, o->result);
-    } else {
-        a->query = *o->query;
-        a->org = o->query->head.org;
-    }
-    return a;
-}
-
-void admin_advice_free(struct admin_advice *a)
-{
-    if (!a)
-        return;
+    struct admin_advice *a = advice;
     for (unsigned i = 0; i < PROTO_BY_time; i++)
         admin_names_release(a->names[i]);
     admin_names_release(a->reading);
@@ -183,4 +153,25 @@ void admin_advice_free(struct admin_advice *a)
     free(a->risk);
     explicit_bzero(a, sizeof *a); /* its commands have the credential */
     free(a);
+}
+
+/* An API key gets no advice: it must not learn the names of other calls. */
+void admin_advice_begin(struct admin_task *t, const struct proto_result *result)
+{
+    struct admin_advice *a = admin_advises(t->op) && t->own_key == 0 ? calloc(1, sizeof *a) : NULL;
+    admin_task_yield(t, ADMIN_TASK_ANSWERED, a ? run_parts : NULL);
+    if (!a)
+        return;
+    t->own = a;
+    t->release = release;
+    a->task = t;
+    a->op = t->op;
+    a->doc = t->reader.doc;
+    a->out = t->out;
+    a->until_ms = base_mono_ms() + (t->op->shows ? ADMIN_SECRET_ADVICE_MS : ADMIN_ADVICE_MS);
+    a->count_spent = admin_is_true(t->reader.object, "count_spent");
+    if (result) {
+        a->command = *t->command;
+        a->number = number_of(t->command, result);
+    }
 }

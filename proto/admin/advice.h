@@ -19,8 +19,8 @@
 #ifndef HOLDFAST_PROTO_ADMIN_ADVICE_H
 #define HOLDFAST_PROTO_ADMIN_ADVICE_H
 
-#include "proto/admin/admin.h"
 #include "proto/admin/names.h"
+#include "proto/admin/task.h"
 
 enum {
     ADMIN_ADVICE_MS = 8000,        /* no question begins later */
@@ -34,45 +34,15 @@ enum {
     ADMIN_RISK_NAMES = 20,         /* and the names of each, those that spent most */
 };
 
-/* All that it points to must live until admin_advice_free. Command and query are copied. */
-struct admin_occasion {
-    const struct admin_operation *op;
-    const struct admin_reader *reader;   /* that has read the request */
-    const struct proto_command *command; /* with its result; or else */
-    const struct proto_result *result;
-    const struct proto_query *query; /* as it was read, with its org */
-    yyjson_mut_val *out;             /* the answer so far, in the reader's document */
-    uint32_t level;                  /* in force */
-    struct admin_shelf *shelf;       /* NULL: none. Only for callers who may read usage */
-};
-
-/* At most one is set. The caller fills in the credential, and a command's id. */
-struct admin_advice_step {
-    struct proto_query *query;
-    struct proto_command *command;
-};
-
-struct admin_advice;
-
 /* Whether answers of the operation may get these members. */
 bool admin_advises(const struct admin_operation *op);
 bool admin_is_about_channels(const struct admin_operation *op); /* its answer may have `courier` */
-/* NULL: there is nothing to add, or no memory. */
-struct admin_advice *admin_advice_new(const struct admin_occasion *occasion);
-struct admin_advice_step admin_advice_next(struct admin_advice *a);
-/* NULL: the ledger did not answer. Nothing more is asked then. */
-void admin_advice_rows(struct admin_advice *a, struct proto_answer *answer);
-void admin_advice_result(struct admin_advice *a, const struct proto_result *result);
-void admin_advice_free(struct admin_advice *a);
+/* Asks for the step ADMIN_TASK_ANSWERED, and makes the advice the rest of the task. `result` is the
+ * result of the task's command, or NULL if the operation is a query. */
+void admin_advice_begin(struct admin_task *t, const struct proto_result *result);
 
-/* Whether the query has a name with blanks at its ends. */
-bool admin_query_has_blanks(const struct proto_query *q);
-/* Calls from before blanks stopped to count are stored with them, and a filter must still find those.
- * Makes the query that adds them up. False: there is no need. */
-bool admin_query_probe(const struct proto_query *q, uint32_t level, struct proto_query *probe);
-/* Takes the blanks off, unless they count at this level or the probe has found calls. found: its row;
- * NULL: none. */
-void admin_query_trim(struct proto_query *q, uint32_t level, const struct proto_usage_row *found);
+/* Removes the spaces around the names that a query filters by. Returns whether there were any. */
+bool admin_query_trim(struct proto_query *q);
 
 /* The name by which people will find the record that this command makes or changes; "": none.
  * *kind: of the record; ADMIN_UUID: an org. */

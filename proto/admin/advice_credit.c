@@ -26,6 +26,6 @@ bool advice_credit(struct admin_advice *a)
 {
     if (a->stage++ > 0 || a->level < PROTO_LEVEL_CREDIT || !advice_concerns_credit(a->op))
         return true;
-    return advice_ask(a, &(struct proto_query){.head = {.kind = PROTO_QUERY_orgs, .org = a->org}},
-                      warn);
+    return advice_ask(
+        a, &(struct proto_query){.head = {.kind = PROTO_QUERY_orgs, .org = a->task->org}}, warn);
 }

@@ -65,8 +65,8 @@ static bool is_needed(struct admin_advice *a, unsigned dimension)
 static int64_t since_us(const struct admin_advice *a)
 {
     int64_t us = base_wall_us() - ADMIN_USED_DAYS * DAY_US;
-    if (proto_query_about_usage(a->op->query) && a->query.usage.since_us < us)
-        us = a->query.usage.since_us;
+    if (proto_query_about_usage(a->op->query) && a->task->asked.usage.since_us < us)
+        us = a->task->asked.usage.since_us;
     return us - us % DAY_US;
 }
 
@@ -109,8 +109,8 @@ static void finish_reading(struct admin_advice *a)
     const bool costly = set->n > PROTO_ANSWER_ROWS || a->narrowed;
     set->partial |= a->code != PROTO_OK || a->gap || a->narrowed;
     admin_names_sort(set);
-    if (a->shelf && costly)
-        admin_shelf_put(a->shelf, set,
+    if (a->task->shelf && costly)
+        admin_shelf_put(a->task->shelf, set,
                         base_mono_ms() + (a->code == PROTO_OK || a->code == PROTO_USAGE_TOO_WIDE
                                               ? SHELF_MS
                                               : SHELF_BUSY_MS));
@@ -135,8 +135,9 @@ bool advice_read_names(struct admin_advice *a)
         if (!is_needed(a, dimension))
             continue;
         if (dimension != CATALOGUE)
-            of = (struct admin_names_of){a->org, dimension, since_us(a)};
-        a->names[dimension] = a->shelf ? admin_shelf_find(a->shelf, &of, base_mono_ms()) : NULL;
+            of = (struct admin_names_of){a->task->org, dimension, since_us(a)};
+        a->names[dimension] =
+            a->task->shelf ? admin_shelf_find(a->task->shelf, &of, base_mono_ms()) : NULL;
         a->reading = a->names[dimension] ? NULL : admin_names_new(&of);
         if (a->reading)
             return ask_for_names(a);

@@ -68,7 +68,7 @@ static bool keep_name(struct admin_advice *a, const union admin_row *any)
     for (unsigned i = 0; n.text.n > 0 && i < r->names; i++)
         if (proto_str_eq(r->name[i].text, n.text))
             return true;
-    r->name[r->names++] = (struct name){advice_keep(a, n.text), n.member};
+    r->name[r->names++] = (struct name){admin_copy(a->doc, n.text), n.member};
     return r->names < ADMIN_RISK_NAMES;
 }
 
@@ -77,8 +77,8 @@ static bool add_counter(struct admin_advice *a, const union admin_row *row)
     if (row->budget.budget != present(a)->budget)
         return true;
     yyjson_mut_val *object = yyjson_mut_obj(a->doc);
-    (void)admin_write_row(a->doc, object, a->op, &a->query, row, a->vault);
-    if (admin_keeps(a->op, a->request, object)) {
+    (void)admin_write_row(a->doc, object, a->op, &a->task->asked, row, a->task->reader.vault);
+    if (admin_keeps(a->op, a->task->reader.object, object)) {
         yyjson_mut_arr_append(yyjson_mut_obj_get(a->out, a->op->rows), object);
         a->risk->found++;
     }
@@ -120,9 +120,9 @@ static bool ask_for_counter(struct admin_advice *a)
 
 static bool begin(struct admin_advice *a)
 {
-    const struct proto_query_head *q = &a->query.head;
+    const struct proto_query_head *q = &a->task->asked.head;
     if (a->op->query != PROTO_QUERY_budgets || q->of != 0 || q->after != 0 ||
-        !yyjson_mut_get_bool(yyjson_mut_obj_get(a->request, "at_risk")))
+        !yyjson_mut_get_bool(yyjson_mut_obj_get(a->task->reader.object, "at_risk")))
         return true;
     if (a->level < PROTO_LEVEL_BILLING)
         advice_say(a, a->out,

@@ -6,7 +6,7 @@
 
 bool advice_search(struct admin_advice *a)
 {
-    const struct proto_usage_query *q = &a->query.usage;
+    const struct proto_usage_query *q = &a->task->asked.usage;
     if (a->op->query != PROTO_QUERY_calls || !proto_usage_searches(q))
         return true;
     const size_t rows = yyjson_mut_arr_size(yyjson_mut_obj_get(a->out, a->op->rows));

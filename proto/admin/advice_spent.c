@@ -37,7 +37,7 @@ static bool find_start(struct admin_advice *a, const union admin_row *row)
             proto_zone_window(zone, a->budget.window, org->billing_day, a->budget.reset_us - 1)
                 .start_us;
     else
-        a->code = PROTO_MALFORMED;
+        a->task->code = PROTO_MALFORMED;
     return false;
 }
 
@@ -59,7 +59,7 @@ static struct advice_spender *spender_of(struct admin_advice *a, struct proto_st
             return &a->spenders[i];
     if (!make || name.n == 0 || a->n_spenders == ADMIN_COUNTED_MAX)
         return NULL;
-    a->spenders[a->n_spenders].name = advice_keep(a, name);
+    a->spenders[a->n_spenders].name = admin_copy(a->doc, name);
     return &a->spenders[a->n_spenders++];
 }
 
@@ -152,20 +152,20 @@ static bool raise_next(struct admin_advice *a)
         if (s->spent > 0)
             proto_counted_put(&w, &(struct proto_counted){s->name, s->spent});
     }
-    const struct proto_str counted = advice_keep(a, (struct proto_str){bytes, (uint32_t)w.n});
+    const struct proto_str counted = admin_copy(a->doc, (struct proto_str){bytes, (uint32_t)w.n});
     free(bytes);
     if (counted.n == 0) {
-        a->code = w.n == 0 && a->n_sent == a->n_spenders ? PROTO_OK : ADVICE_NO_ANSWER;
+        a->code = w.n == 0 && a->n_sent == a->n_spenders ? PROTO_OK : ADMIN_NO_ANSWER;
         return true;
     }
-    a->order = (struct proto_command){
+    *a->task->command = (struct proto_command){
         .head = a->command.head,
         .body.budget_put = {.budget = a->number,
                             .override = a->command.body.budget_put.override,
                             .given = 1u << offsetof(struct proto_budget_put_nth, budget),
                             .counted = counted,
                             .counted_since_us = a->since_us}};
-    a->step.command = &a->order;
+    a->on_row = NULL;
     return false;
 }
 

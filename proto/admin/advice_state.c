@@ -33,17 +33,11 @@ const char *advice_cause(unsigned code)
         return "the usage store is busy";
     case PROTO_USAGE_TOO_WIDE:
         return "the usage store has too many names for one report";
-    case ADVICE_NO_ANSWER:
+    case ADMIN_NO_ANSWER:
         return "the ledger did not answer in time";
     default:
         return proto_code_text(code);
     }
-}
-
-struct proto_str advice_keep(struct admin_advice *a, struct proto_str s)
-{
-    const char *copy = yyjson_mut_get_str(yyjson_mut_strncpy(a->doc, s.n ? s.p : "", s.n));
-    return copy ? (struct proto_str){copy, s.n} : proto_str_of("");
 }
 
 uint8_t advice_dimension(unsigned scope)
@@ -91,9 +85,8 @@ bool advice_ask(struct admin_advice *a, const struct proto_query *q, advice_on_r
 {
     a->question = *q;
     if (a->op->org != ADMIN_ORG_NEW)
-        a->question.head.org = a->org;
+        a->question.head.org = a->task->org;
     a->on_row = on_row;
     a->gap = false;
-    a->step.query = &a->question;
     return false;
 }

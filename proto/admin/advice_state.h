@@ -9,11 +9,10 @@
 
 #include "proto/admin/advice.h"
 
-enum { ADVICE_NO_ANSWER = PROTO_CODE_COUNT }; /* beside the ledger's codes */
-
 /* What the usage store has in the place of names beyond its bound (ledger/usage/rollup.h). */
 #define ADVICE_FOLDED "(too many names)"
 
+struct admin_advice;
 /* false: no more rows are needed. */
 typedef bool advice_on_row(struct admin_advice *a, const union admin_row *row);
 
@@ -33,19 +32,15 @@ struct advice_spender {
 };
 
 struct admin_advice {
+    struct admin_task *task;
     const struct admin_operation *op;
     struct proto_command command;
-    struct proto_query query;
-    struct proto_uuid org;
     uint32_t number, level; /* number: of the record that the command has made or changed */
     yyjson_mut_doc *doc;
-    yyjson_mut_val *request, *out;
-    const struct vault *vault;
-    struct admin_shelf *shelf;
+    yyjson_mut_val *out;
     uint64_t until_ms;
 
     unsigned part, stage; /* stage: for the part's own use; 0 when it begins */
-    struct admin_advice_step step;
     struct proto_query question;
     advice_on_row *on_row;
     unsigned code;       /* of the last question */
@@ -82,7 +77,6 @@ struct admin_advice {
     int64_t since_us; /* when the budget's window began */
     int64_t left_out; /* spent by names beyond these */
     bool lacks_calls, lacks_credits;
-    struct proto_command order;
 };
 
 /* ---- advice_state.c ---- */
@@ -93,8 +87,6 @@ __attribute__((format(printf, 3, 4))) void advice_say(struct admin_advice *a, yy
                                                       const char *format, ...);
 /* Why the last question has failed, as "the usage store is busy". */
 const char *advice_cause(unsigned code);
-/* A copy that lives as long as the answer; "": no memory. */
-struct proto_str advice_keep(struct admin_advice *a, struct proto_str s);
 /* The dimension of usage that has the names of a scope; 0: the scope has none. */
 uint8_t advice_dimension(unsigned scope);
 /* The member of a usage_query, usage_row or call_row for a dimension with names. */

@@ -124,15 +124,16 @@ static void of_query(struct admin_advice *a)
     size_t i, n;
     yyjson_mut_val *row, *rows = a->op->rows ? yyjson_mut_obj_get(a->out, a->op->rows) : NULL;
     if (proto_query_about_usage(a->op->query)) {
-        for (unsigned d = PROTO_BY_customer; d < PROTO_BY_time && a->query.head.after == 0; d++)
-            add_typed(a, ADVICE_FILTER, d, *advice_filter(&a->query.usage, d));
+        for (unsigned d = PROTO_BY_customer; d < PROTO_BY_time && a->task->asked.head.after == 0;
+             d++)
+            add_typed(a, ADVICE_FILTER, d, *advice_filter(&a->task->asked.usage, d));
     } else if (rows) {
         yyjson_mut_arr_foreach(rows, i, n, row)
         {
             of_row(a, row);
         }
-    } else if (a->query.head.name.n > 0 && advice_is_star(text_of(a->out, "selector"))) {
-        add_typed(a, ADVICE_FILTER, dimension_of(a->out), a->query.head.name);
+    } else if (a->task->asked.head.name.n > 0 && advice_is_star(text_of(a->out, "selector"))) {
+        add_typed(a, ADVICE_FILTER, dimension_of(a->out), a->task->asked.head.name);
     } else {
         of_row(a, a->out);
     }
@@ -156,37 +157,10 @@ static bool trim(struct proto_str *name)
     return true;
 }
 
-static bool trim_all(struct proto_query *q)
+bool admin_query_trim(struct proto_query *q)
 {
     bool trimmed = q->head.kind == PROTO_QUERY_budget && trim(&q->head.name);
     for (unsigned d = PROTO_BY_customer; d < PROTO_BY_time; d++)
         trimmed |= proto_query_about_usage(q->head.kind) && trim(advice_filter(&q->usage, d));
     return trimmed;
-}
-
-bool admin_query_has_blanks(const struct proto_query *q)
-{
-    struct proto_query copy = *q;
-    return trim_all(&copy);
-}
-
-bool admin_query_probe(const struct proto_query *q, uint32_t level, struct proto_query *probe)
-{
-#define X(name) .name = q->usage.name,
-    *probe =
-        (struct proto_query){.head = {.kind = PROTO_QUERY_usage, .org = q->head.org},
-                             .usage = {.key = q->usage.key, /* a key may ask only about itself */
-                                       .since_us = q->usage.since_us,
-                                       .until_us = q->usage.until_us,
-                                       .partial = true,
-                                       PROTO_USAGE_NAMES(X)}};
-#undef X
-    return level >= PROTO_LEVEL_BLANKS && proto_query_about_usage(q->head.kind) &&
-           admin_query_has_blanks(q);
-}
-
-void admin_query_trim(struct proto_query *q, uint32_t level, const struct proto_usage_row *found)
-{
-    if (level >= PROTO_LEVEL_BLANKS && !(found && (found->calls > 0 || found->refused > 0)))
-        (void)trim_all(q);
 }

@@ -11,24 +11,19 @@
 #ifndef HOLDFAST_PROTO_ADMIN_DOCUMENT_H
 #define HOLDFAST_PROTO_ADMIN_DOCUMENT_H
 
-#include "proto/admin/export.h"
 #include "proto/admin/paper.h"
+#include "proto/admin/task.h"
 
 enum {
     ADMIN_DOCUMENT_ROWS = 50000, /* of one query; more fail with USAGE_TOO_WIDE */
     ADMIN_DOCUMENT_NAME = 40,
 };
 
-/* Forms beside those of lists. A document has no NDJSON. */
-enum { ADMIN_PLAIN = ADMIN_FORMATS, ADMIN_HTML, ADMIN_FORMS };
-const char *admin_form_name(unsigned form); /* in a URL; of 0: "json" */
-
 struct admin_document {
-    const struct admin_operation *op;
+    struct admin_task *task;
     yyjson_mut_doc *doc;
     yyjson_mut_val *request, *out;
     struct proto_query asked; /* what admin_read has made of the request */
-    bool by_key;              /* an API key asks */
     const char *dashes;       /* before the names of fields, in messages */
     /* of the org */
     const char *name, *title;
@@ -36,14 +31,11 @@ struct admin_document {
     int64_t created_us; /* 0: not known */
     struct admin_period period;
 
-    unsigned queries, rows;            /* so far; of the last query */
-    uint8_t kind;                      /* of the last query */
+    unsigned rows;
     char subject[ADMIN_DOCUMENT_NAME]; /* for a file's name, as "statement-2027-01" */
     const char *whose;                 /* the same: whom it is for; NULL: the org */
     struct base_buf list;              /* the author's */
     void *own;                         /* the author's: `size` bytes, zero at first */
-    enum proto_code code;              /* not OK: it has failed */
-    char why[ADMIN_WHY_MAX];
 };
 
 struct admin_author {
@@ -56,17 +48,8 @@ struct admin_author {
     yyjson_mut_val *(*table)(const struct admin_document *d, const struct admin_field **columns);
 };
 
-/* doc: of `request` and `out`; it outlives the document. NULL: no memory. */
-struct admin_document *admin_document_new(const struct admin_operation *op, yyjson_mut_doc *doc,
-                                          yyjson_mut_val *request, const struct proto_query *asked,
-                                          yyjson_mut_val *out);
-void admin_document_free(void *document);
-/* False: it is done, or has failed. */
-bool admin_document_next(struct admin_document *d, struct proto_query *query);
-/* False: it has failed. */
-bool admin_document_row(struct admin_document *d, struct proto_str row);
-/* form: a kind of CSV, ADMIN_PLAIN or ADMIN_HTML. False: no memory. */
-bool admin_document_print(const struct admin_document *d, unsigned form, struct base_buf *out);
+/* Makes the document of the task's operation. The task's `own` then points to the document. */
+admin_stage admin_document_begin;
 
 /* ---- for authors ---- */
 

@@ -5,8 +5,8 @@
 
 const char *admin_format_name(enum admin_format format)
 {
-    static const char *const names[] = {"json", [ADMIN_CSV] = "csv", [ADMIN_RAW_CSV] = "raw-csv",
-                                        [ADMIN_NDJSON] = "ndjson", [ADMIN_EXCEL] = "excel"};
+    static const char *const names[] = {"json",  "csv",  "raw-csv", "ndjson",
+                                        "excel", "text", "html"};
     return names[format];
 }
 
@@ -152,17 +152,17 @@ static void mark_sealed(const struct admin_export *e, const union admin_row *row
     }
 }
 
-bool admin_export_row(const struct admin_export *e, struct proto_str bytes, struct base_buf *out)
+bool admin_export_row(const struct admin_export *e, const union admin_row *row,
+                      struct base_buf *out)
 {
-    union admin_row row;
     yyjson_mut_doc *doc = yyjson_mut_doc_new(NULL);
     yyjson_mut_val *object = yyjson_mut_obj(doc);
-    bool ok = object && admin_row_get(e->op->query, bytes, &row);
+    bool ok = object != NULL;
     if (ok) {
-        const char *notice = admin_write_row(doc, object, e->op, e->query, &row, e->vault);
+        const char *notice = admin_write_row(doc, object, e->op, e->query, row, e->vault);
         if (admin_keeps(e->op, e->request, object)) {
             if (notice)
-                mark_sealed(e, &row, doc, object, notice);
+                mark_sealed(e, row, doc, object, notice);
             ok = admin_export_object(e, object, out);
         }
     }

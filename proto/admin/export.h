@@ -14,8 +14,26 @@
 #include "proto/admin/period.h"
 #include "proto/base/buf.h"
 
-enum admin_format { ADMIN_CSV = 1, ADMIN_RAW_CSV, ADMIN_NDJSON, ADMIN_EXCEL, ADMIN_FORMATS };
+/* 0 is JSON. Only lists have NDJSON, and only documents have plain text and HTML. */
+enum admin_format {
+    ADMIN_CSV = 1,
+    ADMIN_RAW_CSV,
+    ADMIN_NDJSON,
+    ADMIN_EXCEL,
+    ADMIN_PLAIN,
+    ADMIN_HTML,
+    ADMIN_FORMATS
+};
 const char *admin_format_name(enum admin_format format); /* in a URL; of 0: "json" */
+/* Whether it is CSV or NDJSON. */
+static inline bool admin_is_export(enum admin_format format)
+{
+    return format >= ADMIN_CSV && format <= ADMIN_EXCEL;
+}
+static inline bool admin_has_format(const struct admin_operation *op, enum admin_format format)
+{
+    return op->author ? format != ADMIN_NDJSON : op->rows && format <= ADMIN_EXCEL;
+}
 
 struct admin_export {
     enum admin_format format;
@@ -27,9 +45,10 @@ struct admin_export {
 };
 
 /* Each adds its line to `out`; NDJSON has no head, and a row that is not wanted no line.
- * False: no room, or the row is damaged. */
+ * False: no room. */
 bool admin_export_head(const struct admin_export *e, struct base_buf *out);
-bool admin_export_row(const struct admin_export *e, struct proto_str row, struct base_buf *out);
+bool admin_export_row(const struct admin_export *e, const union admin_row *row,
+                      struct base_buf *out);
 /* The same for a row as admin_write_row() gives it. */
 bool admin_export_object(const struct admin_export *e, yyjson_mut_val *row, struct base_buf *out);
 

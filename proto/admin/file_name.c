@@ -76,16 +76,13 @@ static void put_subject(struct proto_text *t, const struct proto_usage_query *q,
 static void put_name(struct proto_text *t, const struct admin_export *e,
                      const struct admin_file_names *names)
 {
-    char now[ADMIN_LOCAL_TEXT];
-    struct proto_text time = proto_text_over(now, sizeof now);
     put_part(t, names->org);
     put_part(t, proto_str_of(e->op->rows));
     if (e->period) {
         put_subject(t, &e->query->usage, names);
         admin_period_name(e->period, t);
     } else {
-        proto_text_time(&time, base_wall_us());
-        proto_text_raw(t, now, strcspn(now, "T"));
+        proto_text_date(t, base_wall_us());
     }
     proto_text_put(t, e->format == ADMIN_NDJSON ? ".ndjson" : ".csv");
 }
@@ -119,12 +116,14 @@ void admin_file_disposition(const struct admin_export *e, const struct admin_fil
     put_disposition(name, value);
 }
 
-void admin_file_of_parts(const struct proto_str *parts, size_t n, char value[ADMIN_DISPOSITION_MAX])
+void admin_file_of_document(const char *org, const char *subject, const char *whose,
+                            char value[ADMIN_DISPOSITION_MAX])
 {
     char name[FILE_NAME_MAX];
     struct proto_text file = proto_text_over(name, sizeof name);
-    for (size_t i = 0; i < n; i++)
-        put_part(&file, parts[i]);
+    put_part(&file, proto_str_of(org));
+    put_part(&file, proto_str_of(subject));
+    put_part(&file, proto_str_of(whose ? whose : ""));
     file.n -= file.n > 0; /* the last dash */
     proto_text_put(&file, ".csv");
     put_disposition(name, value);

@@ -17,8 +17,8 @@ struct admin_file_names {
 /* The value of Content-Disposition (RFC 6266). */
 void admin_file_disposition(const struct admin_export *e, const struct admin_file_names *names,
                             char value[ADMIN_DISPOSITION_MAX]);
-/* The same for a CSV file that is named after these texts. */
-void admin_file_of_parts(const struct proto_str *parts, size_t n,
-                         char value[ADMIN_DISPOSITION_MAX]);
+/* Writes the Content-Disposition header for a document as CSV. `whose` may be NULL. */
+void admin_file_of_document(const char *org, const char *subject, const char *whose,
+                            char value[ADMIN_DISPOSITION_MAX]);
 
 #endif

@@ -8,6 +8,7 @@
 #include "proto/admin/nouns.h"
 #include "proto/admin/person.h"
 #include "proto/admin/refusal.h"
+#include "proto/admin/task.h"
 #include "proto/base/clock.h"
 #include "proto/plain.h"
 
@@ -16,8 +17,22 @@
 #include <stdlib.h>
 #include <utf8proc.h>
 
-/* The first ones are asked once, in this order. */
-enum stage { RIGHT, SENDER, SETTINGS, TEAMS, COURIER, CHECKING, MEMBER, PENDING, SENDING, OVER };
+struct admin_import {
+    struct admin_reader *reader;
+    yyjson_mut_val *rows, *columns;
+    yyjson_mut_val *teams; /* [[name, folded name, number], ...] */
+    unsigned asked;        /* how many of the queries before the first row were asked */
+    yyjson_mut_arr_iter iterator;
+    yyjson_mut_val *row; /* the row that is being checked or sent */
+    uint32_t team[ADMIN_SHEET_ROWS_MAX];
+    bool set_aside[ADMIN_SHEET_ROWS_MAX]; /* the file itself says to skip the row */
+    bool job_titles;                      /* most cells of the role column are no roles */
+    uint8_t gives;                        /* the highest role that the sender may give */
+    bool operator, stale;                 /* the sender is the operator; has an old session */
+    uint32_t left;                        /* invitations that the org may still send today */
+    struct proto_courier_row courier;
+    bool silent; /* the ledger did not answer a command */
+};
 
 /* ---- the request ---- */
 
@@ -50,10 +65,6 @@ static bool read_sheet(struct admin_reader *r, void *body)
            admin_needs_vault(r, "csv");
 }
 
-const struct admin_operation admin_member_import = {"import", "Invites the people of a CSV file.",
-                                                    .command = PROTO_CMD_invite_make,
-                                                    .fields = fields, .complete = read_sheet};
-
 static const char *cell(yyjson_mut_val *row, const char *name)
 {
     return admin_text(yyjson_mut_obj_get(row, name)).p;
@@ -71,24 +82,6 @@ static bool has_job_titles(yyjson_mut_val *rows)
         others += !known && typed.n > 0;
     }
     return others > roles;
-}
-
-void admin_import_begin(struct admin_import *im, struct admin_reader *reader,
-                        struct proto_command *command, void (*new_id)(struct proto_uuid *),
-                        yyjson_mut_val *out)
-{
-    *im = (struct admin_import){.reader = reader,
-                                .command = command,
-                                .new_id = new_id,
-                                .out = out,
-                                .rows = yyjson_mut_obj_remove_key(reader->object, "csv"),
-                                .teams = yyjson_mut_arr(reader->doc)};
-    im->iterator = yyjson_mut_arr_iter_with(im->rows);
-    yyjson_mut_obj_add_val(reader->doc, out, "rows", im->rows);
-    yyjson_mut_val *columns = yyjson_mut_obj_remove_key(reader->object, "columns");
-    yyjson_mut_obj_add_val(reader->doc, out, "columns", columns);
-    im->job_titles = yyjson_mut_obj_get(columns, "role") && !admin_member(reader, "role_column") &&
-                     has_job_titles(im->rows);
 }
 
 /* ---- a row ---- */
@@ -128,7 +121,7 @@ static uint32_t *team_of_row(struct admin_import *im)
 /* For a cell whose column may mean something else. Returns false. */
 static bool doubt_column(struct admin_import *im, const char *column, const char *why)
 {
-    const char *name = cell(yyjson_mut_obj_get(im->out, "columns"), column);
+    const char *name = cell(im->columns, column);
     if (name[0] == '\0')
         return judge(im, "refuse", "%s", why);
     return judge(im, "refuse",
@@ -168,7 +161,7 @@ static bool check_role(struct admin_import *im)
         return judge(im, "refuse",
                      "most cells of '%s' are no roles, so this may be a job title. Choose the role "
                      "column, or none",
-                     cell(yyjson_mut_obj_get(im->out, "columns"), "role"));
+                     cell(im->columns, "role"));
     if (proto_role_rank(role) > proto_role_rank(im->gives))
         return judge(im, "refuse", "the highest role that you may give is %s",
                      proto_role_name(im->gives));
@@ -237,22 +230,6 @@ static bool check_first(struct admin_import *im)
 
 /* ---- what the ledger knows ---- */
 
-static struct admin_advice_step ask(struct admin_import *im, uint8_t kind, struct proto_str name)
-{
-    im->query = (struct proto_query){.head = {.kind = kind, .name = name}};
-    if (kind != PROTO_QUERY_whoami)
-        im->query.head.org = im->command->head.org;
-    return (struct admin_advice_step){.query = &im->query};
-}
-
-static struct admin_advice_step ask_of_person(struct admin_import *im, uint8_t kind,
-                                              const char *address)
-{
-    struct proto_str id = {"", 0};
-    (void)admin_address_id(im->reader, "csv", proto_str_of(address), &id);
-    return ask(im, kind, id);
-}
-
 static void see_team(struct admin_import *im, const struct proto_team_row *t)
 {
     yyjson_mut_doc *doc = im->reader->doc;
@@ -265,63 +242,33 @@ static void see_team(struct admin_import *im, const struct proto_team_row *t)
     yyjson_mut_arr_add_uint(doc, team, t->team);
 }
 
-bool admin_import_row(struct admin_import *im, struct proto_str bytes)
+static bool see_row(struct admin_task *t, const union admin_row *row)
 {
-    const unsigned kind = im->query.head.kind;
-    union admin_row row;
-    if (!admin_row_get(kind, bytes, &row))
-        return false;
+    struct admin_import *im = t->own;
+    const unsigned kind = t->query.head.kind;
     if (kind == PROTO_QUERY_whoami) {
-        im->gives = row.whoami.gives;
-        im->operator= row.whoami.operator;
-        im->stale = row.whoami.fresh_us != 0 && row.whoami.fresh_us <= base_wall_us();
+        im->gives = row->whoami.gives;
+        im->operator= row->whoami.operator;
+        im->stale = row->whoami.fresh_us != 0 && row->whoami.fresh_us <= base_wall_us();
     } else if (kind == PROTO_QUERY_people) {
-        im->left = im->operator? UINT32_MAX : row.people.invites_left;
+        im->left = im->operator? UINT32_MAX : row->people.invites_left;
     } else if (kind == PROTO_QUERY_teams) {
-        see_team(im, &row.teams);
+        see_team(im, &row->teams);
     } else if (kind == PROTO_QUERY_courier) {
-        im->courier = row.courier;
-    } else if (kind == PROTO_QUERY_members && !row.members.removed) {
-        judge(im, "skip", "is a member already, as %s", proto_role_name(row.members.role));
-    } else if (kind == PROTO_QUERY_invites && im->row && !row.invites.ended) {
-        judge(im, "skip", "has a pending invitation, as %s%s", proto_role_name(row.invites.role),
-              row.invites.mail == PROTO_MAIL_failed ? "; its mail has failed" : "");
+        im->courier = row->courier;
+    } else if (kind == PROTO_QUERY_members && !row->members.removed) {
+        judge(im, "skip", "is a member already, as %s", proto_role_name(row->members.role));
+    } else if (kind == PROTO_QUERY_invites && im->row && !row->invites.ended) {
+        judge(im, "skip", "has a pending invitation, as %s%s", proto_role_name(row->invites.role),
+              row->invites.mail == PROTO_MAIL_failed ? "; its mail has failed" : "");
     }
     return true;
-}
-
-/* One step for the row, or none. The stage goes CHECKING, MEMBER, PENDING, and back. */
-static struct admin_advice_step check(struct admin_import *im)
-{
-    if (im->stage == MEMBER && is(im->row, "invite")) {
-        im->stage = PENDING;
-        return ask_of_person(im, PROTO_QUERY_invites, cell(im->row, "email"));
-    }
-    if (im->stage == PENDING && is(im->row, "invite")) {
-        if (im->left == 0)
-            judge(im, "refuse", "the organisation has no invitations left today (UTC)");
-        else
-            im->left--;
-    }
-    im->stage = CHECKING;
-    im->row = yyjson_mut_arr_iter_next(&im->iterator);
-    if (!im->row) {
-        const bool sends = yyjson_mut_get_bool(admin_member(im->reader, "send"));
-        im->stage = sends ? SENDING : OVER;
-        im->iterator = yyjson_mut_arr_iter_with(im->rows);
-    } else if (check_active(im) && check_address(im) && check_role(im) && check_team(im) &&
-               check_first(im)) {
-        judge(im, "invite", "%s", "");
-        im->stage = MEMBER;
-        return ask_of_person(im, PROTO_QUERY_members, cell(im->row, "email"));
-    }
-    return (struct admin_advice_step){0};
 }
 
 /* ---- sending ---- */
 
 /* As `member invite --keep`. */
-static bool make_command(struct admin_import *im)
+static bool make_command(struct admin_task *t, struct admin_import *im)
 {
     static const struct admin_operation invite = {.fields = admin_invite_make,
                                                   .complete = admin_invite_complete};
@@ -332,29 +279,20 @@ static bool make_command(struct admin_import *im)
     yyjson_mut_obj_add_true(r->doc, request, "keep");
     if (*team_of_row(im) != 0)
         yyjson_mut_obj_add_uint(r->doc, request, "team", *team_of_row(im));
-    im->command->head.kind = PROTO_CMD_invite_make;
-    im->new_id(&im->command->head.id);
-    im->command->body.invite_make = (struct proto_invite_make){0};
-    return admin_read(r, &invite, r->doc, request, &im->command->body) ||
+    t->new_id(&t->command->head.id);
+    t->command->body.invite_make = (struct proto_invite_make){0};
+    return admin_read(r, &invite, r->doc, request, &t->command->body) ||
            judge(im, "refuse", "%s%s", r->member, r->why);
 }
 
-static struct admin_advice_step send_next(struct admin_import *im)
-{
-    while ((im->row = yyjson_mut_arr_iter_next(&im->iterator)) != NULL) {
-        if (is(im->row, "invite") && im->silent)
-            judge(im, "refuse", "not sent, because the ledger did not answer. Send the file again");
-        else if (is(im->row, "invite") && make_command(im))
-            return (struct admin_advice_step){.command = im->command};
-    }
-    im->stage = OVER;
-    return (struct admin_advice_step){0};
-}
+static admin_stage send_row, check_row;
 
-void admin_import_result(struct admin_import *im, const struct proto_result *result)
+static void see_result(struct admin_task *t, const struct proto_result *result)
 {
     static const struct admin_cause unknown;
     char why[ADMIN_WHY_MAX];
+    struct admin_import *im = t->own;
+    t->then = send_row;
     im->silent = !result;
     if (!result) {
         judge(im, "refuse", "the ledger did not answer, so it may be invited. Send the file again");
@@ -365,18 +303,21 @@ void admin_import_result(struct admin_import *im, const struct proto_result *res
     } else {
         const bool needless =
             result->code == PROTO_ALREADY_MEMBER || result->code == PROTO_INVITE_PENDING;
-        admin_refusal(im->command, result, &unknown, "", why);
+        admin_refusal(t->command, result, &unknown, "", why);
         judge(im, needless ? "skip" : "refuse", "%s", why);
     }
 }
 
-/* ---- the steps ---- */
+/* ---- the stages, from the last to the first ---- */
 
-static void sum_up(struct admin_import *im)
+static void sum_up(struct admin_task *t)
 {
+    const struct admin_import *im = t->own;
     static const char *const verdicts[] = {"invite", "invited", "skip", "refuse"};
     yyjson_mut_doc *doc = im->reader->doc;
-    yyjson_mut_val *counts = yyjson_mut_obj_add_obj(doc, im->out, "counts"), *row;
+    yyjson_mut_obj_add_val(doc, t->out, "rows", im->rows);
+    yyjson_mut_obj_add_val(doc, t->out, "columns", im->columns);
+    yyjson_mut_val *counts = yyjson_mut_obj_add_obj(doc, t->out, "counts"), *row;
     char notice[ADMIN_DELIVERY_TEXT];
     for (unsigned v = 0; v < sizeof verdicts / sizeof *verdicts; v++) {
         size_t i, n, count = 0;
@@ -387,25 +328,93 @@ static void sum_up(struct admin_import *im)
         yyjson_mut_obj_add_uint(doc, counts, verdicts[v], count);
     }
     if (admin_no_invitation_mail(&im->courier, im->reader->shows_links, notice))
-        yyjson_mut_obj_add_strcpy(doc, im->out, "notice", notice);
+        yyjson_mut_obj_add_strcpy(doc, t->out, "notice", notice);
 }
 
-struct admin_advice_step admin_import_next(struct admin_import *im)
+static void send_row(struct admin_task *t)
 {
-    static const uint8_t first[] = {[SENDER] = PROTO_QUERY_whoami,
-                                    [SETTINGS] = PROTO_QUERY_people,
-                                    [TEAMS] = PROTO_QUERY_teams,
-                                    [COURIER] = PROTO_QUERY_courier};
-    struct admin_advice_step step = {0};
-    if (im->stage == RIGHT) { /* the ledger refuses this to all who may not invite */
-        im->stage++;
-        return ask_of_person(im, PROTO_QUERY_invites, "nobody@example.com");
-    }
-    if (im->stage < CHECKING)
-        return ask(im, first[im->stage++], proto_str_of(""));
-    while (im->stage != OVER && !step.query && !step.command)
-        step = im->stage == SENDING ? send_next(im) : check(im);
-    if (im->stage == OVER)
-        sum_up(im);
-    return step;
+    struct admin_import *im = t->own;
+    t->takes_failures = true;
+    im->row = yyjson_mut_arr_iter_next(&im->iterator);
+    t->then = im->row ? send_row : sum_up;
+    if (is(im->row, "invite") && im->silent)
+        judge(im, "refuse", "not sent, because the ledger did not answer. Send the file again");
+    else if (is(im->row, "invite") && make_command(t, im))
+        admin_task_send(t, see_result);
 }
+
+static void ask_about(struct admin_task *t, uint8_t kind, const char *address, admin_stage *then)
+{
+    struct proto_query q = {.head.kind = kind};
+    (void)admin_address_id(&t->reader, "csv", proto_str_of(address), &q.head.name);
+    admin_task_ask(t, &q, see_row, then);
+}
+
+static void check_quota(struct admin_task *t)
+{
+    struct admin_import *im = t->own;
+    t->then = check_row;
+    if (is(im->row, "invite") && im->left == 0)
+        judge(im, "refuse", "the organisation has no invitations left today (UTC)");
+    else if (is(im->row, "invite"))
+        im->left--;
+}
+
+static void check_pending(struct admin_task *t)
+{
+    const struct admin_import *im = t->own;
+    t->then = check_row;
+    if (is(im->row, "invite"))
+        ask_about(t, PROTO_QUERY_invites, cell(im->row, "email"), check_quota);
+}
+
+static void check_row(struct admin_task *t)
+{
+    struct admin_import *im = t->own;
+    t->then = check_row;
+    im->row = yyjson_mut_arr_iter_next(&im->iterator);
+    if (!im->row) {
+        im->iterator = yyjson_mut_arr_iter_with(im->rows);
+        t->then = admin_is_true(t->reader.object, "send") ? send_row : sum_up;
+    } else if (check_active(im) && check_address(im) && check_role(im) && check_team(im) &&
+               check_first(im)) {
+        judge(im, "invite", "%s", "");
+        ask_about(t, PROTO_QUERY_members, cell(im->row, "email"), check_pending);
+    }
+}
+
+static void ask_first(struct admin_task *t)
+{
+    static const uint8_t kinds[] = {PROTO_QUERY_whoami, PROTO_QUERY_people, PROTO_QUERY_teams,
+                                    PROTO_QUERY_courier};
+    struct admin_import *im = t->own;
+    const struct proto_query q = {.head.kind = kinds[im->asked++]};
+    admin_task_ask(t, &q, see_row, im->asked < sizeof kinds ? ask_first : check_row);
+}
+
+static void begin(struct admin_task *t)
+{
+    struct admin_reader *r = &t->reader;
+    struct admin_import *im = t->own = calloc(1, sizeof *im);
+    t->release = free;
+    if (!im) {
+        admin_task_fail(t, 503, "unavailable", "out of memory");
+        return;
+    }
+    im->reader = r;
+    im->rows = yyjson_mut_obj_remove_key(r->object, "csv");
+    im->columns = yyjson_mut_obj_remove_key(r->object, "columns");
+    im->teams = yyjson_mut_arr(r->doc);
+    im->iterator = yyjson_mut_arr_iter_with(im->rows);
+    im->job_titles = yyjson_mut_obj_get(im->columns, "role") && !admin_member(r, "role_column") &&
+                     has_job_titles(im->rows);
+    /* The ledger refuses this query to everybody who may not invite. */
+    ask_about(t, PROTO_QUERY_invites, "nobody@example.com", ask_first);
+}
+
+const struct admin_operation admin_member_import = {"import",
+                                                    "Invites the people of a CSV file.",
+                                                    .command = PROTO_CMD_invite_make,
+                                                    .fields = fields,
+                                                    .complete = read_sheet,
+                                                    .run = begin};

@@ -101,38 +101,43 @@ static bool is_named(struct admin_lookup *l, struct proto_str name, bool dead)
     return exact || (alike && !l->exact && proto_str_eq(has, want));
 }
 
-bool admin_lookup_row(struct admin_lookup *l, struct proto_str bytes)
+void admin_lookup_compare(struct admin_lookup *l, const union admin_row *row)
 {
     const struct kind *k = &kinds[l->kind];
-    union admin_row row;
-    if (!admin_row_get(l->query, bytes, &row))
-        return false;
     if (l->query == PROTO_QUERY_whoami) {
-        if (row.whoami.member != 0)
-            hit(l, &row, row.whoami.member);
-        return true;
+        if (row->whoami.member != 0)
+            hit(l, row, row->whoami.member);
+        return;
     }
-    const char *at = (const char *)&row;
+    const char *at = (const char *)row;
     const uint32_t number = *(const uint32_t *)(const void *)(at + k->number);
     if (k->name == 0) { /* the ledger has compared the address */
         if (l->name.n > 0)
-            hit(l, &row, number);
-        return true;
+            hit(l, row, number);
+        return;
     }
     const bool dead = k->dead != 0 && *(const bool *)(const void *)(at + k->dead);
     const struct proto_str name = *(const struct proto_str *)(const void *)(at + k->name);
-    const bool public = l->kind == ADMIN_KEY && proto_str_eq(row.keys.public, l->want);
-    const bool named = is_named(l, public ? row.keys.public : name, dead && !public);
+    const bool public = l->kind == ADMIN_KEY && proto_str_eq(row->keys.public, l->want);
+    const bool named = is_named(l, public ? row->keys.public : name, dead && !public);
     if (!dead && number == l->same_number && (l->kind == ADMIN_KEY || l->kind == ADMIN_BUDGET))
         l->number_wins = true;
     if (public || (named && !dead))
-        hit(l, &row, number);
+        hit(l, row, number);
     else if (named)
         l->dead = number;
     else if (!dead && number == l->same_number)
         l->number_taken = true;
     if (named && l->hits == 0 && l->kind == ADMIN_UUID)
-        l->org = row.orgs.org;
+        l->org = row->orgs.org;
+}
+
+bool admin_lookup_row(struct admin_lookup *l, struct proto_str bytes)
+{
+    union admin_row row;
+    if (!admin_row_get(l->query, bytes, &row))
+        return false;
+    admin_lookup_compare(l, &row);
     return true;
 }
 

@@ -34,7 +34,8 @@ struct admin_lookup {
 
 /* kind ADMIN_UUID: an org. The text is not copied. true: it is an id, and the result is there. */
 bool admin_lookup_begin(struct admin_lookup *l, enum admin_kind kind, struct proto_str text);
-/* false: the row cannot be decoded. */
+void admin_lookup_compare(struct admin_lookup *l, const union admin_row *row);
+/* The same for an encoded row. false: it cannot be decoded. */
 bool admin_lookup_row(struct admin_lookup *l, struct proto_str row);
 /* NULL: the result is there. Else the code of the error: "ambiguous", or one as "TEAM_UNKNOWN". */
 const char *admin_lookup_end(struct admin_lookup *l, char why[ADMIN_WHY_MAX]);

@@ -71,8 +71,6 @@ static inline yyjson_mut_val *admin_member(const struct admin_reader *r, const c
 {
     return yyjson_mut_obj_get(r->object, name);
 }
-/* "" if the value is no text. A NUL follows the text of a member. */
-struct proto_str admin_text(yyjson_mut_val *v);
 /* Reads the member into the body, as admin_read() does. */
 bool admin_read_member(struct admin_reader *r, const struct admin_field *f, void *body);
 /* Returns false. why: follows the member's name, as " is missing". */

@@ -5,7 +5,6 @@
 #include "proto/args/args.h"
 #include "proto/base/clock.h"
 #include "proto/forecast.h"
-#include "proto/period.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -107,29 +106,6 @@ bool admin_period_begin(struct admin_period *p, const struct proto_org_row *org,
     p->asked = p->added = (struct proto_span){q->since_us, q->until_us};
     p->plain_date = is_utc_date(p, yyjson_mut_obj_get(request, "since"), q->since_us) ||
                     is_utc_date(p, yyjson_mut_obj_get(request, "until"), q->until_us);
-    return true;
-}
-
-bool admin_period_query(const struct proto_query *report, struct proto_query *query)
-{
-    *query = (struct proto_query){
-        .head = {.kind = PROTO_QUERY_usage, .org = report->head.org, .of = PROTO_USAGE_PERIOD},
-        .usage = {.key = report->usage.key, /* a key may ask only about itself */
-                  .since_us = report->usage.since_us,
-                  .until_us = report->usage.until_us,
-                  .partial = true}};
-    return report->head.kind == PROTO_QUERY_usage &&
-           (report->usage.since_us != 0 || report->usage.until_us != 0);
-}
-
-bool admin_period_row(struct admin_period *p, struct proto_str row)
-{
-    union admin_row v;
-    if (!admin_row_get(PROTO_QUERY_usage, row, &v))
-        return false;
-    if (++p->rows == PROTO_USAGE_PERIOD_ROWS)
-        p->added = (struct proto_span){p->first_row_us, v.usage.time_us};
-    p->first_row_us = v.usage.time_us;
     return true;
 }
 

@@ -35,10 +35,6 @@ bool admin_period_complete(struct admin_reader *r, void *query);
 /* Gives the query the bounds of the request's month. False: the row is damaged. */
 bool admin_period_begin(struct admin_period *p, const struct proto_org_row *org,
                         yyjson_mut_val *request, struct proto_query *report);
-/* The query for the period that is really added up. False: it is the one that was asked for. */
-bool admin_period_query(const struct proto_query *report, struct proto_query *query);
-/* Takes a row of its answer. False: it cannot be decoded. */
-bool admin_period_row(struct admin_period *p, struct proto_str row);
 
 bool admin_period_is_utc(const struct admin_period *p);
 /* What the zone's clocks show, as "2026-10-25T02:30:00+01:00". */

@@ -16,13 +16,6 @@ bool admin_refuse(struct admin_reader *r, const char *member, const char *why, .
     return false;
 }
 
-struct proto_str admin_text(yyjson_mut_val *v)
-{
-    if (!yyjson_mut_is_str(v))
-        return proto_str_of("");
-    return (struct proto_str){yyjson_mut_get_str(v), (uint32_t)yyjson_mut_get_len(v)};
-}
-
 bool admin_keep(struct admin_reader *r, const void *bytes, size_t n, struct proto_str *copy)
 {
     *copy = admin_text(yyjson_mut_strncpy(r->doc, bytes, n));

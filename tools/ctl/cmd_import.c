@@ -5,7 +5,6 @@
 
 #include "proto/admin/import.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -14,63 +13,21 @@ enum {
     REMOTE_MS = 120000,           /* it answers after the last row */
 };
 
-static int see_row(struct ctl *c, struct proto_str row, void *im)
-{
-    (void)c;
-    return admin_import_row(im, row) ? 0 : -EBADMSG;
-}
-
-/* The rows have numbers of teams, so no name is looked up. */
-static bool find_none(void *ctx, enum admin_kind kind, struct proto_str text, uint32_t *number)
-{
-    (void)ctx, (void)kind, (void)text;
-    *number = 0;
-    return false;
-}
-
-/* A row's failure is not the command's. */
-static void send_row(struct ctl *c, struct admin_import *im, struct proto_command *command)
-{
-    struct ctl_reply reply = {0};
-    yyjson_mut_val *out = c->out;
-    c->out = yyjson_mut_obj(c->doc);
-    c->command_id = command->head.id;
-    const int rv = ctl_command(c, command, &reply);
-    const bool answered = rv == CTL_OK || reply.result.code != PROTO_OK;
-    admin_import_result(im, answered ? &reply.result : NULL);
-    c->out = out;
-    c->error[0] = c->code[0] = '\0';
-}
-
 static int import_here(struct ctl *c, const struct args *a, yyjson_mut_val *request)
 {
     struct proto_command command = {.head.kind = PROTO_CMD_invite_make};
-    struct admin_import im;
     int rv = ctl_org(c, a, &command.head.org);
     if (rv == CTL_OK)
         rv = ctl_check_level(c, &command);
     if (rv != CTL_OK)
         return rv;
-    struct admin_reader r = {.find = find_none,
-                             .head = &command.head,
-                             .vault = ctl_vault(c),
-                             .web_url = c->conf.web_url,
-                             .shows_links = c->conf.web_url[0] != '\0'};
-    if (!admin_read(&r, &admin_member_import, c->doc, request, &command.body))
-        return ctl_fail(c, CTL_USAGE, "invalid", "%s%s", args_text(a, "file"), r.why);
-    admin_import_begin(&im, &r, &command, ledger_new_id, c->out);
-    for (struct admin_advice_step step;
-         rv == CTL_OK && ((step = admin_import_next(&im)).query || step.command);) {
-        if (step.query)
-            rv = ctl_ask(c, step.query, false, see_row, &im);
-        else
-            send_row(c, &im, step.command);
-    }
-    if (rv != CTL_OK) {
-        yyjson_mut_obj_remove_key(c->out, "rows");
-        yyjson_mut_obj_remove_key(c->out, "columns");
-    }
-    return rv;
+    struct admin_task t = ctl_task(c, &admin_member_import, command.head.org);
+    t.then = admin_task_read;
+    t.command = &command;
+    t.reader.object = request;
+    t.reader.shows_links = c->conf.web_url[0] != '\0';
+    rv = ctl_run(c, &t, NULL);
+    return t.field ? ctl_fail(c, CTL_USAGE, "invalid", "%s%s", args_text(a, "file"), t.why) : rv;
 }
 
 static int import_by_edge(struct ctl *c, const struct args *a, yyjson_mut_val *request)

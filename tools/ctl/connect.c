@@ -19,7 +19,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-enum { TOKEN_FILE_MAX = 512, WAIT_SLACK_MS = 2000, ASK_NODES_MS = 1000 };
+enum { TOKEN_FILE_MAX = 512, WAIT_SLACK_MS = 2000, ASK_NODES_MS = 1000, NOTICE_MS = 5000 };
 
 /* ---- configuration ---- */
 static int read_token(struct ctl *c, const char *path)
@@ -136,6 +136,7 @@ struct waiting {
     ctl_row *fn;
     void *ctx;
     bool enough;
+    struct admin_task *task; /* gets the page, in the place of fn */
 };
 
 /* Copies the result: its views end with the callback. */
@@ -152,7 +153,9 @@ static void take_rows(struct waiting *w, struct proto_answer *a)
     struct proto_str row;
     w->code = a->code;
     w->next = a->next;
-    for (uint32_t i = 0; a->code == PROTO_OK && i < a->n && !w->enough; i++) {
+    if (w->task)
+        w->bad_row = !admin_task_answer(w->task, a);
+    for (uint32_t i = 0; w->fn && a->code == PROTO_OK && i < a->n && !w->enough; i++) {
         int rv = proto_answer_row(a, &row) ? w->fn(w->c, row, w->ctx) : -EBADMSG;
         w->bad_row = rv < 0;
         w->enough = rv != 0;
@@ -195,16 +198,21 @@ static const char *no_leader(struct ctl *c, char out[80])
     return ctl_nodes_start_hint(c, nodes);
 }
 
+static void await(struct ctl *c, struct waiting *w, unsigned timeout_ms)
+{
+    if (!ledger_client_wait(c->client, &w->done, timeout_ms + WAIT_SLACK_MS)) {
+        ledger_client_free(c->client); /* calls on_answer() */
+        c->client = NULL;
+    }
+}
+
 /* Waits for the answer. Every other outcome becomes an error. */
 static int finish(struct ctl *c, int submitted, struct waiting *w, bool command)
 {
     if (submitted)
         return ctl_fail(c, CTL_USAGE, "usage", "the request cannot be sent: %s",
                         strerror(-submitted));
-    if (!ledger_client_wait(c->client, &w->done, c->timeout_ms + WAIT_SLACK_MS)) {
-        ledger_client_free(c->client); /* calls on_answer() */
-        c->client = NULL;
-    }
+    await(c, w, c->timeout_ms);
     const char *sep = w->detail[0] ? ": " : "";
     char leaderless[80] = "";
     const char *hint = "";
@@ -283,6 +291,13 @@ static int refused(struct ctl *c, const struct proto_command *command, const str
                     proto_code_name(r->code));
 }
 
+static int submit(struct ctl *c, struct proto_command *command, struct waiting *w)
+{
+    command->head.cred = c->cred;
+    command->head.ip = (struct proto_str){(const char *)c->ip, c->ip_n};
+    return ledger_client_submit(c->client, command, c->timeout_ms, false, on_answer, w);
+}
+
 int ctl_command(struct ctl *c, struct proto_command *command, struct ctl_reply *reply)
 {
     int rv = ctl_open(c, true);
@@ -292,12 +307,9 @@ int ctl_command(struct ctl *c, struct proto_command *command, struct ctl_reply *
         ledger_new_id(&command->head.id);
     else
         command->head.id = c->command_id;
-    command->head.cred = c->cred;
-    command->head.ip = (struct proto_str){(const char *)c->ip, c->ip_n};
     struct waiting w = {.c = c, .reply = reply, .outcome = LEDGER_UNKNOWN};
     *reply = (struct ctl_reply){0};
-    rv = finish(c, ledger_client_submit(c->client, command, c->timeout_ms, false, on_answer, &w),
-                &w, true);
+    rv = finish(c, submit(c, command, &w), &w, true);
     if (rv) {
         out_uuid(c, c->out, "command_id", &command->head.id);
         return rv;
@@ -318,16 +330,10 @@ int ctl_query(struct ctl *c, unsigned kind, const struct proto_uuid *org, uint32
     return ctl_ask(c, &(struct proto_query){.head = head}, stale, fn, ctx);
 }
 
-static int skip_row(struct ctl *c, struct proto_str row, void *ctx)
-{
-    (void)c, (void)row, (void)ctx;
-    return 0;
-}
-
 /* A node of an earlier level would call the request malformed. Any answer tells the level. */
 int ctl_learn_level(struct ctl *c)
 {
-    return ctl_query(c, PROTO_QUERY_totals, NULL, 0, false, skip_row, NULL);
+    return ctl_query(c, PROTO_QUERY_totals, NULL, 0, false, NULL, NULL);
 }
 
 static int refuse_if_early(struct ctl *c, const char *why)
@@ -351,7 +357,8 @@ static int check_query_level(struct ctl *c, const struct proto_query *q)
     return rv ? rv : refuse_if_early(c, admin_query_too_early(q, ledger_client_level(c->client)));
 }
 
-int ctl_ask_page(struct ctl *c, struct proto_query *q, bool stale, ctl_row *fn, void *ctx)
+/* w: says who gets the rows. */
+static int ask_page(struct ctl *c, struct proto_query *q, bool stale, struct waiting w)
 {
     const uint64_t until_ms = base_mono_ms() + c->timeout_ms;
     const int early = check_query_level(c, q);
@@ -359,7 +366,8 @@ int ctl_ask_page(struct ctl *c, struct proto_query *q, bool stale, ctl_row *fn, 
         return early;
     q->head.cred = c->cred;
     for (;;) {
-        struct waiting w = {.c = c, .fn = fn, .ctx = ctx, .outcome = LEDGER_UNAVAILABLE};
+        w.done = false;
+        w.outcome = LEDGER_UNAVAILABLE;
         int rv = finish(c, ledger_client_query(c->client, q, stale, c->timeout_ms, on_answer, &w),
                         &w, false);
         if (rv)
@@ -377,6 +385,11 @@ int ctl_ask_page(struct ctl *c, struct proto_query *q, bool stale, ctl_row *fn, 
     }
 }
 
+int ctl_ask_page(struct ctl *c, struct proto_query *q, bool stale, ctl_row *fn, void *ctx)
+{
+    return ask_page(c, q, stale, (struct waiting){.c = c, .fn = fn, .ctx = ctx});
+}
+
 int ctl_ask(struct ctl *c, const struct proto_query *query, bool stale, ctl_row *fn, void *ctx)
 {
     struct proto_query q = *query;
@@ -384,5 +397,90 @@ int ctl_ask(struct ctl *c, const struct proto_query *query, bool stale, ctl_row 
     do
         rv = ctl_ask_page(c, &q, stale, fn, ctx);
     while (rv == CTL_OK && q.head.after != 0);
+    return rv;
+}
+
+struct first_row {
+    unsigned query;
+    union admin_row *row;
+};
+
+static int keep_first(struct ctl *c, struct proto_str bytes, void *ctx)
+{
+    const struct first_row *first = ctx;
+    return admin_row_get(first->query, admin_copy(c->doc, bytes), first->row) ? 1 : -EBADMSG;
+}
+
+int ctl_first_row(struct ctl *c, struct proto_query_head query, union admin_row *row)
+{
+    struct first_row first = {query.kind, row};
+    memset(row, 0, sizeof *row);
+    return ctl_ask(c, &(struct proto_query){.head = query}, false, keep_first, &first);
+}
+
+/* ---- tasks ---- */
+
+struct admin_task ctl_task(struct ctl *c, const struct admin_operation *op, struct proto_uuid org)
+{
+    return (struct admin_task){.op = op,
+                               .reader = {.doc = c->doc,
+                                          .vault = ctl_vault(c),
+                                          .options = true,
+                                          .web_url = c->conf.web_url,
+                                          .shows_links = true},
+                               .out = c->out,
+                               .org = org,
+                               .new_id = ledger_new_id};
+}
+
+static int ask_for_task(struct ctl *c, struct admin_task *t)
+{
+    const unsigned ms = c->timeout_ms < NOTICE_MS ? c->timeout_ms : NOTICE_MS;
+    struct waiting w = {.task = t, .outcome = LEDGER_UNAVAILABLE};
+    struct proto_query q = t->query;
+    if (!t->takes_failures)
+        return ask_page(c, &q, false, w);
+    q.head.cred = c->cred;
+    if (c->client && ledger_client_query(c->client, &q, false, ms, on_answer, &w) == 0)
+        await(c, &w, ms);
+    if (w.outcome != LEDGER_ANSWERED)
+        (void)admin_task_answer(t, NULL);
+    return CTL_OK;
+}
+
+static int send_for_task(struct ctl *c, struct admin_task *t, struct ctl_reply *reply)
+{
+    struct waiting w = {.reply = reply, .outcome = LEDGER_UNKNOWN};
+    if (!t->takes_failures) {
+        const int rv = ctl_command(c, t->command, reply);
+        if (rv == CTL_OK)
+            t->on_result(t, &reply->result);
+        return rv;
+    }
+    if (c->client && submit(c, t->command, &w) == 0)
+        await(c, &w, c->timeout_ms);
+    t->on_result(t, w.outcome == LEDGER_ANSWERED && !w.bad_row ? &reply->result : NULL);
+    return CTL_OK;
+}
+
+int ctl_run(struct ctl *c, struct admin_task *t, ctl_on_step *on_step)
+{
+    struct ctl_reply reply = {0};
+    enum admin_task_step step;
+    int rv = ctl_open(c, true);
+    while (rv == CTL_OK) {
+        step = admin_task_next(t, c->client ? ledger_client_level(c->client) : t->level);
+        if (step == ADMIN_TASK_END)
+            break;
+        if (step == ADMIN_TASK_QUERY)
+            rv = ask_for_task(c, t);
+        else if (step == ADMIN_TASK_COMMAND)
+            rv = send_for_task(c, t, &reply);
+        else if (on_step)
+            rv = on_step(c, t, step, &reply);
+    }
+    admin_task_close(t);
+    if (t->error)
+        rv = ctl_fail(c, t->status > 501 ? CTL_UNAVAILABLE : CTL_REFUSED, t->error, "%s", t->why);
     return rv;
 }

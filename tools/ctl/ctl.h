@@ -12,7 +12,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_CTL_H
 #define HOLDFAST_TOOLS_CTL_CTL_H
 
-#include "proto/admin/export.h"
+#include "proto/admin/task.h"
 #include "proto/args/args.h"
 #include "proto/client/ctl_conf.h"
 #include "proto/key.h"
@@ -42,6 +42,7 @@ typedef int ctl_row(struct ctl *c, struct proto_str row, void *ctx);
 
 struct ctl {
     /* of the command line */
+    const struct args *args; /* set for the operations of the table */
     bool json;
     enum admin_format format; /* not 0: rows are printed as they come, and nothing else is */
     bool follow;              /* the list does not end */
@@ -93,13 +94,22 @@ int ctl_command(struct ctl *c, struct proto_command *command, struct ctl_reply *
 int ctl_learn_level(struct ctl *c);
 /* Refuses a command that the cluster's feature level does not have. */
 int ctl_check_level(struct ctl *c, const struct proto_command *command);
-/* Every page, row by row. org NULL: none. stale: any node may answer. */
+/* Every page, row by row. org and fn may be NULL. stale: any node may answer. */
 int ctl_query(struct ctl *c, unsigned kind, const struct proto_uuid *org, uint32_t after,
               bool stale, ctl_row *fn, void *ctx);
 /* The same for a query about one record. */
 int ctl_ask(struct ctl *c, const struct proto_query *query, bool stale, ctl_row *fn, void *ctx);
 /* One page. Moves query->head.after to the next one; 0: there is none. */
 int ctl_ask_page(struct ctl *c, struct proto_query *query, bool stale, ctl_row *fn, void *ctx);
+/* The first row of a query; its texts are in c->doc. All zero: there is none. */
+int ctl_first_row(struct ctl *c, struct proto_query_head query, union admin_row *row);
+/* A task about this org that writes to c->out. Its first stage is not set. */
+struct admin_task ctl_task(struct ctl *c, const struct admin_operation *op, struct proto_uuid org);
+/* Gets the steps of a task that are not for the ledger. reply: of its command, once that is done. */
+typedef int ctl_on_step(struct ctl *c, struct admin_task *t, enum admin_task_step step,
+                        const struct ctl_reply *reply);
+/* Runs the task to its end, and closes it. on_step may be NULL. */
+int ctl_run(struct ctl *c, struct admin_task *t, ctl_on_step *on_step);
 
 /* ---- resolve.c ---- from names to ids. All open the connection. */
 /* Of --org, or else $HOLDFAST_ORG, or else ctl.conf if that is the only org. */
@@ -110,7 +120,7 @@ int ctl_org_to_read(struct ctl *c, const struct args *a, struct proto_uuid *org)
 int ctl_named(struct ctl *c, const struct proto_uuid *org, enum admin_kind kind, const char *text,
               uint32_t *number);
 
-/* The row of one org as it is now, without its name. */
+/* The row of one org as it is now. */
 int ctl_org_row(struct ctl *c, const struct proto_uuid *org, struct proto_org_row *out);
 
 /* ---- output.c ---- */
@@ -169,21 +179,17 @@ extern const struct args_command cmd_init, cmd_certs, cmd_status, cmd_cluster, c
 void ctl_operations(const struct args_command **commands);
 
 /* ---- rows.c: the rows of a query as proto/admin describes them ---- */
-/* limit: at most so many; 0: all. */
-int ctl_rows(struct ctl *c, const struct admin_operation *op, const struct proto_query *query,
-             int64_t limit);
-/* The same for usage, calls and facts, with their period. request: from which `query` was read. */
-int ctl_report(struct ctl *c, const struct admin_operation *op, yyjson_mut_val *request,
-               struct proto_query *query, int64_t limit);
+/* The operation that lists the rows of this query, or else the one that shows one row. */
+const struct admin_operation *ctl_operation_of(unsigned query, bool lists,
+                                               char path[ADMIN_PATH_MAX]);
+/* Adds that operation's rows to `out`. */
+int ctl_rows(struct ctl *c, struct proto_query_head query, bool lists, yyjson_mut_val *out);
 /* Without --json, makes lines of the period in c->out, and shows local times. */
 void ctl_report_for_people(struct ctl *c, const struct admin_operation *op);
-/* The empty list in c->out, with its columns. */
-yyjson_mut_val *ctl_table(struct ctl *c, const struct admin_operation *op,
-                          const struct proto_query *query);
-/* Without --json, leaves out the `sparse` members that no row has a value for. */
-void ctl_drop_empty(struct ctl *c, const struct admin_operation *op);
-/* The row that a query has for one record. */
-int ctl_show(struct ctl *c, const struct proto_query_head *query);
+/* Chooses what people see of c->out: no `sparse` member that no row has a value for, and the column
+ * NOTICE if a row has one. */
+void ctl_choose_columns(struct ctl *c, const struct admin_operation *op,
+                        const struct proto_query *query);
 
 /* ---- follow.c ---- */
 /* Reads the page after that id into c->doc, as the admin API has it: its rows, and `next`. */
@@ -194,7 +200,7 @@ int ctl_follow(struct ctl *c, const struct admin_operation *op, const struct pro
                ctl_page *read_page, void *ctx);
 
 /* ---- remote.c ---- */
-/* Sends the request `object` to c->url. Rows are added to the list that ctl_table has made.
+/* Sends the request `object` to c->url. The rows of all pages are added to c->out.
  * query: what `object` says, if it asks for a list. */
 int ctl_remote(struct ctl *c, const struct args *a, const char *path,
                const struct admin_operation *op, yyjson_mut_val *object,

@@ -15,18 +15,15 @@ static void out_balances(struct ctl *c, const struct proto_uuid *org)
         return;
     const struct proto_balances now = {o.available, o.promo,   o.held,     o.usage,
                                        o.fees,      o.funding, o.writeoff, .drawn = o.drawn};
-    for (const struct admin_field *f = admin_answer(PROTO_SHAPE_balances); f->name; f++)
-        admin_write(c->doc, c->out, f, &now);
+    admin_write_fields(c->doc, c->out, admin_answer(PROTO_SHAPE_balances), &now, NULL);
 }
 
 /* Those that `org set` always tells. The answer has the ones that were given. */
-static int out_settings(struct ctl *c, struct proto_str row, void *ctx)
+static void out_settings(struct ctl *c, const struct proto_uuid *org)
 {
     struct proto_org_row o;
-    struct proto_reader r = proto_reader_over(row.p, row.n);
-    (void)ctx;
-    if (!proto_org_row_get(&r, &o))
-        return -EBADMSG;
+    if (ctl_org_row(c, org, &o) != CTL_OK)
+        return;
     static const struct admin_field told[] = {ADMIN_COLUMN(org_row, name, TEXT),
                                               ADMIN_COLUMN(org_row, billing_day, NUMBER),
                                               ADMIN_COLUMN(org_row, fee_ppm, NUMBER),
@@ -36,7 +33,6 @@ static int out_settings(struct ctl *c, struct proto_str row, void *ctx)
     for (const struct admin_field *f = told; f->name; f++)
         if (!yyjson_mut_obj_get(c->out, f->name))
             admin_write(c->doc, c->out, f, &o);
-    return 1;
 }
 
 static bool is_off(struct ctl *c, const char *rule)
@@ -48,7 +44,7 @@ static void out_guardrail(struct ctl *c, const struct proto_command *cmd)
 {
     const struct proto_query_head guardrail = {
         .kind = PROTO_QUERY_guardrails, .org = cmd->head.org, .name = cmd->body.guardrail_put.name};
-    if (ctl_show(c, &guardrail) != CTL_OK)
+    if (ctl_rows(c, guardrail, false, c->out) != CTL_OK)
         return;
     const bool off = is_off(c, "words");
     if (off && cmd->body.guardrail_put.word_list.n > 0)
@@ -77,10 +73,10 @@ void ctl_notice(struct ctl *c, const struct proto_command *cmd, const struct pro
         const struct proto_budget_raise *b = &cmd->body.budget_raise;
         const struct proto_query_head budget = {
             .kind = PROTO_QUERY_budget, .org = cmd->head.org, .of = b->budget, .name = b->name};
-        (void)ctl_show(c, &budget);
+        (void)ctl_rows(c, budget, false, c->out);
     }
     if (kind == PROTO_CMD_org_set)
-        (void)ctl_query(c, PROTO_QUERY_orgs, &cmd->head.org, 0, false, out_settings, NULL);
+        out_settings(c, &cmd->head.org);
     if (kind == PROTO_CMD_guardrail_put)
         out_guardrail(c, cmd);
     if (kind == PROTO_CMD_channel_put && cmd->body.channel_put.kind == PROTO_CHANNEL_email)

@@ -2,14 +2,12 @@
  * The commands of holdfastctl that the table in proto/admin describes. The options of a command
  * line become the JSON object that the table's reader takes.
  */
-#include "tools/ctl/advise.h"
+#include "tools/ctl/warn.h"
 
 #include "proto/base/check.h"
 #include "proto/base/typed.h"
 #include "proto/vault.h"
-#include "tools/ctl/document.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -62,37 +60,6 @@ static int read_org(struct ctl *c, const struct args *a, const struct admin_oper
     else if (op->org == ADMIN_ORG_NEW)
         ledger_new_id(org);
     return ctl_open(c, true);
-}
-
-/* A request while it is read. */
-struct request {
-    struct ctl *c;
-    const struct proto_uuid *org;
-    struct admin_reader reader;
-    int status; /* of the reader's last question to the ledger */
-};
-
-static bool find(void *ctx, enum admin_kind kind, struct proto_str text, uint32_t *number)
-{
-    struct request *r = ctx; /* text ends with a NUL: it is an option's */
-    r->status = ctl_named(r->c, r->org, kind, text.p, number);
-    return r->status == CTL_OK;
-}
-
-static int keep_budget(struct ctl *c, struct proto_str row, void *ctx)
-{
-    const char *copy = yyjson_mut_get_str(yyjson_mut_strncpy(c->doc, row.p, row.n));
-    struct proto_reader r = proto_reader_over(copy, row.n);
-    return copy && proto_budget_row_get(&r, ctx) ? 1 : -EBADMSG;
-}
-
-static bool find_budget(void *ctx, uint32_t number, struct proto_budget_row *row)
-{
-    struct request *r = ctx;
-    const struct proto_query q = {
-        .head = {.kind = PROTO_QUERY_budget, .org = *r->org, .of = number}};
-    r->status = ctl_ask(r->c, &q, false, keep_budget, row);
-    return r->status == CTL_OK;
 }
 
 static bool has_file_option(const struct admin_field *f)
@@ -149,82 +116,49 @@ static int read_options(struct ctl *c, const struct args *a, const struct verb *
     return rv;
 }
 
-/* org NULL: only checks the object, without the ledger. */
-static int read_message(struct request *r, const struct admin_operation *op, yyjson_mut_val *object,
-                        void *body)
+static int refuse_field(struct ctl *c, const char *member, const char *why)
 {
     char option[OPTION_NAME_MAX];
-    r->reader.find = r->org ? find : NULL;
-    r->reader.budget = find_budget;
-    r->reader.ctx = r;
-    r->reader.vault = r->org ? ctl_vault(r->c) : NULL;
-    r->reader.options = true;
-    if (admin_read(&r->reader, op, r->c->doc, object, body))
-        return CTL_OK;
-    if (r->reader.why[0] == '\0')
-        return r->status;
-    name_option(r->reader.member, option);
-    return ctl_fail(r->c, CTL_USAGE, "usage", "--%s%s", option, r->reader.why);
+    name_option(member, option);
+    return ctl_fail(c, CTL_USAGE, "usage", "--%s%s", option, why);
 }
 
-static int read_command(struct request *r, const struct verb *verb, yyjson_mut_val *object,
-                        struct proto_command *cmd)
+/* Reads c->request without the ledger, so names are not looked up. */
+static int check_request(struct ctl *c, const struct admin_operation *op, void *body)
 {
-    struct ctl *c = r->c;
-    char why[VAULT_ERROR];
-    if (verb->seals && c->conf.vault_file && vault_read(&c->vault, c->conf.vault_file, why) < 0)
-        return ctl_fail(c, CTL_USAGE, "config", "%s", why);
-    if (proto_uuid_none(&c->command_id))
-        ledger_new_id(&c->command_id);
-    cmd->head =
-        (struct proto_command_head){.kind = verb->op->command, .id = c->command_id, .org = *r->org};
-    r->reader =
-        (struct admin_reader){.head = &cmd->head, .web_url = c->conf.web_url, .shows_links = true};
-    return read_message(r, verb->op, object, &cmd->body);
+    struct admin_reader r = {.options = true};
+    const bool is_refused = !admin_read(&r, op, c->doc, c->request, body) && r.why[0];
+    return is_refused ? refuse_field(c, r.member, r.why) : CTL_OK;
 }
 
-static int change(struct request r, const struct verb *verb, yyjson_mut_val *object)
+static const struct {
+    enum admin_format format;
+    const char *help;
+} formats[] = {{ADMIN_CSV, "print CSV for spreadsheets: no text in it is a formula"},
+               {ADMIN_EXCEL, "print such CSV for Excel, with a byte order mark"},
+               {ADMIN_RAW_CSV, "print CSV for databases: every text as it is"},
+               {ADMIN_NDJSON, "print a line of JSON for each row"},
+               {ADMIN_HTML, "print a page that a browser can print or save as PDF"}};
+
+static int read_format(struct ctl *c, const struct args *a, const struct admin_operation *op)
 {
-    struct ctl *c = r.c;
-    struct proto_command cmd;
-    struct ctl_reply reply;
-    memset(&cmd, 0, sizeof cmd);
-    int rv = read_command(&r, verb, object, &cmd);
-    if (rv == CTL_OK)
-        rv = ctl_check_level(c, &cmd);
-    if (rv != CTL_OK)
-        return rv;
-    if (verb->op->org != ADMIN_ORG_NONE) /* also if the outcome is unknown: to try again */
-        out_uuid(c, c->out, "org", &cmd.head.org);
-    rv = ctl_command(c, &cmd, &reply);
-    if (rv == CTL_OK) {
-        admin_write_change(c->out, &r.reader, verb->noun, verb->op, &cmd, &reply.result);
-        out_receipt(c, &reply);
-        ctl_notice(c, &cmd, &reply.result);
-        ctl_advise(c, (struct admin_occasion){.op = verb->op,
-                                              .reader = &r.reader,
-                                              .command = &cmd,
-                                              .result = &reply.result,
-                                              .out = c->out});
+    unsigned given = c->json;
+    for (unsigned i = 0; i < sizeof formats / sizeof *formats; i++) {
+        const char *name = admin_format_name(formats[i].format);
+        if (!admin_has_format(op, formats[i].format) || !args_given(a, name))
+            continue;
+        if (++given > 1 && op->author)
+            return ctl_fail(c, CTL_USAGE, "usage", "--%s and --%s exclude each other",
+                            admin_format_name(c->format), name);
+        c->format = formats[i].format;
     }
-    explicit_bzero(r.reader.secret, sizeof r.reader.secret);
-    return rv;
-}
-
-static int read_format(struct ctl *c, const struct args *a)
-{
-    const bool csv = args_given(a, "csv"), raw = args_given(a, "raw-csv"),
-               lines = args_given(a, "ndjson"), excel = args_given(a, "excel");
-    if (csv + raw + lines + c->json > 1)
+    if (given == 2 && args_given(a, "excel"))
+        return ctl_fail(c, CTL_USAGE, "usage", "--excel and other formats exclude each other");
+    if (given > 1)
         return ctl_fail(c, CTL_USAGE, "usage",
                         "--csv, --raw-csv, --ndjson and --json exclude each other");
-    if (excel && csv + raw + lines + c->json > 0)
-        return ctl_fail(c, CTL_USAGE, "usage", "--excel and other formats exclude each other");
-    c->format = excel   ? ADMIN_EXCEL
-                : csv   ? ADMIN_CSV
-                : raw   ? ADMIN_RAW_CSV
-                : lines ? ADMIN_NDJSON
-                        : 0;
+    if (given == 0 && op->author)
+        c->format = ADMIN_PLAIN;
     return CTL_OK;
 }
 
@@ -240,92 +174,127 @@ static int read_follow(struct ctl *c, const struct args *a)
     return CTL_OK;
 }
 
-static int ask(struct request r, const struct args *a, const struct admin_operation *op,
-               yyjson_mut_val *object)
+static int read_page(struct ctl *c, uint64_t after, yyjson_mut_val **page, void *ctx)
 {
-    struct proto_query q = {.head = {.kind = op->query, .org = *r.org}};
-    int rv = read_message(&r, op, object, &q);
-    if (rv == CTL_OK)
-        rv = ctl_trim_query(r.c, &q);
-    if (rv == CTL_OK && r.c->format)
-        ctl_warn_export(r.c, a, op, &r.reader, &q);
-    if (rv == CTL_OK && admin_is_report(op))
-        rv = ctl_report(r.c, op, object, &q, args_number(a, "limit"));
-    else if (rv == CTL_OK)
-        rv = ctl_rows(r.c, op, &q, op->rows ? args_number(a, "limit") : 0);
-    if (rv == CTL_OK)
-        ctl_notice_rows(r.c, &q.head);
-    if (rv == CTL_OK && !r.c->format)
-        ctl_advise(r.c, (struct admin_occasion){
-                            .op = op, .reader = &r.reader, .query = &q, .out = r.c->out});
-    ctl_drop_empty(r.c, op);
-    ctl_show_row_notices(r.c);
+    const struct admin_task *list = ctx;
+    struct admin_task t = ctl_task(c, list->op, list->org);
+    t.then = admin_task_rows;
+    t.asked = list->asked;
+    t.asked.head.after = after;
+    t.one_page = true;
+    t.out = *page = yyjson_mut_obj(c->doc);
+    const int rv = ctl_run(c, &t, NULL);
+    out_uint(c, *page, "next", t.next);
     return rv;
 }
 
-static int remote(struct request r, const struct args *a, const struct verb *verb,
-                  yyjson_mut_val *object)
+static int begin_export(struct ctl *c, struct admin_task *t)
+{
+    char notice[ADMIN_NOTICE_MAX];
+    ctl_warn_export(c, t->op, &t->asked);
+    if (admin_is_report(t->op) && admin_period_notice(&t->period, notice))
+        (void)fprintf(stderr, "holdfastctl: %s\n", notice);
+    if (!c->follow)
+        return CTL_OK;
+    t->then = NULL;
+    return ctl_follow(c, t->op, &t->asked, read_page, t);
+}
+
+static int print_output(struct ctl *c, struct base_buf *bytes)
+{
+    const size_t n = base_buf_len(bytes);
+    const bool ok =
+        n == 0 || (fwrite(base_buf_at(bytes), n, 1, stdout) == 1 && fflush(stdout) == 0);
+    const struct proto_str notice = admin_text_of(c->out, "notice");
+    if (notice.n > 0 && admin_is_export(c->format)) /* a document's CSV has no place for it */
+        (void)fprintf(stderr, "holdfastctl: %s\n", notice.p);
+    return ok ? CTL_OK : ctl_fail(c, CTL_USAGE, "output", "the output cannot be written");
+}
+
+static int on_step(struct ctl *c, struct admin_task *t, enum admin_task_step step,
+                   const struct ctl_reply *reply)
+{
+    struct proto_query trimmed = t->asked;
+    if (step == ADMIN_TASK_READ) /* the level decides whether blanks in a filter count */
+        return admin_query_trim(&trimmed) ? ctl_learn_level(c) : ctl_check_level(c, t->command);
+    if (step == ADMIN_TASK_LISTING)
+        return c->format ? begin_export(c, t) : CTL_OK;
+    if (step == ADMIN_TASK_OUTPUT)
+        return print_output(c, &t->output);
+    if (t->op->command) {
+        out_receipt(c, reply);
+        ctl_notice(c, t->command, &reply->result);
+    } else if (admin_is_report(t->op)) {
+        ctl_report_for_people(c, t->op);
+    } else {
+        ctl_notice_rows(c, &t->asked.head);
+    }
+    return CTL_OK;
+}
+
+static int run_here(struct ctl *c, const struct verb *verb, struct proto_command *command)
+{
+    char why[VAULT_ERROR];
+    if (verb->seals && c->conf.vault_file && vault_read(&c->vault, c->conf.vault_file, why) < 0)
+        return ctl_fail(c, CTL_USAGE, "config", "%s", why);
+    if (proto_uuid_none(&c->command_id))
+        ledger_new_id(&c->command_id);
+    command->head.id = c->command_id;
+    struct admin_task t = ctl_task(c, verb->op, command->head.org);
+    t.then = admin_task_read;
+    t.noun = verb->noun;
+    t.reader.object = c->request;
+    t.command = command;
+    t.format = c->format;
+    t.limit = verb->op->rows ? args_number(c->args, "limit") : 0;
+    const int rv = ctl_run(c, &t, on_step);
+    if (t.error) /* a document may be half written */
+        yyjson_mut_obj_clear(c->out);
+    ctl_choose_columns(c, verb->op, &t.asked);
+    return t.field ? refuse_field(c, t.field, t.why) : rv;
+}
+
+static int run_by_edge(struct ctl *c, const struct verb *verb)
 {
     const struct admin_operation *op = verb->op;
     struct proto_query q = {.head.kind = op->query};
     char path[ADMIN_PATH_MAX];
-    int rv = op->rows ? read_message(&r, op, object, &q) : CTL_OK;
+    int rv = op->rows || op->author ? check_request(c, op, &q) : CTL_OK;
     if (rv != CTL_OK)
         return rv;
-    if (op->rows && !r.c->format)
-        ctl_table(r.c, op, &q);
     admin_path(verb->noun, op, path);
-    if (r.c->format)
-        ctl_warn_export(r.c, a, op, &r.reader, &q);
-    rv = ctl_remote(r.c, a, path, op, object, &q);
-    ctl_drop_empty(r.c, op);
-    ctl_show_row_notices(r.c);
+    if (op->rows && c->format)
+        ctl_warn_export(c, op, &q);
+    rv = ctl_remote(c, c->args, path, op, c->request, &q);
+    ctl_choose_columns(c, op, &q);
     return rv;
-}
-
-static int document(struct request r, const struct args *a, const struct verb *verb,
-                    const struct proto_uuid *org)
-{
-    struct proto_query q = {.head = {.kind = verb->op->query, .org = *org}};
-    char path[ADMIN_PATH_MAX];
-    r.org = r.c->url ? NULL : org;
-    const int rv = read_message(&r, verb->op, r.c->request, &q);
-    admin_path(verb->noun, verb->op, path);
-    return rv == CTL_OK ? ctl_document(r.c, a, path, verb->op, &q) : rv;
 }
 
 static int run(void *ctx, const struct args *a)
 {
     const struct verb *verb = (const struct verb *)a->command;
-    struct request r = {.c = ctx};
-    struct proto_uuid org = {0};
-    struct proto_command unused;
-    yyjson_mut_val *object = yyjson_mut_obj(r.c->doc);
-    memset(&unused, 0, sizeof unused);
-    int rv = read_options(r.c, a, verb, object);
-    if (rv == CTL_OK && verb->op->command)
-        rv = read_message(&r, verb->op, object, &unused.body);
-    if (rv == CTL_OK && verb->op->rows)
-        rv = read_format(r.c, a);
-    if (verb->op->query == PROTO_QUERY_calls && !proto_uuid_none(&r.c->command_id))
+    const struct admin_operation *op = verb->op;
+    struct ctl *c = ctx;
+    struct proto_command command;
+    memset(&command, 0, sizeof command);
+    command.head.kind = op->command;
+    c->args = a;
+    c->request = yyjson_mut_obj(c->doc);
+    int rv = read_options(c, a, verb, c->request);
+    if (rv == CTL_OK)
+        rv = op->command ? check_request(c, op, &command.body) : read_format(c, a, op);
+    if (op->query == PROTO_QUERY_calls && !proto_uuid_none(&c->command_id))
         (void)fputs("holdfastctl: --id names a command. To find a call, give its id as --call\n",
                     stderr);
-    if (rv == CTL_OK && verb->op->query == PROTO_QUERY_facts)
-        rv = read_follow(r.c, a);
-    if (rv == CTL_OK && !r.c->url)
-        rv = read_org(r.c, a, verb->op, &org);
-    unused.head.kind = verb->op->command;
+    if (rv == CTL_OK && op->query == PROTO_QUERY_facts)
+        rv = read_follow(c, a);
+    if (rv == CTL_OK && !c->url)
+        rv = read_org(c, a, op, &command.head.org);
     if (rv == CTL_OK)
-        rv = ctl_ask_if_name_is_taken(r.c, a, &org, &unused, object);
+        rv = ctl_ask_if_name_is_taken(c, &command);
     if (rv != CTL_OK)
         return rv;
-    r.c->request = object;
-    if (verb->op->author)
-        return document(r, a, verb, &org);
-    if (r.c->url)
-        return remote(r, a, verb, object);
-    r.org = &org;
-    return verb->op->command ? change(r, verb, object) : ask(r, a, verb->op, object);
+    return c->url ? run_by_edge(c, verb) : run_here(c, verb, &command);
 }
 
 /* ---- making the commands ---- */
@@ -348,7 +317,7 @@ static bool check_value(const struct args_option *o, const char *text, int64_t *
         struct proto_query query;
     } unused = {0};
     if (((const struct admin_field *)o->of)->kind == ADMIN_LINES)
-        return true; /* read_message checks it, and does not print the whole text */
+        return true; /* check_request checks it, and does not print the whole text */
     yyjson_mut_doc *doc = yyjson_mut_doc_new(NULL);
     struct admin_reader r = {.doc = doc};
     bool ok = admin_read_value(&r, o->of, admin_value(doc, o->of, text), &unused.command.body);
@@ -366,12 +335,8 @@ static void make_verb(struct verb *v, const struct admin_noun *noun,
         "uuid", "UUID", .help = "its identity (default: a new UUIDv7)", ARGS_UUID};
     static const struct args_option group = {
         "group", .help = "what belongs to no organisation: price imports, cluster changes"};
-    static const struct args_option of_lists[] = {
-        {"limit", "N", .help = "at most so many rows", ARGS_NUMBER(1, INT64_MAX)},
-        {"csv", .help = "print CSV for spreadsheets: no text in it is a formula"},
-        {"excel", .help = "print such CSV for Excel, with a byte order mark"},
-        {"raw-csv", .help = "print CSV for databases: every text as it is"},
-        {"ndjson", .help = "print a line of JSON for each row"}};
+    static const struct args_option limit = {"limit", "N", .help = "at most so many rows",
+                                             ARGS_NUMBER(1, INT64_MAX)};
     unsigned n = 0;
     *v = (struct verb){.noun = noun, .op = op};
     struct args_option *o = v->options;
@@ -379,10 +344,12 @@ static void make_verb(struct verb *v, const struct admin_noun *noun,
         *o++ = op->org == ADMIN_ORG_NEW ? uuid : org;
     if (op->org == ADMIN_ORG_OR_GROUP)
         *o++ = group;
-    for (unsigned i = 0; op->rows && i < sizeof of_lists / sizeof *of_lists; i++)
-        *o++ = of_lists[i];
-    for (const struct args_option *form = ctl_document_options; op->author && form->name; form++)
-        *o++ = *form;
+    if (op->rows)
+        *o++ = limit;
+    for (unsigned i = 0; i < sizeof formats / sizeof *formats; i++)
+        if (admin_has_format(op, formats[i].format))
+            *o++ =
+                (struct args_option){admin_format_name(formats[i].format), .help = formats[i].help};
     if (op->query == PROTO_QUERY_facts)
         *o++ = (struct args_option){"follow", .help = "go on, and print new rows every second"};
     for (const struct admin_field *f = op->fields; f && f->name; f++, n++) {

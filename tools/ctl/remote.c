@@ -206,6 +206,7 @@ static int list(struct remote *r, const char *name, yyjson_mut_val *parameters, 
     static const char *const of_first_page[] = {"period", "notice", "names"};
     yyjson_mut_val *page = NULL, *row, *rows = yyjson_mut_obj_get(r->c->out, name);
     int rv;
+    rows = rows ? rows : out_list(r->c, name);
     while ((rv = perform(r, parameters, "unavailable", &page)) == CTL_OK) {
         for (unsigned i = 0; i < sizeof of_first_page / sizeof *of_first_page; i++) {
             yyjson_mut_val *v = yyjson_mut_obj_remove_key(page, of_first_page[i]);
@@ -299,10 +300,9 @@ int ctl_remote(struct ctl *c, const struct args *a, const char *path,
     const char *org = names && args_given(a, "org") ? args_text(a, "org") : getenv("HOLDFAST_ORG");
     if (org && org[0]) /* the token of another org is refused */
         out_text(c, parameters, "org", org);
-    r.exports = c->format && !c->follow;
+    r.exports = (c->format && !c->follow) || op->author;
     if (r.exports)
         out_text(c, parameters, "format", admin_format_name(c->format));
-    r.exports |= op->author != NULL; /* its request names the format */
     int rv = open_remote(&r, path);
     if (rv == CTL_OK && op->command)
         rv = change(&r, parameters, object);

@@ -3,31 +3,16 @@
  */
 #include "tools/ctl/ctl.h"
 
-#include "proto/admin/lookup.h"
 #include "tools/ctl/session_file.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-static int lookup_row(struct ctl *c, struct proto_str row, void *ctx)
+static int look_up(struct ctl *c, struct admin_task *t, enum admin_kind kind, const char *text)
 {
-    (void)c;
-    return admin_lookup_row(ctx, row) ? 0 : -EBADMSG;
-}
-
-static int look_up(struct ctl *c, const struct proto_uuid *org, enum admin_kind kind,
-                   const char *text, struct admin_lookup *l)
-{
-    char why[ADMIN_WHY_MAX];
-    if (admin_lookup_begin(l, kind, proto_str_of(text)))
-        return CTL_OK;
-    struct proto_query q = {.head = {.kind = l->query, .name = l->name}};
-    if (org)
-        q.head.org = *org;
-    int rv = ctl_ask(c, &q, false, lookup_row, l);
-    const char *code = rv == CTL_OK ? admin_lookup_end(l, why) : NULL;
-    return code ? ctl_fail(c, CTL_REFUSED, code, "%s", why) : rv;
+    t->then = admin_task_look_up;
+    return admin_lookup_begin(&t->lookup, kind, proto_str_of(text)) ? CTL_OK : ctl_run(c, t, NULL);
 }
 
 struct orgs {
@@ -87,9 +72,9 @@ static int find_org(struct ctl *c, const struct args *a, bool changes, struct pr
         text = c->conf.org;
     if (!text[0])
         return ctl_fail(c, CTL_USAGE, "usage", "--org NAME|UUID is missing; or set HOLDFAST_ORG");
-    struct admin_lookup l;
-    rv = look_up(c, NULL, ADMIN_UUID, text, &l);
-    *org = l.org;
+    struct admin_task t = {0};
+    rv = look_up(c, &t, ADMIN_UUID, text);
+    *org = t.lookup.org;
     return rv == CTL_OK && !named ? check_preset(c, org, changes) : rv;
 }
 
@@ -103,27 +88,20 @@ int ctl_org_to_read(struct ctl *c, const struct args *a, struct proto_uuid *org)
     return find_org(c, a, false, org);
 }
 
-static int copy_row(struct ctl *c, struct proto_str row, void *ctx)
-{
-    struct proto_org_row *out = ctx;
-    struct proto_reader r = proto_reader_over(row.p, row.n);
-    (void)c;
-    if (!proto_org_row_get(&r, out))
-        return -EBADMSG;
-    out->name = (struct proto_str){"", 0}; /* the text ends with this call */
-    return 1;
-}
-
 int ctl_org_row(struct ctl *c, const struct proto_uuid *org, struct proto_org_row *out)
 {
-    return ctl_query(c, PROTO_QUERY_orgs, org, 0, false, copy_row, out);
+    union admin_row row;
+    int rv =
+        ctl_first_row(c, (struct proto_query_head){.kind = PROTO_QUERY_orgs, .org = *org}, &row);
+    *out = row.orgs;
+    return rv;
 }
 
 int ctl_named(struct ctl *c, const struct proto_uuid *org, enum admin_kind kind, const char *text,
               uint32_t *number)
 {
-    struct admin_lookup l;
-    int rv = look_up(c, org, kind, text, &l);
-    *number = l.number;
+    struct admin_task t = {.org = *org};
+    int rv = look_up(c, &t, kind, text);
+    *number = t.lookup.number;
     return rv;
 }

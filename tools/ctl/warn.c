@@ -2,74 +2,31 @@
  * What holdfastctl says or asks about names on standard error. For that it reads lists aside: the
  * command's own answer and error stay as they are.
  */
-#include "tools/ctl/advise.h"
+#include "tools/ctl/warn.h"
 
-#include "proto/admin/lookup.h"
-
-#include <errno.h>
 #include <stdio.h>
 #include <unistd.h>
 
 /* ---- lists aside ---- */
 
-struct list {
-    const struct admin_operation *op;
+/* Adds the list to `answer`, and returns its rows. Only --url takes `parameters`. */
+static yyjson_mut_val *read_list(struct ctl *c, struct proto_query_head query,
+                                 yyjson_mut_val *parameters, yyjson_mut_val *answer)
+{
     char path[ADMIN_PATH_MAX];
-    yyjson_mut_val *answer, *rows;
-};
-
-static struct list list_of(struct ctl *c, unsigned query)
-{
-    struct list l = {.answer = yyjson_mut_obj(c->doc)};
-    for (unsigned n = 0; admin_nouns[n] && !l.op; n++) {
-        for (const struct admin_operation *op = admin_nouns[n]->operations; op->summary; op++) {
-            if (op->query == query && op->rows) {
-                l.op = op;
-                admin_path(admin_nouns[n], op, l.path);
-                l.rows = yyjson_mut_obj_add_arr(c->doc, l.answer, op->rows);
-            }
-        }
-    }
-    return l;
-}
-
-static int add_row(struct ctl *c, struct proto_str bytes, void *ctx)
-{
-    const struct list *l = ctx;
-    union admin_row row;
-    if (!admin_row_get(l->op->query, bytes, &row))
-        return -EBADMSG;
-    admin_write_row(c->doc, out_row(c, l->rows), l->op, &(struct proto_query){0}, &row,
-                    ctl_vault(c));
-    return 0;
-}
-
-static void read_remote(struct ctl *c, const struct args *a, const struct list *l,
-                        yyjson_mut_val *parameters)
-{
+    const struct admin_operation *op = ctl_operation_of(query.kind, true, path);
     struct ctl aside = {.url = c->url,
                         .token_file = c->token_file,
                         .timeout_ms = c->timeout_ms,
                         .doc = c->doc,
-                        .out = l->answer};
-    (void)ctl_remote(&aside, a, l->path, l->op, parameters, NULL);
-    yyjson_mut_doc_set_root(c->doc, c->out);
-}
-
-static void read_rows(struct ctl *c, const struct args *a, const struct proto_uuid *org,
-                      struct list *l)
-{
+                        .out = answer};
     if (c->url)
-        read_remote(c, a, l, yyjson_mut_obj(c->doc));
-    else if (ctl_open(c, true) == CTL_OK)
-        (void)ctl_query(c, l->op->query, org, 0, false, add_row, l);
+        (void)ctl_remote(&aside, c->args, path, op, parameters, NULL);
+    else
+        (void)ctl_rows(c, query, true, answer);
+    yyjson_mut_doc_set_root(c->doc, c->out);
     c->error[0] = c->code[0] = '\0';
-}
-
-static struct proto_str text_of(yyjson_mut_val *object, const char *member)
-{
-    const char *text = yyjson_mut_get_str(yyjson_mut_obj_get(object, member));
-    return proto_str_of(text ? text : "");
+    return yyjson_mut_obj_get(answer, op->rows);
 }
 
 /* ---- a name that is taken ---- */
@@ -84,7 +41,7 @@ static bool is_changed(yyjson_mut_val *row, const char *noun, struct proto_str n
     which = proto_name_trim(which);
     return which.n > 0 && (proto_str_eq(which, name) || proto_str_eq(which, proto_str_of(number)) ||
                            proto_str_eq(which, proto_str_of(number + 1)) ||
-                           proto_str_eq(which, text_of(row, "public")));
+                           proto_str_eq(which, admin_text_of(row, "public")));
 }
 
 static bool says_yes(void)
@@ -93,8 +50,7 @@ static bool says_yes(void)
     return fgets(line, sizeof line, stdin) && (line[strspn(line, " ")] | 0x20) == 'y';
 }
 
-int ctl_ask_if_name_is_taken(struct ctl *c, const struct args *a, const struct proto_uuid *org,
-                             const struct proto_command *command, yyjson_mut_val *object)
+int ctl_ask_if_name_is_taken(struct ctl *c, const struct proto_command *command)
 {
     enum admin_kind kind = ADMIN_TEAM;
     struct admin_lookup lookup;
@@ -105,16 +61,19 @@ int ctl_ask_if_name_is_taken(struct ctl *c, const struct args *a, const struct p
         !isatty(STDERR_FILENO))
         return CTL_OK;
     (void)admin_lookup_begin(&lookup, kind, name);
-    struct list l = list_of(c, lookup.query);
-    read_rows(c, a, kind == ADMIN_UUID ? NULL : org, &l);
-    yyjson_mut_arr_foreach(l.rows, i, n, row)
+    struct proto_query_head query = {.kind = lookup.query};
+    if (kind != ADMIN_UUID)
+        query.org = command->head.org;
+    yyjson_mut_val *rows = read_list(c, query, yyjson_mut_obj(c->doc), yyjson_mut_obj(c->doc));
+    yyjson_mut_arr_foreach(rows, i, n, row)
     {
         const char *member = yyjson_mut_obj_get(row, "label") ? "label" : "name";
-        if (!proto_str_eq(proto_name_trim(text_of(row, member)), name) ||
-            yyjson_mut_get_bool(yyjson_mut_obj_get(row, "deleted")) ||
-            yyjson_mut_get_bool(yyjson_mut_obj_get(row, "revoked")) ||
-            (kind == ADMIN_KEY && yyjson_mut_get_uint(yyjson_mut_obj_get(row, "member")) != 0) ||
-            is_changed(row, lookup.what, name, text_of(object, lookup.what)))
+        const bool has_name = proto_str_eq(proto_name_trim(admin_text_of(row, member)), name);
+        const bool is_dead = admin_is_true(row, "deleted") || admin_is_true(row, "revoked");
+        const bool is_personal =
+            kind == ADMIN_KEY && yyjson_mut_get_uint(yyjson_mut_obj_get(row, "member"));
+        if (!has_name || is_dead || is_personal ||
+            is_changed(row, lookup.what, name, admin_text_of(c->request, lookup.what)))
             continue;
         (void)fprintf(stderr,
                       "Another %s is called '%.*s'. Commands will need the %s to tell them apart. "
@@ -129,7 +88,7 @@ int ctl_ask_if_name_is_taken(struct ctl *c, const struct args *a, const struct p
 
 static void print_notice(yyjson_mut_val *object)
 {
-    for (const char *line = text_of(object, "notice").p; *line; line += *line == '\n') {
+    for (const char *line = admin_text_of(object, "notice").p; *line; line += *line == '\n') {
         const size_t n = strcspn(line, "\n");
         (void)fprintf(stderr, "holdfastctl: notice: %.*s\n", (int)n, line);
         line += n;
@@ -147,51 +106,33 @@ static yyjson_mut_val *names_and_period(struct ctl *c, yyjson_mut_val *request)
         if (i == PROTO_BY_time - PROTO_BY_customer && yyjson_mut_obj_size(to) == 0)
             return NULL;
         if (yyjson_mut_obj_get(request, members[i]))
-            out_str(c, to, members[i], text_of(request, members[i]));
+            out_str(c, to, members[i], admin_text_of(request, members[i]));
     }
     out_bool(c, to, "partial", true);
     return to;
 }
 
-void ctl_warn_export(struct ctl *c, const struct args *a, const struct admin_operation *op,
-                     const struct admin_reader *reader, const struct proto_query *query)
+void ctl_warn_export(struct ctl *c, const struct admin_operation *op,
+                     const struct proto_query *query)
 {
     const bool filters = proto_query_about_usage(op->query);
-    size_t i, n;
-    yyjson_mut_val *row, *asked = filters ? names_and_period(c, reader->object) : NULL;
-    if (!admin_advises(op) || (filters && !asked))
+    const struct proto_query_head list = {.kind = filters ? PROTO_QUERY_usage : op->query,
+                                          .org = query->head.org};
+    yyjson_mut_val *asked = filters ? names_and_period(c, c->request) : yyjson_mut_obj(c->doc);
+    yyjson_mut_val *answer = yyjson_mut_obj(c->doc);
+    if (!admin_advises(op) || !asked)
         return;
-    struct list l = list_of(c, filters ? PROTO_QUERY_usage : op->query);
-    if (!filters)
-        read_rows(c, a, &query->head.org, &l);
-    else if (c->url)
-        read_remote(c, a, &l, asked);
-    if (!c->url)
-        ctl_advise(c, (struct admin_occasion){
-                          .op = op, .reader = reader, .query = query, .out = l.answer});
-    print_notice(l.answer);
-    yyjson_mut_arr_foreach(l.rows, i, n, row)
-    {
+    yyjson_mut_val *rows = c->url || !filters ? read_list(c, list, asked, answer) : NULL;
+    if (!c->url) { /* An edge has added its notices itself. */
+        struct admin_task t = ctl_task(c, op, list.org);
+        t.reader.object = c->request;
+        t.asked = *query;
+        t.out = answer;
+        admin_advice_begin(&t, NULL);
+        (void)ctl_run(c, &t, NULL);
+    }
+    print_notice(answer);
+    for (yyjson_mut_val *row; (row = yyjson_mut_arr_remove_first(rows)) != NULL;)
         if (yyjson_mut_obj_get(row, "names"))
             print_notice(row);
-    }
-}
-
-/* ---- tables ---- */
-
-void ctl_show_row_notices(struct ctl *c)
-{
-    static const char *columns[ADMIN_FIELDS_MAX + 2];
-    size_t i, n, last = 0;
-    yyjson_mut_val *row, *rows = c->table ? yyjson_mut_obj_get(c->out, c->table) : NULL;
-    yyjson_mut_arr_foreach(rows, i, n, row)
-    {
-        if (!yyjson_mut_obj_get(row, "notice"))
-            continue;
-        for (; c->columns[last]; last++)
-            columns[last] = c->columns[last];
-        columns[last] = "notice";
-        c->columns = columns;
-        return;
-    }
 }

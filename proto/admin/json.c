@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/admin/json.h"
+
+#include "proto/money.h"
+#include "proto/text.h"
+
+#include <stdio.h>
+
+struct proto_str admin_text(yyjson_mut_val *v)
+{
+    if (!yyjson_mut_is_str(v))
+        return proto_str_of("");
+    return (struct proto_str){yyjson_mut_get_str(v), (uint32_t)yyjson_mut_get_len(v)};
+}
+
+struct proto_str admin_text_of(yyjson_mut_val *object, const char *name)
+{
+    return admin_text(yyjson_mut_obj_get(object, name));
+}
+
+bool admin_is_true(yyjson_mut_val *object, const char *name)
+{
+    return yyjson_mut_get_bool(yyjson_mut_obj_get(object, name));
+}
+
+struct proto_str admin_copy(yyjson_mut_doc *doc, struct proto_str s)
+{
+    return admin_text(yyjson_mut_strncpy(doc, s.p, s.n));
+}
+
+void admin_put(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, yyjson_mut_val *v)
+{
+    yyjson_mut_obj_put(to, yyjson_mut_strcpy(doc, name), v);
+}
+
+void admin_put_text(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, struct proto_str s)
+{
+    admin_put(doc, to, name, yyjson_mut_strncpy(doc, s.n ? s.p : "", s.n));
+}
+
+void admin_put_time(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, int64_t us)
+{
+    char text[64];
+    struct proto_text t = proto_text_over(text, sizeof text);
+    proto_text_time(&t, us);
+    admin_put(doc, to, name, us == 0 ? yyjson_mut_null(doc) : yyjson_mut_strcpy(doc, text));
+}
+
+void admin_put_money(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, int64_t nanos)
+{
+    char text[PROTO_MONEY_TEXT_MAX], exact[64];
+    (void)proto_money_print(nanos, text);
+    admin_put(doc, to, name, yyjson_mut_strcpy(doc, text));
+    (void)snprintf(exact, sizeof exact, "%s_nanos", name);
+    admin_put(doc, to, exact, yyjson_mut_sint(doc, nanos));
+}

@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Reads and writes single fields of the JSON objects that are the requests and answers of admin
+ * operations. Every copy that these functions make is freed together with the document `doc`.
+ */
+#ifndef HOLDFAST_PROTO_ADMIN_JSON_H
+#define HOLDFAST_PROTO_ADMIN_JSON_H
+
+#include "proto/types.h"
+
+#include <yyjson.h>
+
+/* Returns the string in `v`, or "" if `v` is not a string. A field's string is NUL-terminated. */
+struct proto_str admin_text(yyjson_mut_val *v);
+/* Returns the string in the field `name` of the object, or "" if there is none. */
+struct proto_str admin_text_of(yyjson_mut_val *object, const char *name);
+/* Returns whether the object has the field `name` with the value true. */
+bool admin_is_true(yyjson_mut_val *object, const char *name);
+/* Returns a NUL-terminated copy of `s`, or "" if memory runs out. */
+struct proto_str admin_copy(yyjson_mut_doc *doc, struct proto_str s);
+
+/* These functions set the field `name` of the object `to`, and replace an earlier value. */
+void admin_put(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, yyjson_mut_val *v);
+void admin_put_text(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, struct proto_str s);
+/* Writes a time in RFC 3339 format. The time 0 is written as null. */
+void admin_put_time(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, int64_t us);
+/* Writes an amount twice: as decimal dollars in `name`, and as an integer in `name`_nanos. */
+void admin_put_money(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, int64_t nanos);
+
+#endif
