@@ -4,6 +4,7 @@
  */
 #include "edge/admin/call.h"
 
+#include "proto/admin/person.h"
 #include "proto/foreign.h"
 
 #include <stdio.h>
@@ -130,13 +131,9 @@ static void on_started(struct admin_call *c, const struct ledger_answer *a)
 /* The session's secret is made here. Nobody can bring one along. */
 void admin_session_make(struct admin_call *c, struct proto_hash *hash)
 {
-    uint8_t random[32];
     char secret[PROTO_OPERATOR_TEXT_LEN + 1];
-    base_random(random, sizeof random);
-    proto_web_make(random, secret);
+    admin_make_web_secret(secret, hash);
     set_cookie(c, secret);
-    proto_key_hash(proto_str_of(secret), hash);
-    explicit_bzero(random, sizeof random);
     explicit_bzero(secret, sizeof secret);
 }
 

@@ -19,7 +19,6 @@
 #ifndef HOLDFAST_PROTO_ADMIN_ADVICE_H
 #define HOLDFAST_PROTO_ADMIN_ADVICE_H
 
-#include "proto/admin/names.h"
 #include "proto/admin/task.h"
 
 enum {

@@ -4,7 +4,6 @@
  */
 #include "proto/admin/advice_state.h"
 
-#include "proto/admin/nouns.h"
 #include "proto/base/clock.h"
 
 #define DAY_US INT64_C(86400000000)
@@ -79,7 +78,7 @@ static bool add_price(struct admin_advice *a, const union admin_row *row)
 static bool add_sum(struct admin_advice *a, const union admin_row *row)
 {
     const unsigned dimension = a->question.usage.by;
-    const struct proto_str name = advice_name_in_sum(&row->usage, dimension);
+    const struct proto_str name = admin_name_in_sum(&row->usage, dimension);
     if (row->usage.other || proto_str_eq(name, proto_str_of(ADVICE_FOLDED)))
         a->reading->partial = true;
     else if (name.n > 0)
@@ -324,8 +323,7 @@ static void tell_for_each(struct admin_advice *a, const struct advice_subject *s
 
 static void tell_matched(struct admin_advice *a, yyjson_mut_val *row)
 {
-    if (yyjson_mut_obj_get(row, "matched") ||
-        yyjson_mut_get_bool(yyjson_mut_obj_get(row, "deleted")))
+    if (yyjson_mut_obj_get(row, "matched") || admin_is_true(row, "deleted"))
         return;
     if (yyjson_mut_equals_str(yyjson_mut_obj_get(row, "scope"), "member") &&
         yyjson_mut_get_uint(yyjson_mut_obj_get(row, "member")) == 0) { /* it has no counter */
@@ -333,7 +331,7 @@ static void tell_matched(struct admin_advice *a, yyjson_mut_val *row)
         return;
     }
     yyjson_mut_obj_add_bool(a->doc, row, "matched", counts(row));
-    if (yyjson_mut_get_bool(yyjson_mut_obj_get(row, "key_revoked")))
+    if (admin_is_true(row, "key_revoked"))
         advice_say(a, row, "the key is revoked");
     else if (!counts(row) && a->op->rows && !yyjson_mut_obj_get(row, "notice"))
         advice_say(a, row, "no call has counted in this window");

@@ -59,7 +59,7 @@ static bool keep_name(struct admin_advice *a, const union admin_row *any)
     struct advice_risk *r = a->risk;
     struct name n = {.member = row->member};
     if (a->question.usage.by != PROTO_BY_member) {
-        n = (struct name){.text = advice_name_in_sum(row, a->question.usage.by)};
+        n = (struct name){.text = admin_name_in_sum(row, a->question.usage.by)};
         n.text = present(a)->scope == PROTO_SCOPE_model ? advice_plain_model(n.text) : n.text;
     }
     if (row->other || row->spent <= 0 || (n.text.n == 0 && n.member == 0) ||
@@ -122,7 +122,7 @@ static bool begin(struct admin_advice *a)
 {
     const struct proto_query_head *q = &a->task->asked.head;
     if (a->op->query != PROTO_QUERY_budgets || q->of != 0 || q->after != 0 ||
-        !yyjson_mut_get_bool(yyjson_mut_obj_get(a->task->reader.object, "at_risk")))
+        !admin_is_true(a->task->reader.object, "at_risk"))
         return true;
     if (a->level < PROTO_LEVEL_BILLING)
         advice_say(a, a->out,

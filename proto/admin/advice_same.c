@@ -3,8 +3,6 @@
  */
 #include "proto/admin/advice_state.h"
 
-#include "proto/admin/lookup.h"
-
 struct proto_str admin_given_name(const struct proto_command *c, enum admin_kind *kind)
 {
 #define NAMES(command, member, is)                                                                 \
@@ -25,26 +23,6 @@ struct proto_str admin_given_name(const struct proto_command *c, enum admin_kind
 #undef NAMES
 }
 
-/* "": it is deleted or revoked. */
-static struct proto_str name_in(unsigned query, const union admin_row *row)
-{
-    const struct proto_str none = proto_str_of("");
-    switch (query) {
-    case PROTO_QUERY_orgs:
-        return row->orgs.deleted ? none : row->orgs.name;
-    case PROTO_QUERY_teams:
-        return row->teams.deleted ? none : row->teams.name;
-    case PROTO_QUERY_keys:
-        return row->keys.revoked ? none : row->keys.label;
-    case PROTO_QUERY_budgets:
-        return row->budgets.deleted ? none : row->budgets.label;
-    case PROTO_QUERY_tokens:
-        return row->tokens.revoked ? none : row->tokens.label;
-    default:
-        return row->channels.label;
-    }
-}
-
 static bool is_new_budget(const struct admin_advice *a)
 {
     return a->budget.budget != 0 && a->op->command == PROTO_CMD_budget_put &&
@@ -56,8 +34,7 @@ static bool compare(struct admin_advice *a, const union admin_row *row)
     enum admin_kind kind = ADMIN_BUDGET;
     const struct proto_str name = admin_given_name(&a->command, &kind);
     const struct proto_budget_row *b = &row->budgets, *made = &a->budget;
-    a->same_name +=
-        name.n > 0 && proto_str_eq(proto_name_trim(name_in(a->question.head.kind, row)), name);
+    a->same_name += name.n > 0 && proto_str_eq(proto_name_trim(admin_lookup_name(kind, row)), name);
     if (kind == ADMIN_KEY && row->keys.key == a->number && row->keys.member != 0)
         a->same_name = 0; /* the label of a personal key is for its member */
     if (is_new_budget(a) && a->sibling == 0 && !b->deleted && b->budget != made->budget &&

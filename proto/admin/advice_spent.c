@@ -67,7 +67,7 @@ static bool add_sum(struct admin_advice *a, const union admin_row *any)
 {
     const struct proto_usage_row *row = &any->usage;
     const unsigned by = a->question.usage.by;
-    const struct proto_str name = by ? advice_name_in_sum(row, by) : proto_str_of("");
+    const struct proto_str name = by ? admin_name_in_sum(row, by) : proto_str_of("");
     if (row->spent == 0 && row->calls == 0)
         return true;
     if (proto_str_eq(name, proto_str_of(ADVICE_FOLDED))) {
@@ -90,7 +90,7 @@ static bool add_credit(struct admin_advice *a, const union admin_row *any)
     const struct proto_usage_row who = {PROTO_USAGE_NAMES(X)};
 #undef X
     struct advice_spender *s =
-        spender_of(a, by ? advice_name_in_sum(&who, by) : proto_str_of(""), false);
+        spender_of(a, by ? admin_name_in_sum(&who, by) : proto_str_of(""), false);
     if (s)
         s->spent -= row->spent;
     return true;
@@ -182,12 +182,6 @@ static struct dollars dollars(int64_t nanos)
     return d;
 }
 
-static void add_amount(struct admin_advice *a, int64_t nanos)
-{
-    static const struct admin_field f = {.name = "spent_before", .kind = ADMIN_MONEY};
-    admin_write(a->doc, a->out, &f, &nanos);
-}
-
 static bool tell_failure(struct admin_advice *a, const char *cause)
 {
     if (a->count_spent) {
@@ -208,7 +202,7 @@ static bool tell_ignored(struct admin_advice *a)
     const int64_t ignored = total(a) + a->left_out - a->budget.spent;
     if (ignored <= 0)
         return !a->lacks_calls || tell_failure(a, "the usage store lacks some calls");
-    add_amount(a, ignored);
+    admin_put_money(a->doc, a->out, "spent_before", ignored);
     advice_say(a, a->out,
                "%s$%s was spent in this window before, and the budget ignores it; to count it: "
                "'budget put --budget %u --count-spent'",
@@ -231,7 +225,7 @@ static void tell_used_up(struct admin_advice *a)
 
 static bool tell_counted(struct admin_advice *a)
 {
-    add_amount(a, total(a));
+    admin_put_money(a->doc, a->out, "spent_before", total(a));
     yyjson_mut_obj_add_bool(a->doc, a->out, "counted", true);
     tell_used_up(a);
     if (a->lacks_calls)
@@ -297,7 +291,7 @@ static bool after_sums(struct admin_advice *a)
     if (!a->count_spent)
         return tell_ignored(a);
     if (a->level < PROTO_LEVEL_COUNTED && (total(a) > 0 || a->lacks_calls)) {
-        add_amount(a, total(a));
+        admin_put_money(a->doc, a->out, "spent_before", total(a));
         return tell_failure(a, "that needs 'holdfastctl cluster upgrade'");
     }
     struct proto_query q = question(a, PROTO_QUERY_facts);

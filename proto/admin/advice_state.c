@@ -6,21 +6,14 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-enum { NOTICE_MAX = 8192 }; /* bytes of all its lines; a line that does not fit is left out */
-
 void advice_say(struct admin_advice *a, yyjson_mut_val *to, const char *format, ...)
 {
-    char text[NOTICE_MAX];
-    const char *before = yyjson_mut_get_str(yyjson_mut_obj_get(to, "notice"));
-    const int at = snprintf(text, sizeof text, "%s%s", before ? before : "", before ? "\n" : "");
-    if (at < 0 || at >= NOTICE_MAX)
-        return;
+    char line[ADMIN_NOTICES_MAX];
     va_list list;
     va_start(list, format);
-    const int n = vsnprintf(text + at, sizeof text - (size_t)at, format, list);
+    (void)vsnprintf(line, sizeof line, format, list);
     va_end(list);
-    if (n > 0 && n < NOTICE_MAX - at)
-        yyjson_mut_obj_put(to, yyjson_mut_str(a->doc, "notice"), yyjson_mut_strcpy(a->doc, text));
+    admin_add_notice(a->doc, to, line);
 }
 
 const char *advice_cause(unsigned code)
@@ -53,14 +46,6 @@ struct proto_str *advice_filter(struct proto_usage_query *q, unsigned dimension)
 {
 #define X(name) &q->name,
     struct proto_str *const names[] = {PROTO_USAGE_NAMES(X)};
-#undef X
-    return names[dimension - PROTO_BY_customer];
-}
-
-struct proto_str advice_name_in_sum(const struct proto_usage_row *row, unsigned dimension)
-{
-#define X(name) row->name,
-    const struct proto_str names[] = {PROTO_USAGE_NAMES(X)};
 #undef X
     return names[dimension - PROTO_BY_customer];
 }

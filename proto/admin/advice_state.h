@@ -91,7 +91,6 @@ const char *advice_cause(unsigned code);
 uint8_t advice_dimension(unsigned scope);
 /* The member of a usage_query, usage_row or call_row for a dimension with names. */
 struct proto_str *advice_filter(struct proto_usage_query *q, unsigned dimension);
-struct proto_str advice_name_in_sum(const struct proto_usage_row *row, unsigned dimension);
 /* The model as budgets and keys know it: "gpt-4o@priority" is "gpt-4o". */
 struct proto_str advice_plain_model(struct proto_str model);
 

@@ -3,7 +3,6 @@
  */
 #include "proto/admin/advice_state.h"
 
-#include "proto/admin/nouns.h"
 #include "proto/budget.h"
 
 static void add(struct admin_advice *a, struct advice_subject s)
@@ -84,14 +83,9 @@ static void of_command(struct admin_advice *a)
 
 /* ---- rows ---- */
 
-static struct proto_str text_of(yyjson_mut_val *row, const char *member)
-{
-    return admin_text(yyjson_mut_obj_get(row, member));
-}
-
 static uint8_t dimension_of(yyjson_mut_val *row)
 {
-    return advice_dimension(proto_scope_parse(text_of(row, "scope")));
+    return advice_dimension(proto_scope_parse(admin_text_of(row, "scope")));
 }
 
 static void of_row(struct admin_advice *a, yyjson_mut_val *row)
@@ -101,16 +95,16 @@ static void of_row(struct admin_advice *a, yyjson_mut_val *row)
     const unsigned kind = a->op->query;
     /* Those of a budget are patterns. */
     yyjson_mut_val *models = kind == PROTO_QUERY_keys ? yyjson_mut_obj_get(row, "models") : NULL;
-    if (yyjson_mut_get_bool(yyjson_mut_obj_get(row, "deleted")) ||
-        yyjson_mut_get_bool(yyjson_mut_obj_get(row, "revoked")))
+    if (admin_is_true(row, "deleted") || admin_is_true(row, "revoked"))
         return;
     if (kind == PROTO_QUERY_customers)
-        add(a, (struct advice_subject){row, text_of(row, "name"), PROTO_BY_customer, ADVICE_BLOCK,
-                                       false});
+        add(a, (struct advice_subject){row, admin_text_of(row, "name"), PROTO_BY_customer,
+                                       ADVICE_BLOCK, false});
     else if (kind == PROTO_QUERY_keys)
-        add(a, (struct advice_subject){row, text_of(row, "env"), PROTO_BY_env, ADVICE_KEY, false});
+        add(a, (struct advice_subject){row, admin_text_of(row, "env"), PROTO_BY_env, ADVICE_KEY,
+                                       false});
     else
-        add(a, (struct advice_subject){row, text_of(row, "selector"), dimension_of(row),
+        add(a, (struct advice_subject){row, admin_text_of(row, "selector"), dimension_of(row),
                                        kind == PROTO_QUERY_limits ? ADVICE_LIMIT : ADVICE_BUDGET,
                                        false});
     yyjson_mut_arr_foreach(models, i, n, model)
@@ -132,7 +126,8 @@ static void of_query(struct admin_advice *a)
         {
             of_row(a, row);
         }
-    } else if (a->task->asked.head.name.n > 0 && advice_is_star(text_of(a->out, "selector"))) {
+    } else if (a->task->asked.head.name.n > 0 &&
+               advice_is_star(admin_text_of(a->out, "selector"))) {
         add_typed(a, ADVICE_FILTER, dimension_of(a->out), a->task->asked.head.name);
     } else {
         of_row(a, a->out);

@@ -90,19 +90,6 @@ static bool choose_periods(struct admin_document *d, struct comparison *c)
 
 /* ---- rows ---- */
 
-static struct proto_str name_in(const struct proto_usage_row *row, unsigned dimension)
-{
-    switch (dimension) {
-#define X(name)                                                                                    \
-    case PROTO_BY_##name:                                                                          \
-        return row->name;
-        PROTO_USAGE_NAMES(X)
-#undef X
-    default:
-        return dimension == PROTO_BY_key ? row->key_label : row->team_name;
-    }
-}
-
 static void take_row(struct admin_document *d, const union admin_row *any)
 {
     struct comparison *c = d->own;
@@ -114,7 +101,7 @@ static void take_row(struct admin_document *d, const union admin_row *any)
     }
     const unsigned dimension = dimension_of(d, round);
     struct change change = {.number = dimension == PROTO_BY_key ? row->key : row->team,
-                            .name = admin_document_keep(d, name_in(row, dimension))};
+                            .name = admin_copy(d->doc, admin_name_in_sum(row, dimension)).p};
     change.spent[period] = row->spent;
     change.calls[period] = row->calls;
     if (base_buf_add(&d->list, &change, sizeof change) != 0)
@@ -179,9 +166,9 @@ static void write_figures(const struct admin_document *d, yyjson_mut_val *to,
                           const struct change *c)
 {
     char percent[32] = "";
-    admin_document_money(d, to, "spent_before", c->spent[BEFORE]);
-    admin_document_money(d, to, "spent", c->spent[PRESENT]);
-    admin_document_money(d, to, "change", difference(c));
+    admin_put_money(d->doc, to, "spent_before", c->spent[BEFORE]);
+    admin_put_money(d->doc, to, "spent", c->spent[PRESENT]);
+    admin_put_money(d->doc, to, "change", difference(c));
     if (c->spent[BEFORE] > 0)
         (void)snprintf(percent, sizeof percent, "%.1f",
                        100 * (double)difference(c) / (double)c->spent[BEFORE]);
@@ -246,13 +233,15 @@ static void finish(struct admin_document *d, struct comparison *c)
     (void)snprintf(d->subject, sizeof d->subject, "changes-until-%s",
                    admin_text_at(d->out, "/period/last_day"));
     if (admin_period_notice(&d->period, notice))
-        admin_document_notice(d, notice);
+        admin_add_notice(d->doc, d->out, notice);
     if (d->created_us > c->added[BEFORE].start_us)
-        admin_document_notice(d, "The organisation was made after the period before had begun.");
+        admin_add_notice(d->doc, d->out,
+                         "The organisation was made after the period before had begun.");
     if (is_widened(c->periods.present, c->added[PRESENT]) ||
         is_widened(c->periods.before, c->added[BEFORE]))
-        admin_document_notice(d, "Old sums are kept by the hour or by the day, so the two periods "
-                                 "are not quite alike.");
+        admin_add_notice(d->doc, d->out,
+                         "Old sums are kept by the hour or by the day, so the two periods "
+                         "are not quite alike.");
 }
 
 static bool next(struct admin_document *d, struct proto_query *q)
@@ -310,17 +299,17 @@ static yyjson_mut_val *for_people(const struct admin_document *d, yyjson_mut_val
 {
     yyjson_mut_val *row = yyjson_mut_val_mut_copy(d->doc, change);
     yyjson_mut_val *percent = yyjson_mut_obj_get(row, "change_percent");
-    const char *state = admin_text(yyjson_mut_obj_get(row, "state")).p;
+    const char *state = admin_text_of(row, "state").p;
     const uint64_t number = yyjson_mut_get_uint(yyjson_mut_obj_get(row, "number"));
     char text[32] = "";
     if (strcmp(state, "new") == 0 || strcmp(state, "gone") == 0)
         (void)snprintf(text, sizeof text, "%s", state);
     else if (yyjson_mut_is_real(percent))
         (void)snprintf(text, sizeof text, "%+.1f%%", yyjson_mut_get_real(percent));
-    admin_document_text(d, row, "how", proto_str_of(text));
+    admin_put_text(d->doc, row, "how", proto_str_of(text));
     (void)snprintf(text, sizeof text, "#%u", (unsigned)number);
     name = strcmp(state, "others") == 0 ? "All others" : !name[0] && number ? text : name;
-    admin_document_text(d, row, "name", proto_str_of(name));
+    admin_put_text(d->doc, row, "name", proto_str_of(name));
     return row;
 }
 

@@ -16,33 +16,7 @@ bool admin_document_fail(struct admin_document *d, enum proto_code code, const c
     return false;
 }
 
-const char *admin_document_keep(const struct admin_document *d, struct proto_str text)
-{
-    const char *copy = yyjson_mut_get_str(yyjson_mut_strncpy(d->doc, text.n ? text.p : "", text.n));
-    return copy ? copy : "";
-}
-
 /* ---- JSON ---- */
-
-void admin_document_notice(struct admin_document *d, const char *text)
-{
-    char all[4 * ADMIN_NOTICE_MAX];
-    const char *before = admin_text_at(d->out, "/notice");
-    (void)snprintf(all, sizeof all, "%s%s%s", before ? before : "", before ? "\n" : "", text);
-    admin_document_text(d, d->out, "notice", proto_str_of(all));
-}
-
-void admin_document_text(const struct admin_document *d, yyjson_mut_val *to, const char *name,
-                         struct proto_str text)
-{
-    admin_write(d->doc, to, &(struct admin_field){.name = name, .kind = ADMIN_TEXT}, &text);
-}
-
-void admin_document_money(const struct admin_document *d, yyjson_mut_val *to, const char *name,
-                          int64_t nanos)
-{
-    admin_write(d->doc, to, &(struct admin_field){.name = name, .kind = ADMIN_MONEY}, &nanos);
-}
 
 static void add_day(const struct admin_document *d, yyjson_mut_val *to, const char *name,
                     int64_t time_us)
@@ -124,8 +98,8 @@ static bool take_org(struct admin_task *t, const union admin_row *row)
 {
     struct admin_document *d = t->own;
     const struct proto_org_row *org = &row->orgs;
-    d->name = admin_document_keep(d, org->name);
-    d->title = org->title.n > 0 ? admin_document_keep(d, org->title) : d->name;
+    d->name = admin_copy(d->doc, org->name).p;
+    d->title = org->title.n > 0 ? admin_copy(d->doc, org->title).p : d->name;
     d->billing_day = org->billing_day;
     d->created_us = org->created_us;
     if (admin_period_begin(&d->period, org, d->request, &d->asked))

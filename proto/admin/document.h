@@ -56,15 +56,6 @@ admin_stage admin_document_begin;
 /* Returns false. */
 __attribute__((format(printf, 3, 4))) bool
 admin_document_fail(struct admin_document *d, enum proto_code code, const char *format, ...);
-/* Adds a line to the member `notice`. */
-void admin_document_notice(struct admin_document *d, const char *text);
-/* A copy that lives as long as d->doc. */
-const char *admin_document_keep(const struct admin_document *d, struct proto_str text);
-/* Texts are copied. */
-void admin_document_text(const struct admin_document *d, yyjson_mut_val *to, const char *name,
-                         struct proto_str text);
-void admin_document_money(const struct admin_document *d, yyjson_mut_val *to, const char *name,
-                          int64_t nanos);
 /* Adds `period`, as reports have it, with its first and last day. */
 void admin_document_period(const struct admin_document *d, yyjson_mut_val *to,
                            struct proto_span span);

@@ -67,7 +67,7 @@ static bool read_sheet(struct admin_reader *r, void *body)
 
 static const char *cell(yyjson_mut_val *row, const char *name)
 {
-    return admin_text(yyjson_mut_obj_get(row, name)).p;
+    return admin_text_of(row, name).p;
 }
 
 static bool has_job_titles(yyjson_mut_val *rows)
@@ -93,8 +93,7 @@ static bool is(yyjson_mut_val *row, const char *verdict)
 
 static void set(struct admin_import *im, const char *name, struct proto_str text)
 {
-    yyjson_mut_doc *doc = im->reader->doc;
-    yyjson_mut_obj_put(im->row, yyjson_mut_str(doc, name), yyjson_mut_strncpy(doc, text.p, text.n));
+    admin_put_text(im->reader->doc, im->row, name, text);
 }
 
 /* Returns false. */

@@ -57,7 +57,7 @@ static bool complete_list(struct admin_reader *r, void *body)
 
 static bool keeps(yyjson_mut_val *request, yyjson_mut_val *invite)
 {
-    return yyjson_mut_get_bool(yyjson_mut_obj_get(request, "all")) ||
+    return admin_is_true(request, "all") ||
            yyjson_mut_equals_str(yyjson_mut_obj_get(invite, "state"), "pending");
 }
 

@@ -137,9 +137,9 @@ static void write_lines(struct admin_document *d, yyjson_mut_val *to,
         if (!mark_up(line[i].spent, markup, &amount) || !proto_add(total, amount, &total))
             admin_document_fail(d, PROTO_AMOUNT_OVERFLOW, "an invoice's total is too large");
         statement_write_use(d, row, &line[i]);
-        admin_document_money(d, row, "amount", amount);
+        admin_put_money(d->doc, row, "amount", amount);
     }
-    admin_document_money(d, to, "total", total);
+    admin_put_money(d->doc, to, "total", total);
 }
 
 /* A key may have no label. */
@@ -147,7 +147,7 @@ static const char *name_of(const struct admin_document *d, const struct statemen
 {
     char text[16];
     (void)snprintf(text, sizeof text, "#%u", (unsigned)line->number);
-    return line->name[0] ? line->name : admin_document_keep(d, proto_str_of(text));
+    return line->name[0] ? line->name : admin_copy(d->doc, proto_str_of(text)).p;
 }
 
 static void write_each(struct admin_document *d, char *number)
@@ -167,7 +167,7 @@ static void write_each(struct admin_document *d, char *number)
         count_up(number);
     }
     if (yyjson_mut_arr_size(invoices) == 0)
-        admin_document_notice(d, "Nobody has calls in this month.");
+        admin_add_notice(d->doc, d->out, "Nobody has calls in this month.");
 }
 
 static void write_one(struct admin_document *d, const char *number)
@@ -175,18 +175,17 @@ static void write_one(struct admin_document *d, const char *number)
     const char *subject = proto_dimension_name(((const struct statement *)d->own)->subject);
     size_t n;
     const struct statement_line *line = statement_lines(d, &n);
-    d->whose = n > 0 ? name_of(d, line) : admin_text(yyjson_mut_obj_get(d->request, subject)).p;
+    d->whose = n > 0 ? name_of(d, line) : admin_text_of(d->request, subject).p;
     write_head(d, d->out, number, d->whose);
     write_lines(d, d->out, line, n);
     if (n == 0)
-        admin_document_notice(d, "There are no calls under this name in this month.");
+        admin_add_notice(d->doc, d->out, "There are no calls under this name in this month.");
 }
 
 void invoice_write(struct admin_document *d)
 {
     char number[INVOICE_NUMBER_MAX + 8]; /* counting up may add digits */
-    (void)snprintf(number, sizeof number, "%s",
-                   admin_text(yyjson_mut_obj_get(d->request, "number")).p);
+    (void)snprintf(number, sizeof number, "%s", admin_text_of(d->request, "number").p);
     if (d->asked.usage.by != 0)
         write_each(d, number);
     else

@@ -54,3 +54,11 @@ void admin_put_money(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, 
     (void)snprintf(exact, sizeof exact, "%s_nanos", name);
     admin_put(doc, to, exact, yyjson_mut_sint(doc, nanos));
 }
+
+void admin_add_notice(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *line)
+{
+    char all[ADMIN_NOTICES_MAX];
+    const char *before = admin_text_of(to, "notice").p;
+    if (snprintf(all, sizeof all, "%s%s%s", before, before[0] ? "\n" : "", line) < (int)sizeof all)
+        admin_put_text(doc, to, "notice", proto_str_of(all));
+}

@@ -9,6 +9,8 @@
 
 #include <yyjson.h>
 
+enum { ADMIN_NOTICES_MAX = 8192 }; /* All lines of one notice together have fewer bytes. */
+
 /* Returns the string in `v`, or "" if `v` is not a string. A field's string is NUL-terminated. */
 struct proto_str admin_text(yyjson_mut_val *v);
 /* Returns the string in the field `name` of the object, or "" if there is none. */
@@ -25,5 +27,7 @@ void admin_put_text(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, s
 void admin_put_time(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, int64_t us);
 /* Writes an amount twice: as decimal dollars in `name`, and as an integer in `name`_nanos. */
 void admin_put_money(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, int64_t nanos);
+/* Appends a line to the field `notice`. A line that would exceed ADMIN_NOTICES_MAX is left out. */
+void admin_add_notice(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *line);
 
 #endif

@@ -34,6 +34,14 @@ static const struct kind {
                        offsetof(struct proto_channel_row, label), 0},
 };
 
+struct proto_str admin_lookup_name(enum admin_kind kind, const union admin_row *row)
+{
+    const char *at = (const char *)row;
+    const bool dead = kinds[kind].dead != 0 && at[kinds[kind].dead];
+    return dead ? proto_str_of("")
+                : *(const struct proto_str *)(const void *)(at + kinds[kind].name);
+}
+
 /* A whole decimal number up to UINT32_MAX; 0: not one. */
 static uint32_t number_of(const char *text, uint32_t n)
 {

@@ -39,5 +39,7 @@ void admin_lookup_compare(struct admin_lookup *l, const union admin_row *row);
 bool admin_lookup_row(struct admin_lookup *l, struct proto_str row);
 /* NULL: the result is there. Else the code of the error: "ambiguous", or one as "TEAM_UNKNOWN". */
 const char *admin_lookup_end(struct admin_lookup *l, char why[ADMIN_WHY_MAX]);
+/* The name in a row of this kind; "": the record is deleted or revoked. Not for people. */
+struct proto_str admin_lookup_name(enum admin_kind kind, const union admin_row *row);
 
 #endif

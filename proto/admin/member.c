@@ -5,7 +5,6 @@
 
 #include "proto/address.h"
 #include "proto/admin/person.h"
-#include "proto/base/random.h"
 #include "proto/plain.h"
 
 #include <stdlib.h>
@@ -41,11 +40,6 @@ static const struct admin_field list[] = {
     ADMIN_ASIDE("all", FLAG, "also those who were removed"),
     {0}};
 
-static struct proto_str text_of(yyjson_mut_val *object, const char *name)
-{
-    return admin_text(yyjson_mut_obj_get(object, name));
-}
-
 /* "ann@exa" is an address, too, but more likely the start of one. */
 static bool is_address(struct proto_str text)
 {
@@ -57,7 +51,7 @@ static bool is_address(struct proto_str text)
 static bool complete_list(struct admin_reader *r, void *body)
 {
     struct proto_query_head *q = body;
-    const struct proto_str search = proto_plain_trim(text_of(r->object, "search"));
+    const struct proto_str search = proto_plain_trim(admin_text_of(r->object, "search"));
     if (is_address(search))
         return admin_address_id(r, "search", search, &q->name);
     return search.n == 0 || !r->find || admin_needs_vault(r, "search");
@@ -84,15 +78,15 @@ static bool contains(struct proto_str text, struct proto_str part)
 
 static bool keeps(yyjson_mut_val *request, yyjson_mut_val *member)
 {
-    const struct proto_str search = proto_plain_trim(text_of(request, "search"));
-    const struct proto_str role = text_of(request, "role");
-    if (yyjson_mut_get_bool(yyjson_mut_obj_get(member, "removed")) &&
-        !yyjson_mut_get_bool(yyjson_mut_obj_get(request, "all")))
+    const struct proto_str search = proto_plain_trim(admin_text_of(request, "search"));
+    const struct proto_str role = admin_text_of(request, "role");
+    if (admin_is_true(member, "removed") && !admin_is_true(request, "all"))
         return false;
-    if (role.n > 0 && !proto_str_eq(role, text_of(member, "role")))
+    if (role.n > 0 && !proto_str_eq(role, admin_text_of(member, "role")))
         return false;
-    return search.n == 0 || is_address(search) || contains(text_of(member, "email"), search) ||
-           contains(text_of(member, "name"), search);
+    return search.n == 0 || is_address(search) ||
+           contains(admin_text_of(member, "email"), search) ||
+           contains(admin_text_of(member, "name"), search);
 }
 
 static const struct admin_field show[] = {WHICH(query_head, of), {0}};
@@ -138,15 +132,11 @@ static const struct admin_field link[] = {WHICH(member_link, member),
 static bool complete_link(struct admin_reader *r, void *body)
 {
     struct proto_member_link *v = body;
-    uint8_t random[32];
     char secret[PROTO_OPERATOR_TEXT_LEN + 1];
     if (!r->find)
         return true;
-    base_random(random, sizeof random);
-    proto_web_make(random, secret);
-    proto_key_hash(proto_str_of(secret), &v->secret);
+    admin_make_web_secret(secret, &v->secret);
     const bool shown = admin_show_link(r, "member", "join", secret);
-    explicit_bzero(random, sizeof random);
     explicit_bzero(secret, sizeof secret);
     return shown;
 }

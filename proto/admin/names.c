@@ -17,6 +17,16 @@ struct entry {
     uint32_t at, n; /* in `texts` */
 };
 
+struct proto_str admin_name_in_sum(const struct proto_usage_row *row, unsigned dimension)
+{
+#define X(name) [PROTO_BY_##name] = row->name,
+    const struct proto_str names[] = {PROTO_USAGE_NAMES(X)};
+#undef X
+    if (dimension >= PROTO_BY_customer && dimension < PROTO_BY_time)
+        return names[dimension];
+    return dimension == PROTO_BY_key ? row->key_label : row->team_name;
+}
+
 /* ---- folding ---- */
 
 /* Returns the number of code points; 0: it is not UTF-8. */

@@ -6,7 +6,7 @@
 #define HOLDFAST_PROTO_ADMIN_NAMES_H
 
 #include "proto/base/buf.h"
-#include "proto/types.h"
+#include "proto/usage.h"
 
 enum { ADMIN_NAMES_SHELVED = 8 }; /* sets on a shelf; the oldest one makes room */
 
@@ -39,6 +39,10 @@ bool admin_names_next(const struct admin_names *set, struct proto_str name, uint
 
 /* How two spellings differ, as "case or accents". */
 const char *admin_names_difference(struct proto_str a, struct proto_str b);
+
+/* Returns the name that a row of sums has in a dimension (a PROTO_BY_*). For a key that is its label.
+ * For a dimension without names, it is the name of the team. */
+struct proto_str admin_name_in_sum(const struct proto_usage_row *row, unsigned dimension);
 
 /* Keeps sets that were costly to read. All zero: empty. */
 struct admin_shelf {

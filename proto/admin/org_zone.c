@@ -165,19 +165,6 @@ bool admin_zone_complete(struct admin_reader *r, void *body)
 
 /* ---- answers ---- */
 
-static void put(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, yyjson_mut_val *v)
-{
-    yyjson_mut_obj_put(to, yyjson_mut_str(doc, name), v);
-}
-
-static void put_time(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, int64_t time_s)
-{
-    char text[ADMIN_ZONE_TEXT];
-    struct proto_text t = proto_text_over(text, sizeof text);
-    proto_text_time(&t, time_s * SECOND_US);
-    put(doc, to, name, time_s != 0 ? yyjson_mut_strcpy(doc, text) : yyjson_mut_null(doc));
-}
-
 /* A list that is not full has every change that the zone data knew. */
 static void write_zone(yyjson_mut_doc *doc, yyjson_mut_val *to, struct proto_str zone,
                        struct proto_str list)
@@ -185,10 +172,11 @@ static void write_zone(yyjson_mut_doc *doc, yyjson_mut_val *to, struct proto_str
     char name[ADMIN_ZONE_TEXT];
     const int minutes = proto_zone_minutes(list, base_wall_us());
     admin_zone_name(zone, minutes / 60, name);
-    put(doc, to, "time_zone", yyjson_mut_strcpy(doc, name));
-    put(doc, to, "utc_offset_minutes", yyjson_mut_sint(doc, minutes));
-    put_time(doc, to, "time_zone_until",
-             list.n == PROTO_OFFSETS_MAX ? proto_zone_get(list, PROTO_ZONE_ENTRIES - 1).from_s : 0);
+    admin_put(doc, to, "time_zone", yyjson_mut_strcpy(doc, name));
+    admin_put(doc, to, "utc_offset_minutes", yyjson_mut_sint(doc, minutes));
+    const int64_t until_s =
+        list.n == PROTO_OFFSETS_MAX ? proto_zone_get(list, PROTO_ZONE_ENTRIES - 1).from_s : 0;
+    admin_put_time(doc, to, "time_zone_until", until_s * SECOND_US);
 }
 
 void admin_zone_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto_org_row *org,
@@ -203,8 +191,8 @@ void admin_zone_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct 
     for (uint32_t i = 0; entries && i < list.n / PROTO_ZONE_ENTRY; i++) {
         const struct proto_zone_entry e = proto_zone_get(list, i);
         yyjson_mut_val *entry = yyjson_mut_arr_add_obj(doc, entries);
-        put_time(doc, entry, "since", i > 0 ? e.from_s : 0);
-        put(doc, entry, "minutes", yyjson_mut_sint(doc, e.minutes));
+        admin_put_time(doc, entry, "since", i > 0 ? e.from_s * SECOND_US : 0);
+        admin_put(doc, entry, "minutes", yyjson_mut_sint(doc, e.minutes));
     }
 }
 
@@ -215,6 +203,7 @@ void admin_zone_write_change(yyjson_mut_doc *doc, yyjson_mut_val *to,
     const struct proto_str list = proto_zone_of(set->offsets, set->utc_offset, room);
     if (!(set->given & (GIVEN(zone) | GIVEN(utc_offset))))
         return;
-    put(doc, to, "utc_offset", yyjson_mut_sint(doc, proto_zone_minutes(list, base_wall_us()) / 60));
+    admin_put(doc, to, "utc_offset",
+              yyjson_mut_sint(doc, proto_zone_minutes(list, base_wall_us()) / 60));
     write_zone(doc, to, set->zone, list);
 }

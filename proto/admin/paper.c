@@ -2,7 +2,6 @@
 #include "proto/admin/paper.h"
 
 #include "proto/base/check.h"
-#include "proto/text.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -70,8 +69,7 @@ static void pad(struct paper *p, int blanks)
         put(p, " ");
 }
 
-/* In columns of a terminal. */
-static int width_of(const char *s)
+int paper_width(const char *s)
 {
     int n = 0;
     for (ptrdiff_t size; *s; s += size > 0 ? size : 1) {
@@ -95,11 +93,11 @@ void paper_fit(struct paper *p, int64_t nanos)
         p->decimals++;
 }
 
-static void print_grouped(struct proto_text *t, uint64_t n)
+void paper_print_grouped(struct proto_text *t, uint64_t n)
 {
     char group[8];
     if (n >= 1000)
-        print_grouped(t, n / 1000);
+        paper_print_grouped(t, n / 1000);
     (void)snprintf(group, sizeof group, n >= 1000 ? ",%03u" : "%u", (unsigned)(n % 1000));
     proto_text_put(t, group);
 }
@@ -112,11 +110,11 @@ static void print_number(const struct paper *p, enum paper_cell cell, int64_t n,
     char fraction[NUMBER_TEXT];
     proto_text_put(t, n < 0 ? "-" : n > 0 && cell == PAPER_CHANGE ? "+" : "");
     if (cell == PAPER_COUNT) {
-        print_grouped(t, size);
+        paper_print_grouped(t, size);
         return;
     }
     proto_text_put(t, "$");
-    print_grouped(t, units / ten_to(p->decimals));
+    paper_print_grouped(t, units / ten_to(p->decimals));
     (void)snprintf(fraction, sizeof fraction, ".%0*" PRIu64, (int)p->decimals,
                    units % ten_to(p->decimals));
     proto_text_put(t, fraction);
@@ -161,7 +159,7 @@ static void put_row(struct paper *p, const struct paper_column *columns, const i
     int blanks = 0; /* they wait, so that no line ends with one */
     for (const struct paper_column *c = columns; c->title; c++, width++) {
         const char *text = text_of(p, c, row, room);
-        const int left = *width - width_of(text), before = c->cell == PAPER_NAME ? 0 : left;
+        const int left = *width - paper_width(text), before = c->cell == PAPER_NAME ? 0 : left;
         if (p->html) {
             put_html_cell(p, c, text, !row);
         } else if (text[0]) {
@@ -180,7 +178,7 @@ static void measure(const struct paper *p, const struct paper_column *columns, y
 {
     char room[NUMBER_TEXT];
     for (unsigned i = 0; columns[i].title; i++) {
-        const int n = width_of(text_of(p, &columns[i], row, room));
+        const int n = paper_width(text_of(p, &columns[i], row, room));
         CHECK(i < PAPER_COLUMNS_MAX);
         width[i] = n > width[i] ? n : width[i];
     }
@@ -252,7 +250,7 @@ void paper_facts(struct paper *p, const struct paper_fact *facts)
             continue;
         put_either(p, "<dt>", "");
         put_text(p, f->label);
-        pad(p, LABEL_WIDTH - width_of(f->label));
+        pad(p, LABEL_WIDTH - paper_width(f->label));
         put_either(p, "</dt><dd>", "");
         if (f->lines)
             put_lines(p, f->text, LABEL_WIDTH);

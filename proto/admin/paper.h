@@ -8,6 +8,7 @@
 #define HOLDFAST_PROTO_ADMIN_PAPER_H
 
 #include "proto/base/buf.h"
+#include "proto/text.h"
 
 #include <stdbool.h>
 #include <yyjson.h>
@@ -53,5 +54,10 @@ void paper_end(struct paper *p);
 
 /* Raises p->decimals until this amount is shown exactly. */
 void paper_fit(struct paper *p, int64_t nanos);
+/* Returns how many columns of a terminal the string takes. A combining accent takes none, and a
+ * Chinese character takes two. */
+int paper_width(const char *s);
+/* Appends a number with thousands separators, as in "1,200". */
+void paper_print_grouped(struct proto_text *t, uint64_t n);
 
 #endif

@@ -222,7 +222,7 @@ void admin_period_name(const struct admin_period *p, struct proto_text *t)
 
 bool admin_period_time_of(yyjson_mut_val *row, int64_t *time_us)
 {
-    return args_date_parse(admin_text(yyjson_mut_obj_get(row, "time")).p, time_us);
+    return args_date_parse(admin_text_of(row, "time").p, time_us);
 }
 
 static void write_local_times(const struct admin_period *p, yyjson_mut_doc *doc,
@@ -241,7 +241,6 @@ static void write_local_times(const struct admin_period *p, yyjson_mut_doc *doc,
 
 static void write_forecasts(const struct admin_period *p, yyjson_mut_doc *doc, yyjson_mut_val *rows)
 {
-    static const struct admin_field forecast = {.name = "forecast", .kind = ADMIN_MONEY};
     yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(rows);
     struct proto_spending s = {.limit = INT64_MAX,
                                .since_us = p->paced_since_us,
@@ -254,20 +253,18 @@ static void write_forecasts(const struct admin_period *p, yyjson_mut_doc *doc, y
             continue;
         const struct proto_forecast f = proto_forecast_of(&s);
         if (f.outlook == PROTO_OUTLOOK_on_track)
-            admin_write(doc, row, &forecast, &f.amount);
+            admin_put_money(doc, row, "forecast", f.amount);
     }
 }
 
 void admin_period_write(const struct admin_period *p, yyjson_mut_doc *doc, yyjson_mut_val *to,
                         const struct admin_operation *op)
 {
-    static const struct admin_field since = {.name = "since", .kind = ADMIN_TIME};
-    static const struct admin_field until = {.name = "until", .kind = ADMIN_TIME};
     char text[ADMIN_NOTICE_MAX];
     struct proto_text t = proto_text_over(text, sizeof text);
     yyjson_mut_val *period = yyjson_mut_obj_add_obj(doc, to, "period");
-    admin_write(doc, period, &since, &p->added.start_us);
-    admin_write(doc, period, &until, &p->added.end_us);
+    admin_put_time(doc, period, "since", p->added.start_us);
+    admin_put_time(doc, period, "until", p->added.end_us);
     yyjson_mut_obj_add_strcpy(doc, period, "time_zone", p->zone);
     yyjson_mut_obj_add_bool(doc, period, "as_asked",
                             p->added.start_us == p->asked.start_us &&

@@ -3,6 +3,7 @@
 
 #include "proto/address.h"
 #include "proto/admin/nouns.h"
+#include "proto/base/random.h"
 #include "proto/plain.h"
 
 #include <stdio.h>
@@ -20,7 +21,6 @@ bool admin_address_id(struct admin_reader *r, const char *member, struct proto_s
                       struct proto_str *hex)
 {
     char address[PROTO_ADDRESS_MAX + 1], text[PROTO_HASH_TEXT];
-    struct proto_text t = proto_text_over(text, sizeof text);
     struct proto_hash id;
     const char *why = address_read(typed, address);
     if (why)
@@ -30,8 +30,7 @@ bool admin_address_id(struct admin_reader *r, const char *member, struct proto_s
     if (!admin_needs_vault(r, member))
         return false;
     vault_address_id(r->vault, proto_str_of(address), &id);
-    proto_text_hex(&t, id.b, sizeof id.b);
-    return admin_keep(r, text, t.n, hex);
+    return admin_keep(r, proto_hash_print(&id, text), sizeof text - 1, hex);
 }
 
 bool admin_seal_name(struct admin_reader *r, const char *member, struct proto_str *name)
@@ -56,4 +55,13 @@ bool admin_show_link(struct admin_reader *r, const char *member, const char *pag
     const bool kept = admin_keep(r, link, strlen(link), &r->link);
     explicit_bzero(link, sizeof link);
     return kept;
+}
+
+void admin_make_web_secret(char secret[PROTO_OPERATOR_TEXT_LEN + 1], struct proto_hash *hash)
+{
+    uint8_t random[32];
+    base_random(random, sizeof random);
+    proto_web_make(random, secret);
+    explicit_bzero(random, sizeof random);
+    proto_key_hash(proto_str_of(secret), hash);
 }

@@ -17,5 +17,7 @@ bool admin_seal_name(struct admin_reader *r, const char *member, struct proto_st
 /* Sets r->link to the dashboard's page `page` with this secret. */
 bool admin_show_link(struct admin_reader *r, const char *member, const char *page,
                      const char *secret);
+/* Makes the random secret of a sign-in link or a session, and the hash that the ledger stores. */
+void admin_make_web_secret(char secret[PROTO_OPERATOR_TEXT_LEN + 1], struct proto_hash *hash);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/refusal.h"
 
+#include "proto/admin/paper.h"
 #include "proto/base/clock.h"
 #include "proto/budget.h"
 #include "proto/money.h"
@@ -248,24 +249,13 @@ struct refusal {
     const struct admin_cause *cause;
 };
 
-static void put_grouped(struct proto_text *t, uint32_t n)
-{
-    char digits[16];
-    struct proto_text plain = proto_text_over(digits, sizeof digits);
-    proto_text_uint(&plain, n);
-    for (size_t i = 0; i < plain.n; i++) {
-        proto_text_put(t, i > 0 && (plain.n - i) % 3 == 0 ? "," : "");
-        proto_text_raw(t, digits + i, 1);
-    }
-}
-
 /* Returns true, as all functions do that have found the cause. */
 static bool say(struct refusal *r, struct saying s)
 {
     const uint32_t *number = s.numbers;
     for (const char *p = s.text; *p; p++) {
         if (*p == '#')
-            put_grouped(&r->text, *number++);
+            paper_print_grouped(&r->text, *number++);
         else if (*p == '@')
             proto_text_put(&r->text, r->dashes);
         else

@@ -67,25 +67,17 @@ static bool complete(struct admin_reader *r, void *body)
 
 /* ---- rows ---- */
 
-static const char *name_in(const struct admin_document *d, const struct proto_usage_row *row,
-                           unsigned subject)
-{
-    const struct proto_str name = subject == PROTO_BY_customer ? row->customer
-                                  : subject == PROTO_BY_key    ? row->key_label
-                                                               : row->team_name;
-    return admin_document_keep(d, name);
-}
-
 static void take_line(struct admin_document *d, struct statement *s,
                       const struct proto_usage_row *row)
 {
-    const struct statement_line line = {.number = s->subject == PROTO_BY_key ? row->key : row->team,
-                                        .name = name_in(d, row, s->subject),
-                                        .model = admin_document_keep(d, row->model),
-                                        .spent = row->spent,
-                                        .calls = row->calls,
-                                        .input_tokens = row->input_tokens,
-                                        .output_tokens = row->output_tokens};
+    const struct statement_line line = {
+        .number = s->subject == PROTO_BY_key ? row->key : row->team,
+        .name = admin_copy(d->doc, admin_name_in_sum(row, s->subject)).p,
+        .model = admin_copy(d->doc, row->model).p,
+        .spent = row->spent,
+        .calls = row->calls,
+        .input_tokens = row->input_tokens,
+        .output_tokens = row->output_tokens};
     if (line.spent == 0 && line.calls == 0) /* only refusals */
         return;
     s->folded |= s->subject == PROTO_BY_customer && statement_is_folded(&line);
@@ -161,7 +153,7 @@ static void finish(struct admin_document *d, const struct statement *s)
     yyjson_mut_obj_add_bool(d->doc, d->out, "final", m->until_us <= s->earlier.now_us);
     yyjson_mut_obj_add_str(d->doc, d->out, "currency", "USD");
     if (m->until_us > s->earlier.now_us)
-        admin_document_notice(d, "The month is not over. These are its figures so far.");
+        admin_add_notice(d->doc, d->out, "The month is not over. These are its figures so far.");
     (s->subject ? invoice_write : statement_org_write)(d);
 }
 

@@ -57,12 +57,12 @@ static void write_balances(struct admin_document *d, const struct statement *s)
 {
     const struct proto_month_row *m = &s->month;
     for (const struct item *item = items; item < items + ITEMS; item++)
-        admin_document_money(d, d->out, item->name, amount_of(m, item));
-    admin_document_money(d, d->out, "closing_balance", m->closing);
-    admin_document_money(d, d->out, "promo", m->promo);
-    admin_document_money(d, d->out, "held", m->held);
-    admin_document_money(d, d->out, "drawn", m->drawn);
-    admin_document_money(d, d->out, "not_itemised", statement_spent(m) - s->usage);
+        admin_put_money(d->doc, d->out, item->name, amount_of(m, item));
+    admin_put_money(d->doc, d->out, "closing_balance", m->closing);
+    admin_put_money(d->doc, d->out, "promo", m->promo);
+    admin_put_money(d->doc, d->out, "held", m->held);
+    admin_put_money(d->doc, d->out, "drawn", m->drawn);
+    admin_put_money(d->doc, d->out, "not_itemised", statement_spent(m) - s->usage);
 }
 
 void statement_org_write(struct admin_document *d)
@@ -78,18 +78,19 @@ void statement_org_write(struct admin_document *d)
     if (s->month.booked)
         write_balances(d, s);
     else
-        admin_document_notice(d, "This month began before the cluster had feature level 6, so its "
-                                 "statement has only usage.");
+        admin_add_notice(d->doc, d->out,
+                         "This month began before the cluster had feature level 6, so its "
+                         "statement has only usage.");
     yyjson_mut_val *lines = yyjson_mut_obj_add_arr(d->doc, d->out, "lines");
     for (size_t i = 0; i < n; i++) {
         yyjson_mut_val *to = yyjson_mut_arr_add_obj(d->doc, lines);
         yyjson_mut_obj_add_str(d->doc, to, "team", line[i].name);
         yyjson_mut_obj_add_uint(d->doc, to, "team_number", line[i].number);
         statement_write_use(d, to, &line[i]);
-        admin_document_money(d, to, "amount", line[i].spent);
+        admin_put_money(d->doc, to, "amount", line[i].spent);
     }
-    admin_document_money(d, d->out, "total",
-                         s->month.booked ? statement_spent(&s->month) : s->usage);
+    admin_put_money(d->doc, d->out, "total",
+                    s->month.booked ? statement_spent(&s->month) : s->usage);
 }
 
 /* ---- rows ---- */
@@ -99,7 +100,7 @@ static yyjson_mut_val *row_of(const struct admin_document *d, const char *member
 {
     yyjson_mut_val *row = yyjson_mut_obj(d->doc);
     yyjson_mut_obj_add_str(d->doc, row, member, text);
-    admin_document_money(d, row, "amount", amount);
+    admin_put_money(d->doc, row, "amount", amount);
     return row;
 }
 

@@ -14,6 +14,7 @@
 
 #include "proto/admin/file_name.h"
 #include "proto/admin/lookup.h"
+#include "proto/admin/names.h"
 
 enum {
     ADMIN_TASK_NAMES = 4,               /* A request with more names to look up is refused. */

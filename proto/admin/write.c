@@ -43,37 +43,12 @@ static yyjson_mut_val *text_value(yyjson_mut_doc *doc, struct proto_str s)
     return yyjson_mut_strncpy(doc, s.n ? s.p : "", s.n);
 }
 
-/* 0 is no time. */
-static yyjson_mut_val *time_value(yyjson_mut_doc *doc, int64_t us)
-{
-    char text[64];
-    struct proto_text t = proto_text_over(text, sizeof text);
-    proto_text_time(&t, us);
-    return us == 0 ? yyjson_mut_null(doc) : yyjson_mut_strcpy(doc, text);
-}
-
-static void add(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, yyjson_mut_val *v)
-{
-    yyjson_mut_obj_put(to, yyjson_mut_strcpy(doc, name), v); /* in the place of an earlier one */
-}
-
-static void add_money(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_field *f,
-                      int64_t nanos)
-{
-    char text[PROTO_MONEY_TEXT_MAX], exact[64];
-    (void)proto_money_print(nanos, text);
-    add(doc, to, f->name,
-        yyjson_mut_strcpy(doc, f->max > 0 && nanos == f->max ? "unlimited" : text));
-    (void)snprintf(exact, sizeof exact, "%s_nanos", f->name);
-    add(doc, to, exact, yyjson_mut_sint(doc, nanos));
-}
-
 static void add_word_count(yyjson_mut_doc *doc, yyjson_mut_val *to, struct proto_str list)
 {
     const char *note = admin_words_note(list);
-    add(doc, to, "word_count", yyjson_mut_uint(doc, admin_words_count(list)));
+    admin_put(doc, to, "word_count", yyjson_mut_uint(doc, admin_words_count(list)));
     if (note)
-        add(doc, to, "word_note", yyjson_mut_str(doc, note));
+        admin_put(doc, to, "word_note", yyjson_mut_str(doc, note));
 }
 
 static yyjson_mut_val *models_value(yyjson_mut_doc *doc, const void *at)
@@ -145,7 +120,9 @@ void admin_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_fie
         for (unsigned i = 0; i <= f->plus; i++)
             sum += money[i];
         if (sum != PROTO_NO_LIMIT) {
-            add_money(doc, to, f, sum);
+            admin_put_money(doc, to, f->name, sum);
+            if (f->max > 0 && sum == f->max)
+                admin_put_text(doc, to, f->name, proto_str_of("unlimited"));
             return;
         }
         v = yyjson_mut_null(doc);
@@ -161,8 +138,8 @@ void admin_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_fie
         break;
     case ADMIN_TIME:
     case ADMIN_PAST:
-        v = time_value(doc, *(const int64_t *)at);
-        break;
+        admin_put_time(doc, to, f->name, *(const int64_t *)at);
+        return;
     case ADMIN_UUID:
         proto_uuid_print(at, text);
         v = proto_uuid_none(at) ? yyjson_mut_null(doc) : yyjson_mut_strcpy(doc, text);
@@ -188,12 +165,11 @@ void admin_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_fie
                                   : yyjson_mut_strcpy(doc, f->name_of((unsigned)number_of(f, at)));
         break;
     case ADMIN_SUBJECT:
-        add(doc, to, f->name, yyjson_mut_uint(doc, *(const uint32_t *)at));
-        add(doc, to, "selector",
-            text_value(doc, ((const struct admin_subject *)message)->selector));
+        admin_put(doc, to, f->name, yyjson_mut_uint(doc, *(const uint32_t *)at));
+        admin_put_text(doc, to, "selector", ((const struct admin_subject *)message)->selector);
         return;
     }
-    add(doc, to, f->name, v);
+    admin_put(doc, to, f->name, v);
 }
 
 /* false: it is sealed, and stays so. */
@@ -206,7 +182,7 @@ static bool write_opened(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct a
         char id[ADDRESS_LOG_ID_TEXT];
         if (f->log_id)
             address_log_id(vault, text, id);
-        add(doc, to, f->name, yyjson_mut_strcpy(doc, f->log_id ? id : text));
+        admin_put(doc, to, f->name, yyjson_mut_strcpy(doc, f->log_id ? id : text));
         return true;
     }
     admin_write(doc, to, f, message);
@@ -227,7 +203,7 @@ static void name_person(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct pr
     const char *address = yyjson_mut_get_str(yyjson_mut_obj_get(to, "email"));
     (void)snprintf(number, sizeof number, "member %u", (unsigned)row->member);
     if (row->member != 0 && row->who.n == 0)
-        add(doc, to, "who", yyjson_mut_strcpy(doc, address ? address : number));
+        admin_put(doc, to, "who", yyjson_mut_strcpy(doc, address ? address : number));
 }
 
 /* A forecast of $0 is one only if the budget is on track. */
@@ -267,7 +243,7 @@ const char *admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to,
     if (op->query == PROTO_QUERY_orgs)
         admin_zone_write_row(doc, to, &row->orgs, op->rows == NULL);
     if (lacks_forecast(op->query, row)) {
-        add(doc, to, "forecast", yyjson_mut_null(doc));
+        admin_put(doc, to, "forecast", yyjson_mut_null(doc));
         yyjson_mut_obj_remove_key(to, "forecast_nanos");
     }
     if (op->query == PROTO_QUERY_calls)
@@ -316,8 +292,8 @@ void admin_write_change(yyjson_mut_val *to, const struct admin_reader *r,
 {
     yyjson_mut_doc *doc = r->doc;
     if (result->shape == PROTO_SHAPE_created && op->org != ADMIN_ORG_NEW)
-        add(doc, to, op->makes ? op->makes : noun->name,
-            yyjson_mut_uint(doc, result->body.created.number));
+        admin_put(doc, to, op->makes ? op->makes : noun->name,
+                  yyjson_mut_uint(doc, result->body.created.number));
     for (const struct admin_field *f = op->fields; f && f->name; f++)
         if (!f->aside && (f->preset || yyjson_mut_obj_get(r->object, f->name)))
             admin_write(doc, to, f, &command->body);
@@ -325,16 +301,15 @@ void admin_write_change(yyjson_mut_val *to, const struct admin_reader *r,
         admin_zone_write_change(doc, to, &command->body.org_set);
     admin_write_fields(doc, to, op->tells, &command->body, r->vault);
     if (r->link.n > 0)
-        add(doc, to, "link", text_value(doc, r->link));
+        admin_put_text(doc, to, "link", r->link);
     if (op->command == PROTO_CMD_token_create && command->body.token_create.role == PROTO_ROLE_scim &&
         r->web_url && r->web_url[0] != '\0')
-        add(doc, to, "scim_url", scim_url(doc, r->web_url));
+        admin_put(doc, to, "scim_url", scim_url(doc, r->web_url));
     if (r->secret[0] != '\0')
-        add(doc, to, op->shows, yyjson_mut_strcpy(doc, r->secret));
-    for (const struct admin_field *f = admin_answer(result->shape); f && f->name; f++)
-        admin_write(doc, to, f, &result->body);
+        admin_put(doc, to, op->shows, yyjson_mut_strcpy(doc, r->secret));
+    admin_write_fields(doc, to, admin_answer(result->shape), &result->body, NULL);
     if (op->command == PROTO_CMD_budget_put) /* whether it was needed */
-        add(doc, to, "override", yyjson_mut_bool(doc, result->flags & PROTO_FLAG_OVERRIDE));
+        admin_put(doc, to, "override", yyjson_mut_bool(doc, result->flags & PROTO_FLAG_OVERRIDE));
     if (op->now.name)
-        add(doc, to, op->now.name, yyjson_mut_bool(doc, op->now.is));
+        admin_put(doc, to, op->now.name, yyjson_mut_bool(doc, op->now.is));
 }

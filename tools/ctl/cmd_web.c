@@ -3,17 +3,16 @@
  */
 #include "tools/ctl/ctl.h"
 
+#include "proto/admin/person.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
 static int make_link(struct ctl *c, struct proto_command *cmd)
 {
     struct ctl_reply reply;
-    uint8_t random[32];
     char secret[PROTO_OPERATOR_TEXT_LEN + 1], link[sizeof c->conf.web_url + sizeof secret + 16];
-    base_random(random, sizeof random);
-    proto_web_make(random, secret);
-    proto_key_hash(proto_str_of(secret), &cmd->body.link_make.secret);
+    admin_make_web_secret(secret, &cmd->body.link_make.secret);
     int rv = ctl_command(c, cmd, &reply);
     if (rv != CTL_OK)
         return rv;

@@ -56,29 +56,17 @@ void out_uuid(struct ctl *c, yyjson_mut_val *obj, const char *key, const struct 
 void out_hash(struct ctl *c, yyjson_mut_val *obj, const char *key, const struct proto_hash *h)
 {
     char text[PROTO_HASH_TEXT];
-    struct proto_text t = proto_text_over(text, sizeof text);
-    proto_text_hex(&t, h->b, sizeof h->b);
-    out_text(c, obj, key, text);
+    out_text(c, obj, key, proto_hash_print(h, text));
 }
 
 void out_time(struct ctl *c, yyjson_mut_val *obj, const char *key, int64_t us)
 {
-    char text[64];
-    struct proto_text t = proto_text_over(text, sizeof text);
-    proto_text_time(&t, us);
-    if (us == 0)
-        out_null(c, obj, key);
-    else
-        out_text(c, obj, key, text);
+    admin_put_time(c->doc, obj, key, us);
 }
 
 void out_money(struct ctl *c, yyjson_mut_val *obj, const char *key, int64_t nanos)
 {
-    char text[PROTO_MONEY_TEXT_MAX], exact[64];
-    proto_money_print(nanos, text);
-    out_text(c, obj, key, text);
-    snprintf(exact, sizeof exact, "%s_nanos", key);
-    yyjson_mut_obj_add(obj, yyjson_mut_strcpy(c->doc, exact), yyjson_mut_sint(c->doc, nanos));
+    admin_put_money(c->doc, obj, key, nanos);
 }
 
 yyjson_mut_val *out_list(struct ctl *c, const char *key)

@@ -4,11 +4,12 @@
  */
 #include "tools/ctl/ctl.h"
 
+#include "proto/admin/paper.h"
+
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
-#include <utf8proc.h>
 
 enum { COLUMNS_MAX = 20, CELL_MAX = 512 };
 
@@ -45,22 +46,9 @@ static void cell_text(yyjson_mut_val *v, char cell[CELL_MAX])
         snprintf(cell, CELL_MAX, "-");
 }
 
-/* Columns of a terminal: a decomposed accent takes none, and a Chinese character two. */
-static int width_of(const char *s)
-{
-    int n = 0;
-    while (*s) {
-        int32_t code;
-        const ptrdiff_t size = utf8proc_iterate((const uint8_t *)s, -1, &code);
-        n += size > 0 ? utf8proc_charwidth(code) : 1;
-        s += size > 0 ? size : 1;
-    }
-    return n;
-}
-
 static void put_cell(const char *text, int width, bool last)
 {
-    (void)printf("%s%*s", text, last ? 0 : width + 2 - width_of(text), "");
+    (void)printf("%s%*s", text, last ? 0 : width + 2 - paper_width(text), "");
     if (last)
         (void)putchar('\n');
 }
@@ -82,11 +70,11 @@ void ctl_print_table(yyjson_mut_val *rows, const char *const *columns)
     yyjson_mut_val *row;
     char cell[CELL_MAX];
     for (; n < COLUMNS_MAX && columns[n]; n++) {
-        width[n] = width_of(columns[n]);
+        width[n] = paper_width(columns[n]);
         yyjson_mut_arr_foreach(rows, i, max, row)
         {
             cell_text(yyjson_mut_obj_get(row, columns[n]), cell);
-            width[n] = width_of(cell) > width[n] ? width_of(cell) : width[n];
+            width[n] = paper_width(cell) > width[n] ? paper_width(cell) : width[n];
         }
     }
     for (unsigned k = 0; k < n; k++) {
@@ -144,8 +132,8 @@ static void print_people(const struct ctl *c)
     yyjson_mut_obj_iter_init(c->out, &it);
     while ((key = yyjson_mut_obj_iter_next(&it)))
         if (is_line(c, yyjson_mut_get_str(key), yyjson_mut_obj_iter_get_val(key)) &&
-            width_of(yyjson_mut_get_str(key)) > width)
-            width = width_of(yyjson_mut_get_str(key));
+            paper_width(yyjson_mut_get_str(key)) > width)
+            width = paper_width(yyjson_mut_get_str(key));
     yyjson_mut_obj_iter_init(c->out, &it);
     while ((key = yyjson_mut_obj_iter_next(&it)))
         if (is_line(c, yyjson_mut_get_str(key), yyjson_mut_obj_iter_get_val(key)))
