@@ -206,31 +206,15 @@ static int upgrade(void *ctx, const struct args *a)
 
 /* ---- members ---- */
 
-static bool has_vote(const struct seen *s, uint32_t node)
-{
-    for (unsigned i = 0; i < s->leader->n_members; i++)
-        if (s->leader->member[i].id == node)
-            return s->leader->member[i].voter;
-    return false;
-}
-
-static bool is_gone(const struct seen *s, uint32_t node)
-{
-    for (unsigned i = 0; i < s->leader->n_members; i++)
-        if (s->leader->member[i].id == node)
-            return false;
-    return true;
-}
-
 /* Not before the change is committed: another leader could still take it back. */
 static bool votes_for_good(const struct seen *s, uint32_t node)
 {
-    return !s->leader->changing && has_vote(s, node);
+    return !s->leader->changing && ctl_has_vote(s->leader, node);
 }
 
 static bool is_gone_for_good(const struct seen *s, uint32_t node)
 {
-    return !s->leader->changing && is_gone(s, node);
+    return !s->leader->changing && !ctl_member_of(s->leader, node);
 }
 
 static int change(struct ctl *c, struct proto_command *cmd, uint32_t node, bool add)
@@ -241,7 +225,7 @@ static int change(struct ctl *c, struct proto_command *cmd, uint32_t node, bool 
     int rv = ctl_open(c, true);
     if (rv == CTL_OK && add) {
         rv = look(c, &s);
-        joining = rv == CTL_OK && s.leader && !is_gone(&s, node) && !has_vote(&s, node);
+        joining = rv == CTL_OK && ctl_member_of(s.leader, node) && !ctl_has_vote(s.leader, node);
     }
     if (rv == CTL_OK && !joining)
         rv = ctl_command(c, cmd, &reply);
@@ -292,9 +276,7 @@ static int set_time(void *ctx, const struct args *a)
     const int64_t time_us = base_wall_us();
     struct proto_command cmd = {.head.kind = PROTO_CMD_cluster_set_time,
                                 .body.cluster_set_time = {time_us, ctl_str(a, "reason")}};
-    int rv = ctl_open(c, true);
-    if (rv == CTL_OK)
-        rv = ctl_command(c, &cmd, &reply);
+    int rv = ctl_command(c, &cmd, &reply);
     if (rv != CTL_OK)
         return rv;
     out_time(c, c->out, "time", time_us);

@@ -75,21 +75,10 @@ static int list(void *ctx, const struct args *a)
 
 /* ---- heads close ---- */
 
-static int show_latest(struct ctl *c, struct proto_str bytes, void *ctx)
-{
-    struct proto_head_row row;
-    (void)ctx;
-    if (!admin_head_get(bytes, &row))
-        return -EBADMSG;
-    out_uint(c, c->out, "head", row.number);
-    out_hash(c, c->out, "hash", &row.hash);
-    return 1;
-}
-
 static int close_head(void *ctx, const struct args *a)
 {
-    const struct proto_query latest = {
-        .head = {.kind = PROTO_QUERY_heads, .of = PROTO_HEADS_LATEST}};
+    const struct proto_query_head latest = {.kind = PROTO_QUERY_heads, .of = PROTO_HEADS_LATEST};
+    union admin_row row;
     struct proto_command cmd = {.head.kind = PROTO_CMD_head_close,
                                 .body.head_close.reason = ctl_str(a, "reason")};
     struct ctl *c = ctx;
@@ -100,10 +89,13 @@ static int close_head(void *ctx, const struct args *a)
     if (rv == CTL_OK)
         rv = ctl_command(c, &cmd, &reply);
     if (rv == CTL_OK)
-        rv = ctl_ask(c, &latest, false, show_latest, NULL);
-    if (rv == CTL_OK)
-        out_receipt(c, &reply);
-    return rv;
+        rv = ctl_first_row(c, latest, &row);
+    if (rv != CTL_OK)
+        return rv;
+    out_uint(c, c->out, "head", row.heads.number);
+    out_hash(c, c->out, "hash", &row.heads.hash);
+    out_receipt(c, &reply);
+    return CTL_OK;
 }
 
 /* ---- the tables ---- */

@@ -43,31 +43,13 @@ static int release_page(struct ctl *c, const struct args *a, const struct proto_
     return CTL_OK;
 }
 
-struct revoked {
-    uint32_t key;
-    bool yes;
-};
-
-static int revoked_row(struct ctl *c, struct proto_str row, void *ctx)
-{
-    struct revoked *r = ctx;
-    struct proto_key_row k;
-    struct proto_reader reader = proto_reader_over(row.p, row.n);
-    (void)c;
-    if (!proto_key_row_get(&reader, &k))
-        return -EBADMSG;
-    if (k.key != r->key)
-        return 0;
-    r->yes = k.revoked;
-    return 1;
-}
-
 /* A key in use makes holds all the time, and its unconfirmed calls may cost money. */
 static int must_be_revoked(struct ctl *c, const struct proto_uuid *org, uint32_t key)
 {
-    struct revoked r = {.key = key};
-    int rv = ctl_query(c, PROTO_QUERY_keys, org, 0, false, revoked_row, &r);
-    if (rv == CTL_OK && !r.yes)
+    const struct proto_query_head q = {.kind = PROTO_QUERY_keys, .org = *org, .after = key - 1};
+    union admin_row row;
+    int rv = ctl_first_row(c, q, &row);
+    if (rv == CTL_OK && !(row.keys.key == key && row.keys.revoked))
         rv = ctl_fail(c, CTL_REFUSED, "key_in_use",
                       "key %u is not revoked: 'key revoke' it first, or decide about single holds "
                       "with 'hold end'",

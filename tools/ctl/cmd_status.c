@@ -12,6 +12,7 @@
 #include <time.h>
 
 enum { ASK_MS = 2000, POLL_NS = 100000000 };
+enum { UNWELL_MAX = LEDGER_NODES_MAX * (CTL_HEALTH_TEXT + 64) + CTL_CLOCKS_TEXT + ADMIN_WHY_MAX };
 
 static void node_out(struct ctl *c, yyjson_mut_val *to, const struct cluster_node *node,
                      const struct ctl_node *n, const struct ctl_node *leader,
@@ -92,13 +93,13 @@ static bool is_well(const struct ctl_health *h)
 }
 
 /* "node 2 is unreachable: ...; the clock of node 3 ...". Returns whether all is well. */
-static bool health_out(struct ctl *c, const struct ctl_node *nodes, const struct ctl_node *leader,
-                       const char *undelivered, struct ctl_health health[LEDGER_NODES_MAX])
+static bool judge(struct ctl *c, const struct ctl_node *nodes, const struct ctl_node *leader,
+                  const char *undelivered, struct ctl_health health[LEDGER_NODES_MAX],
+                  char text[UNWELL_MAX])
 {
     const struct cluster_conf *cluster = &c->conf.ledger.cluster;
-    char text[LEDGER_NODES_MAX * (CTL_HEALTH_TEXT + 64) + CTL_CLOCKS_TEXT + ADMIN_WHY_MAX];
     char clocks[CTL_CLOCKS_TEXT];
-    struct proto_text t = proto_text_over(text, sizeof text);
+    struct proto_text t = proto_text_over(text, UNWELL_MAX);
     bool well = true;
     for (unsigned i = 0; i < cluster->n_nodes; i++) {
         ctl_node_health(nodes, cluster->n_nodes, i, cluster->nodes[i].id, leader, &health[i]);
@@ -123,9 +124,6 @@ static bool health_out(struct ctl *c, const struct ctl_node *nodes, const struct
         proto_text_put(&t, undelivered);
         well = false;
     }
-    out_bool(c, c->out, "all_well", well);
-    if (!well)
-        out_text(c, c->out, "unwell", text);
     return well;
 }
 
@@ -134,12 +132,12 @@ static const char *const columns[] = {
     "commit_index", "applied_index",   "lag",   "usage_lag", "usage_gaps", "drift",
     "clock",        "clock_offset_ms", "build", "note",      "why",        NULL};
 
-/* Returns whether all is well. */
-static bool cluster_out(struct ctl *c, const struct ctl_node *nodes, const struct ctl_node *leader,
-                        const struct proto_courier_row *courier)
+/* unwell NULL: all is well. */
+static void cluster_out(struct ctl *c, const struct ctl_node *nodes, const struct ctl_node *leader,
+                        const struct proto_courier_row *courier, const struct ctl_health *health,
+                        const char *unwell)
 {
     const struct cluster_conf *cluster = &c->conf.ledger.cluster;
-    struct ctl_health health[LEDGER_NODES_MAX];
     unsigned n = cluster->n_nodes;
     int64_t drift = 0;
     bool agree, known = false;
@@ -152,7 +150,9 @@ static bool cluster_out(struct ctl *c, const struct ctl_node *nodes, const struc
     } else {
         out_null(c, c->out, "leader");
     }
-    bool well = health_out(c, nodes, leader, ctl_courier_unwell(c, courier), health);
+    out_bool(c, c->out, "all_well", !unwell);
+    if (unwell)
+        out_text(c, c->out, "unwell", unwell);
     if (leader)
         out_bool(c, c->out, "refusing", leader->refusing);
     else
@@ -176,20 +176,6 @@ static bool cluster_out(struct ctl *c, const struct ctl_node *nodes, const struc
     yyjson_mut_val *list = out_table(c, "nodes", columns);
     for (unsigned i = 0; i < n; i++)
         node_out(c, out_row(c, list), &cluster->nodes[i], &nodes[i], leader, &health[i]);
-    return well;
-}
-
-static bool all_well(struct ctl *c, const struct ctl_node *nodes, const struct ctl_node *leader)
-{
-    const struct cluster_conf *cluster = &c->conf.ledger.cluster;
-    struct ctl_health health;
-    char clocks[CTL_CLOCKS_TEXT];
-    for (unsigned i = 0; i < cluster->n_nodes; i++) {
-        ctl_node_health(nodes, cluster->n_nodes, i, cluster->nodes[i].id, leader, &health);
-        if (!is_well(&health))
-            return false;
-    }
-    return ctl_clocks_well(nodes, cluster->n_nodes, clocks);
 }
 
 static int status(void *ctx, const struct args *a)
@@ -198,7 +184,9 @@ static int status(void *ctx, const struct args *a)
     struct ctl_node nodes[LEDGER_NODES_MAX];
     const struct ctl_node *leader;
     struct proto_courier_row courier;
-    bool strict = args_given(a, "strict");
+    struct ctl_health health[LEDGER_NODES_MAX];
+    char unwell[UNWELL_MAX];
+    bool well, strict = args_given(a, "strict");
     int rv = ctl_open(c, false);
     uint64_t until_ms = base_mono_ms() + (uint64_t)args_number(a, "wait");
     for (;;) {
@@ -210,13 +198,12 @@ static int status(void *ctx, const struct args *a)
             return rv;
         leader = ctl_nodes_leader(nodes, c->conf.ledger.cluster.n_nodes);
         courier = leader ? ctl_courier_ask(c) : (struct proto_courier_row){0};
-        if ((leader &&
-             (!strict || (all_well(c, nodes, leader) && !ctl_courier_unwell(c, &courier)))) ||
-            base_mono_ms() >= until_ms)
+        well = judge(c, nodes, leader, ctl_courier_unwell(c, &courier), health, unwell);
+        if ((leader && (well || !strict)) || base_mono_ms() >= until_ms)
             break;
         (void)nanosleep(&(struct timespec){.tv_nsec = POLL_NS}, NULL);
     }
-    bool well = cluster_out(c, nodes, leader, &courier);
+    cluster_out(c, nodes, leader, &courier, health, well ? NULL : unwell);
     if (!leader)
         return CTL_UNAVAILABLE;
     return well || !strict ? CTL_OK : CTL_UNWELL;

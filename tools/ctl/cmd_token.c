@@ -32,19 +32,11 @@ int ctl_new_token(struct ctl *c, const char *path, ctl_token_text *make, struct 
     return rv ? ctl_fail(c, CTL_USAGE, "files", "%s", why.text) : CTL_OK;
 }
 
-static int any_row(struct ctl *c, struct proto_str row, void *ctx)
-{
-    (void)c;
-    (void)row;
-    (void)ctx;
-    return 1;
-}
-
 /* The first answer may have been lost. Then the retry is refused, as it has the old token. */
 static int check_new(struct ctl *c, const struct proto_hash *secret)
 {
     c->cred = *secret;
-    int rv = ctl_query(c, PROTO_QUERY_whoami, NULL, 0, false, any_row, NULL);
+    int rv = ctl_query(c, PROTO_QUERY_whoami, NULL, 0, false, NULL, NULL);
     if (rv == CTL_OK)
         c->error[0] = '\0';
     return rv;

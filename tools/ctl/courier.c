@@ -4,27 +4,17 @@
 #include "proto/admin/delivery.h"
 #include "proto/alert.h"
 
-#include <errno.h>
-
 enum { ASK_MS = 2000 };
-
-static int keep(struct ctl *c, struct proto_str row, void *courier)
-{
-    struct proto_reader r = proto_reader_over(row.p, row.n);
-    (void)c;
-    return proto_courier_row_get(&r, courier) ? 1 : -EBADMSG;
-}
 
 struct proto_courier_row ctl_courier_ask(struct ctl *c)
 {
-    struct proto_courier_row courier = {0};
+    union admin_row row;
     const unsigned timeout_ms = c->timeout_ms;
     c->timeout_ms = timeout_ms < ASK_MS ? timeout_ms : ASK_MS;
-    if (ctl_query(c, PROTO_QUERY_courier, NULL, 0, false, keep, &courier) != CTL_OK)
-        courier = (struct proto_courier_row){0};
+    const int rv = ctl_first_row(c, (struct proto_query_head){.kind = PROTO_QUERY_courier}, &row);
     c->timeout_ms = timeout_ms;
     c->error[0] = c->code[0] = '\0';
-    return courier;
+    return rv == CTL_OK ? row.courier : (struct proto_courier_row){0};
 }
 
 static const char *fault_of(const struct proto_courier_row *courier)

@@ -22,17 +22,6 @@ static void say(const struct view *v, const char *word)
 
 /* ---- what the leader reports about it ---- */
 
-static bool is_member(const struct view *v, bool *voter)
-{
-    const struct ctl_node *l = v->leader;
-    for (unsigned i = 0; l && i < l->n_members; i++)
-        if (l->member[i].id == v->id) {
-            *voter = l->member[i].voter;
-            return true;
-        }
-    return false;
-}
-
 /* All zero: the leader reports nothing. */
 static struct ctl_other seen_by_leader(const struct view *v)
 {
@@ -62,8 +51,7 @@ static bool is_cut_off(const struct view *v)
 
 static void judge_absent(const struct view *v)
 {
-    bool voter;
-    if (v->leader && v->leader->n_members > 0 && !is_member(v, &voter)) {
+    if (v->leader && v->leader->n_members > 0 && !ctl_member_of(v->leader, v->id)) {
         say(v, "outside");
         return;
     }
@@ -138,8 +126,7 @@ static void judge_faults(const struct ctl_node *node, const struct ctl_node *lea
 
 static void judge_present(const struct view *v)
 {
-    bool voter = true;
-    bool member = is_member(v, &voter);
+    const struct ctl_member *member = ctl_member_of(v->leader, v->id);
     bool differs = strcmp(v->node->role, "diverged") == 0 || strcmp(v->node->role, "disputed") == 0;
     if (differs) {
         const char *note = v->node->note;
@@ -155,7 +142,7 @@ static void judge_present(const struct view *v)
         say(v, "outside");
         snprintf(v->out->text, sizeof v->out->text, "it is not in the cluster");
     } else if (v->node != v->leader) {
-        judge_follower(v, voter);
+        judge_follower(v, !member || member->voter);
     }
     if (!differs && (member || !v->leader || v->leader->n_members == 0))
         judge_faults(v->node, v->leader, v->out);

@@ -118,7 +118,7 @@ static int ask(struct ctl *c, struct ctl_node nodes[LEDGER_NODES_MAX], unsigned 
     unsigned left = cluster->n_nodes;
     bool all = false;
     for (unsigned i = 0; i < cluster->n_nodes; i++) {
-        nodes[i] = (struct ctl_node){.c = c, .left = &left, .all = &all};
+        nodes[i] = (struct ctl_node){.left = &left, .all = &all};
         int rv =
             ledger_client_status(c->client, cluster->nodes[i].id, timeout_ms, on_status, &nodes[i]);
         if (rv) {
@@ -150,17 +150,21 @@ int ctl_nodes_ask(struct ctl *c, struct ctl_node nodes[LEDGER_NODES_MAX], unsign
     return rv == CTL_OK && learn(c) ? ask(c, nodes, timeout_ms) : rv;
 }
 
-/* Whether the node votes. Without a list of members all nodes do. */
-static bool votes(const struct ctl_node *leader, uint32_t id)
+const struct ctl_member *ctl_member_of(const struct ctl_node *leader, uint32_t id)
 {
-    if (leader->n_members == 0)
-        return true;
-    for (unsigned i = 0; i < leader->n_members; i++)
+    for (unsigned i = 0; leader && i < leader->n_members; i++)
         if (leader->member[i].id == id)
-            return leader->member[i].voter;
-    return false;
+            return &leader->member[i];
+    return NULL;
 }
 
+bool ctl_has_vote(const struct ctl_node *leader, uint32_t id)
+{
+    const struct ctl_member *member = ctl_member_of(leader, id);
+    return member && member->voter;
+}
+
+/* Without a list of members, all nodes vote. */
 const struct ctl_node *ctl_nodes_leader(const struct ctl_node *nodes, unsigned n)
 {
     const struct ctl_node *leader = NULL;
@@ -175,7 +179,8 @@ const struct ctl_node *ctl_nodes_leader(const struct ctl_node *nodes, unsigned n
         voters = n;
     for (unsigned i = 0; leader && i < n; i++)
         follow += nodes[i].reachable && nodes[i].s.leader == leader->s.id &&
-                  nodes[i].s.term == leader->s.term && votes(leader, nodes[i].s.id);
+                  nodes[i].s.term == leader->s.term &&
+                  (leader->n_members == 0 || ctl_has_vote(leader, nodes[i].s.id));
     return follow > voters / 2 ? leader : NULL;
 }
 

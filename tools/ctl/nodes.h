@@ -16,7 +16,6 @@ struct ctl_other {
 };
 
 struct ctl_node {
-    struct ctl *c;
     unsigned *left;
     bool *all;
     bool reachable;
@@ -32,7 +31,7 @@ struct ctl_node {
     char fault[32], fault_text[PROTO_REASON_MAX + 1];
     bool fault_is_cause; /* of whatever else is wrong with it */
     char note[512];      /* facts that are text */
-    struct {
+    struct ctl_member {
         uint32_t id;
         bool voter;
     } member[LEDGER_NODES_MAX]; /* of the cluster, as far as it knows */
@@ -66,6 +65,9 @@ struct ctl_health {
 int ctl_nodes_ask(struct ctl *c, struct ctl_node nodes[LEDGER_NODES_MAX], unsigned timeout_ms);
 /* The leader of the highest term, if a majority follows it; NULL: there is none. */
 const struct ctl_node *ctl_nodes_leader(const struct ctl_node *nodes, unsigned n);
+/* The node in the leader's list of members. NULL: it is none, or there is no leader. */
+const struct ctl_member *ctl_member_of(const struct ctl_node *leader, uint32_t id);
+bool ctl_has_vote(const struct ctl_node *leader, uint32_t id);
 /* Judges nodes[i], whose id is `id`. leader: what ctl_nodes_leader() returned. */
 void ctl_node_health(const struct ctl_node *nodes, unsigned n, unsigned i, uint32_t id,
                      const struct ctl_node *leader, struct ctl_health *out);
