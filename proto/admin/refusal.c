@@ -235,6 +235,7 @@ static const struct saying of_queries[] = {
     {ANY(MALFORMED),
      .text = "the ledger does not know this question: it may be of an older version"},
     {PROTO_QUERY_batches, PROTO_NOT_FOUND, .text = "no such batch ('batch list' shows all)"},
+    {PROTO_QUERY_payments, PROTO_NOT_FOUND, .text = "no such payment ('payment list' shows all)"},
     {ANY(NOT_FOUND), .text = "@after is no page of the 8 reports that were read last: begin again "
                              "with the first page"},
     {ANY(USAGE_TOO_WIDE),

@@ -42,13 +42,19 @@ static void name_option(const char *member, char name[OPTION_NAME_MAX])
 
 /* ---- running one ---- */
 
-/* Which org it is about; none: the cluster. */
+/* Which org it is about; none: the cluster. With --url, the edge finds it. */
 static int read_org(struct ctl *c, const struct args *a, const struct admin_operation *op,
                     struct proto_uuid *org)
 {
     const bool group = op->org == ADMIN_ORG_OR_GROUP && args_given(a, "group");
     if (group && args_given(a, "org"))
         return ctl_fail(c, CTL_USAGE, "usage", "--org and --group exclude each other");
+    if (c->url && op->org == ADMIN_ORG_NEW && args_given(a, "uuid"))
+        (void)fputs("holdfastctl: warning: --url ignores --uuid; the organisation gets the "
+                    "command's --id\n",
+                    stderr);
+    if (c->url)
+        return CTL_OK;
     const char *preset = getenv("HOLDFAST_ORG");
     if (op->query == PROTO_QUERY_plans && op->org == ADMIN_ORG_NAMED && !args_given(a, "org") &&
         !(preset && preset[0]))
@@ -288,7 +294,7 @@ static int run(void *ctx, const struct args *a)
                     stderr);
     if (rv == CTL_OK && op->query == PROTO_QUERY_facts)
         rv = read_follow(c, a);
-    if (rv == CTL_OK && !c->url)
+    if (rv == CTL_OK)
         rv = read_org(c, a, op, &command.head.org);
     if (rv == CTL_OK)
         rv = ctl_ask_if_name_is_taken(c, &command);

@@ -202,21 +202,20 @@ static int change(struct remote *r, yyjson_mut_val *parameters, yyjson_mut_val *
 /* left: rows; 0: all. */
 static int list(struct remote *r, const char *name, yyjson_mut_val *parameters, int64_t left)
 {
-    /* The period of a later page has a later "7d". */
-    static const char *const of_first_page[] = {"period", "notice", "names"};
     yyjson_mut_val *page = NULL, *row, *rows = yyjson_mut_obj_get(r->c->out, name);
     int rv;
     rows = rows ? rows : out_list(r->c, name);
     while ((rv = perform(r, parameters, "unavailable", &page)) == CTL_OK) {
-        for (unsigned i = 0; i < sizeof of_first_page / sizeof *of_first_page; i++) {
-            yyjson_mut_val *v = yyjson_mut_obj_remove_key(page, of_first_page[i]);
-            if (v && !yyjson_mut_obj_get(r->c->out, of_first_page[i]))
-                yyjson_mut_obj_add_val(r->c->doc, r->c->out, of_first_page[i], v);
-        }
+        const uint64_t next = yyjson_mut_get_uint(yyjson_mut_obj_remove_key(page, "next"));
+        /* The first page's other fields win: the period of a later one has a later "7d". */
+        yyjson_mut_obj_iter fields = yyjson_mut_obj_iter_with(page);
+        for (yyjson_mut_val *key; (key = yyjson_mut_obj_iter_next(&fields)) != NULL;)
+            if (!yyjson_mut_obj_get(r->c->out, admin_text(key).p))
+                admin_put(r->c->doc, r->c->out, admin_text(key).p,
+                          yyjson_mut_val_mut_copy(r->c->doc, yyjson_mut_obj_iter_get_val(key)));
         while ((row = yyjson_mut_arr_remove_first(yyjson_mut_obj_get(page, name))) != NULL)
             if (yyjson_mut_arr_append(rows, row) && --left == 0)
                 return CTL_OK;
-        const uint64_t next = yyjson_mut_get_uint(yyjson_mut_obj_get(page, "next"));
         if (next == 0)
             break;
         yyjson_mut_obj_remove_key(parameters, "after");
@@ -298,7 +297,9 @@ int ctl_remote(struct ctl *c, const struct args *a, const char *path,
     yyjson_mut_val *parameters = op->command ? yyjson_mut_obj(c->doc) : object;
     const bool names = op->org == ADMIN_ORG_NAMED || op->org == ADMIN_ORG_OR_GROUP;
     const char *org = names && args_given(a, "org") ? args_text(a, "org") : getenv("HOLDFAST_ORG");
-    if (org && org[0]) /* the token of another org is refused */
+    if (op->org == ADMIN_ORG_OR_GROUP && args_given(a, "group"))
+        out_uuid(c, parameters, "org", &(struct proto_uuid){0});
+    else if (org && org[0]) /* the token of another org is refused */
         out_text(c, parameters, "org", org);
     r.exports = (c->format && !c->follow) || op->author;
     if (r.exports)

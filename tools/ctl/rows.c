@@ -93,6 +93,8 @@ void ctl_report_for_people(struct ctl *c, const struct admin_operation *op)
     else
         yyjson_mut_obj_add_val(c->doc, c->out, "period", yyjson_mut_obj_remove_key(period, "text"));
     yyjson_mut_obj_add_val(c->doc, c->out, "note", yyjson_mut_obj_remove_key(period, "notice"));
+    /* With --url the notice is there already. It stands last in both ways. */
+    yyjson_mut_obj_add_val(c->doc, c->out, "notice", yyjson_mut_obj_remove_key(c->out, "notice"));
     for (yyjson_mut_val *row; (row = yyjson_mut_arr_iter_next(&rows)) != NULL;) {
         yyjson_mut_val *local = yyjson_mut_obj_remove_key(row, "local_time");
         if (local)
