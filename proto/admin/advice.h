@@ -1,20 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What follows an operation that was done: notices for people, and `budget put --count-spent`. It
- * adds members to the operation's answer, and never makes it fail. holdfastctl and the admin API
- * both use it. It does no I/O: the caller asks the ledger what it names.
+ * An advice is the last part of a task (task.h). After an operation has succeeded, it adds notices
+ * for people to the answer, and carries out `budget put --count-spent`. It never makes the
+ * operation fail.
  *
- *   a = admin_advice_new(&occasion);
- *   while ((step = admin_advice_next(a)).query || step.command)
- *       send it, then admin_advice_rows(a, answer) or admin_advice_result(a, result);
- *   admin_advice_free(a);
- *
- * The members, of an answer or of a row of a list:
- *   notice    sentences for people, one a line
- *   names     [{scope, name, used, similar}]: each name that the notice is about. used: a call has
- *             had it; null: not known. similar: other spellings that are in use
- *   matched   of a budget: a call counts in its window; null: not known
- *   courier   of an operation on channels: the name of its enum proto_courier
- *   spent_before, counted   of `budget put`
+ * It may add these fields to the answer, or to a row of a list:
+ *   notice        This text has sentences for people, one on each line.
+ *   names         This list has {scope, name, used, similar} for each name in the notice. `used`
+ *                 tells whether a call has had the name, and is null if that is unknown.
+ *                 `similar` lists other spellings that are in use.
+ *   matched       This tells whether a budget counts any call in its window; null means unknown.
+ *   courier       This is the state (enum proto_courier) of the service that delivers alerts.
+ *   spent_before  This is what was spent in a budget's window before the budget was made.
+ *   counted       This tells whether --count-spent has added that amount to the budget.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_ADVICE_H
 #define HOLDFAST_PROTO_ADMIN_ADVICE_H
@@ -22,20 +19,29 @@
 #include "proto/admin/task.h"
 
 enum {
-    ADMIN_ADVICE_MS = 8000,        /* no question begins later */
-    ADMIN_SECRET_ADVICE_MS = 1000, /* if the answer has a new secret: its client must not give up */
-    ADMIN_USED_DAYS = 60,          /* names of calls of so many days are compared */
-    ADMIN_USED_MAX = 100000,       /* and so many of a scope, those that spent most */
-    ADMIN_SIMILAR_MAX = 3,         /* spellings that are told */
-    ADMIN_COUNTED_MAX = 1000,      /* names of a `*` budget that --count-spent counts */
-    ADMIN_SAME_RECORDS = 2048,     /* a new record is compared with so many before it */
-    ADMIN_RISK_BUDGETS = 16,       /* `*` budgets under which --at-risk looks for names */
-    ADMIN_RISK_NAMES = 20,         /* and the names of each, those that spent most */
+    ADMIN_ADVICE_MS = 8000, /* An advice sends no further query after this time. */
+    /* The time is shorter if the answer has a new secret, which a client that times out would
+     * lose. */
+    ADMIN_SECRET_ADVICE_MS = 1000,
+    /* A typed name is compared with the names in the calls of this many days. */
+    ADMIN_USED_DAYS = 60,
+    /* At most this many names of one scope are compared: those that spent most. */
+    ADMIN_USED_MAX = 100000,
+    ADMIN_SIMILAR_MAX = 3, /* A notice lists at most this many similar spellings. */
+    /* --count-spent counts at most this many names of a budget with the subject `*`. */
+    ADMIN_COUNTED_MAX = 1000,
+    /* A new record's name is compared with the names of this many earlier records. */
+    ADMIN_SAME_RECORDS = 2048,
+    /* `budget list --at-risk` examines at most this many budgets with the subject `*`. */
+    ADMIN_RISK_BUDGETS = 16,
+    /* Under each of those budgets it examines this many names: those that spent most. */
+    ADMIN_RISK_NAMES = 20,
 };
 
-/* Whether answers of the operation may get these members. */
+/* Returns whether an advice may add fields to the operation's answer. */
 bool admin_advises(const struct admin_operation *op);
-bool admin_is_about_channels(const struct admin_operation *op); /* its answer may have `courier` */
+/* Returns whether the operation is about alert channels, so that its answer may have `courier`. */
+bool admin_is_about_channels(const struct admin_operation *op);
 /* Asks for the step ADMIN_TASK_ANSWERED, and makes the advice the rest of the task. `result` is the
  * result of the task's command, or NULL if the operation is a query. */
 void admin_advice_begin(struct admin_task *t, const struct proto_result *result);
@@ -43,8 +49,8 @@ void admin_advice_begin(struct admin_task *t, const struct proto_result *result)
 /* Removes the spaces around the names that a query filters by. Returns whether there were any. */
 bool admin_query_trim(struct proto_query *q);
 
-/* The name by which people will find the record that this command makes or changes; "": none.
- * *kind: of the record; ADMIN_UUID: an org. */
+/* Returns the name or label that the command gives to a record, or "" if it gives none. Sets *kind
+ * to the kind of that record; ADMIN_UUID stands for an org. */
 struct proto_str admin_given_name(const struct proto_command *command, enum admin_kind *kind);
 
 #endif

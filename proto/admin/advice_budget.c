@@ -60,9 +60,11 @@ bool advice_patterns(struct admin_advice *a)
 static bool compare(struct admin_advice *a, const union admin_row *row)
 {
     const struct proto_budget_row *b = &row->budgets, *put = &a->budget;
-    if (b->deleted || b->scope != PROTO_SCOPE_member || (b->subject == 0) == (put->subject == 0) ||
-        (b->mode == PROTO_MODE_alert_only) != (put->mode == PROTO_MODE_alert_only) ||
-        !advice_same_models(b, put))
+    const bool of_members = !b->deleted && b->scope == PROTO_SCOPE_member;
+    const bool one_is_default = (b->subject == 0) != (put->subject == 0);
+    const bool same_mode =
+        (b->mode == PROTO_MODE_alert_only) == (put->mode == PROTO_MODE_alert_only);
+    if (!of_members || !one_is_default || !same_mode || !advice_same_models(b, put))
         return true;
     if (put->subject == 0)
         a->replacing++;

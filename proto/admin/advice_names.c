@@ -51,10 +51,11 @@ static bool is_needed(struct admin_advice *a, unsigned dimension)
         return true;
     for (size_t i = 0; (s = subject_at(a, i)) != NULL; i++) {
         const bool each = is_for_each(a, s);
-        if (dimension == CATALOGUE
-                ? s->dimension == PROTO_BY_model && !each && !has(a, s->dimension, s->name)
-                : s->dimension == dimension &&
-                      (!each || (s->role == ADVICE_BUDGET && a->op->query)))
+        const bool is_unused_model =
+            s->dimension == PROTO_BY_model && !each && !has(a, s->dimension, s->name);
+        const bool is_listed_budget = s->role == ADVICE_BUDGET && a->op->query;
+        const bool needs_names = s->dimension == dimension && (!each || is_listed_budget);
+        if (dimension == CATALOGUE ? is_unused_model : needs_names)
             return true;
     }
     return false;
@@ -226,15 +227,13 @@ static void tell_similar(struct admin_advice *a, const struct advice_subject *s,
         proto_text_raw(&t, f->similar[i].p, f->similar[i].n);
         proto_text_put(&t, "'");
     }
+    const bool names_record = s->role == ADVICE_FILTER && !proto_query_about_usage(a->op->query);
     const char *who = f->of_catalogue ? "the price catalogue has"
                       : f->used       ? "calls also have"
                                       : "calls have";
     advice_say(a, s->object, "%s the %s %s: '%.*s' differs in %s%s", who,
                proto_dimension_name(s->dimension), list, ADVICE_STR(s->name), difference,
-               effects[f->of_catalogue ||
-                               (s->role == ADVICE_FILTER && !proto_query_about_usage(a->op->query))
-                           ? ADVICE_KEY
-                           : s->role]);
+               effects[f->of_catalogue || names_record ? ADVICE_KEY : s->role]);
 }
 
 static void tell_star(struct admin_advice *a, const struct advice_subject *s)

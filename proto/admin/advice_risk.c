@@ -62,8 +62,9 @@ static bool keep_name(struct admin_advice *a, const union admin_row *any)
         n = (struct name){.text = admin_name_in_sum(row, a->question.usage.by)};
         n.text = present(a)->scope == PROTO_SCOPE_model ? advice_plain_model(n.text) : n.text;
     }
-    if (row->other || row->spent <= 0 || (n.text.n == 0 && n.member == 0) ||
-        proto_str_eq(n.text, proto_str_of(ADVICE_FOLDED)))
+    const bool is_remainder = row->other || proto_str_eq(n.text, proto_str_of(ADVICE_FOLDED));
+    const bool is_nameless = n.text.n == 0 && n.member == 0;
+    if (is_remainder || is_nameless || row->spent <= 0)
         return true;
     for (unsigned i = 0; n.text.n > 0 && i < r->names; i++)
         if (proto_str_eq(r->name[i].text, n.text))

@@ -37,9 +37,11 @@ static bool compare(struct admin_advice *a, const union admin_row *row)
     a->same_name += name.n > 0 && proto_str_eq(proto_name_trim(admin_lookup_name(kind, row)), name);
     if (kind == ADMIN_KEY && row->keys.key == a->number && row->keys.member != 0)
         a->same_name = 0; /* the label of a personal key is for its member */
-    if (is_new_budget(a) && a->sibling == 0 && !b->deleted && b->budget != made->budget &&
-        b->scope == made->scope && b->subject == made->subject &&
-        proto_str_eq(b->selector, made->selector) && advice_same_models(b, made))
+    if (!is_new_budget(a) || b->deleted || b->budget == made->budget)
+        return true;
+    const bool same_subject = b->scope == made->scope && b->subject == made->subject &&
+                              proto_str_eq(b->selector, made->selector);
+    if (a->sibling == 0 && same_subject && advice_same_models(b, made))
         a->sibling = b->budget;
     return true;
 }

@@ -1,29 +1,34 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The parts of an advice, and what they share. Private to proto/admin.
+ * This header declares the parts of an advice (advice.h), and the state that they share. It is
+ * private to proto/admin.
  *
- * A part is a function that returns true when it is done. If it needs an answer of the ledger, it
- * returns advice_ask(), and is called again when all rows have come. a->code tells how that went.
+ * A part is a function that returns true when it is done. To query the ledger, it returns
+ * advice_ask(). To send a command, it fills the task's command, sets `on_row` to NULL, and returns
+ * false. In both cases it is called again afterwards, with the ledger's result code in `code`.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_ADVICE_STATE_H
 #define HOLDFAST_PROTO_ADMIN_ADVICE_STATE_H
 
 #include "proto/admin/advice.h"
 
-/* What the usage store has in the place of names beyond its bound (ledger/usage/rollup.h). */
+/* The usage store records calls under this name once it has too many different names
+ * (ledger/usage/rollup.h). */
 #define ADVICE_FOLDED "(too many names)"
 
 struct admin_advice;
-/* false: no more rows are needed. */
+/* Takes one row of a query's answer. Returns whether it wants more rows. */
 typedef bool advice_on_row(struct admin_advice *a, const union admin_row *row);
 
-/* What a name stands in. */
+/* The role tells where a name is used: in a budget, a rate limit, a blocked customer, a key or a
+ * report's filter. */
 enum advice_role { ADVICE_BUDGET, ADVICE_LIMIT, ADVICE_BLOCK, ADVICE_KEY, ADVICE_FILTER };
 
 struct advice_subject {
-    yyjson_mut_val *object; /* that gets its notice */
+    yyjson_mut_val *object; /* Notices about the name are added to this JSON object. */
     struct proto_str name;
     uint8_t dimension, role;
-    bool is_new; /* it was typed just now: it gets the mild notices, too */
+    /* The name comes from this request, so it also gets a notice if no call has had it yet. */
+    bool is_new;
 };
 
 struct advice_spender {
@@ -35,93 +40,112 @@ struct admin_advice {
     struct admin_task *task;
     const struct admin_operation *op;
     struct proto_command command;
-    uint32_t number, level; /* number: of the record that the command has made or changed */
+    /* `number` identifies the record that the command has made or changed. `level` is the cluster's
+     * feature level. */
+    uint32_t number, level;
     yyjson_mut_doc *doc;
     yyjson_mut_val *out;
     uint64_t until_ms;
 
-    unsigned part, stage; /* stage: for the part's own use; 0 when it begins */
+    /* `part` is the index of the running part. That part keeps its progress in `stage`, which
+     * starts at 0. */
+    unsigned part, stage;
     struct proto_query question;
     advice_on_row *on_row;
-    unsigned code;       /* of the last question */
-    unsigned usage_code; /* not OK: the usage store is not asked again */
-    unsigned patience;   /* a busy usage store is asked again so often */
-    bool gap;    /* the last question was about usage, and the store lacks a part of its time */
-    bool silent; /* the ledger did not answer */
+    unsigned code;       /* This is the result code of the last query or command. */
+    unsigned usage_code; /* Once this holds an error code, the usage store is not queried again. */
+    unsigned patience;   /* A query is retried this many times if the usage store is busy. */
+    bool gap;            /* The usage store lacks the calls of a part of the last query's period. */
+    bool silent;         /* The ledger has failed to answer, so nothing more is sent. */
     bool count_spent;
 
-    struct proto_budget_row budget; /* that the command is about; number 0: not known */
+    /* This is the budget that the command is about. Its number is 0 if it has not been read. */
+    struct proto_budget_row budget;
 
-    bool about_mail; /* advice_delivery.c: one of the channels is an e-mail address */
+    bool about_mail; /* One of the alert channels in question is an e-mail address. */
 
-    /* advice_same.c */
+    /* `same_name` counts the records that have the new record's name. `sibling` is the number of
+     * another budget that limits the same calls, or 0. */
     unsigned same_name;
     uint32_t sibling;
 
-    /* advice_budget.c, advice_member.c */
-    uint32_t unmatched; /* a bit for each of the budget's patterns */
+    /* The next fields belong to advice_budget.c and advice_member.c. */
+    /* Bit i is set if the budget's model pattern i matches no model in the price catalogue. */
+    uint32_t unmatched;
     unsigned replacing, stopped;
     uint8_t stop;
 
-    /* advice_names.c */
-    struct base_buf subjects;                 /* struct advice_subject */
-    struct admin_names *names[PROTO_BY_time]; /* by dimension; 0: the catalogue */
+    /* The next fields belong to advice_names.c. */
+    struct base_buf subjects; /* This array has a struct advice_subject for each name to check. */
+    /* The names in use are kept here for each PROTO_BY_* dimension. Index 0 has the models of the
+     * price catalogue. */
+    struct admin_names *names[PROTO_BY_time];
     struct admin_names *reading;
     bool narrowed;
 
-    struct advice_risk *risk; /* advice_risk.c */
+    struct advice_risk *risk; /* advice_risk.c keeps its state here. */
 
-    /* advice_spent.c */
-    struct advice_spender *spenders; /* ADMIN_COUNTED_MAX */
+    /* The next fields belong to advice_spent.c. */
+    struct advice_spender *spenders; /* This array has room for ADMIN_COUNTED_MAX entries. */
     uint32_t n_spenders, n_sent, spelling;
-    int64_t since_us; /* when the budget's window began */
-    int64_t left_out; /* spent by names beyond these */
+    int64_t since_us; /* The budget's current window began at this time. */
+    int64_t left_out; /* This amount was spent by names that did not fit into `spenders`. */
     bool lacks_calls, lacks_credits;
 };
 
 /* ---- advice_state.c ---- */
-/* Returns false. The org is filled in. */
+/* Prepares a query about the task's org, whose rows will go to `on_row`. Always returns false. */
 bool advice_ask(struct admin_advice *a, const struct proto_query *q, advice_on_row *on_row);
-/* Adds a line to the object's notice. */
+/* Appends a line to the field `notice` of the object `to`. */
 __attribute__((format(printf, 3, 4))) void advice_say(struct admin_advice *a, yyjson_mut_val *to,
                                                       const char *format, ...);
-/* Why the last question has failed, as "the usage store is busy". */
+/* Returns the reason for a query's error code in words, such as "the usage store is busy". */
 const char *advice_cause(unsigned code);
-/* The dimension of usage that has the names of a scope; 0: the scope has none. */
+/* Returns the PROTO_BY_* dimension that has the names of a budget scope, or 0 if the scope has no
+ * names. */
 uint8_t advice_dimension(unsigned scope);
-/* The member of a usage_query, usage_row or call_row for a dimension with names. */
+/* Returns the field of the query that filters by this dimension, such as `customer`. */
 struct proto_str *advice_filter(struct proto_usage_query *q, unsigned dimension);
-/* The model as budgets and keys know it: "gpt-4o@priority" is "gpt-4o". */
+/* Returns the model's name without an option, as budgets and keys use it: "gpt-4o@priority" becomes
+ * "gpt-4o". */
 struct proto_str advice_plain_model(struct proto_str model);
 
 static inline bool advice_is_star(struct proto_str name)
 {
     return name.n == 1 && name.p[0] == '*';
 }
-/* For "%.*s". */
+/* Expands a struct proto_str to the two arguments that the format "%.*s" takes. */
 #define ADVICE_STR(s) (int)(s).n, (s).n > 0 ? (s).p : ""
 
-/* ---- the parts, in their order ---- */
-bool advice_delivery(struct admin_advice *a);   /* advice_delivery.c */
-bool advice_read_names(struct admin_advice *a); /* advice_names.c */
+/* ---- the parts ---- */
+/* Warns if nothing delivers alerts or invitations. */
+bool advice_delivery(struct admin_advice *a);
+/* The first part reads the names that are in use. The second compares `subjects` with them. */
+bool advice_read_names(struct admin_advice *a);
 bool advice_tell_names(struct admin_advice *a);
-bool advice_spent(struct admin_advice *a); /* advice_spent.c */
-bool advice_same(struct admin_advice *a);  /* advice_same.c */
-bool advice_risk(struct admin_advice *a);  /* advice_risk.c */
+/* Reports or counts what was spent before a budget was made. */
+bool advice_spent(struct admin_advice *a);
+/* Warns if another record has the same name. */
+bool advice_same(struct admin_advice *a);
+/* Adds the rows for single names to `budget list --at-risk`. */
+bool advice_risk(struct admin_advice *a);
 
-/* advice_budget.c */
+/* These parts warn of model patterns that match no model, and of members' own budgets that replace
+ * a default budget. */
 bool advice_patterns(struct admin_advice *a);
 bool advice_defaults(struct admin_advice *a);
 bool advice_same_models(const struct proto_budget_row *a, const struct proto_budget_row *b);
 
-bool advice_stopped(struct admin_advice *a); /* advice_member.c */
+/* Reports the keys and tokens that a member's new role or team has stopped. */
+bool advice_stopped(struct admin_advice *a);
 
-/* advice_credit.c */
+/* Warns if an org has an unlimited credit line and no budget that caps it. */
 bool advice_credit(struct admin_advice *a);
 bool advice_concerns_credit(const struct admin_operation *op);
-bool advice_search(struct admin_advice *a); /* advice_search.c */
+/* Explains why a search by id has found no call, or several. */
+bool advice_search(struct admin_advice *a);
 
-/* advice_subjects.c: fills a->subjects. */
+/* Collects the names in the command, the filters or the rows into `subjects`. */
 bool advice_find_subjects(struct admin_advice *a);
 
 #endif

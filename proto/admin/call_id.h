@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The id of a call, as people paste it: alone, in quotes, in capitals, broken over two lines, or
- * inside a header line or a whole error.
+ * Finds the id of a call in a text that somebody has pasted. The id may stand alone, in quotes, in
+ * upper case, broken over two lines, or inside an HTTP header or a whole error response.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_CALL_ID_H
 #define HOLDFAST_PROTO_ADMIN_CALL_ID_H
 
 #include "proto/usage.h"
 
-enum { ADMIN_CALL_ID_MAX = 4096 }; /* bytes of the text */
+/* The pasted text may have this many bytes. */
+enum { ADMIN_CALL_ID_MAX = 4096 };
 
-/* Sets the search of the query to the first of these that the text has: a UUIDv7, a ledger_index, a
- * receipt, or a number at its end. False: it has none, or is too long. */
+/* Makes `q` search for the id in the text. It looks for a UUIDv7, a ledger_index, a receipt, and a
+ * number at the end of the text, in this order. Returns false if the text has none of them, or is
+ * too long. */
 bool admin_call_id_parse(struct proto_str text, struct proto_usage_query *q);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * `usage compare`: what has changed since the period before, and who explains most of it (F70).
- * usage.c has its row of the table. Private to proto/admin.
+ * The operation `usage compare` shows how spend has changed since the previous period, and which
+ * teams, keys and models account for most of the change (F70). usage.c declares the operation. This
+ * header is private to proto/admin.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_COMPARE_H
 #define HOLDFAST_PROTO_ADMIN_COMPARE_H
@@ -8,7 +9,8 @@
 #include "proto/admin/document.h"
 
 extern const struct admin_author admin_compare;
-extern const struct admin_field admin_compare_members[]; /* of the total, and of each change */
+/* These JSON fields describe the total, and most of them also each single change. */
+extern const struct admin_field admin_compare_members[];
 bool admin_compare_complete(struct admin_reader *r, void *query);
 
 #endif

@@ -1,19 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The two periods of a comparison, like with like. Days, weeks and months are the org's.
+ * Chooses the two periods that `usage compare` compares. Days, weeks and months follow the org's
+ * time zone.
  *
- * The period before a week or a month is the week or month before. Before N days, it is the N days
- * before, at the same times of day. Before any other time, it is the same length of time.
- * A period that still runs ends now, and is compared with the same part of the one before.
+ * A week or a month is compared with the previous week or month. N days are compared with the N
+ * days before them, at the same times of day. Any other period is compared with an equally long one
+ * right before it. A period that is still running ends now, and is compared with the same part of
+ * the previous period.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_COMPARE_PERIOD_H
 #define HOLDFAST_PROTO_ADMIN_COMPARE_PERIOD_H
 
 #include "proto/zone.h"
 
-enum { COMPARE_STEPS_MAX = 366 }; /* days, hours or minutes of a named period */
+/* A period such as "7d" has at most this many days, hours or minutes. */
+enum { COMPARE_STEPS_MAX = 366 };
 
 struct compare_calendar {
-    struct proto_str offsets; /* a valid list */
+    /* These are the time zone's UTC offsets. They must pass proto_zone_valid(). */
+    struct proto_str offsets;
     unsigned billing_day;
     int64_t now_us;
 };
@@ -23,12 +27,12 @@ struct compare_periods {
     bool running;
 };
 
-/* name: "7d", "24h", "15m": so many days, hours or minutes, of which the last is the present one.
- * "today", "yesterday", "week", "last-week"; "month", "last-month": billing months.
- * False: no such name. */
+/* Finds both periods for a name. "7d", "24h" and "15m" mean that many days, hours or minutes,
+ * including the current one. The other names are "today", "yesterday", "week", "last-week", and the
+ * billing months "month" and "last-month". Returns false for an unknown name. */
 bool compare_periods_named(const struct compare_calendar *c, struct proto_str name,
                            struct compare_periods *out);
-/* span: begins before now. Its end may be 0: now. */
+/* Finds both periods for a span that begins in the past. An end of 0 means now. */
 struct compare_periods compare_periods_of(const struct compare_calendar *c, struct proto_span span);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The name of a download: org, subject and period, as "acme-usage-by-customer-2026-11.csv". Anybody
- * with a key can name a customer. So of ASCII only letters, digits and . _ @ stay, and long names are cut.
+ * Builds the file name of a download from org, subject and period, as in
+ * "acme-usage-by-customer-2026-11.csv". Anybody with an API key can choose a customer's name. So
+ * the only ASCII characters that are kept are letters, digits and . _ @, and long names are cut.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_FILE_NAME_H
 #define HOLDFAST_PROTO_ADMIN_FILE_NAME_H
@@ -9,12 +10,13 @@
 
 enum { ADMIN_DISPOSITION_MAX = 1024 };
 
-/* Of what the query has only the numbers. An empty name is left out, or stands as its number. */
+/* A query identifies its org, team and key by id; these are their names. If a team's or key's name
+ * is empty, the file name has its number. */
 struct admin_file_names {
     struct proto_str org, team, key;
 };
 
-/* The value of Content-Disposition (RFC 6266). */
+/* Writes the Content-Disposition header (RFC 6266) for an exported list. */
 void admin_file_disposition(const struct admin_export *e, const struct admin_file_names *names,
                             char value[ADMIN_DISPOSITION_MAX]);
 /* Writes the Content-Disposition header for a document as CSV. `whose` may be NULL. */

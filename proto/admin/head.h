@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A head (proto/head.h) as JSON: the same for GET /heads, holdfastctl and the courier's webhook.
+ * Converts a head, a published hash of the ledger's history (proto/head.h), to JSON. GET /heads,
+ * holdfastctl and webhooks all use this format.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_HEAD_H
 #define HOLDFAST_PROTO_ADMIN_HEAD_H
@@ -12,9 +13,9 @@
 #define ADMIN_HEADS_TOO_EARLY                                                                      \
     "heads need feature level 6: the operator must run 'holdfastctl cluster upgrade'"
 
-/* false: the bytes are no such row. */
+/* Decodes a row of the query `heads`. Returns false if the bytes are malformed. */
 bool admin_head_get(struct proto_str bytes, struct proto_head_row *head);
-/* NULL: no memory. */
+/* Returns the head as a JSON object, or NULL if memory runs out. */
 yyjson_mut_val *admin_head_json(yyjson_mut_doc *doc, const struct proto_head_row *head);
 
 #endif

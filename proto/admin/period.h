@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The period of a report (usage, calls, facts), in the zone of its org. The caller asks the ledger:
- *
- *   admin_read, the org's row, admin_period_begin, [admin_period_query, admin_period_row], the report
+ * Works out the period of a report (usage, calls or facts) in the time zone of its org, and
+ * describes it for people and in JSON.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_PERIOD_H
 #define HOLDFAST_PROTO_ADMIN_PERIOD_H
@@ -13,14 +12,23 @@ enum { ADMIN_LOCAL_TEXT = 40, ADMIN_NOTICE_MAX = 480 };
 struct admin_period {
     char zone[ADMIN_ZONE_TEXT];
     char offsets[PROTO_OFFSETS_MAX];
-    uint32_t offsets_n;      /* 0: it has not begun */
-    bool zoned;              /* the org has more than a utc_offset */
-    bool plain_date;         /* a bound was given so, and means UTC */
-    struct proto_span asked; /* 0: no bound */
-    struct proto_span added; /* what the sums have */
-    unsigned rows;           /* that admin_period_row has read */
+    /* This is the length of `offsets`. It is 0 until admin_period_begin() has succeeded. */
+    uint32_t offsets_n;
+    bool zoned; /* The org's time zone is not just an offset of whole hours. */
+    /* The request has a date without a time, which means midnight UTC and not the org's
+     * midnight. */
+    bool plain_date;
+    /* The request asks for this period. A start or end of 0 means unbounded. */
+    struct proto_span asked;
+    /* The sums really cover this period, because the usage store rounds the bounds of old sums. */
+    struct proto_span added;
+    /* The usage store tells the start and end of `added` in one row each. This counts the rows read
+     * so far. */
+    unsigned rows;
     int64_t first_row_us;
-    int64_t paced_since_us; /* not 0: it is this month, and its sums get a forecast */
+    /* If not 0, the report is for the current month, and gets a forecast from the spend since this
+     * time. */
+    int64_t paced_since_us;
 };
 
 static inline bool admin_is_report(const struct admin_operation *op)
@@ -28,26 +36,31 @@ static inline bool admin_is_report(const struct admin_operation *op)
     return op->query >= PROTO_QUERY_usage && op->query <= PROTO_QUERY_facts && !op->author;
 }
 
-/* Reads "2026-11" or "2026-3". month: in local time. */
+/* Parses a month such as "2026-11" or "2026-3" into its start and end in local time. Returns false
+ * if `v` is no month. */
 bool admin_period_month(yyjson_mut_val *v, struct proto_span *month);
-/* The `complete` of reports: checks month, since and until. */
+/* Checks the fields month, since and until. It is the `complete` callback of reports. */
 bool admin_period_complete(struct admin_reader *r, void *query);
-/* Gives the query the bounds of the request's month. False: the row is damaged. */
+/* Initialises `p` from the org's row. If the request names a month, sets the bounds of `report` to
+ * that month. Returns false if the org's time zone is invalid. */
 bool admin_period_begin(struct admin_period *p, const struct proto_org_row *org,
                         yyjson_mut_val *request, struct proto_query *report);
 
 bool admin_period_is_utc(const struct admin_period *p);
-/* What the zone's clocks show, as "2026-10-25T02:30:00+01:00". */
+/* Writes a time as local time in the org's zone, such as "2026-10-25T02:30:00+01:00". */
 void admin_period_local(const struct admin_period *p, int64_t time_us, char text[ADMIN_LOCAL_TEXT]);
-/* For a file's name: "2026-11", "2026-11-01-to-2026-11-15", "until-2026-11-15". Both days count. */
+/* Appends the period as a part of a file name: "2026-11", "2026-11-01-to-2026-11-15" or
+ * "until-2026-11-15". The first and the last day are included. */
 void admin_period_name(const struct admin_period *p, struct proto_text *t);
-/* What people may not expect of this period. False: nothing. */
+/* Writes a notice if the period may differ from what the user meant. Returns false if there is
+ * nothing to tell. */
 bool admin_period_notice(const struct admin_period *p, char text[ADMIN_NOTICE_MAX]);
-/* Adds `period` to an answer. In a zone it also adds `local_time` to each row that has a time.
- * Sums of this month get `forecast`, unless it is too early. */
+/* Adds the field `period` to an answer. If `zoned` is set, each row with a time also gets
+ * `local_time`. Sums of the current month get `forecast`, unless too little of the month has
+ * passed. */
 void admin_period_write(const struct admin_period *p, yyjson_mut_doc *doc, yyjson_mut_val *to,
                         const struct admin_operation *op);
-/* The `time` of a row in JSON. False: it has none. */
+/* Reads the field `time` of a JSON row. Returns false if the row has none. */
 bool admin_period_time_of(yyjson_mut_val *row, int64_t *time_us);
 
 #endif

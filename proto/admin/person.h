@@ -1,20 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0
- * People in requests and answers: their addresses, names and links. All of it needs the vault.
+ * Handles people's e-mail addresses, names and sign-in links in requests. Addresses and names need
+ * the vault, the key that encrypts them.
+ *
+ * A function that returns bool returns false if it refuses the request. Its error then names the
+ * request's field `member`.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_PERSON_H
 #define HOLDFAST_PROTO_ADMIN_PERSON_H
 
 #include "proto/admin/admin.h"
 
-/* Each returns false if the request is refused. member: the one that a refusal names. */
+/* Refuses the request if the reader has no vault. */
 bool admin_needs_vault(struct admin_reader *r, const char *member);
-/* The id of a typed address in hex, as the queries `members` and `invites` take it. Without `find`
- * the address is only checked. */
+/* Computes the id of an e-mail address in hex, as the queries `members` and `invites` take it. If
+ * r->find is NULL, the address is only validated. */
 bool admin_address_id(struct admin_reader *r, const char *member, struct proto_str typed,
                       struct proto_str *hex);
-/* Seals a person's name, without the blanks at its ends. An empty one stays empty. */
+/* Replaces *name by its encrypted form, after trimming spaces. An empty name stays empty. */
 bool admin_seal_name(struct admin_reader *r, const char *member, struct proto_str *name);
-/* Sets r->link to the dashboard's page `page` with this secret. */
+/* Sets r->link to the URL of the dashboard's page `page`, followed by the secret. */
 bool admin_show_link(struct admin_reader *r, const char *member, const char *page,
                      const char *secret);
 /* Makes the random secret of a sign-in link or a session, and the hash that the ledger stores. */

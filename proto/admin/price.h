@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A row of the price catalogue as JSON, for the admin API and for holdfastctl.
+ * Converts a row of the price catalogue to JSON, for the admin API and for holdfastctl.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_PRICE_H
 #define HOLDFAST_PROTO_ADMIN_PRICE_H
@@ -8,13 +8,14 @@
 
 enum { ADMIN_PRICE_TEXT_MAX = 48 };
 
-/* price/list, then price/active. */
+/* This array has the operation price/list at index 0, and price/active at index 1. */
 extern const struct admin_operation admin_price_operations[];
 
 void admin_price_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto_price *p);
-/* The same without the limits that the catalogue does not give: a row of price/list. */
+/* Writes a row of price/list. Unlike admin_price_write(), it omits unknown token limits instead of
+ * writing null. */
 void admin_price_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto_price *p);
-/* A price that is not negative, in exact dollars per million units. Returns `text`. */
+/* Formats a non-negative price as exact dollars per million units. Returns `text`. */
 const char *admin_price_print(int64_t price, char text[ADMIN_PRICE_TEXT_MAX]);
 const char *admin_class_name(unsigned class);
 

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Says in words why the ledger refused a command or a query.
+ * Explains in words why the ledger refused a command or a query.
  *
- * A result is part of the hash chain, so it cannot say more than it does. Some codes have several
- * causes. For those, admin_cause_query() names a query whose rows tell them apart. The caller asks
- * it and gives each row to admin_cause_row(). Without the rows, the text names all causes.
+ * A result is part of the hash chain, so no details can be added to it, and some codes have several
+ * causes. For those, admin_cause_query() names a query whose rows tell the causes apart. The caller
+ * sends that query, and passes each row to admin_cause_row(). Without the rows, the message lists
+ * all possible causes.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_REFUSAL_H
 #define HOLDFAST_PROTO_ADMIN_REFUSAL_H
@@ -11,31 +12,35 @@
 #include "proto/admin/admin.h"
 #include "proto/bounds.h"
 
-/* All zero: nothing is known. */
+/* These facts help to explain a refusal. A zeroed struct means that none are known. */
 struct admin_cause {
-    /* of the caller, from whoami */
+    /* The next fields describe the caller, as the query `whoami` tells. */
     uint8_t role, gives;
     uint32_t rights, member;
-    bool invitation; /* it is the link of one */
-    bool blocked;    /* its member is */
+    bool invitation; /* The caller's credential is an invitation link. */
+    bool blocked;    /* The member who owns the credential is blocked. */
     struct proto_uuid org;
-    /* of a refused query: `next` of its answer. web_url: of the dashboard; NULL: not known */
+    /* `stop` is the field `next` of a refused query's answer, which tells why a credential is
+     * stopped. `web_url` is the dashboard's URL, or NULL if it is unknown. */
     uint64_t stop;
     const char *web_url;
-    /* from the org's budgets; deleted ones are not counted */
-    uint32_t budgets;    /* without those of revoked keys */
-    uint32_t of_revoked; /* keys */
-    uint32_t of_subject; /* that the command names */
+    /* The next fields count the org's budgets that are not deleted. */
+    uint32_t budgets;    /* This count leaves out the budgets of revoked keys. */
+    uint32_t of_revoked; /* This many budgets belong to revoked keys. */
+    uint32_t of_subject; /* This many budgets have the same subject as the command. */
     uint32_t n_models;
-    char models[CORE_DOWNGRADES_MAX][PROTO_NAME_MAX + 1]; /* the cheaper ones */
+    /* The budgets downgrade calls to these cheaper models. */
+    char models[CORE_DOWNGRADES_MAX][PROTO_NAME_MAX + 1];
 };
 
-/* A PROTO_QUERY_*, or 0 for none. command: NULL if a query was refused. */
+/* Returns the PROTO_QUERY_* that tells the causes of `code` apart, or 0 if none is needed.
+ * `command` is NULL if a query was refused. */
 uint8_t admin_cause_query(const struct proto_command *command, unsigned code);
 void admin_cause_row(struct admin_cause *cause, const struct proto_command *command, unsigned query,
                      const union admin_row *row);
 
-/* dashes: stands before the name of a field, "--" or "". */
+/* These functions write the message to `why`. `dashes` is put before each field's name: "--" for a
+ * command line, or "". */
 void admin_refusal(const struct proto_command *command, const struct proto_result *result,
                    const struct admin_cause *cause, const char *dashes, char why[ADMIN_WHY_MAX]);
 void admin_query_refusal(const struct proto_query *query, unsigned code,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the org's statement (statement_org.c) and a reseller's invoices (invoice.c) are made of (F70).
- * statement.c reads the request, asks the ledger, and checks that usage and money agree. Private to
- * proto/admin.
+ * This header has what the org's monthly statement (statement_org.c) and a reseller's invoices
+ * (invoice.c) share (F70). statement.c reads the request, queries the ledger, and checks that usage
+ * and money agree. The header is private to proto/admin.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_STATEMENT_H
 #define HOLDFAST_PROTO_ADMIN_STATEMENT_H
@@ -9,27 +9,31 @@
 #include "proto/admin/document.h"
 
 enum {
-    INVOICE_MARKUP_MAX = 1000, /* percent */
-    INVOICE_NUMBER_MAX = 64,   /* bytes */
-    INVOICE_TEXT_MAX = 400,    /* bytes of an address or a note */
+    INVOICE_MARKUP_MAX = 1000, /* A markup is at most this many percent. */
+    INVOICE_NUMBER_MAX = 64,   /* An invoice number has at most this many bytes. */
+    INVOICE_TEXT_MAX = 400,    /* An address or a note has at most this many bytes. */
 };
 
-/* The calls of one model. An element of the document's `list`. */
+/* A line sums the calls of one team, key or customer to one model. The document's `list` is an
+ * array of lines. */
 struct statement_line {
-    uint32_t number;  /* of the team or key; 0: none */
-    const char *name; /* of the team, key or customer */
+    uint32_t number;  /* This is the number of the team or key, or 0 if there is none. */
+    const char *name; /* This is the name of the team, key or customer. */
     const char *model;
     int64_t spent, calls, input_tokens, output_tokens;
 };
 
 struct statement {
     unsigned step;
-    unsigned subject; /* of invoices: PROTO_BY_customer, _team or _key. 0: the org's statement */
+    /* Invoices are made out by PROTO_BY_customer, PROTO_BY_team or PROTO_BY_key. For the org's own
+     * statement this is 0. */
+    unsigned subject;
     struct proto_month_row month;
-    struct proto_month_row earlier; /* the same month, before its usage was read */
-    struct proto_span added;        /* the time of the lines */
-    int64_t usage;                  /* what the whole org has spent, as the usage store says */
-    bool folded;                    /* some names were too many to be kept */
+    /* This is the same month's row as it was before the usage was read. */
+    struct proto_month_row earlier;
+    struct proto_span added; /* The lines cover this period. */
+    int64_t usage;           /* The whole org has spent this much, according to the usage store. */
+    bool folded; /* The usage store had too many customer names, and has merged some of them. */
 };
 
 static inline struct statement_line *statement_lines(const struct admin_document *d, size_t *n)
@@ -37,19 +41,19 @@ static inline struct statement_line *statement_lines(const struct admin_document
     *n = d->list.end / sizeof(struct statement_line);
     return (void *)d->list.base;
 }
-/* The usage store had no room for the names of these calls. A caller can choose such a customer,
- * but not such a model. */
+/* Returns whether the line sums calls whose names the usage store had no room for. The model is
+ * compared, too, because a client could give a real customer that placeholder name. */
 static inline bool statement_is_folded(const struct statement_line *line)
 {
     return strcmp(line->name, "(too many names)") == 0 && strcmp(line->model, line->name) == 0;
 }
-/* What the calls of the month have cost the org. */
+/* Returns what the month's calls have cost the org, with fees and less what was given back. */
 static inline int64_t statement_spent(const struct proto_month_row *m)
 {
     return (int64_t)((uint64_t)m->spend + (uint64_t)m->fee - (uint64_t)m->given_back);
 }
 
-/* Adds a line's model, calls and tokens. */
+/* Adds a line's model, calls and tokens to the JSON object `to`. */
 static inline void statement_write_use(const struct admin_document *d, yyjson_mut_val *to,
                                        const struct statement_line *line)
 {
@@ -72,7 +76,7 @@ static inline void statement_write_use(const struct admin_document *d, yyjson_mu
         .name = "amount", .kind = ADMIN_MONEY                                                      \
     }
 
-/* "2027-01-01 to 2027-01-31 (UTC)" */
+/* Appends the document's period, as in "2027-01-01 to 2027-01-31 (UTC)". */
 static inline void statement_print_days(const struct admin_document *d, struct proto_text *t)
 {
     proto_text_put(t, admin_text_at(d->out, "/period/first_day"));
@@ -83,13 +87,14 @@ static inline void statement_print_days(const struct admin_document *d, struct p
     proto_text_put(t, ")");
 }
 
-/* Each `write` finishes d->out from the sorted lines. The others are as in struct admin_author. */
+/* The two functions named *_write complete d->out from the sorted lines. Those named *_lay_out and
+ * *_table implement the callbacks of struct admin_author. */
 void statement_org_write(struct admin_document *d);
 void statement_org_lay_out(const struct admin_document *d, struct paper *p);
 yyjson_mut_val *statement_org_table(const struct admin_document *d,
                                     const struct admin_field **columns);
 
-/* Checks the fields that only invoices have. */
+/* Checks the request's fields that only invoices have. Returns false if it refuses the request. */
 bool invoice_check(struct admin_reader *r, bool is_invoice);
 void invoice_write(struct admin_document *d);
 void invoice_lay_out(const struct admin_document *d, struct paper *p);

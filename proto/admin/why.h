@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Why a call was refused, as members of its row in `calls`. They are no columns of the CSV.
+ * Explains why a call was refused, in two JSON fields of its row in the report `calls`. CSV does
+ * not have them.
  *
- *   why       sentences for people: which ceiling or rule it was, its figures, and what is not kept
- *   refusal   the same figures for programs, if they are kept
+ * The field `why` has sentences for people: they name the budget, limit or rule, and its figures.
+ * The field `refusal` has the same figures for programs, if they were recorded.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_WHY_H
 #define HOLDFAST_PROTO_ADMIN_WHY_H
 
 #include "proto/admin/admin.h"
 
-/* Adds `why`. to: has the other members of the row already. */
+/* Adds the field `why` to `to`, which must already have the row's other fields. */
 void admin_why_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto_call_row *row);
-/* The members of `refusal` for an enum proto_cause_kind; NULL: there is no such kind. */
+/* Returns the fields of `refusal` for an enum proto_cause_kind, or NULL for an unknown kind. */
 const struct admin_field *admin_why_fields(unsigned kind);
 
 #endif

@@ -13,12 +13,13 @@
 #include "proto/base/typed.h"
 #include "proto/types.h"
 
-/* text: a result of typed.h. Returns the list, to be freed: a copy of the text if that is clean, else
- * one word a line. NULL: `why` names the line of a word that is too long, or no memory. */
+/* Converts a text that a function of typed.h has returned; the caller frees the result. A text that
+ * needs no change is copied; any other becomes one word on each line. Returns NULL if a word is too
+ * long or memory runs out, and writes the reason to `why`. */
 char *admin_words_convert(const char *text, char why[BASE_TYPED_WHY]);
-/* Of a stored list. */
+/* Returns the number of words in a stored list. */
 uint32_t admin_words_count(struct proto_str list);
-/* What its author may have meant otherwise. NULL: nothing. */
+/* Returns a warning if the stored list may not be what its author meant, or else NULL. */
 const char *admin_words_note(struct proto_str list);
 
 #endif

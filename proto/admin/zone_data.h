@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The system's zone data: the files below $TZDIR, or below /usr/share/zoneinfo. Any thread may call.
- * The functions block, but read only one small file or the names of some folders.
+ * Reads the system's time zone database, below $TZDIR or /usr/share/zoneinfo. The functions are
+ * thread-safe. They block, but read only one small file or the names in a few folders.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_ZONE_DATA_H
 #define HOLDFAST_PROTO_ADMIN_ZONE_DATA_H
@@ -9,12 +9,16 @@
 
 const char *zone_data_folder(void);
 
-/* Writes the list (proto/zone.h) of the zone, from from_s on and as far as it has room. Returns its
- * bytes, or -ENOENT: no zone has this name; -ENOPKG: there is no zone data; -EBADMSG: the file is
- * damaged; -ERANGE: the list cannot hold one of the offsets. */
+/* Writes the zone's UTC offsets (proto/zone.h) from `from_s` on, as many as fit. Returns their size
+ * in bytes, or one of these errors:
+ *   -ENOENT   No zone has this name.
+ *   -ENOPKG   The time zone database is not installed.
+ *   -EBADMSG  The zone's file is damaged.
+ *   -ERANGE   One of the offsets is outside the supported range. */
 int zone_data_read(const char *name, int64_t from_s, char offsets[PROTO_OFFSETS_MAX]);
 
-/* The zone that somebody most likely meant. False: none is near. */
+/* Writes the name of the zone that is closest to a mistyped name. Returns false if none is
+ * close. */
 bool zone_data_suggest(const char *typed, char name[PROTO_ZONE_NAME_MAX + 1]);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * libcurl, for the commands that speak HTTP. It is loaded only for them: linked, its many libraries
- * would slow down every command.
+ * Loads libcurl at run time, for the commands that use HTTP. If it were linked, loading its many
+ * dependencies would slow down every command.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LIBCURL_H
 #define HOLDFAST_TOOLS_CTL_LIBCURL_H
@@ -21,13 +21,16 @@ struct libcurl {
 };
 extern struct libcurl libcurl;
 
-/* Fills `libcurl`. NULL, or why it cannot be loaded. */
+/* Loads the library and fills `libcurl`. Returns NULL on success, or else the reason for the
+ * failure. */
 const char *libcurl_load(void);
 
-enum libcurl_way { LIBCURL_UNSAFE, LIBCURL_LOOPBACK /* plain HTTP */, LIBCURL_HTTPS };
-/* Sets the whole URL. Unsafe is also what is no URL. */
+/* LIBCURL_LOOPBACK means plain HTTP to this machine. */
+enum libcurl_way { LIBCURL_UNSAFE, LIBCURL_LOOPBACK, LIBCURL_HTTPS };
+/* Parses `text` into `url`, and returns how safe the connection is. A text that is no URL gives
+ * LIBCURL_UNSAFE. */
 enum libcurl_way libcurl_set_url(CURLU *url, const char *text);
-/* Trusts the authorities in that file. A fault of the file shows in the request. */
+/* Makes the handle trust the CAs in `file`. If the file is bad, the request fails later. */
 void libcurl_trust(CURL *easy, const char *file);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Calls that were charged at a provisional price, beside what they cost at their true price
- * (proto/provisional.h). Reading them needs the operator's token. Functions that return int give an
- * enum ctl_exit.
+ * Compares what calls were charged at a provisional price (proto/provisional.h) with what they cost
+ * at their true price. Reading the calls needs the operator's token. Functions that return int
+ * return an enum ctl_exit.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SURPLUS_H
 #define HOLDFAST_TOOLS_CTL_SURPLUS_H
@@ -9,43 +9,51 @@
 #include "proto/base/buf.h"
 #include "tools/ctl/price.h"
 
-/* The fields are those of a proto_provisional_row. The texts are in c->doc. */
+/* This is one such call, copied from a struct proto_provisional_row. Its strings live in the
+ * command's JSON document. */
 struct surplus_call {
     struct proto_uuid hold;
     uint64_t id, share;
     int64_t time_us, paid, fee;
-    int64_t cost; /* at the true price; negative: the catalogue does not have it yet */
+    /* This is the cost at the true price. It is negative if the catalogue does not have that price
+     * yet. */
+    int64_t cost;
     uint32_t key;
     bool estimated;
     const char *customer, *provider, *model;
-    const char *name; /* the row's `price`, without an option */
+    /* This is the name that the call was priced under, without an option such as "@priority". */
+    const char *name;
 };
 
-/* The sums over some calls. The amounts are those of the calls that have a true price. */
+/* These are sums over several calls. `unpriced` counts the calls without a true price; the other
+ * fields leave those out. */
 struct surplus_sum {
     int64_t calls, unpriced, paid, cost;
 };
 
 /* ---- surplus.c ---- */
-/* Adds a struct proto_org_row for each org, with its name in c->doc. Below the feature level of
- * provisional prices it adds none. */
+/* Appends a struct proto_org_row for each org to `orgs`; its name is copied into c->doc. It appends
+ * none if the cluster's feature level has no provisional prices. */
 int surplus_orgs(struct ctl *c, struct base_buf *orgs);
-/* The row that edges would charge such a call by; NULL: the catalogue has none. */
+/* Returns the catalogue's price that an edge would now charge for this call, or NULL if there is
+ * none. */
 const struct proto_price *surplus_true_row(const struct prices *catalogue,
                                            const struct proto_provisional_row *row);
-/* Adds a struct surplus_call for each of the org's calls, sorted by name, share and id. The reading
- * fails at until_ms on the monotonic clock; 0: it takes as long as it needs. */
+/* Appends a struct surplus_call for each of the org's calls to `calls`, sorted by name, share and
+ * id. It fails when the monotonic clock reaches `until_ms`; 0 means no deadline. */
 int surplus_read(struct ctl *c, const struct proto_uuid *org, const struct prices *catalogue,
                  uint64_t until_ms, struct base_buf *calls);
-/* Adds up the calls from `first` on that have its name. Returns the first call of the next name. */
+/* Adds `first` and the following calls with the same name to `sum`. Returns the first call with
+ * another name, or `end`. */
 const struct surplus_call *surplus_add(const struct surplus_call *first,
                                        const struct surplus_call *end, struct surplus_sum *sum);
-/* Writes `charged`, `true_cost`, `surplus` and `shortfall`. */
+/* Writes the sums as the JSON fields `charged`, `true_cost`, `surplus` and `shortfall`. */
 void surplus_write(struct ctl *c, yyjson_mut_val *to, const struct surplus_sum *sum);
 
 /* ---- price_provisional.c ---- */
-/* Names the models that were served at a provisional price, each with what to do about it. It never
- * fails a command, and gives up after PRICE_PATIENCE_MS. catalogue: NULL for the active one. */
+/* Lists the models that were served at a provisional price, and what to do about each. It never
+ * fails the command, and gives up after PRICE_PATIENCE_MS. If `catalogue` is NULL, the active
+ * catalogue is used. */
 void price_provisional_tell(struct ctl *c, const struct prices *catalogue);
 
 /* ---- price_rebate.c ---- */
