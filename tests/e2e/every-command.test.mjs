@@ -111,7 +111,7 @@ async function start(t) {
     await cluster.ctl('org', 'create', '--name', 'acme');
     await cluster.ctl('service', 'make', '--name', 'gone', '--out', path('gone.token'));
     await acme('deposit', '--amount', '10');
-    await post(cluster.edgeUrl(1), (await acme('key', 'create', '--label', 'web')).api_key, chat('small'), { headers: { 'x-holdfast-customer': 'globex' } });
+    await post(cluster.edgeUrl(1), (await acme('key', 'create', '--label', 'web')).api_key, chat('small', { metadata: { customer_id: 'globex' } }));
     await byPort(`login --link ${(await acme('member', 'invite', '--email', 'ann@example.com')).link}`);
     await byPort(`login --link ${(await cluster.ctl('web')).link}`);
     const { hold, time } = await until('the call to be listed', async () => (await acme('calls')).calls[0]);
