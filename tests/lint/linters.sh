@@ -12,7 +12,8 @@ count from the root of the tree. tests/lint/new_files.sh lists the new files.
 
   C           clang-format, clang-tidy
   shell       shellcheck
-  JavaScript  eslint; outside tests/ also tsc, which checks the JSDoc types
+  JavaScript  eslint; outside tests/ also tsc, which checks the JSDoc types;
+              those of the admin API come from docs/admin-openapi.json
   Python      ruff; it comes from conda-forge, and is skipped if it is missing
 
 clang-tidy is slow. Without a PATH, it checks only the files whose code or
@@ -85,6 +86,7 @@ language_of() {
     *.c | *.h) echo c ;;
     *.sh | *.bash) echo shell ;;
     *.js | *.mjs | *.cjs) echo javascript ;;
+    *.ts) echo typescript ;;
     *.py) echo python ;;
     *)
         first=$(head -c 100 "./$1" | tr -d '\0' | sed -n 1p)
@@ -105,6 +107,7 @@ while IFS= read -r file; do
     c) c+=("$file") ;;
     shell) shell+=("$file") ;;
     python) python+=("$file") ;;
+    typescript) typed+=("$file") ;;
     javascript)
         javascript+=("$file")
         [[ $file == tests/* ]] || typed+=("$file")
@@ -220,13 +223,21 @@ run_eslint() {
         "$here/node_modules/.bin/eslint" --config "$here/eslint.config.mjs" --max-warnings 0 "$@"
 }
 
+# edge/web/answers.ts imports these types.
+generate_api_types() {
+    [ -f docs/admin-openapi.json ] || return 0
+    mkdir -p build/lint &&
+        node "$here/api_types.mjs" <docs/admin-openapi.json >build/lint/admin-api.d.ts
+}
+
 # tsc also checks the old files that the new ones import. Those findings are dropped.
 run_tsc() {
     local output status=0
-    need_npm_packages || return
+    need_npm_packages && generate_api_types || return
     output=$("$here/node_modules/.bin/tsc" --allowJs --checkJs --strict --noEmit --pretty false \
         --target es2023 --module preserve --moduleDetection force --skipLibCheck \
-        --typeRoots "$here/node_modules/@types" --types node "$@" 2>&1) || status=$?
+        --allowImportingTsExtensions --typeRoots "$here/node_modules/@types" --types node \
+        "$@" 2>&1) || status=$?
     awk -v status=$status '
         FILENAME != "-" { new[$0]; next }
         /^[^ ]/ {

@@ -47,6 +47,7 @@ plant old.h "$bad_macro"
 plant old.mjs 'export function old(x) { return x + unknown; }'
 plant first.sh "${bad_shell[@]}"
 plant second.py 'import os'
+(cd "$project" && cp --parents edge/web/app/api.js edge/web/answers.ts "$tree")
 commit 'old files'
 git tag baseline
 
@@ -100,6 +101,10 @@ plant tests/a.mjs 'const unused = 1;'
 plant tests/script '#!/usr/bin/env node' 'unknown();'
 plant edge/web/app/a.js '/** @type {number} */' 'export const n = document.title;' \
     'export const same = (x) => x;'
+(cd "$project" && cp --parents docs/admin-openapi.json "$tree")
+plant edge/web/app/page.js "import { get, getAll, list, post } from './api.js';" \
+    "(await get('key/list')).kyes;" "(await post('key/create')).api_kye;" \
+    "(await getAll('key/list'))[0].lable;" "(await list('team'))[0].nmae;" "get('key/lsit');"
 plant a.py 'import sys'
 python='^a.py:1:.*F401' ruff='ruff '
 if ! PATH=$project/build/tools/ruff/bin:$PATH command -v ruff >/dev/null; then
@@ -109,5 +114,8 @@ fi
 expect 1 '^tests/a.c:2:.*clang-format' 'tests/a.c:2:.*cert-err34-c' 'a.h:1:.*macro-parentheses' \
     '^first.sh:2:.*SC2086' '^tools/no ending:2:.*SC2086' "'unused' .*no-unused-vars" \
     "'unknown' .*no-undef" '^edge/web/app/a.js\(2,.*TS2322' '^edge/web/app/a.js\(3,.*TS7006' \
-    "$python" "failed: clang-format shellcheck eslint tsc ${ruff}clang-tidy\$"
+    "page.js\(2,.*'kyes' does not exist" "page.js\(3,.*'api_kye' does not exist" \
+    "page.js\(4,.*'lable' does not exist" "page.js\(5,.*'nmae' does not exist" \
+    'page.js\(6,.*key/lsit' "$python" \
+    "failed: clang-format shellcheck eslint tsc ${ruff}clang-tidy\$"
 echo 'selftest: each linter finds its fault, and only in new files'

@@ -3,6 +3,8 @@
 import { capital } from './format.js';
 import { queryString, route } from './route.js';
 
+/** @import { Answer, Noun, Path, Row } from '../answers.ts' */
+
 const TIMEOUT_MS = 15_000;
 const IMPORT_TIMEOUT_MS = 120_000; // up to 1,000 commands, one after the other
 const NOTICED_MAX = 2048; // limits and blocks; further ones are shown without notices
@@ -43,13 +45,18 @@ async function request(address, options, ifSilent) {
     return answer;
 }
 
+/** @type {<P extends Path>(path: P, query?: object) => Promise<Answer<P>>} */
 export const get = (path, query) => request(url(path, query), {}, 'Holdfast does not answer.');
 
+/** @type {<P extends Path>(path: P, body?: object, query?: object) => Promise<Answer<P>>} */
 export const postOnce = (path, body = {}, query = {}) => request(url(path, query),
     { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) },
     'Holdfast did not answer. Check whether the change was made before you try again.');
 
-/** A change that needs a fresh session is sent again after the person has signed in again. */
+/**
+ * A change that needs a fresh session is sent again after the person has signed in again.
+ * @type {<P extends Path>(path: P, body?: object, query?: object) => Promise<Answer<P>>}
+ */
 export async function post(path, body, query) {
     try {
         return await postOnce(path, body, query);
@@ -67,7 +74,10 @@ export function setMayExport(may) {
     mayExport = may;
 }
 
-/** All rows of a list: in one request, or page by page for somebody who may not export. */
+/**
+ * All rows of a list: in one request, or page by page for somebody who may not export.
+ * @type {<P extends Path>(path: P, query?: object) => Promise<Row<P>[]>}
+ */
 export async function getAll(path, query) {
     if (mayExport) {
         return get(path, { ...query, format: 'ndjson' });
@@ -99,11 +109,17 @@ async function withNotices(noun) {
     return after ? rows.concat(await getAll(`${noun}/list`, { after })) : rows;
 }
 
-/** list('team'): all teams but the deleted ones. */
+/**
+ * list('team'): all teams but the deleted ones.
+ * @type {<N extends Noun>(noun: N) => Promise<Row<`${N}/list`>[]>}
+ */
 export const list = async (noun) =>
     (await (['budget', 'limit', 'customer'].includes(noun) ? withNotices(noun) : getAll(`${noun}/list`))).filter((row) => !row.deleted);
 
-/** The teams, keys or budgets with these numbers, and some others. Their lists are in the order of the numbers. */
+/**
+ * The teams, keys or budgets with these numbers, and some others. Their lists are in the order of the numbers.
+ * @type {<N extends Noun>(noun: N, numbers: number[]) => Promise<Row<`${N}/list`>[]>}
+ */
 export async function numbered(noun, numbers) {
     const rows = [];
     let read = 0;

@@ -5,19 +5,7 @@ import { link } from './route.js';
 import { h } from './ui/dom.js';
 import { banner, figure } from './ui/parts.js';
 
-/**
- * @typedef {object} Org the members of `org show` that are about its money
- * @property {string} credit_line dollars, or 'unlimited'
- * @property {number} credit_line_nanos
- * @property {number} credit_left_nanos
- * @property {number} drawn_nanos
- * @property {number} balance_nanos
- * @property {number} held_nanos
- * @property {number} usage_nanos
- * @property {number} fees_nanos
- * @property {number} open_holds
- * @property {boolean} uncapped
- */
+/** @import { Org } from '../answers.ts' */
 
 /** @param {Org} org */
 const isUnlimited = (org) => org.credit_line === 'unlimited';

@@ -4,20 +4,8 @@ import { get } from './api.js';
 import { clock, date, day, minute, money } from './format.js';
 import { h } from './ui/dom.js';
 
-/**
- * @typedef {object} Budget the members of a row of `budget list` that are about its forecast
- * @property {number} budget
- * @property {string} selector
- * @property {string} name
- * @property {string} window
- * @property {string} mode
- * @property {string | null} limit
- * @property {string | null} [email]
- * @property {'too_early' | 'on_track' | 'at_risk' | 'used_up' | null} outlook
- * @property {number} [forecast_nanos]
- * @property {string | null} runs_out
- * @property {string | null} forecast_from
- */
+/** @import { Row } from '../answers.ts' */
+/** @typedef {Row<'budget/list'>} Budget */
 
 /** @param {Budget} budget */
 export const isAtRisk = ({ outlook }) => outlook === 'at_risk' || outlook === 'used_up';
@@ -47,7 +35,6 @@ export async function namesAtRisk(budgets) {
     if (!budgets.some(({ selector, window }) => selector === '*' && window !== 'absolute')) {
         return [];
     }
-    /** @type {{ budgets: Budget[] }} */
     const page = await get('budget/list', { at_risk: 'yes' });
     return page.budgets.filter(({ selector }) => selector === '*').map((row) => (row.name === '*' ? { ...row, name: row.email ?? '(erased)' } : row));
 }

@@ -1,19 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the pages about people share: the rows of the admin API, roles, and why keys stop.
+// What the pages about people share: roles, and why keys stop.
 import { get } from './api.js';
 import { link } from './route.js';
 import { h } from './ui/dom.js';
 
-/**
- * @typedef {{ member: number, email: string, name: string, role: string, removed: boolean, team: number, team_name: string,
- *     keys: number, keys_stopped: string | null, spent_nanos: number, sso: boolean, models: string[], blocked: boolean,
- *     joined: string, signed_in: string | null,
- *     scim: string | null }} Member
- * @typedef {{ member: number, role: string, gives: string | null, label: string, team: number, team_name: string,
- *     keys_stopped: string | null, stops: string | null, stops_soon: boolean, sso: boolean, sso_only: boolean, models: string[], model_lists: Record<string, string[]>, api_url: string }} Me the answer of whoami
- * @typedef {{ key: number, label: string, public: string, team: number, stopped: string | null, spent_nanos: number }} Key
- * @typedef {{ me: Me, query: Record<string, string>, can: (right: string) => boolean }} View what a page gets
- */
+/** @import { Me, Member } from '../answers.ts' */
 
 /** From the lowest to the highest. @type {Record<string, string>} */
 export const ROLES = { viewer: 'Viewer', member: 'Member', admin: 'Admin', owner: 'Owner' };
@@ -38,19 +29,19 @@ export const SCIM_NOTES = { managed: 'Managed by SCIM', provisioned: 'Joins by s
 /** @param {string | null} role */
 const rank = (role) => Object.keys(ROLES).indexOf(role ?? '');
 
-/** Whether I may give this role, and change those who have it. @param {Me} me @param {string} role */
+/** Whether I may give this role, and change those who have it. @param {Me} me @param {Member['role']} role */
 export const manages = (me, role) => rank(me.gives) >= Math.max(0, rank(role));
 
 /** @param {Me} me */
 export const roleChoices = (me) => Object.entries(ROLES).filter(([role]) => manages(me, role));
 
-/** An erased member has only a number. @param {{ member: number, email?: string }} row */
+/** An erased member has only a number. @param {Pick<Member, 'member' | 'email'>} row */
 export const addressOf = (row) => row.email || `Member #${row.member}`;
 
-/** @param {{ member: number, email?: string }} row @param {string} [text] */
+/** @param {Pick<Member, 'member' | 'email'>} row @param {string} [text] */
 export const memberLink = (row, text = addressOf(row)) =>
     h('a', { href: link('members', { member: row.member }), onclick: () => scrollTo(0, 0) }, text);
 
-/** The personal keys that are not revoked, the latest first. @param {number} member @returns {Promise<Key[]>} */
+/** The personal keys that are not revoked, the latest first. @param {number} member */
 export const keysOf = async (member) =>
-    (await get('key/list', { member })).keys.sort((/** @type {Key} */ a, /** @type {Key} */ b) => b.key - a.key);
+    (await get('key/list', { member })).keys.sort((a, b) => b.key - a.key);

@@ -4,7 +4,11 @@ import { capital, count, exactDollars, minute, plural, whose, zone } from './for
 import { link } from './route.js';
 import { h } from './ui/dom.js';
 
-/** @typedef {Record<string, any>} Row A row of `calls`, or its `refusal`. */
+/** @import { Row } from '../answers.ts' */
+/**
+ * @typedef {Row<'calls'>} Call
+ * @typedef {Call['refusal']} Refusal
+ */
 
 // The ledger's codes that do not read as words.
 const REASONS = new Map(Object.entries({
@@ -14,27 +18,27 @@ const REASONS = new Map(Object.entries({
     model_not_allowed: 'Key may not use this model', paused: 'Organisation is paused',
 }));
 
-/** @param {Row} call */
+/** @param {Call} call */
 export const reasonOf = ({ reason }) => REASONS.get(reason) ?? capital(reason.replaceAll('_', ' '));
 
-/** "Team research". @param {Row} call */
+/** "Team research". @param {Call} call */
 function owner({ refusal: { scope, name, subject, shared }, email }) {
     const unnamed = shared ? 'names that are new, together' : subject ? `#${subject}` : '(name not kept)';
     return whose({ scope, name: name || unnamed, email: scope === 'member' && email });
 }
 
-/** @param {Row} refusal */
+/** @param {Refusal} refusal */
 const budgetName = ({ label, budget }) => (label ? `“${label}”` : `#${budget}`);
-/** @param {Row} refusal */
+/** @param {Refusal} refusal */
 const windowOf = ({ window }) => (window === 'absolute' ? 'in total' : window);
-/** @param {Row} call @param {number} n */
+/** @param {Call} call @param {number} n */
 const counted = ({ reason }, n) => plural(n, ['limit_tokens', 'request_exceeds_limit'].includes(reason) ? 'token' : 'call');
-/** @param {Row} call */
+/** @param {Call} call */
 const rateOf = (call) => `${counted(call, call.refusal.rate_limit)} ${call.reason === 'limit_parallel' ? 'at once' : 'a minute'}`;
 /** @type {(page: string, text: string) => HTMLElement} */
 const to = (page, text) => h('a', { href: link(page) }, text);
 
-/** @param {Row} refusal */
+/** @param {Refusal} refusal */
 const heldAndNeeded = (refusal) => [
     ['On hold', exactDollars(refusal.held_nanos)],
     ['Of that, unconfirmed', refusal.unconfirmed_nanos && exactDollars(refusal.unconfirmed_nanos)],
@@ -43,7 +47,7 @@ const heldAndNeeded = (refusal) => [
     ['The call needed', `up to ${exactDollars(refusal.needed_nanos)}`],
 ];
 
-/** @type {Record<string, { line: (call: Row, refusal: Row) => string, facts: (call: Row, refusal: Row) => unknown[][] }>} */
+/** @type {Record<string, { line: (call: Call, refusal: Refusal) => string, facts: (call: Call, refusal: Refusal) => unknown[][] }>} */
 const KINDS = {
     budget: {
         line: (call, refusal) => `${owner(call)}, ${windowOf(refusal)} ${budgetName(refusal)}`,
@@ -75,12 +79,12 @@ const KINDS = {
     },
 };
 
-/** Which budget, limit or rule it was, in a few words. @param {Row} call */
-export const refusedBy = (call) => KINDS[call.refusal?.kind]?.line(call, call.refusal);
+/** Which budget, limit or rule it was, in a few words. @param {Call} call */
+export const refusedBy = (call) => KINDS[call.refusal?.kind ?? '']?.line(call, call.refusal);
 
-/** Pairs of title and value; a value may be empty. @param {Row} call */
+/** Pairs of title and value; a value may be empty. @param {Call} call */
 export function refusalFacts(call) {
-    const kind = KINDS[call.refusal?.kind];
+    const kind = KINDS[call.refusal?.kind ?? ''];
     return kind
         ? [...kind.facts(call, call.refusal), ['Counted together', call.refused > 1 && `${count(call.refused)} such calls within a second. The figures are those of the first.`]]
         : [['Why', call.why]];

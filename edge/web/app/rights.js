@@ -1,25 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Who is signed in, and what that person may do. The pages only hide things by it: the ledger decides.
 
-/**
- * @typedef {object} Me the answer of `whoami`
- * @property {string} role
- * @property {string[]} [rights]
- * @property {string} gives the highest role that this person can give
- * @property {string} label of an admin token
- * @property {string | null} org
- * @property {string} org_name
- * @property {string} title
- * @property {string} team_name
- * @property {number} member 0: a token or a link, and no user
- * @property {string} email
- * @property {string} name
- * @property {string} method how the session began
- * @property {string | null} fresh_until null: a session from an admin token
- * @property {boolean} password
- * @property {boolean} sso
- * @property {boolean} sso_only
- */
+/** @import { Me } from '../answers.ts' */
 
 /** @type {Record<string, string>} */
 export const ROLE_MAY = {

@@ -2,9 +2,9 @@
 // Whether this installation takes payments, and the way to Stripe's pages.
 import { ApiError, get, post } from './api.js';
 
-/** @typedef {{test_mode: boolean}} Offer */
+/** @import { Answer } from '../answers.ts' */
 
-/** @type {Offer | null | undefined} */
+/** @type {Answer<'payment/offer'> | null | undefined} */
 let offer;
 
 /** null: there is no Stripe. That changes only with the edge's configuration, so it is asked once. */

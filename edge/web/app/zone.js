@@ -2,12 +2,14 @@
 // The organisation's time zone, by the ledger's own offsets. So days are those of its budgets, whatever
 // the browser knows of zones. Times are milliseconds. A local time is what the zone's clocks show, read as UTC.
 
+/** @import { Org } from '../answers.ts' */
+
 const MINUTE_MS = 60e3;
 
 let name = 'UTC';
 let offsets = [{ since: -Infinity, ahead: 0 }];
 
-/** @param {{ time_zone: string, utc_offsets: { since: string | null, minutes: number }[] }} org */
+/** @param {Org} org */
 export function setZone(org) {
     name = org.time_zone.replace(/([+-])0?(\d+):00$/, '$1$2');
     offsets = org.utc_offsets.map(({ since, minutes }) => ({ since: since ? Date.parse(since) : -Infinity, ahead: minutes * MINUTE_MS }));

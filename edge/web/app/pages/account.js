@@ -9,11 +9,8 @@ import { ask, checkField, choiceField, toast } from '../ui/form.js';
 import { badge, banner, button, card, heading, named, rowActions, setting, table } from '../ui/parts.js';
 import { enter, goToSso, leave, nameField, newPasswordField, waysIn, whosePassword } from '../ui/ways.js';
 
-/**
- * @typedef {import('../rights.js').Me} Me
- * @typedef {import('../ui/ways.js').Ways} Ways
- * @typedef {{session: number, method: string, ip: string, started: string, expires: string, current: boolean}} Session
- */
+/** @import { Me, Row, View, Ways } from '../../answers.ts' */
+/** @typedef {Row<'account/sessions'>} Session */
 
 const needs = 'account';
 /** @type {Record<string, string>} */
@@ -122,14 +119,14 @@ const sessionsCard = (sessions) => card({
     title: 'Sessions', about: 'The browsers in which you are signed in.', action: sessions.length > 1 && button('End all others', () => endSessions()),
 }, table([
     ['Began', (/** @type {Session} */ one) => named([minute(one.started), ' ', one.current && badge('This browser', 'good')], null)],
-    ['By', (/** @type {Session} */ one) => METHODS[one.method]],
+    ['By', (/** @type {Session} */ one) => METHODS[one.method ?? '']],
     ['From', (/** @type {Session} */ one) => one.ip],
     ['Ends', (/** @type {Session} */ one) => minute(one.expires)],
     ['Actions', (/** @type {Session} */ one) => !one.current
         && rowActions(`the session of ${minute(one.started)}`, { End: () => endSessions(one.session) }), 'buttons'],
 ], sessions));
 
-/** @param {{org: {title: string}, me: Me}} context */
+/** @param {View} view */
 export async function accountPage({ org, me }) {
     const [ways, { sessions }] = await Promise.all([waysIn(), get('account/sessions')]);
     return [
@@ -137,7 +134,7 @@ export async function accountPage({ org, me }) {
         card({ title: 'Profile' },
             setting('Name', me.name || 'Not set', null, button('Change name', () => rename(me))),
             setting('E-mail address', me.email, null),
-            setting('Role', [capital(me.role), me.team_name && ` in the team ${me.team_name}`], ROLE_MAY[me.role])),
+            setting('Role', [capital(me.role), me.team_name && ` in the team ${me.team_name}`], ROLE_MAY[me.role ?? ''])),
         card({ title: 'Signing in' }, passwordSetting(me, ways),
             (me.sso || ways.sso.length > 0) && setting('SSO', me.sso ? 'Connected' : 'Not connected', 'Sign in with the account of your company.',
                 !me.sso && button('Connect SSO', () => attach(ways)))),

@@ -8,24 +8,11 @@ import { ask, moneyField, sideBySide } from '../ui/form.js';
 import { badge, banner, button, card, setting } from '../ui/parts.js';
 import { askToPay } from './payments.js';
 
-/**
- * @typedef {object} Topup the members of `billing show` that are about auto-topup
- * @property {keyof STATES} topup
- * @property {boolean} card
- * @property {string} customer
- * @property {string} threshold
- * @property {string} amount
- * @property {string} cap
- * @property {number} threshold_nanos
- * @property {number} amount_nanos
- * @property {number} cap_nanos
- * @property {number} topped_up_nanos
- * @property {string | null} retry_at
- * @property {string | null} month_until
- * @property {string} note
- */
+/** @import { Answer, Org } from '../../answers.ts' */
+/** @typedef {Answer<'billing/show'>} Topup */
 
 const needs = 'own';
+/** @type {Record<string, string[]>} */
 const STATES = {
     off: ['Off', ''], on: ['On', 'good'], pending: ['Charging the card', 'good'], retrying: ['Card declined', 'warn'],
     capped: ['Monthly cap reached', 'warn'], failed: ['Failed', 'bad'], halted: ['Stopped', 'bad'],
@@ -94,7 +81,7 @@ export function topupBanner(topup, mayPay) {
 
 /** @param {Topup} topup @param {boolean} mayPay */
 function ruleSetting(topup, mayPay) {
-    const [text, tone] = STATES[topup.topup];
+    const [text, tone] = STATES[topup.topup ?? ''];
     if (topup.topup === 'off') {
         return setting('Status', badge(text), topup.card ? 'Calls stop when the balance is empty.' : 'It needs a saved card.',
             mayPay && topup.card && button('Switch on', () => setUp(topup)));
@@ -109,7 +96,7 @@ function ruleSetting(topup, mayPay) {
 
 /**
  * @param {Topup} topup
- * @param {import('../credit.js').Org} org
+ * @param {Org} org
  * @param {boolean} mayPay
  */
 export const topupCard = (topup, org, mayPay) => card({ title: 'Auto-topup', about: 'Keeps calls running, without a person who adds money.' },

@@ -10,16 +10,11 @@ import { askToPay, paymentsCard, readPayments, returnBanner } from './payments.j
 import { fee, planCard } from './plans.js';
 import { statementsCard } from './statements.js';
 
-/**
- * @typedef {object} Context
- * @property {import('../credit.js').Org & {fee_ppm: number, deleted: boolean}} org
- * @property {Record<string, string>} query
- * @property {(right: string) => boolean} can
- */
+/** @import { View } from '../../answers.ts' */
 
 /**
  * What this installation has: without Stripe nothing about cards, and without plans nothing about them.
- * @param {Context} context
+ * @param {View} view
  */
 async function paying({ org, query, can }) {
     const offer = await stripeOffer();
@@ -50,7 +45,7 @@ async function beforeUpgrade(error) {
     return { action: null, banners, cards: null, payments: null };
 }
 
-/** @param {Context & Parameters<typeof statementsCard>[0]} context */
+/** @param {View} context */
 export async function billingPage(context) {
     const { org } = context;
     const [{ action, banners, cards, payments }, statements] = await Promise.all([paying(context).catch(beforeUpgrade), statementsCard(context)]);

@@ -8,7 +8,8 @@ import { linkHere } from '../route.js';
 import { h } from '../ui/dom.js';
 import { badge, banner, card, empty, figure, heading, muted, named, picker, table } from '../ui/parts.js';
 
-/** @typedef {Record<string, any>} Change a row of `usage compare`, or its whole answer */
+/** @import { Figures, Row, View } from '../../answers.ts' */
+/** @typedef {Row<'usage/compare'>} Change */
 
 /** @type {Record<string, string>} */
 const TITLES = DIMENSIONS;
@@ -16,8 +17,8 @@ const TITLES = DIMENSIONS;
 const STATES = { new: 'New', gone: 'Gone' };
 
 const signed = (/** @type {number} */ n, /** @type {(n: number) => string} */ format) => `${n > 0 ? '+' : n < 0 ? '−' : ''}${format(Math.abs(n))}`;
-const change = (/** @type {Change} */ row) => money(row.change_nanos, (/** @type {number} */ nanos) => signed(nanos, dollars));
-const inPercent = (/** @type {Change} */ row) => row.change_percent !== null && signed(row.change_percent / 100, percent);
+const change = (/** @type {Figures} */ row) => money(row.change_nanos, (/** @type {number} */ nanos) => signed(nanos, dollars));
+const inPercent = (/** @type {Figures} */ row) => row.change_percent !== null && signed(row.change_percent / 100, percent);
 
 /** @param {Change} row @param {Record<string, string>} filters */
 const nameOf = ({ by, name, number, state }, filters) => nameLink({ [by]: name, [`${by}_number`]: number, other: state === 'others' }, by, filters);
@@ -37,7 +38,7 @@ const changesCard = (rows, filters) => card({ title: `By ${TITLES[rows[0].by].to
 
 /**
  * Of each dimension, the largest change in the direction of the whole.
- * @param {Change} answer @param {Change[][]} groups @param {Record<string, string>} filters
+ * @param {Figures} answer @param {Change[][]} groups @param {Record<string, string>} filters
  */
 function causes(answer, groups, filters) {
     const largest = groups.flatMap((rows) => rows.find((row) => row.state !== 'others' && (row.name || row.number) && row.change_nanos * answer.change_nanos > 0) ?? []);
@@ -45,7 +46,7 @@ function causes(answer, groups, filters) {
         largest.map((row, i) => [i > 0 && ', ', `${TITLES[row.by].toLowerCase()} `, nameOf(row, filters), ' (', change(row), ')']), '.');
 }
 
-/** @param {{org: object, query: Record<string, string>, can: (right: string) => boolean}} context */
+/** @param {View} view */
 export async function changesPage({ org, query, can }) {
     const period = periodOf(org, '7d');
     const filters = filtersOf(query);
@@ -54,8 +55,7 @@ export async function changesPage({ org, query, can }) {
     const request = { ...filters, by, ...(period.name.includes('_') ? period.whole : { period: period.name }) };
     const [answer, chips] = await Promise.all([get('usage/compare', { ...request, partial: true }), filterChips(filters)]);
     const missing = await gapBanner({ range: { since: answer.before.since, until: answer.period.until }, step: period.step }, { sums: false });
-    /** @type {Change[]} */
-    const changes = answer.changes;
+    const { changes } = answer;
     const groups = [...new Set(changes.map((row) => row.by))].map((name) => changes.filter((row) => row.by === name));
     const wholeDays = period.step === 'day' && !answer.running;
     return [

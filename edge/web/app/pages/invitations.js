@@ -10,18 +10,15 @@ import { sentences } from '../ui/names.js';
 import { badge, card, empty, heading, isFound, muted, named, pager, rowActions, searchBox, table } from '../ui/parts.js';
 import { placeFields } from './member-dialogs.js';
 
-/** @import { Me, View } from '../people.js' */
-/**
- * @typedef {{ invite: number, email: string, role: string, team: number, team_name: string, mail: string, mail_failure: string,
- *     invited_by: string, expires: string }} Invitation
- */
+/** @import { Answer, Me, Row, View } from '../../answers.ts' */
+/** @typedef {Row<'invite/list'>} Invitation */
 
 const ROWS = 50;
 const ROWS_ABOVE_ROSTER = 5;
 /** @type {Record<string, [string, string]>} */
 const MAIL = { none: ['Not mailed', ''], waiting: ['Waiting', 'warn'], sent: ['Sent', 'good'], failed: ['Failed', 'bad'] };
 
-/** @param {{ email: string, link?: string, notice?: string }} answer */
+/** @param {Answer<'member/invite'>} answer */
 function showInvited(answer) {
     const notes = sentences(answer).map((text) => h('p', text));
     if (answer.link) {
@@ -61,6 +58,7 @@ const revoke = (invitation) => ask({
 async function pending(most, after) {
     /** @type {Invitation[]} */
     const rows = [];
+    /** @type {unknown} */
     let next = after;
     do {
         const page = await get('invite/list', { after: next });
@@ -73,9 +71,9 @@ async function pending(most, after) {
 /** @param {Me} me @returns {[string, (invitation: Invitation) => unknown, string?][]} */
 const columns = (me) => [
     ['Invited', (row) => named(row.email, Boolean(row.invited_by) && `By ${row.invited_by}`)],
-    ['Role', (row) => ROLES[row.role]],
+    ['Role', (row) => ROLES[row.role ?? '']],
     ['Team', (row) => row.team_name || muted('No team')],
-    ['Mail', (row) => [badge(...MAIL[row.mail]), Boolean(row.mail_failure) && h('div.note.failure', row.mail_failure)]],
+    ['Mail', (row) => [badge(...MAIL[row.mail ?? '']), Boolean(row.mail_failure) && h('div.note.failure', row.mail_failure)]],
     ['Expires', (row) => date(row.expires), 'when'],
     ['Actions', (row) => manages(me, row.role) && rowActions(row.email, { 'Invite again': () => invite(me, row), Revoke: () => revoke(row) }), 'buttons'],
 ];

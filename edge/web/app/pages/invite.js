@@ -10,11 +10,8 @@ import { banner } from '../ui/parts.js';
 import { eitherOf, emailField, goToSso, nameField, newPasswordField, sheet, sheetFoot, ssoButtons, takeSecret, toSignIn, turnTo, waysIn } from '../ui/ways.js';
 import { enterWithPassword } from './account.js';
 
-/**
- * @typedef {{state: string, title: string, email: string, role: string, team_name: string, sso_only: boolean}} Invitation
- * @typedef {import('../rights.js').Me} Me
- * @typedef {import('../ui/ways.js').Ways} Ways
- */
+/** @import { Answer, Me, Ways } from '../../answers.ts' */
+/** @typedef {Answer<'invite/show'>} Invitation */
 
 const ASK = 'Ask the person who invited you for a new one.';
 /** @type {Record<string, string[]>} */
@@ -91,10 +88,10 @@ function pending(token, invitation, ways, me) {
 export async function invitePage(secret) {
     const token = takeSecret('invite', secret);
     const [invitation, ways, me] = await Promise.all([
-        post('invite/show', { token }, NO_ORG).catch((error) => (error.status === 401 ? { state: 'unknown' } : Promise.reject(error))),
+        post('invite/show', { token }, NO_ORG).catch((error) => (error.status === 401 ? null : Promise.reject(error))),
         waysIn(), get('whoami', NO_ORG).catch(() => undefined)]);
-    if (invitation.state !== 'pending') {
-        const [title, advice] = ENDED[invitation.state];
+    if (invitation?.state !== 'pending') {
+        const [title, advice] = ENDED[invitation?.state ?? 'unknown'];
         return sheet(title, advice, wayOut(me));
     }
     const shown = { ...invitation, title: invitation.title || invitation.org_name };

@@ -7,19 +7,18 @@ import { h } from '../ui/dom.js';
 import { empty, muted, named, rowActions, table } from '../ui/parts.js';
 import { MODES, addBudget, amounts, editBudget, modelsNote, raiseBudget, removeBudget } from './budgets.js';
 
+/** @import { Me, Member, Row } from '../../answers.ts' */
 /**
- * @typedef {{ budget: number, scope: string, subject: number, selector: string, name: string, label: string, mode: string,
- *     window: string, models: string[], limit: string | null, left_nanos: number, reset: string | null, deleted: boolean,
- *     email: string }} Budget
- * @typedef {{ member: number, email?: string, team: number }} Person
+ * @typedef {Row<'budget/list'>} Budget
+ * @typedef {Me | Member} Person
  */
 
 /** The member's own counters come first, then the budgets of team and organisation. @param {Person} person @returns {Promise<Budget[]>} */
 export async function budgetsOf(person) {
     const [{ budgets }, all] = await Promise.all([get('budget/list', { member: person.member }), getAll('budget/list')]);
     const isShared = (/** @type {Budget} */ { scope, subject, deleted }) => !deleted && (scope === 'org' || (scope === 'team' && subject === person.team));
-    const counters = budgets.map((/** @type {Budget} */ budget) => ({ ...budget, name: addressOf(person) }));
-    const rank = (/** @type {Budget} */ { scope }) => ['member', 'team', 'org'].indexOf(scope);
+    const counters = budgets.map((budget) => ({ ...budget, name: addressOf(person) }));
+    const rank = (/** @type {Budget} */ { scope }) => ['member', 'team', 'org'].indexOf(scope ?? '');
     return [...counters, ...all.filter(isShared)].sort((a, b) => rank(a) - rank(b) || a.models.length - b.models.length);
 }
 

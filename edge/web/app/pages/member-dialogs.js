@@ -9,12 +9,12 @@ import { modelsField, withModels } from '../ui/model-list.js';
 import { doneWithNotice } from '../ui/names.js';
 import { teamChoices } from '../ui/subject.js';
 
-/** @import { Key, Me, Member } from '../people.js' */
+/** @import { Me, Member, Path, Row } from '../../answers.ts' */
 /** @typedef {{ role: string, team?: string }} Place */
 
 const ROLE_HINT = 'Viewers only look. Members also have personal keys. Admins manage keys, budgets and people. Owners also appoint owners.';
 
-/** The fields `role` and `team`. @param {Me} me @param {{ role: string, team: number }} now */
+/** The fields `role` and `team`. @param {Me} me @param {Pick<Member, 'role' | 'team'>} now */
 export const placeFields = async (me, now) => [
     sideBySide(
         choiceField('role', 'Role', roleChoices(me), { value: now.role }),
@@ -22,11 +22,11 @@ export const placeFields = async (me, now) => [
     h('p.note', ROLE_HINT),
 ];
 
-/** @param {string} text @param {Key[]} keys */
+/** @param {string} text @param {Row<'key/list'>[]} keys */
 const keysWarning = (text, keys) => h('div.consequence.warn', h('p.name', text),
     h('ul', keys.map((key) => h('li', keyName(key), ' ', h('code', keyStart(key))))));
 
-/** @param {string} role */
+/** @param {Member['role']} role */
 const isAdmin = (role) => role === 'admin' || role === 'owner';
 const TOKENS_STOP = 'The admin tokens and invitations that this person made stop working.';
 
@@ -73,7 +73,7 @@ export async function removeMember(member) {
     });
 }
 
-/** @param {Member} member @param {string} path @param {object} change @param {{ title: string, about: string, submit: string, done: string }} words */
+/** @param {Member} member @param {Path} path @param {object} change @param {{ title: string, about: string, submit: string, done: string }} words */
 const confirm = (member, path, change, words) => ask({
     ...words,
     fields: reasonField(),

@@ -9,10 +9,8 @@ import { sentences } from '../ui/names.js';
 import { snippet } from '../ui/new-key.js';
 import { badge, named } from '../ui/parts.js';
 
-/**
- * @typedef {{ line: number, email: string, role: string, team: string, verdict: string, why: string, link?: string }} Row
- * @typedef {{ rows: Row[], columns?: Record<string, string>, notice?: string }} Answer
- */
+/** @import { Answer, Row } from '../../answers.ts' */
+/** @typedef {Answer<'member/import'>} Import */
 
 const BODY_BYTES_MAX = 128 * 1024; // of a request to the admin API
 /** In the order of the list: what needs attention comes first. @type {Record<string, [string, string]>} */
@@ -32,14 +30,14 @@ function decode(buffer) {
     }
 }
 
-/** @param {Row} row */
+/** @param {Row<'member/import'>} row */
 const item = (row) => h('li',
     h('div.spread',
         named(row.email || 'No address', [`Line ${row.line}`, Object.hasOwn(ROLES, row.role) ? ROLES[row.role] : row.role, row.team].filter(Boolean).join(' · ')),
         badge(...VERDICTS[row.verdict])),
     Boolean(row.why) && h('p.note', capital(row.why)));
 
-/** @param {Answer} answer */
+/** @param {Import} answer */
 function verdicts(answer) {
     const groups = Object.keys(VERDICTS).map((verdict) => answer.rows.filter((row) => row.verdict === verdict)).filter((rows) => rows.length > 0);
     const columns = Object.entries(answer.columns ?? {});
@@ -51,7 +49,7 @@ function verdicts(answer) {
     ];
 }
 
-/** @param {Answer} answer */
+/** @param {Import} answer */
 function showResults(answer) {
     const links = answer.rows.filter((row) => row.link).map((row) => `${row.email} ${row.link}`);
     const invited = answer.rows.filter((row) => row.verdict === 'invited').length;
@@ -59,7 +57,7 @@ function showResults(answer) {
         links.length > 0 && [h('p', 'Copy the links now. Each works once, for whoever opens it.'), snippet('the links', links.join('\n'))]);
 }
 
-/** @param {{ request: object, answer: Answer }} checked */
+/** @param {{ request: object, answer: Import }} checked */
 function showVerdicts({ request, answer }) {
     const invitations = answer.rows.filter((row) => row.verdict === 'invite').length;
     if (invitations === 0) {

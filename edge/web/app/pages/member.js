@@ -11,7 +11,7 @@ import { personalKeysTable } from './keys.js';
 import { budgetsOf, budgetsTable, giveBudget } from './member-budgets.js';
 import { detachSso, editMember, editModels, endSessions, eraseMember, removeMember, switchBlock } from './member-dialogs.js';
 
-/** @import { Me, Member, View } from '../people.js' */
+/** @import { Me, Member, View } from '../../answers.ts' */
 
 /** @param {Me} me @param {Member} member */
 function actions(me, member) {
@@ -42,14 +42,13 @@ function accessCard(me, member) {
 /** @param {View} view */
 export async function memberPage(view) {
     const { me, can, query } = view;
-    /** @type {Member} */
     const member = await get('member/show', { member: query.member });
     const [keys, budgets] = await Promise.all([keysOf(member.member), budgetsOf(member)]);
     return [
         heading(member.name || addressOf(member), [h('a', { href: link('members') }, 'All members'), Boolean(member.name) && ` · ${member.email}`],
             manages(me, member.role) && actions(me, member)),
         h('dl.figures',
-            figure('Role', withoutRole(member) || ROLES[member.role],
+            figure('Role', withoutRole(member) || ROLES[member.role ?? ''],
                 [member.joined && `Joined ${date(member.joined)}`, SCIM_NOTES[member.scim ?? '']].filter(Boolean).join(' · ')),
             figure('Team', member.team_name || 'None', ''),
             figure('Spent in all', money(member.spent_nanos), h('a', { href: link('usage', { member: `#${member.member}` }) }, 'Usage')),

@@ -10,7 +10,7 @@ import { editMember, removeMember } from './member-dialogs.js';
 import { importMembers } from './member-import.js';
 import { memberPage } from './member.js';
 
-/** @import { Me, Member, View } from '../people.js' */
+/** @import { Me, Member, View } from '../../answers.ts' */
 
 const ROWS = 50;
 const SHOW = { '': 'Everybody', owner: 'Owners', admin: 'Admins', member: 'Members', viewer: 'Viewers', all: 'Removed ones, too' };
@@ -21,6 +21,7 @@ async function roster({ find, show, after }) {
     const filter = { search: find?.trim(), ...(show === 'all' ? { all: 'yes' } : { role: show }) };
     /** @type {Member[]} */
     const rows = [];
+    /** @type {unknown} */
     let next = after;
     do {
         const page = await get('member/list', { ...filter, after: next });
@@ -34,7 +35,7 @@ async function roster({ find, show, after }) {
 const columns = (me) => [
     ['Member', (member) => named([memberLink(member, member.name || undefined), member.member === me.member && [' ', badge('You')]],
         Boolean(member.name) && member.email)],
-    ['Role', (member) => [ROLES[member.role] ?? badge(withoutRole(member)), member.blocked && [' ', badge('Blocked', 'warn')],
+    ['Role', (member) => [ROLES[member.role ?? ''] ?? badge(withoutRole(member)), member.blocked && [' ', badge('Blocked', 'warn')],
         member.scim && h('div.note', SCIM_NOTES[member.scim])]],
     ['Team', (member) => member.team_name || muted('No team')],
     ['Keys', (member) => [count(member.keys), member.keys > 0 && Object.hasOwn(STOPS, member.keys_stopped ?? '') && h('div.note.warning', 'Stopped')], 'number'],

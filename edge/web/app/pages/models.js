@@ -7,11 +7,11 @@ import { h } from '../ui/dom.js';
 import { allows } from '../ui/model-list.js';
 import { badge, card, empty, heading, isFound, muted, named, searchBox, table } from '../ui/parts.js';
 
+/** @import { Me, Row, View } from '../../answers.ts' */
 /**
- * @typedef {{unit: string, class: string, above: number, dollars_per_million: string}} Point
- * @typedef {{model: string, calls: number, spent_nanos: number}} Use
- * @typedef {{model: string, points: Point[], max_input?: number, max_output?: number}} Price
- * @typedef {Price & {use?: Use, barred?: string}} Row Without points, the catalogue lacks the model. `barred` says whose list does.
+ * @typedef {Pick<Row<'price/list'>, 'model' | 'points'> & Partial<Row<'price/list'>>} Price
+ * @typedef {Price['points'][number]} Point
+ * @typedef {Price & {use?: Row<'usage'>, barred?: string}} Model Without points, the catalogue lacks the model. `barred` says whose list does.
  */
 
 const USE_DAYS = 30;
@@ -52,12 +52,12 @@ const isUsual = (point) => point.class === 'standard' && point.above === 0;
 const usual = (row, unit) => row.points.find((point) => isUsual(point) && point.unit === unit);
 
 /** @param {string} unit */
-const priceColumn = (unit) => [UNITS[unit], (/** @type {Row} */ row) => {
+const priceColumn = (unit) => [UNITS[unit], (/** @type {Model} */ row) => {
     const point = usual(row, unit);
     return point ? dollarsOf(point) : muted('–');
 }, 'number'];
 
-/** @param {Row} row */
+/** @param {Model} row */
 function nameCell(row) {
     const pieces = row.points.filter((point) => isUsual(point) && PIECES.includes(point.unit) && point.unit !== 'web_search');
     const name = h('a', { href: linkHere({ model: row.model }), onclick: () => scrollTo(0, 0) }, row.model);
@@ -68,7 +68,7 @@ function nameCell(row) {
 
 /**
  * Callers choose the names of models, so a name must be safe to paste into a shell.
- * @param {Row} row
+ * @param {Model} row
  */
 function commandFor(row) {
     const name = /^\w[\w./:@+-]*$/.test(row.model) ? row.model : `'${row.model.replaceAll("'", "'\\''")}'`;
@@ -76,7 +76,7 @@ function commandFor(row) {
     return row.model.startsWith('-') ? `holdfastctl price set ${prices} -- ${name}` : `holdfastctl price set ${name} ${prices}`;
 }
 
-/** @param {Row} row */
+/** @param {Model} row */
 function details(row) {
     const limits = [row.max_input && `${count(row.max_input)} tokens of input`, row.max_output && `${count(row.max_output)} tokens of output`];
     const about = row.points.length === 0
@@ -92,27 +92,26 @@ function details(row) {
         h('div.card-foot', h('p', muted('The operator sets its price with '), h('code', commandFor(row)))));
 }
 
-/** The lists that bind the viewer's keys, each with the words for a model that it lacks. @param {import('../people.js').Me} me */
+/** The lists that bind the viewer's keys, each with the words for a model that it lacks. @param {Me} me */
 async function listsOf({ model_lists: own }) {
-    const { models, operator_models } = await get('settings/show').catch(() => ({})); // a cluster below feature level 5 has none
+    const settings = await get('settings/show').catch(() => null); // a cluster below feature level 5 has none
     return Object.entries({
-        'Not allowed by the operator': operator_models ?? [],
-        'Not allowed in the organisation': models ?? [],
+        'Not allowed by the operator': settings?.operator_models ?? [],
+        'Not allowed in the organisation': settings?.models ?? [],
         'Not allowed in your team': own.team ?? [],
         'Not allowed for you': own.member ?? [],
     });
 }
 
-/** @param {import('../people.js').View} view */
+/** @param {View} view */
 export async function modelsPage({ query, me }) {
-    /** @type {[typeof known, Use[], [string, string[]][]]} */
     const [{ version, prices }, uses, lists] =
         await Promise.all([catalogue(), getAll('usage', { by: 'model', since: `${USE_DAYS}d`, partial: true }), listsOf(me)]);
     const byName = new Map(prices.map((price) => [price.model, price]));
     const used = uses.filter((use) => use.model).sort((a, b) => b.spent_nanos - a.spent_nanos)
         .map((use) => ({ model: use.model, points: [], ...byName.get(use.model), use }));
     const usedNames = new Set(used.map((row) => row.model));
-    /** @type {Row[]} */
+    /** @type {Model[]} */
     const rows = [...used, ...prices.filter((price) => !usedNames.has(price.model))]
         .map((row) => ({ ...row, barred: lists.find(([, models]) => !allows(models, row.model.replace(/@[a-z+]+$/, '')) && !allows(models, row.model))?.[0] }))
         .sort((a, b) => Number(Boolean(a.barred)) - Number(Boolean(b.barred)));
@@ -124,7 +123,7 @@ export async function modelsPage({ query, me }) {
         card({ title: version ? `Version ${version}` : 'No prices yet', about: version > 0 && `Models with a price: ${count(prices.length)}`, action: null }, table([
             ['Model', nameCell],
             priceColumn('input'), priceColumn('cache_read'), priceColumn('output'),
-            [`Spent in ${USE_DAYS} days`, (/** @type {Row} */ { model, use }) =>
+            [`Spent in ${USE_DAYS} days`, (/** @type {Model} */ { model, use }) =>
                 (use ? h('a', { href: link('usage', { model, period: `${USE_DAYS}d` }) }, money(use.spent_nanos)) : muted('–')), 'number'],
         ], rows.filter((row) => isFound(row.model)), {
             ifEmpty: empty('No model found', ['The operator adds one with ', h('code', 'holdfastctl price set MODEL --input 0.15 --output 0.60'), '.']),

@@ -11,7 +11,7 @@ import { addButton, banner, button, card, empty, heading } from '../ui/parts.js'
 import { EXPIRY, personalKeysTable } from './keys.js';
 import { budgetsOf, budgetsTable } from './member-budgets.js';
 
-/** @import { Me, View } from '../people.js' */
+/** @import { Answer, Me, View } from '../../answers.ts' */
 
 /** @param {Me} me */
 const create = (me) => ask({
@@ -21,7 +21,7 @@ const create = (me) => ask({
     submit: 'Create key',
     needs: 'keys',
     send: (/** @type {object} */ values) => post('key/create', { ...values, personal: true }),
-    done: (/** @type {{ api_key: string }} */ answer) => showKey(answer, me.api_url, me.models),
+    done: (/** @type {Answer<'key/create'>} */ answer) => showKey(answer, me.api_url, me.models),
 });
 
 /** @param {View} view */

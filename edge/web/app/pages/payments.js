@@ -8,21 +8,10 @@ import { h } from '../ui/dom.js';
 import { ask, checkField, moneyField } from '../ui/form.js';
 import { badge, banner, card, empty, named, pager, table } from '../ui/parts.js';
 
-/**
- * @typedef {object} Payment a row of `payment list`
- * @property {number} payment
- * @property {'open' | 'paid' | 'failed' | 'cancelled'} state
- * @property {boolean} automatic
- * @property {number} amount_nanos
- * @property {number} taken_back_nanos
- * @property {number} written_off_nanos
- * @property {number} declines
- * @property {string} created
- * @property {string} plan
- * @property {string} note
- * @property {string} receipt_url
- */
+/** @import { Answer, Row } from '../../answers.ts' */
+/** @typedef {Row<'payment/list'>} Payment */
 
+/** @type {Record<string, string[]>} */
 const STATES = { open: ['Not paid yet', ''], paid: ['Paid', 'good'], failed: ['Failed', 'bad'], cancelled: ['Cancelled', ''] };
 
 /** The payments that were checked after a return from Checkout. */
@@ -30,7 +19,7 @@ const checked = new Set();
 
 /**
  * Asks for an amount, and goes to Checkout.
- * @param {{title?: string, about?: string, amount?: string, plan?: string, saveCard?: boolean}} wish
+ * @param {{title?: string, about?: string, amount?: string | null, plan?: string, saveCard?: boolean}} wish
  */
 export const askToPay = ({ title = 'Add money', about = 'All of it becomes balance.', amount, plan, saveCard = false }) => ask({
     title,
@@ -72,7 +61,7 @@ export function returnBanner({ paid, cancelled }, payments, mayPay) {
 
 /** @param {Payment} payment */
 function status({ state, declines, note, taken_back_nanos, written_off_nanos }) {
-    const [text, tone] = state === 'open' && declines > 0 ? ['Declined', 'warn'] : STATES[state];
+    const [text, tone] = state === 'open' && declines > 0 ? ['Declined', 'warn'] : STATES[state ?? ''];
     const spent = written_off_nanos > 0 ? ` Of that, ${dollars(written_off_nanos)} was spent already.` : '';
     const more = taken_back_nanos > 0 ? `${dollars(taken_back_nanos)} refunded or disputed.${spent}` : state !== 'paid' && note;
     return [badge(text, tone), more && h('div.note.failure', more)];
@@ -85,11 +74,10 @@ const receipt = ({ payment, receipt_url }) => isHttps(receipt_url)
 /**
  * The newest first.
  * @param {Record<string, string>} query
- * @returns {Promise<{payments: Payment[], next?: number}>}
  */
 export const readPayments = ({ after }) => get('payment/list', { after });
 
-/** @param {{payments: Payment[], next?: number}} page */
+/** @param {Answer<'payment/list'>} page */
 export const paymentsCard = ({ payments, next }) => card({ title: 'Payments' }, table([
     ['Payment', (/** @type {Payment} */ one) => named(`${one.automatic ? 'Auto-topup' : 'Top-up'} #${one.payment}`, one.plan && `Plan ${one.plan}`)],
     [`Time (${zone()})`, (/** @type {Payment} */ one) => `${date(one.created)}, ${clock(one.created)}`, 'when'],

@@ -6,16 +6,16 @@ import { ask, reasonField } from '../ui/form.js';
 import { button, card, named, rowActions, setting, table } from '../ui/parts.js';
 import { askToPay } from './payments.js';
 
+/** @import { Answer, Org, Row } from '../../answers.ts' */
 /**
- * @typedef {{fee_ppm: number, max_rpm: number, max_tpm: number, max_parallel: number}} Terms
- * @typedef {Terms & {name: string, prepayment: string, prepayment_nanos: number, days: number, default: boolean, retired: boolean}} Plan
- * @typedef {Terms & {plan: string, plan_until: string | null, plan_bought: boolean}} Present the members of `billing show` about the plan
+ * @typedef {Row<'plan/list'>} Plan
+ * @typedef {Answer<'billing/show'>} Present
  */
 
-/** @param {{fee_ppm: number}} terms */
+/** @param {Plan | Org} terms */
 export const fee = ({ fee_ppm }) => `${fee_ppm / 1e4}%`;
 
-/** @param {Terms} terms */
+/** @param {Plan | Present} terms */
 const ceilings = ({ max_rpm, max_tpm, max_parallel }) => [
     max_rpm && `${count(max_rpm)} calls a minute`, max_tpm && `${count(max_tpm)} tokens a minute`, max_parallel && `${count(max_parallel)} calls at once`,
 ].filter(Boolean).join(', ') || 'None';

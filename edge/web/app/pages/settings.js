@@ -10,12 +10,8 @@ import { doneWithNotice } from '../ui/names.js';
 import { banner, button, card, heading, setting } from '../ui/parts.js';
 import { leave, waysIn } from '../ui/ways.js';
 
-/**
- * @typedef {import('../rights.js').Me} Me
- * @typedef {{invite_days: number, key_days: number, sso_only: boolean, members: number, without_sso: number,
- *     models: string[], operator_models: string[]}} Settings
- * @typedef {{name: string, title: string, deleted: boolean}} Org
- */
+/** @import { Answer, Me, Org, View } from '../../answers.ts' */
+/** @typedef {Answer<'settings/show'>} Settings */
 
 const needs = 'access';
 
@@ -103,7 +99,7 @@ const shareList = (shared) => ask({
     send: () => post('batch/set', { shared_list: shared }),
 });
 
-/** @param {{stored_bytes: number, max_stored_bytes: number, shared_list: boolean}} quota */
+/** @param {Answer<'batch/quota'>} quota */
 const batchesCard = (quota) => card({ title: 'Batches' },
     setting('Stored at providers', `${size(quota.stored_bytes)} of ${size(quota.max_stored_bytes)}`,
         'An upload counts until it is deleted, or for at most 30 days. The operator sets the quota.'),
@@ -117,7 +113,7 @@ const dataCard = () => card({ title: 'What Holdfast stores', about: 'This is the
         + 'The operator sets the space, by default 2 GiB for all organisations. The ledger’s log and its backups can keep them longer.'),
     setting('Sums of usage', 'Kept for ever by day', 'By hour for 60 days, and by minute for 6 hours.'));
 
-/** @param {{org: Org, me: Me, can: (right: string) => boolean}} context */
+/** @param {View} view */
 export async function settingsPage({ org, me, can }) {
     const [settings, ways, quota] = await Promise.all([get('settings/show'), waysIn(), get('batch/quota').catch(() => null)]); // below level 8 there is none
     const hasSso = ways.sso.length > 0 || settings.sso_only || settings.without_sso < settings.members;

@@ -9,18 +9,20 @@ import { icon } from '../ui/icons.js';
 import { banner, button, card, empty, heading, muted, named, picker, setting, table } from '../ui/parts.js';
 import { localOf } from '../zone.js';
 
-/** @typedef {{created: string, billing_day: number, title: string}} Org */
+/** @import { Answer, Org, View } from '../../answers.ts' */
 /** @typedef {Record<string, string | undefined>} Query */
-/** @typedef {Record<string, any>} Row an object in the answer of `statement` */
+/** @typedef {Answer<'statement'>} Statement */
+/** @typedef {Statement['lines'][number]} Line */
+/** @typedef {Statement['invoices'][number]} Invoice */
 
-/** @type {[member: string, title: string, sign: number, rare?: boolean][]} */
-const ITEMS = [
+/** Each item has its field, its title, its sign, and whether it is left out when it is zero. */
+const ITEMS = /** @type {const} */ ([
     ['opening_balance', 'Opening balance', 1], ['payments', 'Payments', 1], ['grants', 'Granted credit', 1, true],
     ['refunds', 'Refunds', -1, true], ['chargebacks', 'Chargebacks and refunds to a card', -1, true],
     ['reversed', 'Chargebacks reversed', 1, true], ['written_off', 'Chargebacks written off', 1, true],
     ['spend', 'Spend on calls', -1], ['fee', 'Fee', -1, true], ['given_back', 'Given back for calls', 1, true],
     ['closing_balance', 'Closing balance', 1],
-];
+]);
 const monthName = new Intl.DateTimeFormat('en-US', { timeZone: 'UTC', month: 'long', year: 'numeric' }).format;
 
 /**
@@ -33,7 +35,7 @@ function monthsOf(org) {
         return 12 * local.getUTCFullYear() + local.getUTCMonth() - (local.getUTCDate() < org.billing_day ? 1 : 0);
     };
     const present = numberAt(Date.now());
-    return Array.from({ length: Math.max(0, present - numberAt(Date.parse(org.created))) + 1 }, (_, ago) => {
+    return Array.from({ length: Math.max(0, present - numberAt(Date.parse(org.created ?? ''))) + 1 }, (_, ago) => {
         const first = new Date(Date.UTC(2000, present - ago - 12 * 2000));
         return [first.toISOString().slice(0, 7), `${monthName(first)}${ago === 0 ? ', so far' : ''}`];
     });
@@ -42,9 +44,9 @@ function monthsOf(org) {
 /**
  * A refusal becomes { refused }, so that another month can be chosen.
  * @param {Query} request
- * @returns {Promise<Row>}
+ * @returns {Promise<{statement?: Statement, refused?: string}>}
  */
-const statementOf = (request) => get('statement', request).catch((error) => {
+const statementOf = (request) => get('statement', request).then((statement) => ({ statement }), (error) => {
     if (!(error instanceof ApiError && error.isRefusal) || error.status === 401) {
         throw error;
     }
@@ -80,35 +82,35 @@ const markupBox = (markup) => h('label.percent', h('input', {
     },
 }), ' %');
 
-/** @param {Row} answer */
+/** @param {Statement} answer */
 const daysOf = ({ period }) => `${period.first_day} to ${period.last_day} (${period.time_zone})`;
 
-/** @param {Row} statement */
+/** @param {Statement} statement */
 function balanceTable(statement) {
-    const rows = 'closing_balance' in statement
+    const rows = Object.hasOwn(statement, 'closing_balance')
         ? ITEMS.map(([member, title, sign, rare]) => ({ title, rare, nanos: sign * statement[`${member}_nanos`] || 0 }))
         : [{ title: 'Spend on calls, with the fee', rare: false, nanos: statement.total_nanos }];
     const drawn = statement.drawn_nanos > 0 && ['Drawn on the credit line: ', money(statement.drawn_nanos)];
     return table([
-        ['Item', (/** @type {Row} */ row) => named(row.title, row === rows.at(-1) && drawn)],
-        ['Amount', (/** @type {Row} */ row) => money(row.nanos), 'number amount'],
-    ], rows.filter(({ rare, nanos }) => !rare || nanos !== 0), { rowStyle: (/** @type {Row} */ row) => row === rows.at(-1) && 'total' });
+        ['Item', (/** @type {typeof rows[0]} */ row) => named(row.title, row === rows.at(-1) && drawn)],
+        ['Amount', (/** @type {typeof rows[0]} */ row) => money(row.nanos), 'number amount'],
+    ], rows.filter(({ rare, nanos }) => !rare || nanos !== 0), { rowStyle: (/** @type {typeof rows[0]} */ row) => row === rows.at(-1) && 'total' });
 }
 
-/** @param {{org: Org, query: Query, can: (right: string) => boolean}} context */
+/** @param {View} view */
 export async function statementsCard({ org, query, can }) {
     if (!can('access')) {
         return false;
     }
     const months = monthsOf(org);
     const month = query.month ?? (months[1] ?? months[0])[0];
-    const statement = await statementOf({ month });
+    const { statement, refused } = await statementOf({ month });
     return card({
         title: 'Statements',
-        about: !statement.refused && `${daysOf(statement)}. ${statement.notice ?? ''}`,
-        action: h('div.actions', picker('Month', 'month', months, month), !statement.refused && ways({ month }, '')),
+        about: statement && `${daysOf(statement)}. ${statement.notice ?? ''}`,
+        action: h('div.actions', picker('Month', 'month', months, month), statement && ways({ month }, '')),
     },
-    statement.refused ? empty('No statement', statement.refused) : balanceTable(statement),
+    statement ? balanceTable(statement) : empty('No statement', refused),
     h('div.card-foot.wraps', muted('The page to print and the CSV have exact amounts, by team and model.'),
         h('a', { href: link('invoice', { month }) }, 'Invoices for your customers')));
 }
@@ -140,55 +142,55 @@ function editDetails(request) {
     });
 }
 
-/** @param {Row} invoice */
+/** @param {Statement} invoice */
 function linesTable({ lines, total_nanos: total }) {
-    const figure = (/** @type {string} */ title, /** @type {string} */ member) => [title, (/** @type {Row} */ row) => member in row && count(row[member]), 'number'];
+    const figure = (/** @type {string} */ title, /** @type {Exclude<keyof Line, 'model'>} */ member) => [title, (/** @type {Line} */ row) => row[member] !== undefined && count(row[member]), 'number'];
     const last = { model: 'Total', amount_nanos: total };
     return table([
-        ['Model', (/** @type {Row} */ row) => named(row.model || 'Unknown')],
+        ['Model', (/** @type {Line} */ row) => named(row.model || 'Unknown')],
         figure('Calls', 'calls'), figure('Input tokens', 'input_tokens'), figure('Output tokens', 'output_tokens'),
-        ['Amount', (/** @type {Row} */ row) => exactDollars(row.amount_nanos), 'number'],
-    ], [...lines, last], { rowStyle: (/** @type {Row} */ row) => row === last && 'total' });
+        ['Amount', (/** @type {Line} */ row) => exactDollars(row.amount_nanos), 'number'],
+    ], [...lines, last], { rowStyle: (/** @type {Line} */ row) => row === last && 'total' });
 }
 
-/** @param {Row[]} invoices @param {Query} request */
+/** @param {Invoice[]} invoices @param {Query} request */
 const invoicesTable = (invoices, request) => table([
-    ['Customer', (/** @type {Row} */ { customer, number }) => named(h('a', { href: link('invoice', { ...request, each: undefined, customer, number }) }, customer))],
-    ['Invoice number', (/** @type {Row} */ row) => row.number],
-    ['Total', (/** @type {Row} */ row) => exactDollars(row.total_nanos), 'number'],
+    ['Customer', (/** @type {Invoice} */ { customer, number }) => named(h('a', { href: link('invoice', { ...request, each: undefined, customer, number }) }, customer))],
+    ['Invoice number', (/** @type {Invoice} */ row) => row.number],
+    ['Total', (/** @type {Invoice} */ row) => exactDollars(row.total_nanos), 'number'],
 ], invoices);
 
 /**
  * Without a month in the address: the last one, unless it has nothing to bill.
  * @param {string[][]} months
  * @param {Query} asked
- * @returns {Promise<{request: Query, answer: Row}>}
+ * @returns {Promise<{request: Query, answer?: Statement, refused?: string}>}
  */
 async function invoicesOf(months, asked) {
     const request = { ...asked, month: asked.month ?? (months[1] ?? months[0])[0] };
-    const answer = await statementOf(request);
-    const isEmpty = (answer.invoices ?? answer.lines)?.length === 0;
-    return isEmpty && !asked.month ? invoicesOf(months, { ...asked, month: months[0][0] }) : { request, answer };
+    const { statement: answer, refused } = await statementOf(request);
+    const isEmpty = (answer?.invoices ?? answer?.lines)?.length === 0;
+    return isEmpty && !asked.month ? invoicesOf(months, { ...asked, month: months[0][0] }) : { request, answer, refused };
 }
 
-/** @param {{org: Org, query: Query}} context */
+/** @param {View} view */
 export async function invoicePage({ org, query }) {
     const { customer, month, markup, number, from, to, date, due, note } = query;
     const months = monthsOf(org);
-    const { request, answer } = await invoicesOf(months, { customer, each: customer ? undefined : 'customer', month, markup, number, from, to, date, due, note });
+    const { request, answer, refused } = await invoicesOf(months, { customer, each: customer ? undefined : 'customer', month, markup, number, from, to, date, due, note });
     const oneLine = (/** @type {string} */ text) => text.replaceAll('|', ', ');
     return [
         heading(customer ? `Invoice for ${customer}` : 'Invoices', 'What you have paid for their calls, plus your markup.',
-            picker('Month', 'month', months, request.month), !answer.refused && ways(request, 'primary')),
+            picker('Month', 'month', months, request.month), answer && ways(request, 'primary')),
         card({ title: 'Details', action: button('Edit details', () => editDetails(request)) },
             setting('Markup', markupBox(markup), parseFloat(markup ?? '') > 0
                 ? 'The invoice shows neither your cost nor your markup.' : 'Without a markup, the invoice shows what you have paid.'),
             setting(customer ? 'Invoice number' : 'First invoice number', number ?? 'None'),
             setting('From', oneLine(from ?? org.title)),
             customer && setting('To', oneLine(to ?? customer))),
-        answer.refused && banner('warn', answer.refused), // below the box, which must stay in its place while one types
-        answer.notice && banner('', answer.notice),
-        !answer.refused && card({ title: customer ? 'Lines' : plural(answer.invoices.length, 'invoice'), about: daysOf(answer) },
+        refused && banner('warn', refused), // below the box, which must stay in its place while one types
+        answer?.notice && banner('', answer.notice),
+        answer && card({ title: customer ? 'Lines' : plural(answer.invoices.length, 'invoice'), about: daysOf(answer) },
             customer ? linesTable(answer) : invoicesTable(answer.invoices, request)),
     ];
 }

@@ -6,6 +6,8 @@ import { h } from '../ui/dom.js';
 import { secretBox } from '../ui/form.js';
 import { card, setting } from '../ui/parts.js';
 
+/** @import { Org } from '../../answers.ts' */
+
 /**
  * @param {string} page
  * @param {string} text
@@ -13,7 +15,7 @@ import { card, setting } from '../ui/parts.js';
 const goTo = (page, text) => h('a.button', { href: link(page) }, text);
 
 /**
- * @param {import('../credit.js').Org & {org: string, name: string, title: string, settled: number}} org
+ * @param {Org} org
  * @param {boolean} byCard whether this installation takes payments
  */
 export const welcomeCard = (org, byCard) => org.settled === 0 && org.balance_nanos === 0 && org.credit_line_nanos === 0 && org.credit_line !== 'unlimited'

@@ -8,7 +8,7 @@ import { dialog, form, secretBox } from './form.js';
 import { button } from './parts.js';
 import { eitherOf, goToSso, passwordField, ssoButtons, waysIn, whosePassword } from './ways.js';
 
-/** @typedef {import('../rights.js').Me} Me */
+/** @import { Me, Ways } from '../../answers.ts' */
 
 const WATCH_MS = 1000;
 
@@ -59,7 +59,7 @@ function byOperator({ member, email, org, org_name }) {
 
 /**
  * @param {Me} me
- * @param {import('./ways.js').Ways} ways
+ * @param {Ways} ways
  * @param {() => Promise<void>} check
  */
 function waysOf(me, ways, check) {
@@ -81,7 +81,8 @@ export async function signInAgain() {
     async function check() {
         const now = await get('whoami', NO_ORG).catch(() => me);
         if (now.fresh_until !== me.fresh_until) {
-            element.close(['org', 'member', 'role'].every((name) => now[name] === me[name]) ? 'fresh' : '');
+            const isSamePerson = now.org === me.org && now.member === me.member && now.role === me.role;
+            element.close(isSamePerson ? 'fresh' : '');
         }
     }
 

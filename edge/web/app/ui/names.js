@@ -8,14 +8,15 @@ import { h } from './dom.js';
 import { ask, onlyIf, textField, toast } from './form.js';
 import { banner, button, muted, options } from './parts.js';
 
+/** @import { Answer, View } from '../../answers.ts' */
 /**
- * @typedef {{ scope: string, name: string, used: boolean | null, similar: string[] }} Name
+ * @typedef {Answer<'usage'>['names'][number]} Name
+ * @typedef {keyof typeof FILTERS} Scope
  * @typedef {{ notice?: string, names?: Name[] }} Advised an answer, or a row of a list
  */
 
 const OFFERED_MAX = 500; // those that spent most
 const OFFERED_SINCE = '60d';
-/** @type {Record<string, string>} */
 const FILTERS = {
     customer: SCOPES.customer, user: SCOPES.user, agent: SCOPES.agent, session: SCOPES.session, env: SCOPES.env,
     model: SCOPES.model, provider: 'Provider',
@@ -29,7 +30,7 @@ export const datalist = (id, names) => h('datalist', { id }, names.map((value) =
 
 /**
  * A text field that offers the names of a scope. The form does not wait for them, and works without.
- * @param {string} name @param {string} label @param {string} scope @param {object} [more] as for textField
+ * @param {string} name @param {string} label @param {Scope} scope @param {object} [more] as for textField
  * @returns {{ field: Element, load: () => void }} load asks for the names, once
  */
 function offering(name, label, scope, more) {
@@ -39,7 +40,6 @@ function offering(name, label, scope, more) {
     const load = async () => {
         if (!asked) {
             asked = true;
-            /** @type {Record<string, string>[]} */
             const rows = await getAll('usage', { by: scope, top: OFFERED_MAX, since: OFFERED_SINCE, partial: true }).catch(() => []);
             offers.append(...rows.map((row) => row[scope]).filter((value) => value && value !== '(too many names)')
                 .map((value) => h('option', { value })));
@@ -49,7 +49,7 @@ function offering(name, label, scope, more) {
     return { field, load };
 }
 
-/** @param {string} name @param {string} label @param {string} scope @param {object} [more] */
+/** @param {string} name @param {string} label @param {Scope} scope @param {object} [more] */
 export function nameField(name, label, scope, more) {
     const { field, load } = offering(name, label, scope, more);
     load();
@@ -58,7 +58,7 @@ export function nameField(name, label, scope, more) {
 
 /**
  * One field for each of these scopes. The form's field `scope` chooses which one is shown.
- * @param {string} name @param {string} label @param {string[]} scopes @param {object} [more]
+ * @param {string} name @param {string} label @param {Scope[]} scopes @param {object} [more]
  */
 export const nameFields = (name, label, scopes, more) => scopes.map((scope) => {
     const { field, load } = offering(name, label, scope, more);
@@ -75,7 +75,6 @@ export function memberField(name, label) {
     const offers = datalist(`names-${++lastId}`, []);
     const oninput = async (/** @type {{ target: HTMLInputElement }} */ { target }) => {
         const search = target.value;
-        /** @type {{ members: { email: string, role: string }[] }} */
         const { members } = await get('member/list', { search: search.trim() }).catch(() => ({ members: [] }));
         if (search === target.value) {
             offers.replaceChildren(...members.filter(({ role }) => role !== 'none').map(({ email }) => h('option', { value: email })));
@@ -105,7 +104,7 @@ export const doneWithNotice = (message) => (/** @type {Advised} */ answer) => to
 
 /** @param {{ target: HTMLSelectElement }} event */
 function addFilter({ target }) {
-    const scope = target.value;
+    const scope = /** @type {Scope} */ (target.value);
     target.value = '';
     ask({
         title: `Only calls of one ${FILTERS[scope].toLowerCase()}`,
@@ -124,7 +123,6 @@ export const filterBanner = (answer, parameter) => Boolean(answer.notice) && ban
 
 /**
  * Adds to a page of reports a choice of filters, and notices about the filters in force.
- * @template {{ query: Record<string, string> }} View
  * @param {(view: View) => Promise<any[]>} page its first element is its heading
  */
 export const withNameFilters = (page) => async (/** @type {View} */ view) => {
@@ -140,16 +138,16 @@ export const withNameFilters = (page) => async (/** @type {View} */ view) => {
 
 /**
  * Asks before a second team, key ... gets a name. Put `field` into the form, and call `check` before it is sent.
- * @param {string} noun as in the admin API @param {string} [what] as people call it
+ * @param {'budget' | 'channel' | 'key' | 'team' | 'token'} noun as in the admin API @param {string} [what] as people call it
  */
 export function secondName(noun, what = noun) {
     const box = /** @type {HTMLInputElement} */ (h('input', { type: 'checkbox' }));
     const field = h('div', { hidden: true }, h('label.check', box, 'Use this name twice'));
     /** @param {string} [name] none: it is not changed */
     async function check(name) {
-        /** @type {{ label?: string, name: string, revoked?: boolean }[]} */
+        /** @type {{ label?: string, name?: string, revoked?: boolean }[]} */
         const rows = name && !box.checked ? await list(noun) : [];
-        if (rows.some((row) => !row.revoked && (row.label ?? row.name).trim() === name)) {
+        if (rows.some((row) => !row.revoked && (row.label ?? row.name)?.trim() === name)) {
             field.removeAttribute('hidden');
             throw new Error(`Another ${what} is called “${name}”. Choose another name, or confirm that you want it twice.`);
         }

@@ -5,6 +5,8 @@ import { choiceField, onlyIf, secretBox, tell } from './form.js';
 import { sentences } from './names.js';
 import { button } from './parts.js';
 
+/** @import { Answer } from '../../answers.ts' */
+
 const EXAMPLE_MODEL = 'gpt-4o-mini';
 
 /** @type {Record<string, string>} */
@@ -57,7 +59,7 @@ function clientFields(url, key, models) {
     ];
 }
 
-/** @param {{ api_key: string, notice?: string }} answer @param {string} url whoami's api_url @param {string[]} [models] */
+/** @param {Answer<'key/create'>} answer @param {string} url whoami's api_url @param {string[]} [models] */
 export const showKey = (answer, url, models = []) => tell('Copy the key now',
     'It is shown only this once. Use it in place of the provider’s key.', secretBox(answer.api_key),
     sentences(answer).map((text) => h('p.note', text)), clientFields(url, answer.api_key, models));

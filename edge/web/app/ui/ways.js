@@ -4,10 +4,7 @@ import { NO_ORG, get, post } from '../api.js';
 import { h } from './dom.js';
 import { form, textField } from './form.js';
 
-/**
- * @typedef {{name: string, label: string}} Sso
- * @typedef {{password: boolean, link: boolean, sign_up: boolean, sso: Sso[]}} Ways
- */
+/** @import { Me, Ways } from '../../answers.ts' */
 
 const PASSWORD_MIN = 15;
 /** @type {Ways | undefined} */
@@ -78,7 +75,7 @@ export const emailField = (more) => textField('email', 'E-mail address', {
 
 /**
  * Tells a password manager whose password this is.
- * @param {string} email
+ * @param {Me['email']} email
  */
 export const whosePassword = (email) => h('input', { type: 'email', autocomplete: 'username', value: email, readonly: true, hidden: true });
 
