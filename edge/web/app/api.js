@@ -68,6 +68,42 @@ export async function post(path, body, query) {
     }
 }
 
+/**
+ * A cluster that is not upgraded refuses the fields in `newer`. Then they are left out, and the answer has `leftOut`.
+ * @type {<P extends Path>(path: P, body: object, newer: object | false) => Promise<Answer<P> & {leftOut?: true}>}
+ */
+export async function postWithNewer(path, body, newer) {
+    try {
+        return await post(path, { ...body, ...newer });
+    } catch (error) {
+        if (!newer || error.status !== 409 || !error.message.includes('cluster upgrade')) {
+            throw error;
+        }
+        return { ...await post(path, body), leftOut: true };
+    }
+}
+
+/**
+ * For catch(): an error with this status becomes `value`, and any other is thrown again.
+ * @type {<T>(status: number, value: T) => (error: ApiError) => T | Promise<never>}
+ */
+export const onStatus = (status, value) => (error) => (error.status === status ? value : Promise.reject(error));
+
+/**
+ * Reads a list page by page, to its end or until isEnough(rows). `next` and `notice` are those of the last page.
+ * @type {<P extends Path>(path: P, query?: object, isEnough?: (rows: Row<P>[]) => boolean)
+ *     => Promise<{rows: Row<P>[], next: number | null, notice?: string}>}
+ */
+export async function getPages(path, query, isEnough) {
+    const rows = [];
+    let page = { next: query?.after };
+    do {
+        page = await get(path, { ...query, after: page.next });
+        rows.push(...Object.entries(page).find(([name, value]) => name !== 'names' && Array.isArray(value))[1]);
+    } while (page.next && !isEnough?.(rows));
+    return { rows, next: page.next, notice: page.notice };
+}
+
 let mayExport = false;
 
 export function setMayExport(may) {
@@ -79,34 +115,18 @@ export function setMayExport(may) {
  * @type {<P extends Path>(path: P, query?: object) => Promise<Row<P>[]>}
  */
 export async function getAll(path, query) {
-    if (mayExport) {
-        return get(path, { ...query, format: 'ndjson' });
-    }
-    const rows = [];
-    let after = query?.after;
-    do {
-        const page = await get(path, { ...query, after });
-        rows.push(...Object.entries(page).find(([name, value]) => name !== 'names' && Array.isArray(value))[1]);
-        after = page.next;
-    } while (after);
-    return rows;
+    return mayExport ? get(path, { ...query, format: 'ndjson' }) : (await getPages(path, query)).rows;
 }
 
 /** Only pages of JSON have notices about names. Of many budgets, those without a name are read in one request. */
 async function withNotices(noun) {
-    const { [`${noun}s`]: rows, next } = await get(`${noun}/list`);
+    const { rows, next } = await getPages(`${noun}/list`, {}, ({ length }) => noun === 'budget' || length >= NOTICED_MAX);
+    const rest = next ? await getAll(`${noun}/list`, { after: next }) : [];
     if (next && noun === 'budget') {
-        const rest = await getAll('budget/list', { after: next });
         const told = await numbered(noun, rest.filter((row) => row.selector && !row.deleted).map((row) => row.budget));
         return [...new Map([...rows, ...rest, ...told].map((row) => [row.budget, row])).values()];
     }
-    let after = next;
-    while (after && rows.length < NOTICED_MAX) {
-        const page = await get(`${noun}/list`, { after });
-        rows.push(...page[`${noun}s`]);
-        after = page.next;
-    }
-    return after ? rows.concat(await getAll(`${noun}/list`, { after })) : rows;
+    return rows.concat(rest);
 }
 
 /**

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whether this installation takes payments, and the way to Stripe's pages.
-import { ApiError, get, post } from './api.js';
+import { get, onStatus, post } from './api.js';
 
 /** @import { Answer } from '../answers.ts' */
 
@@ -10,12 +10,7 @@ let offer;
 /** null: there is no Stripe. That changes only with the edge's configuration, so it is asked once. */
 export async function stripeOffer() {
     if (offer === undefined) {
-        offer = await get('payment/offer').catch((error) => {
-            if (error instanceof ApiError && error.status === 404) {
-                return null;
-            }
-            throw error;
-        });
+        offer = await get('payment/offer').catch(onStatus(404, null));
     }
     return offer ?? null;
 }

@@ -4,7 +4,7 @@ import { list, post } from '../api.js';
 import { date } from '../format.js';
 import { STOPS } from '../people.js';
 import { h } from '../ui/dom.js';
-import { ask, choiceField, reasonField, secretBox, sideBySide, tell, textField } from '../ui/form.js';
+import { ask, askWhy, choiceField, secretBox, sideBySide, tell, textField } from '../ui/form.js';
 import { secondName } from '../ui/names.js';
 import { addButton, badge, button, card, empty, heading, named, rowActions, table } from '../ui/parts.js';
 
@@ -37,13 +37,10 @@ const createForScim = (second = secondName('token')) => ask({
 
 const SCIM_ENDS = 'Without a SCIM token, people who leave are not deactivated here. A week later, personal keys need regular sign-ins again.';
 
-const revoke = ({ token, label, role }) => ask({
+const revoke = ({ token, label, role }) => askWhy('token/revoke', { token }, {
     title: `Revoke “${label}”?`,
     about: role === 'scim' ? SCIM_ENDS : 'Whoever signed in with it is signed out at once. API keys go on working.',
-    fields: reasonField(),
     submit: 'Revoke token',
-    style: 'danger',
-    send: (values) => post('token/revoke', { ...values, token }),
     done: 'Token revoked.',
 });
 

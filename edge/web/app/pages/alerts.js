@@ -3,7 +3,7 @@
 import { get, post } from '../api.js';
 import { dollars, minute, money, whose, zone } from '../format.js';
 import { link } from '../route.js';
-import { ask, choiceField, moneyField, onlyIf, reasonField, secretBox, sideBySide, tell, textField, toast } from '../ui/form.js';
+import { ask, askWhy, choiceField, moneyField, onlyIf, secretBox, sideBySide, tell, textField, toast } from '../ui/form.js';
 import { h } from '../ui/dom.js';
 import { doneWithNotice, secondName, sentences } from '../ui/names.js';
 import { addButton, badge, banner, button, card, empty, heading, named, pager, rowActions, table } from '../ui/parts.js';
@@ -53,13 +53,10 @@ const statusOf = ({ state, confirmed, failure }) => h('div',
     badge(...STATES[state ?? (confirmed ? 'active' : 'unconfirmed')]),
     failure && h('div.note.failure', failure));
 
-const remove = (channel) => ask({
+const remove = (channel) => askWhy('channel/delete', { channel: channel.channel }, {
     title: `Delete “${nameOf(channel)}”?`,
     about: 'It gets no more alerts.',
-    fields: reasonField(),
     submit: 'Delete recipient',
-    style: 'danger',
-    send: (values) => post('channel/delete', { ...values, channel: channel.channel }),
     done: 'Recipient deleted.',
 });
 

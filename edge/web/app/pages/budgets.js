@@ -4,7 +4,8 @@ import { get, list, post } from '../api.js';
 import { forecastNote, namesAtRisk, onDay } from '../forecast.js';
 import { SCOPES, dollars, minute, money, percent, whose, zone } from '../format.js';
 import { h } from '../ui/dom.js';
-import { ask, checkField, choiceField, moneyField, numberField, onlyIf, reasonField, sideBySide, textField } from '../ui/form.js';
+import { ask, askWhy, checkField, choiceField, moneyField, numberField, onlyIf, reasonField, sideBySide, textField } from '../ui/form.js';
+import { withModels } from '../ui/model-list.js';
 import { doneWithNotice, isNearMiss, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
 import { addButton, badge, bar, card, empty, heading, muted, named, rowActions, table } from '../ui/parts.js';
 import { subjectFields, withSubject } from '../ui/subject.js';
@@ -120,9 +121,9 @@ const budgetFields = (budget, second) => [
 
 const percentages = (text) => (text.match(/\d+/g) ?? []).map(Number).sort((a, b) => a - b);
 
-async function put({ alert_at, models, ...rest }, second) {
+async function put({ alert_at, ...rest }, second) {
     await second.check(rest.label);
-    return post('budget/put', { ...rest, alert_at: alert_at && percentages(alert_at), models: models?.split(/[\s,]+/).filter(Boolean) });
+    return post('budget/put', { ...withModels(rest), alert_at: alert_at && percentages(alert_at) });
 }
 
 const counted = (answer) => answer.counted && answer.spent_before_nanos > 0
@@ -182,13 +183,10 @@ export const raiseBudget = (budget) => ask({
     done: doneWithNotice('Budget raised.'),
 });
 
-export const removeBudget = (budget) => ask({
+export const removeBudget = (budget) => askWhy('budget/delete', { budget: budget.budget }, {
     title: `Delete “${budgetName(budget)}”?`,
     about: 'Only the other budgets and the balance or credit line will limit these calls.',
-    fields: reasonField(),
     submit: 'Delete budget',
-    style: 'danger',
-    send: (values) => post('budget/delete', { ...values, budget: budget.budget }),
     done: 'Budget deleted.',
 });
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Single calls, the newest first, and the search for one.
-import { get } from '../api.js';
+import { get, getPages, onStatus } from '../api.js';
 import { capital, count, duration, exactDollars, fineDollars, money, second, zone } from '../format.js';
 import { periodOf } from '../period.js';
 import { reasonOf, refusalFacts, refusedBy } from '../refusal.js';
@@ -8,7 +8,7 @@ import { DIMENSIONS, csvButton, filterChips, filtersOf, gapBanner, nameOf } from
 import { linkHere } from '../route.js';
 import { h } from '../ui/dom.js';
 import { tell } from '../ui/form.js';
-import { badge, banner, card, empty, heading, named, pager, picker, rowActions, searchBox, table } from '../ui/parts.js';
+import { badge, banner, card, empty, facts, heading, named, pager, picker, rowActions, searchBox, table } from '../ui/parts.js';
 
 const SHOW = { '': 'All calls', settled: 'Charged', refused: 'Refused', released: 'Not charged' };
 const EVENTS = {
@@ -16,6 +16,8 @@ const EVENTS = {
     assumed: ['Charged without a report', 'warn'], corrected: ['Corrected', ''], adjusted: ['Credited back', ''],
 };
 const PASTED_MAX = 160; // characters that surely fit into a parameter
+const NO_ID = 'Paste the x-holdfast-hold or the receipt of an answer, or the request id of an error, or the whole error. '
+    + 'A provider’s ids, such as req_… or chatcmpl-…, are not kept.';
 const ID = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|ledger_index\D{1,5}\d+|\d+:\d+:[0-9a-f]{64}/i;
 
 function remark(call) {
@@ -27,7 +29,6 @@ function remark(call) {
 
 const result = (call) => [EVENTS[call.event][0], remark(call)].filter(Boolean).join(': ');
 const timeOf = (call) => `${second(call.time)} ${zone()}`;
-const facts = (...pairs) => h('dl.facts', pairs.map(([title, value]) => Boolean(value) && [h('dt', title), h('dd', value)]));
 
 const factsOf = (call) => [
     ...refusalFacts(call),
@@ -51,23 +52,12 @@ function idBox() {
 /** A whole error is too long for the API, so only its id is sent. */
 async function search(pasted) {
     const id = (pasted.length > PASTED_MAX ? ID.exec(pasted)?.[0] ?? pasted.slice(0, PASTED_MAX) : pasted).replace(/\s+/g, ' ');
-    const calls = [];
-    let page;
-    do {
-        page = await get('calls', { call: id, after: page?.next });
-        calls.push(...page.calls);
-    } while (page.next);
-    return { calls, notice: page.notice?.split('\n').map((line) => `${capital(line)}.`).join(' ') };
+    const { rows: calls, notice } = await getPages('calls', { call: id });
+    return { calls, notice: notice?.split('\n').map((line) => `${capital(line)}.`).join(' ') };
 }
 
 async function found(pasted) {
-    const { calls, notice } = await search(pasted).catch((error) => {
-        if (error.status !== 400) {
-            throw error;
-        }
-        return { calls: [], notice: 'Paste the x-holdfast-hold or the receipt of an answer, or the request id of an error, or the whole error. '
-            + 'A provider’s ids, such as req_… or chatcmpl-…, are not kept.' };
-    });
+    const { calls, notice } = await search(pasted).catch(onStatus(400, { calls: [], notice: NO_ID }));
     return calls.length === 0 ? card({}, empty('No call found', notice)) : [
         notice && banner('warn', notice),
         calls.map((call) => card({ title: result(call), about: timeOf(call) }, h('div.list', facts(...factsOf(call))))),

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The organisation's own customers: what each costs, and who is blocked.
-import { get, list, post } from '../api.js';
+import { get, list } from '../api.js';
 import { periodOf } from '../period.js';
 import { COLUMNS, csvButton, gapBanner, nameLink, totalOf, usage } from '../report.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
-import { ask, reasonField } from '../ui/form.js';
+import { askWhy } from '../ui/form.js';
 import { datalist, doneWithNotice, filterBanner, isNearMiss, nameWarning } from '../ui/names.js';
 import { badge, card, empty, heading, isFound, named, rowActions, searchBox, table } from '../ui/parts.js';
 import { addBudget, budgetOf, editBudget, fullest, meter } from './budgets.js';
@@ -13,21 +13,17 @@ import { addBudget, budgetOf, editBudget, fullest, meter } from './budgets.js';
 const TOP = 200;
 const COUNTERS_MAX = 12;
 
-const block = (name) => ask({
+const block = (name) => askWhy('customer/block', { name }, {
     title: `Block “${name}”?`,
     about: 'Every call for this customer is refused, until you unblock them.',
-    fields: reasonField(),
     submit: 'Block customer',
-    style: 'danger',
-    send: (values) => post('customer/block', { ...values, name }),
     done: doneWithNotice('Customer blocked.'),
 });
 
-const unblock = (name) => ask({
+const unblock = (name) => askWhy('customer/unblock', { name }, {
     title: `Unblock “${name}”?`,
-    fields: reasonField(),
     submit: 'Unblock customer',
-    send: (values) => post('customer/unblock', { ...values, name }),
+    style: 'primary',
     done: 'Customer unblocked.',
 });
 

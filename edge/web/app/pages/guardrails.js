@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Guardrails, and whose calls they check.
-import { get, getAll, list, post } from '../api.js';
+import { get, getAll, list, post, postWithNewer } from '../api.js';
 import { capital, whose } from '../format.js';
 import { h } from '../ui/dom.js';
-import { ask, checkField, choiceField, linesField, moreOptions, onlyIf, reasonField, sideBySide, someOfField, textField, toast } from '../ui/form.js';
+import { ask, askWhy, checkField, choiceField, linesField, moreOptions, onlyIf, sideBySide, someOfField, textField, toast } from '../ui/form.js';
 import { addButton, badge, card, empty, heading, named, rowActions, table } from '../ui/parts.js';
 import { subjectFields, subjectOf } from '../ui/subject.js';
 import { promptsCard } from './prompts.js';
@@ -48,15 +48,8 @@ const wordsOf = ({ word_count: count }) => `${count.toLocaleString('en-US')} ${c
 
 /** A cluster below feature level 3 cannot spare examples. There the guardrail is made without that. */
 async function create({ spare_examples: spare = true, moderate_answers: answers, ...values }) {
-    const body = { ...values, moderate_answers: answers || undefined };
-    try {
-        return await post('guardrail/put', { ...body, spare_examples: spare || undefined });
-    } catch (error) {
-        if (!spare || error.status !== 409 || !error.message.includes('cluster upgrade')) {
-            throw error;
-        }
-        return { ...await post('guardrail/put', body), notSpared: values.pii !== 'off' };
-    }
+    const saved = await postWithNewer('guardrail/put', { ...values, moderate_answers: answers || undefined }, spare && { spare_examples: true });
+    return { ...saved, notSpared: saved.leftOut && values.pii !== 'off' };
 }
 
 const savedMessage = (guardrail, saved) => [
@@ -99,22 +92,16 @@ const bind = async ({ name }) => ask({
     done: 'Guardrail applied.',
 });
 
-const unbind = (binding) => ask({
+const unbind = (binding) => askWhy('guardrail/unbind', subjectOf(binding), {
     title: `Stop checking with “${binding.guardrail}”?`,
     about: whose(binding),
-    fields: reasonField(),
     submit: 'Stop checking',
-    style: 'danger',
-    send: (values) => post('guardrail/unbind', { ...subjectOf(binding), ...values }),
     done: 'Guardrail removed.',
 });
 
-const remove = ({ name }) => ask({
+const remove = ({ name }) => askWhy('guardrail/delete', { name }, {
     title: `Delete “${name}”?`,
-    fields: reasonField(),
     submit: 'Delete guardrail',
-    style: 'danger',
-    send: (values) => post('guardrail/delete', { name, ...values }),
     done: 'Guardrail deleted.',
 });
 

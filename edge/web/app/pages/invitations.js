@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Pending invitations with the state of their mail, and the dialog that makes one.
-import { get, post } from '../api.js';
+import { getPages, post } from '../api.js';
 import { count, date } from '../format.js';
 import { ROLES, manages } from '../people.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
-import { ask, reasonField, secretBox, tell, textField, toast } from '../ui/form.js';
+import { ask, askWhy, secretBox, tell, textField, toast } from '../ui/form.js';
 import { sentences } from '../ui/names.js';
 import { badge, card, empty, heading, isFound, muted, named, pager, rowActions, searchBox, table } from '../ui/parts.js';
 import { placeFields } from './member-dialogs.js';
@@ -44,27 +44,18 @@ export const invite = async (me, former) => ask({
 });
 
 /** @param {Invitation} invitation */
-const revoke = (invitation) => ask({
+const revoke = (invitation) => askWhy('invite/revoke', { invite: invitation.invite }, {
     title: `Revoke the invitation of ${invitation.email}?`,
     about: 'Its link stops working at once.',
-    fields: reasonField(),
     submit: 'Revoke invitation',
-    style: 'danger',
-    send: (/** @type {object} */ values) => post('invite/revoke', { ...values, invite: invitation.invite }),
     done: 'Invitation revoked.',
 });
 
 /** The latest ones that the search box finds. @param {number} most @param {string} [after] */
 async function pending(most, after) {
-    /** @type {Invitation[]} */
-    const rows = [];
-    /** @type {unknown} */
-    let next = after;
-    do {
-        const page = await get('invite/list', { after: next });
-        rows.push(...page.invites.filter((/** @type {Invitation} */ row) => isFound(row.email)));
-        next = page.next;
-    } while (next && rows.length <= most);
+    const matches = (/** @type {Invitation} */ row) => isFound(row.email);
+    const read = await getPages('invite/list', { after }, (all) => all.filter(matches).length > most);
+    const rows = read.rows.filter(matches);
     return { rows: rows.slice(0, most), next: rows.length > most && rows[most - 1].invite };
 }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Accepting an invitation. Looking at it does not use it up.
-import { ApiError, NO_ORG, get, post } from '../api.js';
+import { ApiError, NO_ORG, get, onStatus, post } from '../api.js';
 import { capital } from '../format.js';
 import { ROLE_MAY } from '../rights.js';
 import { refresh } from '../route.js';
 import { h } from '../ui/dom.js';
 import { form } from '../ui/form.js';
-import { banner } from '../ui/parts.js';
+import { banner, facts } from '../ui/parts.js';
 import { eitherOf, emailField, goToSso, nameField, newPasswordField, sheet, sheetFoot, ssoButtons, takeSecret, toSignIn, turnTo, waysIn } from '../ui/ways.js';
 import { enterWithPassword } from './account.js';
 
@@ -76,10 +76,7 @@ function pending(token, invitation, ways, me) {
     const parts = eitherOf(ssoButtons(ways, (name) => goToSso({ name, invite: token }), sso_only ? 'primary' : ''),
         !sso_only && acceptForm(token, invitation, ways, me));
     return sheet(`Join ${title}`, 'You are invited to Holdfast, where this organisation controls what it spends on AI.',
-        h('dl.facts',
-            sso_only && [h('dt', 'Address'), h('dd', email)],
-            h('dt', 'Role'), h('dd', capital(role), h('div.note', ROLE_MAY[role])),
-            team_name && [h('dt', 'Team'), h('dd', team_name)]),
+        facts(['Address', sso_only && email], ['Role', [capital(role), h('div.note', ROLE_MAY[role])]], ['Team', team_name]),
         me && banner('warn', `This browser is signed in as ${me.email || me.label || me.role}. If you accept, it is signed in as ${email} instead.`, null),
         parts.length > 0 ? parts : banner('warn', `${title} admits people only by SSO, but this server offers none. Tell whoever runs Holdfast.`, null));
 }
@@ -88,7 +85,7 @@ function pending(token, invitation, ways, me) {
 export async function invitePage(secret) {
     const token = takeSecret('invite', secret);
     const [invitation, ways, me] = await Promise.all([
-        post('invite/show', { token }, NO_ORG).catch((error) => (error.status === 401 ? null : Promise.reject(error))),
+        post('invite/show', { token }, NO_ORG).catch(onStatus(401, null)),
         waysIn(), get('whoami', NO_ORG).catch(() => undefined)]);
     if (invitation?.state !== 'pending') {
         const [title, advice] = ENDED[invitation?.state ?? 'unknown'];

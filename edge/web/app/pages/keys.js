@@ -5,7 +5,8 @@ import { date, keyName, keyStart, minute, money, zone } from '../format.js';
 import { STOPS, memberLink } from '../people.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
-import { ask, choiceField, moneyField, onlyIf, reasonField, sideBySide, textField, typeToConfirm } from '../ui/form.js';
+import { ask, askWhy, choiceField, moneyField, onlyIf, sideBySide, textField, typeToConfirm } from '../ui/form.js';
+import { withModels } from '../ui/model-list.js';
 import { doneWithNotice, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
 import { showKey } from '../ui/new-key.js';
 import { addButton, badge, card, empty, heading, isFound, muted, named, rowActions, searchBox, table } from '../ui/parts.js';
@@ -23,14 +24,12 @@ const settingsFields = (key, expiry) => [
     nameField('models', 'Allowed models', 'model', { value: key.models?.join(', '), placeholder: 'All', hint: 'Names with commas between them.' }),
 ];
 
-const settings = ({ models, ...rest }) => ({ ...rest, models: models?.split(/[\s,]+/).filter(Boolean) });
-
 const kinds = (me) => ({ shared: 'Shared', ...(me.member && { mine: 'Personal: mine' }), member: 'Personal: a member’s' });
 
 /** Personal keys of several people may well have one name. */
 async function sendCreate({ kind, ...values }, second) {
     await second.check(kind === 'shared' && values.label);
-    const request = { ...settings(values), window: values.budget && values.window, personal: kind === 'mine' || undefined };
+    const request = { ...withModels(values), window: values.budget && values.window, personal: kind === 'mine' || undefined };
     return { ...await post('key/create', request), models: request.models };
 }
 
@@ -60,7 +59,7 @@ const edit = (key, second = secondName('key')) => ask({
         second.field,
     ],
     submit: 'Save',
-    send: (_, changes) => second.check(!key.member && changes.label).then(() => post('key/set', { ...settings(changes), key: key.key })),
+    send: (_, changes) => second.check(!key.member && changes.label).then(() => post('key/set', { ...withModels(changes), key: key.key })),
     done: doneWithNotice('Key saved.'),
 });
 
@@ -81,13 +80,11 @@ const unblock = (key) => ask({
     done: 'Key unblocked.',
 });
 
-const revoke = (key) => ask({
+const revoke = (key) => askWhy('key/revoke', { key: key.key }, {
     title: `Revoke “${keyName(key)}”?`,
     about: 'Every application that uses this key stops working at once. This cannot be undone.',
-    fields: [typeToConfirm(keyName(key)), reasonField()],
+    fields: typeToConfirm(keyName(key)),
     submit: 'Revoke key',
-    style: 'danger',
-    send: (values) => post('key/revoke', { ...values, key: key.key }),
     done: 'Key revoked.',
 });
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Limits on calls and tokens a minute, and on calls at once.
-import { list, post } from '../api.js';
+import { list, post, postWithNewer } from '../api.js';
 import { count, whose } from '../format.js';
 import { h } from '../ui/dom.js';
-import { ask, checkField, numberField, reasonField, sideBySide } from '../ui/form.js';
+import { ask, askWhy, checkField, numberField, sideBySide } from '../ui/form.js';
 import { doneWithNotice, nameWarning } from '../ui/names.js';
 import { addButton, banner, bar, card, empty, heading, muted, named, rowActions, table } from '../ui/parts.js';
 import { subjectFields, subjectOf, withSubject } from '../ui/subject.js';
@@ -17,17 +17,8 @@ const KINDS = [
 const emptyAsZero = (changes) => Object.fromEntries(Object.entries(changes).map(([name, value]) => [name, value === '' ? 0 : value]));
 
 /** A cluster below feature level 8 counts all tokens. There the limit is made so. */
-async function create({ skip_cache_reads: skips, strict, ...values }) {
-    const body = { ...withSubject(values), strict: strict || undefined };
-    try {
-        return await post('limit/put', { ...body, skip_cache_reads: (skips && values.tpm > 0) || undefined });
-    } catch (error) {
-        if (!skips || error.status !== 409 || !error.message.includes('cluster upgrade')) {
-            throw error;
-        }
-        return { ...await post('limit/put', body), countsAll: true };
-    }
-}
+const create = ({ skip_cache_reads: skips, strict, ...values }) =>
+    postWithNewer('limit/put', { ...withSubject(values), strict: strict || undefined }, skips && values.tpm > 0 && { skip_cache_reads: true });
 
 const COUNTS_ALL = 'Rate limit saved. It counts cache reads, too: leaving them out needs an upgrade of the cluster.';
 
@@ -42,16 +33,13 @@ const put = async (limit) => ask({
     ],
     submit: 'Save',
     send: (values, changes) => limit ? post('limit/put', { ...subjectOf(limit), ...emptyAsZero(changes) }) : create(values),
-    done: (saved) => doneWithNotice(saved.countsAll ? COUNTS_ALL : 'Rate limit saved.')(saved),
+    done: (saved) => doneWithNotice(saved.leftOut ? COUNTS_ALL : 'Rate limit saved.')(saved),
 });
 
-const remove = (limit) => ask({
+const remove = (limit) => askWhy('limit/delete', subjectOf(limit), {
     title: 'Delete this rate limit?',
     about: whose(limit),
-    fields: reasonField(),
     submit: 'Delete limit',
-    style: 'danger',
-    send: (values) => post('limit/delete', { ...subjectOf(limit), ...values }),
     done: 'Rate limit deleted.',
 });
 

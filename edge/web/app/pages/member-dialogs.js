@@ -4,12 +4,12 @@ import { list, post } from '../api.js';
 import { keyName, keyStart } from '../format.js';
 import { addressOf, keysOf, roleChoices } from '../people.js';
 import { h } from '../ui/dom.js';
-import { ask, checkField, choiceField, onlyIf, reasonField, sideBySide } from '../ui/form.js';
+import { ask, askWhy, checkField, choiceField, onlyIf, reasonField, sideBySide } from '../ui/form.js';
 import { modelsField, withModels } from '../ui/model-list.js';
 import { doneWithNotice } from '../ui/names.js';
 import { teamChoices } from '../ui/subject.js';
 
-/** @import { Me, Member, Path, Row } from '../../answers.ts' */
+/** @import { Me, Member, Row } from '../../answers.ts' */
 /** @typedef {{ role: string, team?: string }} Place */
 
 const ROLE_HINT = 'Viewers only look. Members also have personal keys. Admins manage keys, budgets and people. Owners also appoint owners.';
@@ -57,29 +57,18 @@ export async function editMember(me, member) {
 /** @param {Member} member */
 export async function removeMember(member) {
     const keys = await keysOf(member.member);
-    ask({
+    askWhy('member/remove', { member: member.member }, {
         title: `Remove ${addressOf(member)}?`,
         about: 'This person is signed out at once, and needs a new invitation to come back. Shared keys go on working.',
         fields: [
             keys.length > 0 ? keysWarning('These personal keys will be revoked:', keys) : h('p', 'This person has no personal keys.'),
             isAdmin(member.role) && h('p.consequence.warn', TOKENS_STOP),
             checkField('erase', 'Also erase the address and the name. Reports and the audit log then show only a number.'),
-            reasonField(),
         ],
         submit: 'Remove member',
-        style: 'danger',
-        send: (/** @type {object} */ values) => post('member/remove', { ...values, member: member.member }),
         done: 'Member removed.',
     });
 }
-
-/** @param {Member} member @param {Path} path @param {object} change @param {{ title: string, about: string, submit: string, done: string }} words */
-const confirm = (member, path, change, words) => ask({
-    ...words,
-    fields: reasonField(),
-    style: 'danger',
-    send: (/** @type {object} */ values) => post(path, { ...values, ...change, member: member.member }),
-});
 
 /** @param {Member} member */
 export const editModels = (member) => ask({
@@ -93,7 +82,7 @@ export const editModels = (member) => ask({
 });
 
 /** @param {Member} member */
-export const switchBlock = (member) => confirm(member, 'member/set', { blocked: !member.blocked }, member.blocked ? {
+export const switchBlock = (member) => askWhy('member/set', { member: member.member, blocked: !member.blocked }, member.blocked ? {
     title: `Unblock ${addressOf(member)}?`,
     about: 'This person’s role, keys and tokens work again at once.',
     submit: 'Unblock member',
@@ -106,7 +95,7 @@ export const switchBlock = (member) => confirm(member, 'member/set', { blocked: 
 });
 
 /** @param {Member} member one who was removed */
-export const eraseMember = (member) => confirm(member, 'member/remove', { erase: true }, {
+export const eraseMember = (member) => askWhy('member/remove', { member: member.member, erase: true }, {
     title: `Erase ${addressOf(member)}?`,
     about: 'Reports and the audit log then show only a number. This cannot be undone.',
     submit: 'Erase address and name',
@@ -114,7 +103,7 @@ export const eraseMember = (member) => confirm(member, 'member/remove', { erase:
 });
 
 /** @param {Member} member */
-export const endSessions = (member) => confirm(member, 'member/set', { sign_out: true }, {
+export const endSessions = (member) => askWhy('member/set', { member: member.member, sign_out: true }, {
     title: `End the sessions of ${addressOf(member)}?`,
     about: 'This person is signed out in every browser, and can sign in again. Keys go on working.',
     submit: 'End sessions',
@@ -122,7 +111,7 @@ export const endSessions = (member) => confirm(member, 'member/set', { sign_out:
 });
 
 /** @param {Member} member */
-export const detachSso = (member) => confirm(member, 'member/set', { detach_sso: true }, {
+export const detachSso = (member) => askWhy('member/set', { member: member.member, detach_sso: true }, {
     title: `Detach single sign-on from ${addressOf(member)}?`,
     about: 'Holdfast forgets this person’s identity at your provider. They sign in by link or password, if your settings allow that.',
     submit: 'Detach',

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The roster. The edge searches, and the page holds only the rows that it shows.
-import { get } from '../api.js';
+import { getPages } from '../api.js';
 import { count, date, money } from '../format.js';
 import { ROLES, SCIM_NOTES, STOPS, addressOf, manages, memberLink, withoutRole } from '../people.js';
 import { h } from '../ui/dom.js';
@@ -19,15 +19,8 @@ const SHOW = { '': 'Everybody', owner: 'Owners', admin: 'Admins', member: 'Membe
 async function roster({ find, show, after }) {
     const { hash } = location;
     const filter = { search: find?.trim(), ...(show === 'all' ? { all: 'yes' } : { role: show }) };
-    /** @type {Member[]} */
-    const rows = [];
-    /** @type {unknown} */
-    let next = after;
-    do {
-        const page = await get('member/list', { ...filter, after: next });
-        rows.push(...page.members);
-        next = page.next;
-    } while (next && rows.length <= ROWS && location.hash === hash); // another letter ends this search
+    const { rows } = await getPages('member/list', { ...filter, after },
+        ({ length }) => length > ROWS || location.hash !== hash); // another letter ends this search
     return { rows: rows.slice(0, ROWS), next: rows.length > ROWS && rows[ROWS - 1].member };
 }
 

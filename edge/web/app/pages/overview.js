@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The first page: the money, the budgets at risk, what happens right now, and the switch that stops all calls.
-import { ApiError, get, list, post } from '../api.js';
+import { ApiError, get, list } from '../api.js';
 import { balanceFigure, creditBanner } from '../credit.js';
 import { isAtRisk, namesAtRisk, onDay } from '../forecast.js';
 import { count, day, minute, money, plural, sum, whose, zone } from '../format.js';
@@ -9,7 +9,7 @@ import { MEASURES, gapBanner, nameLink, totalOf, usage, usageChart } from '../re
 import { link } from '../route.js';
 import { stripeOffer } from '../stripe.js';
 import { h } from '../ui/dom.js';
-import { ask, reasonField, typeToConfirm } from '../ui/form.js';
+import { askWhy, typeToConfirm } from '../ui/form.js';
 import { icon } from '../ui/icons.js';
 import { badge, banner, bar, button, card, empty, figure, heading, table } from '../ui/parts.js';
 import { topupBanner } from './auto-topup.js';
@@ -21,22 +21,19 @@ const BUDGETS_SHOWN = 4;
 const RISKS_SHOWN = 6;
 const COUNTS_ALL = 0.99; // a budget and a report are not read at the same instant
 
-const pause = (org) => ask({
+const pause = (org) => askWhy('org/pause', {}, {
     title: 'Pause all calls?',
     about: `Every new call of ${org.title} is refused at once, until somebody resumes. Calls that are running are still charged.`,
-    fields: [typeToConfirm(org.title), reasonField()],
+    fields: typeToConfirm(org.title),
     submit: 'Pause all calls',
-    style: 'danger',
-    send: (values) => post('org/pause', values),
     done: 'All calls are paused.',
 });
 
-const resume = () => ask({
+const resume = () => askWhy('org/resume', {}, {
     title: 'Resume calls?',
     about: 'Applications can spend money again at once.',
-    fields: reasonField(),
     submit: 'Resume calls',
-    send: (values) => post('org/resume', values),
+    style: 'primary',
     done: 'Calls are accepted again.',
 });
 

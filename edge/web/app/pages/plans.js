@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The organisation's plan, and those that it can buy. A plan sets the fee and the rate ceilings.
-import { post } from '../api.js';
 import { count, date, dollars, plural } from '../format.js';
-import { ask, reasonField } from '../ui/form.js';
+import { askWhy } from '../ui/form.js';
 import { button, card, named, rowActions, setting, table } from '../ui/parts.js';
 import { askToPay } from './payments.js';
 
@@ -32,11 +31,10 @@ function buy({ name, days, prepayment }, { plan, plan_until }) {
 }
 
 /** @param {Present} present @param {string} afterwards */
-const cancel = ({ plan }, afterwards) => ask({
+const cancel = ({ plan }, afterwards) => askWhy('plan/cancel', {}, {
     title: `Cancel the plan ${plan}?`,
     about: `It ends at once, and its days are lost. ${afterwards} The balance stays. A plan never renews itself, so you need not cancel it.`,
-    fields: reasonField(), submit: 'Cancel the plan', style: 'danger', needs: 'own', done: `The plan ${plan} has ended.`,
-    send: (/** @type {object} */ values) => post('plan/cancel', values),
+    submit: 'Cancel the plan', needs: 'own', done: `The plan ${plan} has ended.`,
 });
 
 /**

@@ -3,7 +3,7 @@
 import { list, post } from '../api.js';
 import { whose } from '../format.js';
 import { h } from '../ui/dom.js';
-import { ask, linesField, reasonField } from '../ui/form.js';
+import { ask, askWhy, linesField, reasonField } from '../ui/form.js';
 import { addButton, card, empty, named, rowActions, table } from '../ui/parts.js';
 import { subjectFields, subjectOf } from '../ui/subject.js';
 
@@ -36,13 +36,10 @@ const edit = (prompt) => ask({
     done: 'Prompt saved.',
 });
 
-const remove = (prompt) => ask({
+const remove = (prompt) => askWhy('prompt/delete', subjectOf(prompt), {
     title: 'Delete this system prompt?',
     about: whose(prompt),
-    fields: reasonField(),
     submit: 'Delete prompt',
-    style: 'danger',
-    send: (values) => post('prompt/delete', { ...subjectOf(prompt), ...values }),
     done: 'Prompt deleted.',
 });
 

@@ -3,7 +3,7 @@
 import { PROOF_BYTES_MAX, checkProof } from '../proof.js';
 import { h } from '../ui/dom.js';
 import { form, textField } from '../ui/form.js';
-import { button } from '../ui/parts.js';
+import { button, facts } from '../ui/parts.js';
 import { sheet, sheetFoot, toSignIn, turnTo } from '../ui/ways.js';
 
 /** @type {Record<string, string>} */
@@ -31,7 +31,7 @@ async function textOf(file) {
 
 /** @param {ReturnType<typeof checkProof>} proven */
 function provenStep({ org, hold, charged, cost, fee, time, how, head }) {
-    const facts = {
+    const proven = {
         Charged: [h('strong', exactly(charged)), ` (cost ${exactly(cost)}, fee ${exactly(fee)})`],
         Time: inUtc(time),
         How: HOW[how],
@@ -40,7 +40,7 @@ function provenStep({ org, hold, charged, cost, fee, time, how, head }) {
         Head: `Number ${head.number}, made at ${inUtc(head.time)}`,
     };
     const step = sheet('The charge is proven', 'The ledger booked it before this head was made.',
-        h('dl.facts', Object.entries(facts).map(([name, value]) => [h('dt', name), h('dd', value)])),
+        facts(...Object.entries(proven)),
         h('p.note', 'A proof does not show that the price is right, or that money was given back later.'),
         button('Check another proof', () => turnTo(step, askStep())));
     return step;

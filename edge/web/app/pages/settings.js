@@ -4,7 +4,7 @@ import { get, post } from '../api.js';
 import { count, plural } from '../format.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
-import { ask, numberField, reasonField, textField, toast, typeToConfirm } from '../ui/form.js';
+import { ask, askWhy, numberField, textField, toast, typeToConfirm } from '../ui/form.js';
 import { modelsField, onlyText, withModels } from '../ui/model-list.js';
 import { doneWithNotice } from '../ui/names.js';
 import { banner, button, card, heading, setting } from '../ui/parts.js';
@@ -74,13 +74,12 @@ function ssoSetting(settings, me) {
  * @param {Org} org
  * @param {Me} me
  */
-const deleteOrg = ({ title }, me) => ask({
+const deleteOrg = ({ title }, me) => askWhy('org/delete', { confirm: title }, {
     title: `Delete ${title}?`,
     about: 'This cannot be undone. All its keys and tokens stop at once, and everybody is signed out. Calls that are running are still charged. '
         + 'The operator keeps its money and history.',
-    fields: [typeToConfirm(title), reasonField()],
-    submit: 'Delete for good', style: 'danger', needs: 'own',
-    send: (/** @type {object} */ values) => post('org/delete', { ...values, confirm: title }),
+    fields: typeToConfirm(title),
+    submit: 'Delete for good', needs: 'own',
     done: () => (me.member ? leave : toast)(`${title} is deleted.`),
 });
 

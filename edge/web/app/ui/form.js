@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Forms, and the dialogs that hold them.
+import { post } from '../api.js';
 import { refresh } from '../route.js';
 import { h } from './dom.js';
 import { button, options } from './parts.js';
@@ -147,6 +148,14 @@ export function ask({ title, about, send, done, needs = '', ...rest }) {
     element.dataset.needs = needs;
 }
 
+/**
+ * Asks for a confirmation and a reason, and posts them with `body`. The button warns, unless `style` is given.
+ * @param {import('../../answers.ts').Path} path @param {object} body @param {Omit<Parameters<typeof ask>[0], 'send'>} parts
+ */
+export const askWhy = (path, body, { fields, ...rest }) => ask({
+    style: 'danger', ...rest, fields: [fields, reasonField()], send: (values) => post(path, { ...values, ...body }),
+});
+
 /** Closes the forms that need one of these rights. A secret that is shown only once stays. */
 export function closeForbidden(lost) {
     for (const element of document.querySelectorAll('dialog[data-needs]')) {
@@ -160,13 +169,12 @@ export function tell(title, about, ...content) {
     const element = dialog(title, about, form({ fields: content, submit: 'Done', send: () => element.close() }));
 }
 
-export function secretBox(text) {
-    const copy = async ({ target }) => {
-        await navigator.clipboard.writeText(text);
-        target.textContent = 'Copied';
-    };
-    return h('div.secret', h('code', text), button('Copy', copy));
-}
+export const copyButton = (text) => button('Copy', async ({ target }) => {
+    await navigator.clipboard.writeText(text);
+    target.textContent = 'Copied';
+});
+
+export const secretBox = (text) => h('div.secret', h('code', text), copyButton(text));
 
 export function toast(text) {
     const message = h('p', text);

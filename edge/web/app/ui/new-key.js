@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // A new key, with the base URL and lines to paste. The lines are those of docs/clients/; a test compares them.
 import { h } from './dom.js';
-import { choiceField, onlyIf, secretBox, tell } from './form.js';
+import { choiceField, copyButton, onlyIf, secretBox, tell } from './form.js';
 import { sentences } from './names.js';
-import { button } from './parts.js';
 
 /** @import { Answer } from '../../answers.ts' */
 
@@ -37,10 +36,7 @@ export KEY=$KEY`,
 
 /** A text to copy. @param {string} what for screen readers @param {string} text */
 export function snippet(what, text) {
-    const copy = button('Copy', async () => {
-        await navigator.clipboard.writeText(text);
-        copy.textContent = 'Copied';
-    });
+    const copy = copyButton(text);
     copy.setAttribute('aria-label', `Copy ${what}`);
     return h('div.snippet', h('pre', h('code', text)), copy);
 }

@@ -25,6 +25,9 @@ export const named = (name, note) => h('div', h('div.name', name), note && h('di
 export const empty = (title, advice) => h('div.empty', h('p.name', title), h('p.muted', advice));
 export const banner = (tone, text, action) => h(`div.banner.${tone}`, { role: 'alert' }, h('p', text), action);
 
+/** A list of [title, value]. A pair without a value is left out. */
+export const facts = (...pairs) => h('dl.facts', pairs.map(([title, value]) => Boolean(value) && [h('dt', title), h('dd', value)]));
+
 /** A row of a card: what it is about, how it stands, and the buttons that change it. */
 export const setting = (label, value, note, ...actions) => h('div.setting',
     h('div.muted', label), named(value, note), h('div.actions', actions));
