@@ -3,6 +3,7 @@
  * and have no name twice.
  */
 #include "tests/fuzz/fuzz.h"
+#include "tests/unit/genai_match.h"
 #include "tools/prices/prices.h"
 
 static void rows(const struct prices *p)
@@ -32,8 +33,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     rows(&p);
     if (p.format == PRICES_GENAI) {
         struct proto_price out;
-        const int found =
-            prices_genai_match(&p, proto_str_of("openai"), proto_str_of("gpt-4o"), &out);
+        const int found = genai_match(&p, proto_str_of("openai"), proto_str_of("gpt-4o"), &out);
         FUZZ_HOLDS(found != 0 || !proto_price_valid(&out));
     }
     prices_close(&p);

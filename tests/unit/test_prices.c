@@ -6,6 +6,7 @@
 #include "edge/dialect/json.h"
 #include "edge/dialect/usage.h"
 #include "proto/money.h"
+#include "tests/unit/genai_match.h"
 #include "tools/prices/edit.h"
 #include "tools/prices/import.h"
 
@@ -26,6 +27,15 @@ static const char *litellm_map(void **state)
 {
     return data_is_sample(state) ? "prices/litellm_map.json"
                                  : "prices/litellm_model_prices_2026-03-09.json";
+}
+
+/* Why the name has no row; NULL: it is not among the skips. */
+static const char *skip_reason(const struct prices *p, struct proto_str name)
+{
+    for (uint32_t i = 0; i < p->n_skips; i++)
+        if (proto_str_eq(proto_str_of(p->skips[i].name), name))
+            return p->skips[i].reason;
+    return NULL;
 }
 
 static void load(struct prices *p, void **state, const char *name, const char *at)
@@ -98,7 +108,7 @@ static void F30_every_key_of_the_litellm_map_imports_or_says_why(void **state)
     yyjson_val *key, *entry;
     yyjson_obj_foreach(yyjson_doc_get_root(p.doc), i, n, key, entry)
     {
-        const char *reason = prices_skipped(&p, prices_str(key));
+        const char *reason = skip_reason(&p, prices_str(key));
         if ((prices_find(&p, prices_str(key)) != NULL) == (reason != NULL))
             fail_msg("%s: %s", yyjson_get_str(key), reason ? reason : "neither row nor reason");
     }
@@ -142,16 +152,16 @@ static void F30_half_a_price_is_none(void **state)
                   "\"vector\": {\"mode\": \"embedding\", \"input_cost_per_token\": 1e-6}}",
                   "2026-08-01");
     assert_int_equal(p.n_rows, 3);
-    assert_string_equal(prices_skipped(&p, proto_str_of("x")), PRICES_NO_INPUT);
-    assert_non_null(prices_skipped(&p, proto_str_of("in")));
-    assert_non_null(prices_skipped(&p, proto_str_of("free")));
-    assert_non_null(prices_skipped(&p, proto_str_of("router")));
+    assert_string_equal(skip_reason(&p, proto_str_of("x")), PRICES_NO_INPUT);
+    assert_non_null(skip_reason(&p, proto_str_of("in")));
+    assert_non_null(skip_reason(&p, proto_str_of("free")));
+    assert_non_null(skip_reason(&p, proto_str_of("router")));
     assert_non_null(prices_find(&p, proto_str_of("gift"))); /* the operator says so */
     prices_close(&p);
     p = from_text("[{\"id\": \"a\", \"models\": [{\"id\": \"m\", \"prices\": {\"output_mtok\": 1}},"
                   "{\"id\": \"v\", \"prices\": {\"input_mtok\": 1}}]}]",
                   "2026-08-01");
-    assert_string_equal(prices_skipped(&p, proto_str_of("a/m")), PRICES_NO_INPUT);
+    assert_string_equal(skip_reason(&p, proto_str_of("a/m")), PRICES_NO_INPUT);
     assert_non_null(prices_find(&p, proto_str_of("v")));
     prices_close(&p);
 }
@@ -177,7 +187,7 @@ static void F8_a_search_model_pays_for_its_search(void **state)
     assert_int_equal(point_of(&p, "y-search", 0, PROTO_UNIT_request, 0), price);
     assert_int_equal(point_of(&p, "plain", 0, PROTO_UNIT_web_search, 0), price);
     assert_true(point_of(&p, "plain", 0, PROTO_UNIT_request, 0) <= 0);
-    assert_non_null(prices_skipped(&p, proto_str_of("x-search-2")));
+    assert_non_null(skip_reason(&p, proto_str_of("x-search-2")));
     assert_non_null(prices_find(&p, proto_str_of("nousresearch")));
     prices_close(&p);
 }
@@ -220,9 +230,9 @@ static void F30_litellm_tiers_classes_and_units(void **state)
     assert_int_equal(point_of(&p, "fine", 0, PROTO_UNIT_input, 0), 1000000001);
     assert_int_equal(prices_find(&p, proto_str_of("m"))->max_output, 4096);
     assert_string_equal(p.notes[0].key, "file_search_cost_per_1k_calls");
-    assert_non_null(prices_skipped(&p, proto_str_of("chat-by-image")));
-    assert_non_null(prices_skipped(&p, proto_str_of("bad")));
-    assert_non_null(prices_skipped(&p, proto_str_of("none")));
+    assert_non_null(skip_reason(&p, proto_str_of("chat-by-image")));
+    assert_non_null(skip_reason(&p, proto_str_of("bad")));
+    assert_non_null(skip_reason(&p, proto_str_of("none")));
     prices_close(&p);
 }
 
@@ -265,14 +275,13 @@ static void F30_genai_names_dates_and_conditions(void **state)
     assert_int_equal(point_of(&p, "two/own-a", 0, PROTO_UNIT_input, 1001), INT64_C(10000000000000));
     assert_int_equal(point_of(&p, "gift:free", 0, PROTO_UNIT_input, 0), 0);
     assert_null(prices_find(&p, proto_str_of("night"))); /* two providers have different prices */
-    assert_non_null(prices_skipped(&p, proto_str_of("night")));
-    assert_non_null(prices_skipped(&p, proto_str_of("one/gone")));
-    assert_non_null(prices_skipped(&p, proto_str_of("one/zero")));
-    assert_int_equal(prices_genai_match(&p, proto_str_of("two"), proto_str_of("own-a-42"), &m), 0);
+    assert_non_null(skip_reason(&p, proto_str_of("night")));
+    assert_non_null(skip_reason(&p, proto_str_of("one/gone")));
+    assert_non_null(skip_reason(&p, proto_str_of("one/zero")));
+    assert_int_equal(genai_match(&p, proto_str_of("two"), proto_str_of("own-a-42"), &m), 0);
     assert_int_equal(m.points.e[0].price,
                      INT64_C(3000000000000)); /* its provider names "one" as a fallback */
-    assert_int_equal(prices_genai_match(&p, proto_str_of("one"), proto_str_of("own-a-421"), &m),
-                     -ENOENT);
+    assert_int_equal(genai_match(&p, proto_str_of("one"), proto_str_of("own-a-421"), &m), -ENOENT);
     prices_close(&p);
 }
 
@@ -409,7 +418,7 @@ static void F30_unknown_members_of_genai_drop_no_model(void **state)
     assert_int_equal(point_of(&p, "m2", CELL(standard, output, 0)), 900 * CENT);
     assert_int_equal(point_of(&p, "m2", CELL(standard, cache_read, 10)), 300 * CENT);
     assert_int_equal(point_of(&p, "film", CELL(standard, output, 0)), 700 * CENT);
-    assert_string_equal(prices_skipped(&p, proto_str_of("a/tool")), PRICES_NOT_METERED);
+    assert_string_equal(skip_reason(&p, proto_str_of("a/tool")), PRICES_NOT_METERED);
     unsigned named = 0;
     for (uint32_t i = 0; i < p.n_notes; i++)
         if (p.notes[i].kind == PRICES_NOT_KNOWN)
@@ -590,7 +599,7 @@ static void usage_case(yyjson_val *c, void *ctx)
     struct proto_price price;
     int64_t cost, expected;
     assert_int_equal(prices_number(yyjson_obj_get(c, "expected_total"), 9, &expected), 0);
-    int rv = prices_genai_match(&s->catalogue, provider, model, &price);
+    int rv = genai_match(&s->catalogue, provider, model, &price);
     if (rv) {
         print_message("%s: %.*s %.*s (%s)\n",
                       rv == -ENOENT ? "no rule matches" : "no price is given", (int)provider.n,
@@ -648,7 +657,7 @@ static void F30_the_genai_catalogue_imports(void **state)
                          INT64_C(1750000000000));
         assert_int_equal(point_of(&p, "deepseek/gull", 0, PROTO_UNIT_input, 0),
                          INT64_C(310000000000));
-        assert_non_null(prices_skipped(&p, proto_str_of("harbour/raft")));
+        assert_non_null(skip_reason(&p, proto_str_of("harbour/raft")));
     } else {
         assert_int_equal(point_of(&p, "openai/gpt-4o", 0, PROTO_UNIT_input, 0),
                          INT64_C(2500000000000));

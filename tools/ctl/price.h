@@ -52,9 +52,8 @@ int price_edited(struct ctl *c, int error);
 
 /* ---- price_use.c: which models are in use ---- */
 struct price_use {
-    const char **names; /* sorted; the texts are in c->doc */
-    size_t n, cap;
-    bool whole; /* false: some orgs could not be read */
+    void *names; /* a tree of tsearch() */
+    bool whole;  /* false: some orgs could not be read */
 };
 /* Models that any org has called in the last PRICE_USE_DAYS, or that its budgets downgrade to. */
 void price_use_read(struct ctl *c, struct price_use *use);

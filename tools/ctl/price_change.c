@@ -57,12 +57,18 @@ static void warn_of_names(struct ctl *c, const struct price_change *change)
     }
 }
 
+/* A rollback usually drops what was just added, so only models in use matter there. */
+static bool drops_matter(const struct price_change *change, const struct price_counts *n)
+{
+    return (change->kind == PRICE_RESTORE ? n->dropped_in_use : n->dropped) > 0;
+}
+
 static void tell(struct ctl *c, const struct price_change *change, const struct price_counts *n)
 {
     price_tell(c, change);
     if (!change->use.whole)
         price_notice(c, "the usage of some orgs could not be read: more models may be in use");
-    if (change->kind == PRICE_RESTORE ? n->dropped_in_use > 0 : n->dropped > 0)
+    if (drops_matter(change, n))
         warn_of_dropped(c, change, n);
     if (change->kind == PRICE_EDIT && !change->confirms && n->added + n->changed <= MODELS_CHECKED)
         warn_of_names(c, change);
@@ -75,15 +81,6 @@ static void tell(struct ctl *c, const struct price_change *change, const struct 
 static bool on_terminal(void)
 {
     return isatty(STDIN_FILENO) && isatty(STDOUT_FILENO) && isatty(STDERR_FILENO);
-}
-
-/* A rollback usually drops what was just added, so it asks only about models in use. */
-static bool must_ask(const struct price_change *change, const struct price_counts *n)
-{
-    if (change->yes)
-        return false;
-    return change->confirms ||
-           ((change->kind == PRICE_RESTORE ? n->dropped_in_use : n->dropped) > 0 && on_terminal());
 }
 
 static int ask(struct ctl *c, const struct price_change *change, const struct price_counts *n)
@@ -124,7 +121,8 @@ static int carry_out(struct ctl *c, struct price_change *change)
     const struct price_counts n = price_count(change);
     const bool needless = change->kind == PRICE_EDIT && n.added + n.changed == 0;
     const bool sends = !change->dry_run && !needless;
-    const bool asks = sends && must_ask(change, &n);
+    const bool needs_yes = change->confirms || (drops_matter(change, &n) && on_terminal());
+    const bool asks = sends && needs_yes && !change->yes;
     const bool tells_first = asks || change->confirms;
     struct ctl_reply reply;
     if (tells_first)

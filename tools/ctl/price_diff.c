@@ -33,10 +33,8 @@ static bool next_pair(const struct price_change *change, enum how how, uint32_t 
         const struct proto_price *other =
             prices_find(how == ADDED ? &change->old : &change->next, row->model);
         *p = how == ADDED ? (struct pair){other, row} : (struct pair){row, other};
-        if (how != CHANGED
-                ? !other
-                : other && (!prices_same_points(row, other) || row->max_input != other->max_input ||
-                            row->max_output != other->max_output))
+        const bool differs = other && !prices_has_row(&change->next, row);
+        if (how == CHANGED ? differs : !other)
             return true;
     }
     return false;

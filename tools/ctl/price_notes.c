@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Warnings and notices of the commands that change prices. None changes the exit status.
  */
+#include "proto/base/clock.h"
 #include "tools/ctl/price.h"
 
 #include <stdarg.h>
 #include <stdio.h>
 #include <strings.h>
-#include <time.h>
 
 enum { NAMES_SHOWN = 5 };
 
@@ -53,10 +53,8 @@ void price_add_name(struct proto_text *list, const char *name, uint32_t nth, uin
 
 void price_today(char date[PRICES_AT_MAX])
 {
-    const time_t now = time(NULL);
-    struct tm tm;
-    (void)gmtime_r(&now, &tm);
-    (void)strftime(date, PRICES_AT_MAX, "%Y-%m-%d", &tm);
+    struct proto_text t = proto_text_over(date, PRICES_AT_MAX);
+    proto_text_date(&t, base_wall_us());
 }
 
 const char *price_pieces(unsigned unit)

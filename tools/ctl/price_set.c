@@ -6,6 +6,7 @@
 #include "proto/admin/price.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <strings.h>
 
@@ -16,13 +17,7 @@ enum { SHIFT_MILLION = 12, SHIFT_PIECE = 18 };
 /* What may follow the number of a price per million, as in "$3 / MTok". Without its blanks. */
 static bool means_per_million(const char *rest)
 {
-    static const char *const amounts[] = {"mtok",     "m",       "1m",           "mtokens",
-                                          "1mtokens", "million", "milliontokens"};
-    const size_t per = rest[0] == '/' ? 1 : strncmp(rest, "per", 3) == 0 ? 3 : 0;
-    for (size_t i = 0; per > 0 && i < sizeof amounts / sizeof *amounts; i++)
-        if (strcmp(rest + per, amounts[i]) == 0)
-            return true;
-    return false;
+    return fnmatch("@(/|per)@(mtok|@(m|1m|million)?(tokens))", rest, FNM_EXTMATCH) == 0;
 }
 
 static bool read_price(const char *typed, unsigned unit, int64_t *price)
@@ -247,9 +242,11 @@ static void advise_kept(struct ctl *c, const struct prices_edit *e, const struct
         const unsigned side = proto_unit_is_input(p->unit)    ? PROTO_UNIT_input
                               : proto_unit_is_output(p->unit) ? PROTO_UNIT_output
                                                               : p->unit;
-        if (p->class != e->class || p->above != e->above || e->price[p->unit] >= 0 ||
-            p->price != prices_at(old, e->class, p->unit, e->above) ||
-            prices_at(old, e->class, side, e->above) == prices_at(row, e->class, side, e->above))
+        const bool left_out = p->class == e->class && p->above == e->above && e->price[p->unit] < 0;
+        const bool stays = p->price == prices_at(old, e->class, p->unit, e->above);
+        const bool side_changes =
+            prices_at(old, e->class, side, e->above) != prices_at(row, e->class, side, e->above);
+        if (!left_out || !stays || !side_changes)
             continue;
         (void)snprintf(one, sizeof one, "%s $%s", proto_unit_name(p->unit),
                        admin_price_print(p->price, text));

@@ -32,18 +32,14 @@ struct update {
 
 /* ---- which rows are taken ---- */
 
-static struct proto_str without_provider(struct proto_str name)
-{
-    const char *slash = memchr(name.p, '/', name.n);
-    return slash ? (struct proto_str){slash + 1, name.n - (uint32_t)(slash + 1 - name.p)} : name;
-}
-
 /* The row for the calls that a row of this name would get. An edge prefers PROVIDER/MODEL and
  * MODEL@OPTION to MODEL, so a new row can change the price of an old model. */
 static const struct proto_price *row_for(const struct prices *p, struct proto_str name)
 {
     const struct proto_str plain = prices_without_option(name);
-    const struct proto_str names[] = {name, plain, without_provider(name), without_provider(plain)};
+    struct proto_str provider;
+    const struct proto_str model = prices_split(name, &provider);
+    const struct proto_str names[] = {name, plain, model, prices_split(plain, &provider)};
     const struct proto_price *row = NULL;
     for (size_t i = 0; !row && i < sizeof names / sizeof *names; i++)
         row = prices_find(p, names[i]);
@@ -183,11 +179,10 @@ static uint32_t tell_held(const struct ctl *c, const struct price_change *change
     uint32_t n = 0;
     for (const struct left *left = u->left; left < u->left + u->n_left; left++) {
         char reason[REASON_MAX];
-        if (left->by_hand ||
-            group != (is_new(left)              ? NEW
-                      : is_in_use(change, left) ? IN_USE
-                                                : ACTIVE) ||
-            ++n > most || c->json)
+        const enum group own = is_new(left) ? NEW : is_in_use(change, left) ? IN_USE : ACTIVE;
+        if (left->by_hand || own != group)
+            continue;
+        if (++n > most || c->json)
             continue;
         if (n == 1)
             (void)printf("%s:\n", titles[group]);

@@ -8,26 +8,20 @@
 #include "proto/base/clock.h"
 
 #include <errno.h>
-#include <stdlib.h>
+#include <search.h>
 #include <time.h>
+
+static int name_order(const void *a, const void *b)
+{
+    return strcmp(a, b);
+}
 
 static int add(struct ctl *c, struct price_use *use, struct proto_str name)
 {
     if (name.n == 0)
         return 0;
-    if (use->n == use->cap) {
-        const size_t cap = use->cap * 2 + 64;
-        const char **more = (const char **)realloc((void *)use->names, cap * sizeof *more);
-        if (!more)
-            return -ENOMEM;
-        use->names = more;
-        use->cap = cap;
-    }
     const char *copy = yyjson_mut_get_str(yyjson_mut_strncpy(c->doc, name.p, name.n));
-    if (!copy)
-        return -ENOMEM;
-    use->names[use->n++] = copy;
-    return 0;
+    return copy && tsearch(copy, &use->names, name_order) ? 0 : -ENOMEM;
 }
 
 static int usage_row(struct ctl *c, struct proto_str row, void *use)
@@ -68,11 +62,6 @@ static bool read_org(struct ctl *c, const struct proto_uuid *org, struct price_u
            ctl_ask(c, &q, false, usage_row, use) == CTL_OK;
 }
 
-static int name_order(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 void price_use_read(struct ctl *c, struct price_use *use)
 {
     struct base_buf orgs = {0};
@@ -89,18 +78,15 @@ void price_use_read(struct ctl *c, struct price_use *use)
     base_buf_close(&orgs);
     c->timeout_ms = timeout_ms;
     price_forgive(c);
-    if (use->n > 0)
-        qsort((void *)use->names, use->n, sizeof *use->names, name_order);
 }
 
 bool price_in_use(const struct price_use *use, const char *model)
 {
-    return use->n > 0 && bsearch((const void *)&model, (const void *)use->names, use->n,
-                                 sizeof *use->names, name_order);
+    return tfind(model, &use->names, name_order) != NULL;
 }
 
 void price_use_close(struct price_use *use)
 {
-    free((void *)use->names);
-    *use = (struct price_use){0};
+    while (use->names) /* a node begins with its key */
+        (void)tdelete(*(const char **)use->names, &use->names, name_order);
 }

@@ -8,6 +8,8 @@
  */
 #include "tools/prices/import.h"
 
+#include <sys/param.h>
+
 enum { NONE = -1, PERCENT = 100, STANDARD = PROTO_CLASS_standard };
 enum { INPUT = PROTO_UNIT_input, OUTPUT = PROTO_UNIT_output };
 
@@ -29,11 +31,6 @@ struct grid {
     unsigned n;
     struct tier tiers[PROTO_MAX_point + 1]; /* by `above`; the first is for any call */
 };
-
-static int64_t higher(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
-}
 
 /* price x to / from, rounded up. Without such a factor it is the price. */
 static int64_t times(int64_t price, int64_t to, int64_t from)
@@ -131,10 +128,10 @@ static int64_t unlisted_price(const struct prices_family *f, const int64_t *pric
     case PROTO_UNIT_cache_write_1h:
         /* An unknown model that bills writes may be Claude under another name. */
         if (f->unknown && parent > input)
-            return higher(parent, times(input, HOUR_WRITE, PERCENT));
-        return higher(parent, times(input, f->write_1h, PERCENT));
+            return MAX(parent, times(input, HOUR_WRITE, PERCENT));
+        return MAX(parent, times(input, f->write_1h, PERCENT));
     case PROTO_UNIT_audio_cache_read:
-        return higher(parent, times(parent, price[PROTO_UNIT_audio_input], input));
+        return MAX(parent, times(parent, price[PROTO_UNIT_audio_input], input));
     default:
         return parent;
     }
@@ -148,7 +145,7 @@ static int64_t standard_price(const struct grid *g, const struct tier *t, unsign
     if (!given_below(g, t, STANDARD, u))
         return unlisted_price(g->family, t->price[STANDARD], u);
     const int64_t *before = standard_below(g, t);
-    return higher(before[u], times(before[u], t->price[STANDARD][parent], before[parent]));
+    return MAX(before[u], times(before[u], t->price[STANDARD][parent], before[parent]));
 }
 
 /* ---- the other classes ---- */
@@ -161,10 +158,10 @@ static int64_t surcharged(const struct grid *g, unsigned c, int64_t standard)
     for (const struct tier *t = g->tiers; t < g->tiers + g->n; t++)
         for (unsigned u = 0; u < PROTO_UNIT_COUNT; u++)
             if (t->given[c][u] && prices_is_token(u))
-                most = higher(most, times(standard, t->price[c][u], t->price[STANDARD][u]));
+                most = MAX(most, times(standard, t->price[c][u], t->price[STANDARD][u]));
     const bool generates = g->tiers->price[STANDARD][OUTPUT] > 0;
     if (most == standard && c == PROTO_CLASS_priority && generates)
-        return higher(standard, times(standard, g->family->priority, PERCENT));
+        return MAX(standard, times(standard, g->family->priority, PERCENT));
     return most;
 }
 
@@ -224,7 +221,7 @@ static void drop_discount(struct grid *g, unsigned c)
 {
     for (struct tier *t = g->tiers; t < g->tiers + g->n; t++)
         for (unsigned u = 0; u < PROTO_UNIT_COUNT; u++)
-            t->price[c][u] = higher(t->price[c][u], t->price[STANDARD][u]);
+            t->price[c][u] = MAX(t->price[c][u], t->price[STANDARD][u]);
 }
 
 static void join_last_tiers(struct grid *g)
@@ -233,7 +230,7 @@ static void join_last_tiers(struct grid *g)
     struct tier *t = &g->tiers[g->n - 1];
     for (unsigned c = 0; c < PROTO_CLASS_COUNT; c++)
         for (unsigned u = 0; u < PROTO_UNIT_COUNT; u++)
-            t->price[c][u] = higher(t->price[c][u], last->price[c][u]);
+            t->price[c][u] = MAX(t->price[c][u], last->price[c][u]);
 }
 
 _Static_assert(PROTO_MAX_point >= PROTO_CLASS_COUNT * PROTO_UNIT_COUNT, "one tier always fits");

@@ -114,8 +114,7 @@ static int follow_model(struct proto_price *option, const struct proto_price *ol
 static int put_model(struct prices *p, const struct proto_price *now)
 {
     const struct proto_price *old = prices_find(p, now->model);
-    if (!old || (prices_same_points(old, now) && old->max_input == now->max_input &&
-                 old->max_output == now->max_output))
+    if (!old || prices_has_row(p, now))
         return prices_put(p, now);
     for (uint32_t i = 0; i < p->n_rows; i++) {
         struct proto_price *row = &p->rows[i].price;
@@ -189,17 +188,11 @@ static bool derives(const struct proto_price *given, const struct prices_family 
  * lacks a price that Anthropic's models get. */
 static const struct prices_family *family_of(const struct proto_price *old)
 {
-    const struct proto_str name = old->model;
-    const char *slash = memchr(name.p, '/', name.n);
-    if (slash) {
-        const uint32_t n = (uint32_t)(slash - name.p);
-        return prices_family_of((struct proto_str){name.p, n},
-                                (struct proto_str){slash + 1, name.n - n - 1});
-    }
+    struct proto_str provider;
+    const struct proto_str name = prices_split(old->model, &provider);
     const struct prices_family *maker = prices_family_of(proto_str_of("anthropic"), name);
-    return prices_among(name, "claude-*") && derives(old, maker, old)
-               ? maker
-               : prices_family_of(proto_str_of(""), name);
+    const bool is_bare_claude = name.n == old->model.n && prices_among(name, "claude-*");
+    return is_bare_claude && derives(old, maker, old) ? maker : prices_family_of(provider, name);
 }
 
 static void remove_point(struct proto_price *row, uint32_t i)

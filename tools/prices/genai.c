@@ -8,12 +8,9 @@
  */
 #include "tools/prices/import.h"
 
-#include <errno.h>
 #include <stdio.h>
-#include <strings.h>
 
 enum { RANK_PART_OF_RULE, RANK_ANY_PROVIDER, RANK_MAKERS_RULE, RANK_OWN_MODEL, RANK_FULL_NAME };
-enum { FALLBACK_DEPTH = 4 };
 
 static const char provider_members[] =
     "id name models model_match provider_match fallback_model_providers api_pattern pricing_urls "
@@ -41,25 +38,7 @@ static const char *const unspelled[] = {
     "magistral-small-latest",
 };
 
-static yyjson_val *provider_of(yyjson_val *root, struct proto_str id)
-{
-    size_t i, n;
-    yyjson_val *provider;
-    yyjson_arr_foreach(root, i, n, provider)
-    {
-        yyjson_val *v = yyjson_obj_get(provider, "id");
-        if (yyjson_is_str(v) && yyjson_get_len(v) == id.n &&
-            strncasecmp(yyjson_get_str(v), id.p, id.n) == 0)
-            return provider;
-    }
-    yyjson_arr_foreach(root, i, n,
-                       provider) if (prices_rule_match(yyjson_obj_get(provider, "provider_match"),
-                                                       id)) return provider;
-    return NULL;
-}
-
-/* The first model of the provider whose rule matches. */
-static yyjson_val *own_model_of(yyjson_val *provider, struct proto_str name)
+yyjson_val *prices_genai_model(yyjson_val *provider, struct proto_str name)
 {
     size_t i, n;
     yyjson_val *model;
@@ -71,42 +50,6 @@ static yyjson_val *own_model_of(yyjson_val *provider, struct proto_str name)
     return NULL;
 }
 
-/* The same, or a model of the providers that it names as fallbacks. */
-static yyjson_val *model_of(yyjson_val *root, yyjson_val *provider, struct proto_str name,
-                            int depth)
-{
-    size_t i, n;
-    yyjson_val *model = own_model_of(provider, name), *next;
-    if (model || depth == FALLBACK_DEPTH)
-        return model;
-    yyjson_arr_foreach(yyjson_obj_get(provider, "fallback_model_providers"), i, n, next)
-    {
-        yyjson_val *other = yyjson_is_str(next) ? provider_of(root, prices_str(next)) : NULL;
-        model = other ? model_of(root, other, name, depth + 1) : NULL;
-        if (model)
-            return model;
-    }
-    return NULL;
-}
-
-int prices_genai_match(const struct prices *p, struct proto_str provider, struct proto_str model,
-                       struct proto_price *out)
-{
-    if (p->format != PRICES_GENAI)
-        return -ENOENT;
-    yyjson_val *root = yyjson_doc_get_root(p->doc);
-    yyjson_val *at = provider_of(root, provider);
-    yyjson_val *found = at ? model_of(root, at, model, 0) : NULL;
-    struct prices_row row;
-    if (!found || !yyjson_is_str(yyjson_obj_get(found, "id")))
-        return -ENOENT;
-    if (prices_genai_row(p->at, at, found, &row))
-        return -EINVAL;
-    *out = row.price;
-    return 0;
-}
-
-/* ---- import ---- */
 struct naming {
     struct prices *p;
     yyjson_val *root, *provider, *model;
@@ -131,7 +74,7 @@ static yyjson_val *maker_of(yyjson_val *root, struct proto_str name)
 static bool makers_row(const struct naming *g, yyjson_val *maker, struct proto_str name,
                        struct prices_row *row)
 {
-    yyjson_val *model = own_model_of(maker, name);
+    yyjson_val *model = prices_genai_model(maker, name);
     if (!model || prices_genai_row(g->p->at, maker, model, row))
         return false;
     row->rank = RANK_MAKERS_RULE;
@@ -142,13 +85,10 @@ static bool makers_row(const struct naming *g, yyjson_val *maker, struct proto_s
  * first. So the maker's price counts, unless the reseller's is higher ("claude-x-fast"). */
 static bool makers_full_name(const struct naming *g, struct proto_str name, struct prices_row *row)
 {
-    const char *slash = memchr(name.p, '/', name.n);
-    if (!slash)
-        return false;
-    const struct proto_str id = {name.p, (uint32_t)(slash - name.p)};
-    const struct proto_str rest = {slash + 1, name.n - id.n - 1};
+    struct proto_str id;
+    const struct proto_str rest = prices_split(name, &id);
     yyjson_val *maker = maker_of(g->root, rest);
-    return proto_str_eq(prices_str(yyjson_obj_get(maker, "id")), id) &&
+    return rest.n < name.n && proto_str_eq(prices_str(yyjson_obj_get(maker, "id")), id) &&
            makers_row(g, maker, rest, row) &&
            prices_at(&row->price, PROTO_CLASS_standard, PROTO_UNIT_output, 0) >=
                prices_at(&g->row.price, PROTO_CLASS_standard, PROTO_UNIT_output, 0);
@@ -209,7 +149,7 @@ static int rule_name_add(void *ctx, struct proto_str name, bool whole)
 {
     struct naming *g = ctx;
     if ((!whole && !prices_among(name, "*[A-Za-z0-9]")) ||
-        own_model_of(g->provider, name) != g->model)
+        prices_genai_model(g->provider, name) != g->model)
         return 0;
     return name_add(g, name, whole);
 }

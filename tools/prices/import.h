@@ -67,6 +67,8 @@ bool prices_is_litellm(yyjson_val *entry);
 __attribute__((warn_unused_result)) int prices_import_litellm(struct prices *p, yyjson_val *root,
                                                               char error[PRICES_ERROR_MAX]);
 __attribute__((warn_unused_result)) int prices_import_genai(struct prices *p, yyjson_val *root);
+/* The first model of a provider of genai-prices whose rule matches the name; NULL: none. */
+yyjson_val *prices_genai_model(yyjson_val *provider, struct proto_str name);
 
 /* ---- table.c ---- */
 /* Whether the text begins as a table of Holdfast's own format. */

@@ -277,8 +277,7 @@ static yyjson_val *per_million_key(yyjson_val *prices)
         int64_t nanos;
         if ((prices_litellm_key(prices_str(key), &what) ||
              prices_litellm_tier_key(prices_str(key), &what).n > 0) &&
-            (proto_unit_is_input(what.unit) || proto_unit_is_output(what.unit)) &&
-            prices_number(v, 9, &nanos) == 0 && nanos >= CENT_NANOS)
+            prices_is_token(what.unit) && prices_number(v, 9, &nanos) == 0 && nanos >= CENT_NANOS)
             return key;
     }
     return NULL;

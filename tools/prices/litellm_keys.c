@@ -100,8 +100,7 @@ struct proto_str prices_litellm_tier_key(struct proto_str key, struct prices_key
     const struct proto_str tier = {key.p + n, key.n - n};
     if (n == 0 || key.p[n - 1] != '_' || tier.n > NAME_MAX_BYTES || prices_litellm_key(key, out) ||
         !prices_litellm_key((struct proto_str){key.p, n - 1}, out) ||
-        out->class != PROTO_CLASS_standard ||
-        !(proto_unit_is_input(out->unit) || proto_unit_is_output(out->unit)))
+        out->class != PROTO_CLASS_standard || !prices_is_token(out->unit))
         return proto_str_of("");
     return tier;
 }

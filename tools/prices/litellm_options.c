@@ -29,7 +29,7 @@ static bool scale(struct proto_price *price, yyjson_val *factor)
         const __int128 scaled = ((__int128)e->price * by + FACTOR_ONE - 1) / FACTOR_ONE;
         if (scaled > INT64_MAX)
             return false;
-        if (proto_unit_is_input(e->unit) || proto_unit_is_output(e->unit))
+        if (prices_is_token(e->unit))
             e->price = (int64_t)scaled;
     }
     return true;

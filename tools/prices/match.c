@@ -6,7 +6,6 @@
 #include "tools/prices/import.h"
 
 #include <regex.h>
-#include <stdio.h>
 #include <strings.h>
 
 enum { RULE_DEPTH = 8, REGEX_MAX = 512 };

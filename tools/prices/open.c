@@ -14,20 +14,18 @@ static int fail(char error[PRICES_ERROR_MAX], int code, const char *text)
     return code;
 }
 
+#define DATE "[0-9][0-9][0-9][0-9]-[01][0-9]-[0-3][0-9]"
+
 /* "2026-11-22" or "2026-11-22T10:00:00Z" */
 static bool at_valid(const char *at)
 {
-    static const char shape[] = "0000-00-00T00:00:00Z";
-    size_t n = strlen(at);
-    if (n != 10 && n != sizeof shape - 1)
+    const size_t n = strlen(at);
+    if (!prices_among(proto_str_of(at), DATE " " DATE "T[0-2][0-9]:[0-5][0-9]:[0-5][0-9]Z"))
         return false;
-    for (size_t i = 0; i < n; i++)
-        if (shape[i] == '0' ? at[i] < '0' || at[i] > '9' : at[i] != shape[i])
-            return false;
     int month = (at[5] - '0') * 10 + at[6] - '0', day = (at[8] - '0') * 10 + at[9] - '0';
     if (month < 1 || month > 12 || day < 1 || day > 31)
         return false;
-    return n == 10 || (strncmp(at + 11, "24", 2) < 0 && at[14] < '6' && at[17] < '6');
+    return n == 10 || strncmp(at + 11, "24", 2) < 0;
 }
 
 static enum prices_format format_of(yyjson_val *root)

@@ -63,7 +63,7 @@ struct prices {
     uint32_t n_notes, notes_left_out;
     uint32_t n_twice;       /* names that a map or a table has again with other prices */
     const char *twice;      /* the first of them */
-    struct yyjson_doc *doc; /* for prices_genai_match() */
+    struct yyjson_doc *doc; /* of a catalogue in JSON */
 };
 
 /* Reads a catalogue of any format. at: as above; if it is a date alone, the highest of the
@@ -83,8 +83,8 @@ void prices_close(struct prices *p);
 const struct proto_price *prices_find(const struct prices *p, struct proto_str model);
 /* Whether p has a row with the same name, prices and limits. */
 bool prices_has_row(const struct prices *p, const struct proto_price *row);
-/* Why the name has no row; NULL: it is not among the skips. */
-const char *prices_skipped(const struct prices *p, struct proto_str name);
+/* Splits PROVIDER/MODEL, and returns MODEL. *provider is empty if the name has no slash. */
+struct proto_str prices_split(struct proto_str name, struct proto_str *provider);
 const char *prices_format_name(enum prices_format format);
 /* What the ledger finds for a call of just more than `above` input units. Negative: nothing. */
 int64_t prices_at(const struct proto_price *price, unsigned class, unsigned unit, uint32_t above);
@@ -93,13 +93,5 @@ static inline bool prices_is_token(unsigned unit)
     return proto_unit_is_input(unit) || proto_unit_is_output(unit);
 }
 bool prices_same_points(const struct proto_price *a, const struct proto_price *b);
-
-/* Finds a model as the genai catalogue does, by its match rules: from a provider's id and the
- * model's name in a response. out->model points into p. -ENOENT: no rule matches. -EINVAL: the
- * entry has no usable price. */
-__attribute__((warn_unused_result)) int prices_genai_match(const struct prices *p,
-                                                           struct proto_str provider,
-                                                           struct proto_str model,
-                                                           struct proto_price *out);
 
 #endif

@@ -9,16 +9,6 @@
 #include <fnmatch.h>
 #include <stdlib.h>
 
-static char *copy(struct proto_str s)
-{
-    char *p = malloc(s.n + 1u);
-    if (p) {
-        memcpy(p, s.p, s.n);
-        p[s.n] = '\0';
-    }
-    return p;
-}
-
 /* Makes room for one more element. *rv: 0, or a code; the elements stay valid in any case. */
 static void *grown(void *base, uint32_t n, uint32_t *cap, size_t size, int *rv)
 {
@@ -45,7 +35,7 @@ int prices_skip(struct prices *p, struct proto_str name, const char *reason)
     p->skips = grown(p->skips, p->n_skips, &p->cap_skips, sizeof *p->skips, &rv);
     if (rv)
         return rv;
-    char *text = copy(name);
+    char *text = strndup(name.p, name.n);
     if (!text)
         return -ENOMEM;
     p->skips[p->n_skips++] = (struct prices_skip){.name = text, .reason = reason};
@@ -64,7 +54,7 @@ int prices_add(struct prices *p, struct proto_str name, const struct prices_row 
     p->rows = grown(p->rows, p->n_rows, &p->cap_rows, sizeof *p->rows, &rv);
     if (rv)
         return rv;
-    char *text = copy(name);
+    char *text = strndup(name.p, name.n);
     if (!text)
         return -ENOMEM;
     struct prices_row *to = &p->rows[p->n_rows++];
@@ -81,7 +71,7 @@ void prices_note(struct prices *p, enum prices_note_kind kind, struct proto_str 
             p->notes[i].count++;
             return;
         }
-    char *text = p->n_notes < PRICES_NOTES_MAX ? copy(key) : NULL;
+    char *text = p->n_notes < PRICES_NOTES_MAX ? strndup(key.p, key.n) : NULL;
     if (text)
         p->notes[p->n_notes++] = (struct prices_note){kind, text, 1};
     else
@@ -199,12 +189,11 @@ bool prices_has_row(const struct prices *p, const struct proto_price *row)
            own->max_output == row->max_output;
 }
 
-const char *prices_skipped(const struct prices *p, struct proto_str name)
+struct proto_str prices_split(struct proto_str name, struct proto_str *provider)
 {
-    for (uint32_t i = 0; i < p->n_skips; i++)
-        if (proto_str_eq(proto_str_of(p->skips[i].name), name))
-            return p->skips[i].reason;
-    return NULL;
+    const char *slash = memchr(name.p, '/', name.n);
+    *provider = (struct proto_str){name.p, slash ? (uint32_t)(slash - name.p) : 0};
+    return slash ? (struct proto_str){slash + 1, name.n - provider->n - 1} : name;
 }
 
 int prices_point(struct proto_price *price, unsigned class, unsigned unit, uint32_t above,

@@ -218,7 +218,8 @@ static int check_whole(struct table *t, struct proto_str name)
         other |= !prices_is_token(u) && u != PROTO_UNIT_web_search &&
                  prices_has_point(row, PROTO_CLASS_standard, u, 0);
     const bool draws = prices_has_point(row, PROTO_CLASS_standard, PROTO_UNIT_image_output, 0);
-    if (input ? output || draws || prices_among(name, "*[Ee]mbed*") : other && !output)
+    const bool needs_no_output = draws || prices_among(name, "*[Ee]mbed*");
+    if (input ? output || needs_no_output : other && !output)
         return 0;
     return fault(t, "the model needs a price for input and for output; 0 if it is free of charge");
 }
@@ -226,7 +227,8 @@ static int check_whole(struct table *t, struct proto_str name)
 static int add_name(struct table *t, struct proto_str name)
 {
     const struct model *m = &t->model;
-    const char *slash = memchr(name.p, '/', name.n);
+    struct proto_str provider;
+    const struct proto_str model = prices_split(name, &provider);
     struct prices_row row = m->row;
     int rv = check_whole(t, name);
     for (unsigned class = 0; rv == 0 && class < PROTO_CLASS_COUNT; class ++)
@@ -235,9 +237,7 @@ static int add_name(struct table *t, struct proto_str name)
                             m->class_ppm[class]);
     if (rv)
         return rv;
-    const uint32_t provider = slash ? (uint32_t)(slash - name.p) : 0, skip = provider + !!slash;
-    prices_derive(&row, prices_family_of((struct proto_str){name.p, provider},
-                                         (struct proto_str){name.p + skip, name.n - skip}));
+    prices_derive(&row, prices_family_of(provider, model));
     rv = add_row(t, name, proto_str_of(""), &row);
     for (unsigned i = 0; rv == 0 && i < m->n_options; i++) {
         struct prices_row option = m->row;
