@@ -26,25 +26,6 @@ struct grow {
     int n_names;
 };
 
-struct word {
-    char text[SETUP_URL_MAX + 16];
-};
-
-static struct word numbered(const char *before, unsigned n, const char *after)
-{
-    struct word w;
-    (void)snprintf(w.text, sizeof w.text, "%s%u%s", before, n, after);
-    return w;
-}
-
-static struct word address(const char *scheme, const char *host, uint16_t port)
-{
-    struct word w;
-    const size_t n = (size_t)snprintf(w.text, sizeof w.text, "%s", scheme);
-    init_address(w.text + n, sizeof w.text - n, host, port);
-    return w;
-}
-
 #define refuse(c, ...) ctl_fail(c, CTL_USAGE, "usage", __VA_ARGS__)
 
 /* ---- the plan ---- */
@@ -85,9 +66,8 @@ static int read_ports(struct grow *g)
     int rc = cluster_conf_load(&cluster, disk_path(g->place.dir, "cluster.conf").text, why);
     if (rc == 0)
         rc = base_conf_load(&edge, disk_path(g->place.dir, "edge.conf").text, why);
-    if (rc != 0)
-        return ctl_fail(g->c, CTL_USAGE, "config", "%s", why);
-    rc = base_conf_address(edge, "web", "listen", host, sizeof host, &g->plan.web_port, why);
+    if (rc == 0)
+        rc = base_conf_address(edge, "web", "listen", host, sizeof host, &g->plan.web_port, why);
     if (rc == 0)
         rc = base_conf_address(edge, "edge", "listen", host, sizeof host, g->plan.edge_port, why);
     base_conf_free(edge);
@@ -98,10 +78,10 @@ static int read_ports(struct grow *g)
     (void)base_address_split(cluster.nodes[0].client, host, sizeof host, &client);
     for (unsigned i = 0; i < g->plan.nodes; i++)
         g->plan.peer_port[i] = peer, g->plan.client_port[i] = client;
-    for (unsigned i = 0; cluster.n_nodes > 1 && !args_given(g->a, "force") && i < cluster.n_nodes;
-         i++)
+    const bool must_match = cluster.n_nodes > 1 && !args_given(g->a, "force");
+    for (unsigned i = 0; must_match && i < cluster.n_nodes; i++)
         if (i >= g->plan.nodes ||
-            strcmp(cluster.nodes[i].peer, address("", g->plan.node_host[i], peer).text) != 0)
+            strcmp(cluster.nodes[i].peer, reach_address("", g->plan.node_host[i], peer).text) != 0)
             return ctl_fail(g->c, CTL_USAGE, "exists",
                             "cluster.conf has node %u at %s. If no machine has joined yet, --force "
                             "replaces the addresses",
@@ -126,9 +106,9 @@ static int issue(struct grow *g, enum certs_kind kind, const char *prefix, unsig
                                           .force = true};
     const char *last = kind == CERTS_KIND_NODE ? "-client.pem" : ".pem";
     memcpy((void *)(hosts + 1), (void *)g->name, (size_t)g->n_names * sizeof *hosts);
-    if (kind != CERTS_KIND_WEB && disk_has(dir.text, numbered(prefix, n, last).text))
+    if (kind != CERTS_KIND_WEB && disk_has(dir.text, disk_format("%s%u%s", prefix, n, last).text))
         return CTL_OK;
-    if (certs_layout_issue(&options, kind, numbered(prefix, n, "").text, &files, &why) != 0)
+    if (certs_layout_issue(&options, kind, disk_format("%s%u", prefix, n).text, &files, &why) != 0)
         return ctl_fail(g->c, CTL_USAGE, "files", "%s", why.text);
     int rv = CTL_OK;
     for (size_t i = 0; n == 1 && rv == CTL_OK && i < files.n; i++)
@@ -143,33 +123,33 @@ static int open_edge(struct grow *g, const char *dir, unsigned n)
     const char *host = g->plan.node_host[n - 1];
     const bool numeric = inet_pton(AF_INET, host, &ip) == 1 || inet_pton(AF_INET6, host, &ip) == 1;
     const char *listen = numeric ? host : "0.0.0.0";
-    const struct word cert = numbered("certs/edge-", n, "-web.crt");
-    const struct word key = numbered("certs/edge-", n, "-web.key");
-    const struct word url = address("https://", host, g->plan.web_port);
+    const struct disk_path cert = disk_format("certs/edge-%u-web.crt", n);
+    const struct disk_path key = disk_format("certs/edge-%u-web.key", n);
+    const struct disk_path url = reach_address("https://", host, g->plan.web_port);
     int rv = issue(g, CERTS_KIND_WEB, "edge-", n);
     if (rv == CTL_OK)
         rv = INI_SET(g->c, dir, "ctl.conf", {"web", "url", url.text});
     if (rv != CTL_OK)
         return rv;
     return INI_SET(g->c, dir, "edge.conf",
-                   {"edge", "listen", address("", listen, g->plan.edge_port[0]).text},
+                   {"edge", "listen", reach_address("", listen, g->plan.edge_port[0]).text},
                    {"web", "forwarded", NULL}, {"tls", "key", key.text}, {"tls", "cert", cert.text},
-                   {"web", "listen", address("", listen, g->plan.web_port).text},
+                   {"web", "listen", reach_address("", listen, g->plan.web_port).text},
                    {"web", "url", url.text}, {"web", "key", key.text}, {"web", "cert", cert.text});
 }
 
 static int write_members(struct grow *g, const char *dir)
 {
-    struct word text[LEDGER_NODES_MAX][3];
+    struct disk_path text[LEDGER_NODES_MAX][3];
     struct ini_edit edits[2 * LEDGER_NODES_MAX + 1] = {{0}}, *edit = edits;
     for (unsigned i = 0; i < g->plan.nodes; i++) {
-        text[i][0] = numbered("node ", i + 1, "");
-        text[i][1] = address("", g->plan.node_host[i], g->plan.client_port[i]);
-        text[i][2] = address("", g->plan.node_host[i], g->plan.peer_port[i]);
+        text[i][0] = disk_format("node %u", i + 1);
+        text[i][1] = reach_address("", g->plan.node_host[i], g->plan.client_port[i]);
+        text[i][2] = reach_address("", g->plan.node_host[i], g->plan.peer_port[i]);
         *edit++ = (struct ini_edit){text[i][0].text, "client", text[i][1].text};
         *edit++ = (struct ini_edit){text[i][0].text, "peer", text[i][2].text};
     }
-    return ini_set(g->c, dir, "cluster.conf", edits);
+    return ini_set(g->c, dir, "cluster.conf", "cluster.conf", edits);
 }
 
 static int give_identity(struct grow *g, const char *dir, unsigned n)
@@ -180,15 +160,15 @@ static int give_identity(struct grow *g, const char *dir, unsigned n)
     if (rv == CTL_OK)
         rv = issue(g, CERTS_KIND_CTL, "ctl-", n);
     if (rv == CTL_OK)
-        rv = INI_SET(g->c, dir, "node.conf", {"node", "id", numbered("", n, "").text},
-                     {"tls", "peer_cert", numbered("certs/node-", n, ".pem").text},
-                     {"tls", "client_cert", numbered("certs/node-", n, "-client.pem").text});
+        rv = INI_SET(g->c, dir, "node.conf", {"node", "id", disk_format("%u", n).text},
+                     {"tls", "peer_cert", disk_format("certs/node-%u.pem", n).text},
+                     {"tls", "client_cert", disk_format("certs/node-%u-client.pem", n).text});
     if (rv == CTL_OK)
         rv = INI_SET(g->c, dir, "edge.conf",
-                     {"ledger", "cert", numbered("certs/edge-", n, ".pem").text});
+                     {"ledger", "cert", disk_format("certs/edge-%u.pem", n).text});
     if (rv == CTL_OK)
         rv = INI_SET(g->c, dir, "ctl.conf",
-                     {"ledger", "cert", numbered("certs/ctl-", n, ".pem").text});
+                     {"ledger", "cert", disk_format("certs/ctl-%u.pem", n).text});
     return rv;
 }
 
@@ -200,7 +180,7 @@ static int write_record(struct grow *g, const char *dir, unsigned n)
         return rv;
     (void)yyjson_mut_obj_remove_key(record, "timer");
     (void)yyjson_mut_obj_remove_key(record, "has_data");
-    out_text(g->c, record, "node", numbered("", n, "").text);
+    out_text(g->c, record, "node", disk_format("%u", n).text);
     return setup_write_record(g->c, dir, record);
 }
 
@@ -243,17 +223,17 @@ static int write_machines(struct grow *g)
     yyjson_mut_val *folders = out_list(c, "folders");
     int rv = disk_check_writable(c, out);
     for (unsigned n = 2; rv == CTL_OK && n <= g->plan.nodes; n++)
-        if (disk_has(out, numbered("machine-", n, "").text))
+        if (disk_has(out, disk_format("machine-%u", n).text))
             rv = ctl_fail(c, CTL_USAGE, "exists", "%s/machine-%u exists: remove it first", out, n);
     if (rv == CTL_OK && !disk_has(out, ".")) {
         rv = disk_folders(c, out);
         (void)give_to_caller(out, NULL, 0, NULL);
     }
     for (unsigned n = 2; rv == CTL_OK && n <= g->plan.nodes; n++) {
-        const struct disk_path dir = disk_path(out, numbered("machine-", n, "").text);
+        const struct disk_path dir = disk_path(out, disk_format("machine-%u", n).text);
         rv = write_machine(g, dir.text, n);
         if (rv != CTL_OK)
-            (void)disk_remove(c, out, numbered("machine-", n, "").text);
+            (void)disk_remove(c, out, disk_format("machine-%u", n).text);
         yyjson_mut_arr_add_strcpy(c->doc, folders, dir.text);
     }
     return rv;
@@ -265,7 +245,8 @@ static void report(struct grow *g, bool opens)
     yyjson_mut_val *edges = out_list(c, "edges"), *next = out_list(c, "next");
     for (unsigned i = opens ? 0 : 1; i < g->plan.nodes; i++)
         yyjson_mut_arr_add_strcpy(
-            c->doc, edges, address("https://", g->plan.node_host[i], g->plan.edge_port[0]).text);
+            c->doc, edges,
+            reach_address("https://", g->plan.node_host[i], g->plan.edge_port[0]).text);
     yyjson_mut_arr_add_str(c->doc, next,
                            units_active(&g->place)
                                ? "1. Here: sudo systemctl restart holdfast-ledger holdfast-edge"

@@ -69,12 +69,11 @@ static int check_data(struct setup *s)
 {
     struct base_conf *conf = NULL;
     char why[BASE_CONF_ERROR], *data = NULL;
-    if (base_conf_load(&conf, disk_path(s->place.dir, "node.conf").text, why) != 0)
-        return ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
-    int rv = base_conf_path_of(conf, "node", "data", true, &data, why) == 0
-                 ? CTL_OK
-                 : ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
-    if (rv == CTL_OK && !disk_has(data, "vote"))
+    int rv = CTL_OK;
+    if (base_conf_load(&conf, disk_path(s->place.dir, "node.conf").text, why) != 0 ||
+        base_conf_path_of(conf, "node", "data", true, &data, why) != 0)
+        rv = ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
+    else if (!disk_has(data, "vote"))
         rv = ctl_fail(s->c, CTL_USAGE, "exists",
                       "%s is set up, but %s has no data. Nothing was changed. Bring the data back. "
                       "To begin anew, move %s away",
@@ -117,17 +116,11 @@ static int start(struct setup *s, enum keeper_part part, const char *unit)
     return s->systemd ? units_enable(s->c, unit) : CTL_OK;
 }
 
-static int check_program(struct setup *s, const char *name, const char *conf)
-{
-    return child_need(s->c,
-                      (const char *[]){disk_path(s->place.bin, name).text, "--check", "--config",
-                                       disk_path(s->place.dir, conf).text, NULL},
-                      owner_of(&s->place));
-}
-
 static int start_node(struct setup *s)
 {
-    int rv = s->systemd ? check_program(s, "holdfast-ledger", "node.conf") : CTL_OK;
+    int rv = s->systemd
+                 ? owner_run(s->c, &s->place, "holdfast-ledger", "--check", "node.conf", NULL)
+                 : CTL_OK;
     if (rv == CTL_OK && s->systemd)
         rv = units_place(s->c, &s->place);
     return rv == CTL_OK ? start(s, KEEPER_NODE, UNITS_NODE) : rv;
@@ -174,7 +167,8 @@ static int start_edge(struct setup *s)
         return CTL_OK;
     /* Only the unit gives the edge the variables of providers.env. */
     const bool checks = s->systemd && !disk_has(s->place.dir, "providers.env");
-    const int rv = checks ? check_program(s, "holdfast-edge", "edge.conf") : CTL_OK;
+    const int rv =
+        checks ? owner_run(s->c, &s->place, "holdfast-edge", "--check", "edge.conf", NULL) : CTL_OK;
     return rv == CTL_OK ? start(s, KEEPER_EDGE, UNITS_EDGE) : rv;
 }
 
@@ -184,7 +178,7 @@ static int await_edge(struct setup *s)
     char why[REACH_WHY_MAX], *answer = NULL;
     const uint64_t since_ms = base_mono_ms();
     int rv = setup_read_stands(s, &stands);
-    const struct disk_path url = disk_path(stands.own_url, "readyz");
+    const struct disk_path url = disk_path(stands.own_url.text, "readyz");
     while (rv == CTL_OK && !(answer = reach_get((struct reach_get){url.text, .own = true}, why)))
         rv = pause_for(s, since_ms, UNITS_EDGE, why);
     free(answer);
@@ -210,9 +204,8 @@ static int await_again(struct setup *s)
 
 static int start_timer(struct setup *s)
 {
-    const bool wanted = args_given(s->a, "price-timer") ||
-                        (s->found != PLACE_INSTALLED &&
-                         yyjson_mut_get_bool(yyjson_mut_obj_get(s->record, "timer")));
+    const bool chosen = yyjson_mut_get_bool(yyjson_mut_obj_get(s->record, "timer"));
+    const bool wanted = args_given(s->a, "price-timer") || (chosen && s->found != PLACE_INSTALLED);
     return wanted && s->systemd ? units_enable(s->c, UNITS_TIMER) : CTL_OK;
 }
 
@@ -272,12 +265,18 @@ static const struct {
 
 static bool is_due(const struct setup *s, enum when when)
 {
-    const bool open = s->found != PLACE_INSTALLED, joins = setup_text(s->record, "node")[0] != '\0';
-    const bool data = !open || yyjson_mut_get_bool(yyjson_mut_obj_get(s->record, "has_data"));
-    const bool due[] = {[ALWAYS] = true,         [NEW] = s->found == PLACE_NOTHING,
-                        [OPEN] = open,           [FOUNDS] = open && !joins,
-                        [JOINS] = open && joins, [INSTALLED] = !open,
-                        [HAD_DATA] = data,       [LACKS_DATA] = !data};
+    const bool installed = s->found == PLACE_INSTALLED;
+    const bool made_data = yyjson_mut_get_bool(yyjson_mut_obj_get(s->record, "has_data"));
+    const bool due[] = {
+        [ALWAYS] = true,
+        [NEW] = s->found == PLACE_NOTHING,
+        [OPEN] = !installed,
+        [FOUNDS] = !installed && !setup_joins(s),
+        [JOINS] = !installed && setup_joins(s),
+        [INSTALLED] = installed,
+        [HAD_DATA] = installed || made_data,
+        [LACKS_DATA] = !installed && !made_data,
+    };
     return due[when];
 }
 

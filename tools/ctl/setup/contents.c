@@ -101,14 +101,13 @@ int setup_make_services(struct setup *s)
 int setup_make_org(struct setup *s)
 {
     yyjson_mut_val *out;
-    char name[PROTO_NAME_MAX + 8];
     const char *org = setup_text(s->record, "org");
     const int rv = SETUP_CALL(s, &out, "org", "list");
     if (rv != CTL_OK || has_row(out, "orgs", "org", org))
         return rv;
-    (void)snprintf(name, sizeof name, "--name=%s", setup_text(s->record, "name"));
-    return SETUP_CALL(s, NULL, "org", "create", "--uuid", org, name, "--credit-line", "unlimited",
-                      "--provisional-prices", "yes");
+    const struct disk_path name = disk_format("--name=%s", setup_text(s->record, "name"));
+    return SETUP_CALL(s, NULL, "org", "create", "--uuid", org, name.text, "--credit-line",
+                      "unlimited", "--provisional-prices", "yes");
 }
 
 int setup_make_budget(struct setup *s)
@@ -149,16 +148,15 @@ int setup_make_key(struct setup *s)
 int setup_invite_owner(struct setup *s)
 {
     yyjson_mut_val *out;
-    char email[PROTO_ADDRESS_MAX + sizeof "--email="];
     const char *org = setup_text(s->record, "org"), *owner = setup_text(s->record, "owner");
     if (owner[0] == '\0')
         return CTL_OK;
     int rv = SETUP_CALL(s, &out, "member", "list", "--org", org);
     if (rv != CTL_OK || has_row(out, "members", "email", owner))
         return rv;
-    (void)snprintf(email, sizeof email, "--email=%s", owner);
-    rv = SETUP_CALL(s, &out, "member", "invite", "--org", org, email, "--role", "owner", "--mail",
-                    "no");
+    const struct disk_path email = disk_format("--email=%s", owner);
+    rv = SETUP_CALL(s, &out, "member", "invite", "--org", org, email.text, "--role", "owner",
+                    "--mail", "no");
     if (rv == CTL_OK) {
         out_text(s->c, s->c->out, "owner", owner);
         out_text(s->c, s->c->out, "owner_link", setup_text(out, "link"));

@@ -9,6 +9,7 @@
 #include <fcntl.h>
 #include <ftw.h>
 #include <libgen.h>
+#include <stdarg.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -18,6 +19,16 @@ struct disk_path disk_path(const char *dir, const char *name)
     struct disk_path p;
     if (snprintf(p.text, sizeof p.text, "%s/%s", dir, name) >= (int)sizeof p.text)
         p.text[0] = '\0';
+    return p;
+}
+
+struct disk_path disk_format(const char *format, ...)
+{
+    struct disk_path p;
+    va_list values;
+    va_start(values, format);
+    (void)vsnprintf(p.text, sizeof p.text, format, values);
+    va_end(values);
     return p;
 }
 
@@ -152,13 +163,4 @@ char *disk_text_close(struct disk_text *t)
     const bool whole = fclose(t->f) == 0;
     CHECK(whole);
     return t->p;
-}
-
-int disk_text_write(struct ctl *c, struct disk_text *t, const char *dir, const char *name,
-                    mode_t mode)
-{
-    char *text = disk_text_close(t);
-    const int rv = disk_write(c, dir, name, text, mode);
-    base_typed_free(text);
-    return rv;
 }

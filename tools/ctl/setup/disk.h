@@ -17,6 +17,8 @@ struct disk_path {
 };
 /* "DIR/NAME". Its text lives to the end of the expression. A path that is too long becomes "". */
 struct disk_path disk_path(const char *dir, const char *name);
+/* Formats a short text, which is cut if it does not fit. It lives as long as that of disk_path(). */
+struct disk_path disk_format(const char *format, ...) __attribute__((format(printf, 1, 2)));
 bool disk_has(const char *dir, const char *name);
 
 /* Sets the error "cannot WHAT PATH: " with the text of errno. */
@@ -44,9 +46,6 @@ struct disk_text {
 FILE *disk_text_open(struct disk_text *t);
 /* Returns the text, for the caller to free. */
 char *disk_text_close(struct disk_text *t);
-/* Closes the text, writes it as disk_write() does, and frees it. */
-int disk_text_write(struct ctl *c, struct disk_text *t, const char *dir, const char *name,
-                    mode_t mode);
 #define disk_print(f, ...) ((void)fprintf(f, __VA_ARGS__))
 
 #endif

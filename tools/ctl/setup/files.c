@@ -13,19 +13,16 @@
 
 static void print_web_url(FILE *f, const struct setup *s)
 {
-    char address[SETUP_URL_MAX];
-    init_address(address, sizeof address, s->host[0], s->plan.web_port);
-    disk_print(f, "\n; The dashboard and the admin API.\n[web]\nurl = %s://%s\n",
-               setup_web_has_tls(s) ? "https" : "http", address);
+    const char *scheme = setup_web_has_tls(s) ? "https://" : "http://";
+    disk_print(f, "\n; The dashboard and the admin API.\n[web]\nurl = %s\n",
+               reach_address(scheme, s->host[0], s->plan.web_port).text);
 }
 
 static void print_edge(FILE *f, const struct setup *s)
 {
-    char address[SETUP_URL_MAX];
     init_text_edge_head(f, &s->plan, 1, s->place.system ? PLACE_SYSTEM_STATE : "data/edge");
     print_web_url(f, s);
-    init_address(address, sizeof address, s->listen, s->plan.web_port);
-    disk_print(f, "listen = %s\n", address);
+    disk_print(f, "listen = %s\n", reach_address("", s->listen, s->plan.web_port).text);
     if (s->forwarded)
         disk_print(
             f, "; the container's host publishes this port on its loopback\nforwarded = true\n");
@@ -133,7 +130,8 @@ static int write_new(struct setup *s, const char *draft)
     for (size_t i = 0; rv == CTL_OK && i < sizeof texts / sizeof *texts; i++) {
         struct disk_text text;
         texts[i].print(disk_text_open(&text), s);
-        rv = disk_text_write(s->c, &text, draft, texts[i].name, 0644);
+        rv = disk_write(s->c, draft, texts[i].name, disk_text_close(&text), 0644);
+        free(text.p);
     }
     return rv == CTL_OK ? write_certs(s, draft) : rv;
 }
@@ -201,8 +199,6 @@ int setup_place_files(struct setup *s)
 /* A node's directory gets its vote last. Without one, no node has ever run on it. */
 static int make_data(struct setup *s)
 {
-    const struct disk_path program = disk_path(s->place.bin, "holdfast-ledger");
-    const struct disk_path conf = disk_path(s->place.dir, "node.conf");
     if (disk_has(s->place.data.text, "node/vote"))
         return CTL_OK;
     int rv = owner_make_folders(s->c, &s->place);
@@ -210,10 +206,9 @@ static int make_data(struct setup *s)
         rv = disk_remove(s->c, s->place.data.text, "node");
     if (rv != CTL_OK)
         return rv;
-    if (setup_text(s->record, "node")[0])
+    if (setup_joins(s))
         return setup_make_joining_data(s);
-    return child_need(s->c, (const char *[]){program.text, "init", "--config", conf.text, NULL},
-                      owner_of(&s->place));
+    return owner_run(s->c, &s->place, "holdfast-ledger", "init", "node.conf", NULL);
 }
 
 /* From here on the ledger can be used, even if this setup never ends. */

@@ -48,7 +48,8 @@ static char *with_edit(const char *text, const struct ini_edit *edit)
     return disk_text_close(&out);
 }
 
-int ini_set(struct ctl *c, const char *dir, const char *name, const struct ini_edit *edits)
+int ini_set(struct ctl *c, const char *dir, const char *name, const char *as,
+            const struct ini_edit *edits)
 {
     char why[BASE_TYPED_WHY];
     char *text = base_typed_read_loose(disk_path(dir, name).text, DISK_FILE_MAX, NULL, why);
@@ -59,7 +60,7 @@ int ini_set(struct ctl *c, const char *dir, const char *name, const struct ini_e
         base_typed_free(text);
         text = next;
     }
-    const int rv = disk_write(c, dir, name, text, 0644);
+    const int rv = disk_write(c, dir, as, text, 0644);
     base_typed_free(text);
     return rv;
 }

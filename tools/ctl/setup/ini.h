@@ -12,9 +12,10 @@ struct ini_edit {
 
 /* Sets each key, up to an edit without a section. A missing key or section is added. The file is
  * replaced once. */
-int ini_set(struct ctl *c, const char *dir, const char *name, const struct ini_edit *edits);
+int ini_set(struct ctl *c, const char *dir, const char *name, const char *as,
+            const struct ini_edit *edits);
 #define INI_SET(c, dir, name, ...)                                                                 \
-    ini_set(c, dir, name, (const struct ini_edit[]){__VA_ARGS__, {0}})
+    ini_set(c, dir, name, name, (const struct ini_edit[]){__VA_ARGS__, {0}})
 /* Copies the files that the values of TO/NAME name, by a relative path, from the folder `from`.
  * Files that `to` has already stay. */
 int ini_copy_named(struct ctl *c, const char *from, const char *to, const char *name);

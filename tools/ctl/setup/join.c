@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * setup --join: the files of this machine come from a folder that `holdfastctl grow` has made.
  */
-#include "proto/base/typed.h"
 #include "tools/ctl/setup/ini.h"
 #include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/setup.h"
@@ -166,6 +165,9 @@ int setup_copy_join(struct setup *s, const char *draft)
 
 /* ---- its data ---- */
 
+#define SEED_CLUSTER "seed-cluster.conf"
+#define SEED_NODE "seed-node.conf"
+
 /* The other nodes have the same rules of retention as this one. */
 static bool logs_are_trimmed(const struct setup *s)
 {
@@ -182,56 +184,39 @@ static bool logs_are_trimmed(const struct setup *s)
 /* Seeding waits for the nodes of cluster.conf. So it gets a copy without those that join later. */
 static int write_seed_confs(struct setup *s, yyjson_mut_val *status)
 {
-    static const char *const names[][2] = {{"cluster.conf", "seed-cluster.conf"},
-                                           {"node.conf", "seed-node.conf"}};
+    static const struct ini_edit none[] = {{0}};
+    static const struct ini_edit of_node[] = {{"node", "cluster", SEED_CLUSTER}, {0}};
     const char *dir = s->place.dir;
-    char section[32];
-    int rv = CTL_OK;
-    for (unsigned i = 0; rv == CTL_OK && i < 2; i++) {
-        char why[BASE_TYPED_WHY];
-        char *text =
-            base_typed_read_loose(disk_path(dir, names[i][0]).text, DISK_FILE_MAX, NULL, why);
-        rv = text ? disk_write(s->c, dir, names[i][1], text, 0644)
-                  : ctl_fail(s->c, CTL_USAGE, "files", "%s/%s: %s", dir, names[i][0], why);
-        free(text);
-    }
-    for (uint32_t id = 1; rv == CTL_OK && id <= LEDGER_NODES_MAX; id++) {
-        (void)snprintf(section, sizeof section, "node %u", id);
+    int rv = ini_set(s->c, dir, "cluster.conf", SEED_CLUSTER, none);
+    for (uint32_t id = 1; rv == CTL_OK && id <= LEDGER_NODES_MAX; id++)
         if (id != own_id(s) && !member(status, id))
-            rv = INI_SET(s->c, dir, names[0][1], {.section = section});
-    }
-    return rv == CTL_OK ? INI_SET(s->c, dir, names[1][1], {"node", "cluster", names[0][1]}) : rv;
+            rv = INI_SET(s->c, dir, SEED_CLUSTER, {.section = disk_format("node %u", id).text});
+    return rv == CTL_OK ? ini_set(s->c, dir, "node.conf", SEED_NODE, of_node) : rv;
 }
 
-static int seed(struct setup *s, const char *program, yyjson_mut_val *status)
+static int seed(struct setup *s, yyjson_mut_val *status)
 {
-    const struct disk_path conf = disk_path(s->place.dir, "seed-node.conf");
     sigset_t none, blocked;
     int rv = write_seed_confs(s, status);
     (void)sigemptyset(&none);
     (void)sigprocmask(SIG_SETMASK, &none, &blocked); /* it can take long, so Ctrl-C must end it */
     if (rv == CTL_OK)
-        rv = child_need(s->c, (const char *[]){program, "seed", "--config", conf.text, NULL},
-                        owner_of(&s->place));
+        rv = owner_run(s->c, &s->place, "holdfast-ledger", "seed", SEED_NODE, NULL);
     (void)sigprocmask(SIG_SETMASK, &blocked, NULL);
-    (void)unlink(conf.text);
-    (void)unlink(disk_path(s->place.dir, "seed-cluster.conf").text);
+    (void)unlink(disk_path(s->place.dir, SEED_NODE).text);
+    (void)unlink(disk_path(s->place.dir, SEED_CLUSTER).text);
     return rv;
 }
 
 int setup_make_joining_data(struct setup *s)
 {
-    const struct disk_path program = disk_path(s->place.bin, "holdfast-ledger");
-    const struct disk_path conf = disk_path(s->place.dir, "node.conf");
     yyjson_mut_val *status = NULL;
     const int rv = check_cluster(s, s->place.dir, &status);
     if (rv != CTL_OK)
         return rv;
     if (logs_are_trimmed(s))
-        return seed(s, program.text, status);
-    return child_need(s->c,
-                      (const char *[]){program.text, "init", "--join", "--config", conf.text, NULL},
-                      owner_of(&s->place));
+        return seed(s, status);
+    return owner_run(s->c, &s->place, "holdfast-ledger", "init", "node.conf", "--join");
 }
 
 /* CTL_UNAVAILABLE: not yet. */

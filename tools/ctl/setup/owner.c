@@ -46,6 +46,14 @@ int owner_check_programs(struct ctl *c, const struct place *p)
     return CTL_OK;
 }
 
+int owner_run(struct ctl *c, const struct place *p, const char *program, const char *verb,
+              const char *conf, const char *flag)
+{
+    const struct disk_path path = disk_path(p->bin, program), file = disk_path(p->dir, conf);
+    const char *argv[] = {path.text, verb, "--config", file.text, flag, NULL};
+    return child_need(c, argv, owner_of(p));
+}
+
 static int make_user(struct ctl *c)
 {
     const char *program = access("/usr/sbin/useradd", X_OK) == 0 ? "/usr/sbin/useradd" : "useradd";
@@ -79,30 +87,23 @@ int owner_make_folders(struct ctl *c, const struct place *p)
     return rv == CTL_OK ? give(c, p->data.text, user.uid, user.gid, 0700) : rv;
 }
 
-static bool is_any(const char *name, const char *const *patterns)
-{
-    while (*patterns && fnmatch(*patterns, name, 0) != 0)
-        patterns++;
-    return *patterns != NULL;
-}
-
 int owner_give_file(struct ctl *c, const struct place *p, const char *path)
 {
-    static const char *const no_secret[] = {"*.conf", "*.crt", "revoked.txt", NULL};
-    static const char *const of_operator[] = {"operator.token", "ctl*.pem", "*-ca.key",
-                                              "setup.*",        "*.env",    NULL};
+    static const char no_secret[] = "@(*.conf|*.crt|revoked.txt)";
+    static const char of_operator[] = "@(operator.token|ctl*.pem|*-ca.key|setup.*|*.env)";
     struct stat st;
     const char *name = strrchr(path, '/') + 1;
     const struct child_user user = owner_of(p);
     if (lstat(path, &st) != 0)
         return disk_fail(c, "look at", path);
-    const bool folder = S_ISDIR(st.st_mode), open = folder || is_any(name, no_secret);
+    const bool folder = S_ISDIR(st.st_mode);
+    const bool open = folder || fnmatch(no_secret, name, FNM_EXTMATCH) == 0;
     const mode_t mode = folder ? 0750 : open ? 0644 : 0600;
     if (S_ISLNK(st.st_mode))
         return CTL_OK;
     if (!user.other)
         return chmod(path, mode) == 0 ? CTL_OK : disk_fail(c, "set the mode of", path);
-    const bool of_root = p->system && (open || is_any(name, of_operator));
+    const bool of_root = p->system && (open || fnmatch(of_operator, name, FNM_EXTMATCH) == 0);
     return give(c, path, of_root ? 0 : user.uid, user.gid, mode);
 }
 

@@ -11,6 +11,9 @@
 struct child_user owner_of(const struct place *p);
 /* Whether the node and the edge are beside this program, and their user can run them. */
 int owner_check_programs(struct ctl *c, const struct place *p);
+/* Runs `PROGRAM VERB --config CONF FLAG` to its end, as the programs' user. `flag` may be NULL. */
+int owner_run(struct ctl *c, const struct place *p, const char *program, const char *verb,
+              const char *conf, const char *flag);
 /* Makes the folders of a place; for a system installation, the user too. */
 int owner_make_folders(struct ctl *c, const struct place *p);
 /* Gives each file below `dir` its owner and mode, by its name. In a system installation the

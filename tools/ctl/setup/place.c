@@ -36,34 +36,32 @@ static bool is_same(const char *dir, const char *other)
 /* --config and $HOLDFAST_CTL_CONF name a ctl.conf, or its folder. "": there is none. */
 static struct disk_path folder_of(const char *conf)
 {
-    struct disk_path dir;
     const char *slash = conf ? strrchr(conf, '/') : NULL, *name = slash ? slash + 1 : conf;
-    if (!conf || strcmp(name, "ctl.conf") != 0)
-        (void)snprintf(dir.text, sizeof dir.text, "%s", conf ? conf : "");
-    else
-        (void)snprintf(dir.text, sizeof dir.text, "%.*s.", (int)(name - conf), conf);
-    return dir;
+    if (conf && strcmp(name, "ctl.conf") == 0)
+        return disk_format("%.*s.", (int)(name - conf), conf);
+    return disk_format("%s", conf ? conf : "");
 }
 
 int place_find(struct ctl *c, const char *dir, struct place *p)
 {
     char own[PATH_MAX], self[PATH_MAX];
     const struct disk_path named = folder_of(c->config ? c->config : getenv("HOLDFAST_CTL_CONF"));
-    if (!dir && named.text[0] &&
-        (c->config || disk_has(named.text, PLACE_DONE) || disk_has(named.text, PLACE_PENDING)))
+    const bool has_setup = disk_has(named.text, PLACE_DONE) || disk_has(named.text, PLACE_PENDING);
+    const bool named_counts = named.text[0] && (c->config || has_setup);
+    if (!dir && named_counts)
         dir = named.text;
-    const bool has_own = ctl_conf_user_dir(own);
-    const bool system_only =
-        disk_has(CTL_CONF_SYSTEM_DIR, "cluster.conf") && !(has_own && disk_has(own, "."));
+    const bool has_home = ctl_conf_user_dir(own);
+    const bool own_exists = has_home && disk_has(own, ".");
+    const bool system_only = disk_has(CTL_CONF_SYSTEM_DIR, "cluster.conf") && !own_exists;
     if (!dir && (geteuid() == 0 || system_only))
         dir = CTL_CONF_SYSTEM_DIR;
-    if (!dir && !has_own)
+    if (!dir && !has_home)
         return ctl_fail(c, CTL_USAGE, "usage", "$HOME is not set: name a folder with --dir");
     int rv = make_absolute(c, dir ? dir : own, p->dir);
     if (rv != CTL_OK)
         return rv;
     p->system = is_same(p->dir, CTL_CONF_SYSTEM_DIR);
-    p->usual = p->system || (has_own && is_same(p->dir, own));
+    p->usual = p->system || (has_home && is_same(p->dir, own));
     p->data = p->system ? (struct disk_path){PLACE_SYSTEM_DATA} : disk_path(p->dir, "data");
     if (!realpath("/proc/self/exe", self) && !realpath(program_invocation_name, self))
         return disk_fail(c, "find this program by", "/proc/self/exe");

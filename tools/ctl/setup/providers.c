@@ -9,6 +9,7 @@
 #include "tools/ctl/setup/reach.h"
 
 #include <arpa/inet.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 
 const struct provider_facts provider_facts[PROVIDERS] = {
@@ -27,12 +28,6 @@ static int blame(struct ctl *c, int rv, const char *prefix, const char *name)
     char cause[CTL_ERROR_MAX];
     memcpy(cause, c->error, sizeof cause);
     return rv == CTL_OK ? rv : refuse(c, "%s%s: %s", prefix, name, cause);
-}
-
-static bool ends(const char *text, const char *with)
-{
-    const size_t n = strlen(text), m = strlen(with);
-    return n >= m && strcmp(text + n - m, with) == 0;
 }
 
 static bool is_visible_ascii(const char *text)
@@ -96,12 +91,11 @@ static int take_url(struct ctl *c, const char *text, void *ctx)
     const long port = after < url + n && *after == ':' ? strtol(after + 1, &path, 10) : 1;
     if (after > url + n || port < 1 || port > 65535 || (path && *path && *path != '/'))
         return refuse(c, "the host or the port of %s is not valid", url);
-    if (ends(url, "/completions") || ends(url, "/messages") || ends(url, "/responses") ||
-        ends(url, "/models"))
+    if (fnmatch("*/@(completions|messages|responses|models)", url, FNM_EXTMATCH) == 0)
         return refuse(c, "expected the base URL, which ends before the name of an API: most end "
                          "with /v1");
-    if (p->id == PROVIDER_ANTHROPIC && !ends(url, "/v1")) /* its SDKs add that themselves */
-        memcpy(url + n, "/v1", 4);
+    if (p->id == PROVIDER_ANTHROPIC && fnmatch("*/v1", url, 0) != 0)
+        memcpy(url + n, "/v1", 4); /* as its SDKs do */
     if (!strchr(authority, '/'))
         return refuse(c, "the URL lacks its path: most likely it is %s/v1", url);
     memcpy(p->url, url, sizeof url);
@@ -153,8 +147,8 @@ static int read_cloud(struct ctl *c, const struct args *a, bool asks, bool named
     int rv = CTL_OK;
     (void)snprintf(question, sizeof question, "Use %s, with the key in $%s?", f->title,
                    f->key_variable);
-    if (asks && variable(f->key_variable) && !args_given(a, f->key_flag) &&
-        !args_given(a, f->url_flag))
+    const bool has_flags = args_given(a, f->key_flag) || args_given(a, f->url_flag);
+    if (asks && variable(f->key_variable) && !has_flags)
         rv = ask_yes(c, question, &wanted);
     if (rv == CTL_OK && wanted)
         rv = read_key(c, a, p);

@@ -2,8 +2,8 @@
 #include "tools/ctl/setup/reach.h"
 
 #include "proto/base/shipped.h"
+#include "tools/ctl/init.h"
 #include "tools/ctl/libcurl.h"
-#include "tools/ctl/setup/disk.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -34,10 +34,8 @@ bool reach_is_host(const char *text)
 
 const char *reach_cannot_listen(const char *host, uint16_t port)
 {
-    char service[8];
     struct addrinfo *list = NULL, hints = {.ai_socktype = SOCK_STREAM};
-    (void)snprintf(service, sizeof service, "%u", port);
-    const int unknown = getaddrinfo(host, service, &hints, &list);
+    const int unknown = getaddrinfo(host, disk_format("%u", port).text, &hints, &list);
     if (unknown)
         return gai_strerror(unknown);
     const int fd = socket(list->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -52,6 +50,13 @@ const char *reach_cannot_listen(const char *host, uint16_t port)
         (void)close(fd);
     freeaddrinfo(list);
     return why;
+}
+
+struct disk_path reach_address(const char *prefix, const char *host, uint16_t port)
+{
+    struct disk_path address;
+    init_address(address.text, sizeof address.text, host, port);
+    return disk_format("%s%s", prefix, address.text);
 }
 
 bool reach_host_of(const char *url, char host[REACH_HOST_MAX])

@@ -4,7 +4,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_REACH_H
 #define HOLDFAST_TOOLS_CTL_SETUP_REACH_H
 
-#include "tools/ctl/ctl.h"
+#include "tools/ctl/setup/disk.h"
 
 enum { REACH_HOST_MAX = 254, REACH_WHY_MAX = 256 };
 
@@ -16,6 +16,8 @@ bool reach_is_any(const char *host);
 bool reach_is_host(const char *text);
 /* NULL if a server could listen there now; else the cause. */
 const char *reach_cannot_listen(const char *host, uint16_t port);
+/* Returns `prefix`, such as "https://", and then HOST:PORT. An IPv6 address gets brackets. */
+struct disk_path reach_address(const char *prefix, const char *host, uint16_t port);
 /* The host of a URL, without brackets. false: it has none. */
 bool reach_host_of(const char *url, char host[REACH_HOST_MAX]);
 

@@ -11,9 +11,8 @@
 
 enum { ASK_AGAIN_MS = 3000 };
 
-static void add_line(struct ctl *c, yyjson_mut_val *list, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
-static void add_line(struct ctl *c, yyjson_mut_val *list, const char *format, ...)
+__attribute__((format(printf, 3, 4))) static void add_line(struct ctl *c, yyjson_mut_val *list,
+                                                           const char *format, ...)
 {
     char line[4 * CERTS_PATH_MAX];
     va_list values;
@@ -25,6 +24,14 @@ static void add_line(struct ctl *c, yyjson_mut_val *list, const char *format, ..
 
 /* ---- the ledger ---- */
 
+static bool is_monthly_ceiling(yyjson_mut_val *budget)
+{
+    return strcmp(setup_text(budget, "scope"), "org") == 0 &&
+           strcmp(setup_text(budget, "window"), "monthly") == 0 &&
+           strcmp(setup_text(budget, "mode"), "hard_block") == 0 &&
+           !yyjson_mut_get_bool(yyjson_mut_obj_get(budget, "deleted"));
+}
+
 /* An installation that stands must start although its ledger has no majority yet. */
 static void ask_ledger(struct setup *s, yyjson_mut_val *notices)
 {
@@ -33,24 +40,22 @@ static void ask_ledger(struct setup *s, yyjson_mut_val *notices)
     const char *org = setup_text(s->record, "org");
     if (s->found == PLACE_INSTALLED && !args_given(s->a, "timeout"))
         c->timeout_ms = ASK_AGAIN_MS;
-    int rv = org[0] ? SETUP_CALL(s, &out, "org", "show", "--org", org) : CTL_OK;
-    if (rv == CTL_OK && org[0]) {
+    if (!org[0])
+        return;
+    int rv = SETUP_CALL(s, &out, "org", "show", "--org", org);
+    if (rv == CTL_OK) {
         out_text(c, c->out, "org", org);
         out_text(c, c->out, "org_name", setup_text(out, "name"));
         rv = SETUP_CALL(s, &out, "budget", "list", "--org", org);
     }
-    yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(
-        rv == CTL_OK && org[0] ? yyjson_mut_obj_get(out, "budgets") : NULL);
+    yyjson_mut_arr_iter rows =
+        yyjson_mut_arr_iter_with(rv == CTL_OK ? yyjson_mut_obj_get(out, "budgets") : NULL);
     while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
-        if (strcmp(setup_text(row, "scope"), "org") == 0 &&
-            strcmp(setup_text(row, "window"), "monthly") == 0 &&
-            strcmp(setup_text(row, "mode"), "hard_block") == 0 &&
-            !yyjson_mut_get_bool(yyjson_mut_obj_get(row, "deleted")) &&
-            !yyjson_mut_obj_get(c->out, "budget"))
+        if (is_monthly_ceiling(row) && !yyjson_mut_obj_get(c->out, "budget"))
             out_money(c, c->out, "budget",
                       yyjson_mut_get_sint(yyjson_mut_obj_get(row, "limit_nanos")));
     /* Each start of a container would put an admin's link into its log. */
-    const bool links = org[0] && !(s->found == PLACE_INSTALLED && args_given(s->a, "container"));
+    const bool links = !(s->found == PLACE_INSTALLED && args_given(s->a, "container"));
     if (rv == CTL_OK && links)
         rv = SETUP_CALL(s, &out, "web", "--org", org, "--expires", "1h");
     if (rv == CTL_OK && links)
@@ -80,7 +85,7 @@ static void add_curl(struct setup *s, const struct setup_stands *t, const char *
                         : t->has[PROVIDER_ANTHROPIC]
                             ? provider_facts[PROVIDER_ANTHROPIC].example_model
                             : local_model(s);
-    const struct disk_path url = place_quoted(disk_path(t->url, "v1/chat/completions").text);
+    const struct disk_path url = place_quoted(disk_path(t->url.text, "v1/chat/completions").text);
     char *in_json = yyjson_mut_val_write(yyjson_mut_str(s->c->doc, model), 0, NULL);
     out_text(s->c, s->c->out, "model", model);
     (void)snprintf(line, sizeof line,
@@ -104,7 +109,7 @@ static void add_agents(struct setup *s, const struct setup_stands *t, const char
     yyjson_mut_val *claude = out_list(c, "claude_code"), *codex = out_list(c, "codex");
     const struct disk_path model = place_quoted(local_model(s));
     if (t->has[PROVIDER_ANTHROPIC] || t->has[PROVIDER_LOCAL]) {
-        add_line(c, claude, "export ANTHROPIC_BASE_URL=%s", place_quoted(t->url).text);
+        add_line(c, claude, "export ANTHROPIC_BASE_URL=%s", place_quoted(t->url.text).text);
         add_line(c, claude, "export ANTHROPIC_AUTH_TOKEN=%s", key);
         add_line(c, claude, "unset ANTHROPIC_API_KEY");
         if (t->own_ca)
@@ -119,7 +124,7 @@ static void add_agents(struct setup *s, const struct setup_stands *t, const char
         add_line(c, codex, "echo %s | codex login --with-api-key", key);
         add_line(c, codex, "%s%s%scodex -c openai_base_url=%s%s%s",
                  t->own_ca ? "SSL_CERT_FILE=" : "", t->own_ca ? ca : "", t->own_ca ? " " : "",
-                 place_quoted(disk_path(t->url, "v1").text).text,
+                 place_quoted(disk_path(t->url.text, "v1").text).text,
                  local ? " -c web_search=disabled -m " : "", local ? model.text : "");
     }
 }
@@ -132,8 +137,8 @@ static void add_clients(struct setup *s, const struct setup_stands *t)
     /* Other users cannot read below /etc/holdfast. */
     const struct disk_path ca =
         s->place.system ? (struct disk_path){"\"$HOME\"/" CA_COPY} : place_quoted(file.text);
-    out_text(c, c->out, "url", t->url);
-    out_text(c, c->out, "base_url", disk_path(t->url, "v1").text);
+    out_text(c, c->out, "url", t->url.text);
+    out_text(c, c->out, "base_url", disk_path(t->url.text, "v1").text);
     if (t->own_ca || strncmp(setup_text(c->out, "link"), "https:", 6) == 0)
         out_text(c, c->out, "ca", file.text);
     if (t->own_ca && s->place.system)
@@ -158,7 +163,7 @@ static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mu
                  "warns of it until you trust %s.",
                  t->own_ca ? "The API and the dashboard have" : "The dashboard has",
                  setup_text(c->out, "ca"));
-    if (s->keeper.lock > 0 && !args_given(s->a, "run") && setup_text(s->record, "node")[0])
+    if (s->keeper.lock > 0 && !args_given(s->a, "run") && setup_joins(s))
         add_line(c, notices,
                  "The cluster counts on this node. With two nodes, it serves only while both run.");
     if (t->forwarded)
@@ -199,7 +204,7 @@ static void say_facts(const struct setup *s, yyjson_mut_val *out)
         say("Holdfast is set up in %s.\n\n", s->place.dir);
     if (setup_text(out, "base_url")[0])
         say("  Base URL      %s\n", setup_text(out, "base_url"));
-    if (s->found != PLACE_INSTALLED && setup_text(s->record, "node")[0])
+    if (s->found != PLACE_INSTALLED && setup_joins(s))
         say("  Node          %s has joined the cluster, and votes\n",
             setup_text(s->record, "node"));
     if (s->key[0])
@@ -300,7 +305,7 @@ int setup_report(struct setup *s)
     }
     ask_ledger(s, notices);
     yyjson_mut_obj_add_val(c->doc, c->out, "providers", stands.providers);
-    if (stands.url[0])
+    if (stands.url.text[0])
         add_clients(s, &stands);
     add_notices(s, &stands, notices);
     yyjson_mut_obj_add_val(c->doc, c->out, "notices", notices);

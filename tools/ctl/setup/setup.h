@@ -15,7 +15,7 @@
 #include "tools/ctl/setup/reach.h"
 
 #define SETUP_KEY_FILE "setup.key" /* has the first key until it was shown */
-enum { SETUP_HOSTS_MAX = 16, SETUP_URL_MAX = 320 };
+enum { SETUP_HOSTS_MAX = 16 };
 
 struct setup {
     struct ctl *c;
@@ -45,6 +45,12 @@ static inline const char *setup_text(yyjson_mut_val *object, const char *key)
 {
     const char *text = yyjson_mut_get_str(yyjson_mut_obj_get(object, key));
     return text ? text : "";
+}
+
+/* Returns whether this machine joins the cluster of another. */
+static inline bool setup_joins(const struct setup *s)
+{
+    return setup_text(s->record, "node")[0] != '\0';
 }
 
 static inline bool setup_web_has_tls(const struct setup *s)
@@ -85,11 +91,11 @@ setup_step setup_load_prices, setup_make_services, setup_make_org, setup_make_bu
 
 /* ---- stands.c: what the configuration says ---- */
 struct setup_stands {
-    char url[SETUP_URL_MAX];     /* of the API, as clients call it; "": there is no edge */
-    char own_url[SETUP_URL_MAX]; /* as this machine reaches it */
-    bool own_ca;                 /* clients must trust certs/web-ca.crt */
-    bool any_address;            /* the edge listens on all, and url names loopback */
-    bool forwarded;              /* a container's host must publish its ports on loopback only */
+    struct disk_path url;     /* of the API, as clients call it; "": there is no edge */
+    struct disk_path own_url; /* as this machine reaches it */
+    bool own_ca;              /* clients must trust certs/web-ca.crt */
+    bool any_address;         /* the edge listens on all, and url names loopback */
+    bool forwarded;           /* a container's host must publish its ports on loopback only */
     bool has[PROVIDERS];
     yyjson_mut_val *providers; /* name and base_url of each */
 };

@@ -3,13 +3,6 @@
  */
 #include "tools/ctl/setup/setup.h"
 
-static void put_url(char out[SETUP_URL_MAX], bool tls, const char *host, uint16_t port)
-{
-    char address[SETUP_URL_MAX - 16];
-    init_address(address, sizeof address, host, port);
-    (void)snprintf(out, SETUP_URL_MAX, "%s://%s", tls ? "https" : "http", address);
-}
-
 /* The dashboard's URL has the name by which other machines know this one. */
 static int read_urls(struct base_conf *conf, struct setup_stands *out, char *why)
 {
@@ -22,8 +15,8 @@ static int read_urls(struct base_conf *conf, struct setup_stands *out, char *why
     const char *own = !reach_is_any(host) ? host : strchr(host, ':') ? "::1" : "127.0.0.1";
     const bool named =
         !reach_is_loopback(host) && web && reach_host_of(web, known) && !reach_is_loopback(known);
-    put_url(out->own_url, cert != NULL, own, port);
-    put_url(out->url, cert != NULL, named ? known : own, port);
+    out->own_url = reach_address(cert ? "https://" : "http://", own, port);
+    out->url = reach_address(cert ? "https://" : "http://", named ? known : own, port);
     out->own_ca = cert && strncmp(cert, "certs/edge-", 11) == 0;
     out->any_address = reach_is_any(host) && !named;
     return base_conf_bool(conf, "web", "forwarded", &out->forwarded, why);

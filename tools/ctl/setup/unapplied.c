@@ -62,10 +62,9 @@ yyjson_mut_val *setup_flags(struct setup *s)
 static void add(struct setup *s, yyjson_mut_val *list, const char *prefix, const char *name,
                 struct disk_text *how)
 {
-    char given[64], *text = disk_text_close(how);
+    char *text = disk_text_close(how);
     yyjson_mut_val *row = out_row(s->c, list);
-    (void)snprintf(given, sizeof given, "%s%s", prefix, name);
-    out_text(s->c, row, "given", given);
+    out_text(s->c, row, "given", disk_format("%s%s", prefix, name).text);
     out_text(s->c, row, "how", text);
     free(text);
 }
@@ -77,8 +76,8 @@ static void check_variable(struct setup *s, yyjson_mut_val *list, const struct p
     const struct disk_path file = disk_path(disk_path(s->place.dir, "keys").text, f->name);
     char *given = base_typed_key(getenv(f->key_variable), why);
     char *kept = base_typed_key_file(file.text, DISK_FILE_MAX, why);
-    if (given && given[0] && strncmp(given, "sk-hf-", 6) != 0 &&
-        !(kept && strcmp(given, kept) == 0)) {
+    const bool is_providers_key = given && given[0] && strncmp(given, "sk-hf-", 6) != 0;
+    if (is_providers_key && (!kept || strcmp(given, kept) != 0)) {
         if (kept)
             disk_print(disk_text_open(&how), "%s has another key: edit it, and reload the edge",
                        file.text);
