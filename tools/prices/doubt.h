@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Judges a row of a catalogue that nobody has read. A price that is too low lets calls spend more
- * than their budget. A price that is far too high uses budgets up.
+ * Checks whether the prices of a model in a downloaded catalogue are plausible. A price that is too
+ * low lets calls spend more than their budget. A price that is far too high uses budgets up.
  */
 #ifndef HOLDFAST_TOOLS_PRICES_DOUBT_H
 #define HOLDFAST_TOOLS_PRICES_DOUBT_H
@@ -8,9 +8,12 @@
 #include "tools/prices/prices.h"
 
 enum {
-    PRICES_FALL_MAX = 2,  /* a price or a limit of tokens may fall to its half */
-    PRICES_SLIDE_MAX = 4, /* and, in several steps, a price to a quarter of the built-in one */
-    PRICES_RISE_MAX = 10, /* of the input and the output */
+    /* One update may divide a price or a token limit by at most this factor. */
+    PRICES_FALL_MAX = 2,
+    /* All updates together may divide a built-in price by at most this factor. */
+    PRICES_SLIDE_MAX = 4,
+    /* One update may multiply an input or output price by at most this factor. */
+    PRICES_RISE_MAX = 10,
 };
 
 enum prices_doubt_kind {
@@ -21,25 +24,29 @@ enum prices_doubt_kind {
     PRICES_LOSES_TIER,
     PRICES_INPUT_SHRINKS,
     PRICES_OUTPUT_SHRINKS,
-    PRICES_FREE, /* of a new model */
+    PRICES_FREE, /* A new model would cost nothing, or nearly nothing. */
 };
 
 struct prices_doubt {
     enum prices_doubt_kind kind;
-    struct proto_point at; /* where a price moves, or the lost tier; at.price is the new one */
-    int64_t was;           /* the price or the limit that it is compared with */
+    /* This is the doubtful price point, or the tier that is lost. at.price holds the new price or
+     * token limit. */
+    struct proto_point at;
+    int64_t was; /* The new value was compared with this earlier price or token limit. */
 };
 
-/* Gives a new model that has no price for searches that of the newest model of its family in `active`.
- * Without one, an agent that offers the search tool would be refused. -E2BIG: it does not fit. */
+/* If `row` has no price for web searches, this copies one from the newest model of the same family
+ * in `active`. Without that price, calls that offer the search tool would be refused. Returns
+ * -E2BIG if the row is full. */
 __attribute__((warn_unused_result)) int prices_inherit_search(struct proto_price *row,
                                                               const struct prices *active);
-/* Gives `row` the prices of searches, requests and other pieces that only `old` has. Catalogues
- * often lack them, and a unit without a price is free of charge. -E2BIG: they do not fit. */
+/* Copies the prices of searches, requests and other non-token units from `old` to `row`, if `row`
+ * lacks them. Catalogues often omit them, and a unit without a price is free of charge. Returns
+ * -E2BIG if the row is full. */
 __attribute__((warn_unused_result)) int prices_keep_pieces(struct proto_price *row,
                                                            const struct proto_price *old);
-/* old: the row by which such calls are charged so far. built_in: the model's built-in row. Both may
- * be NULL. */
+/* Returns the first reason to doubt `row`, or the kind PRICES_CREDIBLE. `old` has the model's
+ * current prices, and `built_in` its built-in prices. Both may be NULL. */
 struct prices_doubt prices_doubt(const struct proto_price *row, const struct proto_price *old,
                                  const struct proto_price *built_in);
 

@@ -6,25 +6,27 @@
 
 #include "tools/ctl/ctl.h"
 
-enum { ASK_LINE_MAX = 4097 }; /* a terminal's longest line fits */
+enum { ASK_LINE_MAX = 4097 }; /* The longest line of a terminal fits. */
 
-/* Takes an answer. Anything but CTL_OK: the error is shown, and the question is asked again. */
+/* Validates and stores an answer. If it returns an error, the error is printed and the question is
+ * asked again. */
 typedef int ask_taker(struct ctl *c, const char *answer, void *ctx);
 
 struct ask {
     const char *question;
-    const char *preset; /* what an empty line means; NULL: none, and `take` is not called for it */
-    bool secret;        /* the terminal does not show what is typed */
+    /* This default replaces an empty line. If it is NULL, an empty line skips `take`. */
+    const char *preset;
+    bool secret; /* If true, the terminal does not echo the answer. */
     ask_taker *take;
     void *ctx;
 };
 
 bool ask_is_possible(void);
-/* The line as it is typed, with all its blanks. The terminal does not show it. false: no input. */
+/* Reads a password without echo, and keeps its spaces. Returns false at the end of the input. */
 bool ask_password(const char *question, char line[ASK_LINE_MAX]);
-/* They fail only if the input has ended. */
+/* Asks until `take` accepts an answer. Fails only at the end of the input. */
 int ask_line(struct ctl *c, struct ask ask);
-/* *yes is the preset, too. */
+/* Asks a yes-or-no question. *yes holds the default, and receives the answer. */
 int ask_yes(struct ctl *c, const char *question, bool *yes);
 
 #endif

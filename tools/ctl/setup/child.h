@@ -12,7 +12,7 @@
 enum { CHILD_CANNOT_RUN = 127, CHILD_TAIL_MAX = 700 };
 
 struct child_user {
-    bool other; /* false: the child runs as this process does */
+    bool other; /* If true, the child runs with uid and gid. Otherwise it runs as our own user. */
     uid_t uid;
     gid_t gid;
 };
@@ -20,22 +20,25 @@ struct child_user {
 struct child {
     const char *const *argv; /* argv[0] is looked up in $PATH, unless it has a slash */
     struct child_user user;
-    int out, err; /* its standard output and error */
-    int lock;     /* a descriptor that it keeps open; 0: none */
-    bool keys;    /* it gets the providers' keys that this process has in its environment */
+    int out, err; /* These descriptors become the child's stdout and stderr. */
+    int lock;     /* The child inherits this descriptor of a lock file; 0 means none. */
+    /* If true, the child inherits the environment variables with the providers' API keys. */
+    bool keys;
 };
 
-/* Its process id; -1: errno says why there is none. */
+/* Starts the child and returns its process id. On failure it returns -1 and sets errno. */
 pid_t child_start(const struct child *child);
-/* The exit status of what waitpid() gave; 128 + N after signal N. */
+/* Converts a status from waitpid() to an exit status. Death by signal N gives 128 + N. */
 int child_status(int waited);
-/* A file in memory, for the output of children. */
+/* Creates an in-memory file for the output of children, and returns its descriptor. */
 int child_capture(void);
-/* The last lines in such a file. */
+/* Copies the last lines of a file from child_capture() into `out`. */
 void child_tail(int fd, char out[CHILD_TAIL_MAX]);
-/* Runs a program to its end, and returns its exit status. said: the end of its output. */
+/* Runs a program to its end, and returns its exit status. `said` receives the last lines of its
+ * output. */
 int child_run(const char *const *argv, struct child_user user, char said[CHILD_TAIL_MAX]);
-/* The same; any status but 0 is an error that quotes the output. */
+/* Runs a program to its end. If its exit status is not 0, this sets an error that quotes the
+ * program's output. */
 int child_need(struct ctl *c, const char *const *argv, struct child_user user);
 
 #endif

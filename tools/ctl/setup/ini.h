@@ -7,17 +7,18 @@
 #include "tools/ctl/setup/disk.h"
 
 struct ini_edit {
-    const char *section, *key, *value; /* key NULL: the section is removed; value NULL: the key */
+    /* A NULL key removes the whole section. A NULL value removes the key. */
+    const char *section, *key, *value;
 };
 
-/* Sets each key, up to an edit without a section. A missing key or section is added. The file is
- * replaced once. */
+/* Applies the edits to the text of DIR/NAME, and writes the result to DIR/AS. A missing key or
+ * section is added. The list ends with an edit whose section is NULL. */
 int ini_set(struct ctl *c, const char *dir, const char *name, const char *as,
             const struct ini_edit *edits);
 #define INI_SET(c, dir, name, ...)                                                                 \
     ini_set(c, dir, name, name, (const struct ini_edit[]){__VA_ARGS__, {0}})
-/* Copies the files that the values of TO/NAME name, by a relative path, from the folder `from`.
- * Files that `to` has already stay. */
+/* Finds the relative file paths in the configuration file TO/NAME, and copies those files from the
+ * folder `from` to the folder `to`. It overwrites no file. */
 int ini_copy_named(struct ctl *c, const char *from, const char *to, const char *name);
 
 #endif

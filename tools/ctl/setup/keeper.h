@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Keeps the node and the edge of a place running, as their units do. One keeper a place. One thread.
+ * A keeper supervises the node and the edge of an installation, in place of systemd. An
+ * installation has at most one keeper. All functions run on one thread.
  *
- * From keeper_open() on, SIGTERM, SIGINT, SIGHUP and SIGCHLD are blocked, and wait until
- * keeper_watch() or keeper_keep() takes them. So they also reach a process 1.
+ * keeper_open() blocks SIGTERM, SIGINT, SIGHUP and SIGCHLD, and keeper_watch() and keeper_keep()
+ * receive them. So these signals also work if the keeper is process 1 of a container.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_KEEPER_H
 #define HOLDFAST_TOOLS_CTL_SETUP_KEEPER_H
@@ -14,28 +15,31 @@ enum keeper_part { KEEPER_NODE, KEEPER_EDGE, KEEPER_PARTS };
 
 struct keeper {
     const struct place *place;
-    int lock;     /* 0: the keeper is not open */
-    int captured; /* the children's output; 0: they write where this process does */
-    bool json;    /* standard output is not for the children */
-    bool stop;    /* a signal has asked for it */
+    int lock; /* This is the descriptor of the lock file, or 0 if the keeper is not open. */
+    /* This file descriptor captures the children's output. With 0, they share our own output. */
+    int captured;
+    bool json; /* If true, stdout is reserved for JSON, and the children write to stderr. */
+    bool stop; /* This is true once a signal or keeper_close() has told the keeper to stop. */
     struct keeper_child {
-        pid_t pid;           /* 0: it does not run */
-        int status;          /* of its last end */
-        uint64_t started_ms; /* 0: never */
-        uint64_t again_ms;   /* when it is started again; 0: it is not */
+        pid_t pid;           /* The pid is 0 while the child is not running. */
+        int status;          /* The child last exited with this status. */
+        uint64_t started_ms; /* The child last started at this time; 0 means never. */
+        uint64_t again_ms;   /* The child restarts at this time; 0 means no restart. */
         unsigned pause_ms;
     } child[KEEPER_PARTS];
 };
 
-/* Whether another keeper runs the programs of this place. */
+/* Returns whether another keeper already supervises this installation. */
 bool keeper_is_taken(const struct place *p);
-/* Fails if it does. quiet: the children's output is shown only in an error. */
+/* Locks the installation, and fails if another keeper has it. If `quiet` is true, the children's
+ * output is captured and appears only in an error message. */
 int keeper_open(struct ctl *c, struct keeper *k, const struct place *p, bool quiet);
-/* Does nothing if the place has no configuration for that part. */
+/* Starts the node or the edge, unless the installation has no configuration file for it. */
 void keeper_start(struct keeper *k, enum keeper_part part);
-/* Waits a moment for what was started. Fails if a child has ended, or a signal says stop. */
+/* Waits briefly for a signal. Fails if a child has exited, or on SIGTERM or SIGINT. */
 int keeper_watch(struct ctl *c, struct keeper *k);
-/* Starts children again when they end, until a signal says stop. Fails when it is of no use. */
+/* Restarts children that exit, until SIGTERM or SIGINT arrives. Fails if a child has a permanent
+ * error, unless the other child can still serve in a cluster of several nodes. */
 int keeper_keep(struct ctl *c, struct keeper *k);
 /* Drains the edge, then stops the node. The keeper need not be open. */
 void keeper_close(struct keeper *k);

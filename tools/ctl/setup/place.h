@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Where an installation is, whose it is, and what is there already.
+ * A place is the location of an installation. It depends on who runs the setup, and on --dir:
  *
  *                 configuration               data                 its programs run as
  *   root          /etc/holdfast               /var/lib/holdfast    the user holdfast
@@ -14,11 +14,12 @@
 #define PLACE_USER "holdfast"
 #define PLACE_SYSTEM_DATA "/var/lib/holdfast"
 #define PLACE_SYSTEM_STATE "/run/holdfast-edge"
-/* The record of a setup (setup.h) has the first name until all is done. */
+/* The file with a setup's answers (see setup.h) is named PLACE_PENDING while the setup runs, and
+ * PLACE_DONE afterwards. */
 #define PLACE_PENDING "setup.pending"
 #define PLACE_DONE "setup.done"
-/* The files of a setup are written into the first folder. It gets the second name when they are
- * complete. From there they are moved to their places. */
+/* A setup writes its files into the folder PLACE_DRAFT, and renames that to PLACE_WRITTEN when they
+ * are complete. Then it moves the files to their final paths. */
 #define PLACE_DRAFT ".setup-draft"
 #define PLACE_WRITTEN ".setup-written"
 
@@ -28,34 +29,38 @@
                 "/var/lib/holdfast for root, else ~/.local/state/holdfast)"
 
 struct place {
-    char dir[DISK_DIR_MAX]; /* absolute */
-    struct disk_path data;  /* the parent of the node's data directory */
-    char bin[DISK_DIR_MAX]; /* the folder of this program */
+    char dir[DISK_DIR_MAX]; /* This is the absolute path of the configuration folder. */
+    struct disk_path data;  /* This folder contains the node's data directory. */
+    char bin[DISK_DIR_MAX]; /* This folder contains the running holdfastctl. */
     bool system;
-    bool usual; /* holdfastctl finds it without --config */
+    bool usual; /* If true, holdfastctl finds the installation without --config. */
 };
 
 enum place_holds {
     PLACE_NOTHING,
-    PLACE_UNFINISHED, /* a setup was interrupted */
+    PLACE_UNFINISHED, /* A setup was interrupted in this folder. */
     PLACE_INSTALLED,
 };
 
-/* dir: of --dir. NULL: that of --config, else that of $HOLDFAST_CTL_CONF if a setup has been there,
- * else the default. It writes nothing. */
+/* Locates the installation, and writes no file. It takes the first of these folders: `dir` unless
+ * that is NULL, the folder of --config, the folder of $HOLDFAST_CTL_CONF if a setup has run there,
+ * and the default folder. */
 int place_find(struct ctl *c, const char *dir, struct place *p);
-/* Fails if the place has a part of an installation that a new one would harm or hide. */
+/* Sets *holds to the state of the installation. Fails if it finds leftover files or data that a new
+ * installation would overwrite or hide. */
 int place_inspect(struct ctl *c, const struct place *p, enum place_holds *holds);
-/* As place_inspect(), and fails unless a setup was finished there. */
+/* Fails unless the place has a finished installation. */
 int place_need_installed(struct ctl *c, const struct place *p);
-/* Only one command changes a place at a time. The lock ends when *fd is closed. */
+/* Locks the installation against changes by other commands. Closing *fd releases the lock. */
 int place_lock(struct ctl *c, const struct place *p, int *fd);
 
-/* The end of an error, if there may be a system installation that this user cannot see; else "". */
+/* Returns advice to use sudo, for the end of an error message, if this user may not enter
+ * /etc/holdfast. Otherwise it returns "". */
 const char *place_sudo_hint(void);
-/* The text as one word of a shell. */
+/* Returns the text quoted as one word for a shell. */
 struct disk_path place_quoted(const char *text);
-/* How a user types a command for this place, such as "sudo holdfastctl status". */
+/* Returns the command line that a user must type to run `words` on this installation, such as "sudo
+ * holdfastctl status". */
 struct disk_path place_command(const struct place *p, const char *words);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The providers of a new installation: from flags, the environment and questions to their sections
- * of edge.conf.
+ * Collects the LLM providers of a new installation from flags, environment variables and questions,
+ * and writes their sections of edge.conf.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_PROVIDERS_H
 #define HOLDFAST_TOOLS_CTL_SETUP_PROVIDERS_H
@@ -10,21 +10,24 @@
 enum provider_id { PROVIDER_OPENAI, PROVIDER_ANTHROPIC, PROVIDER_LOCAL, PROVIDERS };
 enum {
     PROVIDER_URL_MAX = 251,
-    PROVIDER_KEY_MAX = 4096 /* with its NUL */,
+    PROVIDER_KEY_MAX = 4096 /* This size includes the NUL. */,
     PROVIDER_MODELS_MAX = 32
 };
 
 struct provider_facts {
-    const char *name; /* of its section, and of its key's file in keys/ */
+    /* This names the provider's section in edge.conf, and its key file in keys/. */
+    const char *name;
     const char *title;
-    const char *url; /* NULL: it has no default */
+    const char *url; /* This is the default base URL, or NULL if there is none. */
     const char *url_flag, *key_flag;
-    const char *url_variable, *key_variable; /* NULL: none */
+    /* These environment variables give the URL and the API key. Both names may be NULL. */
+    const char *url_variable, *key_variable;
     const char *example_model;
 };
 extern const struct provider_facts provider_facts[PROVIDERS];
 
-/* The row of prices for those models of a local server that setup did not see. */
+/* Models of a local server that were unknown at setup are charged by this row of the price
+ * catalogue. */
 #define PROVIDER_LOCAL_ROW "local"
 
 struct providers {
@@ -33,17 +36,21 @@ struct providers {
         bool used;
         char url[PROVIDER_URL_MAX], key[PROVIDER_KEY_MAX];
     } one[PROVIDERS];
-    /* of the local server */
-    const char *kind;        /* NULL: the edge guesses it */
-    const char *authorities; /* the file that its certificate needs; NULL: the system's will do */
+    /* The remaining fields describe the local server. */
+    /* This is the kind of server, such as "vllm". With NULL, the edge guesses it. */
+    const char *kind;
+    /* This CA file verifies the server's certificate. NULL means the system's CAs. */
+    const char *authorities;
     char model[PROVIDER_MODELS_MAX][PROTO_NAME_MAX + 1];
     unsigned n_models;
-    char input[PROTO_MONEY_TEXT_MAX], output[PROTO_MONEY_TEXT_MAX]; /* for a million tokens */
+    /* These prices are in dollars per million tokens. */
+    char input[PROTO_MONEY_TEXT_MAX], output[PROTO_MONEY_TEXT_MAX];
 };
 
-/* asks: what flags and environment leave open is asked. It writes nothing. Wipe *p afterwards. */
+/* Fills *p from flags and the environment. If `asks` is true, it asks the user for what is missing.
+ * It writes no file. The caller must wipe *p afterwards, because it holds API keys. */
 int providers_read(struct ctl *c, const struct args *a, bool asks, struct providers *p);
-/* Writes the files in DIR/keys: the keys, and the authorities of the local server. */
+/* Writes the API keys, and the CA file of the local server, into DIR/keys. */
 int providers_write_keys(struct ctl *c, const struct providers *p, const char *dir);
 void providers_print(FILE *f, const struct providers *p);
 

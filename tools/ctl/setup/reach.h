@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Addresses: whether this machine can listen on one, and what answers at one.
+ * These functions check network addresses, and fetch a URL with HTTP GET.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_REACH_H
 #define HOLDFAST_TOOLS_CTL_SETUP_REACH_H
@@ -8,28 +8,32 @@
 
 enum { REACH_HOST_MAX = 254, REACH_WHY_MAX = 256 };
 
-/* As the edge has it: only there it serves the dashboard without TLS. */
+/* Returns whether the host is 127.0.0.1, ::1 or localhost. By default the edge serves the dashboard
+ * without TLS only on these. */
 bool reach_is_loopback(const char *host);
-/* 0.0.0.0 or :: */
+/* Returns whether the host is the wildcard address 0.0.0.0 or ::. */
 bool reach_is_any(const char *host);
-/* Whether the text is an IP address or a DNS name that a certificate can have. */
+/* Returns whether the text is an IP address or a DNS name that is valid in a certificate. */
 bool reach_is_host(const char *text);
-/* NULL if a server could listen there now; else the cause. */
+/* Returns why a server cannot listen on this host and port now, or NULL if it can. */
 const char *reach_cannot_listen(const char *host, uint16_t port);
 /* Returns `prefix`, such as "https://", and then HOST:PORT. An IPv6 address gets brackets. */
 struct disk_path reach_address(const char *prefix, const char *host, uint16_t port);
-/* The host of a URL, without brackets. false: it has none. */
+/* Copies the host of a URL, without IPv6 brackets. Returns false if the URL has no host. */
 bool reach_host_of(const char *url, char host[REACH_HOST_MAX]);
 
 struct reach_get {
     const char *url;
-    const char *key; /* sent as a bearer token; NULL: none */
-    bool own;        /* this machine's edge, to which nothing is told: any certificate will do */
-    const char *authorities; /* a PEM file; NULL: the system's */
-    bool *untrusted;         /* set to whether the server's certificate was refused; may be NULL */
+    const char *key; /* This key is sent as a bearer token, unless it is NULL. */
+    /* If true, the server's certificate is not verified. Use this only for requests without secrets
+     * to this machine's own edge. */
+    bool own;
+    const char *authorities; /* This PEM file has the CAs to trust. NULL means the system's CAs. */
+    /* If not NULL, this receives whether the server's certificate was rejected. */
+    bool *untrusted;
 };
-/* The body of an answer with status 200, to be freed. NULL: `why` has the cause. It uses no proxy,
- * and takes at most 5 seconds. */
+/* Sends a GET request without a proxy, and waits at most 5 seconds. For status 200 it returns the
+ * body, which the caller must free. Otherwise it returns NULL and writes the cause to `why`. */
 char *reach_get(struct reach_get get, char why[REACH_WHY_MAX]);
 
 #endif

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the steps of `holdfastctl setup` share. cmd_setup.c has their order.
+ * This header declares the steps of `holdfastctl setup`. cmd_setup.c runs them in order.
  *
- * A setup can be killed at any point. Its files appear together (place.h), and one of them is the
- * record: a JSON object with the answers that the ledger is yet to get. Each later step looks
- * whether its work is there, and does what is missing. After the last step the record is renamed.
- * From then on, no step changes files or ledger.
+ * A setup can be killed at any point, and a second run continues it. All its files appear together
+ * (see place.h). One of them is the record: a JSON object with the user's answers. Each later step
+ * checks what is already done, and does only the rest. After the last step the record is renamed.
+ * From then on, no step changes the files or the ledger.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_SETUP_H
 #define HOLDFAST_TOOLS_CTL_SETUP_SETUP_H
@@ -14,40 +14,45 @@
 #include "tools/ctl/setup/providers.h"
 #include "tools/ctl/setup/reach.h"
 
-#define SETUP_KEY_FILE "setup.key" /* has the first key until it was shown */
+/* This file keeps the first API key until the user has seen it. */
+#define SETUP_KEY_FILE "setup.key"
 enum { SETUP_HOSTS_MAX = 16 };
 
 struct setup {
     struct ctl *c;
     const struct args *a;
     struct place place;
-    enum place_holds found; /* when this run began */
+    enum place_holds found; /* The installation was in this state when the run began. */
     int lock;
-    bool systemd; /* it runs the programs */
+    bool systemd; /* If true, systemd runs the node and the edge. */
     struct keeper keeper;
-    /* of a new installation */
+    /* The fields from here to `forwarded` are set only for a new installation. */
     struct providers providers;
     struct init_plan plan;
     char listen[REACH_HOST_MAX];
-    char host[SETUP_HOSTS_MAX][REACH_HOST_MAX]; /* how clients call it; the first is printed */
+    /* Clients reach this machine by these host names. The first appears in printed URLs. */
+    char host[SETUP_HOSTS_MAX][REACH_HOST_MAX];
     unsigned n_hosts;
-    bool forwarded; /* clients come through the loopback of a container's host */
-    /* Members: org (its UUID), name, budget, owner, timer; of a local server: models, input, output; of a
-     * machine that joins: node; flags, as they were given; has_data, once the node has had them. */
+    /* If true, we run in a container whose host publishes our ports on its loopback address. */
+    bool forwarded;
+    /* The record has the fields `org` (a UUID), `name`, `budget`, `owner`, `timer` and `flags` (the
+     * command line). A local server adds `models`, `input` and `output`. A machine that joins a
+     * cluster adds `node`. `has_data` is set once the node's data directory exists. */
     yyjson_mut_val *record;
-    char key[PROTO_KEY_TEXT_LEN + 1]; /* "": this run shows none */
+    /* This is the new API key to show to the user, or "" if there is none. */
+    char key[PROTO_KEY_TEXT_LEN + 1];
 };
 
 typedef int setup_step(struct setup *s);
 
-/* "": the object has no such text. */
+/* Returns a string field of a JSON object, or "" if it has no such field. */
 static inline const char *setup_text(yyjson_mut_val *object, const char *key)
 {
     const char *text = yyjson_mut_get_str(yyjson_mut_obj_get(object, key));
     return text ? text : "";
 }
 
-/* Returns whether this machine joins the cluster of another. */
+/* Returns whether this machine joins an existing cluster. */
 static inline bool setup_joins(const struct setup *s)
 {
     return setup_text(s->record, "node")[0] != '\0';
@@ -59,7 +64,8 @@ static inline bool setup_web_has_tls(const struct setup *s)
 }
 
 /* ---- answers.c ---- */
-/* Reads flags and environment, asks, and checks. It writes nothing. */
+/* Collects and validates the settings from flags, the environment and questions. It writes no
+ * file. */
 setup_step setup_read_answers;
 
 /* ---- files.c ---- */
@@ -67,22 +73,22 @@ setup_step setup_write_files, setup_place_files, setup_make_data;
 
 /* ---- record.c ---- */
 setup_step setup_mark_done;
-/* Reads the record in that folder into c->doc; an empty object if there is none. */
+/* Reads the setup's record from `dir` into c->doc. A missing file gives an empty object. */
 int setup_read_record(struct ctl *c, const char *dir, yyjson_mut_val **record);
 int setup_write_record(struct ctl *c, const char *dir, yyjson_mut_val *record);
 
 /* ---- join.c: a machine that joins the cluster of another ---- */
 setup_step setup_read_join, setup_add_node;
-/* Fails if --join is given where another node is set up. */
+/* Fails if --join is given, but this machine is already set up as a different node. */
 setup_step setup_check_join;
 /* Makes the data directory of a node that joins. */
 setup_step setup_make_joining_data;
-/* Puts the files of --join into the draft. */
+/* Copies the files from the folder that --join names into the folder `draft`. */
 int setup_copy_join(struct setup *s, const char *draft);
 
 /* ---- contents.c: what the ledger gets ---- */
-/* Runs another command of holdfastctl with the ctl.conf in `dir`; `words` ends with NULL. *out: its answer,
- * unless out is NULL. */
+/* Runs another command of holdfastctl with the ctl.conf in `dir`. The arguments in `words` end with
+ * NULL. If `out` is not NULL, it receives the command's JSON result. */
 int setup_call_at(struct setup *s, const char *dir, yyjson_mut_val **out, const char *const *words);
 #define SETUP_CALL(s, out, ...)                                                                    \
     setup_call_at(s, (s)->place.dir, out, (const char *const[]){__VA_ARGS__, NULL})
@@ -91,20 +97,23 @@ setup_step setup_load_prices, setup_make_services, setup_make_org, setup_make_bu
 
 /* ---- stands.c: what the configuration says ---- */
 struct setup_stands {
-    struct disk_path url;     /* of the API, as clients call it; "": there is no edge */
-    struct disk_path own_url; /* as this machine reaches it */
-    bool own_ca;              /* clients must trust certs/web-ca.crt */
-    bool any_address;         /* the edge listens on all, and url names loopback */
-    bool forwarded;           /* a container's host must publish its ports on loopback only */
+    struct disk_path url;     /* Clients call the API at this URL. It is "" if there is no edge. */
+    struct disk_path own_url; /* This machine reaches its own edge at this URL. */
+    bool own_ca;              /* If true, clients must trust the CA in certs/web-ca.crt. */
+    /* If true, the edge listens on all addresses, but `url` names only loopback. */
+    bool any_address;
+    /* If true, the container's host must publish the edge's ports on loopback only. */
+    bool forwarded;
     bool has[PROVIDERS];
-    yyjson_mut_val *providers; /* name and base_url of each */
+    yyjson_mut_val *providers; /* This array has the name and base_url of each provider. */
 };
 int setup_read_stands(struct setup *s, struct setup_stands *out);
 
 /* ---- unapplied.c ---- */
-/* The flags of this run, for the record. */
+/* Returns the flags of this run as a JSON object, which is stored in the record. */
 yyjson_mut_val *setup_flags(struct setup *s);
-/* Lists in c->out what was given and not applied, each with the way to change it. */
+/* A repeated setup changes no settings. This lists the ignored flags and API keys in c->out, each
+ * with advice on how to make that change. */
 void setup_list_unapplied(struct setup *s);
 
 /* ---- report.c ---- */
