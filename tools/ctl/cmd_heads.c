@@ -16,12 +16,9 @@ static int check_level(struct ctl *c)
     return ctl_fail(c, CTL_REFUSED, proto_code_name(PROTO_LEVEL_TOO_LOW), ADMIN_HEADS_TOO_EARLY);
 }
 
-static int add_head(struct ctl *c, struct proto_str bytes, void *list)
+static int add_head(struct ctl *c, const union admin_row *row, void *list)
 {
-    struct proto_head_row row;
-    return admin_head_get(bytes, &row) && yyjson_mut_arr_append(list, admin_head_json(c->doc, &row))
-               ? 0
-               : -EBADMSG;
+    return yyjson_mut_arr_append(list, admin_head_json(c->doc, &row->heads)) ? 0 : -EBADMSG;
 }
 
 /* ---- heads ---- */

@@ -11,15 +11,13 @@ struct page {
     struct proto_uuid hold[PROTO_ANSWER_ROWS];
 };
 
-static int note_row(struct ctl *c, struct proto_str row, void *ctx)
+static int note_row(struct ctl *c, const union admin_row *row, void *ctx)
 {
     struct page *page = ctx;
-    struct proto_hold_row h;
-    struct proto_reader r = proto_reader_over(row.p, row.n);
     (void)c;
-    if (!proto_hold_row_get(&r, &h) || page->n == PROTO_ANSWER_ROWS)
+    if (page->n == PROTO_ANSWER_ROWS)
         return -EBADMSG;
-    page->hold[page->n++] = h.hold;
+    page->hold[page->n++] = row->holds.hold;
     return 0;
 }
 

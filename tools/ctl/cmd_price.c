@@ -6,7 +6,6 @@
 #include "proto/admin/price.h"
 #include "tools/ctl/surplus.h"
 
-#include <errno.h>
 #include <stdio.h>
 
 enum { NAMES_SHOWN = 20 };
@@ -277,13 +276,9 @@ static void units_people(yyjson_mut_val *points)
     }
 }
 
-static int price_row(struct ctl *c, struct proto_str row, void *list)
+static int price_row(struct ctl *c, const union admin_row *row, void *list)
 {
-    struct proto_price p;
-    struct proto_reader r = proto_reader_over(row.p, row.n);
-    if (!proto_price_get(&r, &p))
-        return -EBADMSG;
-    admin_price_write(c->doc, out_row(c, list), &p);
+    admin_price_write(c->doc, out_row(c, list), &row->prices);
     return 0;
 }
 

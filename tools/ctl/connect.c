@@ -131,10 +131,12 @@ struct waiting {
     /* of a command */
     struct ctl_reply *reply;
     /* of a query */
+    unsigned kind;
     uint16_t code;
     uint64_t next;
     ctl_row *fn;
     void *ctx;
+    bool keeps_texts; /* The texts of the rows are copied into c->doc. */
     bool enough;
     struct admin_task *task; /* gets the page, in the place of fn */
 };
@@ -148,6 +150,14 @@ static bool keep_result(struct ctl_reply *r, const struct proto_result *from)
            proto_result_get(r->bytes, w.n, &r->result, &error);
 }
 
+static int take_row(const struct waiting *w, struct proto_str bytes)
+{
+    union admin_row row;
+    if (w->keeps_texts)
+        bytes = admin_copy(w->c->doc, bytes);
+    return admin_row_get(w->kind, bytes, &row) ? w->fn(w->c, &row, w->ctx) : -EBADMSG;
+}
+
 static void take_rows(struct waiting *w, struct proto_answer *a)
 {
     struct proto_str row;
@@ -156,7 +166,7 @@ static void take_rows(struct waiting *w, struct proto_answer *a)
     if (w->task)
         w->bad_row = !admin_task_answer(w->task, a);
     for (uint32_t i = 0; w->fn && a->code == PROTO_OK && i < a->n && !w->enough; i++) {
-        int rv = proto_answer_row(a, &row) ? w->fn(w->c, row, w->ctx) : -EBADMSG;
+        int rv = proto_answer_row(a, &row) ? take_row(w, row) : -EBADMSG;
         w->bad_row = rv < 0;
         w->enough = rv != 0;
     }
@@ -247,14 +257,11 @@ struct inquiry {
     struct admin_cause cause;
 };
 
-static int cause_row(struct ctl *c, struct proto_str bytes, void *ctx)
+static int cause_row(struct ctl *c, const union admin_row *row, void *ctx)
 {
     struct inquiry *i = ctx;
-    union admin_row row;
     (void)c;
-    if (!admin_row_get(i->query, bytes, &row))
-        return -EBADMSG;
-    admin_cause_row(&i->cause, i->command, i->query, &row);
+    admin_cause_row(&i->cause, i->command, i->query, row);
     return 0;
 }
 
@@ -365,6 +372,7 @@ static int ask_page(struct ctl *c, struct proto_query *q, bool stale, struct wai
     if (early)
         return early;
     q->head.cred = c->cred;
+    w.kind = q->head.kind;
     for (;;) {
         w.done = false;
         w.outcome = LEDGER_UNAVAILABLE;
@@ -390,32 +398,44 @@ int ctl_ask_page(struct ctl *c, struct proto_query *q, bool stale, ctl_row *fn, 
     return ask_page(c, q, stale, (struct waiting){.c = c, .fn = fn, .ctx = ctx});
 }
 
-int ctl_ask(struct ctl *c, const struct proto_query *query, bool stale, ctl_row *fn, void *ctx)
+static int ask_all(struct proto_query q, bool stale, struct waiting w)
 {
-    struct proto_query q = *query;
     int rv;
     do
-        rv = ctl_ask_page(c, &q, stale, fn, ctx);
+        rv = ask_page(w.c, &q, stale, w);
     while (rv == CTL_OK && q.head.after != 0);
     return rv;
 }
 
-struct first_row {
-    unsigned query;
-    union admin_row *row;
-};
-
-static int keep_first(struct ctl *c, struct proto_str bytes, void *ctx)
+int ctl_ask(struct ctl *c, const struct proto_query *query, bool stale, ctl_row *fn, void *ctx)
 {
-    const struct first_row *first = ctx;
-    return admin_row_get(first->query, admin_copy(c->doc, bytes), first->row) ? 1 : -EBADMSG;
+    return ask_all(*query, stale, (struct waiting){.c = c, .fn = fn, .ctx = ctx});
+}
+
+static int keep_first(struct ctl *c, const union admin_row *row, void *first)
+{
+    (void)c;
+    *(union admin_row *)first = *row;
+    return 1;
 }
 
 int ctl_first_row(struct ctl *c, struct proto_query_head query, union admin_row *row)
 {
-    struct first_row first = {query.kind, row};
+    const struct waiting w = {.c = c, .fn = keep_first, .ctx = row, .keeps_texts = true};
     memset(row, 0, sizeof *row);
-    return ctl_ask(c, &(struct proto_query){.head = query}, false, keep_first, &first);
+    return ask_all((struct proto_query){.head = query}, false, w);
+}
+
+static int keep_org(struct ctl *c, const union admin_row *row, void *orgs)
+{
+    struct proto_org_row org = row->orgs;
+    org.name.p = ctl_copy(c, org.name);
+    return org.name.p != NULL ? base_buf_add(orgs, &org, sizeof org) : -ENOMEM;
+}
+
+int ctl_all_orgs(struct ctl *c, struct base_buf *orgs)
+{
+    return ctl_query(c, PROTO_QUERY_orgs, NULL, 0, false, keep_org, orgs);
 }
 
 /* ---- tasks ---- */

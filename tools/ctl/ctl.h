@@ -37,8 +37,9 @@ struct ctl_reply {
 };
 
 struct ctl;
-/* A row of a query. 0: continue, > 0: enough, < 0: it cannot be decoded. */
-typedef int ctl_row(struct ctl *c, struct proto_str row, void *ctx);
+/* Gets a decoded row of a query, which is valid only during the call. Returns 0 to continue, > 0 to
+ * stop, and < 0 to fail the query. */
+typedef int ctl_row(struct ctl *c, const union admin_row *row, void *ctx);
 
 struct ctl {
     /* of the command line */
@@ -82,6 +83,12 @@ static inline struct proto_str ctl_str(const struct args *a, const char *name)
     return proto_str_of(text ? text : "");
 }
 
+/* Returns a NUL-terminated copy that lives as long as c->doc, or NULL if memory runs out. */
+static inline const char *ctl_copy(struct ctl *c, struct proto_str s)
+{
+    return s.n == 0 ? "" : yyjson_mut_get_str(yyjson_mut_strncpy(c->doc, s.p, s.n));
+}
+
 /* ---- connect.c ---- */
 /* Reads the configuration and starts the client. with_token: the operator's token is needed. */
 int ctl_open(struct ctl *c, bool with_token);
@@ -103,6 +110,8 @@ int ctl_ask(struct ctl *c, const struct proto_query *query, bool stale, ctl_row 
 int ctl_ask_page(struct ctl *c, struct proto_query *query, bool stale, ctl_row *fn, void *ctx);
 /* The first row of a query; its texts are in c->doc. All zero: there is none. */
 int ctl_first_row(struct ctl *c, struct proto_query_head query, union admin_row *row);
+/* Appends a struct proto_org_row for each org. Of its texts only the name stays valid (ctl_copy). */
+int ctl_all_orgs(struct ctl *c, struct base_buf *orgs);
 /* A task about this org that writes to c->out. Its first stage is not set. */
 struct admin_task ctl_task(struct ctl *c, const struct admin_operation *op, struct proto_uuid org);
 /* Gets the steps of a task that are not for the ledger. reply: of its command, once that is done. */

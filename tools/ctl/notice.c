@@ -4,7 +4,6 @@
  */
 #include "tools/ctl/ctl.h"
 
-#include <errno.h>
 #include <stdio.h>
 
 /* The ledger does not keep the balances that it answered first, so a repetition gets today's. */
@@ -85,12 +84,10 @@ void ctl_notice(struct ctl *c, const struct proto_command *cmd, const struct pro
         out_text(c, c->out, "next", "if nothing arrives: holdfastctl outbox list");
 }
 
-static int find_running(struct ctl *c, struct proto_str row, void *runs)
+static int find_running(struct ctl *c, const union admin_row *row, void *runs)
 {
-    struct proto_batch_row b;
-    struct proto_reader r = proto_reader_over(row.p, row.n);
     (void)c;
-    *(bool *)runs = proto_batch_row_get(&r, &b) && !proto_batch_ended(b.state);
+    *(bool *)runs = !proto_batch_ended(row->batches.state);
     return *(bool *)runs;
 }
 

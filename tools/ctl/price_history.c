@@ -18,16 +18,13 @@ static uint32_t number_in(struct proto_str state, const char *name)
 }
 
 /* The first row has the highest number, and so tells how many there are. */
-static int audit_row(struct ctl *c, struct proto_str row, void *ctx)
+static int audit_row(struct ctl *c, const union admin_row *row, void *ctx)
 {
     struct price_history *h = ctx;
-    struct proto_audit_row entry;
-    struct proto_reader r = proto_reader_over(row.p, row.n);
+    const struct proto_audit_row *entry = &row->audit;
     (void)c;
-    if (!proto_audit_row_get(&r, &entry))
-        return -EBADMSG;
-    const uint32_t number = number_in(entry.after, "active=");
-    if (entry.kind != PROTO_CMD_price_import || number == number_in(entry.before, "active="))
+    const uint32_t number = number_in(entry->after, "active=");
+    if (entry->kind != PROTO_CMD_price_import || number == number_in(entry->before, "active="))
         return 0;
     if (number == 0 || (h->n > 0 && number >= h->versions[h->n - 1].number))
         return -EBADMSG;
@@ -35,12 +32,12 @@ static int audit_row(struct ctl *c, struct proto_str row, void *ctx)
         h->versions = calloc(number, sizeof *h->versions);
     if (!h->versions)
         return -ENOMEM;
-    const struct proto_str source = price_without_tag(entry.reason);
+    const struct proto_str source = price_without_tag(entry->reason);
     struct price_version *v = &h->versions[h->n++];
     *v = (struct price_version){.number = number,
-                                .rows = number_in(entry.after, "rows="),
-                                .time_us = entry.time_us,
-                                .whole = source.n == entry.reason.n};
+                                .rows = number_in(entry->after, "rows="),
+                                .time_us = entry->time_us,
+                                .whole = source.n == entry->reason.n};
     (void)snprintf(v->source, sizeof v->source, "%.*s", (int)source.n, source.p);
     return number == 1;
 }

@@ -34,14 +34,10 @@ static int conflict(struct ctl *c)
 
 /* ---- reading ---- */
 
-static int totals_row(struct ctl *c, struct proto_str row, void *ctx)
+static int totals_row(struct ctl *c, const union admin_row *row, void *ctx)
 {
-    struct proto_totals_row t;
-    struct proto_reader r = proto_reader_over(row.p, row.n);
     (void)c;
-    if (!proto_totals_row_get(&r, &t))
-        return -EBADMSG;
-    *(uint32_t *)ctx = t.price_version;
+    *(uint32_t *)ctx = row->totals.price_version;
     return 1;
 }
 
@@ -51,12 +47,10 @@ int price_active(struct ctl *c, uint32_t *version)
     return rv ? rv : ctl_query(c, PROTO_QUERY_totals, NULL, 0, false, totals_row, version);
 }
 
-static int keep_row(struct ctl *c, struct proto_str row, void *ctx)
+static int keep_row(struct ctl *c, const union admin_row *row, void *ctx)
 {
-    struct proto_price p;
-    struct proto_reader r = proto_reader_over(row.p, row.n);
     (void)c;
-    return proto_price_get(&r, &p) && !proto_price_valid(&p) ? prices_put(ctx, &p) : -EBADMSG;
+    return !proto_price_valid(&row->prices) ? prices_put(ctx, &row->prices) : -EBADMSG;
 }
 
 /* Each page is of the version that is active at that moment, so the version is read twice. */

@@ -7,7 +7,6 @@
 #include "proto/base/clock.h"
 #include "proto/family.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -35,14 +34,11 @@ static struct model *find_model(struct telling *t, struct proto_str name)
     return NULL;
 }
 
-static int on_model(struct ctl *c, struct proto_str bytes, void *telling)
+static int on_model(struct ctl *c, const union admin_row *any, void *telling)
 {
     struct telling *t = telling;
-    struct proto_provisional_row row;
-    struct proto_reader reader = proto_reader_over(bytes.p, bytes.n);
+    struct proto_provisional_row row = any->provisional;
     (void)c;
-    if (!proto_provisional_row_get(&reader, &row))
-        return -EBADMSG;
     const struct proto_str name = prices_without_option(row.price);
     const struct proto_str like = prices_without_option(row.like);
     struct model *m = find_model(t, name);

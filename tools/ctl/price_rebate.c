@@ -8,7 +8,6 @@
  */
 #include "tools/ctl/surplus.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -175,14 +174,10 @@ static int give_to_all(struct giving *g, const struct prices *catalogue, struct 
                                    refused);
 }
 
-static int on_gap(struct ctl *c, struct proto_str row, void *until_us)
+static int on_gap(struct ctl *c, const union admin_row *row, void *until_us)
 {
-    struct proto_gap_row gap;
-    struct proto_reader r = proto_reader_over(row.p, row.n);
     (void)c;
-    if (!proto_gap_row_get(&r, &gap))
-        return -EBADMSG;
-    *(int64_t *)until_us = MAX(*(int64_t *)until_us, gap.until_us);
+    *(int64_t *)until_us = MAX(*(int64_t *)until_us, row->gaps.until_us);
     return 0;
 }
 

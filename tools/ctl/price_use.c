@@ -24,32 +24,16 @@ static int add(struct ctl *c, struct price_use *use, struct proto_str name)
     return copy && tsearch(copy, &use->names, name_order) ? 0 : -ENOMEM;
 }
 
-static int usage_row(struct ctl *c, struct proto_str row, void *use)
+static int usage_row(struct ctl *c, const union admin_row *row, void *use)
 {
-    struct proto_usage_row u;
-    struct proto_reader r = proto_reader_over(row.p, row.n);
-    if (!proto_usage_row_get(&r, &u))
-        return -EBADMSG;
-    const struct proto_str model = prices_without_option(u.model);
-    const int rv = add(c, use, u.model);
-    return rv == 0 && model.n < u.model.n ? add(c, use, model) : rv;
+    const struct proto_str model = prices_without_option(row->usage.model);
+    const int rv = add(c, use, row->usage.model);
+    return rv == 0 && model.n < row->usage.model.n ? add(c, use, model) : rv;
 }
 
-static int budget_row(struct ctl *c, struct proto_str row, void *use)
+static int budget_row(struct ctl *c, const union admin_row *row, void *use)
 {
-    struct proto_budget_row b;
-    struct proto_reader r = proto_reader_over(row.p, row.n);
-    if (!proto_budget_row_get(&r, &b))
-        return -EBADMSG;
-    return b.deleted ? 0 : add(c, use, b.downgrade_to);
-}
-
-static int org_row(struct ctl *c, struct proto_str row, void *orgs)
-{
-    struct proto_org_row o;
-    struct proto_reader r = proto_reader_over(row.p, row.n);
-    (void)c;
-    return proto_org_row_get(&r, &o) ? base_buf_add(orgs, &o.org, sizeof o.org) : -EBADMSG;
+    return row->budgets.deleted ? 0 : add(c, use, row->budgets.downgrade_to);
 }
 
 static bool read_org(struct ctl *c, const struct proto_uuid *org, struct price_use *use)
@@ -68,12 +52,10 @@ void price_use_read(struct ctl *c, struct price_use *use)
     const unsigned timeout_ms = c->timeout_ms;
     const uint64_t until_ms = base_mono_ms() + PRICE_PATIENCE_MS;
     c->timeout_ms = timeout_ms < PRICE_PATIENCE_MS ? timeout_ms : PRICE_PATIENCE_MS;
-    use->whole = ctl_query(c, PROTO_QUERY_orgs, NULL, 0, false, org_row, &orgs) == CTL_OK;
-    while (use->whole && base_buf_len(&orgs) > 0) {
-        struct proto_uuid org;
-        memcpy(&org, base_buf_at(&orgs), sizeof org);
-        base_buf_take(&orgs, sizeof org);
-        use->whole = base_mono_ms() < until_ms && read_org(c, &org, use);
+    use->whole = ctl_all_orgs(c, &orgs) == CTL_OK;
+    for (size_t at = 0; at < orgs.end && use->whole; at += sizeof(struct proto_org_row)) {
+        const struct proto_org_row *org = (const void *)(orgs.base + at);
+        use->whole = base_mono_ms() < until_ms && read_org(c, &org->org, use);
     }
     base_buf_close(&orgs);
     c->timeout_ms = timeout_ms;

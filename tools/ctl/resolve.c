@@ -5,7 +5,6 @@
 
 #include "tools/ctl/session_file.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -21,17 +20,14 @@ struct orgs {
     bool others;
 };
 
-static int note_org(struct ctl *c, struct proto_str row, void *ctx)
+static int note_org(struct ctl *c, const union admin_row *row, void *ctx)
 {
     struct orgs *orgs = ctx;
-    struct proto_org_row org;
-    struct proto_reader r = proto_reader_over(row.p, row.n);
+    const struct proto_org_row *org = &row->orgs;
     (void)c;
-    if (!proto_org_row_get(&r, &org))
-        return -EBADMSG;
-    if (proto_uuid_eq(&org.org, orgs->preset))
-        (void)snprintf(orgs->name, sizeof orgs->name, "%.*s", (int)org.name.n, org.name.p);
-    else if (!org.deleted)
+    if (proto_uuid_eq(&org->org, orgs->preset))
+        (void)snprintf(orgs->name, sizeof orgs->name, "%.*s", (int)org->name.n, org->name.p);
+    else if (!org->deleted)
         orgs->others = true;
     return orgs->others && orgs->name[0];
 }

@@ -12,27 +12,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-static const char *copy(struct ctl *c, struct proto_str s)
-{
-    return s.n == 0 ? "" : yyjson_mut_get_str(yyjson_mut_strncpy(c->doc, s.p, s.n));
-}
-
-static int on_org(struct ctl *c, struct proto_str row, void *orgs)
-{
-    struct proto_org_row org;
-    struct proto_reader bytes = proto_reader_over(row.p, row.n);
-    if (!proto_org_row_get(&bytes, &org))
-        return -EBADMSG;
-    org.name.p = copy(c, org.name);
-    return org.name.p != NULL ? base_buf_add(orgs, &org, sizeof org) : -ENOMEM;
-}
-
 int surplus_orgs(struct ctl *c, struct base_buf *orgs)
 {
     const int rv = ctl_learn_level(c);
     if (rv != CTL_OK || ledger_client_level(c->client) < PROTO_LEVEL_PROVISIONAL)
         return rv;
-    return ctl_query(c, PROTO_QUERY_orgs, NULL, 0, false, on_org, orgs);
+    return ctl_all_orgs(c, orgs);
 }
 
 /* ---- the true cost ---- */
@@ -105,30 +90,27 @@ struct reading {
     struct surplus_call last; /* the next call of the same share takes its texts */
 };
 
-static int on_call(struct ctl *c, struct proto_str bytes, void *reading)
+static int on_call(struct ctl *c, const union admin_row *any, void *reading)
 {
     struct reading *r = reading;
     struct surplus_call *call = &r->last;
-    struct proto_provisional_row row;
-    struct proto_reader reader = proto_reader_over(bytes.p, bytes.n);
-    if (!proto_provisional_row_get(&reader, &row))
-        return -EBADMSG;
-    if (call->name == NULL || call->share != row.share)
-        *call = (struct surplus_call){.share = row.share,
-                                      .key = row.key,
-                                      .estimated = row.estimated,
-                                      .customer = copy(c, row.customer),
-                                      .provider = copy(c, row.provider),
-                                      .model = copy(c, row.model),
-                                      .name = copy(c, prices_without_option(row.price))};
+    const struct proto_provisional_row *row = &any->provisional;
+    if (call->name == NULL || call->share != row->share)
+        *call = (struct surplus_call){.share = row->share,
+                                      .key = row->key,
+                                      .estimated = row->estimated,
+                                      .customer = ctl_copy(c, row->customer),
+                                      .provider = ctl_copy(c, row->provider),
+                                      .model = ctl_copy(c, row->model),
+                                      .name = ctl_copy(c, prices_without_option(row->price))};
     if (!call->customer || !call->provider || !call->model || !call->name)
         return -ENOMEM;
-    call->hold = row.hold;
-    call->id = row.id;
-    call->time_us = row.time_us;
-    call->paid = row.paid;
-    call->fee = row.fee;
-    call->cost = true_cost(r->catalogue, &row);
+    call->hold = row->hold;
+    call->id = row->id;
+    call->time_us = row->time_us;
+    call->paid = row->paid;
+    call->fee = row->fee;
+    call->cost = true_cost(r->catalogue, row);
     return base_buf_add(r->calls, call, sizeof *call);
 }
 

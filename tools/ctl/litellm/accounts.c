@@ -6,8 +6,6 @@
 #include "tools/ctl/litellm/models.h"
 #include "tools/ctl/litellm/rules.h"
 
-#include <errno.h>
-
 #define DASHBOARD_TEAM "litellm-dashboard" /* its keys are sessions of LiteLLM's own pages */
 
 /* What has become of a team, or of a user who needs one. */
@@ -424,27 +422,21 @@ static int import_key(struct import *im, const struct dump_row *row)
 
 /* ---- what the ledger has already ---- */
 
-static int see_key(struct ctl *c, struct proto_str row, void *arg)
+static int see_key(struct ctl *c, const union admin_row *row, void *arg)
 {
     struct import *im = arg;
-    struct proto_key_row v;
-    struct proto_reader r = proto_reader_over(row.p, row.n);
+    const struct proto_key_row *v = &row->keys;
     (void)c;
-    if (!proto_key_row_get(&r, &v))
-        return -EBADMSG;
-    if (v.revoked && foreign_is_public(v.public))
-        (void)yyjson_mut_arr_add_strncpy(im->plan->doc, im->revoked, v.public.p, v.public.n);
+    if (v->revoked && foreign_is_public(v->public))
+        (void)yyjson_mut_arr_add_strncpy(im->plan->doc, im->revoked, v->public.p, v->public.n);
     return 0;
 }
 
-static int see_note(struct ctl *c, struct proto_str row, void *arg)
+static int see_note(struct ctl *c, const union admin_row *row, void *arg)
 {
     struct import *im = arg;
-    struct proto_note_row v;
-    struct proto_reader r = proto_reader_over(row.p, row.n);
+    struct proto_note_row v = row->notes;
     (void)c;
-    if (!proto_note_row_get(&r, &v))
-        return -EBADMSG;
     const char *name = tree_print(im->plan->doc, "%.*s", (int)v.name.n, v.name.p);
     if (v.kind == PROTO_NOTE_team && v.id.n == 0)
         (void)yyjson_mut_obj_add_uint(im->plan->doc, im->unnoted, name, v.subject);

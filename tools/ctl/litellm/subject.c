@@ -11,7 +11,6 @@
 
 #include "proto/bounds.h"
 
-#include <errno.h>
 #include <stdlib.h>
 
 _Static_assert(SUBJECT_MODEL_BUDGETS + 2 == CORE_BUDGETS_PER_SUBJECT, "budgets");
@@ -33,20 +32,18 @@ static const char *model_budget_key(struct site *b, struct admin_subject whom,
     return key;
 }
 
-static int see_budget(struct ctl *c, struct proto_str row, void *arg)
+static int see_budget(struct ctl *c, const union admin_row *row, void *arg)
 {
     struct site *b = arg;
-    struct proto_budget_row v;
-    struct proto_reader r = proto_reader_over(row.p, row.n);
+    const struct proto_budget_row *v = &row->budgets;
     (void)c;
-    if (!proto_budget_row_get(&r, &v))
-        return -EBADMSG;
-    if (!v.deleted && v.models.n > 0 && v.mode == PROTO_MODE_hard_block)
+    if (!v->deleted && v->models.n > 0 && v->mode == PROTO_MODE_hard_block)
         (void)yyjson_mut_obj_add_val(
             b->plan->doc, b->model_budgets,
-            model_budget_key(b, (struct admin_subject){v.scope, v.subject, v.selector}, v.models.e,
-                             v.models.n),
-            yyjson_mut_arr_with_sint64(b->plan->doc, (int64_t[]){v.budget, v.limit, v.window}, 3));
+            model_budget_key(b, (struct admin_subject){v->scope, v->subject, v->selector},
+                             v->models.e, v->models.n),
+            yyjson_mut_arr_with_sint64(b->plan->doc, (int64_t[]){v->budget, v->limit, v->window},
+                                       3));
     return 0;
 }
 
@@ -58,23 +55,20 @@ int site_open(struct site *b)
                : ctl_query(b->plan->c, PROTO_QUERY_budgets, &b->org, 0, false, see_budget, b);
 }
 
-static int see_note(struct ctl *c, struct proto_str row, void *arg)
-{
-    struct subject *s = arg;
-    (void)c;
-    struct proto_reader r =
-        proto_reader_over(memcpy(tree_alloc(doc_of(s), row.n), row.p, row.n), row.n);
-    s->found = proto_note_row_get(&r, &s->now);
-    return s->found ? 1 : -EBADMSG;
-}
-
 int subject_find(struct subject *s, const char *name)
 {
-    const struct proto_query q = {.head = {PROTO_QUERY_notes, s->site->org,
-                                           .after = name ? 0 : s->now.subject,
-                                           .of = s->now.kind | (name ? 0U : PROTO_NOTES_ONE),
-                                           .name = proto_str_of(name ? name : "")}};
-    return s->site->offline ? CTL_OK : ctl_ask(s->site->plan->c, &q, false, see_note, s);
+    const struct proto_query_head q = {
+        PROTO_QUERY_notes, s->site->org, .after = name ? 0 : s->now.subject,
+        .of = s->now.kind | (name ? 0U : PROTO_NOTES_ONE), .name = proto_str_of(name ? name : "")};
+    union admin_row row;
+    if (s->site->offline)
+        return CTL_OK;
+    const int rv = ctl_first_row(s->site->plan->c, q, &row);
+    if (rv == CTL_OK && row.notes.kind != 0) {
+        s->found = true;
+        s->now = row.notes;
+    }
+    return rv;
 }
 
 /* The note that the ledger has; without one, an empty object. */

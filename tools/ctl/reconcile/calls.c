@@ -248,17 +248,12 @@ static struct call call_of(struct books *k, const struct proto_call_row *f)
     return call;
 }
 
-static const char *copy(struct ctl *c, struct proto_str s)
-{
-    return s.n == 0 ? "" : yyjson_mut_get_str(yyjson_mut_strncpy(c->doc, s.p, s.n));
-}
-
 static bool keep(struct reading *r, struct call *call, const struct proto_call_row *f)
 {
     struct books_share *s = &call->share;
-    s->customer = copy(r->k->c, f->customer);
-    s->provider = copy(r->k->c, f->provider);
-    s->model = copy(r->k->c, f->model);
+    s->customer = ctl_copy(r->k->c, f->customer);
+    s->provider = ctl_copy(r->k->c, f->provider);
+    s->model = ctl_copy(r->k->c, f->model);
     return s->customer && s->provider && s->model &&
            base_buf_add(&r->kept, call, sizeof *call) == 0;
 }
@@ -279,25 +274,17 @@ static bool take(struct reading *r, const struct proto_call_row *f)
     return count(r->k, &call, model);
 }
 
-static int on_fact(struct ctl *c, struct proto_str row, void *reading)
+static int on_fact(struct ctl *c, const union admin_row *row, void *reading)
 {
-    struct proto_call_row f;
-    struct proto_reader bytes = proto_reader_over(row.p, row.n);
     (void)c;
-    if (!proto_call_row_get(&bytes, &f))
-        return -EBADMSG;
-    return f.event == PROTO_EVENT_REFUSED || take(reading, &f) ? 0 : -ENOMEM;
+    return row->facts.event == PROTO_EVENT_REFUSED || take(reading, &row->facts) ? 0 : -ENOMEM;
 }
 
-static int on_provisional(struct ctl *c, struct proto_str row, void *books)
+static int on_provisional(struct ctl *c, const union admin_row *row, void *books)
 {
-    struct proto_provisional_row call;
-    struct proto_reader bytes = proto_reader_over(row.p, row.n);
     (void)c;
-    if (!proto_provisional_row_get(&bytes, &call))
-        return -EBADMSG;
-    struct books_day *day = books_day(books, call.time_us);
-    if (day && is_ours(books, call.provider))
+    struct books_day *day = books_day(books, row->provisional.time_us);
+    if (day && is_ours(books, row->provisional.provider))
         day->provisional = true;
     return 0;
 }
@@ -328,14 +315,6 @@ static int read_org(struct reading *r, const struct proto_org_row *org)
         rv = ctl_ask(k->c, &q, false, on_fact, r);
     }
     return rv;
-}
-
-static int on_org(struct ctl *c, struct proto_str row, void *orgs)
-{
-    struct proto_org_row org;
-    struct proto_reader bytes = proto_reader_over(row.p, row.n);
-    (void)c;
-    return proto_org_row_get(&bytes, &org) ? base_buf_add(orgs, &org, sizeof org) : -EBADMSG;
 }
 
 /* ---- the facts that were kept ---- */
@@ -384,7 +363,7 @@ int books_read(struct books *k)
 {
     struct reading r = {.k = k, .others = yyjson_mut_obj(k->c->doc)};
     struct base_buf orgs = {0};
-    int rv = ctl_query(k->c, PROTO_QUERY_orgs, NULL, 0, false, on_org, &orgs);
+    int rv = ctl_all_orgs(k->c, &orgs);
     for (size_t at = 0; at < orgs.end && rv == CTL_OK; at += sizeof(struct proto_org_row))
         rv = read_org(&r, (const void *)(orgs.base + at));
     if (rv == CTL_OK)
