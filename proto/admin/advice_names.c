@@ -353,18 +353,15 @@ static void tell_cheaper_model(struct admin_advice *a)
 bool advice_tell_names(struct admin_advice *a)
 {
     const struct advice_subject *s;
-    size_t i, n;
-    yyjson_mut_val *row, *budgets = yyjson_mut_obj_get(a->out, "budgets");
-    for (i = 0; (s = subject_at(a, i)) != NULL; i++) {
+    yyjson_mut_val *budgets = yyjson_mut_obj_get(a->out, "budgets");
+    for (size_t i = 0; (s = subject_at(a, i)) != NULL; i++) {
         if (!is_for_each(a, s))
             tell_subject(a, s);
         else if (s->role == ADVICE_BUDGET && a->op->query)
             tell_for_each(a, s);
     }
-    yyjson_mut_arr_foreach(budgets, i, n, row)
-    {
+    JSON_EACH (row, budgets)
         tell_matched(a, row);
-    }
     if (a->op->query == PROTO_QUERY_budget)
         tell_matched(a, a->out);
     if (a->op->command == PROTO_CMD_budget_put)

@@ -90,8 +90,6 @@ static uint8_t dimension_of(yyjson_mut_val *row)
 
 static void of_row(struct admin_advice *a, yyjson_mut_val *row)
 {
-    size_t i, n;
-    yyjson_mut_val *model;
     const unsigned kind = a->op->query;
     /* Those of a budget are patterns. */
     yyjson_mut_val *models = kind == PROTO_QUERY_keys ? yyjson_mut_obj_get(row, "models") : NULL;
@@ -107,25 +105,20 @@ static void of_row(struct admin_advice *a, yyjson_mut_val *row)
         add(a, (struct advice_subject){row, admin_text_of(row, "selector"), dimension_of(row),
                                        kind == PROTO_QUERY_limits ? ADVICE_LIMIT : ADVICE_BUDGET,
                                        false});
-    yyjson_mut_arr_foreach(models, i, n, model)
-    {
+    JSON_EACH (model, models)
         add(a, (struct advice_subject){row, admin_text(model), PROTO_BY_model, ADVICE_KEY, false});
-    }
 }
 
 static void of_query(struct admin_advice *a)
 {
-    size_t i, n;
-    yyjson_mut_val *row, *rows = a->op->rows ? yyjson_mut_obj_get(a->out, a->op->rows) : NULL;
+    yyjson_mut_val *rows = a->op->rows ? yyjson_mut_obj_get(a->out, a->op->rows) : NULL;
     if (proto_query_about_usage(a->op->query)) {
         for (unsigned d = PROTO_BY_customer; d < PROTO_BY_time && a->task->asked.head.after == 0;
              d++)
             add_typed(a, ADVICE_FILTER, d, *advice_filter(&a->task->asked.usage, d));
     } else if (rows) {
-        yyjson_mut_arr_foreach(rows, i, n, row)
-        {
+        JSON_EACH (row, rows)
             of_row(a, row);
-        }
     } else if (a->task->asked.head.name.n > 0 &&
                advice_is_star(admin_text_of(a->out, "selector"))) {
         add_typed(a, ADVICE_FILTER, dimension_of(a->out), a->task->asked.head.name);

@@ -326,10 +326,9 @@ static void lay_out_dimension(const struct admin_document *d, struct paper *p, c
                                            {"Calls now", "calls", PAPER_COUNT, NULL},
                                            {0}};
     yyjson_mut_val *rows = yyjson_mut_arr(d->doc), *total = yyjson_mut_obj(d->doc);
-    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(c->changes);
     (void)snprintf(title, sizeof title, "%c%s", toupper(by[0]), by + 1);
     (void)snprintf(none, sizeof none, "No %s", by);
-    for (yyjson_mut_val *row; (row = yyjson_mut_arr_iter_next(&all)) != NULL;)
+    JSON_EACH (row, c->changes)
         if (strcmp(admin_text_at(row, "/by"), by) == 0)
             yyjson_mut_arr_append(rows, for_people(d, row, admin_text_at(row, "/name")));
     write_figures(d, total, &c->total);

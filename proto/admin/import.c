@@ -72,10 +72,8 @@ static const char *cell(yyjson_mut_val *row, const char *name)
 
 static bool has_job_titles(yyjson_mut_val *rows)
 {
-    size_t i, n, roles = 0, others = 0;
-    yyjson_mut_val *row;
-    yyjson_mut_arr_foreach(rows, i, n, row)
-    {
+    size_t roles = 0, others = 0;
+    JSON_EACH (row, rows) {
         const struct proto_str typed = proto_str_of(cell(row, "role"));
         const bool known = proto_plain_word(ADMIN_USER_ROLES, typed).n > 0;
         roles += known;
@@ -184,14 +182,12 @@ static const char *folded(struct admin_import *im, struct proto_str name)
 static bool check_team(struct admin_import *im)
 {
     const char *typed = cell(im->row, "team");
-    yyjson_mut_val *team, *found[2] = {NULL, NULL};
+    yyjson_mut_val *found[2] = {NULL, NULL};
     unsigned hits[2] = {0, 0}; /* in another case; exact */
-    size_t i, n;
     if (typed[0] == '\0')
         return true;
     const char *wanted = folded(im, proto_str_of(typed));
-    yyjson_mut_arr_foreach(im->teams, i, n, team)
-    {
+    JSON_EACH (team, im->teams) {
         if (!yyjson_mut_equals_str(yyjson_mut_arr_get(team, 1), wanted))
             continue;
         const bool exact = yyjson_mut_equals_str(yyjson_mut_arr_get_first(team), typed);
@@ -316,14 +312,12 @@ static void sum_up(struct admin_task *t)
     yyjson_mut_doc *doc = im->reader->doc;
     yyjson_mut_obj_add_val(doc, t->out, "rows", im->rows);
     yyjson_mut_obj_add_val(doc, t->out, "columns", im->columns);
-    yyjson_mut_val *counts = yyjson_mut_obj_add_obj(doc, t->out, "counts"), *row;
+    yyjson_mut_val *counts = yyjson_mut_obj_add_obj(doc, t->out, "counts");
     char notice[ADMIN_DELIVERY_TEXT];
     for (unsigned v = 0; v < sizeof verdicts / sizeof *verdicts; v++) {
-        size_t i, n, count = 0;
-        yyjson_mut_arr_foreach(im->rows, i, n, row)
-        {
+        size_t count = 0;
+        JSON_EACH (row, im->rows)
             count += is(row, verdicts[v]);
-        }
         yyjson_mut_obj_add_uint(doc, counts, verdicts[v], count);
     }
     if (admin_no_invitation_mail(&im->courier, im->reader->shows_links, notice))

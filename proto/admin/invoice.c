@@ -195,21 +195,20 @@ void invoice_write(struct admin_document *d)
 /* ---- the other forms ---- */
 
 /* As a list, also if there is only one. */
-static yyjson_mut_arr_iter all_invoices(const struct admin_document *d)
+static yyjson_mut_val *all_invoices(const struct admin_document *d)
 {
     yyjson_mut_val *list = yyjson_mut_obj_get(d->out, "invoices");
     if (!list) {
         list = yyjson_mut_arr(d->doc);
         yyjson_mut_arr_append(list, yyjson_mut_val_mut_copy(d->doc, d->out));
     }
-    return yyjson_mut_arr_iter_with(list);
+    return list;
 }
 
 static void add_rows(const struct admin_document *d, yyjson_mut_val *table, yyjson_mut_val *invoice)
 {
     static const char *const of_invoice[] = {"/number", "/date", "/due", "/from", "/to"};
-    yyjson_mut_arr_iter lines = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(invoice, "lines"));
-    for (yyjson_mut_val *line; (line = yyjson_mut_arr_iter_next(&lines)) != NULL;) {
+    JSON_EACH (line, yyjson_mut_obj_get(invoice, "lines")) {
         yyjson_mut_val *row = yyjson_mut_val_mut_copy(d->doc, line);
         for (unsigned i = 0; i < sizeof of_invoice / sizeof *of_invoice; i++)
             if (admin_text_at(invoice, of_invoice[i]))
@@ -234,8 +233,7 @@ yyjson_mut_val *invoice_table(const struct admin_document *d, const struct admin
                                                 STATEMENT_USE_IN_CSV,
                                                 {0}};
     yyjson_mut_val *table = yyjson_mut_arr(d->doc);
-    yyjson_mut_arr_iter all = all_invoices(d);
-    for (yyjson_mut_val *invoice; (invoice = yyjson_mut_arr_iter_next(&all)) != NULL;)
+    JSON_EACH (invoice, all_invoices(d))
         add_rows(d, table, invoice);
     *columns = fields;
     return table;
@@ -271,11 +269,10 @@ void invoice_lay_out(const struct admin_document *d, struct paper *p)
 {
     const char *number = admin_text_at(d->out, "/number");
     char title[INVOICE_NUMBER_MAX + 16];
-    yyjson_mut_arr_iter all = all_invoices(d);
     (void)snprintf(title, sizeof title, "Invoice %s",
                    number ? number : admin_text_at(d->out, "/month"));
     paper_begin(p, title);
-    for (yyjson_mut_val *invoice; (invoice = yyjson_mut_arr_iter_next(&all)) != NULL;)
+    JSON_EACH (invoice, all_invoices(d))
         lay_out_one(d, p, invoice);
     if (p->sheets == 0)
         paper_note(p, admin_text_at(d->out, "/notice"));

@@ -11,6 +11,13 @@
 
 enum { ADMIN_NOTICES_MAX = 8192 }; /* All lines of one notice together have fewer bytes. */
 
+/* Declares `v` and loops over the elements of `array`. NULL, or a value that is not an array, has no
+ * elements. yyjson links the last element of an array to the first. */
+#define JSON_EACH(v, array)                                                                        \
+    for (yyjson_mut_val *v##_last = yyjson_mut_arr_get_last(array),                                \
+                        *(v) = v##_last ? v##_last->next : NULL;                                   \
+         (v); (v) = (v) == v##_last ? NULL : (v)->next)
+
 /* Returns the string in `v`, or "" if `v` is not a string. A field's string is NUL-terminated. */
 struct proto_str admin_text(yyjson_mut_val *v);
 /* Returns the string in the field `name` of the object, or "" if there is none. */

@@ -42,8 +42,7 @@ bool admin_litellm_matches(const char *entry, const char *name)
 /* A key with all-team-models needs no list of its own: its team's list binds it anyway. */
 bool admin_litellm_allows_all(yyjson_mut_val *list)
 {
-    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(list);
-    for (yyjson_mut_val *one; (one = yyjson_mut_arr_iter_next(&all)) != NULL;)
+    JSON_EACH (one, list)
         if (admin_litellm_among(admin_text(one), "all-proxy-models all-team-models *"))
             return true;
     return false;

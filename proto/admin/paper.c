@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/paper.h"
 
+#include "proto/admin/json.h"
 #include "proto/base/check.h"
 
 #include <inttypes.h>
@@ -188,16 +189,14 @@ void paper_table(struct paper *p, const struct paper_column *columns, yyjson_mut
                  yyjson_mut_val *total)
 {
     int width[PAPER_COLUMNS_MAX] = {0};
-    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(rows);
     measure(p, columns, NULL, width);
     measure(p, columns, total, width);
-    for (yyjson_mut_val *row; (row = yyjson_mut_arr_iter_next(&all)) != NULL;)
+    JSON_EACH (row, rows)
         measure(p, columns, row, width);
     put_either(p, "<table><thead><tr>", "\n");
     put_row(p, columns, width, NULL);
     put_either(p, "</thead><tbody>\n", "");
-    all = yyjson_mut_arr_iter_with(rows);
-    for (yyjson_mut_val *row; (row = yyjson_mut_arr_iter_next(&all)) != NULL;) {
+    JSON_EACH (row, rows) {
         put_either(p, "<tr>", "");
         put_row(p, columns, width, row);
     }

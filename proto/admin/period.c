@@ -228,10 +228,9 @@ bool admin_period_time_of(yyjson_mut_val *row, int64_t *time_us)
 static void write_local_times(const struct admin_period *p, yyjson_mut_doc *doc,
                               yyjson_mut_val *rows)
 {
-    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(rows);
     char text[ADMIN_LOCAL_TEXT];
     int64_t time_us;
-    for (yyjson_mut_val *row; (row = yyjson_mut_arr_iter_next(&all)) != NULL;) {
+    JSON_EACH (row, rows) {
         if (!admin_period_time_of(row, &time_us))
             continue;
         admin_period_local(p, time_us, text);
@@ -241,13 +240,12 @@ static void write_local_times(const struct admin_period *p, yyjson_mut_doc *doc,
 
 static void write_forecasts(const struct admin_period *p, yyjson_mut_doc *doc, yyjson_mut_val *rows)
 {
-    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(rows);
     struct proto_spending s = {.limit = INT64_MAX,
                                .since_us = p->paced_since_us,
                                .now_us = base_wall_us(),
                                .end_us = p->asked.end_us,
                                .window = PROTO_WINDOW_monthly};
-    for (yyjson_mut_val *row; (row = yyjson_mut_arr_iter_next(&all)) != NULL;) {
+    JSON_EACH (row, rows) {
         s.spent = yyjson_mut_get_sint(yyjson_mut_obj_get(row, "spent_nanos"));
         if (s.spent < 0 || s.now_us >= s.end_us)
             continue;

@@ -101,11 +101,8 @@ static bool read_word(struct admin_reader *r, const struct admin_field *f, struc
 static bool read_set(struct admin_reader *r, const struct admin_field *f, yyjson_mut_val *v,
                      uint32_t *to)
 {
-    size_t i, max;
-    yyjson_mut_val *word;
     *to = 0;
-    yyjson_mut_arr_foreach(v, i, max, word)
-    {
+    JSON_EACH (word, v) {
         uint8_t number = 0;
         if (!read_word(r, f, admin_text(word), &number))
             return false;
@@ -245,12 +242,9 @@ static bool read_percentages(struct admin_reader *r, yyjson_mut_val *v, struct p
 static bool read_models(struct admin_reader *r, yyjson_mut_val *v, uint32_t *n)
 {
     struct proto_allowed *e = admin_models(n);
-    size_t i, max;
-    yyjson_mut_val *name;
     bool ok = yyjson_mut_is_arr(v) && yyjson_mut_arr_size(v) <= PROTO_MAX_allowed;
     *n = 0;
-    yyjson_mut_arr_foreach(v, i, max, name)
-    {
+    JSON_EACH (name, v) {
         const struct proto_str s = proto_plain_trim(admin_text(name));
         if (s.n > PROTO_NAME_MAX)
             return expect(r, "names of models of at most %d bytes", PROTO_NAME_MAX);

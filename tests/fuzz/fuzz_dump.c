@@ -16,7 +16,7 @@ static size_t count_nodes(yyjson_mut_val *v, unsigned depth)
     size_t n = 1;
     FUZZ_HOLDS(depth <= TREE_DEPTH_MAX);
     FUZZ_HOLDS(yyjson_mut_is_ctn(v) || yyjson_mut_is_str(v) || yyjson_mut_is_null(v));
-    TREE_EACH (each, v)
+    JSON_EACH (each, v)
         n += count_nodes(each, depth + 1);
     TREE_KEYS (key, v) {
         FUZZ_HOLDS(yyjson_mut_obj_get(v, yyjson_mut_get_str(key)) == TREE_VALUE(key));
@@ -52,7 +52,7 @@ static void check_row(const struct dump *d, const struct dump_row *row)
     FUZZ_HOLDS(l->rpm >= DUMP_NONE && l->rpm <= UINT32_MAX);
     FUZZ_HOLDS(!l->duration || admin_litellm_seconds(proto_str_of(l->duration)) >= -1);
     FUZZ_HOLDS(yyjson_mut_is_obj(row->metadata) && yyjson_mut_is_arr(row->models));
-    TREE_EACH (model, row->models)
+    JSON_EACH (model, row->models)
         FUZZ_HOLDS(yyjson_mut_is_str(model));
     TREE_KEYS (model, l->by_model) {
         struct dump_model_budget budget;

@@ -257,10 +257,7 @@ static int import(void *ctx, const struct args *a)
 /* The table has every price per million, which misleads for a unit that is no token. */
 static void units_people(yyjson_mut_val *points)
 {
-    size_t i, n;
-    yyjson_mut_val *point;
-    yyjson_mut_arr_foreach(points, i, n, point)
-    {
+    JSON_EACH (point, points) {
         char million[PROTO_MONEY_TEXT_MAX], one[PROTO_MONEY_TEXT_MAX];
         const int64_t price = yyjson_mut_get_sint(yyjson_mut_obj_get(point, "nanos_per_giga"));
         if (!yyjson_mut_equals_str(yyjson_mut_obj_get(point, "class"), "standard") ||

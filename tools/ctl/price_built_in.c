@@ -33,11 +33,8 @@ void price_built_in_age(struct ctl *c, const char *date)
 /* Whether the rows are those of this program's table, or more. */
 static bool has_table(struct ctl *c, yyjson_mut_val *rows, const struct prices *table)
 {
-    size_t i, n;
-    yyjson_mut_val *row;
     uint32_t same = 0;
-    yyjson_mut_arr_foreach(rows, i, n, row)
-    {
+    JSON_EACH (row, rows) {
         const char *name = yyjson_mut_get_str(yyjson_mut_obj_get(row, "model"));
         const struct proto_price *own = name ? prices_find(table, proto_str_of(name)) : NULL;
         if (!own)

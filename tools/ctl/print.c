@@ -66,13 +66,10 @@ void ctl_print_table(yyjson_mut_val *rows, const char *const *columns)
 {
     int width[COLUMNS_MAX];
     unsigned n = 0;
-    size_t i, max;
-    yyjson_mut_val *row;
     char cell[CELL_MAX];
     for (; n < COLUMNS_MAX && columns[n]; n++) {
         width[n] = paper_width(columns[n]);
-        yyjson_mut_arr_foreach(rows, i, max, row)
-        {
+        JSON_EACH (row, rows) {
             cell_text(yyjson_mut_obj_get(row, columns[n]), cell);
             width[n] = paper_width(cell) > width[n] ? paper_width(cell) : width[n];
         }
@@ -81,11 +78,11 @@ void ctl_print_table(yyjson_mut_val *rows, const char *const *columns)
         head_of(columns[k], cell);
         put_cell(cell, width[k], k + 1 == n);
     }
-    yyjson_mut_arr_foreach(rows, i, max, row) for (unsigned k = 0; k < n; k++)
-    {
-        cell_text(yyjson_mut_obj_get(row, columns[k]), cell);
-        put_cell(cell, width[k], k + 1 == n);
-    }
+    JSON_EACH (row, rows)
+        for (unsigned k = 0; k < n; k++) {
+            cell_text(yyjson_mut_obj_get(row, columns[k]), cell);
+            put_cell(cell, width[k], k + 1 == n);
+        }
 }
 
 /* ---- lines ---- */

@@ -38,8 +38,7 @@ static bool has_value(yyjson_mut_val *row, const char *name)
 
 static bool any_has_value(yyjson_mut_val *rows, const char *name)
 {
-    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(rows);
-    for (yyjson_mut_val *row; (row = yyjson_mut_arr_iter_next(&all)) != NULL;)
+    JSON_EACH (row, rows)
         if (has_value(row, name))
             return true;
     return false;
@@ -70,8 +69,7 @@ void ctl_choose_columns(struct ctl *c, const struct admin_operation *op,
 static void tell_why(struct ctl *c, yyjson_mut_val *rows)
 {
     yyjson_mut_val *lines = yyjson_mut_arr(c->doc);
-    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(rows);
-    for (yyjson_mut_val *row; (row = yyjson_mut_arr_iter_next(&all)) != NULL;) {
+    JSON_EACH (row, rows) {
         const char *p = yyjson_mut_get_str(yyjson_mut_obj_get(row, "why"));
         for (size_t n; p && *p; p += n + (p[n] == '\n')) {
             n = strcspn(p, "\n");
@@ -85,7 +83,6 @@ static void tell_why(struct ctl *c, yyjson_mut_val *rows)
 void ctl_report_for_people(struct ctl *c, const struct admin_operation *op)
 {
     yyjson_mut_val *period = c->json ? NULL : yyjson_mut_obj_remove_key(c->out, "period");
-    yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(c->out, op->rows));
     if (!period)
         return;
     if (op->query == PROTO_QUERY_calls && yyjson_mut_obj_get(c->request, "call"))
@@ -95,7 +92,7 @@ void ctl_report_for_people(struct ctl *c, const struct admin_operation *op)
     yyjson_mut_obj_add_val(c->doc, c->out, "note", yyjson_mut_obj_remove_key(period, "notice"));
     /* With --url the notice is there already. It stands last in both ways. */
     yyjson_mut_obj_add_val(c->doc, c->out, "notice", yyjson_mut_obj_remove_key(c->out, "notice"));
-    for (yyjson_mut_val *row; (row = yyjson_mut_arr_iter_next(&rows)) != NULL;) {
+    JSON_EACH (row, yyjson_mut_obj_get(c->out, op->rows)) {
         yyjson_mut_val *local = yyjson_mut_obj_remove_key(row, "local_time");
         if (local)
             yyjson_mut_obj_put(row, yyjson_mut_str(c->doc, "time"), local);

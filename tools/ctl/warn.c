@@ -54,8 +54,6 @@ int ctl_ask_if_name_is_taken(struct ctl *c, const struct proto_command *command)
 {
     enum admin_kind kind = ADMIN_TEAM;
     struct admin_lookup lookup;
-    size_t i, n;
-    yyjson_mut_val *row;
     const struct proto_str name = admin_given_name(command, &kind);
     if (name.n == 0 || c->json || !isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO) ||
         !isatty(STDERR_FILENO))
@@ -65,8 +63,7 @@ int ctl_ask_if_name_is_taken(struct ctl *c, const struct proto_command *command)
     if (kind != ADMIN_UUID)
         query.org = command->head.org;
     yyjson_mut_val *rows = read_list(c, query, yyjson_mut_obj(c->doc), yyjson_mut_obj(c->doc));
-    yyjson_mut_arr_foreach(rows, i, n, row)
-    {
+    JSON_EACH (row, rows) {
         const char *member = yyjson_mut_obj_get(row, "label") ? "label" : "name";
         const bool has_name = proto_str_eq(proto_name_trim(admin_text_of(row, member)), name);
         const bool is_dead = admin_is_true(row, "deleted") || admin_is_true(row, "revoked");

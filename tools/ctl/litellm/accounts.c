@@ -134,7 +134,7 @@ static const char *list_of_team(struct import *im, const struct subject *s,
     const struct models models = models_resolve_team(im->config, row->models);
     const char *list = tree_join(doc, models.names, ",");
     bool fits = strlen(list) <= PROTO_LIST_MAX;
-    TREE_EACH (name, models.names)
+    JSON_EACH (name, models.names)
         fits &= !strchr(yyjson_mut_get_str(name), ',');
     if (!fits || !proto_utf8_clean(proto_str_of(list)) || !proto_list_valid(proto_str_of(list))) {
         (void)plan_gives_up(im->plan, s->about, "models",
@@ -273,7 +273,7 @@ static const char *want_models(struct import *im, struct key *key)
             im->plan, key->s.about, "same_model",
             tree_print(doc, "it could also call %s: the same model under another name",
                        tree_join(doc, models.opens, ", ")));
-    TREE_EACH (name, models.names)
+    JSON_EACH (name, models.names)
         key->wanted.models.e[key->wanted.models.n++].model = proto_str_of(yyjson_mut_get_str(name));
     return tree_says(models.names) ? tree_print(doc, "only %s", tree_join(doc, models.names, ", "))
                                    : "all models";

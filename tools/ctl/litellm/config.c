@@ -32,7 +32,7 @@ static void include(struct config *k, yyjson_mut_val *more)
         if (!yyjson_mut_is_arr(own) || !yyjson_mut_is_arr(TREE_VALUE(key)))
             tree_put(k->doc, k->root, yyjson_mut_get_str(key), TREE_VALUE(key));
         else
-            TREE_EACH (each, TREE_VALUE(key))
+            JSON_EACH (each, TREE_VALUE(key))
                 (void)yyjson_mut_arr_append(own, yyjson_mut_val_mut_copy(k->doc, each));
     }
 }
@@ -44,7 +44,7 @@ int config_load(struct config *k, const char *path)
     yyjson_mut_val *files = rv == CTL_OK ? config_take(k->root, "include") : NULL, *more;
     if (tree_says(files) && !yyjson_mut_is_arr(files))
         return ctl_fail(k->plan->c, CTL_USAGE, "files", "%s: include: expected a list", path);
-    TREE_EACH (file, files) {
+    JSON_EACH (file, files) {
         const char *name = yyjson_mut_is_str(file) ? yyjson_mut_get_str(file) : "";
         rv = load_file(k, *name == '/' ? name : tree_print(k->doc, "%s/%s", k->dir, name), &more);
         if (rv != CTL_OK)

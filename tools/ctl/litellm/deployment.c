@@ -48,7 +48,7 @@ static const char *take_prices(struct entry *e, yyjson_mut_val *from, struct pri
     struct prices_key what;
     TREE_KEYS (key, from)
         tree_add(e->k->doc, keys, yyjson_mut_get_str(key));
-    TREE_EACH (key, keys) {
+    JSON_EACH (key, keys) {
         const char *name = yyjson_mut_get_str(key);
         if (!prices_litellm_key(proto_str_of(name), &what) || what.above != 0 ||
             what.class != PROTO_CLASS_standard || !tree_text(from, name))
@@ -137,7 +137,7 @@ static const char *read_prices(struct entry *e)
 static const char *add_credential(struct entry *e)
 {
     const char *name = take_anywhere(e, "litellm_credential_name");
-    TREE_EACH (credential, yyjson_mut_obj_get(e->k->root, "credential_list")) {
+    JSON_EACH (credential, yyjson_mut_obj_get(e->k->root, "credential_list")) {
         if (!name ||
             !yyjson_mut_equals_str(yyjson_mut_obj_get(credential, "credential_name"), name))
             continue;
@@ -226,7 +226,7 @@ void config_read_deployments(struct config *k)
         plan_tell(k->plan, (struct plan_subject){"setting", "model_list"}, PLAN_refuse,
                   "it is missing, or is no list");
     yyjson_mut_val *list = config_take(k->root, "model_list");
-    TREE_EACH (entry, list) {
+    JSON_EACH (entry, list) {
         struct config_deployment *d = tree_alloc(k->doc, sizeof *d);
         if (++nth > CONFIG_TARGETS_MAX) {
             plan_tell(k->plan, (struct plan_subject){"setting", "model_list"}, PLAN_refuse,

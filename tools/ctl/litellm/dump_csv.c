@@ -83,7 +83,7 @@ static char decimal_mark(yyjson_mut_val *rows)
 {
     static const char *const columns[] = {"spend", "max_budget", "soft_budget"};
     char mark = 0;
-    TREE_EACH (row, rows)
+    JSON_EACH (row, rows)
         for (size_t i = 0; !mark && i < sizeof columns / sizeof *columns; i++)
             if (tree_text(row, columns[i]))
                 mark = cell_mark(proto_str_of(tree_text(row, columns[i])), false);
@@ -113,7 +113,7 @@ static bool add_rows(const struct sheet *s)
     if (!mark && s->csv.separator == ',')
         mark = '.';
     d->has[s->table] = true;
-    TREE_EACH (object, objects)
+    JSON_EACH (object, objects)
         if (!dump_add(d, s->table, object, tree_text(object, ""), mark))
             return false;
     return true;

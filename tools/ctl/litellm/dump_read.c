@@ -29,7 +29,7 @@ static bool add_object(struct dump *d, yyjson_mut_val *row, const char *where)
     }
     yyjson_mut_val *memberships = yyjson_mut_obj_get(row, "team_memberships");
     d->has[DUMP_MEMBERSHIP] |= yyjson_mut_is_arr(memberships);
-    TREE_EACH (each, memberships)
+    JSON_EACH (each, memberships)
         if (!add_object(d, each, where))
             return false;
     return dump_add(d, table, row, where, '.');
@@ -63,7 +63,7 @@ static bool add_value(struct dump *d, yyjson_mut_val *v, size_t *nth)
     yyjson_mut_val *rows = yyjson_mut_is_arr(v) ? v : rows_of_page(d, v);
     if (!rows)
         return add_object(d, v, tree_print(d->doc, "row %zu", ++*nth));
-    TREE_EACH (each, rows)
+    JSON_EACH (each, rows)
         if (!add_value(d, each, nth))
             return false;
     return true;

@@ -160,7 +160,7 @@ static yyjson_mut_val *list_of(struct reading *r, const char *column)
     if (text)
         v = *text == '[' ? whole_json(r->d->doc, text) : sql_array(r->d->doc, text);
     bool good = yyjson_mut_is_arr(v);
-    TREE_EACH (each, v)
+    JSON_EACH (each, v)
         good &= yyjson_mut_is_str(each);
     if (!good)
         refuse(r, column, "a list of names, such as {a,b}");

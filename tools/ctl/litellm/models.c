@@ -43,7 +43,7 @@ static bool is_allowed(const struct resolving *r, const char *name)
     const char *group = group_of(r->k, name);
     for (size_t i = 0; i < 2; i++) {
         bool found = models_are_all(r->lists[i]);
-        TREE_EACH (each, r->lists[i]) {
+        JSON_EACH (each, r->lists[i]) {
             const char *entry = yyjson_mut_get_str(each);
             found = found || admin_litellm_matches(entry, name) ||
                     (group && in_access_group(r->k, group, entry)) ||
@@ -110,7 +110,7 @@ struct models models_resolve(struct config *k, yyjson_mut_val *own, yyjson_mut_v
     for (unsigned i = 0; i < k->n_targets; i++)
         add_if_allowed(&r, k->targets[i].group);
     for (size_t i = 0; i < 2; i++)
-        TREE_EACH (each, r.lists[i]) {
+        JSON_EACH (each, r.lists[i]) {
             const char *entry = yyjson_mut_get_str(each);
             if (*entry && !tree_among(entry, "all-proxy-models all-team-models " NO_MODEL) &&
                 !in_access_group(k, NULL, entry) && !yyjson_mut_obj_get(k->aliases, entry))
@@ -140,7 +140,7 @@ static yyjson_mut_val *sift(struct config *k, yyjson_mut_val *names, const char 
                             bool found)
 {
     yyjson_mut_val *kept = yyjson_mut_arr(k->doc);
-    TREE_EACH (each, names) {
+    JSON_EACH (each, names) {
         const char *name = yyjson_mut_get_str(each);
         if (proto_model_matches(proto_str_of(pattern), proto_str_of(name)) == found)
             (void)yyjson_mut_arr_add_str(k->doc, kept, name);
@@ -152,7 +152,7 @@ struct models models_resolve_team(struct config *k, yyjson_mut_val *list)
 {
     const struct models named = models_resolve(k, list, NULL);
     struct models found = named;
-    TREE_EACH (each, list) {
+    JSON_EACH (each, list) {
         const char *pattern = yyjson_mut_get_str(each);
         if (!strchr(pattern, '*'))
             continue;

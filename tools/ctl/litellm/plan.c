@@ -61,7 +61,7 @@ void plan_show(struct plan *p)
         out_uint(c, counts, verdicts[v], p->count[v]);
         if (p->count[v] > 0)
             tree_add(p->doc, parts, tree_print(p->doc, "%u %s", p->count[v], verdicts[v]));
-        TREE_EACH (row, p->rows)
+        JSON_EACH (row, p->rows)
             if (yyjson_mut_equals_str(yyjson_mut_obj_get(row, "verdict"), verdicts[v]))
                 (void)yyjson_mut_arr_append(rows, yyjson_mut_val_mut_copy(c->doc, row));
     }

@@ -23,7 +23,7 @@ static bool is_taken(struct config *k, const char *kind, const char *name)
 static size_t count_taken(const struct config *k, const char *pattern)
 {
     size_t n = 0;
-    TREE_EACH (section, k->taken)
+    JSON_EACH (section, k->taken)
         n += fnmatch(pattern, yyjson_mut_get_str(section), FNM_EXTMATCH) == 0;
     return n;
 }
@@ -221,7 +221,7 @@ static void add_fallback(struct config *k, const char *group, const char *other)
 
 static void add_fallbacks(struct config *k, const char *group, yyjson_mut_val *others)
 {
-    TREE_EACH (other, others) {
+    JSON_EACH (other, others) {
         const char *name =
             yyjson_mut_is_obj(other) ? tree_text(other, "model") : yyjson_mut_get_str(other);
         if (name && !same(name, group))
@@ -244,7 +244,7 @@ static void read_fallbacks(struct config *k)
     if (tree_says(list) && !yyjson_mut_is_obj(yyjson_mut_arr_get_first(list)))
         plan_tell(k->plan, (struct plan_subject){"setting", "fallbacks"}, PLAN_skip,
                   "expected a list such as [{gpt-4o: [claude]}]");
-    TREE_EACH (entry, list)
+    JSON_EACH (entry, list)
         TREE_KEYS (key, entry) {
             const char *group = yyjson_mut_get_str(key);
             if (same(group, "*"))
@@ -292,7 +292,7 @@ void config_make_routes(struct config *k)
             add_renaming(k, target_of(k, d));
         else
             (void)add_target(k, target_of(k, d));
-    TREE_EACH (section, k->taken)
+    JSON_EACH (section, k->taken)
         if (fnmatch("route *\\*", yyjson_mut_get_str(section), 0) == 0)
             plan_tell(
                 k->plan, (struct plan_subject){"file", "edge.conf"}, PLAN_note,

@@ -100,7 +100,7 @@ bool tree_says(yyjson_mut_val *v)
 
 bool tree_lists(yyjson_mut_val *array, const char *text)
 {
-    TREE_EACH (v, array)
+    JSON_EACH (v, array)
         if (yyjson_mut_equals_str(v, text))
             return true;
     return false;
@@ -115,10 +115,10 @@ void tree_add(yyjson_mut_doc *doc, yyjson_mut_val *array, const char *text)
 const char *tree_join(yyjson_mut_doc *doc, yyjson_mut_val *array, const char *between)
 {
     size_t n = 1;
-    TREE_EACH (v, array)
+    JSON_EACH (v, array)
         n += yyjson_mut_get_len(v) + strlen(between);
     char *text = tree_alloc(doc, n), *end = text;
-    TREE_EACH (v, array)
+    JSON_EACH (v, array)
         if (yyjson_mut_is_str(v))
             end = stpcpy(stpcpy(end, end > text ? between : ""), yyjson_mut_get_str(v));
     return text;

@@ -6,6 +6,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_TREE_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_TREE_H
 
+#include "proto/admin/json.h"
 #include "proto/admin/litellm.h"
 
 #include <stdarg.h>
@@ -46,12 +47,7 @@ const char *tree_join(yyjson_mut_doc *doc, yyjson_mut_val *array, const char *be
 /* Tells whether `word` is one of `words`, which are separated by spaces. */
 bool tree_among(const char *word, const char *words);
 
-/* TREE_EACH loops over an array, and TREE_KEYS over the keys of an object. TREE_VALUE gives a key's
- * value. */
-#define TREE_EACH(v, array)                                                                        \
-    for (yyjson_mut_val *v##_last = yyjson_mut_arr_get_last(array),                                \
-                        *(v) = yyjson_mut_arr_get_first(array);                                    \
-         (v); (v) = (v) == v##_last ? NULL : (v)->next)
+/* TREE_KEYS loops over the keys of an object. TREE_VALUE gives a key's value. */
 #define TREE_KEYS(key, object)                                                                     \
     for (yyjson_mut_val *key##_first = tree_first_key(object), *(key) = key##_first; (key);        \
          (key) = (key)->next->next == key##_first ? NULL : (key)->next->next)

@@ -55,7 +55,7 @@ static yyjson_mut_val *repeat(struct reader *r, yyjson_mut_val *v, unsigned dept
                    ? yyjson_mut_strn(r->doc, yyjson_mut_get_str(v), yyjson_mut_get_len(v))
                    : yyjson_mut_null(r->doc);
     yyjson_mut_val *out = yyjson_mut_is_arr(v) ? yyjson_mut_arr(r->doc) : yyjson_mut_obj(r->doc);
-    TREE_EACH (e, v)
+    JSON_EACH (e, v)
         if (!yyjson_mut_arr_append(out, repeat(r, e, depth + 1)))
             return NULL;
     TREE_KEYS (key, v)
@@ -98,7 +98,7 @@ static bool put(struct reader *r, yyjson_mut_val *object, yyjson_mut_val *key, y
 /* A mapping's own keys win over merged ones, and an earlier merged mapping over a later one. */
 static bool merge(struct reader *r, yyjson_mut_val *into, yyjson_mut_val *from, unsigned depth)
 {
-    TREE_EACH (each, from)
+    JSON_EACH (each, from)
         if (!merge(r, into, each, depth))
             return false;
     if (!yyjson_mut_is_ctn(from))

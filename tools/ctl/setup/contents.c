@@ -39,9 +39,7 @@ int setup_call_at(struct setup *s, const char *dir, yyjson_mut_val **out, const 
 /* Whether the list has a row with that text; with key NULL, any row. */
 static bool has_row(yyjson_mut_val *out, const char *list, const char *key, const char *text)
 {
-    yyjson_mut_val *row;
-    yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(out, list));
-    while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
+    JSON_EACH (row, yyjson_mut_obj_get(out, list))
         if (!key || strcmp(setup_text(row, key), text) == 0)
             return true;
     return false;

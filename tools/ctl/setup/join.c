@@ -53,9 +53,7 @@ static int check_addresses(struct setup *s, const char *dir, const struct cluste
 /* The row of that node in the answer of `cluster status`; NULL: it is no member. */
 static yyjson_mut_val *member(yyjson_mut_val *status, uint32_t id)
 {
-    yyjson_mut_val *row;
-    yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(status, "members"));
-    while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
+    JSON_EACH (row, yyjson_mut_obj_get(status, "members"))
         if (yyjson_mut_get_uint(yyjson_mut_obj_get(row, "id")) == id)
             return row;
     return NULL;

@@ -70,9 +70,8 @@ static void ask_ledger(struct setup *s, yyjson_mut_val *notices)
 /* One that can chat, if there is one. */
 static const char *local_model(const struct setup *s)
 {
-    yyjson_mut_val *models = yyjson_mut_obj_get(s->record, "models"), *model;
-    yyjson_mut_arr_iter each = yyjson_mut_arr_iter_with(models);
-    while ((model = yyjson_mut_arr_iter_next(&each)) != NULL)
+    yyjson_mut_val *models = yyjson_mut_obj_get(s->record, "models");
+    JSON_EACH (model, models)
         if (yyjson_mut_is_str(model) && !strstr(yyjson_mut_get_str(model), "embed"))
             return yyjson_mut_get_str(model);
     return "MODEL";
@@ -187,17 +186,13 @@ static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mu
 
 static void say_block(const char *title, yyjson_mut_val *lines, const char *otherwise)
 {
-    yyjson_mut_val *line;
-    yyjson_mut_arr_iter each = yyjson_mut_arr_iter_with(lines);
     say("\n%s%s\n", title, yyjson_mut_arr_size(lines) > 0 ? ":" : otherwise);
-    while ((line = yyjson_mut_arr_iter_next(&each)) != NULL)
+    JSON_EACH (line, lines)
         say("  %s\n", yyjson_mut_get_str(line));
 }
 
 static void say_facts(const struct setup *s, yyjson_mut_val *out)
 {
-    yyjson_mut_val *row;
-    yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(out, "providers"));
     if (s->found == PLACE_INSTALLED)
         say("Holdfast is set up already in %s. That stays as it is.\n\n", s->place.dir);
     else
@@ -217,7 +212,7 @@ static void say_facts(const struct setup *s, yyjson_mut_val *out)
     if (setup_text(out, "budget")[0])
         say("  Budget        $%s a month; calls beyond it are refused\n",
             setup_text(out, "budget"));
-    while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
+    JSON_EACH (row, yyjson_mut_obj_get(out, "providers"))
         say("  Provider      %s at %s\n", setup_text(row, "name"), setup_text(row, "base_url"));
 }
 
