@@ -11,7 +11,7 @@
 #include "proto/admin/advice_state.h"
 
 #include "proto/budget.h"
-#include "proto/money.h"
+#include "proto/printed.h"
 
 #include <stdlib.h>
 
@@ -171,17 +171,6 @@ static bool raise_next(struct admin_advice *a)
 
 /* ---- telling ---- */
 
-struct dollars {
-    char text[PROTO_MONEY_TEXT_MAX];
-};
-
-static struct dollars dollars(int64_t nanos)
-{
-    struct dollars d;
-    (void)proto_money_print(nanos, d.text);
-    return d;
-}
-
 static bool tell_failure(struct admin_advice *a, const char *cause)
 {
     if (a->count_spent) {
@@ -206,7 +195,7 @@ static bool tell_ignored(struct admin_advice *a)
     advice_say(a, a->out,
                "%s$%s was spent in this window before, and the budget ignores it; to count it: "
                "'budget put --budget %u --count-spent'",
-               a->lacks_calls ? "at least " : "", dollars(ignored).text, (unsigned)a->number);
+               a->lacks_calls ? "at least " : "", proto_dollars(ignored).text, (unsigned)a->number);
     return true;
 }
 
@@ -239,7 +228,7 @@ static bool tell_counted(struct admin_advice *a)
     if (a->left_out > 0)
         advice_say(a, a->out,
                    "only the %d names that spent most are counted; the others spent $%s together",
-                   ADMIN_COUNTED_MAX, dollars(a->left_out).text);
+                   ADMIN_COUNTED_MAX, proto_dollars(a->left_out).text);
     if (a->budget.scope == PROTO_SCOPE_model && !is_for_each(a))
         advice_say(a, a->out,
                    "only calls that 'usage --by model' lists under this name are counted, not "

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/head.h"
 
+#include "proto/printed.h"
+
 bool admin_head_get(struct proto_str bytes, struct proto_head_row *head)
 {
     struct proto_reader in = proto_reader_over(bytes.p, bytes.n);
@@ -9,19 +11,16 @@ bool admin_head_get(struct proto_str bytes, struct proto_head_row *head)
 
 yyjson_mut_val *admin_head_json(yyjson_mut_doc *doc, const struct proto_head_row *head)
 {
-    char time[40], cluster[PROTO_UUID_TEXT], hash[PROTO_HASH_TEXT];
-    struct proto_text t = proto_text_over(time, sizeof time);
+    char hash[PROTO_HASH_TEXT];
     yyjson_mut_val *o = yyjson_mut_obj(doc);
-    proto_text_time(&t, head->time_us);
-    proto_uuid_print(&head->cluster, cluster);
     const bool whole =
         yyjson_mut_obj_add_uint(doc, o, "number", head->number) &&
-        yyjson_mut_obj_add_strcpy(doc, o, "time", time) &&
+        yyjson_mut_obj_add_strcpy(doc, o, "time", proto_timestamp(head->time_us).text) &&
         yyjson_mut_obj_add_strcpy(doc, o, "hash", proto_hash_print(&head->hash, hash)) &&
         yyjson_mut_obj_add_uint(doc, o, "first", head->first) &&
         yyjson_mut_obj_add_uint(doc, o, "last", head->last) &&
         yyjson_mut_obj_add_strcpy(doc, o, "root", proto_hash_print(&head->root, hash)) &&
         yyjson_mut_obj_add_strcpy(doc, o, "previous", proto_hash_print(&head->previous, hash)) &&
-        yyjson_mut_obj_add_strcpy(doc, o, "cluster", cluster);
+        yyjson_mut_obj_add_strcpy(doc, o, "cluster", proto_uuid_string(&head->cluster).text);
     return whole ? o : NULL;
 }

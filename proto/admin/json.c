@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/json.h"
 
-#include "proto/money.h"
+#include "proto/printed.h"
 #include "proto/text.h"
 
 #include <stdio.h>
@@ -40,17 +40,14 @@ void admin_put_text(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, s
 
 void admin_put_time(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, int64_t us)
 {
-    char text[64];
-    struct proto_text t = proto_text_over(text, sizeof text);
-    proto_text_time(&t, us);
-    admin_put(doc, to, name, us == 0 ? yyjson_mut_null(doc) : yyjson_mut_strcpy(doc, text));
+    admin_put(doc, to, name,
+              us == 0 ? yyjson_mut_null(doc) : yyjson_mut_strcpy(doc, proto_timestamp(us).text));
 }
 
 void admin_put_money(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, int64_t nanos)
 {
-    char text[PROTO_MONEY_TEXT_MAX], exact[64];
-    (void)proto_money_print(nanos, text);
-    admin_put(doc, to, name, yyjson_mut_strcpy(doc, text));
+    char exact[64];
+    admin_put(doc, to, name, yyjson_mut_strcpy(doc, proto_dollars(nanos).text));
     (void)snprintf(exact, sizeof exact, "%s_nanos", name);
     admin_put(doc, to, exact, yyjson_mut_sint(doc, nanos));
 }

@@ -4,7 +4,7 @@
 #include "proto/admin/price.h"
 
 #include "proto/admin/nouns.h"
-#include "proto/money.h"
+#include "proto/printed.h"
 
 #include <stdio.h>
 
@@ -36,11 +36,9 @@ static void write_unit(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct pro
                        unsigned unit)
 {
     for (const struct proto_point *e = p->points.e; e < p->points.e + p->points.n; e++)
-        if (e->class == PROTO_CLASS_standard && e->unit == unit && e->above == 0) {
-            char text[PROTO_MONEY_TEXT_MAX];
-            (void)proto_money_print(e->price / 1000 + (e->price % 1000 != 0), text);
-            yyjson_mut_obj_add_strcpy(doc, to, proto_unit_name(unit), text);
-        }
+        if (e->class == PROTO_CLASS_standard && e->unit == unit && e->above == 0)
+            yyjson_mut_obj_add_strcpy(doc, to, proto_unit_name(unit),
+                                      proto_dollars(e->price / 1000 + (e->price % 1000 != 0)).text);
 }
 
 void admin_price_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto_price *p)

@@ -2,8 +2,8 @@
 #include "tools/bench/cycle.h"
 
 #include "proto/base/clock.h"
+#include "proto/printed.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <stdlib.h>
@@ -46,11 +46,9 @@ static void write_record(const struct thread *t, const struct proto_uuid *id, co
 {
     if (!t->load->record)
         return;
-    char text[PROTO_UUID_TEXT], hold[PROTO_UUID_TEXT];
-    proto_uuid_print(id, text);
-    proto_uuid_print(&c->id, hold);
-    (void)fprintf(t->load->record, "%s,%s,%s,%" PRIu64 ",%" PRId64 ",%s,%" PRIu32 ",%d\n", text,
-                  kind, proto_code_name(a->result->code), a->index, amount, hold, a->ordinal,
+    (void)fprintf(t->load->record, "%s,%s,%s,%" PRIu64 ",%" PRId64 ",%s,%" PRIu32 ",%d\n",
+                  proto_uuid_string(id).text, kind, proto_code_name(a->result->code), a->index,
+                  amount, proto_uuid_string(&c->id).text, a->ordinal,
                   (a->result->flags & PROTO_FLAG_DUPLICATE) != 0);
 }
 

@@ -15,6 +15,7 @@
 #include "proto/client/ctl_conf.h"
 #include "proto/key.h"
 #include "proto/money.h"
+#include "proto/printed.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -59,25 +60,14 @@ static void say(const char *format, ...)
     (void)fputc('\n', stderr);
 }
 
-static const char *dollars(int64_t nanos)
-{
-    static char text[4][PROTO_MONEY_TEXT_MAX];
-    static unsigned at;
-    char *out = text[at++ % 4];
-    (void)proto_money_print(nanos, out);
-    return out;
-}
-
 /* ---- commands to the ledger ---- */
 
 /* What an operator does if the ledger could not be told how the job ended. */
 static void say_how_to_end(const struct hold *h, const char *charge)
 {
-    char id[PROTO_UUID_TEXT];
-    proto_uuid_print(&h->id, id);
     say("the money stays held until an operator decides: holdfastctl hold end --hold %s --charge "
         "%s",
-        id, charge);
+        proto_uuid_string(&h->id).text, charge);
 }
 
 static bool reserve(struct hold *h)
@@ -100,12 +90,12 @@ static bool reserve(struct hold *h)
         return false;
     }
     if (r.code != PROTO_OK || r.shape != PROTO_SHAPE_reserved) {
-        say("$%s cannot be held, and the command is not started: %s (%s)", dollars(h->max_nanos),
-            proto_code_text(r.code), proto_code_name(r.code));
+        say("$%s cannot be held, and the command is not started: %s (%s)",
+            proto_dollars(h->max_nanos).text, proto_code_text(r.code), proto_code_name(r.code));
         if (r.shape == PROTO_SHAPE_refused)
             say("budget %u allows $%s: spent $%s, held $%s", (unsigned)r.body.refused.budget,
-                dollars(r.body.refused.limit), dollars(r.body.refused.spent),
-                dollars(r.body.refused.held));
+                proto_dollars(r.body.refused.limit).text, proto_dollars(r.body.refused.spent).text,
+                proto_dollars(r.body.refused.held).text);
         return false;
     }
     h->org = r.body.reserved.org;
@@ -149,16 +139,14 @@ static void settle(struct hold *h, int64_t cost)
     char why[DIRECT_WHY];
     if (direct_ask(h->ledger, &c, h->settle_ms, &r, why) != DIRECT_ANSWERED) {
         say("the ledger does not know what the command cost: %s", why);
-        say_how_to_end(h, dollars(cost));
+        say_how_to_end(h, proto_dollars(cost).text);
     } else if (r.code != PROTO_OK || r.shape != PROTO_SHAPE_settled) {
-        say("the ledger does not take the cost of $%s: %s (%s)", dollars(cost),
+        say("the ledger does not take the cost of $%s: %s (%s)", proto_dollars(cost).text,
             proto_code_text(r.code), proto_code_name(r.code));
     } else if (!h->quiet) {
-        char id[PROTO_UUID_TEXT];
-        proto_uuid_print(&h->id, id);
         say("charged $%s, released $%s (hold %s)",
-            dollars(r.body.settled.cost + r.body.settled.fee), dollars(r.body.settled.released),
-            id);
+            proto_dollars(r.body.settled.cost + r.body.settled.fee).text,
+            proto_dollars(r.body.settled.released).text, proto_uuid_string(&h->id).text);
     }
 }
 
@@ -184,15 +172,15 @@ static int64_t reported_cost(const struct hold *h)
     const struct proto_str line = text ? last_line(text, n) : (struct proto_str){0};
     if (line.n == 0) {
         say("the command did not say what it cost: the whole $%s is charged",
-            dollars(h->max_nanos));
+            proto_dollars(h->max_nanos).text);
         cost = h->max_nanos;
     } else if (proto_money_parse(line, &cost) != 0 || cost < 0) {
         say("the command said that it cost '%.*s', which are no dollars: the whole $%s is charged",
-            (int)(line.n < 60 ? line.n : 60), line.p, dollars(h->max_nanos));
+            (int)(line.n < 60 ? line.n : 60), line.p, proto_dollars(h->max_nanos).text);
         cost = h->max_nanos;
     } else if (cost > h->max_nanos) {
-        say("the command cost $%s, more than was held: $%s is charged", dollars(cost),
-            dollars(h->max_nanos));
+        say("the command cost $%s, more than was held: $%s is charged", proto_dollars(cost).text,
+            proto_dollars(h->max_nanos).text);
         cost = h->max_nanos;
     }
     free(text);

@@ -5,6 +5,7 @@
 #include "ledger/core/record.h"
 #include "ledger/migrate/convert.h"
 #include "ledger/migrate/old_machine.h"
+#include "proto/printed.h"
 #include "proto/text.h"
 #include "tools/replay/dump.h"
 #include "tools/replay/execute.h"
@@ -45,13 +46,10 @@ static void on_transfer(struct replay *r, const struct old_event *e)
 
 static void on_result(struct replay *r, const struct old_event *e, struct proto_str text)
 {
-    char time[40];
-    struct proto_text t = proto_text_over(time, sizeof time);
-    proto_text_time(&t, e->time_us);
     if (r->o->log)
         (void)printf("{\"index\":%" PRIu64 ",\"ordinal\":%" PRIu32
                      ",\"time\":\"%s\",%.*s,\"confirmed\":true}\n",
-                     e->index, e->ordinal, time, (int)text.n, text.p);
+                     e->index, e->ordinal, proto_timestamp(e->time_us).text, (int)text.n, text.p);
     if (!r->o->has_receipt || e->index != r->o->receipt_index ||
         e->ordinal != r->o->receipt_ordinal)
         return;

@@ -2,7 +2,7 @@
 #include "tools/replay/proof_command.h"
 
 #include "proto/base/typed.h"
-#include "proto/money.h"
+#include "proto/printed.h"
 #include "tools/replay/prove.h"
 #include "tools/replay/report.h"
 
@@ -24,38 +24,10 @@ static const struct {
     [PROOF_LEDGER] = {"assumed", "ended by the ledger, because nobody reported its usage"},
 };
 
-struct texts {
-    char org[PROTO_UUID_TEXT], hold[PROTO_UUID_TEXT], cluster[PROTO_UUID_TEXT];
-    char charged[PROTO_MONEY_TEXT_MAX], cost[PROTO_MONEY_TEXT_MAX], fee[PROTO_MONEY_TEXT_MAX];
-    char time[40], made[40], hash[PROTO_HASH_TEXT];
-    uint32_t head;
-};
-
-static void print_time(char *out, size_t cap, int64_t us)
-{
-    struct proto_text t = proto_text_over(out, cap);
-    proto_text_time(&t, us);
-}
-
-static struct texts texts_of(const struct proof_charge *c)
-{
-    const struct proto_head_row *h = &proof.head[proof.heads - 1];
-    struct texts t = {.head = h->number};
-    proto_uuid_print(&c->what.org, t.org);
-    proto_uuid_print(&c->what.hold, t.hold);
-    proto_uuid_print(&h->cluster, t.cluster);
-    proto_money_print(c->charged, t.charged);
-    proto_money_print(c->what.cost, t.cost);
-    proto_money_print(c->what.fee, t.fee);
-    print_time(t.time, sizeof t.time, c->what.time_us);
-    print_time(t.made, sizeof t.made, h->time_us);
-    (void)proto_hash_print(&h->hash, t.hash);
-    return t;
-}
-
 static void tell_people(FILE *to, const struct proof_charge *c)
 {
-    const struct texts t = texts_of(c);
+    const struct proto_head_row *h = &proof.head[proof.heads - 1];
+    char hash[PROTO_HASH_TEXT];
     (void)fprintf(to,
                   "Proven: the ledger has booked this charge.\n"
                   "  organisation  %s\n"
@@ -66,20 +38,27 @@ static void tell_people(FILE *to, const struct proof_charge *c)
                   "  head          number %" PRIu32 ", made at %s\n"
                   "  its hash      %s\n"
                   "  cluster       %s\n",
-                  t.org, t.hold, t.charged, t.cost, t.fee, t.time, c->what.index,
-                  ways[c->way].words, t.head, t.made, t.hash, t.cluster);
+                  proto_uuid_string(&c->what.org).text, proto_uuid_string(&c->what.hold).text,
+                  proto_dollars(c->charged).text, proto_dollars(c->what.cost).text,
+                  proto_dollars(c->what.fee).text, proto_timestamp(c->what.time_us).text,
+                  c->what.index, ways[c->way].words, h->number, proto_timestamp(h->time_us).text,
+                  proto_hash_print(&h->hash, hash), proto_uuid_string(&h->cluster).text);
 }
 
 static void tell_programs(const struct proof_charge *c)
 {
-    const struct texts t = texts_of(c);
+    const struct proto_head_row *h = &proof.head[proof.heads - 1];
+    char hash[PROTO_HASH_TEXT];
     (void)printf("{\"result\":\"proven\",\"exit\":0,\"org\":\"%s\",\"hold\":\"%s\","
                  "\"charged\":\"%s\",\"charged_nanos\":%" PRId64 ",\"cost_nanos\":%" PRId64
                  ",\"fee_nanos\":%" PRId64 ",\"time\":\"%s\",\"index\":%" PRIu64 ",\"how\":\"%s\","
                  "\"head\":{\"number\":%" PRIu32
                  ",\"time\":\"%s\",\"hash\":\"%s\",\"cluster\":\"%s\"}}\n",
-                 t.org, t.hold, t.charged, c->charged, c->what.cost, c->what.fee, t.time,
-                 c->what.index, ways[c->way].name, t.head, t.made, t.hash, t.cluster);
+                 proto_uuid_string(&c->what.org).text, proto_uuid_string(&c->what.hold).text,
+                 proto_dollars(c->charged).text, c->charged, c->what.cost, c->what.fee,
+                 proto_timestamp(c->what.time_us).text, c->what.index, ways[c->way].name, h->number,
+                 proto_timestamp(h->time_us).text, proto_hash_print(&h->hash, hash),
+                 proto_uuid_string(&h->cluster).text);
 }
 
 static int finish(const struct replay_options *o, struct replay_verdict *v,
@@ -125,16 +104,15 @@ int proof_command_make(const struct replay_options *o, struct replay_trace *trac
 /* ---- --check-proof ---- */
 
 /* Only the last head counts. Lines after the saved one could be changed unnoticed. */
-static void compare_head(const struct replay_options *o, const struct proof_charge *c,
-                         struct replay_verdict *v)
+static void compare_head(const struct replay_options *o, struct replay_verdict *v)
 {
-    const struct texts t = texts_of(c);
+    const struct proto_head_row *h = &proof.head[proof.heads - 1];
     if (memcmp(&proof.end, &o->saved_head, sizeof proof.end) != 0)
         (void)replay_fail(v, REPLAY_MISMATCH, 0,
                           "not proven: the proof leads to another head. It names head %" PRIu32
                           " of %s. Give the hash that you saved for that head. If you have only "
                           "a later one, ask the operator for a proof that ends there",
-                          t.head, t.made);
+                          h->number, proto_timestamp(h->time_us).text);
 }
 
 int proof_command_check(const struct replay_options *o)
@@ -151,7 +129,7 @@ int proof_command_check(const struct replay_options *o)
              !proof_check(&proof, &charge, why))
         (void)replay_fail(&v, REPLAY_MISMATCH, 0, "not proven: %s", why);
     else
-        compare_head(o, &charge, &v);
+        compare_head(o, &v);
     base_typed_free(text);
     return finish(o, &v, &charge, stdout);
 }

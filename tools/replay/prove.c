@@ -2,6 +2,7 @@
 #include "tools/replay/prove.h"
 
 #include "ledger/copy/manifest.h"
+#include "proto/printed.h"
 #include "tools/replay/execute.h"
 #include "tools/replay/old_log.h"
 #include "tools/replay/run.h"
@@ -216,13 +217,10 @@ static bool no_charge(struct prover *p)
 
 static bool no_head_yet(struct prover *p)
 {
-    char due[40];
-    struct proto_text t = proto_text_over(due, sizeof due);
-    proto_text_time(&t, core_machine_next_head(p->r.machine.core));
     return FAIL(p, REPLAY_UNUSABLE,
                 "the charge has no head yet in this log: it is due at %.16sZ. 'holdfastctl heads "
                 "close' makes it now",
-                due);
+                proto_timestamp(core_machine_next_head(p->r.machine.core)).text);
 }
 
 static bool judge(struct prover *p)

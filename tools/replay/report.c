@@ -1,18 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/replay/report.h"
 
-#include "proto/money.h"
+#include "proto/printed.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-
-static const char *time_text(int64_t us, char out[40])
-{
-    struct proto_text t = proto_text_over(out, 40);
-    proto_text_time(&t, us);
-    return out;
-}
 
 static enum replay_moment moment_of(const struct replay *r)
 {
@@ -71,24 +64,21 @@ static const char *result_word(const struct replay *r)
 
 static void print_table(const struct replay *r)
 {
-    char sum[PROTO_MONEY_TEXT_MAX], balance[PROTO_MONEY_TEXT_MAX], drift[PROTO_MONEY_TEXT_MAX],
-        held[PROTO_MONEY_TEXT_MAX], org[PROTO_UUID_TEXT], time[40];
     enum replay_moment moment = moment_of(r);
     if (r->o->has_at)
-        (void)printf("balances as of %s\n", time_text(r->o->at_us, time));
+        (void)printf("balances as of %s\n", proto_timestamp(r->o->at_us).text);
     (void)printf("%-36s  %-20s %12s %18s %18s %8s %16s  %s\n", "org", "name", "transactions", "sum",
                  "balance", "drift", "held", "status");
     for (uint32_t i = 0; i < r->books.n; i++) {
         if (!shown(r, i))
             continue;
         struct row w = row_of(r, i, moment);
-        proto_uuid_print(&w.book->org, org);
-        (void)proto_money_print(w.tally->sum, sum);
-        (void)proto_money_print(w.balance, balance);
-        (void)proto_money_print(w.drift, drift);
-        (void)proto_money_print(w.ledger->account[CORE_HELD], held);
-        (void)printf("%s  %-20s %12" PRIu64 " %18s %18s %8s %16s  %s\n", org, w.book->name,
-                     w.tally->transactions, sum, balance, w.drift == 0 ? "0" : drift, held,
+        const struct proto_printed drift = proto_dollars(w.drift);
+        (void)printf("%s  %-20s %12" PRIu64 " %18s %18s %8s %16s  %s\n",
+                     proto_uuid_string(&w.book->org).text, w.book->name, w.tally->transactions,
+                     proto_dollars(w.tally->sum).text, proto_dollars(w.balance).text,
+                     w.drift == 0 ? "0" : drift.text,
+                     proto_dollars(w.ledger->account[CORE_HELD]).text,
                      w.drift == 0 && w.zero == 0 ? "ok" : "MISMATCH");
     }
     (void)putchar('\n');
@@ -96,15 +86,13 @@ static void print_table(const struct replay *r)
 
 static void print_accounts(const struct replay *r)
 {
-    char money[PROTO_MONEY_TEXT_MAX];
     for (uint32_t i = 0; i < r->books.n; i++) {
         if (!shown(r, i))
             continue;
         struct row w = row_of(r, i, moment_of(r));
-        for (int a = 0; a < CORE_ACCOUNTS; a++) {
-            (void)proto_money_print(w.ledger->account[a], money);
-            (void)printf("  %-10s %18s\n", core_account_name((enum core_account)a), money);
-        }
+        for (int a = 0; a < CORE_ACCOUNTS; a++)
+            (void)printf("  %-10s %18s\n", core_account_name((enum core_account)a),
+                         proto_dollars(w.ledger->account[a]).text);
         (void)putchar('\n');
     }
 }
@@ -172,15 +160,14 @@ static void print_result(const struct replay *r)
 void report_text(const struct replay *r)
 {
     const struct replay_facts *f = &r->facts;
-    char hash[PROTO_HASH_TEXT], cluster[PROTO_UUID_TEXT], time[40];
+    char hash[PROTO_HASH_TEXT];
     if (f->compared || f->last.index > 0)
         print_table(r);
     if (r->o->has_org && r->verdict.exit == REPLAY_PROVEN)
         print_accounts(r);
-    if (core_machine_initialised(r->machine.core)) {
-        proto_uuid_print(core_machine_cluster(r->machine.core), cluster);
-        (void)printf("cluster  %s\n", cluster);
-    }
+    if (core_machine_initialised(r->machine.core))
+        (void)printf("cluster  %s\n",
+                     proto_uuid_string(core_machine_cluster(r->machine.core)).text);
     (void)printf("log      %" PRIu64 " %s, %" PRIu64 " command%s (%" PRIu64 " refused, %" PRIu64
                  " hold%s expired), %.2f s\n",
                  f->entries, f->entries == 1 ? "entry" : "entries", f->commands,
@@ -193,7 +180,7 @@ void report_text(const struct replay *r)
         (void)printf("state    at entry %" PRIu64 ", %s: %" PRIu64 " records equal, %" PRIu64
                      " dead ones deleted, %" PRIu32 " open holds\n"
                      "chain    %" PRIu64 ":%s\n",
-                     f->applied.index, time_text(f->applied.clock_us, time), f->records,
+                     f->applied.index, proto_timestamp(f->applied.clock_us).text, f->records,
                      f->records_dead, f->open_holds, f->applied.index,
                      proto_hash_print(&f->applied.chain, hash));
     if (r->o->rates)
@@ -221,10 +208,10 @@ static void put_string(const char *name, const char *s)
 
 static void put_position(const char *name, const struct core_position *p)
 {
-    char hash[PROTO_HASH_TEXT], time[40];
+    char hash[PROTO_HASH_TEXT];
     (void)printf(",\"%s\":{\"index\":%" PRIu64 ",\"term\":%" PRIu64 ",\"time\":\"%s\","
                  "\"chain\":\"%s\"}",
-                 name, p->index, p->term, time_text(p->clock_us, time),
+                 name, p->index, p->term, proto_timestamp(p->clock_us).text,
                  proto_hash_print(&p->chain, hash));
 }
 
@@ -262,9 +249,7 @@ static void put_leaders(const struct replay *r)
 static void put_org(const struct replay *r, uint32_t i, bool first)
 {
     struct row w = row_of(r, i, moment_of(r)), end = row_of(r, i, REPLAY_NOW);
-    char org[PROTO_UUID_TEXT];
-    proto_uuid_print(&w.book->org, org);
-    (void)printf("%s{\"org\":\"%s\"", first ? "" : ",", org);
+    (void)printf("%s{\"org\":\"%s\"", first ? "" : ",", proto_uuid_string(&w.book->org).text);
     put_string("name", w.book->name);
     (void)printf(",\"transactions\":%" PRIu64 ",\"sum_nanos\":%" PRId64
                  ",\"balance_nanos\":%" PRId64 ",\"drift_nanos\":%" PRId64
@@ -331,10 +316,8 @@ void report_json(const struct replay *r)
         (void)printf(",\"rates\":{\"calls\":%" PRIu64 ",\"fullest_minute\":%" PRIu32
                      ",\"its_limit\":%" PRIu32 "}",
                      r->rates.calls, r->rates.most, r->rates.most_of);
-    if (r->o->has_at) {
-        char time[40];
-        put_string("at", time_text(r->o->at_us, time));
-    }
+    if (r->o->has_at)
+        put_string("at", proto_timestamp(r->o->at_us).text);
     if (r->o->has_receipt && r->verdict.exit == REPLAY_PROVEN)
         (void)printf(",\"receipt\":%s", f->receipt[0] ? f->receipt : "{}");
     int64_t drift = put_orgs(r);

@@ -3,7 +3,7 @@
  */
 #include "tools/ctl/reconcile/books.h"
 
-#include "proto/money.h"
+#include "proto/printed.h"
 #include "tools/ctl/price.h"
 
 #include <ctype.h>
@@ -202,7 +202,6 @@ static int check_line(struct books *k, const struct books_day *day, const struct
 /* The provider shows whole cents. */
 static int check_total(struct books *k)
 {
-    char sum[PROTO_MONEY_TEXT_MAX], total[PROTO_MONEY_TEXT_MAX];
     int64_t billed = 0;
     for (size_t i = 0; i < k->n_days; i++)
         books_add(&billed, k->days[i].billed);
@@ -210,13 +209,12 @@ static int check_total(struct books *k)
     k->unseen = k->unseen > billed ? k->unseen - billed : 0;
     if (k->unseen < PROTO_CENT)
         return CTL_OK;
-    proto_money_print(billed, sum);
-    proto_money_print(args_number(k->a, "total"), total);
     return ctl_fail(k->c, CTL_USAGE, "export",
                     "the cost export has $%s from %s until %s, but --total says $%s. A page is "
                     "missing, or the export is filtered, or was downloaded too early",
-                    sum, bill_date(k->days[0].start_us).text,
-                    bill_date(k->days[k->n_days - 1].start_us + BILL_DAY_US).text, total);
+                    proto_dollars(billed).text, bill_date(k->days[0].start_us).text,
+                    bill_date(k->days[k->n_days - 1].start_us + BILL_DAY_US).text,
+                    proto_dollars(args_number(k->a, "total")).text);
 }
 
 int books_check(struct books *k)

@@ -4,6 +4,7 @@
  */
 #include "proto/admin/csv.h"
 #include "proto/base/clock.h"
+#include "proto/printed.h"
 #include "tools/ctl/price.h"
 #include "tools/ctl/reconcile/books.h"
 
@@ -86,10 +87,9 @@ static int send_rebate(struct books *k, struct books_share *s)
     const int rv = ctl_command(c, &command, &reply);
     c->out = out;
     if (reply.result.code == PROTO_ADJUST_EXCEEDS_CHARGE) {
-        char org[PROTO_UUID_TEXT];
-        proto_uuid_print(&s->org, org);
         price_warn(c, "organisation %s gets no rebate for key %u on %s: it has not paid that much",
-                   org, (unsigned)s->key, bill_date(s->day->start_us).text);
+                   proto_uuid_string(&s->org).text, (unsigned)s->key,
+                   bill_date(s->day->start_us).text);
     } else if (rv == CTL_OK || reply.result.code == PROTO_REFERENCE_USED) {
         s->line->due -= s->due;
         s->line->rebated += s->due;
