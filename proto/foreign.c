@@ -2,22 +2,19 @@
 #include "proto/foreign.h"
 
 #include "proto/base/bytes.h"
+#include "proto/str.h"
 
 #include <sodium.h>
 
-static bool begins(struct proto_str text, const char *prefix)
-{
-    return text.n >= strlen(prefix) && memcmp(text.p, prefix, strlen(prefix)) == 0;
-}
-
 bool foreign_is_key(struct proto_str text)
 {
-    return begins(text, "sk-") && !begins(text, "sk-hf-") && text.n <= FOREIGN_TEXT_MAX;
+    return proto_str_starts_with(text, "sk-") && !proto_str_starts_with(text, "sk-hf-") &&
+           text.n <= FOREIGN_TEXT_MAX;
 }
 
 bool foreign_is_public(struct proto_str public_part)
 {
-    return public_part.n == PROTO_KEY_PUBLIC_LEN && begins(public_part, "ll");
+    return public_part.n == PROTO_KEY_PUBLIC_LEN && proto_str_starts_with(public_part, "ll");
 }
 
 static bool is_well_known(const struct proto_hash *token)

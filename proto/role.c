@@ -84,17 +84,6 @@ bool proto_rights_read(uint32_t rights, unsigned kind)
     return kind <= PROTO_QUERY_LAST && (rights & to_read[kind]) != 0;
 }
 
-bool proto_role_may(unsigned role, unsigned kind)
-{
-    return proto_rights_send(proto_role_rights(role), kind);
-}
-
-bool proto_role_may_read(unsigned role, unsigned kind)
-{
-    return proto_rights_read(proto_role_rights(role), kind) ||
-           (role == PROTO_ROLE_operator && proto_query_public(kind));
-}
-
 bool proto_query_public(unsigned kind)
 {
 #define X(number, name, row, right, also) [number] = PROTO_RIGHT_##right == PROTO_RIGHT_none,

@@ -26,17 +26,6 @@ int whole_log_read(const struct whole_log *w, uint64_t first, uint64_t last, str
     return got < 0 ? got : 0;
 }
 
-unsigned migrated_command_kind(struct proto_str command)
-{
-    struct proto_reader r = proto_reader_over(command.p, command.n);
-    uint32_t fields;
-    uint64_t kind;
-    return proto_get_array_of(&r, 2) && proto_get_array(&r, &fields, UINT8_MAX) &&
-                   proto_get_uint(&r, &kind, UINT8_MAX)
-               ? (unsigned)kind
-               : 0;
-}
-
 /* True: later entries have nothing to add. A leader logs only commands that it can decode, and
  * org_create of b675346 has fewer fields than any later one. */
 static bool look_at(const struct log_entry *e, struct migrated *out)
@@ -52,7 +41,7 @@ static bool look_at(const struct log_entry *e, struct migrated *out)
         return true;
     }
     while (!out->began_old && b.left > 0 && proto_batch_next(&b, &bytes)) {
-        if (migrated_command_kind(bytes) != PROTO_CMD_org_create)
+        if (proto_command_kind(bytes.p, bytes.n) != PROTO_CMD_org_create)
             continue;
         if (proto_command_get(bytes.p, bytes.n, &command, NULL))
             return true;

@@ -36,7 +36,4 @@ __attribute__((warn_unused_result)) int migrated_find(const struct whole_log *w,
  * appended anything since. If so, *old is set to the position of the old release's last entry. */
 bool migrated_ends_log(struct log_store *log, struct core_position *old);
 
-/* Returns the kind of an encoded command of any release, or 0 if the bytes are not a command. */
-unsigned migrated_command_kind(struct proto_str command);
-
 #endif

@@ -29,7 +29,7 @@ static void note_batch(struct proof *p, const struct log_entry *e)
     if (!proto_batch_open(&b, e->data, e->len))
         return;
     while (p->change == 0 && b.left > 0 && proto_batch_next(&b, &command)) {
-        p->change_kind = migrated_command_kind(command);
+        p->change_kind = proto_command_kind(command.p, command.n);
         p->change = is_harmless(p->change_kind) ? 0 : e->index;
     }
 }

@@ -115,11 +115,6 @@ bool http_request_is_gone(const struct http_request *req)
     return req->gone;
 }
 
-bool http_request_takes_trailers(const struct http_request *req)
-{
-    return req->trailers;
-}
-
 void http_request_note_field(struct http_request *req, const char *name, const char *value)
 {
     const size_t n = strnlen(value, sizeof req->noted_value - 1);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Finds the price of the load's model in the active catalogue, or imports one if there is none.
  */
+#include "proto/row.h"
 #include "tools/bench/crew.h"
 #include "tools/bench/population.h"
 
@@ -25,16 +26,11 @@ static bool answered(struct search *s, const struct ledger_answer *a)
 static void on_totals(void *arg, const struct ledger_answer *a)
 {
     struct search *s = arg;
-    struct proto_str row;
     struct proto_totals_row totals;
     if (!answered(s, a))
         return;
-    struct proto_reader r;
-    s->failed = a->answer->code != PROTO_OK || !proto_answer_row(a->answer, &row);
-    if (!s->failed) {
-        r = proto_reader_over(row.p, row.n);
-        s->failed = !proto_totals_row_get(&r, &totals);
-    }
+    struct proto_reader r = proto_next_row(a->answer);
+    s->failed = a->answer->code != PROTO_OK || !proto_totals_row_get(&r, &totals);
     if (s->failed) {
         (void)crew_fail("totals", "the ledger's answer cannot be read");
         return;
@@ -47,12 +43,11 @@ static void on_prices(void *arg, const struct ledger_answer *a)
 {
     static struct proto_price price; /* large; one thread */
     struct search *s = arg;
-    struct proto_str row;
     if (!answered(s, a))
         return;
     s->next = (uint32_t)a->answer->next;
-    for (uint32_t i = 0; i < a->answer->n && proto_answer_row(a->answer, &row); i++) {
-        struct proto_reader r = proto_reader_over(row.p, row.n);
+    for (uint32_t i = 0; i < a->answer->n; i++) {
+        struct proto_reader r = proto_next_row(a->answer);
         if (proto_price_get(&r, &price) && proto_str_eq(price.model, proto_str_of(s->model)))
             s->found = true;
     }

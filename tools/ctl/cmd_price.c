@@ -304,8 +304,7 @@ static int read_all(struct ctl *c, const struct args *a)
 
 static const char *model_of(yyjson_mut_val *row)
 {
-    const char *name = yyjson_mut_get_str(yyjson_mut_obj_get(row, "model"));
-    return name ? name : "";
+    return admin_text_of(row, "model").p;
 }
 
 static int list(void *ctx, const struct args *a)

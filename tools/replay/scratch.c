@@ -8,18 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
-
-/* The kernel keeps the files until they are closed. */
-static void unlink_files(const char *dir)
-{
-    static const char *const files[] = {"data.mdb", "lock.mdb"};
-    char path[PATH_MAX];
-    for (size_t i = 0; i < sizeof files / sizeof *files; i++)
-        if (snprintf(path, sizeof path, "%s/%s", dir, files[i]) < (int)sizeof path)
-            (void)unlink(path);
-    (void)rmdir(dir);
-}
 
 static int copy_state(const char *backup, const char *dir, struct store_why *why)
 {
@@ -47,6 +35,6 @@ int scratch_open(struct state_store **out, const char *backup, struct store_why 
         state_store_close(*out);
         rv = store_why_set(why, -EIO, "%s: LMDB refuses to write without syncing", dir);
     }
-    unlink_files(dir);
+    files_remove(dir); /* The kernel keeps the files until they are closed. */
     return rv;
 }

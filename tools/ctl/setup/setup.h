@@ -48,8 +48,7 @@ typedef int setup_step(struct setup *s);
 /* Returns a string field of a JSON object, or "" if it has no such field. */
 static inline const char *setup_text(yyjson_mut_val *object, const char *key)
 {
-    const char *text = yyjson_mut_get_str(yyjson_mut_obj_get(object, key));
-    return text ? text : "";
+    return admin_text_of(object, key).p;
 }
 
 /* Returns whether this machine joins an existing cluster. */

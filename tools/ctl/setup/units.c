@@ -5,6 +5,7 @@
 #include "tools/ctl/setup/units.h"
 
 #include "proto/base/file.h"
+#include "proto/base/str.h"
 #include "tools/ctl/setup/child.h"
 
 #include <stdlib.h>
@@ -14,11 +15,6 @@
 #define MARK "# Written by holdfastctl setup, which may write it again. Use 'systemctl edit'.\n"
 
 static const char *const names[] = {UNITS_NODE, UNITS_EDGE, "holdfast-prices.service", UNITS_TIMER};
-
-static bool begins(const char *text, const char *with)
-{
-    return strncmp(text, with, strlen(with)) == 0;
-}
 
 static struct disk_path shipped(const struct place *p)
 {
@@ -57,7 +53,7 @@ int units_check(struct ctl *c, const struct place *p)
 /* "ExecStart=/usr/bin/holdfast-edge --config ..." gets the folder of this program. */
 static void print_line(FILE *f, const char *line, const char *bin)
 {
-    const char *program = begins(line, "Exec") ? strchr(line, '=') : NULL;
+    const char *program = base_starts_with(line, "Exec") ? strchr(line, '=') : NULL;
     if (program)
         program += 1 + strspn(program + 1, "-+!:");
     const bool quoted = program && *program == '"';
@@ -65,14 +61,14 @@ static void print_line(FILE *f, const char *line, const char *bin)
         program ? program + quoted + strcspn(program + quoted, quoted ? "\"" : " ") : NULL;
     const char *name = end ? memrchr(program, '/', (size_t)(end - program)) : NULL;
     const char *quote = strchr(bin, ' ') ? "\"" : "";
-    const bool in_home = begins(bin, "/home/") || begins(bin, "/root");
-    const bool in_tmp = begins(bin, "/tmp/") || begins(bin, "/var/tmp/");
-    if (name && begins(name, "/holdfast"))
+    const bool in_home = base_starts_with(bin, "/home/") || base_starts_with(bin, "/root");
+    const bool in_tmp = base_starts_with(bin, "/tmp/") || base_starts_with(bin, "/var/tmp/");
+    if (name && base_starts_with(name, "/holdfast"))
         disk_print(f, "%.*s%s%s%.*s%s%s\n", (int)(program - line), line, quote, bin,
                    (int)(end - name), name, quote, end + (*end == '"'));
-    else if (in_home && begins(line, "ProtectHome="))
+    else if (in_home && base_starts_with(line, "ProtectHome="))
         disk_print(f, "ProtectHome=read-only\n");
-    else if (!(in_tmp && begins(line, "PrivateTmp=")))
+    else if (!(in_tmp && base_starts_with(line, "PrivateTmp=")))
         disk_print(f, "%s\n", line);
 }
 
@@ -95,7 +91,7 @@ static int place_unit(struct ctl *c, const struct place *p, const char *name)
 {
     char *unit = base_file_read(disk_path(shipped(p).text, name).text, DISK_FILE_MAX, NULL);
     char *own = base_file_read(disk_path(OWN_UNITS, name).text, DISK_FILE_MAX, NULL);
-    char *text = unit && (!own || begins(own, MARK)) ? adapted(unit, p->bin) : NULL;
+    char *text = unit && (!own || base_starts_with(own, MARK)) ? adapted(unit, p->bin) : NULL;
     const bool found = strcmp(p->bin, "/usr/bin") == 0 || strcmp(p->bin, "/usr/local/bin") == 0;
     int rv = CTL_OK;
     if (text && found && strcmp(text + strlen(MARK), unit) == 0)
