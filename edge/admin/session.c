@@ -5,15 +5,11 @@
 #include "edge/admin/call.h"
 
 #include "proto/admin/person.h"
+#include "proto/base/str.h"
 #include "proto/foreign.h"
 
 #include <stdio.h>
 #include <strings.h>
-
-static bool begins(const char *text, const char *with)
-{
-    return strncmp(text, with, strlen(with)) == 0;
-}
 
 static const char session_cookie[] = "holdfast";
 
@@ -39,7 +35,7 @@ const char *admin_cookie_find(const struct admin_call *c, const char *name)
     (void)snprintf(start, sizeof start, "%s%s=", cookie_prefix(c), name);
     for (const char *p = http_request_header(c->req, "cookie"); p != NULL; p = strchr(p, ';')) {
         p += strspn(p, "; ");
-        if (begins(p, start))
+        if (base_starts_with(p, start))
             return p + strlen(start);
     }
     return "";
@@ -76,7 +72,7 @@ void admin_attempt_show(struct admin_call *c, const char *text)
     struct proto_text t = proto_text_over(c->attempt.credential, sizeof c->attempt.credential);
     struct proto_command_head sealed = c->command.head;
     proto_command_head_seal(&sealed);
-    if (strlen(text) == PROTO_KEY_TEXT_LEN && begins(text + 2, "-hf-") &&
+    if (strlen(text) == PROTO_KEY_TEXT_LEN && base_starts_with(text + 2, "-hf-") &&
         strspn(text + PREFIX, "0123456789abcdefghijklmnopqrstuvwxyz") == PROTO_KEY_PUBLIC_LEN)
         proto_text_raw(&t, text + PREFIX, PROTO_KEY_PUBLIC_LEN);
     else
@@ -88,7 +84,7 @@ void admin_attempt_show(struct admin_call *c, const char *text)
 /* The operator token is never passed on, so that nobody gets used to sending it here. */
 static bool refuse_credential(struct admin_call *c, const char *text, const char *why)
 {
-    if (begins(text, "op-hf-"))
+    if (base_starts_with(text, "op-hf-"))
         why = "the operator token does not work here: use 'holdfastctl web' or an admin token";
     return admin_call_fail(c, 401, proto_code_name(PROTO_UNAUTHENTICATED), "%s", why);
 }
@@ -113,7 +109,8 @@ bool admin_credential_read(struct admin_call *c)
         bearer ? field + 7 + strspn(field + 7, " ") : admin_cookie_find(c, session_cookie);
     if (bearer && c->port->config->foreign_keys && foreign_is_key(proto_str_of(text)))
         return read_foreign_key(c, text);
-    if (!(bearer ? begins(text, "ad-hf-") || begins(text, "sk-hf-") : begins(text, "wb-hf-")))
+    if (!(bearer ? base_starts_with(text, "ad-hf-") || base_starts_with(text, "sk-hf-")
+                 : base_starts_with(text, "wb-hf-")))
         return refuse_credential(c, text, "sign in, or send 'Authorization: Bearer ad-hf-...'");
     proto_key_hash((struct proto_str){text, (uint32_t)strcspn(text, "; ")}, &c->command.head.cred);
     admin_attempt_show(c, bearer ? text : "");
@@ -146,11 +143,12 @@ void admin_session_submit(struct admin_call *c, struct proto_hash *hash)
 void admin_session_start(struct admin_call *c)
 {
     const char *token = yyjson_mut_get_str(yyjson_mut_obj_get(c->body, "token"));
-    if (token != NULL && begins(token, "wb-hf-"))
+    if (token != NULL && base_starts_with(token, "wb-hf-"))
         c->attempt.way = "link";
     if (!admin_origin_check(c))
         return;
-    if (token == NULL || !(begins(token, "ad-hf-") || begins(token, "wb-hf-"))) {
+    if (token == NULL ||
+        !(base_starts_with(token, "ad-hf-") || base_starts_with(token, "wb-hf-"))) {
         refuse_credential(c, token != NULL ? token : "",
                           "this is no admin token and no sign-in link");
         return;

@@ -3,6 +3,7 @@
 
 #include "edge/serve/door.h"
 #include "edge/serve/reply.h"
+#include "proto/base/str.h"
 #include "proto/http/request.h"
 
 #define ANTHROPIC "/messages/batches"
@@ -31,17 +32,12 @@ static const struct route {
     {HTTP_METHOD_DELETE, ANTHROPIC "/", BATCH_ANTHROPIC, "", batch_delete},
 };
 
-static bool begins(const char *text, const char *front)
-{
-    return strncmp(text, front, strlen(front)) == 0;
-}
-
 /* Azure's clients have other beginnings. "": it has none of them. */
 static const char *behind_version(const char *path)
 {
     static const char *const fronts[] = {"/v1/", "/openai/v1/", "/openai/"};
     for (size_t i = 0; i < sizeof fronts / sizeof *fronts; i++)
-        if (begins(path, fronts[i]))
+        if (base_starts_with(path, fronts[i]))
             return path + strlen(fronts[i]) - 1;
     return "";
 }
@@ -50,10 +46,11 @@ static const char *behind_version(const char *path)
 static const struct route *find(const struct http_request *req, struct proto_str *id)
 {
     const char *path = behind_version(http_request_path(req));
-    if (!begins(path, "/files") && !begins(path, "/batches") && !begins(path, ANTHROPIC))
+    if (!base_starts_with(path, "/files") && !base_starts_with(path, "/batches") &&
+        !base_starts_with(path, ANTHROPIC))
         return NULL;
     for (const struct route *r = routes; r < routes + sizeof routes / sizeof *routes; r++) {
-        if (r->method != http_request_method(req) || !begins(path, r->front))
+        if (r->method != http_request_method(req) || !base_starts_with(path, r->front))
             continue;
         const char *rest = path + strlen(r->front);
         *id = (struct proto_str){rest, (uint32_t)strcspn(rest, "/")};
@@ -79,7 +76,8 @@ static bool is_served(struct batch_desk *d, struct http_request *req)
 static void start(struct batch_desk *d, struct http_request *req, const struct route *r,
                   struct proto_str id)
 {
-    const struct batch_api *api = begins(r->front, ANTHROPIC) ? &batch_anthropic : &batch_openai;
+    const struct batch_api *api =
+        base_starts_with(r->front, ANTHROPIC) ? &batch_anthropic : &batch_openai;
     batch_job_start(d, req, api, id, r->kinds, r->step);
 }
 

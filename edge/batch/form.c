@@ -1,14 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/batch/form.h"
 
+#include "proto/str.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
-
-static bool is(struct proto_str s, const char *word)
-{
-    return proto_str_eq(s, proto_str_of(word));
-}
 
 static bool refuse(struct edge_error *error, const char *why)
 {
@@ -41,7 +38,7 @@ static bool file_begins(struct batch_form *f)
     edge_multipart_open(&m, f->content_type, f->kept, f->n + n + 2);
     while (edge_multipart_next(&m, &part))
         last = part;
-    if (m.why != NULL || !is(last.name, "file"))
+    if (m.why != NULL || !proto_str_is(last.name, "file"))
         return false;
     keep_name(f, last.filename);
     return true;
@@ -98,7 +95,7 @@ static bool read_fields(struct batch_form *f, struct edge_error *error)
     edge_multipart_open(&m, f->content_type, f->kept, f->n);
     while (edge_multipart_next(&m, &part)) {
         unsigned i = 0;
-        while (i < FIELDS && !is(part.name, names[i]))
+        while (i < FIELDS && !proto_str_is(part.name, names[i]))
             i++;
         if (i == FIELDS || values[i].p != NULL)
             return edge_error_of_request(error, NULL, "invalid_form", "The field '%.*s' %s.",
@@ -108,10 +105,10 @@ static bool read_fields(struct batch_form *f, struct edge_error *error)
     }
     if (m.why != NULL || f->place != BATCH_FORM_BEHIND)
         return refuse(error, m.why != NULL ? m.why : "it has no field 'file'");
-    if (!is(values[PURPOSE], "batch"))
+    if (!proto_str_is(values[PURPOSE], "batch"))
         return edge_error_of_request(error, "purpose", "not_served",
                                      "Only files with the purpose 'batch' are served.");
-    if (values[ANCHOR].p != NULL && !is(values[ANCHOR], "created_at"))
+    if (values[ANCHOR].p != NULL && !proto_str_is(values[ANCHOR], "created_at"))
         return edge_error_of_request(error, "expires_after", "invalid_value",
                                      "'expires_after[anchor]' must be 'created_at'.");
     f->expires_s = BATCH_FILE_LIFE_S;

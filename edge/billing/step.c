@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/billing/step.h"
 
+#include "proto/str.h"
+
 #include <stdio.h>
 
 #define KEEP(to, text) ((void)snprintf(to, sizeof(to), "%s", text))
@@ -10,11 +12,6 @@ static const int64_t cents_max = PROTO_PAYMENT_MAX / PROTO_CENT;
 static bool was_done(const struct billing_work *w, enum billing_step step)
 {
     return w->done & 1U << step;
-}
-
-static bool is(struct proto_str of_row, const char *text)
-{
-    return proto_str_eq(of_row, proto_str_of(text));
 }
 
 /* Bounded, so that no sum overflows. */
@@ -127,7 +124,7 @@ static enum billing_step on_session(struct billing_work *w, yyjson_val *session)
 
 const char *billing_step_link(const struct billing_work *w)
 {
-    return w->link[0] != '\0' && is(w->row.session, w->session) ? w->link : NULL;
+    return w->link[0] != '\0' && proto_str_is(w->row.session, w->session) ? w->link : NULL;
 }
 
 /* ---- an intent that has succeeded ---- */
@@ -151,7 +148,8 @@ static enum billing_step on_succeeded(struct billing_work *w, yyjson_val *intent
                     !yyjson_is_false(yyjson_obj_get(charge, "disputed"));
     /* Only once: the owner may have chosen another card since. */
     const bool saves = first && !w->row.automatic && w->row.save_card && w->card[0] != '\0' &&
-                       w->row.customer.n > 0 && is(w->row.customer, stripe_id(intent, "customer"));
+                       w->row.customer.n > 0 &&
+                       proto_str_is(w->row.customer, stripe_id(intent, "customer"));
     return saves ? BILLING_save_card : count_losses(w);
 }
 
@@ -225,7 +223,7 @@ static bool needs_owner(yyjson_val *error)
 static enum billing_step decline(struct billing_work *w, yyjson_val *error, const char *charge)
 {
     const char *message = stripe_text(error, "message");
-    KEEP(w->charge, is(w->row.charge, charge) ? "" : charge);
+    KEEP(w->charge, proto_str_is(w->row.charge, charge) ? "" : charge);
     if (needs_owner(error))
         return reject(w, "The bank wants you to confirm the payment (authentication_required).");
     if (stripe_is(error, "advice_code", "do_not_try_again"))
@@ -241,7 +239,8 @@ static enum billing_step on_unpaid(struct billing_work *w, yyjson_val *intent)
     if (w->row.cancel || w->row.state != PROTO_PAYMENT_open)
         return was_done(w, BILLING_cancel_intent) ? undecided(w) : BILLING_cancel_intent;
     /* An earlier try has died between the decline and its report. */
-    const bool counted = w->row.declines > 0 && (w->row.charge.n == 0 || is(w->row.charge, charge));
+    const bool counted =
+        w->row.declines > 0 && (w->row.charge.n == 0 || proto_str_is(w->row.charge, charge));
     if (yyjson_is_obj(error) && (!counted || needs_owner(error)))
         return decline(w, error, charge);
     if (stripe_is(intent, "status", "requires_action"))
@@ -256,7 +255,7 @@ static enum billing_step on_unpaid(struct billing_work *w, yyjson_val *intent)
 
 static enum billing_step on_intent(struct billing_work *w, yyjson_val *intent)
 {
-    if (!is(w->row.intent, stripe_id(intent, "id")))
+    if (!proto_str_is(w->row.intent, stripe_id(intent, "id")))
         return undecided(w);
     if (stripe_is(intent, "status", "succeeded"))
         return on_succeeded(w, intent);

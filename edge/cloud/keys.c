@@ -2,6 +2,7 @@
 #include "edge/cloud/keys.h"
 
 #include "proto/plain.h"
+#include "proto/str.h"
 
 #include <stdio.h>
 #include <strings.h>
@@ -12,11 +13,6 @@
 struct aws_texts {
     struct proto_str key_id, secret, token, end;
 };
-
-static bool is(struct proto_str text, const char *word)
-{
-    return text.n == strlen(word) && strncasecmp(text.p, word, text.n) == 0;
-}
 
 /* The format of ~/.aws/credentials. inih would cut a session's token, which is a long line. */
 static struct aws_texts texts_of_profile(struct proto_str lines, const char *profile)
@@ -30,11 +26,11 @@ static struct aws_texts texts_of_profile(struct proto_str lines, const char *pro
             inside = proto_str_eq(proto_plain_item(&line, "]"), proto_str_of(profile));
         } else if (inside && line.n > 0) {
             const struct proto_str name = proto_plain_item(&line, "=");
-            if (is(name, "aws_access_key_id"))
+            if (proto_str_is_nocase(name, "aws_access_key_id"))
                 t.key_id = proto_plain_trim(line);
-            else if (is(name, "aws_secret_access_key"))
+            else if (proto_str_is_nocase(name, "aws_secret_access_key"))
                 t.secret = proto_plain_trim(line);
-            else if (is(name, "aws_session_token"))
+            else if (proto_str_is_nocase(name, "aws_session_token"))
                 t.token = proto_plain_trim(line);
         }
     }

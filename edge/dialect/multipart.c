@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/multipart.h"
 
+#include "proto/str.h"
+
 #include <strings.h>
 #include <sys/param.h>
 
@@ -11,11 +13,6 @@ static bool fail(struct edge_multipart *m, const char *why)
 }
 
 /* ---- header fields ---- */
-
-static bool is_word(struct proto_str s, const char *word)
-{
-    return s.n == strlen(word) && strncasecmp(s.p, word, s.n) == 0;
-}
 
 /* Takes the bytes before the first of `stops`, or all. */
 static struct proto_str take_until(struct proto_str *s, const char *stops)
@@ -76,16 +73,16 @@ static bool is_plain_name(struct proto_str name)
 static bool read_disposition(struct proto_str s, struct edge_form_part *part)
 {
     struct proto_str name, value;
-    if (part->name.p != NULL || !is_word(take_until(&s, "; \t"), "form-data"))
+    if (part->name.p != NULL || !proto_str_is_nocase(take_until(&s, "; \t"), "form-data"))
         return false;
     skip_blanks(&s);
     while (s.n > 0) {
         if (!take_parameter(&s, &name, &value))
             return false;
-        if (is_word(name, "filename*")) /* .NET sends it beside `filename` */
+        if (proto_str_is_nocase(name, "filename*")) /* .NET sends it beside `filename` */
             continue;
-        const bool is_name = is_word(name, "name");
-        if ((!is_name && !is_word(name, "filename")) ||
+        const bool is_name = proto_str_is_nocase(name, "name");
+        if ((!is_name && !proto_str_is_nocase(name, "filename")) ||
             !set_once(is_name ? &part->name : &part->filename, value))
             return false;
     }
@@ -101,13 +98,14 @@ static bool read_field(struct edge_multipart *m, struct proto_str line, struct e
     if (name.n == 0 || !take(&line, ':'))
         return fail(m, "a part has a line that is not a header field");
     skip_blanks(&line);
-    if (is_word(name, "content-disposition") && !read_disposition(line, part))
+    if (proto_str_is_nocase(name, "content-disposition") && !read_disposition(line, part))
         return fail(m, "a part needs one Content-Disposition with a plain name, and at most one "
                        "filename without quotes in it");
-    if (is_word(name, "content-type") && !set_once(&part->content_type, line))
+    if (proto_str_is_nocase(name, "content-type") && !set_once(&part->content_type, line))
         return fail(m, "a part has two content types");
-    if (is_word(name, "content-transfer-encoding") && !is_word(line, "binary") &&
-        !is_word(line, "8bit") && !is_word(line, "7bit"))
+    if (proto_str_is_nocase(name, "content-transfer-encoding") &&
+        !proto_str_is_nocase(line, "binary") && !proto_str_is_nocase(line, "8bit") &&
+        !proto_str_is_nocase(line, "7bit"))
         return fail(m, "a part has a transfer encoding");
     return true;
 }
@@ -135,13 +133,14 @@ static bool read_head(struct edge_multipart *m, struct edge_form_part *part)
 static bool read_boundary(const char *content_type, struct proto_str *boundary)
 {
     struct proto_str s = proto_str_of(content_type), name, value;
-    if (!is_word(take_until(&s, "; \t"), "multipart/form-data"))
+    if (!proto_str_is_nocase(take_until(&s, "; \t"), "multipart/form-data"))
         return false;
     skip_blanks(&s);
     while (s.n > 0) {
         if (!take_parameter(&s, &name, &value))
             return false;
-        if (is_word(name, "boundary") ? !set_once(boundary, value) : !is_word(name, "charset"))
+        if (proto_str_is_nocase(name, "boundary") ? !set_once(boundary, value)
+                                                  : !proto_str_is_nocase(name, "charset"))
             return false;
     }
     return boundary->n > 0 && boundary->n <= EDGE_BOUNDARY_MAX &&

@@ -4,6 +4,8 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/dialect/find.h"
+
 #include <string.h>
 #include <strings.h>
 
@@ -33,14 +35,11 @@ const char *exchange_error_text(struct edge_exchange *x)
 /* A 403 is about the request if its text has one of these words. */
 static bool is_about_request(struct edge_exchange *x)
 {
-    static const char *const words[] = {"moderation", "flagged", "guidelines", "content polic",
-                                        "safety",     "country", "region",     "territory"};
-    if (strncasecmp(x->reply.content_type, "application/json", 16) != 0)
-        return false;
-    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
-        if (strcasestr(exchange_error_text(x), words[i]) != NULL)
-            return true;
-    return false;
+    static const char *const words[] = {"moderation",    "flagged",   "guidelines",
+                                        "content polic", "safety",    "country",
+                                        "region",        "territory", NULL};
+    return strncasecmp(x->reply.content_type, "application/json", 16) == 0 &&
+           edge_text_mentions(exchange_error_text(x), words);
 }
 
 bool exchange_blames_account(struct edge_exchange *x)

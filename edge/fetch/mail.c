@@ -6,6 +6,7 @@
 
 #include "edge/fetch/trust.h"
 #include "proto/base/clock.h"
+#include "proto/str.h"
 
 #include <errno.h>
 #include <stdatomic.h>
@@ -36,22 +37,18 @@ struct fetch_mail {
 
 /* ---- the dialogue, on the mail's thread ---- */
 
-static bool begins(const char *line, size_t n, const char *start)
-{
-    return n >= strlen(start) && memcmp(line, start, strlen(start)) == 0;
-}
-
 /* The line may have the password: keep nothing of it. */
 static void note_command(struct fetch_mail *m, const char *line, size_t n)
 {
-    if (begins(line, n, "QUIT\r")) {
+    const struct proto_str command = {line, (uint32_t)n};
+    if (proto_str_starts_with(command, "QUIT\r")) {
         m->quitting = true;
         return;
     }
     m->end.code = 0; /* libcurl goes on, as with HELO after a refused EHLO */
-    if (begins(line, n, "AUTH "))
+    if (proto_str_starts_with(command, "AUTH "))
         m->end.stage = FETCH_MAIL_LOGIN;
-    else if (begins(line, n, "MAIL FROM:"))
+    else if (proto_str_starts_with(command, "MAIL FROM:"))
         m->end.stage = FETCH_MAIL_MESSAGE;
 }
 

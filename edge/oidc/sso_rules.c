@@ -6,6 +6,7 @@
 #include "proto/base/typed.h"
 #include "proto/plain.h"
 #include "proto/role.h"
+#include "proto/str.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -82,11 +83,6 @@ static yyjson_val *claim(const struct sso_claims *claims, const char *name)
     return claim_at(claims, proto_str_of(name));
 }
 
-static bool is_text(struct proto_str s, const char *text)
-{
-    return proto_str_eq(s, proto_str_of(text));
-}
-
 static bool equals(yyjson_val *value, struct proto_str wanted)
 {
     char number[24];
@@ -97,7 +93,7 @@ static bool equals(yyjson_val *value, struct proto_str wanted)
         (void)snprintf(number, sizeof number, "%" PRIu64, yyjson_get_uint(value));
         has = proto_str_of(number);
     }
-    return has.n > 0 && (is_text(wanted, "*") || proto_str_eq(has, wanted));
+    return has.n > 0 && (proto_str_is(wanted, "*") || proto_str_eq(has, wanted));
 }
 
 static bool has_value(yyjson_val *value, struct proto_str wanted)
@@ -128,18 +124,13 @@ bool sso_rules_name_hd(const struct sso_rules *rules, yyjson_val *hd)
     struct test t;
     for (unsigned i = 0; i < rules->n; i++)
         for (const char *list = rules->rule[i].tests; next_test(&list, &t);)
-            if (rules->rule[i].role != 0 && is_text(t.claim, "hd") &&
+            if (rules->rule[i].role != 0 && proto_str_is(t.claim, "hd") &&
                 (hd == NULL || equals(hd, t.value)))
                 return true;
     return false;
 }
 
 /* ---- the person ---- */
-
-static bool equals_in_any_case(struct proto_str a, const char *b)
-{
-    return a.n == strlen(b) && strncasecmp(a.p, b, a.n) == 0;
-}
 
 bool sso_domains_valid(const char *domains)
 {
@@ -152,7 +143,7 @@ bool sso_domains_valid(const char *domains)
 bool sso_domains_have(const char *domains, const char *domain)
 {
     for (struct proto_str list = proto_str_of(domains); list.n > 0 && domain[0] != '\0';)
-        if (equals_in_any_case(proto_plain_item(&list, "," BLANKS), domain))
+        if (proto_str_is_nocase(proto_plain_item(&list, "," BLANKS), domain))
             return true;
     return false;
 }
@@ -162,7 +153,7 @@ static bool denies(yyjson_val *object, const char *name)
 {
     yyjson_val *value = yyjson_obj_get(object, name);
     return value != NULL && !yyjson_is_true(value) && !equals(value, proto_str_of("1")) &&
-           !equals_in_any_case(oidc_text(value), "true");
+           !proto_str_is_nocase(oidc_text(value), "true");
 }
 
 /* xms_edov is what Entra ID has in place of email_verified. */
@@ -184,7 +175,7 @@ static const char *read_address(const struct sso_rules *rules, const struct sso_
     const struct proto_str given = oidc_text(claim(claims, "email"));
     /* address_read would also find an address inside a longer text. */
     if (given.n == 0 || address_read(given, who->address) != NULL ||
-        !equals_in_any_case(given, who->address))
+        !proto_str_is_nocase(given, who->address))
         return "the provider gave no e-mail address";
     if (!sso_domains_have(rules->domains, strrchr(who->address, '@') + 1))
         return "your e-mail address is in no domain of this sign-in";
@@ -232,10 +223,10 @@ static bool omits_groups(const struct sso_claims *claims)
 /* `email` is the address that counts. Else anybody who can type an address would get its role. */
 static bool passes(const struct test *t, const struct sso_claims *claims, struct sso_person *who)
 {
-    if (is_text(t->claim, "email"))
+    if (proto_str_is(t->claim, "email"))
         return who->no_address == NULL &&
-               (is_text(t->value, "*") || equals_in_any_case(t->value, who->address));
-    who->groups_omitted |= is_text(t->claim, "groups") && omits_groups(claims);
+               (proto_str_is(t->value, "*") || proto_str_is_nocase(t->value, who->address));
+    who->groups_omitted |= proto_str_is(t->claim, "groups") && omits_groups(claims);
     return has_value(claim_at(claims, t->claim), t->value);
 }
 

@@ -82,7 +82,7 @@ bool people_call_counts(struct admin_call *c, struct people_throttle *t, struct 
 }
 
 /* sso_use also gets FORBIDDEN for the session that it is to attach to. */
-void people_call_refused(struct admin_call *c, const struct proto_result *result)
+static void refuse(struct admin_call *c, const struct proto_result *result)
 {
     const bool of_person =
         c->command.head.kind == PROTO_CMD_sso_use && result->code == PROTO_FORBIDDEN;
@@ -97,5 +97,5 @@ void people_call_signed_in(struct admin_call *c, const struct ledger_answer *a)
     if (a->result->code == PROTO_OK)
         admin_call_reply(c, 200);
     else
-        people_call_refused(c, a->result);
+        refuse(c, a->result);
 }

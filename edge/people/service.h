@@ -56,8 +56,6 @@ bool people_call_counts(struct admin_call *c, struct people_throttle *t, struct 
                         const char *what);
 /* Sets the response's Retry-After header. */
 void people_call_retry_in(struct admin_call *c, uint64_t wait_ms);
-/* Answers the request with the error for a command that the ledger has refused. */
-void people_call_refused(struct admin_call *c, const struct proto_result *result);
 /* This callback for admin_call_submit finishes a sign-in. It answers with the session cookie
  * that admin_session_make has prepared, or with the ledger's refusal. */
 admin_step people_call_signed_in;

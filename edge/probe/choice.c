@@ -2,13 +2,9 @@
 #include "edge/probe/choice.h"
 
 #include "edge/dialect/find.h"
+#include "edge/hold/bound.h"
 
 #include <string.h>
-
-static int64_t price_of(const struct edge_price *price, unsigned unit)
-{
-    return proto_price_of(price->points, price->n_points, PROTO_CLASS_standard, unit, 0);
-}
 
 const struct edge_dialect *probe_next_api(const struct edge_route *route,
                                           const struct edge_dialect *after)
@@ -37,8 +33,8 @@ const struct edge_dialect *probe_choose_api(const struct edge_route *route, cons
     if (edge_text_mentions(name, no_text) ||
         (price != NULL && edge_media_only(price->points, price->n_points)))
         return NULL;
-    const bool only_input = price != NULL && price_of(price, PROTO_UNIT_input) > 0 &&
-                            price_of(price, PROTO_UNIT_output) <= 0;
+    const bool only_input = price != NULL && edge_unit_price(price, PROTO_UNIT_input) > 0 &&
+                            edge_unit_price(price, PROTO_UNIT_output) <= 0;
     if (text != NULL && !only_input && strcasestr(name, "embed") == NULL)
         return text;
     return edge_dialect_reaches(&edge_dialect_embeddings, route) ? &edge_dialect_embeddings : NULL;
@@ -49,7 +45,8 @@ static int64_t rank_of(const struct edge_price *price)
 {
     if (price == NULL)
         return INT64_MAX;
-    if (price_of(price, PROTO_UNIT_output) <= 0 || price_of(price, PROTO_UNIT_request) > 0)
+    if (edge_unit_price(price, PROTO_UNIT_output) <= 0 ||
+        edge_unit_price(price, PROTO_UNIT_request) > 0)
         return INT64_MAX - 1;
     return edge_price_blended(price);
 }

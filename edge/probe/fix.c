@@ -3,6 +3,8 @@
  */
 #include "edge/probe/fix.h"
 
+#include "proto/base/str.h"
+
 #include <string.h>
 
 static bool has(const char *text, const char *part)
@@ -13,12 +15,6 @@ static bool has(const char *text, const char *part)
 static bool is_https(const char *url)
 {
     return url != NULL && strncmp(url, "https:", strlen("https:")) == 0;
-}
-
-static bool ends_with(const char *text, const char *end)
-{
-    const size_t n = strlen(text), m = strlen(end);
-    return n >= m && strcmp(text + n - m, end) == 0;
 }
 
 static bool failed_at_proxy(const struct probe_call *c)
@@ -90,7 +86,7 @@ const char *probe_fix_url(const struct probe_call *c)
         (has(text, "to HTTPS port") || has(text, "to an HTTPS server") || has(text, "SSL-enabled")))
         return "this port has TLS: use https:// for base_url";
     for (size_t i = 0; i < sizeof ends / sizeof *ends; i++)
-        if (ends_with(url, ends[i].path))
+        if (base_ends_with(url, ends[i].path))
             return ends[i].fix;
     return NULL;
 }

@@ -5,6 +5,7 @@
 
 #include "proto/address.h"
 #include "proto/plain.h"
+#include "proto/str.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -31,19 +32,16 @@ const char *scim_attribute_name(enum scim_attribute a)
     return names[a];
 }
 
-static bool is(struct proto_str text, const char *word)
-{
-    return scim_take(&text, word) && text.n == 0;
-}
-
 enum scim_attribute scim_attribute_of(struct proto_str path)
 {
     path = proto_plain_trim(path);
     (void)scim_take(&path, SCIM_USER_SCHEMA ":");
     if (scim_take(&path, "emails[type eq \"work\"]") || scim_take(&path, "emails[primary eq true]"))
-        return path.n == 0 ? SCIM_EMAILS : is(path, ".value") ? SCIM_EMAIL : SCIM_OTHER;
+        return path.n == 0                           ? SCIM_EMAILS
+               : proto_str_is_nocase(path, ".value") ? SCIM_EMAIL
+                                                     : SCIM_OTHER;
     enum scim_attribute a = SCIM_USER_NAME;
-    while (a < SCIM_OTHER && !is(path, names[a]))
+    while (a < SCIM_OTHER && !proto_str_is_nocase(path, names[a]))
         a++;
     return a;
 }

@@ -4,6 +4,7 @@
 #include "edge/target/path.h"
 
 #include "edge/fetch/encode.h"
+#include "proto/base/str.h"
 
 #include <errno.h>
 #include <fnmatch.h>
@@ -79,11 +80,6 @@ bool edge_path_takes(const struct edge_provider *p, const char *model)
            (strstr(model, "..") == NULL && strcmp(model, ".") != 0);
 }
 
-static bool begins(const char *text, const char *beginning)
-{
-    return strncmp(text, beginning, strlen(beginning)) == 0;
-}
-
 static void put_model(struct proto_text *t, const char *before, const char *model,
                       const char *after)
 {
@@ -98,19 +94,20 @@ static void put_deployment(struct proto_text *t, const char *path, const char *m
     static const char *const deployed[] = {"/chat/", "/completions", "/embeddings", "/audio/",
                                            "/images/"};
     for (size_t i = 0; i < sizeof deployed / sizeof *deployed; i++)
-        if (begins(path, deployed[i]))
+        if (base_starts_with(path, deployed[i]))
             put_model(t, "/deployments/", model, path);
 }
 
 static void put_vertex(struct proto_text *t, const char *path, const char *model, bool stream)
 {
     static const char claude[] = "/publishers/anthropic/models/";
-    if (begins(path, "/messages/count_tokens")) {
+    if (base_starts_with(path, "/messages/count_tokens")) {
         put_model(t, claude, "count-tokens", ":rawPredict");
-    } else if (begins(path, "/messages")) {
+    } else if (base_starts_with(path, "/messages")) {
         put_model(t, claude, model, stream ? ":streamRawPredict" : ":rawPredict");
     } else {
-        proto_text_put(t, begins(path, "/models/") ? "/publishers/google" : "/endpoints/openapi");
+        proto_text_put(t, base_starts_with(path, "/models/") ? "/publishers/google"
+                                                             : "/endpoints/openapi");
         proto_text_put(t, path);
     }
 }
