@@ -172,6 +172,20 @@ void admin_call_refused(struct admin_call *c, const struct proto_result *result)
     admin_call_fail_as(c, status, proto_code_name(result->code), why, NULL);
 }
 
+void admin_call_decided(struct admin_call *c, const struct ledger_answer *a)
+{
+    if (a->result->code == PROTO_OK)
+        admin_call_reply(c, 200);
+    else
+        admin_call_refused(c, a->result);
+}
+
+bool admin_answer_row(const struct ledger_answer *a, unsigned query, union admin_row *row)
+{
+    struct proto_str bytes;
+    return proto_answer_row(a->answer, &bytes) && admin_row_get(query, bytes, row);
+}
+
 /* ---- the ledger ---- */
 
 static void unavailable(struct admin_call *c)

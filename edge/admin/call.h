@@ -107,6 +107,11 @@ bool admin_call_fail_field(struct admin_call *c, const char *field, const char *
 void admin_call_busy(struct admin_call *c);
 /* Fails with the ledger's refusal of c->command. */
 void admin_call_refused(struct admin_call *c, const struct proto_result *result);
+/* Answers with status 200 if the ledger has accepted c->command, and else with its refusal. */
+void admin_call_decided(struct admin_call *c, const struct ledger_answer *a);
+/* Decodes the next row of the ledger's answer to a query of the kind `query`. Returns false if no
+ * row is left, or if the row is malformed. */
+bool admin_answer_row(const struct ledger_answer *a, unsigned query, union admin_row *row);
 /* Sends c->query; c->command. */
 void admin_call_ask(struct admin_call *c, admin_step *then);
 void admin_call_submit(struct admin_call *c, admin_step *then);

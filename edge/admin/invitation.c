@@ -34,10 +34,8 @@ static void on_shown(struct admin_call *c, const struct ledger_answer *a)
         ADMIN_COLUMN(identity, sso_only, SWITCH),
         ADMIN(identity, "expires", expires_us, TIME, NULL),
         {0}};
-    struct proto_str bytes;
     union admin_row row;
-    if (!proto_answer_row(a->answer, &bytes) || !admin_row_get(PROTO_QUERY_whoami, bytes, &row) ||
-        row.whoami.invite == 0) {
+    if (!admin_answer_row(a, PROTO_QUERY_whoami, &row) || row.whoami.invite == 0) {
         refuse_link(c);
         return;
     }

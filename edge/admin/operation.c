@@ -183,9 +183,8 @@ static void on_identity(struct admin_call *c, const struct ledger_answer *a)
 {
     const uint32_t may_export =
         PROTO_RIGHT_export | PROTO_RIGHT_call; /* a key: only its own rows */
-    struct proto_str bytes;
     union admin_row row;
-    if (!proto_answer_row(a->answer, &bytes) || !admin_row_get(PROTO_QUERY_whoami, bytes, &row)) {
+    if (!admin_answer_row(a, PROTO_QUERY_whoami, &row)) {
         unreadable(c);
         return;
     }

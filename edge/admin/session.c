@@ -117,14 +117,6 @@ bool admin_credential_read(struct admin_call *c)
     return bearer || admin_origin_check(c);
 }
 
-static void on_started(struct admin_call *c, const struct ledger_answer *a)
-{
-    if (a->result->code == PROTO_OK)
-        admin_call_reply(c, 200);
-    else
-        admin_call_refused(c, a->result);
-}
-
 /* The session's secret is made here. Nobody can bring one along. */
 void admin_session_make(struct admin_call *c, struct proto_hash *hash)
 {
@@ -137,7 +129,7 @@ void admin_session_make(struct admin_call *c, struct proto_hash *hash)
 void admin_session_submit(struct admin_call *c, struct proto_hash *hash)
 {
     admin_session_make(c, hash);
-    admin_call_submit(c, on_started);
+    admin_call_submit(c, admin_call_decided);
 }
 
 void admin_session_start(struct admin_call *c)

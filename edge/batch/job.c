@@ -7,6 +7,7 @@
 #include "proto/base/bytes.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
+#include "proto/row.h"
 
 #include <sodium.h>
 #include <stdlib.h>
@@ -97,10 +98,7 @@ bool batch_job_has_rows(struct batch_job *j, const struct ledger_answer *a)
 
 bool batch_job_next_row(const struct ledger_answer *a, struct proto_batch_row *row)
 {
-    struct proto_str bytes;
-    if (!proto_answer_row(a->answer, &bytes))
-        return false;
-    struct proto_reader reader = proto_reader_over(bytes.p, bytes.n);
+    struct proto_reader reader = proto_next_row(a->answer);
     return proto_batch_row_get(&reader, row);
 }
 
@@ -148,11 +146,8 @@ static uint64_t mark_of(const struct proto_rules_row *rules, const struct edge_p
 
 static bool take_rules(struct batch_job *j, struct proto_answer *answer)
 {
-    struct proto_str bytes;
     struct proto_rules_row row;
-    if (!proto_answer_row(answer, &bytes))
-        return false;
-    struct proto_reader reader = proto_reader_over(bytes.p, bytes.n);
+    struct proto_reader reader = proto_next_row(answer);
     if (!proto_rules_row_get(&reader, &row))
         return false;
     edge_policy_release(j->policy);

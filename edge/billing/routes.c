@@ -23,9 +23,7 @@ static void run(struct admin_call *c, const struct admin_operation *op,
 static bool read_row(struct admin_call *c, const struct ledger_answer *a, unsigned query,
                      union admin_row *row)
 {
-    struct proto_str bytes;
-    if (a->outcome == LEDGER_ANSWERED && proto_answer_row(a->answer, &bytes) &&
-        admin_row_get(query, bytes, row))
+    if (a->outcome == LEDGER_ANSWERED && admin_answer_row(a, query, row))
         return true;
     admin_call_fail(c, 503, "unavailable", "the ledger is not available; nothing was changed");
     return false;

@@ -93,12 +93,10 @@ static void on_spend(struct admin_call *c, const struct ledger_answer *a)
     struct litellm_job *j = c->own;
     const int64_t before = litellm_number_in(j->it.note, LITELLM_spend);
     union admin_row row = {.usage.spent = 0};
-    struct proto_str bytes;
     c->takes_refusals = false;
     c->party.work = c->op->query ? ADMIN_READS : ADMIN_OTHER_WORK;
     if (a->answer->code != PROTO_OK ||
-        (a->answer->n > 0 &&
-         !(proto_answer_row(a->answer, &bytes) && admin_row_get(PROTO_QUERY_usage, bytes, &row))) ||
+        (a->answer->n > 0 && !admin_answer_row(a, PROTO_QUERY_usage, &row)) ||
         !proto_add(row.usage.spent > 0 ? row.usage.spent : 0, before > 0 ? before : 0,
                    &j->it.spend))
         j->it.spend = LITELLM_NONE;

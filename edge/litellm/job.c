@@ -180,9 +180,8 @@ void litellm_submit_if(struct litellm_job *j, bool needed)
 static void on_identity(struct admin_call *c, const struct ledger_answer *a)
 {
     struct litellm_job *j = c->own;
-    struct proto_str bytes;
     union admin_row row;
-    if (!proto_answer_row(a->answer, &bytes) || !admin_row_get(PROTO_QUERY_whoami, bytes, &row)) {
+    if (!admin_answer_row(a, PROTO_QUERY_whoami, &row)) {
         admin_call_fail(c, 502, "", "the ledger's answer cannot be read");
         return;
     }

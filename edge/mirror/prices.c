@@ -7,6 +7,7 @@
 #include "edge/mirror/price_table.h"
 #include "proto/base/check.h"
 #include "proto/base/log.h"
+#include "proto/row.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -84,19 +85,11 @@ static void activate(struct edge_prices *p)
         p->on_loaded(p->loaded_arg);
 }
 
-static bool read_totals(struct proto_answer *answer, struct proto_totals_row *row)
-{
-    struct proto_str bytes;
-    if (!proto_answer_row(answer, &bytes))
-        return false;
-    struct proto_reader r = proto_reader_over(bytes.p, bytes.n);
-    return proto_totals_row_get(&r, row);
-}
-
 static void take_totals(struct edge_prices *p, struct proto_answer *answer)
 {
     struct proto_totals_row row;
-    if (!read_totals(answer, &row)) {
+    struct proto_reader r = proto_next_row(answer);
+    if (!proto_totals_row_get(&r, &row)) {
         finish(p, false);
     } else if (p->step == STEP_CONFIRM && p->incoming->version == row.price_version &&
                p->rows == row.price_rows) {

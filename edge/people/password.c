@@ -94,14 +94,6 @@ void people_password_use(struct admin_call *c)
 
 /* ---- a new password ---- */
 
-static void on_set(struct admin_call *c, const struct ledger_answer *a)
-{
-    if (a->result->code == PROTO_OK)
-        admin_call_reply(c, 200);
-    else
-        admin_call_refused(c, a->result);
-}
-
 static void on_proof_to_set(void *arg, const struct proto_hash *proof)
 {
     struct admin_call *c = arg;
@@ -110,7 +102,7 @@ static void on_proof_to_set(void *arg, const struct proto_hash *proof)
         return;
     }
     c->command.body.password_set.proof = *proof;
-    admin_call_submit(c, on_set);
+    admin_call_submit(c, admin_call_decided);
 }
 
 static void set_for(struct admin_call *c, struct proto_str sealed, struct people_password *password)
@@ -133,9 +125,8 @@ static void set_for(struct admin_call *c, struct proto_str sealed, struct people
 static void on_sender(struct admin_call *c, const struct ledger_answer *a)
 {
     struct people_password password;
-    struct proto_str bytes;
     union admin_row row;
-    if (!proto_answer_row(a->answer, &bytes) || !admin_row_get(PROTO_QUERY_whoami, bytes, &row)) {
+    if (!admin_answer_row(a, PROTO_QUERY_whoami, &row)) {
         admin_call_fail(c, 502, "protocol", "the ledger's answer cannot be read");
         return;
     }
@@ -145,7 +136,7 @@ static void on_sender(struct admin_call *c, const struct ledger_answer *a)
     c->command.head.org = row.whoami.org;
     vault_proof(admin_call_vault(c), &c->command.body.password_set.vault);
     if (password.n == 0 || row.whoami.member == 0)
-        admin_call_submit(c, on_set);
+        admin_call_submit(c, admin_call_decided);
     else if (password.n < PEOPLE_PASSWORD_MIN)
         admin_call_fail_field(c, "password", " is too short: it needs at least 15 characters");
     else

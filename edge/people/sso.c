@@ -86,10 +86,8 @@ static bool may_attach(enum sso_purpose purpose, const struct proto_identity *wh
 static void on_known(struct admin_call *c, const struct ledger_answer *a)
 {
     struct sso_visit *v = c->own;
-    struct proto_str bytes;
     union admin_row row;
-    if (proto_answer_row(a->answer, &bytes) && admin_row_get(PROTO_QUERY_whoami, bytes, &row) &&
-        may_attach(v->flow.purpose, &row.whoami))
+    if (admin_answer_row(a, PROTO_QUERY_whoami, &row) && may_attach(v->flow.purpose, &row.whoami))
         sso_visit_discover(v, send_to_provider);
     else
         sso_refuse_attaching(c, v->flow.purpose);

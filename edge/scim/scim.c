@@ -4,6 +4,7 @@
 #include "edge/scim/scim.h"
 
 #include "edge/scim/request.h"
+#include "proto/row.h"
 
 static const char no_token[] =
     "send 'Authorization: Bearer sc-hf-...': a SCIM token that is neither "
@@ -67,9 +68,7 @@ static void on_identity(struct admin_call *c, const struct ledger_answer *a)
     static const struct admin_operation reads = {.query = PROTO_QUERY_scim_users};
     struct proto_answer answer = *a->answer;
     struct proto_identity who = {0};
-    struct proto_str row = {"", 0};
-    (void)proto_answer_row(&answer, &row);
-    struct proto_reader reader = proto_reader_over(row.p, row.n);
+    struct proto_reader reader = proto_next_row(&answer);
     c->takes_refusals = false;
     c->op = &reads;
     if (answer.code != PROTO_OK || !proto_identity_get(&reader, &who) ||

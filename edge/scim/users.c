@@ -11,6 +11,7 @@
 #include "proto/address.h"
 #include "proto/bounds.h"
 #include "proto/plain.h"
+#include "proto/row.h"
 
 #include <stdio.h>
 
@@ -26,10 +27,7 @@ static void ask(struct admin_call *c, struct proto_query_head head, admin_step *
 
 static bool next_row(struct proto_answer *answer, struct proto_scim_row *row)
 {
-    struct proto_str bytes;
-    if (!proto_answer_row(answer, &bytes))
-        return false;
-    struct proto_reader reader = proto_reader_over(bytes.p, bytes.n);
+    struct proto_reader reader = proto_next_row(answer);
     return proto_scim_row_get(&reader, row);
 }
 

@@ -3,6 +3,7 @@
 
 #include "proto/base/log.h"
 #include "proto/query.h"
+#include "proto/row.h"
 #include "proto/text.h"
 
 #include <errno.h>
@@ -102,21 +103,18 @@ static void on_decided(void *arg, const struct ledger_answer *a)
 static void on_identity(void *arg, const struct ledger_answer *a)
 {
     struct edge_settlement *x = arg;
-    struct proto_str bytes;
     struct proto_identity identity;
     if (a->outcome != LEDGER_ANSWERED || a->answer == NULL) {
         try_later(x);
         return;
     }
-    if (proto_answer_row(a->answer, &bytes)) { /* a revoked key has one, too */
-        struct proto_reader r = proto_reader_over(bytes.p, bytes.n);
-        if (proto_identity_get(&r, &identity) && !proto_uuid_none(&identity.org)) {
-            x->request.command.head.org = identity.org;
-            if (x->request.command.head.kind == PROTO_CMD_release) /* it may cancel the reserve */
-                x->request.command.head.cred = x->request.cred;
-            try_now(x);
-            return;
-        }
+    struct proto_reader r = proto_next_row(a->answer); /* a revoked key has one, too */
+    if (proto_identity_get(&r, &identity) && !proto_uuid_none(&identity.org)) {
+        x->request.command.head.org = identity.org;
+        if (x->request.command.head.kind == PROTO_CMD_release) /* it may cancel the reserve */
+            x->request.command.head.cred = x->request.cred;
+        try_now(x);
+        return;
     }
     /* The ledger does not know the key, so it has refused the reserve, and there is no hold. */
     struct edge_settled settled = {0};

@@ -15,6 +15,7 @@
 #include "edge/batch/poller/job.h"
 
 #include "edge/dialect/json.h"
+#include "proto/row.h"
 
 #include <stdio.h>
 
@@ -65,10 +66,8 @@ static struct poller_remote *candidate(struct poller_job *j)
 
 static void on_twins(struct poller_job *j, const struct ledger_answer *a)
 {
-    struct proto_str bytes = {0};
     struct proto_batch_row row;
-    const bool has_row = proto_answer_row(a->answer, &bytes);
-    struct proto_reader r = proto_reader_over(has_row ? bytes.p : "", bytes.n);
+    struct proto_reader r = proto_next_row(a->answer);
     if (!proto_batch_row_get(&r, &row) || row.state != PROTO_BATCH_creating)
         poller_job_end(j, POLLER_taken);
     else
