@@ -5,6 +5,7 @@
 #include "edge/dialect/amend.h"
 
 #include "edge/dialect/body.h"
+#include "edge/dialect/each.h"
 #include "edge/dialect/find.h"
 
 #include <stdlib.h>
@@ -52,16 +53,14 @@ bool edge_call_hides_customer(const struct edge_call *call, const struct edge_ro
 static void put_words(struct proto_text *t, yyjson_val *value, unsigned depth)
 {
     static const char *const quotes[] = {"input", "body", "request", NULL};
-    size_t i, max;
-    yyjson_val *name, *item;
     if (yyjson_is_str(value)) {
         proto_text_raw(t, yyjson_get_str(value), strnlen(yyjson_get_str(value), WORDS_BYTES / 4));
         proto_text_put(t, "\n");
     } else if (yyjson_is_arr(value) && depth < WORDS_DEPTH) {
-        yyjson_arr_foreach(value, i, max, item) put_words(t, item, depth + 1);
+        EDGE_JSON_EACH (item, value)
+            put_words(t, item, depth + 1);
     } else if (depth < WORDS_DEPTH) {
-        yyjson_obj_foreach(value, i, max, name, item)
-        {
+        EDGE_JSON_EACH_FIELD (name, item, value) {
             if (!edge_json_among(name, quotes))
                 put_words(t, item, depth + 1);
         }

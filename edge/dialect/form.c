@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/form.h"
 
+#include "edge/dialect/each.h"
 #include "edge/dialect/multipart.h"
 #include "proto/base/random.h"
 
@@ -149,13 +150,10 @@ int edge_form_add_field(const struct edge_form *form, const char *name, struct p
 int edge_form_add_member(const struct edge_form *form, const char *name, yyjson_val *value,
                          struct base_buf *out)
 {
-    size_t i, n;
-    yyjson_val *item;
     int rc = 0;
     if (!yyjson_is_arr(value))
         return edge_form_add_field(form, name, edge_json_str(value), out);
-    yyjson_arr_foreach(value, i, n, item)
-    {
+    EDGE_JSON_EACH (item, value) {
         if (rc == 0)
             rc = edge_form_add_field(form, name, edge_json_str(item), out);
     }

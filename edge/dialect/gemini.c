@@ -3,6 +3,7 @@
  */
 #include "edge/dialect/gemini.h"
 
+#include "edge/dialect/each.h"
 #include "edge/target/gemini.h"
 
 #include <stdio.h>
@@ -27,10 +28,7 @@ static bool read_modality(struct edge_call *call, yyjson_val *modality, struct e
 static bool read_format(struct edge_call *call, yyjson_val *format, struct edge_error *error)
 {
     static const char *const none[] = {NULL};
-    size_t i, n;
-    yyjson_val *key, *value;
-    yyjson_obj_foreach(format, i, n, key, value)
-    {
+    EDGE_JSON_EACH_FIELD (key, value, format) {
         if (edge_json_given(value))
             (void)read_modality(call, key, error);
     }
@@ -41,11 +39,11 @@ static bool read_format(struct edge_call *call, yyjson_val *format, struct edge_
 static bool has_stored_voice(yyjson_val *value)
 {
     static const char *const ids[] = {"voice_", "voices/", NULL};
-    size_t i, n;
-    yyjson_val *key, *item;
     bool found = edge_json_begins(value, ids);
-    yyjson_arr_foreach(value, i, n, item) found = found || has_stored_voice(item);
-    yyjson_obj_foreach(value, i, n, key, item) found = found || has_stored_voice(item);
+    EDGE_JSON_EACH (item, value)
+        found = found || has_stored_voice(item);
+    EDGE_JSON_EACH_FIELD (key, item, value)
+        found = found || has_stored_voice(item);
     return found;
 }
 
@@ -203,17 +201,15 @@ static void edit_models(const struct edge_call *call, const struct edge_route *r
                         int64_t max_output, const struct edge_members *found,
                         struct edge_edits *edits)
 {
-    size_t i, n;
     const char *name = call->dialect->free ? "generateContentRequest" : "requests";
-    yyjson_val *request, *inner = edge_gemini_get(call->root, name);
+    yyjson_val *inner = edge_gemini_get(call->root, name);
     (void)max_output;
     edit_model(call, route, call->root, 0, edits);
     if (call->dialect->read == read_embed || inner == NULL)
         return;
     struct edge_span item = {.end = found->value[edge_gemini_member_of(call->root, name)].at};
     edit_model(call, route, inner, item.end, edits);
-    yyjson_arr_foreach(inner, i, n, request)
-    {
+    EDGE_JSON_EACH (request, inner) {
         item = edge_item_next(call->body, call->body_len, item.end);
         edit_model(call, route, request, item.at, edits);
     }

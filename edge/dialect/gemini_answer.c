@@ -4,6 +4,8 @@
  */
 #include "edge/dialect/gemini.h"
 
+#include "edge/dialect/each.h"
+
 #include <sys/param.h>
 
 /* ---- the report ---- */
@@ -18,11 +20,8 @@ static int64_t count_of(yyjson_val *object, const char *name)
 
 static int64_t count_of_modality(yyjson_val *report, const char *name, const char *modality)
 {
-    size_t i, n;
     int64_t sum = 0;
-    yyjson_val *item, *details = edge_gemini_get(report, name);
-    yyjson_arr_foreach(details, i, n, item)
-    {
+    EDGE_JSON_EACH (item, edge_gemini_get(report, name)) {
         if (yyjson_equals_str(yyjson_obj_get(item, "modality"), modality))
             sum += count_of(item, "tokenCount");
     }
@@ -94,11 +93,9 @@ static int64_t count_queries(yyjson_val *queries)
 {
     enum { COMPARED_MAX = 64 };
     struct proto_str seen[COMPARED_MAX];
-    size_t i, n, kept = 0;
+    size_t kept = 0;
     int64_t count = 0;
-    yyjson_val *item;
-    yyjson_arr_foreach(queries, i, n, item)
-    {
+    EDGE_JSON_EACH (item, queries) {
         const struct proto_str query = edge_json_str(item);
         size_t at = 0;
         while (at < kept && !proto_str_eq(seen[at], query))
@@ -114,10 +111,7 @@ static int64_t count_queries(yyjson_val *queries)
 
 static bool has_chunk(yyjson_val *grounding, const char *kind)
 {
-    size_t i, n;
-    yyjson_val *chunk, *chunks = edge_gemini_get(grounding, "groundingChunks");
-    yyjson_arr_foreach(chunks, i, n, chunk)
-    {
+    EDGE_JSON_EACH (chunk, edge_gemini_get(grounding, "groundingChunks")) {
         if (edge_json_given(yyjson_obj_get(chunk, kind)))
             return true;
     }
@@ -154,10 +148,7 @@ static void add_queries(const struct edge_call *call, yyjson_val *answer, yyjson
 
 static void meter_parts(struct edge_meter *meter, yyjson_val *parts)
 {
-    size_t i, n;
-    yyjson_val *part;
-    yyjson_arr_foreach(parts, i, n, part)
-    {
+    EDGE_JSON_EACH (part, parts) {
         edge_meter_strings(meter, yyjson_obj_get(part, "text"));
         edge_meter_strings(meter, edge_gemini_get(part, "functionCall"));
         edge_meter_strings(meter, edge_gemini_get(part, "executableCode"));
@@ -168,11 +159,8 @@ static void meter_parts(struct edge_meter *meter, yyjson_val *parts)
 static void meter_candidates(const struct edge_call *call, struct edge_meter *meter,
                              yyjson_val *answer)
 {
-    size_t i, n;
     struct queries queries = {0};
-    yyjson_val *candidate, *candidates = yyjson_obj_get(answer, "candidates");
-    yyjson_arr_foreach(candidates, i, n, candidate)
-    {
+    EDGE_JSON_EACH (candidate, yyjson_obj_get(answer, "candidates")) {
         const int64_t index = count_of(candidate, "index");
         meter_parts(meter, yyjson_obj_get(yyjson_obj_get(candidate, "content"), "parts"));
         yyjson_val *grounding = edge_gemini_get(candidate, "groundingMetadata");

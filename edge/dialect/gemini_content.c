@@ -2,6 +2,7 @@
  * The turns and tools of a request to Gemini's API: what they add to the bound of its input.
  */
 #include "edge/dialect/audio.h"
+#include "edge/dialect/each.h"
 #include "edge/dialect/gemini.h"
 #include "edge/dialect/image.h"
 
@@ -93,12 +94,9 @@ static bool read_part(struct edge_call *call, yyjson_val *part, struct edge_erro
                                         "partMetadata",
                                         "speechMetadata",
                                         NULL};
-    size_t i, n;
-    yyjson_val *key, *value;
     if (!edge_gemini_object(part, "parts", read, error))
         return false;
-    yyjson_obj_foreach(part, i, n, key, value)
-    {
+    EDGE_JSON_EACH_FIELD (key, value, part) {
         if (edge_json_given(value) && !edge_gemini_is_among(key, texts) &&
             !edge_gemini_is_among(key, read))
             edge_parts_window(&call->parts, "a content part that is not text");
@@ -131,12 +129,9 @@ bool edge_gemini_read_tool(struct edge_call *call, yyjson_val *tool, struct edge
     static const char *const stored[] = {"fileSearch", "retrieval", NULL};
     static const char *const searches[] = {"googleSearch", "googleSearchRetrieval", NULL};
     static const char *const maps[] = {"googleMaps", NULL};
-    size_t i, n;
-    yyjson_val *key, *value;
     if (!edge_gemini_object(tool, "tools", stored, error))
         return false;
-    yyjson_obj_foreach(tool, i, n, key, value)
-    {
+    EDGE_JSON_EACH_FIELD (key, value, tool) {
         if (!edge_json_given(value))
             continue;
         if (edge_gemini_is_among(key, stored))

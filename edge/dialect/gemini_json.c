@@ -3,6 +3,8 @@
  */
 #include "edge/dialect/gemini.h"
 
+#include "edge/dialect/each.h"
+
 #include <ctype.h>
 
 static bool spells(yyjson_val *key, const char *name)
@@ -26,10 +28,7 @@ int edge_gemini_member_of(yyjson_val *object, const char *name)
 
 yyjson_val *edge_gemini_get(yyjson_val *object, const char *name)
 {
-    size_t i, n;
-    yyjson_val *key, *value;
-    yyjson_obj_foreach(object, i, n, key, value)
-    {
+    EDGE_JSON_EACH_FIELD (key, value, object) {
         if (spells(key, name))
             return value;
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Counts the text that a model has generated. Estimates rest on it, so other bytes must not count.
  */
+#include "edge/dialect/each.h"
 #include "edge/dialect/json.h"
 #include "edge/dialect/letters.h"
 #include "edge/dialect/outline.h"
@@ -60,8 +61,6 @@ static void add_strings(struct edge_meter *meter, yyjson_val *value, unsigned de
                                          "logprobs",
                                          "images",
                                          NULL};
-    size_t i, max;
-    yyjson_val *key, *item;
     if (meter->outline != NULL && meter->outline->count(meter, value))
         return;
     if (yyjson_is_str(value) && !has_data_url(value))
@@ -69,11 +68,11 @@ static void add_strings(struct edge_meter *meter, yyjson_val *value, unsigned de
     if (depth == TEXT_DEPTH_MAX)
         return;
     if (yyjson_is_arr(value)) {
-        yyjson_arr_foreach(value, i, max, item) add_strings(meter, item, depth + 1);
+        EDGE_JSON_EACH (item, value)
+            add_strings(meter, item, depth + 1);
     } else if (yyjson_is_obj(value) &&
                !yyjson_equals_str(yyjson_obj_get(value, "type"), "reasoning.encrypted")) {
-        yyjson_obj_foreach(value, i, max, key, item)
-        {
+        EDGE_JSON_EACH_FIELD (key, item, value) {
             if (yyjson_equals_str(key, "content") ||
                 (!edge_json_among(key, labels) && !repeats_reasoning(value, key)))
                 add_strings(meter, item, depth + 1);

@@ -3,6 +3,7 @@
  */
 #include "edge/dialect/others.h"
 
+#include "edge/dialect/each.h"
 #include "edge/dialect/openai.h"
 
 #include <sys/param.h>
@@ -21,8 +22,7 @@ static bool read_unknown_fallbacks(struct edge_parts *parts)
 bool edge_fallbacks_read(struct edge_call *call, struct edge_error *error)
 {
     struct edge_parts *parts = &call->parts;
-    size_t i, n;
-    yyjson_val *entry, *list = yyjson_obj_get(call->root, "fallbacks");
+    yyjson_val *list = yyjson_obj_get(call->root, "fallbacks");
     if (!edge_json_given(list))
         return true;
     if (yyjson_equals_str(list, "default")) {
@@ -31,8 +31,7 @@ bool edge_fallbacks_read(struct edge_call *call, struct edge_error *error)
     }
     if (!yyjson_is_arr(list) || yyjson_arr_size(list) > EDGE_OTHERS_MAX)
         return read_unknown_fallbacks(parts);
-    yyjson_arr_foreach(list, i, n, entry)
-    {
+    EDGE_JSON_EACH (entry, list) {
         struct edge_other *other = &parts->others[parts->n_others++];
         yyjson_val *model = yyjson_obj_get(entry, "model");
         yyjson_val *max_tokens = yyjson_obj_get(entry, "max_tokens");

@@ -6,6 +6,8 @@
  */
 #include "edge/dialect/openai.h"
 
+#include "edge/dialect/each.h"
+
 #include <sys/param.h>
 
 static const struct edge_cost_member members[] = {
@@ -17,11 +19,8 @@ static const struct edge_cost_member members[] = {
 static int64_t queries_of(yyjson_val *commands)
 {
     static const char *const reads[] = {"open", "click", "find", "screenshot", NULL};
-    size_t i, n;
-    yyjson_val *name, *items;
     int64_t queries = 0;
-    yyjson_obj_foreach(commands, i, n, name, items)
-    {
+    EDGE_JSON_EACH_FIELD (name, items, commands) {
         if (!edge_json_among(name, reads))
             queries += (int64_t)yyjson_arr_size(items);
     }
@@ -32,15 +31,12 @@ static int64_t queries_of(yyjson_val *commands)
 static bool read_message(struct edge_call *call, yyjson_val *item, struct edge_error *error)
 {
     static const char *const types[] = {"message", "agent_message", NULL};
-    size_t i, n;
-    yyjson_val *part;
     if (!edge_body_object(call, item, "input", EDGE_JSON_MEMBERS_MAX, error))
         return false;
     if (!edge_json_among(yyjson_obj_get(item, "type"), types))
         return edge_error_of_request(error, "input", "not_served",
                                      "The 'input' of a search may have only messages.");
-    yyjson_arr_foreach(yyjson_obj_get(item, "content"), i, n, part)
-    {
+    EDGE_JSON_EACH (part, yyjson_obj_get(item, "content")) {
         if (!edge_body_object(call, part, "input", EDGE_JSON_MEMBERS_MAX, error) ||
             !edge_body_own(part, "file_id", error))
             return false;

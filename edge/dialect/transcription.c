@@ -7,6 +7,7 @@
  */
 #include "edge/dialect/transcription.h"
 
+#include "edge/dialect/each.h"
 #include "edge/dialect/form.h"
 #include "edge/dialect/openai.h"
 #include "proto/money.h"
@@ -55,10 +56,7 @@ static const struct edge_cost_member members[] = {
 
 static void read_samples(struct edge_parts *parts, yyjson_val *samples)
 {
-    size_t i, n;
-    yyjson_val *sample;
-    yyjson_arr_foreach(samples, i, n, sample)
-    {
+    EDGE_JSON_EACH (sample, samples) {
         parts->tokens += (int64_t)SAMPLE_SECONDS * HEARD_TOKENS - (int64_t)edge_json_str(sample).n;
     }
 }
@@ -78,10 +76,7 @@ static bool may_mean(const char *field, const char *name)
 /* A field that decides the cost has one spelling. Samples of speakers cost no more than their bytes. */
 static bool check_names(struct edge_call *call, struct edge_error *error)
 {
-    size_t i, n;
-    yyjson_val *key, *value;
-    yyjson_obj_foreach(call->root, i, n, key, value)
-    {
+    EDGE_JSON_EACH_FIELD (key, value, call->root) {
         const char *field = yyjson_get_str(key);
         for (const struct edge_cost_member *m = members; m->name != NULL; m++) {
             if (m->kind == EDGE_COST_FREE || strcmp(field, m->name) == 0 ||
@@ -157,13 +152,10 @@ static int64_t tokens_of_transcript(const struct edge_call *call, const struct e
 static int write_form(const struct edge_call *call, const char *model, struct base_buf *out)
 {
     static const char *const left_out[] = {"model", "user", EDGE_FORM_FILE, NULL};
-    size_t i, n;
-    yyjson_val *name, *value;
     int rc = edge_form_add_field(call->form, "model", proto_str_of(model), out);
     const bool text = yyjson_equals_str(yyjson_obj_get(call->root, "response_format"), "text");
     const char *format = asks_verbose(call) ? "verbose_json" : text ? "json" : NULL;
-    yyjson_obj_foreach(call->root, i, n, name, value)
-    {
+    EDGE_JSON_EACH_FIELD (name, value, call->root) {
         if (rc == 0 && !edge_json_among(name, left_out) &&
             (format == NULL || !yyjson_equals_str(name, "response_format")))
             rc = edge_form_add_member(call->form, yyjson_get_str(name), value, out);

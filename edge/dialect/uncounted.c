@@ -4,6 +4,7 @@
 #include "edge/dialect/uncounted.h"
 
 #include "edge/base/novelty.h"
+#include "edge/dialect/each.h"
 #include "edge/dialect/json.h"
 #include "proto/base/log.h"
 
@@ -217,16 +218,12 @@ static inline void visit(struct edge_uncounted *u, const struct known *among, co
 static void walk(struct edge_uncounted *u, const struct known *fields, const struct step *s,
                  yyjson_val *container)
 {
-    size_t i, n;
-    yyjson_val *key, *item;
     struct step next = {s, "", s->depth + 1, s->any_spelling};
-    yyjson_obj_foreach(container, i, n, key, item)
-    {
+    EDGE_JSON_EACH_FIELD (key, item, container) {
         next.name = yyjson_get_str(key);
         visit(u, fields, &next, item);
     }
-    yyjson_arr_foreach(container, i, n, item)
-    {
+    EDGE_JSON_EACH (item, container) {
         next.name = name_of_item(item);
         visit(u, fields, &next, item);
     }

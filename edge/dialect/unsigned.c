@@ -2,6 +2,7 @@
 #include "edge/dialect/unsigned.h"
 
 #include "edge/dialect/dialect.h"
+#include "edge/dialect/each.h"
 #include "edge/dialect/ids.h"
 
 static bool is_unsealed(yyjson_val *part)
@@ -14,10 +15,7 @@ static bool is_unsealed(yyjson_val *part)
 
 static bool has_unsealed(yyjson_val *item)
 {
-    size_t i, max;
-    yyjson_val *part, *content = yyjson_obj_get(item, "content");
-    yyjson_arr_foreach(content, i, max, part)
-    {
+    EDGE_JSON_EACH (part, yyjson_obj_get(item, "content")) {
         if (is_unsealed(part))
             return true;
     }
@@ -58,14 +56,11 @@ static bool may_go(yyjson_val *value)
 static void unseal(const struct edge_call *call, yyjson_val *item, size_t at,
                    struct edge_edits *edits)
 {
-    size_t i, max;
-    yyjson_val *part, *content = yyjson_obj_get(item, "content");
     struct edge_members inner;
     if (!edge_members_find(call->body, call->body_len, at, &inner))
         return;
     struct edge_span place = {.end = inner.value[edge_member_of(item, "content")].at};
-    yyjson_arr_foreach(content, i, max, part)
-    {
+    EDGE_JSON_EACH (part, yyjson_obj_get(item, "content")) {
         place = edge_item_next(call->body, call->body_len, place.end);
         if (!is_unsealed(part) || !edge_members_find(call->body, call->body_len, place.at, &inner))
             continue;
@@ -104,12 +99,9 @@ static void remove_from(const struct edge_call *call, yyjson_val *list, size_t a
 static void remove_from_messages(const struct edge_call *call, yyjson_val *messages, size_t at,
                                  struct edge_edits *edits)
 {
-    size_t i, max;
-    yyjson_val *message;
     struct edge_members inner;
     struct edge_span item = {.end = at};
-    yyjson_arr_foreach(messages, i, max, message)
-    {
+    EDGE_JSON_EACH (message, messages) {
         yyjson_val *content = yyjson_obj_get(message, "content");
         item = edge_item_next(call->body, call->body_len, item.end);
         if (yyjson_is_arr(content) &&

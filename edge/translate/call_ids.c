@@ -3,6 +3,8 @@
  */
 #include "edge/translate/call_ids.h"
 
+#include "edge/dialect/each.h"
+
 #include <stdlib.h>
 
 #define MADE "hf_"
@@ -37,19 +39,15 @@ static void add_use(struct use *uses, uint32_t *n, yyjson_val *id, uint32_t turn
 /* Returns their number. uses may be NULL. */
 static uint32_t find_uses(yyjson_val *messages, struct use *uses)
 {
-    size_t i, max, k, calls;
-    yyjson_val *message, *call;
     uint32_t n = 0, turn = 0;
-    yyjson_arr_foreach(messages, i, max, message)
-    {
+    EDGE_JSON_EACH (message, messages) {
         yyjson_val *role = yyjson_obj_get(message, "role");
         yyjson_val *list = NULL;
         if (yyjson_equals_str(role, "assistant"))
             list = yyjson_obj_get(message, "tool_calls");
         else
             turn++;
-        yyjson_arr_foreach(list, k, calls, call)
-        {
+        EDGE_JSON_EACH (call, list) {
             add_use(uses, &n, yyjson_obj_get(call, "id"), turn, true);
         }
         if (yyjson_equals_str(role, "tool"))

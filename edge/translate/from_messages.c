@@ -3,6 +3,8 @@
  */
 #include "edge/translate/chat_draft.h"
 
+#include "edge/dialect/each.h"
+
 #include <stdio.h>
 
 /* ---- tools ---- */
@@ -170,25 +172,21 @@ static void put_block(struct chat_draft *c, yyjson_val *block, bool nested)
 /* edge_call_read has bounded the depth. */
 static void put_content(struct chat_draft *c, yyjson_val *content, bool nested)
 {
-    size_t i, max;
-    yyjson_val *block;
     if (edge_json_given(content) && !yyjson_is_str(content) && !yyjson_is_arr(content))
         draft_refuse(&c->d, "", "content");
     chat_text(c, edge_json_str(content));
-    yyjson_arr_foreach(content, i, max, block) put_block(c, block, nested);
+    EDGE_JSON_EACH (block, content)
+        put_block(c, block, nested);
 }
 
 /* Results are messages of their own, and the rest is what the user says. */
 static void put_user(struct chat_draft *c, yyjson_val *content)
 {
-    size_t i, max;
-    yyjson_val *block;
     if (yyjson_arr_size(content) == 0) {
         chat_begin(c, CHAT_USER);
         put_content(c, content, false);
     }
-    yyjson_arr_foreach(content, i, max, block)
-    {
+    EDGE_JSON_EACH (block, content) {
         if (edge_json_is(block, "tool_result")) {
             put_result(c, block);
             continue;
@@ -305,11 +303,8 @@ static void put_format(struct chat_draft *c, yyjson_val *config)
 /* Old thinking may stay: chat templates leave it out by themselves. */
 static void check_edits(struct chat_draft *c, yyjson_val *management)
 {
-    size_t i, max;
-    yyjson_val *edit, *edits = yyjson_obj_get(management, "edits");
     draft_tolerate(&c->d, management, "context_management.", DRAFT_NAMES("edits"));
-    yyjson_arr_foreach(edits, i, max, edit)
-    {
+    EDGE_JSON_EACH (edit, yyjson_obj_get(management, "edits")) {
         if (!edge_json_begins(yyjson_obj_get(edit, "type"), DRAFT_NAMES("clear_thinking_")))
             draft_refuse_type(&c->d, "context_management.edits.", edit);
     }

@@ -3,6 +3,8 @@
  */
 #include "edge/translate/chat_draft.h"
 
+#include "edge/dialect/each.h"
+
 /* Of any item: they tell the model nothing. */
 #define LABELS "type", "id", "status", DRAFT_CODEX_LABEL
 #define SEARCH "tool_search" /* the function that stands for the tool of this type */
@@ -38,22 +40,21 @@ static void add_tool(struct chat_draft *c, yyjson_val *definition, yyjson_val *s
 
 static void add_tool_or_space(struct chat_draft *c, yyjson_val *tool, bool loaded)
 {
-    size_t i, max;
-    yyjson_val *member;
     if (!edge_json_is(tool, "namespace")) {
         add_tool(c, tool, NULL, loaded);
         return;
     }
     yyjson_val *members = draft_array(&c->d, tool, "tools");
     draft_allow(&c->d, tool, "", DRAFT_NAMES("type", "name", "description", "tools"));
-    yyjson_arr_foreach(members, i, max, member) add_tool(c, member, tool, loaded);
+    EDGE_JSON_EACH (member, members)
+        add_tool(c, member, tool, loaded);
 }
 
 static void add_tools_of(struct chat_draft *c, yyjson_val *item, bool loaded)
 {
-    size_t i, max;
-    yyjson_val *tool, *tools = draft_array(&c->d, item, "tools");
-    yyjson_arr_foreach(tools, i, max, tool) add_tool_or_space(c, tool, loaded);
+    yyjson_val *tools = draft_array(&c->d, item, "tools");
+    EDGE_JSON_EACH (tool, tools)
+        add_tool_or_space(c, tool, loaded);
 }
 
 static void put_tools(struct chat_draft *c, yyjson_val *root)
@@ -108,11 +109,11 @@ static void put_part(struct chat_draft *c, yyjson_val *part, const char *place)
 /* A member with a text or a list of parts. */
 static void put_content(struct chat_draft *c, yyjson_val *item, const char *name, const char *place)
 {
-    size_t i, max;
-    yyjson_val *part, *content = yyjson_obj_get(item, name);
+    yyjson_val *content = yyjson_obj_get(item, name);
     if (!yyjson_is_arr(content))
         chat_text_of(c, item, "", name);
-    yyjson_arr_foreach(content, i, max, part) put_part(c, part, place);
+    EDGE_JSON_EACH (part, content)
+        put_part(c, part, place);
 }
 
 static void put_message(struct chat_draft *c, yyjson_val *item)
@@ -199,19 +200,16 @@ static void put_found_tools(struct chat_draft *c, yyjson_val *item)
 
 static void put_reasoning(struct chat_draft *c, yyjson_val *item)
 {
-    size_t i, max;
-    yyjson_val *part, *summary = draft_array(&c->d, item, "summary");
+    yyjson_val *summary = draft_array(&c->d, item, "summary");
     yyjson_val *content = draft_array(&c->d, item, "content");
     draft_allow(&c->d, item, "", DRAFT_NAMES(LABELS, "summary", "content", "encrypted_content"));
-    yyjson_arr_foreach(content, i, max, part)
-    {
+    EDGE_JSON_EACH (part, content) {
         /* The hold leaves out the bytes of other parts, so they must count as a loss. */
         if (!edge_json_is(part, "reasoning_text") && !edge_json_is(part, "text"))
             draft_drop_type(&c->d, "content.", part);
     }
     chat_begin(c, CHAT_ASSISTANT);
-    yyjson_arr_foreach(summary, i, max, part)
-    {
+    EDGE_JSON_EACH (part, summary) {
         chat_reasoning(c, edge_json_text(part, "text"), yyjson_obj_get(item, "encrypted_content"));
     }
 }
@@ -276,12 +274,10 @@ static void put_format(struct chat_draft *c, yyjson_val *format)
 /* What else can be included belongs to tools that are dropped. */
 static void check_extras(struct chat_draft *c, yyjson_val *root)
 {
-    size_t i, max;
     int64_t n;
-    yyjson_val *what, *include = draft_array(&c->d, root, "include");
+    yyjson_val *include = draft_array(&c->d, root, "include");
     yyjson_val *logprobs = yyjson_obj_get(root, "top_logprobs");
-    yyjson_arr_foreach(include, i, max, what)
-    {
+    EDGE_JSON_EACH (what, include) {
         if (yyjson_equals_str(what, "message.output_text.logprobs"))
             draft_refuse(&c->d, "", "include");
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/translate/reader.h"
 
+#include "edge/dialect/each.h"
 #include "edge/translate/draft.h"
 #include "proto/text.h"
 
@@ -218,11 +219,8 @@ static void read_call(struct edge_chat_reader *r, yyjson_val *piece, bool whole)
 /* Mistral's content is a list of parts, and so is the thinking in it. */
 static void read_content(struct edge_chat_reader *r, enum item_kind kind, yyjson_val *content)
 {
-    size_t i, max;
-    yyjson_val *part;
     read_text(r, kind, edge_json_str(content));
-    yyjson_arr_foreach(content, i, max, part)
-    {
+    EDGE_JSON_EACH (part, content) {
         read_text(r, kind, edge_json_text(part, "text"));
         if (kind == ITEM_TEXT)
             read_content(r, ITEM_REASONING, yyjson_obj_get(part, "thinking"));
@@ -253,10 +251,8 @@ static void begin(struct edge_chat_reader *r, struct proto_str model)
 
 static void read_chunk(struct edge_chat_reader *r, yyjson_val *root, bool whole)
 {
-    size_t i, max;
-    yyjson_val *call, *choice = yyjson_arr_get_first(yyjson_obj_get(root, "choices"));
+    yyjson_val *choice = yyjson_arr_get_first(yyjson_obj_get(root, "choices"));
     yyjson_val *said = yyjson_obj_get(choice, whole ? "message" : "delta");
-    yyjson_val *calls = yyjson_obj_get(said, "tool_calls");
     const struct proto_str reasoning = edge_json_text(said, "reasoning_content");
     if (choice == NULL)
         return;
@@ -264,7 +260,8 @@ static void read_chunk(struct edge_chat_reader *r, yyjson_val *root, bool whole)
     read_text(r, ITEM_REASONING, reasoning.n > 0 ? reasoning : edge_json_text(said, "reasoning"));
     read_content(r, ITEM_TEXT, yyjson_obj_get(said, "content"));
     read_text(r, ITEM_REFUSAL, edge_json_text(said, "refusal"));
-    yyjson_arr_foreach(calls, i, max, call) read_call(r, call, whole);
+    EDGE_JSON_EACH (call, yyjson_obj_get(said, "tool_calls"))
+        read_call(r, call, whole);
     read_finish(r, choice);
     pass_items(r, false);
 }

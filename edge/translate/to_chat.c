@@ -2,6 +2,7 @@
  * What all requests have in common that become chats, and the estimate of their tokens.
  */
 #include "edge/dialect/body.h"
+#include "edge/dialect/each.h"
 #include "edge/translate/chat_draft.h"
 
 static bool is_of_messages(const struct edge_call *call)
@@ -19,14 +20,12 @@ static void put_bound(struct chat_draft *c, const struct edge_route *route, int6
 /* Without the members that name the customer. */
 static void put_metadata(struct chat_draft *c, const struct edge_route *route)
 {
-    size_t i, max;
-    yyjson_val *name, *value, *metadata = yyjson_obj_get(c->call->root, "metadata");
+    yyjson_val *metadata = yyjson_obj_get(c->call->root, "metadata");
     bool any = false;
     if (metadata == NULL || route->provider->kind->refuses_metadata ||
         edge_hint_is_refused(c->call, EDGE_HINT_METADATA))
         return;
-    yyjson_obj_foreach(metadata, i, max, name, value)
-    {
+    EDGE_JSON_EACH_FIELD (name, value, metadata) {
         if (edge_json_among(name, DRAFT_NAMES("customer_id", "user_id")))
             continue;
         edge_write(&c->d.w, any ? ",%v:%v" : ",'metadata':{%v:%v", name, value);

@@ -8,6 +8,7 @@
  * guardrails' own walk takes it for a text that they can redact. So no id, signature, ciphertext or
  * attachment is told, and nothing reaches a model unchecked.
  */
+#include "edge/dialect/each.h"
 #include "edge/guard/texts.h"
 #include "edge/translate/draft.h"
 
@@ -83,18 +84,14 @@ static bool is_data(struct proto_str s)
 static void put_lines(struct draft *d, struct edge_writer *w, struct proto_str label,
                       yyjson_val *value)
 {
-    size_t i, max;
-    yyjson_val *name, *item;
     if (yyjson_is_obj(value)) {
-        yyjson_obj_foreach(value, i, max, name, item)
-        {
+        EDGE_JSON_EACH_FIELD (name, item, value) {
             if (!edge_json_among(name, DRAFT_NAMES("type", "cache_control", DRAFT_CODEX_LABEL)))
                 put_lines(d, w, label_of(d, name, "field"), item);
         }
     } else if (yyjson_is_arr(value)) {
         /* A list of numbers is data. */
-        yyjson_arr_foreach(value, i, max, item)
-        {
+        EDGE_JSON_EACH (item, value) {
             if (!yyjson_is_raw(item))
                 put_lines(d, w, label, item);
         }
