@@ -3,18 +3,11 @@
  */
 #include "edge/batch/job.h"
 
+#include "proto/admin/json.h"
 #include "proto/http/request.h"
 
 #include <stdio.h>
 #include <stdlib.h>
-
-static struct proto_str text_of(yyjson_mut_val *object, const char *name)
-{
-    yyjson_mut_val *value = yyjson_mut_obj_get(object, name);
-    return yyjson_mut_is_str(value)
-               ? (struct proto_str){yyjson_mut_get_str(value), (uint32_t)yyjson_mut_get_len(value)}
-               : proto_str_of("");
-}
 
 static bool set(yyjson_mut_doc *doc, yyjson_mut_val *object, const char *name, const char *text)
 {
@@ -28,7 +21,7 @@ static bool sign_results(const struct batch_job *j, yyjson_mut_doc *doc, yyjson_
     char shown[BATCH_SHOWN_BYTES];
     struct batch_id file = j->id;
     file.kind = BATCH_RESULTS;
-    if (!batch_id_take(&file, text_of(batch, name)))
+    if (!batch_id_take(&file, admin_text_of(batch, name)))
         return true;
     batch_id_show(&file, &j->who.org, shown);
     return set(doc, batch, name, shown);
@@ -47,8 +40,8 @@ static bool show_openai(const struct batch_job *j, yyjson_mut_doc *doc, yyjson_m
 {
     char input[BATCH_SHOWN_BYTES];
     yyjson_mut_val *metadata = yyjson_mut_obj_get(batch, "metadata");
-    (void)snprintf(input, sizeof input, "%s%s", text_of(batch, "input_file_id").p,
-                   text_of(metadata, BATCH_FILE_KEY).p);
+    (void)snprintf(input, sizeof input, "%s%s", admin_text_of(batch, "input_file_id").p,
+                   admin_text_of(metadata, BATCH_FILE_KEY).p);
     hide_our_keys(metadata);
     if (yyjson_mut_is_obj(metadata) && yyjson_mut_obj_size(metadata) == 0)
         yyjson_mut_obj_replace(batch, yyjson_mut_str(doc, "metadata"), yyjson_mut_null(doc));
@@ -91,7 +84,7 @@ static bool show_anthropic(const struct batch_job *j, yyjson_mut_doc *doc, yyjso
     char url[BATCH_SHOWN_BYTES + 512];
     struct proto_text t = proto_text_over(url, sizeof url);
     (void)set(doc, batch, "message_batch_id", shown); /* of a deleted one */
-    if (text_of(batch, "results_url").n == 0)
+    if (admin_text_of(batch, "results_url").n == 0)
         return true;
     put_origin(&t, j->request.http);
     proto_text_put(&t, "/v1/messages/batches/");
@@ -108,7 +101,7 @@ yyjson_mut_val *batch_shown(struct batch_job *j, struct base_buf *json, yyjson_m
     yyjson_mut_val *object = yyjson_val_mut_copy(doc, yyjson_doc_get_root(answer));
     yyjson_doc_free(answer);
     if (edge_provider_key_in(j->id.provider, text.p, text.n) ||
-        (j->id.own[0] == '\0' && !batch_id_take(&j->id, text_of(object, "id"))))
+        (j->id.own[0] == '\0' && !batch_id_take(&j->id, admin_text_of(object, "id"))))
         return NULL;
     batch_id_show(&j->id, &j->who.org, shown);
     const bool ok = set(doc, object, "id", shown) &&

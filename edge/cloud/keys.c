@@ -5,7 +5,6 @@
 #include "proto/str.h"
 
 #include <stdio.h>
-#include <strings.h>
 #include <sys/stat.h>
 
 /* ---- AWS ---- */

@@ -3,7 +3,6 @@
 
 #include "proto/str.h"
 
-#include <strings.h>
 #include <sys/param.h>
 
 static bool fail(struct edge_multipart *m, const char *why)

@@ -97,7 +97,7 @@ void litellm_each_needed(struct litellm_job *j)
 
 struct proto_str litellm_name(const struct litellm_job *j)
 {
-    return j->item != NULL ? litellm_text(j->item) : litellm_value(j, j->needed)->text;
+    return j->item != NULL ? admin_text(j->item) : litellm_value(j, j->needed)->text;
 }
 
 void litellm_repeat(struct litellm_job *j)

@@ -60,7 +60,7 @@ static void take_former(struct litellm_job *j)
 /* Before the key in j->it gets another template. */
 static void find_former(struct litellm_job *j)
 {
-    const struct proto_str id = litellm_text(yyjson_mut_obj_get(j->it.note, "budget_id"));
+    const struct proto_str id = admin_text_of(j->it.note, "budget_id");
     if (id.n > 0 && litellm_value(j, LITELLM_budget_id)->text.n > 0)
         litellm_find(j, PROTO_NOTE_budget, id, take_former);
     else
@@ -259,7 +259,7 @@ static void each_to_delete(struct litellm_job *j)
 
 static void collect_alias(struct litellm_job *j, const struct proto_note_row *row)
 {
-    if (proto_str_eq(row->name, litellm_text(j->item))) {
+    if (proto_str_eq(row->name, admin_text(j->item))) {
         litellm_collect(j, row);
         j->rows++;
     }
@@ -287,7 +287,7 @@ static void find_to_delete(struct litellm_job *j)
 {
     j->rows = 0;
     if (to_delete(j) == litellm_value(j, LITELLM_keys)->json)
-        litellm_find_key(j, litellm_text(j->item), collect_key);
+        litellm_find_key(j, admin_text(j->item), collect_key);
     else
         litellm_scan(j, PROTO_NOTE_key, collect_alias, check_one_alias);
 }

@@ -138,7 +138,7 @@ static bool read_span(struct litellm_request *r, struct litellm_value *v)
 
 static bool is_text(yyjson_mut_val *v, size_t most)
 {
-    const struct proto_str text = litellm_text(v);
+    const struct proto_str text = admin_text(v);
     return text.n > 0 && text.n <= most && proto_utf8_clean(text);
 }
 
@@ -190,7 +190,7 @@ static bool read_models(struct litellm_request *r, struct litellm_value *v)
                       litellm_models_max(r));
     yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(v->json);
     for (yyjson_mut_val *one; (one = yyjson_mut_arr_iter_next(&all)) != NULL;) {
-        const struct proto_str model = litellm_text(one);
+        const struct proto_str model = admin_text(one);
         if (!r->of_team && memchr(model.p, '*', model.n) != NULL)
             return refuse(r, ": a pattern has no counterpart in Holdfast: name each model");
         r->models[r->n_models++].model = model;
@@ -211,7 +211,7 @@ static bool read_metadata(struct litellm_request *r, struct litellm_value *v)
         return refuse(r, ": expected an object");
     yyjson_mut_obj_iter all = yyjson_mut_obj_iter_with(v->json);
     for (yyjson_mut_val *name; (name = yyjson_mut_obj_iter_next(&all)) != NULL;)
-        if (admin_litellm_among(litellm_text(name), settings) &&
+        if (admin_litellm_among(admin_text(name), settings) &&
             !is_empty(yyjson_mut_obj_iter_get_val(name)))
             return refuse(r, ".%s has no counterpart in Holdfast", yyjson_mut_get_str(name));
     return true;
@@ -236,7 +236,7 @@ const char *litellm_field_name(enum litellm_field field)
 static bool read_value(struct litellm_request *r, enum litellm_field field, yyjson_mut_val *json)
 {
     struct litellm_value *v = &r->of[field];
-    *v = (struct litellm_value){.given = true, .text = litellm_text(json), .number = LITELLM_NONE};
+    *v = (struct litellm_value){.given = true, .text = admin_text(json), .number = LITELLM_NONE};
     if (yyjson_mut_is_raw(json))
         v->text = (struct proto_str){yyjson_mut_get_raw(json), (uint32_t)yyjson_mut_get_len(json)};
     if (yyjson_mut_is_null(json) || (yyjson_mut_is_str(json) && v->text.n == 0))
@@ -266,7 +266,7 @@ static bool changes_nothing(struct proto_str name, yyjson_mut_val *json)
     for (size_t i = 0; i < sizeof harmless / sizeof *harmless; i++)
         if (admin_litellm_among(name, harmless[i].names) &&
             (harmless[i].values == NULL ||
-             admin_litellm_among(litellm_text(json), harmless[i].values)))
+             admin_litellm_among(admin_text(json), harmless[i].values)))
             return true;
     return is_empty(json) ||
            (admin_litellm_among(name, "models") && admin_litellm_allows_all(json));
@@ -274,7 +274,7 @@ static bool changes_nothing(struct proto_str name, yyjson_mut_val *json)
 
 static bool read_member(struct litellm_request *r, yyjson_mut_val *key, uint64_t takes)
 {
-    const struct proto_str name = litellm_text(key);
+    const struct proto_str name = admin_text(key);
     yyjson_mut_val *json = yyjson_mut_obj_iter_get_val(key);
     (void)snprintf(r->field, sizeof r->field, "%s",
                    is_text(key, PROTO_NAME_MAX) ? name.p : "a field");
@@ -340,7 +340,7 @@ void litellm_request_wipe(yyjson_mut_val *object)
 {
     yyjson_mut_obj_iter all = yyjson_mut_obj_iter_with(object);
     for (yyjson_mut_val *name; (name = yyjson_mut_obj_iter_next(&all)) != NULL;) {
-        if (!admin_litellm_among(litellm_text(name), "key new_key key_hash keys"))
+        if (!admin_litellm_among(admin_text(name), "key new_key key_hash keys"))
             continue;
         yyjson_mut_val *v = yyjson_mut_obj_iter_get_val(name);
         yyjson_mut_arr_iter list = yyjson_mut_arr_iter_with(v);

@@ -7,6 +7,7 @@
 #ifndef HOLDFAST_EDGE_LITELLM_REQUEST_H
 #define HOLDFAST_EDGE_LITELLM_REQUEST_H
 
+#include "proto/admin/json.h"
 #include "proto/admin/litellm.h"
 
 enum {
@@ -111,13 +112,5 @@ int64_t litellm_number_in(yyjson_mut_val *object, enum litellm_field field);
 /* Returns LiteLLM's name for a budget window, such as "30d". Returns NULL for a window that never
  * resets, and for LITELLM_NONE. */
 const char *litellm_window_name(int64_t window);
-
-/* Returns the text of a JSON string, or an empty text for any other value. */
-static inline struct proto_str litellm_text(yyjson_mut_val *v)
-{
-    return yyjson_mut_is_str(v)
-               ? (struct proto_str){yyjson_mut_get_str(v), (uint32_t)yyjson_mut_get_len(v)}
-               : proto_str_of("");
-}
 
 #endif

@@ -27,7 +27,7 @@ static void take_team(struct litellm_job *j)
 void litellm_find_team(struct litellm_job *j)
 {
     const struct proto_str id =
-        j->item != NULL ? litellm_text(j->item) : litellm_value(j, LITELLM_team_id)->text;
+        j->item != NULL ? admin_text(j->item) : litellm_value(j, LITELLM_team_id)->text;
     if (id.n > 0)
         find(j, id, take_team);
     else
@@ -62,7 +62,7 @@ static void check_access(struct litellm_job *j)
         proto_text_put(&t, i > 0 ? "," : "");
         proto_text_put(&t, j->request.models[i].model.p);
     }
-    j->models = litellm_text(yyjson_mut_strcpy(j->call->doc, text));
+    j->models = admin_text(yyjson_mut_strcpy(j->call->doc, text));
     if ((t.n > 0 || litellm_value(j, LITELLM_blocked)->number == 1) &&
         ledger_client_level(j->call->port->ledger) < PROTO_LEVEL_ACCESS)
         litellm_fail(j, 400, t.n > 0 ? LITELLM_models : LITELLM_blocked,
@@ -214,7 +214,7 @@ static void collect_wanted(struct litellm_job *j, const struct proto_note_row *r
     if (id.n > 0 && !proto_str_eq(id, litellm_team_id(row->subject, row->id, room)))
         return;
     litellm_subject_read(&s, j->call->doc, row);
-    const struct proto_str alias = litellm_text(yyjson_mut_obj_get(s.note, "team_alias"));
+    const struct proto_str alias = admin_text_of(s.note, "team_alias");
     char name[PROTO_NAME_MAX + 1];
     (void)snprintf(name, sizeof name, "%.*s", (int)row->name.n, row->name.p);
     if (strcasestr(alias.n > 0 ? alias.p : name, litellm_value(j, LITELLM_team_alias)->text.p))
