@@ -84,12 +84,6 @@ static inline const struct vault *admin_call_vault(const struct admin_call *c)
     return c->port->config->web.has_vault ? &c->port->config->web.vault : NULL;
 }
 
-/* A copy that lives as long as the call. */
-static inline struct proto_str admin_report_keep(struct admin_call *c, struct proto_str name)
-{
-    return admin_copy(c->doc, name);
-}
-
 /* ---- call.c ---- */
 /* A person's name, sealed for c->command. It lives as long as the call. Empty without a vault. */
 struct proto_str admin_call_seal_name(struct admin_call *c, struct proto_str name);

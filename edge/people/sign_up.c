@@ -74,7 +74,7 @@ void people_sign_up_finish(struct admin_call *c)
     address_seal(vault, &c->command.head.id, ticket.address, &address);
     v->vault = address.vault;
     v->person = address.person;
-    v->address = admin_report_keep(c, (struct proto_str){(const char *)address.bytes, address.n});
+    v->address = admin_copy(c->doc, (struct proto_str){(const char *)address.bytes, address.n});
     v->name = admin_call_seal_name(c, v->name);
     v->most_a_day = (uint32_t)c->port->config->people.sign_ups_a_day;
     admin_session_make(c, &v->secret);

@@ -168,7 +168,7 @@ static void note_person(struct sso_visit *v, yyjson_val *claims)
     if (email.n > 0 && address_read(email, address) == NULL)
         admin_attempt_name(v->call, address);
     if (subject != NULL && strchr(subject, '@') == NULL && strlen(subject) <= OIDC_SUBJECT_MAX)
-        v->call->attempt.subject = admin_report_keep(v->call, proto_str_of(subject)).p;
+        v->call->attempt.subject = admin_copy(v->call->doc, proto_str_of(subject)).p;
 }
 
 static void use_claims(struct sso_visit *v, yyjson_val *userinfo)

@@ -126,7 +126,7 @@ static void submit(struct sso_visit *v, uint32_t team)
         address_seal(vault, &c->command.head.id, who->address, &address);
     *use = (struct proto_sso_use){
         .person = address.person,
-        .address = admin_report_keep(c, (struct proto_str){(char *)address.bytes, address.n}),
+        .address = admin_copy(c->doc, (struct proto_str){(char *)address.bytes, address.n}),
         .name = admin_call_seal_name(c, proto_str_of(who->name)),
         .identity = v->identity,
         .role_rules = who->role_rules,

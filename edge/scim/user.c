@@ -134,7 +134,7 @@ bool scim_user_seal(struct admin_call *c, const struct scim_user *u)
     if (t.full)
         return false;
     const size_t n = vault_seal(v, &c->command.head.id, proto_str_of(profile), sealed);
-    put->profile = admin_report_keep(c, (struct proto_str){(const char *)sealed, (uint32_t)n});
+    put->profile = admin_copy(c->doc, (struct proto_str){(const char *)sealed, (uint32_t)n});
     put->name = seal_name(c, u);
     put->user_name = scim_id_of(v, SCIM_USER_NAME, u->text[SCIM_USER_NAME]);
     put->external_id = scim_id_of(v, SCIM_EXTERNAL_ID, u->text[SCIM_EXTERNAL_ID]);

@@ -79,7 +79,7 @@ static void find(struct admin_call *c, const struct scim_term *by)
     char hex[2 * sizeof ids + 1];
     struct proto_text t = proto_text_over(hex, sizeof hex);
     proto_text_hex(&t, (const uint8_t *)ids, sizeof ids);
-    ask(c, (struct proto_query_head){.name = admin_report_keep(c, proto_str_of(hex))}, on_found);
+    ask(c, (struct proto_query_head){.name = admin_copy(c->doc, proto_str_of(hex))}, on_found);
 }
 
 static admin_step on_scanned;
@@ -239,7 +239,7 @@ static void create(struct admin_call *c)
         address_read(proto_str_of(ch.user.text[SCIM_USER_NAME]), address) == NULL) {
         address_seal(admin_call_vault(c), &c->command.head.id, address, &sealed);
         v->person = sealed.person;
-        v->address = admin_report_keep(c, (struct proto_str){(const char *)sealed.bytes, sealed.n});
+        v->address = admin_copy(c->doc, (struct proto_str){(const char *)sealed.bytes, sealed.n});
     } else {
         scim_change_refuse(&ch, "invalidValue",
                            "a user needs an email address: in emails, or as the userName");
