@@ -20,6 +20,7 @@
 #include "edge/batch/poller/poller.h"
 #include "proto/base/clock.h"
 #include "proto/http/request.h"
+#include "proto/printed.h"
 
 #include <stdio.h>
 
@@ -141,10 +142,9 @@ static void on_created(struct batch_job *j)
 
 static bool write_body(struct batch_job *j, struct creation *c)
 {
-    char hold[PROTO_UUID_TEXT];
     yyjson_mut_val *metadata = yyjson_mut_obj_get(yyjson_mut_doc_get_root(c->order), "metadata");
-    proto_uuid_print(&c->reserve.id, hold);
-    return yyjson_mut_obj_add_strcpy(c->order, metadata, PROTO_BATCH_METADATA, hold) &&
+    return yyjson_mut_obj_add_strcpy(c->order, metadata, PROTO_BATCH_METADATA,
+                                     proto_uuid_string(&c->reserve.id).text) &&
            (j->body = yyjson_mut_write(c->order, 0, NULL)) != NULL;
 }
 

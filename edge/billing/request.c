@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/billing/request.h"
 
+#include "proto/printed.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -11,10 +13,9 @@ static const struct proto_str none = {"", 0};
 static void add_metadata(struct stripe_request *r, const char *in, const struct billing_work *w,
                          bool of_payment)
 {
-    char name[64], org[PROTO_UUID_TEXT];
-    proto_uuid_print(&w->row.org, org);
+    char name[64];
     (void)snprintf(name, sizeof name, "%s[holdfast_org]", in);
-    stripe_add(r, name, proto_str_of(org));
+    stripe_add(r, name, proto_str_of(proto_uuid_string(&w->row.org).text));
     (void)snprintf(name, sizeof name, "%s[holdfast_payment]", in);
     if (of_payment)
         stripe_addf(r, name, "%" PRIu32, w->row.payment);
@@ -120,13 +121,11 @@ void billing_request_of_step(struct stripe_request *r, const struct billing_work
 #define X(name) #name,
     static const char *const names[] = {BILLING_REQUESTS(X)};
 #undef X
-    char cluster[PROTO_UUID_TEXT], org[PROTO_UUID_TEXT];
     make(r, w, step, now_s);
     r->what = names[step];
-    proto_uuid_print(&w->cluster, cluster);
-    proto_uuid_print(&w->row.org, org);
     if (r->post)
-        (void)snprintf(r->key, sizeof r->key, "%s:%s:%" PRIu32 ":%" PRIu32 ":%s", cluster, org,
+        (void)snprintf(r->key, sizeof r->key, "%s:%s:%" PRIu32 ":%" PRIu32 ":%s",
+                       proto_uuid_string(&w->cluster).text, proto_uuid_string(&w->row.org).text,
                        w->row.payment, w->row.turn, r->what);
 }
 

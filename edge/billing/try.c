@@ -6,6 +6,7 @@
 #include "edge/billing/request.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
+#include "proto/printed.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -48,9 +49,7 @@ static void end(struct attempt *t)
 static void tell(const struct attempt *t, enum base_log_level level, const char *event,
                  const char *cause)
 {
-    char org[PROTO_UUID_TEXT];
-    proto_uuid_print(&t->org, org);
-    base_log(level, event, BASE_S("cause", cause), BASE_S("org", org),
+    base_log(level, event, BASE_S("cause", cause), BASE_S("org", proto_uuid_string(&t->org).text),
              BASE_I("payment", t->payment), BASE_I("try", t->turn), NULL);
 }
 

@@ -4,6 +4,7 @@
 #include "proto/alert.h"
 #include "proto/budget.h"
 #include "proto/money.h"
+#include "proto/printed.h"
 #include "proto/vault.h"
 
 #include <nettle/base64.h>
@@ -17,21 +18,6 @@ static void add_view(yyjson_mut_doc *d, yyjson_mut_val *o, const char *key, stru
         yyjson_mut_obj_add_strncpy(d, o, key, s.p, s.n);
 }
 
-static void add_money(yyjson_mut_doc *d, yyjson_mut_val *o, const char *key, int64_t nanos)
-{
-    char text[PROTO_MONEY_TEXT_MAX];
-    proto_money_print(nanos, text);
-    yyjson_mut_obj_add_strcpy(d, o, key, text);
-}
-
-static void add_time(yyjson_mut_doc *d, yyjson_mut_val *o, const char *key, int64_t us)
-{
-    char text[40];
-    struct proto_text t = proto_text_over(text, sizeof text);
-    proto_text_time(&t, us);
-    yyjson_mut_obj_add_strcpy(d, o, key, text);
-}
-
 static void add_budget(yyjson_mut_doc *d, yyjson_mut_val *o, const struct proto_item_row *r)
 {
     yyjson_mut_obj_add_uint(d, o, "budget", r->budget);
@@ -42,58 +28,57 @@ static void add_budget(yyjson_mut_doc *d, yyjson_mut_val *o, const struct proto_
     add_view(d, o, "name", r->name);
     yyjson_mut_obj_add_uint(d, o, "percent", r->percent);
     yyjson_mut_obj_add_bool(d, o, "refused", r->refused);
-    add_money(d, o, "spent", r->spent);
-    add_money(d, o, "limit", r->limit);
+    yyjson_mut_obj_add_strcpy(d, o, "spent", proto_dollars(r->spent).text);
+    yyjson_mut_obj_add_strcpy(d, o, "limit", proto_dollars(r->limit).text);
     yyjson_mut_obj_add_str(d, o, "window", proto_window_name(r->window));
     if (r->reset_us > 0)
-        add_time(d, o, "resets", r->reset_us);
+        yyjson_mut_obj_add_strcpy(d, o, "resets", proto_timestamp(r->reset_us).text);
 }
 
 static void add_payment(yyjson_mut_doc *d, yyjson_mut_val *o, const struct proto_item_row *r)
 {
     yyjson_mut_obj_add_uint(d, o, "payment", r->subject);
     if (r->kind == PROTO_ALERT_payment_failed) {
-        add_money(d, o, "amount", r->spent);
+        yyjson_mut_obj_add_strcpy(d, o, "amount", proto_dollars(r->spent).text);
         add_view(d, o, "reason", r->label);
         if (r->reset_us > 0)
-            add_time(d, o, "retry_at", r->reset_us);
+            yyjson_mut_obj_add_strcpy(d, o, "retry_at", proto_timestamp(r->reset_us).text);
     } else if (r->kind == PROTO_ALERT_topup_capped) {
-        add_money(d, o, "topped_up", r->spent);
-        add_money(d, o, "cap", r->limit);
-        add_time(d, o, "resets", r->reset_us);
+        yyjson_mut_obj_add_strcpy(d, o, "topped_up", proto_dollars(r->spent).text);
+        yyjson_mut_obj_add_strcpy(d, o, "cap", proto_dollars(r->limit).text);
+        yyjson_mut_obj_add_strcpy(d, o, "resets", proto_timestamp(r->reset_us).text);
     } else {
-        add_money(d, o, "amount", r->limit);
-        add_money(d, o, "taken_back", r->spent);
+        yyjson_mut_obj_add_strcpy(d, o, "amount", proto_dollars(r->limit).text);
+        yyjson_mut_obj_add_strcpy(d, o, "taken_back", proto_dollars(r->spent).text);
     }
 }
 
 static void add_alert(yyjson_mut_doc *d, yyjson_mut_val *list, const struct proto_item_row *r,
                       const char *cluster)
 {
-    char id[PROTO_UUID_TEXT + 12], org[PROTO_UUID_TEXT];
+    char id[PROTO_UUID_TEXT + 12];
     struct letter_note note;
     yyjson_mut_val *o = yyjson_mut_arr_add_obj(d, list);
     snprintf(id, sizeof id, "%s-%u", cluster, (unsigned)r->item);
-    proto_uuid_print(&r->org, org);
     yyjson_mut_obj_add_strcpy(d, o, "id", id);
     yyjson_mut_obj_add_str(d, o, "kind", proto_alert_name(r->kind));
     letter_note_write(&note, r, NULL);
     yyjson_mut_obj_add_strcpy(d, o, "title", note.title);
-    add_time(d, o, "time", r->time_us);
-    yyjson_mut_obj_add_strcpy(d, o, "org", org);
+    yyjson_mut_obj_add_strcpy(d, o, "time", proto_timestamp(r->time_us).text);
+    yyjson_mut_obj_add_strcpy(d, o, "org", proto_uuid_string(&r->org).text);
     add_view(d, o, "org_name", r->org_name);
     add_view(d, o, "org_title", letter_org(r));
     if (r->kind == PROTO_ALERT_budget || r->kind == PROTO_ALERT_forecast)
         add_budget(d, o, r);
     if (r->kind == PROTO_ALERT_forecast) {
-        add_money(d, o, "forecast", r->forecast);
-        add_time(d, o, "runs_out", r->runs_out_us);
+        yyjson_mut_obj_add_strcpy(d, o, "forecast", proto_dollars(r->forecast).text);
+        yyjson_mut_obj_add_strcpy(d, o, "runs_out", proto_timestamp(r->runs_out_us).text);
     }
     if (letter_is_about_payment(r))
         add_payment(d, o, r);
     if (r->kind == PROTO_ALERT_low_balance) {
-        add_money(d, o, "balance", r->spent);
-        add_money(d, o, "below", r->limit);
+        yyjson_mut_obj_add_strcpy(d, o, "balance", proto_dollars(r->spent).text);
+        yyjson_mut_obj_add_strcpy(d, o, "below", proto_dollars(r->limit).text);
     }
 }
 

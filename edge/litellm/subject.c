@@ -3,6 +3,7 @@
 
 #include "proto/budget.h"
 #include "proto/money.h"
+#include "proto/printed.h"
 
 #include <stdio.h>
 
@@ -116,11 +117,7 @@ static void add_text(const struct out *o, const char *name, struct proto_str tex
 
 static void add_time(const struct out *o, const char *name, int64_t time_us)
 {
-    char room[40];
-    struct proto_text t = proto_text_over(room, sizeof room);
-    if (time_us != 0)
-        proto_text_time(&t, time_us);
-    add_text(o, name, proto_str_of(room));
+    add(o, name, time_us != 0 ? yyjson_mut_strcpy(o->doc, proto_timestamp(time_us).text) : NULL);
 }
 
 /* A copy; NULL: the note has no such member. */

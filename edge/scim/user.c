@@ -5,6 +5,7 @@
 
 #include "proto/address.h"
 #include "proto/plain.h"
+#include "proto/printed.h"
 #include "proto/str.h"
 
 #include <stdio.h>
@@ -163,14 +164,6 @@ static bool is_wanted(struct admin_call *c, enum scim_attribute a)
     return only && only[0] != '\0' ? lists(only, a, parent) : !but || !lists(but, a, parent);
 }
 
-static void add_time(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, int64_t us)
-{
-    char text[48];
-    struct proto_text t = proto_text_over(text, sizeof text);
-    proto_text_time(&t, us);
-    yyjson_mut_obj_add_strcpy(doc, to, name, text);
-}
-
 static void add_text(yyjson_mut_doc *doc, yyjson_mut_val *user, unsigned a, const char *text)
 {
     const char *dot = strchr(names[a], '.');
@@ -202,8 +195,8 @@ yyjson_mut_val *scim_user_write(struct admin_call *c, const struct scim_user *u)
         yyjson_mut_obj_add_bool(doc, user, "active", u->active);
     yyjson_mut_val *meta = yyjson_mut_obj_add_obj(doc, user, "meta");
     yyjson_mut_obj_add_str(doc, meta, "resourceType", "User");
-    add_time(doc, meta, "created", u->created_us);
-    add_time(doc, meta, "lastModified", u->changed_us);
+    yyjson_mut_obj_add_strcpy(doc, meta, "created", proto_timestamp(u->created_us).text);
+    yyjson_mut_obj_add_strcpy(doc, meta, "lastModified", proto_timestamp(u->changed_us).text);
     yyjson_mut_obj_add_strcpy(doc, meta, "location", url);
     return user;
 }

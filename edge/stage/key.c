@@ -6,6 +6,7 @@
 #include "proto/foreign.h"
 #include "proto/http/request.h"
 #include "proto/key.h"
+#include "proto/printed.h"
 
 #include <sodium.h>
 #include <strings.h>
@@ -96,8 +97,5 @@ bool edge_key_read(struct edge_request *r, struct edge_error *error)
 void edge_key_tell_stop(const struct edge_config *config, struct http_request *req,
                         int64_t stops_us)
 {
-    char value[HTTP_NOTED_BYTES];
-    struct proto_text t = proto_text_over(value, sizeof value);
-    proto_text_time(&t, stops_us);
-    http_request_note_field(req, config->fields.key_stops, value);
+    http_request_note_field(req, config->fields.key_stops, proto_timestamp(stops_us).text);
 }
