@@ -1,56 +1,73 @@
 /* SPDX-License-Identifier: Apache-2.0
- * How much the ledger's core keeps of each thing. The core enforces these numbers, and tools name
- * them in their errors. They are rules: a change needs a feature level. Each has a row in
- * docs/limits.md.
+ * Defines the limits on what the ledger's state machine stores. The core enforces these numbers,
+ * and tools name them in their errors. All nodes must agree on them, so a change needs a new
+ * feature level. Each has a row in docs/limits.md.
  */
 #ifndef HOLDFAST_PROTO_BOUNDS_H
 #define HOLDFAST_PROTO_BOUNDS_H
 
 #include "proto/command.h"
 
-/* Limits. What goes beyond is refused with QUOTA_EXCEEDED, if nothing else is said. */
+/* A command that would exceed a limit gets QUOTA_EXCEEDED, unless the comment says otherwise. */
 enum {
-    CORE_OPEN_HOLDS_MAX = 100000, /* of an org; expired ones do not count */
-    /* The other half of the places is shared: a key may have at most as many of them as it leaves
-     * free. So one key cannot take the places of all. */
+    /* An org may have this many open holds, not counting expired ones. */
+    CORE_OPEN_HOLDS_MAX = 100000,
+    /* Once an org has this many open holds, the remaining slots are rationed. A key may take only
+     * as many of them as it leaves free, so that one key cannot starve the others. */
     CORE_OPEN_HOLDS_SCARCE = 50000,
-    /* Releases of an org that came before their reserve, in ten minutes. Each is remembered, so
-     * that the reserve is refused. Further ones are not remembered. */
+    /* A release that arrives before its reserve is remembered, so that the late reserve is refused.
+     * The ledger remembers this many for an org in ten minutes, and no further ones. */
     CORE_CANCELLED_MAX = 10000,
-    CORE_KEYS_MAX = 100000,       /* of an org; revoked ones do not count */
-    CORE_TEAMS_MAX = 10000,       /* of an org */
-    CORE_BUDGETS_MAX = 10000,     /* of an org; see core_budget_scope_counts */
-    CORE_BUDGETS_PER_SUBJECT = 8, /* with the same scope and selector */
-    CORE_HOLD_COUNTERS = 16,      /* budgets that apply to one hold */
-    CORE_LIMITS_MAX = 100000,     /* on calls and tokens; of an org */
-    CORE_HOLD_RATES = 6 + 16,     /* on one hold: the operator's limit, one a scope, and budgets */
-    CORE_DOWNGRADES_MAX = PROTO_MAX_candidate - 1, /* models that an org's budgets downgrade to */
-    CORE_PRICE_ROWS_MAX = 20000,                   /* of one version */
+    CORE_KEYS_MAX = 100000, /* An org may have this many keys, not counting revoked ones. */
+    CORE_TEAMS_MAX = 10000, /* An org may have this many teams. */
+    /* An org may have this many budgets. core_budget_scope_counts says which ones count. */
+    CORE_BUDGETS_MAX = 10000,
+    CORE_BUDGETS_PER_SUBJECT = 8, /* This many budgets may have the same scope and selector. */
+    CORE_HOLD_COUNTERS = 16,      /* This many budgets may apply to one hold. */
+    CORE_LIMITS_MAX = 100000,     /* An org may have this many rate limits on calls and tokens. */
+    /* This many rate limits may apply to one hold: the operator's, one for each scope, and one for
+     * each budget. */
+    CORE_HOLD_RATES = 6 + 16,
+    /* An org's budgets may name this many different models to downgrade to. */
+    CORE_DOWNGRADES_MAX = PROTO_MAX_candidate - 1,
+    CORE_PRICE_ROWS_MAX = 20000, /* One version of the price catalogue may have this many rows. */
     CORE_FEE_PPM_MAX = 1000000,
-    CORE_ADDRESS_MAX = 127, /* bytes of a node's address */
+    CORE_ADDRESS_MAX = 127, /* A node's address may have this many bytes. */
     CORE_SERVICES_MAX = 1000,
-    CORE_TOKENS_MAX = 1000,   /* of an org; revoked ones do not count */
-    CORE_SESSIONS_MAX = 200,  /* that one admin token starts on one day (UTC) */
-    CORE_CHANGES_MAX = 10000, /* by the admins of an org in one hour */
-    CORE_OPENED_MAX = 16, /* orgs that an operator's session has open; the oldest one makes room */
-    CORE_BLOCKED_MAX = 100000, /* customers of an org */
-    CORE_NOTES_MAX = 100000,   /* of an org: on customers, and as many on budget templates */
-    CORE_GUARDRAILS_MAX = 64,  /* of an org */
-    CORE_BINDINGS_MAX = 10000, /* of an org */
-    CORE_CHANNELS_MAX = 20,    /* of an org */
-    CORE_OWNERS_TOLD = 16,     /* who get a mail about a payment */
-    CORE_ALERTS_MAX = 1000,    /* of an org on one day (UTC); further ones are left out */
-    CORE_ITEMS_MAX = 20000,    /* of an org, waiting or dead. Further alerts are listed, not sent */
-    CORE_USERS_MAX = 100000,   /* of an org; removed ones do not count */
-    CORE_PERSONAL_KEYS_MAX = 20, /* of a user; revoked ones do not count */
-    CORE_USER_SESSIONS = 10,     /* a further one ends the oldest */
-    CORE_USER_CHANGES_MAX = 100, /* by a member or viewer in one hour */
-    CORE_INVITES_MAX = 1000, /* that an org tries on one day (UTC); the operator's do not count */
-    CORE_FIRST_INVITES_MAX =
-        20,                   /* the same for an org that has signed up, until it has a deposit */
-    CORE_PASSWORD_TRIES = 5,  /* wrong ones; then passwords are blocked */
-    CORE_SCIM_TOKENS_MAX = 4, /* of an org, that work */
-    CORE_SCIM_CHANGES_MAX = 10000, /* of an org in one hour; a member can always be deactivated */
+    CORE_TOKENS_MAX = 1000, /* An org may have this many admin tokens, not counting revoked ones. */
+    CORE_SESSIONS_MAX = 200,  /* One admin token may start this many sessions a day (UTC). */
+    CORE_CHANGES_MAX = 10000, /* The admins of an org may make this many changes an hour. */
+    /* An operator's session may have this many orgs open. Opening another one closes the oldest. */
+    CORE_OPENED_MAX = 16,
+    CORE_BLOCKED_MAX = 100000, /* An org may block this many customers. */
+    /* An org may have this many notes on customers, and as many on budget templates. */
+    CORE_NOTES_MAX = 100000,
+    CORE_GUARDRAILS_MAX = 64,  /* An org may have this many guardrails. */
+    CORE_BINDINGS_MAX = 10000, /* An org may have this many bindings of guardrails. */
+    CORE_CHANNELS_MAX = 20,    /* An org may have this many alert channels. */
+    CORE_OWNERS_TOLD = 16,     /* At most this many owners get the mail about a payment. */
+    /* An org gets this many alerts a day (UTC). Further ones are dropped. */
+    CORE_ALERTS_MAX = 1000,
+    /* An org's outbox holds this many waiting or undeliverable items. Further alerts are listed,
+     * but not sent. */
+    CORE_ITEMS_MAX = 20000,
+    CORE_USERS_MAX = 100000, /* An org may have this many users, not counting removed ones. */
+    /* A user may have this many personal keys, not counting revoked ones. */
+    CORE_PERSONAL_KEYS_MAX = 20,
+    CORE_USER_SESSIONS = 10, /* A user may have this many sessions. Another one ends the oldest. */
+    CORE_USER_CHANGES_MAX = 100, /* A member or viewer may make this many changes an hour. */
+    /* An org may attempt this many invitations a day (UTC). The operator's invitations do not
+     * count. */
+    CORE_INVITES_MAX = 1000,
+    /* An org that has signed up by itself may attempt only this many invitations a day, until
+     * it has a deposit. */
+    CORE_FIRST_INVITES_MAX = 20,
+    /* Sign-in by password is blocked for a while after this many wrong passwords. */
+    CORE_PASSWORD_TRIES = 5,
+    CORE_SCIM_TOKENS_MAX = 4, /* An org may have this many valid SCIM tokens. */
+    /* SCIM may make this many changes in an org in one hour. Deactivating a member is always
+     * allowed. */
+    CORE_SCIM_CHANGES_MAX = 10000,
 };
 
 #endif

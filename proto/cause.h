@@ -1,28 +1,31 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Why a call was refused: which ceiling or rule it was, and its figures at that moment. It is only
- * for reports. No rule of the ledger reads it, and no record holds it.
+ * Describes why a call was refused: which budget, limit or rule refused it, and the amounts at that
+ * moment. The cause is only for reports. The state machine neither decides by it nor stores it.
  */
 #ifndef HOLDFAST_PROTO_CAUSE_H
 #define HOLDFAST_PROTO_CAUSE_H
 
 #include "proto/fields.h"
 
-/* X(number, name) */
+/* These are the kinds of causes, as X(number, name). */
 #define PROTO_CAUSES(X) X(1, budget) X(2, limit) X(3, credit) X(4, guardrail)
 #define X(number, name) PROTO_CAUSE_##name = (number),
 enum proto_cause_kind { PROTO_CAUSES(X) };
 #undef X
 
-/* kind: 0: the refusal's code says all. What the other fields mean:
+/* This message holds the cause of one refusal. If `kind` is 0, the error code is all that is known.
+ * Otherwise the meaning of the fields depends on the kind:
  *
- *   budget     as in the result `refused` (result.h)
- *   limit      as in the result `limited`; limit, left and needed count calls or tokens
- *   credit     left: the balance without what is held. limit: the unused part of the credit line.
- *              held, unconfirmed, needed: as in the result `short_of`
- *   guardrail  label: its name. detector: 1 + enum proto_detector
+ *   budget     The fields are those of the result `refused` (result.h).
+ *   limit      The fields are those of the result `limited`. limit, left and needed count calls or
+ *              tokens.
+ *   credit     `left` is the balance without held money, and `limit` is the unused part of the
+ *              credit line. held, unconfirmed and needed are those of the result `short_of`.
+ *   guardrail  `label` is the guardrail's name, and `detector` is 1 + enum proto_detector.
  *
- * tally: the id of the tally that has told of the call; none: the log has its reserve. The ledger
- * fills it in for a report, and ignores it in a command. */
+ * `tally` is the id of the `tally` command with which an edge reported the refused call. It is all
+ * zero if the call's own reserve is in the log. The ledger fills it in for a report, and ignores it
+ * in a command. */
 enum { PROTO_MAX_cause = 1 };
 #define PROTO_FIELDS_cause(F)                                                                      \
     F(U8, kind, 0)                                                                                 \
@@ -45,12 +48,15 @@ enum { PROTO_MAX_cause = 1 };
     F(UUID, tally, 0)
 PROTO_DECLARE(cause)
 
-/* Each call of a tally has an id of its own. It begins with so many bytes of the tally's id. */
+/* Each refused call that a `tally` command reports has its own id, which begins with this many
+ * bytes of the command's id. */
 enum { PROTO_TALLY_ID_BYTES = 12 };
 
 struct proto_result;
-/* Its texts are views of the result's. */
+/* Extracts the cause from the result of a refused command. The cause's strings point to the same
+ * memory as the result's. */
 struct proto_cause proto_cause_of(const struct proto_result *r);
-const char *proto_cause_name(unsigned kind); /* "?" for an unknown number */
+/* Returns the kind's name, or "?" for an unknown number. */
+const char *proto_cause_name(unsigned kind);
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Foreign keys: keys that LiteLLM has made, and that its clients keep using.
+ * A *foreign key* is an API key that LiteLLM has made, and that its clients keep using.
  *
- * LiteLLM stores SHA-256 of a key and shows it as `token`. That hash is no secret, so it must not be
- * the ledger's credential. Credential and public part are HMACs of it, under a secret that the
+ * LiteLLM stores SHA-256 of a key and shows it as `token`. That hash is no secret, so it must not
+ * be the ledger's credential. Credential and public part are HMACs of it, under a secret that the
  * importer and the edges share. The file of that secret has the form of vault.key. It is a file of
  * its own, so that the keys outlive `vault replace`.
  */
@@ -11,20 +11,23 @@
 
 #include "proto/vault.h"
 
-enum { FOREIGN_TEXT_MAX = 256 }; /* bytes of a foreign key */
+enum { FOREIGN_TEXT_MAX = 256 }; /* A foreign key has at most this many bytes. */
 
-/* What stands for a foreign key in the ledger. */
+/* The ledger knows a foreign key only by these two derived values. */
 struct foreign_key {
-    struct proto_hash cred;                     /* for head.cred, and for key_create's secret */
-    char public_part[PROTO_KEY_PUBLIC_LEN + 1]; /* "ll" and ten characters; may be logged */
+    /* This credential is sent as head.cred of a command, and as the `secret` of key_create. */
+    struct proto_hash cred;
+    /* The public id is "ll" and ten more characters. It is safe to log. */
+    char public_part[PROTO_KEY_PUBLIC_LEN + 1];
 };
 
-/* Whether the text has the form of LiteLLM's keys: "sk-...", but not "sk-hf-...". */
+/* Returns whether the text has the form of LiteLLM's keys: "sk-...", but not "sk-hf-...". */
 bool foreign_is_key(struct proto_str text);
-/* Whether this is the public part of a foreign key. */
+/* Returns whether this is the public part of a foreign key. */
 bool foreign_is_public(struct proto_str public_part);
-/* token: LiteLLM's hash, which is proto_key_hash of the key's text, or proto_hex_parse of a `token`.
- * False: it is the hash of a key from LiteLLM's manual, such as sk-1234; *out is not written. */
+/* Derives *out from LiteLLM's hash of a key. Get that hash from the key's text with proto_key_hash,
+ * or from LiteLLM's `token` with proto_hex_parse. Returns false, without writing *out, for a
+ * well-known example key such as sk-1234. */
 __attribute__((warn_unused_result)) bool
 foreign_key_of(const struct vault *secret, const struct proto_hash *token, struct foreign_key *out);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Heads (F59): about once an hour, the ledger puts all that it has decided since the last head under
- * one hash. A short path then leads from one charge to that hash. docs/proofs.md has the formats.
+ * A *head* (F59) is one hash over everything that the ledger has decided since the previous head.
+ * The ledger writes one about every hour. A short Merkle path proves that a charge is covered by a
+ * head. docs/proofs.md has the formats.
  *
  * A head has the root of a Merkle tree (RFC 9162, section 2.1) with two kinds of leaves:
  *
@@ -10,16 +11,18 @@
  *   head   = SHA-256(04 | cluster | be32 number | be64 first | be64 last | be64 time | root |
  *                    hash of the head before)
  *
- * An ending is a hold that the ledger has ended by itself. The chain has these, too, but in one leaf
- * with the holds of other orgs. Times are times of day; the chain has only the clock.
+ * An *ending* is a hold that the ledger has ended by timeout. It gets its own leaf, because the
+ * log's hash chain mixes it with the holds of other orgs. The times here are wall-clock times,
+ * while the chain uses only the ledger's clock.
  */
 #ifndef HOLDFAST_PROTO_HEAD_H
 #define HOLDFAST_PROTO_HEAD_H
 
 #include "proto/fields.h"
 
-/* cluster: of the genesis. number: counts from 1. first, last: the log's entries that it covers.
- * time_us: when it was made. previous: the hash of the head before; none for the first. */
+/* This row describes one head. `cluster` is the UUID with which the ledger was first created. Heads
+ * are numbered from 1. The head covers the log entries from `first` to `last`, and was written at
+ * time_us. `previous` is the hash of the previous head, or all zero for the first head. */
 #define PROTO_FIELDS_head_row(F)                                                                   \
     F(UUID, cluster, 0)                                                                            \
     F(U32, number, 0)                                                                              \
@@ -30,52 +33,55 @@
     F(HASH, previous, 0)                                                                           \
     F(HASH, hash, 0)
 PROTO_DECLARE(head_row)
-/* As `of` in the query `heads`: the latest first; or those that no courier has posted yet. */
+/* These values of the field `of` make the query `heads` list the newest heads first, or only the
+ * heads that have not been published yet. */
 enum { PROTO_HEADS_LATEST = 1, PROTO_HEADS_UNPOSTED = 2 };
 
-/* The entry with this command ends with a head, whether the hour is over or not. The result is OK,
- * without a body. It names no org. */
+/* head_close makes the ledger write a head at the end of this command's log entry, even if the hour
+ * is not over. The command names no org. Its result is OK, without a body. */
 #define PROTO_FIELDS_head_close(F) F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(head_close)
 
-/* Of all other fields. */
+/* Computes head->hash from all other fields of the head, and returns it. */
 struct proto_hash proto_head_hash(const struct proto_head_row *head);
 
 struct proto_ending {
     int64_t time_us;
     uint64_t index;
     struct proto_uuid org, hold;
-    int64_t cost, fee; /* charged; both 0 if the org waives such holds */
+    /* These amounts were charged. Both are 0 if the org's timed-out holds are waived. */
+    int64_t cost, fee;
 };
 struct proto_hash proto_head_ending_leaf(const struct proto_ending *e);
 struct proto_hash proto_head_entry_leaf(int64_t time_us, const struct proto_hash *chain);
 
-/* ---- a tree that grows ---- */
+/* ---- an append-only Merkle tree ---- */
 enum { PROTO_TREE_HEIGHT = 32 };
 
-/* Only its right edge: if bit k of `leaves` is set, edge[k] is the root of 2^k leaves. All zero: it
- * is empty. It takes fewer than 2^32 leaves. */
+/* The tree stores only its right edge: if bit k of `leaves` is set, edge[k] is the root of a
+ * subtree with 2^k leaves. An all-zero struct is an empty tree. A tree holds fewer than 2^32
+ * leaves. */
 struct proto_tree {
     uint64_t leaves;
     struct proto_hash edge[PROTO_TREE_HEIGHT];
 };
 
-/* The way from one leaf to the root: the other child of each node, from below. */
+/* A Merkle path lists the sibling of each node from one leaf up to the root. */
 struct proto_path {
-    uint64_t leaf; /* its place, from 0; only to find the path */
+    uint64_t leaf; /* This is the leaf's position, from 0. It is needed only to build the path. */
     uint32_t n;
     struct {
-        bool left; /* the other child is the left one */
+        bool left; /* The sibling is the left child. */
         struct proto_hash hash;
     } step[PROTO_TREE_HEIGHT];
 };
 
-/* To find the path of a leaf, set path->leaf, and give the path to each add from that leaf on, and
- * then to one call of root. Else it is NULL. */
+/* Appends a leaf. `path` is NULL unless a Merkle path is wanted. To build one, set path->leaf, pass
+ * the path when adding that leaf and every later one, and then pass it once to proto_tree_root. */
 void proto_tree_add(struct proto_tree *t, struct proto_hash leaf, struct proto_path *path);
-/* The tree has a leaf. */
+/* Returns the root hash. The tree must not be empty. */
 struct proto_hash proto_tree_root(const struct proto_tree *t, struct proto_path *path);
-/* The root that the path leads to. */
+/* Returns the root hash that results from following the path up from `leaf`. */
 struct proto_hash proto_path_follow(const struct proto_path *path, struct proto_hash leaf);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The row of the query `month`: what has moved an org's money in one billing month (F70).
+ * Defines the row of the query `month`, which totals an org's transfers in one billing month (F70).
  * ledger/core/month.h says where a month begins, and which transfer counts for which figure.
  */
 #ifndef HOLDFAST_PROTO_MONTH_H
@@ -7,13 +7,13 @@
 
 #include "proto/fields.h"
 
-/* A month is named after the calendar month in which it begins: 202701. */
+/* A billing month is named after the calendar month in which it begins, as YYYYMM. */
 enum { PROTO_MONTH_FIRST = 197001, PROTO_MONTH_LAST = 999912 };
 
-/* since_us, until_us: its bounds. now_us: the ledger's time.
- * booked: the ledger has its figures. Else it began before PROTO_LEVEL_BILLING, and all amounts are 0.
- * opening, closing: available + promo + held - drawn. A running month closes now.
- * promo, held, drawn: at the close.
+/* This row describes the month from since_us to until_us. now_us is the ledger's current time.
+ * `booked` is false if the month began before PROTO_LEVEL_BILLING, and all amounts are then 0.
+ * `opening` and `closing` are the balance (available + promo + held - drawn) at the month's start
+ * and end. promo, held and drawn are taken at the end. For the current month, the end is now.
  *
  *   closing = opening + payments + grants - refunds - chargebacks + reversed + written_off
  *             - spend - fee + given_back */

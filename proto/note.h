@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Notes (F58): what another gateway knows about a key, a team, a customer or a budget template. A
- * note has that gateway's id, and a text. The ledger reads neither, and no call depends on a note.
+ * A *note* (F58) stores what another gateway knows about a key, a team, a customer or a budget
+ * template. A note has that gateway's id, and a text. The ledger reads neither, and no call depends
+ * on a note.
  *
- * How the import and the routes for LiteLLM use them. The text is a JSON object, at least `{}`. Each
- * member has LiteLLM's name and type, and is left out if it is null or empty. Dollars are numbers.
+ * The import from LiteLLM and the LiteLLM-compatible routes use notes as follows. The text is a
+ * JSON object, at least `{}`. Each field has LiteLLM's name and type, and is left out if it is null
+ * or empty. Dollars are numbers.
  *
- *   kind      id                           members
+ *   kind      id                           fields
  *   key       `token`: SHA-256 of the      user_id, metadata, tags, key_name, budget_id,
  *             key's text, in lower-case    budget_duration, spend
  *             hex. Empty for `sk-hf-`
@@ -16,17 +18,17 @@
  *   budget    budget_id                    max_budget, soft_budget, budget_duration, rpm_limit,
  *                                          tpm_limit, max_parallel_requests
  *
- * `spend` is what was spent before the import. `team_alias` counts instead of the team's name.
- * `budget_duration` is LiteLLM's own text, as "30d". The values of a template are copied to the keys
- * and customers that name it in `budget_id`. All else is in the ledger's own records:
+ * `spend` is what was spent before the import. `team_alias` takes precedence over the team's name.
+ * `budget_duration` is LiteLLM's own text, as "30d". The values of a template are copied to the
+ * keys and customers that name it in `budget_id`. All else is in the ledger's own records:
  *
  *   key_alias     the key's label         max_budget   a hard_block budget of the subject
  *   expires       the key's expiry        soft_budget  an alert_only budget of the subject
  *   models        its list of models      rpm_limit, tpm_limit, max_parallel_requests: its limit
  *   blocked       of key_set, team_set, or customer_block
  *
- * A key that needs more than key_create gives is made `blocked`. It then gets its budgets, its limit
- * and its note, and key_set unblocks it. So it never works without them.
+ * A key that needs more than key_create gives is made `blocked`. It then gets its budgets, its
+ * limit and its note, and key_set unblocks it. So it never works without them.
  */
 #ifndef HOLDFAST_PROTO_NOTE_H
 #define HOLDFAST_PROTO_NOTE_H
@@ -34,18 +36,20 @@
 #include "proto/access.h"
 #include "proto/fields.h"
 
-enum { PROTO_NOTE_MAX = 1024 }; /* bytes of a note's text */
+enum { PROTO_NOTE_MAX = 1024 }; /* A note's text has at most this many bytes. */
 
-/* The log holds the numbers: never reuse one. */
+/* These are the kinds of subjects that can have a note. The numbers are stored in the log, so never
+ * reuse one. */
 #define PROTO_NOTE_KINDS(X) X(1, key) X(2, team) X(3, customer) X(4, budget)
 #define X(number, name) PROTO_NOTE_##name = (number),
 enum proto_note_kind { PROTO_NOTE_KINDS(X) PROTO_NOTE_LAST = 4 };
 #undef X
-const char *proto_note_kind_name(unsigned kind); /* "?" for an unknown number */
+/* Returns the kind's name, or "?" for an unknown number. */
+const char *proto_note_kind_name(unsigned kind);
 
-/* Writes the note of a subject, in place of the one that it has. An empty text deletes the note.
+/* note_put creates or replaces the note of a subject. An empty text deletes the note.
  * A key or team is named by its number in `subject`, and `id` may be empty. A customer or budget
- * template is named by `id`, byte by byte, and `subject` is 0.
+ * template is named by its exact `id`, and `subject` is 0.
  * Refusals, in this order:
  *   MALFORMED       unknown kind; a key or team with subject 0; another kind with a subject, or
  *                   without an id
@@ -54,8 +58,8 @@ const char *proto_note_kind_name(unsigned kind); /* "?" for an unknown number */
  *   NOT_FOUND       the text is empty, and the subject has no note
  *   REFERENCE_USED  the text is not empty, and the note of another key (or team) has this id
  *   QUOTA_EXCEEDED  a new customer (or template), and the org has CORE_NOTES_MAX notes of that kind
- * The result is only a code. A note ends when its key is revoked or its team is deleted. Its id is
- * free again then, and also when the note gets another one. */
+ * The result is only a code. A note is deleted when its key is revoked or its team is deleted. An
+ * id can be reused once its note is deleted or has got another id. */
 #define PROTO_FIELDS_note_put(F)                                                                   \
     F(U8, kind, 0)                                                                                 \
     F(U32, subject, 0)                                                                             \
@@ -63,22 +67,31 @@ const char *proto_note_kind_name(unsigned kind); /* "?" for an unknown number */
     F(BIN, text, PROTO_NOTE_MAX)
 PROTO_DECLARE(note_put)
 
-/* The query `notes` gives subjects with their notes. `of` is the kind; another value is MALFORMED.
+/* The query `notes` returns subjects with their notes. Its field `of` must be an enum
+ * proto_note_kind, or the answer is MALFORMED.
  *   - Without `name` it lists all live keys or teams, also those without a note, or all notes of
  *     customers or templates. These are numbered from 1 without gaps: the last one takes the number
  *     of one that is deleted.
- *   - With PROTO_NOTES_ONE added to `of`, it gives only the one with the number `after`.
- *   - With `name` it gives the one with this id. If no note has it, a key is also found by `cred` in
- *     lower-case hex, and a customer by having a budget, a limit or a block.
- * A key gets only its own row, and FORBIDDEN for another kind. A deleted org answers ORG_DELETED. */
+ *   - With PROTO_NOTES_ONE added to `of`, it returns only the subject whose number is in `after`.
+ *   - With `name` it returns the subject whose note has this id. If no note has it, `name` may also
+ *     be a key's `cred` in lower-case hex, or a customer that has a budget, a limit or a block.
+ * An API key that asks gets only its own row, and FORBIDDEN for another kind. A deleted org answers
+ * ORG_DELETED. */
 enum { PROTO_NOTES_ONE = 0x100 };
 
-/* text: empty if there is no note. name: the key's label, or the team's name.
- * From `cred` to `spent`: of a key, as in key_row. cred: the hash of its credential, as the log has
- * it. team_id: of its team's note. keys: of a team.
- * budget: the subject's first hard_block budget for all models, with its present window; 0: none.
- * soft: the same for alert_only. rpm, tpm, parallel: the subject's limit.
- * team_models: the list of a team (access.h). `blocked` is of a team, too. */
+/* This row describes a subject with its note. The fields from `cred` to `spent` are set only for a
+ * key, and mean the same as in key_row.
+ *   text         is empty if the subject has no note.
+ *   name         is the key's label or the team's name.
+ *   blocked      says that the key, team or customer is blocked.
+ *   cred         is the hash of the key's credential, as the log stores it.
+ *   team_id      is the id in the note of the key's team.
+ *   keys         counts a team's keys.
+ *   budget       is the subject's first hard_block budget for all models, or 0. The next four
+ *                fields describe its current window.
+ *   soft         is the subject's first alert_only budget for all models, or 0.
+ *   team_models  is a team's list of allowed models (access.h).
+ * rpm, tpm and parallel are the subject's rate limit. */
 #define PROTO_FIELDS_note_row(F)                                                                   \
     F(U8, kind, 0)                                                                                 \
     F(U32, subject, 0)                                                                             \
@@ -107,6 +120,7 @@ enum { PROTO_NOTES_ONE = 0x100 };
     F(U32, parallel, 0)                                                                            \
     F(LEVEL, access, PROTO_LEVEL_ACCESS)                                                           \
     F(STR, team_models, PROTO_LIST_MAX)
-/* query.h declares it, behind the element `allowed`. */
+/* PROTO_DECLARE(note_row) is in query.h, because the list element `allowed` must be declared
+ * first. */
 
 #endif

@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0
- * People (F33 to F37): the bodies of their commands, and the rows about them. docs/people.md has the
- * rules for users.
+ * Defines the commands and query rows for users, invitations and sign-in (F33 to F37).
+ * docs/people.md explains the rules.
  *
- * The ledger never sees an e-mail address or a person's name. A program that has the vault sends:
- *   address  the address in its one spelling (address.h), sealed
- *   person   its id, vault_address_id. The ledger compares only these
- *   name     the person's name, sealed; empty: none
- *   vault    vault_proof. It shows that the sender has this cluster's vault (ledger/core/site.h)
- * `secret` is always that of a new session or link, as in session_start.
+ * The ledger never sees an e-mail address or a person's name in clear text. A program that has the
+ * cluster's vault key sends these fields:
+ *   address  is the normalised e-mail address (address.h), *sealed* (encrypted) with that key.
+ *   person   is the address's id from vault_address_id. The ledger compares only these ids.
+ *   name     is the person's sealed name, or is empty.
+ *   vault    comes from vault_proof, and shows that the sender has the right key
+ *            (ledger/core/site.h).
+ * A field `secret` always holds the secret of a new session or link, as in session_start.
  */
 #ifndef HOLDFAST_PROTO_PEOPLE_H
 #define HOLDFAST_PROTO_PEOPLE_H
@@ -17,34 +19,46 @@
 
 enum {
     PROTO_ADDRESS_MAX = 254,
-    PROTO_SEALED_ADDRESS_MAX = PROTO_ADDRESS_MAX + 40, /* with VAULT_OVERHEAD */
+    /* Encryption adds 40 bytes (VAULT_OVERHEAD). */
+    PROTO_SEALED_ADDRESS_MAX = PROTO_ADDRESS_MAX + 40,
     PROTO_SEALED_NAME_MAX = PROTO_NAME_MAX + 40,
-    PROTO_INVITE_DAYS = 7, /* if neither the command nor the org says how long */
+    /* An invitation is valid for this many days, unless the command or the org sets another
+     * time. */
+    PROTO_INVITE_DAYS = 7,
     PROTO_INVITE_DAYS_MAX = 30,
-    PROTO_KEY_DAYS = 30, /* if the org does not say it */
+    /* This is the default of an org's key_days: how long the personal keys of a user who must use
+     * SSO work without a sign-in. */
+    PROTO_KEY_DAYS = 30,
     PROTO_KEY_DAYS_MAX = 3650,
-    PROTO_NOTICE_DAYS = 7, /* before a stop; half of key_days, if those are not more */
+    /* Users are warned this many days before their keys stop. If key_days is no longer than this,
+     * half of key_days is used. */
+    PROTO_NOTICE_DAYS = 7,
     PROTO_MAILED_LINK_S = 1200,
 };
 
-/* X(number, name). The log holds the numbers: never reuse one. */
-/* How a session began. `operator`: with a link of member_link. */
+/* The lists below have the form X(number, name). The numbers are stored in the log, so never reuse
+ * one. */
+/* These are the ways to start a session. `operator` means a link that the operator has made with
+ * member_link. */
 #define PROTO_SIGN_INS(X)                                                                          \
     X(1, mail) X(2, operator) X(3, password) X(4, sso) X(5, invitation) X(6, sign_up)
-/* The ledger stores the first four. `void`: its maker may not give that role now. */
+/* These are the states of an invitation. The ledger stores the first four, and computes the others.
+ * `void` means that the inviter is currently not allowed to grant the role. */
 #define PROTO_INVITE_STATES(X)                                                                     \
     X(1, pending) X(2, accepted) X(3, revoked) X(4, replaced) X(5, expired) X(6, void)
-/* The mail of an invitation. `none`: it was not asked for, or is not needed any more. */
+/* These are the delivery states of an invitation's mail. `none` means that no mail was requested,
+ * or that it is no longer needed. */
 #define PROTO_MAIL_STATES(X) X(1, none) X(2, waiting) X(3, sent) X(4, failed)
-/* Why a personal key or an admin token does not work now (ledger/core/standing.h). Each cause has
- * its words in people.c.
- *   viewer    its user is one
- *   team      its user is in another team
- *   no_rule   no rule gave its user a role at the last sign-in by SSO
- *   idle      that sign-in is more than the org's key_days ago
- *   sso_only  the org asks for SSO, and its user has not connected it within key_days
- *   no_admin  of a token: its user is no owner or admin, or has left since making it
- *   blocked, team_blocked  an admin has blocked its user, or its team. These two come with KEY_BLOCKED */
+/* These are the reasons why a personal key or an admin token has stopped working
+ * (ledger/core/standing.h). people.c has the message for each.
+ *   viewer        The user has the role viewer.
+ *   team          The user has moved to another team.
+ *   no_rule       No SSO rule gave the user a role at the last sign-in by SSO.
+ *   idle          The user's last sign-in by SSO is more than the org's key_days ago.
+ *   sso_only      The org requires SSO, and the user has not connected it within key_days.
+ *   no_admin      The token's creator is no longer an owner or admin, or has left the org since.
+ *   blocked       An admin has blocked the user. The error code is KEY_BLOCKED.
+ *   team_blocked  An admin has blocked the key's team. The error code is KEY_BLOCKED. */
 /* clang-format off */
 #define PROTO_KEY_STOPS(X)                                                                         \
     X(1, viewer) X(2, team) X(3, no_rule) X(4, idle) X(5, sso_only) X(6, no_admin)                 \
@@ -64,18 +78,20 @@ enum proto_mail_state { PROTO_MAIL_STATES(X) };
 enum proto_key_stop { PROTO_KEY_STOPS(X) };
 #undef X
 
-/* Static text; "?" for an unknown number. */
+/* Each of these returns the name of an enum value as a static string, or "?" for an unknown
+ * number. */
 const char *proto_sign_in_name(unsigned method);
 const char *proto_invite_state_name(unsigned state);
 const char *proto_mail_state_name(unsigned state);
 const char *proto_key_stop_name(unsigned stop);
 
-/* What a refusal says about a stop. Both texts are static, and have no capital and no full stop. */
+/* Holds the two parts of the error message for a stopped key or token: the cause and the remedy.
+ * Both are static strings that begin in lower case and have no full stop. */
 struct proto_stop_words {
     const char *cause, *way_out;
-    bool signs_in; /* the way out is a sign-in, so " at URL" may follow it */
+    bool signs_in; /* The remedy is to sign in, so " at URL" may be appended to it. */
 };
-/* NULL for an unknown cause. */
+/* Returns the message for an enum proto_key_stop, or NULL for an unknown value. */
 const struct proto_stop_words *proto_key_stop_words(uint64_t stop);
 
 #define PROTO_PERSON(F)                                                                            \
@@ -84,9 +100,13 @@ const struct proto_stop_words *proto_key_stop_words(uint64_t stop);
     F(BIN, address, PROTO_SEALED_ADDRESS_MAX)
 
 /* ---- invitations ---- */
-/* Replaces the address's pending invitation; with `keep` it is refused then (INVITE_PENDING).
- * secret: SHA-256 of the link's text, which is vault_link of `seed`. So a courier can mail it.
- * ttl_s: 0: the org's invite_days. mail: a courier mails it. shown: the sender sees the link. */
+/* invite_make invites an e-mail address, and replaces its pending invitation, if any.
+ *   keep    makes the command fail with INVITE_PENDING instead of replacing an invitation.
+ *   secret  is the SHA-256 of the link's text. vault_link derives that text from `seed`, so an edge
+ *           can rebuild the link to mail it.
+ *   ttl_s   is how long the link is valid. With 0, the org's invite_days apply.
+ *   mail    asks for the link to be mailed.
+ *   shown   records that the sender gets to see the link. */
 #define PROTO_FIELDS_invite_make(F)                                                                \
     PROTO_PERSON(F)                                                                                \
     F(U8, role, 0)                                                                                 \
@@ -102,7 +122,8 @@ PROTO_DECLARE(invite_make)
     F(U32, invite, 0)                                                                              \
     F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(invite_revoke)
-/* Sent with the invitation's link as head.cred. vault: needed only with a name. */
+/* invite_accept accepts an invitation. Its credential (head.cred) is the invitation's link. `vault`
+ * is needed only if `name` is given. */
 #define PROTO_FIELDS_invite_accept(F)                                                              \
     F(SECRET, secret, 0)                                                                           \
     F(SECRET, vault, 0)                                                                            \
@@ -110,11 +131,14 @@ PROTO_DECLARE(invite_revoke)
 PROTO_DECLARE(invite_accept)
 
 /* ---- members ---- */
-/* Changes the fields that are `given` (fields.h), which must not be 0.
- * detach_sso: the user has no SSO identity afterwards. sign_out: all the user's sessions end.
- * models: the user's list (access.h). Only an owner may give it for the own user; others get FORBIDDEN.
- * blocked: the user has a viewer's rights, and the personal keys get KEY_BLOCKED. A change needs what a
- * change of the role needs, and is FORBIDDEN for the own user. */
+/* member_set changes the fields that the mask `given` selects (fields.h). The mask must not be 0.
+ *   detach_sso  removes the user's SSO identity.
+ *   sign_out    ends all sessions of the user.
+ *   models      is the user's list of allowed models (access.h). Only owners may change their own
+ *               list; others get FORBIDDEN.
+ *   blocked     leaves the user only a viewer's rights, and the personal keys get KEY_BLOCKED.
+ *               Changing it needs the same rights as changing the role. Users who try it on
+ *               themselves get FORBIDDEN. */
 #define PROTO_FIELDS_member_set(F)                                                                 \
     F(U32, member, 0)                                                                              \
     F(U8, role, 0)                                                                                 \
@@ -127,19 +151,22 @@ PROTO_DECLARE(invite_accept)
     F(STR, models, PROTO_LIST_MAX)                                                                 \
     F(BOOL, blocked, 0)
 PROTO_DECLARE(member_set)
-/* Revokes the user's personal keys, and deletes the user's own budgets. erase: drops address and
- * name, too; also of a user who was removed before. */
+/* member_remove removes a user, revokes the user's personal keys and deletes the user's own
+ * budgets. `erase` also deletes the address and the name, and works on a user who was removed
+ * earlier. */
 #define PROTO_FIELDS_member_remove(F)                                                              \
     F(U32, member, 0)                                                                              \
     F(BOOL, erase, 0)                                                                              \
     F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(member_remove)
-/* The same for the sender. erase is FORBIDDEN while the user has a list, a limit or a block. */
+/* member_leave works like member_remove for the sender. `erase` is FORBIDDEN while the user has a
+ * model list or a rate limit, or is blocked. */
 #define PROTO_FIELDS_member_leave(F)                                                               \
     F(BOOL, erase, 0)                                                                              \
     F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(member_leave)
-/* A link that starts one session of the user, with session_start. It replaces the one before. */
+/* member_link creates a sign-in link with which session_start can start one session of the user. It
+ * replaces the user's previous link of this kind. */
 #define PROTO_FIELDS_member_link(F)                                                                \
     F(U32, member, 0)                                                                              \
     F(SECRET, secret, 0)                                                                           \
@@ -151,20 +178,22 @@ PROTO_DECLARE(member_link)
     F(SECRET, vault, 0)                                                                            \
     F(BIN, name, PROTO_SEALED_NAME_MAX)
 PROTO_DECLARE(account_set)
-/* proof: Argon2id of the password; none: the user has no password afterwards. All other sessions and
- * all links of the user end. */
+/* password_set sets the sender's password. `proof` is the password's Argon2id hash, or all zero to
+ * remove the password. All other sessions and all sign-in links of the user end. */
 #define PROTO_FIELDS_password_set(F)                                                               \
     F(SECRET, vault, 0)                                                                            \
     F(SECRET, proof, 0)
 PROTO_DECLARE(password_set)
-/* session: its number; 0: all but the sender's. */
+/* sessions_end ends the sender's session with this number. The number 0 ends all sessions except
+ * the current one. */
 #define PROTO_FIELDS_sessions_end(F) F(U32, session, 0)
 PROTO_DECLARE(sessions_end)
 
 /* ---- the org ---- */
-/* Changes the fields that are `given`. title: the org's name for people; empty: its name.
- * invite_days, key_days: 0: the default. sso_only: no user signs in by password or mailed link.
- * models: the org's own list (access.h). */
+/* people_set changes the org's settings that the mask `given` selects. `title` is the org's display
+ * name; if it is empty, the org's name is shown. For invite_days and key_days, 0 means the default.
+ * sso_only forbids sign-in by password or by mailed link. `models` is the org's own list of allowed
+ * models (access.h). */
 #define PROTO_FIELDS_people_set(F)                                                                 \
     F(STR, title, PROTO_NAME_MAX)                                                                  \
     F(U8, invite_days, 0)                                                                          \
@@ -174,39 +203,49 @@ PROTO_DECLARE(sessions_end)
     F(LEVEL, access, PROTO_LEVEL_ACCESS)                                                           \
     F(STR, models, PROTO_LIST_MAX)
 PROTO_DECLARE(people_set)
-/* name: the org's name or title, as a confirmation. */
+/* org_delete deletes the org. As a confirmation, `name` must repeat the org's name or title. */
 #define PROTO_FIELDS_org_delete(F)                                                                 \
     F(STR, name, PROTO_NAME_MAX)                                                                   \
     F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(org_delete)
 
 /* ---- signing in: sent by a service with the right `people` ---- */
-/* What the service may mail to the address: the `created` number of the result. */
+/* The result of link_ask has one of these values as its `created` number. It tells the service
+ * which mail to send. */
 enum proto_letter {
-    PROTO_LETTER_LINK = 1,    /* `secret` is a link for session_start, for PROTO_MAILED_LINK_S */
-    PROTO_LETTER_SIGN_UP = 2, /* the address has no org; only if sign_up is set */
+    /* Mail a sign-in link. The command's `secret` is valid for session_start for
+     * PROTO_MAILED_LINK_S. */
+    PROTO_LETTER_LINK = 1,
+    /* Mail an offer to sign up. The address belongs to no org, and the command has set sign_up. */
+    PROTO_LETTER_SIGN_UP = 2,
     PROTO_LETTER_USE_SSO = 3,
 };
-/* Nothing is mailed after NOT_FOUND (no account) and LIMIT_REQUESTS (it has just had a mail). */
+/* link_ask requests a sign-in mail for an address. No mail may be sent if the result is NOT_FOUND
+ * (there is no account) or LIMIT_REQUESTS (the address has just had a mail). */
 #define PROTO_FIELDS_link_ask(F)                                                                   \
     F(SECRET, vault, 0)                                                                            \
     F(HASH, person, 0)                                                                             \
     F(SECRET, secret, 0)                                                                           \
     F(BOOL, sign_up, 0)
 PROTO_DECLARE(link_ask)
-/* SIGN_IN_FAILED: wrong password, or no account. SIGN_IN_BLOCKED has the shape `limited`, with
- * wait_us. SSO_REQUIRED comes only for the right password. */
+/* password_use signs a user in by password. It returns SIGN_IN_FAILED for a wrong password or an
+ * unknown account. SIGN_IN_BLOCKED comes with the result body `limited`, whose wait_us says how
+ * long to wait. SSO_REQUIRED is returned only if the password was right. */
 #define PROTO_FIELDS_password_use(F)                                                               \
     F(SECRET, vault, 0)                                                                            \
     F(HASH, person, 0)                                                                             \
     F(SECRET, proof, 0)                                                                            \
     F(SECRET, secret, 0)
 PROTO_DECLARE(password_use)
-/* head.org: the org of the [sso] section. identity: vault_identity_id of issuer and subject.
- * person, address: none, unless the provider vouches for an address in a domain of the section.
- * role_rules, team_rules: the section has such rules. role, team: what they give; 0: nothing.
- * attach: a fresh session of a user, or the link of an invitation; that person gets the identity.
- * ledger/core/sso.c draws the decision. */
+/* sso_use signs in a person whom an identity provider has authenticated. head.org is the org of the
+ * edge's [sso] section. ledger/core/sso.c has the decision table.
+ *   identity                is vault_identity_id of the issuer and the subject.
+ *   person, address         are set only if the provider has verified an address in one of the
+ *                           section's domains.
+ *   role_rules, team_rules  say that the section has rules that assign roles, or teams.
+ *   role, team              are what those rules assign to this person, or 0.
+ *   attach                  may hold a user's recently started session, or an invitation's link.
+ *                           The identity is then linked to that person. */
 #define PROTO_FIELDS_sso_use(F)                                                                    \
     PROTO_PERSON(F)                                                                                \
     F(BIN, name, PROTO_SEALED_NAME_MAX)                                                            \
@@ -218,7 +257,8 @@ PROTO_DECLARE(password_use)
     F(SECRET, attach, 0)                                                                           \
     F(SECRET, secret, 0)
 PROTO_DECLARE(sso_use)
-/* Makes head.org, its owner and a session. most_a_day: such orgs in the cluster (UTC). */
+/* org_found signs up a new org: it creates head.org, its owner and a session. most_a_day limits the
+ * sign-ups in the whole cluster on one day (UTC). */
 #define PROTO_FIELDS_org_found(F)                                                                  \
     PROTO_PERSON(F)                                                                                \
     F(BIN, name, PROTO_SEALED_NAME_MAX)                                                            \
@@ -226,19 +266,29 @@ PROTO_DECLARE(sso_use)
     F(U32, most_a_day, 0)                                                                          \
     F(SECRET, secret, 0)
 PROTO_DECLARE(org_found)
-/* Does nothing but what every command with `vault` does. A service sends it at its start. */
+/* vault_check only verifies the sender's vault key, and registers it if the cluster has none yet. A
+ * service sends it at startup. */
 #define PROTO_FIELDS_vault_check(F) F(SECRET, vault, 0)
 PROTO_DECLARE(vault_check)
-/* From the operator, after the vault was lost. Nobody is found by address any more. */
+/* vault_replace lets the operator register a new vault key after the old one was lost. Existing
+ * users can then no longer be found by their e-mail addresses. */
 #define PROTO_FIELDS_vault_replace(F)                                                              \
     F(SECRET, vault, 0)                                                                            \
     F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(vault_replace)
 
 /* ---- rows ---- */
-/* role 0: removed. address: empty if it was erased. keys: personal ones that are not revoked.
- * stop: enum proto_key_stop, of all of them. signed_in_us: last. spent: by all personal keys that the
- * user has had. stops_us: as in key_row. scim: enum proto_scim_state; with one, role 0 is not `removed`. */
+/* This row describes one member.
+ *   role          is 0 for a user who was removed, or whom SCIM has only provisioned or has
+ *                 deactivated.
+ *   removed       is set if both `role` and `scim` are 0.
+ *   address       is empty if it was erased.
+ *   keys          counts the personal keys that are not revoked.
+ *   stop          says why all these keys have stopped (enum proto_key_stop), or is 0.
+ *   signed_in_us  is the time of the last sign-in.
+ *   spent         is the total of all personal keys that the user has ever had.
+ *   stops_us      is when the keys will stop without a sign-in, as in key_row.
+ *   scim          is an enum proto_scim_state, or 0. */
 #define PROTO_FIELDS_member_row(F)                                                                 \
     F(U32, member, 0)                                                                              \
     F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \
@@ -260,8 +310,10 @@ PROTO_DECLARE(vault_replace)
     F(BOOL, blocked, 0)
 PROTO_DECLARE(member_row)
 
-/* state, mail: the enums above. note: why the last attempt to mail it failed. maker, maker_address:
- * the user who made it; 0: none. ended: state is not pending. */
+/* This row describes one invitation. `state` is an enum proto_invite_state, and `ended` says that
+ * it is not pending. `mail` is an enum proto_mail_state, and `note` says why the last attempt to
+ * send the mail failed. maker and maker_address identify the inviter; maker is 0 if that was not a
+ * user. */
 #define PROTO_FIELDS_invite_row(F)                                                                 \
     F(U32, invite, 0)                                                                              \
     F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \
@@ -278,9 +330,10 @@ PROTO_DECLARE(member_row)
     F(I64, expires_us, 0)
 PROTO_DECLARE(invite_row)
 
-/* title: the org's name if it has none. without_sso: members who have no SSO identity.
- * invites_left: that the org may try today.
- * models, operator_models: the org's two lists. */
+/* This row holds an org's settings and counts of users. `title` is the org's name if no title is
+ * set. without_sso counts the members who have no SSO identity. invites_left is how many more
+ * invitations the org may attempt today. `models` and operator_models are the lists of allowed
+ * models that the org and the operator have set. */
 #define PROTO_FIELDS_people_row(F)                                                                 \
     F(STR, title, PROTO_NAME_MAX)                                                                  \
     F(U8, invite_days, 0)                                                                          \
@@ -295,7 +348,8 @@ PROTO_DECLARE(invite_row)
     F(STR, operator_models, PROTO_LIST_MAX)
 PROTO_DECLARE(people_row)
 
-/* method: enum proto_sign_in. current: it is the one that asks. */
+/* This row describes one session of a user. `method` is an enum proto_sign_in. `current` marks the
+ * session that has sent the query. */
 #define PROTO_FIELDS_session_row(F)                                                                \
     F(U32, session, 0)                                                                             \
     F(U8, method, 0)                                                                               \

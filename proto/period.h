@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Old sums are kept in long steps, so the query `usage` may add up another period than it asks for.
- * With head.of = PROTO_USAGE_PERIOD, its answer is that period: two rows, whose time_us are the start
- * and the end (0: no bound). A node of version 0.2.0 or older does not look at `of`. So the query
- * has no `by` and no `step`: such a node then answers with one row.
+ * Old usage is stored at a coarser resolution, so the query `usage` may cover a different period
+ * than was requested. With head.of = PROTO_USAGE_PERIOD, the query returns the period that it
+ * really covers. The answer has two rows, whose time_us are the start and the end; 0 means
+ * unbounded.
+ *
+ * Nodes up to version 0.2.0 ignore `of`. Send the query without `by` and `step`, so that such a
+ * node can be recognised by its answer of only one row.
  */
 #ifndef HOLDFAST_PROTO_PERIOD_H
 #define HOLDFAST_PROTO_PERIOD_H

@@ -1,33 +1,39 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Short values as people type or paste them: words, numbers, times. The ledger's core and the wire
- * use none of this. A blank is what base_typed_blank() takes for one.
+ * Parses short values as people type or paste them, such as words, numbers and times. Neither the
+ * state machine nor the wire protocol uses these lenient parsers. base_typed_blank() defines what
+ * counts as whitespace.
  */
 #ifndef HOLDFAST_PROTO_PLAIN_H
 #define HOLDFAST_PROTO_PLAIN_H
 
 #include "proto/types.h"
 
-enum { PROTO_PLAIN_MAX = 96 }; /* bytes of a plain value, with its NUL */
+/* A normalised value has at most this many bytes, including its NUL. */
+enum { PROTO_PLAIN_MAX = 96 };
 
-/* The bytes of the typographic dash or minus that `s` begins with; 0: none. */
+/* Returns the length in bytes of the typographic dash or minus sign at the start of `s`, or 0 if
+ * there is none. */
 uint32_t proto_plain_dash(struct proto_str s);
 
-/* Without the blanks at its ends. */
+/* Returns `s` without leading and trailing whitespace. */
 struct proto_str proto_plain_trim(struct proto_str s);
 
-/* Writes the plain form: trimmed, ASCII letters in lower case, one ' ' for each run of blanks, '-'
- * for each dash. It is "" if the text is too long or has a NUL. Returns `out`. */
+/* Normalises `s` into `out`, and returns `out`. The text is trimmed, ASCII letters become lower
+ * case, each run of whitespace becomes one space, and each dash becomes '-'. The result is empty if
+ * the text is too long or contains a NUL. */
 const char *proto_plain(struct proto_str s, char out[PROTO_PLAIN_MAX]);
 
-/* Which of `words` ("hard_block|throttle") the text is; empty: none. Blanks at the ends and letter
- * case do not count, and ' ', '-' and '_' are the same. */
+/* Returns the word of `words` (such as "hard_block|throttle") that `s` matches, or an empty string.
+ * The match ignores case and surrounding whitespace, and treats ' ', '-' and '_' as equal. */
 struct proto_str proto_plain_word(const char *words, struct proto_str s);
 
-/* Reads a whole number: "12", " +12", "-12". false: it is none, or does not fit. */
+/* Parses an integer, such as "12", " +12" or "-12". Returns false if the text is not an integer, or
+ * if it overflows. */
 bool proto_plain_integer(struct proto_str s, int64_t *number);
 
-/* Takes the next item off a list, trimmed. Each byte of `separators` ends an item. An item may be
- * empty, but a separator at the list's end adds none. The list has ended when list->n is 0. */
+/* Removes the next item from *list, and returns it trimmed. Each byte of `separators` ends an item.
+ * An item may be empty, but a separator at the list's end adds none. The list has ended when
+ * list->n is 0. */
 struct proto_str proto_plain_item(struct proto_str *list, const char *separators);
 
 #endif

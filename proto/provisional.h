@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Provisional prices (F79). A model that is newer than all priced models of its family is charged by
- * the row of the newest of them, multiplied by PROTO_PROVISIONAL_FACTOR.
+ * A model that has no price yet can get a *provisional* price (F79), if it is newer than all priced
+ * models of its family. It is charged by the price row of the newest of them, multiplied by
+ * PROTO_PROVISIONAL_FACTOR. The *surplus* is what that charges above the true price. Three commands
+ * take part:
  *
  *   reserve   names that row as `like`. The ledger accepts it if the org has provisional_prices.
  *   settle    has the factor in factor_ppm. The usage store keeps the call's units from then on.
@@ -14,20 +16,26 @@
 
 enum {
     PROTO_PROVISIONAL_FACTOR = 2,
-    PROTO_PROVISIONAL_LISTED = 64, /* rows in the answer to PROTO_PROVISIONAL_MODELS */
-    PROTO_PROVISIONAL_MODELS = 1,  /* as `of` in the query `provisional` */
+    PROTO_PROVISIONAL_LISTED = 64, /* The summary by model has at most this many rows. */
+    /* With this value in its field `of`, the query `provisional` returns a summary by model. */
+    PROTO_PROVISIONAL_MODELS = 1,
 };
 
-/* The reason of a surplus's row in usage is this text, and then the date of its calls. */
+/* In usage reports, the reason of a refunded surplus is this text, followed by the date of the
+ * calls. */
 #define PROTO_SURPLUS_REASON "surplus for "
 
-/* A call that was charged at a provisional price, and whose surplus has not been given back.
- *
- * id: that of its fact. time_us: when it began. share: calls with the same number can be in one
- *     rebate. They have the same day, key, customer, provider, model, `price` and `estimated`.
- * price: the name that the catalogue lacked. like: the row that has priced the call instead.
- * paid, fee: what the org has paid for it, less adjustments.
- * class to other_output: as in its settle, but factor_ppm is without the provisional factor.
+/* This row describes a call that was charged at a provisional price, and whose surplus has not been
+ * refunded yet.
+ *   id         identifies the call's record in the usage store.
+ *   time_us    is when the call began.
+ *   share      is equal for calls that one rebate can refund together. They have the same day, key,
+ *              customer, provider, model, `price` and `estimated`.
+ *   price      is the name that was missing from the price catalogue.
+ *   like       names the price row that was used instead.
+ *   paid, fee  are what the org has paid for the call, less adjustments.
+ * The fields from `class` to other_output are copied from the call's settle, but factor_ppm
+ * excludes the provisional factor.
  *
  * With PROTO_PROVISIONAL_MODELS, a row sums the calls of one `price` and `provider` that the
  * provider has answered with success. It has only these two, `calls`, `paid`, and the `like`,

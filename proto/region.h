@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The price of a region that has no row in the catalogue.
+ * Computes the surcharge for a region that has no row of its own in the price catalogue.
  */
 #ifndef HOLDFAST_PROTO_REGION_H
 #define HOLDFAST_PROTO_REGION_H
 
 #include "proto/price.h"
 
-/* Raises a factor by what Anthropic adds for inference_geo "us". */
+/* Returns the price factor (in parts per million) raised by the 10 % that Anthropic adds for
+ * inference_geo "us". */
 static inline uint32_t proto_factor_in_us(uint32_t factor_ppm)
 {
     enum { US_PERCENT = 110 };

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Results and answers for a client that reads only the fields up to some feature level. A node makes
- * them with all that it knows, and passes them through here. So no rule asks who its client is.
+ * Re-encodes the results of commands and queries for an older client, which knows only the fields
+ * up to some feature level. A node always builds the full message and then passes it through here,
+ * so the ledger's rules need not know the client's version.
  *
- * Both write the same message to w, without the fields above w->level. false: the bytes cannot be
- * decoded, or do not fit. Pure.
+ * Both functions are pure. They write the message to w without the fields above w->level, and
+ * return false if it cannot be decoded or does not fit.
  */
 #ifndef HOLDFAST_PROTO_RESHAPE_H
 #define HOLDFAST_PROTO_RESHAPE_H
@@ -11,7 +12,7 @@
 #include "proto/wire.h"
 
 bool proto_reshape_result(struct proto_writer *w, struct proto_str result);
-/* query: the kind of the query that it answers. */
+/* Re-encodes the answer to a query. `query` is the kind of that query. */
 bool proto_reshape_answer(struct proto_writer *w, unsigned query, struct proto_str answer);
 
 #endif

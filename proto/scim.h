@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * SCIM: what an org's identity provider tells about its people. ledger/core/scim.c has the rules.
+ * Defines the commands and the query with which an org's identity provider manages users through
+ * SCIM. ledger/core/scim.c has the rules.
  *
- * The ledger keeps an entry for each such person, under the member's number. It cannot read the
- * entry's attributes. An edge with the vault sends:
- *   profile      the attributes, sealed
- *   user_name    the id of userName, which no two entries of an org share
- *   external_id  the id of externalId; none: there is none
- *   email        the address id of the work email; the same
+ * The ledger keeps an *entry* for each such person, under the member's number. It cannot read the
+ * person's attributes. An edge that has the vault key sends them encrypted, or as keyed hashes
+ * (ids):
+ *   profile      holds the encrypted attributes.
+ *   user_name    is the id of userName, which is unique in the org.
+ *   external_id  is the id of externalId, or all zero if there is none.
+ *   email        is the address id of the work email, or all zero if there is none.
  */
 #ifndef HOLDFAST_PROTO_SCIM_H
 #define HOLDFAST_PROTO_SCIM_H
@@ -14,29 +16,34 @@
 #include "proto/people.h"
 
 enum {
-    PROTO_SCIM_PROFILE_MAX = 1024, /* sealed */
-    PROTO_SCIM_PAGE = 100,         /* users in one answer */
-    PROTO_SCIM_SCAN = 1024,        /* members' numbers that one query looks at */
+    PROTO_SCIM_PROFILE_MAX = 1024, /* An encrypted profile has at most this many bytes. */
+    PROTO_SCIM_PAGE = 100,         /* One answer lists at most this many users. */
+    PROTO_SCIM_SCAN = 1024,        /* One query scans at most this many member numbers. */
 };
 
-/* X(number, name). How SCIM stands to a person.
- *   managed      a member whom the identity provider can deactivate
- *   provisioned  no member yet: the first sign-in by SSO makes one
- *   deactivated  no member, and cannot become one */
+/* These are the SCIM states of a person, as X(number, name).
+ *   managed      The person is a member whom the identity provider can deactivate.
+ *   provisioned  The person becomes a member at the first sign-in by SSO.
+ *   deactivated  The person is not a member, and cannot become one. */
 #define PROTO_SCIM_STATES(X) X(1, managed) X(2, provisioned) X(3, deactivated)
 #define X(number, name) PROTO_SCIM_##name = (number),
 enum proto_scim_state { PROTO_SCIM_STATES(X) };
 #undef X
-const char *proto_scim_state_name(unsigned state); /* "?" for an unknown number */
+/* Returns the state's name, or "?" for an unknown number. */
+const char *proto_scim_state_name(unsigned state);
 
 enum proto_scim_turn { PROTO_SCIM_KEEP, PROTO_SCIM_ACTIVATE, PROTO_SCIM_DEACTIVATE };
 
-/* Makes or changes an entry, and answers with the member's number.
- * member: 0: a new entry, for the person with this address. Only then person and address are set.
- * alias: the address id of userName. A member who has it gets the new entry, if none has `person`.
- * turn: enum proto_scim_turn. name: the member's; empty: it stays.
- * An empty profile keeps the attributes. ALREADY_MEMBER: the person has an entry. IDENTITY_TAKEN:
- * another entry has the userName. */
+/* scim_put creates or changes an entry, and returns the member's number.
+ *   member   is 0 to create an entry. Only then are `person` and `address` set, to identify the
+ *            person.
+ *   alias    is the address id of userName. If no member has the address `person`, a member with
+ *            this address gets the new entry.
+ *   turn     says whether to activate or deactivate the person (enum proto_scim_turn).
+ *   name     replaces the member's name, unless it is empty.
+ *   profile  replaces the attributes, unless it is empty.
+ * The result is ALREADY_MEMBER if the person has an entry already, and IDENTITY_TAKEN if another
+ * entry has the userName. */
 #define PROTO_FIELDS_scim_put(F)                                                                   \
     PROTO_PERSON(F)                                                                                \
     F(HASH, alias, 0)                                                                              \
@@ -48,17 +55,18 @@ enum proto_scim_turn { PROTO_SCIM_KEEP, PROTO_SCIM_ACTIVATE, PROTO_SCIM_DEACTIVA
     F(HASH, external_id, 0)                                                                        \
     F(HASH, email, 0)
 PROTO_DECLARE(scim_put)
-/* Removes the member, and drops the entry. */
+/* scim_delete removes the member from the org, and deletes the member's entry. */
 #define PROTO_FIELDS_scim_delete(F) F(U32, member, 0)
 PROTO_DECLARE(scim_delete)
 
-/* The query `scim_users` has a row for each entry, and for each member without one.
- *   With `name`: at most one row. `name` is two ids in hex: one of an entry, and an address id that
- *     finds a member without an entry.
- *   With `of`: the row of this member, if there is one.
- *   Else: the rows of the next PROTO_SCIM_SCAN numbers, at most PROTO_SCIM_PAGE. The upper 32 bits of
- *     `after` say how many to skip. A last row with member 0 has `counted`: how many these numbers have.
- * profile: empty if there is none. */
+/* The query `scim_users` returns a row for each entry, and for each member without an entry.
+ * `profile` is empty if none is stored. The query has three forms:
+ *   - With `name`, it returns at most one row. `name` holds two ids in hex. The first is looked up
+ *     among the entries. The second is an address id, which finds a member without an entry.
+ *   - With `of`, it returns the row of the member with this number, if there is one.
+ *   - Otherwise it scans the next PROTO_SCIM_SCAN member numbers, and returns up to PROTO_SCIM_PAGE
+ *     rows. The upper 32 bits of `after` say how many rows to skip. An extra last row has member 0,
+ *     and its `counted` is the number of users in the scanned range. */
 #define PROTO_FIELDS_scim_row(F)                                                                   \
     F(U32, member, 0)                                                                              \
     F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \

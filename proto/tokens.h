@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * How many tokens a limit on tokens a minute counts for a call that begins. The ledger decides by
- * this rule, and an edge uses it to repeat a refusal.
+ * Computes how many tokens a new call counts against a tokens-per-minute limit. The ledger decides
+ * by this rule, and an edge uses it to repeat a refusal without asking the ledger.
  */
 #ifndef HOLDFAST_PROTO_TOKENS_H
 #define HOLDFAST_PROTO_TOKENS_H
@@ -8,20 +8,23 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* A guess that exceeds a limit counts as one of so many equal parts of that limit. */
+/* If a call's estimate exceeds the whole limit, its guessed part counts as the limit divided by
+ * this number. */
 enum { PROTO_GUESS_PARTS = 4 };
 
-/* What a reserve says of its call's tokens. Below PROTO_LEVEL_TOKENS it says only the first two. */
+/* Holds the token estimates that a reserve gives for its call. Below PROTO_LEVEL_TOKENS, only
+ * `likely` and `most` are set. */
 struct proto_tokens {
     uint32_t likely, most;
-    uint32_t least;  /* the part of `likely` that is no guess; 0: all of it */
-    uint32_t cached; /* the part of `likely` that the provider probably reads from its cache */
-    bool cacheable;  /* the provider may read all of the input from its cache */
+    uint32_t least;  /* This part of `likely` is certain. 0 means that all of it is. */
+    uint32_t cached; /* The provider will probably read this part of `likely` from its cache. */
+    bool cacheable;  /* The provider may read the whole input from its cache. */
 };
 
-/* A strict limit counts the most, because any cache read can miss. Another limit counts what is
- * likely. If that could never fit, it counts the least and a part of the limit, so that a guess
- * refuses no call for ever. A result above tpm means that the call can never fit. tpm 0: no limit. */
+/* Returns the tokens to count against the limit `tpm`, where 0 means no limit. A strict limit
+ * counts t->most, because any cache read can miss. Other limits count t->likely. If that exceeds
+ * the whole limit, they count t->least plus a fraction of the limit, so that a mere guess cannot
+ * block a call forever. A result above tpm means that the call can never fit. */
 static inline uint32_t proto_tokens_counted(const struct proto_tokens *t, uint32_t tpm, bool strict,
                                             bool skip_cache_reads)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Budget windows: half-open [start, end), in microseconds since 1970. Pure integer arithmetic
- * on the proleptic Gregorian calendar. Weeks begin on Monday; months on the org's billing day
- * (1..28). zone.h has the same windows in an org's time zone.
+ * Computes budget windows as half-open intervals [start, end), in microseconds since 1970. It uses
+ * only integer arithmetic on the proleptic Gregorian calendar. Weeks begin on Monday; months on the
+ * org's billing day (1..28). zone.h has the same windows in an org's time zone.
  */
 #ifndef HOLDFAST_PROTO_WINDOW_H
 #define HOLDFAST_PROTO_WINDOW_H
@@ -10,11 +10,12 @@
 
 struct proto_span {
     int64_t start_us;
-    int64_t end_us; /* INT64_MAX: never. An absolute window has start 0 */
+    int64_t end_us; /* An absolute window never ends: its start is 0, and its end is INT64_MAX. */
 };
 
 struct proto_span proto_window_utc(unsigned window, unsigned billing_day, int64_t time_us);
-/* By length: hourly 1, daily 2, weekly 3, monthly 4, absolute 5. */
+/* Ranks a kind of window by its length: hourly is 1, daily 2, weekly 3, monthly 4 and absolute
+ * 5. */
 unsigned proto_window_rank(unsigned window);
 
 #endif

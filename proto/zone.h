@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A time zone as a list of offsets. Commands carry such a list, so that the ledger reads no zone file.
+ * Represents a time zone as a list of UTC offsets. Commands carry such a list, so that the ledger
+ * reads no zone file.
  *
- * An entry has 8 bytes, big-endian: 6 for the second since 1970 from which it holds, and 2 for the
- * minutes east of UTC, signed. The times rise. The first entry also holds before its time, and the
- * last one for ever. So a fixed offset is one entry.
+ * An entry has 8 bytes, big-endian: 6 for the Unix time from which it applies, and 2 for the signed
+ * offset in minutes east of UTC. The entries are sorted by time. The first entry also applies
+ * before its time, and the last one applies forever. So a fixed offset is one entry.
  *
  * A local time is what the zone's clocks show, in microseconds since they showed 1970-01-01 00:00.
  */
@@ -20,7 +21,8 @@ enum {
     PROTO_ZONE_MINUTES_MIN = -12 * 60,
     PROTO_ZONE_MINUTES_MAX = 14 * 60,
 };
-#define PROTO_ZONE_FROM_MAX_S INT64_C(253402300799) /* the end of the year 9999 */
+/* No entry may begin after the end of the year 9999. */
+#define PROTO_ZONE_FROM_MAX_S INT64_C(253402300799)
 
 struct proto_zone_entry {
     int64_t from_s;
@@ -29,17 +31,21 @@ struct proto_zone_entry {
 struct proto_zone_entry proto_zone_get(struct proto_str offsets, uint32_t i);
 void proto_zone_put(char to[PROTO_ZONE_ENTRY], struct proto_zone_entry e);
 
-/* The functions below need a valid list. It has at least one entry. */
+/* Returns whether the list is well-formed and has at least one entry. The functions below require
+ * such a list. */
 bool proto_zone_valid(struct proto_str offsets);
-/* The list of an org: `offsets`, or without them one entry in `room` for its `utc_offset`. */
+/* Returns an org's list of offsets. That is `offsets` itself or, if it is empty, a single entry for
+ * utc_offset (in hours), which is built in `room`. */
 struct proto_str proto_zone_of(struct proto_str offsets, int64_t utc_offset,
                                char room[PROTO_ZONE_ENTRY]);
 
 int proto_zone_minutes(struct proto_str offsets, int64_t time_us);
-/* The first time at which the clocks show local_us, or have jumped over it. */
+/* Converts a local time to UTC. If the local time occurs twice, it returns the first occurrence. If
+ * the clocks skip it, it returns the moment of the jump. */
 int64_t proto_zone_instant(struct proto_str offsets, int64_t local_us);
-/* The window that has this time. A day lasts from the first time that the clocks show its date until
- * they first show a later one. Hourly windows are the hours of UTC in every zone. */
+/* Returns the budget window that contains time_us in this zone. A day lasts from the first time
+ * that the clocks show its date until they first show a later one. Hourly windows are the hours of
+ * UTC in every zone. */
 struct proto_span proto_zone_window(struct proto_str offsets, unsigned window, unsigned billing_day,
                                     int64_t time_us);
 

@@ -1,18 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The help of a whole program in other forms, on stdout. `cmake --install` makes files of them.
+ * Prints a program's help to stdout as a man page or as a shell completion script. `cmake
+ * --install` saves the output as files.
  */
 #ifndef HOLDFAST_PROTO_ARGS_FORMS_H
 #define HOLDFAST_PROTO_ARGS_FORMS_H
 
 #include "proto/args/args.h"
 
-/* cmake/Commit.cmake defines them for the shipped programs. In other programs they are NULL. */
+/* These strings name the git commit of the build, and its date. cmake/Commit.cmake defines them for
+ * the shipped programs. In other programs they are NULL. */
 extern const char args_commit[] __attribute__((weak));
-extern const char args_commit_date[] __attribute__((weak)); /* "2026-11-22"; empty: unknown */
+/* The date has the form "2026-11-22", and is empty if it is unknown. */
+extern const char args_commit_date[] __attribute__((weak));
 
-/* One page of section 1 with all commands. */
+/* Prints one man page (section 1) that covers all commands of the program. */
 void args_man(const struct args_program *program);
-/* shell: "bash", "zsh" or "fish". false: it is none of them, and nothing is written. */
+/* Prints the completion script for "bash", "zsh" or "fish". For any other shell, it prints nothing
+ * and returns false. */
 bool args_completion(const struct args_program *program, const char *shell);
 
 #endif

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Data that the tar file carries for a system that lacks its own. They are in ../share/holdfast,
- * seen from the program. The system's data come first, because they get updates. Any thread.
+ * Finds the CA certificates and time zones that Holdfast's tar file ships for systems that lack
+ * their own. They are in ../share/holdfast, relative to the executable. The system's files are
+ * preferred, because they get updates. Any thread may call these functions.
  */
 #ifndef HOLDFAST_PROTO_BASE_SHIPPED_H
 #define HOLDFAST_PROTO_BASE_SHIPPED_H
 
-/* The file with the public certificate authorities. NULL: use the system's. */
+/* Returns the path of the shipped CA bundle, or NULL if the system's bundle should be used. */
 const char *base_shipped_authorities(void);
-/* The folder with the time zones. NULL: use the system's. */
+/* Returns the directory of the shipped time zones, or NULL if the system's should be used. */
 const char *base_shipped_zones(void);
 
 #endif

@@ -14,6 +14,7 @@
  * Completion: `done` is called exactly once for each command, query and status request: from the
  * loop, or from ledger_client_free with LEDGER_UNKNOWN; never from inside the call that submitted
  * it. Bytes handed in are copied. Bytes handed out are valid during the callback.
+ * `done` may be NULL if the caller does not need the answer.
  *
  * Bounds: at most LEDGER_QUEUED_MAX submissions wait; a further one is refused with -EBUSY. At most
  * LEDGER_IN_FLIGHT_MAX requests are under way. No timer delays a lone command: it goes out in the same

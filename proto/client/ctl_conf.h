@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * ctl.conf, which `holdfastctl init` and `setup` write. Every tool reads it here, so all accept the same keys.
+ * Reads ctl.conf, which `holdfastctl init` and `setup` write. All tools use this reader, so they
+ * accept the same keys.
  *
  *   [ledger]                      see cluster_conf.h
  *   [operator]
  *   token_file = operator.token
- *   vault = vault.key             seals the addresses of alerts
- *   org = NAME|UUID               of commands that name none
+ *   vault = vault.key             the key that encrypts the addresses of alerts
+ *   org = NAME|UUID               the default org for commands
  *   [web]
- *   url = https://HOST:PORT       of the dashboard
+ *   url = https://HOST:PORT       the dashboard's address
  *
  * The files of [operator] are not opened here: a tool that does not need them runs without them.
  */
@@ -21,26 +22,27 @@
 #define CTL_CONF_SYSTEM_DIR "/etc/holdfast"
 
 struct ctl_conf {
-    char path[PATH_MAX]; /* of the file that was read */
-    bool missing;        /* there is no such file */
+    char path[PATH_MAX]; /* This is the path of the file that was read. */
+    bool missing;        /* The file does not exist. */
     struct ledger_conf ledger;
-    char *token_file, *vault_file; /* NULL: the file names none */
-    char web_url[256];             /* "": the file names none */
-    char org[PROTO_NAME_MAX + 1];  /* "": the file names none */
+    char *token_file, *vault_file; /* Each path is NULL if ctl.conf does not set it. */
+    char web_url[256];             /* The URL is empty if ctl.conf does not set it. */
+    char org[PROTO_NAME_MAX + 1];  /* The default org is empty if ctl.conf does not set it. */
 };
 
-/* What happens to a key that ctl.conf does not have. */
+/* Says whether an unknown key in the file is an error or is ignored. */
 enum ctl_conf_others { CTL_CONF_REFUSE_OTHERS, CTL_CONF_IGNORE_OTHERS };
 
-/* path: the file or its folder; NULL: $HOLDFAST_CTL_CONF, else ./ctl.conf, else that of a setup:
- * the user's own, then the system's. Root takes the system's first. Returns 0 or a negative
- * code. Close *out in either case. */
+/* Loads ctl.conf. `path` names the file or its directory. If it is NULL, the search order is
+ * $HOLDFAST_CTL_CONF, ./ctl.conf, the user's directory (ctl_conf_user_dir), and
+ * CTL_CONF_SYSTEM_DIR. For root, the last two are swapped. Returns 0 or a negative code. Close *out
+ * in either case. */
 __attribute__((warn_unused_result)) int ctl_conf_load(struct ctl_conf *out, const char *path,
                                                       enum ctl_conf_others others,
                                                       char error[BASE_CONF_ERROR]);
 void ctl_conf_close(struct ctl_conf *c);
-/* The folder of a setup without root: $XDG_STATE_HOME/holdfast, or ~/.local/state/holdfast.
- * false: there is no home. */
+/* Writes the directory that `holdfastctl setup` uses for a non-root user: $XDG_STATE_HOME/holdfast,
+ * or ~/.local/state/holdfast. Returns false if there is no home directory. */
 bool ctl_conf_user_dir(char out[PATH_MAX]);
 
 #endif

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The memory budget of one loop. Whatever holds memory for a client has a claim, and keeps the claim
- * up to date. The budget only counts and decides. It allocates nothing for its users, and calls nobody.
+ * Divides the memory budget of one event loop among clients. Each object that holds memory for a
+ * client records the amount in a *claim*. The budget only counts bytes and grants or denies
+ * requests. It allocates nothing for its users, and has no callbacks.
  *
- * Two thirds of the budget are shared. The claims of a key may take twice as much of that part as stays
- * free, and those of an org four times as much. So the last bytes go to those who hold little.
+ * Two thirds of the budget are the *shared* part. One API key may use at most twice as much of it
+ * as remains free, and one org at most four times as much. So the last free bytes go to clients
+ * that hold little.
  *
- * The last third is the reserve. Calls that have filled their share could wait for each other forever.
+ * The last third is the reserve. Calls that have filled their share could wait for each other
+ * forever.
  * So one claim of each org at a time may borrow from the reserve all that it needs to finish.
  *
  * Call all functions on the loop's thread, except http_memory_take_brief.
@@ -27,56 +30,69 @@ enum { HTTP_MEMORY_BUCKETS = 1024 };
 struct http_owner {
     LIST_ENTRY(http_owner) entry;
     struct proto_uuid org;
-    uint64_t key; /* 0: the owner is the org itself */
+    uint64_t key; /* The key is 0 if the owner is the org itself. */
     size_t claims;
-    size_t shared, borrowed; /* These are the sums of its claims. */
-    int paused;              /* So many of its answers wait for memory. Their callers count them. */
+    /* The owner's claims hold these bytes of the shared part and of the reserve. */
+    size_t shared, borrowed;
+    /* This many of the owner's responses are waiting for memory. The budget's users maintain this
+     * count. */
+    int paused;
 };
 
 struct http_memory {
     size_t limit, reserve;
-    size_t shared, borrowed;  /* These are the sums of all claims. */
-    _Atomic size_t claimed;   /* Other threads read shared + borrowed here. */
-    _Atomic size_t brief;     /* Work on any thread has taken so many bytes. */
-    size_t freed;             /* So many bytes were given back since malloc was trimmed. */
-    bool scarce;              /* Half of the shared part is used. Until then every claim fits. */
-    bool trims;               /* The budget is scarce, or has not been calm since it was. */
-    uint64_t waits, refusals; /* The budget's users count these for the metrics. */
+    /* All claims together hold these bytes of the shared part and of the reserve. */
+    size_t shared, borrowed;
+    _Atomic size_t claimed; /* Other threads read shared + borrowed here. */
+    _Atomic size_t brief;   /* This many bytes are taken through http_memory_take_brief. */
+    size_t freed;           /* This many bytes were freed since the last malloc_trim. */
+    /* More than half of the shared part is in use. Until then, the shares restrict no claim. */
+    bool scarce;
+    /* Freed memory is returned to the system with malloc_trim. This starts when memory gets scarce,
+     * and stops when little of it is in use again. */
+    bool trims;
+    /* These count how often a request had to wait for memory, or was refused. The budget's users
+     * increment them for the metrics. */
+    uint64_t waits, refusals;
     LIST_HEAD(, http_owner) owners[HTTP_MEMORY_BUCKETS];
 };
 
-/* A claim begins as zeros with `memory` set. It has no owner then. */
+/* To initialise a claim, zero it and set `memory`. It then has no owner. */
 struct http_claim {
     struct http_memory *memory;
-    struct http_owner *org, *key; /* NULL: it has none */
+    struct http_owner *org, *key; /* Each is NULL if the claim has no such owner. */
     size_t shared, borrowed;
 };
 
-/* m is zeroed memory. */
+/* Initialises a budget of `limit` bytes. *m must be zeroed beforehand. */
 void http_memory_init(struct http_memory *m, size_t limit);
 size_t http_memory_used(const struct http_memory *m);
-/* Returns whether less than an eighth of the shared part is free. One org's share leaves more. */
+/* Returns whether less than an eighth of the shared part is free. One org alone cannot cause that
+ * within its share. */
 bool http_memory_is_full(const struct http_memory *m);
-/* Takes bytes for work that cannot wait, or gives them back if they are negative. Returns false if too
- * little would stay free. `memory` is a struct http_memory. Any thread may call it. */
+/* Takes memory for short work that cannot wait, or gives it back if `bytes` is negative. Returns
+ * false if too little would stay free. `memory` is a struct http_memory. Any thread may call it. */
 bool http_memory_take_brief(void *memory, ptrdiff_t bytes);
 
-/* Moves the claim to this org and key. key 0: it belongs to the org only. */
+/* Moves the claim to this org and key. If `key` is 0, the claim belongs only to the org. */
 void http_claim_assign(struct http_claim *c, const struct proto_uuid *org, uint64_t key);
-/* Moves the claim to these owners. Either may be NULL. If the caller keeps an owner itself, the
- * owner's `claims` must begin at 1. */
+/* Moves the claim to these owners. Either may be NULL. If the caller has allocated an owner itself,
+ * it must start the owner's `claims` at 1, so that the owner is never freed here. */
 void http_claim_assign_to(struct http_claim *c, struct http_owner *org, struct http_owner *key);
 void http_claim_close(struct http_claim *c);
 
-/* Returns whether the shares allow the claim to have so many bytes without the reserve. */
+/* Returns whether the claim could have the size `bytes` within the shares of its key and org,
+ * without borrowing from the reserve. */
 bool http_claim_fits(const struct http_claim *c, size_t bytes);
-/* Counts bytes that are in use already, even beyond the shares. The claim keeps as much of its loan
- * as it needs to grow to `most` bytes. */
+/* Sets the claim's size to `bytes` that are already in use, even if that exceeds its shares. If the
+ * claim has borrowed from the reserve, it keeps what it needs to grow to `most` bytes. */
 void http_claim_set(struct http_claim *c, size_t bytes, size_t most);
-/* Returns whether the claim may have so many bytes, and then counts them. If the shares are full, it
- * tries to borrow enough for `most` bytes. most 0: it does not borrow. */
+/* Tries to set the claim's size to `bytes`, and returns whether that was allowed. If the shares are
+ * full, it tries to borrow enough from the reserve to reach `most` bytes. If `most` is 0, it does
+ * not borrow. */
 bool http_claim_take(struct http_claim *c, size_t bytes, size_t most);
-/* `to` has the same org, and has got bytes of `from`. It takes over the loan for them. */
+/* Call this after memory has passed from the claim `from` to the claim `to` of the same org. It
+ * moves the matching loan from the reserve to `to`. */
 void http_claim_hand_over(struct http_claim *from, struct http_claim *to);
 
 static inline size_t http_claim_bytes(const struct http_claim *c)

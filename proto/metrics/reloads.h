@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * How a program's reloads (SIGHUP) have ended. One thread counts; any thread may print.
+ * Counts a program's successful and failed reloads (SIGHUP) for the metrics. Only one thread may
+ * count, but any thread may print.
  */
 #ifndef HOLDFAST_PROTO_METRICS_RELOADS_H
 #define HOLDFAST_PROTO_METRICS_RELOADS_H
@@ -8,14 +9,15 @@
 
 struct metrics_reloads {
     _Atomic int64_t done, failed;
-    _Atomic int64_t read_s; /* when the files in use were read, in Unix time */
+    _Atomic int64_t read_s; /* The files now in use were read at this Unix time. */
     _Atomic bool last_failed;
 };
 
-/* The program has read its files at its start. */
+/* Initialises the counts. Call it at startup, when the program first reads its files. */
 void metrics_reloads_init(struct metrics_reloads *r);
 void metrics_reloads_count(struct metrics_reloads *r, bool ok);
-/* program: "edge" or "ledger". */
+/* Prints the reload metrics to t. `program` is "edge" or "ledger", and becomes part of their
+ * names. */
 void metrics_reloads_put(struct metrics_text *t, const char *program,
                          const struct metrics_reloads *r);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Whether certificates are valid today, by this machine's clock.
+ * Checks the validity periods of certificates against this machine's clock.
  */
 #ifndef HOLDFAST_PROTO_NET_DATES_H
 #define HOLDFAST_PROTO_NET_DATES_H
@@ -7,26 +7,30 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { NET_DATES_WARN_DAYS = 21 }; /* as the shipped alert rule */
+/* Warnings begin this many days before a certificate expires, as in the shipped alert rule. */
+enum { NET_DATES_WARN_DAYS = 21 };
 
-/* In Unix time. Both 0: the certificate cannot be decoded. */
+/* Holds a certificate's validity period in Unix time. Both times are 0 if the certificate cannot be
+ * decoded. */
 struct net_dates {
     int64_t begins_s, ends_s;
 };
 struct net_dates net_dates_of(const void *der, size_t n);
 
 enum net_dates_file {
-    NET_DATES_CHAIN,       /* its first certificate and the issuer of that must be valid */
-    NET_DATES_AUTHORITIES, /* one of them must be valid */
+    NET_DATES_CHAIN,       /* The file's first certificate and its issuer must be valid. */
+    NET_DATES_AUTHORITIES, /* At least one CA certificate in the file must be valid. */
 };
 
-/* Looks at the certificates of a PEM file. 0, or -EKEYEXPIRED with file and date in `error`. It
- * tells by base_conf_tell of those that expire within NET_DATES_WARN_DAYS, and of invalid ones that
- * are not needed. A file that is NULL or cannot be read passes: who loads it names that fault. So
- * does a bundle of more than PEM_OBJECTS_MAX. */
+/* Checks the dates of the certificates in a PEM file. Returns 0, or -EKEYEXPIRED with the file and
+ * the date in `error`. It warns through base_conf_tell about certificates that expire within
+ * NET_DATES_WARN_DAYS, and about invalid ones that are not required. A NULL or unreadable file
+ * passes, because the code that loads it reports that error. A bundle of more than PEM_OBJECTS_MAX
+ * objects also passes. */
 __attribute__((warn_unused_result)) int net_dates_check(const char *file, enum net_dates_file kind,
                                                         char *error, size_t cap);
-/* The same for a program that starts in any case: it logs the error. */
+/* Works like net_dates_check, but only logs the error. Use it in a program that must start
+ * anyway. */
 void net_dates_log(const char *file, enum net_dates_file kind);
 
 #endif

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A certificate with its key and the CAs to trust, which can be replaced while connections run.
+ * A keyring holds a certificate, its private key and the trusted CAs. They can be replaced while
+ * connections are open.
  *
  * A ring holds one set of keys. Each TLS session takes a reference to the set when its handshake
  * begins, and releases it when it ends. So a replaced set lives until its last session has ended.
- * Any thread. The ring's lock is taken once for each handshake, never for a message.
+ * Any thread may use a ring. The ring's lock is taken once for each handshake, never for a message.
  */
 #ifndef HOLDFAST_PROTO_NET_KEYRING_H
 #define HOLDFAST_PROTO_NET_KEYRING_H
@@ -14,7 +15,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Read-only. */
+/* A set of keys is reference-counted, and never changes after it is loaded. */
 struct net_keys {
     atomic_uint references;
     struct net_identity identity;
@@ -23,21 +24,23 @@ struct net_keys {
 
 struct net_keyring;
 
-/* ca_file NULL: no CA. 0, or a negative errno with file and cause in `error`. */
+/* Loads the files into a new keyring. ca_file may be NULL if no CA is needed. Returns 0, or a
+ * negative errno with the file and the cause in `error`. */
 __attribute__((warn_unused_result)) int net_keyring_new(struct net_keyring **out,
                                                         const char *chain_file,
                                                         const char *key_file, const char *ca_file,
                                                         char *error, size_t cap);
-/* Accepts NULL. Sessions may outlive it. */
+/* Frees the ring, which may be NULL. TLS sessions that have taken its keys may outlive it. */
 void net_keyring_free(struct net_keyring *ring);
 
-/* From now on `ring` holds the keys of `from`, too. Returns whether the chain is another one. */
+/* Replaces the keys of `ring` with those of `from`, which also keeps them. Returns whether the
+ * certificate chain has changed. */
 bool net_keyring_adopt(struct net_keyring *ring, struct net_keyring *from);
-/* When the first certificate of its chain expires, in Unix time. */
+/* Returns the Unix time at which the first certificate of the ring's chain expires. */
 int64_t net_keyring_ends_s(struct net_keyring *ring);
 
 struct net_keys *net_keyring_take(struct net_keyring *ring);
-/* The last release wipes the private key. */
+/* Drops a reference from net_keyring_take. Dropping the last one wipes the private key. */
 void net_keys_release(struct net_keys *keys);
 
 #endif
