@@ -28,7 +28,7 @@
     X(4, used_up)   /* The limit is reached. This is reported however early it is. */
 
 #define X(number, name) PROTO_OUTLOOK_##name = (number),
-enum proto_outlook { PROTO_OUTLOOKS(X) PROTO_OUTLOOK_LAST = 4 };
+enum proto_outlook { PROTO_OUTLOOKS(X) };
 #undef X
 
 struct proto_spending {
