@@ -64,11 +64,10 @@ static inline bool proto_courier_serves(unsigned state, unsigned kind)
                                           : state <= PROTO_COURIER_changing;
 }
 
-/* Names are static text, "?" for an unknown number. Parsing gives 0 for an unknown word. */
+/* Names are static text, "?" for an unknown number. */
 const char *proto_alert_name(unsigned kind);
 const char *proto_channel_name(unsigned kind);
 const char *proto_courier_name(unsigned state);
 const char *proto_channel_state_name(unsigned state);
-unsigned proto_channel_parse(struct proto_str s);
 
 #endif

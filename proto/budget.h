@@ -55,8 +55,6 @@ const char *proto_scope_name(unsigned scope);
 const char *proto_window_name(unsigned window);
 const char *proto_mode_name(unsigned mode);
 unsigned proto_scope_parse(struct proto_str s);
-unsigned proto_window_parse(struct proto_str s);
-unsigned proto_mode_parse(struct proto_str s);
 
 /* Whether a budget with this pattern counts the model. `*` stands for any text. The pattern is
  * compared with the whole name, and with what follows each `/` in it. */

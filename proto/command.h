@@ -864,7 +864,7 @@ bool proto_command_get(const void *p, size_t n, struct proto_command *c, const c
  * decoded. They may hold a secret in clear: never log them. */
 bool proto_command_seal(uint8_t *p, size_t n, const char **error);
 void proto_command_print(struct proto_text *t, const struct proto_command *c);
-/* The kind of an encoded command that is known to be valid. */
+/* Returns the kind of an encoded command of any release, or 0 if the bytes do not begin as one. */
 unsigned proto_command_kind(const void *p, size_t n);
 /* Whether it changes the cluster itself, not an org. */
 static inline bool proto_command_cluster(unsigned kind)

@@ -69,9 +69,6 @@ uint32_t proto_login_rights(uint32_t rights);
 bool proto_rights_send(uint32_t rights, unsigned command_kind);
 bool proto_rights_read(uint32_t rights, unsigned query_kind);
 
-/* The same by proto_role_rights. */
-bool proto_role_may(unsigned role, unsigned command_kind);
-bool proto_role_may_read(unsigned role, unsigned query_kind);
 bool proto_query_public(unsigned query_kind); /* it needs no credential */
 /* Whether the operator needs the token itself for this command. A browser's session is not enough. */
 bool proto_needs_operator_token(unsigned command_kind);

@@ -85,8 +85,6 @@ const char *http_request_peer(const struct http_request *req);
 bool http_request_is_tls(const struct http_request *req);
 /* True after on_client_gone. */
 bool http_request_is_gone(const struct http_request *req);
-/* Whether trailers would reach the client (HTTP/1.1 and `TE: trailers`). */
-bool http_request_takes_trailers(const struct http_request *req);
 
 /* The client has a right to be here. When the server is full, its connection is among the last that
  * make room for others. Not in on_head. */
