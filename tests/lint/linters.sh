@@ -171,7 +171,6 @@ need_build() {
     local list
     if [ -z "$build" ]; then
         for list in build/*/compile_commands.json build/test/release/compile_commands.json; do
-            ! grep -qs cmake_pch "$list" || continue # clang cannot read GCC's precompiled headers
             [ ! "$list" -nt "$build/compile_commands.json" ] || build=${list%/*}
         done
     fi
@@ -179,11 +178,15 @@ need_build() {
         echo 'clang-tidy needs the compile_commands.json of a build: run cmake --preset release'
         return 1
     fi
+    # clang cannot read GCC's precompiled headers. Without them, a missing #include shows, too.
+    mkdir -p "$build/tidy"
+    sed -E 's/ -include [^=]*cmake_pch\.h(\\")?//' "$build/compile_commands.json" \
+        >"$build/tidy/compile_commands.json"
 }
 
 tidy_each() { # tidy_each OPTION FILE...
     [ $# -gt 1 ] || return 0
-    printf '%s\0' "${@:2}" | sort -zu | xargs -0 -n 1 -P "$(nproc)" clang-tidy-$clang -p "$build" \
+    printf '%s\0' "${@:2}" | sort -zu | xargs -0 -n 1 -P "$(nproc)" clang-tidy-$clang -p "$build/tidy" \
         --quiet "$1" --warnings-as-errors='*' --extra-arg=-w 2>&1 |
         sed '/^[0-9]* warnings\? generated\.$/d'
 }
