@@ -29,11 +29,11 @@ level_of() {
     [ -n "$place" ]
 }
 
-# target_of FILE INCLUDED: the included file's path from the root.
+# target_of FILE INCLUDED: sets `target` to the included file's path from the root.
 target_of() {
     case $2 in
-    proto/* | ledger/* | edge/* | tools/* | tests/*) printf '%s' "$2" ;;
-    *) realpath -ms --relative-to=/ "/${1%/*}/$2" ;;
+    proto/* | ledger/* | edge/* | tools/* | tests/*) target=$2 ;;
+    *) target=$(realpath -ms --relative-to=/ "/${1%/*}/$2") ;;
     esac
 }
 
@@ -58,7 +58,7 @@ while IFS=: read -r file line text; do
     if ! level_of "$file"; then
         echo "$file:$line: no stack of folders holds this file"
         status=1
-    elif target=$(target_of "$file" "$included") && ! may_include "$file" "$target"; then
+    elif target_of "$file" "$included" && ! may_include "$file" "$target"; then
         echo "$file:$line: ${file%/*}/ may not include $target (the stacks are in ${0##*/})"
         status=1
     fi

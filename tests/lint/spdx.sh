@@ -10,11 +10,12 @@ cd "$lint_root"
 while IFS= read -r file; do
     mark='SPDX-License-Identifier: Apache-2.0' lines=3
     case $file in
-    *.c | *.h) mark="/[*] $mark" lines=1 ;;
+    *.c | *.h) mark="/* $mark" lines=1 ;;
     *.sh | *.mjs | *.js | *.cmake | */CMakeLists.txt | CMakeLists.txt) ;;
-    *) head -c 2 "$file" | tr -d '\0' | grep -q '^#!' || continue ;;
+    *) LC_ALL=C IFS= read -r -d '' -n 2 start <"$file" && [ "$start" = '#!' ] || continue ;;
     esac
-    if ! head -n $lines "$file" | grep -q "$mark"; then
+    mapfile -n $lines first <"$file"
+    if [[ ${first[*]} != *"$mark"* ]]; then
         echo "$file:1: no line with SPDX-License-Identifier: Apache-2.0 in the first $lines"
         status=1
     fi
