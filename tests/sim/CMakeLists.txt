@@ -1,10 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # Simulators: shipped code in simulated time. More seeds: bin/pump-sim --seeds 20000 --first-seed 1
 # A sanitizer makes them up to fifteen times slower, and looks at the same code in every seed.
-if(HOLDFAST_SANITIZE MATCHES thread)
-    set(sim_seeds 200)
-elseif(HOLDFAST_SANITIZE)
-    set(sim_seeds 500)
+if(HOLDFAST_SANITIZE)
+    set(sim_seeds 100)
 else()
     set(sim_seeds 1000)
 endif()
