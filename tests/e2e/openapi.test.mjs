@@ -10,6 +10,7 @@ import Ajv2020 from 'ajv/dist/2020.js';
 import addFormats from 'ajv-formats';
 import { Validator } from '@seriousme/openapi-schema-validator';
 import { Cluster } from './lib/cluster.mjs';
+import { pauseProvider } from './lib/paused.mjs';
 import { root } from './lib/place.mjs';
 import { Tenant, chat, importPrices, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
@@ -223,7 +224,7 @@ test('F17_errors_of_requests_are_as_documented', async () => {
     await expect(505, null, chats, 'post', raw(`POST ${chats} HTTP/2.0\r\nHost: a\r\n\r\n`));
 });
 
-test('F17_F52_refusals_of_the_ledger_are_as_documented', async () => {
+test('F17_F52_refusals_of_the_ledger_are_as_documented', async (t) => {
     const broke = await Tenant.create(cluster, 'broke');
     const penniless = await broke.key('k');
     await refused(402, 'insufficient_credit', chat('flat'), { apiKey: penniless.api_key });
@@ -232,9 +233,11 @@ test('F17_F52_refusals_of_the_ledger_are_as_documented', async () => {
     await refused(402, 'request_exceeds_budget', chat('flat'), { apiKey: small.api_key });
     const one = await tenant.key('one');
     await tenant.budget('key', one.key, '0.001', '--window', 'daily');
-    const held = ask(chat('flat', { metadata: { mock_latency_ms: '3000' } }), { apiKey: one.api_key });
+    const provider = pauseProvider(t, cluster);
+    const held = ask(chat('flat'), { apiKey: one.api_key });
     await until('it is held', async () => (await tenant.show()).open_holds > 0);
     await refused(402, 'budget_in_flight', chat('flat'), { apiKey: one.api_key });
+    provider.resume();
     assert.equal((await held).status, 200);
     await refused(402, 'budget_exceeded', chat('flat'), { apiKey: one.api_key });
     await expect(200, undefined, '/v1/key', 'get', call('GET', '/v1/key', { apiKey: one.api_key }));

@@ -11,8 +11,9 @@ export const DEADLINE_MS = 30_000;
  * @param {string} what for the error: "node 2 to be leader"
  * @param {() => any} condition may be async
  */
-export async function until(what, condition, { deadlineMs = DEADLINE_MS, everyMs = 20 } = {}) {
-    const end = performance.now() + deadlineMs;
+export async function until(what, condition, { deadlineMs = DEADLINE_MS, everyMs } = {}) {
+    const start = performance.now();
+    const end = start + deadlineMs;
     let last;
     for (;;) {
         try {
@@ -27,7 +28,8 @@ export async function until(what, condition, { deadlineMs = DEADLINE_MS, everyMs
             const answer = last instanceof Error ? last.message : JSON.stringify(last);
             throw new Error(`waited ${deadlineMs} ms for ${what}; the last answer was: ${answer}`);
         }
-        await pause(everyMs);
+        // A question often starts a program, so a long wait asks less often.
+        await pause(everyMs ?? Math.min(20 + (performance.now() - start) / 10, 250));
     }
 }
 
