@@ -1,4 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
+# What runs under the thread sanitizer: the programs for chaos, and the tests with this label.
+add_custom_target(threaded)
+add_dependencies(threaded holdfastctl holdfast-ledger holdfast-edge holdfast-mock holdfast-replay
+                          holdfast-bench holdfast-shim)
+
 add_subdirectory(unit)
 add_subdirectory(lint)
 add_subdirectory(http)

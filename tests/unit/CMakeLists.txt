@@ -5,6 +5,10 @@ function(hf_unit_test noun)
     target_link_libraries(test_${noun} PRIVATE ${ARGN} hf::cmocka)
     add_test(NAME unit.${noun} COMMAND test_${noun} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
     set_tests_properties(unit.${noun} PROPERTIES TIMEOUT 120)
+    if(NOT noun MATCHES "^core_") # ledger/core has one thread
+        set_tests_properties(unit.${noun} PROPERTIES LABELS threaded)
+        add_dependencies(threaded test_${noun})
+    endif()
 endfunction()
 
 hf_unit_test(admin holdfast_admin)
