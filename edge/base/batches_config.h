@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This file reads the section [batches]. An edge with that section accepts batches from clients,
- * and settles the batches of all edges. docs/configuration.md describes the keys.
+ * and settles the batches of all edges. docs/configuration.md describes the settings.
  *
  * poll_ms is the interval at which the provider is polled about one batch. patience_ms is how long
  * a provider may take to list a new batch, after the deadline of the request that created it.

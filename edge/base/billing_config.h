@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This file reads the section [billing]. An edge with that section takes payments through Stripe,
- * on its admin port. docs/configuration.md describes the keys.
+ * on its admin port. docs/configuration.md describes the settings.
  */
 #ifndef HOLDFAST_EDGE_BASE_BILLING_CONFIG_H
 #define HOLDFAST_EDGE_BASE_BILLING_CONFIG_H
@@ -11,7 +11,7 @@
 enum {
     EDGE_BILLING_SECRET_MAX = 255, /* Stripe's keys have at most this many characters. */
     EDGE_BILLING_WEBHOOK_SECRETS = 2,
-    /* One request may take at most half of the time that an attempt at a payment has. */
+    /* A request to Stripe may take at most half of the time allowed for one payment attempt. */
     EDGE_BILLING_TIMEOUT_MAX_MS = 30000,
 };
 
@@ -20,7 +20,7 @@ struct edge_billing_secrets {
     char key[EDGE_BILLING_SECRET_MAX + 1];
     /* These secrets verify webhook signatures. An unused entry is "". */
     char webhook[EDGE_BILLING_WEBHOOK_SECRETS][EDGE_BILLING_SECRET_MAX + 1];
-    /* The API key is one of Stripe's test keys. */
+    /* test_mode is true if `key` is a Stripe test key. */
     bool test_mode;
 };
 

@@ -11,7 +11,8 @@
 
 struct edge_origins {
     bool any;
-    /* The allowed origins are separated by spaces or commas. If the list is NULL, `any` decides. */
+    /* The allowed origins are separated by spaces or commas. If `list` is NULL, all origins are
+     * allowed when `any` is true, and none when it is false. */
     char *list;
 };
 

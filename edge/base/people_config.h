@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This file reads the section [people]. An edge with that section signs users in, using the port
- * and the vault key that [web] configures. docs/configuration.md describes the keys.
+ * and the vault key that [web] configures. docs/configuration.md describes the settings.
  */
 #ifndef HOLDFAST_EDGE_BASE_PEOPLE_CONFIG_H
 #define HOLDFAST_EDGE_BASE_PEOPLE_CONFIG_H
@@ -16,7 +16,7 @@ struct edge_people_config {
     int64_t sign_ups_a_day;
 };
 
-/* Reads the section into *c, and its key show_links into *web. has_mail tells whether [courier]
+/* Reads the section into *c, and the setting show_links into *web. has_mail tells whether [courier]
  * names an SMTP server. Close *c even after a failure. */
 __attribute__((warn_unused_result)) int
 edge_people_config_read(struct edge_people_config *c, struct base_conf *conf,

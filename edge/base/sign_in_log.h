@@ -2,9 +2,10 @@
  * This file records refused sign-ins, in the log event sign_in_refused and in a metric. It records
  * nothing that the client typed, because that may be a password. Any thread may call it.
  *
- * Anybody can cause these log lines, so three limits apply per minute to each pair of sign-in
- * method and error code. A flood of one kind, or from one client, therefore hides no other.
- * The event sign_in_refusals_left_out reports how many lines were suppressed.
+ * Anybody can cause these log lines, so the three rate limits below apply. They are counted
+ * separately for each pair of sign-in method and error code. A flood of one kind, or from one
+ * client, therefore cannot hide other refusals. The event sign_in_refusals_left_out reports how
+ * many lines were suppressed.
  */
 #ifndef HOLDFAST_EDGE_BASE_SIGN_IN_LOG_H
 #define HOLDFAST_EDGE_BASE_SIGN_IN_LOG_H
@@ -17,6 +18,7 @@ enum {
     EDGE_ACCOUNT_LINES_MAX = 10,
     /* One IP address, or one IPv6 /64, may cause this many lines a minute. */
     EDGE_SENDER_LINES_MAX = 30,
+    /* All clients together may cause this many lines a minute. */
     EDGE_CAUSE_LINES_MAX = 200,
 };
 
@@ -26,8 +28,8 @@ struct edge_sign_in {
     const char *way;
     uint8_t ip[16], ip_n;
     char account[ADDRESS_LOG_ID_TEXT];
-    /* This is a token's public part. Other credentials get the id that the audit trail shows as
-     * `actor`. */
+    /* For a token, `credential` is the token's public part. For any other credential, it is the id
+     * that the audit trail shows as `actor`. */
     char credential[17];
     const char *sso, *subject, *why;
 };

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The reasons why a budget's cheaper model or a failover does not get a call. The header
- * x-holdfast-skipped and the metric holdfast_edge_skipped_total use these words, and docs/api.md
- * explains them.
+ * A call can be redirected to a failover target, or to a cheaper model that a budget names. This
+ * file lists the reasons why such a target or model is skipped. The header x-holdfast-skipped and
+ * the metric holdfast_edge_skipped_total use these words, and docs/api.md explains them.
  */
 #ifndef HOLDFAST_EDGE_BASE_SKIP_H
 #define HOLDFAST_EDGE_BASE_SKIP_H

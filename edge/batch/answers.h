@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Checks each line of a batch's results before a client gets it. The answer in the line passes the
- * guardrails of the key that downloads it. An answer that must not be shown is replaced by an error
- * with the same custom_id. This code does no I/O, and is for one thread at a time.
+ * Checks each line of a batch's results before a client gets it. The answer in the line is checked
+ * by the guardrails of the API key that downloads the results. An answer that must not be shown is
+ * replaced by an error with the same custom_id. This code does no I/O, and is for one thread at a
+ * time.
  */
 #ifndef HOLDFAST_EDGE_BATCH_ANSWERS_H
 #define HOLDFAST_EDGE_BATCH_ANSWERS_H

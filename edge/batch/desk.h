@@ -16,14 +16,16 @@ struct batch_desk {
     bool closing;
 };
 
-/* These three return false if the request is not for a batch route. The HTTP server calls `admit`
- * when the headers have arrived, and `serve` when the body has. */
+/* Returns whether the request is for a batch route. */
 bool batch_desk_has_path(const struct http_request *req);
+/* Handles a request whose headers have arrived: starts an upload, or limits the size of any other
+ * body. Returns false if the request is not for a batch route. */
 bool batch_desk_admit(struct batch_desk *d, struct http_request *req);
+/* Serves a request whose body has arrived. Returns false if it is not for a batch route. */
 bool batch_desk_serve(struct batch_desk *d, struct http_request *req);
-/* These report that a client has left, or can take more bytes. They ignore other routes'
- * requests. */
+/* Tells the desk that a client has disconnected. Requests for other routes are ignored. */
 void batch_desk_client_gone(struct batch_desk *d, const struct http_request *req);
+/* Tells the desk that a client can take more bytes. Requests for other routes are ignored. */
 void batch_desk_writable(struct batch_desk *d, const struct http_request *req);
 
 /* Stops all requests to providers, and prevents new ones. Call it after the clients are gone. The

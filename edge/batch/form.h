@@ -12,7 +12,8 @@
 
 enum {
     BATCH_FORM_BYTES = 8192, /* A form may have this many bytes besides the file's content. */
-    /* A file name has this many bytes with its NUL. A longer one loses its start. */
+    /* This is the buffer size for a file name and its NUL. Of a longer name, only the end is
+     * kept. */
     BATCH_FILE_NAME = 256,
     BATCH_FILE_LIFE_MIN_S = 3600, /* OpenAI accepts no shorter expires_after. */
     /* This is the longest expires_after. It is also the default, because Azure would keep a file
@@ -28,7 +29,8 @@ struct batch_form {
     enum { BATCH_FORM_BEFORE, BATCH_FORM_FILE, BATCH_FORM_BEHIND } place;
     /* The name is set when the file begins. It is safe to use in a header. */
     char filename[BATCH_FILE_NAME];
-    int64_t expires_s; /* The file's lifetime is set after the last piece. */
+    /* expires_s is the file's lifetime. It is set once the whole form has been parsed. */
+    int64_t expires_s;
     /* The remaining fields are private. */
     char end[2 + 2 + EDGE_BOUNDARY_MAX + 1]; /* This delimiter ends a part. */
     size_t n;

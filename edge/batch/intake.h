@@ -20,8 +20,8 @@ enum { BATCH_BOUNDARY_BYTES = 33 };
 /* Writes the next bytes of the provider's body. Returns false and sets `error` on failure. */
 typedef bool batch_write(void *arg, const char *bytes, size_t n, struct edge_error *error);
 
-/* The caller sets `write`, `arg`, form.content_type and the first fields of `lines`, and then calls
- * batch_intake_init. */
+/* The caller sets `write`, `arg`, form.content_type and the input fields of `lines` (see lines.h),
+ * and then calls batch_intake_init. */
 struct batch_intake {
     batch_write *write;
     void *arg;
@@ -29,7 +29,8 @@ struct batch_intake {
     struct batch_form form;
     char boundary[BATCH_BOUNDARY_BYTES]; /* The written form has this multipart boundary. */
     struct proto_sha256 hash;            /* This hash covers the written lines. */
-    /* The upload is refused if error.status is not 0. The caller may set it, too. */
+    /* The upload is refused if error.status is not 0. The caller may also set `error` to refuse the
+     * upload. */
     struct edge_error error;
     /* The remaining fields are private. */
     bool form_failed;
@@ -48,7 +49,8 @@ enum batch_verdict batch_intake_read(struct batch_intake *in, struct edge_scanne
 size_t batch_intake_memory(const struct batch_intake *in);
 /* Returns the most bytes that a client's upload may have. */
 size_t batch_intake_limit(const struct batch_api *api);
-/* Sets the error for a batch that is too large. `when` is inserted into the message. */
+/* Sets the error for a batch that is too large. The text `when`, which may be "", follows the words
+ * "The batch is too large" in the message. */
 void batch_intake_refuse_size(const struct batch_api *api, const char *when,
                               struct edge_error *error);
 

@@ -3,8 +3,8 @@
  *
  * A job waits for one thing at a time: the ledger, the provider, a checker thread, or its client.
  * It ends exactly once, by one of the functions under "the end". These complete the request and
- * free the job. A function that takes `then` ends the job itself if it cannot go on, so call it
- * last.
+ * free the job. A function that takes `then` ends the job itself if it cannot go on, so do not use
+ * the job after calling such a function.
  */
 #ifndef HOLDFAST_EDGE_BATCH_JOB_H
 #define HOLDFAST_EDGE_BATCH_JOB_H
@@ -32,8 +32,9 @@ struct batch_job {
     struct edge_view *view; /* The job keeps this version of the configuration alive. */
     struct edge_request request;
     const struct batch_api *api;
-    struct proto_str named; /* The client has sent this id. */
-    /* The path's id must have one of these enum batch_kind bits; 0: it has no id. */
+    struct proto_str named; /* `named` is the file id or batch id as the client sent it. */
+    /* `kinds` is a mask of enum batch_kind: the kinds of id that the request's path may contain. It
+     * is 0 if the path has no id. */
     unsigned kinds;
     struct batch_id id; /* This is the decoded id, or the id of the object that is being created. */
     struct edge_error error;
@@ -43,19 +44,24 @@ struct batch_job {
     /* These fields describe the client's API key. */
     struct proto_identity who;
     struct base_buf identity; /* The strings of `who` point into this buffer. */
-    bool has_quota;           /* The ledger enforces quotas: it has PROTO_LEVEL_OWN_BATCHES. */
-    /* This member owns the key. It is 0 for a shared key, and without has_quota. */
+    /* has_quota is true if the ledger enforces batch quotas, which needs the protocol level
+     * PROTO_LEVEL_OWN_BATCHES. */
+    bool has_quota;
+    /* `member` is the id of the person who owns the API key. It is 0 if the key is shared, or if
+     * has_quota is false. */
     uint32_t member;
-    /* batch_job_read_rules sets the version of the key's rules, their hash, and the policy. */
+    /* batch_job_read_rules sets the next three fields. The rules are the API key's guardrails and
+     * system prompt, and rules_mark is their hash. */
     uint32_t rules_version;
     uint64_t rules_mark;
-    struct edge_policy *policy; /* The job owns the key's guardrails; NULL if there are none. */
+    /* `policy` has the API key's guardrails, or is NULL if there are none. The job releases it. */
+    struct edge_policy *policy;
     /* These fields belong to the request to the provider. */
     struct batch_spool spool; /* The body of an upload waits in this temporary file. */
     /* This is the Content-Type header line of a file upload; "" means JSON. */
     char content_type[64 + BATCH_BOUNDARY_BYTES];
     struct proto_batch_store stored; /* This has the upload's size and lifetime, for the quota. */
-    char *body; /* This JSON creates the batch, unless it is NULL. The job frees it. */
+    char *body; /* `body` is the JSON request that creates the batch, or NULL. The job frees it. */
     fetch_progress *on_progress; /* A download sets this to get the response in pieces. */
     struct fetch_server server;
     struct fetch_call *fetch; /* This is the running request, or NULL. */
@@ -65,7 +71,8 @@ struct batch_job {
     struct http_claim claim; /* This is the job's share of the worker's memory budget. */
     /* The job continues with this step when its present wait ends. */
     batch_step *then;
-    /* These run when the client disconnects or can take more bytes. Each may be NULL. */
+    /* on_gone runs when the client disconnects. on_writable runs when the client can take more
+     * bytes. Each may be NULL. */
     batch_step *on_gone, *on_writable;
     /* `own` is the state of one kind of job, such as an upload. `close` releases what that state
      * holds, before it is freed. Both may be NULL. */
@@ -75,8 +82,8 @@ struct batch_job {
 
 /* ---- the start ---- */
 
-/* Starts a job. Calls `then` if the ledger accepts the key. Unless `kinds` is 0, `named` must also
- * be a valid id of one of these kinds, and is decoded into j->id. */
+/* Starts a job. Calls `then` if the ledger accepts the client's API key. Unless `kinds` is 0,
+ * `named` must also be a valid id whose kind is in the mask `kinds`, and is decoded into j->id. */
 void batch_job_start(struct batch_desk *d, struct http_request *req, const struct batch_api *api,
                      struct proto_str named, unsigned kinds, batch_step *then);
 /* Loads the key's guardrails and system prompt from the ledger, and calls `then`. */
@@ -109,11 +116,13 @@ bool batch_job_id_of(const struct batch_job *j, const struct proto_batch_row *ro
 
 /* ---- the provider: call.c ---- */
 
-/* Sends a request about files or batches, as j->id.kind says, to j->id.provider. A NULL method
- * means POST. `action` follows the id in the path, as "" or "/cancel". If it is NULL, the path has
- * no id, and the spool or j->body is sent. `then` is always called, maybe at once, with the
- * response in j->answer. With j->on_progress, it is only called if the request cannot start, or
- * from batch_call_collect. */
+/* Sends a request to j->id.provider. j->id.kind selects the files API or the batches API. A NULL
+ * method means POST. `action`, such as "" or "/cancel", follows the id in the path. If `action` is
+ * NULL, the path has no id, and the spool or j->body is sent.
+ *
+ * If j->on_progress is NULL, `then` is always called, maybe at once, with the response in
+ * j->answer. Otherwise `then` is called only if the request cannot start, or by
+ * batch_call_collect. */
 void batch_call(struct batch_job *j, const char *method, const char *action, batch_step *then);
 /* Adds the received bytes to j->answer, and calls j->then when the request has ended. */
 fetch_progress batch_call_collect;
@@ -129,7 +138,8 @@ void batch_call_refuse(struct batch_job *j);
 
 /* ---- quota.c ---- */
 
-/* Counts requests to the provider against the key's rate limit, and calls `then` if they fit. */
+/* Counts requests to the provider against the API key's rate limit, and calls `then` if that limit
+ * allows them. */
 void batch_use(struct batch_job *j, struct proto_batch_use use, batch_step *then);
 /* Calls batch_use for one request about j->id. */
 static inline void batch_use_id(struct batch_job *j, batch_step *then)
@@ -141,9 +151,11 @@ void batch_refuse_unsettled(struct edge_error *error);
 /* Adds j->stored to the org's storage quota under `name`, and always calls `then`. j->error.status
  * is 0 if the upload fits. */
 void batch_store(struct batch_job *j, uint64_t name, batch_step *then);
-/* These tell the ledger that the provider does not store the upload `name`, or the batch j->id.
- * They always call `then`, unless it is NULL. */
+/* Releases the storage quota of the upload `name`. Call it when the provider has not stored the
+ * upload, or has deleted it. `then` is always called, unless it is NULL. */
 void batch_give_back(struct batch_job *j, uint64_t name, batch_step *then);
+/* Removes the description of the batch j->id from the ledger. Call it when the provider no longer
+ * has the batch. `then` is always called, unless it is NULL. */
 void batch_forget(struct batch_job *j, batch_step *then);
 /* If j->answer describes a batch that has ended, stores that description in the ledger. */
 void batch_keep(struct batch_job *j);
@@ -154,7 +166,8 @@ void batch_keep(struct batch_job *j);
 void batch_call_stop(struct batch_job *j, enum fetch_end how);
 void batch_job_fail(struct batch_job *j); /* Sends j->error to the client. */
 void batch_job_reply(struct batch_job *j, int status, struct proto_str json);
-void batch_job_free(struct batch_job *j); /* The caller must have answered the client. */
+/* Frees the job. The caller must already have answered the client. */
+void batch_job_free(struct batch_job *j);
 
 /* ---- target.c ---- */
 

@@ -17,9 +17,12 @@ enum { BATCH_CUSTOM_ID_MAX = 512 }; /* A custom_id has at most this many charact
 /* A target says where a batch runs, and at which prices. */
 struct batch_target {
     const struct edge_route *route;
-    struct edge_bound bound;   /* The bound of the whole batch has only names, amount and flags. */
+    /* `bound` describes the hold for the whole batch. Only its model names, amount and flags are
+     * set. */
+    struct edge_bound bound;
     struct edge_amends amends; /* Earlier calls have shown that the model needs these changes. */
-    int64_t learnt_output; /* Each answer may exceed its limit by this: edge_habits_allowance. */
+    /* This many tokens are held for each answer beyond its output limit (edge_habits_allowance). */
+    int64_t learnt_output;
     uint32_t max_input, max_output;
     uint32_t n_points;
     struct proto_point points[PROTO_MAX_point]; /* Only these prices can apply to a batch. */
@@ -31,14 +34,17 @@ struct batch_lines {
     struct edge_policy *policy; /* This is NULL if the key has no guardrail and no system prompt. */
     struct proto_hash salt;
     const struct batch_api *api;
-    /* With `foreign_keys`, this is the customer that the headers name, or "". Else it is NULL. */
+    /* If the setting `foreign_keys` is on, `customer` is the customer that the request's headers
+     * name, or "" if they name none. If the setting is off, `customer` is NULL. */
     const char *customer;
     char asked[PROTO_NAME_MAX + 1]; /* The first line names this model. */
     struct batch_target target;
     struct batch_terms terms;
     /* For each detector, this is the strictest action that was taken. */
     uint8_t done[PROTO_DETECTOR_COUNT];
-    bool unrestored; /* Values were redacted that a single call would get restored in its answer. */
+    /* `unrestored` is true if values were redacted that the policy would restore in the answer to a
+     * single call. They are not restored in a batch's results. */
+    bool unrestored;
 };
 
 enum batch_verdict {

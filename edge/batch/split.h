@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Cuts a text that comes in pieces into its items: the lines of a JSONL file, or the objects of
- * {"requests":[...]}. It keeps only what it has not handed out. The items do not depend on how the
- * text is cut into pieces. It does not check that an item is JSON. It may run on any thread.
+ * {"requests":[...]}. The splitter buffers only the bytes that the caller has not consumed yet. The
+ * items do not depend on how the text is cut into pieces. The splitter does not check that an item
+ * is JSON. It may run on any thread.
  *
- * Lines may end with LF or CRLF, and the last one needs no end. Blank lines and a byte order mark at
- * the start are left out.
+ * Lines may end with LF or CRLF, and the last one needs no line ending. Blank lines and a byte
+ * order mark at the start are left out.
  */
 #ifndef HOLDFAST_EDGE_BATCH_SPLIT_H
 #define HOLDFAST_EDGE_BATCH_SPLIT_H
@@ -33,8 +34,8 @@ struct batch_split {
     size_t scanned, depth, whole;
 };
 
-/* Finds the present item, which points into `in`. It stays the present one until batch_split_pass
- * is called. `last` says that no more bytes will come. */
+/* Sets *item to the current item, which points into s->in. Each call finds the same item until
+ * batch_split_pass is called. `last` says that no more bytes will come. */
 enum batch_cut batch_split_peek(struct batch_split *s, bool last, struct proto_str *item);
 void batch_split_pass(struct batch_split *s);
 

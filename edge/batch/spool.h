@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A spool is an unlinked temporary file in [edge] spool_dir. An upload waits there until all its
- * lines are checked. All spools of the process together have at most spool_max bytes, and those of
- * one organisation half of that. Only one thread at a time may use a spool.
+ * lines are checked. All spools of the process together have at most spool_max bytes. One
+ * organisation may use half of spool_max. Only one thread at a time may use a spool.
  */
 #ifndef HOLDFAST_EDGE_BATCH_SPOOL_H
 #define HOLDFAST_EDGE_BATCH_SPOOL_H

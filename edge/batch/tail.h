@@ -6,9 +6,10 @@
  *   "_hf"  base64url( a tag of the provider's name | a MAC | the facts, encrypted )
  *
  * The MAC covers the organisation, the provider's id and the facts. It is also the nonce of the
- * cipher (as in SIV), so the same facts always give the same id. Both keys are made from the
- * provider's secret for ids, which all edges have. For an object of a personal API key, they also
- * depend on its member's number, so no other key can use the id. Any thread may call this code.
+ * cipher (as in SIV), so the same facts always give the same id. The MAC key and the cipher key are
+ * derived from a secret that is configured for the provider on all edges. If a personal API key
+ * created the object, both also depend on the member who owns that API key, so nobody else can use
+ * the id. Any thread may call this code.
  */
 #ifndef HOLDFAST_EDGE_BATCH_TAIL_H
 #define HOLDFAST_EDGE_BATCH_TAIL_H
@@ -26,7 +27,9 @@ struct batch_terms {
     uint8_t endpoint; /* This is an index into batch_endpoints. */
     uint32_t lines;
     uint32_t unbounded_line; /* This is the first line whose cost has no bound, or 0. */
-    uint64_t marks;          /* This is the sum of proto_batch_mark over all custom_ids. */
+    /* `marks` is a fingerprint of the batch: the sum of the hashes (proto_batch_mark) of all
+     * custom_ids. */
+    uint64_t marks;
     int64_t amount_nanos;
     /* These are hashes of the guardrails and prices that applied at the upload. */
     uint64_t rules_mark, price_mark;
@@ -38,7 +41,9 @@ struct batch_id {
     char own[BATCH_ID_MAX + 1]; /* This is the provider's id, without the tail. */
     enum batch_kind kind;
     struct batch_terms terms; /* Only an input file has terms. */
-    uint64_t upload; /* The storage quota knows an input file by this number, or it is 0. */
+    /* `upload` identifies an input file in the ledger's storage quota. It is 0 if the file is not
+     * counted there. */
+    uint64_t upload;
     uint32_t batch;  /* For a batch or its results, this is the batch's number in the ledger. */
     uint32_t member; /* Only this member may use the id. 0 means the whole organisation. */
 };
@@ -48,8 +53,8 @@ bool batch_id_take(struct batch_id *id, struct proto_str own);
 /* Writes the id with its tail. The provider must have a secret for signing ids. */
 void batch_id_show(const struct batch_id *id, const struct proto_uuid *org,
                    char out[BATCH_SHOWN_BYTES]);
-/* Verifies and decodes an id from a client. Returns false unless it was signed for the whole of
- * `org`, or for its `member`. Pass 0 as the member of a shared key. */
+/* Verifies and decodes an id from a client. Returns true only if the id was signed for everyone in
+ * `org`, or for the person `member` in `org`. For a shared API key, pass 0 as `member`. */
 bool batch_id_read(struct batch_id *id, struct proto_str shown, const struct proto_uuid *org,
                    uint32_t member, const struct edge_targets *targets);
 

@@ -49,7 +49,7 @@ struct stripe_answer {
     int status; /* The HTTP status is 0 if no response arrived. */
     /* This is the response body on success, and otherwise its field `error`. It may be NULL. */
     yyjson_val *object;
-    /* This error message is safe to log: it contains no key, email address or URL. */
+    /* This error message is safe to log: it contains no API key, email address or URL. */
     char why[STRIPE_WHY_MAX];
 };
 
@@ -57,8 +57,9 @@ struct stripe_answer {
  * omitted. */
 void stripe_request_begin(struct stripe_request *r, bool post, const char *collection,
                           struct proto_str id, const char *action);
-/* These two functions append a form parameter with a name such as "metadata[org]". */
+/* Appends a form parameter with a name such as "metadata[org]". */
 void stripe_add(struct stripe_request *r, const char *name, struct proto_str value);
+/* Works like stripe_add, with a printf format for the value. */
 __attribute__((format(printf, 3, 4))) void stripe_addf(struct stripe_request *r, const char *name,
                                                        const char *format, ...);
 
@@ -67,17 +68,18 @@ void stripe_answer_read(struct stripe_answer *a, int status, yyjson_val *body);
 /* Returns true if the request failed because a live key asked for a test-mode object. */
 bool stripe_is_of_test_mode(const struct stripe_answer *a);
 
-/* Returns the string field `name`, or "" if there is none. This function and the next three
- * accept NULL as `object`. */
+/* Returns the string field `name`, or "" if there is none. `object` may be NULL. */
 const char *stripe_text(yyjson_val *object, const char *name);
+/* Returns whether stripe_text(object, name) equals `text`. `object` may be NULL. */
 bool stripe_is(yyjson_val *object, const char *name, const char *text);
 /* Returns the Stripe id in the field `name`, which holds either the id or the expanded object.
- * Returns "" if the id is missing or invalid. */
+ * Returns "" if the id is missing or invalid. `object` may be NULL. */
 const char *stripe_id(yyjson_val *object, const char *name);
-/* Returns the field `name` if it is a URL that a browser may safely open, and otherwise "". */
+/* Returns the field `name` if it is a URL that a browser may safely open, and otherwise "".
+ * `object` may be NULL. */
 const char *stripe_link(yyjson_val *object, const char *name);
-/* Copies as much of `text` as fits, as ASCII. Words that may be a key, an email address or a URL
- * are redacted. */
+/* Copies as much of `text` as fits, as ASCII. Words that may be an API key, an email address or a
+ * URL are redacted. */
 void stripe_quote(const char *text, char *out, size_t cap);
 
 #endif

@@ -26,10 +26,11 @@ struct billing {
 bool billing_wake(struct billing *b, struct proto_str id, const char *event, ledger_done *done,
                   void *arg);
 
-/* If one of the following checks fails, it answers the request with an error and returns false. */
-/* Checks that this edge has a section [billing]. */
+/* Returns true if this edge has a section [billing]. Otherwise it answers the request with an error
+ * and returns false. */
 bool billing_call_is_offered(struct admin_call *c);
-/* Checks that the ledger currently lets this edge process payments. */
+/* Returns true if the ledger currently lets this edge process payments. Otherwise it answers the
+ * request with an error and returns false. */
 bool billing_call_is_served(struct admin_call *c);
 
 #endif

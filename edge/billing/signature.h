@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This file verifies a webhook's Stripe-Signature header, "t=SECONDS,v1=HEX,v1=HEX". One v1 value
- * must be the HMAC-SHA-256 of t, a dot and the body. Other schemes are ignored. It does no I/O and
- * reads no clock.
+ * must be the HMAC-SHA-256 of t, a dot and the body. Other schemes are ignored. This code does no
+ * I/O and reads no clock.
  */
 #ifndef HOLDFAST_EDGE_BILLING_SIGNATURE_H
 #define HOLDFAST_EDGE_BILLING_SIGNATURE_H

@@ -9,7 +9,8 @@
  *   has succeeded    [save_card] ─► [list_refunds ─► list_disputes] ─► REPORT
  *
  * An intent is confirmed, or a session shown to a browser, only after the ledger has stored its id.
- * An uncertain outcome is reported as `waiting`, so a wrong key or an outage cancels no payment.
+ * An uncertain outcome is reported as `waiting`, so a wrong API key or an outage never cancels a
+ * payment.
  */
 #ifndef HOLDFAST_EDGE_BILLING_STEP_H
 #define HOLDFAST_EDGE_BILLING_STEP_H

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This file parses a token server's response. The server's messages may quote a secret, so errors
- * report only the HTTP status and well-known error codes. It does no I/O.
+ * report only the HTTP status and well-known error codes. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_CLOUD_ANSWER_H
 #define HOLDFAST_EDGE_CLOUD_ANSWER_H

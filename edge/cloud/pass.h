@@ -36,9 +36,9 @@ bool cloud_word(char *out, size_t cap, struct proto_str text);
  * malformed. */
 bool cloud_time(struct proto_str text, int64_t *ms);
 
-/* Parses JSON that contains secrets, or returns NULL if it is invalid. cloud_json_free wipes the
- * strings, and accepts NULL. */
+/* Parses JSON that contains secrets, or returns NULL if it is invalid. */
 yyjson_doc *cloud_json_read(struct proto_str text);
+/* Wipes the document's strings and frees it. `doc` may be NULL. */
 void cloud_json_free(yyjson_doc *doc);
 /* Returns the string field `name`, or an empty text if there is none. */
 struct proto_str cloud_json_str(yyjson_val *object, const char *name);

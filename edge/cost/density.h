@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Estimates the tokens of a text from the bills for similar texts. Prose has a token for four or
  * five bytes, code for three, random letters for less than two. Texts are compared by their mix:
- * the share of each class of bytes (digits, capitals and so on) in a sample. As far as a text
- * resembles a billed one, it gets that one's tokens per byte. The rest counts one token per byte. A
- * mix does not reveal its text. This code does no I/O.
+ * the share of each class of bytes (digits, capitals and so on) in a sample. A part of a new text
+ * is counted at the tokens per byte of the most similar billed text. The closer the two mixes are,
+ * the larger that part is. The rest counts one token per byte. A mix does not reveal its text. This
+ * code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_COST_DENSITY_H
 #define HOLDFAST_EDGE_COST_DENSITY_H
@@ -26,7 +27,8 @@ struct edge_mix {
 struct edge_density {
     struct {
         struct edge_mix mix;
-        uint32_t per_1000_bytes; /* 1,000 bytes had this many tokens. 0 marks a free slot. */
+        /* This is the count of billed tokens per 1,000 bytes. 0 marks a free slot. */
+        uint32_t per_1000_bytes;
     } bills[EDGE_DENSITY_BILLS];
     unsigned next;
 };

@@ -32,8 +32,8 @@ bool gather_belongs(const struct proto_item_row *first, const struct proto_item_
 /* Returns true if the alert `r` must wait, because its channel has just had a message about the
  * same budget. */
 bool gather_holds_back(const struct gather *g, const struct proto_item_row *r, uint64_t now_ms);
-/* This row callback (reading.h) adds `r` to the parcel if it is an old alert for the same
- * channel. It returns false when the parcel can take no more. */
+/* This row callback (reading.h) adds `r` to `parcel`, the message being built, if `r` is an old
+ * alert for the same channel. It returns false when the parcel can take no more. */
 bool gather_backlog(void *parcel, const struct proto_item_row *r);
 /* Records that a message is being sent whose first alert is `first`. */
 void gather_note_sent(struct gather *g, const struct proto_item_row *first, uint64_t now_ms);

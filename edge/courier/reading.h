@@ -7,7 +7,7 @@
 
 #include "proto/client/client.h"
 
-/* The courier's requests to the ledger time out after this time. */
+/* This is the timeout of the courier's requests to the ledger. */
 enum { COURIER_LEDGER_MS = 5000 };
 
 struct reading {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Sends a letter by the mail server of [courier]. It knows nothing of the outbox, so any part of the
- * edge can use it, on the thread of its own loop.
+ * Sends an email through the SMTP server that [courier] configures. This code does not depend on
+ * the outbox, so any part of the edge can use it, on the thread of its own loop.
  *
- * `done` comes once, from the loop, unless the mail is stopped before. Each mail has a thread, so the
- * owner limits how many run at once.
+ * `done` is called once, from the loop, unless smtp_free cancels the mail first. Each mail has its
+ * own thread, so the caller must limit how many run at once.
  */
 #ifndef HOLDFAST_EDGE_COURIER_SMTP_H
 #define HOLDFAST_EDGE_COURIER_SMTP_H

@@ -11,8 +11,9 @@
 
 enum { EDGE_AMENDS_MAX = 4 }; /* A call is amended and sent again at most this often. */
 
-/* A hint is an optional field of a request that was translated to a chat. Many providers refuse
- * these fields, and coding agents always send them, so the edge drops those that are refused. */
+/* A hint is an optional field of a request that was translated to the Chat Completions API. Many
+ * providers refuse these fields, and coding agents always send them, so the edge drops those that
+ * are refused. */
 enum edge_hint {
     EDGE_HINT_EFFORT,
     EDGE_HINT_VERBOSITY,

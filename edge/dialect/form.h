@@ -4,8 +4,8 @@
  * that is written from that object, with a random boundary. So the provider reads exactly what the
  * edge has read.
  *
- * Each field is a string. Fields whose name ends with "[]" are lists. EDGE_FORM_FILE stands for the
- * recording. The file's name is not passed on, because it can contain personal data.
+ * Each field is a string. Fields whose name ends with "[]" are lists. The field EDGE_FORM_FILE
+ * stands for the recording. The file's name is not passed on, because it can contain personal data.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_FORM_H
 #define HOLDFAST_EDGE_DIALECT_FORM_H

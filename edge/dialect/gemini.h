@@ -28,7 +28,8 @@ extern const struct edge_dialect *const edge_gemini_dialects[];
 
 /* Returns the object's field of this name in either spelling, or NULL if there is none. */
 yyjson_val *edge_gemini_get(yyjson_val *object, const char *name);
-/* Returns the index of that field within the object, or -1 if there is none. */
+/* Returns the index of the field `name`, in either spelling, within the object, or -1 if there is
+ * none. */
 int edge_gemini_member_of(yyjson_val *object, const char *name);
 bool edge_gemini_is_among(yyjson_val *key, const char *const *names);
 /* Refuses a value that is neither an object nor null. Also refuses an object that two parsers could

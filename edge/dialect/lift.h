@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Parses JSON that consists mostly of long strings, such as a conversation. yyjson reads strings
  * byte by byte, which is slow. So long strings are "lifted" out of the text and decoded by
- * unescape.h. yyjson parses the rest, in which they are empty, and then they are put into its
- * document.
+ * unescape.h. yyjson parses the remaining JSON, which has empty strings in their place. Then the
+ * decoded strings are put into yyjson's document.
  *
  * One block of memory holds the lifted strings, their places in the text, and the rest of the JSON.
- * It becomes the document's str_pool. yyjson_doc_get_read_size counts only that rest.
+ * It becomes the document's str_pool. yyjson_doc_get_read_size counts only the rest of the JSON.
  *
  *   the text    {"role":"user","content":"line 1\nline 2 ..."}
  *   one block   | place | line 1 LF line 2 ... NUL | {"role":"user","content":""}

@@ -3,9 +3,9 @@
  * and allocates nothing: a part points into the body. It may run on any thread.
  *
  * The provider parses the same bytes again, and must find the same parts. So whatever two parsers
- * could read differently is refused: text before the first part or behind the last, a boundary inside
- * a part, a line that does not end with CRLF, a field or parameter that appears twice, an escape in a
- * name, and a transfer encoding. The caller must refuse a name that two parts have.
+ * could read differently is refused: text before the first part or after the last, a boundary
+ * inside a part, a line that does not end with CRLF, a duplicate header or header parameter, an
+ * escape in a name, and a transfer encoding. The caller must refuse duplicate part names.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_MULTIPART_H
 #define HOLDFAST_EDGE_DIALECT_MULTIPART_H
@@ -23,7 +23,7 @@ struct edge_form_part {
     /* The file name is as the client sent it, without quotes. Its `p` is NULL if the part has
      * none. */
     struct proto_str filename;
-    struct proto_str content_type; /* Its `p` is NULL if the part has no Content-Type. */
+    struct proto_str content_type; /* content_type.p is NULL if the part has no Content-Type. */
     const char *bytes;
     size_t n;
     /* The part takes up the bytes [at, end) of the body, from its boundary to the next one. The

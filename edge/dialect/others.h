@@ -22,8 +22,9 @@ bool edge_image_tool_read(struct edge_call *call, yyjson_val *tool, int64_t call
  * the tool is an advisor, its model is recorded. */
 void edge_provider_tool_read(struct edge_call *call, yyjson_val *tool);
 
-/* Returns whether Anthropic bills nothing when a model refuses for this reason before any output.
- * `details` is the response's `stop_details`, or the `trigger` of a fallback block. */
+/* Returns whether Anthropic bills nothing when a model refuses before any output, for the reason
+ * given in `details`. `details` is the response's `stop_details`, or the `trigger` of a fallback
+ * block. */
 bool edge_refusal_is_waived(yyjson_val *details);
 /* Records a content block of type `fallback`, which says that one model has declined and another
  * takes over. */

@@ -13,8 +13,8 @@
 
 enum { EDGE_NO_LENGTH = -1, EDGE_SECOND_US = 1000000 };
 
-/* This is a view of a file's bytes. The functions below return 0 for a number that lies past its
- * end. */
+/* This is a view of a file's bytes. edge_bytes_big and edge_bytes_little return 0 if the integer to
+ * read extends past the end of the view. */
 struct edge_bytes {
     const uint8_t *p;
     size_t n;
@@ -75,7 +75,7 @@ int64_t edge_wav_us(struct edge_bytes file, int64_t *most_us);
 int64_t edge_mp3_us(struct edge_bytes file, int64_t *most_us);
 int64_t edge_flac_us(struct edge_bytes file, int64_t *most_us);
 /* Checks whether the start of a file shows a bit rate of at least EDGE_AUDIO_SECOND bytes per
- * second (audio.h). Returns the number of bytes that were read to show it, or 0 if it does not. */
+ * second (audio.h). If so, returns how many bytes the check has read. Otherwise returns 0. */
 size_t edge_dense_head(struct edge_bytes head);
 /* The next three functions are in recording_containers.c. */
 int64_t edge_ogg_us(struct edge_bytes file, int64_t *most_us);

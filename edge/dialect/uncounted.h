@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds the counters in a provider's usage report that the edge neither charges for nor knows to be
- * free. The provider may bill them, so the operator is told their names. This code may run on any
- * thread.
+ * Finds unknown counters in a provider's usage report. A counter is known if the edge charges for
+ * it, or knows that it is free. The provider may bill unknown counters, so the operator is told
+ * their names. This code may run on any thread.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_UNCOUNTED_H
 #define HOLDFAST_EDGE_DIALECT_UNCOUNTED_H
@@ -9,13 +9,13 @@
 #include <yyjson.h>
 
 enum {
-    /* This is a set of counter names, such as "usage.server_tool_use.video_requests". A space
-     * follows each name. */
+    /* This is the buffer size for all names in a set. A name that does not fit is left out. */
     EDGE_UNCOUNTED_BYTES = 384,
     EDGE_UNCOUNTED_NAME_BYTES = 96, /* A name is truncated to this many bytes. */
 };
 
-/* The names, such as "usage.server_tool_use.video_requests". Each stands once, and a blank follows it. */
+/* This is a set of counter names, such as "usage.server_tool_use.video_requests". Each name appears
+ * once, followed by a space. */
 struct edge_uncounted {
     char names[EDGE_UNCOUNTED_BYTES];
 };

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Removes unsigned reasoning from requests. When the edge translates a chat response to another
- * API, the model's reasoning has no provider's signature. Clients send it back in later turns, and
- * a provider that checks signatures would refuse it. So it is removed from every request that is
- * not translated. Likewise, a chat model's message to another Codex agent is labelled as encrypted
- * but is not, so it is relabelled as plain text. This code does no I/O.
+ * API, the model's reasoning has no provider's signature. Clients send that reasoning back in later
+ * turns, and a provider that checks signatures would refuse it. So it is removed from every request
+ * that is not translated. Likewise, a chat model's message to another Codex agent is labelled as
+ * encrypted although it is not encrypted, so it is relabelled as plain text. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_UNSIGNED_H
 #define HOLDFAST_EDGE_DIALECT_UNSIGNED_H

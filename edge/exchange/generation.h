@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A generation has the providers, routes, aliases, patterns and moderators of one reading of the
- * configuration. SIGHUP makes a new one (edge/reload.h).
+ * A generation has the providers, routes, aliases, patterns and moderators of one loaded version of
+ * the configuration. SIGHUP makes a new generation (edge/reload.h).
  *
  * Who owns what:
  *
  *   call ──► view ──► generation ──► what targets have counted and learnt
  *
  * - A call holds the view that was its worker's newest when it began. It uses no other one.
- * - A view belongs to one worker. Its count of calls is a plain number, so a call takes no lock and
- *   writes nothing that other workers read. The worker frees an outdated view when it is idle.
+ * - A view belongs to one worker. Its count of calls is not atomic, so a call takes no lock and
+ *   writes nothing that other workers read. The worker frees an outdated view once it is unused.
  * - A generation has a reference for each view, and one while it is the newest. The last release
  *   frees it and wipes its API keys, on whichever thread that happens.
- * - Figures, breakers and profiles are shared by all generations that have the same provider or
+ * - Metrics, breakers and profiles are shared by all generations that have the same provider or
  *   target. So an old call and a new one count in the same place.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_GENERATION_H
@@ -29,9 +29,13 @@ struct edge_generation {
     bool first;
 };
 
-/* Makes a generation with one reference. It inherits from `before`, the newest one so far, and owns
- * `config`. The first generation has NULL as `before`. It owns only config's `targets` and `guard`,
- * and the rest must outlive it. Returns NULL without memory; the caller then frees `config`. */
+/* Makes a generation with one reference. `before` is the newest generation so far. The new
+ * generation inherits its shared state, and takes ownership of `config`.
+ *
+ * For the first generation, pass NULL as `before`. That generation owns only config->targets and
+ * config->guard, and the rest of `config` must outlive it.
+ *
+ * Returns NULL if memory runs out; the caller then frees `config`. */
 struct edge_generation *edge_generation_new(struct edge_config *config,
                                             const struct edge_generation *before, unsigned workers);
 struct edge_generation *edge_generation_take(struct edge_generation *g);
@@ -47,8 +51,8 @@ struct edge_view {
     struct edge_view *older; /* This links the worker's views, from the newest to the oldest. */
 };
 
-/* Makes a view, or returns NULL without memory. Any thread may call it, because `ledger`, `fetcher`
- * and `policies` are only stored. */
+/* Makes a view, or returns NULL if memory runs out. Any thread may call it, because `ledger`,
+ * `fetcher` and `policies` are only stored. */
 struct edge_view *edge_view_new(struct edge_generation *g, struct ledger_client *ledger,
                                 struct fetcher *fetcher, struct edge_policies *policies);
 /* Returns whether no call and no ledger query uses the view. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Private to this folder: tells client and operator how a call was served. That is the model and the
- * tries, what a translation has dropped, and why a cheaper model or a failover was skipped.
+ * These functions tell the client and the operator how a call was served. They report the model,
+ * the count of attempts, what a translation has dropped, and why a cheaper model or a failover was
+ * skipped. This header is private to edge/exchange.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_NOTICE_H
 #define HOLDFAST_EDGE_EXCHANGE_NOTICE_H
@@ -11,7 +12,8 @@
 #include "proto/http/response.h"
 
 enum {
-    EXCHANGE_SKIPS_MAX = 12,  /* A call names this many skipped models and targets at most. */
+    /* At most this many skipped models and targets are reported for one call. */
+    EXCHANGE_SKIPS_MAX = 12,
     EXCHANGE_NOTICES_MAX = 8, /* An answer has this many informational headers at most. */
 };
 
@@ -44,16 +46,17 @@ void exchange_notices(const struct edge_exchange *x, const char *guardrail,
  * a cheaper model or a failover was needed. */
 void exchange_skip(struct edge_exchange *x, enum edge_skipped what, enum edge_skip_reason reason,
                    const char *model);
-/* Forgets the cheaper models that were noted, because they are judged again. */
+/* Removes the recorded skips of cheaper models. Call it before those models are evaluated again. */
 void exchange_forget_cheaper_skips(struct edge_exchange *x);
 /* Returns the reason that an error of the edge or the ledger stands for. */
 enum edge_skip_reason exchange_skip_reason(const struct edge_error *error);
-/* Adds the skips that the client is told of to the metrics. Call it once, at the end of the
+/* Updates the metrics for each skip that is reported to the client. Call it once, at the end of the
  * call. */
 void exchange_count_skips(const struct edge_exchange *x);
 
 /* Counts the fields that a translation has dropped (x->losses), and logs new ones. `amended` says
- * that the same target gets the call again; equal losses are then not counted twice. */
+ * that the same target gets the call again; an unchanged list of dropped fields is then not counted
+ * again. */
 void exchange_note_losses(struct edge_exchange *x, bool amended);
 
 #endif

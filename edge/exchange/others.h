@@ -10,12 +10,12 @@
 
 /* ---- others_hold.c ---- */
 
-/* Returns the most that these parts can cost, which is 0 for a usual call. `price` is that of the
- * main model, or NULL. Sets x->request.call.unbounded if a price is missing. */
+/* Returns the most that the call's separately priced parts can cost, or 0 if it has none. `price`
+ * is that of the main model, or NULL. Sets x->request.call.unbounded if a price is missing. */
 int64_t exchange_others_bound(struct edge_exchange *x, const struct edge_price *price);
-/* Asks the ledger whether the key may use the other models that the call names, and then calls
- * `then`. On refusal, `then` gets false and x->error is set. The exchange keeps its state
- * meanwhile. */
+/* Asks the ledger whether the API key may use the other models that the call names, and then calls
+ * `then`. On refusal, `then` gets false and x->error is set. x->state does not change while the
+ * query is pending. */
 enum exchange_state exchange_check_others(struct edge_exchange *x, exchange_then *then);
 
 /* Returns the catalogue's price row for a model at the call's provider, or NULL. The route's price
@@ -64,9 +64,9 @@ static inline int64_t exchange_sum(int64_t a, int64_t b)
 
 /* ---- others_charge.c ---- */
 
-/* The ledger charges a call by one price row. So this changes `units` until they cost the whole
- * bill at `price`, in the class of `s`. Parts without a price are added to `unpriced`. Returns true
- * if a part of the bill is estimated. */
+/* Adjusts `units` so that their cost at `price`, in the price class of `s`, is the cost of the
+ * whole call. This is needed because the ledger charges a call by a single price row. Parts without
+ * a price are added to `unpriced`. Returns true if a part of the cost is estimated. */
 bool exchange_charge_others(const struct edge_exchange *x, const struct edge_price *price,
                             struct proto_settle *s, struct proto_units *units,
                             struct edge_uncounted *unpriced);

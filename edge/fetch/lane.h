@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A lane is one libcurl multi handle on a uv_loop, with its connections. It is private to edge/fetch.
  *
- * libcurl walks through all connections of a multi handle when a call begins, and again when it ends.
- * With 10,000 open streams that takes milliseconds. So a lane has at most FETCH_LANE_CALLS calls, and
- * a fetcher has as many lanes as it needs. A call takes the first lane with room, so that kept
- * connections are found again and the last lanes become empty.
+ * libcurl walks through all connections of a multi handle when a call begins, and again when it
+ * ends. With 10,000 open streams that takes milliseconds. So a lane has at most FETCH_LANE_CALLS
+ * calls, and a fetcher has as many lanes as it needs. A call takes the first lane with room, so
+ * that keep-alive connections are reused and the last lanes become empty.
  */
 #ifndef HOLDFAST_EDGE_FETCH_LANE_H
 #define HOLDFAST_EDGE_FETCH_LANE_H
@@ -45,7 +45,7 @@ struct fetch_lanes {
 /* Assigns the call to a lane with room, and sets call->lane. Returns 0 or -ENOMEM. */
 __attribute__((warn_unused_result)) int fetch_lane_enter(struct fetch_lanes *lanes,
                                                          struct fetch_call *call);
-/* Takes the call out of its lane. It must already be removed from the multi handle. */
+/* Takes the call out of its lane. The call must already be removed from the multi handle. */
 void fetch_lane_leave(struct fetch_call *call);
 /* Lets libcurl do its pending work now, such as starting a call. on_worked is not called. */
 void fetch_lane_run(struct fetch_lane *lane);

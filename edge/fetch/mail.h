@@ -2,8 +2,8 @@
  * Sends a mail to an SMTP server. libcurl blocks while it waits for the server's verdict on a mail,
  * even in its multi interface. So each mail has a thread of its own, and delays nothing else.
  *
- * All functions are for the thread of the loop. on_end comes once, from the loop, unless the mail is
- * freed before. The owner limits how many mails run at once.
+ * Call all functions on the loop's thread. on_end is called once, from the loop, unless the mail is
+ * freed first. The caller must limit how many mails run at once.
  */
 #ifndef HOLDFAST_EDGE_FETCH_MAIL_H
 #define HOLDFAST_EDGE_FETCH_MAIL_H
@@ -15,8 +15,8 @@
 enum {
     FETCH_MAIL_FIELDS = 8,
     FETCH_MAIL_WORDS = 1024, /* A server's reply is truncated to this buffer size. */
-    /* The timeout grows by this much once the server asks for the content. The server may
-     * deliver the mail even if we hang up, so each retry could send a duplicate (RFC 5321,
+    /* The timeout grows by this much once the server asks for the content. From then on, the server
+     * may deliver the mail even if we hang up, so each retry could send a duplicate (RFC 5321,
      * section 4.5.3.2.6). */
     FETCH_MAIL_VERDICT_MS = 30000,
 };

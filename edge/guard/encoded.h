@@ -21,8 +21,8 @@ enum edge_encoded {
 enum edge_encoded edge_encoded_kind(struct proto_str *string, yyjson_val *attachment);
 
 enum { EDGE_DIGITS_MAX = 20 };
-/* Writes a whole number that has an exponent, such as 4.2E3, as its digits. Returns their count, or 0
- * for any other number. */
+/* Expands an integer in exponent notation into plain digits: 4.2E3 becomes 4200. Returns the count
+ * of digits, or 0 if `number` is not such an integer. */
 size_t edge_encoded_digits(struct proto_str number, char digits[EDGE_DIGITS_MAX]);
 /* Decodes each entry of `texts` that is base64 or a number with an exponent. The decoded bytes
  * share the allocation of texts->e. Returns false if memory ran out. */

@@ -8,12 +8,13 @@
  *
  *   SipHash(SipHash(secret, policy, API key), place, kinds, length, UMAC-128(secret, text))
  *
- * Whoever gave two texts the same name would get the second one past the guard. That is not feasible.
- * UMAC is a universal hash: without its key, any two texts collide with a chance of about 2^-120 (RFC
- * 4418, section 6). Both secrets are random, and stay in the process. UMAC's nonce is fixed, so its tags
- * must stay secret, too. They only enter SipHash, a pseudorandom function. So neither a text's place in
- * the table nor the time of a call tells anything about them. Of the hashes of Nettle and libsodium, UMAC
- * is the fastest on long texts, and it needs no special instructions.
+ * If two texts had the same name, the second would pass the guardrails without a scan. Finding such
+ * a collision is not feasible. UMAC is a universal hash: without its key, any two texts collide
+ * with a chance of about 2^-120 (RFC 4418, section 6). Both secrets are random, and stay in the
+ * process. UMAC's nonce is fixed, so its tags must stay secret, too. They only enter SipHash, a
+ * pseudorandom function. So neither a text's place in the table nor the duration of a call reveals
+ * anything about the tags. Of the hashes of Nettle and libsodium, UMAC is the fastest on long
+ * texts, and it needs no special instructions.
  *
  * The policy's id does not cover the operator's patterns, and findings point to the names of those
  * patterns. So each reload of the configuration needs a new memo.
@@ -48,7 +49,8 @@ struct edge_memo_visit {
      * some of it, even a cached one. */
     size_t allowance;
     bool spent; /* A text has needed more work than the allowance had left. */
-    /* These count the bytes that were scanned, and the bytes whose findings came from the cache. */
+    /* `scanned` counts the bytes that were scanned. `remembered` counts the bytes whose findings
+     * came from the cache. */
     size_t scanned, remembered;
     /* Only memo.c uses the remaining fields. */
     struct edge_memo *memo;

@@ -27,10 +27,10 @@ struct edge_presidio {
     struct edge_ranges *found;
 };
 
-/* edge_presidio_add appends one passage to the request's `body`, and edge_presidio_end completes
- * the body. Both return false if the guard has refused the call. */
+/* Appends one passage to the request's `body`. Returns false if the guard has refused the call. */
 bool edge_presidio_add(struct edge_presidio *q, struct edge_guard *g, const struct edge_text *t,
                        struct base_buf *body);
+/* Completes the request's `body`. Returns false if the guard has refused the call. */
 bool edge_presidio_end(struct edge_guard *g, const struct edge_moderator *m, struct base_buf *body);
 /* Reads the analyzer's reply into q->found. If the reply is not a list of ranges within the text,
  * it refuses the call and returns false. */

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A cache of the ranges that moderators have found in recent texts. Its key is a hash of the API
- * key, the moderator and the text; the text itself is not kept. An agent sends the same texts in
- * every turn. They are redacted as before, without asking the moderator again. A cache belongs to
- * one thread.
+ * This cache stores the byte ranges that moderators have found in recent texts. An entry is looked
+ * up by a hash of the API key, the moderator and the text; the text itself is not kept. An agent
+ * sends the same texts in every turn. They are redacted as before, without asking the moderator
+ * again. A cache belongs to one thread.
  *
- * It holds at most EDGE_RECALL_TEXTS texts and EDGE_RECALL_RANGES ranges. When it is full, a new
- * entry evicts others.
+ * The cache holds at most EDGE_RECALL_TEXTS texts and EDGE_RECALL_RANGES ranges. When it is full, a
+ * new entry evicts others.
  */
 #ifndef HOLDFAST_EDGE_GUARD_RECALL_H
 #define HOLDFAST_EDGE_GUARD_RECALL_H

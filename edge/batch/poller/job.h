@@ -4,9 +4,9 @@
  *   take --> has an id:  follow.c   retrieve --> cancel, or read the results --> settle
  *       '--> has none:   search.c   list --> store the id, give the hold back, or call it lost
  *
- * A job waits for one thing at a time, the ledger or the provider. Each step must start the next wait or
- * end the job, and must not touch it afterwards. The functions here end it if their wait fails. Nothing is
- * repeated within a job: the batch is due again after poll_ms.
+ * A job waits for one thing at a time, the ledger or the provider. Each step must start the next
+ * wait or end the job, and must not touch the job afterwards. The functions here end the job if
+ * their request fails. Nothing is retried within a job: the batch is due again after poll_ms.
  */
 #ifndef HOLDFAST_EDGE_POLLER_JOB_H
 #define HOLDFAST_EDGE_POLLER_JOB_H
@@ -22,8 +22,10 @@ enum {
     POLLER_ANSWER_MAX = 8 * 1024 * 1024,
 };
 
-/* A poll of a batch ends in one of these ways. `waiting`: nothing is decided yet. `taken`: another edge
- * has the batch. `absent`: the provider never created it. `found`: its id is now stored. */
+/* A poll of a batch ends in one of these ways. `waiting`: nothing is decided yet. `taken`: another
+ * edge has the batch. `absent`: the provider never created it. `found`: the provider's id of the
+ * batch is now stored. `lost`: the batch cannot be identified at the provider, so an operator must
+ * decide. */
 #define POLLER_ENDS(X) X(waiting) X(taken) X(settled) X(absent) X(found) X(lost) X(failed)
 #define X(name) POLLER_##name,
 enum poller_end { POLLER_ENDS(X) };
@@ -71,7 +73,8 @@ struct poller_job {
     uint8_t bytes[];
 };
 
-/* Makes a job for an encoded ledger row. Returns NULL without memory, or if the row is invalid. */
+/* Makes a job for an encoded ledger row. Returns NULL if memory runs out, or if the row is
+ * invalid. */
 struct poller_job *poller_job_new(struct poller *p, struct proto_str row);
 void poller_job_end(struct poller_job *j, enum poller_end end);
 __attribute__((format(printf, 2, 3))) void poller_job_fail(struct poller_job *j, const char *why,
@@ -85,8 +88,8 @@ void poller_job_log(const struct poller_job *j, bool warns, const char *event, c
 void poller_job_send(struct poller_job *j, struct proto_command *c, poller_told *told);
 /* Sends a query, and calls `told` if the answer is OK or NOT_FOUND. Else the job ends. */
 void poller_job_ask(struct poller_job *j, struct proto_query *q, poller_told *told);
-/* Charges the batch by j->results and j->remote, and ends the job. A batch without an id costs
- * nothing. */
+/* Charges the batch according to j->results and j->remote, and ends the job. If the job has no
+ * provider's id for the batch, nothing is charged. */
 void poller_job_settle(struct poller_job *j);
 
 /* ---- the provider ---- */

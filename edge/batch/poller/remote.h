@@ -12,7 +12,8 @@
 struct poller_remote {
     char id[PROTO_NAME_MAX + 1];
     char output[PROTO_NAME_MAX + 1]; /* This is the id of OpenAI's output file, or "". */
-    struct proto_uuid hold; /* The batch's metadata names this hold. Else it is all zero. */
+    /* `hold` is the hold id in the batch's metadata, or all zero if there is none. */
+    struct proto_uuid hold;
     int64_t created_us;
     /* `lines` counts all requests, and `billed` the answered ones. Each is negative if unknown. */
     int64_t lines, billed;

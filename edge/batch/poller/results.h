@@ -16,7 +16,9 @@
 enum { POLLER_GROUPS_MAX = 96 };
 
 struct poller_group {
-    uint32_t tier;  /* The input of each line exceeds this many of the price tiers' thresholds. */
+    /* `tier` is the group's price tier: the count of tier thresholds that each line's input tokens
+     * exceed. */
+    uint32_t tier;
     uint32_t input; /* The group's first line has this many input tokens. */
     char region[sizeof((struct edge_usage *)0)->region];
     struct proto_units units;
@@ -27,7 +29,9 @@ struct poller_results {
     uint64_t metered; /* This counts the answers whose usage is in the groups. */
     uint64_t unread;  /* This counts the answers whose usage could not be added. */
     uint64_t broken;  /* This counts the lines that cannot be parsed as a result. */
-    uint64_t marks;   /* This is the sum of proto_batch_mark over Anthropic's custom_ids. */
+    /* `marks` is a fingerprint of the batch: the sum of the hashes (proto_batch_mark) of
+     * Anthropic's custom_ids. */
+    uint64_t marks;
     struct edge_uncounted uncounted;
     uint32_t n_groups;
     struct poller_group group[POLLER_GROUPS_MAX];

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads JSON lines that come in pieces, and keeps of each only what its cost depends on. One line of
- * embeddings or images can have 100 MB; what is kept of it has a few hundred bytes.
+ * Reads JSON lines that come in pieces, and keeps only the fields that determine each line's cost.
+ * One line of embeddings or images can have 100 MB; what is kept of it has a few hundred bytes.
  *
  * Each field that is not needed becomes "":0, so valid JSON stays valid. The result does not depend
  * on how the text is cut into pieces. This code does no I/O, and may run on any thread.
@@ -19,7 +19,7 @@ enum { POLLER_KEPT_MAX = 1024 * 1024 };
 struct poller_skim {
     struct base_buf kept; /* This is the shortened line so far, without white space. */
     bool full;
-    bool keeps_ids; /* The field custom_id is kept, too. */
+    bool keeps_ids; /* If this is true, the field custom_id is kept, too. */
     /* The remaining fields are private. */
     bool quoted, escaped;
     /* The reader chooses fields by their names, or keeps or drops one field's whole value. */
