@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
  * On SIGHUP, the reload thread reads the configuration and all files that it names, and compiles
- * the patterns. It waits for the first tokens of new credentials. If all that works, it applies them:
+ * the guardrail patterns. It waits until each new credential has its first token. If all of that
+ * succeeds, the thread applies the new configuration, which is called a generation:
  *
  * - The keyrings of both ports and of the ledger clients get the new certificates (proto/net/keyring.h).
  * - Each worker is offered a view of the new generation (edge/exchange/generation.h).
  * - Each service takes its reloadable settings from that view.
  *
- * Everything else is used as it was read at the start. A change to it is named in a warning.
- * The same thread also reads the service tokens again every second (edge/service/token.h).
+ * All other settings keep their values from startup; if one has changed, a warning names it. The
+ * reload thread also reads the service tokens again every second (edge/service/token.h).
  */
 #ifndef HOLDFAST_EDGE_RELOAD_H
 #define HOLDFAST_EDGE_RELOAD_H

@@ -9,10 +9,12 @@
 
 /* Returns false and sets the error if the provider needs an access token and the edge has none. */
 bool edge_check_token(const struct edge_provider *provider, struct edge_error *e);
-/* Sets the error "The model 'MODEL' has no price", whose sentence the caller must complete. */
+/* Sets the error "The model 'MODEL' has no price". The caller must append the rest of that
+ * sentence. */
 void edge_refuse_unpriced(struct edge_error *e, const char *model);
-/* Sets the error for a model that the key may not use. The price catalogue calls it `known_as`.
- * `owner` and `team` say whose list of allowed models lacks it, as for edge_allowed_tell. */
+/* Sets the error for a model that the API key may not use. `known_as` is the model's name in the
+ * price catalogue. `owner` says whose allow-list lacks the model, and `team` is the name of the
+ * key's team (see edge_allowed_tell). */
 void edge_refuse_unlisted(struct edge_error *e, const char *model, const char *known_as,
                           unsigned owner, struct proto_str team);
 /* Describes a refused request for the ledger's reports. The result points into `r` and `e`. */

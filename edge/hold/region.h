@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Decides what the region that an answer names adds to its price, for calls and for batches.
+ * A provider's response may name the region that served the request. These functions work out the
+ * surcharge for that region, for single calls and for batches.
  */
 #ifndef HOLDFAST_EDGE_HOLD_REGION_H
 #define HOLDFAST_EDGE_HOLD_REGION_H
 
 #include "proto/region.h"
 
-/* Returns whether a price row already includes the region: MODEL@REGION or MODEL@OPTION+REGION. */
+/* Returns whether the price named `row` already includes the region's surcharge. Such a name has
+ * the form MODEL@REGION or MODEL@OPTION+REGION. */
 static inline bool edge_region_is_in(const char *region, struct proto_str row)
 {
     const size_t n = strlen(region);
@@ -16,7 +18,8 @@ static inline bool edge_region_is_in(const char *region, struct proto_str row)
     return (option[-1] == '@' || option[-1] == '+') && memcmp(option, region, n) == 0;
 }
 
-/* Returns a route's price factor with the surcharge of a region that has no row of its own. */
+/* Returns a route's price factor, `factor_ppm`, raised by the region's surcharge. Use it if the
+ * price catalogue has no separate price for the region. */
 static inline uint32_t edge_region_factor(const char *region, uint32_t factor_ppm)
 {
     return strcmp(region, "us") == 0 ? proto_factor_in_us(factor_ppm) : factor_ppm;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Asks the ledger to hold money for a client's request, and hands that hold to a settlement. Every
- * `reserve` command of the edge is built here. The key goes with that command, and only the ledger
- * knows whose it is. A note in the journal lets the next process end the hold if this one dies.
+ * Asks the ledger to hold money for a client's request. Later the hold passes to a settlement,
+ * which charges or releases it. Every `reserve` command of the edge is built here. The command
+ * carries the hash of the client's API key; only the ledger knows who owns that key. If the edge
+ * crashes, a note in its journal lets the next edge process end the hold.
  *
  *   send -> answered -+-> held:    end, or release
  *     ^               '-> refused: explain, may_repeat -.
@@ -18,8 +19,8 @@
 #include "edge/stage/stage.h"
 #include "proto/tokens.h"
 
-/* This is the state of a request's latest reserve. The caller sets the first five fields, whose
- * objects must outlive it. The other fields start as zero. */
+/* This is the state of a request's latest `reserve` command. The caller sets the first five fields,
+ * and the objects they point to must outlive this struct. The other fields start as zero. */
 struct edge_reserve {
     const struct edge_request *request;
     struct ledger_client *ledger;
@@ -29,17 +30,25 @@ struct edge_reserve {
     struct proto_uuid id;    /* The reserve command and its hold have this id. */
     struct proto_hash token; /* Later commands about the hold must show this secret. */
     struct edge_note *note;  /* The journal's note is NULL once a settlement has taken it. */
-    uint64_t stale_until_ms; /* Repeats end at this time. It is 0 before the first repeat. */
+    /* edge_reserve_may_repeat allows retries until this time. The value is 0 before the first
+     * retry. */
+    uint64_t stale_until_ms;
 };
 
 /* The terms say what the ledger is asked to hold. */
 struct edge_reserve_terms {
-    uint32_t price_version, rules_version; /* The request was bounded by these versions. */
-    int64_t run_ms;                        /* The hold expires a minute after this duration. */
-    const char *customer;                  /* Budgets count the cost for this customer, or "". */
-    struct proto_tokens tokens;            /* Rate limits count these tokens. */
-    struct proto_uuid replaces; /* A retry names its last hold, so that limits count it once. */
-    bool provisional;           /* An amount is based on a provisional price. */
+    /* These versions of the price catalogue and of the guardrail rules were applied to the
+     * request. */
+    uint32_t price_version, rules_version;
+    int64_t run_ms; /* The hold expires after run_ms plus one minute. */
+    /* The cost counts against this customer's budgets. "" means no customer. */
+    const char *customer;
+    struct proto_tokens tokens; /* Rate limits count these tokens. */
+    /* For a retry, this is the id of the previous hold, so that rate limits count the request only
+     * once. */
+    struct proto_uuid replaces;
+    /* An amount to hold is based on a provisional price, which is derived from a similar model. */
+    bool provisional;
     /* The first model is the one that was asked for. A budget may choose one of the others. */
     unsigned n_models;
     struct edge_reserve_model {
@@ -51,24 +60,27 @@ struct edge_reserve_terms {
 /* Sends a reserve with a new id. If it returns true, `done` is called once, from the loop. */
 bool edge_reserve_send(struct edge_reserve *h, const struct edge_reserve_terms *terms,
                        ledger_done *done, void *arg);
-/* `done` must pass its answer to this function, which returns whether the money is held. If not,
- * it sets `error`. If the outcome is unknown, it also releases the hold that may exist. */
+/* Returns whether the ledger's answer says that the money is held. The callback `done` of
+ * edge_reserve_send must call this function. If no hold is confirmed, the function sets `error`. If
+ * the outcome is unknown, it also releases the hold that may exist. */
 bool edge_reserve_answered(struct edge_reserve *h, const struct ledger_answer *a,
                            struct edge_error *error);
 /* Gives the error of a refused reserve its final form, after the caller has added its advice.
  * The request has asked for `model`, which the price catalogue calls `known_as`. */
 void edge_reserve_explain(const struct edge_reserve *h, const struct ledger_answer *a,
                           const char *model, const char *known_as, struct edge_error *error);
-/* Returns whether the caller should read the key's rules anew and send another reserve. That is so
- * if the refusal shows that rules_version is outdated, for two seconds from the first such one. */
+/* Returns whether the caller should read the API key's guardrail rules again and send another
+ * reserve. The result is true if the refusal shows that rules_version is outdated, but only for two
+ * seconds after the first such refusal. */
 bool edge_reserve_may_repeat(struct edge_reserve *h, const struct proto_result *refusal,
                              uint32_t rules_version, uint64_t now_ms);
 
 /* Calls edge_settlement_start, after adding the journal's note and the client's address to `r`. */
 struct edge_settlement *edge_reserve_end(struct edge_reserve *h, struct edge_settlement_request *r,
                                          edge_settlement_done *done, void *arg);
-/* Releases the hold in the background. `org` is all zero if the reserve got no answer. `report`
- * may tell how a provider has refused the request; its hold and token are filled in here. */
+/* Releases the hold in the background. `org` is all zero if the reserve got no answer. `report` may
+ * tell how a provider has refused the request. This function fills in report.hold and
+ * report.token. */
 void edge_reserve_release(struct edge_reserve *h, struct proto_uuid org,
                           struct proto_release report);
 /* Drops the journal's note and wipes the token. This does not end a hold. */

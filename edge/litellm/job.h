@@ -3,9 +3,10 @@
  * key, team, customer or budget template. Its terms are its budgets and rate limits. Its note is
  * the JSON in which the ledger keeps LiteLLM's other fields.
  *
- * A route is a list of steps. A step ends in exactly one way: it calls litellm_next, it asks the
- * ledger (and the answer does one of these), or it answers the request, which frees the job. The edge
- * checks no permissions: the ledger checks each query and command.
+ * A route is a list of steps. Each step ends with exactly one of three actions: it calls
+ * litellm_next, sends a request to the ledger, or sends the HTTP response, which frees the job. The
+ * callback for the ledger's answer must also end with one of these actions. The edge checks no
+ * permissions: the ledger checks each query and command.
  *
  * The ledger has no transactions. If it refuses a command, a key or team that the job has made is
  * deleted again. Other changes stay, and the error says so.
@@ -17,8 +18,8 @@
 #include "edge/litellm/subject.h"
 #include "proto/foreign.h"
 
-/* An answer without pages has at most this many rows. An update of a budget template changes at
- * most this many keys and customers. */
+/* A response without pagination has at most this many rows. An update of a budget template changes
+ * at most this many keys and customers. */
 enum { LITELLM_ROWS_MAX = 10000 };
 
 struct litellm_job;
@@ -27,8 +28,8 @@ typedef void litellm_visit(struct litellm_job *j, const struct proto_note_row *r
 
 struct litellm_route {
     const char *path, *method;
-    /* These sets of LITELLM_HAS name the route's required field, if it has one, and its optional
-     * fields. */
+    /* Both are masks of LITELLM_HAS bits. `needs` has the route's required field, if there is one,
+     * and `takes` has its optional fields. */
     uint64_t needs, takes;
     /* The steps run in this order, and the last one sends the response. */
     litellm_step *const *steps;
@@ -42,11 +43,12 @@ extern const struct litellm_route litellm_key_routes[], litellm_key_list_routes[
 struct litellm_job {
     struct admin_call *call;
     struct litellm_request request;
-    enum litellm_field needed; /* The route requires this field, which names its subjects. */
+    /* This is the route's required field. Its value names the subjects to work on. */
+    enum litellm_field needed;
     litellm_step *const *step; /* This step runs next. */
     litellm_step *then;        /* This step runs when the ledger has answered. */
     litellm_step *found_key;   /* This step runs when litellm_find_key has finished. */
-    /* This is the number of the API key that sent the request, or 0 for an admin token. */
+    /* This is the numeric id of the API key that sent the request, or 0 for an admin token. */
     uint32_t own_key;
 
     /* `it` is the subject that the job is working on: the one that was read last, or a new one. */
@@ -57,8 +59,9 @@ struct litellm_job {
     int64_t counted;            /* A new budget starts with this spend, in nano-dollars. */
     struct proto_note_put note; /* The subject will get this note. Only its id and text are set. */
     char text[PROTO_NOTE_MAX];  /* This buffer holds note.text. */
-    uint32_t team;              /* This is the number of the team that the request names, or 0. */
-    /* These are the models that the request allows a team, separated by commas. */
+    /* This is the numeric id of the team that the request names, or 0. */
+    uint32_t team;
+    /* This comma-separated list from the request names the models that a team may use. */
     struct proto_str models;
     /* These are the terms of the budget template that the request names. */
     struct litellm_terms shared;
@@ -71,8 +74,8 @@ struct litellm_job {
     yyjson_mut_arr_iter items;
     yyjson_mut_val *item;
     litellm_visit *visit;
-    /* A scan collects the numbers of subjects here, as uint32_t. /team/list stores an entry of its
-     * own type for each team instead. */
+    /* A scan collects the numeric ids of subjects here, as uint32_t. /team/list stores an entry of
+     * its own type for each team instead. */
     struct base_buf found;
     yyjson_mut_val *list;            /* This JSON array collects the rows of the response. */
     size_t rows;                     /* A scan counts the matching rows here. */
@@ -121,7 +124,8 @@ void litellm_require(struct litellm_job *j, bool condition, int status, enum lit
 #define LITELLM_COMMAND(j, name) (&litellm_command(j, PROTO_CMD_##name)->body.name)
 struct proto_command *litellm_command(struct litellm_job *j, uint8_t kind);
 void litellm_submit(struct litellm_job *j, litellm_step *then);
-/* Sends the command only if it is needed. The next step runs in both cases. */
+/* Sends the command that LITELLM_COMMAND has started, and then runs the next step. If `needed` is
+ * false, it only runs the next step. */
 void litellm_submit_if(struct litellm_job *j, bool needed);
 /* Runs the following steps, up to litellm_repeat, once for each element of the list. The element is
  * in j->item. The list must not be empty. */
@@ -133,9 +137,10 @@ litellm_step litellm_each_needed;
 struct proto_str litellm_name(const struct litellm_job *j);
 
 /* ---- find.c ---- */
-/* These functions read a subject into j->it, set j->exists, and call `then`. If the ledger has no
- * such subject, j->it is an empty one. */
+/* Reads the subject with this id into j->it, sets j->exists, and calls `then`. If the ledger has no
+ * such subject, j->it is empty. */
 void litellm_find(struct litellm_job *j, uint8_t kind, struct proto_str id, litellm_step *then);
+/* Works like litellm_find, but takes the subject's numeric id in the ledger. */
 void litellm_find_number(struct litellm_job *j, uint8_t kind, uint32_t number, litellm_step *then);
 /* Resets j->it to an empty subject of this kind and id, which does not exist yet. */
 void litellm_begin(struct litellm_job *j, uint8_t kind, struct proto_str id);
@@ -144,10 +149,11 @@ litellm_step litellm_read_again;
 litellm_step litellm_read_spend;
 /* Calls `visit` for each subject of this kind in the ledger, and then calls `then`. */
 void litellm_scan(struct litellm_job *j, uint8_t kind, litellm_visit *visit, litellm_step *then);
-/* These are callbacks for litellm_scan. litellm_collect adds the row's number to j->found, and
+/* These are callbacks for litellm_scan. litellm_collect adds the row's numeric id to j->found, and
  * litellm_list adds its JSON to j->list. */
 litellm_visit litellm_collect, litellm_list;
-/* Adds a row's JSON to a list, unless the job has met more than LITELLM_ROWS_MAX rows. */
+/* Counts the row in j->rows, and adds its JSON to `list` unless that count exceeds
+ * LITELLM_ROWS_MAX. */
 void litellm_list_into(struct litellm_job *j, yyjson_mut_val *list,
                        const struct proto_note_row *row);
 /* This step fails the request if the job has counted more than LITELLM_ROWS_MAX rows. */
@@ -156,12 +162,12 @@ static inline size_t litellm_found_count(const struct litellm_job *j)
 {
     return base_buf_len(&j->found) / sizeof(uint32_t);
 }
-/* Removes the first number from j->found, and returns it. */
+/* Removes the first numeric id from j->found, and returns it. */
 uint32_t litellm_found_take(struct litellm_job *j);
 /* Reads the requested page of the subjects in j->found into j->list, and runs the next step. It
  * sets j->rows to the number of subjects on all pages. */
 void litellm_read_page(struct litellm_job *j, uint8_t kind, bool descending);
-/* This step adds j->it to j->list, if it exists. */
+/* This step adds j->it to j->list, if j->exists is set. */
 litellm_step litellm_list_it;
 /* These steps send j->it or j->list as the response. */
 litellm_step litellm_answer_it, litellm_answer_list;
@@ -181,7 +187,9 @@ struct proto_str litellm_id_or_new(struct litellm_job *j, enum litellm_field fie
 /* Builds j->note from j->it and j->terms. If the note is too long, it sends an error response and
  * returns false. */
 bool litellm_prepare_note(struct litellm_job *j);
-/* Each of these steps sends a command if its part of j->it differs from j->terms or j->note. */
+/* These steps store the subject's budget, soft budget, rate limits and note, respectively. A step
+ * sends its command only if the new value, in j->terms or j->note, differs from the one in
+ * j->it. */
 litellm_step litellm_put_budget, litellm_put_soft_budget, litellm_put_limit, litellm_put_note;
 #define LITELLM_PUT_TERMS litellm_put_budget, litellm_put_soft_budget, litellm_put_limit
 /* These steps act as if the request had `blocked: true` or `blocked: false`. */

@@ -7,7 +7,8 @@
 
 #include "edge/litellm/request.h"
 
-/* A team that has no id from LiteLLM gets this prefix and its number as its `team_id`. */
+/* If a team has no id from LiteLLM, its `team_id` is this prefix followed by its numeric id in the
+ * ledger. */
 #define LITELLM_TEAM_PREFIX "holdfast-"
 
 /* The terms are a subject's budgets, budget window and rate limits. They are indexed by enum
@@ -18,7 +19,9 @@ struct litellm_terms {
 
 struct litellm_subject {
     struct proto_note_row row;
-    yyjson_mut_val *note; /* This is the row's note, parsed into a JSON object. */
+    /* The row's note holds the LiteLLM fields that have no other place in the ledger. This is the
+     * note as a parsed JSON object. */
+    yyjson_mut_val *note;
     struct litellm_terms terms;
     /* The spend is in nano-dollars. It is LITELLM_NONE if it must be read from the usage store. */
     int64_t spend;
@@ -34,9 +37,11 @@ yyjson_mut_val *litellm_subject_write(const struct litellm_subject *s, yyjson_mu
 
 /* Tells whether the field `name` of the row's note equals `text`. */
 bool litellm_note_has(const struct proto_note_row *row, const char *name, struct proto_str text);
-/* These functions return a key's `token` and a team's `team_id`. The result points into the
- * arguments. `noted` is the id in the team's note, and may be empty. */
+/* Returns the value of LiteLLM's field `token` for an API key. The result points to the row's id or
+ * into `room`. */
 struct proto_str litellm_token(const struct proto_note_row *key, char room[PROTO_HASH_TEXT]);
+/* Returns the value of LiteLLM's field `team_id` for a team. `noted` is the id in the team's note,
+ * and may be empty. The result is `noted`, or points into `room`. */
 struct proto_str litellm_team_id(uint32_t team, struct proto_str noted, char room[PROTO_HASH_TEXT]);
 /* Returns the team number in an id that begins with LITELLM_TEAM_PREFIX, or 0 for any other id. */
 uint32_t litellm_team_number(struct proto_str id);

@@ -9,10 +9,11 @@
 
 struct edge_like {
     const char *name; /* This is the model name for which the catalogue has no price. */
-    /* This is the price of the family's newest model, or NULL if there is none. It is valid as long
-     * as a result of edge_prices_find. */
+    /* This is the price of the family's newest model, or NULL if there is none. The pointer is
+     * valid until the current callback of the event loop returns. */
     const struct edge_price *row;
-    /* A provisional price may be derived from `row`: the model is newer, and `row` is not free. */
+    /* A provisional price may be derived from `row`: the model `name` is newer than the model of
+     * `row`, and `row` is not free. */
     bool provisional;
 };
 

@@ -30,9 +30,9 @@ struct sso_config {
     struct sso_section *section[SSO_SECTIONS_MAX];
 };
 
-/* Reads all sections into *c, which must be zeroed, and must be closed even after a failure.
- * `url` is the dashboard's URL, or NULL if [people] is not configured. Returns 0, or a negative
- * errno with "FILE:LINE: cause" in `error`. */
+/* Reads all sections into *c, which must be zeroed. Call sso_config_close afterwards, even on
+ * failure. `url` is the dashboard's URL, or NULL if [people] is not configured. Returns 0, or a
+ * negative errno with "FILE:LINE: cause" in `error`. */
 __attribute__((warn_unused_result)) int sso_config_read(struct sso_config *c,
                                                         struct base_conf *conf, const char *url,
                                                         char error[BASE_CONF_ERROR]);

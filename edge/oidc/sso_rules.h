@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * These functions map an OIDC provider's claims to an email address, a name, a role and a team.
  *
- * A rule is a list of tests, CLAIM:VALUE, of which one must match. Either part may be in double
- * quotes. Without them, CLAIM ends at the first colon that does not begin "://", and VALUE at a comma.
- * CLAIM is a claim's whole name, or a path through objects, as realm_access.roles. The claim must
- * be VALUE, or be an array that has it. The VALUE * matches any value.
+ * A rule is a list of tests of the form CLAIM:VALUE. The rule matches if at least one test does.
+ * CLAIM and VALUE may each be in double quotes. An unquoted CLAIM ends at the first colon that does
+ * not begin "://", and an unquoted VALUE ends at a comma. CLAIM is a claim's whole name, or a path
+ * through objects, such as realm_access.roles. The claim must equal VALUE, or be an array that
+ * contains VALUE. The VALUE * matches any value.
  */
 #ifndef HOLDFAST_EDGE_OIDC_SSO_RULES_H
 #define HOLDFAST_EDGE_OIDC_SSO_RULES_H
@@ -49,7 +50,8 @@ struct sso_person {
     /* The claim `hd` is not an accepted domain, so the sign-in must be refused. */
     bool foreign;
     char name[PROTO_NAME_MAX + 1];
-    /* These flags tell whether any role rules, and any team rules, are configured. */
+    /* `role_rules` is set if any configured rule assigns a role, and `team_rules` if any assigns a
+     * team. */
     bool role_rules, team_rules;
     uint8_t role; /* This is the highest role whose rule matches, or 0. */
     /* This points to the team of the first matching team rule, or is NULL. */
@@ -63,7 +65,7 @@ bool sso_tests_valid(const char *tests);
 bool sso_domains_valid(const char *domains);
 /* Returns true if the list `domains` contains `domain`, ignoring case. */
 bool sso_domains_have(const char *domains, const char *domain);
-/* Returns true if a claim is missing that a rule or the check of the address needs. */
+/* Returns true if a rule, or the check of the email address, needs a claim that is missing. */
 bool sso_claims_lack(const struct sso_rules *rules, const struct sso_claims *claims);
 /* Returns true if the ID token alone determines the role, the team and the `hd` check, so that
  * UserInfo could not change them. */

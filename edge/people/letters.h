@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This file has the wording of the sign-in emails. Anybody can trigger them, so they contain no
- * free text from a user. It does no I/O.
+ * free text from a user. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_LETTERS_H
 #define HOLDFAST_EDGE_PEOPLE_LETTERS_H

@@ -22,8 +22,9 @@ enum {
     PEOPLE_MAIL_ATTEMPTS = 8,
 };
 
-/* These route handlers email a sign-in link. The second one may email a sign-up link instead. */
+/* This route handler emails a sign-in link. */
 void people_link_ask(struct admin_call *c);
+/* This route handler emails a sign-up link or a sign-in link; the ledger decides which. */
 void people_link_ask_sign_up(struct admin_call *c);
 
 void people_links_init(struct people *p);

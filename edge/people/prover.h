@@ -2,8 +2,8 @@
  * The prover hashes passwords with Argon2id; the hash is called a proof. One hash takes 64 MiB and
  * over 0.1 s, so it runs on a low-priority thread of its own and not in libuv's thread pool.
  *
- * All functions and callbacks are on the loop's thread. A job that was added gets exactly one `done`,
- * never before people_prover_add has returned.
+ * All functions and callbacks are on the loop's thread. The callback `done` runs exactly once for
+ * each added job, and never before people_prover_add has returned.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_PROVER_H
 #define HOLDFAST_EDGE_PEOPLE_PROVER_H

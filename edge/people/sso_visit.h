@@ -2,9 +2,10 @@
  * A visit is the state of one request to sso/start or sso/finish, including the edge's own requests
  * to the identity provider. It is freed with its admin_call, and is private to the files sso*.c.
  *
- * A function that takes `then` either calls it once, perhaps before it returns, or answers the
- * client with an error. Anybody can start a visit, so each provider has its own limits, and a
- * provider that hangs delays no other. Above a limit, the client gets 429.
+ * A function that takes `then` either calls `then` once, possibly synchronously, or answers the
+ * client with an error. Anybody can start a visit, so each provider has its own limits on
+ * concurrent requests, and a provider that hangs delays no other. Above a limit, the client gets
+ * 429.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_SSO_VISIT_H
 #define HOLDFAST_EDGE_PEOPLE_SSO_VISIT_H
@@ -17,7 +18,7 @@ enum {
     /* One client IP address may have this many requests to a provider in flight. */
     SSO_SENDER_REQUESTS_MAX = 8,
     SSO_DISCOVERY_S = 3600, /* A discovery document is cached for this many seconds. */
-    /* This timeout applies to a request without which the sign-in can still succeed. */
+    /* This is the timeout of an optional request, whose failure does not stop the sign-in. */
     SSO_OPTIONAL_MS = 2000,
     SSO_QUOTE_MAX = 240,
 };
@@ -48,7 +49,7 @@ struct sso_visit {
     /* The user's email address cannot be accepted without the UserInfo response. */
     bool address_open;
     /* If this callback is set and the next request fails, the failure is only logged and the
-     * sign-in continues here. */
+     * sign-in continues with this callback. */
     sso_step *otherwise;
     /* The remaining fields are private to sso_visit.c. */
     struct sso_known *known;

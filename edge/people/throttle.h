@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This rate limiter counts each sender's attempts in a one-minute window that starts with the first
- * attempt. The counters are in a hash table of fixed size with a secret key. On a collision, the
- * new sender evicts the old one. So a flood of senders may gain extra attempts, but locks nobody
- * out.
+ * attempt. The counters are in a fixed-size hash table, whose hash function has a secret seed. On a
+ * collision, the new sender evicts the old one. So a flood of senders may gain extra attempts, but
+ * locks nobody out.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_THROTTLE_H
 #define HOLDFAST_EDGE_PEOPLE_THROTTLE_H

@@ -72,8 +72,9 @@ static inline bool probe_makes_text(const struct edge_dialect *api)
     return api->bound_field != NULL;
 }
 
-/* Starts a call of the model. `price` is NULL if the model has none. A streamed chat puts its limit
- * in max_completion_tokens, and any other chat in max_tokens, because clients use both fields. */
+/* Starts a call of the model. `price` is NULL if the model has none. A streamed chat request sends
+ * its output limit as max_completion_tokens, and a non-streaming one as max_tokens. Both fields are
+ * tested because clients use both. */
 void probe_call_start(struct probe_call *c, const struct edge_dialect *dialect, const char *model,
                       const struct edge_price *price, bool stream);
 /* Starts a request for the provider's list of models, which costs nothing. */
@@ -85,9 +86,10 @@ void probe_call_close(struct probe_call *c);
 const char *probe_call_text(const struct probe_call *c);
 /* Returns whether a model has answered: the response has output or a usage report, and no error. */
 bool probe_call_served(const struct probe_call *c);
-/* Returns whether the response is OpenAI's error for an output limit that reasoning has used up. */
+/* Returns whether the response is the error that OpenAI sends when reasoning has used up all
+ * allowed output tokens. */
 bool probe_call_ran_out(const struct probe_call *c);
-/* Returns whether the provider has refused the edge's key or account. */
+/* Returns whether the provider has refused the edge's API key or account. */
 bool probe_call_locked_out(const struct probe_call *c);
 
 #endif

@@ -19,8 +19,8 @@ const struct edge_dialect *probe_next_api(const struct edge_route *route,
  * is none. Models with a price are preferred. `names` is the output of edge_listed_read. */
 const char *probe_choose_model(const struct probe_context *ctx, const struct edge_route *route,
                                struct base_buf *names);
-/* Returns true if `names` is not empty, and each model in it is served by a route other than this
- * one. */
+/* Returns true if `names` is not empty, and each model in it is served by a route other than
+ * `route`. */
 bool probe_all_elsewhere(const struct probe_context *ctx, const struct edge_route *route,
                          struct base_buf *names);
 

@@ -14,7 +14,7 @@ const char *probe_fix_connection(const struct probe_call *c);
 const char *probe_fix_url(const struct probe_call *c);
 /* Returns the advice for a provider for which the edge could not get a token. */
 const char *probe_fix_token(const struct cloud_source *s, const struct cloud_fault *fault);
-/* Returns the advice for a call whose key or account the provider has refused. */
+/* Returns the advice for a call whose API key or account the provider has refused. */
 const char *probe_fix_key(const struct probe_call *c);
 /* Returns the advice for a refused request, when it is not known whether base_url is right. */
 const char *probe_fix_request(const struct probe_call *c);

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A trial is the sequence of test calls to one target. It stops at the first call that fails.
  *
- * It asks for the list of models if the route is a wildcard and no model is named, or if the model
- * makes neither text nor embeddings. Then it makes a non-streaming call, which it repeats in the
- * next API if the provider lacks the first. Last, it makes a streaming call to a text model.
+ * The trial first asks for the provider's list of models in two cases: the route is a wildcard and
+ * no model is named, or the model makes neither text nor embeddings. Then the trial makes a
+ * non-streaming call. If the provider does not support that call's API, the trial repeats the call
+ * in the next API. Last, it makes a streaming call to a text model.
  *
  * on_end is called exactly once, from the event loop or from probe_trial_start. It may close the
  * trial.
@@ -21,7 +22,8 @@ struct probe_trial {
     const struct edge_dialect *api;
     const struct edge_dialect *asked; /* This API was tried first. */
     bool listed;                      /* The provider has sent its list of models. */
-    bool all_elsewhere;               /* Other routes serve all the models in that list. */
+    /* Other routes serve all the models that the provider lists. */
+    bool all_elsewhere;
     /* `whole` is the non-streaming call, and `other` repeats it in another API. A call that was not
      * made has a NULL route. */
     struct probe_call list, whole, other, stream;
@@ -42,8 +44,8 @@ void probe_trial_start(struct probe_trial *t, void (*on_end)(void *arg, struct p
                        void *arg);
 void probe_trial_close(struct probe_trial *t);
 
-/* Returns the price of the trial's model, or NULL if it has none. It is valid as long as a result
- * of edge_prices_of. */
+/* Returns the price of the trial's model, or NULL if it has none. The pointer has the same lifetime
+ * as one that edge_prices_of returns. */
 const struct edge_price *probe_trial_price(const struct probe_trial *t);
 
 #endif

@@ -7,9 +7,10 @@
 
 #include "edge/scan/report.h"
 
-/* These functions scan up to 4 KiB of a command's arguments, which begin at offset `at`, and add
- * the passwords to the report. */
+/* Scans up to 4 KiB of a curl command's arguments, which begin at offset `at`, and adds the
+ * passwords to the report. */
 void scan_curl(struct scan_report *report, struct scan_text text, uint32_t at);
+/* Works like scan_curl for the arguments of a wget command. */
 void scan_wget(struct scan_report *report, struct scan_text text, uint32_t at);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds text in Unicode's tag characters (U+E0000 to U+E007F). People do not see it, but models read it.
- * It is a finding of the kind "injection" with the name "hidden-text", whatever it says.
+ * Finds text in Unicode's tag characters (U+E0000 to U+E007F). Such text is invisible to people,
+ * but models read it. Whatever the text says, it is reported as a finding of the kind "injection"
+ * with the name "hidden-text".
  */
 #ifndef HOLDFAST_EDGE_SCAN_HIDDEN_H
 #define HOLDFAST_EDGE_SCAN_HIDDEN_H

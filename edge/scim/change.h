@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Applies the body of a POST, PUT or PATCH to a user. It goes on after an error, so that a
- * deactivation is seen whatever else the body has.
+ * Applies the body of a POST, PUT or PATCH to a user. Processing continues after an error, so that
+ * a deactivation is noticed even if other parts of the body are invalid.
  */
 #ifndef HOLDFAST_EDGE_SCIM_CHANGE_H
 #define HOLDFAST_EDGE_SCIM_CHANGE_H

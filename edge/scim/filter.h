@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The filters of RFC 7644 3.4.2.2 that identity providers use: terms with `eq`, joined by `and`.
+ * Parses and evaluates SCIM filters (RFC 7644 3.4.2.2). Only the subset that identity providers use
+ * is supported: comparisons with `eq`, joined by `and`.
  */
 #ifndef HOLDFAST_EDGE_SCIM_FILTER_H
 #define HOLDFAST_EDGE_SCIM_FILTER_H

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Holds the state of one SCIM request. It is attached to an admin call as its field `own`, and is
+ * Holds the state of one SCIM request. The admin call's field `own` points to this state, which is
  * freed when the response is sent (edge/admin/call.h).
  */
 #ifndef HOLDFAST_EDGE_SCIM_REQUEST_H
@@ -20,8 +20,8 @@ struct scim_request {
     uint32_t start, count, total;
 };
 
-/* Attaches a new scim_request to the call, and selects SCIM's error format and content type.
- * Without memory, it sends an error response and returns false. */
+/* Attaches a new scim_request to the call, and selects SCIM's error format and content type. If
+ * memory runs out, it sends an error response and returns false. */
 bool scim_request_begin(struct admin_call *c);
 /* Parses the body. If that is not a JSON object, it sends an error response and returns false. */
 bool scim_request_read_body(struct admin_call *c);

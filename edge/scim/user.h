@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A SCIM user: the attributes that Holdfast keeps, and their forms in the ledger and in JSON.
+ * Defines the attributes that Holdfast keeps for a SCIM user, and converts them between the
+ * ledger's form and JSON.
  */
 #ifndef HOLDFAST_EDGE_SCIM_USER_H
 #define HOLDFAST_EDGE_SCIM_USER_H
@@ -43,7 +44,8 @@ const char *scim_attribute_name(enum scim_attribute a);
 /* Removes the prefix `start` from the text, ignoring case. Returns false if the text has no such
  * prefix. */
 bool scim_take(struct proto_str *text, const char *start);
-/* Parses a user's id, which is the member's number in decimal. Returns 0 if the id is invalid. */
+/* Parses a SCIM user id, which is the org member's numeric id in decimal. Returns 0 if the id is
+ * invalid. */
 uint32_t scim_number_of(const char *text);
 
 /* Returns the keyed hash by which the ledger looks up a userName, externalId or email. The hash is

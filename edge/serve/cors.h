@@ -3,8 +3,9 @@
  *
  * An API key is the only credential here, and a browser never adds one by itself. So a page of an
  * allowed origin may send any request, and read every response. Cookies are never allowed. A
- * request from another origin is still served: the browser enforces the rule, and other clients
- * send Origin, too. These functions run on the worker's loop thread.
+ * request from an origin that is not allowed is still served, because it is the browser that
+ * enforces CORS, and clients other than browsers also send the Origin header. These functions run
+ * on the worker's loop thread.
  */
 #ifndef HOLDFAST_EDGE_SERVE_CORS_H
 #define HOLDFAST_EDGE_SERVE_CORS_H
@@ -19,7 +20,7 @@ struct http_request;
 bool edge_cors_is_preflight(const struct http_request *req);
 /* Answers a preflight request. This needs neither an API key nor the ledger. */
 void edge_cors_preflight(struct edge_context *ctx, struct http_request *req);
-/* Writes to `out` the CORS headers that let a page read the response, and returns their number, at
+/* Writes to `out` the CORS headers that let a page read the response, and returns their count, at
  * most 3. The HTTP server's common_fields callback uses it. */
 size_t edge_cors_fields(const struct edge_config *config, const struct http_request *req,
                         int status, struct http_header *out);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Serves GET /v1/key. The response says what the calling key has spent, and what is left of its
- * budgets and of those of the member who owns it. This code runs on the worker's loop thread.
+ * Serves GET /v1/key. The response says what the calling API key has spent. It also says what is
+ * left of the key's budgets, and of the budgets of the member who owns the key. This code runs on
+ * the worker's loop thread.
  */
 #ifndef HOLDFAST_EDGE_SERVE_KEY_INFO_H
 #define HOLDFAST_EDGE_SERVE_KEY_INFO_H

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A Prometheus counter with one label whose values are fixed. Any thread may count and print.
+ * Implements a Prometheus counter with one label, which has a fixed set of values. Any thread may
+ * increment or print the counter.
  */
 #ifndef HOLDFAST_EDGE_SERVICE_COUNTER_H
 #define HOLDFAST_EDGE_SERVICE_COUNTER_H

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The driver of an edge's services. A service is work that the edge does on its own behalf, with a
- * service token. The driver asks the ledger which work is due and hands it to the service. The
- * answer also shows whether the ledger accepts the token, so the operator learns of a wrong token
- * before anybody needs the service.
+ * This file declares the driver, which runs an edge's services. A service is work that the edge
+ * does on its own behalf, with a service token. The driver asks the ledger which work is due and
+ * hands it to the service. The answer also shows whether the ledger accepts the token, so the
+ * operator learns of a wrong token before anybody needs the service.
  *
  *   open --> tick ... tick --> drain --> (idle, or timed out) --> close --> free
  *
  * To add a service, define a struct edge_service and add it to the table in edge/worker.c.
- * A process runs each service once. All callbacks except `open` run on the thread of its worker.
+ * A process runs one instance of each service. All callbacks except `open` run on the thread of the
+ * service's worker.
  */
 #ifndef HOLDFAST_EDGE_SERVICE_SERVICE_H
 #define HOLDFAST_EDGE_SERVICE_SERVICE_H
@@ -36,7 +37,8 @@ struct edge_service {
     unsigned level;              /* The cluster needs at least this feature level. */
     uint8_t due_query;           /* This query lists the work that is due. */
     unsigned jobs_max;           /* While this many jobs run, due work waits in the ledger. */
-    /* The driver knows the troubles of level and token. A service may add its own here. */
+    /* The driver itself recognises two kinds of trouble: a feature level that is too low, and a
+     * refused token. A service may list further troubles here. */
     struct edge_trouble troubles[2];
     const char *trouble_event;              /* This event is logged when a trouble begins. */
     const char *gauge, *gauge_help;         /* This gauge is 1 while a trouble lasts. */
@@ -48,16 +50,19 @@ struct edge_service {
     int (*open)(void *own, struct edge_service *s);
     /* Starts a job for one row of the answer to due_query. */
     void (*take)(void *own, struct proto_str row);
-    /* A service without a due_query has this callback instead. It fills a command that tests the
-     * token. The driver sends it until the ledger accepts it, and again for each new token. */
+    /* A service without a due_query has this callback instead. The callback fills in a command that
+     * tests the service token. The driver repeats that command until the ledger accepts it, and
+     * starts again whenever the token changes. */
     void (*check)(void *own, struct proto_command *c);
     /* The remaining callbacks may be NULL. */
-    void (*on_ready)(void *own); /* The ledger has begun to accept the service. */
+    /* on_ready is called when the ledger begins to accept the service's requests. */
+    void (*on_ready)(void *own);
     void (*on_reload)(void *own, const struct edge_config *fresh);
     void (*on_tick)(void *own);
     void (*on_drain)(void *own);
     bool (*is_idle)(const void *own); /* The edge's shutdown waits until this returns true. */
-    void (*close)(void *own);         /* The ledger client may still call back after this. */
+    /* Callbacks from the ledger client may still arrive after `close`. */
+    void (*close)(void *own);
 
     /* ---- The worker sets these fields before edge_service_open. ---- */
     const struct edge_context *ctx;
@@ -75,7 +80,7 @@ struct edge_service {
 
     /* ---- Only the driver changes these fields. ---- */
     void *own;
-    struct edge_trouble trouble; /* Its code is PROTO_OK while the service has no trouble. */
+    struct edge_trouble trouble; /* trouble.code is PROTO_OK while the service has no trouble. */
     _Atomic bool has_trouble;    /* Other threads read this flag instead of `trouble`. */
     bool asking, draining, closed;
     unsigned token_version;
@@ -87,10 +92,12 @@ __attribute__((warn_unused_result)) int edge_service_open(struct edge_service *s
 /* Prints the service's counters and its gauge. Any thread may call this. */
 void edge_service_put(struct metrics_text *t, const struct edge_service *s);
 
-/* These two send a request with the service's token. A command without an id gets a new one, and its
- * `done` may be NULL. They return false if nothing was sent; then `done` is not called. */
+/* Sends a command to the ledger with the service's token. A command without an id gets a new one.
+ * `done` may be NULL. Returns false if nothing was sent; then `done` is not called. */
 bool edge_service_submit(struct edge_service *s, struct proto_command *c, ledger_done *done,
                          void *arg);
+/* Sends a query to the ledger with the service's token. Returns false if nothing was sent; then
+ * `done` is not called. */
 bool edge_service_ask(struct edge_service *s, struct proto_query *q, ledger_done *done, void *arg);
 /* Records the code of a refused command. Returns true if the code is a trouble. */
 bool edge_service_refused(struct edge_service *s, unsigned code);
@@ -100,9 +107,9 @@ void edge_services_tick(struct edge_service *list);
 /* Stops taking due work. Running jobs continue. */
 void edge_services_drain(struct edge_service *list);
 bool edge_services_are_idle(const struct edge_service *list);
-/* Call this before the ledger clients are freed. */
+/* Closes the services. Call it before the ledger clients are freed. */
 void edge_services_close(struct edge_service *list);
-/* Call this after the loop has ended. It wipes the services' secrets. */
+/* Frees the services' state and wipes their secrets. Call it after the loop has ended. */
 void edge_services_free(struct edge_service *list);
 
 #endif

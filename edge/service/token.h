@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The service tokens with which an edge authenticates to the ledger. Each comes from the token_file
- * of one section of the configuration. The reload thread reads the files again every second and on
- * SIGHUP, so that no event loop waits for a file. Any thread may use a token.
+ * Keeps the service tokens with which an edge authenticates to the ledger. Each comes from the
+ * token_file of one section of the configuration. The reload thread reads the files again every
+ * second and on SIGHUP, so that no event loop waits for a file. Any thread may use a token.
  */
 #ifndef HOLDFAST_EDGE_SERVICE_TOKEN_H
 #define HOLDFAST_EDGE_SERVICE_TOKEN_H
@@ -25,8 +25,9 @@ struct edge_token {
  * the cause in `error`. Call edge_tokens_close in either case. */
 __attribute__((warn_unused_result)) int edge_tokens_read(struct edge_token all[EDGE_TOKENS],
                                                          struct base_conf *conf, char *error);
-/* Updates the tokens in `all` from the files that `newest`, the latest configuration, names.
- * If a file is missing or bad, the old token stays in use and a warning is logged. */
+/* Reads the token files again, and updates the tokens in `all`. The paths come from `newest`, the
+ * tokens of the latest configuration. If a file is missing or bad, the old token stays in use and a
+ * warning is logged. */
 void edge_tokens_renew(struct edge_token all[EDGE_TOKENS], const struct edge_token *newest);
 void edge_tokens_close(struct edge_token all[EDGE_TOKENS]);
 

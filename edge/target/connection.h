@@ -29,7 +29,7 @@ __attribute__((warn_unused_result)) int edge_connection_read_proxy(struct fetch_
  * URL must contain "://", and no user name or password. */
 bool edge_url_is_loopback(const char *url);
 /* Fails if the credential would cross the network in clear text, unless allow_plain_http is set.
- * `key` is the configuration key of the URL, for the error message. */
+ * `key` is the name of the URL's setting, for the error message. */
 __attribute__((warn_unused_result)) int edge_connection_check(const struct fetch_server *server,
                                                               struct base_conf *conf,
                                                               const char *section, const char *key,

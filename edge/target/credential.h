@@ -16,13 +16,13 @@
 #include <pthread.h>
 
 enum {
-    /* A key with fewer bytes, such as "EMPTY", is not treated as a secret. */
+    /* An API key with fewer bytes, such as "EMPTY", is not treated as a secret. */
     EDGE_KEY_PART_MIN = 16,
     EDGE_KEY_PART_MAX = 32,
     /* Responses are searched for this many of the latest tokens, so that none leaks to a client. */
     EDGE_TOKENS_KEPT = 8,
-    /* No call starts this shortly before its token expires. For a short-lived token, the margin is
-     * a tenth of its lifetime. */
+    /* A token is not used for new calls if it expires within this margin. For a short-lived token,
+     * the margin is a tenth of its lifetime. */
     EDGE_TOKEN_MARGIN_MS = 30000,
 };
 
@@ -60,10 +60,10 @@ void edge_credential_release(struct edge_credential *c); /* Drops one reference.
  * `c` has none and both have the same source. Call this before other threads can see `c`. */
 void edge_credential_inherit(struct edge_credential *c, struct edge_credential *before);
 
-/* These two functions record the result of a renewal. edge_credential_put stores the pass, and
- * returns whether it differs from the previous one. edge_credential_fail keeps the previous
- * pass. */
+/* Records a successful renewal, and stores its pass. Returns whether that pass differs from the
+ * previous one. */
 bool edge_credential_put(struct edge_credential *c, const struct cloud_pass *pass);
+/* Records a failed renewal. The previous pass is kept. */
 void edge_credential_fail(struct edge_credential *c, const struct cloud_fault *fault);
 
 struct edge_credential_state edge_credential_state(struct edge_credential *c);
@@ -74,9 +74,10 @@ bool edge_credential_lasts(struct edge_credential *c);
 /* Copies the current pass to *out. Returns false if there is none, or if it has expired. */
 bool edge_credential_get(struct edge_credential *c, struct cloud_pass *out);
 
-/* Returns the part of a key by which a leak in a response is detected. It is the longest run of
- * characters that JSON, HTML and URL escaping leave unchanged, cut to its last EDGE_KEY_PART_MAX
- * bytes. The result is empty if that run is shorter than EDGE_KEY_PART_MIN. */
+/* Returns the part of an API key or token that the edge searches for in responses, to detect a
+ * leak. That part is the longest run of characters that JSON, HTML and URL escaping leave
+ * unchanged, cut to its last EDGE_KEY_PART_MAX bytes. The result is empty if that run is shorter
+ * than EDGE_KEY_PART_MIN. */
 struct proto_str edge_key_part(const char *key);
 /* Returns whether the bytes contain the edge_key_part of one of the latest tokens. */
 bool edge_credential_in(struct edge_credential *c, const char *bytes, size_t n);

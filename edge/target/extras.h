@@ -9,7 +9,7 @@
 #include "edge/fetch/fetch.h"
 #include "proto/base/conf.h"
 
-/* A provider can have this many extra headers, in the keys header and header_2 to header_8. */
+/* A provider can have this many extra headers, in the settings header and header_2 to header_8. */
 enum { EDGE_EXTRA_FIELDS = 8 };
 
 struct edge_extras {
@@ -22,8 +22,8 @@ struct edge_extras {
     char *betas;
 };
 
-/* Reads the settings into *e, which must be zeroed. `betas` is the default for the key of that
- * name, or NULL. Returns 0, -ENOMEM, or -EINVAL with "FILE:LINE: cause" in `error`. Call
+/* Reads the settings into *e, which must be zeroed. `betas` is the default for the setting `betas`,
+ * or NULL. Returns 0, -ENOMEM, or -EINVAL with "FILE:LINE: cause" in `error`. Call
  * edge_extras_close afterwards, even on failure. */
 __attribute__((warn_unused_result)) int edge_extras_read(struct edge_extras *e,
                                                          struct base_conf *conf,

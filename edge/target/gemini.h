@@ -8,8 +8,8 @@
 
 #include "edge/target/targets.h"
 
-/* These buffers hold the strings to which edge_gemini_aim points the request. They contain the API
- * key, so wipe them once the call has started. */
+/* edge_gemini_aim stores the request's strings in these buffers. The buffers contain the API key,
+ * so wipe them once the call has started. */
 struct edge_gemini_way {
     char base_url[FETCH_URL_MAX], path[FETCH_URL_MAX];
     char credential[sizeof "x-goog-api-key: " + EDGE_API_KEY_MAX];

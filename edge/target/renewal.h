@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Keeps one credential fresh, on the renewer's thread.
  *
- * - A file with a key is read every second.
- * - A token is asked for at the start, at half its life, and after the provider has answered 401.
- * - After a fault or a 401, each further try waits twice as long, up to EDGE_RENEWAL_PAUSE_MAX_MS.
- *   The old token is used until it ends.
+ * - A file that holds an API key is read every second.
+ * - A token is requested at startup, halfway through its lifetime, and after a 401 from the
+ *   provider.
+ * - After a failure or a 401, the pause doubles with each retry, up to EDGE_RENEWAL_PAUSE_MAX_MS.
+ *   The old token is used until it expires.
  */
 #ifndef HOLDFAST_EDGE_TARGET_RENEWAL_H
 #define HOLDFAST_EDGE_TARGET_RENEWAL_H

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The renewer is the thread that renews the credentials of all providers (renewal.h). So a process
  * has one token for each provider, and no worker reads a file or waits for a token server. The
- * thread starts with the first credential that needs it.
+ * thread is started when the first credential that needs renewal is added.
  *
  * One thread at a time may call these functions.
  */

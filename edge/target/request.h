@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Every request to a provider goes through this file. It adds the operator's extra headers and
- * query parameters, and the credential: a key, a token, or a signature of the request. It may run
- * on any thread.
+ * query parameters, and the credential: an API key, a token, or a signature of the request. It may
+ * run on any thread.
  */
 #ifndef HOLDFAST_EDGE_TARGET_REQUEST_H
 #define HOLDFAST_EDGE_TARGET_REQUEST_H
@@ -11,9 +11,9 @@
 enum { EDGE_LACK_BYTES = 256 };
 
 /* Starts a request to the provider, like fetch_start. The request must have room for
- * EDGE_EXTRA_FIELDS more headers. request->server is NULL, or a copy of the provider's with other
- * timeouts. This never waits for a token. Returns 0, -ENOMEM, -ENOKEY if the token is missing or
- * has expired, or -E2BIG if the request cannot be signed. */
+ * EDGE_EXTRA_FIELDS more headers. request->server is NULL, or a copy of p->server with different
+ * timeouts. The function never waits for a token. Returns 0, -ENOMEM, -ENOKEY if the token is
+ * missing or has expired, or -E2BIG if the request cannot be signed. */
 __attribute__((warn_unused_result)) int edge_provider_fetch(const struct edge_provider *p,
                                                             struct fetcher *f,
                                                             const struct fetch_request *request,

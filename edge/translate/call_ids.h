@@ -4,11 +4,11 @@
  * make ids with other characters, empty ids, or the same ids in each turn. Only this folder uses
  * this header.
  *
- * A valid id stays. Any other becomes "hf_N", where N counts calls and results from the start of
- * the conversation. A client's id of that form is replaced, too, so no two calls get the same id.
- * No id depends on a later message, so the provider's prompt cache still matches in the next turn.
- * The new ids are short, so a hold that is based on the client's bytes (edge/dialect/prefix.h)
- * covers them.
+ * A valid id is kept. An invalid or duplicate id becomes "hf_N", where N counts calls and results
+ * from the start of the conversation. A client's id of that form is replaced, too, so no two calls
+ * get the same id. No id depends on a later message, so the provider's prompt cache still matches
+ * in the next turn. The new ids are short, so the money that is held for the size of the client's
+ * request (edge/dialect/prefix.h) also covers them.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_CALL_IDS_H
 #define HOLDFAST_EDGE_TRANSLATE_CALL_IDS_H

@@ -3,9 +3,11 @@
  * caller passes on each role and its content in the client's order. This file arranges them into
  * messages that every chat template accepts:
  *
- *   - one system message, at the start. Later system texts are the user's, between <system> tags
- *   - no two messages of the user, or of the assistant, in a row
- *   - the results of tools directly behind their calls. Their images follow in the user's message
+ *   - There is one system message, at the start. Later system texts go into a user message,
+ *     between <system> tags.
+ *   - Two user messages, or two assistant messages, never follow each other.
+ *   - Tool results directly follow their calls. Images from those results go into the next user
+ *     message.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_CHAT_DRAFT_H
 #define HOLDFAST_EDGE_TRANSLATE_CHAT_DRAFT_H
@@ -25,8 +27,8 @@ struct chat_draft {
     /* These come from the fields of the same names in edge/target/kind.h. */
     bool exact_chat, wants_signatures;
     bool wants_reasoning; /* The provider refuses an assistant's message without reasoning. */
-    /* Deferred tools are offered at once, because the provider-side tool search that would load
-     * them was dropped. */
+    /* If this flag is set, the model is also offered the deferred tools, which a tool search at the
+     * provider would normally load on demand. The translation has dropped that search. */
     bool offers_deferred;
     /* This is the name of the field that marks content for the prompt cache, or NULL if the
      * provider gets no such marks. */
@@ -34,14 +36,14 @@ struct chat_draft {
     enum chat_role role; /* This is the role of the current message. */
     bool begun;          /* A message with a role other than the system's has begun. */
     bool open;           /* The current message has not been written to the output yet. */
-    /* These collect the current message, unless it is the user's; see `user` below. */
+    /* These buffers collect the current message. A user message is collected in `user` instead. */
     struct base_buf text, reasoning, calls;
     /* If cache marks are used, these are the finished content parts that come before `text`. */
     struct base_buf parts;
     /* This is the cache mark of a system text that will be moved into a user message. */
     yyjson_val *late_mark;
-    /* These record the list of parts that got the last cache mark, and its length then, so that no
-     * part is marked twice. */
+    /* `marked` is the list of parts that got the last cache mark, and `marked_bytes` was its length
+     * at that time. They prevent a part from being marked twice. */
     const struct base_buf *marked;
     size_t marked_bytes;
     struct proto_str result_id;
@@ -86,14 +88,14 @@ void chat_end_messages(struct chat_draft *c);
 
 /* ---- tools ---- */
 
-/* Sets the names of *t by tool_name. If a name is invalid, it refuses the request and returns
- * false. */
+/* Sets the names of *t by calling tool_name. If a name is invalid, it refuses the request and
+ * returns false. */
 bool chat_name_tool(struct chat_draft *c, struct tool *t, yyjson_val *space, struct proto_str name);
 /* Adds the tool, or replaces an earlier definition. */
 void chat_add_tool(struct chat_draft *c, const struct tool *t);
 /* Writes the request's `tools` and `tool_choice`. `chosen` is the tool that the model must call, or
- * NULL. Without it, `choice` is "auto", "none", "required", or NULL if the client has made no
- * choice. */
+ * NULL. If `chosen` is NULL, `choice` is "auto", "none", "required", or NULL if the client has made
+ * no choice. */
 void chat_put_tools(struct chat_draft *c, const char *choice, const struct tool *chosen,
                     bool one_call);
 
@@ -103,9 +105,10 @@ void chat_put_tools(struct chat_draft *c, const char *choice, const struct tool 
  * in this call (edge/dialect/amend.h). */
 void chat_put_hint(struct chat_draft *c, enum edge_hint hint, yyjson_val *value);
 
-/* These functions translate a request of Anthropic's Messages API or of OpenAI's Responses API.
- * They write all fields except the model, the output limit, `stream` and `metadata`. */
+/* Translates a request of Anthropic's Messages API. It writes all fields except the model, the
+ * output limit, `stream` and `metadata`. */
 void chat_from_messages(struct chat_draft *c);
+/* Works like chat_from_messages for a request of OpenAI's Responses API. */
 void chat_from_responses(struct chat_draft *c);
 
 #endif

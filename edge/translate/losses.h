@@ -14,7 +14,7 @@
 
 enum {
     EDGE_LOSSES_BYTES = 512, /* The list has room for this many bytes. */
-    EDGE_LOSS_BYTES = 64,    /* A client's name is cut off after this many encoded bytes. */
+    EDGE_LOSS_BYTES = 64,    /* A name from the request is cut off after this many encoded bytes. */
 };
 
 #define EDGE_LOSSES_SEPARATOR ", "

@@ -20,10 +20,10 @@ struct item {
     struct base_buf text; /* This is the item's text, or the arguments of a tool call. */
     bool has_ink;         /* The text has a character other than white space. */
     /* The remaining fields are used only for a tool call. */
-    /* This is the call's `index` in the provider's chunks, or -1 if they have none. */
+    /* This is the call's `index` in the provider's chunks, or -1 if the chunks have no index. */
     int64_t index;
     char id[READER_ID_MAX + 1];
-    /* This is the hash of the provider's id for the call, or 0 if it has sent none. */
+    /* This is the hash of the provider's id for the call, or 0 if the provider has sent no id. */
     uint64_t id_hash;
     struct tool tool;
     struct {

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Keeps the tools of a request that is translated to a chat. A chat has only functions, with names
- * of at most 64 bytes and no namespaces. So this list gives each tool such a name, and finds the
- * tool again when the model calls it. A tool gets the same name in each turn. The list is an array
- * of struct tool in a base_buf. Only this folder uses this header.
+ * Keeps the tools of a request that is translated to a chat. The only tools in the chat API are
+ * functions, with names of at most 64 bytes and no namespaces. So the list of tools gives each tool
+ * a valid function name, and maps that name back to the tool when the model calls the function. A
+ * tool gets the same name in each turn. The list is an array of struct tool in a base_buf. Only
+ * this folder uses this header.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_TOOLS_H
 #define HOLDFAST_EDGE_TRANSLATE_TOOLS_H

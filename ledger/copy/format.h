@@ -11,9 +11,10 @@
  *
  * With either error, *why holds the message for the operator.
  *
- * The first two formats carry the same version numbers. So an old state is recognised by the size
- * of its group record, and an old log by the first command whose number of fields has changed
- * since. A log without such a command has created no org, and so holds no money.
+ * The first two formats carry the same version numbers. So a state in the first format is
+ * recognised by the size of its group record. A log in the first format is recognised by the
+ * earliest command that has a different number of fields in the two formats. A log without such a
+ * command has created no org, and so holds no money.
  */
 #ifndef HOLDFAST_LEDGER_COPY_FORMAT_H
 #define HOLDFAST_LEDGER_COPY_FORMAT_H
@@ -33,10 +34,12 @@ __attribute__((warn_unused_result)) int format_check_copy(const char *dir, struc
  * still begin with entries of the first format. Set `copy` if no node is running there. */
 bool format_is_migrated(const char *dir, bool copy);
 
-/* These two work like format_check for a state store or an archive that is already open. `name`
- * identifies it in the error message. */
+/* Works like format_check for a state store that is already open. `name` identifies the store in
+ * the error message. */
 __attribute__((warn_unused_result)) int format_check_state(struct state_store *state,
                                                            const char *name, struct store_why *why);
+/* Works like format_check for an archive that is already open. `name` identifies the archive in the
+ * error message. */
 __attribute__((warn_unused_result)) int format_check_archive(struct archive *a, const char *name,
                                                              struct store_why *why);
 /* Returns -ENOTSUP if a newer version wrote this log entry, and 0 otherwise. */

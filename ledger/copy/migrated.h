@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds the migration's entries in a log that the old release b675346 began
- * (ledger/core/migration.h). Code that replays a log from its first entry needs to know where they
- * are.
+ * Finds the entries that a migration (ledger/core/migration.h) has appended to a log of the old
+ * release b675346. Code that replays a log from the start needs to know where those entries are.
  */
 #ifndef HOLDFAST_LEDGER_COPY_MIGRATED_H
 #define HOLDFAST_LEDGER_COPY_MIGRATED_H

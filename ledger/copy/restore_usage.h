@@ -4,8 +4,9 @@
  * the log and the optional archive reach back to entry 1. Failing that, the node gets the backup's
  * incomplete store, or none.
  *
- * The store stays in DATA/usage.restored until the node starts. This is for older scripts that
- * create DATA/usage with holdfast-replay after a restore, which fails if that store exists.
+ * The store stays in DATA/usage.restored until the node starts. The reason is that older scripts
+ * run holdfast-replay after a restore to create DATA/usage, and holdfast-replay fails if DATA/usage
+ * already exists.
  */
 #ifndef HOLDFAST_LEDGER_COPY_RESTORE_USAGE_H
 #define HOLDFAST_LEDGER_COPY_RESTORE_USAGE_H
@@ -26,10 +27,10 @@ struct restore_usage {
     const struct copy_watch *watch;
 };
 
-/* Creates the usage store, and sets manifest->usage_index and usage_gaps to describe it. If the
- * backup's store is missing, or none could be made and no archive was given, manifest->no_usage
- * gets the reason. Returns -EUCLEAN if the backup's store is damaged or the archive belongs to
- * another log, and -ERANGE if the archive lacks entries. */
+/* Creates the usage store, and sets manifest->usage_index and usage_gaps to describe it.
+ * manifest->no_usage receives an explanation in two cases: the backup's store is missing, or
+ * creating the store has failed and r->archive is NULL. Returns -EUCLEAN if the backup's store is
+ * damaged or the archive belongs to another log, and -ERANGE if the archive lacks entries. */
 __attribute__((warn_unused_result)) int restore_usage(const struct restore_usage *r,
                                                       struct store_why *why);
 /* Moves the restored store to DATA/usage, unless the node already has a store there. Call it when

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Stores and checks the lists of allowed models (proto/access.h) that apply to all keys of an org,
- * a team or a member. It also decides who may change a member's restrictions. These rules apply
- * from PROTO_LEVEL_ACCESS on.
+ * Stores and checks the lists of allowed models (proto/access.h) that apply to all API keys of an
+ * org, a team or a member. It also decides who may change a member's restrictions. These rules
+ * apply from PROTO_LEVEL_ACCESS on.
  *
- * A member's model list, rate limit and block are kept when the member is removed, and apply again
- * if the same person rejoins. They end only when an admin erases the e-mail address.
+ * A member's model list, rate limit and blocked status are kept when the member is removed, and
+ * apply again if the same person rejoins. They are deleted only when an admin erases the e-mail
+ * address.
  */
 #ifndef HOLDFAST_LEDGER_CORE_ACCESS_H
 #define HOLDFAST_LEDGER_CORE_ACCESS_H
@@ -21,8 +22,8 @@
  * team or member, and is 0 for the org's lists. */
 struct proto_str core_list_get(struct core_machine *m, const struct proto_uuid *org,
                                enum proto_list_owner owner, uint32_t number);
-/* Replaces a model list of x->org. It appends the change to the command's audit texts, so call it
- * after everything else has been written there. */
+/* Replaces a model list of x->org. It appends the change to the texts of the command's audit
+ * record, so call it after all other audit texts have been written. */
 void core_list_set(struct core_machine *m, struct core_command *x, enum proto_list_owner owner,
                    uint32_t number, struct proto_str list);
 void core_list_drop(struct core_machine *m, const struct proto_uuid *org,

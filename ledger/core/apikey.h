@@ -6,7 +6,8 @@
 
 #include "ledger/core/handler.h"
 
-/* Revokes the key of x->org that has this number. The key must not be revoked already. */
+/* Revokes the API key of x->org whose numeric id is `number`. The key must not be revoked
+ * already. */
 void core_apikey_revoke(struct core_machine *m, struct core_command *x, uint32_t number);
 
 #endif

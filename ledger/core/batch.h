@@ -24,16 +24,16 @@ struct core_batching core_batch_of_hold(struct core_machine *m, const struct pro
                                         const struct proto_uuid *hold);
 struct core_batching core_batch_of_id(struct core_machine *m, struct proto_str id);
 uint32_t core_batch_last(struct core_machine *m, const struct proto_uuid *org);
-/* Returns the number of the member who owns this personal key, or 0 for a shared key. */
+/* Returns the numeric id of the member who owns the API key `key`, or 0 if the key is shared. */
 uint32_t core_batch_member(struct core_machine *m, const struct proto_uuid *org, uint32_t key);
-/* Says what access an API key has to a batch of its org. OWN: this key, or a key of the same
- * member, created the batch. OPEN: another, shared key created it. CLOSED: the batch is private to
- * a member, and this key may not see it. */
+/* Says what access the calling API key has to a batch of its org. OWN: the calling key, or another
+ * key of the same member, created the batch. OPEN: a shared key other than the calling key created
+ * the batch. CLOSED: the batch is private to a member, and the calling key may not see it. */
 enum core_batch_tie { CORE_BATCH_OWN, CORE_BATCH_OPEN, CORE_BATCH_CLOSED };
 enum core_batch_tie core_batch_tie(struct core_machine *m, const struct core_batching *y,
                                    const struct core_authority *who);
 /* Finds the unfinished batch of `hold` and stores it in *y. If there is none, it answers command x
- * with an error and returns false. batch_open does not use it. */
+ * with an error and returns false. The command batch_open does not use this function. */
 bool core_batch_live(struct core_machine *m, struct core_command *x, const struct proto_uuid *hold,
                      struct core_batching *y);
 
@@ -42,9 +42,11 @@ bool core_batch_live(struct core_machine *m, struct core_command *x, const struc
 struct core_batching core_batch_make(struct core_machine *m, const struct core_command *x,
                                      const struct proto_uuid *hold);
 void core_batch_set_id(struct core_machine *m, const struct core_batching *y, struct proto_str id);
-/* These two get and set the time of the batch's next poll, on the ledger's clock. See
- * core_batch_ref.due_us for the special values. */
+/* Returns the time of the batch's next poll, on the ledger's clock. See core_batch_ref.due_us for
+ * the special values. */
 int64_t core_batch_due_us(struct core_machine *m, const struct core_batching *y);
+/* Sets the time of the batch's next poll. `due_us` has the same meaning as the result of
+ * core_batch_due_us. */
 void core_batch_schedule(struct core_machine *m, const struct core_batching *y, int64_t due_us);
 /* Marks a batch as ended after its hold was charged or released. `command` is the command that
  * ended the hold, or NULL if the hold timed out. */

@@ -3,8 +3,8 @@
  * decisions.
  *
  * A *try* is one attempt by an edge to process a payment at Stripe. Each payment that needs a try
- * has a record in the table `due`, and the queue m->due orders these payments by due time. It
- * reuses struct core_open_hold, with the org's number in `index` and the payment's number in
+ * has a record in the table `due`, and the queue m->due orders these payments by due time. The
+ * queue reuses struct core_open_hold, with the org's number in `index` and the payment's number in
  * `ordinal`. The queue is kept in memory only, and a restart rebuilds it from the table.
  */
 #ifndef HOLDFAST_LEDGER_CORE_BILLING_H
@@ -45,9 +45,10 @@ void core_payment_end(struct core_machine *m, const struct core_paying *y,
  * refused. */
 void core_payment_drop(struct core_machine *m, const struct core_paying *y);
 
-/* These two get and set the time of the payment's next try, on the ledger's clock. 0 means that no
- * try is needed. */
+/* Returns the time of the payment's next try, on the ledger's clock. 0 means that no try is
+ * needed. */
 int64_t core_payment_due_us(const struct core_machine *m, const struct core_paying *y);
+/* Sets the time of the payment's next try, on the ledger's clock. Pass 0 if no try is needed. */
 void core_payment_schedule(struct core_machine *m, const struct core_paying *y, int64_t due_us);
 /* Makes the payment due now or, if a try is running, as soon as that try ends. */
 void core_payment_hurry(struct core_machine *m, const struct core_paying *y);
