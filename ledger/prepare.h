@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The command `holdfast-ledger prepare` decides without an operator how to fill an empty data
- * directory. A container runs it before each start of its node. It runs on the main thread, and
- * acts as follows:
+ * The command `holdfast-ledger prepare` decides automatically how to fill an empty data directory.
+ * A container runs the command before each start of its node. The command runs on the main thread,
+ * and acts as follows:
  *
  *   the directory is a node's             nothing is done
  *   another node leads, and a majority    this one is seeded

@@ -2,8 +2,9 @@
  * Parses and matches the lists of allowed models that apply to several keys, from
  * PROTO_LEVEL_ACCESS on. The functions are pure.
  *
- * An org has two lists: the operator's and its own. A team and a member have one each. A call must
- * pass every list that applies to its key, and the key's own.
+ * An org has two lists: one that the operator sets, and one that the org sets itself. A team and a
+ * member have one list each. A call must be allowed by each of these lists that applies to its API
+ * key, and also by the key's own list.
  *
  * A list is a string of comma-separated entries. An empty list allows all models. An entry with a
  * `*` is a pattern, as in a budget (proto_model_matches). Any other entry is a whole name. A list
@@ -51,8 +52,8 @@ unsigned proto_lists_next(struct proto_str *lists, struct proto_str *list);
 /* Returns the owner of the first list that forbids the model, or 0 if all lists allow it. */
 unsigned proto_lists_refuse(struct proto_str lists, struct proto_str model, struct proto_str price);
 
-/* With this iterator, proto_lists_common yields once each entry that all lists allow. To start, set
- * both `lists` and `rest` to the encoded lists, and leave `list` empty. */
+/* This is the iterator for proto_lists_common. To start, set both `lists` and `rest` to the encoded
+ * lists, and leave `list` empty. */
 struct proto_lists_walk {
     struct proto_str lists, rest, list;
     unsigned owner;
@@ -61,6 +62,8 @@ struct proto_lists_walk {
     bool (*allows)(void *arg, struct proto_str name);
     void *arg;
 };
+/* Sets *entry to the next entry that all lists allow, skipping duplicates. Returns false if no
+ * entry is left. */
 bool proto_lists_common(struct proto_lists_walk *w, struct proto_str *entry);
 
 #endif

@@ -13,10 +13,11 @@ enum proto_code core_budget_count_check(const struct core_command *x, const stru
 /* Raises the counters of b to the `counted` amounts of command x, and writes the total increase to
  * the audit trail. b must be the stored record. */
 void core_budget_count(struct core_machine *m, struct core_command *x, struct core_budget *b);
-/* Carries spending over when a member's own budget replaces the default budgets (to_own is true),
- * or when the defaults apply again (see budget_member.h). If both have the same window, the budget
- * that now applies starts with at least what the other has counted. So a member cannot spend a
- * month's allowance twice. Does nothing unless `own` is the budget of a single member. */
+/* Carries a member's spending over between the member's own budget and the default budgets that it
+ * replaces (see budget_member.h). to_own is true when `own` takes effect, and false when the
+ * defaults apply again. If `own` and a default have the same window, the budget that now applies
+ * starts with at least what the other has counted. So a member cannot spend a month's allowance
+ * twice. Does nothing unless `own` is the budget of a single member. */
 void core_budget_carry(struct core_machine *m, struct core_command *x, struct core_budget *own,
                        bool to_own);
 

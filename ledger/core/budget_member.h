@@ -31,8 +31,8 @@ static inline bool core_budget_is_default(const struct core_budget *b)
 {
     return b->scope == PROTO_SCOPE_member && b->wildcard;
 }
-/* Returns the number of the team, key or member that the counter belongs to, or 0 if the budget has
- * another scope. */
+/* Returns the numeric id of the team, API key or member that the counter belongs to, or 0 if the
+ * budget has another scope. */
 static inline uint32_t core_budget_subject(const struct core_budget *b,
                                            const struct core_counter_ref *ref)
 {

@@ -7,7 +7,8 @@
 
 #include "ledger/core/state.h"
 
-/* Returns the budget's current window. Its start time is part of the key of the budget's counters.
+/* Returns the budget's current window. The window's start time is part of the lookup key of the
+ * budget's counters.
  *
  * An operator may change the budget's window, or the org's billing day or time zone. That must not
  * reset the spending. So the old start time is returned until the new window ends, and the budget
@@ -19,10 +20,11 @@ struct proto_span core_budget_window(struct core_machine *m, const struct core_o
  * after a change of the calendar. */
 int64_t core_day_start_us(struct core_machine *m, const struct core_org *org);
 
-/* These two return the window that contains the current time, or time_us. They use only the org's
- * current calendar settings, and ignore earlier ones. */
+/* Returns the window that contains the current time. It uses only the org's current calendar
+ * settings, and ignores earlier ones. */
 struct proto_span core_org_window_now(struct core_machine *m, const struct core_org *org,
                                       unsigned window);
+/* Works like core_org_window_now, but returns the window that contains time_us. */
 struct proto_span core_org_window_at(struct core_machine *m, const struct core_org *org,
                                      unsigned window, int64_t time_us);
 

@@ -6,9 +6,9 @@
  *   funding <-repay-- available    as soon as money arrives there; `drawn` falls
  *
  * So `available` is 0 while anything is drawn, and borrowed money can never be refunded.
- * Promotional credit pays for calls before the credit line does, but never repays it. Calls never
- * raise `drawn` above the credit line. Only a chargeback, or lowering the line, can leave it
- * higher.
+ * Promotional credit pays for calls before the credit line does, but never repays drawn money.
+ * Calls never raise `drawn` above the credit line. `drawn` can exceed the line only after a
+ * chargeback, or after the line is lowered.
  *
  * This header computes the amounts, and account.h makes the transfers. Below PROTO_LEVEL_CREDIT no
  * org has a line, and all amounts here are 0.

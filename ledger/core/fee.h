@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Keeps the history of an org's fee rate. A call pays the rate that applied when its hold was
- * reserved, however the hold is extended or ended. So each change of the rate stores the old rate,
- * with the log position at which it ended.
+ * reserved, no matter how the hold is extended or ended. So each change of the rate stores the old
+ * rate, with the log position at which the old rate ended.
  *
  * Below PROTO_LEVEL_BILLING no history is stored, so a new rate also applies to running calls.
  */

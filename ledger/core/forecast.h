@@ -14,12 +14,13 @@
  * an unknown time. The forecast uses the same limit as the alert thresholds, and ignores held
  * money.
  *
- * A counter is *watched* if its budget has forecast_alert, and the counter has not caused that
- * alert yet. Its forecast is checked whenever its thresholds are (threshold.h), except for a
- * refused call. If the forecast is at_risk, the ledger writes a `forecast` alert and never watches
- * the counter again. This holds even if the limit is raised, or if the org's daily limit on alerts
- * has dropped the alert. While a watched counter has any spending, every reserve and every end of a
- * hold repeats the check. Other counters cause no extra work.
+ * A counter is *watched* if its budget has forecast_alert set, and the counter has not caused a
+ * `forecast` alert yet. The ledger checks a watched counter's forecast whenever it checks the alert
+ * thresholds (threshold.h), except for a refused call. If the forecast is at_risk, the ledger
+ * writes a `forecast` alert. It never watches that counter again, even if the budget's limit is
+ * raised, or if the alert was dropped because the org had too many alerts that day. While a watched
+ * counter has any spending, every reserve and every end of a hold repeats the check. Other counters
+ * cause no extra work.
  */
 #ifndef HOLDFAST_LEDGER_CORE_FORECAST_H
 #define HOLDFAST_LEDGER_CORE_FORECAST_H

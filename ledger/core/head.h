@@ -8,9 +8,9 @@
  *    hash of the next batch covers them.
  *  - A head is due one hour after the tree's first leaf. That deadline is on the ledger's clock, so
  *    cluster_set_time does not delay it.
- *  - The first batch from the deadline on writes the head, and is the last entry that it covers.
- *    The tree is then empty, and no head is due until the next batch. So an idle cluster writes
- *    nothing.
+ *  - The first batch at or after the deadline writes the head, and is the last entry that the head
+ *    covers. The tree is then empty, and no head is due until the next batch. So an idle cluster
+ *    writes nothing.
  */
 #ifndef HOLDFAST_LEDGER_CORE_HEAD_H
 #define HOLDFAST_LEDGER_CORE_HEAD_H
@@ -26,8 +26,8 @@ void core_head_add_ending(struct core_machine *m, const struct proto_uuid *org,
 /* Adds the leaf for the current log entry, and writes the head if it is due. Call it after the
  * entry has been added to the hash chain. */
 void core_head_add_entry(struct core_machine *m);
-/* Records that the courier has published all heads up to `number`. Does nothing if the number is
- * lower than the last one, or if no such head exists. */
+/* Records that the courier (the edge's delivery service) has published all heads up to head
+ * `number`. Does nothing if that head is already recorded as published, or does not exist. */
 void core_head_posted(struct core_machine *m, uint32_t number);
 
 #endif

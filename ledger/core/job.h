@@ -10,8 +10,8 @@
 #include "ledger/core/state.h"
 
 struct core_job {
-    /* This is called when the item is due. It returns true if the item is obsolete, and the caller
-     * then deletes it. */
+    /* Returns true if the item is obsolete; the caller then deletes the item. This callback runs
+     * when the item is due. */
     bool (*ends)(struct core_machine *m, const struct proto_uuid *org,
                  const struct core_outbox_item *item);
     /* Records a courier's report of a delivery attempt. `last` says that a failed attempt will not

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Declares the steps of removing a member that the SCIM commands also use. The user must belong to
- * x->org.
+ * Declares the steps of removing a member from an org. The SCIM commands also use these steps. In
+ * each function, user u must belong to x->org.
  */
 #ifndef HOLDFAST_LEDGER_CORE_MEMBER_H
 #define HOLDFAST_LEDGER_CORE_MEMBER_H

@@ -21,10 +21,10 @@ enum { CORE_MIGRATION_MACHINE = 0, CORE_MIGRATION_LAYOUT = 1 };
 /* This struct is the only item in log entry N + 1. */
 struct core_migration_head {
     uint32_t layout; /* The format's version is CORE_MIGRATION_LAYOUT. */
-    /* This is 1 if the migration began from a node's checkpoint, without replaying the log before
-     * it. */
+    /* from_state is 1 if the migration began from a node's checkpoint, and did not replay the log
+     * entries before that checkpoint. */
     uint32_t from_state;
-    uint64_t records; /* The following entries hold this many records. */
+    uint64_t records; /* This is the total count of records in the log entries from N + 2 on. */
     /* This is the UUID of the migrated cluster. If that cluster was restored from a backup, the
      * UUID differs from the one in the log's genesis command. */
     struct proto_uuid cluster;
@@ -37,7 +37,7 @@ _Static_assert(sizeof(struct core_migration_head) == 64, "stored as it stands he
 struct core_migration {
     uint64_t last; /* This is N, the index of the last entry that the old release wrote. */
     uint64_t id;   /* The migration's id is taken from the hash of entry N + 1. */
-    uint64_t left; /* This many records have not been applied yet. */
+    uint64_t left; /* This is the count of records that remain to be applied. */
     struct core_migration_head head;
     struct proto_hash digest; /* This digest covers the records that were applied so far. */
 };
@@ -45,8 +45,8 @@ _Static_assert(sizeof(struct core_migration) == 120, "migration record");
 
 const struct core_migration *core_machine_migration(const struct core_machine *m);
 /* Tells an empty state machine that the entries up to index `last` come from the old release. Call
- * it before these entries are applied. Returns false if it is too late, or if a migration is known
- * already. */
+ * it before these entries are applied. Returns false if the state machine is already initialised,
+ * is past entry `last`, or already knows of a migration. */
 bool core_machine_expect_migration(struct core_machine *m, uint64_t last, uint64_t id);
 
 /* Returns whether the payload is a migration's head (entry N + 1). If so, *out is set to the

@@ -8,8 +8,8 @@
  * the next record's opening balances, and a month without transfers has no record. After
  * cluster_set_time a month can have several records. The query adds them up.
  *
- * A month is the org's monthly window, with two exceptions. Months never overlap, and each name
- * stands for one month:
+ * A billing month equals the org's monthly budget window, with two exceptions. The exceptions
+ * ensure that months never overlap, and that no two months have the same name:
  *  - When the org's billing day or zone changes, the present month keeps its name and its start. It
  *    ends when the next month begins by the new calendar. If that time has passed, the month ends
  *    at the next midnight.
@@ -59,10 +59,12 @@ void core_month_count(struct core_machine *m, const struct proto_uuid *org_id,
                       const struct core_org *org, enum core_account from, enum core_account to,
                       int64_t amount, enum core_transfer_kind kind);
 
-/* Call these two before and after changing the org's settings. They move the end of the open month
- * to fit a new billing day or time zone. */
+/* Opens the current month by the old calendar, if the org has any month record and that month is
+ * not open yet. Call it before changing the org's settings. */
 void core_month_before_calendar(struct core_machine *m, const struct proto_uuid *org_id,
                                 struct core_org *org);
+/* Moves the end of the open month to fit a new billing day or time zone. Call it after changing the
+ * org's settings. */
 void core_month_after_calendar(struct core_machine *m, const struct proto_uuid *org_id,
                                struct core_org *org);
 
@@ -74,9 +76,11 @@ void core_month_begin(struct core_machine *m);
 /* ---- for the query `month`. A month's `name` is the number of months since January 1970 ---- */
 struct core_month *core_month_get(struct core_machine *m, const struct proto_uuid *org_id,
                                   uint32_t number);
-/* These two return the current month's name, and the start and end of a named month. They use only
- * the org's current calendar settings, and read no month record. */
+/* Returns the current month's name. It uses only the org's current calendar settings, and reads no
+ * month record. */
 int32_t core_month_name_now(struct core_machine *m, const struct core_org *org);
+/* Returns the start and end of the month `name`. It uses only the org's current calendar settings,
+ * and reads no month record. */
 struct proto_span core_month_window(struct core_machine *m, const struct core_org *org,
                                     int32_t name);
 

@@ -21,8 +21,8 @@ enum {
 
 struct core_notice {
     struct core_standing standing;
-    /* These say whether the user has keys, and tokens, that will stop. If both are false, no mail
-     * is needed. */
+    /* `keys` is true if the user has personal keys that will stop working. `tokens` is true if the
+     * user has admin tokens that will stop working. If both are false, no mail is needed. */
     bool keys, tokens;
 };
 

@@ -18,11 +18,11 @@
  *                    pause ends
  *   never            if the payment has ended. A Stripe event makes it due again, in any state
  *
- * The money is credited with the intent's id as the deposit's reference. If a `deposit` command has
- * already used that reference, the payment becomes paid without a second credit. A payment keeps
- * its first session and intent, and never shares them with another payment. If a report names
- * another Stripe customer, Stripe has lost the old one. The org then gets the new customer, and has
- * no saved card.
+ * The money is credited with the PaymentIntent's id as the deposit's reference. If a `deposit`
+ * command has already used that reference, the payment becomes paid without a second credit. A
+ * payment keeps its first Stripe session and PaymentIntent, and never shares them with another
+ * payment. If a report names a Stripe customer other than the org's stored one, Stripe has lost the
+ * stored customer. The org then gets the new customer, and has no saved card.
  *
  * The report of a paid payment includes the total that was refunded or disputed, which is capped at
  * the payment's amount. The ledger books the difference from the previous total. An increase is

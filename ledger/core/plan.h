@@ -26,9 +26,9 @@
 
 /* Returns the plan with this number, or NULL if there is none. No plan has the number 0. */
 struct core_plan *core_plan_get(struct core_machine *m, uint32_t number);
-/* These two return the number of the plan with this name, and of the default plan. They return 0 if
- * there is no such plan, or if it is retired. */
+/* Returns the number of the plan with this name, or 0 if there is no such plan or it is retired. */
 uint32_t core_plan_named(struct core_machine *m, struct proto_str name);
+/* Returns the number of the default plan, or 0 if there is no such plan or it is retired. */
 uint32_t core_plan_default(struct core_machine *m);
 
 static inline struct core_terms core_terms_of(const struct core_org *org)

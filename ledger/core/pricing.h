@@ -22,8 +22,9 @@ struct core_priced {
     int64_t input;
 };
 
-/* Returns whether each unit is known, appears only once and has no negative count, and whether
- * `option` is empty or begins with '@' or '+'. */
+/* Returns true if both the units and the option are valid. Each unit must be known, must appear
+ * only once, and must have a count of 0 or more. `option` must be empty, or begin with '@' or
+ * '+'. */
 static inline bool core_units_valid(const struct proto_usage *units, uint32_t n,
                                     struct proto_str option)
 {

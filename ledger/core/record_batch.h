@@ -11,7 +11,7 @@
 /* This record stores one batch. Its fields are explained at batch_row in proto/batches.h. */
 struct core_batch {
     struct proto_uuid hold;
-    /* The record expires at this time on the ledger's clock. It is INT64_MAX until the batch
+    /* The record expires at this time on the ledger's clock. The value is INT64_MAX until the batch
      * ends. */
     int64_t keep_until_us;
     int64_t opened_us; /* The batch was opened at this time on the ledger's clock. */
@@ -20,12 +20,15 @@ struct core_batch {
     uint64_t marks;
     uint32_t key, lines, factor_ppm;
     uint8_t state, guessed;
-    uint8_t personal, gone; /* These two flags are used from PROTO_LEVEL_OWN_BATCHES on. */
+    /* `personal` says that the batch's ids are signed for the member who owns the API key, not for
+     * the whole org. `gone` says that the provider has deleted the batch. Both flags are used from
+     * PROTO_LEVEL_OWN_BATCHES on. */
+    uint8_t personal, gone;
     struct core_text provider, api, model, file, id;
 };
 
-/* This index record points to a batch. It is kept small, because a restart reads all of them. Its
- * key has one of three forms:
+/* This index record points to a batch. It is kept small, because a restart reads all of these
+ * records. Its lookup key has one of three forms:
  *   'h', org, hold       finds the batch of a hold, and stores when it is polled next
  *   'i', provider's id   finds a batch by the id that the provider gave it
  *   'n', org             stores in `batch` the org's highest batch number */
@@ -46,8 +49,8 @@ struct core_batch_quota {
     uint8_t pad[3];
 };
 
-/* This record is a quota counter that expires at keep_until_us on the ledger's clock. Its key
- * consists of the org, a letter and a number:
+/* This record is a quota counter that expires at keep_until_us on the ledger's clock. Its lookup
+ * key consists of the org, a letter and a number:
  *   'u', an upload's name     counts the bytes of that upload
  *   'h', an hour since 1970   counts the bytes of all uploads that expire in that hour
  *   'd', a day since 1970     counts the bytes of all uploads that expire on that day
@@ -58,7 +61,7 @@ struct core_batch_count {
 };
 
 /* The provider's description of a batch (see batch_keep) is stored in pieces of this size. The
- * first piece that is not full marks its end. */
+ * first piece that is not full ends the description. */
 enum { CORE_BATCH_PIECE_BYTES = 1012 };
 struct core_batch_piece {
     int64_t keep_until_us; /* The piece expires at this time on the ledger's clock. */

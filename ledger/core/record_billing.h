@@ -48,12 +48,13 @@ struct core_billing {
     /* Auto-topup has paid `topped_up` in the billing month that ends at month_until_us, on the
      * ledger's clock. */
     int64_t topped_up, month_until_us;
-    /* The last automatic payment that an edge attempted ended at this time on the ledger's
-     * clock. */
+    /* This is when the latest automatic payment ended, on the ledger's clock. Payments that no edge
+     * attempted are ignored. */
     int64_t topup_ended_us;
     struct core_actor topup_by;
     struct core_terms own_terms; /* The org had these terms before it took a plan. */
-    /* These are the numbers of the org's latest payment record and latest core_fee record. */
+    /* `payments` is the sequence number of the org's latest core_payment record. `fees` is the
+     * sequence number of its latest core_fee record. */
     uint32_t payments, fees;
     /* The org started `started_today` manual payments on the day `started_day`, counted from
      * 1970. */
@@ -74,7 +75,7 @@ struct core_payment {
     /* After a decline, the card is not charged again before this time on the ledger's clock. */
     int64_t rest_until_us;
     struct core_actor by;
-    uint32_t turn; /* This is the number of the latest attempt to process the payment. */
+    uint32_t turn; /* This is the sequence number of the latest attempt to process the payment. */
     /* `plan` is the plan that the payment buys. plan_serial is copied from core_billing when the
      * payment succeeds. */
     uint32_t plan, plan_serial;

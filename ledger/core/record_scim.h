@@ -24,8 +24,9 @@ struct core_scim_entry {
      * order. */
     struct proto_hash id[CORE_SCIM_IDS];
     uint16_t profile_n;
-    uint8_t active;  /* The identity provider last reported the person as active. */
-    uint8_t removed; /* The member was removed in Holdfast after the provider last set `active`. */
+    uint8_t active; /* The identity provider last reported the person as active. */
+    /* The member was removed in Holdfast after the identity provider last set `active`. */
+    uint8_t removed;
     /* role, no_rule and identity are saved from the user's record at deactivation, and are restored
      * at reactivation. role is 0 if the person was not a member. */
     uint8_t role, no_rule;

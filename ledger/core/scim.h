@@ -7,8 +7,9 @@
 #include "ledger/core/handler.h"
 
 /* Revokes the org's SCIM tokens that no longer work because their creators have lost access
- * (standing.h). Such a token cannot deactivate anybody, so it must not exempt users from having to
- * sign in every key_days. */
+ * (standing.h). While an org has a SCIM token, the users whom SCIM manages need not sign in every
+ * key_days days. A token that does not work cannot deactivate anybody, so it must not give that
+ * exemption. */
 void core_scim_revoke_stopped(struct core_machine *m, struct core_command *x);
 
 /* ---- for an SSO sign-in (command x is sso_use) whose identity belongs to no user yet ---- */

@@ -23,8 +23,9 @@ void core_scim_token_end(struct core_machine *m, const struct proto_uuid *org, u
 /* Returns the user's SCIM entry, or NULL if the user has none. */
 struct core_scim_entry *core_scim_entry(struct core_machine *m, const struct proto_uuid *org,
                                         uint32_t user);
-/* Looks up a user by the hash of a userName, externalId or email. Returns the number of the user
- * who was given that value last, or 0 if there is none or that user no longer has it. */
+/* Looks up a user by the hash of a userName, externalId or email, and returns the user's number. If
+ * several users were given that value, only the latest one counts. Returns 0 if no user was given
+ * the value, or if the latest one no longer has it. */
 uint32_t core_scim_find(struct core_machine *m, const struct proto_uuid *org,
                         const struct proto_hash *id);
 void core_scim_set_ids(struct core_machine *m, const struct proto_uuid *org, uint32_t user,
@@ -35,8 +36,9 @@ void core_scim_set_ids(struct core_machine *m, const struct proto_uuid *org, uin
 void core_scim_remove(struct core_machine *m, const struct proto_uuid *org, uint32_t user,
                       bool drop);
 
-/* Returns the number of the user whose SCIM entry applies to the e-mail address `person`, or 0. The
- * address's own user is preferred to a user who has it as work email. */
+/* Returns the number of the user whose SCIM entry applies to the e-mail address `person`, or 0 if
+ * there is none. It first tries the user whom the org has registered under that address, and then
+ * the user whose SCIM entry has the address as its work email. */
 uint32_t core_scim_user_of(struct core_machine *m, const struct proto_uuid *org,
                            const struct proto_hash *person);
 /* Returns whether the entry keeps its person from joining, because SCIM has deactivated them. e may
@@ -47,10 +49,10 @@ static inline bool core_scim_bars(const struct core_scim_entry *e)
 }
 bool core_scim_bars_address(struct core_machine *m, const struct proto_uuid *org,
                             const struct proto_hash *person);
-/* Returns until when, on the ledger's clock, SCIM manages this member. The result is 0 if SCIM does
- * not, and INT64_MAX if no end is known. If the org was without a SCIM token for a long time, a new
- * token alone does not re-enable stopped keys. The user must first sign in, or SCIM must report the
- * user as active again. */
+/* Returns until when, on the ledger's clock, SCIM manages user u. The result is 0 if SCIM does not
+ * manage the user, and INT64_MAX if no end is known. If the org was without a SCIM token for
+ * PROTO_NOTICE_DAYS or longer, a new token alone does not re-enable the user's stopped API keys.
+ * The user must first sign in, or SCIM must report the user as active again. */
 static inline int64_t core_scim_manages_until(const struct core_people *people,
                                               const struct core_user *u)
 {

@@ -2,10 +2,10 @@
  * Keeps the cluster-wide record about users: which vault key is in use, and how many orgs have
  * signed up today.
  *
- * The vault key encrypts e-mail addresses and derives their ids. With two keys, one person would
- * have two ids and could join two orgs. So each command with an address carries a proof of its
- * vault key, and the ledger stores the first proof. That proof must come from the operator or a
- * service, or else one tenant could lock out all others.
+ * The vault key encrypts e-mail addresses and derives their ids. With two vault keys, one person
+ * would have two ids and could join two orgs. So each command with an address carries a proof of
+ * its vault key, and the ledger stores the first proof. The first proof must come from the operator
+ * or a service, or else one tenant could lock out all others.
  */
 #ifndef HOLDFAST_LEDGER_CORE_SITE_H
 #define HOLDFAST_LEDGER_CORE_SITE_H

@@ -10,11 +10,12 @@
  *   the identity was detached       the same, until the user's next sign-in
  *   the org is sso_only             they count from the start of sso_only, or from a later sign-in
  *
- * Such keys work again only after a sign-in, or if key_days is raised. A credential that worked
- * below PROTO_LEVEL_LEAVERS keeps working for at least PROTO_NOTICE_DAYS after the upgrade to that
- * level.
+ * Keys that have stopped for lack of a sign-in work again only after a sign-in, or if key_days is
+ * raised. A credential that worked below PROTO_LEVEL_LEAVERS keeps working for at least
+ * PROTO_NOTICE_DAYS after the upgrade to that level.
  *
- * A user whom SCIM manages need not sign in. That holds for PROTO_NOTICE_DAYS after SCIM has ended.
+ * A user whom SCIM manages need not sign in. This exemption lasts for another PROTO_NOTICE_DAYS
+ * after SCIM stops managing the user.
  */
 #ifndef HOLDFAST_LEDGER_CORE_STANDING_H
 #define HOLDFAST_LEDGER_CORE_STANDING_H
@@ -42,8 +43,9 @@ struct core_standing core_key_standing(struct core_machine *m, const struct prot
  * NULL. */
 struct core_standing core_maker_standing(struct core_machine *m, const struct proto_uuid *org,
                                          const struct core_user *u);
-/* Returns true if the user `maker` (see struct core_cred) is no longer an active admin or owner.
- * Returns false for 0, which means that no maker is known. */
+/* Returns true if `maker`, the user who created a credential (see struct core_cred), is no longer
+ * an active admin or owner. Returns false if `maker` is 0, which means that the creator is
+ * unknown. */
 bool core_maker_left(struct core_machine *m, const struct proto_uuid *org, uint32_t maker);
 /* Returns the standing of one admin token. A token that no user has created is never stopped. */
 struct core_standing core_token_standing(struct core_machine *m, const struct proto_uuid *org,
@@ -55,8 +57,9 @@ static inline int64_t core_standing_date(const struct core_machine *m, struct co
     return s.coming != 0 ? core_time_of_day(m, s.stops_us) : 0;
 }
 
-/* Updates the times in `people` from which stops are computed. Call it just before the org's
- * sso_only is turned on or off. `people` must come from core_people_change. */
+/* Updates the timestamps in `people` that determine when users' credentials stop working. Call it
+ * just before the org's sso_only is turned on or off. `people` must come from
+ * core_people_change. */
 void core_standing_switch(struct core_machine *m, struct core_people *people, bool sso_only);
 
 #endif

@@ -11,9 +11,9 @@
  *
  * After each command the balance (available + promo + held) is compared with the threshold:
  *   - If the balance is lower, the state is `on`, and no automatic payment is open, the ledger
- *     creates one. It is due no sooner than PROTO_TRY_S after the last attempted one has ended. If
- *     it would take this billing month's automatic payments above the cap, it waits for the end of
- *     the month.
+ *     creates one. The new payment is due no sooner than PROTO_TRY_S after the last attempted
+ *     automatic payment has ended. If the new payment would take this billing month's automatic
+ *     payments above the cap, it waits for the end of the month.
  *   - If the balance is not lower, or the state is not `on`, the open automatic payment is given
  *     up. topup_set also gives it up.
  *
@@ -21,8 +21,9 @@
  * confirm only stored intents. Otherwise an edge must cancel the intent, and may find that it is
  * already paid.
  *
- * A payment counts for the month in which it is credited. The first such payment fixes the end of
- * that month. So a new billing day does not reset the month's total.
+ * An automatic payment counts towards the cap of the month in which it is credited. The month's end
+ * is fixed when its first automatic payment is credited. So a new billing day does not reset the
+ * month's total.
  */
 #ifndef HOLDFAST_LEDGER_CORE_TOPUP_H
 #define HOLDFAST_LEDGER_CORE_TOPUP_H

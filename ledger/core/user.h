@@ -52,9 +52,11 @@ struct core_address *core_address_get(struct core_machine *m, const struct proto
 /* Returns the org's record of an e-mail address for writing, and creates it if necessary. */
 struct core_address *core_address_put(struct core_machine *m, const struct proto_uuid *org,
                                       const struct proto_hash *person, struct proto_str sealed);
-/* These two return an encrypted e-mail address, or an empty string if none is stored. */
+/* Returns the encrypted e-mail address with the address id `person`, or an empty string if none is
+ * stored. */
 struct proto_str core_address_of(struct core_machine *m, const struct proto_uuid *org,
                                  const struct proto_hash *person);
+/* Returns the user's encrypted e-mail address, or an empty string if none is stored. */
 struct proto_str core_user_address(struct core_machine *m, const struct proto_uuid *org,
                                    uint32_t number);
 

@@ -15,7 +15,8 @@ struct convert_input {
     struct state_reader *old;
     int64_t clock_us;          /* This is the ledger's clock after the last old entry. */
     struct proto_uuid cluster; /* This is the UUID of the cluster that is migrated. */
-    /* The old records come from a node's checkpoint, and not from a replay of the whole log. */
+    /* If true, the old records come from a node's checkpoint, not from a replay of the whole
+     * log. */
     bool from_state;
 };
 

@@ -25,14 +25,16 @@
 struct migrate_config {
     const char *data;
     const char *archive; /* This directory holds archived log entries. It may be NULL. */
-    /* This directory holds the old release's programs. If it is NULL, the usual places are
-     * searched. */
+    /* This directory holds the old release's programs. If it is NULL, the default directories are
+     * searched (see docs/migrate.md). */
     const char *programs;
     struct node_identity id;
     uint64_t segment_bytes;
-    bool dry_run;         /* A dry run stops after step 2, and changes nothing. */
-    bool without_history; /* Step 1 starts from the node's checkpoint instead of entry 1. */
-    /* Entries that the later release de8a761 has appended to the old log are discarded. */
+    bool dry_run; /* A dry run stops after step 2, and changes nothing. */
+    /* If true, step 1 starts from the node's checkpoint instead of entry 1. */
+    bool without_history;
+    /* If true, the migration discards the entries that the later release de8a761 has appended to
+     * the old log. */
     bool drop_new_entries;
     const struct copy_watch *watch;
     FILE *prices; /* The models whose price may change are listed in this stream (see prices.h). */
@@ -44,13 +46,13 @@ struct migrate_facts {
     enum migrate_result result;
     /* The migration's record is valid unless the result is MIGRATE_NOT_NEEDED. */
     struct core_migration migration;
-    /* The next two fields are set for MIGRATE_DONE, and for MIGRATE_DONE_BEFORE if the node has not
-     * served since. Otherwise they are zero. */
+    /* old_chain and `at` are set for MIGRATE_DONE. They are also set for MIGRATE_DONE_BEFORE if the
+     * node has not served since the migration. Otherwise they are zero. */
     struct proto_hash old_chain; /* This is the chain hash after the last old entry. */
     struct core_position at;     /* This is the log position of the new state. */
     /* The remaining fields are set only for MIGRATE_DONE. */
     uint64_t dropped;      /* drop_new_entries has discarded this many entries. */
-    uint64_t records[256]; /* The converted records are counted for each table. */
+    uint64_t records[256]; /* records[t] is the count of converted records in table t. */
     uint32_t open_holds;
 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Applies log entries by the rules of the old release b675346. The work is done by a child process,
  * holdfast-machine, which tools/old-programs builds from that release. The child keeps its records
- * in unlinked files, so they disappear however the two processes end.
+ * in unlinked files, so no file is left behind even if the parent or the child crashes.
  *
  * On an error, a function returns a negative code and writes the cause to `why`. -ENOENT means that
  * the program is missing, and -EUCLEAN that it has rejected an entry. After an error, only
@@ -20,8 +20,8 @@
 #define OLD_PROGRAMS_HELP "where the programs of b675346 are; default: see docs/migrate.md"
 
 struct old_machine_config {
-    /* This directory holds the old release's programs. If it is NULL, the usual places are
-     * searched. */
+    /* This directory holds the old release's programs. If it is NULL, the default directories are
+     * searched (see docs/migrate.md). */
     const char *programs;
     const char *scratch; /* The child's temporary store is created in this directory. */
     /* The child starts from a copy of this state, or from an empty state if this is NULL. */
@@ -44,9 +44,10 @@ struct old_machine {
     struct state_store *store;
     struct state_reader view; /* The child's records can be read here after old_machine_finish. */
     struct core_position at;  /* This is the position of the last applied entry. */
-    /* Leaders write their chain hashes into the log, and the next two fields track the comparison
-     * with ours. A hash covers all earlier entries, so a match cancels earlier mismatches. */
-    uint64_t confirmed; /* A recorded hash has matched ours at this index. */
+    /* Leaders write their chain hashes into the log. `confirmed` and `disputed` track how those
+     * hashes compare with the child's. A hash covers all earlier entries, so a match cancels
+     * earlier mismatches. */
+    uint64_t confirmed; /* A leader's hash has matched the child's at this index. */
     uint64_t disputed;  /* This is the first entry with a mismatch since the last match, or 0. */
 };
 

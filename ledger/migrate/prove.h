@@ -26,9 +26,10 @@ struct proof {
     struct old_machine machine; /* The old state machine has finished at entry `last`. */
     struct log_conf conf;       /* This is the cluster's membership at entry `last`. */
 
-    /* The remaining fields are private to prove.c. `term` is the Raft term in which the hashes
-     * began to differ, or else the newest term. term_first is that term's first entry with
-     * commands, and `change` is its first entry that changes the ledger's data. */
+    /* The remaining fields are private to prove.c. `term` is the Raft term in which the replayed
+     * and the recorded hashes began to differ, or the newest term if they agree. term_first is that
+     * term's first entry with commands. `change` is that term's first entry that changes the
+     * ledger's data. */
     uint64_t term, term_first, change;
     unsigned change_kind;
     struct store_why *why;

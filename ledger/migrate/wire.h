@@ -20,8 +20,8 @@
 enum {
     OLD_PAGE_MAX = 16 << 20, /* A page has at most this many bytes. */
     OLD_TEXT_MAX = 512 * 1024,
-    /* The child adds a table with this number to its store. It maps the first half of a name's
-     * SHA-256 to the name, such as that of a customer. */
+    /* The child adds a table with this id to its store. The table holds names, such as customer
+     * names. The lookup key is the first half of the name's SHA-256. */
     OLD_TABLE_NAMES = 255,
 };
 
@@ -51,8 +51,8 @@ struct old_event {
     int64_t time_us;
     /* For OLD_TRANSFER and OLD_RESULT, this is the command's position in its entry. */
     uint32_t ordinal;
-    /* For OLD_TRANSFER, these UUIDs name the org, and the hold or command that moved the money.
-     * OLD_ORG sets only `org`. */
+    /* For OLD_TRANSFER, `org` identifies the org, and `ref` identifies the hold or command that
+     * moved the money. Both are UUIDs. OLD_ORG sets only `org`. */
     uint8_t org[16], ref[16];
     /* For OLD_TRANSFER, these are the two accounts and the kind of transfer. */
     uint8_t from, to, kind;
@@ -62,7 +62,8 @@ struct old_event {
     /* For OLD_APPLIED, this is the entry whose chain hash was compared with the leader's, or 0. */
     uint64_t checked;
     uint8_t chain[32]; /* For OLD_APPLIED, this is the chain hash after the entry. */
-    /* For OLD_APPLIED, these count the entry's commands, and the refused ones among them. */
+    /* For OLD_APPLIED, `commands` counts all commands of the entry, and `refused` counts those that
+     * were refused. */
     uint32_t commands, refused;
     uint32_t expired; /* For OLD_APPLIED, this counts the holds that have expired. */
     uint32_t damaged; /* For OLD_FAILED, this is 1 if the entry itself is damaged. */

@@ -33,8 +33,8 @@ struct faults {
     char text[FAULT_COUNT][PROTO_REASON_MAX];
 };
 
-/* Tracks a stalled disk. The log's last stored index has been `stored` since since_ms, although
- * writes are pending. */
+/* Tracks a stalled disk: writes are pending, but the log does not advance. `stored` is the index of
+ * the last entry on disk, and has not changed since the time since_ms. */
 struct stall {
     uint64_t stored, since_ms;
 };

@@ -4,9 +4,9 @@
  * hold different entries with the same index and term. That breaks an invariant of Raft, so such
  * nodes drop each other's messages.
  *
- * A majority of nodes with the same migration can safely go on. They had the same log, so it holds
- * every committed entry. They could also have elected a leader, which would have committed the
- * rest.
+ * A majority of nodes with the same migration can safely continue. These nodes had the same old
+ * log, so that log contains every committed entry. Its uncommitted entries are safe too: the same
+ * majority could have elected a leader, which would have committed them.
  */
 #ifndef HOLDFAST_LEDGER_NODE_LINEAGE_H
 #define HOLDFAST_LEDGER_NODE_LINEAGE_H

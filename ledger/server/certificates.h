@@ -13,7 +13,7 @@
 #include <limits.h>
 
 /* This struct keeps its own copies of the paths and names, because the signal thread that reloads
- * them outlives the configuration. */
+ * the certificates outlives the configuration. */
 struct server_certificates {
     struct server_certificate {
         char ca_file[PATH_MAX], cert_file[PATH_MAX], name[PROTO_NAME_MAX + 1];

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Encodes in one number where an org's local day begins and how long it is. The usage store saves
- * this number with calls and their sums, as it was when the call ended.
+ * Encodes in one number when an org's local day begins and how long it is. The usage store saves
+ * this number with calls and their sums. It saves the value that applied when the call ended.
  *
  * A number from -12 to 14 stands for 24-hour days that begin that many hours before midnight UTC.
  * Format 1 of the store has only these numbers.

@@ -14,12 +14,12 @@
 #include "ledger/usage/fact.h"
 #include "proto/query.h"
 
-/* Adds the row for a provisionally priced call that has ended. `opened` and `end` are the facts of
- * its start and its end, and `joined` is the two merged. */
+/* Adds the row for a provisionally priced call that has ended. `opened` is the fact of the call's
+ * start, `end` is the fact of its end, and `joined` is the result of merging both facts. */
 void usage_provisional_add(struct usage_db *db, const struct usage_fact *opened,
                            const struct usage_fact *end, const struct usage_fact *joined);
-/* Applies the fact of any adjustment or rebate. An adjustment changes its call's amounts, and a
- * rebate deletes the rows that it has refunded. */
+/* Updates the table for fact f, which may describe any adjustment or rebate. An adjustment changes
+ * the amounts in its call's row. A rebate deletes the rows of the calls that it has refunded. */
 void usage_provisional_adjust(struct usage_db *db, const struct usage_fact *f);
 void usage_provisional_forget(struct usage_db *db);
 /* Deletes the rows of calls that the store no longer keeps. */

@@ -17,9 +17,9 @@
 
 #define USAGE_NEAR_US (15 * USAGE_MINUTE_US)
 
-/* usage_search_note_late adds a fact to the table `late`. Call usage_search_note for every stored
- * fact; it adds only those that need it. */
+/* Adds a fact to the table `late`. */
 void usage_search_note_late(struct usage_db *db, const struct usage_fact *f);
+/* Adds the fact to the table `late` if a search needs it there. Call it for every stored fact. */
 static inline void usage_search_note(struct usage_db *db, const struct usage_fact *f)
 {
     if (f->event >= PROTO_EVENT_ASSUMED ||

@@ -10,7 +10,7 @@
 #include "proto/zone.h"
 
 struct usage_zone {
-    uint32_t n; /* This many bytes of `offsets` are used. With 0, the zone is UTC. */
+    uint32_t n; /* This is the length of `offsets` in bytes. 0 means that the zone is UTC. */
     char offsets[PROTO_OFFSETS_MAX];
 };
 

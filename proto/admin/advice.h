@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * An advice is the last part of a task (task.h). After an operation has succeeded, it adds notices
- * for people to the answer, and carries out `budget put --count-spent`. It never makes the
- * operation fail.
+ * The *advice* is the last stage of an admin task (task.h). After an operation has succeeded, the
+ * advice adds human-readable notices to the answer, and carries out `budget put --count-spent`. It
+ * never makes the operation fail.
  *
  * It may add these fields to the answer, or to a row of a list:
  *   notice        This text has sentences for people, one on each line.
@@ -19,22 +19,25 @@
 #include "proto/admin/task.h"
 
 enum {
-    ADMIN_ADVICE_MS = 8000, /* An advice sends no further query after this time. */
-    /* The time is shorter if the answer has a new secret, which a client that times out would
-     * lose. */
+    ADMIN_ADVICE_MS = 8000, /* The advice sends no further query once it has run for this long. */
+    /* This shorter time replaces ADMIN_ADVICE_MS if the answer contains a new secret, because a
+     * client that times out would lose the secret. */
     ADMIN_SECRET_ADVICE_MS = 1000,
-    /* A typed name is compared with the names in the calls of this many days. */
+    /* A name that the user gives is compared with the names in recent calls, going back this many
+     * days. */
     ADMIN_USED_DAYS = 60,
     /* At most this many names of one scope are compared: those that spent most. */
     ADMIN_USED_MAX = 100000,
     ADMIN_SIMILAR_MAX = 3, /* A notice lists at most this many similar spellings. */
-    /* --count-spent counts at most this many names of a budget with the subject `*`. */
+    /* For a budget with the subject `*`, --count-spent adds the spending of at most this many
+     * names. */
     ADMIN_COUNTED_MAX = 1000,
     /* A new record's name is compared with the names of this many earlier records. */
     ADMIN_SAME_RECORDS = 2048,
     /* `budget list --at-risk` examines at most this many budgets with the subject `*`. */
     ADMIN_RISK_BUDGETS = 16,
-    /* Under each of those budgets it examines this many names: those that spent most. */
+    /* For each `*` budget, `budget list --at-risk` examines at most this many names: those that
+     * spent most. */
     ADMIN_RISK_NAMES = 20,
 };
 
@@ -42,8 +45,8 @@ enum {
 bool admin_advises(const struct admin_operation *op);
 /* Returns whether the operation is about alert channels, so that its answer may have `courier`. */
 bool admin_is_about_channels(const struct admin_operation *op);
-/* Asks for the step ADMIN_TASK_ANSWERED, and makes the advice the rest of the task. `result` is the
- * result of the task's command, or NULL if the operation is a query. */
+/* Makes the task yield the step ADMIN_TASK_ANSWERED, and run the advice when it resumes. `result`
+ * is the result of the task's command, or NULL if the operation is a query. */
 void admin_advice_begin(struct admin_task *t, const struct proto_result *result);
 
 /* Removes the spaces around the names that a query filters by. Returns whether there were any. */

@@ -27,7 +27,8 @@ struct advice_subject {
     yyjson_mut_val *object; /* Notices about the name are added to this JSON object. */
     struct proto_str name;
     uint8_t dimension, role;
-    /* The name comes from this request, so it also gets a notice if no call has had it yet. */
+    /* If true, the name comes from the current request. Such a name also gets a notice if no call
+     * has used it yet. */
     bool is_new;
 };
 
@@ -40,8 +41,8 @@ struct admin_advice {
     struct admin_task *task;
     const struct admin_operation *op;
     struct proto_command command;
-    /* `number` identifies the record that the command has made or changed. `level` is the cluster's
-     * feature level. */
+    /* `number` is the id of the record that the command has created or changed. `level` is the
+     * cluster's feature level. */
     uint32_t number, level;
     yyjson_mut_doc *doc;
     yyjson_mut_val *out;
@@ -55,18 +56,20 @@ struct admin_advice {
     unsigned code;       /* This is the result code of the last query or command. */
     unsigned usage_code; /* Once this holds an error code, the usage store is not queried again. */
     unsigned patience;   /* A query is retried this many times if the usage store is busy. */
-    bool gap;            /* The usage store lacks the calls of a part of the last query's period. */
+    bool gap;            /* The usage store has no data for part of the last query's period. */
     bool silent;         /* The ledger has failed to answer, so nothing more is sent. */
     bool count_spent;
 
-    /* This is the budget that the command is about. Its number is 0 if it has not been read. */
+    /* This is the budget that the command is about. Its id, budget.budget, is 0 until the row has
+     * been read from the ledger. */
     struct proto_budget_row budget;
 
-    bool about_mail; /* One of the alert channels in question is an e-mail address. */
+    /* At least one of the alert channels that the operation is about is an e-mail channel. */
+    bool about_mail;
 
-    /* `same_name` counts the records that have the new record's name. `sibling` is the number of
-     * another budget that limits the same calls, or 0. */
+    /* `same_name` counts the records that have the new record's name. */
     unsigned same_name;
+    /* `sibling` is the id of another budget that limits the same calls, or 0 if there is none. */
     uint32_t sibling;
 
     /* The next fields belong to advice_budget.c and advice_member.c. */
@@ -120,23 +123,27 @@ static inline bool advice_is_star(struct proto_str name)
 /* ---- the parts ---- */
 /* Warns if nothing delivers alerts or invitations. */
 bool advice_delivery(struct admin_advice *a);
-/* The first part reads the names that are in use. The second compares `subjects` with them. */
+/* Reads the names that are in use into a->names. */
 bool advice_read_names(struct admin_advice *a);
+/* Compares a->subjects with the names that are in use, and adds the resulting notices. */
 bool advice_tell_names(struct admin_advice *a);
-/* Reports or counts what was spent before a budget was made. */
+/* Reports what was spent before a budget was created. With --count-spent, it adds that amount to
+ * the budget. */
 bool advice_spent(struct admin_advice *a);
 /* Warns if another record has the same name. */
 bool advice_same(struct admin_advice *a);
-/* Adds the rows for single names to `budget list --at-risk`. */
+/* For `budget list --at-risk`, adds a row for each name (such as a customer) that is at risk under
+ * a budget with the subject `*`. */
 bool advice_risk(struct admin_advice *a);
 
-/* These parts warn of model patterns that match no model, and of members' own budgets that replace
- * a default budget. */
+/* Warns of each model pattern of the budget that matches no model in the price catalogue. */
 bool advice_patterns(struct admin_advice *a);
+/* Warns if members' own budgets replace a default budget. */
 bool advice_defaults(struct admin_advice *a);
 bool advice_same_models(const struct proto_budget_row *a, const struct proto_budget_row *b);
 
-/* Reports the keys and tokens that a member's new role or team has stopped. */
+/* Reports the API keys and tokens that have stopped working because a member's role or team has
+ * changed. */
 bool advice_stopped(struct admin_advice *a);
 
 /* Warns if an org has an unlimited credit line and no budget that caps it. */

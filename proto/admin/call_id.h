@@ -7,7 +7,7 @@
 
 #include "proto/usage.h"
 
-/* The pasted text may have this many bytes. */
+/* This is the maximum length of the pasted text, in bytes. */
 enum { ADMIN_CALL_ID_MAX = 4096 };
 
 /* Makes `q` search for the id in the text. It looks for a UUIDv7, a ledger_index, a receipt, and a

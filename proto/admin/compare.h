@@ -9,7 +9,8 @@
 #include "proto/admin/document.h"
 
 extern const struct admin_author admin_compare;
-/* These JSON fields describe the total, and most of them also each single change. */
+/* These are the JSON fields of the comparison's total. Most of them also appear in each row that
+ * describes the change for one team, API key or model. */
 extern const struct admin_field admin_compare_members[];
 bool admin_compare_complete(struct admin_reader *r, void *query);
 

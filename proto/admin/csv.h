@@ -2,10 +2,12 @@
  * Reads CSV as programs write it and spreadsheets save it. It finds the separator, and splits the
  * text into rows of cells. The caller decides what the columns mean.
  *
- * - The separator is a comma, a semicolon, a tab or "|". The caller rates the rows that each gives.
+ * - The separator is a comma, a semicolon, a tab or "|". The reader tries each separator, and a
+ *   callback of the caller rates the resulting rows.
  * - A first line such as "sep=;" names the separator. It is used unless the caller rates it 0.
  * - Cells have no white space at their ends. Empty rows and Markdown's code fences are dropped.
- * - Lines are counted correctly if they end with LF, as admin_csv_file and typed.h return them.
+ * - Line numbers are correct only if lines end with LF. admin_csv_file and the functions of typed.h
+ *   return such text.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_CSV_H
 #define HOLDFAST_PROTO_ADMIN_CSV_H
@@ -13,13 +15,16 @@
 #include "proto/base/typed.h"
 #include "proto/plain.h"
 
-enum { ADMIN_CSV_TOP_ROWS = 50 }; /* The header row is among this many first rows. */
-/* This rating accepts a separator at once, so that no other one is tried. */
+/* The header row must be within the first ADMIN_CSV_TOP_ROWS rows. */
+enum { ADMIN_CSV_TOP_ROWS = 50 };
+/* If the callback `rate` returns this rating, the separator is accepted and no other one is
+ * tried. */
 #define ADMIN_CSV_SURE SIZE_MAX
 
 struct admin_csv_row {
-    size_t line;          /* The row begins on this line of the text. The first line is 1. */
-    size_t cells, filled; /* The row has `cells` cells, and `filled` cells that are not empty. */
+    size_t line; /* The row begins on this line of the text. The first line is 1. */
+    /* `cells` counts all cells of the row, and `filled` counts the non-empty ones. */
+    size_t cells, filled;
     const char **cell;
 };
 
@@ -48,9 +53,10 @@ struct admin_csv {
  * neither UTF-8 nor UTF-16 is read as Windows-1252. On failure, it returns NULL and fills `why`. */
 char *admin_csv_file(const char *path, size_t max, char why[BASE_TYPED_WHY]);
 
-/* Splits the text at each separator in turn, and calls `rate`, which looks at the rows in *csv. The
- * first separator with the highest rating wins, and the last call of `rate` is for its rows.
- * Returns false if there is no memory. Call admin_csv_close in either case. */
+/* Splits the text into rows. It tries each separator in turn, and calls `rate` to rate the
+ * resulting rows in *csv. The separator with the highest rating wins; in a tie, the earlier one
+ * wins. The last call of `rate` always sees the winner's rows. Returns false if memory runs out.
+ * Call admin_csv_close afterwards, even after a failure. */
 __attribute__((warn_unused_result)) bool admin_csv_read(struct admin_csv *csv, const char *text,
                                                         size_t (*rate)(void *arg), void *arg);
 /* Wipes the cells, because they may hold secrets, and frees the rows. */
@@ -58,7 +64,7 @@ void admin_csv_close(struct admin_csv *csv);
 
 /* Returns a cell; the first column is 1. Returns "" if the row is NULL or has no such column. */
 const char *admin_csv_cell(const struct admin_csv_row *row, size_t column);
-/* Tells whether the row has a cell that is not empty to the right of the header's last column. */
+/* Returns whether the row has a non-empty cell beyond the header's last column. */
 bool admin_csv_is_wider(const struct admin_csv_row *row, const struct admin_csv_row *header);
 /* Normalizes the name of a column: "Max Budget" becomes "max_budget". Returns `out`. */
 const char *admin_csv_name(struct proto_str name, char out[PROTO_PLAIN_MAX]);

@@ -13,7 +13,7 @@
 #include "proto/admin/task.h"
 
 enum {
-    /* A query with more rows fails the document with USAGE_TOO_WIDE. */
+    /* If a query returns more rows than this, the document fails with USAGE_TOO_WIDE. */
     ADMIN_DOCUMENT_ROWS = 50000,
     ADMIN_DOCUMENT_NAME = 40,
 };
@@ -31,12 +31,13 @@ struct admin_document {
     struct admin_period period;
 
     unsigned rows;
-    /* This part of the download's file name says what it is, as in "statement-2027-01". */
+    /* This part of the download's file name describes the content, as in "statement-2027-01". */
     char subject[ADMIN_DOCUMENT_NAME];
     /* This part of the file name says whom the document is for. It is NULL for the org itself. */
     const char *whose;
     struct base_buf list; /* The author collects rows in this buffer. */
-    /* The author keeps its state here. It has the author's `size` in bytes, and starts zeroed. */
+    /* The author keeps its state in this block, which has admin_author.size bytes and starts
+     * zeroed. */
     void *own;
 };
 
@@ -59,8 +60,8 @@ admin_stage admin_document_begin;
 /* Fails the document's task with this code and message. Always returns false. */
 __attribute__((format(printf, 3, 4))) bool
 admin_document_fail(struct admin_document *d, enum proto_code code, const char *format, ...);
-/* Adds the field `period` to `to`. It is like that of a usage report, and also has the first and
- * the last day. */
+/* Adds the field `period` to the object `to`. The field has the same form as in a usage report,
+ * plus the period's first and last day. */
 void admin_document_period(const struct admin_document *d, yyjson_mut_val *to,
                            struct proto_span span);
 /* Returns the string at a JSON pointer, or NULL if there is none. */

@@ -10,8 +10,8 @@
 
 enum { ADMIN_DISPOSITION_MAX = 1024 };
 
-/* A query identifies its org, team and key by id; these are their names. If a team's or key's name
- * is empty, the file name has its number. */
+/* Holds the names of the org, team and API key that a query identifies by id. If the name of the
+ * team or key is empty, the file name uses the numeric id instead. */
 struct admin_file_names {
     struct proto_str org, team, key;
 };

@@ -9,7 +9,8 @@
 
 #include <yyjson.h>
 
-enum { ADMIN_NOTICES_MAX = 8192 }; /* All lines of one notice together have fewer bytes. */
+/* The total length of a notice, with all its lines, is less than this many bytes. */
+enum { ADMIN_NOTICES_MAX = 8192 };
 
 /* Declares `v` and loops over the elements of `array`. NULL, or a value that is not an array, has no
  * elements. yyjson links the last element of an array to the first. */
@@ -27,8 +28,9 @@ bool admin_is_true(yyjson_mut_val *object, const char *name);
 /* Returns a NUL-terminated copy of `s`, or "" if memory runs out. */
 struct proto_str admin_copy(yyjson_mut_doc *doc, struct proto_str s);
 
-/* These functions set the field `name` of the object `to`, and replace an earlier value. */
+/* Sets the field `name` of the object `to`. All admin_put functions replace an earlier value. */
 void admin_put(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, yyjson_mut_val *v);
+/* Sets the field `name` of the object `to` to the string `s`. */
 void admin_put_text(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, struct proto_str s);
 /* Writes a time in RFC 3339 format. The time 0 is written as null. */
 void admin_put_time(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, int64_t us);

@@ -2,8 +2,9 @@
  * Turns LiteLLM's terms (budgets, durations and rate limits) into commands for the ledger. The
  * edge's LiteLLM routes and `holdfastctl import litellm` both use it. It does no I/O.
  *
- * `row` is the key, team or customer as the ledger has it now (proto/note.h). For a new one, only
- * `kind` and its number or id must be set. Commands point to the texts of their arguments.
+ * In the functions below, `row` is the API key, team or customer as the ledger has it now
+ * (proto/note.h). If the ledger does not have it yet, the row needs only `kind`, and the number or
+ * id. The resulting commands point to the strings in the arguments, and do not copy them.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_LITELLM_H
 #define HOLDFAST_PROTO_ADMIN_LITELLM_H
@@ -13,8 +14,9 @@
 /* This is the bit in a command's `given` which says that the command changes that field. */
 #define LITELLM_GIVEN(command, field) (1U << offsetof(struct proto_##command##_nth, field))
 
-/* A budget's counter is raised to `nanos`, the amount that was spent from `since_us` on. If `nanos`
- * is not positive, the counter stays as it is. */
+/* Describes earlier spending that a budget must count. The budget's counter is raised to `nanos`,
+ * the amount that was spent from `since_us` on. If `nanos` is not positive, the counter stays as it
+ * is. */
 struct admin_litellm_spend {
     int64_t nanos, since_us;
     uint8_t encoded[32]; /* The command points to these bytes until it is sent. */

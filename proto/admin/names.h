@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A name set holds the names that calls have had, or the models of the price catalogue. It finds
- * the spellings of a name: the entries that differ from it only in case, accents, or surrounding
- * spaces. It is not thread-safe.
+ * A name set holds either the names that calls have used (such as customer names), or the models of
+ * the price catalogue. It finds the *spellings* of a name: the entries that differ from that name
+ * only in case, accents, or surrounding spaces. A set is not thread-safe.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_NAMES_H
 #define HOLDFAST_PROTO_ADMIN_NAMES_H
@@ -9,10 +9,12 @@
 #include "proto/base/buf.h"
 #include "proto/usage.h"
 
-/* A shelf caches this many sets. When it is full, the oldest set is dropped. */
+/* The cache (struct admin_shelf) holds at most this many sets. When it is full, the oldest set is
+ * dropped. */
 enum { ADMIN_NAMES_SHELVED = 8 };
 
-/* This key tells which names a set holds. The all-zero key stands for the price catalogue. */
+/* Identifies a set by where its names come from. An all-zero struct stands for the price
+ * catalogue. */
 struct admin_names_of {
     struct proto_uuid org;
     int64_t dimension, since_us;
@@ -34,7 +36,7 @@ struct admin_names *admin_names_new(const struct admin_names_of *of);
 /* Adds a copy of the name. If memory runs out, the set is marked as partial. */
 void admin_names_add(struct admin_names *set, struct proto_str name);
 void admin_names_sort(struct admin_names *set);
-/* Drops one reference, and frees the set with the last one. `set` may be NULL. */
+/* Drops one reference to the set, and frees the set if no reference is left. `set` may be NULL. */
 void admin_names_release(struct admin_names *set);
 
 /* Iterates over the spellings of `name`, including the name itself, in the order in which they were
@@ -45,8 +47,9 @@ bool admin_names_next(const struct admin_names *set, struct proto_str name, uint
 /* Returns in words how two spellings differ, such as "case or accents". */
 const char *admin_names_difference(struct proto_str a, struct proto_str b);
 
-/* Returns the name that a row of sums has in a dimension (a PROTO_BY_*). For a key that is its label.
- * For a dimension without names, it is the name of the team. */
+/* Returns a usage row's name in a dimension (a PROTO_BY_*), such as its customer or model. For
+ * PROTO_BY_key, it returns the API key's label. For a dimension without names, it returns the
+ * team's name. */
 struct proto_str admin_name_in_sum(const struct proto_usage_row *row, unsigned dimension);
 
 /* A shelf is a cache for sets that were expensive to read. A zeroed shelf is empty. */
@@ -54,8 +57,8 @@ struct admin_shelf {
     struct admin_names *set[ADMIN_NAMES_SHELVED];
 };
 void admin_shelf_put(struct admin_shelf *shelf, struct admin_names *set, uint64_t until_ms);
-/* Returns the cached set with this key, or NULL if there is none or it has expired. The caller must
- * release the set. */
+/* Returns the cached set that `of` identifies, or NULL if there is none or it has expired. The
+ * caller must release the set. */
 struct admin_names *admin_shelf_find(struct admin_shelf *shelf, const struct admin_names_of *of,
                                      uint64_t now_ms);
 void admin_shelf_close(struct admin_shelf *shelf);

@@ -37,8 +37,8 @@ struct paper_column {
 
 struct paper_fact {
     const char *label;
-    /* If the text is NULL or empty, the fact is left out. If `lines` is set, each '|' in it starts
-     * a new line. */
+    /* If `text` is NULL or empty, the fact is left out. If `lines` is set, each '|' in `text`
+     * starts a new line. */
     const char *text;
     bool lines;
 };

@@ -20,10 +20,11 @@ struct admin_period {
     bool plain_date;
     /* The request asks for this period. A start or end of 0 means unbounded. */
     struct proto_span asked;
-    /* The sums really cover this period, because the usage store rounds the bounds of old sums. */
+    /* This is the period that the sums actually cover. It may differ from `asked`, because the
+     * usage store rounds the bounds of old sums. */
     struct proto_span added;
-    /* The usage store tells the start and end of `added` in one row each. This counts the rows read
-     * so far. */
+    /* The usage store sends the start of `added` in one row, and the end in another. `rows` counts
+     * how many of these rows have been read. */
     unsigned rows;
     int64_t first_row_us;
     /* If not 0, the report is for the current month, and gets a forecast from the spend since this
