@@ -9,39 +9,44 @@
  *    all three --> settled, released or assumed: as soon as the hold ends, in any way
  *
  * ---- The edge that creates a batch ----
- * It needs the section [batches] (edge_config.batches.enabled) and PROTO_LEVEL_BATCHES.
+ * The edge needs the configuration section [batches] (edge_config.batches.enabled) and
+ * PROTO_LEVEL_BATCHES.
  *
  *   1. Send reserve for all lines at the prices of PROTO_CLASS_batch. tokens and most_tokens are 0:
  *      providers do not count batches in their per-minute limits either. The batch counts as one
  *      call.
- *   2. Send batch_open. From now on, a restart must not end the hold: drop its note in the journal.
- *   3. Create the batch, once. Never send that request again, nor to another provider. Begin it
- *      only if it will be answered or closed within create_us of step 2.
+ *   2. Send batch_open. From now on, a restart must not end the hold: remove the hold from the
+ *      edge's journal.
+ *   3. Create the batch, once. Never send that request again, nor to another provider. Send the
+ *      request only if it will be answered or aborted within create_us of step 2.
  *      OpenAI: set metadata[PROTO_BATCH_METADATA] to the hold's UUID, in place of a client's value.
- *      Leave out output_expires_after. Anthropic has no metadata: there the poller needs `marks`.
- *   4. If the provider answers with an id, repeat batch_note until the ledger answers. If that is
- *      HOLD_CLOSED, cancel the batch at the provider, and fail the call.
- *      If the provider has certainly created nothing (no connection, or a 4xx), send release.
- *      Otherwise (a timeout, a broken connection, a 5xx), do nothing. The poller finds out.
+ *      Leave out output_expires_after. Anthropic has no metadata: there the poller needs the
+ *      batch's fingerprint `marks` (see proto_batch_mark).
+ *   4. If the provider answers with an id, repeat batch_note until the ledger answers. If the
+ *      ledger's answer is HOLD_CLOSED, cancel the batch at the provider, and fail the call. If the
+ *      provider has certainly created nothing (no connection, or a 4xx), send release. Otherwise (a
+ *      timeout, a broken connection, a 5xx), do nothing. The poller finds out.
  *
  * A client may delete a batch or its result files only if proto_batch_ended(row.state).
  *
  * ---- Who may see a batch, from PROTO_LEVEL_OWN_BATCHES on ----
  * A batch is a key's *own* if that key, or a personal key of the same member, has made it. A batch
  * of a personal key is *closed* (hidden) to all keys that do not own it. A key that lists batches
- * sees only its own. If the org has set `shared_list`, it sees all that are not closed to it. Below
- * that feature level, every key sees all batches of its org.
- * The *maker* of a secret is the user who created or rotated somebody else's personal key. The
- * maker has *left* if they are no longer an active admin or owner. That secret then gives access to
- * no batch of a personal key, not even of its own key.
+ * sees only its own. If the org has set `shared_list`, the key sees every batch that is not closed
+ * to it. Below PROTO_LEVEL_OWN_BATCHES, every key sees all batches of its org.
+ *
+ * A user who creates or rotates somebody else's personal key is the *maker* of the key's new
+ * secret. The maker has *left* if they are no longer an active admin or owner. Once the maker has
+ * left, the secret cannot access batches of any personal key, including the key that the secret
+ * belongs to.
  *
  * ---- The poller ----
  *   1. Ask the query `batches_due`, and lease a batch with batch_take. The lease only avoids
  *      duplicate work.
  *   2. Ask the provider about the batch. If its id is unknown, search for it. Then send batch_find
  *      or, if the provider has created no batch, batch_settle without a charge.
- *   3. If the row says `cancel`, cancel. If the batch has ended, read its results, then
- *      batch_settle.
+ *   3. If the row has `cancel` set, cancel the batch at the provider. If the batch has ended, read
+ *      its results, then batch_settle.
  *
  * ---- Rules for all commands ----
  * head.org must be the hold's org. A command gets NOT_FOUND if the hold is not a batch (except
@@ -67,7 +72,8 @@
 #define PROTO_BATCH_STORED INT64_C(10737418240)
 
 enum {
-    /* By default, a key may cause this many free requests to providers a minute (max_requests). */
+    /* This is the default of max_requests: how many free-of-charge requests to providers an API key
+     * may cause per minute. */
     PROTO_BATCH_REQUESTS = 300,
     PROTO_BATCH_REQUESTS_MAX = 1000000,
     /* All keys of an org together may use this multiple of max_requests. */
@@ -79,8 +85,8 @@ enum {
     PROTO_BATCH_API_MAX = 31,
     PROTO_BATCH_GROUPS_BYTES = 32 * 1024,
     PROTO_BATCH_DUE_ROWS = 64,
-    /* A row lists at most this many price tiers, which is also the limit on the points of a
-     * price. */
+    /* A batch_row lists at most this many price tiers. A price row has the same maximum of price
+     * points (price.h). */
     PROTO_MAX_tier = 64,
 };
 
@@ -119,8 +125,8 @@ uint64_t proto_batch_mark(struct proto_str custom_id);
  *   personal    says that the batch's ids are signed for the key's member, not for the whole org.
  *
  * The hold's deadline becomes 7 days after its reserve. The hold stops counting as a concurrent
- * call. What it has added to the rate limits on calls and tokens stays, and is never corrected. The
- * first poll is due after create_us. The ledger checks, in this order:
+ * call. The calls and tokens that the hold has counted against rate limits stay counted, and are
+ * never corrected. The first poll is due after create_us. The ledger checks, in this order:
  *   MALFORMED          no hold; provider or api empty; lines 0; factor_ppm above PROTO_FACTOR_MAX;
  *                      create_us not from 1 to PROTO_BATCH_WAIT_MAX_US
  *   ORG_UNKNOWN, UNAUTHORISED_HOLD    the org or the token is wrong, as for settle
@@ -217,8 +223,8 @@ PROTO_DECLARE(batch_settle)
 /* batch_keep caches the provider's description of a finished batch, so that nobody has to fetch it
  * again. `object` is opaque to the ledger (edge/batch/poller/kept.h). It replaces any earlier one,
  * and expires PROTO_BATCH_KEEP_US after batch_open. An empty object means that the provider has
- * deleted the batch. The batch is then permanently `gone`, and the upload named by its number stops
- * counting towards max_stored.
+ * deleted the batch. The batch is then permanently `gone`, and the upload whose `name` (see
+ * batch_store) is the batch's number stops counting towards max_stored.
  *   NOT_FOUND          the org has no such batch, or it is forgotten */
 #define PROTO_FIELDS_batch_keep(F)                                                                 \
     F(U32, batch, 0)                                                                               \
@@ -240,19 +246,19 @@ PROTO_DECLARE(batch_keep)
 PROTO_DECLARE(batch_store)
 
 /* ---- commands of an API key ---- */
-/* batch_use rate-limits the requests to a provider that cost no money. An edge sends it before it
- * makes them. `batch` is the batch that they concern, or 0 for none or several. `deletes` says that
- * they delete the batch or its results.
+/* batch_use rate-limits the requests to a provider that cost no money. An edge sends the command
+ * before it makes such requests. `batch` is the batch that the requests concern, or 0 for none or
+ * several. `deletes` says that the requests delete the batch or its results.
  *
- * A shared key, or all keys of one member together, may use a burst of max_requests, which refills
- * in one minute. The whole org may use PROTO_BATCH_ORG_TIMES as many. A command that asks for more
- * than the burst needs a full allowance, and all its requests are counted. The ledger checks, in
- * this order:
+ * A shared key, or all keys of one member together, have an allowance of max_requests, which
+ * refills in one minute. The org's allowance is PROTO_BATCH_ORG_TIMES times as large. A command
+ * that asks for more than a whole allowance passes only while the allowance is full, and all its
+ * requests are counted. The ledger checks, in this order:
  *   MALFORMED          requests 0
  *   KEY_...            as for a reserve
  *   NOT_FOUND          the batch is closed to the key
  *   BATCH_TAKEN        `deletes`, and the batch has not ended
- *   LIMIT_REQUESTS     with the shape `limited`: scope (key, then org), limit and wait_us */
+ *   LIMIT_REQUESTS     the result body `limited` has scope (key, then org), limit and wait_us */
 #define PROTO_FIELDS_batch_use(F)                                                                  \
     F(U32, batch, 0)                                                                               \
     F(U16, requests, 0)                                                                            \
@@ -277,13 +283,14 @@ PROTO_DECLARE(batch_set)
  * NOT_FOUND.
  *
  * An API key gets only the batches that it may list, so a page may be empty and still have a
- * `next`. By `name`, it finds any batch that is not closed to it. A key never sees a guessed id,
- * and cannot search for one. From PROTO_LEVEL_OWN_BATCHES on, members and viewers see `id`, `file`
- * and `marks` only for their own batches.
+ * `next`. With `name`, a key finds any batch that is not closed to that key. A key never sees a
+ * guessed id, and cannot search for one. From PROTO_LEVEL_OWN_BATCHES on, members and viewers see
+ * `id`, `file` and `marks` only for their own batches.
  *
- * An edge of feature level 7 takes NOT_FOUND as permission to delete a batch's results. So if `of`
- * names a hidden batch that is closed or has not ended, NOT_FOUND comes with `next` set to 1.
- * reshape.c turns that into FORBIDDEN for such an edge.
+ * An edge of feature level 7 takes NOT_FOUND as permission to delete a batch's results. This is
+ * unsafe if `of` names a batch that the key may not list, and the batch is closed to the key or has
+ * not ended. In that case NOT_FOUND comes with `next` set to 1, which reshape.c turns into
+ * FORBIDDEN for such an edge.
  *
  * The query `batches_due` returns up to PROTO_BATCH_DUE_ROWS batches of all orgs, the most overdue
  * first. Ties are ordered by the numbers of org and batch. With `name`, it returns the batch with

@@ -14,9 +14,9 @@
  *      the ledger keeps only the first session and the first intent.
  *   5. Send payment_report with any other outcome, which ends the try.
  *
- * Report an id before anything depends on it: a session before a browser gets its URL, an intent
- * before it is confirmed, and before its refunds are read. Stripe's events can find a payment only
- * by a reported id.
+ * Report each Stripe id before anything depends on it. Report a session before a browser gets its
+ * URL. Report an intent before confirming it, and before reading its refunds. Stripe's events can
+ * find a payment only by a reported id.
  */
 #ifndef HOLDFAST_PROTO_BILLING_H
 #define HOLDFAST_PROTO_BILLING_H
@@ -28,14 +28,14 @@
 #define PROTO_PAYMENT_MAX (99999999 * PROTO_CENT)
 
 enum {
-    /* A try may last this many seconds. It is also the pause after a try that has decided
-     * nothing. */
+    /* A try may last this many seconds. After a try that has decided nothing, the next try waits
+     * equally long. */
     PROTO_TRY_S = 60,
     /* An org may start this many manual payments a day. This limits the testing of stolen cards. */
     PROTO_PAYMENTS_A_DAY = 10,
     PROTO_DUE_ROWS = 64,
     PROTO_RECEIPT_URL_MAX = 512,
-    PROTO_PLANS_MAX = 256, /* The limit on plans includes retired ones. */
+    PROTO_PLANS_MAX = 256, /* There may be this many plans, including retired ones. */
     PROTO_PLAN_DAYS_MAX = 3660,
 };
 
@@ -58,8 +58,8 @@ static inline bool proto_payable(int64_t amount)
  *              or does not exist. */
 #define PROTO_FINDINGS(X)                                                                          \
     X(1, noted) X(2, waiting) X(3, paid) X(4, declined) X(5, rejected) X(6, cancelled)
-/* These are the states of auto-topup. The ledger stores only the first four. It reports the others
- * when the state is `on` and a payment is unfinished.
+/* These are the states of auto-topup. The ledger stores only the first four. It reports the last
+ * three when the stored state is `on` and a payment is unfinished.
  *   failed    A payment has failed. Auto-topup resumes when an owner pays manually or sends
  *             topup_set.
  *   halted    Money was refunded or disputed. Auto-topup resumes when an owner sends topup_set.
@@ -79,14 +79,15 @@ enum proto_finding { PROTO_FINDINGS(X) };
 enum proto_topup_state { PROTO_TOPUP_STATES(X) };
 #undef X
 
-/* These two return a state's name as a static string, or "?" for an unknown number. */
+/* Returns a payment state's name as a static string, or "?" for an unknown number. */
 const char *proto_payment_state_name(unsigned number);
+/* Returns an auto-topup state's name as a static string, or "?" for an unknown number. */
 const char *proto_topup_state_name(unsigned number);
 
 /* ---- payments ---- */
 /* payment_start begins a payment through Stripe Checkout, and returns its number. The sending edge
- * holds the first try. `cluster` is the UUID of the edge's cluster, as in outbox_lease. save_card
- * keeps the card for auto-topup. `plan` names a plan to buy, if any. */
+ * gets the lease for the first try. `cluster` is the UUID of the edge's cluster, as in
+ * outbox_lease. save_card keeps the card for auto-topup. `plan` names a plan to buy, if any. */
 #define PROTO_FIELDS_payment_start(F)                                                              \
     F(UUID, cluster, 0)                                                                            \
     F(I64, amount, 0)                                                                              \
@@ -108,7 +109,7 @@ PROTO_DECLARE(payment_try)
  * card_saved says that the card is now the customer's default.
  *
  * With `declined` and `rejected`, `charge` is the id of the failed charge, if any. payment_row
- * returns it, so that a later try knows which decline was already counted. */
+ * returns that id, so that a later try knows which decline was already counted. */
 #define PROTO_FIELDS_payment_report(F)                                                             \
     F(U32, payment, 0)                                                                             \
     F(U32, turn, 0)                                                                                \
@@ -145,7 +146,7 @@ PROTO_DECLARE(payment_abandon)
  *   due_us           is when the next try is due or the running one expires, or 0 if no try is
  *                    needed.
  *   cancel           tells the edge not to confirm, but to cancel the intent or expire the session,
- *                    unless it has succeeded.
+ *                    unless the payment has succeeded.
  *   resting          tells the edge not to confirm yet: an event has caused this try during the
  *                    pause after a decline.
  *   plan             names the plan that the payment buys or has extended.
@@ -203,9 +204,9 @@ PROTO_DECLARE(topup_off)
 PROTO_DECLARE(topup_row)
 
 /* ---- plans ---- */
-/* These fields define a plan. The fee and the three limits mean the same as in org_create. A
- * payment of at least `prepayment` buys the plan for `days` days; if both are 0, it is not for
- * sale. While the plan is the default, an org that signs up gets sign_up_credit. */
+/* These fields define a plan. fee_ppm and the three max_* limits mean the same as in org_create. A
+ * payment of at least `prepayment` buys the plan for `days` days; if both fields are 0, the plan is
+ * not for sale. While the plan is the default, an org that signs up gets sign_up_credit. */
 #define PROTO_PLAN_FIELDS(F)                                                                       \
     F(STR, name, PROTO_NAME_MAX)                                                                   \
     F(U32, fee_ppm, 0)                                                                             \
@@ -231,14 +232,14 @@ PROTO_DECLARE(plan_retire)
     F(U32, days, 0)                                                                                \
     F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(plan_assign)
-/* Ends a plan that the org has bought. */
+/* plan_cancel ends a plan that the org has bought. */
 #define PROTO_FIELDS_plan_cancel(F) F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(plan_cancel)
 #define PROTO_FIELDS_plan_row(F) F(U32, plan, 0) PROTO_PLAN_FIELDS(F) F(BOOL, retired, 0)
 PROTO_DECLARE(plan_row)
 
-/* This row describes an org's plan and auto-topup. The fee and the three limits are those that the
- * org's next call will get.
+/* This row describes an org's plan and auto-topup. fee_ppm and the three max_* limits are the
+ * values that will apply to the org's next call.
  *   plan             is empty if the org has no plan.
  *   plan_until_us    is 0 if the plan does not expire.
  *   card             says that a card is saved.

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Defines the limits on what the ledger's state machine stores. The core enforces these numbers,
  * and tools name them in their errors. All nodes must agree on them, so a change needs a new
- * feature level. Each has a row in docs/limits.md.
+ * feature level. Each limit has a row in docs/limits.md.
  */
 #ifndef HOLDFAST_PROTO_BOUNDS_H
 #define HOLDFAST_PROTO_BOUNDS_H
@@ -12,11 +12,12 @@
 enum {
     /* An org may have this many open holds, not counting expired ones. */
     CORE_OPEN_HOLDS_MAX = 100000,
-    /* Once an org has this many open holds, the remaining slots are rationed. A key may take only
-     * as many of them as it leaves free, so that one key cannot starve the others. */
+    /* Once an org has this many open holds, the remaining slots are rationed. An API key gets
+     * another rationed slot only while it has fewer of them than remain free. So one key cannot
+     * starve the others. */
     CORE_OPEN_HOLDS_SCARCE = 50000,
     /* A release that arrives before its reserve is remembered, so that the late reserve is refused.
-     * The ledger remembers this many for an org in ten minutes, and no further ones. */
+     * The ledger remembers at most this many such releases per org in ten minutes. */
     CORE_CANCELLED_MAX = 10000,
     CORE_KEYS_MAX = 100000, /* An org may have this many keys, not counting revoked ones. */
     CORE_TEAMS_MAX = 10000, /* An org may have this many teams. */
@@ -35,18 +36,20 @@ enum {
     CORE_ADDRESS_MAX = 127, /* A node's address may have this many bytes. */
     CORE_SERVICES_MAX = 1000,
     CORE_TOKENS_MAX = 1000, /* An org may have this many admin tokens, not counting revoked ones. */
-    CORE_SESSIONS_MAX = 200,  /* One admin token may start this many sessions a day (UTC). */
-    CORE_CHANGES_MAX = 10000, /* The admins of an org may make this many changes an hour. */
+    CORE_SESSIONS_MAX = 200, /* One admin token may start this many sessions a day (UTC). */
+    /* The admins of an org may make this many changes an hour. Further changes get
+     * LIMIT_REQUESTS, but pausing and revoking still work. */
+    CORE_CHANGES_MAX = 10000,
     /* An operator's session may have this many orgs open. Opening another one closes the oldest. */
     CORE_OPENED_MAX = 16,
     CORE_BLOCKED_MAX = 100000, /* An org may block this many customers. */
-    /* An org may have this many notes on customers, and as many on budget templates. */
+    /* An org may have this many notes on customers, and the same number on budget templates. */
     CORE_NOTES_MAX = 100000,
     CORE_GUARDRAILS_MAX = 64,  /* An org may have this many guardrails. */
     CORE_BINDINGS_MAX = 10000, /* An org may have this many bindings of guardrails. */
     CORE_CHANNELS_MAX = 20,    /* An org may have this many alert channels. */
     CORE_OWNERS_TOLD = 16,     /* At most this many owners get the mail about a payment. */
-    /* An org gets this many alerts a day (UTC). Further ones are dropped. */
+    /* An org gets at most this many alerts a day (UTC). Further ones are dropped. */
     CORE_ALERTS_MAX = 1000,
     /* An org's outbox holds this many waiting or undeliverable items. Further alerts are listed,
      * but not sent. */
@@ -54,8 +57,10 @@ enum {
     CORE_USERS_MAX = 100000, /* An org may have this many users, not counting removed ones. */
     /* A user may have this many personal keys, not counting revoked ones. */
     CORE_PERSONAL_KEYS_MAX = 20,
-    CORE_USER_SESSIONS = 10, /* A user may have this many sessions. Another one ends the oldest. */
-    CORE_USER_CHANGES_MAX = 100, /* A member or viewer may make this many changes an hour. */
+    /* A user may have this many sessions. Starting another session ends the oldest. */
+    CORE_USER_SESSIONS = 10,
+    /* A user with the role member or viewer may make this many changes an hour. */
+    CORE_USER_CHANGES_MAX = 100,
     /* An org may attempt this many invitations a day (UTC). The operator's invitations do not
      * count. */
     CORE_INVITES_MAX = 1000,

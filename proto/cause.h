@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Describes why a call was refused: which budget, limit or rule refused it, and the amounts at that
- * moment. The cause is only for reports. The state machine neither decides by it nor stores it.
+ * moment. The cause is only for reports. The state machine does not store the cause, and bases no
+ * decision on it.
  */
 #ifndef HOLDFAST_PROTO_CAUSE_H
 #define HOLDFAST_PROTO_CAUSE_H
@@ -24,8 +25,8 @@ enum proto_cause_kind { PROTO_CAUSES(X) };
  *   guardrail  `label` is the guardrail's name, and `detector` is 1 + enum proto_detector.
  *
  * `tally` is the id of the `tally` command with which an edge reported the refused call. It is all
- * zero if the call's own reserve is in the log. The ledger fills it in for a report, and ignores it
- * in a command. */
+ * zero if the call's own reserve is in the log. The ledger sets `tally` in the rows of reports, and
+ * ignores the field in commands. */
 enum { PROTO_MAX_cause = 1 };
 #define PROTO_FIELDS_cause(F)                                                                      \
     F(U8, kind, 0)                                                                                 \

@@ -3,11 +3,11 @@
  * claude-opus-5-6 and claude-opus-4-5-20251101 are of one family, gpt-7-pro and gpt-6 are not.
  * The functions are pure.
  *
- * A name has parts between the characters - _ @ : and /. Its version is the first run of numbers
- * with one or two digits: "5-6", "6.3", or the end of a word such as "o3", "v4" and "qwen2.5". A
- * date is 20251101, 2025-11-01, 11-2025, 251101, 2511, 11-01, 1101, or a revision such as 001. A
- * date without a year is dropped from the name, but is not compared. Every other part belongs to
- * the family's name, also a size such as "70b".
+ * A model's name is split into parts at the characters - _ @ : and /. Its version is the first run
+ * of numbers with one or two digits: "5-6", "6.3", or the end of a word such as "o3", "v4" and
+ * "qwen2.5". A date is 20251101, 2025-11-01, 11-2025, 251101, 2511, 11-01, 1101, or a revision such
+ * as 001. A date without a year is dropped from the name, but is not compared. Every other part
+ * belongs to the family's name, including a size such as "70b".
  */
 #ifndef HOLDFAST_PROTO_FAMILY_H
 #define HOLDFAST_PROTO_FAMILY_H

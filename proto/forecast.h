@@ -9,7 +9,8 @@
  *   runs out = now + (limit - spent) / pace
  *
  * Each result is computed with one division, which rounds down. Then a forecast of $1 or more is
- * rounded down to whole cents, but not below `spent`, and the time is rounded up to a whole minute.
+ * rounded down to whole cents, but not below `spent`, and the time `runs out` is rounded up to a
+ * whole minute.
  *
  * A short period gives an unreliable pace. So there is no forecast while counted < wait, unless at
  * least half of the limit is spent.
@@ -25,7 +26,7 @@
     X(1, too_early) /* There is no forecast yet. */                                                \
     X(2, on_track)  /* The forecast is within the limit. */                                        \
     X(3, at_risk)   /* The limit is not reached yet, but the forecast exceeds it. */               \
-    X(4, used_up)   /* The limit is reached. This is reported however early it is. */
+    X(4, used_up)   /* The limit is reached. This takes precedence over too_early. */
 
 #define X(number, name) PROTO_OUTLOOK_##name = (number),
 enum proto_outlook { PROTO_OUTLOOKS(X) };

@@ -2,9 +2,9 @@
  * A *foreign key* is an API key that LiteLLM has made, and that its clients keep using.
  *
  * LiteLLM stores SHA-256 of a key and shows it as `token`. That hash is no secret, so it must not
- * be the ledger's credential. Credential and public part are HMACs of it, under a secret that the
- * importer and the edges share. The file of that secret has the form of vault.key. It is a file of
- * its own, so that the keys outlive `vault replace`.
+ * be the ledger's credential. Instead, the key's credential and its public id are HMACs of that
+ * hash. The importer and the edges share the HMAC secret. The secret's file has the same format as
+ * vault.key, but is a separate file, so that foreign keys still work after `vault replace`.
  */
 #ifndef HOLDFAST_PROTO_FOREIGN_H
 #define HOLDFAST_PROTO_FOREIGN_H
@@ -23,7 +23,7 @@ struct foreign_key {
 
 /* Returns whether the text has the form of LiteLLM's keys: "sk-...", but not "sk-hf-...". */
 bool foreign_is_key(struct proto_str text);
-/* Returns whether this is the public part of a foreign key. */
+/* Returns whether `public_part` is the public id of a foreign key. */
 bool foreign_is_public(struct proto_str public_part);
 /* Derives *out from LiteLLM's hash of a key. Get that hash from the key's text with proto_key_hash,
  * or from LiteLLM's `token` with proto_hex_parse. Returns false, without writing *out, for a

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Computes the SHA-256 of many short messages at once, one in each SIMD lane. Every node hashes
- * every command, and the commands of one entry do not depend on each other.
+ * Computes the SHA-256 of many short messages at once, one in each SIMD lane. This suits the
+ * ledger: every node hashes every command, and the commands of one log entry do not depend on each
+ * other.
  *
  * The results equal those of hash.h, which is used as a fallback where SIMD is slower: for few
  * messages, for long ones, and where the processor's SHA instructions win. Any thread may call

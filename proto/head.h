@@ -33,8 +33,8 @@
     F(HASH, previous, 0)                                                                           \
     F(HASH, hash, 0)
 PROTO_DECLARE(head_row)
-/* These values of the field `of` make the query `heads` list the newest heads first, or only the
- * heads that have not been published yet. */
+/* These are values for the field `of` of the query `heads`. PROTO_HEADS_LATEST lists the newest
+ * heads first. PROTO_HEADS_UNPOSTED lists only the heads that have not been published yet. */
 enum { PROTO_HEADS_LATEST = 1, PROTO_HEADS_UNPOSTED = 2 };
 
 /* head_close makes the ledger write a head at the end of this command's log entry, even if the hour
@@ -42,7 +42,8 @@ enum { PROTO_HEADS_LATEST = 1, PROTO_HEADS_UNPOSTED = 2 };
 #define PROTO_FIELDS_head_close(F) F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(head_close)
 
-/* Computes head->hash from all other fields of the head, and returns it. */
+/* Returns the hash of all fields of the head except `hash`. The result is the value that belongs in
+ * head->hash. */
 struct proto_hash proto_head_hash(const struct proto_head_row *head);
 
 struct proto_ending {

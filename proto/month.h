@@ -13,7 +13,8 @@ enum { PROTO_MONTH_FIRST = 197001, PROTO_MONTH_LAST = 999912 };
 /* This row describes the month from since_us to until_us. now_us is the ledger's current time.
  * `booked` is false if the month began before PROTO_LEVEL_BILLING, and all amounts are then 0.
  * `opening` and `closing` are the balance (available + promo + held - drawn) at the month's start
- * and end. promo, held and drawn are taken at the end. For the current month, the end is now.
+ * and end. promo (promotional credit), held and drawn (the used part of the credit line) are the
+ * amounts at the month's end. For the current month, the end is now.
  *
  *   closing = opening + payments + grants - refunds - chargebacks + reversed + written_off
  *             - spend - fee + given_back */

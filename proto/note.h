@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A *note* (F58) stores what another gateway knows about a key, a team, a customer or a budget
- * template. A note has that gateway's id, and a text. The ledger reads neither, and no call depends
- * on a note.
+ * A *note* (F58) stores what another gateway knows about a *subject*: an API key, a team, a
+ * customer or a budget template. A note has the subject's id in that gateway, and a text. The
+ * ledger interprets neither, and no call depends on a note.
  *
  * The import from LiteLLM and the LiteLLM-compatible routes use notes as follows. The text is a
  * JSON object, at least `{}`. Each field has LiteLLM's name and type, and is left out if it is null
- * or empty. Dollars are numbers.
+ * or empty. Dollar amounts are JSON numbers.
  *
  *   kind      id                           fields
  *   key       `token`: SHA-256 of the      user_id, metadata, tags, key_name, budget_id,
@@ -19,16 +19,18 @@
  *                                          tpm_limit, max_parallel_requests
  *
  * `spend` is what was spent before the import. `team_alias` takes precedence over the team's name.
- * `budget_duration` is LiteLLM's own text, as "30d". The values of a template are copied to the
- * keys and customers that name it in `budget_id`. All else is in the ledger's own records:
+ * `budget_duration` is LiteLLM's own text, such as "30d". The values of a template are copied to
+ * the keys and customers that name it in `budget_id`. LiteLLM's other fields map to the ledger's
+ * own records:
  *
  *   key_alias     the key's label         max_budget   a hard_block budget of the subject
  *   expires       the key's expiry        soft_budget  an alert_only budget of the subject
  *   models        its list of models      rpm_limit, tpm_limit, max_parallel_requests: its limit
  *   blocked       of key_set, team_set, or customer_block
  *
- * A key that needs more than key_create gives is made `blocked`. It then gets its budgets, its
- * limit and its note, and key_set unblocks it. So it never works without them.
+ * If a key needs settings that key_create cannot set, the key is created `blocked`. It then gets
+ * its budgets, its rate limit and its note, and key_set unblocks it. So the key never works without
+ * those settings.
  */
 #ifndef HOLDFAST_PROTO_NOTE_H
 #define HOLDFAST_PROTO_NOTE_H
@@ -70,13 +72,14 @@ PROTO_DECLARE(note_put)
 /* The query `notes` returns subjects with their notes. Its field `of` must be an enum
  * proto_note_kind, or the answer is MALFORMED.
  *   - Without `name` it lists all live keys or teams, also those without a note, or all notes of
- *     customers or templates. These are numbered from 1 without gaps: the last one takes the number
- *     of one that is deleted.
+ *     customers or templates. The notes of customers or templates are numbered from 1 without gaps:
+ *     when a note is deleted, the last note takes its number.
  *   - With PROTO_NOTES_ONE added to `of`, it returns only the subject whose number is in `after`.
- *   - With `name` it returns the subject whose note has this id. If no note has it, `name` may also
- *     be a key's `cred` in lower-case hex, or a customer that has a budget, a limit or a block.
- * An API key that asks gets only its own row, and FORBIDDEN for another kind. A deleted org answers
- * ORG_DELETED. */
+ *   - With `name` it returns the subject whose note has this id. If no note has the id, `name` may
+ *     also be a key's `cred` in lower-case hex, or a customer that has a budget, a rate limit or a
+ *     block.
+ * If an API key sends the query, it gets only its own row, or FORBIDDEN if the kind is not `key`.
+ * For a deleted org, the answer is ORG_DELETED. */
 enum { PROTO_NOTES_ONE = 0x100 };
 
 /* This row describes a subject with its note. The fields from `cred` to `spent` are set only for a

@@ -26,12 +26,12 @@ enum {
      * time. */
     PROTO_INVITE_DAYS = 7,
     PROTO_INVITE_DAYS_MAX = 30,
-    /* This is the default of an org's key_days: how long the personal keys of a user who must use
-     * SSO work without a sign-in. */
+    /* This is the default of the org's setting key_days. If a user must use SSO, the user's
+     * personal API keys stop working after key_days without a sign-in. */
     PROTO_KEY_DAYS = 30,
     PROTO_KEY_DAYS_MAX = 3650,
-    /* Users are warned this many days before their keys stop. If key_days is no longer than this,
-     * half of key_days is used. */
+    /* Users are warned this many days before their personal API keys stop working. If key_days is
+     * at most PROTO_NOTICE_DAYS, the warning period is half of key_days instead. */
     PROTO_NOTICE_DAYS = 7,
     PROTO_MAILED_LINK_S = 1200,
 };
@@ -55,8 +55,10 @@ enum {
  *   team          The user has moved to another team.
  *   no_rule       No SSO rule gave the user a role at the last sign-in by SSO.
  *   idle          The user's last sign-in by SSO is more than the org's key_days ago.
- *   sso_only      The org requires SSO, and the user has not connected it within key_days.
- *   no_admin      The token's creator is no longer an owner or admin, or has left the org since.
+ *   sso_only      The org requires SSO, and the user has not linked an SSO identity within
+ *                 key_days.
+ *   no_admin      The token's creator is no longer an owner or admin, or has left the org since
+ *                 creating the token.
  *   blocked       An admin has blocked the user. The error code is KEY_BLOCKED.
  *   team_blocked  An admin has blocked the key's team. The error code is KEY_BLOCKED. */
 /* clang-format off */
@@ -134,11 +136,11 @@ PROTO_DECLARE(invite_accept)
 /* member_set changes the fields that the mask `given` selects (fields.h). The mask must not be 0.
  *   detach_sso  removes the user's SSO identity.
  *   sign_out    ends all sessions of the user.
- *   models      is the user's list of allowed models (access.h). Only owners may change their own
- *               list; others get FORBIDDEN.
+ *   models      is the user's list of allowed models (access.h). A user who is not an owner gets
+ *               FORBIDDEN for changing their own list.
  *   blocked     leaves the user only a viewer's rights, and the personal keys get KEY_BLOCKED.
- *               Changing it needs the same rights as changing the role. Users who try it on
- *               themselves get FORBIDDEN. */
+ *               Changing `blocked` needs the same rights as changing the role. Users who try to
+ *               block or unblock themselves get FORBIDDEN. */
 #define PROTO_FIELDS_member_set(F)                                                                 \
     F(U32, member, 0)                                                                              \
     F(U8, role, 0)                                                                                 \
@@ -184,8 +186,8 @@ PROTO_DECLARE(account_set)
     F(SECRET, vault, 0)                                                                            \
     F(SECRET, proof, 0)
 PROTO_DECLARE(password_set)
-/* sessions_end ends the sender's session with this number. The number 0 ends all sessions except
- * the current one. */
+/* sessions_end ends the sender's session whose id is `session`. If `session` is 0, it ends all of
+ * the sender's sessions except the current one. */
 #define PROTO_FIELDS_sessions_end(F) F(U32, session, 0)
 PROTO_DECLARE(sessions_end)
 
@@ -210,18 +212,18 @@ PROTO_DECLARE(people_set)
 PROTO_DECLARE(org_delete)
 
 /* ---- signing in: sent by a service with the right `people` ---- */
-/* The result of link_ask has one of these values as its `created` number. It tells the service
- * which mail to send. */
+/* The result of link_ask has one of these values in `created`. The value tells the service which
+ * mail to send. */
 enum proto_letter {
-    /* Mail a sign-in link. The command's `secret` is valid for session_start for
-     * PROTO_MAILED_LINK_S. */
+    /* Mail a sign-in link. session_start accepts the command's `secret` for PROTO_MAILED_LINK_S
+     * seconds. */
     PROTO_LETTER_LINK = 1,
     /* Mail an offer to sign up. The address belongs to no org, and the command has set sign_up. */
     PROTO_LETTER_SIGN_UP = 2,
     PROTO_LETTER_USE_SSO = 3,
 };
 /* link_ask requests a sign-in mail for an address. No mail may be sent if the result is NOT_FOUND
- * (there is no account) or LIMIT_REQUESTS (the address has just had a mail). */
+ * (there is no account) or LIMIT_REQUESTS (a mail was just sent to the address). */
 #define PROTO_FIELDS_link_ask(F)                                                                   \
     F(SECRET, vault, 0)                                                                            \
     F(HASH, person, 0)                                                                             \
@@ -284,9 +286,10 @@ PROTO_DECLARE(vault_replace)
  *   removed       is set if both `role` and `scim` are 0.
  *   address       is empty if it was erased.
  *   keys          counts the personal keys that are not revoked.
- *   stop          says why all these keys have stopped (enum proto_key_stop), or is 0.
+ *   stop          says why all the user's personal keys have stopped (enum proto_key_stop), or is
+ *                 0.
  *   signed_in_us  is the time of the last sign-in.
- *   spent         is the total of all personal keys that the user has ever had.
+ *   spent         is the total spending of all personal keys that the user has ever had.
  *   stops_us      is when the keys will stop without a sign-in, as in key_row.
  *   scim          is an enum proto_scim_state, or 0. */
 #define PROTO_FIELDS_member_row(F)                                                                 \
@@ -312,8 +315,8 @@ PROTO_DECLARE(member_row)
 
 /* This row describes one invitation. `state` is an enum proto_invite_state, and `ended` says that
  * it is not pending. `mail` is an enum proto_mail_state, and `note` says why the last attempt to
- * send the mail failed. maker and maker_address identify the inviter; maker is 0 if that was not a
- * user. */
+ * send the mail failed. maker and maker_address identify the inviter; maker is 0 if the inviter was
+ * not a user. */
 #define PROTO_FIELDS_invite_row(F)                                                                 \
     F(U32, invite, 0)                                                                              \
     F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \
@@ -332,8 +335,8 @@ PROTO_DECLARE(invite_row)
 
 /* This row holds an org's settings and counts of users. `title` is the org's name if no title is
  * set. without_sso counts the members who have no SSO identity. invites_left is how many more
- * invitations the org may attempt today. `models` and operator_models are the lists of allowed
- * models that the org and the operator have set. */
+ * invitations the org may attempt today. `models` is the list of allowed models that the org has
+ * set, and operator_models is the list that the operator has set. */
 #define PROTO_FIELDS_people_row(F)                                                                 \
     F(STR, title, PROTO_NAME_MAX)                                                                  \
     F(U8, invite_days, 0)                                                                          \

@@ -32,8 +32,8 @@ struct proto_str proto_plain_word(const char *words, struct proto_str s);
 bool proto_plain_integer(struct proto_str s, int64_t *number);
 
 /* Removes the next item from *list, and returns it trimmed. Each byte of `separators` ends an item.
- * An item may be empty, but a separator at the list's end adds none. The list has ended when
- * list->n is 0. */
+ * An item may be empty, but a separator at the list's end does not add an empty item. The list has
+ * ended when list->n is 0. */
 struct proto_str proto_plain_item(struct proto_str *list, const char *separators);
 
 #endif

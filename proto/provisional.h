@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A model that has no price yet can get a *provisional* price (F79), if it is newer than all priced
- * models of its family. It is charged by the price row of the newest of them, multiplied by
- * PROTO_PROVISIONAL_FACTOR. The *surplus* is what that charges above the true price. Three commands
- * take part:
+ * models of its family. The provisional price is the price row of the family's newest priced model,
+ * multiplied by PROTO_PROVISIONAL_FACTOR. The *surplus* is the amount charged above the true price.
+ * Three commands take part:
  *
- *   reserve   names that row as `like`. The ledger accepts it if the org has provisional_prices.
+ *   reserve   names that price row in `like`. The ledger accepts the row if the org has enabled
+ *             provisional_prices.
  *   settle    has the factor in factor_ppm. The usage store keeps the call's units from then on.
  *   rebate    gives back the surplus of some such calls, once the catalogue has the true price. The
  *             usage store then forgets these calls.
@@ -29,8 +30,8 @@ enum {
  * refunded yet.
  *   id         identifies the call's record in the usage store.
  *   time_us    is when the call began.
- *   share      is equal for calls that one rebate can refund together. They have the same day, key,
- *              customer, provider, model, `price` and `estimated`.
+ *   share      identifies a group of calls that one rebate can refund together. The calls of a
+ *              group have the same day, key, customer, provider, model, `price` and `estimated`.
  *   price      is the name that was missing from the price catalogue.
  *   like       names the price row that was used instead.
  *   paid, fee  are what the org has paid for the call, less adjustments.
@@ -38,8 +39,9 @@ enum {
  * excludes the provisional factor.
  *
  * With PROTO_PROVISIONAL_MODELS, a row sums the calls of one `price` and `provider` that the
- * provider has answered with success. It has only these two, `calls`, `paid`, and the `like`,
- * `model` and time_us of the first call. The rows with the most calls come first. */
+ * provider has answered with success. Such a row sets only `price`, `provider`, `calls`, `paid`,
+ * and the `like`, `model` and time_us of the first call. The rows with the most calls come
+ * first. */
 #define PROTO_FIELDS_provisional_row(F)                                                            \
     F(U64, id, 0)                                                                                  \
     F(I64, time_us, 0)                                                                             \

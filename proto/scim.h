@@ -2,9 +2,9 @@
  * Defines the commands and the query with which an org's identity provider manages users through
  * SCIM. ledger/core/scim.c has the rules.
  *
- * The ledger keeps an *entry* for each such person, under the member's number. It cannot read the
- * person's attributes. An edge that has the vault key sends them encrypted, or as keyed hashes
- * (ids):
+ * The ledger keeps an *entry* for each such person, under the person's member number. The ledger
+ * cannot read the person's attributes. An edge that has the vault key sends them encrypted, or as
+ * keyed hashes (ids):
  *   profile      holds the encrypted attributes.
  *   user_name    is the id of userName, which is unique in the org.
  *   external_id  is the id of externalId, or all zero if there is none.
@@ -37,8 +37,8 @@ enum proto_scim_turn { PROTO_SCIM_KEEP, PROTO_SCIM_ACTIVATE, PROTO_SCIM_DEACTIVA
 /* scim_put creates or changes an entry, and returns the member's number.
  *   member   is 0 to create an entry. Only then are `person` and `address` set, to identify the
  *            person.
- *   alias    is the address id of userName. If no member has the address `person`, a member with
- *            this address gets the new entry.
+ *   alias    is the address id of userName. If no member has the address `person`, the member with
+ *            the address `alias` gets the new entry.
  *   turn     says whether to activate or deactivate the person (enum proto_scim_turn).
  *   name     replaces the member's name, unless it is empty.
  *   profile  replaces the attributes, unless it is empty.
@@ -63,7 +63,7 @@ PROTO_DECLARE(scim_delete)
  * `profile` is empty if none is stored. The query has three forms:
  *   - With `name`, it returns at most one row. `name` holds two ids in hex. The first is looked up
  *     among the entries. The second is an address id, which finds a member without an entry.
- *   - With `of`, it returns the row of the member with this number, if there is one.
+ *   - With `of`, it returns the row of the member whose number is `of`, if there is one.
  *   - Otherwise it scans the next PROTO_SCIM_SCAN member numbers, and returns up to PROTO_SCIM_PAGE
  *     rows. The upper 32 bits of `after` say how many rows to skip. An extra last row has member 0,
  *     and its `counted` is the number of users in the scanned range. */

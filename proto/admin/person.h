@@ -2,15 +2,15 @@
  * Handles people's e-mail addresses, names and sign-in links in requests. Addresses and names need
  * the vault, the key that encrypts them.
  *
- * A function that returns bool returns false if it refuses the request. Its error then names the
- * request's field `member`.
+ * A function that returns bool returns false if it refuses the request. The parameter `member` is
+ * the name of the request's JSON field, for the error message.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_PERSON_H
 #define HOLDFAST_PROTO_ADMIN_PERSON_H
 
 #include "proto/admin/admin.h"
 
-/* Refuses the request if the reader has no vault. */
+/* Refuses the request if `r` has no vault key. */
 bool admin_needs_vault(struct admin_reader *r, const char *member);
 /* Computes the id of an e-mail address in hex, as the queries `members` and `invites` take it. If
  * r->find is NULL, the address is only validated. */

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Explains in words why the ledger refused a command or a query.
  *
- * A result is part of the hash chain, so no details can be added to it, and some codes have several
- * causes. For those, admin_cause_query() names a query whose rows tell the causes apart. The caller
- * sends that query, and passes each row to admin_cause_row(). Without the rows, the message lists
- * all possible causes.
+ * Some error codes have several causes. The ledger cannot add details to a result, because results
+ * are part of its hash chain. So admin_cause_query() names a query whose rows tell
+ * the causes apart. The caller sends that query, and passes each row to admin_cause_row(). Without
+ * the rows, the message lists all possible causes.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_REFUSAL_H
 #define HOLDFAST_PROTO_ADMIN_REFUSAL_H
@@ -14,17 +14,19 @@
 
 /* These facts help to explain a refusal. A zeroed struct means that none are known. */
 struct admin_cause {
-    /* The next fields describe the caller, as the query `whoami` tells. */
+    /* The fields from `role` to `org` describe the sender of the refused request. They come from
+     * the query `whoami`. */
     uint8_t role, gives;
     uint32_t rights, member;
     bool invitation; /* The caller's credential is an invitation link. */
     bool blocked;    /* The member who owns the credential is blocked. */
     struct proto_uuid org;
-    /* `stop` is the field `next` of a refused query's answer, which tells why a credential is
-     * stopped. `web_url` is the dashboard's URL, or NULL if it is unknown. */
+    /* `stop` says why the credential has stopped working (enum proto_key_stop). It comes from the
+     * field `next` of the refused query's answer. */
     uint64_t stop;
+    /* This is the dashboard's URL, or NULL if it is unknown. */
     const char *web_url;
-    /* The next fields count the org's budgets that are not deleted. */
+    /* The remaining fields describe the org's budgets. Deleted budgets are left out. */
     uint32_t budgets;    /* This count leaves out the budgets of revoked keys. */
     uint32_t of_revoked; /* This many budgets belong to revoked keys. */
     uint32_t of_subject; /* This many budgets have the same subject as the command. */
@@ -39,10 +41,11 @@ uint8_t admin_cause_query(const struct proto_command *command, unsigned code);
 void admin_cause_row(struct admin_cause *cause, const struct proto_command *command, unsigned query,
                      const union admin_row *row);
 
-/* These functions write the message to `why`. `dashes` is put before each field's name: "--" for a
- * command line, or "". */
+/* Writes to `why` the message for a refused command. `dashes` is put before each field name in the
+ * message: pass "--" for a command line, and "" otherwise. */
 void admin_refusal(const struct proto_command *command, const struct proto_result *result,
                    const struct admin_cause *cause, const char *dashes, char why[ADMIN_WHY_MAX]);
+/* Works like admin_refusal(), but for a refused query. */
 void admin_query_refusal(const struct proto_query *query, unsigned code,
                          const struct admin_cause *cause, const char *dashes,
                          char why[ADMIN_WHY_MAX]);

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads a list of people from CSV, as spreadsheets and HR systems save it. It marks the rows of people
- * who have left. import.c judges all others.
+ * Reads a list of people from CSV, as spreadsheets and HR systems save it. The reader marks the
+ * rows of people who have left the company. import.c validates the other rows.
  *
- * - The separator is the one that a first line "sep=;" names. Otherwise it is that of , ; tab and |
- *   which gives the most addresses.
- * - A header row names the columns (sheet_words.h). What is above it is skipped. Without one, role and
- *   team follow the column of the first address.
+ * - A first line such as "sep=;" sets the separator. Without that line, the reader tries comma,
+ *   semicolon, tab and |, and uses the one that yields the most e-mail addresses.
+ * - A header row names the columns (sheet_words.h). Rows above the header are skipped. Without a
+ *   header, role and team are read from the two columns after the first address.
  * - If it is not clear which column has the people's own addresses, the file is refused.
  * - Blank rows, repeated header rows and other columns are skipped.
  */
@@ -40,8 +40,9 @@ struct admin_sheet {
 char *admin_sheet_file(const char *path, char why[BASE_TYPED_WHY]);
 
 /* Returns the people as a JSON array of {line, email, role, team}. The strings are trimmed, and
- * have no control characters. A row that must be skipped also has `why`. Returns NULL and fills
- * sheet->why if the text is malformed or ambiguous, or has no rows or too many. */
+ * have no control characters. A row that must be skipped also has the field `why`, with the reason.
+ * Returns NULL and fills sheet->why if the text is malformed or ambiguous, or has no rows or too
+ * many. */
 yyjson_mut_val *admin_sheet_read(yyjson_mut_doc *doc, struct proto_str text,
                                  struct admin_sheet *sheet);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The words in exports of HR systems and directories: what a column's name means, and whether a cell
- * says that the person has left. Case, accents and punctuation are ignored. It does no I/O.
+ * Interprets the words in exports of HR systems and directories: what a column's name means, and
+ * whether a cell says that the person has left. Case, accents and punctuation are ignored. The
+ * functions do no I/O.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_SHEET_WORDS_H
 #define HOLDFAST_PROTO_ADMIN_SHEET_WORDS_H
@@ -22,8 +23,8 @@ enum sheet_kind {
     SHEET_UNKNOWN,
 };
 
-/* An email column with this rank or a higher one has a name such as "Login", so it may hold
- * something else. */
+/* Ranks from this value up (see sheet_name.rank) mark email columns with a vague name, such as
+ * "Login". Such a column may hold something other than addresses. */
 enum { SHEET_RANK_VAGUE = 100 };
 
 struct sheet_name {

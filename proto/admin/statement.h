@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This header has what the org's monthly statement (statement_org.c) and a reseller's invoices
- * (invoice.c) share (F70). statement.c reads the request, queries the ledger, and checks that usage
- * and money agree. The header is private to proto/admin.
+ * Declares the code shared by the org's monthly statement (statement_org.c) and a reseller's
+ * invoices (invoice.c) (F70). statement.c reads the request, queries the ledger, and checks that
+ * the recorded usage matches the money charged. The header is private to proto/admin.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_STATEMENT_H
 #define HOLDFAST_PROTO_ADMIN_STATEMENT_H
@@ -17,7 +17,7 @@ enum {
 /* A line sums the calls of one team, key or customer to one model. The document's `list` is an
  * array of lines. */
 struct statement_line {
-    uint32_t number;  /* This is the number of the team or key, or 0 if there is none. */
+    uint32_t number;  /* This is the id of the team or API key, or 0 if there is none. */
     const char *name; /* This is the name of the team, key or customer. */
     const char *model;
     int64_t spent, calls, input_tokens, output_tokens;
@@ -25,11 +25,12 @@ struct statement_line {
 
 struct statement {
     unsigned step;
-    /* Invoices are made out by PROTO_BY_customer, PROTO_BY_team or PROTO_BY_key. For the org's own
-     * statement this is 0. */
+    /* `subject` says who gets an invoice: PROTO_BY_customer, PROTO_BY_team or PROTO_BY_key. It is 0
+     * for the org's own statement. */
     unsigned subject;
     struct proto_month_row month;
-    /* This is the same month's row as it was before the usage was read. */
+    /* The month's totals are read both before and after the usage. `earlier` is the first reading,
+     * and `month` is the latest. */
     struct proto_month_row earlier;
     struct proto_span added; /* The lines cover this period. */
     int64_t usage;           /* The whole org has spent this much, according to the usage store. */
@@ -41,8 +42,9 @@ static inline struct statement_line *statement_lines(const struct admin_document
     *n = d->list.end / sizeof(struct statement_line);
     return (void *)d->list.base;
 }
-/* Returns whether the line sums calls whose names the usage store had no room for. The model is
- * compared, too, because a client could give a real customer that placeholder name. */
+/* Returns whether this is the line "(too many names)", into which the usage store merges calls when
+ * it has no room for more names. The model is compared, too, because a client could give a real
+ * customer that name. */
 static inline bool statement_is_folded(const struct statement_line *line)
 {
     return strcmp(line->name, "(too many names)") == 0 && strcmp(line->model, line->name) == 0;
@@ -87,17 +89,21 @@ static inline void statement_print_days(const struct admin_document *d, struct p
     proto_text_put(t, ")");
 }
 
-/* The two functions named *_write complete d->out from the sorted lines. Those named *_lay_out and
- * *_table implement the callbacks of struct admin_author. */
+/* Completes the org's statement in d->out from the sorted lines. */
 void statement_org_write(struct admin_document *d);
+/* Lays out the org's statement for printing. It is a callback of struct admin_author. */
 void statement_org_lay_out(const struct admin_document *d, struct paper *p);
+/* Returns the org's statement as a table. It is a callback of struct admin_author. */
 yyjson_mut_val *statement_org_table(const struct admin_document *d,
                                     const struct admin_field **columns);
 
 /* Checks the request's fields that only invoices have. Returns false if it refuses the request. */
 bool invoice_check(struct admin_reader *r, bool is_invoice);
+/* Completes the invoices in d->out from the sorted lines. */
 void invoice_write(struct admin_document *d);
+/* Lays out the invoices for printing. It is a callback of struct admin_author. */
 void invoice_lay_out(const struct admin_document *d, struct paper *p);
+/* Returns the invoices as a table. It is a callback of struct admin_author. */
 yyjson_mut_val *invoice_table(const struct admin_document *d, const struct admin_field **columns);
 
 #endif

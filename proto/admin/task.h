@@ -7,7 +7,8 @@
  *                                       +-> a document (document.h), or an import (import.h)
  *
  * Each of these parts is a chain of stages. A stage is a function that ends by asking for a step,
- * such as a query, and names the stage that follows the step. If it asks for none, the task ends.
+ * such as a query, and names the stage that follows the step. If a stage asks for no step, the task
+ * ends.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_TASK_H
 #define HOLDFAST_PROTO_ADMIN_TASK_H
@@ -17,7 +18,8 @@
 #include "proto/admin/names.h"
 
 enum {
-    ADMIN_TASK_NAMES = 4,               /* A request with more names to look up is refused. */
+    /* A request is refused if it needs more name lookups than this. */
+    ADMIN_TASK_NAMES = 4,
     ADMIN_NO_ANSWER = PROTO_CODE_COUNT, /* This code means that the ledger did not answer. */
 };
 
@@ -44,7 +46,8 @@ struct admin_task {
     admin_stage *then; /* This stage runs next. A whole operation begins with admin_task_read. */
     const struct admin_noun *noun;
     const struct admin_operation *op;
-    /* The caller sets the reader's options, its `doc`, and as its `object` the JSON request. */
+    /* The caller sets the reader's options and reader.doc, and puts the JSON request in
+     * reader.object. */
     struct admin_reader reader;
     yyjson_mut_val *out; /* The task writes its JSON answer into this object. */
     struct proto_uuid org;
@@ -56,7 +59,7 @@ struct admin_task {
     int64_t limit;      /* A list has at most this many rows; 0 means no limit. */
     bool one_page;      /* A list in JSON ends after one page, and gets the cursor `next`. */
     bool names_file;    /* The output is a download, so the task fills `names` for its file name. */
-    uint32_t own_key;   /* If an API key sent the request, this is the key's number. */
+    uint32_t own_key;   /* If an API key sent the request, this is that key's id. */
     uint32_t key_owner; /* If not 0, key labels are looked up only among this member's keys. */
     struct admin_shelf *shelf; /* The notices use this cache of names, unless it is NULL. */
 
@@ -64,15 +67,16 @@ struct admin_task {
     struct proto_query query;
     admin_on_result *on_result;
     struct base_buf output;
-    /* If this is set, the caller passes refusals and time-outs of the ledger on to the task.
-     * Otherwise the caller reports them itself, and closes the task. */
+    /* If takes_failures is set, the caller must pass the ledger's refusals and time-outs on to the
+     * task. Otherwise the caller reports them itself, and closes the task. */
     bool takes_failures;
     uint64_t next;            /* This is the cursor of the next page, or 0 after the last page. */
     struct proto_query asked; /* This is the query that the request describes. */
     struct admin_period period;
     struct admin_file_names names;
     /* A failed task has an error code, an HTTP status and a message. If a field of the request is
-     * wrong, `field` names it, and the message continues that name, as in " is missing". */
+     * wrong, `field` names it, and `why` is the text to print after that name, such as
+     * " is missing". */
     const char *error, *field;
     int status;
     char why[ADMIN_WHY_MAX];
@@ -84,13 +88,18 @@ struct admin_task {
     unsigned code;            /* This is the code of the last answer, or ADMIN_NO_ANSWER. */
     bool by_page;             /* The next stage runs after one page, instead of after all pages. */
     struct proto_str encoded; /* These are the bytes of the row that `on_row` is given. */
-    bool keeps_spaces;        /* Stored calls match the filter with the spaces around its names. */
+    /* If true, the names in the query's filter are not trimmed, because some stored calls match
+     * them with their surrounding spaces. */
+    bool keeps_spaces;
     struct admin_lookup lookup;
-    uint32_t found[ADMIN_TASK_NAMES]; /* The request's names stand for these numbers, in order. */
+    /* These are the ids that were found for the request's names, in order. */
+    uint32_t found[ADMIN_TASK_NAMES];
     unsigned n_found, n_used;
-    uint32_t wanted_budget; /* If not 0, the reader waits for the row of this budget. */
+    /* This is the id of a budget that must be fetched before the request can be parsed, or 0. */
+    uint32_t wanted_budget;
     struct proto_budget_row budget;
-    /* A document, an import or an advice keeps its state in `own`, which `release` frees. */
+    /* The code for documents, imports and notices keeps its state in `own`. `release` frees that
+     * state. */
     void *own;
     void (*release)(void *own);
 };
@@ -100,7 +109,7 @@ struct admin_task {
 /* Runs stages until one asks for a step. `level` is the cluster's feature level. */
 enum admin_task_step admin_task_next(struct admin_task *t, uint32_t level);
 /* Gives the task one page, or NULL if the ledger did not answer. Returns false if a row cannot be
- * decoded. The caller treats that like a refusal: see `takes_failures`. */
+ * decoded. The caller treats such a failure like a refusal by the ledger: see `takes_failures`. */
 bool admin_task_answer(struct admin_task *t, struct proto_answer *answer);
 /* Returns the format, columns and period with which the task exports its list. */
 struct admin_export admin_task_export(const struct admin_task *t);
@@ -113,7 +122,7 @@ void admin_task_close(struct admin_task *t);
 admin_stage admin_task_read;
 /* Finishes the lookup that was begun in `lookup`. Then runs the operation, if `op` is set. */
 admin_stage admin_task_look_up;
-/* Answers the query in `asked`, with its period and its notices. */
+/* Runs the query in `asked`: finds its period, lists its rows, and adds the notices. */
 admin_stage admin_task_list;
 /* Writes the rows of the query in `asked` to `out`, without a period or further notices. */
 admin_stage admin_task_rows;

@@ -15,7 +15,7 @@ struct tzif_change {
 };
 
 /* Writes the UTC offset at `from_s` and then each later change to `out`, at most `max` entries in
- * all. Returns their number, or 0 if the file is damaged or counts leap seconds. */
+ * all. Returns the number of entries, or 0 if the file is damaged or counts leap seconds. */
 unsigned tzif_changes(struct proto_str file, int64_t from_s, struct tzif_change *out, unsigned max);
 
 #endif

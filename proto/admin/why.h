@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Explains why a call was refused, in two JSON fields of its row in the report `calls`. CSV does
- * not have them.
+ * Explains why a call was refused, by adding two JSON fields to the call's row in the report
+ * `calls`. The CSV form of the report has neither field.
  *
  * The field `why` has sentences for people: they name the budget, limit or rule, and its figures.
  * The field `refusal` has the same figures for programs, if they were recorded.

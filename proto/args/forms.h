@@ -7,10 +7,11 @@
 
 #include "proto/args/args.h"
 
-/* These strings name the git commit of the build, and its date. cmake/Commit.cmake defines them for
- * the shipped programs. In other programs they are NULL. */
+/* This string names the git commit of the build. cmake/Commit.cmake defines it for the shipped
+ * programs. In other programs it is NULL. */
 extern const char args_commit[] __attribute__((weak));
-/* The date has the form "2026-11-22", and is empty if it is unknown. */
+/* This is the date of the build's commit, such as "2026-11-22", or is empty if the date is unknown.
+ * Like args_commit, it is NULL in programs that are not shipped. */
 extern const char args_commit_date[] __attribute__((weak));
 
 /* Prints one man page (section 1) that covers all commands of the program. */

@@ -20,8 +20,8 @@ bool base_is_loopback_name(const char *host);
 
 /* Warns through base_conf_tell if listening on this host probably binds to loopback by accident.
  * `key` names the setting to fix, such as "[node] metrics". Set `needed` if other machines are
- * known to connect. Without it, only the machine's own name and names for 127.0.1.1 cause a
- * warning. */
+ * known to connect. If `needed` is false, only the machine's own name and names for 127.0.1.1 cause
+ * a warning. */
 void base_warn_of_loopback(const char *key, const char *host, uint16_t port, bool needed);
 
 #endif

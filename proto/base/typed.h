@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Reads all text that users supply: configuration, keys, PEM, catalogues, word lists and prompts.
- * It gives the same text however an editor, a shell or a spreadsheet has saved it.
+ * The result is the same no matter how an editor, a shell or a spreadsheet has saved the text.
  *
- * - A file may be UTF-8, or UTF-16 with a byte order mark in either order. The result is UTF-8.
+ * - A file may be UTF-8, or UTF-16 (big- or little-endian) with a byte order mark. The result is
+ *   UTF-8.
  * - A byte order mark is dropped at the start of any line, because files get joined by cat.
  * - CRLF and CR become LF. Lines keep their numbers.
  *
  * The result is a C string without embedded NULs. Free it with base_typed_free or free. On failure
  * the result is NULL, and errno is EILSEQ, EFBIG, ENOMEM or the error from reading the file. `why`
  * then has the cause without the file's name, such as "line 2 is not UTF-8 (byte 0xFC): save the
- * file as UTF-8". It never quotes the text.
+ * file as UTF-8". `why` never quotes the input.
  */
 #ifndef HOLDFAST_PROTO_BASE_TYPED_H
 #define HOLDFAST_PROTO_BASE_TYPED_H
@@ -29,11 +30,11 @@ char *base_typed_read_loose(const char *path, size_t max, size_t *n, char why[BA
  * shell would have dropped its zero bytes. */
 char *base_typed_value(const char *bytes, size_t size, size_t *n, char why[BASE_TYPED_WHY]);
 
-/* Reads a key or a token from a file. Returns the file's first word without surrounding quotes,
- * which may be empty. */
+/* Reads a key or a token from a file. Returns the file's first word without surrounding quotes. The
+ * result may be empty. */
 char *base_typed_key_file(const char *path, size_t max, char why[BASE_TYPED_WHY]);
-/* Extracts a key from a string, such as an environment variable. Returns the first non-blank line,
- * without surrounding whitespace and quotes. A NULL value counts as empty. */
+/* Extracts a secret key or a token from a string, such as an environment variable. Returns the
+ * first non-blank line, without surrounding whitespace and quotes. A NULL value counts as empty. */
 char *base_typed_key(const char *value, char why[BASE_TYPED_WHY]);
 /* Overwrites the text with zeros, because it may be a secret, and frees it. */
 void base_typed_free(char *text);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Reads ctl.conf, which `holdfastctl init` and `setup` write. All tools use this reader, so they
- * accept the same keys.
+ * accept the same settings.
  *
  *   [ledger]                      see cluster_conf.h
  *   [operator]
@@ -30,13 +30,13 @@ struct ctl_conf {
     char org[PROTO_NAME_MAX + 1];  /* The default org is empty if ctl.conf does not set it. */
 };
 
-/* Says whether an unknown key in the file is an error or is ignored. */
+/* Says whether an unknown setting in the file is an error or is ignored. */
 enum ctl_conf_others { CTL_CONF_REFUSE_OTHERS, CTL_CONF_IGNORE_OTHERS };
 
 /* Loads ctl.conf. `path` names the file or its directory. If it is NULL, the search order is
  * $HOLDFAST_CTL_CONF, ./ctl.conf, the user's directory (ctl_conf_user_dir), and
- * CTL_CONF_SYSTEM_DIR. For root, the last two are swapped. Returns 0 or a negative code. Close *out
- * in either case. */
+ * CTL_CONF_SYSTEM_DIR. For root, the last two are swapped. Returns 0 or a negative code. Call
+ * ctl_conf_close(out) even after a failure. */
 __attribute__((warn_unused_result)) int ctl_conf_load(struct ctl_conf *out, const char *path,
                                                       enum ctl_conf_others others,
                                                       char error[BASE_CONF_ERROR]);

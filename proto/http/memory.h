@@ -3,13 +3,13 @@
  * client records the amount in a *claim*. The budget only counts bytes and grants or denies
  * requests. It allocates nothing for its users, and has no callbacks.
  *
- * Two thirds of the budget are the *shared* part. One API key may use at most twice as much of it
- * as remains free, and one org at most four times as much. So the last free bytes go to clients
- * that hold little.
+ * Two thirds of the budget are the *shared* part. An API key's *share* (the most it may hold there)
+ * is twice the shared bytes that remain free. An org's share is four times those free bytes. So the
+ * last free bytes go to clients that hold little.
  *
- * The last third is the reserve. Calls that have filled their share could wait for each other
- * forever.
- * So one claim of each org at a time may borrow from the reserve all that it needs to finish.
+ * The last third is the *reserve*. Calls that have filled their share could wait for each other
+ * forever. To prevent that deadlock, a claim may borrow from the reserve all that it needs to
+ * finish. Only one claim per org may borrow at a time.
  *
  * Call all functions on the loop's thread, except http_memory_take_brief.
  */
@@ -26,33 +26,36 @@ enum { HTTP_MEMORY_BUCKETS = 1024 };
     "The running calls of this key or organisation take too much of the gateway's memory. Try "    \
     "again when some have ended."
 
-/* An owner is an org, or one of its keys. It exists while it has claims. */
+/* An owner is an org, or one of its API keys. An owner exists while it has claims. */
 struct http_owner {
     LIST_ENTRY(http_owner) entry;
     struct proto_uuid org;
-    uint64_t key; /* The key is 0 if the owner is the org itself. */
+    uint64_t key; /* This identifies the API key, or is 0 if the owner is the org itself. */
     size_t claims;
-    /* The owner's claims hold these bytes of the shared part and of the reserve. */
+    /* The owner's claims hold `shared` bytes of the shared part, and `borrowed` bytes of the
+     * reserve. */
     size_t shared, borrowed;
-    /* This many of the owner's responses are waiting for memory. The budget's users maintain this
+    /* This many of the owner's responses are waiting for memory. The calling code maintains this
      * count. */
     int paused;
 };
 
 struct http_memory {
     size_t limit, reserve;
-    /* All claims together hold these bytes of the shared part and of the reserve. */
+    /* All claims together hold `shared` bytes of the shared part, and `borrowed` bytes of the
+     * reserve. */
     size_t shared, borrowed;
-    _Atomic size_t claimed; /* Other threads read shared + borrowed here. */
+    _Atomic size_t claimed; /* This is a copy of shared + borrowed that other threads may read. */
     _Atomic size_t brief;   /* This many bytes are taken through http_memory_take_brief. */
     size_t freed;           /* This many bytes were freed since the last malloc_trim. */
-    /* More than half of the shared part is in use. Until then, the shares restrict no claim. */
+    /* `scarce` is true while more than half of the shared part is in use. While it is false, the
+     * shares restrict no claim. */
     bool scarce;
-    /* Freed memory is returned to the system with malloc_trim. This starts when memory gets scarce,
-     * and stops when little of it is in use again. */
+    /* While `trims` is true, freed memory is returned to the system with malloc_trim. The flag is
+     * set when memory gets scarce, and cleared when little memory is in use again. */
     bool trims;
-    /* These count how often a request had to wait for memory, or was refused. The budget's users
-     * increment them for the metrics. */
+    /* `waits` counts how often a request had to wait for memory, and `refusals` how often one was
+     * refused. The calling code increments both for the metrics. */
     uint64_t waits, refusals;
     LIST_HEAD(, http_owner) owners[HTTP_MEMORY_BUCKETS];
 };
@@ -67,8 +70,8 @@ struct http_claim {
 /* Initialises a budget of `limit` bytes. *m must be zeroed beforehand. */
 void http_memory_init(struct http_memory *m, size_t limit);
 size_t http_memory_used(const struct http_memory *m);
-/* Returns whether less than an eighth of the shared part is free. One org alone cannot cause that
- * within its share. */
+/* Returns whether less than an eighth of the shared part is free. A single org that stays within
+ * its share cannot use that much. */
 bool http_memory_is_full(const struct http_memory *m);
 /* Takes memory for short work that cannot wait, or gives it back if `bytes` is negative. Returns
  * false if too little would stay free. `memory` is a struct http_memory. Any thread may call it. */
@@ -84,15 +87,17 @@ void http_claim_close(struct http_claim *c);
 /* Returns whether the claim could have the size `bytes` within the shares of its key and org,
  * without borrowing from the reserve. */
 bool http_claim_fits(const struct http_claim *c, size_t bytes);
-/* Sets the claim's size to `bytes` that are already in use, even if that exceeds its shares. If the
- * claim has borrowed from the reserve, it keeps what it needs to grow to `most` bytes. */
+/* Sets the claim's size to `bytes`, even if that exceeds the shares of its key and org. Use it for
+ * memory that is already allocated. If the claim has borrowed from the reserve, it keeps what it
+ * needs to grow to `most` bytes. */
 void http_claim_set(struct http_claim *c, size_t bytes, size_t most);
 /* Tries to set the claim's size to `bytes`, and returns whether that was allowed. If the shares are
  * full, it tries to borrow enough from the reserve to reach `most` bytes. If `most` is 0, it does
  * not borrow. */
 bool http_claim_take(struct http_claim *c, size_t bytes, size_t most);
-/* Call this after memory has passed from the claim `from` to the claim `to` of the same org. It
- * moves the matching loan from the reserve to `to`. */
+/* Moves bytes borrowed from the reserve from the claim `from` to the claim `to`, where they replace
+ * bytes of the shared part. Call it after `from` has passed memory to `to`. Both claims must belong
+ * to the same org. */
 void http_claim_hand_over(struct http_claim *from, struct http_claim *to);
 
 static inline size_t http_claim_bytes(const struct http_claim *c)

@@ -16,7 +16,7 @@ struct metrics_reloads {
 /* Initialises the counts. Call it at startup, when the program first reads its files. */
 void metrics_reloads_init(struct metrics_reloads *r);
 void metrics_reloads_count(struct metrics_reloads *r, bool ok);
-/* Prints the reload metrics to t. `program` is "edge" or "ledger", and becomes part of their
+/* Prints the reload metrics to t. `program` is "edge" or "ledger", and becomes part of the metric
  * names. */
 void metrics_reloads_put(struct metrics_text *t, const char *program,
                          const struct metrics_reloads *r);

@@ -24,9 +24,9 @@ enum net_dates_file {
 
 /* Checks the dates of the certificates in a PEM file. Returns 0, or -EKEYEXPIRED with the file and
  * the date in `error`. It warns through base_conf_tell about certificates that expire within
- * NET_DATES_WARN_DAYS, and about invalid ones that are not required. A NULL or unreadable file
- * passes, because the code that loads it reports that error. A bundle of more than PEM_OBJECTS_MAX
- * objects also passes. */
+ * NET_DATES_WARN_DAYS, and about invalid certificates that `kind` does not require to be valid. A
+ * NULL or unreadable file passes, because the code that loads it reports that error. A bundle of
+ * more than PEM_OBJECTS_MAX objects also passes. */
 __attribute__((warn_unused_result)) int net_dates_check(const char *file, enum net_dates_file kind,
                                                         char *error, size_t cap);
 /* Works like net_dates_check, but only logs the error. Use it in a program that must start

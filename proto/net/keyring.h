@@ -2,9 +2,10 @@
  * A keyring holds a certificate, its private key and the trusted CAs. They can be replaced while
  * connections are open.
  *
- * A ring holds one set of keys. Each TLS session takes a reference to the set when its handshake
- * begins, and releases it when it ends. So a replaced set lives until its last session has ended.
- * Any thread may use a ring. The ring's lock is taken once for each handshake, never for a message.
+ * Certificate, key and CAs form a *set of keys* (struct net_keys). A ring has one current set. Each
+ * TLS session takes a reference to the set when its handshake begins, and releases the reference
+ * when the session ends. So a replaced set lives until its last session has ended. Any thread may
+ * use a ring. The ring's lock is taken once for each handshake, never for a message.
  */
 #ifndef HOLDFAST_PROTO_NET_KEYRING_H
 #define HOLDFAST_PROTO_NET_KEYRING_H
@@ -33,10 +34,10 @@ __attribute__((warn_unused_result)) int net_keyring_new(struct net_keyring **out
 /* Frees the ring, which may be NULL. TLS sessions that have taken its keys may outlive it. */
 void net_keyring_free(struct net_keyring *ring);
 
-/* Replaces the keys of `ring` with those of `from`, which also keeps them. Returns whether the
- * certificate chain has changed. */
+/* Replaces the keys of `ring` with those of `from`. Both rings then share one set. Returns whether
+ * the certificate chain has changed. */
 bool net_keyring_adopt(struct net_keyring *ring, struct net_keyring *from);
-/* Returns the Unix time at which the first certificate of the ring's chain expires. */
+/* Returns the Unix time at which the leaf certificate (the first in the ring's chain) expires. */
 int64_t net_keyring_ends_s(struct net_keyring *ring);
 
 struct net_keys *net_keyring_take(struct net_keyring *ring);
