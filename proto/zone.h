@@ -34,8 +34,8 @@ void proto_zone_put(char to[PROTO_ZONE_ENTRY], struct proto_zone_entry e);
 /* Returns whether the list is well-formed and has at least one entry. The functions below require
  * such a list. */
 bool proto_zone_valid(struct proto_str offsets);
-/* Returns an org's list of offsets. That is `offsets` itself or, if it is empty, a single entry for
- * utc_offset (in hours), which is built in `room`. */
+/* Returns an org's list of offsets. If `offsets` is not empty, it is returned unchanged. Otherwise
+ * a list with one entry for utc_offset (in hours) is built in the buffer `room`. */
 struct proto_str proto_zone_of(struct proto_str offsets, int64_t utc_offset,
                                char room[PROTO_ZONE_ENTRY]);
 

@@ -4,7 +4,7 @@
  * (shadow.h). It watches transfers, commands, results and records, and checks these invariants:
  *
  *  - A PaymentIntent is credited at most once, and only with the amount of its payment.
- *  - The automatic payments of a month never pass the cap that they were made under.
+ *  - The automatic payments of a month never exceed the cap in force when they were made.
  *  - At most one automatic payment of an org is open.
  *  - No open payment is stuck: each is due within a month.
  *  - Monthly statements follow each other without gaps, and match the transfers of their month.

@@ -14,7 +14,8 @@ struct people_dice {
     uint64_t (*below)(uint64_t n);
     int64_t scale;    /* Random amounts of money are multiples of this. */
     unsigned longest; /* One command is repeated at most this many times in a row. */
-    uint32_t secrets; /* This many secrets are in use, numbered after SECRET_FIRST_LOGIN. */
+    /* `secrets` counts the secrets in use. Their numbers start at SECRET_FIRST_LOGIN + 1. */
+    uint32_t secrets;
     /* The command `last` will be repeated `again` more times in `org`. Only such repeats can
      * exhaust a quota. */
     unsigned again, org;

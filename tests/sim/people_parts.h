@@ -32,15 +32,16 @@ static inline bool rare(const struct draw *x, uint64_t one_in)
 }
 
 /* ---- people_draw.c ---- */
-/* Returns the number of a new secret, or occasionally that of a secret in use. */
+/* Returns a number that identifies a secret (see secrets.h). The secret is usually new, but
+ * occasionally it is already in use. */
 uint32_t draw_new_number(const struct draw *x);
 /* Returns a random user, who is usually still a member. */
 uint32_t draw_any_user(const struct draw *x);
 uint32_t draw_any_team(const struct draw *x);
 unsigned draw_any_org(struct people_dice *d);
 void draw_repeat(const struct draw *x, uint64_t one_in, unsigned times);
-/* Makes a random credential of one of these kinds the command's sender, and returns it. If there is
- * none, it returns NULL and the operator stays the sender. */
+/* Picks a random credential of one of the `kinds`, sets it as the command's sender, and returns it.
+ * If no such credential exists, it returns NULL and the operator stays the sender. */
 const struct shadow_login *draw_send_by(const struct draw *x, unsigned kinds);
 void draw_send_by_admin(const struct draw *x);
 void draw_org_found(const struct draw *x);

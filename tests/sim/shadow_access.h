@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This part of the shadow (the ledger's reference model, see shadow.h) covers the lists of allowed
- * models and the blocks of orgs, teams and members. They exist from feature level 8 on.
+ * This part of the shadow (the ledger's reference model, see shadow.h) covers two restrictions on
+ * orgs, teams and members: lists of allowed models, and blocking. Both exist from feature level 8
+ * on.
  */
 #ifndef HOLDFAST_TESTS_SIM_SHADOW_ACCESS_H
 #define HOLDFAST_TESTS_SIM_SHADOW_ACCESS_H
@@ -24,14 +25,15 @@ struct shadow;
 struct shadow_org;
 struct shadow_sender;
 
-/* Returns whether the command uses one of these restrictions, and so needs feature level 8. */
+/* Returns whether the command uses a restriction of struct shadow_bars, and so needs feature level
+ * 8. */
 bool shadow_access_is_new(const struct proto_command *c);
 bool shadow_access_malformed(const struct proto_command *c);
-/* Returns OK, or the error code if these rules forbid the command. The caller has already checked
- * the sender's rights. */
+/* Returns OK, or the error code if the rules for model lists and blocking forbid the command. The
+ * caller has already checked the sender's rights. */
 unsigned shadow_access_may(const struct shadow *s, const struct shadow_org *o,
                            const struct shadow_sender *by, const struct proto_command *c);
-/* Stores in the org the lists and blocks that a successful command has set. */
+/* Stores in the org the model lists and the `blocked` flags that a successful command has set. */
 void shadow_access_take(struct shadow_org *o, const struct proto_command *c);
 /* Returns the owner (enum proto_list_owner) of a list that forbids the model, or 0 if none does.
  * The key's own list is not checked. */

@@ -39,8 +39,8 @@ struct shadow_quota {
     struct {
         int64_t bytes, ends_us;
     } upload[SHADOW_UPLOADS];
-    /* At these times, each key, each member and the org have their full allowance of requests
-     * again. */
+    /* These fields hold the time at which the request quota is full again: for each API key, for
+     * each member, and for the org. */
     int64_t key_us[SHADOW_RATIONS], member_us[SHADOW_RATIONS], org_us;
 };
 
@@ -56,7 +56,8 @@ unsigned shadow_batch_values(const struct proto_command *c);
 void shadow_batch_by_token(struct shadow *s, const struct proto_command *c, struct proto_result *r);
 void shadow_batch_by_poller(struct shadow *s, unsigned org, const struct proto_command *c,
                             struct proto_result *r);
-/* Ends the hold's batch in this state. Does nothing if the hold has no unfinished batch. */
+/* Ends the hold's batch, with `state` as its final state. Does nothing unless the hold has an
+ * unfinished batch. */
 void shadow_batch_end(const struct shadow *s, struct shadow_hold *h, unsigned state,
                       int64_t charged);
 bool shadow_batch_is_kept(const struct shadow *s, const struct shadow_batch *b);

@@ -51,7 +51,7 @@ struct shadow_payment {
 struct shadow_billing {
     unsigned topup; /* The state of auto-topup is an enum proto_topup_state, or 0 for off. */
     int64_t threshold, amount, cap;
-    /* The two times are on the ledger's clock. */
+    /* month_until_us and topup_ended_us are on the ledger's clock. */
     int64_t topped_up, month_until_us, topup_ended_us;
     uint32_t topup_by, failed_payment, payments;
     int64_t started, started_day;
@@ -179,12 +179,12 @@ unsigned shadow_topup_set(struct shadow *s, unsigned org, uint32_t member,
 /* ---- shadow_plans.c ---- */
 void shadow_fee_set(struct shadow *s, unsigned org, uint32_t fee_ppm);
 struct shadow_terms shadow_terms_of(const struct shadow_org *o);
-/* These two return the number of the plan with this name, and of the default plan. They return 0 if
- * there is no such plan, or if it is retired. */
+/* Returns the id of the plan with this name, or 0 if that plan does not exist or is retired. */
 uint32_t shadow_plan_named(const struct shadow *s, struct proto_str name);
+/* Returns the id of the default plan, or 0 if that plan does not exist or is retired. */
 uint32_t shadow_plan_default(const struct shadow *s);
 bool shadow_plan_is_over(const struct shadow *s, unsigned org);
-/* Ends the org's plan, and gives it the default plan. */
+/* Ends the org's current plan, and moves the org to the default plan. */
 void shadow_plan_end(struct shadow *s, unsigned org);
 void shadow_plan_pay(struct shadow *s, struct shadow_payment *p);
 void shadow_sign_up_credit(struct shadow *s, unsigned org, const struct proto_hash *person);
@@ -192,9 +192,11 @@ void shadow_plans(struct shadow *s, unsigned org, const struct shadow_sender *by
                   const struct proto_command *c, struct proto_result *r);
 
 /* ---- shadow_forecast.c ---- */
-/* These two return when the counters of the current budget window began to count. That time is kept
- * when the org's calendar or the budget's window changes. */
+/* Returns when the org began to count spending for its current budget window of the kind `window`.
+ * A change of the org's calendar does not move that time. */
 int64_t shadow_named_start(const struct shadow *s, unsigned org, unsigned window);
+/* Returns when the budget began to count spending for its current window. A change of the org's
+ * calendar or of the budget's window does not move that time. */
 int64_t shadow_budget_start(const struct shadow *s, unsigned org, const struct shadow_budget *b);
 /* Returns whether the budget is forecast to exceed its limit, and if so adds the forecast to *a.
  * The caller first fills in *a as for a threshold alert. */

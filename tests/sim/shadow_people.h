@@ -21,19 +21,21 @@ enum {
 struct shadow_user {
     unsigned role; /* The role is 0 if the user was removed. */
     uint32_t team;
-    /* `person` is all zero if the address was erased. The others are all zero if the user has no
-     * SSO identity, or no password. */
+    /* `person` is all zero if the user's e-mail address was erased. `identity` is all zero if the
+     * user has no SSO identity. `password` is all zero if the user has no password. */
     struct proto_hash person, identity, password;
     bool no_rule;
     /* These are the times of the last SSO sign-in and the last sign-in mail, on the ledger's
      * clock. */
     int64_t sso_us, mailed_us;
     uint32_t sessions; /* The user has started this many sessions in total. */
-    /* `detached` says that the SSO identity was removed. `lapsed` says that sso_only had stopped
-     * the user's keys before it was turned off. A sign-in clears both. */
+    /* `detached` is true if the user's SSO identity was removed. `lapsed` is true if the org turned
+     * sso_only off after that setting had already stopped the user's API keys. A sign-in clears
+     * both flags. */
     bool detached, lapsed;
-    /* seen_us is the last sign-in from feature level 8 on. told_us is the date for the stop of the
-     * keys that the last warning mail announced. */
+    /* seen_us is the time of the last sign-in, and is recorded only from feature level 8 on.
+     * told_us is the time at which the user's API keys will stop working, as announced in the last
+     * warning mail. */
     int64_t seen_us, told_us;
     uint32_t notices;
     struct shadow_entry entry;
@@ -78,7 +80,9 @@ struct shadow_attempt {
 
 /* Holds the sign-in state that the whole cluster shares. */
 struct shadow_site {
-    struct proto_hash vault; /* The proof of the vault key is all zero until one is registered. */
+    /* `vault` is the hash from vault_proof(), which identifies the vault's key. It is all zero
+     * until a vault key is registered. */
+    struct proto_hash vault;
     int64_t sign_ups, sign_ups_day;
     /* The cluster reached feature level 8 at this time. It is recorded only if a vault key was
      * registered by then. */
@@ -121,10 +125,11 @@ unsigned shadow_admit(const struct shadow *s, const struct shadow_sender *by,
 unsigned shadow_rank(unsigned role);
 bool shadow_manages(const struct shadow_sender *by, unsigned role);
 unsigned shadow_fresh(const struct shadow *s, const struct shadow_sender *by);
-/* shadow_allowance returns OK if the sender's session, link or token may be used once more, and
- * otherwise the error code. shadow_allowance_use counts that use. */
+/* Returns OK if the sender's session, link or token may be used once more, and otherwise the error
+ * code. */
 unsigned shadow_allowance(struct shadow *s, const struct shadow_sender *by,
                           const struct proto_command *c);
+/* Counts one use of the sender's session, link or token. */
 void shadow_allowance_use(struct shadow *s, const struct shadow_sender *by,
                           const struct proto_command *c);
 /* Returns the newest service that has this right, or NULL if none has. */
@@ -132,20 +137,22 @@ const struct shadow_service *shadow_service_with(const struct shadow *s, uint32_
 void shadow_service(struct shadow *s, const struct proto_command *c, struct proto_result *r);
 
 /* ---- shadow_users.c ---- */
-/* These two find a user by address id or by SSO identity, in any org that is not deleted. They
- * return the user's number and set *org, or return 0. */
+/* Finds a user by the id of an e-mail address, in any org that is not deleted. Returns the user's
+ * id and sets *org, or returns 0 if there is no such user. */
 uint32_t shadow_find_person(const struct shadow *s, const struct proto_hash *id, unsigned *org);
+/* Finds a user by SSO identity, in any org that is not deleted. Returns the user's id and sets
+ * *org, or returns 0 if there is no such user. */
 uint32_t shadow_find_identity(const struct shadow *s, const struct proto_hash *id, unsigned *org);
-/* Returns the number of the org's user with this address, even if that user was removed. */
+/* Returns the id of the org's user with this e-mail address, even if that user was removed. */
 uint32_t shadow_known_as(const struct shadow_org *o, const struct proto_hash *person);
 /* Returns the user's role, or 0 if the user is not a member. */
 unsigned shadow_role(const struct shadow_org *o, uint32_t user);
 unsigned shadow_owners(const struct shadow_org *o);
 uint32_t shadow_join(struct shadow_org *o, const struct proto_hash *person, unsigned role,
                      uint32_t team);
-/* shadow_end_access ends a user's role and credentials, as a deactivation does. shadow_take_all
- * also clears everything else that a removal clears. */
+/* Takes away the user's role and credentials, as a deactivation does. */
 void shadow_end_access(struct shadow *s, unsigned org, uint32_t user);
+/* Takes away the user's role, credentials, own budgets and team membership, as a removal does. */
 void shadow_take_all(struct shadow *s, unsigned org, uint32_t user);
 /* Returns OK if the sender may change the member, invitation or setting that the command names, and
  * otherwise the error code. */
@@ -158,7 +165,9 @@ bool shadow_people_malformed(const struct proto_command *c);
 
 /* ---- shadow_standing.c ---- */
 struct shadow_standing {
-    unsigned stop; /* Says why the credentials have stopped (enum proto_key_stop), or is 0. */
+    /* `stop` says why the credentials no longer work (enum proto_key_stop). It is 0 if they
+     * work. */
+    unsigned stop;
     /* The credentials will stop at this time on the ledger's clock. It is 0 if no stop is ahead. */
     int64_t at_us;
     bool soon;
@@ -173,19 +182,20 @@ struct shadow_standing shadow_maker_standing(const struct shadow *s, const struc
 unsigned shadow_key_stop(const struct shadow *s, const struct shadow_org *o, uint32_t key);
 void shadow_user_seen(const struct shadow *s, struct shadow_user *u);
 void shadow_switch_sso_only(const struct shadow *s, struct shadow_people *p, bool on);
-/* If *r refuses a key or token because it has stopped, this adds the reason to *r. */
+/* If the result *r refuses an API key or token that has stopped working, this function adds to *r
+ * why the credential has stopped. */
 void shadow_tell_stop(struct shadow *s, const struct proto_command *c, struct proto_result *r);
 void shadow_notices(struct shadow *s);
 bool shadow_notice_is_needed(const struct shadow *s, const struct shadow_item *item);
 
 /* ---- shadow_invites.c ---- */
 unsigned shadow_invite_state(const struct shadow *s, unsigned org, uint32_t number);
-/* Returns the number of this address's invitation that is not accepted, revoked or replaced, or 0
- * if there is none. */
+/* Returns the id of the open invitation for this e-mail address, or 0 if there is none. An
+ * invitation is open until it is accepted, revoked or replaced. */
 uint32_t shadow_invite_of(const struct shadow_org *o, const struct proto_hash *person);
 unsigned shadow_invite_refusal(const struct shadow *s, unsigned org, uint32_t number, bool by_sso);
 void shadow_invite_end(struct shadow *s, unsigned org, uint32_t number, unsigned end);
-/* Accepts the invitation, and returns the number of the user who has joined. */
+/* Accepts the invitation, and returns the id of the user who has joined. */
 uint32_t shadow_invite_accept(struct shadow *s, unsigned org, uint32_t number);
 void shadow_invites(struct shadow *s, unsigned org, const struct shadow_sender *by,
                     const struct proto_command *c, struct proto_result *r);
@@ -207,8 +217,8 @@ void shadow_session_add(struct shadow *s, unsigned org, uint32_t user, unsigned 
                         const struct proto_hash *secret, struct proto_result *r);
 void shadow_link_add(struct shadow *s, unsigned org, uint32_t user, unsigned method,
                      const struct proto_hash *secret, int64_t ttl_us);
-/* Returns the user's session with this serial number, even if it has expired, unless it was
- * revoked. If `serial` is 0, any session other than `but` matches. */
+/* Returns the user's session with this serial number. Expired sessions are found, but revoked ones
+ * are not. If `serial` is 0, any session other than `but` matches. */
 struct shadow_login *shadow_session_find(struct shadow *s, unsigned org, uint32_t user,
                                          uint32_t serial, const struct shadow_login *but);
 /* Ends all sign-in links and sessions of the user except `kept`, which may be NULL. */
@@ -218,10 +228,10 @@ void shadow_sign_out(struct shadow *s, unsigned org, uint32_t user,
 /* ---- shadow_member_budgets.c ---- */
 bool shadow_counts_model(const struct shadow_budget *b, const struct proto_candidate *model);
 bool shadow_counts_member(const struct shadow_org *o, const struct shadow_budget *b, uint32_t user);
-/* Parses `name` as a user's number in decimal. Returns 0 if it is not a number. */
+/* Parses `name` as a decimal user id. Returns 0 if `name` is not a number. */
 uint32_t shadow_member_named(struct proto_str name);
-/* Carries a member's spending from the default budgets over to the member's own budget that
- * replaces them, or back if to_own is false. */
+/* Copies a member's spending between the member's own budget `own` and the default budgets that it
+ * replaces. The spending is copied to `own` if to_own is true, and from `own` otherwise. */
 void shadow_carry(struct shadow *s, unsigned org, uint32_t own, bool to_own);
 void shadow_left(const struct shadow_line *line, unsigned n, struct proto_reserved *r);
 

@@ -12,9 +12,9 @@ struct watch {
     double cpu_seconds[BENCH_WATCHED_MAX];
 };
 
-/* These two start and end the measurement. They return false if a watched process does not
- * exist. */
+/* Starts the measurement. Returns false if a watched process does not exist. */
 bool watch_begin(struct watch *w, const struct bench_options *o);
+/* Ends the measurement. Returns false if a watched process does not exist. */
 bool watch_end(struct watch *w, const struct bench_options *o, uint64_t lasted_ns);
 
 #endif

@@ -7,12 +7,12 @@
 
 #include "tools/ctl/ctl.h"
 
-/* Returns the courier's state, which is 0 if the ledger did not tell it. It never sets the
- * command's error. */
+/* Queries the ledger for the courier's state. Returns an all-zero row if the query fails. It never
+ * sets an error in `c`. */
 struct proto_courier_row ctl_courier_ask(struct ctl *c);
-/* Returns what keeps alerts from being delivered and how to fix it, or NULL if all channels are
- * served. Below feature level 4 it always returns NULL, so that an upgrade that waits for `status
- * --strict` can go on. */
+/* Returns a message that says why alerts are not delivered and how to fix that. Returns NULL if the
+ * courier serves all alert channels. Below feature level 4 it always returns NULL, so that `status
+ * --strict` does not block an upgrade. */
 const char *ctl_courier_unwell(const struct ctl *c, const struct proto_courier_row *courier);
 /* Adds the fields `courier` and `channels_unserved` to the output. A fault that
  * ctl_courier_unwell() does not report is added as a notice. */

@@ -27,8 +27,8 @@ const char *libcurl_load(void);
 
 /* LIBCURL_LOOPBACK means plain HTTP to this machine. */
 enum libcurl_way { LIBCURL_UNSAFE, LIBCURL_LOOPBACK, LIBCURL_HTTPS };
-/* Parses `text` into `url`, and returns how safe the connection is. A text that is no URL gives
- * LIBCURL_UNSAFE. */
+/* Parses `text` into `url`, and returns how safe a connection to that URL would be. Returns
+ * LIBCURL_UNSAFE if `text` is not a URL. */
 enum libcurl_way libcurl_set_url(CURLU *url, const char *text);
 /* Makes the handle trust the CAs in `file`. If the file is bad, the request fails later. */
 void libcurl_trust(CURL *easy, const char *file);

@@ -42,9 +42,11 @@ static inline void price_forgive(struct ctl *c)
 
 /* ---- price_ledger.c: versions in the ledger ---- */
 int price_active(struct ctl *c, uint32_t *version);
-/* These read the rows of a version into *out, which must be empty. The caller must close *out, even
- * after a failure. */
+/* Reads the active version's rows into *out, which must be empty, and sets *version. The caller
+ * must close *out, even after a failure. */
 int price_read_active(struct ctl *c, uint32_t *version, struct prices *out);
+/* Reads the rows of `version` into *out, which must be empty. The caller must close *out, even
+ * after a failure. */
 int price_read_version(struct ctl *c, uint32_t version, struct prices *out);
 /* Sends the catalogue to the ledger as a new version. If `unique` is true, a random tag is appended
  * to the source, so that the rows of concurrent senders cannot mix. Otherwise the rows are read
@@ -63,7 +65,7 @@ struct price_use {
     bool whole;  /* This is false if the usage of some orgs could not be read. */
 };
 /* Collects the models that any org has called in the last PRICE_USE_DAYS days, and the models that
- * budgets downgrade calls to. */
+ * are the downgrade target of a budget. */
 void price_use_read(struct ctl *c, struct price_use *use);
 bool price_in_use(const struct price_use *use, const char *model);
 void price_use_close(struct price_use *use);
@@ -126,8 +128,8 @@ void price_history_close(struct price_history *h);
  * is based on another catalogue. */
 const char *price_history_built_in(const struct price_history *h);
 /* Sets change->source to the user's text `source`. If that text looks like the source of an update,
- * a rollback or built-in prices, `verb` is put before it. So `price update` still recognises the
- * edit as manual, and keeps its prices. */
+ * a rollback or built-in prices, it gets `verb` as a prefix. The prefix lets `price update`
+ * recognise the edit as manual, and keep the edited prices. */
 void price_name_by_hand(struct price_change *change, const char *verb, const char *source);
 /* Adds to *out the active rows whose prices were set by hand, with `price set` or with a small
  * `price import --merge`. */
@@ -154,8 +156,9 @@ const char *price_label(const struct proto_point *at, char label[PRICE_LABEL_MAX
 const char *price_dollars(unsigned unit, int64_t price, char text[ADMIN_PRICE_TEXT_MAX]);
 
 /* ---- price_notes.c ---- */
-/* Both print a line on stderr. With --json the text is also in `warnings` or in `notices`. */
+/* Prints a warning on stderr. With --json the text also appears in the field `warnings`. */
 void price_warn(struct ctl *c, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Prints a notice on stderr. With --json the text also appears in the field `notices`. */
 void price_notice(struct ctl *c, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Appends a name to a comma-separated list. `nth` is its position, from 0. After `most` names, the
  * list ends with "...". */
@@ -165,8 +168,8 @@ void price_today(char date[PRICES_AT_MAX]);
 /* Returns the plural name of a unit that is priced per item, such as "requests". Returns NULL for a
  * unit that is priced per million. */
 const char *price_pieces(unsigned unit);
-/* Warns if calls of the changed `model` may be charged by another row: one named PROVIDER/MODEL, or
- * one whose name differs only in case. */
+/* Warns if calls to the changed `model` may take their price from a different catalogue row: one
+ * named PROVIDER/MODEL, or one whose name differs only in case. */
 void price_warn_of_names(struct ctl *c, const struct price_change *change, const char *model);
 
 extern const struct args_command cmd_price_update, cmd_price_set, cmd_price_rollback,

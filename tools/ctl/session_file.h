@@ -12,19 +12,21 @@
 
 enum { SESSION_URL_MAX = 512 };
 
-/* Writes the file's path. Returns false if no environment variable gives a place for it. */
+/* Writes the session file's path to `path`. Returns false if the environment variables give no
+ * location for the file. */
 bool session_file_path(char path[PATH_MAX]);
-/* These functions read the stored URL and the stored cookie. Both return false if no session is
- * stored. session_file_read() also returns false if the session is for another URL. */
+/* Reads the stored URL. Returns false if no session is stored. */
 bool session_file_url(char url[SESSION_URL_MAX]);
+/* Reads the stored cookie. Returns false if no session is stored, or if the session is for a URL
+ * other than `url`. */
 bool session_file_read(const char *url, char cookie[CTL_COOKIE_MAX]);
-/* A draft is a temporary file that will replace the session file. session_file_begin() creates it,
- * and returns 0 or a negative errno. Call it before signing in, so that an unwritable folder does
- * not waste a single-use link. */
+/* A draft is a temporary file that will replace the session file. */
 struct session_draft {
     char path[PATH_MAX], draft[PATH_MAX + 8];
     int fd;
 };
+/* Creates the draft, and returns 0 or a negative errno. Call it before signing in, so that an
+ * unwritable folder does not waste a single-use sign-in link. */
 __attribute__((warn_unused_result)) int session_file_begin(struct session_draft *d);
 /* Stores the session, or deletes the draft if `cookie` is NULL. Returns 0 or a negative errno. */
 int session_file_finish(struct session_draft *d, const char *url, const char *cookie);

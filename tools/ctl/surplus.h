@@ -9,8 +9,8 @@
 #include "proto/base/buf.h"
 #include "tools/ctl/price.h"
 
-/* This is one such call, copied from a struct proto_provisional_row. Its strings live in the
- * command's JSON document. */
+/* Describes one call that was charged at a provisional price. It is copied from a struct
+ * proto_provisional_row. Its strings live in the command's JSON document. */
 struct surplus_call {
     struct proto_uuid hold;
     uint64_t id, share;
@@ -32,8 +32,8 @@ struct surplus_sum {
 };
 
 /* ---- surplus.c ---- */
-/* Appends a struct proto_org_row for each org to `orgs`; its name is copied into c->doc. It appends
- * none if the cluster's feature level has no provisional prices. */
+/* Appends a struct proto_org_row for each org to `orgs`. The orgs' names are copied into c->doc.
+ * Nothing is appended if the cluster's feature level is too low for provisional prices. */
 int surplus_orgs(struct ctl *c, struct base_buf *orgs);
 /* Returns the catalogue's price that an edge would now charge for this call, or NULL if there is
  * none. */

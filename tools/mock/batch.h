@@ -68,13 +68,15 @@ bool mock_is_batch_path(const char *path);
 void mock_batch_serve(struct mock_worker *worker, struct http_request *req);
 
 /* ---- batch.c ---- */
-/* These two continue a file download when the connection is writable, and abort it when the client
- * is gone. Call them for requests that match mock_is_batch_path. */
+/* Continues a file download when the connection becomes writable. Call it for requests that match
+ * mock_is_batch_path. */
 void mock_batch_writable(struct http_request *req);
+/* Aborts a file download when the client has disconnected. Call it for requests that match
+ * mock_is_batch_path. */
 void mock_batch_gone(struct http_request *req);
 
 /* The functions below need the lock that mock_batch_serve holds. The _new functions return NULL if
- * memory runs out, and the _find functions if the id is unknown. */
+ * memory runs out. The _find functions return NULL if the id is unknown. */
 struct mock_file *mock_file_new(const char *purpose, const char *name);
 struct mock_file *mock_file_find(const char *id);
 void mock_file_send(struct http_request *req, struct mock_file *file);

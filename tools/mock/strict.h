@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * With --strict KIND, the mock rejects the requests and ignores the fields that this kind of
- * provider would. kinds.c describes each provider in tables, and strict.c checks requests against
- * them. Every kind is served on the mock's usual paths under /v1. A *bound* is a request's limit on
- * output tokens, such as max_tokens.
+ * With --strict KIND, the mock imitates that kind of provider: it rejects the same requests, and
+ * ignores the same fields. kinds.c describes each provider in tables, and strict.c checks requests
+ * against them. Every kind is served on the mock's usual paths under /v1. A *bound* is a request's
+ * limit on output tokens, such as max_tokens.
  *
  * A test's overrides (the mock_* fields of `metadata`) never cause a rejection. A `metadata` object
  * with only such fields counts as absent, but an empty object counts as present.
@@ -33,7 +33,7 @@ enum mock_offence {
 };
 
 /* Describes an error response. In `body`, $m stands for the offending field, $b for the output
- * limit, $p for the prompt's tokens, $s for the sum of both, $l for --longest, $w for --window and
+ * limit, $p for the prompt's tokens, $s for the sum $b + $p, $l for --longest, $w for --window and
  * $$ for a dollar sign. */
 struct mock_refusal {
     int status; /* The HTTP status is 0 if the provider accepts such a request. */

@@ -9,8 +9,8 @@
 
 #include "tools/prices/prices.h"
 
-/* An edit gives a model new prices for calls in one service class that have more than `above` input
- * units. */
+/* An edit sets new prices for one model. The prices apply to calls that are in the service class
+ * `class` and have more than `above` input units. */
 struct prices_edit {
     struct proto_str model;
     uint8_t class;

@@ -17,8 +17,8 @@
 enum {
     /* This size in bytes is enough for any command that ends a call. */
     PROOF_COMMAND_MAX = 2048 + PROTO_BATCH_GROUPS_BYTES,
-    /* A proof holds the charge's own head and later ones. This limit covers more than a year of
-     * hourly heads. */
+    /* A proof holds at most this many heads: the head that covers the charge, and later ones. That
+     * is enough for more than a year of hourly heads. */
     PROOF_HEADS_MAX = 10000,
     PROOF_TEXT_MAX = 2 * 1024 * 1024, /* A proof file has at most this many bytes. */
     PROOF_WHY = 320,
@@ -26,7 +26,8 @@ enum {
 
 /* This struct is too large for the stack. */
 struct proof {
-    /* The ledger ended the hold by timeout, so the proof covers `ending` instead of a command. */
+    /* If true, the ledger ended the hold by timeout, so the proof covers `ending` instead of a
+     * command. */
     bool by_ledger;
     /* ending.index and ending.time_us are set even if by_ledger is false. */
     struct proto_ending ending;

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Builds the proof of one charge. The log stores no results of commands, so it is replayed, either
- * from its start or from a backup's state. The replay stops at the head (the published hash) that
- * the proof needs, and compares nothing with the node's state. Use it only in the child process
- * that scans the log.
+ * Builds the proof of one charge. The log stores no results of commands, so the log is replayed,
+ * either from its start or from a backup's state. The replay stops at the head (the published hash)
+ * that the proof needs, and compares nothing with the node's state. Call replay_prove only in the
+ * child process that scans the log.
  *
- * However the user identifies the call, the proof covers the step that finally decided its charge.
- * That is the first settle, release or hold_end, or else the timeout of the hold.
+ * The proof always covers the step that finally decided the call's charge, no matter how the user
+ * identifies the call. That step is the first settle, release or hold_end, or else the timeout of
+ * the hold.
  */
 #ifndef HOLDFAST_TOOLS_REPLAY_PROVE_H
 #define HOLDFAST_TOOLS_REPLAY_PROVE_H

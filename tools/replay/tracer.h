@@ -15,21 +15,22 @@
 enum tracer_state { TRACER_WAITING, TRACER_IN_TREE, TRACER_HEADED, TRACER_WHOLE };
 
 struct tracer {
-    /* The caller sets these fields. */
+    /* The caller sets the fields from `proof` to `saved`. */
     struct proof *proof;
     /* These ids identify the call. Each is all zero while it is unknown. */
     struct proto_uuid org, hold;
-    /* The call may instead be identified by the id of its row in the report `calls`. Otherwise this
-     * is 0. */
+    /* `fact` is the id of the call's row in the report `calls`. It can identify the call in place
+     * of the hold's id, and is 0 if unused. */
     uint64_t fact;
     /* The proof must end at the head with this hash. If it is NULL, the proof ends at the first
      * head after the charge. */
     const struct proto_hash *saved;
-    /* The tracer reports its findings in these fields. */
+    /* The tracer reports its findings in the fields from `state` to `mismatch`. */
     enum tracer_state state;
     enum proto_event event; /* This is the call's latest event, or 0 if none was seen. */
-    uint64_t index;         /* This log entry decided the charge. It is 0 if none has yet. */
-    bool too_far;           /* The proof would need more than PROOF_HEADS_MAX heads. */
+    /* `index` is the log entry that decided the charge, or 0 while the charge is undecided. */
+    uint64_t index;
+    bool too_far; /* The proof would need more than PROOF_HEADS_MAX heads. */
     /* This is the last entry at which the leader's chain hash differed from ours. */
     uint64_t mismatch;
     /* The remaining fields are private to tracer.c. */

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Turns LiteLLM's config.yaml into providers, routes, aliases and prices. Nothing is written here.
+ * Turns LiteLLM's config.yaml into providers, routes, aliases and prices. These functions write
+ * nothing to disk or to the ledger.
  *
- * Each reader takes the keys that it understands out of the tree. So what is left at the end has no
- * counterpart, and is named. The plan never has a value that may be a secret.
+ * Each function removes the settings that it understands from the parsed YAML tree. The settings
+ * that remain have no counterpart in Holdfast, and the import's plan (plan.h) lists their names.
+ * The plan never contains a value that may be a secret.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_CONFIG_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_CONFIG_H
@@ -21,10 +23,11 @@ enum {
 /* A deployment is one entry of model_list in config.yaml. */
 struct config_deployment {
     struct config_deployment *next;
-    const char *group;    /* The group is the entry's model_name, which clients ask for. */
-    const char *family;   /* The family is the provider's prefix: "azure" in "azure/gpt-4o". */
-    const char *model;    /* The model is the part after that prefix: "gpt-4o". */
-    const char *provider; /* This is the body of its [provider] section for edge.conf. */
+    const char *group;  /* The group is the entry's model_name, which clients ask for. */
+    const char *family; /* The family is the provider's prefix: "azure" in "azure/gpt-4o". */
+    const char *model;  /* The model is the part after that prefix: "gpt-4o". */
+    /* `provider` is the body of the deployment's [provider] section for edge.conf. */
+    const char *provider;
     /* `base_model` names the model whose public price applies. `own_price` names the catalogue row
      * with the entry's own prices. Each may be NULL. */
     const char *base_model, *own_price;
@@ -39,7 +42,8 @@ struct config_target {
     /* This is the section's price_model. It is NULL if the edge finds the right price without
      * it. */
     const char *price_model;
-    const char *known_as; /* A key's list of models must have this name to allow the target. */
+    /* An API key's list of allowed models must contain this name to allow the target. */
+    const char *known_as;
     /* This catalogue row prices the target. It is NULL if there is no price. */
     const char *priced_by;
     const struct config_deployment *from;
@@ -57,7 +61,7 @@ struct config {
     /* This array names the sections that the user has written in edge.conf, such as "route
      * gpt-4o". */
     yyjson_mut_val *taken;
-    /* The import would lose a restriction that the user has not waived with --without. */
+    /* If true, the import would lose a restriction that the user has not waived with --without. */
     bool loosens;
     struct config_deployment *deployments;
     struct config_target targets[CONFIG_TARGETS_MAX];
@@ -80,10 +84,11 @@ const char *config_variable(struct config *k, const char *name);
 const char *config_variable_in(const char *value);
 /* Tells whether a name can be written to edge.conf without escaping. */
 bool config_is_name(const char *name);
-/* Lists the remaining keys of a mapping in the plan, as not imported. Returns false if one of them
- * is a restriction that the user has not waived. */
+/* Adds the settings that remain in `object` to the plan, as not imported. Returns false if they
+ * include any restriction that the user has not waived. */
 bool config_tell_rest(struct config *k, struct plan_subject about, yyjson_mut_val *object);
-/* Calls config_tell_rest for each section of global settings, and sets k->loosens if one fails. */
+/* Calls config_tell_rest for each section of global settings. Sets k->loosens if any of these calls
+ * returns false. */
 void config_tell_settings(struct config *k);
 
 /* ---- provider.c ---- */

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A dump of LiteLLM's database: the JSON of its list routes, or CSV from its PostgreSQL tables. The
- * fields or columns of a row tell which table it is from. No ledger and no file is touched here.
+ * Parses a dump of LiteLLM's database. A dump is either JSON from LiteLLM's list endpoints, or CSV
+ * from its PostgreSQL tables. The fields or columns of a row tell which table it is from. These
+ * functions access neither the ledger nor any file.
  *
- * A value that cannot be read is an error for the whole dump, because it may be a restriction.
- * Errors never quote a value: a dump may hold a key in clear text.
+ * A value that cannot be parsed is an error for the whole dump, because the value may be a
+ * restriction. Errors never quote a value: a dump may hold an API key in clear text.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_DUMP_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_DUMP_H
@@ -27,7 +28,8 @@ enum dump_table {
     DUMP_TABLES
 };
 
-/* Numbers are DUMP_NONE if the row has none. Dollars are rounded up to whole nano-dollars. */
+/* Holds the budgets and rate limits of a row. An amount or rate limit that the row does not set is
+ * DUMP_NONE. Dollars are rounded up to whole nano-dollars. */
 struct dump_limits {
     int64_t max_nanos, soft_nanos, rpm, tpm, parallel;
     const char *duration;     /* This is budget_duration. It is NULL if the budget never resets. */
@@ -38,8 +40,9 @@ struct dump_limits {
 /* In a row, a string is NULL if its column is missing or empty. */
 struct dump_row {
     enum dump_table table;
-    size_t order;           /* Rows are numbered in the order in which they were read. */
-    const char *id, *alias; /* The id of a key is its hash, as 64 lower-case hex digits. */
+    size_t order; /* Rows are numbered in the order in which they were read. */
+    /* The `id` of an API key is its hash, as 64 lower-case hex digits. */
+    const char *id, *alias;
     const char *team, *user, *budget, *organization;
     struct dump_limits limits;
     int64_t spend_nanos, expires_us; /* `expires_us` is 0 if the key never expires. */
@@ -53,9 +56,10 @@ struct dump {
     yyjson_mut_doc *doc;
     struct dump_row *rows;
     size_t n, cap;
-    /* An entry is true if a file contained that table, even without rows. */
+    /* has[t] is true if a file contained table t, even if the table had no rows. */
     bool has[DUMP_TABLES];
-    /* LiteLLM's paged responses gave these row counts. 0 means unknown. */
+    /* total[t] is the row count that LiteLLM's paged responses report for table t; 0 means
+     * unknown. */
     int64_t total[DUMP_TABLES];
     char error[TREE_ERROR];
 };
@@ -71,8 +75,8 @@ const struct dump_row *dump_find(const struct dump *d, enum dump_table table, co
 /* Returns the table's name in the singular, such as "key". */
 const char *dump_table_name(enum dump_table table);
 
-/* Tells whether the reader has generated this budget id. It does so for a budget that is nested in
- * another row and has no id. */
+/* Tells whether this budget id was generated during parsing. The parser generates an id for a
+ * budget that is nested in another row and has no id of its own. */
 static inline bool dump_is_own_budget(const char *id)
 {
     return id && id[0] == '\n';
@@ -91,7 +95,7 @@ struct dump_model_budget {
 /* Parses an entry of model_max_budget. Returns false if its amount is invalid. */
 bool dump_model_budget(yyjson_mut_val *entry, struct dump_model_budget *out);
 
-/* ---- for the readers ---- */
+/* ---- helpers for the JSON and CSV parsers ---- */
 /* Recognizes a row's table by the names of its fields. Returns DUMP_TABLES if no table matches. */
 enum dump_table dump_table_of(yyjson_mut_val *row);
 /* Returns the first required column that the row lacks, or NULL if it has all of them. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The edge's configuration file, and the files beside it that an import writes. The imported sections
- * lie between two marker lines, and the next import replaces only them. Functions that return int
- * give an enum ctl_exit.
+ * Reads and updates edge.conf for an import from LiteLLM, and writes the files that go with it. The
+ * imported sections lie between two marker lines, and the next import replaces only those sections.
+ * Functions that return int return an enum ctl_exit.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_EDGE_FILE_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_EDGE_FILE_H

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The list of models of an imported key or team.
+ * Computes the list of allowed models for an imported API key or team.
  *
- * In LiteLLM a model must be on the key's list and on its team's. A list has groups, aliases, access
- * groups and wildcards. In Holdfast a list has the names that the edge tells the ledger. So all of
- * that is resolved here, for the models that exist now.
+ * In LiteLLM a model must be on both the key's list and its team's list. Those lists contain model
+ * groups, aliases, access groups and wildcards. A list in Holdfast contains the model names that
+ * the edge sends to the ledger. These functions resolve LiteLLM's entries to such names, for the
+ * models that exist at the time of the import.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_MODELS_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_MODELS_H
@@ -11,8 +12,8 @@
 #include "tools/ctl/litellm/config.h"
 
 struct models {
-    /* This array names the allowed models; an empty one allows all. It may have more names than a
-     * key can hold. */
+    /* This array names the allowed models; an empty one allows all. It may have more names than the
+     * ledger can store for one API key. */
     yyjson_mut_val *names;
     /* This array names the models that LiteLLM forbids but Holdfast would allow, because they share
      * a price row with one of `names`. */
@@ -20,8 +21,8 @@ struct models {
 };
 
 bool models_are_all(yyjson_mut_val *list);
-/* Returns the models that both of LiteLLM's lists allow. `own` is the key's list. `other` is its
- * team's or user's list, or NULL. `k` need not have targets. */
+/* Returns the models that both of LiteLLM's lists allow. `own` is the API key's list. `other` is
+ * the list of the key's team or user, or NULL. k->targets may be empty. */
 struct models models_resolve(struct config *k, yyjson_mut_val *own, yyjson_mut_val *other);
 /* Returns the models that a team's list allows. A wildcard is kept, unless it would match the price
  * row of a forbidden model. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The plan of an import: a row for each thing that is made, changed or left out. The same code runs
- * with and without --apply, so the plan says what --apply does.
+ * The plan of an import from LiteLLM has a row for each item that is created, changed or left out.
+ * The same code runs with and without --apply, so the plan shows what --apply would do.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_PLAN_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_PLAN_H
@@ -11,7 +11,7 @@
 #define PLAN_VERDICTS(X)                                                                           \
     X(add)                                                                                         \
     X(update)                                                                                      \
-    X(same)   /* Nothing must change. Such items are counted, but not listed. */                   \
+    X(same)   /* No change is needed. Such items are counted, but not listed. */                   \
     X(note)   /* The item is imported, but works differently in Holdfast. */                       \
     X(skip)   /* The item has no counterpart, and restricts nothing. */                            \
     X(looser) /* A restriction is lost, and the user has waived it with --without. */              \

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Brings the budgets, the limit and the note (proto/note.h) of a key, team or customer to what the
- * dump says. Each step compares first, so a run can be repeated from any point. What the dump no
- * longer has stays: an import removes no restriction.
+ * A *subject* is an API key, a team or a customer. These functions update a subject's budgets, rate
+ * limits and note (proto/note.h) in the ledger to match the dump of LiteLLM's database. Each step
+ * first checks what the ledger already has, so an interrupted import can be run again. An import
+ * never removes a restriction, even one that is no longer in the dump.
  *
- * Functions that return int give an enum ctl_exit. After CTL_REFUSED the import goes on with the next
- * subject.
+ * Functions that return int return an enum ctl_exit. After CTL_REFUSED the import continues with
+ * the next subject.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_SUBJECT_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_SUBJECT_H
@@ -12,47 +13,52 @@
 #include "tools/ctl/litellm/dump.h"
 #include "tools/ctl/litellm/plan.h"
 
-/* A subject can have this many budgets for single models. The ledger allows two more, which are for
- * max_budget and soft_budget. */
+/* A subject can have at most this many per-model budgets. The ledger allows two more budgets for
+ * each subject, which are reserved for LiteLLM's max_budget and soft_budget. */
 enum { SUBJECT_MODEL_BUDGETS = 6 };
 
 /* A site is the organisation that receives the import. */
 struct site {
     struct plan *plan;
     struct proto_uuid org;
-    bool offline;   /* No ledger is configured, so the plan assumes an empty one. */
-    unsigned level; /* This is the ledger's feature level; without a ledger, the highest one. */
+    bool offline; /* No ledger is configured, so the plan assumes an empty one. */
+    /* `level` is the ledger's feature level. If `offline` is true, it is the highest known
+     * level. */
+    unsigned level;
     int64_t now_us;
     yyjson_mut_val *aliases; /* This object maps each alias in config.yaml to its model_name. */
-    /* This object has the ledger's budgets for single models. It maps a subject and its models to
-     * [budget number, limit, window]. */
+    /* This object has one field for each per-model budget in the ledger. The field's name combines
+     * the budget's subject and the models that the budget covers. The field's value is the array
+     * [budget id, spending limit, window]. */
     yyjson_mut_val *model_budgets;
 };
 
 struct subject {
     struct site *site;
     struct plan_subject about;
-    const char *id; /* This is the subject's id in LiteLLM, which its note keeps. */
+    /* `id` is the subject's id in LiteLLM. It is stored in the subject's note. */
+    const char *id;
     struct dump_limits limits;
     int64_t spend_nanos;
-    yyjson_mut_val *note; /* This object has the fields that the dump gives to the note. */
+    /* This object has the fields from the dump that will be stored in the subject's note. */
+    yyjson_mut_val *note;
     /* `found` is true if the ledger had the subject before this run. */
     bool found;
-    /* This is the subject's state in the ledger. now.subject is its number, also if this run has
-     * created it. */
+    /* `now` is the subject's state in the ledger. now.subject is the subject's numeric id there,
+     * and is set even if this import has only just created the subject. */
     struct proto_note_row now;
     /* This array describes each change, for the subject's row in the plan. */
     yyjson_mut_val *changes;
 };
 
-/* Reads the ledger's budgets for single models into b->model_budgets. */
+/* Reads the ledger's per-model budgets into b->model_budgets. */
 int site_open(struct site *b);
 
-/* Looks the subject up in the ledger, and sets `found` and `now`. `name` is its id or a key's hash.
- * If `name` is NULL, the number in now.subject is used. */
+/* Looks the subject up in the ledger, and sets s->found and s->now. `name` is the subject's id in
+ * LiteLLM, or the hash of an API key. If `name` is NULL, the lookup uses s->now.subject. */
 int subject_find(struct subject *s, const char *name);
-/* Records the text `change` for the plan, and sends the command if --apply is given. Unless
- * `number` is NULL, it receives the number of what the command has created. */
+/* Records the text `change` for the plan, and sends the command if --apply is given. If `number` is
+ * not NULL, it receives the id of the record that the command has created. */
 int subject_send(struct subject *s, struct proto_command *command, const char *change,
                  uint32_t *number);
 /* Imports the subject's budgets, its spend and its rate limits. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Holds LiteLLM's YAML, JSON and CSV as trees of yyjson values. Numbers keep their text, so that
- * floating point never rounds money. Everything lives until the document is freed, and
- * is wiped then. Without memory the program aborts.
+ * floating point never rounds money. All values live until their document is freed, which also
+ * wipes them. The program aborts if memory runs out.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_TREE_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_TREE_H
@@ -16,7 +16,7 @@ enum {
     TREE_YAML_MAX = 4 * 1024 * 1024, /* A YAML file has at most this many bytes. */
     /* A YAML file has at most this many values after its aliases are expanded. */
     TREE_YAML_NODES = 500000,
-    /* This limits both the keys of one mapping and the anchors of a file. */
+    /* A YAML mapping has at most this many keys, and a YAML file at most this many anchors. */
     TREE_YAML_MEMBERS = 4096,
     TREE_ERROR = 400,
 };
@@ -47,10 +47,11 @@ const char *tree_join(yyjson_mut_doc *doc, yyjson_mut_val *array, const char *be
 /* Tells whether `word` is one of `words`, which are separated by spaces. */
 bool tree_among(const char *word, const char *words);
 
-/* TREE_KEYS loops over the keys of an object. TREE_VALUE gives a key's value. */
+/* TREE_KEYS loops over the keys of a JSON object. */
 #define TREE_KEYS(key, object)                                                                     \
     for (yyjson_mut_val *key##_first = tree_first_key(object), *(key) = key##_first; (key);        \
          (key) = (key)->next->next == key##_first ? NULL : (key)->next->next)
+/* TREE_VALUE gives the value that belongs to a key from TREE_KEYS. */
 #define TREE_VALUE(key) yyjson_mut_obj_iter_get_val(key)
 yyjson_mut_val *tree_first_key(yyjson_mut_val *object);
 
@@ -59,9 +60,9 @@ yyjson_mut_val *tree_first_key(yyjson_mut_val *object);
  * has a NUL in a string; *text then begins at the error. */
 yyjson_mut_val *tree_read_json(yyjson_mut_doc *doc, struct proto_str *text, bool json);
 
-/* Parses one YAML document as PyYAML does, with anchors and merge keys. Of two equal keys, the last
- * one wins. On failure, it returns NULL and writes "line N: cause" to `error`, without quoting the
- * text. */
+/* Parses one YAML document as PyYAML does, with anchors and merge keys. If a mapping has duplicate
+ * keys, the last one wins. On failure, it returns NULL and writes "line N: cause" to `error`. The
+ * error never quotes the text. */
 yyjson_mut_val *tree_read_yaml(yyjson_mut_doc *doc, struct proto_str text, char error[TREE_ERROR]);
 
 #endif

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A provider's bill: the rows of its usage and cost exports, in one shape. It knows no ledger.
+ * Reads a provider's usage and cost exports into a *bill*, whose rows all have the same format.
+ * These functions do not use the ledger.
  *
- *   bill_read for each file, then bill_finish, then read the rows; bill_close in any case
+ * Call bill_read for each file, then bill_finish, and then read the rows. Always call bill_close,
+ * even after a failure.
  *
- * A function that returns false has put the cause into `why`. Times are microseconds UTC. Money is
- * read as decimal text, and rounded up to nano-dollars.
+ * A function that returns false has put the cause into the bill's `why`. Times are microseconds
+ * UTC. Money is read as decimal text, and rounded up to nano-dollars.
  */
 #ifndef HOLDFAST_TOOLS_CTL_RECONCILE_BILL_H
 #define HOLDFAST_TOOLS_CTL_RECONCILE_BILL_H
@@ -26,8 +28,9 @@ enum {
     BILL_WHY_MAX = 900,
 };
 
-/* A series is a kind of export. Those before BILL_IDLE have a bucket for every time interval, even
- * without usage. Those after it have rows only where there was usage. */
+/* A series is a kind of export. The series listed before BILL_IDLE have an entry, called a bucket,
+ * for every time interval, even one without usage. The series listed after BILL_IDLE have rows only
+ * where there was usage. */
 enum bill_series {
     BILL_COMPLETIONS,
     BILL_EMBEDDINGS,
@@ -46,13 +49,13 @@ struct bill_row {
     int64_t time_us;
     const char *file;
     size_t span; /* This is the `place` of the row's bill_span, or 0 if the row has no span. */
-    /* Rows from different exports have different sources. For a bucket, the source is its
-     * series. */
+    /* `source` identifies the export that the row came from. For a row from a bucket, it is the
+     * bucket's enum bill_series. */
     uint64_t source;
     bool has_tokens, has_cost;
     int64_t cost;
     char model[PROTO_NAME_MAX + 1];
-    /* The counts are indexed by enum proto_unit. No token is in two of them. */
+    /* The token counts are indexed by enum proto_unit. No token is counted under two units. */
     int64_t tokens[PROTO_UNIT_request];
     int64_t calls;  /* The number of calls is 0 if the export does not give it. */
     bool any_input; /* The export does not separate cached from uncached input tokens. */
@@ -96,8 +99,8 @@ struct bill {
     /* A date such as 01/02/2027 begins with the day ('d') or the month ('m'). With 0, such dates
      * are refused. */
     char first;
-    /* The compared period lies between these midnights. bill_finish takes a bound that is 0 from
-     * the exports. */
+    /* The period to compare runs from since_us to until_us, which are both at midnight. If either
+     * is 0, bill_finish derives it from the exports. */
     int64_t since_us, until_us;
     /* bill_finish sets the next four fields. */
     bool has_tokens, has_cost;
@@ -141,7 +144,8 @@ struct bill_date {
 /* Formats a time as "2027-01-31", and adds the time of day unless it is midnight. */
 struct bill_date bill_date(int64_t us);
 
-/* The readers of JSON and CSV share these helpers. bill_fail fills b->why, and returns false. */
+/* ---- helpers in bill.c for the JSON and CSV parsers ---- */
+/* Writes an error message to b->why, and returns false. */
 __attribute__((format(printf, 2, 3))) bool bill_fail(struct bill *b, const char *format, ...);
 bool bill_add(struct bill *b, struct base_buf *to, const void *item, size_t size);
 uint64_t bill_hash(const char *text);

@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The books of one comparison (F57): the provider's bill beside the ledger's calls, for each UTC day
- * and model. The steps, in order:
+ * Compares a provider's bill with the ledger's calls, for each UTC day and model (F57). The *books*
+ * hold the figures of one comparison. The steps run in this order:
  *
  *   books_open      books.c     takes the bill
  *   books_read      calls.c     adds the calls of all orgs, and earlier rebates
  *   books_check     books.c     refuses an incomplete bill
- *   books_price     surplus.c   finds what was overcharged, and whom
+ *   books_price     surplus.c   finds who was overcharged, and by how much
  *   books_explain   causes.c    names causes, and applies the tolerance
- *   books_report    report.c    prints
+ *   books_report    report.c    prints the result
  *
- * A call is *exact* if its provider has reported its tokens, else *uncertain*. Its day is that of
- * its hold's id. A call *crosses* midnight if the provider may have billed it on another day.
+ * A call is *exact* if its provider has reported its tokens, else *uncertain*. A call belongs to
+ * the day of the timestamp in its hold's id. A call *crosses* midnight if the provider may have
+ * billed it on another day.
  * "Charged" is the cost that orgs have paid: without the fee, and without what was written off.
  * Functions that return int give an enum ctl_exit.
  */
@@ -21,7 +22,8 @@
 #include "tools/ctl/reconcile/bill.h"
 
 enum {
-    BOOKS_READY_DAYS = 9, /* This many days after a day begins, all of its holds have ended. */
+    /* All holds of a day have ended at most this many days after the start of that day. */
+    BOOKS_READY_DAYS = 9,
     /* A call can be corrected or adjusted for this many days after it ends. */
     BOOKS_LATE_DAYS = 7,
 };
@@ -61,8 +63,9 @@ struct books_line {
     /* `answered_calls` counts the calls with status 200 that do not cross midnight. */
     int64_t billed_calls, answered_calls;
     int64_t charged, rebated; /* `charged` is the amount before `rebated` is subtracted. */
-    /* `crossing` and `uncertain` are the parts of `charged` for such calls. `by_hand` is the part
-     * of `uncertain` that an admin has set with `hold end`. */
+    /* `crossing` is the part of `charged` for calls that cross midnight. `uncertain` is the part of
+     * `charged` for uncertain calls. `by_hand` is the part of `uncertain` that an admin has set
+     * with `hold end`. */
     int64_t crossing, uncertain, by_hand;
     /* This is the catalogue price of the exact calls that do not cross midnight. */
     int64_t listed;
@@ -109,7 +112,8 @@ struct books {
     struct books_day days[BILL_DAYS_MAX];
     size_t n_days;
     struct base_buf shares;
-    /* This run has refunded `given` in costs and `given_fee` in fees, by `rebates` commands. */
+    /* This run has sent `rebates` rebate commands. Together they have refunded `given` in costs and
+     * `given_fee` in fees. */
     int64_t given, given_fee, rebates;
 };
 
@@ -123,7 +127,8 @@ struct books_day *books_day(struct books *k, int64_t time_us);
  * "gpt-4o". If `ours` is true, the name is from the ledger, and --model may rename it. */
 void books_model(const struct books *k, struct proto_str name, bool ours,
                  char out[PROTO_NAME_MAX + 1]);
-/* Returns the day's line for this model, and creates it if needed. Returns NULL without memory. */
+/* Returns the day's line for this model, and creates the line if needed. Returns NULL if memory
+ * runs out. */
 struct books_line *books_line(const struct books *k, struct books_day *day, const char *model);
 /* Returns the sums of all lines of a day. */
 struct books_line books_sum(const struct books_day *day);

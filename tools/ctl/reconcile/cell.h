@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Numbers and times in exports, as programs write them and as spreadsheets save them. A text that
- * can be read in two ways is refused. No floating point is used.
+ * Parses the numbers and times in a provider's exports, whether a program wrote them or a
+ * spreadsheet saved them. Ambiguous text is refused. No floating point is used.
  */
 #ifndef HOLDFAST_TOOLS_CTL_RECONCILE_CELL_H
 #define HOLDFAST_TOOLS_CTL_RECONCILE_CELL_H
@@ -8,7 +8,7 @@
 #include "proto/plain.h"
 
 /* Returns a number's decimal separator: '.' for "1,234.5", and ',' for "0,125". Returns 0 if the
- * text leaves it open, as "12" and "1,234" do. If `whole` is true, the number is an integer, so
+ * text is ambiguous, as "12" and "1,234" are. If `whole` is true, the number is an integer, so
  * "1,234" gives '.'. */
 char cell_mark(struct proto_str text, bool whole);
 /* Rewrites a number in JSON's syntax, without $, USD and thousands separators. `mark` is the
@@ -16,11 +16,13 @@ char cell_mark(struct proto_str text, bool whole);
  * is misplaced or ambiguous. */
 bool cell_number(struct proto_str text, char mark, char out[PROTO_PLAIN_MAX]);
 
-/* These two functions parse a number in JSON's syntax. A count must be an integer from 0 to
- * BILL_TOKENS_MAX. Money is in dollars unless `cents` is true. */
+/* Parses a count in JSON's number syntax. It must be an integer from 0 to BILL_TOKENS_MAX. */
 bool cell_count(struct proto_str text, int64_t *n);
+/* Parses an amount in JSON's number syntax into nano-dollars. The text is in cents if `cents` is
+ * true, and otherwise in dollars. */
 bool cell_money(struct proto_str text, bool cents, int64_t *nanos);
-/* Tells whether the cell, up to the first of the characters in `ends`, is a word like "Total". */
+/* Tells whether the cell has a label such as "Total" or "Sum". The label ends at the first
+ * character that occurs in `ends`. */
 bool cell_is_total(const char *cell, const char *ends);
 
 /* Parses RFC 3339, seconds since 1970, or a date with an optional time of day in UTC. `first` says

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Questions on a terminal. They are written to standard error.
+ * Asks the user questions on a terminal. The questions are written to standard error.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_ASK_H
 #define HOLDFAST_TOOLS_CTL_SETUP_ASK_H
 
 #include "tools/ctl/ctl.h"
 
-enum { ASK_LINE_MAX = 4097 }; /* The longest line of a terminal fits. */
+/* A buffer of this size holds the longest line that a terminal accepts. */
+enum { ASK_LINE_MAX = 4097 };
 
 /* Validates and stores an answer. If it returns an error, the error is printed and the question is
  * asked again. */
@@ -14,7 +15,8 @@ typedef int ask_taker(struct ctl *c, const char *answer, void *ctx);
 
 struct ask {
     const char *question;
-    /* This default replaces an empty line. If it is NULL, an empty line skips `take`. */
+    /* `preset` is the default answer, which is used if the user enters an empty line. If `preset`
+     * is NULL, `take` is not called for an empty line. */
     const char *preset;
     bool secret; /* If true, the terminal does not echo the answer. */
     ask_taker *take;

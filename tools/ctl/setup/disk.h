@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Files and folders of an installation. A file appears whole or not at all. Functions that take
- * `c` return CTL_OK, or CTL_USAGE with an error that names the file.
+ * Manages the files and folders of an installation. Files are written atomically. Functions that
+ * take `c` return CTL_OK, or CTL_USAGE with an error that names the file.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_DISK_H
 #define HOLDFAST_TOOLS_CTL_SETUP_DISK_H

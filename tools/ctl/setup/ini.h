@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Changes keys of a configuration file, and keeps every other line.
+ * Changes settings in an INI configuration file, and leaves all other lines as they are.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_INI_H
 #define HOLDFAST_TOOLS_CTL_SETUP_INI_H

@@ -31,8 +31,8 @@ struct keeper {
 
 /* Returns whether another keeper already supervises this installation. */
 bool keeper_is_taken(const struct place *p);
-/* Locks the installation, and fails if another keeper has it. If `quiet` is true, the children's
- * output is captured and appears only in an error message. */
+/* Locks the installation, and fails if another keeper holds the lock. If `quiet` is true, the
+ * children's output is captured and appears only in an error message. */
 int keeper_open(struct ctl *c, struct keeper *k, const struct place *p, bool quiet);
 /* Starts the node or the edge, unless the installation has no configuration file for it. */
 void keeper_start(struct keeper *k, enum keeper_part part);

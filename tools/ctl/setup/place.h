@@ -54,8 +54,8 @@ int place_need_installed(struct ctl *c, const struct place *p);
 /* Locks the installation against changes by other commands. Closing *fd releases the lock. */
 int place_lock(struct ctl *c, const struct place *p, int *fd);
 
-/* Returns advice to use sudo, for the end of an error message, if this user may not enter
- * /etc/holdfast. Otherwise it returns "". */
+/* If the current user has no access to /etc/holdfast, this returns a hint to use sudo, which the
+ * caller appends to an error message. Otherwise it returns "". */
 const char *place_sudo_hint(void);
 /* Returns the text quoted as one word for a shell. */
 struct disk_path place_quoted(const char *text);

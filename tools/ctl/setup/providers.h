@@ -26,8 +26,8 @@ struct provider_facts {
 };
 extern const struct provider_facts provider_facts[PROVIDERS];
 
-/* Models of a local server that were unknown at setup are charged by this row of the price
- * catalogue. */
+/* This row of the price catalogue prices any model of a local server that was not known during the
+ * setup. */
 #define PROVIDER_LOCAL_ROW "local"
 
 struct providers {

@@ -8,8 +8,8 @@
 
 enum { REACH_HOST_MAX = 254, REACH_WHY_MAX = 256 };
 
-/* Returns whether the host is 127.0.0.1, ::1 or localhost. By default the edge serves the dashboard
- * without TLS only on these. */
+/* Returns whether the host is 127.0.0.1, ::1 or localhost. On any other host, the edge by default
+ * requires TLS to serve the dashboard. */
 bool reach_is_loopback(const char *host);
 /* Returns whether the host is the wildcard address 0.0.0.0 or ::. */
 bool reach_is_any(const char *host);

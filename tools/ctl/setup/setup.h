@@ -111,8 +111,8 @@ int setup_read_stands(struct setup *s, struct setup_stands *out);
 /* ---- unapplied.c ---- */
 /* Returns the flags of this run as a JSON object, which is stored in the record. */
 yyjson_mut_val *setup_flags(struct setup *s);
-/* A repeated setup changes no settings. This lists the ignored flags and API keys in c->out, each
- * with advice on how to make that change. */
+/* Lists in c->out the flags and API keys that were ignored because a repeated setup changes no
+ * settings. Each entry has advice on how to make that change. */
 void setup_list_unapplied(struct setup *s);
 
 /* ---- report.c ---- */
