@@ -22,7 +22,7 @@ enum {
     EDGE_WORKERS_MAX = 256,
     EDGE_CONNECTIONS_MAX = 10000, /* of clients, for each worker */
     EDGE_PREFIX_MAX = 32,
-    EDGE_FIELD_NAME = EDGE_PREFIX_MAX + 16, /* with the NUL */
+    EDGE_FIELD_NAME = EDGE_PREFIX_MAX + 17, /* with the NUL */
     EDGE_SESSION_FIELDS = 4,                /* header fields that may name a session */
     EDGE_SESSION_FIELD_NAME = 64,           /* of one, with the NUL */
     EDGE_EXPOSED_BYTES = 1536,              /* enough for all names, with the longest prefix */

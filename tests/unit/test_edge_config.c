@@ -152,6 +152,17 @@ static void F29_the_host_shows_the_kind(void **state)
         assert_string_equal(edge_kind_of_url(rows[i][0])->name, rows[i][1]);
 }
 
+static void the_longest_header_prefix_cuts_no_name(void **state)
+{
+    (void)state;
+    struct edge_config *c =
+        load("[edge]\nheader_prefix = x-345678901234567890123456789012\n" LEDGER PROVIDER ROUTE);
+    assert_non_null(c);
+    assert_string_equal(c->fields.downgraded_from,
+                        "x-345678901234567890123456789012-downgraded-from");
+    edge_config_free(c);
+}
+
 static void F29_routes_and_providers(void **state)
 {
     (void)state;
@@ -287,6 +298,7 @@ int main(void)
         cmocka_unit_test(F27_each_provider_is_shown_its_key_as_it_asks),
         cmocka_unit_test(F66_the_host_shows_a_clouds_defaults),
         cmocka_unit_test(F29_the_host_shows_the_kind),
+        cmocka_unit_test(the_longest_header_prefix_cuts_no_name),
         cmocka_unit_test(F29_routes_and_providers),
         cmocka_unit_test(F29_mistakes_are_named),
         cmocka_unit_test(F32_a_key_over_plain_http),
