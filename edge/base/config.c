@@ -345,6 +345,7 @@ bool edge_config_needs_restart(const struct edge_config *running, const struct e
     name_if(&t, (web->tls == NULL) != (fresh->web.tls == NULL), "[web] TLS on or off");
     name_if(&t, running->batches.enabled != fresh->batches.enabled, "[batches] on or off");
     name_if(&t, running->billing.enabled != fresh->billing.enabled, "[billing] on or off");
+    name_if(&t, running->people.enabled != fresh->people.enabled, "[people] on or off");
     name_if(&t,
             !proto_uuid_eq(&running->link.cluster, &fresh->link.cluster) ||
                 running->link.n_nodes != fresh->link.n_nodes ||

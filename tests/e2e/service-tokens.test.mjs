@@ -62,3 +62,9 @@ test('each service takes another token_file on SIGHUP, and then watches that fil
     writeTokens('second', good);
     await allAccepted();
 });
+
+test('a reload says that removing a section with only a token_file needs a restart', async () => {
+    edit('[people]\ntoken_file = people.second\n', '');
+    await reload(edge);
+    await edge.waitLine(/restart_needed.*\[people\] on or off/);
+});

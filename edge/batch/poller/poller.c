@@ -104,11 +104,16 @@ static void end_fetches(void *own)
     }
 }
 
+#define BAD_TOKEN "the token of [batches] is unknown or revoked, or lacks the right 'batches'"
+#define NEW_TOKEN "put a token of 'holdfastctl service make --rights batches' into token_file"
+
 struct edge_service poller_service = {
     .token_id = EDGE_BATCHES,
     .level = PROTO_LEVEL_BATCHES,
     .due_query = PROTO_QUERY_batches_due,
     .jobs_max = POLLER_JOBS_MAX,
+    .troubles = {{PROTO_UNAUTHENTICATED, BAD_TOKEN, NEW_TOKEN},
+                 {PROTO_FORBIDDEN, BAD_TOKEN, NEW_TOKEN}},
     .trouble_event = "batch_poller_unavailable",
     .gauge = "holdfast_edge_batch_poller_unavailable",
     .gauge_help = "1 while the ledger does not let this edge settle batches.",
