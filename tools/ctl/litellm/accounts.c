@@ -514,7 +514,8 @@ int accounts_import(struct site *b, const struct dump *d, struct config *k,
     int rv = site_open(b);
     if (rv == CTL_OK && !b->offline)
         rv = look_around(&im);
-    b->level = b->offline ? PROTO_LEVEL_LATEST : ledger_client_level(b->plan->c->client);
+    if (rv == CTL_OK) /* A failure may have closed the client. */
+        b->level = b->offline ? PROTO_LEVEL_LATEST : ledger_client_level(b->plan->c->client);
     for (size_t t = 0; t < sizeof order / sizeof *order; t++)
         for (size_t i = 0; rv == CTL_OK && i < d->n; i++)
             if (d->rows[i].table == order[t].table)
