@@ -46,6 +46,8 @@ struct rule {
     {                                                                                              \
         .name = text, .n = sizeof(text) - 1, __VA_ARGS__                                           \
     }
+#undef ECHO /* The precompiled headers include termios.h. */
+
 #define WORD(text) RULE(text, .when = STRING, .traits = ID)   /* of the API, or an id */
 #define ECHO(text) RULE(text, .when = ANSWER, .traits = SKIP) /* from the request, or figures */
 #define BYTES(text) RULE(text, .when = ATTACHED | STRING, .traits = BLOB)
