@@ -17,6 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -54,6 +55,7 @@ static void start_mock(struct rig *rig, const char *scripts)
     rig->mock = fork();
     CHECK(rig->mock >= 0);
     if (rig->mock == 0) {
+        prctl(PR_SET_PDEATHSIG, SIGKILL); /* After a crash, the mock would keep ctest waiting. */
         if (freopen("/dev/null", "w", stdout) == NULL)
             _exit(126);
         execl(HOLDFAST_MOCK, HOLDFAST_MOCK, "--port-file", port_file, "--keep-last", "--script-dir",

@@ -145,7 +145,8 @@ void ledger_client_free(struct ledger_client *c)
     pthread_mutex_unlock(&L.lock);
     while ((i = STAILQ_FIRST(&c->items)) != NULL) {
         STAILQ_REMOVE_HEAD(&c->items, entry);
-        i->done(i->arg, &unknown);
+        if (i->done != NULL)
+            i->done(i->arg, &unknown);
         free(i);
     }
     uv_close((uv_handle_t *)&c->timer, on_closed);
@@ -215,7 +216,8 @@ static void run_query(struct item *i)
         CHECK(core_machine_query(L.machine, i->bytes, i->n, 0, &w) == 0 && !w.full);
         CHECK(proto_answer_get(bytes, w.n, &answer, &error));
     }
-    i->done(i->arg, &a);
+    if (i->done != NULL)
+        i->done(i->arg, &a);
 }
 
 static void run_command(struct item *i)
@@ -237,7 +239,8 @@ static void run_command(struct item *i)
     core_machine_position(L.machine, &at);
     a.index = at.index;
     a.chain = at.chain;
-    i->done(i->arg, &a);
+    if (i->done != NULL)
+        i->done(i->arg, &a);
 }
 
 static _Atomic bool was_silent;
