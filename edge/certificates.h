@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This file loads and checks the certificates and CAs that an edge's configuration names. The
- * certificate of [web] is loaded with the configuration, so only its validity dates are checked
- * here.
+ * This file loads and checks the certificates and CAs that an edge's configuration names. One
+ * exception is the certificate in the section [web]: the code that reads the configuration has
+ * already loaded it, so this file checks only its validity dates.
  */
 #ifndef HOLDFAST_EDGE_CERTIFICATES_H
 #define HOLDFAST_EDGE_CERTIFICATES_H
@@ -9,7 +9,8 @@
 #include "edge/base/config.h"
 
 struct edge_certificates {
-    struct http_tls *api; /* This is NULL if the API port uses plain HTTP. */
+    /* `api` has the TLS certificate of the API port. It is NULL if that port uses plain HTTP. */
+    struct http_tls *api;
     struct net_keyring *ledger;
 };
 
@@ -23,10 +24,11 @@ enum edge_certificates_use {
     EDGE_CERTIFICATES_RELOAD,
 };
 
-/* Loads the certificates into *c, and the providers' CAs into *config. *c must be zeroed, and
- * must be closed even after a failure. For a reload, `running` is the current configuration, and
- * a CA file that was already bad there is only logged; otherwise pass NULL. Returns 0, or a
- * negative errno with the file and the cause in `error`. */
+/* Loads the certificates into *c, and the providers' CAs into *config. *c must be zeroed, and must
+ * be closed even after a failure. For a reload, pass the configuration that is in use as `running`;
+ * otherwise pass NULL. A bad CA file does not make a reload fail if `running` already has the same
+ * bad file. The fault is then only logged. Returns 0, or a negative errno with the file and the
+ * cause in `error`. */
 __attribute__((warn_unused_result)) int edge_certificates_load(struct edge_certificates *c,
                                                                struct edge_config *config,
                                                                enum edge_certificates_use use,

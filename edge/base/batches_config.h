@@ -1,9 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This file reads the section [batches]. An edge with that section accepts batches from clients,
- * and settles the batches of all edges. docs/configuration.md describes the settings.
+ * This file reads the configuration section [batches]. A batch is a set of requests that a provider
+ * answers later. An edge (a gateway process) with that section accepts batches from clients. It
+ * also polls the providers and charges for finished batches, whichever edge has created them.
+ * docs/configuration.md describes the settings.
  *
- * poll_ms is the interval at which the provider is polled about one batch. patience_ms is how long
- * a provider may take to list a new batch, after the deadline of the request that created it.
+ * poll_ms is the interval between two polls of the same batch.
+ *
+ * patience_ms applies when a request to create a batch gets no clear response. The edge then looks
+ * for the batch in the provider's list of batches. If the batch is still missing patience_ms after
+ * the request's deadline, the edge concludes that it was never created.
  */
 #ifndef HOLDFAST_EDGE_BASE_BATCHES_CONFIG_H
 #define HOLDFAST_EDGE_BASE_BATCHES_CONFIG_H

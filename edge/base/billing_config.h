@@ -9,13 +9,16 @@
 #include "edge/fetch/fetch.h"
 
 enum {
-    EDGE_BILLING_SECRET_MAX = 255, /* Stripe's keys have at most this many characters. */
+    /* A Stripe API key or webhook secret has at most this many characters. */
+    EDGE_BILLING_SECRET_MAX = 255,
     EDGE_BILLING_WEBHOOK_SECRETS = 2,
-    /* A request to Stripe may take at most half of the time allowed for one payment attempt. */
+    /* This is the longest timeout that can be configured for a request to Stripe. It is half of the
+     * time allowed for one payment attempt. */
     EDGE_BILLING_TIMEOUT_MAX_MS = 30000,
 };
 
-/* A reload replaces these secrets. Never log them. */
+/* These are the secrets of the Stripe account. A configuration reload replaces them. Never log
+ * them. */
 struct edge_billing_secrets {
     char key[EDGE_BILLING_SECRET_MAX + 1];
     /* These secrets verify webhook signatures. An unused entry is "". */
@@ -27,10 +30,11 @@ struct edge_billing_secrets {
 struct edge_billing_config {
     bool enabled;
     struct edge_billing_secrets secrets;
-    struct fetch_server server; /* These connection settings do not include the API key. */
+    /* `server` has the settings for connecting to Stripe. The API key is kept in `secrets`. */
+    struct fetch_server server;
 };
 
-/* Reads the section into *c, which must be zeroed, and must be closed even after a failure. */
+/* Reads the section into *c. Zero *c before the call, and close it even after a failure. */
 __attribute__((warn_unused_result)) int edge_billing_config_read(struct edge_billing_config *c,
                                                                  struct base_conf *conf,
                                                                  const struct edge_web_config *web,

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Counts novelties, which are things in a call that the edge does not support yet: a model without
- * a price, a field that a translation leaves out, or a usage counter that has no price. Each kind
- * is one metric with two labels. All workers share the counters, and any thread may call these
- * functions.
+ * a price, a request field that is dropped when the request is translated to another provider's
+ * API, or a usage counter that has no price. Each kind is one metric with two labels. All workers
+ * share the counters, and any thread may call these functions.
  *
- * The label values come from clients and providers, so the table is bounded. Each kind keeps the
- * first EDGE_NOVELTIES_MAX pairs of labels. Further pairs are counted together, with "other" as
- * both labels.
+ * The label values come from clients and providers, so the number of counters is limited. For each
+ * kind, the first EDGE_NOVELTIES_MAX different pairs of labels get their own counters. Further
+ * pairs are counted together, with "other" as both labels.
  */
 #ifndef HOLDFAST_EDGE_BASE_NOVELTY_H
 #define HOLDFAST_EDGE_BASE_NOVELTY_H
@@ -26,9 +26,10 @@ enum edge_novelty {
     EDGE_NOVELTY_KINDS,
 };
 
-/* Counts one call with this pair of labels. Returns true if the caller should log the pair. A pair
- * that fits into the table is logged only when it is first seen. Other pairs are logged about once
- * a minute, up to 64 pairs of each kind. */
+/* Counts one call under the label values `first` and `second`. Returns true if the caller should
+ * also log this pair of values. For a pair with its own counter, that happens only the first time.
+ * For a pair that is counted as "other", it happens about once a minute, for up to 64 pairs of each
+ * kind. */
 bool edge_novelty_count(enum edge_novelty kind, const char *first, const char *second);
 /* Writes the metrics of all kinds. */
 void edge_novelties_print(struct metrics_text *t);

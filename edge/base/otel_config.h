@@ -15,11 +15,13 @@ struct edge_otel_config {
     bool obey_client;
     int64_t sample_percent;
     char service_name[PROTO_NAME_MAX + 1];
-    struct fetch_server server; /* The collector's base_url does not include EDGE_OTEL_PATH. */
+    /* `server` has the settings for connecting to the collector. Its base_url does not include
+     * EDGE_OTEL_PATH. */
+    struct fetch_server server;
     struct edge_extras extras;
 };
 
-/* Reads the section into *c, which must be zeroed, and must be closed even after a failure. */
+/* Reads the section into *c. Zero *c before the call, and close it even after a failure. */
 __attribute__((warn_unused_result)) int edge_otel_config_read(struct edge_otel_config *c,
                                                               struct base_conf *conf,
                                                               char error[BASE_CONF_ERROR]);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This file reads the section [people]. An edge with that section signs users in, using the port
- * and the vault key that [web] configures. docs/configuration.md describes the settings.
+ * This file reads the section [people]. An edge with that section lets users sign in to the
+ * dashboard. Sign-in uses two things from the section [web]: the port, and the vault key, which
+ * encrypts private data in the ledger. docs/configuration.md describes the settings.
  */
 #ifndef HOLDFAST_EDGE_BASE_PEOPLE_CONFIG_H
 #define HOLDFAST_EDGE_BASE_PEOPLE_CONFIG_H
@@ -10,20 +11,21 @@
 struct edge_people_config {
     bool enabled;
     bool sign_up;
-    /* Only these email domains, separated by spaces or commas, may sign up. NULL allows any
-     * domain. */
+    /* A user may sign up only with an email address in one of these domains. Spaces or commas
+     * separate the domains. NULL allows any domain. */
     char *sign_up_domains;
     int64_t sign_ups_a_day;
 };
 
-/* Reads the section into *c, and the setting show_links into *web. has_mail tells whether [courier]
- * names an SMTP server. Close *c even after a failure. */
+/* Reads the section into *c, except for the setting show_links, which is stored in *web. Pass true
+ * as has_mail if the edge can send email, that is, if the section [courier] names an SMTP server.
+ * Close *c even after a failure. */
 __attribute__((warn_unused_result)) int
 edge_people_config_read(struct edge_people_config *c, struct base_conf *conf,
                         struct edge_web_config *web, bool has_mail, char error[BASE_CONF_ERROR]);
 void edge_people_config_close(struct edge_people_config *c);
 
-/* Returns true if this email address may sign up. address_read must have normalised it. */
+/* Returns true if this email address may sign up. Normalise the address with address_read first. */
 bool edge_people_may_sign_up(const struct edge_people_config *c, const char *address);
 
 #endif

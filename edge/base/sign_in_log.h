@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This file records refused sign-ins, in the log event sign_in_refused and in a metric. It records
- * nothing that the client typed, because that may be a password. Any thread may call it.
+ * nothing that the client typed, because that may be a password. Any thread may call these
+ * functions.
  *
  * Anybody can cause these log lines, so the three rate limits below apply. They are counted
  * separately for each pair of sign-in method and error code. A flood of one kind, or from one
@@ -14,11 +15,11 @@
 #include "proto/metrics/prometheus.h"
 
 enum {
-    /* One client may cause this many lines a minute about one account or credential. */
+    /* One client may cause at most this many log lines a minute about one account or credential. */
     EDGE_ACCOUNT_LINES_MAX = 10,
-    /* One IP address, or one IPv6 /64, may cause this many lines a minute. */
+    /* One IP address, or one IPv6 /64, may cause at most this many log lines a minute. */
     EDGE_SENDER_LINES_MAX = 30,
-    /* All clients together may cause this many lines a minute. */
+    /* All clients together may cause at most this many log lines a minute. */
     EDGE_CAUSE_LINES_MAX = 200,
 };
 
@@ -28,15 +29,17 @@ struct edge_sign_in {
     const char *way;
     uint8_t ip[16], ip_n;
     char account[ADDRESS_LOG_ID_TEXT];
-    /* For a token, `credential` is the token's public part. For any other credential, it is the id
-     * that the audit trail shows as `actor`. */
+    /* `credential` identifies the refused credential without revealing it. For a token, it is the
+     * token's public part. For any other credential, it is the id that the audit trail shows as
+     * `actor`. */
     char credential[17];
     const char *sso, *subject, *why;
 };
 
 /* Counts and logs a refused sign-in. `cause` is the error code, and must be a static string. */
 void edge_sign_in_refused(const struct edge_sign_in *a, const char *cause);
-/* Logs how many lines were left out: at most once a second, or at once if the edge is `ending`. */
+/* Logs how many lines the rate limits have suppressed. Call it regularly; it logs at most once a
+ * second. At shutdown, pass true as `ending` to log without that delay. */
 void edge_sign_in_log_tick(bool ending);
 void edge_sign_in_log_put(struct metrics_text *t);
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Parses the multipart form of POST /v1/files while it arrives. The content of the part `file` goes
- * to the caller at once. The rest is buffered, and edge/dialect/multipart.h parses it as a form
- * with an empty file. This code does no I/O, and may run on any thread.
+ * Parses the multipart form of POST /v1/files while it arrives. That request uploads the input file
+ * of a batch. The file's content can be large, so it is passed to the caller without waiting for
+ * its end. The rest of the form is buffered. edge/dialect/multipart.h then parses that rest, as if
+ * the file were empty. This code does no I/O, and may run on any thread.
  */
 #ifndef HOLDFAST_EDGE_BATCH_FORM_H
 #define HOLDFAST_EDGE_BATCH_FORM_H
@@ -15,9 +16,10 @@ enum {
     /* This is the buffer size for a file name and its NUL. Of a longer name, only the end is
      * kept. */
     BATCH_FILE_NAME = 256,
-    BATCH_FILE_LIFE_MIN_S = 3600, /* OpenAI accepts no shorter expires_after. */
-    /* This is the longest expires_after. It is also the default, because Azure would keep a file
-     * for ever. */
+    /* This is the shortest file lifetime (the form field expires_after) that OpenAI accepts. */
+    BATCH_FILE_LIFE_MIN_S = 3600,
+    /* This is the longest file lifetime that a client may ask for. It also applies if the form has
+     * no expires_after, because Azure would otherwise keep the file for ever. */
     BATCH_FILE_LIFE_S = 2592000,
 };
 
@@ -27,7 +29,8 @@ struct batch_form {
     const char *content_type;
     struct base_buf in;
     enum { BATCH_FORM_BEFORE, BATCH_FORM_FILE, BATCH_FORM_BEHIND } place;
-    /* The name is set when the file begins. It is safe to use in a header. */
+    /* `filename` is set when the parser reaches the file's content. The name is safe to use in an
+     * HTTP header. */
     char filename[BATCH_FILE_NAME];
     /* expires_s is the file's lifetime. It is set once the whole form has been parsed. */
     int64_t expires_s;

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Converts a client's upload, piece by piece, into the body that the provider gets:
+ * An intake checks the requests of a batch while a client uploads them, and builds the HTTP body
+ * for the provider. Each request is called a line, and lines.h checks and edits it. The upload and
+ * the provider's body have the same format:
  *
- *   OpenAI      form -> lines of its file -> each line (lines.h) -> a form with the new file
- *   Anthropic   objects of `requests`     -> each line           -> {"requests":[...]}
+ *   OpenAI      a multipart form with a JSONL file, which has one request per line
+ *   Anthropic   {"requests":[...]}, with one object per request
  *
- * Only one piece and one line are in memory. All output goes through the callback `write`.
- * Only one thread at a time may use an intake.
+ * The upload arrives in pieces. Only the current piece and the current line are kept in memory. All
+ * output goes through the callback `write`. Only one thread at a time may use an intake.
  */
 #ifndef HOLDFAST_EDGE_BATCH_INTAKE_H
 #define HOLDFAST_EDGE_BATCH_INTAKE_H
@@ -27,8 +29,10 @@ struct batch_intake {
     void *arg;
     struct batch_lines lines;
     struct batch_form form;
-    char boundary[BATCH_BOUNDARY_BYTES]; /* The written form has this multipart boundary. */
-    struct proto_sha256 hash;            /* This hash covers the written lines. */
+    /* This is the multipart boundary of the form that the provider gets. */
+    char boundary[BATCH_BOUNDARY_BYTES];
+    /* This is the running hash of the lines that have been passed to `write`. */
+    struct proto_sha256 hash;
     /* The upload is refused if error.status is not 0. The caller may also set `error` to refuse the
      * upload. */
     struct edge_error error;
@@ -41,13 +45,15 @@ struct batch_intake {
 
 void batch_intake_init(struct batch_intake *in);
 void batch_intake_close(struct batch_intake *in);
-/* Processes the next piece of the upload. For the `last` piece, BATCH_TAKEN means that the whole
- * body is written. After BATCH_NEEDS_TARGET, set the target and pass an empty piece. After
- * BATCH_REFUSED, still pass the remaining pieces: a fault in the form may give a better error. */
+/* Processes the next piece of the upload. Pass true as `last` for the final piece. Returns:
+ *   BATCH_TAKEN         The piece is accepted. After the final piece, the whole body is written.
+ *   BATCH_NEEDS_TARGET  Set in->lines.target (see lines.h), and call again with an empty piece.
+ *   BATCH_REFUSED       in->error is set. Still pass the remaining pieces: if the form itself
+ *                       turns out to be invalid, that more useful error replaces the first. */
 enum batch_verdict batch_intake_read(struct batch_intake *in, struct edge_scanner *scanner,
                                      struct proto_str piece, bool last);
 size_t batch_intake_memory(const struct batch_intake *in);
-/* Returns the most bytes that a client's upload may have. */
+/* Returns the maximum size of a client's upload, in bytes. */
 size_t batch_intake_limit(const struct batch_api *api);
 /* Sets the error for a batch that is too large. The text `when`, which may be "", follows the words
  * "The batch is too large" in the message. */

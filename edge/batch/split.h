@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Cuts a text that comes in pieces into its items: the lines of a JSONL file, or the objects of
- * {"requests":[...]}. The splitter buffers only the bytes that the caller has not consumed yet. The
- * items do not depend on how the text is cut into pieces. The splitter does not check that an item
- * is JSON. It may run on any thread.
+ * Splits a batch's requests or results into items while the text arrives in pieces. An item is one
+ * line of a JSONL file, or one object in the array of {"requests":[...]}. The splitter buffers only
+ * the bytes that the caller has not consumed yet. The items do not depend on how the text is cut
+ * into pieces. The splitter does not check that an item is JSON. It may run on any thread.
  *
  * Lines may end with LF or CRLF, and the last one needs no line ending. Blank lines and a byte
  * order mark at the start are left out.

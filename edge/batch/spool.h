@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A spool is an unlinked temporary file in [edge] spool_dir. An upload waits there until all its
- * lines are checked. All spools of the process together have at most spool_max bytes. One
+ * A spool is a temporary file that stores an uploaded batch until all its requests have been
+ * checked. The file is unlinked, and lies in the directory that the setting spool_dir in [edge]
+ * names. The setting spool_max limits the total bytes of all spools in the process. One
  * organisation may use half of spool_max. Only one thread at a time may use a spool.
  */
 #ifndef HOLDFAST_EDGE_BATCH_SPOOL_H

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This folder takes payments through Stripe (F41, docs/payments.md). It processes due payments, and
- * serves the webhook and the routes under /admin/v1/payment/. It reports to the ledger with a
- * service token that has the right `billing`. Everything runs on the admin port's thread.
+ * This folder takes payments through Stripe (F41, docs/payments.md). The ledger records each
+ * payment, and marks it as due when an edge must act on it. This code processes the due payments.
+ * It also serves Stripe's webhook and the routes under /admin/v1/payment/. It reports to the ledger
+ * with a service token that has the permission `billing`. Everything runs on the admin port's
+ * thread.
  */
 #ifndef HOLDFAST_EDGE_BILLING_BILLING_H
 #define HOLDFAST_EDGE_BILLING_BILLING_H
@@ -9,9 +11,11 @@
 #include "edge/admin/port.h"
 #include "edge/service/service.h"
 
-/* If a shutdown interrupts an attempt at a payment, any edge repeats it a minute later. */
+/* This background service processes the due payments. If a shutdown interrupts an attempt at a
+ * payment, this edge or another one tries again a minute later. */
 extern struct edge_service billing_service;
-/* Without a section [billing], these routes answer that the section is missing. */
+/* These are the HTTP routes for payments. If the configuration has no section [billing], they
+ * respond with an error that says so. */
 extern const struct admin_route billing_routes[];
 
 #endif

@@ -15,7 +15,8 @@
 
 enum {
     STRIPE_PATH_MAX = 512,
-    /* This size is enough for the longest form, which creates a Checkout Session. */
+    /* This is the buffer size for a request's form-encoded parameters. It is enough for the longest
+     * request, which creates a Checkout Session. */
     STRIPE_FORM_MAX = 3072,
     STRIPE_KEY_MAX = 128,
     STRIPE_WHY_MAX = 400,
@@ -47,7 +48,8 @@ enum stripe_end { STRIPE_ENDS(X) STRIPE_END_COUNT };
 struct stripe_answer {
     enum stripe_end end;
     int status; /* The HTTP status is 0 if no response arrived. */
-    /* This is the response body on success, and otherwise its field `error`. It may be NULL. */
+    /* On success, `object` is the parsed response body. On failure, it is the body's field `error`.
+     * It may be NULL. */
     yyjson_val *object;
     /* This error message is safe to log: it contains no API key, email address or URL. */
     char why[STRIPE_WHY_MAX];
@@ -63,9 +65,11 @@ void stripe_add(struct stripe_request *r, const char *name, struct proto_str val
 __attribute__((format(printf, 3, 4))) void stripe_addf(struct stripe_request *r, const char *name,
                                                        const char *format, ...);
 
-/* Classifies a response. Pass NULL as `body` if it is not JSON. *a keeps pointers into `body`. */
+/* Fills *a from the HTTP status and parsed body of Stripe's response. Pass NULL as `body` if the
+ * response is not JSON. *a keeps pointers into `body`. */
 void stripe_answer_read(struct stripe_answer *a, int status, yyjson_val *body);
-/* Returns true if the request failed because a live key asked for a test-mode object. */
+/* Returns true if the request failed because it used a live-mode API key for an object that was
+ * created in Stripe's test mode. */
 bool stripe_is_of_test_mode(const struct stripe_answer *a);
 
 /* Returns the string field `name`, or "" if there is none. `object` may be NULL. */
@@ -78,8 +82,8 @@ const char *stripe_id(yyjson_val *object, const char *name);
 /* Returns the field `name` if it is a URL that a browser may safely open, and otherwise "".
  * `object` may be NULL. */
 const char *stripe_link(yyjson_val *object, const char *name);
-/* Copies as much of `text` as fits, as ASCII. Words that may be an API key, an email address or a
- * URL are redacted. */
+/* Copies `text` to `out` in a form that is safe to log. The copy is ASCII, and is truncated to fit
+ * into `cap` bytes. Words that may be an API key, an email address or a URL are redacted. */
 void stripe_quote(const char *text, char *out, size_t cap);
 
 #endif

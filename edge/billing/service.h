@@ -9,8 +9,8 @@
 #include "edge/billing/stripe.h"
 #include "edge/service/service.h"
 
-/* The admin port's field `billing` points to this state, or is NULL if [billing] is not
- * configured. */
+/* This is an edge's state for taking payments. The field `billing` of the admin port points to it.
+ * That pointer is NULL if the configuration has no section [billing]. */
 struct billing {
     struct edge_service *service;
     struct edge_billing_secrets secrets;
@@ -20,9 +20,9 @@ struct billing {
     uint64_t ration_ms[UINT8_MAX + 1];
 };
 
-/* Asks the ledger to make a payment due now. `id` is its Stripe session or intent, and `event`
- * is the id of the webhook event, or "". Returns false if nothing was sent; then `done` is not
- * called. */
+/* Asks the ledger to mark a payment as due, so that an edge checks it at Stripe soon. `id` is the
+ * id of the payment's Checkout Session or PaymentIntent. `event` is the id of the webhook event, or
+ * "". Returns false if nothing was sent; then `done` is not called. */
 bool billing_wake(struct billing *b, struct proto_str id, const char *event, ledger_done *done,
                   void *arg);
 

@@ -2,11 +2,17 @@
  * This state machine decides the steps of one attempt at a payment (proto/billing.h). It takes the
  * ledger's payment row and Stripe's responses, and returns the next step. try.c does the I/O.
  *
+ * A user pays on Stripe's Checkout page, which belongs to a Checkout Session ("session"). An
+ * automatic payment charges a saved card. In both cases a PaymentIntent ("intent") tracks the
+ * payment at Stripe. Each row below shows the steps for one situation. Steps in lower case are
+ * requests to Stripe, and steps in brackets run only if needed. NOTE stores a new Stripe id in the
+ * ledger, and REPORT stores the attempt's outcome there.
+ *
  *   a new Checkout   read_customer ─► [make_customer ─► NOTE] ─► make_session ─► NOTE ─► REPORT
- *   a later try      read_session ─► [expire_session] ─► NOTE ─► read_intent
+ *   session exists   read_session ─► [expire_session] ─► NOTE ─► read_intent
  *   automatic        read_customer ─► make_intent ─► NOTE ─► read_intent ─► confirm_intent
  *                                                                       └─► cancel_intent
- *   has succeeded    [save_card] ─► [list_refunds ─► list_disputes] ─► REPORT
+ *   once paid        [save_card] ─► [list_refunds ─► list_disputes] ─► REPORT
  *
  * An intent is confirmed, or a session shown to a browser, only after the ledger has stored its id.
  * An uncertain outcome is reported as `waiting`, so a wrong API key or an outage never cancels a
@@ -62,13 +68,17 @@ struct billing_work {
     /* This is the Checkout session's URL. Read it only through billing_step_link. */
     char link[BILLING_LINK_MAX];
     char card[STRIPE_ID_TEXT]; /* This is the id of the payment method to charge or to save. */
-    /* This pagination cursor is the last id on the previous page of a list. */
+    /* `after` is the cursor for paginating Stripe's lists of refunds and disputes. It is the last
+     * id on the previous page. */
     char after[STRIPE_ID_TEXT];
-    bool has_losses; /* The charge may have refunds or disputes. */
-    uint32_t done;   /* Bit n is set once the Stripe request of step n has ended. */
+    /* has_losses is true if the charge may have refunds or disputes. */
+    bool has_losses;
+    uint32_t done; /* Bit n is set once the Stripe request of step n has ended. */
 };
 
+/* Returns the next step after the caller has read w->row from the ledger. */
 enum billing_step billing_step_by_row(struct billing_work *w);
+/* Returns the next step after the Stripe request for `step` has ended with the result `a`. */
 enum billing_step billing_step_by_answer(struct billing_work *w, enum billing_step step,
                                          const struct stripe_answer *a);
 /* Returns the Checkout URL once the ledger has stored the session's id, and otherwise NULL. */

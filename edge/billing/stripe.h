@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This is the client of Stripe's API. It counts each request, and logs each failure except a
- * declined card. It never retries a request; the next attempt at the payment does that.
+ * This is the client of Stripe's API. It counts each request in a metric, and logs each failure
+ * except a declined card. It never retries a request; the next attempt at the payment does that.
  *
- * Completion: `done` is called exactly once, on the loop's thread, from the loop or from
- * stripe_close; never from inside stripe_send. The answer is valid during that call.
+ * The callback `done` of stripe_send is called exactly once, on the event loop's thread. The loop
+ * or stripe_close calls it; stripe_send itself never does. The answer that `done` gets is valid
+ * only until `done` returns.
  */
 #ifndef HOLDFAST_EDGE_BILLING_STRIPE_H
 #define HOLDFAST_EDGE_BILLING_STRIPE_H
@@ -27,7 +28,8 @@ struct stripe {
     const struct fetch_server *server;
     /* Each request reads the current API key from here. */
     const struct edge_billing_secrets *secrets;
-    struct fetcher *fetcher; /* The fetcher is NULL after stripe_close. */
+    /* `fetcher` is the HTTP client. It is NULL after stripe_close. */
+    struct fetcher *fetcher;
     TAILQ_HEAD(, stripe_call) calls;
     unsigned n_calls;
 };

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A try is one attempt at a payment. It performs the steps of step.h one at a time, each as a
- * request to the ledger or to Stripe. A try frees itself when it ends, also at shutdown. `done` is
- * called exactly once; if nothing can be sent, that happens before the starting function returns.
+ * request to the ledger or to Stripe. A try frees itself when it ends, also at shutdown. The
+ * callback `done` of billing_try_checkout is called exactly once. If no request can be sent, it is
+ * called before billing_try_checkout returns.
  */
 #ifndef HOLDFAST_EDGE_BILLING_TRY_H
 #define HOLDFAST_EDGE_BILLING_TRY_H
@@ -10,14 +11,17 @@
 
 extern struct edge_counter billing_tries;
 
-/* `link` is the Checkout URL, or NULL if none was created. It is valid only during the callback. */
+/* A callback of this type gets the result of a try. `link` is the URL of the Stripe Checkout page
+ * on which the user pays, or NULL if no page was created. `link` is valid only during the
+ * callback. */
 typedef void billing_try_done(void *arg, uint32_t payment, const char *link);
 
-/* Claims the due payment in `due_row` from the ledger and starts a try, unless another edge
- * claims it first. */
+/* Claims a payment in the ledger, and starts a try for it. No try runs if another edge claims the
+ * payment first. `due_row` is the payment's encoded row from the ledger query `payments_due`. */
 void billing_try_take(void *billing, struct proto_str due_row);
 /* Starts the first try of a payment that the command payment_start has just created. asked_ms is
- * the value of base_mono_ms() before that command was sent. */
+ * the value of base_mono_ms() before that command was sent. The try's time limit counts from
+ * then. */
 void billing_try_checkout(struct billing *b, const struct proto_uuid *org, uint32_t payment,
                           uint64_t asked_ms, billing_try_done *done, void *arg);
 

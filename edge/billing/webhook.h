@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This handler serves POST /stripe/webhook. An event only marks its payment as due; the edge then
- * reads the payment's state from Stripe. So events may arrive twice, late or in any order. The
+ * This handler serves POST /stripe/webhook. Stripe posts an event there when a payment changes. The
+ * handler only marks that payment in the ledger as due for a check. An edge then reads the
+ * payment's current state from Stripe. So events may arrive twice, late or in any order. The
  * handler answers 200 once the ledger has committed the event. If that fails, it answers 503, and
  * Stripe sends the event again.
  */

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This file parses a token server's response. The server's messages may quote a secret, so errors
+ * This file parses the response of an OAuth token server, which issues the temporary access tokens
+ * with which the edge calls a cloud provider. The server's messages may quote a secret, so errors
  * report only the HTTP status and well-known error codes. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_CLOUD_ANSWER_H

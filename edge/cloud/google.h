@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * These functions parse Google's credentials file and sign a service account's token request. The
- * formats follow google-auth-library. They do no I/O.
+ * formats follow google-auth-library. The functions do no I/O.
  */
 #ifndef HOLDFAST_EDGE_CLOUD_GOOGLE_H
 #define HOLDFAST_EDGE_CLOUD_GOOGLE_H
@@ -10,8 +10,8 @@
 
 #define CLOUD_GOOGLE_SCOPE "https://www.googleapis.com/auth/cloud-platform"
 
-/* Parses a credentials file into *s, which must be zeroed, and must be closed even after a
- * failure. Returns NULL on success, and otherwise a static error message. */
+/* Parses `json`, the content of a credentials file, into *s. Zero *s before the call, and close it
+ * even after a failure. Returns NULL on success, and otherwise a static error message. */
 const char *cloud_google_read(struct cloud_source *s, const char *json);
 /* Appends the JWT with which a service account requests a token (RFC 7523). Returns false if
  * signing fails. */

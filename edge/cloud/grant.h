@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * These functions build the bodies of requests to token servers. The bodies contain secrets, so
- * wipe them after use.
+ * These functions build the bodies of requests to OAuth token servers, which issue the temporary
+ * access tokens with which the edge calls a cloud provider. The bodies contain secrets, so wipe
+ * them after use.
  */
 #ifndef HOLDFAST_EDGE_CLOUD_GRANT_H
 #define HOLDFAST_EDGE_CLOUD_GRANT_H
@@ -10,9 +11,9 @@
 
 enum { CLOUD_GRANT_BYTES = 32768 };
 
-/* Writes the form that requests a token from s->url. `subject` is the workload identity token
- * from s->file, if the source has one. Returns false if the form does not fit or cannot be
- * signed. */
+/* Writes to `t` the form-encoded body that requests an access token from s->url. If `s`
+ * authenticates with a workload identity token, pass that token, read from s->file, as `subject`.
+ * Returns false if the form does not fit or cannot be signed. */
 bool cloud_grant_form(const struct cloud_source *s, const char *subject, int64_t now_s,
                       struct proto_text *t);
 /* Writes the JSON body that requests a service account's token from s->impersonation_url. */

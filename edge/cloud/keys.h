@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * These functions read credential files that another program renews: an API key, a workload
- * identity token, or temporary AWS keys.
+ * These functions read credential files that another program renews. Such a file has the edge's
+ * credential for a provider: an API key, a workload identity token, or temporary AWS keys.
  */
 #ifndef HOLDFAST_EDGE_CLOUD_KEYS_H
 #define HOLDFAST_EDGE_CLOUD_KEYS_H
@@ -14,7 +14,7 @@
 const char *cloud_keys_of_text(const struct cloud_source *s, const char *text,
                                struct cloud_pass *out);
 /* Reads s->file into *out, and may block. On failure it returns false and writes the cause to
- * `why`, without quoting the file. */
+ * `why`. That message contains nothing of the file's content. */
 bool cloud_keys_read(const struct cloud_source *s, struct cloud_pass *out,
                      char why[BASE_TYPED_WHY]);
 

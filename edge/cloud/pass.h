@@ -16,9 +16,10 @@ enum {
     CLOUD_TEXT_MAX = 65536,
 };
 
-/* The strings of a pass are printable ASCII, padded with zeros. Wipe a pass after use. */
+/* The strings of a pass are printable ASCII, padded with NUL bytes. Wipe a pass after use. */
 struct cloud_pass {
-    /* For AWS, this is the session token, or "" if there is none. */
+    /* `token` is the access token or API key. For AWS, it is the session token, or "" if there is
+     * none. */
     char token[CLOUD_TOKEN_MAX + 1];
     char key_id[CLOUD_AWS_KEY_MAX + 1], secret[CLOUD_AWS_KEY_MAX + 1];
     int64_t ends_ms; /* The pass expires at this wall-clock time; 0 means unknown. */
@@ -29,14 +30,15 @@ static inline bool cloud_pass_has_ended(const struct cloud_pass *pass, int64_t n
     return pass->ends_ms != 0 && pass->ends_ms <= now_ms;
 }
 
-/* Copies `text` if it consists of 1 to cap - 1 printable ASCII characters without spaces.
- * Otherwise it returns false. */
+/* Copies `text` to `out` and returns true if `text` consists of 1 to cap - 1 printable ASCII
+ * characters without spaces. Otherwise it returns false. */
 bool cloud_word(char *out, size_t cap, struct proto_str text);
 /* Parses an RFC 3339 timestamp, ignoring fractions of a second. Returns false if it is
  * malformed. */
 bool cloud_time(struct proto_str text, int64_t *ms);
 
-/* Parses JSON that contains secrets, or returns NULL if it is invalid. */
+/* Parses JSON that may contain secrets. Returns NULL if the JSON is invalid. Free the document with
+ * cloud_json_free, which wipes the secrets. */
 yyjson_doc *cloud_json_read(struct proto_str text);
 /* Wipes the document's strings and frees it. `doc` may be NULL. */
 void cloud_json_free(yyjson_doc *doc);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This file signs requests with AWS Signature Version 4, over the method, URL, headers and body.
- * libcurl's signer is not used, because it differs from AWS's for a colon in the path and for some
- * query strings.
+ * libcurl's signer is not used, because its signature differs from the one that AWS expects if the
+ * path has a colon, and for some query strings.
  */
 #ifndef HOLDFAST_EDGE_CLOUD_SIGV4_H
 #define HOLDFAST_EDGE_CLOUD_SIGV4_H

@@ -9,25 +9,31 @@
 #include <stdint.h>
 
 enum cloud_kind {
-    CLOUD_KEY_FILE, /* Another program renews a token in a file. */
-    /* Microsoft Entra ID issues a token for a client secret or a workload identity token. */
+    /* The edge reads a token from a file, which another program keeps up to date. */
+    CLOUD_KEY_FILE,
+    /* Microsoft Entra ID issues a token in exchange for a client secret or a workload identity
+     * token. */
     CLOUD_ENTRA,
-    CLOUD_GOOGLE_KEY,      /* Google issues a token for a service account's key. */
-    CLOUD_GOOGLE_WORKLOAD, /* Google issues a token for a workload identity token in a file. */
+    /* Google issues a token in exchange for a JWT that is signed with a service account's private
+     * key. */
+    CLOUD_GOOGLE_KEY,
+    /* Google issues a token in exchange for a workload identity token, which the edge reads from a
+     * file. */
+    CLOUD_GOOGLE_WORKLOAD,
     /* Each request is signed with AWS keys, which are fixed or come from a file. */
     CLOUD_AWS,
 };
 
 /* Each of these strings is allocated on the heap, or is NULL if the source does not need it. */
 #define CLOUD_SOURCE_TEXTS(X)                                                                      \
-    X(file)              /* This file has a key, a workload token or AWS keys. */                  \
-    X(part)              /* This JSON field or AWS profile is read from the file. */               \
+    X(file)              /* This file has an API key, a workload token or AWS keys. */             \
+    X(part)              /* This names the JSON field or AWS profile to read from `file`. */       \
     X(client)            /* This is the client id, account email or AWS key id. */                 \
     X(secret)            /* This is the client's secret or PEM key. Never log it. */               \
     X(scope)             /* This is Entra's scope, or Google's workload audience. */               \
     X(token_type)        /* This is the OAuth type of the workload token. */                       \
     X(url)               /* This is the token server's URL. */                                     \
-    X(impersonation_url) /* This URL trades the token for a service account's token. */            \
+    X(impersonation_url) /* Here the token from `url` is exchanged for a service account's. */     \
     X(region) X(service) /* AWS signatures name this region and service. */
 
 struct cloud_source {
@@ -35,7 +41,7 @@ struct cloud_source {
 #define CLOUD_SOURCE_TEXT(name) char *name;
     CLOUD_SOURCE_TEXTS(CLOUD_SOURCE_TEXT)
 #undef CLOUD_SOURCE_TEXT
-    /* This lifetime is requested for the impersonated service account's token. */
+    /* The edge asks impersonation_url for a token that is valid for this many seconds. */
     int64_t impersonation_s;
 };
 

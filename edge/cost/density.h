@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Estimates the tokens of a text from the bills for similar texts. Prose has a token for four or
- * five bytes, code for three, random letters for less than two. Texts are compared by their mix:
- * the share of each class of bytes (digits, capitals and so on) in a sample. A part of a new text
- * is counted at the tokens per byte of the most similar billed text. The closer the two mixes are,
- * the larger that part is. The rest counts one token per byte. A mix does not reveal its text. This
- * code does no I/O.
+ * Estimates how many tokens a text has, from the token counts that a provider has billed for
+ * similar texts. The kind of text matters: a token is four or five bytes of prose, three bytes of
+ * code, or less than two bytes of random letters.
+ *
+ * Texts are compared by their mix, which is the share of each class of bytes (digits, capitals and
+ * so on) in a sample of the text. A text cannot be reconstructed from its mix.
+ *
+ * The estimate is a weighted average of two rates: the tokens per byte of the most similar billed
+ * text, and the worst case of one token per byte. The more similar the two texts are, the more
+ * weight the billed rate gets. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_COST_DENSITY_H
 #define HOLDFAST_EDGE_COST_DENSITY_H
@@ -14,16 +18,19 @@
 
 enum {
     EDGE_MIX_CLASSES = 14,
-    EDGE_MIX_BYTES_MIN = 512, /* A shorter text is too small to sample. */
-    /* This many different mixes are remembered. A new one replaces the oldest. */
+    /* A mix can be computed only for a text of at least this many bytes. */
+    EDGE_MIX_BYTES_MIN = 512,
+    /* struct edge_density stores at most this many mixes. When it is full, a new mix replaces the
+     * oldest. */
     EDGE_DENSITY_BILLS = 16,
 };
 
 struct edge_mix {
-    uint16_t share[EDGE_MIX_CLASSES]; /* Each class has this share of the sample, in thousandths. */
+    /* share[i] is the fraction of the sampled bytes that belong to class i, in thousandths. */
+    uint16_t share[EDGE_MIX_CLASSES];
 };
 
-/* This table remembers recent bills. It starts as all zeros. */
+/* This table stores the mix and the token rate of recently billed texts. It starts as all zeros. */
 struct edge_density {
     struct {
         struct edge_mix mix;
@@ -39,7 +46,8 @@ void edge_mix_of(struct edge_mix *mix, const char *text, size_t n, uint64_t secr
 
 void edge_density_learn(struct edge_density *d, const struct edge_mix *mix, int64_t bytes,
                         int64_t tokens);
-/* Estimates the tokens of a text. The result errs on the high side, but is at most `bytes`. */
+/* Returns the estimated token count of a text that has this mix and a length of `bytes`. The result
+ * errs on the high side, but is at most `bytes`. */
 int64_t edge_density_tokens(const struct edge_density *d, const struct edge_mix *mix,
                             int64_t bytes);
 

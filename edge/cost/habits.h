@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Habits are what a worker has learnt about one model on one route: which request fields it
- * refuses, and whether it exceeds its output limit. All organisations share the habits, so the
- * calls of one API key may raise the holds of other API keys by at most EDGE_ALLOWANCE_TOKENS.
- * Times come from the loop's clock.
+ * Habits are what a worker thread has learnt about one model at one provider: which request fields
+ * the model refuses, and whether its answers exceed the requested limit on output tokens. If they
+ * do, the edge holds money for extra tokens on later calls.
+ *
+ * All organisations share the habits. To protect them from each other, the calls of one API key can
+ * add at most EDGE_ALLOWANCE_TOKENS extra tokens per answer to the holds of other API keys. All
+ * times come from the event loop's clock.
  */
 #ifndef HOLDFAST_EDGE_COST_HABITS_H
 #define HOLDFAST_EDGE_COST_HABITS_H
@@ -10,7 +13,8 @@
 #include "edge/dialect/dialect.h"
 
 enum {
-    /* An exceeded output limit, or a refusal of stream_options, is remembered this long. */
+    /* Two habits are forgotten after this time: that the model exceeds its output limit, and that
+     * it refuses the request field stream_options. */
     EDGE_HABITS_MS = 3600000,
     /* This is the capacity of `callers`, which lists the API keys that recently got an answer
      * longer than its output limit. */
@@ -21,7 +25,9 @@ enum {
 struct edge_habits {
     struct edge_amends amends;
     uint64_t no_report_until_ms;
-    int64_t excess; /* No answer has exceeded its output limit by more tokens than this. */
+    /* `excess` is the largest number of tokens by which a recent answer has exceeded its output
+     * limit. */
+    int64_t excess;
     uint64_t excess_until_ms;
     uint64_t callers[EDGE_HABITS_CALLERS];
     unsigned next_caller;
@@ -29,14 +35,15 @@ struct edge_habits {
 
 /* Returns the changes that a new request needs, so that the provider does not refuse it. */
 struct edge_amends edge_habits_amends(const struct edge_habits *h, uint64_t now_ms);
-/* Records that the provider refused a request, and then served it with these changes. */
+/* Records that the provider refused a request, and then accepted it after the edge had made the
+ * changes in `amends`. */
 void edge_habits_served(struct edge_habits *h, const struct edge_amends *amends, uint64_t now_ms);
 
 /* Records that an answer exceeded its output limit by `excess` tokens. `caller` identifies the API
  * key, and must not be 0. */
 void edge_habits_overran(struct edge_habits *h, uint64_t caller, int64_t excess, uint64_t now_ms);
-/* Returns how many tokens to hold beyond the output limit, for each answer to the API key
- * `caller`. */
+/* Returns how many extra output tokens a hold must cover for each answer, in case the model exceeds
+ * its output limit. `caller` identifies the API key that makes the call. */
 int64_t edge_habits_allowance(const struct edge_habits *h, uint64_t caller, uint64_t now_ms);
 
 #endif

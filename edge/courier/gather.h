@@ -1,17 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0
- * These functions decide which alerts the courier combines into one message.
+ * The courier is the thread that delivers the ledger's alerts, such as "80% of a budget is spent".
+ * It sends them to channels, which are destinations such as a webhook or an email address. These
+ * functions decide which alerts are combined into one message, so that a channel is not flooded.
  *
- * - After a message about a budget, further alerts about it wait for a minute and are combined,
- *   unless they report a higher percentage.
- * - After an outage, all old alerts of a channel are combined, even if their retry is not yet due.
+ * - After a message about a budget, further alerts about that budget wait for a minute and are
+ *   combined. An alert that reports a higher percentage of the budget does not wait.
+ * - An alert is old if it is still undelivered after ten minutes, for example after an outage. All
+ *   old alerts for a channel are combined, even those whose next retry is not yet due.
  */
 #ifndef HOLDFAST_EDGE_COURIER_GATHER_H
 #define HOLDFAST_EDGE_COURIER_GATHER_H
 
 #include "edge/courier/parcel.h"
 
-/* This many sent messages are remembered. Beyond that the oldest is forgotten, and alerts about
- * its budget are no longer delayed. */
+/* struct gather records at most this many sent messages. When it is full, the oldest record is
+ * overwritten, and no longer delays any alerts. */
 enum { GATHER_TOLD_MAX = 1024 };
 
 /* This ring buffer records which channels were recently alerted about which budgets. It starts
@@ -26,16 +29,18 @@ struct gather {
 };
 
 bool gather_is_old(const struct proto_item_row *r);
-/* Returns true if the alert `r` belongs in the same message as `first`. Both must be for the
- * same channel. */
+/* Returns true if the alert `r` belongs in the same message as the alert `first`. The caller must
+ * pass two alerts that are for the same channel. */
 bool gather_belongs(const struct proto_item_row *first, const struct proto_item_row *r);
 /* Returns true if the alert `r` must wait, because its channel has just had a message about the
  * same budget. */
 bool gather_holds_back(const struct gather *g, const struct proto_item_row *r, uint64_t now_ms);
-/* This row callback (reading.h) adds `r` to `parcel`, the message being built, if `r` is an old
- * alert for the same channel. It returns false when the parcel can take no more. */
+/* Adds `r` to `parcel`, the message that is being built, if `r` is an old alert for that message's
+ * channel. Returns false when the message can take no more alerts. Use this function as the
+ * callback on_row of reading.h. */
 bool gather_backlog(void *parcel, const struct proto_item_row *r);
-/* Records that a message is being sent whose first alert is `first`. */
+/* Records that a message is being sent, so that gather_holds_back delays further alerts about the
+ * same budget. `first` is the first alert in the message. */
 void gather_note_sent(struct gather *g, const struct proto_item_row *first, uint64_t now_ms);
 
 #endif

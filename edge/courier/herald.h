@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The herald posts each head of the ledger's hash chain (F59) to the webhook `heads_url`. It posts
- * them in order, and retries each until it is delivered. The courier stores the progress in the
- * ledger when it renews its lease, so the next courier continues from the stored position. A head
- * may be delivered twice, with the same id. The herald runs on the courier's thread.
+ * About once an hour, the ledger writes a head: a hash over everything that it has decided since
+ * the previous head (F59, proto/head.h). The herald posts each head to the webhook that the setting
+ * `heads_url` names. It posts the heads in order, and retries each until it is delivered.
+ *
+ * The herald runs on the thread of the courier, which delivers alerts and emails. Only one edge's
+ * courier is active at a time: the one that holds a lease from the ledger. Each renewal of that
+ * lease stores the herald's progress in the ledger, so that another edge can continue from there. A
+ * head may be delivered twice, with the same id.
  */
 #ifndef HOLDFAST_EDGE_COURIER_HERALD_H
 #define HOLDFAST_EDGE_COURIER_HERALD_H
@@ -10,8 +14,8 @@
 #include "edge/courier/parcel.h"
 
 struct herald {
-    /* The parcel performs the HTTP post. It must be the first field, because its callback casts
-     * it to the herald. */
+    /* `parcel` is the state of the HTTP POST. It must be the first field, because its callback
+     * casts the parcel pointer to a herald pointer. */
     struct parcel parcel;
     /* The courier sets the next two fields. */
     struct parcel_sender *sender;
@@ -20,12 +24,14 @@ struct herald {
     uint32_t posted; /* This is the sequence number of the last delivered head, or 0. */
     bool busy;       /* A ledger query or a delivery is in progress. */
     /* The remaining fields are private to herald.c. */
-    struct proto_head_row next; /* This head is posted next. Its number is 0 if none is known. */
+    /* `next` is the head to post next. next.number is 0 until that head has been read from the
+     * ledger. */
+    struct proto_head_row next;
     uint64_t wake_at_ms, pause_ms;
 };
 
-/* Queries or posts the next head, if that is due. Call it often, but only while the courier's
- * lease will outlast one delivery attempt. */
+/* Reads the next head from the ledger, or posts it, if it is time to do so. Call this function
+ * often, but only while the courier's lease has enough time left for one delivery attempt. */
 void herald_tick(struct herald *h);
 /* Cancels a running delivery. Call it after the ledger client has been freed. */
 void herald_close(struct herald *h);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This file has the wording of the invitation email. It does no I/O.
+ * This file has the wording of the email that invites a person to join an organisation. It does no
+ * I/O.
  */
 #ifndef HOLDFAST_EDGE_COURIER_INVITATION_H
 #define HOLDFAST_EDGE_COURIER_INVITATION_H
@@ -7,8 +8,8 @@
 #include "edge/courier/letter.h"
 #include "proto/vault.h"
 
-/* Writes the invitation email into *l. `url` is the dashboard's URL. l->link contains a secret,
- * so wipe it after use. */
+/* Writes the email for the invitation `r` into *l. `url` is the dashboard's URL. l->link contains a
+ * secret, so wipe it after use. */
 void invitation_write(struct letter *l, const struct proto_item_row *r, const struct vault *vault,
                       const char *url);
 

@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads a list of the outbox's items from the ledger, page after page. A failure ends the list early.
- * Callbacks come from the loop of the ledger client, and never after *closing is set.
+ * The outbox is the ledger's queue of alerts and emails to send, and the courier is the thread that
+ * sends them. This file runs a query for outbox items, and fetches all pages of the result. If a
+ * request fails, on_end is called without the remaining items.
+ *
+ * The callbacks run on the ledger client's event loop. None is called once the flag that `closing`
+ * points to is true.
  */
 #ifndef HOLDFAST_EDGE_COURIER_READING_H
 #define HOLDFAST_EDGE_COURIER_READING_H
@@ -14,7 +18,7 @@ struct reading {
     struct ledger_client *ledger;
     const bool *closing;
     struct proto_query_head query;
-    /* This callback gets each row. It returns false to stop the reading. */
+    /* This callback gets each outbox item. It returns false to skip the remaining items. */
     bool (*on_row)(void *arg, const struct proto_item_row *r);
     void (*on_end)(void *arg);
     void *arg;

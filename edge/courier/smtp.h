@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Sends an email through the SMTP server that [courier] configures. This code does not depend on
- * the outbox, so any part of the edge can use it, on the thread of its own loop.
+ * Sends an email through the SMTP server that the configuration section [courier] names. This code
+ * does not depend on the ledger's queue of outgoing messages. Any part of the edge can call it from
+ * the thread of its own event loop.
  *
- * `done` is called once, from the loop, unless smtp_free cancels the mail first. Each mail has its
- * own thread, so the caller must limit how many run at once.
+ * The callback smtp_order.done is called once, from that event loop, unless smtp_free cancels the
+ * mail first. Each mail has its own thread, so the caller must limit how many run at once.
  */
 #ifndef HOLDFAST_EDGE_COURIER_SMTP_H
 #define HOLDFAST_EDGE_COURIER_SMTP_H
@@ -28,8 +29,9 @@ struct smtp_order {
 
 struct smtp_mail;
 
-/* Starts sending, with copies of the order's strings and letter. Returns 0 or a negative errno.
- * `done` is not called before this function returns. */
+/* Starts sending the email that `order` describes, and sets *out to its handle. The strings and the
+ * letter in `order` are copied. Returns 0 or a negative errno. `done` is not called before this
+ * function returns. */
 __attribute__((warn_unused_result)) int smtp_send(const struct smtp_order *order,
                                                   struct smtp_mail **out);
 /* Frees the mail, and cancels it if it is still being sent. `m` may be NULL. */

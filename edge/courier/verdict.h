@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A verdict classifies a delivery attempt: the message was delivered, will be retried, or has
- * failed for good. Its note is stored in the ledger, where the org's users can read it. This file
- * does no I/O.
+ * A verdict is the result of one attempt to deliver an alert or an email: the message was
+ * delivered, will be retried, or has failed permanently. A verdict includes a note, which is a
+ * short explanation. The ledger stores the note, and the organisation's users can read it. This
+ * file does no I/O.
  */
 #ifndef HOLDFAST_EDGE_COURIER_VERDICT_H
 #define HOLDFAST_EDGE_COURIER_VERDICT_H

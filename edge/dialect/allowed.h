@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Checks a model against the allow-lists of an API key, in cases where the ledger does not check it
- * as part of a hold. The ledger uses the same rules (proto/access.h). This code does no I/O.
+ * Checks whether an API key may use a model. The API key, the person who owns it, its team, its
+ * organisation and the operator can each have an allow-list of models. Normally the ledger checks
+ * these lists when it holds money for a call. The edge uses this file where there is no such hold.
+ * Both follow the same rules (proto/access.h). This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_ALLOWED_H
 #define HOLDFAST_EDGE_DIALECT_ALLOWED_H
@@ -8,9 +10,9 @@
 #include "edge/dialect/error.h"
 #include "proto/query.h"
 
-/* Returns 0 if the key may use the model. Otherwise returns the owner (a PROTO_LIST_ value) of an
- * allow-list that has neither `model` nor `price`. `price` is the name of the model's row in the
- * price catalogue, or "". */
+/* Returns 0 if the API key `who` may use the model. An allow-list permits the model if it contains
+ * `model` or `price`. If a list contains neither, the result is a PROTO_LIST_ value that tells
+ * whose list it is. `price` is the name of the model's row in the price catalogue, or "". */
 static inline unsigned edge_allowed_lacks(const struct proto_identity *who, const char *model,
                                           const char *price)
 {
@@ -23,8 +25,9 @@ static inline unsigned edge_allowed_lacks(const struct proto_identity *who, cons
     return who->models.n > 0 ? PROTO_LIST_key : 0;
 }
 
-/* Appends a sentence to the error's message that says whose allow-list lacks the model. Appends
- * nothing if that is the key's own list. `team` is the name of the key's team. */
+/* Extends the error's message to say whose allow-list lacks the model. `owner` is the result of
+ * edge_allowed_lacks. Nothing is added if the list is the API key's own. `team` is the name of the
+ * API key's team. */
 static inline void edge_allowed_tell(struct edge_error *e, unsigned owner, struct proto_str team)
 {
     static const char *const whose[] = {[PROTO_LIST_member] = "its member",

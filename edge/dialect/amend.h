@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The edge adds or uses fields that some providers refuse: the limit on output tokens, the request
- * for a usage report, and the customer's name. That must not break a call that works without a
- * gateway. So after such a refusal, which costs nothing, the request is amended and sent again.
- * This code does no I/O.
+ * Retries a request that a provider has refused because of the gateway. The edge adds or relies on
+ * some request fields: the limit on output tokens, the option that asks for a usage report, and the
+ * end customer's name. Some providers refuse these fields, but a call that works without a gateway
+ * must also work through it. So the edge changes (amends) the refused request and sends it again.
+ * The refused attempt costs nothing. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_AMEND_H
 #define HOLDFAST_EDGE_DIALECT_AMEND_H
@@ -11,9 +12,9 @@
 
 enum { EDGE_AMENDS_MAX = 4 }; /* A call is amended and sent again at most this often. */
 
-/* A hint is an optional field of a request that was translated to the Chat Completions API. Many
- * providers refuse these fields, and coding agents always send them, so the edge drops those that
- * are refused. */
+/* A hint is an optional request field that the edge can leave out when it translates a request to
+ * the Chat Completions API. Coding agents always send these fields, but many providers refuse them.
+ * If a provider refuses a hint, the edge retries without it. */
 enum edge_hint {
     EDGE_HINT_EFFORT,
     EDGE_HINT_VERBOSITY,
@@ -33,8 +34,8 @@ static inline bool edge_hint_is_refused(const struct edge_call *call, enum edge_
     return (call->amends.no_hints >> hint & 1) != 0;
 }
 
-/* Returns whether metadata.customer_id is removed before the provider gets the request. The call's
- * parsed body must not have been freed by edge_call_close. */
+/* Returns whether metadata.customer_id is removed before the provider gets the request. Call it
+ * before edge_call_close, which frees the parsed request body. */
 bool edge_call_hides_customer(const struct edge_call *call, const struct edge_route *route);
 
 /* Decides how to retry a call that the provider has refused with `status` and the body `error`.

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * SIMD helpers that test a block of 64 bytes at once, for scans over a whole request body. They use
- * the compiler's 16-byte vectors, which become SSE2 on x86-64 and NEON on arm64.
+ * the compiler's 16-byte vectors, which become SSE2 on x86-64 and NEON on arm64. A lane is one byte
+ * of a vector. A test is a callback that decides which byte positions match (edge_block_test).
  */
 #ifndef HOLDFAST_EDGE_DIALECT_BLOCK_H
 #define HOLDFAST_EDGE_DIALECT_BLOCK_H
@@ -55,8 +56,8 @@ edge_block_whole(const char *p, edge_block_test *test, const void *arg)
     return bits;
 }
 
-/* Works like edge_block_whole when only `left` bytes are readable. The test sees zeros after
- * them. */
+/* Works like edge_block_whole when only `left` bytes are readable. `test` sees zeros in place of
+ * the bytes beyond p[left - 1]. */
 __attribute__((always_inline)) static inline uint64_t
 edge_block_bits(const char *p, size_t left, edge_block_test *test, const void *arg)
 {
@@ -67,8 +68,8 @@ edge_block_bits(const char *p, size_t left, edge_block_test *test, const void *a
 }
 
 /* Skips blocks without a match, starting at offset `at`. Returns the offset of the first block that
- * has a match, or that is too near the end of the text to be read in full. It is fast for tests
- * that seldom match. */
+ * has a match, or that is too near the end of the text to be read in full. This function is fast
+ * for tests that seldom match. */
 __attribute__((always_inline)) static inline size_t
 edge_block_skip(const char *text, size_t n, size_t at, edge_block_test *test, const void *arg)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Searches in texts. The first two functions are for long texts, on which glibc's memmem and strspn
- * are several times slower.
+ * These functions search text. edge_text_has and edge_text_is_base64 are optimised for long texts,
+ * on which glibc's memmem and strspn are several times slower.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_FIND_H
 #define HOLDFAST_EDGE_DIALECT_FIND_H
@@ -13,7 +13,8 @@ bool edge_text_has(const char *text, size_t n, const char *word);
 /* Returns whether the text consists only of ASCII letters, digits, '+', '/' and '='. */
 bool edge_text_is_base64(const char *text, size_t n);
 
-/* Returns whether the text contains one of the words, ignoring case. NULL ends the list. */
+/* Returns whether the text contains at least one of `words`, ignoring case. `words` is a
+ * NULL-terminated array. */
 bool edge_text_mentions(const char *text, const char *const *words);
 
 #endif

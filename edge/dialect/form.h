@@ -4,8 +4,9 @@
  * that is written from that object, with a random boundary. So the provider reads exactly what the
  * edge has read.
  *
- * Each field is a string. Fields whose name ends with "[]" are lists. The field EDGE_FORM_FILE
- * stands for the recording. The file's name is not passed on, because it can contain personal data.
+ * In the JSON object, each form field becomes a string, or an array of strings if its name ends
+ * with "[]". The JSON field EDGE_FORM_FILE is a placeholder for the recording. The file's name is
+ * not passed on, because it can contain personal data.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_FORM_H
 #define HOLDFAST_EDGE_DIALECT_FORM_H
@@ -14,7 +15,8 @@
 #include "edge/dialect/json.h"
 #include "edge/dialect/recording.h"
 
-/* This JSON field stands for the recording. Guardrails treat it as an attachment. */
+/* This is the name of the JSON field that is a placeholder for the recording. Guardrails treat it
+ * as an attachment. */
 #define EDGE_FORM_FILE "input_audio"
 
 /* A form is refused if its fields other than the file have more bytes than this in total. */
@@ -23,7 +25,8 @@ enum { EDGE_FORM_TEXT_MAX = 8 << 20 };
 struct edge_form {
     char *json;
     size_t json_len;
-    struct proto_str file; /* The uploaded file. Its bytes stay in the client's request body. */
+    /* `file` is the content of the uploaded file. It points into the client's request body. */
+    struct proto_str file;
     struct proto_str file_type;
     char extension[8];
     struct edge_recording recording;
@@ -36,14 +39,17 @@ bool edge_form_read(struct edge_form *form, const char *content_type, const char
                     struct edge_error *error);
 void edge_form_close(struct edge_form *form);
 
-/* The next three functions append to `out`, the body of the form for the provider. They return 0 or
- * an error of base_buf_add. */
-/* Appends one form field for a JSON string, or one for each string of a JSON array. */
+/* ---- writing the form that the provider gets ---- */
+
+/* Appends the JSON `value` to `out` as form fields called `name`: one field for a string, or one
+ * for each string of an array. Returns 0 or an error of base_buf_add. */
 int edge_form_add_member(const struct edge_form *form, const char *name, yyjson_val *value,
                          struct base_buf *out);
+/* Appends one form field with the value `text` to `out`. Returns 0 or an error of base_buf_add. */
 int edge_form_add_field(const struct edge_form *form, const char *name, struct proto_str text,
                         struct base_buf *out);
-/* Appends the recording and the closing boundary, so it must be called last. */
+/* Appends the recording and the form's closing boundary to `out`, so call it after all other fields
+ * have been added. Returns 0 or an error of base_buf_add. */
 int edge_form_add_file(const struct edge_form *form, struct base_buf *out);
 
 #endif

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads requests and responses of Gemini's own API. The path names the model, and says whether the
- * response is streamed. Calls go only to providers that speak this API; they are never translated.
+ * Reads requests and responses of Gemini's own API. A request's URL path names the model, and says
+ * whether the response is streamed. Calls go only to providers that speak this API; they are never
+ * translated to another API.
  *
- * Google reads JSON as a protocol buffer. So a field has two spellings, such as maxOutputTokens and
- * max_output_tokens. A number may be quoted, and a list of one item may be that item alone.
- * Requests must be read with functions that know these forms. This code does no I/O.
+ * Google parses requests by the JSON mapping of Protocol Buffers. So a field has two spellings,
+ * such as maxOutputTokens and max_output_tokens. A number may be quoted, and a list of one item may
+ * be that item alone. Read requests only with functions that accept all these variants, such as
+ * edge_gemini_get. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_GEMINI_H
 #define HOLDFAST_EDGE_DIALECT_GEMINI_H
@@ -12,29 +14,32 @@
 #include "edge/dialect/body.h"
 
 enum {
-    /* A request may ask for this many candidates. Each has one bit in edge_meter.ended. */
+    /* A request may ask for at most this many candidates (alternative answers), because each
+     * candidate needs one bit in edge_meter.ended. */
     EDGE_GEMINI_CANDIDATES_MAX = 64,
     /* edge_gemini_object refuses an object with more fields than this. */
     EDGE_GEMINI_MEMBERS_MAX = 64,
 };
 
 EDGE_DIALECT_DECLARE(gemini)
-/* This NULL-terminated list has one dialect for each action, such as ":countTokens". These dialects
- * are not in EDGE_DIALECTS. */
+/* A dialect describes how the edge handles one API endpoint. This NULL-terminated list has one
+ * dialect for each action that can end a Gemini URL, such as ":countTokens". The general list
+ * EDGE_DIALECTS does not include them. */
 extern const struct edge_dialect *const edge_gemini_dialects[];
 
 /* The next functions are in gemini_json.c. Pass field names to them in camelCase. A function that
  * takes `error` sets it when it returns false. */
 
-/* Returns the object's field of this name in either spelling, or NULL if there is none. */
+/* Returns the value of the field `name`, or NULL if there is none. The object may spell the name in
+ * camelCase or in snake_case. */
 yyjson_val *edge_gemini_get(yyjson_val *object, const char *name);
-/* Returns the index of the field `name`, in either spelling, within the object, or -1 if there is
- * none. */
+/* Returns the position of the field `name` among the object's fields, or -1 if there is none. The
+ * object may spell the name in camelCase or in snake_case. */
 int edge_gemini_member_of(yyjson_val *object, const char *name);
 bool edge_gemini_is_among(yyjson_val *key, const char *const *names);
-/* Refuses a value that is neither an object nor null. Also refuses an object that two parsers could
- * read differently: one in which a field of `names` appears twice, or is spelled in neither
- * camelCase nor snake_case. */
+/* Validates `object`. Returns false if it is neither a JSON object nor null. Also returns false if
+ * the edge and Google could read it differently: that is, if a field listed in `names` appears
+ * twice, or is spelled in neither camelCase nor snake_case. */
 bool edge_gemini_object(yyjson_val *object, const char *param, const char *const *names,
                         struct edge_error *error);
 /* Reads a field that must be an integer from 1 to `max`. If the field is absent or null, *out is

@@ -4,8 +4,9 @@
  * unescape.h. yyjson parses the remaining JSON, which has empty strings in their place. Then the
  * decoded strings are put into yyjson's document.
  *
- * One block of memory holds the lifted strings, their places in the text, and the rest of the JSON.
- * It becomes the document's str_pool. yyjson_doc_get_read_size counts only the rest of the JSON.
+ * One block of memory holds the lifted strings, the place (position) of each in the original text,
+ * and the remaining JSON. That block becomes the str_pool of yyjson's document.
+ * yyjson_doc_get_read_size returns only the size of the remaining JSON. For example:
  *
  *   the text    {"role":"user","content":"line 1\nline 2 ..."}
  *   one block   | place | line 1 LF line 2 ... NUL | {"role":"user","content":""}
@@ -18,15 +19,16 @@
 /* Returns the same document as yyjson_read_opts with YYJSON_READ_NUMBER_AS_RAW. Returns NULL if the
  * text has no long string or is not JSON, or if memory ran out; the caller then falls back to
  * yyjson. `memory` is NULL, or an allocator whose blocks free() can release. `like` is NULL, or a
- * similar text that was parsed before: strings that both have are copied, not decoded again. */
+ * similar text that was parsed before. A string that occurs in both texts is copied from `like`
+ * instead of being decoded again. */
 yyjson_doc *edge_lift_read(const char *text, size_t n, const yyjson_alc *memory,
                            const struct edge_parsed *like);
-/* Sets *span to the position of one of the document's strings in the original text, without its
- * quotes. Returns false if that string was not lifted. */
+/* Finds `string`, a string of `doc`, in the original text. Sets *span to its position there,
+ * without the quotes. Returns false if that string was not lifted. */
 bool edge_lift_span(yyjson_doc *doc, const char *string, struct edge_span *span);
-/* Sets at[i] to the offset in the original text at which the quoted name of the root object's i-th
- * field begins. Returns false if the document was not made by edge_lift_read, or if a name was
- * itself long enough to be lifted. */
+/* Finds the root object's field names in the original text. Sets at[i] to the offset at which the
+ * i-th quoted name begins. Returns false if the document was not made by edge_lift_read, or if a
+ * name was itself long enough to be lifted. */
 bool edge_lift_names(yyjson_doc *doc, size_t *at);
 
 #endif

@@ -2,10 +2,11 @@
  * Iterates over the parts of a multipart/form-data body (RFC 7578) in contiguous memory. It copies
  * and allocates nothing: a part points into the body. It may run on any thread.
  *
- * The provider parses the same bytes again, and must find the same parts. So whatever two parsers
- * could read differently is refused: text before the first part or after the last, a boundary
- * inside a part, a line that does not end with CRLF, a duplicate header or header parameter, an
- * escape in a name, and a transfer encoding. The caller must refuse duplicate part names.
+ * The provider parses the same bytes again, and must find the same parts. So this parser refuses
+ * everything that two parsers could read differently: text before the first part or after the last,
+ * a boundary inside a part, a line that does not end with CRLF, a duplicate header or header
+ * parameter, an escape in a name, and a transfer encoding. The caller must refuse duplicate part
+ * names.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_MULTIPART_H
 #define HOLDFAST_EDGE_DIALECT_MULTIPART_H
@@ -20,14 +21,14 @@ enum {
 
 struct edge_form_part {
     struct proto_str name; /* The name is printable ASCII, and is never empty. */
-    /* The file name is as the client sent it, without quotes. Its `p` is NULL if the part has
-     * none. */
+    /* `filename` is the file name as the client sent it, without quotes. filename.p is NULL if the
+     * part has no file name. */
     struct proto_str filename;
     struct proto_str content_type; /* content_type.p is NULL if the part has no Content-Type. */
     const char *bytes;
     size_t n;
-    /* The part takes up the bytes [at, end) of the body, from its boundary to the next one. The
-     * body stays valid if they are removed. */
+    /* The part takes up the bytes [at, end) of the body, from its boundary to the next one.
+     * Removing these bytes leaves a valid form without the part. */
     size_t at, end;
 };
 
@@ -46,8 +47,8 @@ struct edge_multipart {
 void edge_multipart_open(struct edge_multipart *m, const char *content_type, const char *body,
                          size_t n);
 /* Fills *part with the next part. Returns false at the end of the form, or on an error, which sets
- * m->why. The form is known to be valid only after this has returned false with m->why still
- * NULL. */
+ * m->why. The form is known to be valid only after this function has returned false with m->why
+ * still NULL. */
 bool edge_multipart_next(struct edge_multipart *m, struct edge_form_part *part);
 
 #endif

@@ -1,14 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Handles further models that a provider runs within one call: Anthropic's server-side fallback and
- * advisor, and the image model of OpenAI's image_generation tool. These functions find them in a
- * request and in its response; edge/exchange/others.h prices them. This code does no I/O.
+ * Within one call, a provider may run and bill other models besides the requested one:
+ * - an Anthropic fallback model, which takes over when the requested model declines to answer;
+ * - an Anthropic advisor, which is a tool through which the requested model consults another one;
+ * - the image model behind OpenAI's image_generation tool.
+ *
+ * These functions find such models in a request and in its response. edge/exchange/others.h
+ * computes their cost. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_OTHERS_H
 #define HOLDFAST_EDGE_DIALECT_OTHERS_H
 
 #include "edge/dialect/body.h"
 
-/* An image_generation tool that names no model uses this one. */
+/* This is the default model of the image_generation tool. */
 #define EDGE_IMAGE_TOOL_MODEL "gpt-image-1"
 
 /* Reads the request's `fallbacks` into call->parts. Returns false and sets `error` if the request
@@ -18,13 +22,14 @@ bool edge_fallbacks_read(struct edge_call *call, struct edge_error *error);
  * Returns false and sets `error` if the request is refused. */
 bool edge_image_tool_read(struct edge_call *call, yyjson_val *tool, int64_t calls,
                           struct edge_error *error);
-/* Marks the call's cost as unbounded, because Anthropic may run this tool any number of times. If
- * the tool is an advisor, its model is recorded. */
+/* Reads a tool that Anthropic runs on its own servers. Anthropic may run it any number of times, so
+ * the call's cost is marked as having no upper bound. If the tool is an advisor, the advisor's
+ * model is recorded in call->parts. */
 void edge_provider_tool_read(struct edge_call *call, yyjson_val *tool);
 
-/* Returns whether Anthropic bills nothing when a model refuses before any output, for the reason
- * given in `details`. `details` is the response's `stop_details`, or the `trigger` of a fallback
- * block. */
+/* If a model refuses to answer before it has produced any output, Anthropic waives the charge for
+ * some refusal reasons. Returns true if `details` gives such a reason, or no reason. `details` is
+ * the response's `stop_details`, or the `trigger` of a fallback block. */
 bool edge_refusal_is_waived(yyjson_val *details);
 /* Records a content block of type `fallback`, which says that one model has declined and another
  * takes over. */

@@ -12,7 +12,8 @@
 struct poller_remote {
     char id[PROTO_NAME_MAX + 1];
     char output[PROTO_NAME_MAX + 1]; /* This is the id of OpenAI's output file, or "". */
-    /* `hold` is the hold id in the batch's metadata, or all zero if there is none. */
+    /* `hold` is the id of the ledger hold that pays for the batch, as the edge has stored it in the
+     * batch's metadata. It is all zero if the metadata has no such id. */
     struct proto_uuid hold;
     int64_t created_us;
     /* `lines` counts all requests, and `billed` the answered ones. Each is negative if unknown. */
@@ -23,9 +24,10 @@ struct poller_remote {
 
 /* Returns whether the text is an id that needs no escaping in a URL path. */
 bool poller_is_id(struct proto_str text);
-/* These fill `r` from JSON that edge_json_read_answer has parsed. They return false if it does not
- * describe a batch. */
+/* Fills *r from OpenAI's `batch` object, which edge_json_read_answer must have parsed. Returns
+ * false if `object` does not describe a batch. */
 bool poller_remote_of_openai(struct poller_remote *r, yyjson_val *object);
+/* Works like poller_remote_of_openai, for Anthropic's `message_batch` object. */
 bool poller_remote_of_anthropic(struct poller_remote *r, yyjson_val *object);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads JSON lines that come in pieces, and keeps only the fields that determine each line's cost.
- * One line of embeddings or images can have 100 MB; what is kept of it has a few hundred bytes.
+ * Shortens the JSON lines of a batch's results while they arrive in pieces. Only the fields that
+ * determine each line's cost are kept. One line of embeddings or images can have 100 MB; what is
+ * kept of it has a few hundred bytes.
  *
  * Each field that is not needed becomes "":0, so valid JSON stays valid. The result does not depend
  * on how the text is cut into pieces. This code does no I/O, and may run on any thread.
@@ -12,7 +13,7 @@
 
 #include <stdbool.h>
 
-/* At most this many bytes of a line are kept. If it needs more, `full` is set. */
+/* A shortened line has at most this many bytes. If it would be longer, poller_skim.full is set. */
 enum { POLLER_KEPT_MAX = 1024 * 1024 };
 
 /* The caller sets keeps_ids, and closes `kept` at the end. The other fields start as zero. */
@@ -22,10 +23,13 @@ struct poller_skim {
     bool keeps_ids; /* If this is true, the field custom_id is kept, too. */
     /* The remaining fields are private. */
     bool quoted, escaped;
-    /* The reader chooses fields by their names, or keeps or drops one field's whole value. */
+    /* In SKIM_CHOOSE, the parser looks at each field's name to decide whether the field is needed.
+     * In SKIM_KEEP it copies the current field's whole value, and in SKIM_DROP it skips that
+     * value. */
     enum { SKIM_CHOOSE, SKIM_KEEP, SKIM_DROP } mode;
-    size_t depth;   /* This is the nesting depth within the value that is kept or dropped. */
-    size_t name_at; /* The last string begins at this offset of `kept`. */
+    size_t depth; /* This is the nesting depth within the value that is kept or dropped. */
+    /* The most recent string, which may be a field name, begins at this offset in `kept`. */
+    size_t name_at;
 };
 
 /* Adds bytes of the present line. They must not contain a line feed. */
