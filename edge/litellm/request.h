@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Reads a request to one of LiteLLM's routes: its JSON body and the parameters of its URL. It does no I/O.
  *
- * A route names the fields that it takes. Any other field passes only if it changes nothing: it is
- * null, false, empty, at LiteLLM's default, or one that only answers have. So nothing is ignored.
+ * A route names the fields that it takes. Any other field is accepted only if it would have no
+ * effect: its value is null, false, empty or LiteLLM's default, or the field belongs only in
+ * responses. So no setting is silently ignored.
  */
 #ifndef HOLDFAST_EDGE_LITELLM_REQUEST_H
 #define HOLDFAST_EDGE_LITELLM_REQUEST_H
@@ -78,9 +79,10 @@ struct litellm_request {
     struct litellm_value of[LITELLM_FIELD_COUNT];
     uint32_t n_models; /* `models` has this many entries. 0 allows all models. */
     struct proto_allowed models[PROTO_LIST_ENTRIES];
-    /* The request is about a team, whose list of models may be longer and may have wildcards. */
+    /* The request is about a team. A team's list of models may be longer than an API key's, and may
+     * have wildcards. */
     bool of_team;
-    /* The caller sets the current time. A duration in months is counted from it. */
+    /* The caller sets now_us to the current time, from which durations in months are counted. */
     int64_t now_us;
     /* When a request is refused, `why` has the message, which never quotes a value. `field` names
      * the wrong field, or is empty. */
@@ -98,7 +100,8 @@ static inline unsigned litellm_models_max(const struct litellm_request *r)
 yyjson_mut_val *litellm_request_parse(struct litellm_request *r, yyjson_mut_doc *doc, char *text,
                                       size_t n);
 /* Reads the fields of `object`, which must outlive *r. `takes` has the optional fields and `needs`
- * the required ones, as sets of LITELLM_HAS. On failure, it returns false and fills r->why. */
+ * the required ones, as masks of LITELLM_HAS bits. On failure, it returns false and fills
+ * r->why. */
 __attribute__((warn_unused_result)) bool litellm_request_read(struct litellm_request *r,
                                                               yyjson_mut_val *object,
                                                               uint64_t takes, uint64_t needs);

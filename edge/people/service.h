@@ -30,7 +30,7 @@ struct people {
     /* The remaining fields belong to link.c. */
     TAILQ_HEAD(, people_mail) mails; /* The pending emails are listed oldest first. */
     unsigned n_mails;
-    struct courier_secrets secrets; /* Of these secrets, only the SMTP password is used. */
+    struct courier_secrets secrets; /* Only the SMTP password in `secrets` is used. */
     uv_timer_t mail_turn;
     struct people_throttle asks;
 };
@@ -48,7 +48,8 @@ bool people_call_is_served(struct admin_call *c);
 bool people_call_begin(struct admin_call *c);
 /* Reads the email address from the field `email` of the request body. */
 bool people_call_address(struct admin_call *c, char out[PROTO_ADDRESS_MAX + 1]);
-/* Checks that `address` may sign up. If it is NULL, checks only that sign-up is not closed. */
+/* Checks that `address` may sign up. If `address` is NULL, it checks only that sign-up is not
+ * closed. */
 bool people_call_may_sign_up(struct admin_call *c, const char *address);
 /* Counts an attempt by `sender` against the rate limit `t`, and stores the time in c->began_ms.
  * Above the limit, the error message is "too many " followed by `what`. */
