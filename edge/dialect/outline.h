@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads the usage of a long response without parsing all of it, which would take up to ten times
- * its size in memory.
+ * Reads the token usage from a provider's long JSON response without parsing the whole response. A
+ * full parse would take up to ten times the response's size in memory.
  *
- * The dialect parses an outline of the response instead. In the outline, each long string is
- * replaced by a short stub with its offsets, and each vector or list of logprobs by [0]. Only valid
- * JSON is replaced, so the outline is valid exactly if the response is. The counts are the same as
- * for the full response.
+ * The dialect (the code for one LLM API) parses a shortened copy instead, called the outline. In
+ * the outline, a short stub replaces each long string, and records where that string is in the
+ * response. [0] replaces each embedding vector and each list of logprobs. Only valid JSON is
+ * replaced, so the outline is valid if and only if the response is valid. The outline gives the
+ * same usage and text counts as the full response.
  *
  * This code may run on any thread.
  */
@@ -17,8 +18,8 @@
 /* A response with fewer bytes than this is parsed directly, without an outline. */
 enum { EDGE_OUTLINE_BYTES = 256 << 10 };
 
-/* Counts the usage and text of a non-streaming response into *meter. Call it instead of
- * dialect->answer. */
+/* Records in *meter the token usage and the amount of text in `answer`, a non-streaming response.
+ * Call this function instead of dialect->answer. */
 void edge_outline_meter(const struct edge_dialect *dialect, const struct edge_call *call,
                         struct edge_meter *meter, struct proto_str answer);
 
@@ -26,7 +27,7 @@ void edge_outline_meter(const struct edge_dialect *dialect, const struct edge_ca
  * the full response. */
 struct edge_outline {
     struct proto_str answer;
-    /* If `value` is a stub, this counts the text that it replaces and returns true. */
+    /* If `value` is a stub, this callback counts the original string in *meter and returns true. */
     bool (*count)(struct edge_meter *meter, yyjson_val *value);
 };
 

@@ -11,7 +11,7 @@
 
 #include "edge/dialect/dialect.h"
 
-/* A rewritten path must fit in this many bytes; a longer one matches no API. */
+/* This is the buffer size for the result of edge_path_plain. A longer path matches no API. */
 enum { EDGE_PATH_BYTES = 512 };
 
 /* Rewrites an Azure-style path to its /v1/ form in `out`, and returns `out`. Returns any other path

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Represents an edited request body as a list of iovecs, so that a long body need not be copied.
+ * The edge edits a request body before it sends the body to a provider. To avoid copying a long
+ * body, the edited body can be a list of pieces (iovecs). Each piece is either an unchanged part of
+ * the client's body, or inserted text.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_PIECES_H
 #define HOLDFAST_EDGE_DIALECT_PIECES_H
@@ -14,9 +16,10 @@ struct edge_pieces {
     size_t bytes; /* This is the total length of all pieces. */
 };
 
-/* Edits the body for the provider, like edge_call_edit. For a long body it may fill *pieces, which
- * must be zeroed, instead of writing a copy to `out`. The pieces point into the call's body and
- * into `out`, which then holds only the inserted bytes. */
+/* Edits the request body for the provider, like edge_call_edit. *pieces must be zeroed. Normally
+ * the whole edited body is written to `out`. For a long body, the function may fill *pieces
+ * instead. Then `out` holds only the inserted bytes, and the pieces point into call->body and into
+ * `out`. */
 bool edge_call_edit_pieces(const struct edge_call *call, const struct edge_route *route,
                            int64_t max_output, struct base_buf *out, struct edge_pieces *pieces,
                            struct edge_error *error);

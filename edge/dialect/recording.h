@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds the duration of an audio recording without decoding it. A file's header may lie, so its
- * frames are counted, too, and the longer of the two durations is used. This code does no I/O.
+ * Finds the duration of an audio recording without decoding it, because providers may bill audio by
+ * the second. The duration in a file's header may be false, so the audio frames are counted, too.
+ * The longer of the two durations is used. This code does no I/O.
  *
  * The supported formats are uncompressed WAV, MP3, FLAC, Opus or Vorbis in Ogg, Opus in WebM, and
- * AAC or Opus in MP4. The duration is unknown for a file with a video track, or with a feature that
- * recorders do not use.
+ * AAC or Opus in MP4. The duration is unknown for a file with a video track, or with a feature of
+ * its format that recording programs do not use.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_RECORDING_H
 #define HOLDFAST_EDGE_DIALECT_RECORDING_H

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The readers of the audio formats, and their helpers. Each reader gets a whole file, and returns
- * its duration in microseconds, or EDGE_NO_LENGTH. It may set *most_us to an upper bound, which
- * assumes that all bytes that it has skipped are audio, too.
+ * Declares one function edge_FORMAT_us for each audio format, and helpers for those functions. Each
+ * edge_FORMAT_us takes a whole file, and returns the file's duration in microseconds, or
+ * EDGE_NO_LENGTH if the duration is unknown. The function may also set *most_us to an upper bound
+ * on the duration. That bound assumes that all unrecognized bytes are audio, too.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_RECORDING_FORMATS_H
 #define HOLDFAST_EDGE_DIALECT_RECORDING_FORMATS_H
@@ -63,8 +64,8 @@ static inline int64_t edge_ticks_us(uint64_t ticks, uint64_t rate)
     return (int64_t)(((unsigned __int128)ticks * EDGE_SECOND_US + rate - 1) / rate);
 }
 
-/* Returns how long this many bytes would play at the lowest bit rate. That is MP3 at 8 kbit/s,
- * which has 995 bytes per second without padding. */
+/* Returns the longest time, in microseconds, that `bytes` bytes of unrecognized data could play. It
+ * assumes the lowest bit rate: MP3 at 8 kbit/s, which has 995 bytes per second without padding. */
 static inline int64_t edge_skipped_us(size_t bytes)
 {
     return edge_ticks_us(bytes, 995);
@@ -74,8 +75,9 @@ static inline int64_t edge_skipped_us(size_t bytes)
 int64_t edge_wav_us(struct edge_bytes file, int64_t *most_us);
 int64_t edge_mp3_us(struct edge_bytes file, int64_t *most_us);
 int64_t edge_flac_us(struct edge_bytes file, int64_t *most_us);
-/* Checks whether the start of a file shows a bit rate of at least EDGE_AUDIO_SECOND bytes per
- * second (audio.h). If so, returns how many bytes the check has read. Otherwise returns 0. */
+/* Checks whether a file uses at least EDGE_AUDIO_SECOND bytes (audio.h) for each second of audio.
+ * The size of such a file gives an upper bound on its duration. `head` is the start of the file.
+ * Returns the count of bytes read from `head` if the check passes, and otherwise 0. */
 size_t edge_dense_head(struct edge_bytes head);
 /* The next three functions are in recording_containers.c. */
 int64_t edge_ogg_us(struct edge_bytes file, int64_t *most_us);

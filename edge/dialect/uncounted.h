@@ -9,7 +9,8 @@
 #include <yyjson.h>
 
 enum {
-    /* This is the buffer size for all names in a set. A name that does not fit is left out. */
+    /* All names in a struct edge_uncounted share a buffer of this size. A name that does not fit is
+     * left out. */
     EDGE_UNCOUNTED_BYTES = 384,
     EDGE_UNCOUNTED_NAME_BYTES = 96, /* A name is truncated to this many bytes. */
 };
@@ -20,15 +21,19 @@ struct edge_uncounted {
     char names[EDGE_UNCOUNTED_BYTES];
 };
 
+/* These values identify the JSON object that holds a usage report: `usage`, `tool_usage`, or
+ * Gemini's `usageMetadata`. */
 enum edge_report { EDGE_REPORT_USAGE, EDGE_REPORT_TOOLS, EDGE_REPORT_GEMINI };
 
-/* Adds the name of each unknown counter in the report whose value is above zero. */
+/* Adds the names of the report's unknown counters to *u. A counter is added only if its value is
+ * above zero. */
 void edge_uncounted_find(struct edge_uncounted *u, enum edge_report kind, yyjson_val *report);
 /* Adds one name, which is `first` followed by `second`. */
 void edge_uncounted_add(struct edge_uncounted *u, const char *first, const char *second);
-/* Adds the names of `more`. */
+/* Adds all names in *more to *u. */
 void edge_uncounted_merge(struct edge_uncounted *u, const struct edge_uncounted *more);
-/* Increments the metric of each name, and logs a warning when a name is seen for the first time. */
+/* Reports the names in *u to the operator. It increments a metric for each name, and logs a warning
+ * when a name is seen for the first time. */
 void edge_uncounted_tell(const struct edge_uncounted *u, const char *provider, const char *model);
 
 #endif

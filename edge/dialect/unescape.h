@@ -20,7 +20,8 @@ size_t edge_unescape(const char *text, size_t n, char *out, size_t *length);
 /* Returns whether the text is valid UTF-8 (RFC 3629). */
 bool edge_is_utf8(const char *text, size_t n);
 
-/* This edge_block_test (block.h) matches quotes, backslashes and control characters. */
+/* Tests a block of bytes at `p`, and marks the bytes that JSON must escape: quotes, backslashes and
+ * control characters. The function is a callback of the type edge_block_test (block.h). */
 static inline edge_lanes edge_needs_escape(const char *p, const void *arg)
 {
     const edge_bytes v = edge_bytes_at(p);

@@ -1,9 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Removes unsigned reasoning from requests. When the edge translates a chat response to another
- * API, the model's reasoning has no provider's signature. Clients send that reasoning back in later
- * turns, and a provider that checks signatures would refuse it. So it is removed from every request
- * that is not translated. Likewise, a chat model's message to another Codex agent is labelled as
- * encrypted although it is not encrypted, so it is relabelled as plain text. This code does no I/O.
+ * Repairs two kinds of conversation history that a provider would refuse. Both arise when the edge
+ * translates a Chat Completions response to another API, and the client sends that response back in
+ * a later request.
+ *
+ * The first kind is unsigned reasoning. Some providers sign a model's reasoning, and check the
+ * signature when the reasoning comes back. Translated reasoning has no such signature. So the edge
+ * removes it from every request that is forwarded without translation.
+ *
+ * The second kind is a message from one agent of OpenAI's Codex to another. If a Chat Completions
+ * model wrote the message, it is plain text but is labelled as encrypted. The edge relabels it as
+ * plain text.
+ *
+ * This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_UNSIGNED_H
 #define HOLDFAST_EDGE_DIALECT_UNSIGNED_H
@@ -16,8 +24,8 @@ struct edge_edits;
 /* The edge marks unsigned reasoning with this value in `signature` or `encrypted_content`. */
 #define EDGE_UNSIGNED "holdfast-unsigned"
 
-/* Returns whether a content block or an item of `input` is unsigned reasoning, or is an agent's
- * message that is wrongly labelled as encrypted. */
+/* Returns true if `value` is unsigned reasoning, or an agent's message that is wrongly labelled as
+ * encrypted. `value` is a content block, or an item of the request's array `input`. */
 bool edge_is_unsigned(yyjson_val *value);
 /* Returns whether the value of an `encrypted_content` field looks like a provider's ciphertext,
  * rather than plain text that a chat model has written. */

@@ -1,18 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A generation has the providers, routes, aliases, patterns and moderators of one loaded version of
- * the configuration. SIGHUP makes a new generation (edge/reload.h).
+ * Lets the edge reload its configuration while calls are running. A generation is one loaded
+ * version of the configuration: its providers, routes, model aliases, guardrail patterns and
+ * moderation services. SIGHUP makes a new generation (edge/reload.h). A view is one worker thread's
+ * reference to a generation. A target is one model at one provider.
  *
- * Who owns what:
+ * Each arrow means "keeps alive":
  *
- *   call ──► view ──► generation ──► what targets have counted and learnt
+ *   call ──► view ──► generation ──► shared state of providers and targets
  *
- * - A call holds the view that was its worker's newest when it began. It uses no other one.
- * - A view belongs to one worker. Its count of calls is not atomic, so a call takes no lock and
- *   writes nothing that other workers read. The worker frees an outdated view once it is unused.
- * - A generation has a reference for each view, and one while it is the newest. The last release
- *   frees it and wipes its API keys, on whichever thread that happens.
- * - Metrics, breakers and profiles are shared by all generations that have the same provider or
- *   target. So an old call and a new one count in the same place.
+ * A call takes its worker's newest view when the call begins, and uses only that view.
+ *
+ * A view belongs to one worker, so the view's count of calls is not atomic. A call takes no lock
+ * and writes nothing that other workers read. The worker frees an outdated view once it is unused.
+ *
+ * A generation is reference-counted. Each view holds one reference, and the newest generation has
+ * one more. The thread that releases the last reference frees the generation and wipes the API keys
+ * in it.
+ *
+ * The shared state consists of metrics, circuit breakers and statistics about responses
+ * (cost/profile.h). All generations with the same provider or target share that state. So calls
+ * from before and after a reload update the same counters.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_GENERATION_H
 #define HOLDFAST_EDGE_EXCHANGE_GENERATION_H
@@ -23,17 +30,19 @@
 
 struct edge_generation {
     _Atomic unsigned references;
-    /* Use only the parts that are reloaded: `targets`, `guard`, `batches`, and billing's secrets. */
+    /* Use this pointer only for the settings that a reload replaces: `targets`, `guard`, `batches`,
+     * and the billing secrets. */
     struct edge_config *config;
     struct edge_memo *memo; /* This caches what the guardrails' detectors have found in texts. */
     bool first;
 };
 
 /* Makes a generation with one reference. `before` is the newest generation so far. The new
- * generation inherits its shared state, and takes ownership of `config`.
+ * generation inherits the shared state of providers and targets from `before`, and takes ownership
+ * of `config`.
  *
  * For the first generation, pass NULL as `before`. That generation owns only config->targets and
- * config->guard, and the rest of `config` must outlive it.
+ * config->guard, and the rest of `config` must outlive the generation.
  *
  * Returns NULL if memory runs out; the caller then frees `config`. */
 struct edge_generation *edge_generation_new(struct edge_config *config,
@@ -41,7 +50,8 @@ struct edge_generation *edge_generation_new(struct edge_config *config,
 struct edge_generation *edge_generation_take(struct edge_generation *g);
 void edge_generation_release(struct edge_generation *g); /* `g` may be NULL. */
 
-/* A view is one worker's reference to a generation, with the caches that depend on it. */
+/* A view is one worker's reference to a generation, with the worker's caches that depend on that
+ * generation. */
 struct edge_view {
     struct edge_generation *generation;
     const struct edge_targets *targets;
@@ -57,7 +67,8 @@ struct edge_view *edge_view_new(struct edge_generation *g, struct ledger_client 
                                 struct fetcher *fetcher, struct edge_policies *policies);
 /* Returns whether no call and no ledger query uses the view. */
 bool edge_view_is_idle(const struct edge_view *v);
-/* Frees the view, which may be NULL. Requests that still wait for a list of models are answered. */
+/* Frees the view, which may be NULL. If clients are still waiting for the list of models from
+ * v->listed, they get their responses now. */
 void edge_view_free(struct edge_view *v);
 
 #endif

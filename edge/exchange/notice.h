@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * These functions tell the client and the operator how a call was served. They report the model,
- * the count of attempts, what a translation has dropped, and why a cheaper model or a failover was
- * skipped. This header is private to edge/exchange.
+ * These functions report how a call was served: to the client in response headers, and to the
+ * operator in metrics and logs. They report the model, the count of attempts, the fields that were
+ * dropped in a translation to another API, and the skips.
+ *
+ * A call may have alternatives: a cheaper model that a budget names, or a failover target (a model
+ * at a provider that is tried after a failure). A skip records why the call could not use one such
+ * alternative. This header is private to edge/exchange.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_NOTICE_H
 #define HOLDFAST_EDGE_EXCHANGE_NOTICE_H
@@ -14,13 +18,16 @@
 enum {
     /* At most this many skipped models and targets are reported for one call. */
     EXCHANGE_SKIPS_MAX = 12,
-    EXCHANGE_NOTICES_MAX = 8, /* An answer has this many informational headers at most. */
+    /* A response has at most this many headers that tell how the call was served. */
+    EXCHANGE_NOTICES_MAX = 8,
 };
 
 struct edge_exchange;
 
 struct exchange_skips {
-    bool above_soft; /* The ledger has said that a budget wants a cheaper model. */
+    /* The ledger has reported that a budget is above its soft limit, so the call should use a
+     * cheaper model. */
+    bool above_soft;
     unsigned n;
     struct exchange_skip {
         enum edge_skipped what;
@@ -29,7 +36,8 @@ struct exchange_skips {
     } e[EXCHANGE_SKIPS_MAX];
 };
 
-/* These are the informational headers of an answer, and the texts that they point to. */
+/* This struct holds the response headers that tell how a call was served, and buffers for their
+ * values. */
 struct exchange_notices {
     struct http_header e[EXCHANGE_NOTICES_MAX];
     size_t n;
@@ -37,8 +45,9 @@ struct exchange_notices {
     struct edge_losses skipped;
 };
 
-/* Fills the headers that streams, non-streaming answers and errors have in common. `guardrail` is
- * the value of the guardrail header, or NULL. */
+/* Fills *notices with the headers that tell how the call was served. Streams, non-streaming
+ * responses and errors all carry these headers. `guardrail` is the value of the guardrail header,
+ * or NULL. */
 void exchange_notices(const struct edge_exchange *x, const char *guardrail,
                       struct exchange_notices *notices);
 
@@ -48,15 +57,16 @@ void exchange_skip(struct edge_exchange *x, enum edge_skipped what, enum edge_sk
                    const char *model);
 /* Removes the recorded skips of cheaper models. Call it before those models are evaluated again. */
 void exchange_forget_cheaper_skips(struct edge_exchange *x);
-/* Returns the reason that an error of the edge or the ledger stands for. */
+/* Converts an error of the edge or the ledger to the matching reason for exchange_skip. */
 enum edge_skip_reason exchange_skip_reason(const struct edge_error *error);
 /* Updates the metrics for each skip that is reported to the client. Call it once, at the end of the
  * call. */
 void exchange_count_skips(const struct edge_exchange *x);
 
-/* Counts the fields that a translation has dropped (x->losses), and logs new ones. `amended` says
- * that the same target gets the call again; an unchanged list of dropped fields is then not counted
- * again. */
+/* Updates the metrics for the request fields that a translation has dropped (x->losses). Logs a
+ * warning if a field is dropped for the first time. Set `amended` if the call is being sent to the
+ * same target again. In that case, the fields are counted only if they differ from those of the
+ * previous attempt. */
 void exchange_note_losses(struct edge_exchange *x, bool amended);
 
 #endif

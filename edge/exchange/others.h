@@ -1,7 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Holds and charges the parts of a call that have other prices than its main model: fallback
- * models, an advisor, the image tool, grounding with Maps, and video. This header is private to
- * edge/exchange.
+ * Some parts of a call are not billed at the price of the main model, which is the model that the
+ * call is sent to. These functions compute the hold and the charge for such parts.
+ *
+ * The parts are grounding with Google Maps, video input, and "other models" that the provider runs
+ * within the call. The other models are fallback models, an advisor that the main model consults,
+ * and the model of the image generation tool.
+ *
+ * A row is an entry in the price catalogue. A route's price factor is a configured multiplier for
+ * those prices. This header is private to edge/exchange.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_OTHERS_H
 #define HOLDFAST_EDGE_EXCHANGE_OTHERS_H
@@ -21,17 +27,23 @@ enum exchange_state exchange_check_others(struct edge_exchange *x, exchange_then
 /* Returns the catalogue's price row for a model at the call's provider, or NULL. The route's price
  * factor is not applied. */
 const struct edge_price *exchange_other_row(const struct edge_exchange *x, const char *model);
-/* Returns a model's price at a speed and in a region, with the route's factor, or NULL. A new model
- * gets a provisional price. The model "" stands for Anthropic's most expensive fallback. */
+/* Returns the price of `model` in `region`, multiplied by the route's price factor, or NULL if
+ * there is no price. `fast` selects the price of the provider's fast mode. A model that is too new
+ * for the catalogue gets a provisional price, derived from an older model of its family. If `model`
+ * is "", Anthropic's most expensive fallback model is used. */
 const struct edge_price *exchange_other_price(const struct edge_exchange *x, const char *model,
                                               bool fast, const char *region);
-/* Returns whether one of the other models in `parts` has a provisional price. */
+/* Returns true if at least one model in `parts` is too new for the catalogue, and so has a
+ * provisional price. */
 bool exchange_has_new_other(const struct edge_exchange *x, const struct edge_parts *parts);
-/* Returns the main model's row MODEL@part, with the same factor as `price`, or NULL. */
+/* Returns the price of one part of the call, from the row named MODEL@PART. MODEL is the main
+ * model, and PART is `part`. The result is multiplied by the price factor of `price`. Returns NULL
+ * if there is no such row. */
 const struct edge_price *exchange_part_price(const struct edge_exchange *x,
                                              const struct edge_price *price, const char *part);
 bool exchange_runs_fast(const struct edge_call *call, const struct edge_other *other);
-/* Returns the most that this many images of the image tool can cost at `price`. */
+/* Returns the most that the image generation tool can cost at `price` if it makes `images`
+ * images. */
 int64_t exchange_images_bound(const struct edge_exchange *x, const struct edge_other *tool,
                               const struct edge_price *price, int64_t images);
 
@@ -40,7 +52,8 @@ static inline bool exchange_is_fast_row(const struct edge_price *price)
     return strstr(price->model, "@fast") != NULL;
 }
 
-/* Returns what the units cost in a price class, or INT64_MAX on overflow. */
+/* Returns the cost of `units` in nano-dollars, or INT64_MAX on overflow. `class` selects the
+ * pricing tier, such as PROTO_CLASS_standard. */
 static inline int64_t exchange_units_cost(const struct edge_price *price, unsigned class,
                                           const struct proto_units *units)
 {
@@ -49,7 +62,8 @@ static inline int64_t exchange_units_cost(const struct edge_price *price, unsign
                                                                                       : nanos;
 }
 
-/* Returns what n of one unit cost at the row's standard price, or 0 if the row is NULL. */
+/* Returns the cost of n units at the row's standard price, or 0 if `row` is NULL. `unit` is an enum
+ * proto_unit, which says what is counted. */
 static inline int64_t exchange_unit_cost(const struct edge_price *row, unsigned unit, int64_t n)
 {
     struct proto_units units = {{0}};
@@ -64,9 +78,11 @@ static inline int64_t exchange_sum(int64_t a, int64_t b)
 
 /* ---- others_charge.c ---- */
 
-/* Adjusts `units` so that their cost at `price`, in the price class of `s`, is the cost of the
- * whole call. This is needed because the ledger charges a call by a single price row. Parts without
- * a price are added to `unpriced`. Returns true if a part of the cost is estimated. */
+/* Includes the separately priced parts in the call's charge. The ledger computes a charge from a
+ * single row, `price`, and from the counts of tokens and other units in `units`. So this function
+ * adjusts those counts until they cost as much as the whole call, in the pricing tier s->class. The
+ * names of parts without a price are added to `unpriced`. Returns true if some of the cost is
+ * estimated. */
 bool exchange_charge_others(const struct edge_exchange *x, const struct edge_price *price,
                             struct proto_settle *s, struct proto_units *units,
                             struct edge_uncounted *unpriced);

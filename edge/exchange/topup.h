@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A worker caches the auto-topup state of orgs whose calls are refused for lack of credit (F41).
- * The cache has EDGE_TOPUP_ORGS slots. If an org loses its slot, the ledger is asked again.
+ * Auto-topup buys more credit for an org automatically (F41). When a call is refused for lack of
+ * credit, the error tells the client the state of the org's auto-topup. Each worker thread caches
+ * that state, so that it need not query the ledger for every refusal.
+ *
+ * The cache has EDGE_TOPUP_ORGS slots. If an org's entry is evicted, the ledger is queried again.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_TOPUP_H
 #define HOLDFAST_EDGE_EXCHANGE_TOPUP_H
 
 #include "proto/billing.h"
 
-/* EDGE_TOPUP_MS is both the lifetime of a cached state and the timeout of its query. */
+/* EDGE_TOPUP_MS is both the lifetime of a cached state and the timeout of the ledger query that
+ * reads the state. */
 enum { EDGE_TOPUP_ORGS = 256, EDGE_TOPUP_MS = 1000 };
 
 /* The cache starts as all zeros. */

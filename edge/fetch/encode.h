@@ -11,7 +11,8 @@
 
 /* Percent-encodes each byte that is neither unreserved nor in `kept`. */
 void fetch_put_escaped(struct proto_text *t, struct proto_str text, const char *kept);
-/* Appends `before`, such as "&name=", unchanged, and then the percent-encoded value. */
+/* Appends the text `before` unchanged, and then appends `value` percent-encoded. An example of
+ * `before` is "&name=". */
 void fetch_put_parameter(struct proto_text *t, const char *before, const char *value);
 void fetch_put_base64(struct proto_text *t, const void *bytes, size_t n);
 /* Appends the bytes in base64url without padding. */

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A lane is one libcurl multi handle on a uv_loop, with its connections. It is private to edge/fetch.
+ * The edge's HTTP client, the fetcher, spreads its outgoing requests (calls) over lanes. A lane is
+ * one libcurl multi handle on a uv_loop, with the handle's connections. This header is private to
+ * edge/fetch.
  *
- * libcurl walks through all connections of a multi handle when a call begins, and again when it
- * ends. With 10,000 open streams that takes milliseconds. So a lane has at most FETCH_LANE_CALLS
- * calls, and a fetcher has as many lanes as it needs. A call takes the first lane with room, so
- * that keep-alive connections are reused and the last lanes become empty.
+ * libcurl walks through all connections of a multi handle when a call begins, and again when the
+ * call ends. With 10,000 open streams that takes milliseconds. So a lane has at most
+ * FETCH_LANE_CALLS calls, and a fetcher has as many lanes as it needs. A call takes the first lane
+ * with room, so that keep-alive connections are reused and the last lanes become empty.
  */
 #ifndef HOLDFAST_EDGE_FETCH_LANE_H
 #define HOLDFAST_EDGE_FETCH_LANE_H
@@ -28,7 +30,8 @@ struct fetch_lane {
     uv_timer_t timer; /* This timer implements libcurl's timeouts. */
     LIST_HEAD(, fetch_call) calls;
     unsigned n_calls;
-    uint64_t left_ms; /* A call last left the lane at this time. */
+    /* This is the time of the latest fetch_lane_leave on this lane. */
+    uint64_t left_ms;
 };
 
 struct fetch_lanes {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Sends a mail to an SMTP server. libcurl blocks while it waits for the server's verdict on a mail,
- * even in its multi interface. So each mail has a thread of its own, and delays nothing else.
+ * Sends a mail to an SMTP server. libcurl blocks while it waits for the server to accept or reject
+ * a mail, even in its multi interface. So each mail has a thread of its own, and delays nothing
+ * else.
  *
  * Call all functions on the loop's thread. on_end is called once, from the loop, unless the mail is
  * freed first. The caller must limit how many mails run at once.
@@ -15,14 +16,14 @@
 enum {
     FETCH_MAIL_FIELDS = 8,
     FETCH_MAIL_WORDS = 1024, /* A server's reply is truncated to this buffer size. */
-    /* The timeout grows by this much once the server asks for the content. From then on, the server
-     * may deliver the mail even if we hang up, so each retry could send a duplicate (RFC 5321,
-     * section 4.5.3.2.6). */
+    /* This much time is added to a mail's timeout_ms once the server asks for the mail's content.
+     * From then on, the server may deliver the mail even if the edge disconnects. So giving up
+     * early and retrying could send a duplicate (RFC 5321, section 4.5.3.2.6). */
     FETCH_MAIL_VERDICT_MS = 30000,
 };
 
-/* A mail has the same content as plain text and as HTML, in UTF-8 with CRLF. fetch_mail_start
- * copies all strings. */
+/* This struct describes a mail to send. `text` and `html` are two versions of the same content,
+ * both in UTF-8 with CRLF line endings. fetch_mail_start copies all strings. */
 struct fetch_mail_request {
     const char
         *server; /* The server's URL is "smtps://HOST:PORT", or "smtp://HOST:PORT" for STARTTLS. */
@@ -50,8 +51,8 @@ struct fetch_mail_end {
     bool taken;
     enum fetch_mail_stage stage;
     int code; /* This is the SMTP error code, 400 to 599, or 0 if the server has refused nothing. */
-    /* If `code` is set, this is the text of the server's reply, with its lines joined by spaces;
-     * it is not sanitised. Otherwise it describes why sending failed. */
+    /* If `code` is not 0, `words` is the server's reply, unsanitised and with its lines joined by
+     * spaces. Otherwise `words` describes why sending failed. */
     char words[FETCH_MAIL_WORDS];
 };
 
@@ -64,8 +65,8 @@ __attribute__((warn_unused_result)) int fetch_mail_start(uv_loop_t *loop,
                                                          const struct fetch_mail_request *request,
                                                          fetch_mail_ended *on_end, void *arg,
                                                          struct fetch_mail **out);
-/* Frees the mail; on_end may call this too. It does not block: a mail in progress is cancelled
- * within about a second, and keeps the loop alive until then. */
+/* Frees the mail. This function may be called from on_end, and does not block. A mail that is still
+ * being sent is cancelled within about a second, and keeps the event loop alive until then. */
 void fetch_mail_free(struct fetch_mail *mail);
 
 #endif

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This file caches the trusted CAs of outbound TLS connections, so that each loop parses them once.
+ * This file caches the trusted CAs of outbound TLS connections, so that each event loop parses them
+ * once.
  *
  * Parsing the system's bundle takes about 70 ms. libcurl would do that for each new connection,
  * because its own cache holds only one file and is off while a CA directory is set. So libcurl is
@@ -21,12 +22,14 @@ void fetch_authorities_free(struct fetch_authorities *a); /* `a` may be NULL. */
 /* Makes ssl_ctx, an SSL_CTX, trust only the CAs in `a`. Returns CURLE_SSL_CACERT_BADFILE if `a`
  * is NULL. */
 CURLcode fetch_authorities_apply(const struct fetch_authorities *a, void *ssl_ctx);
-/* Returns a name that identifies this version of the CA file, or `file` if `a` is NULL. Pass it
- * to fetch_trust_prepare, so that connections verified with another version are not reused. */
+/* Returns a name that identifies the version of the CA file that `a` was read from. Returns `file`
+ * if `a` is NULL. Pass the result to fetch_trust_prepare as the file name. Then libcurl does not
+ * reuse connections that were verified with another version of the file. */
 const char *fetch_authorities_name(const struct fetch_authorities *a, const char *file);
 
 /* Stops the handle `easy` from loading CAs itself, and from reusing a connection or TLS session
- * that was verified with other CAs. A NULL file means the system's CAs. */
+ * that was verified with other CAs. If ca_file or proxy_ca_file is NULL, it stands for the system's
+ * CAs. */
 void fetch_trust_prepare(CURL *easy, const char *ca_file, const char *proxy_ca_file);
 /* Makes ssl_ctx, an SSL_CTX, trust only the CAs in `file`, or the system's CAs if `file` is
  * NULL. A changed file is read again. Returns CURLE_SSL_CACERT_BADFILE if the file is unreadable

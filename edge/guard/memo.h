@@ -1,26 +1,31 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The memo is a cache of what the detectors have found in the texts of recent requests. An agent
- * sends the same texts in every turn, and each is scanned only once. Only the findings are kept,
- * never the text. Verdicts, placeholders and counts are still computed in every turn. All threads
- * share one memo.
+ * Guardrails scan the texts of a request for things such as email addresses and secrets. Each match
+ * is a finding. The memo caches the findings of recent texts. An AI agent resends its whole
+ * conversation in every request, and with the memo each text is scanned only once.
  *
- * The cache key of a text, called its name, has 128 bits:
+ * The memo stores only the findings, never the text. The guardrails' decisions, redaction
+ * placeholders and counts are still computed for every request. All threads share one memo.
+ *
+ * A text is looked up by the following 128-bit hash, called the text's name. `policy` is the id of
+ * the guardrail policy. `place` says where the text occurs, such as in the system prompt. `kinds`
+ * says what the scan looks for.
  *
  *   SipHash(SipHash(secret, policy, API key), place, kinds, length, UMAC-128(secret, text))
  *
  * If two texts had the same name, the second would pass the guardrails without a scan. Finding such
- * a collision is not feasible. UMAC is a universal hash: without its key, any two texts collide
- * with a chance of about 2^-120 (RFC 4418, section 6). Both secrets are random, and stay in the
- * process. UMAC's nonce is fixed, so its tags must stay secret, too. They only enter SipHash, a
- * pseudorandom function. So neither a text's place in the table nor the duration of a call reveals
- * anything about the tags. Of the hashes of Nettle and libsodium, UMAC is the fastest on long
- * texts, and it needs no special instructions.
+ * a collision is not feasible. UMAC is a universal hash: for someone who does not know its secret,
+ * any two texts collide with a chance of about 2^-120 (RFC 4418, section 6). Both secrets are
+ * random, and stay in the process. UMAC's nonce is fixed, so its outputs (tags) must stay secret,
+ * too. The tags are used only as input to SipHash, a pseudorandom function. So neither a text's
+ * slot in the hash table nor the duration of a call reveals anything about the tags. Of the hashes
+ * of Nettle and libsodium, UMAC is the fastest on long texts, and it needs no special instructions.
  *
- * The policy's id does not cover the operator's patterns, and findings point to the names of those
- * patterns. So each reload of the configuration needs a new memo.
+ * Each reload of the configuration needs a new memo, because the configuration defines the
+ * operator's own search patterns. Those patterns can change while the policy's id stays the same.
+ * Also, cached findings hold pointers to the patterns' names.
  *
- * The constants below limit the memo's size. At a limit, other entries are evicted, or the new one
- * is not stored.
+ * The constants below limit the memo's size. If a new entry would exceed a limit, either older
+ * entries are evicted or the new entry is not stored.
  */
 #ifndef HOLDFAST_EDGE_GUARD_MEMO_H
 #define HOLDFAST_EDGE_GUARD_MEMO_H
@@ -45,8 +50,9 @@ void edge_memo_free(struct edge_memo *m); /* `m` may be NULL. */
 
 /* A visit holds the state of one request while it uses the memo. It belongs to one thread. */
 struct edge_memo_visit {
-    /* The request may still do this much work, measured in scanned bytes. Each finding also uses
-     * some of it, even a cached one. */
+    /* The allowance limits the scanning work of one request. It is the count of bytes that may
+     * still be scanned. Each finding also reduces the allowance by a fixed amount, even if the
+     * finding comes from the cache. */
     size_t allowance;
     bool spent; /* A text has needed more work than the allowance had left. */
     /* `scanned` counts the bytes that were scanned. `remembered` counts the bytes whose findings
@@ -66,8 +72,8 @@ void edge_memo_begin(struct edge_memo_visit *v, struct edge_memo *m,
                      const struct proto_hash *policy, const struct proto_hash *cred,
                      size_t allowance);
 /* Works like edge_scan, but uses cached findings if there are any. The findings are valid until the
- * next use of `v` or of the scanner. Apart from its `kinds`, `query` must equal the policy's query
- * for `place`. Returns -EAGAIN if the allowance is used up. */
+ * next use of `v` or of the scanner. `query` must be the query that the guardrail policy defines
+ * for `place`; only query->kinds may differ. Returns -EAGAIN if v->allowance is used up. */
 __attribute__((warn_unused_result)) int
 edge_memo_scan(struct edge_memo_visit *v, struct edge_scanner *scanner, enum proto_place place,
                const struct edge_scan_query *query, struct proto_str text,

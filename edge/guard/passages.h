@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A passage is a copy of one text of a request or response, with the ranges that moderators want
- * redacted in it. It outlives the parsed document. Equal texts share one passage, so they are
- * redacted alike. Identifiers such as tool names (edge_text_is_name) are left out. A zeroed struct
- * edge_passages is an empty set.
+ * Keeps the texts of a request or response while moderators check them. A moderator is an external
+ * service, such as Presidio, that finds sensitive content.
+ *
+ * A passage is a copy of one text, with the byte ranges that must be redacted in that text. A
+ * passage stays valid after the parsed JSON is freed. Equal texts share one passage, so they are
+ * redacted alike. Identifiers such as tool names (edge_text_is_name) get no passage. A zeroed
+ * struct edge_passages is an empty set.
  */
 #ifndef HOLDFAST_EDGE_GUARD_PASSAGES_H
 #define HOLDFAST_EDGE_GUARD_PASSAGES_H
@@ -25,10 +28,12 @@ __attribute__((warn_unused_result)) int edge_ranges_add(struct edge_ranges *to,
                                                         const struct edge_range *range);
 
 struct edge_passage {
-    /* This describes the text where it first appeared. Its fields `member` and `next` are not
-     * set. */
+    /* `is` holds the text, and describes its first occurrence in the request or response. is.member
+     * and is.next are not set. */
     struct edge_text is;
-    uint32_t places; /* This mask has a bit for each enum proto_place in which the text occurs. */
+    /* This mask says where the text occurs, such as in a user message or a tool result. It has one
+     * bit for each value of enum proto_place. */
+    uint32_t places;
     struct edge_ranges redact;
     char top[48];
 };

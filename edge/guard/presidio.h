@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Writes one request to Presidio's analyzer (POST /analyze), and reads its reply. This code does no
- * I/O.
+ * Presidio is an external service that finds personal data in text. This code writes one request to
+ * Presidio's analyzer (POST /analyze), and reads the reply. It does no I/O.
  *
- * The analyzer takes one text, so the passages (passages.h) are joined by empty lines. It replies
- * with ranges of code points, which may overlap. These are converted to byte ranges within the
- * passages. A range is split at a placeholder, at the end of a passage, and at JSON syntax, so
- * redaction never breaks those.
+ * An LLM call has many texts, called passages (passages.h). The analyzer takes only one text, so
+ * the passages are joined by empty lines. The analyzer replies with ranges of code points, which
+ * may overlap. This code converts them to byte ranges within the passages. It splits a range at the
+ * end of a passage. It also splits a range around JSON syntax and around placeholders of earlier
+ * redactions, such as <EMAIL_1>, so that redaction leaves both intact.
  *
- * A call with more than EDGE_PRESIDIO_CHARACTERS_MAX characters is refused. The analyzer's library,
- * spaCy, has the same limit.
+ * An LLM call is refused if its joined text has more than EDGE_PRESIDIO_CHARACTERS_MAX characters.
+ * The analyzer's library, spaCy, has the same limit.
  */
 #ifndef HOLDFAST_EDGE_GUARD_PRESIDIO_H
 #define HOLDFAST_EDGE_GUARD_PRESIDIO_H
@@ -27,13 +28,15 @@ struct edge_presidio {
     struct edge_ranges *found;
 };
 
-/* Appends one passage to the request's `body`. Returns false if the guard has refused the call. */
+/* Appends one passage to `body`, the request to the analyzer. Returns false if the LLM call is
+ * refused; g->error then says why. */
 bool edge_presidio_add(struct edge_presidio *q, struct edge_guard *g, const struct edge_text *t,
                        struct base_buf *body);
-/* Completes the request's `body`. Returns false if the guard has refused the call. */
+/* Completes `body`, the request to the analyzer, after the last passage. Returns false if the LLM
+ * call is refused; g->error then says why. */
 bool edge_presidio_end(struct edge_guard *g, const struct edge_moderator *m, struct base_buf *body);
 /* Reads the analyzer's reply into q->found. If the reply is not a list of ranges within the text,
- * it refuses the call and returns false. */
+ * the function refuses the LLM call and returns false. */
 bool edge_presidio_read(struct edge_presidio *q, struct edge_guard *g, struct proto_str reply);
 void edge_presidio_close(struct edge_presidio *q);
 

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This cache stores the byte ranges that moderators have found in recent texts. An entry is looked
- * up by a hash of the API key, the moderator and the text; the text itself is not kept. An agent
- * sends the same texts in every turn. They are redacted as before, without asking the moderator
- * again. A cache belongs to one thread.
+ * A moderator is an external service, such as Presidio, that finds the byte ranges to redact in a
+ * text. This cache stores those ranges for recent texts. An AI agent resends its whole conversation
+ * in every request. With the cache, the edge redacts the repeated texts without asking the
+ * moderator again.
+ *
+ * An entry is looked up by a hash of the API key, the moderator and the text. The text itself is
+ * not stored. A cache belongs to one thread.
  *
  * The cache holds at most EDGE_RECALL_TEXTS texts and EDGE_RECALL_RANGES ranges. When it is full, a
  * new entry evicts others.

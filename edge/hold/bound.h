@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds the most that a call can cost on one target. A line of a batch is bounded in the same way:
+ * Computes a call's bound: the most that the call can cost on one target, which is one model at one
+ * provider. The bound determines how much money the ledger holds. A row is an entry in the price
+ * catalogue. A row named MODEL@OPTION prices a variant of a model, such as MODEL@fast.
+ *
+ * Each call, including each request in a batch, goes through these steps:
  *
  *   edge_call_max_output -> edge_call_fit -> edit the body -> edge_bound_input -> edge_bound_cover
  *
@@ -14,44 +18,63 @@
 
 /* A bound has the token counts, the price row and the amount of one call on one target. */
 struct edge_bound {
-    int64_t max_output;     /* The provider is told this limit on the tokens of each answer. */
-    int64_t allowed_output; /* This is max_output plus reasoning that the limit does not count. */
-    int64_t most_output;    /* Money is held for this many tokens of each answer. */
-    int64_t input_tokens;   /* The provider bills at most this many input tokens. */
-    int64_t round_input;    /* The input has at most this many tokens before a hosted tool runs. */
-    int64_t likely_input;   /* The input probably has about this many tokens. */
-    int64_t stored_tokens;  /* This part of input_tokens is context that the provider stores. */
-    bool tells_context;     /* The ids in the answer may carry the size of the stored context. */
-    bool truncates;         /* The provider may leave out input that is too long. */
-    /* `dearest` names the call's most expensive input and output units. Estimated tokens are
-     * charged as those units. */
+    /* The edge sends this output limit to the provider. It limits the tokens of each answer; a
+     * request may ask for several answers (choices). */
+    int64_t max_output;
+    /* This is max_output plus the reasoning tokens that the provider does not count against
+     * max_output. */
+    int64_t allowed_output;
+    /* Money is held for this many output tokens of each answer. */
+    int64_t most_output;
+    int64_t input_tokens; /* The provider bills at most this many input tokens. */
+    /* The input has at most this many tokens before the provider runs a tool of its own, such as
+     * web search. Such tools add more input. */
+    int64_t round_input;
+    int64_t likely_input; /* The input probably has about this many tokens. */
+    /* This part of input_tokens is stored context: earlier turns that the provider keeps, and that
+     * the request refers to by an id. */
+    int64_t stored_tokens;
+    /* If this is set, the edge may encode the conversation's token count in the ids of the
+     * response. The edge can then bound a later request that refers to such an id. */
+    bool tells_context;
+    bool truncates; /* The provider may leave out input that is too long. */
+    /* `dearest` names the most expensive kinds of input token and output token that the call can
+     * use. If the token counts must be estimated, the tokens are charged as those kinds. */
     struct edge_dearest dearest;
-    struct edge_billed_call billed;       /* This tells what earlier bills show about the input. */
-    struct edge_cover cover;              /* This tells how the amount grows with the output. */
+    /* `billed` tells how many input tokens the provider has billed for earlier requests that began
+     * with the same content (cost/billed.h). */
+    struct edge_billed_call billed;
+    /* `cover` tells how much money must be held for a given count of output tokens. */
+    struct edge_cover cover;
     char price_model[PROTO_NAME_MAX + 1]; /* This row of the catalogue prices the call. */
     char known_as[PROTO_NAME_MAX + 1];    /* API keys, budgets and reports use this model name. */
     bool by_option;                       /* price_model has the form MODEL@OPTION. */
-    /* If the price is provisional, this names the row that the catalogue lacks. Else it is "". */
+    /* If the catalogue lacks the call's row, the call may get a provisional price, derived from a
+     * similar row. `lacking` is then the name of the missing row. Otherwise it is "". */
     char lacking[PROTO_NAME_MAX + 1];
-    /* plain_bytes is 0, or the length of price_model without its @OPTION. If it is not 0, the
-     * ledger's reserve command names only the model, and the settle command names the option. So a
-     * call can be charged for a different speed than it requested. */
+    /* If plain_bytes is not 0, price_model has the form MODEL@OPTION, and plain_bytes is the length
+     * of MODEL. The ledger's `reserve` command then names only MODEL, and the `settle` command
+     * names the option. So a call that asked for one speed can be charged for the speed that the
+     * provider really used. */
     uint8_t plain_bytes;
-    /* If a part of the call has no price, edge_call.unbounded points to the message in here. */
+    /* If a part of the call has no price, this buffer holds a message that says so. The call's
+     * field `unbounded` then points to this buffer. */
     char unpriced[PROTO_NAME_MAX + 96];
     int64_t amount_nanos; /* The ledger is asked to hold this amount. */
     uint32_t flags;       /* The reserve command gets these PROTO_RESERVE_ flags. */
 };
 
-/* Sets the input tokens and flags of `b`, whose max_output must be set. Sets call->unbounded if the
- * prices cannot bound the call. `price` is NULL for a model without a price. The edited body has
- * `bytes` bytes. `known` is an upper bound on the body's tokens that earlier bills show, or
+/* Sets the input token counts of `b`, and b->flags. The caller must set b->max_output first. Sets
+ * call->unbounded if the prices give no upper limit for the call's cost. `price` is NULL for a
+ * model without a price. `bytes` is the size of the edited request body. `known` is an upper bound
+ * on the body's tokens, derived from what the provider has billed for earlier requests. Pass
  * INT64_MAX if there is no such bound. */
 void edge_bound_input(struct edge_bound *b, struct edge_call *call, const struct edge_route *route,
                       const struct edge_price *price, size_t bytes, int64_t known);
-/* Sets the output tokens and b->cover, after edge_bound_input. `window` is the model's context
- * window, or 0 if unknown. `learnt` more tokens are held for each answer, because the provider has
- * ignored output limits before (edge_habits_allowance). Returns false if the amount overflows. */
+/* Sets the output token counts of `b`, and b->cover. Call it after edge_bound_input. `window` is
+ * the model's context window, or 0 if unknown. `learnt` is a count of extra tokens to hold for each
+ * answer, for a provider that has ignored output limits before (edge_habits_allowance). Returns
+ * false if the amount overflows. */
 bool edge_bound_cover(struct edge_bound *b, const struct edge_call *call,
                       const struct edge_route *route, const struct edge_price *price,
                       uint32_t window, int64_t learnt);
@@ -59,8 +82,8 @@ bool edge_bound_cover(struct edge_bound *b, const struct edge_call *call,
 int64_t edge_bound_cost(const struct edge_bound *b, const struct edge_call *call,
                         const struct edge_price *price);
 
-/* Returns the catalogue's row whose name is `first`, `sign` and `second` joined, as in
- * MODEL@OPTION, or NULL. Call it only on the loop thread that owns `prices`. */
+/* Joins `first`, `sign` and `second` into a name such as MODEL@OPTION, and returns the catalogue's
+ * row of that name, or NULL. Call it only on the loop thread that owns `prices`. */
 const struct edge_price *edge_row_joined(const struct edge_prices *prices, const char *first,
                                          char sign, const char *second);
 

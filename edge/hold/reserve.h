@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Asks the ledger to hold money for a client's request. Later the hold passes to a settlement,
- * which charges or releases it. Every `reserve` command of the edge is built here. The command
- * carries the hash of the client's API key; only the ledger knows who owns that key. If the edge
- * crashes, a note in its journal lets the next edge process end the hold.
+ * Asks the ledger to hold money for a client's request. Every `reserve` command of the edge is
+ * built here. The command carries the hash of the client's API key; only the ledger knows who owns
+ * that key.
+ *
+ * A settlement (settle/settlement.h) later ends the hold: it tells the ledger to charge or release
+ * the money. The edge also writes a note about each hold to its journal, a local file. If the edge
+ * crashes, the next edge process reads the note and ends the hold.
+ *
+ * The edge_reserve_ functions are called in this order:
  *
  *   send -> answered -+-> held:    end, or release
  *     ^               '-> refused: explain, may_repeat -.
@@ -29,7 +34,9 @@ struct edge_reserve {
     struct edge_metrics *metrics;
     struct proto_uuid id;    /* The reserve command and its hold have this id. */
     struct proto_hash token; /* Later commands about the hold must show this secret. */
-    struct edge_note *note;  /* The journal's note is NULL once a settlement has taken it. */
+    /* This is the hold's entry in the journal. It is NULL once a settlement has taken over the
+     * hold. */
+    struct edge_note *note;
     /* edge_reserve_may_repeat allows retries until this time. The value is 0 before the first
      * retry. */
     uint64_t stale_until_ms;
@@ -47,9 +54,11 @@ struct edge_reserve_terms {
     /* For a retry, this is the id of the previous hold, so that rate limits count the request only
      * once. */
     struct proto_uuid replaces;
-    /* An amount to hold is based on a provisional price, which is derived from a similar model. */
+    /* This is set if at least one amount to hold is based on a provisional price. Such a price is
+     * derived from a similar model, because the catalogue lacks the model itself. */
     bool provisional;
-    /* The first model is the one that was asked for. A budget may choose one of the others. */
+    /* models[0] is the model that the client has asked for. The other entries are cheaper models,
+     * to which a budget may switch the call. */
     unsigned n_models;
     struct edge_reserve_model {
         const char *name;
@@ -57,7 +66,8 @@ struct edge_reserve_terms {
     } models[PROTO_MAX_candidate];
 };
 
-/* Sends a reserve with a new id. If it returns true, `done` is called once, from the loop. */
+/* Sends a `reserve` command with a new id. If this function returns true, `done` is called once,
+ * from the event loop. */
 bool edge_reserve_send(struct edge_reserve *h, const struct edge_reserve_terms *terms,
                        ledger_done *done, void *arg);
 /* Returns whether the ledger's answer says that the money is held. The callback `done` of
@@ -65,8 +75,10 @@ bool edge_reserve_send(struct edge_reserve *h, const struct edge_reserve_terms *
  * the outcome is unknown, it also releases the hold that may exist. */
 bool edge_reserve_answered(struct edge_reserve *h, const struct ledger_answer *a,
                            struct edge_error *error);
-/* Gives the error of a refused reserve its final form, after the caller has added its advice.
- * The request has asked for `model`, which the price catalogue calls `known_as`. */
+/* Completes the client's error after the ledger has refused a `reserve` command. Depending on the
+ * refusal and the configuration, it changes the error's format, message or status. Add any advice
+ * for the client to `error` before this call. `model` is the model's name in the request, and
+ * `known_as` is its name in the price catalogue. */
 void edge_reserve_explain(const struct edge_reserve *h, const struct ledger_answer *a,
                           const char *model, const char *known_as, struct edge_error *error);
 /* Returns whether the caller should read the API key's guardrail rules again and send another
@@ -75,15 +87,16 @@ void edge_reserve_explain(const struct edge_reserve *h, const struct ledger_answ
 bool edge_reserve_may_repeat(struct edge_reserve *h, const struct proto_result *refusal,
                              uint32_t rules_version, uint64_t now_ms);
 
-/* Calls edge_settlement_start, after adding the journal's note and the client's address to `r`. */
+/* Starts the settlement that ends the hold. It adds h->note and the client's IP address to `r`, and
+ * passes `r` to edge_settlement_start. */
 struct edge_settlement *edge_reserve_end(struct edge_reserve *h, struct edge_settlement_request *r,
                                          edge_settlement_done *done, void *arg);
-/* Releases the hold in the background. `org` is all zero if the reserve got no answer. `report` may
- * tell how a provider has refused the request. This function fills in report.hold and
- * report.token. */
+/* Releases the hold in the background. Pass a zeroed `org` if the ledger has not answered the
+ * `reserve` command. `report` may tell how a provider has refused the request. This function fills
+ * in report.hold and report.token. */
 void edge_reserve_release(struct edge_reserve *h, struct proto_uuid org,
                           struct proto_release report);
-/* Drops the journal's note and wipes the token. This does not end a hold. */
+/* Removes h->note from the journal, and wipes h->token. This function does not end the hold. */
 void edge_reserve_close(struct edge_reserve *h);
 
 #endif

@@ -1,12 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A job handles one request to a LiteLLM route. Only edge/litellm uses this header. A subject is a
- * key, team, customer or budget template. Its terms are its budgets and rate limits. Its note is
- * the JSON in which the ledger keeps LiteLLM's other fields.
+ * The edge serves the management API of LiteLLM, another LLM gateway. A job handles one HTTP
+ * request to that API. Only edge/litellm uses this header. It uses these words:
  *
- * A route is a list of steps. Each step ends with exactly one of three actions: it calls
- * litellm_next, sends a request to the ledger, or sends the HTTP response, which frees the job. The
- * callback for the ledger's answer must also end with one of these actions. The edge checks no
- * permissions: the ledger checks each query and command.
+ *   key       An API key.
+ *   subject   The key, team, customer or template that a request reads or changes.
+ *   terms     A subject's budgets and rate limits.
+ *   template  A named set of terms for keys and customers. LiteLLM calls it a budget.
+ *   note      A JSON object that the ledger stores for a subject. It holds the LiteLLM fields
+ *             that have no other place in the ledger.
+ *   row       One subject in an answer of the ledger, or in a list that the client gets.
+ *
+ * Each route (HTTP endpoint) is implemented as a list of functions, called steps. Each step ends
+ * with exactly one of three actions: it calls litellm_next, sends a request to the ledger, or sends
+ * the HTTP response, which frees the job. The callback for the ledger's answer must also end with
+ * one of these actions. The edge checks no permissions: the ledger checks each query and command.
  *
  * The ledger has no transactions. If it refuses a command, a key or team that the job has made is
  * deleted again. Other changes stay, and the error says so.
@@ -28,8 +35,8 @@ typedef void litellm_visit(struct litellm_job *j, const struct proto_note_row *r
 
 struct litellm_route {
     const char *path, *method;
-    /* Both are masks of LITELLM_HAS bits. `needs` has the route's required field, if there is one,
-     * and `takes` has its optional fields. */
+    /* `needs` and `takes` are sets of request fields, as masks of LITELLM_HAS bits. `needs` has the
+     * route's required field, if there is one. `takes` has the route's optional fields. */
     uint64_t needs, takes;
     /* The steps run in this order, and the last one sends the response. */
     litellm_step *const *steps;
@@ -56,38 +63,47 @@ struct litellm_job {
     struct base_buf bytes; /* This buffer holds the strings of it.row. */
     bool exists;
     struct litellm_terms terms;
-    int64_t counted;            /* A new budget starts with this spend, in nano-dollars. */
-    struct proto_note_put note; /* The subject will get this note. Only its id and text are set. */
-    char text[PROTO_NOTE_MAX];  /* This buffer holds note.text. */
+    int64_t counted; /* A new budget starts with this spend, in nano-dollars. */
+    /* litellm_put_note stores this note for the subject. Only note.id and note.text are set. */
+    struct proto_note_put note;
+    char text[PROTO_NOTE_MAX]; /* This buffer holds note.text. */
     /* This is the numeric id of the team that the request names, or 0. */
     uint32_t team;
     /* This comma-separated list from the request names the models that a team may use. */
     struct proto_str models;
     /* These are the terms of the budget template that the request names. */
     struct litellm_terms shared;
-    /* If `has_former` is set, these are the terms of the key's previous template. */
+    /* If `has_former` is set, `former` has the terms of the template that the API key used before
+     * this request. */
     struct litellm_terms former;
     bool has_former;
 
-    /* A loop returns to the step `loop` for each of `items`; `item` is the current one. */
+    /* The next three fields are the state of litellm_each. `loop` is the first step of the loop's
+     * body, `items` iterates over the list, and `item` is the current element. */
     litellm_step *const *loop;
     yyjson_mut_arr_iter items;
     yyjson_mut_val *item;
     litellm_visit *visit;
-    /* A scan collects the numeric ids of subjects here, as uint32_t. /team/list stores an entry of
-     * its own type for each team instead. */
+    /* During litellm_scan, this buffer collects the numeric ids of subjects, as uint32_t. The route
+     * /team/list uses the buffer differently: it stores one struct for each team. */
     struct base_buf found;
-    yyjson_mut_val *list;            /* This JSON array collects the rows of the response. */
-    size_t rows;                     /* A scan counts the matching rows here. */
-    uint64_t page, page_size, pages; /* litellm_read_page sets these for the answer. */
+    yyjson_mut_val *list; /* This JSON array collects the rows of the response. */
+    /* During litellm_scan, this counts the rows that match the request. */
+    size_t rows;
+    /* litellm_read_page sets these pagination values for the response. */
+    uint64_t page, page_size, pages;
     bool no_memory;
 
-    /* These fields hold the text, public part, id and credential of a new key. `id` also holds a
-     * generated id of another subject, or the hash that litellm_find_key looks up. */
+    /* When the job creates an API key, `secret` is the key's full text, and `public_part` is the
+     * part that may be displayed. `id` is the id for the key's note.
+     *
+     * The buffer `id` has two more uses. litellm_id_or_new writes a new UUID to it, and
+     * litellm_find_key writes the hash that it looks up. */
     char secret[FOREIGN_TEXT_MAX + 1], public_part[PROTO_KEY_PUBLIC_LEN + 1], id[PROTO_HASH_TEXT];
+    /* The ledger recognizes the newly created API key by this hash. */
     struct proto_hash cred;
-    /* `made` is set once the ledger has created the key or team, and `changed` once it has carried
-     * out any command. */
+    /* `made` is set once the ledger has created a key or team for this job. `changed` is set once
+     * the ledger has carried out any command of this job. */
     bool made, changed;
     /* This is the code with which the ledger refused a command. The message is in request.why. */
     uint16_t refusal;
@@ -106,12 +122,13 @@ static inline bool litellm_is_too_large(const struct http_request *req)
 }
 
 /* ---- job.c ---- */
-/* Runs a request until it is answered. `key` is the API key in the URL's path, still
- * percent-encoded, or is empty. */
+/* Starts a job that runs the route's steps and answers the request. `key` is the API key in the
+ * URL's path, still percent-encoded. It is empty if the path has no key. */
 void litellm_job_run(struct admin_call *c, const struct litellm_route *route, struct proto_str key);
 void litellm_next(struct litellm_job *j);
 void litellm_answer(struct litellm_job *j, yyjson_mut_val *json);
-/* Adds the field `name` to the response object, and sends it with status 200. */
+/* Adds `json` to the response object as the field `name`, and sends the response with status
+ * 200. */
 void litellm_answer_as(struct litellm_job *j, const char *name, yyjson_mut_val *json);
 /* Sends an error response, whose message is the field's name followed by the formatted text. */
 __attribute__((format(printf, 4, 5))) void
@@ -119,21 +136,23 @@ litellm_fail(struct litellm_job *j, int status, enum litellm_field field, const 
 /* Runs the next step if the condition holds. Otherwise it fails, as litellm_fail does. */
 void litellm_require(struct litellm_job *j, bool condition, int status, enum litellm_field field,
                      const char *why);
-/* LITELLM_COMMAND starts a new command, and returns its zeroed body. litellm_submit sends that
- * command, and calls `then` if the ledger accepts it. */
+/* Starts a new ledger command of the kind `name`, and returns its zeroed body for the caller to
+ * fill. */
 #define LITELLM_COMMAND(j, name) (&litellm_command(j, PROTO_CMD_##name)->body.name)
 struct proto_command *litellm_command(struct litellm_job *j, uint8_t kind);
+/* Sends the command that LITELLM_COMMAND has started, and calls `then` if the ledger accepts it. */
 void litellm_submit(struct litellm_job *j, litellm_step *then);
 /* Sends the command that LITELLM_COMMAND has started, and then runs the next step. If `needed` is
  * false, it only runs the next step. */
 void litellm_submit_if(struct litellm_job *j, bool needed);
-/* Runs the following steps, up to litellm_repeat, once for each element of the list. The element is
- * in j->item. The list must not be empty. */
+/* Starts a loop. It runs the route's next steps, up to litellm_repeat, once for each element of the
+ * list. The element is in j->item. The list must not be empty. */
 void litellm_each(struct litellm_job *j, yyjson_mut_val *list);
 litellm_step litellm_repeat;
 /* This step calls litellm_each for the list in the route's required field. */
 litellm_step litellm_each_needed;
-/* Returns the name of the subject: the loop's current item, or else the text of j->needed. */
+/* Returns the text by which the request identifies the current subject. Inside a litellm_each loop,
+ * that is j->item. Otherwise it is the value of the route's required field. */
 struct proto_str litellm_name(const struct litellm_job *j);
 
 /* ---- find.c ---- */
@@ -142,15 +161,17 @@ struct proto_str litellm_name(const struct litellm_job *j);
 void litellm_find(struct litellm_job *j, uint8_t kind, struct proto_str id, litellm_step *then);
 /* Works like litellm_find, but takes the subject's numeric id in the ledger. */
 void litellm_find_number(struct litellm_job *j, uint8_t kind, uint32_t number, litellm_step *then);
-/* Resets j->it to an empty subject of this kind and id, which does not exist yet. */
+/* Resets j->it to an empty subject with this kind and id, and marks the subject as not yet existing
+ * in the ledger. */
 void litellm_begin(struct litellm_job *j, uint8_t kind, struct proto_str id);
 litellm_step litellm_read_again;
-/* Asks the usage store for the spend of a team or customer without a budget. */
+/* This step reads j->it.spend from the ledger's usage records, if the spend is not yet known. That
+ * is the case for a team or customer without a budget. */
 litellm_step litellm_read_spend;
 /* Calls `visit` for each subject of this kind in the ledger, and then calls `then`. */
 void litellm_scan(struct litellm_job *j, uint8_t kind, litellm_visit *visit, litellm_step *then);
 /* These are callbacks for litellm_scan. litellm_collect adds the row's numeric id to j->found, and
- * litellm_list adds its JSON to j->list. */
+ * litellm_list adds the row, as JSON, to j->list. */
 litellm_visit litellm_collect, litellm_list;
 /* Counts the row in j->rows, and adds its JSON to `list` unless that count exceeds
  * LITELLM_ROWS_MAX. */
@@ -164,25 +185,28 @@ static inline size_t litellm_found_count(const struct litellm_job *j)
 }
 /* Removes the first numeric id from j->found, and returns it. */
 uint32_t litellm_found_take(struct litellm_job *j);
-/* Reads the requested page of the subjects in j->found into j->list, and runs the next step. It
- * sets j->rows to the number of subjects on all pages. */
+/* Reads one page of results into j->list, and runs the next step. j->found must hold the numeric
+ * ids of all matching subjects. The request selects the page and its size. j->rows is set to the
+ * count of subjects on all pages. */
 void litellm_read_page(struct litellm_job *j, uint8_t kind, bool descending);
 /* This step adds j->it to j->list, if j->exists is set. */
 litellm_step litellm_list_it;
-/* These steps send j->it or j->list as the response. */
+/* The step litellm_answer_it sends j->it as the response. The step litellm_answer_list sends
+ * j->list. */
 litellm_step litellm_answer_it, litellm_answer_list;
 yyjson_mut_val *litellm_write_it(struct litellm_job *j);
 
 /* ---- change.c: what all kinds of subjects have in common ---- */
-/* This step reads the terms of the template that `budget_id` names into j->shared. It overwrites
- * j->it, so it must run before the subject is read. */
+/* This step finds the template that the request names in `budget_id`, and copies the template's
+ * terms to j->shared. The step overwrites j->it, so it must run before the request's own subject is
+ * read. */
 litellm_step litellm_find_template;
 /* This step applies the request to j->it, and puts the new terms and note into j->terms and
  * j->note. It sends nothing to the ledger. */
 litellm_step litellm_prepare;
 /* This step empties j->terms and j->note, to delete a customer or template. */
 litellm_step litellm_prepare_end;
-/* Returns the field's text, or a new UUID if the request has none. */
+/* Returns the text of `field` in the request, or a new UUID if the request lacks that field. */
 struct proto_str litellm_id_or_new(struct litellm_job *j, enum litellm_field field);
 /* Builds j->note from j->it and j->terms. If the note is too long, it sends an error response and
  * returns false. */
@@ -192,25 +216,28 @@ bool litellm_prepare_note(struct litellm_job *j);
  * j->it. */
 litellm_step litellm_put_budget, litellm_put_soft_budget, litellm_put_limit, litellm_put_note;
 #define LITELLM_PUT_TERMS litellm_put_budget, litellm_put_soft_budget, litellm_put_limit
-/* These steps act as if the request had `blocked: true` or `blocked: false`. */
+/* The step litellm_want_blocked sets the request's field `blocked` to true, as if the client had
+ * sent that value. The step litellm_want_unblocked sets the field to false. */
 litellm_step litellm_want_blocked, litellm_want_unblocked;
-/* Revokes the keys in j->found. */
+/* This step revokes the API keys whose numeric ids are in j->found. */
 litellm_step litellm_revoke_found;
 
 /* ---- models.c ---- */
 /* This step replaces the model names in the request by their names in the price catalogue, because
- * the ledger checks calls against those. */
+ * the ledger checks calls against the catalogue's names. */
 litellm_step litellm_name_models;
 
 /* ---- keys.c, teams.c ---- */
-/* Finds a key as litellm_find does. `text` is the API key itself, its SHA-256 in hex, or its
- * `token`. */
+/* Reads an API key into j->it, sets j->exists, and calls `then`. `text` is the API key itself, its
+ * SHA-256 in hex, or the id that responses show in the key's field `token`. */
 void litellm_find_key(struct litellm_job *j, struct proto_str text, litellm_step *then);
-/* This step reads the key that the field `key` names, or else the key that sent the request. It
- * fails the request if there is no such key. */
+/* This step reads an API key into j->it. The request's field `key` says which one. Without that
+ * field, the step reads the API key that authenticated the request. The request fails if the API
+ * key does not exist. */
 litellm_step litellm_need_key;
-/* This step sets j->team to the team that the loop's item or the field `team_id` names. It
- * overwrites j->it. */
+/* This step looks up a team, and stores its numeric id in j->team. Inside a litellm_each loop,
+ * j->item names the team. Otherwise the request's field `team_id` does. The step overwrites
+ * j->it. */
 litellm_step litellm_find_team;
 
 #endif

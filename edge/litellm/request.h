@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads a request to one of LiteLLM's routes: its JSON body and the parameters of its URL. It does no I/O.
+ * The edge serves the management API of LiteLLM, another LLM gateway. This code parses the JSON
+ * body and the URL parameters of a request to that API. It does no I/O.
  *
- * A route names the fields that it takes. Any other field is accepted only if it would have no
- * effect: its value is null, false, empty or LiteLLM's default, or the field belongs only in
- * responses. So no setting is silently ignored.
+ * Each route lists the fields that it supports. A request with any other field is refused, so that
+ * no setting is silently ignored. The exception is a field that would have no effect: its value is
+ * null, false, empty or LiteLLM's default, or LiteLLM uses the field only in responses.
  */
 #ifndef HOLDFAST_EDGE_LITELLM_REQUEST_H
 #define HOLDFAST_EDGE_LITELLM_REQUEST_H
@@ -79,8 +80,8 @@ struct litellm_request {
     struct litellm_value of[LITELLM_FIELD_COUNT];
     uint32_t n_models; /* `models` has this many entries. 0 allows all models. */
     struct proto_allowed models[PROTO_LIST_ENTRIES];
-    /* The request is about a team. A team's list of models may be longer than an API key's, and may
-     * have wildcards. */
+    /* This is set if the request is about a team. A team's list of models may be longer than an API
+     * key's, and may have wildcards. */
     bool of_team;
     /* The caller sets now_us to the current time, from which durations in months are counted. */
     int64_t now_us;
@@ -95,8 +96,9 @@ static inline unsigned litellm_models_max(const struct litellm_request *r)
     return r->of_team ? (unsigned)PROTO_LIST_ENTRIES : (unsigned)PROTO_MAX_allowed;
 }
 
-/* Parses a body into a JSON object in `doc`, and wipes `text`. Numbers keep their text, and an
- * empty body counts as {}. On failure, it returns NULL and fills r->why. */
+/* Parses the request body `text` into a JSON object in `doc`, and wipes `text`. JSON numbers are
+ * kept as raw text. An empty body counts as {}. On failure, the function returns NULL and fills
+ * r->why. */
 yyjson_mut_val *litellm_request_parse(struct litellm_request *r, yyjson_mut_doc *doc, char *text,
                                       size_t n);
 /* Reads the fields of `object`, which must outlive *r. `takes` has the optional fields and `needs`
@@ -109,8 +111,8 @@ __attribute__((warn_unused_result)) bool litellm_request_read(struct litellm_req
 void litellm_request_wipe(yyjson_mut_val *object);
 
 const char *litellm_field_name(enum litellm_field field);
-/* Parses a field of any JSON object, and returns its numeric value. Returns LITELLM_NONE if the
- * field is missing or invalid. */
+/* Parses `field` in `object`, which need not be a request. Returns the value in the form of
+ * litellm_value.number, or LITELLM_NONE if the field is missing or invalid. */
 int64_t litellm_number_in(yyjson_mut_val *object, enum litellm_field field);
 /* Returns LiteLLM's name for a budget window, such as "30d". Returns NULL for a window that never
  * resets, and for LITELLM_NONE. */

@@ -1,14 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Converts a subject (a key, team, customer or budget template) from a row of the ledger's query
- * `notes` to LiteLLM's JSON. proto/note.h says where each field is stored. It does no I/O.
+ * Writes API keys, teams, customers and budget templates in the JSON format of LiteLLM, another LLM
+ * gateway. Each of these objects is called a subject.
+ *
+ * The input is a row from the ledger's query `notes`, which describes one subject. The row includes
+ * the subject's note: a JSON object with the LiteLLM fields that have no other place in the ledger.
+ * proto/note.h says where each field is stored. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_LITELLM_SUBJECT_H
 #define HOLDFAST_EDGE_LITELLM_SUBJECT_H
 
 #include "edge/litellm/request.h"
 
-/* If a team has no id from LiteLLM, its `team_id` is this prefix followed by its numeric id in the
- * ledger. */
+/* If a team has no id from LiteLLM, its `team_id` is this prefix followed by the team's numeric id
+ * in the ledger. */
 #define LITELLM_TEAM_PREFIX "holdfast-"
 
 /* The terms are a subject's budgets, budget window and rate limits. They are indexed by enum
@@ -23,7 +27,8 @@ struct litellm_subject {
      * note as a parsed JSON object. */
     yyjson_mut_val *note;
     struct litellm_terms terms;
-    /* The spend is in nano-dollars. It is LITELLM_NONE if it must be read from the usage store. */
+    /* This is what the subject has spent, in nano-dollars. It is LITELLM_NONE if the row does not
+     * tell; the spend must then be read from the ledger's usage records. */
     int64_t spend;
 };
 
@@ -37,13 +42,14 @@ yyjson_mut_val *litellm_subject_write(const struct litellm_subject *s, yyjson_mu
 
 /* Tells whether the field `name` of the row's note equals `text`. */
 bool litellm_note_has(const struct proto_note_row *row, const char *name, struct proto_str text);
-/* Returns the value of LiteLLM's field `token` for an API key. The result points to the row's id or
- * into `room`. */
+/* Returns the value of LiteLLM's field `token`, a hash that identifies an API key. The result
+ * points to key->id or into `room`. */
 struct proto_str litellm_token(const struct proto_note_row *key, char room[PROTO_HASH_TEXT]);
 /* Returns the value of LiteLLM's field `team_id` for a team. `noted` is the id in the team's note,
  * and may be empty. The result is `noted`, or points into `room`. */
 struct proto_str litellm_team_id(uint32_t team, struct proto_str noted, char room[PROTO_HASH_TEXT]);
-/* Returns the team number in an id that begins with LITELLM_TEAM_PREFIX, or 0 for any other id. */
+/* Parses a `team_id` that begins with LITELLM_TEAM_PREFIX, and returns the team's numeric id in the
+ * ledger. Returns 0 for any other `team_id`. */
 uint32_t litellm_team_number(struct proto_str id);
 
 /* Converts a field's numeric value to JSON. LITELLM_NONE becomes null. */

@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * For a model without a price, finds the newest priced model of the same family (proto/family.h).
- * The result is used for provisional prices, and for the advice in a refusal.
+ * For a model that is missing from the price catalogue, finds the newest model of the same family
+ * that has a price. A family is a set of model names that differ only in version and date
+ * (proto/family.h).
+ *
+ * The edge may derive a provisional price for the missing model from the result. If the edge
+ * refuses the call instead, it uses the result for a hint in the error message.
  */
 #ifndef HOLDFAST_EDGE_MIRROR_LIKE_H
 #define HOLDFAST_EDGE_MIRROR_LIKE_H
@@ -12,16 +16,19 @@ struct edge_like {
     /* This is the price of the family's newest model, or NULL if there is none. The pointer is
      * valid until the current callback of the event loop returns. */
     const struct edge_price *row;
-    /* A provisional price may be derived from `row`: the model `name` is newer than the model of
-     * `row`, and `row` is not free. */
+    /* This is set if a provisional price may be derived from `row`. That requires that the model
+     * `name` is newer than the model of `row`, and that the model of `row` is not free of
+     * charge. */
     bool provisional;
 };
 
-/* Searches the catalogue for the family of `name`, among the rows named MODEL or PROVIDER/MODEL. */
+/* Finds the newest priced model in the family of the model `name`. It searches the catalogue
+ * entries whose names have the form MODEL or PROVIDER/MODEL. */
 struct edge_like edge_like_of(const struct edge_prices *prices, const char *provider,
                               const char *name);
-/* Calls edge_like_of with the route's price_model if that is set. Otherwise it tries the route's
- * upstream_model, and then `model`. The result's `name` points to the name that was used. */
+/* Works like edge_like_of, for a call of `model` on `route`. If route->price_model is set, only
+ * that name is tried. Otherwise route->upstream_model is tried first, and then `model`. The
+ * result's `name` points to the name that was used. */
 struct edge_like edge_like_find(const struct edge_prices *prices, const struct edge_route *route,
                                 const char *model);
 

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * These functions build and check the messages of OpenID Connect's authorization code flow, for a
- * client with a secret. They do no I/O and read no clock. Those that return `const char *` return
- * NULL on success, and otherwise a static error message.
+ * These functions build and check the messages of OpenID Connect's authorization code flow, which
+ * the edge uses for single sign-on. The edge is the OIDC client, and has a client secret.
+ * "Provider" here means the identity provider.
+ *
+ * The functions do no I/O and read no clock. Those that return `const char *` return NULL on
+ * success, and otherwise a static error message.
  */
 #ifndef HOLDFAST_EDGE_OIDC_OIDC_H
 #define HOLDFAST_EDGE_OIDC_OIDC_H
@@ -52,29 +55,29 @@ static inline struct proto_str oidc_text(yyjson_val *value)
     return (struct proto_str){text, text ? (uint32_t)yyjson_get_len(value) : 0};
 }
 
-/* Returns true if `url` is an https URL without credentials, fragment or spaces. With `plain`,
- * http is also accepted for loopback hosts. */
+/* Returns true if `url` is an https URL without credentials, fragment or spaces. If `plain` is
+ * true, http is also accepted for loopback hosts. */
 bool oidc_url_valid(const char *url, bool plain);
 
 void oidc_put_discovery_url(struct proto_text *t, const struct oidc_client *client);
 bool oidc_is_google(const struct oidc_client *client);
 bool oidc_is_issuer(const struct oidc_client *client, yyjson_val *value);
-/* Reads the endpoints from a discovery document, whose issuer the caller must have checked. *out
- * is written only on success. */
+/* Reads the endpoints from a discovery document. The caller must first check the document's
+ * `issuer`. *out is written only on success. */
 const char *oidc_discovery_read(const struct oidc_client *client, yyjson_val *document,
                                 struct oidc_endpoints *out);
 
 void oidc_put_authorization_url(struct proto_text *t, const struct oidc_client *client,
                                 const struct oidc_endpoints *at, const struct oidc_secrets *s);
-/* Writes the token request's form to `body`. If the provider uses HTTP Basic authentication, it
- * also writes the Authorization header to `field`. */
+/* Writes the token request's form to `body`. If the provider uses HTTP Basic authentication, the
+ * function also writes the Authorization header to `field`. */
 void oidc_put_token_request(struct proto_text *body, struct proto_text *field,
                             const struct oidc_client *client, const struct oidc_endpoints *at,
                             const struct oidc_secrets *s, const char *code);
 
-/* Returns the claims of a JWT, which the caller frees, or NULL if it is malformed. The signature
- * is not checked, so the token must come straight from the token endpoint (OIDC Core 3.1.3.7,
- * step 6). */
+/* Returns the claims of a JWT, or NULL if the JWT is malformed. The caller frees the result. The
+ * signature is not checked, so the token must come straight from the token endpoint (OIDC Core
+ * 3.1.3.7, step 6). */
 yyjson_doc *oidc_token_claims(struct proto_str jwt);
 const char *oidc_token_check(const struct oidc_client *client, yyjson_val *claims,
                              const char *nonce, int64_t now_s);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This file reads the sections [sso NAME], each of which configures one OIDC provider for one org
- * (docs/sso.md). It makes no network request, so an edge can start while a provider is down.
+ * Reads the single sign-on settings from the edge's configuration file (docs/sso.md). Each section
+ * [sso NAME] configures one OpenID Connect identity provider for one org. This code makes no
+ * network request, so an edge can start while an identity provider is down.
  */
 #ifndef HOLDFAST_EDGE_OIDC_SSO_CONFIG_H
 #define HOLDFAST_EDGE_OIDC_SSO_CONFIG_H
@@ -12,7 +13,8 @@
 
 enum { SSO_SECTIONS_MAX = 64, SSO_NAME_MAX = 32 };
 
-/* The redirect path is this prefix followed by the section's name. */
+/* After a sign-in, the identity provider redirects the browser to this path followed by the NAME of
+ * [sso NAME]. */
 #define SSO_CALLBACK "/sso/callback/"
 
 struct sso_section {
@@ -20,7 +22,8 @@ struct sso_section {
     char label[PROTO_NAME_MAX + 1]; /* The sign-in button shows this text. */
     char org[PROTO_NAME_MAX + 1];   /* The org is given by its name or its UUID. */
     struct oidc_client client;
-    /* These connection settings have no base_url; each request sets its own. */
+    /* These are the settings for connections to the identity provider. server.base_url is not set,
+     * because each request has its own URL. */
     struct fetch_server server;
     struct sso_rules rules;
 };

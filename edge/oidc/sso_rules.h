@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * These functions map an OIDC provider's claims to an email address, a name, a role and a team.
+ * In single sign-on, an OpenID Connect identity provider describes the user in JSON fields called
+ * claims. The claims come from the ID token, and from the provider's UserInfo endpoint. These
+ * functions map the claims to an email address, a name, a role and a team.
  *
- * A rule is a list of tests of the form CLAIM:VALUE. The rule matches if at least one test does.
- * CLAIM and VALUE may each be in double quotes. An unquoted CLAIM ends at the first colon that does
- * not begin "://", and an unquoted VALUE ends at a comma. CLAIM is a claim's whole name, or a path
+ * The operator configures rules, each of which assigns a role or a team. A rule has a list of tests
+ * of the form CLAIM:VALUE, such as groups:admins. The rule matches if at least one test does. CLAIM
+ * and VALUE may each be in double quotes. An unquoted CLAIM ends at the first colon that does not
+ * begin "://", and an unquoted VALUE ends at a comma. CLAIM is a claim's whole name, or a path
  * through objects, such as realm_access.roles. The claim must equal VALUE, or be an array that
  * contains VALUE. The VALUE * matches any value.
  */
@@ -17,7 +20,8 @@
 enum { SSO_RULES_MAX = 256 }; /* One section [sso] may have this many rules. */
 
 struct sso_rule {
-    uint8_t role; /* The role is 0 if the rule assigns a team instead. */
+    /* The rule assigns this role. The value is 0 if the rule assigns `team` instead. */
+    uint8_t role;
     char *team;
     char *tests; /* This list of CLAIM:VALUE tests has passed sso_tests_valid. */
 };
@@ -26,7 +30,9 @@ struct sso_rules {
     char *domains; /* The accepted email domains are separated by commas or spaces. */
     /* Google's hosted-domain claim `hd` must be one of these domains. NULL disables the check. */
     char *hosted;
-    bool hosted_by_rules; /* A value of `hd` is also accepted if a role rule tests for it. */
+    /* If this is set, a domain in the claim `hd` is also accepted if a rule that assigns a role has
+     * the test hd:DOMAIN. */
+    bool hosted_by_rules;
     /* An email address is accepted even if the provider marks it as unverified. */
     bool trust_unverified;
     unsigned n;
@@ -54,7 +60,8 @@ struct sso_person {
      * team. */
     bool role_rules, team_rules;
     uint8_t role; /* This is the highest role whose rule matches, or 0. */
-    /* This points to the team of the first matching team rule, or is NULL. */
+    /* Of the rules that assign a team, the first one that matches sets this name. It is NULL if
+     * none of them matches. */
     const char *team;
     /* A rule needs the claim `groups`, but the provider omitted it because the user has too many
      * groups. */
@@ -72,8 +79,8 @@ bool sso_claims_lack(const struct sso_rules *rules, const struct sso_claims *cla
 bool sso_claims_decide(const struct sso_rules *rules, const struct sso_claims *claims);
 /* Returns true if UserInfo is needed to decide whether the email address is accepted. */
 bool sso_address_is_open(const struct sso_rules *rules, const struct sso_claims *claims);
-/* Returns true if a role rule tests the claim `hd` for this value. If `hd` is NULL, any test of
- * that claim counts. */
+/* Returns true if a rule that assigns a role compares Google's hosted-domain claim "hd" with the
+ * value in the argument `hd`. If the argument is NULL, a comparison with any value counts. */
 bool sso_rules_name_hd(const struct sso_rules *rules, yyjson_val *hd);
 void sso_person_read(const struct sso_rules *rules, const struct sso_claims *claims,
                      struct sso_person *out);

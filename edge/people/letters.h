@@ -7,8 +7,9 @@
 
 #include "edge/courier/letter.h"
 
-/* Writes the email of this kind into *l. Its link begins with `url`, the dashboard's URL, and
- * ends with `secret`. The email about SSO omits the secret. */
+/* Writes the email of this kind into *l. The link in the email begins with `url`, the dashboard's
+ * URL, and ends with `secret`. The kind PROTO_LETTER_USE_SSO only tells the user to use single
+ * sign-on, so its link has no secret. */
 void people_letter_write(struct letter *l, enum proto_letter kind, const char *url,
                          const char *address, const char *secret);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This file sends emails with a sign-in or sign-up link. The HTTP request is answered first, so
- * neither the response nor its timing reveals who has an account. An email then has three states:
+ * This file sends emails with a sign-in or sign-up link. The edge answers the HTTP request for such
+ * an email before it looks up the address. So neither the response nor its timing reveals who has
+ * an account. An email then goes through three states:
  *
  *   ASKING   The ledger decides which email the address gets, if any.
  *   WAITING  The email waits for a free slot, or for its next attempt.
@@ -28,7 +29,7 @@ void people_link_ask(struct admin_call *c);
 void people_link_ask_sign_up(struct admin_call *c);
 
 void people_links_init(struct people *p);
-/* Returns true if no email is pending, apart from those that wait for a retry. */
+/* Returns true if there are no pending emails, or if all of them are waiting for a retry. */
 bool people_links_are_idle(const void *people);
 /* Drops the pending emails. Those in the state ASKING are dropped when the ledger client is
  * freed. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * These handlers serve the routes that take a password. The ledger receives and compares only the
- * password's hash (prover.h).
+ * These handlers sign a user in with a password, and set a user's password. The ledger receives and
+ * compares only the password's hash (prover.h).
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_PASSWORD_H
 #define HOLDFAST_EDGE_PEOPLE_PASSWORD_H
@@ -8,8 +8,8 @@
 #include "edge/people/service.h"
 
 enum {
-    /* In one minute, a client IP address may send this many wrong passwords, and a user may set
-     * this many new ones. */
+    /* A client IP address may send at most this many wrong passwords a minute. The same limit
+     * applies to the password changes of one user. */
     PEOPLE_FAILURES_MAX = 10,
 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This folder adds the sign-in routes to the admin port (docs/sign-in.md). The edge authenticates
- * the user, and reports that to the ledger with a service token that has the right `people`.
- * Everything runs on the admin port's thread.
+ * the user, and then tells the ledger who has signed in. For that command, the edge needs a service
+ * token with the permission `people`. Everything runs on the admin port's thread.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_PEOPLE_H
 #define HOLDFAST_EDGE_PEOPLE_PEOPLE_H
@@ -10,7 +10,8 @@
 #include "edge/service/service.h"
 
 extern struct edge_service people_service;
-/* Without a section [people], these routes answer that the section is missing. */
+/* These are the sign-in routes. If the configuration has no section [people], they answer with an
+ * error that says so. */
 extern const struct admin_route people_routes[];
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The prover hashes passwords with Argon2id; the hash is called a proof. One hash takes 64 MiB and
- * over 0.1 s, so it runs on a low-priority thread of its own and not in libuv's thread pool.
+ * over 0.1 s, so each hash is a job that runs on a low-priority thread of its own and not in
+ * libuv's thread pool.
  *
  * All functions and callbacks are on the loop's thread. The callback `done` runs exactly once for
  * each added job, and never before people_prover_add has returned.
@@ -31,10 +32,12 @@ bool people_password_normalize(struct proto_str typed, struct people_password *o
 
 struct people_proof_order {
     const struct people_password *password; /* The prover copies the password. */
-    const struct vault *vault;              /* The salt is derived from this vault and `person`. */
+    /* The salt is derived from the secret key in `vault` and from `person`, which identifies the
+     * user. */
+    const struct vault *vault;
     const struct proto_hash *person;
-    /* The prover calls this before it starts a queued job, and skips the job if it returns
-     * false. */
+    /* The prover calls is_wanted before it starts a queued job. If is_wanted returns false, the job
+     * is skipped. */
     bool (*is_wanted)(void *arg);
     /* `proof` is NULL if the job was skipped, memory ran out, or the prover was closed. */
     void (*done)(void *arg, const struct proto_hash *proof);

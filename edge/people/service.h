@@ -18,8 +18,8 @@ enum people_event { PEOPLE_EVENTS(X) };
 #undef X
 extern struct edge_counter people_events;
 
-/* The admin port's field `people` points to this state, or is NULL if [people] is not
- * configured. */
+/* This is the state that all sign-in methods share. The field `people` of struct edge_admin points
+ * to it. That field is NULL if the configuration has no section [people]. */
 struct people {
     struct edge_admin *port;
     struct edge_service *service;
@@ -36,23 +36,26 @@ struct people {
 };
 
 /* Records the code with which the ledger has refused a command. Returns true if the cause is the
- * edge's own setup, such as its token, and not the user's request. */
+ * edge's own setup, such as its service token, and not the user's request. */
 bool people_service_note(struct people *p, unsigned code);
 
-/* If one of the following functions returns false, it has answered the request with an error. */
-/* Checks that this edge can currently sign people in. */
+/* Checks that this edge can currently sign people in. If not, it answers the request with an error
+ * and returns false. */
 bool people_call_is_served(struct admin_call *c);
-/* Checks that sign-in works and that the request comes from the dashboard's origin. Then it
- * gives c->command the service's credential and a new id. After success, admin_call_vault is not
- * NULL. */
+/* Begins the handling of a sign-in request. It checks that this edge can sign people in, and that
+ * the request comes from the dashboard's origin. If a check fails, it answers the request with an
+ * error and returns false. Otherwise it gives c->command a new id and the credential of the edge's
+ * service token. After success, admin_call_vault(c) does not return NULL. */
 bool people_call_begin(struct admin_call *c);
-/* Reads the email address from the field `email` of the request body. */
+/* Reads the email address from the field `email` of the request body. On failure, it answers the
+ * request with an error and returns false. */
 bool people_call_address(struct admin_call *c, char out[PROTO_ADDRESS_MAX + 1]);
-/* Checks that `address` may sign up. If `address` is NULL, it checks only that sign-up is not
- * closed. */
+/* Checks that the email address may sign up. If `address` is NULL, it checks only that sign-up is
+ * enabled. If the check fails, it answers the request with an error and returns false. */
 bool people_call_may_sign_up(struct admin_call *c, const char *address);
 /* Counts an attempt by `sender` against the rate limit `t`, and stores the time in c->began_ms.
- * Above the limit, the error message is "too many " followed by `what`. */
+ * Above the limit, it answers the request with an error and returns false. The error message is
+ * "too many " followed by `what`. */
 bool people_call_counts(struct admin_call *c, struct people_throttle *t, struct proto_str sender,
                         const char *what);
 /* Sets the response's Retry-After header. */

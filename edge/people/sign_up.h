@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * These handlers serve the page that an emailed sign-up link opens (ticket.h). Only finishing the
- * sign-up consumes the link.
+ * A user who signs up gets an email with a link (ticket.h). These handlers serve the page that the
+ * link opens. Opening the page does not use up the link; only finishing the sign-up does.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_SIGN_UP_H
 #define HOLDFAST_EDGE_PEOPLE_SIGN_UP_H

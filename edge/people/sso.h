@@ -18,7 +18,7 @@
 __attribute__((warn_unused_result)) int sso_open(struct people *p);
 void sso_close(struct people *p);
 
-/* Adds the configured providers to the JSON response, as the array `sso`. */
+/* Adds the configured identity providers to the JSON response, as the array `sso`. */
 void sso_list(struct admin_call *c);
 void sso_start(struct admin_call *c);
 void sso_finish(struct admin_call *c);

@@ -10,9 +10,9 @@
 /* Signs in the user that v->identity and v->person describe. It answers the request with a
  * session, or with an error that tells the user what to do. */
 void sso_use(struct sso_visit *v);
-/* Sends the error response which says that the SSO identity cannot be attached. For SSO_ACCEPT, the
- * error says that the invitation is no longer valid. Otherwise it asks the user to sign in
- * again. */
+/* Answers the request with an error, for a user whose SSO identity cannot be linked to an account.
+ * If the user was accepting an invitation (SSO_ACCEPT), the error says that the invitation is no
+ * longer valid. Otherwise the error asks the user to sign in again. */
 void sso_refuse_attaching(struct admin_call *c, enum sso_purpose purpose);
 
 #endif

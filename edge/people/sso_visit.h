@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A visit is the state of one request to sso/start or sso/finish, including the edge's own requests
- * to the identity provider. It is freed with its admin_call, and is private to the files sso*.c.
+ * During single sign-on, the browser calls the routes sso/start and sso/finish (sso.h). A visit is
+ * the state of one such request, including the edge's own requests to the identity provider. A
+ * visit is freed with its admin_call. This header is private to the files sso*.c.
  *
  * A function that takes `then` either calls `then` once, possibly synchronously, or answers the
- * client with an error. Anybody can start a visit, so each provider has its own limits on
- * concurrent requests, and a provider that hangs delays no other. Above a limit, the client gets
- * 429.
+ * client with an error.
+ *
+ * Anybody can start a visit, so the edge limits its concurrent requests to identity providers. Each
+ * provider has its own limits, so a provider that hangs does not delay the others. Above a limit,
+ * the client gets 429.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_SSO_VISIT_H
 #define HOLDFAST_EDGE_PEOPLE_SSO_VISIT_H
@@ -15,7 +18,8 @@
 
 enum {
     SSO_REQUESTS_MAX = 32, /* At most this many requests to one provider are in flight. */
-    /* One client IP address may have this many requests to a provider in flight. */
+    /* At most this many requests to one provider are in flight on behalf of one client IP
+     * address. */
     SSO_SENDER_REQUESTS_MAX = 8,
     SSO_DISCOVERY_S = 3600, /* A discovery document is cached for this many seconds. */
     /* This is the timeout of an optional request, whose failure does not stop the sign-in. */
@@ -46,10 +50,11 @@ struct sso_visit {
     yyjson_doc *token;           /* These are the claims of the ID token. */
     struct proto_hash identity;
     struct sso_person person;
-    /* The user's email address cannot be accepted without the UserInfo response. */
+    /* This is set if the edge needs the response of the provider's UserInfo endpoint before it can
+     * accept the user's email address. */
     bool address_open;
-    /* If this callback is set and the next request fails, the failure is only logged and the
-     * sign-in continues with this callback. */
+    /* If this callback is set and the next request to the provider fails, the failure is only
+     * logged and the sign-in continues with this callback. */
     sso_step *otherwise;
     /* The remaining fields are private to sso_visit.c. */
     struct sso_known *known;
@@ -69,11 +74,12 @@ void sso_visit_discover(struct sso_visit *v, sso_step *then);
  * true, v->body is posted. */
 void sso_visit_fetch(struct sso_visit *v, const char *what, const char *url, const char *field,
                      bool post, sso_step *then);
-/* Logs a fault of the provider or of its configuration. Then it answers the client with that
- * error, unless v->otherwise is set. */
+/* Logs a fault of the provider or of its configuration. Then it calls v->otherwise if that callback
+ * is set. If not, it answers the client with the error. */
 __attribute__((format(printf, 4, 5))) void
 sso_visit_fail(struct sso_visit *v, int status, const char *code, const char *format, ...);
-/* Answers with 503 all requests on this port that are waiting for an identity provider. */
+/* Ends each client request on this port that is waiting for an identity provider. The clients get
+ * the status 503. */
 void sso_visits_end(struct edge_admin *port);
 
 /* Copies untrusted text into `out` for an error message, truncated and reduced to printable

@@ -17,8 +17,8 @@ struct people_ticket {
 
 void people_ticket_seal(const struct people_ticket *t, const struct vault *vault,
                         char out[PEOPLE_TICKET_TEXT]);
-/* Decrypts a ticket. Returns false if this vault did not issue it, or if it is older than
- * PROTO_MAILED_LINK_S. */
+/* Decrypts a ticket. Returns false if the ticket was not encrypted with the key in `vault`, or is
+ * more than PROTO_MAILED_LINK_S seconds old. */
 bool people_ticket_open(const char *text, const struct vault *vault, int64_t now_ms,
                         struct people_ticket *out);
 

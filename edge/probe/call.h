@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Makes one test call to a provider, with the same code that edits, retries and meters a client's
- * call. on_end is called exactly once: from the event loop, or from the starting function if
- * nothing can be sent.
+ * The probe (holdfast-edge --check --probe) tests the configured providers. This code makes one
+ * test call to a provider, with the same code that edits, retries and meters a client's call.
+ *
+ * The callback on_end is called exactly once, normally from the event loop. If nothing can be sent,
+ * probe_call_start or probe_call_list calls on_end before it returns.
  */
 #ifndef HOLDFAST_EDGE_PROBE_CALL_H
 #define HOLDFAST_EDGE_PROBE_CALL_H
@@ -15,7 +17,8 @@ enum {
      * limit. */
     PROBE_BOUND = 16,
     PROBE_TEXT_MAX = 16384, /* The probe closes a stream after this many bytes of generated text. */
-    /* A stream that times out after more words than this has ignored its output limit. */
+    /* If a stream times out after it has sent more words than this, the probe concludes that the
+     * provider has ignored the output limit. */
     PROBE_WORDS_MAX = 4 * PROBE_BOUND,
     PROBE_BODY_BYTES = 6 * PROTO_NAME_MAX + 512,
 };
@@ -39,20 +42,26 @@ struct probe_call {
     /* The next fields hold the result once on_end is called. */
     struct edge_call request;
     const struct edge_dialect *upstream;
-    /* For a chat request, this is the field that carried the output limit. */
+    /* For a chat request, this says which JSON field carried the output limit: max_tokens or
+     * max_completion_tokens. */
     enum edge_bound_member member;
-    /* The edge would hold money for this many reasoning tokens beyond the output limit. */
+    /* For a client's call of this model, the edge would hold money for this many reasoning tokens
+     * beyond the output limit. */
     int64_t allowance;
-    const char *amended[EDGE_AMENDS_MAX]; /* Each text says what one retry has changed. */
+    /* If the provider rejects a parameter, the edge may change the request and retry. Each entry
+     * describes the change for one retry. */
+    const char *amended[EDGE_AMENDS_MAX];
     unsigned n_amended;
     int status; /* This is the HTTP status, or 0 if no response came. */
     /* This says why the response is missing or incomplete. It is empty if the response is complete,
      * or if `closed` is set. */
     char why[160];
     bool timed_out;
-    bool unsent;   /* The call failed before the request was sent. */
-    bool no_token; /* The call was not made, because there is no token for the provider. */
-    bool closed;   /* The probe closed the stream, because it ran far beyond its output limit. */
+    bool unsent; /* The call failed before the request was sent. */
+    /* The call was not made, because the edge has no access token for the provider. */
+    bool no_token;
+    /* The probe closed the stream, because the stream ran far beyond its output limit. */
+    bool closed;
     bool at_bound; /* The provider says that the output limit has ended the response. */
     unsigned events;
     struct edge_meter meter;
@@ -66,15 +75,16 @@ struct probe_call {
     char body[PROBE_BODY_BYTES];
 };
 
-/* Returns whether the API generates text. The only other API that is probed makes embeddings. */
+/* Returns true if the API generates text. Among the APIs that the probe tests, only the embeddings
+ * API does not. */
 static inline bool probe_makes_text(const struct edge_dialect *api)
 {
     return api->bound_field != NULL;
 }
 
-/* Starts a call of the model. `price` is NULL if the model has none. A streamed chat request sends
- * its output limit as max_completion_tokens, and a non-streaming one as max_tokens. Both fields are
- * tested because clients use both. */
+/* Starts a test call to `model`. `price` is NULL if the model has no price. A streamed chat request
+ * sends its output limit as max_completion_tokens, and a non-streaming one as max_tokens. Both
+ * fields are tested because clients use both. */
 void probe_call_start(struct probe_call *c, const struct edge_dialect *dialect, const char *model,
                       const struct edge_price *price, bool stream);
 /* Starts a request for the provider's list of models, which costs nothing. */
