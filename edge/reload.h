@@ -1,14 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0
- * On SIGHUP, the reload thread reads the configuration and all files that it names, and compiles
- * the guardrail patterns. It waits until each new credential has its first token. If all of that
- * succeeds, the thread applies the new configuration, which is called a generation:
+ * Reloads the gateway's configuration without a restart. Each loaded version of the configuration
+ * is called a generation.
  *
- * - The keyrings of both ports and of the ledger clients get the new certificates (proto/net/keyring.h).
- * - Each worker is offered a view of the new generation (edge/exchange/generation.h).
- * - Each service takes its reloadable settings from that view.
+ * On SIGHUP, the reload thread reads the configuration file and all files named in it, and compiles
+ * the guardrail patterns. The thread waits until each new provider credential has its first access
+ * token. If all of that succeeds, the thread applies the new generation:
  *
- * All other settings keep their values from startup; if one has changed, a warning names it. The
- * reload thread also reads the service tokens again every second (edge/service/token.h).
+ * - The API port, the web port and the ledger clients get the new TLS certificates
+ *   (proto/net/keyring.h).
+ * - Each worker thread gets a "view", which is its own handle on the new generation
+ *   (edge/exchange/generation.h).
+ * - Each background service (edge/service/service.h) takes its reloadable settings from its
+ *   worker's view.
+ *
+ * All other settings keep their values from startup; if one has changed, a warning names it. Every
+ * second, the reload thread also rereads the tokens with which the background services authenticate
+ * to the ledger (edge/service/token.h).
  */
 #ifndef HOLDFAST_EDGE_RELOAD_H
 #define HOLDFAST_EDGE_RELOAD_H
@@ -31,9 +38,10 @@ struct edge_reload {
     unsigned n_workers;
     /* This is the newest generation. Once the thread runs, the mutex guards the pointer. */
     struct edge_generation *generation;
-    /* The renewer is NULL until a provider needs its credential renewed. */
+    /* The renewer is the thread that renews the providers' credentials. The pointer is NULL until a
+     * credential needs renewal. */
     struct edge_renewer *renewer;
-    /* Any thread may read these counters. */
+    /* These metrics count the reloads. Any thread may read them. */
     struct metrics_reloads counts;
     /* The remaining fields are private to reload.c. */
     pthread_t thread;
@@ -54,9 +62,9 @@ struct edge_generation *edge_reload_newest(struct edge_reload *r);
 /* Prevents any further reload from taking effect. Call it, from any thread, before the workers
  * are drained. */
 void edge_reload_stop(struct edge_reload *r);
-/* Joins the thread and frees everything. Call it after edge_reload_stop, when the certificates
- * are no longer in use. Returns false if the thread is stuck, for example on a network drive;
- * then the process must end with _exit(). */
+/* Joins the thread and frees everything. Call it after edge_reload_stop, when the certificates are
+ * no longer in use. Returns false if the thread is stuck, for example while reading a file on a
+ * network drive; then the process must end with _exit(). */
 __attribute__((warn_unused_result)) bool edge_reload_close(struct edge_reload *r);
 
 #endif

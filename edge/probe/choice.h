@@ -1,26 +1,30 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Chooses the API with which a target is probed and, for a wildcard route, the model. This code
- * does no I/O.
+ * The probe (probe.h) checks the configuration by making test calls to the providers. This file
+ * chooses the API for those calls, such as chat completions or embeddings. It does no I/O.
+ *
+ * A route sends the calls for a model name to a provider. A wildcard route matches many model
+ * names, so for such a route this file also chooses the model to call.
  */
 #ifndef HOLDFAST_EDGE_PROBE_CHOICE_H
 #define HOLDFAST_EDGE_PROBE_CHOICE_H
 
 #include "edge/probe/call.h"
 
-/* Returns the API to try first for the model. Returns NULL if the model makes neither text nor
- * embeddings, and so is not called. `price` may be NULL. */
+/* Returns the API to try first for the model. Returns NULL if the model produces neither text nor
+ * embeddings; the probe does not call such a model. `price` is the model's price, or NULL. */
 const struct edge_dialect *probe_choose_api(const struct edge_route *route, const char *model,
                                             const struct edge_price *price);
-/* Returns the next text API that the provider speaks after `after`, or the first one if `after` is
- * NULL. Returns NULL if there is none. */
+/* Iterates over the text generation APIs that the route's provider supports. Returns the API that
+ * follows `after`, or the first API if `after` is NULL. Returns NULL if no API is left. */
 const struct edge_dialect *probe_next_api(const struct edge_route *route,
                                           const struct edge_dialect *after);
 /* Returns the cheapest text model among `names` that this wildcard route serves, or NULL if there
- * is none. Models with a price are preferred. `names` is the output of edge_listed_read. */
+ * is none. Models with a price are preferred. `names` is the provider's list of models, with a NUL
+ * after each name (see edge_listed_read). */
 const char *probe_choose_model(const struct probe_context *ctx, const struct edge_route *route,
                                struct base_buf *names);
-/* Returns true if `names` is not empty, and each model in it is served by a route other than
- * `route`. */
+/* Returns true if routes other than `route` serve all the models in `names`, the provider's list of
+ * models. Returns false for an empty list. */
 bool probe_all_elsewhere(const struct probe_context *ctx, const struct edge_route *route,
                          struct base_buf *names);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Chooses the advice for a failed test call, with the most likely cause first. Each advice is a
- * static string, worded so that " in [provider NAME]" can be appended.
+ * When a test call of the probe (probe.h) fails, these functions tell the operator what to change
+ * in the configuration. The advice names the most likely cause first. It is a static string, worded
+ * so that " in [provider NAME]" can be appended.
  */
 #ifndef HOLDFAST_EDGE_PROBE_FIX_H
 #define HOLDFAST_EDGE_PROBE_FIX_H
@@ -12,11 +13,12 @@ const char *probe_fix_connection(const struct probe_call *c);
 /* Returns the advice for a base_url that uses http:// on a TLS port, or that ends with the path of
  * an API. Returns NULL if neither is the case. */
 const char *probe_fix_url(const struct probe_call *c);
-/* Returns the advice for a provider for which the edge could not get a token. */
+/* Returns the advice for a failure to get a provider's access token from the source `s`. */
 const char *probe_fix_token(const struct cloud_source *s, const struct cloud_fault *fault);
 /* Returns the advice for a call whose API key or account the provider has refused. */
 const char *probe_fix_key(const struct probe_call *c);
-/* Returns the advice for a refused request, when it is not known whether base_url is right. */
+/* Returns the advice for a request that the provider has refused. Use it when no earlier response
+ * has proved that the setting base_url is correct. */
 const char *probe_fix_request(const struct probe_call *c);
 
 /* Returns the CA file that the failed TLS handshake used, or NULL if it used the system's CAs. */

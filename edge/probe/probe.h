@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Implements holdfast-edge --check --probe, which makes minimal test calls to each target and
- * prints the results. No money is held for these calls; the ledger is asked only for its prices.
- * The probe runs on the main thread, with its own event loop.
+ * prints the results. A target is a model at one provider. No money is held for these calls; the
+ * ledger is asked only for its prices. The probe runs on the main thread, with its own event loop.
  */
 #ifndef HOLDFAST_EDGE_PROBE_PROBE_H
 #define HOLDFAST_EDGE_PROBE_PROBE_H

@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A trial is the sequence of test calls to one target. It stops at the first call that fails.
+ * A trial is the sequence of test calls that the probe (probe.h) makes to check one route. A route
+ * sends the calls for a model name to a provider. The trial has up to three steps, and stops at the
+ * first step that fails:
  *
- * The trial first asks for the provider's list of models in two cases: the route is a wildcard and
- * no model is named, or the model makes neither text nor embeddings. Then the trial makes a
- * non-streaming call. If the provider does not support that call's API, the trial repeats the call
- * in the next API. Last, it makes a streaming call to a text model.
+ * - The trial asks for the provider's list of models, but only in two cases. Either the route
+ *   matches many models (a wildcard) and the caller has named none, or the model produces neither
+ *   text nor embeddings.
+ * - It makes a non-streaming call. If the provider does not support that call's API (such as chat
+ *   completions), the trial repeats the call in the provider's next API.
+ * - It makes a streaming call, if the model produces text.
  *
- * on_end is called exactly once, from the event loop or from probe_trial_start. It may close the
- * trial.
+ * The callback on_end is called exactly once, from the event loop or from probe_trial_start. The
+ * callback may close the trial.
  */
 #ifndef HOLDFAST_EDGE_PROBE_TRIAL_H
 #define HOLDFAST_EDGE_PROBE_TRIAL_H
@@ -24,11 +28,12 @@ struct probe_trial {
     bool listed;                      /* The provider has sent its list of models. */
     /* Other routes serve all the models that the provider lists. */
     bool all_elsewhere;
-    /* `whole` is the non-streaming call, and `other` repeats it in another API. A call that was not
-     * made has a NULL route. */
+    /* These are the trial's calls. `list` asks for the list of models. `whole` is the non-streaming
+     * call, and `other` repeats it in another API. `stream` is the streaming call. If a call was
+     * not made, its field `route` is NULL. */
     struct probe_call list, whole, other, stream;
-    /* This points to `other` if that call succeeded, or else to `whole`. It is NULL if neither was
-     * made. */
+    /* This is the non-streaming call whose result counts: `other` if `other` succeeded, or else
+     * `whole`. The pointer is NULL if neither call was made. */
     struct probe_call *first;
     void (*on_end)(void *arg, struct probe_trial *t);
     void *arg;
@@ -44,8 +49,8 @@ void probe_trial_start(struct probe_trial *t, void (*on_end)(void *arg, struct p
                        void *arg);
 void probe_trial_close(struct probe_trial *t);
 
-/* Returns the price of the trial's model, or NULL if it has none. The pointer has the same lifetime
- * as one that edge_prices_of returns. */
+/* Returns the price of the trial's model, or NULL if the model has none. As with edge_prices_of,
+ * the pointer is valid until the event loop's current callback returns. */
 const struct edge_price *probe_trial_price(const struct probe_trial *t);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds passwords in the options of curl and wget command lines. In such an option, even an
- * ordinary word is reported as a password.
+ * Finds passwords in curl and wget command lines that occur in a scanned text. If an option takes a
+ * password, as in `curl -u name:password`, the password is reported even if it is an ordinary word.
  */
 #ifndef HOLDFAST_EDGE_SCAN_COMMAND_H
 #define HOLDFAST_EDGE_SCAN_COMMAND_H

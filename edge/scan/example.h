@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Recognizes addresses that belong to no person: reserved networks, example domains and mailing
- * lists. A scan whose query sets `spare_examples` does not report them.
+ * Recognizes IP and email addresses that belong to no person: those of reserved networks, example
+ * domains and mailing lists. A scan for personal data does not report such addresses if its option
+ * `spare_examples` is set.
  */
 #ifndef HOLDFAST_EDGE_SCAN_EXAMPLE_H
 #define HOLDFAST_EDGE_SCAN_EXAMPLE_H

@@ -8,7 +8,8 @@
 
 #include "edge/scan/report.h"
 
-/* Adds the hidden text to the report. Pass the original text, not the normalized one of fold.h. */
+/* Finds hidden text in `text`, and adds it to the report. Pass the original text, not the
+ * normalized copy that fold.h makes. */
 void scan_hidden(struct scan_report *report, struct scan_text text);
 
 #endif

@@ -8,8 +8,12 @@
 
 #include "edge/scan/report.h"
 
-/* Call this where the word "Secret" ends, at offset `at`. If the word is a manifest's `kind`, this
- * scans all manifests in the text that use the same syntax. *done records which syntaxes have been
+/* Adds the values of the Kubernetes Secrets in `text` to the report. Call it for each word "Secret"
+ * in the text, with `at` as the offset of the word's end. It does nothing unless the word is the
+ * value of a field `kind`.
+ *
+ * A manifest has one of two forms: plain, or escaped inside a JSON string. One call scans all
+ * manifests that have the same form as the manifest at `at`. *done records which forms have been
  * scanned; set it to 0 for each new text. */
 void scan_manifests(struct scan_report *report, struct scan_text text, uint32_t at, unsigned *done);
 

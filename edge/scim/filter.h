@@ -15,7 +15,8 @@ struct scim_term {
 };
 struct scim_filter {
     unsigned n;
-    /* The first term always compares id, userName, externalId or email. */
+    /* Each term is one comparison. The attribute of term[0] is always id, userName, externalId or
+     * email. */
     struct scim_term term[SCIM_TERMS_MAX];
 };
 

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Serves SCIM 2.0 (RFC 7643 and 7644) on the port of [web]. Users are supported, but groups are
- * not. The edge turns requests into commands, and encrypts personal data. The ledger has the rules
- * (ledger/core/scim.c).
+ * Serves SCIM 2.0 (RFC 7643 and 7644), with which an identity provider creates, updates and
+ * deactivates an org's users. SCIM groups are not supported. The endpoints are on the port that the
+ * configuration section [web] sets.
+ *
+ * This code turns the requests into ledger commands, and encrypts personal data. The ledger decides
+ * whether each change is allowed (ledger/core/scim.c).
  */
 #ifndef HOLDFAST_EDGE_SCIM_SCIM_H
 #define HOLDFAST_EDGE_SCIM_SCIM_H

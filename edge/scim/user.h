@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Defines the attributes that Holdfast keeps for a SCIM user, and converts them between the
- * ledger's form and JSON.
+ * Defines the attributes that Holdfast keeps for a SCIM user, which is an org member as an identity
+ * provider sees them. The functions convert the attributes between SCIM's JSON and the encrypted
+ * form that the ledger stores.
  */
 #ifndef HOLDFAST_EDGE_SCIM_USER_H
 #define HOLDFAST_EDGE_SCIM_USER_H
@@ -11,8 +12,10 @@
 
 enum { SCIM_TEXT_MAX = 256 }; /* An attribute's value has at most this many bytes. */
 
-/* The ledger stores a user's string attributes in this order. Add new ones only just before
- * SCIM_TEXTS. */
+/* Classifies the attribute paths that occur in SCIM requests, such as "name.givenName".
+ *
+ * The values before SCIM_TEXTS are the string attributes, and the ledger stores them in this order.
+ * So add a new string attribute only directly before SCIM_TEXTS. */
 enum scim_attribute {
     SCIM_USER_NAME,
     SCIM_EXTERNAL_ID,
@@ -24,9 +27,12 @@ enum scim_attribute {
     SCIM_TEXTS,
     SCIM_ID = SCIM_TEXTS,
     SCIM_ACTIVE,
-    SCIM_NAME,   /* This is the whole `name` object. */
-    SCIM_EMAILS, /* This is the list `emails`, or its entry of the type "work". */
-    SCIM_OTHER,  /* Holdfast ignores all other attributes. */
+    SCIM_NAME, /* The path names the whole `name` object. */
+    /* The path names entries of the list `emails`, rather than the address inside an entry.
+     * Holdfast keeps only one address, so it treats these paths alike: `emails`,
+     * `emails[type eq "work"]` and `emails[primary eq true]`. */
+    SCIM_EMAILS,
+    SCIM_OTHER, /* The path names an attribute that Holdfast ignores. */
 };
 
 struct scim_user {
@@ -51,11 +57,12 @@ uint32_t scim_number_of(const char *text);
 /* Returns the keyed hash by which the ledger looks up a userName, externalId or email. The hash is
  * all zeros for an empty text or an invalid email. */
 struct proto_hash scim_id_of(const struct vault *v, enum scim_attribute a, const char *text);
-/* Decrypts a row of the ledger into *u. A member without readable SCIM attributes gets their email
- * address as both userName and email. */
+/* Decrypts the ledger's row for one org member into *u. If the row has no SCIM attributes that can
+ * be decrypted, the member's email address is used as both userName and email. */
 void scim_user_read(const struct vault *v, const struct proto_scim_row *row, struct scim_user *u);
-/* Encrypts the user's attributes into the scim_put command in c->command, and adds the hashes for
- * lookups. Returns false if the attributes together are too long. */
+/* Encrypts the user's attributes into the scim_put command in c->command, and adds the hashes by
+ * which the ledger looks up the user (scim_id_of). Returns false if the attributes together are too
+ * long. */
 bool scim_user_seal(struct admin_call *c, const struct scim_user *u);
 yyjson_mut_val *scim_user_write(struct admin_call *c, const struct scim_user *u);
 

@@ -11,8 +11,10 @@ enum { EDGE_COUNTER_VALUES = 12 };
 
 struct edge_counter {
     const char *name, *help;
-    const char *label; /* The label's name is NULL if the counter has only the sample n[0]. */
-    /* n[i] is printed with the label value values[i], unless that value is NULL. */
+    /* This is the label's name. If it is NULL, the counter has no label, and uses only n[0]. */
+    const char *label;
+    /* values[i] is the label's value for the count n[i]. If it is NULL, no sample with a label is
+     * printed for n[i]. */
     const char *values[EDGE_COUNTER_VALUES];
     _Atomic int64_t n[EDGE_COUNTER_VALUES];
 };

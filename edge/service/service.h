@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This file declares the driver, which runs an edge's services. A service is work that the edge
- * does on its own behalf, with a service token. The driver asks the ledger which work is due and
- * hands it to the service. The answer also shows whether the ledger accepts the token, so the
- * operator learns of a wrong token before anybody needs the service.
+ * A service is background work that an edge (a gateway process) does on its own behalf, such as
+ * sending alerts or polling batch jobs. A service authenticates to the ledger with a service token
+ * (token.h).
+ *
+ * This file declares the driver, which runs the services. The driver asks the ledger which work is
+ * due, and hands that work to the service. The ledger's answer also shows whether the token is
+ * valid, so the operator learns of a wrong token before anybody needs the service.
+ *
+ * A service goes through these stages:
  *
  *   open --> tick ... tick --> drain --> (idle, or timed out) --> close --> free
  *
@@ -24,7 +29,9 @@ enum {
 
 struct edge_config;
 
-/* A trouble is a result code with which the ledger refuses everything that a service sends. */
+/* A "trouble" is a condition in which the ledger refuses all requests of a service, for example
+ * because the service token is wrong. `code` is the ledger's result code in that condition. `cause`
+ * and `remedy` are texts for the log. */
 struct edge_trouble {
     unsigned code;
     char cause[128], remedy[128];
@@ -32,27 +39,35 @@ struct edge_trouble {
 
 struct edge_service {
     /* ---- The service's definition sets these fields. ---- */
-    enum edge_token_id token_id; /* The service runs if this token's section is configured. */
-    bool on_web;                 /* The service runs on the worker that has the admin port. */
-    unsigned level;              /* The cluster needs at least this feature level. */
-    uint8_t due_query;           /* This query lists the work that is due. */
-    unsigned jobs_max;           /* While this many jobs run, due work waits in the ledger. */
+    /* This selects the service's token. The service runs only if the configuration has the section
+     * that names the token's file. */
+    enum edge_token_id token_id;
+    bool on_web; /* The service runs on the worker that has the admin port. */
+    /* The service needs the ledger cluster to have at least this feature level (the version of the
+     * ledger's rules). */
+    unsigned level;
+    uint8_t due_query; /* This query lists the work that is due. */
+    /* At most this many jobs run at once. Further work waits in the ledger. */
+    unsigned jobs_max;
     /* The driver itself recognises two kinds of trouble: a feature level that is too low, and a
      * refused token. A service may list further troubles here. */
     struct edge_trouble troubles[2];
-    const char *trouble_event;              /* This event is logged when a trouble begins. */
-    const char *gauge, *gauge_help;         /* This gauge is 1 while a trouble lasts. */
+    const char *trouble_event; /* This event is logged when a trouble begins. */
+    /* These are the name and help text of a gauge metric that is 1 while a trouble lasts. */
+    const char *gauge, *gauge_help;
     const struct edge_counter *counters[8]; /* A NULL ends this list. */
     bool always_in_metrics; /* The metrics are printed even if the service does not run. */
-    size_t size;            /* The driver allocates this many zeroed bytes as `own`. */
+    /* This is the size of `own`, the service's private state. The driver allocates and zeroes
+     * it. */
+    size_t size;
 
     /* Initialises `own` before the worker starts. Returns 0 or a negative errno. */
     int (*open)(void *own, struct edge_service *s);
     /* Starts a job for one row of the answer to due_query. */
     void (*take)(void *own, struct proto_str row);
-    /* A service without a due_query has this callback instead. The callback fills in a command that
-     * tests the service token. The driver repeats that command until the ledger accepts it, and
-     * starts again whenever the token changes. */
+    /* A service without a due_query defines `check` instead of `take`. The callback fills in a
+     * command that tests the service token. The driver repeats that command until the ledger
+     * accepts it, and starts again whenever the token changes. */
     void (*check)(void *own, struct proto_command *c);
     /* The remaining callbacks may be NULL. */
     /* on_ready is called when the ledger begins to accept the service's requests. */
@@ -61,12 +76,14 @@ struct edge_service {
     void (*on_tick)(void *own);
     void (*on_drain)(void *own);
     bool (*is_idle)(const void *own); /* The edge's shutdown waits until this returns true. */
-    /* Callbacks from the ledger client may still arrive after `close`. */
+    /* Closes the service at shutdown. Callbacks from the ledger client may still arrive
+     * afterwards. */
     void (*close)(void *own);
 
     /* ---- The worker sets these fields before edge_service_open. ---- */
     const struct edge_context *ctx;
-    struct edge_admin *port; /* The admin port is open only for a service with on_web. */
+    /* This is the admin port. It is open only if the service has set on_web. */
+    struct edge_admin *port;
     uv_loop_t *loop;
     struct ledger_client *ledger;
     const struct edge_token *token;
@@ -75,8 +92,9 @@ struct edge_service {
     /* ---- The running service may change these fields. ---- */
     unsigned jobs;   /* The service counts its running jobs here. */
     uint64_t ask_ms; /* The driver polls the ledger at this interval. */
-    bool hurry;      /* More work may be due, so the driver polls at the next tick. */
-    bool ready;      /* on_ready was called. Clear this flag to have it called again. */
+    /* Set this flag if more work may be due. The driver then polls the ledger at the next tick. */
+    bool hurry;
+    bool ready; /* on_ready was called. Clear this flag to have it called again. */
 
     /* ---- Only the driver changes these fields. ---- */
     void *own;
@@ -99,7 +117,8 @@ bool edge_service_submit(struct edge_service *s, struct proto_command *c, ledger
 /* Sends a query to the ledger with the service's token. Returns false if nothing was sent; then
  * `done` is not called. */
 bool edge_service_ask(struct edge_service *s, struct proto_query *q, ledger_done *done, void *arg);
-/* Records the code of a refused command. Returns true if the code is a trouble. */
+/* Tells the driver that the ledger has refused a command with the result `code`. If the code
+ * indicates a trouble (struct edge_trouble), the function records the trouble and returns true. */
 bool edge_service_refused(struct edge_service *s, unsigned code);
 
 /* The worker calls the following functions with the list of its services, which may be NULL. */

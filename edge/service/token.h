@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Keeps the service tokens with which an edge authenticates to the ledger. Each comes from the
- * token_file of one section of the configuration. The reload thread reads the files again every
- * second and on SIGHUP, so that no event loop waits for a file. Any thread may use a token.
+ * Keeps the service tokens: the secrets with which the gateway's background services (service.h)
+ * authenticate to the ledger. Each token has its own section in the configuration, where the
+ * setting token_file names the token's file. The reload thread reads the files again every second
+ * and on SIGHUP, so that no event loop waits for a file. Any thread may use a token.
  */
 #ifndef HOLDFAST_EDGE_SERVICE_TOKEN_H
 #define HOLDFAST_EDGE_SERVICE_TOKEN_H
@@ -15,8 +16,10 @@ enum edge_token_id { EDGE_COURIER, EDGE_PEOPLE, EDGE_BILLING, EDGE_BATCHES, EDGE
 
 struct edge_token {
     const char *section;
-    char *file;               /* The path is NULL if the configuration lacks the section. */
-    struct proto_hash cred;   /* Read this field only through edge_token_cred. */
+    /* This is the path of the token's file, or NULL if the configuration lacks `section`. */
+    char *file;
+    /* This is the token's SHA-256. Read it only through edge_token_cred. */
+    struct proto_hash cred;
     _Atomic unsigned version; /* The version increases whenever the token is replaced. */
     bool file_is_bad;         /* The last read of the file has failed, and that was logged. */
 };
@@ -31,7 +34,8 @@ __attribute__((warn_unused_result)) int edge_tokens_read(struct edge_token all[E
 void edge_tokens_renew(struct edge_token all[EDGE_TOKENS], const struct edge_token *newest);
 void edge_tokens_close(struct edge_token all[EDGE_TOKENS]);
 
-/* Returns the SHA-256 of the current token, which commands and queries carry. Never log it. */
+/* Returns the SHA-256 of the current token. Commands and queries carry this hash as their
+ * credential, so never log it. */
 struct proto_hash edge_token_cred(const struct edge_token *t);
 
 #endif

@@ -28,8 +28,9 @@ __attribute__((warn_unused_result)) int edge_connection_read_proxy(struct fetch_
 /* Returns whether the URL's host is "localhost" or a loopback address, without a DNS lookup. The
  * URL must contain "://", and no user name or password. */
 bool edge_url_is_loopback(const char *url);
-/* Fails if the credential would cross the network in clear text, unless allow_plain_http is set.
- * `key` is the name of the URL's setting, for the error message. */
+/* Checks that the server's credential will not cross the network in clear text. The setting
+ * allow_plain_http turns this check off. `key` is the name of the setting that holds the URL, such
+ * as "base_url"; it is used in the error message. */
 __attribute__((warn_unused_result)) int edge_connection_check(const struct fetch_server *server,
                                                               struct base_conf *conf,
                                                               const char *section, const char *key,

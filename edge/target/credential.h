@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Holds a provider's credential that is not a fixed API key. It consists of a source, such as a
- * token server or a file, and the latest "pass" from that source: a token, or AWS keys. The renewer
- * (renewer.h) updates the pass. Any thread may read it, and none waits for a renewal.
+ * Holds a provider credential that changes over time, unlike a fixed API key. The credential has a
+ * source, such as an OAuth token server or a file. It also has a "pass", which is the latest secret
+ * from that source: an access token, or AWS keys. The renewer thread (renewer.h) updates the pass.
+ * Any thread may read the pass, and never has to wait for a renewal.
  *
- * The provider and the renewer each hold a reference. A reload creates a new credential, which
- * inherits from the old one. All times use the monotonic clock.
+ * A credential is reference-counted. The provider's struct and the renewer each hold a reference. A
+ * configuration reload creates a new credential, which takes over the state of the old one
+ * (edge_credential_inherit). All times use the monotonic clock.
  */
 #ifndef HOLDFAST_EDGE_TARGET_CREDENTIAL_H
 #define HOLDFAST_EDGE_TARGET_CREDENTIAL_H
@@ -16,10 +18,13 @@
 #include <pthread.h>
 
 enum {
-    /* An API key with fewer bytes, such as "EMPTY", is not treated as a secret. */
+    /* The edge searches responses for a part of the provider's API key, to detect a leak
+     * (edge_key_part). The part has at least this many bytes. So a shorter API key, such as the
+     * placeholder "EMPTY", is not treated as a secret. */
     EDGE_KEY_PART_MIN = 16,
     EDGE_KEY_PART_MAX = 32,
-    /* Responses are searched for this many of the latest tokens, so that none leaks to a client. */
+    /* A credential remembers this many of its latest tokens. The edge searches the provider's
+     * responses for them, so that no token leaks to a client. */
     EDGE_TOKENS_KEPT = 8,
     /* A token is not used for new calls if it expires within this margin. For a short-lived token,
      * the margin is a tenth of its lifetime. */
@@ -43,21 +48,24 @@ struct edge_credential {
     struct fetch_server token_server;
     /* Any thread may use the two atomic fields. */
     _Atomic unsigned references;
-    /* This is when the provider last refused the credential; see struct fetch_server. */
+    /* This is the start time of the last call that the provider answered with status 401. It is
+     * written through fetch_server.refused_ms. */
     _Atomic uint64_t refused_ms;
     /* Only credential.c uses the remaining fields. */
     pthread_rwlock_t lock;
     struct edge_credential_state state;
     struct cloud_pass pass;
-    /* These are the results of edge_key_part for the latest tokens, newest first. */
+    /* The edge searches responses for these parts of the latest tokens (edge_key_part), to detect a
+     * leak. The newest token comes first. */
     char parts[EDGE_TOKENS_KEPT][EDGE_KEY_PART_MAX + 1];
 };
 
 /* Returns a new credential with one reference, or NULL if memory ran out. */
 struct edge_credential *edge_credential_new(const char *provider);
 void edge_credential_release(struct edge_credential *c); /* Drops one reference. `c` may be NULL. */
-/* Copies the counters from `before`, the credential that a reload replaces. Also copies its pass if
- * `c` has none and both have the same source. Call this before other threads can see `c`. */
+/* Lets `c` take over from `before`, the credential that a reload replaces. Copies the counts of
+ * renewals and failures. Also copies the pass, if `c` has no pass yet and both credentials have the
+ * same source. Call this before other threads can see `c`. */
 void edge_credential_inherit(struct edge_credential *c, struct edge_credential *before);
 
 /* Records a successful renewal, and stores its pass. Returns whether that pass differs from the
@@ -79,7 +87,8 @@ bool edge_credential_get(struct edge_credential *c, struct cloud_pass *out);
  * unchanged, cut to its last EDGE_KEY_PART_MAX bytes. The result is empty if that run is shorter
  * than EDGE_KEY_PART_MIN. */
 struct proto_str edge_key_part(const char *key);
-/* Returns whether the bytes contain the edge_key_part of one of the latest tokens. */
+/* Returns whether `bytes` would leak one of the credential's latest tokens. It searches for the
+ * part of each token that edge_key_part returns. */
 bool edge_credential_in(struct edge_credential *c, const char *bytes, size_t n);
 
 #endif

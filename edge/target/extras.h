@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Implements the settings `header`, `query` and `betas` of a [provider] section. With them the
- * operator adds headers and query parameters to each request, and filters its anthropic-beta
- * header.
+ * operator adds headers and query parameters to each request, and chooses which values of the
+ * client's anthropic-beta header reach the provider.
  */
 #ifndef HOLDFAST_EDGE_TARGET_EXTRAS_H
 #define HOLDFAST_EDGE_TARGET_EXTRAS_H
@@ -22,9 +22,9 @@ struct edge_extras {
     char *betas;
 };
 
-/* Reads the settings into *e, which must be zeroed. `betas` is the default for the setting `betas`,
- * or NULL. Returns 0, -ENOMEM, or -EINVAL with "FILE:LINE: cause" in `error`. Call
- * edge_extras_close afterwards, even on failure. */
+/* Reads the settings into *e, which must be zeroed. The argument `betas` is used if the section has
+ * no setting of that name; it may be NULL. Returns 0, -ENOMEM, or -EINVAL with "FILE:LINE: cause"
+ * in `error`. Call edge_extras_close afterwards, even on failure. */
 __attribute__((warn_unused_result)) int edge_extras_read(struct edge_extras *e,
                                                          struct base_conf *conf,
                                                          const char *section, const char *betas,
@@ -34,8 +34,9 @@ void edge_extras_close(struct edge_extras *e);
 /* Returns whether the text is a header of the form "Name: value" in printable ASCII. */
 bool edge_extras_is_field(const char *text);
 /* Adds the extra headers and query parameters to the request, which must have room for
- * EDGE_EXTRA_FIELDS more headers. An extra header replaces one of the same name. `path` is a buffer
- * for the new r->path, and must not hold the current one. */
+ * EDGE_EXTRA_FIELDS more headers. An extra header replaces one of the same name. The path with the
+ * added parameters is written to the buffer `path`, so r->path must not already point into that
+ * buffer. */
 void edge_extras_add(const struct edge_extras *e, struct fetch_request *r,
                      char path[FETCH_URL_MAX]);
 /* Removes the values that e->betas does not allow from an anthropic-beta header value, in place. */

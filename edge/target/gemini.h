@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Builds the URL and the key header for a call in Gemini's own API. Google serves that API at
- * /v1beta and an OpenAI-compatible one at /v1beta/openai, and each takes the key in a different
- * header. One [provider] section covers both. This code does no I/O.
+ * Builds the URL and the authentication header for a call in Gemini's native API. Google serves the
+ * native API at /v1beta, and an OpenAI-compatible API at /v1beta/openai. The two APIs expect the
+ * API key in different headers, but one [provider] section configures both. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_TARGET_GEMINI_H
 #define HOLDFAST_EDGE_TARGET_GEMINI_H
@@ -17,8 +17,8 @@ struct edge_gemini_way {
 
 /* Returns the name by which the route's provider knows the model, without the prefix "models/". */
 const char *edge_gemini_model(const struct edge_route *route, const char *model);
-/* Sets the request's path. If the provider is Google, it also sets the base URL and the key header.
- * `action` is the end of the path, such as ":generateContent". */
+/* Sets the request's path. If the provider is Google, it also sets the base URL and the header that
+ * carries the API key. `action` is the end of the path, such as ":generateContent". */
 void edge_gemini_aim(const struct edge_route *route, const char *model, const char *action,
                      bool stream, struct edge_gemini_way *way, struct fetch_request *r);
 

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Describes each kind of provider in a table. A [provider] section may name its kind; otherwise the
- * kind is inferred from the host in its URL. For an unknown host, the edge learns from the
- * provider's errors (edge/dialect/amend.h). Other code tests the fields of a kind, and never
- * compares its name. These functions do no I/O.
+ * Providers differ in the details of their APIs. A "kind", such as openai or azure, describes those
+ * details for one vendor. A [provider] section may name its kind; otherwise the kind is inferred
+ * from the host in the provider's URL. For an unknown host, the edge learns from error responses
+ * which request fields the provider refuses (edge/dialect/amend.h).
+ *
+ * Other code tests the fields of a kind, and never compares the kind's name. These functions do no
+ * I/O.
  */
 #ifndef HOLDFAST_EDGE_TARGET_KIND_H
 #define HOLDFAST_EDGE_TARGET_KIND_H
@@ -36,21 +39,27 @@ struct edge_provider_kind {
     enum edge_layout layout;
     /* The kind is not a specific vendor, so traces show the name of the [provider] section. */
     bool generic;
-    bool own_batches;      /* The provider's batch API is neither OpenAI's nor Anthropic's. */
-    bool reasons_beyond;   /* The limit on output tokens does not count the model's reasoning. */
-    bool refuses_metadata; /* The provider takes `metadata` only for answers that it can store. */
-    bool guesses_input;    /* A stream's first usage report is a guess; a later one may be lower. */
-    bool may_speak_gemini; /* If `dialects` is not set, the provider also gets Gemini API calls. */
-    /* The provider serves the Gemini API at base_url without a trailing /openai, and expects the
-     * API key for that API in the header x-goog-api-key. */
+    bool own_batches;    /* The provider's batch API is neither OpenAI's nor Anthropic's. */
+    bool reasons_beyond; /* The limit on output tokens does not count the model's reasoning. */
+    /* The provider accepts the request field `metadata` only if the request also lets it store the
+     * response. */
+    bool refuses_metadata;
+    /* The first count of input tokens in a stream is an estimate; a later count may be lower. */
+    bool guesses_input;
+    /* The edge may send the provider calls in Gemini's native API by default, that is, if the
+     * setting `dialects` does not list the provider's APIs. */
+    bool may_speak_gemini;
+    /* For calls in Gemini's native API, the edge removes a trailing /openai from base_url, and
+     * sends the API key in the header x-goog-api-key. */
     bool gemini_apart;
     bool hosts_claude; /* The provider serves Anthropic's API at a path with /anthropic/. */
     /* The provider's chat API follows OpenAI's definition exactly. It accepts system messages at
      * any position, and the fields for caching and service tiers. It does not accept
      * reasoning_content. */
     bool exact_chat;
-    bool cache_marks;       /* The provider's chat API accepts Anthropic's cache_control. */
-    bool wants_reasoning;   /* With tools, each assistant message needs a reasoning_content. */
+    bool cache_marks; /* The provider's chat API accepts Anthropic's cache_control. */
+    /* If a request has tools, each assistant message must have the field reasoning_content. */
+    bool wants_reasoning;
     bool wants_signatures;  /* Gemini models refuse a tool call without a thought signature. */
     unsigned least_seconds; /* The provider bills at least this many seconds per transcription. */
 };
@@ -62,9 +71,9 @@ const struct edge_provider_kind *edge_kind_of_url(const char *url);
 /* Writes the names of all kinds, as "openai, azure, ...". */
 void edge_kind_put_names(struct proto_text *t);
 
-/* Returns whether a provider's error blames the gateway's account, for example for lack of credit
- * or an invalid API key. Errors may quote the request, so words that also occur in `request` are
- * ignored. */
+/* Returns whether a provider's error message reports a problem with the gateway's account at that
+ * provider, such as no credit or an invalid API key. The function searches `error` for known
+ * phrases. An error may quote the request, so a phrase that also occurs in `request` is ignored. */
 bool edge_kind_blames_account(const char *error, struct proto_str request);
 
 #endif

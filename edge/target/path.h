@@ -8,16 +8,18 @@
 #include "edge/target/provider.h"
 
 /* Returns whether the provider is Vertex and its base_url ends with /locations/LOCATION. If
- * base_url goes on after that, the edge uses ordinary paths. */
+ * base_url has further path segments, the edge appends the API's standard paths instead of
+ * Vertex's. */
 bool edge_path_is_vertex(const struct edge_provider *p);
-/* Sets p->layout, and adds the configured api_version to the query parameters. Call it after the
- * rest of *p has been read. Returns 0, -ENOMEM, or -EINVAL with "FILE:LINE: cause" in `error`. */
+/* Chooses the form of the provider's paths (p->layout), and adds the configured api_version to the
+ * query parameters. Call it after the rest of *p has been read. Returns 0, -ENOMEM, or -EINVAL with
+ * "FILE:LINE: cause" in `error`. */
 __attribute__((warn_unused_result)) int edge_path_read(struct edge_provider *p,
                                                        struct base_conf *conf, const char *section,
                                                        char error[BASE_CONF_ERROR]);
 
-/* Returns false if the model's name would go into the URL and could cause path traversal, as ".."
- * does. */
+/* Returns whether the model's name is safe to use with this provider. A name is unsafe if it
+ * becomes part of the URL and could cause path traversal, as ".." does. */
 bool edge_path_takes(const struct edge_provider *p, const char *model);
 /* Returns the path to append to base_url for a call of the model. `path` is the API's standard
  * path, such as "/messages". The result is `path` itself, or is written to `out`. */

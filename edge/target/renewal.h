@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Keeps one credential fresh, on the renewer's thread.
+ * Renews one provider's credential (credential.h), so that calls always have a current API key or
+ * access token. This code runs on the renewer thread (renewer.h).
  *
  * - A file that holds an API key is read every second.
- * - A token is requested at startup, halfway through its lifetime, and after a 401 from the
- *   provider.
- * - After a failure or a 401, the pause doubles with each retry, up to EDGE_RENEWAL_PAUSE_MAX_MS.
- *   The old token is used until it expires.
+ * - An access token is requested at startup, halfway through the current token's lifetime, and
+ *   after the provider has answered a call with status 401.
+ * - After a failed renewal or a 401, the pause between attempts doubles with each retry, up to
+ *   EDGE_RENEWAL_PAUSE_MAX_MS. The old token is used until it expires.
  */
 #ifndef HOLDFAST_EDGE_TARGET_RENEWAL_H
 #define HOLDFAST_EDGE_TARGET_RENEWAL_H
@@ -22,9 +23,10 @@ struct edge_renewal {
     struct fetcher *fetcher;
     /* The last attempt ended at tried_ms, and the next one starts at least pause_ms later. */
     uint64_t tried_ms, pause_ms;
-    struct fetch_call *fetch; /* This is NULL while no request is in flight. */
+    /* This is the running request for a token, or NULL if there is none. */
+    struct fetch_call *fetch;
     struct fetch_server server;
-    int64_t asked_ms; /* The request was sent at this wall-clock time. */
+    int64_t asked_ms; /* The request for a token was sent at this wall-clock time. */
     char body[CLOUD_GRANT_BYTES];
 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Every request to a provider goes through this file. It adds the operator's extra headers and
- * query parameters, and the credential: an API key, a token, or a signature of the request. It may
- * run on any thread.
+ * query parameters, and the credential: an API key, an access token, or a signature of the request.
+ * It may run on any thread.
  */
 #ifndef HOLDFAST_EDGE_TARGET_REQUEST_H
 #define HOLDFAST_EDGE_TARGET_REQUEST_H
@@ -24,9 +24,9 @@ __attribute__((warn_unused_result)) int edge_provider_fetch(const struct edge_pr
  * body. */
 bool edge_provider_signs(const struct edge_provider *p);
 
-/* Returns true if the provider needs a token, and has none that stays valid long enough to send a
- * call. It then writes a message for the client to `why`, unless that is NULL. Call this before
- * money is held. */
+/* Returns true if the provider needs an access token, and the edge has no token that stays valid
+ * long enough to send a call. In that case the function writes an error message for the client to
+ * `why`, which may be NULL. Call this before money is held for the call. */
 bool edge_provider_lacks_token(const struct edge_provider *p, char why[EDGE_LACK_BYTES]);
 
 #endif

@@ -13,9 +13,9 @@ enum { EDGE_API_KEY_MAX = 4096 };
 /* Returns the secret in the file's first line. On failure, returns NULL and writes the reason to
  * `why`. */
 char *edge_secret_of_file(const char *path, char why[BASE_TYPED_WHY]);
-/* Reads a secret into *key, from the environment variable in the setting NAME_env or from the file
- * in the setting NAME_file. NAME stands for the argument `name`. *key is unchanged if the section
- * has neither setting. */
+/* Reads a secret into *key. One of two settings says where the secret is. For example, if `name` is
+ * "api_key", the setting api_key_env names an environment variable, or api_key_file names a file.
+ * *key is unchanged if the section has neither setting. */
 __attribute__((warn_unused_result)) int edge_secret_read(struct base_conf *conf,
                                                          const char *section, const char *name,
                                                          char **key, char error[BASE_CONF_ERROR]);

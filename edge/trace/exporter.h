@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The exporter sends a worker's spans to the collector over OTLP/HTTP, on the worker's thread. It
- * never delays an LLM call. One request is in flight at a time; spans that do not fit into the
- * buffer meanwhile are dropped and counted.
+ * The exporter sends a worker's trace spans to an OpenTelemetry collector over OTLP/HTTP, on the
+ * worker's thread. It never delays an LLM call. Only one export request is in flight at a time, and
+ * new spans wait in a buffer. Spans that do not fit into the buffer are dropped and counted.
  */
 #ifndef HOLDFAST_EDGE_TRACE_EXPORTER_H
 #define HOLDFAST_EDGE_TRACE_EXPORTER_H
@@ -29,7 +29,7 @@ void trace_exporter_add(struct trace_exporter *e, const struct otlp_message *spa
  * without retries. */
 void trace_exporter_tick(struct trace_exporter *e, bool ending);
 bool trace_exporter_is_idle(const struct trace_exporter *e);
-/* Free the exporter before its fetcher is closed. */
+/* Frees the exporter. Call it before closing the fetcher that was passed to trace_exporter_new. */
 void trace_exporter_free(struct trace_exporter *e);
 
 /* This metric counts the spans of all exporters. Any thread may read it. */

@@ -10,7 +10,8 @@
 
 #include <stddef.h>
 
-/* This size is enough for a span in which every name has its maximum length. */
+/* This many bytes hold one encoded span, even if all names in it (such as the model's) have their
+ * maximum length. */
 enum { OTLP_BYTES_MAX = 6144 };
 
 struct otlp_message {

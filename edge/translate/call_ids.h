@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Rewrites the ids of a conversation's tool calls so that Anthropic accepts them. Anthropic wants 1
- * to 64 of the characters a-z, A-Z, 0-9, '_' and '-', and no id twice in a request. Other providers
- * make ids with other characters, empty ids, or the same ids in each turn. Only this folder uses
- * this header.
+ * Rewrites the ids of a conversation's tool calls so that Anthropic accepts them. Anthropic
+ * requires ids that are unique within a request, and that have 1 to 64 characters from a-z, A-Z,
+ * 0-9, '_' and '-'. Other providers make ids with other characters, empty ids, or the same ids in
+ * each turn. Only this folder uses this header.
  *
- * A valid id is kept. An invalid or duplicate id becomes "hf_N", where N counts calls and results
- * from the start of the conversation. A client's id of that form is replaced, too, so no two calls
- * get the same id. No id depends on a later message, so the provider's prompt cache still matches
- * in the next turn. The new ids are short, so the money that is held for the size of the client's
- * request (edge/dialect/prefix.h) also covers them.
+ * A valid id is kept. An invalid or duplicate id becomes "hf_N", where N is the call's position
+ * among all tool calls and tool results of the conversation. If the client's own id looks like
+ * "hf_N", it is replaced too, so that no two calls get the same id.
+ *
+ * No id depends on a later message, so the provider's prompt cache still matches in the next turn.
+ * The money to hold is computed from the size of the client's original request
+ * (edge/dialect/prefix.h). The new ids are short, so that amount is still enough.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_CALL_IDS_H
 #define HOLDFAST_EDGE_TRANSLATE_CALL_IDS_H

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Builds a chat request from a request in another API. Only this folder uses this header. The
- * caller passes on each role and its content in the client's order. This file arranges them into
- * messages that every chat template accepts:
+ * Builds a Chat Completions ("chat") request from a request in another API. The "draft" is the chat
+ * request while it is being built. Only this folder uses this header.
+ *
+ * The caller adds each role and its content in the order of the client's request. Some models have
+ * chat templates that accept only certain sequences of roles. So this file arranges the messages in
+ * a way that every template accepts:
  *
  *   - There is one system message, at the start. Later system texts go into a user message,
  *     between <system> tags.
@@ -24,26 +27,31 @@ struct chat_draft {
     struct draft d;
     const struct edge_call *call;
     struct base_buf *tools;
-    /* These come from the fields of the same names in edge/target/kind.h. */
+    /* These flags describe what the provider's chat API accepts. They come from the fields of the
+     * same names in struct edge_provider_kind (edge/target/kind.h). */
     bool exact_chat, wants_signatures;
     bool wants_reasoning; /* The provider refuses an assistant's message without reasoning. */
-    /* If this flag is set, the model is also offered the deferred tools, which a tool search at the
-     * provider would normally load on demand. The translation has dropped that search. */
+    /* A client can declare tools as "deferred": the model sees them only after a tool search has
+     * found them. This flag is set if the translation has dropped a search that the provider was to
+     * run. The model is then offered the deferred tools from the start. */
     bool offers_deferred;
-    /* This is the name of the field that marks content for the prompt cache, or NULL if the
-     * provider gets no such marks. */
+    /* A "cache mark" is a JSON field, such as cache_control, that asks the provider to cache the
+     * prompt up to that point. `mark` is the field's name, or NULL if the provider gets no
+     * marks. */
     const char *mark;
     enum chat_role role; /* This is the role of the current message. */
-    bool begun;          /* A message with a role other than the system's has begun. */
+    bool begun;          /* At least one user, assistant or tool message has begun. */
     bool open;           /* The current message has not been written to the output yet. */
     /* These buffers collect the current message. A user message is collected in `user` instead. */
     struct base_buf text, reasoning, calls;
-    /* If cache marks are used, these are the finished content parts that come before `text`. */
+    /* If cache marks are used, a message's content is a list of parts. This buffer holds the
+     * current message's finished parts, which come before `text`. */
     struct base_buf parts;
     /* This is the cache mark of a system text that will be moved into a user message. */
     yyjson_val *late_mark;
-    /* `marked` is the list of parts that got the last cache mark, and `marked_bytes` was its length
-     * at that time. They prevent a part from being marked twice. */
+    /* These two fields prevent a content part from getting two cache marks. `marked` points to the
+     * buffer (`parts` or `user.parts`) that got the last mark. `marked_bytes` is the length that
+     * the buffer had just after that. */
     const struct base_buf *marked;
     size_t marked_bytes;
     struct proto_str result_id;
@@ -69,16 +77,18 @@ void chat_text(struct chat_draft *c, struct proto_str text);
 /* Adds the text in the object's field `name`. If the field is not a string, the request is refused;
  * `place` is the object's path for that error. */
 void chat_text_of(struct chat_draft *c, yyjson_val *object, const char *place, const char *name);
-/* Passes on the cache mark of the block that was just added, if it has one. */
+/* Copies the cache mark of the client's content block, if it has one, to the chat request. Call it
+ * directly after adding the block's content. */
 void chat_mark(struct chat_draft *c, yyjson_val *block);
-/* Adds a plain-text description (draft_tell) of a content block that a chat cannot represent. */
+/* Adds a plain-text description in place of a content block that the chat API cannot represent.
+ * draft_tell makes the description. `place` is the block's path in the client's request. */
 void chat_tell(struct chat_draft *c, const char *place, yyjson_val *block);
-/* Adds an image whose URL is `head` followed by `rest`. Only `rest` gets JSON escapes. `detail` may
- * be NULL. */
+/* Adds an image. Its URL is `head` followed by `rest`, for example "data:image/png;base64," and the
+ * data. Only `rest` is JSON-escaped. `detail` is the image's field of that name, or NULL. */
 void chat_image(struct chat_draft *c, const char *head, struct proto_str rest, yyjson_val *detail);
 void chat_file(struct chat_draft *c, const char *head, struct proto_str rest, yyjson_val *name);
-/* Adds an earlier turn's reasoning, but only if its signature shows that a chat model has written
- * it. */
+/* Adds the model's reasoning from an earlier turn, but only if `signature` is EDGE_UNSIGNED. The
+ * edge puts that signature on reasoning that it has translated from a chat response. */
 void chat_reasoning(struct chat_draft *c, struct proto_str text, yyjson_val *signature);
 /* Adds a tool call to the assistant's message. `arguments` is a JSON value, or a string that
  * contains JSON. For a TOOL_CUSTOM, it is the tool's input text. */
@@ -88,21 +98,22 @@ void chat_end_messages(struct chat_draft *c);
 
 /* ---- tools ---- */
 
-/* Sets the names of *t by calling tool_name. If a name is invalid, it refuses the request and
- * returns false. */
+/* Initialises *t from the tool's namespace `space` and its `name` (see tool_name). If either is
+ * invalid, the function refuses the request and returns false. */
 bool chat_name_tool(struct chat_draft *c, struct tool *t, yyjson_val *space, struct proto_str name);
 /* Adds the tool, or replaces an earlier definition. */
 void chat_add_tool(struct chat_draft *c, const struct tool *t);
 /* Writes the request's `tools` and `tool_choice`. `chosen` is the tool that the model must call, or
  * NULL. If `chosen` is NULL, `choice` is "auto", "none", "required", or NULL if the client has made
- * no choice. */
+ * no choice. `one_call` forbids parallel tool calls. */
 void chat_put_tools(struct chat_draft *c, const char *choice, const struct tool *chosen,
                     bool one_call);
 
 /* ---- settings ---- */
 
-/* Writes the optional field that `hint` names, unless the provider has refused that field earlier
- * in this call (edge/dialect/amend.h). */
+/* Writes an optional request field, such as the reasoning effort; `hint` says which field. Writes
+ * nothing if the provider has refused the field in an earlier attempt at this call
+ * (edge/dialect/amend.h). */
 void chat_put_hint(struct chat_draft *c, enum edge_hint hint, yyjson_val *value);
 
 /* Translates a request of Anthropic's Messages API. It writes all fields except the model, the

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Lists the parts of a request that a translation has dropped, or has replaced by a description in
- * plain text.
+ * When the edge translates a request into another API, some parts may have no equivalent there.
+ * They are dropped, or replaced by a description in plain text. This file collects the names of
+ * those parts, the "losses", in a list.
  *
- * A field is named by its path without indexes, as `messages.content.novel`. A tool, an item or a
- * block is named by its list and its type, as `tools:web_search`. Clients choose these names, so
- * each byte other than a letter, a digit, '_', '-', '.' and '/' is percent-encoded, and the list
- * has a size limit.
+ * A lost field is named by its JSON path without array indexes, such as `messages.content.novel`. A
+ * lost array element (a tool, an input item or a content block) is named by its array and its type,
+ * such as `tools:web_search`.
+ *
+ * The names come from the client. So the list has a size limit, and each byte other than a letter,
+ * a digit, '_', '-', '.' and '/' is percent-encoded.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_LOSSES_H
 #define HOLDFAST_EDGE_TRANSLATE_LOSSES_H

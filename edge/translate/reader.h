@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Declares the reader of a chat response, and the "shapes" that write the response in another API.
- * Only this folder uses this header.
+ * Translates a provider's Chat Completions ("chat") response into the client's API. The "reader"
+ * parses the chat response. A "shape" is a set of callbacks that write the response in one API:
+ * Anthropic's Messages or OpenAI's Responses. Only this folder uses this header.
  *
- * The chunks of a chat stream add to reasoning, text and tool calls in any order. The reader groups
- * them into items, and passes one item at a time to the shape's callbacks open, more and close.
- * Data for a later item is buffered until the open item is complete. A non-streaming response is
- * read as one chunk, and no events are written for it.
+ * The chunks of a chat stream carry fragments of reasoning, text and tool calls in any order. The
+ * reader groups the fragments into "items", such as one text or one tool call. It passes one item
+ * at a time to the shape's callbacks `open`, `more` and `close`. Data for a later item is buffered
+ * until the current item is complete. A non-streaming response is read as one chunk, and no stream
+ * events are written for it.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_READER_H
 #define HOLDFAST_EDGE_TRANSLATE_READER_H
@@ -62,7 +64,8 @@ struct edge_chat_reader {
     int64_t sequence; /* A shape may use this counter to number the events that it writes. */
     char id[2 * sizeof(struct proto_uuid) + 1];
     struct base_buf model; /* This is the model's name in the provider's response. */
-    /* This stop sequence has ended the text. It is empty if the provider has named none. */
+    /* This is the stop sequence at which the model stopped. It is empty if the provider has not
+     * reported one. */
     struct base_buf stop_sequence;
     struct item *items;
     size_t n_items, at; /* `at` is the index of the current item; all earlier ones are closed. */
@@ -88,8 +91,8 @@ struct tokens reader_tokens(const struct edge_chat_reader *r);
 /* Parses the arguments of a tool call. Returns NULL if they are not a JSON object. The caller frees
  * the document. */
 yyjson_doc *reader_arguments(struct item *call);
-/* Writes the arguments of a tool call as a JSON object. Invalid ones become {"INVALID_JSON":
- * "..."}. */
+/* Writes the arguments of a tool call as a JSON object. If the arguments are invalid, their text is
+ * wrapped as {"INVALID_JSON": "..."}. */
 void reader_put_arguments(struct edge_writer *w, struct item *call);
 
 /* ---- failure.c ---- */

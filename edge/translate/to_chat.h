@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Translates calls of OpenAI's Responses API and Anthropic's Messages API for a provider that
- * speaks only chat completions. A request is translated just before it is sent, and a response as
- * soon as it arrives. So the rest of the edge sees only the client's API. Only the cost is read
- * from the provider's own bytes.
+ * supports only Chat Completions ("chat"). A request is translated just before it is sent, and a
+ * response as soon as it arrives. So the rest of the edge sees only the client's API. The exception
+ * is the call's cost, which is read from the untranslated response.
  *
- * A request that would lose its meaning is refused, and the error names the field. Unknown fields
- * are dropped and reported (losses.h). docs/translation.md has the lists. This code does no I/O.
+ * If the translation would change a request's meaning, the request is refused, and the error names
+ * the field that cannot be translated. Unknown fields are dropped and reported (losses.h).
+ * docs/translation.md lists what is refused and what is dropped. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_TO_CHAT_H
 #define HOLDFAST_EDGE_TRANSLATE_TO_CHAT_H
@@ -18,7 +19,7 @@ enum {
     EDGE_TRANSLATED_TOOLS_MAX = 1024, /* A request with more tools than this is refused. */
     /* A request is refused if the name of a tool or namespace has more bytes than this. */
     EDGE_TRANSLATED_NAME_MAX = 128,
-    /* A response with more texts and tool calls than this fails. */
+    /* The translation of a response fails if it has more text blocks and tool calls than this. */
     EDGE_TRANSLATED_ITEMS_MAX = 1024,
     /* A stream fails if its texts and tool calls have more bytes than this in total. */
     EDGE_TRANSLATED_STREAM_MAX = 2 << 20
@@ -35,7 +36,7 @@ bool edge_to_chat_request(const struct edge_call *call, const struct edge_route 
 bool edge_to_chat_count(const struct edge_call *call, struct proto_str body, struct base_buf *out);
 
 /* This describes the call whose response is translated. Everything that it points to must outlive
- * the reader. */
+ * the translator (struct edge_chat_reader) that uses it. */
 struct edge_chat_source {
     /* The call's parsed body is not needed, so edge_call_close may have freed it. */
     const struct edge_call *call;
@@ -45,8 +46,9 @@ struct edge_chat_source {
     int64_t created_s;
 };
 
-/* Replaces a non-streaming chat response or an error body by its translation. Returns false and
- * leaves `answer` unchanged if it is neither, or if memory ran out. */
+/* Translates `answer` in place into the client's API. `answer` must be a non-streaming chat
+ * response or an error body. If it is anything else, or if memory runs out, the function returns
+ * false and leaves `answer` unchanged. */
 bool edge_chat_answer(const struct edge_chat_source *source, int status, struct base_buf *answer);
 
 struct edge_chat_reader;
@@ -56,14 +58,15 @@ struct edge_chat_reader;
 struct edge_chat_reader *edge_chat_reader_new(const struct edge_chat_source *source,
                                               edge_sse_judge *meter, void *arg);
 void edge_chat_reader_free(struct edge_chat_reader *r); /* `r` may be NULL. */
-/* Consumes the provider's next bytes, which may end in the middle of an event, and replaces them by
- * complete events for the client. Set `last` when the provider's response has ended. If the stream
- * cannot go on, it empties `bytes` and returns false. */
+/* Translates the next part of the stream in place. On entry, `bytes` holds the provider's data,
+ * which may end in the middle of an event. On return, it holds complete events for the client. Set
+ * `last` when the provider's response has ended. If the stream cannot continue, the function
+ * empties `bytes` and returns false. */
 bool edge_chat_reader_feed(struct edge_chat_reader *r, struct base_buf *bytes, bool last);
 /* Returns whether the stream's final event, which may be an error, has been written. */
 bool edge_chat_reader_ended(const struct edge_chat_reader *r);
-/* Adds to *meter the text of unfinished or oversized events, which the `meter` callback has not
- * seen. */
+/* Counts the text of unfinished or oversized events in *meter, which measures the call's usage.
+ * Such events never reach the callback that was passed to edge_chat_reader_new. */
 void edge_chat_reader_count_rest(struct edge_chat_reader *r, struct edge_meter *meter);
 
 #endif

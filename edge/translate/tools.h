@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Keeps the tools of a request that is translated to a chat. The only tools in the chat API are
- * functions, with names of at most 64 bytes and no namespaces. So the list of tools gives each tool
- * a valid function name, and maps that name back to the tool when the model calls the function. A
- * tool gets the same name in each turn. The list is an array of struct tool in a base_buf. Only
- * this folder uses this header.
+ * Keeps the tools of a request that is translated to the Chat Completions ("chat") API. The only
+ * tools in the chat API are functions, with names of at most 64 bytes and no namespaces. So the
+ * list of tools gives each tool a valid function name, and maps that name back to the tool when the
+ * model calls the function. A tool gets the same name in each turn. The list is an array of struct
+ * tool in a base_buf. Only this folder uses this header.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_TOOLS_H
 #define HOLDFAST_EDGE_TRANSLATE_TOOLS_H
@@ -14,7 +14,9 @@ enum { TOOL_FUNCTION_MAX = 64 };
 
 enum tool_kind {
     TOOL_FUNCTION,
-    TOOL_CUSTOM, /* The tool takes free text, which a chat passes in the argument `input`. */
+    /* The tool takes free text. In the chat API, it becomes a function with the argument
+     * `input`. */
+    TOOL_CUSTOM,
     TOOL_SEARCH, /* The client runs this tool to search for more tools. */
 };
 
@@ -23,7 +25,9 @@ struct tool {
     char function[TOOL_FUNCTION_MAX + 1]; /* This is the tool's name in the chat request. */
     char space[EDGE_TRANSLATED_NAME_MAX + 1], name[EDGE_TRANSLATED_NAME_MAX + 1];
     enum tool_kind kind;
-    bool offered; /* The model is offered the tool. This is false for a deferred or removed tool. */
+    /* The tool is included in the chat request. This flag is false if the client has removed the
+     * tool, or has deferred it until a tool search finds it. */
+    bool offered;
     bool removed;
     /* These point into the parsed request, so they are valid only while it is translated. */
     yyjson_val *definition, *space_description;
@@ -33,8 +37,8 @@ struct tool {
  * too long or contains a NUL, or if `name` is empty. */
 bool tool_name(struct tool *t, struct proto_str space, struct proto_str name);
 uint64_t tools_hash(struct proto_str s);
-/* Returns the tool that has this name in the chat, or NULL. The pointer is valid until the list
- * grows. */
+/* Returns the tool whose name in the chat request is `function`, or NULL. The pointer is valid
+ * until the list grows. */
 struct tool *tools_find(struct base_buf *tools, struct proto_str function);
 
 static inline size_t tools_count(const struct base_buf *tools)

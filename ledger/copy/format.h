@@ -11,10 +11,11 @@
  *
  * With either error, *why holds the message for the operator.
  *
- * The first two formats carry the same version numbers. So a state in the first format is
- * recognised by the size of its group record. A log in the first format is recognised by the
- * earliest command that has a different number of fields in the two formats. A log without such a
- * command has created no org, and so holds no money.
+ * The first and second formats store the same version numbers, so the checks tell them apart by
+ * content. In a state store, they look at the size of the `group` record, which describes the
+ * cluster. In a log, they look for a command whose field count differs between the two formats; the
+ * earliest such command decides. A log without such a command has created no org, and so holds no
+ * money.
  */
 #ifndef HOLDFAST_LEDGER_COPY_FORMAT_H
 #define HOLDFAST_LEDGER_COPY_FORMAT_H
@@ -22,16 +23,17 @@
 #include "ledger/store/archive.h"
 #include "ledger/store/state_store.h"
 
-/* Checks `dir`, which is a node's data directory (the node may be running), a backup or an archive.
- * It reads in a child process, as data_dir_open does. Call it before this process opens a store in
- * `dir`. */
+/* Checks the format of the data in `dir`. `dir` is a node's data directory (the node may be
+ * running), a backup, or an archive of old log entries. The function reads the data in a child
+ * process, as data_dir_open does. Call it before this process opens a store in `dir`. */
 __attribute__((warn_unused_result)) int format_check(const char *dir, struct store_why *why);
 /* Works like format_check for a directory in which no node is running. It does not even write
  * LMDB's lock files. */
 __attribute__((warn_unused_result)) int format_check_copy(const char *dir, struct store_why *why);
 
-/* Returns whether a node's directory or a backup has been migrated. If so, its log and its archive
- * still begin with entries of the first format. Set `copy` if no node is running there. */
+/* Returns whether 'holdfast-ledger migrate' has converted `dir`, a node's directory or a backup.
+ * After that conversion, the log and its archive still begin with entries of the first format. Set
+ * `copy` if no node is running in `dir`. */
 bool format_is_migrated(const char *dir, bool copy);
 
 /* Works like format_check for a state store that is already open. `name` identifies the store in

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds the entries that a migration (ledger/core/migration.h) has appended to a log of the old
- * release b675346. Code that replays a log from the start needs to know where those entries are.
+ * This program cannot execute log entries of the old release b675346. So 'holdfast-ledger migrate'
+ * appends entries with a snapshot of the state to such a log. The appended entries are called the
+ * migration (ledger/core/migration.h). This file finds them, for code that replays a log from the
+ * start.
  */
 #ifndef HOLDFAST_LEDGER_COPY_MIGRATED_H
 #define HOLDFAST_LEDGER_COPY_MIGRATED_H
@@ -26,8 +28,9 @@ struct migrated {
     bool began_old;                  /* The log's first org was created by the release b675346. */
     struct core_migration migration; /* This is all zero if the log has no migration. */
 };
-/* Scans the log from its start until it finds the migration, and fills in *out. If a later release
- * began the log, the scan stops at the first org_create. */
+/* Scans the log from its start until it finds the migration, and fills in *out. A log that was
+ * created by a release after b675346 has no migration, so there the scan stops at the first
+ * org_create command. */
 __attribute__((warn_unused_result)) int migrated_find(const struct whole_log *w,
                                                       struct migrated *out, struct store_why *why);
 

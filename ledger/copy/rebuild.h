@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Rebuilds the state of a stopped node from its log (F50). The whole log is first replayed into
- * DIR/state.new. If that reproduces the recorded chain hashes, one rename replaces the old state,
- * and the file that marks the node as diverged is deleted. A failure or a kill before the rename
- * changes nothing.
+ * Rebuilds the state of a stopped node from its log (F50), for example because the state has
+ * diverged from that of the other nodes.
+ *
+ * The whole log is first replayed into DIR/state.new. The replay computes the "chain hash", a
+ * running hash that is updated with each applied entry. If the results match the chain hashes that
+ * were recorded earlier, one rename replaces the old state. The file that marks the node as
+ * diverged is then deleted. If the process fails or is killed before the rename, nothing changes.
  *
  * The last entries of a log may be uncommitted. So the new state is saved at the same log index as
- * the old one, or is left empty if that index is unknown. The node applies the remaining entries at
- * its next start.
+ * the old state, or is left empty if that index is unknown. The node applies the remaining entries
+ * at its next start.
  */
 #ifndef HOLDFAST_LEDGER_COPY_REBUILD_H
 #define HOLDFAST_LEDGER_COPY_REBUILD_H
@@ -14,13 +17,14 @@
 #include "ledger/store/why.h"
 #include "proto/types.h"
 
-/* Holds the value of the hash chain after one log entry. */
+/* Holds the chain hash after one log entry has been applied. */
 struct rebuild_head {
-    uint64_t index; /* The entry's index is 0 if no hash is known. */
+    uint64_t index; /* This is the entry's log index, or 0 if no hash is known. */
     struct proto_hash chain;
 };
 
-/* Parses a text of the form "INDEX:CHAIN". Returns false if it has another form. */
+/* Parses "INDEX:CHAIN", which is a log index and the chain hash at that index. Returns false if the
+ * text has another form. */
 bool rebuild_head_parse(const char *text, struct rebuild_head *out);
 
 /* Rebuilds the state in `dir`. `expected` is a chain hash that the operator knows to be right, or

@@ -4,8 +4,9 @@
  * the log and the optional archive reach back to entry 1. Failing that, the node gets the backup's
  * incomplete store, or none.
  *
- * The store stays in DATA/usage.restored until the node starts. The reason is that older scripts
- * run holdfast-replay after a restore to create DATA/usage, and holdfast-replay fails if DATA/usage
+ * A node keeps its usage store in DATA/usage, where DATA is its data directory. But the restored
+ * store stays in DATA/usage.restored until the node starts. The reason is that older scripts run
+ * holdfast-replay after a restore to create DATA/usage, and holdfast-replay fails if DATA/usage
  * already exists.
  */
 #ifndef HOLDFAST_LEDGER_COPY_RESTORE_USAGE_H
@@ -27,10 +28,15 @@ struct restore_usage {
     const struct copy_watch *watch;
 };
 
-/* Creates the usage store, and sets manifest->usage_index and usage_gaps to describe it.
- * manifest->no_usage receives an explanation in two cases: the backup's store is missing, or
- * creating the store has failed and r->archive is NULL. Returns -EUCLEAN if the backup's store is
- * damaged or the archive belongs to another log, and -ERANGE if the archive lacks entries. */
+/* Creates the usage store. In r->manifest, it sets usage_index to the last log entry that the store
+ * includes, and usage_gaps to the store's count of gaps.
+ *
+ * If the backup should have a usage store but the store is missing, r->manifest->no_usage receives
+ * an explanation. That field also receives the cause if the new store cannot be created and
+ * r->archive is NULL; the restore then continues without a store.
+ *
+ * Returns -EUCLEAN if the backup's store is damaged or the archive belongs to another log. Returns
+ * -ERANGE if the archive lacks entries. */
 __attribute__((warn_unused_result)) int restore_usage(const struct restore_usage *r,
                                                       struct store_why *why);
 /* Moves the restored store to DATA/usage, unless the node already has a store there. Call it when

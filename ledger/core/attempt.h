@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Throttles password attempts and sign-up mails for each e-mail address, whether it has an account
- * or not. `person` is the address's id, a keyed hash. Addresses whose ids begin with the same 2
- * bytes share one record, so there are at most 65,536 records. Nobody can tell which addresses
- * share a record without the vault key.
+ * Throttles password attempts and sign-up mails for each e-mail address, whether or not the address
+ * has an account.
+ *
+ * The argument `person` identifies an address. It is a hash of the address, keyed with the vault
+ * key (the secret with which the gateway protects personal data). Addresses whose hashes begin with
+ * the same 2 bytes share one record, and are throttled together. So there are at most 65,536
+ * records. Without the vault key, nobody can tell which addresses share a record.
  *
  * After CORE_PASSWORD_TRIES wrong passwords, sign-in by password is blocked for 30 seconds. Each
  * further wrong password doubles that time, up to 15 minutes. Attempts during a block are not
@@ -13,7 +16,7 @@
 
 #include "ledger/core/state.h"
 
-/* Two mails to the same address must be at least 5 minutes apart. */
+/* Two mails with a sign-in or sign-up link to the same address must be at least 5 minutes apart. */
 #define CORE_MAIL_PAUSE_US INT64_C(300000000)
 
 /* Returns how much longer sign-in by password is blocked for this address, or 0 if it is not

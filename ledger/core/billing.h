@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Looks up and updates the records of billing and payments. The command handlers make the
- * decisions.
+ * An org can add money to its balance by paying through Stripe. This file looks up and updates the
+ * ledger's records for that: one billing record for each org, and one record for each payment. The
+ * command handlers decide which changes are allowed.
  *
- * A *try* is one attempt by an edge to process a payment at Stripe. Each payment that needs a try
- * has a record in the table `due`, and the queue m->due orders these payments by due time. The
- * queue reuses struct core_open_hold, with the org's number in `index` and the payment's number in
- * `ordinal`. The queue is kept in memory only, and a restart rebuilds it from the table.
+ * A *try* is one attempt by an edge (a gateway process) to process a payment at Stripe. Each
+ * payment that needs a try has a record in the table `due`. The queue m->due orders these payments
+ * by the time of their next try. Its entries reuse struct core_open_hold, with the org's numeric id
+ * in `index` and the payment's numeric id in `ordinal`. The queue is kept in memory only, and a
+ * restart rebuilds it from the table.
  */
 #ifndef HOLDFAST_LEDGER_CORE_BILLING_H
 #define HOLDFAST_LEDGER_CORE_BILLING_H
@@ -19,7 +21,7 @@ const struct core_billing *core_billing_get(struct core_machine *m, const struct
 /* Returns the org's billing record for writing, and creates it if necessary. */
 struct core_billing *core_billing_change(struct core_machine *m, const struct proto_uuid *org);
 
-/* A lookup returns the payment's record together with its org and its number. */
+/* This is the result of a lookup: the payment's record, its org, and its numeric id in that org. */
 struct core_paying {
     struct proto_uuid org_id;
     struct core_org *org;
@@ -41,8 +43,8 @@ void core_payment_note_id(struct core_machine *m, const struct core_paying *y,
 /* Ends the payment with the given state: paid, failed or cancelled. */
 void core_payment_end(struct core_machine *m, const struct core_paying *y,
                       enum proto_payment_state state);
-/* Cancels the payment at once, without a further try. If a try is running, its report will be
- * refused. */
+/* Cancels the payment at once, without a further try. If an edge is running a try, the ledger will
+ * refuse the result that the edge reports. */
 void core_payment_drop(struct core_machine *m, const struct core_paying *y);
 
 /* Returns the time of the payment's next try, on the ledger's clock. 0 means that no try is
@@ -50,7 +52,8 @@ void core_payment_drop(struct core_machine *m, const struct core_paying *y);
 int64_t core_payment_due_us(const struct core_machine *m, const struct core_paying *y);
 /* Sets the time of the payment's next try, on the ledger's clock. Pass 0 if no try is needed. */
 void core_payment_schedule(struct core_machine *m, const struct core_paying *y, int64_t due_us);
-/* Makes the payment due now or, if a try is running, as soon as that try ends. */
+/* Schedules the payment's next try for now. If a try is running, the next try is due as soon as the
+ * running one ends. */
 void core_payment_hurry(struct core_machine *m, const struct core_paying *y);
 /* Puts a stored record of the table `due` back into the queue m->due. core_machine_restore_open
  * calls it at startup. */

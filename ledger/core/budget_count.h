@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Lets a new budget start with the money that was spent before it existed. The sender of budget_put
- * reads these amounts from the usage store, and passes them in the field `counted`. They change the
- * budget's counters, but no account balance.
+ * Lets a new budget include the money that was spent before the budget existed. For example, a
+ * monthly budget that is created on the 15th can count the spending since the 1st.
+ *
+ * The sender of the command budget_put reads the earlier spending from the usage store (the
+ * database for reports), and passes the amounts in the command's field `counted`. The amounts raise
+ * the budget's spending counters, but change no account balance.
  */
 #ifndef HOLDFAST_LEDGER_CORE_BUDGET_COUNT_H
 #define HOLDFAST_LEDGER_CORE_BUDGET_COUNT_H
@@ -11,13 +14,18 @@
 /* Validates the `counted` amounts of command x for budget b. Returns OK or an error code. */
 enum proto_code core_budget_count_check(const struct core_command *x, const struct core_budget *b);
 /* Raises the counters of b to the `counted` amounts of command x, and writes the total increase to
- * the audit trail. b must be the stored record. */
+ * the audit trail. `b` must point to the budget's stored record, not to a copy. */
 void core_budget_count(struct core_machine *m, struct core_command *x, struct core_budget *b);
-/* Carries a member's spending over between the member's own budget and the default budgets that it
- * replaces (see budget_member.h). to_own is true when `own` takes effect, and false when the
- * defaults apply again. If `own` and a default have the same window, the budget that now applies
- * starts with at least what the other has counted. So a member cannot spend a month's allowance
- * twice. Does nothing unless `own` is the budget of a single member. */
+/* Carries a member's spending over when a different budget begins to apply to that member, so that
+ * the member cannot spend a month's allowance twice.
+ *
+ * `own` is the member's own budget, which replaces the org's default budgets for members
+ * (budget_member.h). If to_own is true, `own` takes effect, and its counter is raised to what the
+ * member has spent under a replaced default. If to_own is false, the defaults apply again, and the
+ * member's counters in them are raised to what was spent under `own`.
+ *
+ * Only defaults with the same window as `own` (such as a month) take part. The function does
+ * nothing unless `own` is the budget of a single member. */
 void core_budget_carry(struct core_machine *m, struct core_command *x, struct core_budget *own,
                        bool to_own);
 

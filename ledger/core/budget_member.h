@@ -1,19 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Implements the budgets of scope `member` (F69). Such a budget counts the spending of all personal
- * keys of a user.
+ * Implements the budgets for the members of an org (F69), which have the scope `member`. Such a
+ * budget counts what a member spends with all of their personal API keys. The argument `user` is a
+ * member's numeric id.
  *
- * A budget with the selector `*` is a default: it has a separate counter for each member. A
- * member's own budget replaces the defaults that cover the same models, even if their windows
- * differ. However, an alert-only budget replaces only alert-only defaults, and an enforcing budget
- * replaces only enforcing defaults.
+ * A budget that names one member is that member's "own" budget. A budget that names `*` is a
+ * "default": it applies to all members, with a separate spending counter for each.
+ *
+ * A member's own budget replaces the defaults that apply to the same models, even if their windows
+ * (such as day and month) differ. However, an alert-only budget replaces only alert-only defaults,
+ * and a budget that refuses calls replaces only defaults that refuse calls.
  */
 #ifndef HOLDFAST_LEDGER_CORE_BUDGET_MEMBER_H
 #define HOLDFAST_LEDGER_CORE_BUDGET_MEMBER_H
 
 #include "ledger/core/state.h"
 
-/* The id of a member's counter is this many 0xfe bytes, followed by the member's number. Other
- * counters use the hash of a name as their id. */
+/* A default budget has one counter for each member. The counter's id consists of CORE_MEMBER_MARK
+ * bytes of 0xfe, followed by the member's numeric id. In other budgets, a counter's id is the hash
+ * of a name, such as a customer's. */
 enum { CORE_MEMBER_MARK = 12 };
 
 static inline struct core_short_hash core_member_instance(uint32_t user)
@@ -31,8 +35,8 @@ static inline bool core_budget_is_default(const struct core_budget *b)
 {
     return b->scope == PROTO_SCOPE_member && b->wildcard;
 }
-/* Returns the numeric id of the team, API key or member that the counter belongs to, or 0 if the
- * budget has another scope. */
+/* Returns the numeric id of the team, API key or member whose spending the counter `ref` counts.
+ * Returns 0 if budget `b` applies to something else, such as the whole org. */
 static inline uint32_t core_budget_subject(const struct core_budget *b,
                                            const struct core_counter_ref *ref)
 {
@@ -40,7 +44,7 @@ static inline uint32_t core_budget_subject(const struct core_budget *b,
                                      : b->subject;
 }
 
-/* Parses `name` as a user's number in decimal. Returns 0 if it is not a number. */
+/* Parses `name` as a member's numeric id in decimal. Returns 0 if `name` is not a number. */
 uint32_t core_member_named(struct proto_str name);
 /* Returns the list of the user's own budgets, or of the default budgets if `user` is 0. Returns
  * NULL if there are none. */

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reports whether a courier (the part of an edge that sends alerts and mails) is delivering the
- * ledger's outbox. The state is derived from the courier's lease, so monitoring adds nothing to the
- * log. No command's result depends on this file.
+ * Monitors whether alerts and mails are being delivered. The ledger queues them in its "outbox". A
+ * "courier" is the part of a gateway process that reads the outbox and sends the messages. Only one
+ * courier does so at a time: the one that holds a lease (a lock that expires) from the ledger.
+ *
+ * The courier's state, such as `ok` or `gone`, is derived from that lease. So monitoring adds
+ * nothing to the Raft log. No command's result depends on this file.
  */
 #ifndef HOLDFAST_LEDGER_CORE_COURIER_H
 #define HOLDFAST_LEDGER_CORE_COURIER_H
@@ -11,8 +14,9 @@
 
 /* Returns the courier's state at the time clock_us on the ledger's clock. */
 enum proto_courier core_courier_state(struct core_machine *m, int64_t clock_us);
-/* Returns the courier's state, and the number of alert channels in all orgs that get no alerts in
- * that state. */
+/* Returns the courier's state at clock_us, and how many alert channels of all orgs get no alerts
+ * because of that state. A channel is a destination for alerts. For example, if the courier cannot
+ * send mail, the result counts the e-mail channels. */
 struct core_courier core_courier_at(struct core_machine *m, int64_t clock_us);
 /* Updates the count of alert channels. `by` is 1 when a channel of this kind is added, and -1 when
  * one is removed. */

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A credit line lets an org spend money that it has not paid in, while no account goes below zero.
- * Money moves between two of the org's accounts:
+ * A credit line lets an org spend more money than it has paid in. The org's account `available`,
+ * which pays for calls, still never goes below zero. Instead the org borrows ("draws") the missing
+ * amount from its account `funding`, which stands for money from outside. org->drawn is the amount
+ * that the org owes. An "overrun" is the part of a call's cost that exceeds its hold.
  *
  *   funding --draw--> available    just before a hold or an overrun needs it; `drawn` rises
  *   funding <-repay-- available    as soon as money arrives there; `drawn` falls
@@ -10,16 +12,16 @@
  * Calls never raise `drawn` above the credit line. `drawn` can exceed the line only after a
  * chargeback, or after the line is lowered.
  *
- * This header computes the amounts, and account.h makes the transfers. Below PROTO_LEVEL_CREDIT no
- * org has a line, and all amounts here are 0.
+ * This header computes the amounts, and account.h makes the transfers. Until the cluster has the
+ * feature level PROTO_LEVEL_CREDIT, no org has a credit line, so nothing can be drawn.
  */
 #ifndef HOLDFAST_LEDGER_CORE_CREDIT_H
 #define HOLDFAST_LEDGER_CORE_CREDIT_H
 
 #include "ledger/core/record.h"
 
-/* Returns `amount`, reduced if necessary so that drawing it overflows neither the funding account
- * nor the balance. */
+/* Returns how much of `amount` can be drawn without an integer overflow in the account `funding` or
+ * in the org's balance. */
 static inline int64_t core_credit_fitting(const struct core_org *org, int64_t amount)
 {
     const int64_t *a = org->account;

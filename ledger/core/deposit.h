@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Books deposits from a payer, and money that is returned to a payer. The functions work on the
- * command's org, x->org.
+ * Adds deposits to an org's balance, and takes them back when the money is returned to the payer.
+ * The functions work on x->org, the org of the command that is being applied.
  */
 #ifndef HOLDFAST_LEDGER_CORE_DEPOSIT_H
 #define HOLDFAST_LEDGER_CORE_DEPOSIT_H
@@ -13,8 +13,8 @@ bool core_deposit_has_room(const struct core_org *org, int64_t amount);
 /* Credits the amount to the org's account `available`. */
 void core_deposit_book(struct core_machine *m, struct core_command *x, int64_t amount,
                        enum core_transfer_kind kind);
-/* Takes a deposited amount back from the org, as the command `chargeback` does. Returns the part
- * that the org cannot cover, which is written off. */
+/* Takes a deposited amount back from the org, as the command `chargeback` does. Returns the part of
+ * the amount that the org cannot pay back. That part is written off. */
 int64_t core_deposit_take_back(struct core_machine *m, struct core_command *x, int64_t amount);
 /* Undoes core_deposit_take_back. `written_off` is the part of `amount` that had been written
  * off. */

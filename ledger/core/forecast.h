@@ -1,26 +1,34 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Applies the spending forecast of proto/forecast.h to the ledger's budgets (F70), from
- * PROTO_LEVEL_BILLING on.
+ * Forecasts how much will have been spent under a budget by the end of its window, such as the
+ * month (F70). proto/forecast.h has the formula. Forecasts need the cluster's feature level
+ * PROTO_LEVEL_BILLING.
  *
- * A forecast needs the time at which a counter began to count. That is the start of its window, or
- * the budget's since_us if that is later and not in the future. A budget's since_us is
- *  - the time at which the budget was created or got another subject, or 0 if that was at an
- *    earlier feature level;
- *  - no later than the org's created_us, once budget_put has added the window's earlier spending
- *    (`counted`);
- *  - no later than the default budget's since_us, once a member's own budget has taken over its
- *    spending.
- * An `absolute` budget with the selector `*` has no forecast, because each of its counters began at
- * an unknown time. The forecast uses the same limit as the alert thresholds, and ignores held
- * money.
+ * A "counter" holds a budget's spending in one window. A wildcard budget (`*`) has many counters,
+ * for example one for each customer. Each counter has its own forecast. The forecast ignores money
+ * that is only held. It is compared with the same spending limit as the budget's alert thresholds
+ * (threshold.h).
+ *
+ * A forecast needs the time at which the counter began to count. That is the start of the window,
+ * or the budget's since_us if since_us is later and not in the future. since_us is set as follows:
+ *
+ * - It becomes the current time when the budget is created, or is changed to apply to something
+ *   else, such as another team. It stays 0 if that happened before PROTO_LEVEL_BILLING.
+ * - It moves back to the org's created_us when the command budget_put adds spending from before the
+ *   budget existed (the field `counted`).
+ * - When a member's own budget takes over the member's spending from a default budget
+ *   (budget_member.h), since_us moves back to that of the default, if that is earlier.
+ *
+ * A wildcard budget whose window never ends (`absolute`) has no forecast, because each of its
+ * counters began at an unknown time.
  *
  * A counter is *watched* if its budget has forecast_alert set, and the counter has not caused a
  * `forecast` alert yet. The ledger checks a watched counter's forecast whenever it checks the alert
- * thresholds (threshold.h), except for a refused call. If the forecast is at_risk, the ledger
- * writes a `forecast` alert. It never watches that counter again, even if the budget's limit is
- * raised, or if the alert was dropped because the org had too many alerts that day. While a watched
- * counter has any spending, every reserve and every end of a hold repeats the check. Other counters
- * cause no extra work.
+ * thresholds, except when it refuses a call. Once a watched counter has any spending, the check
+ * runs each time a hold is created or ended. Counters that are not watched cause no extra work.
+ *
+ * If the check gives the result at_risk, the ledger writes a `forecast` alert, and never watches
+ * that counter again. That is so even if the budget's limit is raised later, or if the alert was
+ * dropped because the org had too many alerts that day.
  */
 #ifndef HOLDFAST_LEDGER_CORE_FORECAST_H
 #define HOLDFAST_LEDGER_CORE_FORECAST_H
