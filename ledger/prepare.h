@@ -3,17 +3,18 @@
  * A container runs the command before each start of its node. The command runs on the main thread,
  * and acts as follows:
  *
- *   the directory is a node's             nothing is done
- *   another node leads, and a majority    this one is seeded
- *   has the ledger
- *   ALL other nodes say that they are     a new ledger begins, if --new-until has not passed
- *   empty or were never in an election
- *   anything else                         it waits
+ *  - If the directory already holds a node's data, the command does nothing.
+ *  - If another node is the leader, and a majority of the nodes has the ledger, the command copies
+ *    the ledger from the running cluster (it *seeds* this node).
+ *  - If ALL other nodes say that they are empty or were never in an election, the command creates a
+ *    new ledger. It does so only before the time given with --new-until.
+ *  - Otherwise, the command waits.
  *
- * A new ledger is safe in the third case. This node may have lost a vote or an entry with its data,
- * but then the node that received the vote or sent the entry would report a term above 1. That is
- * why a node that does not answer never counts as empty. While this node waits, it answers
- * SEED_GONE on its peer port, so that the others can count it as empty.
+ * Creating a new ledger is safe even though this node may have lost its data. If this node had ever
+ * voted or stored an entry, the node that received the vote or sent the entry would report a Raft
+ * term above 1. That is why a node that does not answer never counts as empty. While the command
+ * waits, it answers other nodes with the code SEED_GONE on the peer port, so that they can count
+ * this node as empty.
  *
  * If all nodes lose their data, that looks like a first start. The deadline --new-until prevents a
  * new ledger in that case.

@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Parses and matches the lists of allowed models that apply to several keys, from
- * PROTO_LEVEL_ACCESS on. The functions are pure.
+ * Parses and matches the allowlists that restrict which models an API key may call. From the
+ * feature level PROTO_LEVEL_ACCESS on, a list can apply to several API keys at once. The functions
+ * are pure.
  *
- * An org has two lists: one that the operator sets, and one that the org sets itself. A team and a
- * member have one list each. A call must be allowed by each of these lists that applies to its API
- * key, and also by the key's own list.
+ * An org has two lists: one that the operator sets, and one that the org sets itself. Each team,
+ * each member (user) and each API key has one list. A call must be allowed by every list that
+ * applies to its API key.
  *
  * A list is a string of comma-separated entries. An empty list allows all models. An entry with a
- * `*` is a pattern, as in a budget (proto_model_matches). Any other entry is a whole name. A list
- * allows a call if it allows the name of the model, or the name of its price row (`model` and
- * `price` of a candidate in command.h).
+ * `*` is a wildcard pattern, matched as for budgets (proto_model_matches). Any other entry must
+ * equal the whole name.
+ *
+ * A call's model has two names: its own, and the name of its row in the price catalogue (`model`
+ * and `price` of a candidate in command.h). A list allows the call if it allows either name.
  */
 #ifndef HOLDFAST_PROTO_ACCESS_H
 #define HOLDFAST_PROTO_ACCESS_H
@@ -20,15 +23,17 @@ enum {
     PROTO_LIST_MAX = 2048, /* One list has at most this many bytes, including its commas. */
     PROTO_LIST_ENTRIES = 128,
     PROTO_LIST_PATTERNS = 16, /* At most this many entries of a list may be patterns. */
-    /* All lists of one key together fit into this many bytes, in the format of proto_lists_next. */
+    /* All lists that apply to one API key fit into this many bytes together, when encoded as
+     * described at proto_lists_next. */
     PROTO_LISTS_MAX = 10400,
 };
-/* This placeholder is reported as a key's only model if its lists have no model in common. An empty
- * list cannot express that, because it allows all models. */
+/* If no model is allowed by all lists of an API key, this placeholder is reported as the key's only
+ * allowed model. An empty list cannot express that, because it allows all models. */
 #define PROTO_NO_MODEL "(none)"
 
-/* These are the possible owners of a list, in the order in which their lists are checked. The
- * numbers are stored in the log, so never reuse one. A key's own list has no patterns. */
+/* A list's *owner* says what the list belongs to. The owners are given in the order in which their
+ * lists are checked. Their numbers are stored in the log, so never reuse one. An API key's own list
+ * has no patterns. */
 #define PROTO_LIST_OWNERS(X) X(1, key) X(2, member) X(3, team) X(4, org) X(5, operator)
 #define X(number, name) PROTO_LIST_##name = (number),
 enum proto_list_owner { PROTO_LIST_OWNERS(X) };
@@ -38,8 +43,8 @@ const char *proto_list_owner_name(unsigned owner);
 
 /* Moves the first entry of *list to *entry. Returns false if the list is empty. */
 bool proto_list_next(struct proto_str *list, struct proto_str *entry);
-/* Returns whether the list is within the limits above, and each entry has from 1 to PROTO_NAME_MAX
- * bytes. */
+/* Returns whether the list stays within PROTO_LIST_MAX, PROTO_LIST_ENTRIES and PROTO_LIST_PATTERNS,
+ * and each entry has from 1 to PROTO_NAME_MAX bytes. */
 bool proto_list_valid(struct proto_str list);
 /* Returns whether the list allows the model under either of its names. `price` is the name of the
  * model's price row, or is empty. An empty name matches no entry. */
@@ -57,8 +62,8 @@ unsigned proto_lists_refuse(struct proto_str lists, struct proto_str model, stru
 struct proto_lists_walk {
     struct proto_str lists, rest, list;
     unsigned owner;
-    /* This optional callback is asked about each name (not a pattern) that some list forbids. If it
-     * returns true, the name is yielded anyway. */
+    /* This optional callback is called for each entry that some list forbids, unless the entry is a
+     * pattern. If the callback returns true, proto_lists_common returns the entry anyway. */
     bool (*allows)(void *arg, struct proto_str name);
     void *arg;
 };

@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Writes the *heads* (proto/head.h): hourly Merkle roots over the ledger's decisions. They exist
- * from PROTO_LEVEL_BILLING on. They are derived from the log, and affect neither results nor the
- * hash chain.
+ * Writes the *heads* (proto/head.h), with which a customer can prove that the ledger made a charge.
+ * A head holds the root of a Merkle tree over about one hour of the ledger's decisions. Heads exist
+ * from the feature level PROTO_LEVEL_BILLING on. They are derived from the log, and affect neither
+ * the results of commands nor the log's hash chain.
  *
- *  - Each log entry with a batch of commands adds a leaf to the current tree. So does each
- *    timed-out hold that the entry charges or waives. Other entries add no leaf, because the chain
- *    hash of the next batch covers them.
- *  - A head is due one hour after the tree's first leaf. That deadline is on the ledger's clock, so
- *    cluster_set_time does not delay it.
- *  - The first batch at or after the deadline writes the head, and is the last entry that the head
- *    covers. The tree is then empty, and no head is due until the next batch. So an idle cluster
- *    writes nothing.
+ *  - Each log entry that contains commands adds a leaf to the current tree. So does each timed-out
+ *    hold that the entry charges or waives. An entry without commands adds no leaf, because the
+ *    chain hash of the next entry with commands covers it.
+ *  - A head is due one hour after the tree's first leaf. That deadline is on the ledger's clock,
+ *    which never goes back. So setting the time back with cluster_set_time does not delay the head.
+ *  - The first entry with commands at or after the deadline writes the head, and is the last entry
+ *    that the head covers. The tree is then empty, and no head is due until more commands arrive.
+ *    So an idle cluster writes nothing.
  */
 #ifndef HOLDFAST_LEDGER_CORE_HEAD_H
 #define HOLDFAST_LEDGER_CORE_HEAD_H
@@ -26,8 +27,9 @@ void core_head_add_ending(struct core_machine *m, const struct proto_uuid *org,
 /* Adds the leaf for the current log entry, and writes the head if it is due. Call it after the
  * entry has been added to the hash chain. */
 void core_head_add_entry(struct core_machine *m);
-/* Records that the courier (the edge's delivery service) has published all heads up to head
- * `number`. Does nothing if that head is already recorded as published, or does not exist. */
+/* Records that all heads up to head `number` have been published by the delivery service of an edge
+ * (a gateway process). Does nothing if that head is already recorded as published, or does not
+ * exist. */
 void core_head_posted(struct core_machine *m, uint32_t number);
 
 #endif

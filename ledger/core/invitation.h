@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads and updates the records of invitations (F34), for sign-in and for the outbox. The commands
- * are in invite.c. An invitation has these states:
+ * Reads and updates the records of invitations to join an org (F34). The sign-in commands use these
+ * functions, and so does the *outbox*, the ledger's queue of mails and alerts to deliver. The
+ * commands that manage invitations are in invite.c.
+ *
+ * An invitation is identified by its org and its `number`, and has these states:
  *
  *   invite_make --> pending --> accepted, revoked or replaced: stored, and final
  *                    |   ^ '--> expired: computed from the current time
@@ -23,8 +26,9 @@ unsigned core_invite_state(struct core_machine *m, const struct proto_uuid *org,
  * the invited person has signed in by SSO. */
 enum proto_code core_invite_refusal(struct core_machine *m, const struct proto_uuid *org,
                                     uint32_t number, bool by_sso);
-/* Records the delivery state of the invitation's mail (enum proto_mail_state). Any state but
- * `waiting` also clears the invitation's reference to its outbox item. */
+/* Records the delivery state of the invitation's mail (enum proto_mail_state). `note` says why the
+ * delivery failed, or is empty. Unless the state is `waiting`, the function also clears
+ * invite->item, which refers to the mail in the outbox. */
 void core_invite_note_mail(struct core_machine *m, struct core_invite *invite, unsigned state,
                            struct proto_str note);
 

@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Applies a log whose first N entries were written by the old release b675346. This state machine
- * cannot execute those entries. So `holdfast-ledger migrate` has appended a snapshot of the state
- * at entry N, and the state can still be rebuilt from the log alone:
+ * Lets the state machine apply a log that was begun by the old release (git commit b675346). The
+ * state machine cannot execute the N entries that the old release wrote. So the command
+ * `holdfast-ledger migrate` has appended a snapshot of the state after entry N. The snapshot
+ * consists of *records*: the key-value pairs that store orgs, budgets, holds and so on. The state
+ * can therefore still be rebuilt from the log alone:
  *
- *   1 .. N      are skipped; no chain hash is computed for them
- *   N + 1       is the migration's head, with the chain hash at N, and the digest of the records
- *   N + 2 ..    hold the records. The last one is the cluster's `group` record, which makes the
- *               state machine initialised
+ *  - Entries 1 to N are skipped. No chain hash (the running hash of the log) is computed for them.
+ *  - Entry N + 1 describes the snapshot, in a struct core_migration_head.
+ *  - The entries from N + 2 on hold the snapshot's records. The last record is the cluster-wide
+ *    record `group`. Once it is applied, the state machine counts as initialised.
  *
- * The appended entries are batches with the machine version CORE_MIGRATION_MACHINE. The header of
- * each holds N, and the chain hash and the clock at N. docs/log-format.md has the layout.
+ * The appended entries use the same framing as a batch of commands. In their proto_batch_header,
+ * `machine` is CORE_MIGRATION_MACHINE. That header also holds N, the chain hash after entry N, and
+ * the ledger's clock after entry N. docs/log-format.md has the layout.
  */
 #ifndef HOLDFAST_LEDGER_CORE_MIGRATION_H
 #define HOLDFAST_LEDGER_CORE_MIGRATION_H
@@ -18,7 +21,8 @@
 
 enum { CORE_MIGRATION_MACHINE = 0, CORE_MIGRATION_LAYOUT = 1 };
 
-/* This struct is the only item in log entry N + 1. */
+/* Describes the snapshot. This struct is the only item in log entry N + 1. `digest` is the hash of
+ * all records of the snapshot (see core_migration_digest). */
 struct core_migration_head {
     uint32_t layout; /* The format's version is CORE_MIGRATION_LAYOUT. */
     /* from_state is 1 if the migration began from a node's checkpoint, and did not replay the log
@@ -26,7 +30,7 @@ struct core_migration_head {
     uint32_t from_state;
     uint64_t records; /* This is the total count of records in the log entries from N + 2 on. */
     /* This is the UUID of the migrated cluster. If that cluster was restored from a backup, the
-     * UUID differs from the one in the log's genesis command. */
+     * UUID differs from the one in `genesis`, the command that first created the ledger. */
     struct proto_uuid cluster;
     struct proto_hash digest;
 };
@@ -49,10 +53,11 @@ const struct core_migration *core_machine_migration(const struct core_machine *m
  * is past entry `last`, or already knows of a migration. */
 bool core_machine_expect_migration(struct core_machine *m, uint64_t last, uint64_t id);
 
-/* Returns whether the payload is a migration's head (entry N + 1). If so, *out is set to the
- * initial migration record. */
+/* Returns whether a log entry's payload holds a valid struct core_migration_head, as entry N + 1
+ * does. If so, *out describes that migration, with no record applied yet. */
 bool core_migration_read(const void *payload, size_t n, struct core_migration *out);
-/* Adds one record from the entries after N + 1 to `digest`, which must start as all zeros. */
+/* Hashes `item`, one encoded record of the snapshot, into *digest. Set *digest to all zeros before
+ * the first record. */
 void core_migration_digest(struct proto_hash *digest, struct proto_str item);
 
 /* ---- for machine.c ---- */

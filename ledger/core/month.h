@@ -1,35 +1,40 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Keeps the totals of each billing month, for statements (F70). From PROTO_LEVEL_BILLING on, each
- * transfer counts for the month that contains its wall-clock time. No command's result depends on
- * this file.
+ * Keeps each org's totals for each billing month, from which its statements are made (F70). A
+ * *transfer* moves money between two accounts of the org (enum core_account). From the feature
+ * level PROTO_LEVEL_BILLING on, each transfer counts for the month that contains its wall-clock
+ * time. No command's result depends on this file.
  *
- * An org has at most one open month. A transfer outside that month first opens a new one, by adding
- * a `month` record with a snapshot of the account balances. So one record's closing balances are
- * the next record's opening balances, and a month without transfers has no record. After
- * cluster_set_time a month can have several records. The query adds them up.
+ * The *open month* is the month to which transfers are currently added; an org has at most one.
+ * Before a transfer outside that month, the ledger opens a new month: it adds a `month` record with
+ * a snapshot of the account balances. So one record's closing balances are the next record's
+ * opening balances, and a month without transfers has no record. If the operator sets the time back
+ * (cluster_set_time), a month can get several records. The query `month` adds them up.
  *
- * A billing month equals the org's monthly budget window, with two exceptions. The exceptions
- * ensure that months never overlap, and that no two months have the same name:
- *  - When the org's billing day or zone changes, the present month keeps its name and its start. It
- *    ends when the next month begins by the new calendar. If that time has passed, the month ends
- *    at the next midnight.
- *    An org that has no record yet simply follows the new calendar.
+ * A month's *name* is the count of months since January 1970. An org's *calendar* is its billing
+ * day and its time zone. A billing month covers the same period as the org's monthly budgets, with
+ * two exceptions. The exceptions ensure that months never overlap or share a name:
+ *  - When the calendar changes, the current month keeps its name and its start. It ends when the
+ *    next month begins by the new calendar. If that time has passed, the month ends at the next
+ *    midnight. An org that has no month record yet simply follows the new calendar.
  *  - A month begins no earlier than the end of the previous open month.
  *
- * The source and destination accounts of a transfer decide which total (proto/month.h) it counts
- * for:
+ * The table shows which transfers (source -> destination account) each total in proto/month.h sums.
+ * The account `funding` stands for money from outside, `promo` for promotional credit, and
+ * `writeoff` for losses that the operator bears. A kind is an enum core_transfer_kind.
  *
- *   payments      funding -> available, of any kind but chargeback and draw
+ *   payments      funding -> available, unless the kind is chargeback or draw
  *   grants        funding -> promo
- *   refunds       -> funding, of the kind refund
- *   chargebacks   -> funding, of any other kind but repay
- *   reversed      funding -> writeoff; funding -> available, of the kind chargeback
- *   written_off   writeoff -> funding, less funding -> writeoff: the operator's part of chargebacks
- *   spend, fee    -> usage, -> fees; but not from writeoff, because the org has not paid that
- *   given_back    usage, fees -> any other account: corrections, adjustments and rebates
+ *   refunds       any account -> funding, if the kind is refund
+ *   chargebacks   any account -> funding, unless the kind is refund or repay
+ *   reversed      funding -> writeoff; also funding -> available, if the kind is chargeback
+ *   written_off   writeoff -> funding, minus funding -> writeoff. This is the part of the
+ *                 chargebacks that the operator bears
+ *   spend         any account -> usage, except from writeoff, because the org has not paid that
+ *   fee           any account -> fees, except from writeoff
+ *   given_back    usage or fees -> any other account (corrections, adjustments and rebates)
  *
- * A month is `booked` if all its transfers were counted: it began at PROTO_LEVEL_BILLING or later,
- * or the org was made at that level.
+ * A month is reported as `booked` if all its transfers were counted. That is the case if the
+ * cluster had reached PROTO_LEVEL_BILLING when the month began, or when the org was created.
  */
 #ifndef HOLDFAST_LEDGER_CORE_MONTH_H
 #define HOLDFAST_LEDGER_CORE_MONTH_H
@@ -59,8 +64,9 @@ void core_month_count(struct core_machine *m, const struct proto_uuid *org_id,
                       const struct core_org *org, enum core_account from, enum core_account to,
                       int64_t amount, enum core_transfer_kind kind);
 
-/* Opens the current month by the old calendar, if the org has any month record and that month is
- * not open yet. Call it before changing the org's settings. */
+/* Opens the current month while the org still has its old billing day and time zone. Does nothing
+ * if that month is already open, or if the org has no month record. Call it before changing the
+ * org's settings. */
 void core_month_before_calendar(struct core_machine *m, const struct proto_uuid *org_id,
                                 struct core_org *org);
 /* Moves the end of the open month to fit a new billing day or time zone. Call it after changing the

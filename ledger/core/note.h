@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Stores notes: another gateway's metadata about a key, team, customer or budget template (see
- * proto/note.h). The table `note` holds the notes by number, and the table `note_id` maps each
- * external id to that number. For customers and templates, the entry with the empty id holds the
- * count of notes.
+ * Stores *notes* (proto/note.h). A note keeps the metadata that another gateway, such as LiteLLM,
+ * has about an API key, a team, a customer or a budget template. The note's `kind` says which of
+ * these four it describes. Its *external id* is the id that the other gateway uses.
+ *
+ * The table `note` holds the notes by kind and number. The note of an API key or team has the
+ * number of that key or team. The notes of customers and of templates are each numbered from 1.
+ *
+ * The table `note_id` maps each external id to the note's number. For customers and templates, that
+ * table also stores the count of notes, under the empty id.
  */
 #ifndef HOLDFAST_LEDGER_CORE_NOTE_H
 #define HOLDFAST_LEDGER_CORE_NOTE_H
@@ -17,7 +22,7 @@ uint32_t core_note_number(struct core_machine *m, const struct proto_uuid *org, 
                           struct proto_str id);
 /* Returns how many notes of this kind the org has. The kind must be customer or budget template. */
 uint32_t core_note_count(struct core_machine *m, const struct proto_uuid *org, uint8_t kind);
-/* Deletes the note of a key or team, if it has one. */
+/* Deletes the note of the API key or team with this number. Does nothing if there is no note. */
 void core_note_drop(struct core_machine *m, const struct proto_uuid *org, uint8_t kind,
                     uint32_t number);
 

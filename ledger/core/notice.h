@@ -1,10 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Queues *notices*: mails that warn a user of the date on which their personal keys and admin
- * tokens will stop working (standing.h).
+ * Queues *notices*: mails that warn a user of the date on which their personal API keys and admin
+ * tokens will stop working unless they sign in (standing.h).
  *
- * Whenever a courier that can send these mails leases the outbox, the ledger checks the next few
- * users of the cluster. So API calls do no work for notices, and a cluster without mail queues
- * none. The user's record stores the announced date, so each date is announced once.
+ * Notices wait in the *outbox*, the ledger's queue of messages to deliver. A *courier* is a service
+ * in a gateway process that delivers these messages. It regularly asks the ledger for a lease on
+ * the outbox. If the courier can send notices, each granted lease also runs core_notice_search,
+ * which checks some of the cluster's users for an approaching stop date. Successive searches cycle
+ * through all users.
+ *
+ * So API calls do no work for notices, and a cluster that cannot send mail queues no notices. The
+ * user's record stores the announced date, so each date is announced once.
  */
 #ifndef HOLDFAST_LEDGER_CORE_NOTICE_H
 #define HOLDFAST_LEDGER_CORE_NOTICE_H
@@ -13,7 +18,8 @@
 #include "proto/bounds.h"
 
 enum {
-    CORE_NOTICE_STEPS = 1024, /* One search stops after reading this many records. */
+    /* One call of core_notice_search stops after reading this many user and token records. */
+    CORE_NOTICE_STEPS = 1024,
     /* No notice is queued while the org's outbox holds this many items. The rest of the outbox is
      * reserved for alerts. */
     CORE_NOTICE_ITEMS_MAX = CORE_ITEMS_MAX / 2,
@@ -30,11 +36,13 @@ struct core_notice {
 struct core_notice core_notice_of_item(struct core_machine *m, const struct proto_uuid *org,
                                        const struct core_outbox_item *item);
 
-/* This callback adds a notice to the outbox. It returns false if the outbox is full. */
+/* This callback adds a notice for `user` to the outbox. `serial` is the notice's sequence number
+ * among that user's notices. The callback returns false if the outbox is full. */
 typedef bool core_notice_add(struct core_machine *m, const struct proto_uuid *org_id,
                              struct core_org *org, uint32_t user, uint32_t serial);
-/* Looks for users who need a notice, and calls `add` for each. It resumes where the previous search
- * stopped, and goes no further than the last user of the last org. */
+/* Looks for users who need a notice, and calls `add` for each. The search resumes where the
+ * previous one stopped. It stops after CORE_NOTICE_STEPS records, or after the last user of the
+ * last org. In the second case, the next search begins again with the first org. */
 void core_notice_search(struct core_machine *m, core_notice_add *add);
 
 #endif

@@ -1,36 +1,45 @@
 /* SPDX-License-Identifier: Apache-2.0
- * These are the ledger's rules for payments (F41). Each payment record stands for one Stripe
- * PaymentIntent. An edge processes a payment in attempts called *tries* (see proto/billing.h).
+ * These are the ledger's rules for the payments with which an org adds money to its balance (F41).
+ * Each payment record stands for one Stripe PaymentIntent. A user starts a payment with the command
+ * payment_start, or auto-topup (topup.h) starts one when the balance is low.
  *
- *   payment_start, auto-topup --> open --paid--> paid     credited once, whichever state it had
- *                                  |---cancelled--> cancelled; failed, if its card has not worked
- *                                  '---paid, but another amount or currency--> failed; not credited
+ * An *edge* (a gateway process) processes the payment at Stripe, in attempts called *tries*. The
+ * edge sends the ledger *reports* with an outcome, such as `paid` (see proto/billing.h).
  *
- * payment_try leases a due payment to one edge for PROTO_TRY_S. Only the latest try may send
- * reports. Any report but `noted` ends the try. The next try is then due:
+ * A payment begins in the state `open`. Reports change the state as follows:
+ *  - The report `paid` leads from any state to `paid`, and the money is credited once. But if the
+ *    amount or the currency is wrong, nothing is credited, and an open payment becomes `failed`.
+ *  - The report `cancelled` leads from `open` to `cancelled`, or to `failed` if the card has not
+ *    worked.
  *
- *   at once          if a Stripe event or a change arrived during the try, or if this report makes
- *                    the ledger give the payment up
- *   after the pause  if the card was declined. The pauses are 1, 6 and 24 hours. The fourth decline
- *                    is like `rejected`: the payment is given up, and auto-topup has failed. A
- *                    charge is counted only once
- *   in PROTO_TRY_S   if the report is `waiting`, or a decline that is not counted; not before a
- *                    pause ends
- *   never            if the payment has ended. A Stripe event makes it due again, in any state
+ * The command payment_try starts a try: it leases a due payment to one edge for PROTO_TRY_S
+ * seconds. Only the latest try may send reports. Each report ends the try, except `noted`, which
+ * only stores Stripe's ids. The next try is then due:
+ *  - At once, if a Stripe event arrived or the payment was changed during the try. Also at once, if
+ *    the report makes the ledger give the payment up, so that an edge must cancel it.
+ *  - After a pause, if the card was declined. The first three declines cause pauses of 1, 6 and 24
+ *    hours. After a fourth decline, or the report `rejected`, the ledger gives the payment up, and
+ *    auto-topup enters the state `failed`. Each Stripe charge counts as at most one decline.
+ *  - In PROTO_TRY_S seconds, after the report `waiting` or a decline that was not counted. If an
+ *    earlier pause lasts longer, the try waits for the end of that pause.
+ *  - Never, if the payment has ended. But a Stripe event makes a payment due again, in any state.
  *
- * The money is credited with the PaymentIntent's id as the deposit's reference. If a `deposit`
+ * The money is credited as a deposit whose reference is the PaymentIntent's id. If a `deposit`
  * command has already used that reference, the payment becomes paid without a second credit. A
  * payment keeps its first Stripe session and PaymentIntent, and never shares them with another
- * payment. If a report names a Stripe customer other than the org's stored one, Stripe has lost the
- * stored customer. The org then gets the new customer, and has no saved card.
+ * payment. If a report names a Stripe customer other than the org's stored one, the ledger assumes
+ * that Stripe has lost the stored customer. It stores the new customer, and forgets the saved card.
  *
- * The report of a paid payment includes the total that was refunded or disputed, which is capped at
- * the payment's amount. The ledger books the difference from the previous total. An increase is
- * booked like `chargeback`, so it takes at most the org's deposits. It also halts auto-topup, and
- * ends the plan that the payment bought. A decrease first undoes the write-off, and then refills
- * `available`. The payment records only what was actually booked.
+ * The report `paid` includes the total that was refunded or disputed so far. The ledger caps that
+ * total at the payment's amount, and compares it with the total in the payment's record:
+ *  - If the total has risen, the ledger takes the difference from the org, as the command
+ *    `chargeback` does, but never more than the org has deposited. The ledger also halts
+ *    auto-topup, and ends the plan (plan.h) that the payment bought.
+ *  - If the total has fallen, the difference first repays what the operator had to write off for
+ *    this payment. The rest returns to the org's account `available`.
+ * The total in the record changes only by the amount that was actually moved.
  *
- * A restored cluster starts and tries no payment until outbox_resume.
+ * After a restore from a backup, no payment is started or tried until the command outbox_resume.
  */
 #ifndef HOLDFAST_LEDGER_CORE_PAYMENT_H
 #define HOLDFAST_LEDGER_CORE_PAYMENT_H

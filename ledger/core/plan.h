@@ -1,23 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A plan (F42) is a named set of four terms: a fee and three rate limits. When an org takes a plan,
- * these terms are copied into the org, where the operator can still change them. A plan controls
- * nothing else.
+ * A *plan* (F42) is a pricing tier that the operator offers to orgs. It has a name and four
+ * *terms*: a fee rate and three rate limits. When an org gets a plan, these terms are copied into
+ * the org's settings, where the operator can still change them. A plan controls nothing else.
  *
- * A plan never changes; it can only be retired. Plans that are not retired have unique names. The
- * default plan is the last one that was created as a default, unless it is retired. The default
- * plan cannot be bought.
+ * A plan never changes; it can only be retired (withdrawn from the offer). Plans that are not
+ * retired have unique names. The *default plan* is the newest plan that was created as a default.
+ * If that plan is retired, there is no default plan. The default plan cannot be bought.
  *
- *   a new org          takes the default. Terms given in org_create override the plan's
- *   signing up         also grants the default's sign-up credit, once for each address
- *   a payment          buys the plan that it names, for that plan's `days` from now. If the org
- *                      already has that plan, its end date moves by these days; without an end
- *                      date, nothing changes. A payment that names no plan also extends the org's
- *                      plan, if that has an end date, is still for sale, and costs no more than the
- *                      amount paid
- *   a plan ends        at the org's first authenticated command from the end date on; by
- *                      plan_cancel; or when a payment that bought or extended it is refunded or
- *                      disputed. The org then takes the default plan or, if there is none, the
- *                      terms that it had before the plan
+ * An org gets a plan in these ways:
+ *  - A new org gets the default plan. Terms given in the command org_create override the plan's.
+ *  - An org that a user creates by signing up also gets the default plan's sign-up credit. Each
+ *    e-mail address gets that credit only once.
+ *  - A payment that names a plan buys it for the plan's `days`, counted from now. If the org
+ *    already has that plan, the end date moves by that many days. If the org has that plan without
+ *    an end date, nothing changes.
+ *  - A payment that names no plan extends the org's current plan, if that plan has an end date, is
+ *    still for sale, and costs no more than the amount paid.
+ *
+ * An org's plan ends in these cases:
+ *  - The org sends its first authenticated command on or after the end date.
+ *  - The command plan_cancel cancels the plan.
+ *  - A payment that bought or extended the plan is refunded or disputed.
+ * The org then gets the default plan or, if there is none, the terms that it had before the plan.
  */
 #ifndef HOLDFAST_LEDGER_CORE_PLAN_H
 #define HOLDFAST_LEDGER_CORE_PLAN_H
@@ -40,7 +44,8 @@ static inline bool core_plan_is_over(const struct core_machine *m, const struct 
     return org->plan_until_us != 0 && core_now_us(m) >= org->plan_until_us;
 }
 
-/* Ends the plan of x->org. The org gets the default plan, or else its earlier terms. */
+/* Ends the plan of x->org. The org gets the default plan. If there is no default plan, the org gets
+ * back the terms that it had before it had a plan. */
 void core_plan_end(struct core_machine *m, const struct core_command *x);
 /* Works like core_plan_end, and also writes a separate audit record. Use it when the plan ends as a
  * side effect of command x. */

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Computes the cost of used units (such as tokens) at the prices that a hold was reserved with. The
- * commands settle and batch_settle use it. The functions are inline because they are on the hot
- * path.
+ * Computes the cost of the units (such as tokens) that a call has used. The prices come from the
+ * version of the price catalogue that applied when the call's hold was reserved. The commands
+ * settle and batch_settle use these functions, which are inline because they are on the hot path.
+ *
+ * The catalogue has a row of prices for each model. An *option* is a suffix to the model's name,
+ * such as "@us". It selects the row of a variant that the provider bills differently.
  */
 #ifndef HOLDFAST_LEDGER_CORE_PRICING_H
 #define HOLDFAST_LEDGER_CORE_PRICING_H
@@ -17,8 +20,8 @@ struct core_priced {
     uint32_t n, factor_ppm;
     unsigned class;
     struct proto_str option;
-    /* This input size selects the price tier. If it is negative, the sum of the input units is
-     * used. */
+    /* Some prices depend on the size of a request's input. `input` is the size that selects the
+     * price tier. If it is negative, the sum of the input counts in `units` is used. */
     int64_t input;
 };
 
@@ -54,8 +57,9 @@ static inline const struct core_price *core_option_of(struct core_machine *m,
     return row != 0 ? core_price_get(m, h->price_version, row) : NULL;
 }
 
-/* Computes the cost of `what` into *cost, and returns false on overflow. The hold must have a price
- * row. Sets *by_option if the row for what->option was used instead of the model's own. */
+/* Computes the cost of `what` into *cost, and returns false on overflow. Hold h must refer to a row
+ * of the catalogue. Sets *by_option to true if the row for what->option was used instead of the
+ * model's own row. */
 static inline bool core_units_cost(struct core_machine *m, const struct core_hold *h,
                                    const struct core_priced *what, int64_t *cost, bool *by_option)
 {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Defines the stored records of providers' batch jobs. record.h includes this file, and explains
- * how records are laid out.
+ * Defines the ledger's stored records for *batches*. A batch is a set of requests that an LLM
+ * provider processes asynchronously. One hold reserves the money for the whole batch, and a gateway
+ * polls the provider until the batch ends. record.h includes this file, and explains how records
+ * are laid out.
  */
 #ifndef HOLDFAST_LEDGER_CORE_RECORD_BATCH_H
 #define HOLDFAST_LEDGER_CORE_RECORD_BATCH_H
@@ -20,23 +22,25 @@ struct core_batch {
     uint64_t marks;
     uint32_t key, lines, factor_ppm;
     uint8_t state, guessed;
-    /* `personal` says that the batch's ids are signed for the member who owns the API key, not for
-     * the whole org. `gone` says that the provider has deleted the batch. Both flags are used from
-     * PROTO_LEVEL_OWN_BATCHES on. */
+    /* Clients get signed ids for a batch. If `personal` is set, these ids are signed for the user
+     * who owns the API key, not for the whole org.
+     * If `gone` is set, the provider has deleted the batch.
+     * Both flags are used from the feature level PROTO_LEVEL_OWN_BATCHES on. */
     uint8_t personal, gone;
     struct core_text provider, api, model, file, id;
 };
 
-/* This index record points to a batch. It is kept small, because a restart reads all of these
- * records. Its lookup key has one of three forms:
- *   'h', org, hold       finds the batch of a hold, and stores when it is polled next
- *   'i', provider's id   finds a batch by the id that the provider gave it
- *   'n', org             stores in `batch` the org's highest batch number */
+/* This index record holds an org and the number of one of its batches. It is kept small, because a
+ * restart reads all of these records. The first letter of the lookup key gives the purpose:
+ *  - 'h', followed by an org and a hold, finds the batch of that hold and its next polling time.
+ *  - 'i', followed by the id that a provider gave to a batch, finds that batch.
+ *  - 'n', followed by an org, finds the highest batch number that the org has used. */
 struct core_batch_ref {
     struct proto_uuid org;
     int64_t keep_until_us; /* This record expires at the same time as its batch. */
-    /* The batch is polled next at this time on the ledger's clock. The value is INT64_MAX for a
-     * lost batch. It is 0 for an ended batch, and in the 'i' and 'n' records. */
+    /* The batch is polled next at this time on the ledger's clock. The value is INT64_MAX if the
+     * batch is `lost`: nobody can tell whether the provider has created it. The value is 0 for an
+     * ended batch, and in the 'i' and 'n' records. */
     int64_t due_us;
     uint32_t batch, org_number;
 };
@@ -49,19 +53,29 @@ struct core_batch_quota {
     uint8_t pad[3];
 };
 
-/* This record is a quota counter that expires at keep_until_us on the ledger's clock. Its lookup
- * key consists of the org, a letter and a number:
- *   'u', an upload's name     counts the bytes of that upload
- *   'h', an hour since 1970   counts the bytes of all uploads that expire in that hour
- *   'd', a day since 1970     counts the bytes of all uploads that expire on that day
- *   'k', 'm' or 'o', number   limits the request rate of a key, a member or the org (number 0). It
- *                             counts no bytes; the full allowance is back at keep_until_us */
+/* This record tracks the use of one of two quotas: uploaded bytes, or requests per minute. It
+ * expires at keep_until_us on the ledger's clock. It is looked up by the org, a letter and an
+ * integer.
+ *
+ * With these letters, `bytes` counts uploaded bytes:
+ *   'u'   of one upload. The integer is the upload's id (`name` in the command batch_store).
+ *   'h'   of all uploads that expire in one hour. The integer is that hour, counted from 1970.
+ *   'd'   of all uploads that expire on one day. The integer is that day, counted from 1970.
+ *
+ * With these letters, `bytes` is 0, and the record limits the request rate:
+ *   'k'   of one API key. The integer is the API key's number.
+ *   'm'   of one member of the org. The integer is the member's user number.
+ *   'o'   of the whole org. The integer is 0.
+ *
+ * If R requests per minute are allowed, each request adds 1/R minute to keep_until_us, starting no
+ * earlier than now. A request is refused if it would move keep_until_us more than a minute into the
+ * future. So the full allowance is available again at keep_until_us. */
 struct core_batch_count {
     int64_t keep_until_us, bytes;
 };
 
-/* The provider's description of a batch (see batch_keep) is stored in pieces of this size. The
- * first piece that is not full ends the description. */
+/* The command batch_keep caches the provider's description of a finished batch. The description is
+ * stored in pieces of this many bytes. The first piece that is not full is the last one. */
 enum { CORE_BATCH_PIECE_BYTES = 1012 };
 struct core_batch_piece {
     int64_t keep_until_us; /* The piece expires at this time on the ledger's clock. */

@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Defines the stored records of payments, auto-topup and plans. record.h includes this file, and
- * explains how records are laid out.
+ * Defines the ledger's stored records for three features:
+ *  - *Payments* add money to an org's balance through Stripe (payment.h). An *edge* (a gateway
+ *    process) carries out each payment, in one or more attempts.
+ *  - *Auto-topup* starts a payment automatically when the balance is low (topup.h).
+ *  - *Plans* are pricing tiers, which set an org's fee rate and rate limits (plan.h).
+ *
+ * record.h includes this file, and explains how records are laid out.
  */
 #ifndef HOLDFAST_LEDGER_CORE_RECORD_BILLING_H
 #define HOLDFAST_LEDGER_CORE_RECORD_BILLING_H
@@ -16,7 +21,8 @@ struct core_text {
 /* Identifies the sender of a command, so that the audit trail can attribute later effects to that
  * sender. */
 struct core_actor {
-    uint32_t user; /* The user's number is 0 if the sender was not a user. */
+    /* This is the sender's user number, or 0 if the sender was not a user. */
+    uint32_t user;
     uint8_t role, ip_n;
     uint8_t pad[2];
     uint8_t ip[PROTO_IP_MAX];
@@ -36,8 +42,8 @@ struct core_plan {
     struct core_text name;
 };
 
-/* Records an org's earlier fee rate. It applied until command number `ordinal` of log entry
- * `index`. */
+/* Records a fee rate that an org had earlier. The rate applied until the command at position
+ * `ordinal` in log entry `index`. */
 struct core_fee {
     uint64_t index;
     uint32_t ordinal, fee_ppm;
@@ -45,8 +51,8 @@ struct core_fee {
 
 struct core_billing {
     int64_t threshold, amount, cap; /* The command topup_set gives these auto-topup settings. */
-    /* Auto-topup has paid `topped_up` in the billing month that ends at month_until_us, on the
-     * ledger's clock. */
+    /* `topped_up` is the sum of the automatic payments in one billing month. That month ends at
+     * month_until_us, on the ledger's clock. */
     int64_t topped_up, month_until_us;
     /* This is when the latest automatic payment ended, on the ledger's clock. Payments that no edge
      * attempted are ignored. */
@@ -56,8 +62,8 @@ struct core_billing {
     /* `payments` is the sequence number of the org's latest core_payment record. `fees` is the
      * sequence number of its latest core_fee record. */
     uint32_t payments, fees;
-    /* The org started `started_today` manual payments on the day `started_day`, counted from
-     * 1970. */
+    /* `started_today` counts the payments that the org's users started on one day. `started_day` is
+     * that day, counted from 1970. */
     uint32_t started_today, started_day;
     uint32_t plan;        /* This is the number of the org's plan, or 0 if it has none. */
     uint32_t plan_serial; /* This number is incremented whenever the org takes a plan. */
@@ -76,8 +82,9 @@ struct core_payment {
     int64_t rest_until_us;
     struct core_actor by;
     uint32_t turn; /* This is the sequence number of the latest attempt to process the payment. */
-    /* `plan` is the plan that the payment buys. plan_serial is copied from core_billing when the
-     * payment succeeds. */
+    /* `plan` is the number of the plan that the payment buys. plan_serial is copied from
+     * core_billing when the payment succeeds. A refund ends the org's plan only if the two serials
+     * still match. */
     uint32_t plan, plan_serial;
     uint16_t receipt_n;
     uint8_t state; /* The state is an enum proto_payment_state. */

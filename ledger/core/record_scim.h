@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Defines the stored records of SCIM provisioning (scim_entry.h). record.h explains how records are
- * laid out.
+ * Defines the stored records of SCIM, the protocol by which an org's identity provider creates and
+ * deactivates users (scim_entry.h). struct core_scim describes one org, and struct core_scim_entry
+ * describes one person. record.h explains how records are laid out.
  */
 #ifndef HOLDFAST_LEDGER_CORE_RECORD_SCIM_H
 #define HOLDFAST_LEDGER_CORE_RECORD_SCIM_H
@@ -8,8 +9,9 @@
 #include "proto/bounds.h"
 
 struct core_scim {
-    /* These two arrays hold the org's latest SCIM tokens: token[i] is valid until until_us[i] on
-     * the ledger's clock. A slot that was never used has the time 0. */
+    /* These two arrays describe the org's latest SCIM tokens, with which the identity provider
+     * authenticates. token[i] is a token's number, and until_us[i] is its expiry on the ledger's
+     * clock. until_us[i] is 0 if slot i was never used. */
     int64_t until_us[CORE_SCIM_TOKENS_MAX];
     uint32_t token[CORE_SCIM_TOKENS_MAX];
     uint32_t entries;
@@ -20,15 +22,18 @@ struct core_scim {
 enum { CORE_SCIM_IDS = 3 };
 struct core_scim_entry {
     int64_t created_us, changed_us;
-    /* These are the hashes user_name, external_id and email from the command scim_put, in that
-     * order. */
+    /* These are the hashes of the person's user name, external id and e-mail address, in that
+     * order. They come from the command scim_put. */
     struct proto_hash id[CORE_SCIM_IDS];
     uint16_t profile_n;
     uint8_t active; /* The identity provider last reported the person as active. */
-    /* The member was removed in Holdfast after the identity provider last set `active`. */
+    /* This flag is set if the person was removed from the org in Holdfast itself, after the
+     * identity provider last set `active`. */
     uint8_t removed;
-    /* role, no_rule and identity are saved from the user's record at deactivation, and are restored
-     * at reactivation. role is 0 if the person was not a member. */
+    /* The fields `role`, `no_rule` and `identity` are copied from struct core_user when SCIM
+     * deactivates the person, and are copied back at reactivation. `role` is 0 if the person was
+     * not a member of the org. `no_rule` says that no SSO rule gave the person a role at the last
+     * sign-in. */
     uint8_t role, no_rule;
     uint8_t pad[2];
     struct proto_hash identity;

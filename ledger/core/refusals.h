@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Counts how often each org's credentials got FORBIDDEN (F36), either for a missing right or for
- * trying to access another org. The counts are kept in memory only, outside the replicated state
- * and the hash chain. Only the query `refusals` reads them.
+ * Counts, for each org, how many requests with its credentials were refused with the error
+ * FORBIDDEN (F36). Such a request either lacked a permission or tried to access another org. The
+ * counts are kept in memory only, outside the replicated state and the log's hash chain. Only the
+ * query `refusals` reads them.
  *
  * The counts differ between nodes. Every node counts the refused commands in the log that it
  * applies. Only the leader counts refused queries, and commands that it refuses without logging
@@ -15,12 +16,13 @@
 enum {
     /* Counts are kept for the current hour and for this many hours before it. */
     CORE_REFUSAL_HOURS = 24,
-    /* The table holds this many orgs. When there is no room, an org with few refusals is
-     * evicted. */
+    /* Counts are kept for at most this many orgs. When there is no room for another org, an org
+     * with few refusals is evicted. */
     CORE_REFUSAL_ORGS = 4096,
 };
 
-/* Counts one FORBIDDEN answer to `who`. other_org says that the request named another org. */
+/* Counts one refused request for the org of its sender `who`. other_org says that the request named
+ * another org. */
 void core_refusals_note(struct core_machine *m, const struct core_authority *who, bool other_org);
 static inline bool core_is_other_org(const struct core_authority *who,
                                      const struct proto_uuid *named)

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Looks up and updates the records of SCIM provisioning. The commands are in scim.c.
+ * Looks up and updates the records of SCIM, the protocol by which an org's identity provider
+ * creates (provisions) and deactivates users. The identity provider authenticates with a *SCIM
+ * token*. The commands are in scim.c.
  *
  * An *entry* holds what the identity provider has sent about one person, and is stored under that
- * user's number. A person who is deactivated, or provisioned but not yet signed in, is a user
- * without a role, like a removed member. Such a person has no access, and the e-mail address may
- * still join another org.
+ * person's user number. A person who is deactivated, or who has not yet signed in, is stored as a
+ * user without a role, just like a removed member. Such a person has no access, and may still join
+ * another org with the same e-mail address.
  */
 #ifndef HOLDFAST_LEDGER_CORE_SCIM_ENTRY_H
 #define HOLDFAST_LEDGER_CORE_SCIM_ENTRY_H
@@ -23,36 +25,39 @@ void core_scim_token_end(struct core_machine *m, const struct proto_uuid *org, u
 /* Returns the user's SCIM entry, or NULL if the user has none. */
 struct core_scim_entry *core_scim_entry(struct core_machine *m, const struct proto_uuid *org,
                                         uint32_t user);
-/* Looks up a user by the hash of a userName, externalId or email, and returns the user's number. If
- * several users were given that value, only the latest one counts. Returns 0 if no user was given
- * the value, or if the latest one no longer has it. */
+/* Looks up a user by `id`, the hash of a SCIM userName, externalId or e-mail address, and returns
+ * the user's number. Only the user who was given that value most recently can be found. Returns 0
+ * if that user no longer has the value, or if no user ever had it. */
 uint32_t core_scim_find(struct core_machine *m, const struct proto_uuid *org,
                         const struct proto_hash *id);
 void core_scim_set_ids(struct core_machine *m, const struct proto_uuid *org, uint32_t user,
                        struct core_scim_entry *e, const struct proto_hash id[CORE_SCIM_IDS]);
-/* Records that the user was removed in Holdfast. The entry then neither allows nor prevents
- * joining, until the identity provider deactivates or reactivates the person. If `drop` is set, the
- * entry is deleted. */
+/* Records that the user was removed from the org in Holdfast itself, not through SCIM. The user's
+ * entry then has no effect on whether the person may rejoin, until the identity provider
+ * deactivates or reactivates the person. If `drop` is set, the entry is deleted. */
 void core_scim_remove(struct core_machine *m, const struct proto_uuid *org, uint32_t user,
                       bool drop);
 
-/* Returns the number of the user whose SCIM entry applies to the e-mail address `person`, or 0 if
- * there is none. It first tries the user whom the org has registered under that address, and then
- * the user whose SCIM entry has the address as its work email. */
+/* Returns the number of the user whose SCIM entry applies to an e-mail address, or 0 if there is
+ * none. `person` is the hash of the address. The function first tries the user whom the org has
+ * registered under that address, and then the user whose SCIM entry has it as the work address. */
 uint32_t core_scim_user_of(struct core_machine *m, const struct proto_uuid *org,
                            const struct proto_hash *person);
-/* Returns whether the entry keeps its person from joining, because SCIM has deactivated them. e may
- * be NULL. */
+/* Returns true if the person with entry e must not join the org, because SCIM has deactivated them.
+ * Returns false if e is NULL. */
 static inline bool core_scim_bars(const struct core_scim_entry *e)
 {
     return e && !e->active && !e->removed;
 }
 bool core_scim_bars_address(struct core_machine *m, const struct proto_uuid *org,
                             const struct proto_hash *person);
-/* Returns until when, on the ledger's clock, SCIM manages user u. The result is 0 if SCIM does not
- * manage the user, and INT64_MAX if no end is known. If the org was without a SCIM token for
- * PROTO_NOTICE_DAYS or longer, a new token alone does not re-enable the user's stopped API keys.
- * The user must first sign in, or SCIM must report the user as active again. */
+/* Returns until when, on the ledger's clock, SCIM manages user u. A managed user's API keys keep
+ * working without regular sign-ins (standing.h). The result is 0 if SCIM does not manage the user,
+ * and INT64_MAX if no end is known. `people` holds the settings of the user's org.
+ *
+ * If the org was without a SCIM token for PROTO_NOTICE_DAYS or longer, a new token alone does not
+ * make the user managed again, so API keys that have stopped working stay stopped. The user must
+ * first sign in, or SCIM must report the user as active again. */
 static inline int64_t core_scim_manages_until(const struct core_people *people,
                                               const struct core_user *u)
 {

@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Creates users' sessions and sign-in links (login.h). The caller must have checked that `secret`
- * is not in use.
+ * Creates users' sessions and sign-in links (login.h). In both functions, `secret` is the hash by
+ * which the ledger will recognise the new session or link. The caller must have checked that this
+ * hash is not already in use.
  */
 #ifndef HOLDFAST_LEDGER_CORE_SESSION_H
 #define HOLDFAST_LEDGER_CORE_SESSION_H
 
 #include "ledger/core/handler.h"
 
-/* Starts a session for a user of x->org, and answers command x with the user's number. The audit
- * trail names that user as the sender. `method` is an enum proto_sign_in. */
+/* Starts a session for user u of x->org, and makes the user's `number` the result of command x. The
+ * audit trail names that user as the command's sender. `method` says how the user signed in (enum
+ * proto_sign_in). */
 void core_session_of_user(struct core_machine *m, struct core_command *x, uint32_t number,
                           struct core_user *u, unsigned method, const struct proto_hash *secret);
 /* Creates a sign-in link for the user. `method` is PROTO_SIGN_IN_mail or PROTO_SIGN_IN_operator.

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Keeps the cluster-wide record about users: which vault key is in use, and how many orgs have
- * signed up today.
+ * Keeps the *site* record: the data about users that belongs to the whole cluster, not to one org.
+ * The record says which vault key is in use, and how many orgs have signed up today.
  *
- * The vault key encrypts e-mail addresses and derives their ids. With two vault keys, one person
- * would have two ids and could join two orgs. So each command with an address carries a proof of
- * its vault key, and the ledger stores the first proof. The first proof must come from the operator
- * or a service, or else one tenant could lock out all others.
+ * The *vault key* is a secret that the gateways and the operator have, but the ledger does not. It
+ * encrypts e-mail addresses, and derives an id from each address. With two vault keys, one person
+ * would have two ids and could join two orgs. So each command with an address carries a *proof*: a
+ * hash that identifies the vault key. The ledger registers the first proof, and refuses any other.
+ * The first proof must come from the operator or from a service, such as a gateway. Otherwise one
+ * org could register a wrong key and lock out all other orgs.
  */
 #ifndef HOLDFAST_LEDGER_CORE_SITE_H
 #define HOLDFAST_LEDGER_CORE_SITE_H
@@ -15,18 +17,21 @@
 /* Returns the cluster-wide record, or NULL if no vault key is registered yet. In that case there
  * are no users. */
 struct core_site *core_site_get(struct core_machine *m);
-/* Checks the proof of the vault key in command x, without changing any record. If the proof is not
- * acceptable, it answers x with an error and returns false. */
+/* Returns true if `vault`, the proof in command x, is the registered one. If no proof is registered
+ * yet, returns true if x comes from the operator or a service. In all other cases, answers x with
+ * an error and returns false. No record is changed. */
 bool core_site_accepts(struct core_machine *m, struct core_command *x,
                        const struct proto_hash *vault);
-/* Registers the vault key, unless one is registered already. Call it after core_site_accepts, when
- * a command stores data that this key has encrypted. */
+/* Registers the proof `vault`, unless a proof is registered already. Call it after
+ * core_site_accepts, when a command stores data that was encrypted with the vault key. */
 void core_site_note(struct core_machine *m, const struct proto_hash *vault);
 
 uint32_t core_site_sign_ups(struct core_machine *m);
 void core_site_count_sign_up(struct core_machine *m);
 
-/* Records the current time as the moment at which the cluster reached PROTO_LEVEL_LEAVERS. */
+/* Records that the cluster has just reached the feature level PROTO_LEVEL_LEAVERS. That level adds
+ * rules that disable the credentials of inactive users, and their grace period starts now
+ * (standing.h). */
 void core_site_raise(struct core_machine *m);
 /* Returns when the cluster reached PROTO_LEVEL_LEAVERS, on the ledger's clock. Returns 0 if no user
  * existed before that. */

@@ -1,21 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Computes a user's *standing*: whether the user's personal keys work, and when they will stop
- * working. From PROTO_LEVEL_LEAVERS on, the admin tokens and invitations that the user has created
- * stop with the keys. core_user_standing checks all causes.
+ * Computes a user's *standing*: whether the user's personal API keys work, and when they will
+ * *stop* (cease to work). The purpose is that people who leave a company lose their access. From
+ * the feature level PROTO_LEVEL_LEAVERS on, the admin tokens and invitations that the user has
+ * created stop together with the keys. core_user_standing checks all causes of a stop.
  *
- * In these cases, the keys stop unless the user signs in at least every key_days (a setting of the
- * org):
- *
- *   the user has an SSO identity    key_days count from the last sign-in by SSO
- *   the identity was detached       the same, until the user's next sign-in
- *   the org is sso_only             they count from the start of sso_only, or from a later sign-in
+ * One cause is that the user has not signed in for key_days days (a setting of the org). This rule
+ * applies in three cases:
+ *  - The user has an SSO identity. The days count from the last sign-in by SSO.
+ *  - The user's SSO identity was removed, and the user has not signed in since. The days still
+ *    count from the last sign-in by SSO.
+ *  - The org requires SSO (the setting sso_only), but the user has no SSO identity. The days count
+ *    from when sso_only was turned on, or from the user's last sign-in if that is later.
  *
  * Keys that have stopped for lack of a sign-in work again only after a sign-in, or if key_days is
- * raised. A credential that worked below PROTO_LEVEL_LEAVERS keeps working for at least
- * PROTO_NOTICE_DAYS after the upgrade to that level.
+ * raised. A credential that worked before the upgrade to PROTO_LEVEL_LEAVERS keeps working for at
+ * least PROTO_NOTICE_DAYS after that upgrade.
  *
- * A user whom SCIM manages need not sign in. This exemption lasts for another PROTO_NOTICE_DAYS
- * after SCIM stops managing the user.
+ * A user whom the org's identity provider manages through SCIM need not sign in. This exemption
+ * lasts for another PROTO_NOTICE_DAYS after that management ends.
  */
 #ifndef HOLDFAST_LEDGER_CORE_STANDING_H
 #define HOLDFAST_LEDGER_CORE_STANDING_H

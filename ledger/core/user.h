@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Looks up and updates the records of an org's users (F33, F35). The command handlers make the
- * decisions. An *address id* (`person`) is a keyed hash of an e-mail address. Users are found in
- * these ways:
+ * Looks up and updates the records of an org's users (F33, F35). The callers decide whether a
+ * change is allowed. A user's *number* is the user's id within the org. A *member* is a user who
+ * has a role; a removed user has none. An *address id* is a keyed hash of an e-mail address, and is
+ * called `person` in the code. Three tables help to find users:
  *
- *   address id --person--> org, user --person--> address (in that org) --> user, latest invitation
- *   SSO identity --identity--> org, user
+ *   person     maps an address id to an org and a user number
+ *   identity   maps an SSO identity to an org and a user number
+ *   address    maps an org and an address id to the user and the latest invitation of that address
+ *
+ * A user's record also stores the address id, which leads to the record in `address`.
  *
  * An index record in the table `person` or `identity` is valid only while its user is a member of
  * an org that is not deleted. So a person belongs to one org at a time. A removed user who rejoins
@@ -15,7 +19,8 @@
 
 #include "ledger/core/state.h"
 
-/* Returns the org's settings and counts of users, or an all-zero record if the org has none. */
+/* Returns the org's core_people record, which holds its user-related settings and counters. Returns
+ * an all-zero record if the org has none. */
 const struct core_people *core_people_get(struct core_machine *m, const struct proto_uuid *org);
 /* Returns the org's core_people record for writing, and creates it if necessary. */
 struct core_people *core_people_change(struct core_machine *m, const struct proto_uuid *org);
@@ -66,13 +71,13 @@ bool core_user_needs_sso(struct core_machine *m, const struct proto_uuid *org,
 
 /* ---- changes ---- */
 bool core_user_has_room(struct core_machine *m, const struct proto_uuid *org);
-/* Adds the person to the org, and returns the user's number. The org must already have the
- * address's record. The caller must have checked core_user_has_room, and that the person is in no
- * org. */
+/* Adds the person to the org, and returns the user's number. The record of the person's e-mail
+ * address must already exist (core_address_put). The caller must have checked core_user_has_room,
+ * and that the person is in no org. */
 uint32_t core_user_join(struct core_machine *m, const struct proto_uuid *org,
                         const struct proto_hash *person, unsigned role, uint32_t team);
-/* Records that this e-mail address gets a sign-up credit. Returns false if it has had one
- * before. */
+/* Records that the e-mail address with the id `person` gets the free credit for signing up. Returns
+ * false if the address has received that credit before. */
 bool core_person_credit(struct core_machine *m, const struct proto_hash *person);
 /* Sets the user's role. The role 0 removes the user from the org. */
 void core_user_set_role(struct core_machine *m, const struct proto_uuid *org, struct core_user *u,
@@ -80,8 +85,9 @@ void core_user_set_role(struct core_machine *m, const struct proto_uuid *org, st
 /* Sets the user's SSO identity, or clears it if `identity` is NULL. */
 void core_user_set_identity(struct core_machine *m, const struct proto_uuid *org, uint32_t number,
                             struct core_user *u, const struct proto_hash *identity);
-/* Removes the user's SSO identity. From PROTO_LEVEL_LEAVERS on, this does not re-enable keys that
- * have stopped (standing.h). */
+/* Removes the user's SSO identity. The user's API keys may have stopped working for lack of a
+ * recent SSO sign-in (standing.h). From the feature level PROTO_LEVEL_LEAVERS on, removing the
+ * identity does not make them work again. */
 void core_user_detach(struct core_machine *m, const struct proto_uuid *org, uint32_t number,
                       struct core_user *u);
 /* Records that the user has just joined or signed in. */

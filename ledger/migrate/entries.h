@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Packs the converted records into log entries (ledger/core/migration.h). The new entries get the
- * Raft term of the last old entry, so all nodes with the same old log make the same entries.
+ * A migration (migrate.h) converts the ledger's records from an old release's format, and appends
+ * them to the log. This file packs the converted records into log entries, as described in
+ * ledger/core/migration.h. The new entries get the Raft term of the old log's last entry, so all
+ * nodes with the same old log make the same entries.
  */
 #ifndef HOLDFAST_LEDGER_MIGRATE_ENTRIES_H
 #define HOLDFAST_LEDGER_MIGRATE_ENTRIES_H

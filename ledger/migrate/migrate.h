@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Converts a stopped node's data directory from the old release b675346 to the current format:
+ * Converts a stopped node's data directory DIR from the format of the old release (git commit
+ * b675346) to the current format. The directory holds the Raft log and the *state*: the records
+ * (orgs, budgets, holds and so on) that result from applying the log. These are the steps:
  *
- *   1. The old state machine replays the log from entry 1 to its last entry, N. The chain hashes
- *      must match those in the node's checkpoint, and those that leaders wrote into the log.
+ *   1. The old release's state machine replays the log from entry 1 to its last entry, N. It
+ *      computes the *chain hash*, a running hash of the log. The results must match the hashes in
+ *      the node's checkpoint (its saved state), and those that leaders wrote into the log.
  *   2. The resulting records are converted, and packed into new entries from N + 1 on. The current
- *      state machine applies them to a new state in DIR/migrate.
- *   3. The store of the Raft vote is marked with a newer format. From here on no earlier release
- *      opens the directory.
- *   4. The entries are appended to the log.
- *   5. The new state takes the place of the old one, by one rename.
+ *      state machine applies these entries to a new state in DIR/migrate.
+ *   3. The node's stored Raft vote is marked with a newer format version. From here on, earlier
+ *      releases refuse to open the directory.
+ *   4. The new entries are appended to the log.
+ *   5. The new state replaces the old one, by one rename.
  *
  * Until step 5 the old state and the entries up to N are untouched. So after a crash or a failure
  * the next run begins again at step 1, and gets the same result.
@@ -33,25 +36,28 @@ struct migrate_config {
     bool dry_run; /* A dry run stops after step 2, and changes nothing. */
     /* If true, step 1 starts from the node's checkpoint instead of entry 1. */
     bool without_history;
-    /* If true, the migration discards the entries that the later release de8a761 has appended to
-     * the old log. */
+    /* After its command `rebuild`, the later release de8a761 may have started an empty ledger at
+     * the end of the old log. If this flag is true, the migration discards that ledger's
+     * entries. */
     bool drop_new_entries;
     const struct copy_watch *watch;
-    FILE *prices; /* The models whose price may change are listed in this stream (see prices.h). */
+    /* The migration writes to this stream the models whose price it may change (see prices.h). */
+    FILE *prices;
 };
 
 enum migrate_result { MIGRATE_NOT_NEEDED, MIGRATE_DONE_BEFORE, MIGRATE_DONE };
 
 struct migrate_facts {
     enum migrate_result result;
-    /* The migration's record is valid unless the result is MIGRATE_NOT_NEEDED. */
+    /* `migration` is valid unless the result is MIGRATE_NOT_NEEDED. */
     struct core_migration migration;
     /* old_chain and `at` are set for MIGRATE_DONE. They are also set for MIGRATE_DONE_BEFORE if the
      * node has not served since the migration. Otherwise they are zero. */
     struct proto_hash old_chain; /* This is the chain hash after the last old entry. */
     struct core_position at;     /* This is the log position of the new state. */
     /* The remaining fields are set only for MIGRATE_DONE. */
-    uint64_t dropped;      /* drop_new_entries has discarded this many entries. */
+    /* This counts the log entries that were discarded because of drop_new_entries. */
+    uint64_t dropped;
     uint64_t records[256]; /* records[t] is the count of converted records in table t. */
     uint32_t open_holds;
 };

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Applies log entries by the rules of the old release b675346. The work is done by a child process,
- * holdfast-machine, which tools/old-programs builds from that release. The child keeps its records
- * in unlinked files, so no file is left behind even if the parent or the child crashes.
+ * Runs the state machine of the old release (git commit b675346), so that log entries from that
+ * release can be replayed, for example in a migration (migrate.h). The work is done by a child
+ * process, holdfast-machine, which tools/old-programs builds from that release. The child keeps its
+ * records in unlinked files, so no file is left behind even if the parent or the child crashes.
  *
  * On an error, a function returns a negative code and writes the cause to `why`. -ENOENT means that
  * the program is missing, and -EUCLEAN that it has rejected an entry. After an error, only
@@ -26,11 +27,12 @@ struct old_machine_config {
     const char *scratch; /* The child's temporary store is created in this directory. */
     /* The child starts from a copy of this state, or from an empty state if this is NULL. */
     struct state_store *state;
-    /* The child reports each command's result as text for the entries in this range. */
+    /* For the log entries with an index in this range, the child reports each command's result as
+     * text, in an OLD_RESULT event. */
     uint64_t texts_from, texts_to;
     void *ctx;
-    /* This callback receives each event that an entry causes. It returns 0, or a negative code that
-     * old_machine_apply then returns. */
+    /* This callback receives each event (wire.h) that the child reports for log entry e, such as a
+     * transfer of money. It returns 0, or a negative code that old_machine_apply then returns. */
     int (*on_event)(void *ctx, const struct log_entry *e, const struct old_event *event,
                     struct proto_str text);
 };
@@ -44,9 +46,9 @@ struct old_machine {
     struct state_store *store;
     struct state_reader view; /* The child's records can be read here after old_machine_finish. */
     struct core_position at;  /* This is the position of the last applied entry. */
-    /* Leaders write their chain hashes into the log. `confirmed` and `disputed` track how those
-     * hashes compare with the child's. A hash covers all earlier entries, so a match cancels
-     * earlier mismatches. */
+    /* A chain hash is a running hash over all log entries so far. Raft leaders have written theirs
+     * into the log, and the child compares them with its own. A match confirms all earlier entries,
+     * so it cancels earlier mismatches. `confirmed` and `disputed` hold the outcome. */
     uint64_t confirmed; /* A leader's hash has matched the child's at this index. */
     uint64_t disputed;  /* This is the first entry with a mismatch since the last match, or 0. */
 };

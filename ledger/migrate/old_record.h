@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Defines the records of the old release b675346 whose layout differs from the current one. These
- * layouts must never change.
+ * Defines the ledger's records as the old release (git commit b675346) stored them, so that a
+ * migration can read them. Only records whose layout has changed since then are listed. These
+ * definitions must never change.
  */
 #ifndef HOLDFAST_LEDGER_MIGRATE_OLD_RECORD_H
 #define HOLDFAST_LEDGER_MIGRATE_OLD_RECORD_H
@@ -38,7 +39,8 @@ struct old_team {
     char name[128];
 };
 
-/* In the store, the key's list of allowed models follows this struct. */
+/* This is the record of an API key. In the store, the list of models that the API key may use
+ * follows this struct. */
 struct old_key {
     struct proto_hash cred;
     int64_t expires_us, created_us;
@@ -63,7 +65,8 @@ struct old_counter {
     uint32_t open, fired;
 };
 
-/* In the store, one struct core_counter_ref for each of the hold's counters follows this struct. */
+/* This is the record of a hold. In the store, it is followed by one struct core_counter_ref for
+ * each budget counter that the hold counts towards. */
 struct old_hold {
     struct core_short_hash digest, token;
     uint64_t index;

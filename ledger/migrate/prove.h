@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Verifies a node's log, as step 1 of a migration (migrate.h). The old release's state machine
- * replays the log, and its chain hashes are compared with those that the node and the leaders have
- * recorded.
+ * Verifies a node's log, as step 1 of the migration from an old release (migrate.h). The old
+ * release's state machine replays the log, and computes a running hash of it. The results are
+ * compared with the hashes that the node has saved, and with those that Raft leaders have written
+ * into the log.
  */
 #ifndef HOLDFAST_LEDGER_MIGRATE_PROVE_H
 #define HOLDFAST_LEDGER_MIGRATE_PROVE_H
@@ -18,18 +19,20 @@ struct proof {
      * that state. */
     struct state_store *state;
     struct state_meta meta; /* This is the log position of the node's state. */
-    /* This is the index of the last old entry. prove() lowers it if config->drop_new_entries
-     * discards entries. */
+    /* This is the index of the last log entry to migrate. prove() lowers it if entries are
+     * discarded because of config->drop_new_entries. */
     uint64_t last;
 
-    /* prove() sets the next two fields. The caller must close the machine, even after a failure. */
+    /* prove() sets `machine` and `conf`. The caller must close `machine`, even after a failure. */
     struct old_machine machine; /* The old state machine has finished at entry `last`. */
-    struct log_conf conf;       /* This is the cluster's membership at entry `last`. */
+    /* This lists the cluster's nodes as of entry `last`. */
+    struct log_conf conf;
 
-    /* The remaining fields are private to prove.c. `term` is the Raft term in which the replayed
-     * and the recorded hashes began to differ, or the newest term if they agree. term_first is that
-     * term's first entry with commands. `change` is that term's first entry that changes the
-     * ledger's data. */
+    /* The remaining fields are private to prove.c.
+     *  - `term` is the Raft term in which the replayed and the recorded hashes began to differ. If
+     *    the hashes agree, it is the newest term.
+     *  - `term_first` is the index of the first entry in `term` that has commands.
+     *  - `change` is the index of the first entry in `term` that changes the ledger's data. */
     uint64_t term, term_first, change;
     unsigned change_kind;
     struct store_why *why;

@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Defines the messages between old_machine.c and its child process holdfast-machine
- * (b675346/main.c), which travel over two pipes. Both the old and the current release compile this
- * file, so it includes no other header of the project.
+ * To replay log entries of an old release, old_machine.c runs that release's state machine in a
+ * child process, holdfast-machine (b675346/main.c). This file defines the messages between parent
+ * and child, which travel over two pipes. Both the old and the current release compile this file,
+ * so it includes no other header of the project.
  *
- * The parent sends a *page*: several struct old_entry, each followed by its payload, and then one
- * with index 0. For each entry the child answers with events, of which the last is OLD_APPLIED or
- * OLD_FAILED.
+ * The parent sends log entries in groups called *pages*. Each entry is a struct old_entry followed
+ * by its payload. A struct old_entry with index 0 ends the page. The child answers each entry with
+ * one or more struct old_event. The last event for an entry is OLD_APPLIED or OLD_FAILED.
+ *
+ * A *chain hash* is the running hash of the log up to some entry. Raft leaders have written theirs
+ * into the log, and the child compares them with its own.
  *
  * The child reads a whole page before it answers, so the pipes cannot deadlock. At the end of its
  * input, it writes all records to its store and exits with status 0.
@@ -20,8 +24,9 @@
 enum {
     OLD_PAGE_MAX = 16 << 20, /* A page has at most this many bytes. */
     OLD_TEXT_MAX = 512 * 1024,
-    /* The child adds a table with this id to its store. The table holds names, such as customer
-     * names. The lookup key is the first half of the name's SHA-256. */
+    /* The old release's budget counters store only the hash of a name, such as a customer's name.
+     * So the child adds a table with this id to its store, which maps each hash back to the name.
+     * The hash is the first half of the name's SHA-256. */
     OLD_TABLE_NAMES = 255,
 };
 
@@ -33,10 +38,12 @@ struct old_entry {
 };
 
 enum old_event_type {
-    /* The child has opened its store. index, time_us and chain give the store's log position. */
+    /* The child has opened its store. The event's fields `index`, `time_us` and `chain` describe
+     * the last log entry that was applied to that store. */
     OLD_READY = 1,
     OLD_TRANSFER,
-    OLD_ORG, /* An org was created or renamed. The text is its name. */
+    /* An org was created or renamed. The event's text is the org's name. */
+    OLD_ORG,
     /* The text has the JSON fields "command" and "result" for one command. This event is sent only
      * if old_entry.texts is set. */
     OLD_RESULT,

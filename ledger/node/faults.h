@@ -22,14 +22,16 @@ enum fault {
 
 enum { FAULT_STALLED_MS = 5000 /* A log write that takes this long is a fault. */ };
 
-/* A fault's severity is sent as this number in the node's status. With FAULT_NOTE the node still
- * counts as healthy. A FAULT_CAUSE may explain why the node lags or has no leader, so it is shown
- * instead of that symptom. */
+/* This is a fault's severity. Its numeric value is sent in the node's status.
+ *   FAULT_NOTE     The node still counts as healthy.
+ *   FAULT_UNWELL   The node counts as unhealthy.
+ *   FAULT_CAUSE    The fault may also explain why the node lags or has no leader. So the status
+ *                  shows the fault instead of that symptom. */
 enum fault_weight { FAULT_NOTE, FAULT_UNWELL, FAULT_CAUSE };
 
 struct faults {
     enum fault_weight weight[FAULT_COUNT];
-    /* A text is empty if the node does not have that fault. */
+    /* text[f] describes fault f. It is empty if the node does not have that fault. */
     char text[FAULT_COUNT][PROTO_REASON_MAX];
 };
 

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Keeps nodes apart that were migrated from different logs. Each node of the old release b675346 is
- * migrated separately (ledger/core/migration.h). If two logs ended at different entries, they now
- * hold different entries with the same index and term. That breaks an invariant of Raft, so such
- * nodes drop each other's messages.
+ * Prevents two nodes from working together if they were migrated from different logs. A *migration*
+ * upgrades one node from the old release (git commit b675346), and appends entries to that node's
+ * log without using Raft (ledger/core/migration.h). If the old logs of two nodes ended at different
+ * entries, the logs now hold different entries with the same index and term. That breaks an
+ * invariant of Raft, so such nodes drop each other's messages.
  *
  * A majority of nodes with the same migration can safely continue. These nodes had the same old
  * log, so that log contains every committed entry. Its uncommitted entries are safe too: the same
@@ -15,8 +16,10 @@
 #include "ledger/raft/notice.h"
 
 void lineage_tell(const struct core_machine *m, struct notice *out);
-/* Returns false, and logs the reason, if the peer's message must be dropped because its migration
- * differs from ours. A joining node also learns here where the old release's entries end. */
+/* Checks `in`, the information about its sender that a message from `peer` carries. Returns false,
+ * and logs the reason, if the peer's migration differs from this node's. The caller must then drop
+ * the message. If this node is just joining the cluster, the function also tells the state machine
+ * where the old release's log entries end. */
 bool lineage_accepts(struct core_machine *m, uint64_t peer, const struct notice *in);
 
 #endif

@@ -2,38 +2,40 @@
  * A node has *gone back* if its disk was rolled back to an old copy. It has then forgotten votes
  * and log entries. If it voted again, it could elect a leader that lacks an acknowledged command.
  *
- * Detection (pump_witness.c): Each node acts as a *witness*. It keeps a row for every peer, with
- * the peer's highest term and the last committed entry that the peer had stored. Neither a crash
- * nor a log truncation can lower these numbers. Every message carries the rows, so followers learn
- * what the leader knows. Before a node handles a message, it compares the message's row about
- * itself with its own disk. Rows from a removed node are ignored, because they may describe an
- * earlier node with the same id. A joining node learns which nodes are in the cluster only from the
+ * Detection (pump_witness.c): Each node acts as a *witness* of its peers. For every peer it keeps a
+ * *row* with two values: the peer's highest Raft term, and the index of the last committed entry
+ * that the peer had stored. Neither a crash nor a log truncation can lower these values. Every
+ * message carries the sender's rows, so followers learn what the leader knows. Before a node
+ * handles a message, it compares the message's row about itself with its own disk. Rows sent by a
+ * node that was removed from the cluster are ignored, because they may describe an earlier node
+ * that had the receiver's id. A joining node learns which nodes are in the cluster only from the
  * leader's rows.
  *
- * Recovery (pump_gone_back.c):
+ * Recovery (pump_gone_back.c) has three phases. SOUND is normal operation.
  *
- *   SOUND --a row is ahead of the disk--> ASKS --enough others have answered--> CATCHES_UP
- *     ^                                    ^                                        |
- *     |                                    '------ a start with the mark on disk    |
- *     '--------------- it has applied what a leader of a later term held <----------'
+ *   SOUND -> ASKS         A row shows a term or an entry that the node's disk no longer has.
+ *   ASKS -> CATCHES_UP    Enough other nodes have answered.
+ *   CATCHES_UP -> SOUND   The node has applied the entries that a leader of a later term had.
+ *   CATCHES_UP -> ASKS    The node restarts. A file on disk shows that the recovery is unfinished.
  *
- * In ASKS, the node takes no part in Raft, and asks the others for their terms. It needs enough
- * answers to overlap every majority that it may have been part of. The highest reported term is
- * then at least as high as any term in which the node counted towards a majority. The node moves to
- * the term after the highest one, and votes for itself. The new term makes the leader step down,
+ * In ASKS, the node takes no part in Raft, and asks the others for their terms. It needs an answer
+ * from at least one node of every majority that it may have been part of. The highest reported term
+ * is then at least as high as any term in which the node counted towards a majority. The node moves
+ * to the term after the highest one, and votes for itself. The new term makes the leader step down,
  * and discard this node's old acknowledgements.
  *
  * In CATCHES_UP, the node stores and acknowledges entries, but neither votes nor becomes a
  * candidate. One exception keeps elections possible: if the SOUND nodes are not a majority, and all
  * nodes have answered, the recovering node supports the election of the node with the newest log.
  *
- * After each start, a node waits in case a witness shows that the node has gone back. Until it
- * hears a leader, it votes only when all others have answered or GONE_BACK_WAIT has passed. Until
- * GONE_BACK_CARE has passed, it supports only the node with the newest log among those that still
- * answer. These two rules can delay an election, but cannot prevent it.
+ * A node that has just started cannot know yet whether it has gone back. So it follows two rules
+ * until it hears from a leader. The rules can delay an election, but cannot prevent it:
+ *  - During GONE_BACK_WAIT, the node votes only if all other nodes have answered it.
+ *  - During GONE_BACK_CARE, it votes only for the node with the newest log among those that still
+ *    answer.
  *
- * A node asks the others by sending a pre-vote request with an empty log, which every release
- * answers.
+ * To get these answers, a node sends a Raft pre-vote request that claims an empty log. Such a
+ * request cannot win a vote, and every release of Holdfast answers it.
  */
 #ifndef HOLDFAST_LEDGER_RAFT_GONE_BACK_H
 #define HOLDFAST_LEDGER_RAFT_GONE_BACK_H
@@ -41,7 +43,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* These two periods are counted in election timeouts from the node's start. */
+/* These are the two periods after a node's start in which its voting is restricted (see the top of
+ * this file). Both are measured in election timeouts. */
 enum { GONE_BACK_WAIT = 4, GONE_BACK_CARE = 10 };
 /* A peer counts as silent after this many election timeouts without a message. */
 enum { GONE_BACK_SILENT = 2 };

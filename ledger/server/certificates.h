@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Holds a node's certificates and CAs: one keyring for connections to other nodes, and one for the
- * client port. A reload reads the same four files again, and replaces either both keyrings or
- * neither. Open connections stay as they are.
+ * Holds a node's TLS certificates in two *keyrings*: one for connections to other nodes, and one
+ * for the client port. Each keyring is loaded from a certificate file and a CA file. A reload reads
+ * these four files again, and replaces either both keyrings or neither. A reload does not affect
+ * open connections.
  */
 #ifndef HOLDFAST_LEDGER_SERVER_CERTIFICATES_H
 #define HOLDFAST_LEDGER_SERVER_CERTIFICATES_H
@@ -28,7 +29,7 @@ __attribute__((warn_unused_result)) int server_certificates_open(struct server_c
                                                                  const struct node_config *config,
                                                                  char error[256]);
 /* Reloads both keyrings, and logs the result. Call it from one thread only, and not from the event
- * loop. `revoked` may be NULL. */
+ * loop. `revoked` is the list of revoked certificates, and may be NULL. */
 void server_certificates_reload(struct server_certificates *c, struct net_revoked *revoked);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Caches which member owns each API key of an org. Any member can ask for a report by member, and
- * reading every key each time would delay the event loop. A key's owner never changes, so each key
+ * Caches which member (user) of an org owns each of its API keys. Usage reports that group or
+ * filter by member need this map. Any member can ask for such a report, and reading the record of
+ * every API key each time would delay the event loop. A key's owner never changes, so each record
  * is read only once.
  */
 #ifndef HOLDFAST_LEDGER_SERVER_KEY_MEMBERS_H

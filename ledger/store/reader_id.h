@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * LMDB tells the processes of an environment apart by their process ids. Two containers on one
- * volume may both be process 1, and then the second one cannot read. So LMDB gets a random number
- * in place of the id. It uses the number only as a name, and as an offset to lock in lock.mdb.
+ * Lets processes in different containers read the same LMDB database (an *environment*). LMDB tells
+ * processes apart by their process ids. In two containers that share a volume, both processes may
+ * have the id 1, and then the second one cannot read. So this module gives LMDB a random number in
+ * place of the process id. That is safe: LMDB uses the number only to identify the process, and as
+ * the offset of the byte that it locks in lock.mdb.
  *
  * LMDB has no setting for the process id. So this module replaces getpid() for the whole program.
  * The replacement returns the true id, except on a thread that is between reader_id_lend() and

@@ -3,7 +3,8 @@
  * rolled back to an old copy (ledger/raft/gone_back.h). It uses two text files in the data
  * directory:
  *
- *   WITNESS     has one line, with "NODE TERM HELD" for each other node. Losing it does no harm.
+ *   WITNESS     has a single line. For each other node, the line has "NODE TERM HELD": the fields
+ *               of struct witness_row. Losing this file does no harm.
  *   GONE_BACK   exists while this node is known to be rolled back, and has not caught up yet.
  *
  * Releases before 0.4.0 ignore both files.
@@ -36,7 +37,8 @@ __attribute__((warn_unused_result)) int witness_write(const char *dir, const str
                                                       struct store_why *why);
 
 bool gone_back_read(const char *dir);
-/* Creates or deletes the file GONE_BACK. If it returns 0, the change is durable. */
+/* Creates the file GONE_BACK if `gone_back` is true, and deletes it otherwise. If the function
+ * returns 0, the change is durable. */
 __attribute__((warn_unused_result)) int gone_back_write(const char *dir, bool gone_back,
                                                         struct store_why *why);
 

@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Encodes in one number when an org's local day begins and how long it is. The usage store saves
- * this number with calls and their sums. It saves the value that applied when the call ended.
+ * The usage store (the database behind usage reports) sums calls by the org's local day. This file
+ * encodes in one number when such a day begins and how long it is. The store saves the number with
+ * each call and each sum. A call gets the number that applied when the call ended.
  *
- * A number from -12 to 14 stands for 24-hour days that begin that many hours before midnight UTC.
- * Format 1 of the store has only these numbers.
+ * A number from -12 to 14 is a UTC offset. It stands for 24-hour days that begin that many hours
+ * before midnight UTC. Version 1 of the store's format has only these numbers.
  *
- * A higher number is (start << USAGE_DAYS_BITS) + length, both in minutes. All 24-hour days of a
- * zone share one number, whose start is a minute of January 1, 1970. A day on which daylight saving
- * time changes is longer or shorter, and gets its own number with its real start.
+ * A higher number is (start << USAGE_DAYS_BITS) + length, both in minutes:
+ *  - For a 24-hour day, `start` counts from midnight UTC. So all such days with the same UTC offset
+ *    share one number.
+ *  - A day on which daylight saving time changes is longer or shorter, and gets its own number. Its
+ *    `start` counts from January 1, 1970.
  */
 #ifndef HOLDFAST_LEDGER_USAGE_DAYS_H
 #define HOLDFAST_LEDGER_USAGE_DAYS_H
@@ -25,8 +28,8 @@ struct usage_days {
     int64_t start_us, length_us;
 };
 
-/* Returns whether the number is a whole-hour UTC offset, which a program that knows only format 1
- * can read. */
+/* Returns whether the number is a whole-hour UTC offset. Only such numbers can be read by a program
+ * that knows only version 1 of the store's format. */
 static inline bool usage_days_are_plain(int64_t number)
 {
     return number <= USAGE_DAYS_HOURS_MAX;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Checks the usage store for corruption at startup and once a day, so that damage is found before a
- * report runs into it. The check reads the whole SQLite file on its own thread and connection, so
- * no report has to wait.
+ * The *inspector* checks the usage store, the SQLite database behind usage reports, for corruption.
+ * It runs at startup and once a day, so that damage is found before a report fails on it. The
+ * inspector reads the whole file on its own thread and connection, so no report has to wait.
  */
 #ifndef HOLDFAST_LEDGER_USAGE_INSPECTOR_H
 #define HOLDFAST_LEDGER_USAGE_INSPECTOR_H

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Tracks the calls that were charged at a provisional price, and whose overcharge has not been
- * refunded yet (proto/provisional.h). Each has a row with its token counts and other units in the
- * SQLite table `provisional`. A *fact* is the usage store's record of one event of a call.
+ * A call to a model that has no price yet can be charged at a deliberately high *provisional* price
+ * (proto/provisional.h). Once the true price is known, a *rebate* refunds the overcharge.
  *
- * A row stays until a rebate refunds the call, or until the call is deleted from the store. If the
- * store has missed log entries, all rows are deleted, because those entries may have refunded or
- * adjusted the calls.
+ * This file tracks the calls that still await their rebate. Each has a row, with its token counts
+ * and other units, in the table `provisional` of the usage store (the SQLite database behind usage
+ * reports). A *fact* is that store's record of one event, such as the start or the end of a call.
+ *
+ * A row stays until its call gets a rebate, or until the call is deleted from the store. If the
+ * store has missed entries of the ledger's log, all rows are deleted, because those entries may
+ * have refunded the calls or adjusted their charges.
  */
 #ifndef HOLDFAST_LEDGER_USAGE_PROVISIONAL_H
 #define HOLDFAST_LEDGER_USAGE_PROVISIONAL_H
@@ -18,8 +21,9 @@
  * start, `end` is the fact of its end, and `joined` is the result of merging both facts. */
 void usage_provisional_add(struct usage_db *db, const struct usage_fact *opened,
                            const struct usage_fact *end, const struct usage_fact *joined);
-/* Updates the table for fact f, which may describe any adjustment or rebate. An adjustment changes
- * the amounts in its call's row. A rebate deletes the rows of the calls that it has refunded. */
+/* Updates the table for fact f, which describes a rebate or an adjustment (a later change to a
+ * call's charge). An adjustment changes the amounts in its call's row, if the call has one. A
+ * rebate deletes the rows of the calls that it has refunded. */
 void usage_provisional_adjust(struct usage_db *db, const struct usage_fact *f);
 void usage_provisional_forget(struct usage_db *db);
 /* Deletes the rows of calls that the store no longer keeps. */

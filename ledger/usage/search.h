@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds the *facts* of one call: the usage store's records of its events. There is no index of all
- * calls, because that would cost a database row for each call.
+ * Finds one call in the usage store, the database behind usage reports. The store keeps a *fact*
+ * for each event of a call, such as its end, and packs many facts into one *block*. There is no
+ * index of all calls, because that would cost a database row for each call. A search works in one
+ * of two ways:
+ *  - By log position: a fact's id contains the index of the log entry that caused it, so the search
+ *    finds the right block at once.
+ *  - By call id: that id begins with the call's start time. Nearly all calls end within
+ *    USAGE_NEAR_US of their start. So the search scans only that period, and stops when it finds
+ *    the call's end. The few facts that come later are indexed by call id in the table `late`.
  *
- * A fact's id contains its log index, so a search by log position finds the right block of facts at
- * once. A search by call id uses the start time at the beginning of that id. Nearly all calls end
- * within USAGE_NEAR_US, so only that period is scanned, until the call's end is found. The few
- * later facts are indexed in the table `late`.
- *
- * Earlier releases did not fill that table. So a query that names a period scans the whole period
- * instead.
+ * Earlier releases did not fill the table `late`. So if a query gives a time range with the call
+ * id, the search scans that whole range instead of using the table.
  */
 #ifndef HOLDFAST_LEDGER_USAGE_SEARCH_H
 #define HOLDFAST_LEDGER_USAGE_SEARCH_H
@@ -19,7 +21,8 @@
 
 /* Adds a fact to the table `late`. */
 void usage_search_note_late(struct usage_db *db, const struct usage_fact *f);
-/* Adds the fact to the table `late` if a search needs it there. Call it for every stored fact. */
+/* Adds the fact to the table `late` if a scan from the call's start time could miss it. Call this
+ * function for every stored fact. */
 static inline void usage_search_note(struct usage_db *db, const struct usage_fact *f)
 {
     if (f->event >= PROTO_EVENT_ASSUMED ||

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Copies a node's usage store from another process. The node may be running meanwhile.
+ * Copies a node's usage store, the SQLite database behind usage reports. The copy is made by a
+ * separate process, and the node may keep running meanwhile.
  */
 #ifndef HOLDFAST_LEDGER_USAGE_SNAPSHOT_H
 #define HOLDFAST_LEDGER_USAGE_SNAPSHOT_H
@@ -7,15 +8,16 @@
 #include "ledger/usage/store.h"
 
 struct usage_snapshot {
-    /* The copy covers the log up to this index, except for `gaps` missing ranges. */
+    /* The copy holds the usage from the ledger's log up to entry `index`. `gaps` counts the ranges
+     * of earlier log entries whose usage is missing. */
     uint64_t index;
     uint64_t gaps;
 };
 
-/* Creates the directory `to` with a single file, usage.sqlite. It holds the store from the
- * directory `from`, and the spooled records that the node had not yet written into it. So the copy
- * reaches at least to the node's last checkpoint, if the node keeps usage. A damaged store is not
- * copied. On failure, `to` is removed. */
+/* Copies the store in the directory `from` to a new directory `to`, as the single file
+ * usage.sqlite. The copy includes the records that the node has queued on disk (spooled) but not
+ * yet written into the store. So if the node records usage, the copy is at least as recent as the
+ * node's last checkpoint. A damaged store is not copied. On failure, `to` is removed. */
 __attribute__((warn_unused_result)) int usage_snapshot_make(const char *from, const char *to,
                                                             struct usage_snapshot *out,
                                                             struct store_why *why);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Holds the time zone in which a report is made. It is a copy of the org's zone, for the usage
- * store's thread.
+ * Holds the time zone in which a usage report counts its days and hours. It is a copy of the org's
+ * time zone, for use on the thread that computes the reports.
  */
 #ifndef HOLDFAST_LEDGER_USAGE_ZONE_H
 #define HOLDFAST_LEDGER_USAGE_ZONE_H
@@ -14,8 +14,8 @@ struct usage_zone {
     char offsets[PROTO_OFFSETS_MAX];
 };
 
-/* Copies the org's list of offsets (proto/zone.h) into z. If the list is empty, the fixed
- * utc_offset in hours is used. */
+/* Sets z to the org's time zone. `offsets` is the encoded list of the zone's UTC offsets over time
+ * (proto/zone.h). If that list is empty, the zone has the fixed offset utc_offset, in hours. */
 static inline void usage_zone_set(struct usage_zone *z, struct proto_str offsets,
                                   int64_t utc_offset)
 {
