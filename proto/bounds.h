@@ -1,35 +1,46 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Defines the limits on what the ledger's state machine stores. The core enforces these numbers,
- * and tools name them in their errors. All nodes must agree on them, so a change needs a new
- * feature level. Each limit has a row in docs/limits.md.
+ * Defines the upper bounds on what the ledger's state machine stores. The state machine enforces
+ * the bounds, and tools quote them in error messages. All nodes must agree on the bounds, so a
+ * change needs a new feature level (a version of the ledger's rules). Each bound has a row in
+ * docs/limits.md.
+ *
+ * A *hold* is money that is set aside for one call. The command `reserve` creates a hold, and
+ * `release` cancels it. The *scope* of a budget or rate limit is the kind of thing that it applies
+ * to, such as a team or a model. The *operator* is the person who runs the cluster.
  */
 #ifndef HOLDFAST_PROTO_BOUNDS_H
 #define HOLDFAST_PROTO_BOUNDS_H
 
 #include "proto/command.h"
 
-/* A command that would exceed a limit gets QUOTA_EXCEEDED, unless the comment says otherwise. */
+/* A command that would exceed a bound gets QUOTA_EXCEEDED, unless the bound's comment says
+ * otherwise. */
 enum {
     /* An org may have this many open holds, not counting expired ones. */
     CORE_OPEN_HOLDS_MAX = 100000,
-    /* Once an org has this many open holds, the remaining slots are rationed. An API key gets
-     * another rationed slot only while it has fewer of them than remain free. So one key cannot
-     * starve the others. */
+    /* Once an org has this many open holds, the remaining slots up to CORE_OPEN_HOLDS_MAX are
+     * rationed, so that one API key cannot starve the others. A key then gets another slot only if
+     * the free slots outnumber the rationed slots that the key already has. */
     CORE_OPEN_HOLDS_SCARCE = 50000,
     /* A release that arrives before its reserve is remembered, so that the late reserve is refused.
      * The ledger remembers at most this many such releases per org in ten minutes. */
     CORE_CANCELLED_MAX = 10000,
-    CORE_KEYS_MAX = 100000, /* An org may have this many keys, not counting revoked ones. */
+    /* An org may have this many API keys, not counting revoked ones. */
+    CORE_KEYS_MAX = 100000,
     CORE_TEAMS_MAX = 10000, /* An org may have this many teams. */
-    /* An org may have this many budgets. core_budget_scope_counts says which ones count. */
+    /* An org may have this many budgets. From PROTO_LEVEL_REVOKED_KEYS on, the budgets of revoked
+     * API keys do not count (see core_budget_scope_counts). */
     CORE_BUDGETS_MAX = 10000,
-    CORE_BUDGETS_PER_SUBJECT = 8, /* This many budgets may have the same scope and selector. */
-    CORE_HOLD_COUNTERS = 16,      /* This many budgets may apply to one hold. */
-    CORE_LIMITS_MAX = 100000,     /* An org may have this many rate limits on calls and tokens. */
-    /* This many rate limits may apply to one hold: the operator's, one for each scope, and one for
-     * each budget. */
+    /* This many budgets may have the same target (scope and selector), such as the same
+     * customer. */
+    CORE_BUDGETS_PER_SUBJECT = 8,
+    CORE_HOLD_COUNTERS = 16,  /* This many budgets may apply to one hold. */
+    CORE_LIMITS_MAX = 100000, /* An org may have this many rate limits on calls and tokens. */
+    /* This many rate limits may apply to one hold: the limit that the operator has set for the org,
+     * one limit for each scope that can have one, and one for each budget that throttles calls. */
     CORE_HOLD_RATES = 6 + 16,
-    /* An org's budgets may name this many different models to downgrade to. */
+    /* A budget can downgrade calls to a cheaper model. All budgets of an org together may name this
+     * many different models for that purpose. */
     CORE_DOWNGRADES_MAX = PROTO_MAX_candidate - 1,
     CORE_PRICE_ROWS_MAX = 20000, /* One version of the price catalogue may have this many rows. */
     CORE_FEE_PPM_MAX = 1000000,
@@ -40,22 +51,29 @@ enum {
     /* The admins of an org may make this many changes an hour. Further changes get
      * LIMIT_REQUESTS, but pausing and revoking still work. */
     CORE_CHANGES_MAX = 10000,
-    /* An operator's session may have this many orgs open. Opening another one closes the oldest. */
+    /* An operator's session must open an org (command org_open) before it can read the org's data.
+     * A session may have this many orgs open. Opening another org closes the one that was opened
+     * first. */
     CORE_OPENED_MAX = 16,
     CORE_BLOCKED_MAX = 100000, /* An org may block this many customers. */
-    /* An org may have this many notes on customers, and the same number on budget templates. */
+    /* An org may have this many notes on customers, and as many notes on budget templates. A note
+     * stores data from another gateway, such as LiteLLM (note.h). */
     CORE_NOTES_MAX = 100000,
-    CORE_GUARDRAILS_MAX = 64,  /* An org may have this many guardrails. */
-    CORE_BINDINGS_MAX = 10000, /* An org may have this many bindings of guardrails. */
-    CORE_CHANNELS_MAX = 20,    /* An org may have this many alert channels. */
-    CORE_OWNERS_TOLD = 16,     /* At most this many owners get the mail about a payment. */
+    CORE_GUARDRAILS_MAX = 64, /* An org may have this many guardrails. */
+    /* An org may have this many bindings. A binding assigns a guardrail or a prompt to the org, a
+     * team or an API key. */
+    CORE_BINDINGS_MAX = 10000,
+    CORE_CHANNELS_MAX = 20, /* An org may have this many alert channels. */
+    /* The mail about a payment goes to at most this many of the org's owners. */
+    CORE_OWNERS_TOLD = 16,
     /* An org gets at most this many alerts a day (UTC). Further ones are dropped. */
     CORE_ALERTS_MAX = 1000,
-    /* An org's outbox holds this many waiting or undeliverable items. Further alerts are listed,
-     * but not sent. */
+    /* An org's outbox (its queue of outgoing messages) holds this many waiting or undeliverable
+     * messages. While the outbox is full, new alerts appear in the list of alerts, but are not
+     * sent. */
     CORE_ITEMS_MAX = 20000,
     CORE_USERS_MAX = 100000, /* An org may have this many users, not counting removed ones. */
-    /* A user may have this many personal keys, not counting revoked ones. */
+    /* A user may have this many personal API keys, not counting revoked ones. */
     CORE_PERSONAL_KEYS_MAX = 20,
     /* A user may have this many sessions. Starting another session ends the oldest. */
     CORE_USER_SESSIONS = 10,
@@ -64,8 +82,8 @@ enum {
     /* An org may attempt this many invitations a day (UTC). The operator's invitations do not
      * count. */
     CORE_INVITES_MAX = 1000,
-    /* An org that has signed up by itself may attempt only this many invitations a day, until
-     * it has a deposit. */
+    /* An org that was created by self-service sign-up may attempt only this many invitations a day,
+     * until money is deposited for the org. */
     CORE_FIRST_INVITES_MAX = 20,
     /* Sign-in by password is blocked for a while after this many wrong passwords. */
     CORE_PASSWORD_TRIES = 5,

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Describes why a call was refused: which budget, limit or rule refused it, and the amounts at that
- * moment. The cause is only for reports. The state machine does not store the cause, and bases no
- * decision on it.
+ * Describes why a call was refused: which budget, rate limit or rule refused it, and the amounts at
+ * that moment. The cause is only for reports. The state machine does not store the cause, and bases
+ * no decision on it.
+ *
+ * A refusal reaches the reports in one of two ways. Either the ledger's log has the refused
+ * `reserve` command, which tried to hold money for the call. Or the call was refused without a log
+ * entry, and an edge (a gateway process) reports it later in a `tally` command.
  */
 #ifndef HOLDFAST_PROTO_CAUSE_H
 #define HOLDFAST_PROTO_CAUSE_H
@@ -17,16 +21,19 @@ enum proto_cause_kind { PROTO_CAUSES(X) };
 /* This message holds the cause of one refusal. If `kind` is 0, the error code is all that is known.
  * Otherwise the meaning of the fields depends on the kind:
  *
- *   budget     The fields are those of the result `refused` (result.h).
- *   limit      The fields are those of the result `limited`. limit, left and needed count calls or
- *              tokens.
- *   credit     `left` is the balance without held money, and `limit` is the unused part of the
- *              credit line. held, unconfirmed and needed are those of the result `short_of`.
- *   guardrail  `label` is the guardrail's name, and `detector` is 1 + enum proto_detector.
+ *   budget     A budget refused the call. The fields mean the same as in the result `refused`
+ *              (result.h).
+ *   limit      A rate limit refused the call. The fields mean the same as in the result `limited`.
+ *              The fields `limit`, `left` and `needed` count calls or tokens.
+ *   credit     The org had too little money. `left` is the balance without held money, and `limit`
+ *              is the unused part of the credit line. `held`, `unconfirmed` and `needed` mean the
+ *              same as in the result `short_of`.
+ *   guardrail  A guardrail blocked the call. `label` is the guardrail's name, and `detector` is 1 +
+ *              enum proto_detector.
  *
- * `tally` is the id of the `tally` command with which an edge reported the refused call. It is all
- * zero if the call's own reserve is in the log. The ledger sets `tally` in the rows of reports, and
- * ignores the field in commands. */
+ * The field `tally` is the id of the `tally` command that reported the refused call. The field is
+ * all zero if the call's own `reserve` command is in the log. The ledger sets the field in the rows
+ * of reports, and ignores it in commands. */
 enum { PROTO_MAX_cause = 1 };
 #define PROTO_FIELDS_cause(F)                                                                      \
     F(U8, kind, 0)                                                                                 \

@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Groups models into families. A family consists of the names that differ only in version and date:
- * claude-opus-5-6 and claude-opus-4-5-20251101 are of one family, gpt-7-pro and gpt-6 are not.
- * The functions are pure.
+ * Groups models into families, so that a new model can be priced like its predecessor
+ * (provisional.h). Models are in one family if their names differ only in version and date. For
+ * example, claude-opus-5-6 and claude-opus-4-5-20251101 are in one family, but gpt-7-pro and gpt-6
+ * are not. The functions are pure.
  *
- * A model's name is split into parts at the characters - _ @ : and /. Its version is the first run
- * of numbers with one or two digits: "5-6", "6.3", or the end of a word such as "o3", "v4" and
- * "qwen2.5". A date is 20251101, 2025-11-01, 11-2025, 251101, 2511, 11-01, 1101, or a revision such
- * as 001. A date without a year is dropped from the name, but is not compared. Every other part
- * belongs to the family's name, including a size such as "70b".
+ * A model's name is split into parts at the characters - _ @ : and /. The parts give three values:
+ *   version  is the first sequence of one- or two-digit numbers, such as "5-6" or "6.3". The
+ *            version may also be the end of a word, as in "o3", "v4" and "qwen2.5".
+ *   date     has one of the forms 20251101, 2025-11-01, 11-2025, 251101 and 2511. A revision such
+ *            as 001 also counts as a date. A date without a year (11-01 or 1101) is discarded, so
+ *            it affects neither the family nor comparisons.
+ *   name     is the family's name. It consists of all other parts, including a size such as "70b".
  */
 #ifndef HOLDFAST_PROTO_FAMILY_H
 #define HOLDFAST_PROTO_FAMILY_H

@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Forecasts a budget's spending at the end of its window (F70). Queries, the dashboard and alerts
- * all use this formula:
+ * Forecasts how much of a budget will be spent by the end of its *window*, the period after which
+ * the budget resets (F70). Queries, the dashboard and alerts all use the formulas below. The inputs
+ * are the fields of struct proto_spending.
  *
  *   counted  = now - since
- *   wait     = a tenth of the window: of an hour, a day, 7 days or 30 days (also for `absolute`)
+ *   wait     = a tenth of the window's length (an hour, a day, 7 days or 30 days)
  *   pace     = spent / max(counted, wait)
- *   forecast = spent + pace * (end - now); `absolute` takes now + 30 days as its end
+ *   forecast = spent + pace * (end - now)
  *   runs out = now + (limit - spent) / pace
+ *
+ * A budget with the window `absolute` never resets. For such a budget, the formulas use a length of
+ * 30 days, and `end` is 30 days from now.
  *
  * Each result is computed with one division, which rounds down. Then a forecast of $1 or more is
  * rounded down to whole cents, but not below `spent`, and the time `runs out` is rounded up to a
@@ -21,7 +25,7 @@
 #include "proto/types.h"
 
 /* These are the verdicts of a forecast, as X(number, name). The value 0 means that there is no
- * verdict, because the limit is 0 or the start of the counting is unknown. */
+ * verdict, because `limit` or since_us in struct proto_spending is 0. */
 #define PROTO_OUTLOOKS(X)                                                                          \
     X(1, too_early) /* There is no forecast yet. */                                                \
     X(2, on_track)  /* The forecast is within the limit. */                                        \
@@ -34,18 +38,22 @@ enum proto_outlook { PROTO_OUTLOOKS(X) };
 
 struct proto_spending {
     int64_t spent, limit; /* Neither amount may be negative. */
-    int64_t since_us;     /* The spending was counted from this time on. It is 0 if unknown. */
+    /* `spent` is the spending since this time. since_us is 0 if the time is unknown. */
+    int64_t since_us;
     int64_t now_us, end_us;
     unsigned window; /* The kind of window is an enum proto_window. */
 };
 
 struct proto_forecast {
     uint8_t outlook;
-    /* This is the expected spending. It is 0 if there is no forecast, or if nothing is spent. */
+    /* `amount` is the expected total spending at the window's end. It is 0 if there is no forecast,
+     * or if nothing has been spent. */
     int64_t amount;
-    int64_t runs_out_us; /* For at_risk, this is when the limit will be reached. */
-    /* For too_early, this is when a forecast will be available, or 0 if the window ends before
-     * that. */
+    /* If `outlook` is at_risk, the spending is expected to reach the budget's limit at this
+     * time. */
+    int64_t runs_out_us;
+    /* If `outlook` is too_early, a forecast will be available from this time on. from_us is 0 if
+     * the window ends first. */
     int64_t from_us;
 };
 

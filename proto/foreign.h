@@ -1,10 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A *foreign key* is an API key that LiteLLM has made, and that its clients keep using.
+ * Lets clients keep their API keys after a migration from LiteLLM, another LLM gateway. A *foreign
+ * key* is an API key that LiteLLM has issued.
  *
- * LiteLLM stores SHA-256 of a key and shows it as `token`. That hash is no secret, so it must not
- * be the ledger's credential. Instead, the key's credential and its public id are HMACs of that
- * hash. The importer and the edges share the HMAC secret. The secret's file has the same format as
- * vault.key, but is a separate file, so that foreign keys still work after `vault replace`.
+ * LiteLLM stores the SHA-256 of each API key, and shows that hash in its field `token`. So the hash
+ * is not secret, and the ledger must not accept it as a credential. Instead, the key's credential
+ * and its public id are HMACs of that hash. The import tool and the edges (the gateway processes)
+ * share the HMAC secret.
+ *
+ * The file with the HMAC secret has the same format as vault.key, the cluster's encryption key. The
+ * two files are separate, so that foreign keys still work after `holdfastctl vault replace` has
+ * replaced the encryption key.
  */
 #ifndef HOLDFAST_PROTO_FOREIGN_H
 #define HOLDFAST_PROTO_FOREIGN_H
@@ -15,13 +20,15 @@ enum { FOREIGN_TEXT_MAX = 256 }; /* A foreign key has at most this many bytes. *
 
 /* The ledger knows a foreign key only by these two derived values. */
 struct foreign_key {
-    /* This credential is sent as head.cred of a command, and as the `secret` of key_create. */
+    /* The command key_create registers this credential, in its field `secret`. Later commands
+     * authenticate with the credential in their header (head.cred). */
     struct proto_hash cred;
     /* The public id is "ll" and ten more characters. It is safe to log. */
     char public_part[PROTO_KEY_PUBLIC_LEN + 1];
 };
 
-/* Returns whether the text has the form of LiteLLM's keys: "sk-...", but not "sk-hf-...". */
+/* Returns whether the text looks like a LiteLLM API key: it begins with "sk-", but not with
+ * Holdfast's own prefix "sk-hf-". */
 bool foreign_is_key(struct proto_str text);
 /* Returns whether `public_part` is the public id of a foreign key. */
 bool foreign_is_public(struct proto_str public_part);

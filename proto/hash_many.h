@@ -3,9 +3,9 @@
  * ledger: every node hashes every command, and the commands of one log entry do not depend on each
  * other.
  *
- * The results equal those of hash.h, which is used as a fallback where SIMD is slower: for few
- * messages, for long ones, and where the processor's SHA instructions win. Any thread may call
- * these functions.
+ * The results equal those of the functions in hash.h. This module falls back to those functions
+ * where SIMD is slower: for few messages, for long messages, and on processors whose SHA
+ * instructions are faster. Any thread may call the functions in this header.
  */
 #ifndef HOLDFAST_PROTO_HASH_MANY_H
 #define HOLDFAST_PROTO_HASH_MANY_H

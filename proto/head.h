@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A *head* (F59) is one hash over everything that the ledger has decided since the previous head.
- * The ledger writes one about every hour. A short Merkle path proves that a charge is covered by a
- * head. docs/proofs.md has the formats.
+ * Lets an org prove that a charge is part of the ledger's history (F59). About every hour, the
+ * ledger writes a *head*: one hash over everything that it has decided since the previous head. A
+ * short Merkle path proves that a head includes a given charge. docs/proofs.md has the formats.
  *
- * A head has the root of a Merkle tree (RFC 9162, section 2.1) with two kinds of leaves:
+ * A head contains the root of a Merkle tree (RFC 9162, section 2.1) with two kinds of leaves. An
+ * *entry* leaf stands for one log entry. An *ending* leaf stands for one hold (the money set aside
+ * for a call) that the ledger has ended by timeout. In the formulas, `chain` is the running hash of
+ * the log, | concatenates, and be32 and be64 are big-endian integers:
  *
  *   entry  = SHA-256(00 | 01 | be64 time | chain after the entry)
  *   ending = SHA-256(00 | 02 | be64 time | be64 index | org | hold | be64 cost | be64 fee)
@@ -11,9 +14,9 @@
  *   head   = SHA-256(04 | cluster | be32 number | be64 first | be64 last | be64 time | root |
  *                    hash of the head before)
  *
- * An *ending* is a hold that the ledger has ended by timeout. It gets its own leaf, because the
- * log's hash chain mixes it with the holds of other orgs. The times here are wall-clock times,
- * while the chain uses only the ledger's clock.
+ * A timed-out hold gets its own leaf, because `chain` mixes that hold with the holds of other orgs.
+ * The times in the formulas are wall-clock times. In contrast, `chain` uses only the ledger's own
+ * clock, which never goes back.
  */
 #ifndef HOLDFAST_PROTO_HEAD_H
 #define HOLDFAST_PROTO_HEAD_H
@@ -37,8 +40,9 @@ PROTO_DECLARE(head_row)
  * heads first. PROTO_HEADS_UNPOSTED lists only the heads that have not been published yet. */
 enum { PROTO_HEADS_LATEST = 1, PROTO_HEADS_UNPOSTED = 2 };
 
-/* head_close makes the ledger write a head at the end of this command's log entry, even if the hour
- * is not over. The command names no org. Its result is OK, without a body. */
+/* The command head_close makes the ledger write a head at the end of the command's log entry,
+ * without waiting until the next hourly head is due. The command names no org. Its result is OK,
+ * without a body. */
 #define PROTO_FIELDS_head_close(F) F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(head_close)
 
@@ -50,7 +54,8 @@ struct proto_ending {
     int64_t time_us;
     uint64_t index;
     struct proto_uuid org, hold;
-    /* These amounts were charged. Both are 0 if the org's timed-out holds are waived. */
+    /* The org was charged this cost and this fee for the timed-out hold. Both are 0 if the org's
+     * settings waive the charge for such holds. */
     int64_t cost, fee;
 };
 struct proto_hash proto_head_ending_leaf(const struct proto_ending *e);
@@ -77,8 +82,9 @@ struct proto_path {
     } step[PROTO_TREE_HEIGHT];
 };
 
-/* Appends a leaf. `path` is NULL unless a Merkle path is wanted. To build one, set path->leaf, pass
- * the path when adding that leaf and every later one, and then pass it once to proto_tree_root. */
+/* Appends a leaf to the tree. Pass NULL as `path` unless you need a Merkle path. To build the path
+ * of one leaf, set path->leaf to that leaf's position. Pass `path` when you add that leaf and every
+ * later leaf. Finally, pass `path` once to proto_tree_root. */
 void proto_tree_add(struct proto_tree *t, struct proto_hash leaf, struct proto_path *path);
 /* Returns the root hash. The tree must not be empty. */
 struct proto_hash proto_tree_root(const struct proto_tree *t, struct proto_path *path);

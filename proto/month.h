@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Defines the row of the query `month`, which totals an org's transfers in one billing month (F70).
- * ledger/core/month.h says where a month begins, and which transfer counts for which figure.
+ * Defines an org's monthly statement, which the query `month` returns (F70). The statement totals
+ * the org's money transfers in one billing month. ledger/core/month.h says when a month begins, and
+ * which transfers are added to which field.
  */
 #ifndef HOLDFAST_PROTO_MONTH_H
 #define HOLDFAST_PROTO_MONTH_H
@@ -10,11 +11,16 @@
 /* A billing month is named after the calendar month in which it begins, as YYYYMM. */
 enum { PROTO_MONTH_FIRST = 197001, PROTO_MONTH_LAST = 999912 };
 
-/* This row describes the month from since_us to until_us. now_us is the ledger's current time.
- * `booked` is false if the month began before PROTO_LEVEL_BILLING, and all amounts are then 0.
- * `opening` and `closing` are the balance (available + promo + held - drawn) at the month's start
- * and end. promo (promotional credit), held and drawn (the used part of the credit line) are the
- * amounts at the month's end. For the current month, the end is now.
+/* This row describes the billing month that lasts from since_us to until_us.
+ *   now_us   is the ledger's current time.
+ *   booked   is false if the month began before the ledger kept monthly totals, which it does from
+ *            the feature level PROTO_LEVEL_BILLING on. All amounts are then 0.
+ *   opening  is the org's balance (available money + promo + held - drawn) at the month's start.
+ *   closing  is the balance at the month's end.
+ *   promo    is the promotional credit at the month's end.
+ *   held     is the money held for running calls at the month's end.
+ *   drawn    is the used part of the credit line at the month's end.
+ * For the current month, "at the month's end" means now. The other amounts are the month's totals:
  *
  *   closing = opening + payments + grants - refunds - chargebacks + reversed + written_off
  *             - spend - fee + given_back */

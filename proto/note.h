@@ -1,32 +1,38 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A *note* (F58) stores what another gateway knows about a *subject*: an API key, a team, a
- * customer or a budget template. A note has the subject's id in that gateway, and a text. The
- * ledger interprets neither, and no call depends on a note.
+ * A *note* (F58) keeps data from another gateway, such as LiteLLM, for which the ledger has no
+ * fields. Each note describes one *subject*: an API key, a team, a customer or a budget template (a
+ * reusable set of budget and rate limit settings). A note consists of a text and the id that the
+ * subject has in the other gateway. The ledger interprets neither, and notes never affect LLM
+ * calls.
  *
- * The import from LiteLLM and the LiteLLM-compatible routes use notes as follows. The text is a
- * JSON object, at least `{}`. Each field has LiteLLM's name and type, and is left out if it is null
- * or empty. Dollar amounts are JSON numbers.
+ * The import from LiteLLM and the LiteLLM-compatible routes store a JSON object as the text, at
+ * least `{}`. Each JSON field has LiteLLM's name and type, and is left out if it is null or empty.
+ * Dollar amounts are JSON numbers. The table shows which LiteLLM fields make up a note:
  *
- *   kind      id                           fields
- *   key       `token`: SHA-256 of the      user_id, metadata, tags, key_name, budget_id,
- *             key's text, in lower-case    budget_duration, spend
- *             hex. Empty for `sk-hf-`
- *             keys: there that hash is
- *             the ledger's credential
- *   team      team_id                      team_alias, metadata, tags, budget_duration, spend
- *   customer  user_id: the name in calls   alias, budget_id, budget_duration, spend
- *   budget    budget_id                    max_budget, soft_budget, budget_duration, rpm_limit,
- *                                          tpm_limit, max_parallel_requests
+ *   kind      the note's id  fields in the note's text
+ *   key       token          user_id, metadata, tags, key_name, budget_id, budget_duration, spend
+ *   team      team_id        team_alias, metadata, tags, budget_duration, spend
+ *   customer  user_id        alias, budget_id, budget_duration, spend
+ *   budget    budget_id      max_budget, soft_budget, budget_duration, rpm_limit, tpm_limit,
+ *                            max_parallel_requests
  *
- * `spend` is what was spent before the import. `team_alias` takes precedence over the team's name.
- * `budget_duration` is LiteLLM's own text, such as "30d". The values of a template are copied to
- * the keys and customers that name it in `budget_id`. LiteLLM's other fields map to the ledger's
- * own records:
+ *  - `token` is the SHA-256 of the API key, in lower-case hex. For Holdfast's own keys (`sk-hf-`),
+ *    that hash is the secret credential, so their notes have an empty id.
+ *  - A customer's user_id is the name by which calls identify the customer.
+ *  - `spend` is what was spent before the import.
+ *  - `team_alias` takes precedence over the team's name in the ledger.
+ *  - `budget_duration` is LiteLLM's own text, such as "30d".
+ *  - If a key or customer names a template in `budget_id`, it gets a copy of the template's values.
  *
- *   key_alias     the key's label         max_budget   a hard_block budget of the subject
- *   expires       the key's expiry        soft_budget  an alert_only budget of the subject
- *   models        its list of models      rpm_limit, tpm_limit, max_parallel_requests: its limit
- *   blocked       of key_set, team_set, or customer_block
+ * Other LiteLLM fields of a key, team or customer are stored in the ledger's own records:
+ *
+ *   key_alias    becomes the key's label.
+ *   expires      becomes the key's expiry time.
+ *   models       becomes the list of allowed models.
+ *   blocked      is set with the command key_set, team_set or customer_block.
+ *   max_budget   becomes a budget with the mode hard_block.
+ *   soft_budget  becomes a budget with the mode alert_only.
+ *   rpm_limit, tpm_limit and max_parallel_requests become the subject's rate limit.
  *
  * If a key needs settings that key_create cannot set, the key is created `blocked`. It then gets
  * its budgets, its rate limit and its note, and key_set unblocks it. So the key never works without
@@ -49,19 +55,22 @@ enum proto_note_kind { PROTO_NOTE_KINDS(X) PROTO_NOTE_LAST = 4 };
 /* Returns the kind's name, or "?" for an unknown number. */
 const char *proto_note_kind_name(unsigned kind);
 
-/* note_put creates or replaces the note of a subject. An empty text deletes the note.
- * A key or team is named by its number in `subject`, and `id` may be empty. A customer or budget
- * template is named by its exact `id`, and `subject` is 0.
- * Refusals, in this order:
- *   MALFORMED       unknown kind; a key or team with subject 0; another kind with a subject, or
- *                   without an id
- *   ORG_DELETED     the org was deleted
- *   KEY_UNKNOWN, KEY_REVOKED, TEAM_UNKNOWN (also a deleted team)
- *   NOT_FOUND       the text is empty, and the subject has no note
- *   REFERENCE_USED  the text is not empty, and the note of another key (or team) has this id
- *   QUOTA_EXCEEDED  a new customer (or template), and the org has CORE_NOTES_MAX notes of that kind
- * The result is only a code. A note is deleted when its key is revoked or its team is deleted. An
- * id can be reused once its note is deleted or has got another id. */
+/* note_put creates or replaces the note of a subject. An empty text deletes the note. For an API
+ * key or a team, `subject` is its numeric id in the ledger, and `id` may be empty. A customer or
+ * budget template is identified by its exact `id`, and `subject` is 0.
+ * The ledger checks for these errors, in this order:
+ *   MALFORMED       `kind` is unknown. Or `subject` is 0 for a key or team. Or a customer or
+ *                   template has a nonzero `subject` or an empty `id`.
+ *   ORG_DELETED     The org was deleted.
+ *   KEY_UNKNOWN     The key does not exist.
+ *   KEY_REVOKED     The key was revoked.
+ *   TEAM_UNKNOWN    The team does not exist, or was deleted.
+ *   NOT_FOUND       The text is empty, and the subject has no note to delete.
+ *   REFERENCE_USED  The text is not empty, and the note of another key (or team) has this id.
+ *   QUOTA_EXCEEDED  The note is for a new customer (or template), and the org already has
+ *                   CORE_NOTES_MAX notes of that kind.
+ * The result has a code, but no body. A note is deleted when its key is revoked or its team is
+ * deleted. An id can be reused as soon as no note has it any more. */
 #define PROTO_FIELDS_note_put(F)                                                                   \
     F(U8, kind, 0)                                                                                 \
     F(U32, subject, 0)                                                                             \
@@ -69,17 +78,20 @@ const char *proto_note_kind_name(unsigned kind);
     F(BIN, text, PROTO_NOTE_MAX)
 PROTO_DECLARE(note_put)
 
-/* The query `notes` returns subjects with their notes. Its field `of` must be an enum
- * proto_note_kind, or the answer is MALFORMED.
- *   - Without `name` it lists all live keys or teams, also those without a note, or all notes of
- *     customers or templates. The notes of customers or templates are numbered from 1 without gaps:
- *     when a note is deleted, the last note takes its number.
- *   - With PROTO_NOTES_ONE added to `of`, it returns only the subject whose number is in `after`.
- *   - With `name` it returns the subject whose note has this id. If no note has the id, `name` may
- *     also be a key's `cred` in lower-case hex, or a customer that has a budget, a rate limit or a
- *     block.
- * If an API key sends the query, it gets only its own row, or FORBIDDEN if the kind is not `key`.
- * For a deleted org, the answer is ORG_DELETED. */
+/* The query `notes` returns subjects with their notes. The query's field `of` selects the kind of
+ * subject. It must be an enum proto_note_kind, or the answer is MALFORMED. The query has three
+ * forms:
+ *  - If the field `name` is empty, the query lists the subjects of that kind. Keys and teams are
+ *    listed even without a note, unless they are revoked or deleted. Customers and templates are
+ *    listed only if they have a note. Their notes are numbered from 1 without gaps: when a note is
+ *    deleted, the last note takes over the free number.
+ *  - If PROTO_NOTES_ONE is added to `of`, the query returns only the subject whose numeric id is in
+ *    the field `after`.
+ *  - If `name` is set, the query returns the subject whose note has `name` as its id. If there is
+ *    no such note, `name` may also be a key's `cred` (see note_row) in lower-case hex. It may also
+ *    name a customer that has a budget, has a rate limit or is blocked.
+ * A sender that authenticates with an API key gets only the row of that key, or FORBIDDEN if the
+ * kind is not `key`. For a deleted org, the answer is ORG_DELETED. */
 enum { PROTO_NOTES_ONE = 0x100 };
 
 /* This row describes a subject with its note. The fields from `cred` to `spent` are set only for a
@@ -88,11 +100,14 @@ enum { PROTO_NOTES_ONE = 0x100 };
  *   name         is the key's label or the team's name.
  *   blocked      says that the key, team or customer is blocked.
  *   cred         is the hash of the key's credential, as the log stores it.
- *   team_id      is the id in the note of the key's team.
- *   keys         counts a team's keys.
- *   budget       is the subject's first hard_block budget for all models, or 0. The next four
- *                fields describe its current window.
- *   soft         is the subject's first alert_only budget for all models, or 0.
+ *   team_id      is the id that the key's team has in the other gateway, taken from the team's
+ *                note.
+ *   keys         counts a team's API keys.
+ *   budget       is the id of the subject's first hard_block budget that applies to all models, or
+ *                0. `window`, `limit`, budget_spent and reset_us describe that budget's current
+ *                period.
+ *   soft         is the id of the subject's first alert_only budget that applies to all models, or
+ *                0.
  *   team_models  is a team's list of allowed models (access.h).
  * rpm, tpm and parallel are the subject's rate limit. */
 #define PROTO_FIELDS_note_row(F)                                                                   \

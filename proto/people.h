@@ -2,14 +2,21 @@
  * Defines the commands and query rows for users, invitations and sign-in (F33 to F37).
  * docs/people.md explains the rules.
  *
- * The ledger never sees an e-mail address or a person's name in clear text. A program that has the
- * cluster's vault key sends these fields:
- *   address  is the normalised e-mail address (address.h), *sealed* (encrypted) with that key.
- *   person   is the address's id from vault_address_id. The ledger compares only these ids.
+ * A *member* is a user who belongs to an org. A *personal key* is an API key that belongs to one
+ * user. The *operator* runs the cluster, and an *edge* is a gateway process. head.cred and head.org
+ * are the credential and the org in a command's header.
+ *
+ * The ledger never sees an e-mail address or a person's name in clear text. The sender *seals*
+ * (encrypts) both with the cluster's *vault key*, which the ledger does not have (vault.h). Many
+ * commands share these fields:
+ *   address  is the normalised e-mail address (address.h), sealed.
+ *   person   is a keyed hash of the address, from vault_address_id. The ledger compares addresses
+ *            only by this hash.
  *   name     is the person's sealed name, or is empty.
- *   vault    comes from vault_proof, and shows that the sender has the right key
+ *   vault    comes from vault_proof, and shows that the sender has the right vault key
  *            (ledger/core/site.h).
- * A field `secret` always holds the secret of a new session or link, as in session_start.
+ *   secret   is the credential of the session or link that the command creates, as in the command
+ *            session_start.
  */
 #ifndef HOLDFAST_PROTO_PEOPLE_H
 #define HOLDFAST_PROTO_PEOPLE_H
@@ -38,25 +45,26 @@ enum {
 
 /* The lists below have the form X(number, name). The numbers are stored in the log, so never reuse
  * one. */
-/* These are the ways to start a session. `operator` means a link that the operator has made with
- * member_link. */
+/* These are the ways in which a user can sign in. `operator` means that the user opened a sign-in
+ * link that the operator had created with member_link. */
 #define PROTO_SIGN_INS(X)                                                                          \
     X(1, mail) X(2, operator) X(3, password) X(4, sso) X(5, invitation) X(6, sign_up)
-/* These are the states of an invitation. The ledger stores the first four, and computes the others.
- * `void` means that the inviter is currently not allowed to grant the role. */
+/* These are the states of an invitation. The ledger stores the first four, and computes `expired`
+ * and `void` when it needs them. `void` means that the inviter is currently not allowed to grant
+ * the role that the invitation offers. */
 #define PROTO_INVITE_STATES(X)                                                                     \
     X(1, pending) X(2, accepted) X(3, revoked) X(4, replaced) X(5, expired) X(6, void)
 /* These are the delivery states of an invitation's mail. `none` means that no mail was requested,
- * or that it is no longer needed. */
+ * or that the mail is no longer needed. */
 #define PROTO_MAIL_STATES(X) X(1, none) X(2, waiting) X(3, sent) X(4, failed)
 /* These are the reasons why a personal key or an admin token has stopped working
  * (ledger/core/standing.h). people.c has the message for each.
  *   viewer        The user has the role viewer.
- *   team          The user has moved to another team.
- *   no_rule       No SSO rule gave the user a role at the last sign-in by SSO.
- *   idle          The user's last sign-in by SSO is more than the org's key_days ago.
- *   sso_only      The org requires SSO, and the user has not linked an SSO identity within
- *                 key_days.
+ *   team          The user has moved to another team than the key's.
+ *   no_rule       At the user's last sign-in by SSO, none of the rules that assign roles matched.
+ *   idle          The user has not signed in by SSO for key_days days. key_days is an org setting.
+ *   sso_only      The org requires SSO, but the user has no SSO identity, and the grace period of
+ *                 key_days days is over.
  *   no_admin      The token's creator is no longer an owner or admin, or has left the org since
  *                 creating the token.
  *   blocked       An admin has blocked the user. The error code is KEY_BLOCKED.
@@ -87,11 +95,14 @@ const char *proto_invite_state_name(unsigned state);
 const char *proto_mail_state_name(unsigned state);
 const char *proto_key_stop_name(unsigned stop);
 
-/* Holds the two parts of the error message for a stopped key or token: the cause and the remedy.
- * Both are static strings that begin in lower case and have no full stop. */
+/* Holds the error message for an API key or admin token that has stopped working. `cause` says why,
+ * and way_out gives the remedy. Both are static strings that begin in lower case and have no full
+ * stop. */
 struct proto_stop_words {
     const char *cause, *way_out;
-    bool signs_in; /* The remedy is to sign in, so " at URL" may be appended to it. */
+    /* signs_in is true if the remedy is to sign in. The caller may then append " at URL" to
+     * way_out. */
+    bool signs_in;
 };
 /* Returns the message for an enum proto_key_stop, or NULL for an unknown value. */
 const struct proto_stop_words *proto_key_stop_words(uint64_t stop);
@@ -102,13 +113,14 @@ const struct proto_stop_words *proto_key_stop_words(uint64_t stop);
     F(BIN, address, PROTO_SEALED_ADDRESS_MAX)
 
 /* ---- invitations ---- */
-/* invite_make invites an e-mail address, and replaces its pending invitation, if any.
+/* invite_make invites a person to the org, by creating an invitation link for an e-mail address.
+ * The new invitation replaces any pending invitation for that address.
  *   keep    makes the command fail with INVITE_PENDING instead of replacing an invitation.
  *   secret  is the SHA-256 of the link's text. vault_link derives that text from `seed`, so an edge
  *           can rebuild the link to mail it.
- *   ttl_s   is how long the link is valid. With 0, the org's invite_days apply.
+ *   ttl_s   is how long the link is valid. If ttl_s is 0, the org's setting invite_days applies.
  *   mail    asks for the link to be mailed.
- *   shown   records that the sender gets to see the link. */
+ *   shown   records in the audit trail that the link is shown to the inviter. */
 #define PROTO_FIELDS_invite_make(F)                                                                \
     PROTO_PERSON(F)                                                                                \
     F(U8, role, 0)                                                                                 \
@@ -133,14 +145,15 @@ PROTO_DECLARE(invite_revoke)
 PROTO_DECLARE(invite_accept)
 
 /* ---- members ---- */
-/* member_set changes the fields that the mask `given` selects (fields.h). The mask must not be 0.
+/* member_set changes a member's settings. The bit mask `given` selects the fields to change
+ * (fields.h), and must not be 0.
  *   detach_sso  removes the user's SSO identity.
  *   sign_out    ends all sessions of the user.
- *   models      is the user's list of allowed models (access.h). A user who is not an owner gets
- *               FORBIDDEN for changing their own list.
- *   blocked     leaves the user only a viewer's rights, and the personal keys get KEY_BLOCKED.
- *               Changing `blocked` needs the same rights as changing the role. Users who try to
- *               block or unblock themselves get FORBIDDEN. */
+ *   models      is the user's list of allowed models (access.h). Only owners may change their own
+ *               list. Other users who try get FORBIDDEN.
+ *   blocked     reduces the user's rights to those of a viewer. Calls with the user's personal keys
+ *               then get KEY_BLOCKED. Changing `blocked` needs the same rights as changing the
+ *               role. Users who try to block or unblock themselves get FORBIDDEN. */
 #define PROTO_FIELDS_member_set(F)                                                                 \
     F(U32, member, 0)                                                                              \
     F(U8, role, 0)                                                                                 \
@@ -161,14 +174,16 @@ PROTO_DECLARE(member_set)
     F(BOOL, erase, 0)                                                                              \
     F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(member_remove)
-/* member_leave works like member_remove for the sender. `erase` is FORBIDDEN while the user has a
- * model list or a rate limit, or is blocked. */
+/* member_leave removes the sender from the org, with the same effects as member_remove. With
+ * `erase` set, the command gets FORBIDDEN if the user has a list of allowed models, has a rate
+ * limit or is blocked. */
 #define PROTO_FIELDS_member_leave(F)                                                               \
     F(BOOL, erase, 0)                                                                              \
     F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(member_leave)
-/* member_link creates a sign-in link with which session_start can start one session of the user. It
- * replaces the user's previous link of this kind. */
+/* member_link creates a single-use sign-in link for a user. The command session_start exchanges the
+ * link for a session. The link replaces any link that member_link has created for the user
+ * before. */
 #define PROTO_FIELDS_member_link(F)                                                                \
     F(U32, member, 0)                                                                              \
     F(SECRET, secret, 0)                                                                           \
@@ -181,7 +196,8 @@ PROTO_DECLARE(member_link)
     F(BIN, name, PROTO_SEALED_NAME_MAX)
 PROTO_DECLARE(account_set)
 /* password_set sets the sender's password. `proof` is the password's Argon2id hash, or all zero to
- * remove the password. All other sessions and all sign-in links of the user end. */
+ * remove the password. The command also invalidates the user's sign-in links, and ends all of the
+ * user's sessions except the current one. */
 #define PROTO_FIELDS_password_set(F)                                                               \
     F(SECRET, vault, 0)                                                                            \
     F(SECRET, proof, 0)
@@ -192,10 +208,13 @@ PROTO_DECLARE(password_set)
 PROTO_DECLARE(sessions_end)
 
 /* ---- the org ---- */
-/* people_set changes the org's settings that the mask `given` selects. `title` is the org's display
- * name; if it is empty, the org's name is shown. For invite_days and key_days, 0 means the default.
- * sso_only forbids sign-in by password or by mailed link. `models` is the org's own list of allowed
- * models (access.h). */
+/* people_set changes an org's settings. The bit mask `given` selects the fields to change.
+ *   title        is the org's display name. If `title` is empty, the org's name is shown.
+ *   invite_days  is how long invitations are valid. 0 selects PROTO_INVITE_DAYS.
+ *   key_days     is how long personal keys work without a sign-in, for users who must use SSO. 0
+ *                selects PROTO_KEY_DAYS.
+ *   sso_only     forbids sign-in by password or by mailed link.
+ *   models       is the org's own list of allowed models (access.h). */
 #define PROTO_FIELDS_people_set(F)                                                                 \
     F(STR, title, PROTO_NAME_MAX)                                                                  \
     F(U8, invite_days, 0)                                                                          \
@@ -211,19 +230,19 @@ PROTO_DECLARE(people_set)
     F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(org_delete)
 
-/* ---- signing in: sent by a service with the right `people` ---- */
-/* The result of link_ask has one of these values in `created`. The value tells the service which
- * mail to send. */
+/* ---- signing in: sent by a service (such as an edge) that has the permission `people` ---- */
+/* These values tell a service which mail to send to a person who wants to sign in. The command
+ * link_ask returns one of them in its result `created`. */
 enum proto_letter {
-    /* Mail a sign-in link. session_start accepts the command's `secret` for PROTO_MAILED_LINK_S
-     * seconds. */
+    /* Mail a sign-in link. The link's credential is the `secret` of link_ask, which session_start
+     * accepts for PROTO_MAILED_LINK_S seconds. */
     PROTO_LETTER_LINK = 1,
-    /* Mail an offer to sign up. The address belongs to no org, and the command has set sign_up. */
+    /* Mail an offer to sign up. The address belongs to no org, and sign_up was set in link_ask. */
     PROTO_LETTER_SIGN_UP = 2,
     PROTO_LETTER_USE_SSO = 3,
 };
-/* link_ask requests a sign-in mail for an address. No mail may be sent if the result is NOT_FOUND
- * (there is no account) or LIMIT_REQUESTS (a mail was just sent to the address). */
+/* link_ask requests a sign-in mail for an address. The service must not send a mail if the result
+ * is NOT_FOUND (there is no account) or LIMIT_REQUESTS (a mail was just sent to the address). */
 #define PROTO_FIELDS_link_ask(F)                                                                   \
     F(SECRET, vault, 0)                                                                            \
     F(HASH, person, 0)                                                                             \
@@ -239,15 +258,18 @@ PROTO_DECLARE(link_ask)
     F(SECRET, proof, 0)                                                                            \
     F(SECRET, secret, 0)
 PROTO_DECLARE(password_use)
-/* sso_use signs in a person whom an identity provider has authenticated. head.org is the org of the
- * edge's [sso] section. ledger/core/sso.c has the decision table.
- *   identity                is vault_identity_id of the issuer and the subject.
- *   person, address         are set only if the provider has verified an address in one of the
- *                           section's domains.
- *   role_rules, team_rules  say that the section has rules that assign roles, or teams.
- *   role, team              are what those rules assign to this person, or 0.
- *   attach                  may hold a user's recently started session, or an invitation's link.
- *                           The identity is then linked to that person. */
+/* sso_use signs in a person whom an identity provider has authenticated. The edge fills in the
+ * command according to the [sso] section of its configuration. head.org is the org that the section
+ * names. ledger/core/sso.c lists which sign-ins are accepted.
+ *   identity         is the hash (vault_identity_id) of the ID token's issuer and subject.
+ *   person, address  are set only if the identity provider has verified the person's e-mail
+ *                    address, and the section lists the address's domain.
+ *   role_rules       says that the section has rules that assign roles.
+ *   team_rules       says that the section has rules that assign teams.
+ *   role, team       are what those rules assign to this person, or 0.
+ *   attach           is optional. It is the credential of a recently started session, or of an
+ *                    invitation link. `identity` is then linked to the session's user, or to the
+ *                    invited person. */
 #define PROTO_FIELDS_sso_use(F)                                                                    \
     PROTO_PERSON(F)                                                                                \
     F(BIN, name, PROTO_SEALED_NAME_MAX)                                                            \
@@ -259,8 +281,9 @@ PROTO_DECLARE(password_use)
     F(SECRET, attach, 0)                                                                           \
     F(SECRET, secret, 0)
 PROTO_DECLARE(sso_use)
-/* org_found signs up a new org: it creates head.org, its owner and a session. most_a_day limits the
- * sign-ups in the whole cluster on one day (UTC). */
+/* org_found signs up a new org. It creates the org with the id head.org, the org's owner, and a
+ * session for the owner. most_a_day is the maximum number of sign-ups in the whole cluster on one
+ * day (UTC). */
 #define PROTO_FIELDS_org_found(F)                                                                  \
     PROTO_PERSON(F)                                                                                \
     F(BIN, name, PROTO_SEALED_NAME_MAX)                                                            \
@@ -268,8 +291,8 @@ PROTO_DECLARE(sso_use)
     F(U32, most_a_day, 0)                                                                          \
     F(SECRET, secret, 0)
 PROTO_DECLARE(org_found)
-/* vault_check only verifies the sender's vault key, and registers it if the cluster has none yet. A
- * service sends it at startup. */
+/* vault_check verifies that the sender has the cluster's vault key. If the cluster has no vault key
+ * registered yet, the command registers the sender's. A service sends this command at startup. */
 #define PROTO_FIELDS_vault_check(F) F(SECRET, vault, 0)
 PROTO_DECLARE(vault_check)
 /* vault_replace lets the operator register a new vault key after the old one was lost. Existing
@@ -281,16 +304,17 @@ PROTO_DECLARE(vault_replace)
 
 /* ---- rows ---- */
 /* This row describes one member.
- *   role          is 0 for a user who was removed, or whom SCIM has only provisioned or has
- *                 deactivated.
+ *   role          is 0 if the user was removed, was deactivated through SCIM, or was provisioned
+ *                 through SCIM and has not joined yet.
  *   removed       is set if both `role` and `scim` are 0.
  *   address       is empty if it was erased.
  *   keys          counts the personal keys that are not revoked.
- *   stop          says why all the user's personal keys have stopped (enum proto_key_stop), or is
- *                 0.
+ *   stop          says why all the user's personal keys have stopped working (enum proto_key_stop),
+ *                 or is 0.
  *   signed_in_us  is the time of the last sign-in.
  *   spent         is the total spending of all personal keys that the user has ever had.
- *   stops_us      is when the keys will stop without a sign-in, as in key_row.
+ *   stops_us      is when the personal keys will stop working unless the user signs in again, as in
+ *                 key_row.
  *   scim          is an enum proto_scim_state, or 0. */
 #define PROTO_FIELDS_member_row(F)                                                                 \
     F(U32, member, 0)                                                                              \
@@ -313,10 +337,13 @@ PROTO_DECLARE(vault_replace)
     F(BOOL, blocked, 0)
 PROTO_DECLARE(member_row)
 
-/* This row describes one invitation. `state` is an enum proto_invite_state, and `ended` says that
- * it is not pending. `mail` is an enum proto_mail_state, and `note` says why the last attempt to
- * send the mail failed. maker and maker_address identify the inviter; maker is 0 if the inviter was
- * not a user. */
+/* This row describes one invitation.
+ *   state          is an enum proto_invite_state.
+ *   ended          is true if `state` is not `pending`.
+ *   mail           is an enum proto_mail_state.
+ *   note           says why the last attempt to send the mail failed.
+ *   maker          is the inviter's user id, or 0 if the inviter was not a user.
+ *   maker_address  is the inviter's sealed e-mail address. */
 #define PROTO_FIELDS_invite_row(F)                                                                 \
     F(U32, invite, 0)                                                                              \
     F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Old usage is stored at a coarser resolution, so the query `usage` may cover a different period
- * than was requested. With head.of = PROTO_USAGE_PERIOD, the query returns the period that it
- * really covers. The answer has two rows, whose time_us are the start and the end; 0 means
- * unbounded.
+ * Lets a client ask which period a usage report really covers. Old usage is stored at a coarser
+ * time resolution, so that period may differ from the requested one.
  *
- * Nodes up to version 0.2.0 ignore `of`. Send the query without `by` and `step`, so that such a
- * node can be recognised by its answer of only one row.
+ * Send the query `usage` with PROTO_USAGE_PERIOD in the header field `of`. The answer then has two
+ * rows. The first row's time_us is the period's start, and the second row's time_us is its end. A
+ * time of 0 means unbounded.
+ *
+ * Ledger nodes up to version 0.2.0 ignore `of`, and return the usage itself. To recognise such a
+ * node, leave the query's grouping fields `by` and `step` unset. An old node then returns only one
+ * row.
  */
 #ifndef HOLDFAST_PROTO_PERIOD_H
 #define HOLDFAST_PROTO_PERIOD_H

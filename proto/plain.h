@@ -23,8 +23,9 @@ struct proto_str proto_plain_trim(struct proto_str s);
  * the text is too long or contains a NUL. */
 const char *proto_plain(struct proto_str s, char out[PROTO_PLAIN_MAX]);
 
-/* Returns the word of `words` (such as "hard_block|throttle") that `s` matches, or an empty string.
- * The match ignores case and surrounding whitespace, and treats ' ', '-' and '_' as equal. */
+/* Looks for `s` in `words`, a list of choices such as "hard_block|throttle". Returns the matching
+ * choice, or an empty string if none matches. The match ignores case and surrounding whitespace,
+ * and treats ' ', '-' and '_' as equal. */
 struct proto_str proto_plain_word(const char *words, struct proto_str s);
 
 /* Parses an integer, such as "12", " +12" or "-12". Returns false if the text is not an integer, or

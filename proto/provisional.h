@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A model that has no price yet can get a *provisional* price (F79), if it is newer than all priced
- * models of its family. The provisional price is the price row of the family's newest priced model,
- * multiplied by PROTO_PROVISIONAL_FACTOR. The *surplus* is the amount charged above the true price.
- * Three commands take part:
+ * Lets an org call a new model before the price catalogue lists it (F79). The model must be newer
+ * than all priced models of its family (family.h). The call is charged at a *provisional* price:
+ * the price of the family's newest priced model, multiplied by PROTO_PROVISIONAL_FACTOR. The
+ * *surplus* is the amount charged above the true price, and is refunded later. Three commands take
+ * part:
  *
- *   reserve   names that price row in `like`. The ledger accepts the row if the org has enabled
- *             provisional_prices.
- *   settle    has the factor in factor_ppm. The usage store keeps the call's units from then on.
- *   rebate    gives back the surplus of some such calls, once the catalogue has the true price. The
- *             usage store then forgets these calls.
+ *   reserve  holds money before the call. Its field `like` names the catalogue row of the priced
+ *            model. The ledger accepts `like` only if the org has enabled provisional_prices.
+ *   settle   charges the call. Its field factor_ppm includes PROTO_PROVISIONAL_FACTOR. The usage
+ *            store (the ledger's database for reports) keeps the call's billed units, such as
+ *            tokens, so that the call can be priced again.
+ *   rebate   refunds the surplus of a group of calls, once the catalogue has the true price. The
+ *            usage store then drops these calls from its list of provisionally priced calls.
  */
 #ifndef HOLDFAST_PROTO_PROVISIONAL_H
 #define HOLDFAST_PROTO_PROVISIONAL_H
@@ -17,13 +20,14 @@
 
 enum {
     PROTO_PROVISIONAL_FACTOR = 2,
-    PROTO_PROVISIONAL_LISTED = 64, /* The summary by model has at most this many rows. */
+    /* A summary by model (see PROTO_PROVISIONAL_MODELS) has at most this many rows. */
+    PROTO_PROVISIONAL_LISTED = 64,
     /* With this value in its field `of`, the query `provisional` returns a summary by model. */
     PROTO_PROVISIONAL_MODELS = 1,
 };
 
-/* In usage reports, the reason of a refunded surplus is this text, followed by the date of the
- * calls. */
+/* Usage reports show a reason for each refund. For a refunded surplus, the reason is this text,
+ * followed by the date of the calls. */
 #define PROTO_SURPLUS_REASON "surplus for "
 
 /* This row describes a call that was charged at a provisional price, and whose surplus has not been
@@ -35,13 +39,13 @@ enum {
  *   price      is the name that was missing from the price catalogue.
  *   like       names the price row that was used instead.
  *   paid, fee  are what the org has paid for the call, less adjustments.
- * The fields from `class` to other_output are copied from the call's settle, but factor_ppm
- * excludes the provisional factor.
+ * The fields from `class` to other_output are copied from the call's `settle` command, but
+ * factor_ppm excludes PROTO_PROVISIONAL_FACTOR.
  *
- * With PROTO_PROVISIONAL_MODELS, a row sums the calls of one `price` and `provider` that the
- * provider has answered with success. Such a row sets only `price`, `provider`, `calls`, `paid`,
- * and the `like`, `model` and time_us of the first call. The rows with the most calls come
- * first. */
+ * If the query asks for a summary (PROTO_PROVISIONAL_MODELS), each row instead sums all successful
+ * calls that have the same `price` and `provider`. Such a row sets only `price`, `provider`,
+ * `calls`, `paid`, and the `like`, `model` and time_us of the first call. The rows with the most
+ * calls come first. */
 #define PROTO_FIELDS_provisional_row(F)                                                            \
     F(U64, id, 0)                                                                                  \
     F(I64, time_us, 0)                                                                             \

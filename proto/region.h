@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Computes the surcharge for a region that has no row of its own in the price catalogue.
+ * Computes a provider's surcharge for running a call in a chosen geographic region. It is needed
+ * where the price catalogue has no separate prices for that region.
  */
 #ifndef HOLDFAST_PROTO_REGION_H
 #define HOLDFAST_PROTO_REGION_H
 
 #include "proto/price.h"
 
-/* Returns the price factor (in parts per million) raised by the 10 % that Anthropic adds for
- * inference_geo "us". */
+/* Returns factor_ppm, a price multiplier in parts per million, raised by 10 %. Anthropic adds that
+ * surcharge if a request sets inference_geo to "us". A factor_ppm of 0 stands for the multiplier
+ * 1. */
 static inline uint32_t proto_factor_in_us(uint32_t factor_ppm)
 {
     enum { US_PERCENT = 110 };

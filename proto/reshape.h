@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Re-encodes the results of commands and queries for an older client, which knows only the fields
- * up to some feature level. A node always builds the full message and then passes it through here,
- * so the ledger's rules need not know the client's version.
+ * Re-encodes the results of commands and queries for an older client. Messages gain fields with new
+ * *feature levels* (protocol versions), and an older client does not know the newer fields. A
+ * ledger node always builds the full message, and these functions then drop the newer fields. So
+ * the ledger's rules need not know the client's version.
  *
- * Both functions are pure. They write the message to w without the fields above w->level, and
- * return false if it cannot be decoded or does not fit.
+ * Both functions are pure. They write the message to w, without the fields that were added after
+ * the feature level w->level. They return false if the message cannot be decoded or does not fit
+ * into w.
  */
 #ifndef HOLDFAST_PROTO_RESHAPE_H
 #define HOLDFAST_PROTO_RESHAPE_H

@@ -2,13 +2,15 @@
  * Defines the commands and the query with which an org's identity provider manages users through
  * SCIM. ledger/core/scim.c has the rules.
  *
- * The ledger keeps an *entry* for each such person, under the person's member number. The ledger
- * cannot read the person's attributes. An edge that has the vault key sends them encrypted, or as
- * keyed hashes (ids):
+ * The ledger keeps an *entry* (a SCIM record) for each of these users. The entry is stored under
+ * the *member number*, which is the user's id within the org. The ledger cannot read the user's
+ * SCIM attributes. The gateway encrypts or hashes them with the cluster's vault key (vault.h), and
+ * sends these fields:
  *   profile      holds the encrypted attributes.
- *   user_name    is the id of userName, which is unique in the org.
- *   external_id  is the id of externalId, or all zero if there is none.
- *   email        is the address id of the work email, or all zero if there is none.
+ *   user_name    is the keyed hash of the attribute userName, which is unique in the org.
+ *   external_id  is the keyed hash of the attribute externalId, or all zero if there is none.
+ *   email        is the *address id* of the work e-mail address, or all zero if there is none. An
+ *                address id is the keyed hash that vault_address_id computes.
  */
 #ifndef HOLDFAST_PROTO_SCIM_H
 #define HOLDFAST_PROTO_SCIM_H
@@ -34,14 +36,14 @@ const char *proto_scim_state_name(unsigned state);
 
 enum proto_scim_turn { PROTO_SCIM_KEEP, PROTO_SCIM_ACTIVATE, PROTO_SCIM_DEACTIVATE };
 
-/* scim_put creates or changes an entry, and returns the member's number.
- *   member   is 0 to create an entry. Only then are `person` and `address` set, to identify the
- *            person.
- *   alias    is the address id of userName. If no member has the address `person`, the member with
- *            the address `alias` gets the new entry.
+/* scim_put creates or changes a user's SCIM entry, and returns the user's member number.
+ *   member   is the member number of the user to change, or 0 to create an entry. `person` and
+ *            `address` (people.h) are set only to create an entry, and identify its user.
+ *   alias    is the address id of userName, which may also be an e-mail address. If no member has
+ *            the address id `person`, the member with the address id `alias` gets the new entry.
  *   turn     says whether to activate or deactivate the person (enum proto_scim_turn).
- *   name     replaces the member's name, unless it is empty.
- *   profile  replaces the attributes, unless it is empty.
+ *   name     is the member's new name, or is empty to keep the old name.
+ *   profile  holds the new attributes, or is empty to keep the old ones.
  * The result is ALREADY_MEMBER if the person has an entry already, and IDENTITY_TAKEN if another
  * entry has the userName. */
 #define PROTO_FIELDS_scim_put(F)                                                                   \
@@ -59,14 +61,17 @@ PROTO_DECLARE(scim_put)
 #define PROTO_FIELDS_scim_delete(F) F(U32, member, 0)
 PROTO_DECLARE(scim_delete)
 
-/* The query `scim_users` returns a row for each entry, and for each member without an entry.
- * `profile` is empty if none is stored. The query has three forms:
- *   - With `name`, it returns at most one row. `name` holds two ids in hex. The first is looked up
- *     among the entries. The second is an address id, which finds a member without an entry.
- *   - With `of`, it returns the row of the member whose number is `of`, if there is one.
- *   - Otherwise it scans the next PROTO_SCIM_SCAN member numbers, and returns up to PROTO_SCIM_PAGE
- *     rows. The upper 32 bits of `after` say how many rows to skip. An extra last row has member 0,
- *     and its `counted` is the number of users in the scanned range. */
+/* The query `scim_users` returns a row for each SCIM entry, and for each member without an entry.
+ * `profile` is empty if no attributes are stored. The query's fields select one of three forms:
+ *  - If `name` is set, the query searches for one user. `name` holds two hashes in hex. The first
+ *    is compared with the hashed attributes of the entries. If no entry matches, the second hash is
+ *    looked up as an address id, which also finds a member without an entry.
+ *  - If `of` is set, the query returns the row of the user with the member number `of`, if there is
+ *    one.
+ *  - Otherwise the query scans PROTO_SCIM_SCAN member numbers, and returns up to PROTO_SCIM_PAGE
+ *    rows. The scan starts after the member number in the lower 32 bits of `after`. The upper 32
+ *    bits say how many rows to skip. An extra row ends the answer: its `member` is 0, and its
+ *    `counted` says how many users the scan has found. */
 #define PROTO_FIELDS_scim_row(F)                                                                   \
     F(U32, member, 0)                                                                              \
     F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \

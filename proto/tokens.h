@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Computes how many tokens a new call counts against a tokens-per-minute limit. The ledger decides
- * by this rule, and an edge uses it to repeat a refusal without asking the ledger.
+ * Computes how many tokens a new call counts against a tokens-per-minute limit. The real count is
+ * not known before the call, so the computation uses estimates. The ledger uses the result to
+ * accept or refuse the call. After a refusal, the gateway uses the same computation to refuse
+ * further calls without asking the ledger.
  */
 #ifndef HOLDFAST_PROTO_TOKENS_H
 #define HOLDFAST_PROTO_TOKENS_H
@@ -12,20 +14,25 @@
  * estimate counts as only limit / PROTO_GUESS_PARTS tokens. */
 enum { PROTO_GUESS_PARTS = 4 };
 
-/* Holds the token estimates that a reserve gives for its call. Below PROTO_LEVEL_TOKENS, only
- * `likely` and `most` are set. */
+/* Holds the token estimates for one call, from the `reserve` command that holds money for the call.
+ * `likely` is the expected count, and `most` is the upper bound. The other fields are set only from
+ * the feature level PROTO_LEVEL_TOKENS on. */
 struct proto_tokens {
     uint32_t likely, most;
-    /* This part of `likely` is certain. 0 means that all of `likely` is certain. */
+    /* The call is certain to use this many of the `likely` tokens. The value 0 means that it is
+     * certain to use all of them. */
     uint32_t least;
     uint32_t cached; /* The provider will probably read this part of `likely` from its cache. */
     bool cacheable;  /* The provider may read the whole input from its cache. */
 };
 
-/* Returns the tokens to count against the limit `tpm`, where 0 means no limit. A strict limit
- * counts t->most, because any cache read can miss. Other limits count t->likely. If t->likely
- * exceeds `tpm`, they count t->least plus a fraction of `tpm`, so that a mere guess cannot block a
- * call forever. A result above tpm means that the call can never fit. */
+/* Returns how many tokens the call counts against a limit of `tpm` tokens per minute. A `tpm` of 0
+ * means no limit. A result above the limit means that the call can never be accepted.
+ *  - If `strict` is true, the call counts t->most. Cached tokens are not deducted, because any
+ *    cache read can miss.
+ *  - Otherwise the call counts t->likely. skip_cache_reads deducts t->cached if the input is
+ *    cacheable. If the estimate exceeds `tpm`, the call counts only its certain tokens plus a
+ *    fraction of `tpm`, so that a mere guess cannot block the call forever. */
 static inline uint32_t proto_tokens_counted(const struct proto_tokens *t, uint32_t tpm, bool strict,
                                             bool skip_cache_reads)
 {

@@ -6,7 +6,8 @@
  * offset in minutes east of UTC. The entries are sorted by time. The first entry also applies
  * before its time, and the last one applies forever. So a fixed offset is one entry.
  *
- * A local time is what the zone's clocks show, in microseconds since they showed 1970-01-01 00:00.
+ * A *local time* is a date and time as the zone's clocks show it. It is encoded as microseconds
+ * since 1970-01-01 00:00, as if it were a time in UTC.
  */
 #ifndef HOLDFAST_PROTO_ZONE_H
 #define HOLDFAST_PROTO_ZONE_H
@@ -34,18 +35,20 @@ void proto_zone_put(char to[PROTO_ZONE_ENTRY], struct proto_zone_entry e);
 /* Returns whether the list is well-formed and has at least one entry. The functions below require
  * such a list. */
 bool proto_zone_valid(struct proto_str offsets);
-/* Returns an org's list of offsets. If `offsets` is not empty, it is returned unchanged. Otherwise
- * a list with one entry for utc_offset (in hours) is built in the buffer `room`. */
+/* Returns an org's time zone as a list of offsets. An org has either such a list (`offsets`) or one
+ * fixed offset in hours (utc_offset). If `offsets` is not empty, it is returned unchanged.
+ * Otherwise the function builds a list with one entry for utc_offset in the buffer `room`. */
 struct proto_str proto_zone_of(struct proto_str offsets, int64_t utc_offset,
                                char room[PROTO_ZONE_ENTRY]);
 
 int proto_zone_minutes(struct proto_str offsets, int64_t time_us);
-/* Converts a local time to UTC. If the local time occurs twice, it returns the first occurrence. If
- * the clocks skip it, it returns the moment of the jump. */
+/* Converts a local time to UTC. A clock change, as for daylight saving time, can repeat or skip a
+ * local time. For a repeated time, the function returns the first occurrence. For a skipped time,
+ * it returns the moment of the clock change. */
 int64_t proto_zone_instant(struct proto_str offsets, int64_t local_us);
-/* Returns the budget window that contains time_us in this zone. A day lasts from the first time
- * that the clocks show its date until they first show a later one. Hourly windows are the hours of
- * UTC in every zone. */
+/* Returns the budget window (window.h) that contains time_us in the zone `offsets`. A day begins
+ * when the local date first reaches that day, and ends when the local date first reaches a later
+ * day. Hourly windows ignore the zone, and begin at the full hours of UTC. */
 struct proto_span proto_zone_window(struct proto_str offsets, unsigned window, unsigned billing_day,
                                     int64_t time_us);
 

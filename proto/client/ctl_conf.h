@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads ctl.conf, which `holdfastctl init` and `setup` write. All tools use this reader, so they
- * accept the same settings.
+ * Reads ctl.conf, the configuration file of the command-line tools. `holdfastctl init` and
+ * `holdfastctl setup` write that file. All tools use this reader, so they accept the same settings.
  *
  *   [ledger]                      see cluster_conf.h
  *   [operator]
@@ -10,7 +10,8 @@
  *   [web]
  *   url = https://HOST:PORT       the dashboard's address
  *
- * The files of [operator] are not opened here: a tool that does not need them runs without them.
+ * The reader does not open the files that `token_file` and `vault` name. So a tool that does not
+ * need those files also runs if they are missing.
  */
 #ifndef HOLDFAST_PROTO_CLIENT_CTL_CONF_H
 #define HOLDFAST_PROTO_CLIENT_CTL_CONF_H
@@ -33,16 +34,17 @@ struct ctl_conf {
 /* Says whether an unknown setting in the file is an error or is ignored. */
 enum ctl_conf_others { CTL_CONF_REFUSE_OTHERS, CTL_CONF_IGNORE_OTHERS };
 
-/* Loads ctl.conf. `path` names the file or its directory. If it is NULL, the search order is
+/* Loads ctl.conf. `path` names the file or its directory. If `path` is NULL, the search order is
  * $HOLDFAST_CTL_CONF, ./ctl.conf, the user's directory (ctl_conf_user_dir), and
- * CTL_CONF_SYSTEM_DIR. For root, the last two are swapped. Returns 0 or a negative code. Call
- * ctl_conf_close(out) even after a failure. */
+ * CTL_CONF_SYSTEM_DIR. For the user root, CTL_CONF_SYSTEM_DIR comes before the user's directory.
+ * Returns 0 or a negative code. Call ctl_conf_close(out) even after a failure. */
 __attribute__((warn_unused_result)) int ctl_conf_load(struct ctl_conf *out, const char *path,
                                                       enum ctl_conf_others others,
                                                       char error[BASE_CONF_ERROR]);
 void ctl_conf_close(struct ctl_conf *c);
-/* Writes the directory that `holdfastctl setup` uses for a non-root user: $XDG_STATE_HOME/holdfast,
- * or ~/.local/state/holdfast. Returns false if there is no home directory. */
+/* Writes to `out` the path of the directory that `holdfastctl setup` uses for a non-root user:
+ * $XDG_STATE_HOME/holdfast, or ~/.local/state/holdfast. Returns false if there is no home
+ * directory. */
 bool ctl_conf_user_dir(char out[PATH_MAX]);
 
 #endif

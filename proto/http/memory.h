@@ -3,13 +3,15 @@
  * client records the amount in a *claim*. The budget only counts bytes and grants or denies
  * requests. It allocates nothing for its users, and has no callbacks.
  *
- * Two thirds of the budget are the *shared* part. An API key's *share* (the most it may hold there)
- * is twice the shared bytes that remain free. An org's share is four times those free bytes. So the
- * last free bytes go to clients that hold little.
+ * Two thirds of the budget are the *shared* part. The most that one API key or org may hold in that
+ * part is its *share*. An API key's share is twice the number of bytes that remain free in the
+ * shared part, and an org's share is four times that number. So the shares shrink as memory fills
+ * up, and the last free bytes go to clients that hold little.
  *
- * The last third is the *reserve*. Calls that have filled their share could wait for each other
- * forever. To prevent that deadlock, a claim may borrow from the reserve all that it needs to
- * finish. Only one claim per org may borrow at a time.
+ * The last third is the *reserve*. When a share is full, the calls that use it could all wait
+ * forever for each other to free memory. To prevent that deadlock, a claim may borrow from the
+ * reserve all the memory that its call needs to finish. Only one claim per org may borrow at a
+ * time.
  *
  * Call all functions on the loop's thread, except http_memory_take_brief.
  */
@@ -26,7 +28,8 @@ enum { HTTP_MEMORY_BUCKETS = 1024 };
     "The running calls of this key or organisation take too much of the gateway's memory. Try "    \
     "again when some have ended."
 
-/* An owner is an org, or one of its API keys. An owner exists while it has claims. */
+/* Sums the claims of one *owner*, which is an org or one of the org's API keys. The struct exists
+ * as long as the owner has claims. */
 struct http_owner {
     LIST_ENTRY(http_owner) entry;
     struct proto_uuid org;
@@ -48,8 +51,8 @@ struct http_memory {
     _Atomic size_t claimed; /* This is a copy of shared + borrowed that other threads may read. */
     _Atomic size_t brief;   /* This many bytes are taken through http_memory_take_brief. */
     size_t freed;           /* This many bytes were freed since the last malloc_trim. */
-    /* `scarce` is true while more than half of the shared part is in use. While it is false, the
-     * shares restrict no claim. */
+    /* `scarce` is true while more than half of the shared part is in use. While `scarce` is false,
+     * the shares are so large that no API key or org reaches its share. */
     bool scarce;
     /* While `trims` is true, freed memory is returned to the system with malloc_trim. The flag is
      * set when memory gets scarce, and cleared when little memory is in use again. */
@@ -73,31 +76,34 @@ size_t http_memory_used(const struct http_memory *m);
 /* Returns whether less than an eighth of the shared part is free. A single org that stays within
  * its share cannot use that much. */
 bool http_memory_is_full(const struct http_memory *m);
-/* Takes memory for short work that cannot wait, or gives it back if `bytes` is negative. Returns
- * false if too little would stay free. `memory` is a struct http_memory. Any thread may call it. */
+/* Counts `bytes` against the budget, for short work that cannot wait for memory. A negative `bytes`
+ * gives the memory back. Returns false, and counts nothing, if less than a twelfth of the budget
+ * would stay free. `memory` points to a struct http_memory. Any thread may call this function. */
 bool http_memory_take_brief(void *memory, ptrdiff_t bytes);
 
-/* Moves the claim to this org and key. If `key` is 0, the claim belongs only to the org. */
+/* Makes `org` and the API key `key` the claim's owners. If `key` is 0, the claim belongs only to
+ * the org. */
 void http_claim_assign(struct http_claim *c, const struct proto_uuid *org, uint64_t key);
-/* Moves the claim to these owners. Either may be NULL. If the caller has allocated an owner itself,
- * it must start the owner's `claims` at 1, so that the owner is never freed here. */
+/* Makes `org` and `key` the claim's owners. Either may be NULL. A caller that allocates its own
+ * struct http_owner must initialise the field `claims` to 1, so that this module never frees the
+ * struct. */
 void http_claim_assign_to(struct http_claim *c, struct http_owner *org, struct http_owner *key);
 void http_claim_close(struct http_claim *c);
 
 /* Returns whether the claim could have the size `bytes` within the shares of its key and org,
  * without borrowing from the reserve. */
 bool http_claim_fits(const struct http_claim *c, size_t bytes);
-/* Sets the claim's size to `bytes`, even if that exceeds the shares of its key and org. Use it for
- * memory that is already allocated. If the claim has borrowed from the reserve, it keeps what it
- * needs to grow to `most` bytes. */
+/* Sets the claim's size to `bytes`, even if that exceeds the shares of its API key and org. Use
+ * this function for memory that is already allocated. A claim that still depends on a loan from the
+ * reserve keeps as much of the loan as it needs to grow to `most` bytes. */
 void http_claim_set(struct http_claim *c, size_t bytes, size_t most);
-/* Tries to set the claim's size to `bytes`, and returns whether that was allowed. If the shares are
- * full, it tries to borrow enough from the reserve to reach `most` bytes. If `most` is 0, it does
- * not borrow. */
+/* Tries to set the claim's size to `bytes`, and returns whether that was allowed. If the size
+ * exceeds the share of the API key or the org, the claim tries to borrow enough from the reserve to
+ * grow to `most` bytes. Pass 0 as `most` to forbid borrowing. */
 bool http_claim_take(struct http_claim *c, size_t bytes, size_t most);
-/* Moves bytes borrowed from the reserve from the claim `from` to the claim `to`, where they replace
- * bytes of the shared part. Call it after `from` has passed memory to `to`. Both claims must belong
- * to the same org. */
+/* Transfers borrowed reserve bytes from the claim `from` to the claim `to`. In exchange, `to` gives
+ * up as many bytes of the shared part. Call this function after the object with the claim `from`
+ * has passed memory to the object with the claim `to`. Both claims must belong to the same org. */
 void http_claim_hand_over(struct http_claim *from, struct http_claim *to);
 
 static inline size_t http_claim_bytes(const struct http_claim *c)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Counts a program's successful and failed reloads (SIGHUP) for the metrics. Only one thread may
- * count, but any thread may print.
+ * Counts how often a program has reloaded its configuration (on SIGHUP), and how often that failed.
+ * Only one thread may update the counts, but any thread may print them as metrics.
  */
 #ifndef HOLDFAST_PROTO_METRICS_RELOADS_H
 #define HOLDFAST_PROTO_METRICS_RELOADS_H
@@ -9,7 +9,8 @@
 
 struct metrics_reloads {
     _Atomic int64_t done, failed;
-    _Atomic int64_t read_s; /* The files now in use were read at this Unix time. */
+    /* The configuration files now in use were read at this Unix time. */
+    _Atomic int64_t read_s;
     _Atomic bool last_failed;
 };
 

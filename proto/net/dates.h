@@ -7,7 +7,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Warnings begin this many days before a certificate expires, as in the shipped alert rule. */
+/* Warnings begin this many days before a certificate expires. The Prometheus alert rule that comes
+ * with Holdfast uses the same number of days. */
 enum { NET_DATES_WARN_DAYS = 21 };
 
 /* Holds a certificate's validity period in Unix time. Both times are 0 if the certificate cannot be
@@ -22,11 +23,15 @@ enum net_dates_file {
     NET_DATES_AUTHORITIES, /* At least one CA certificate in the file must be valid. */
 };
 
-/* Checks the dates of the certificates in a PEM file. Returns 0, or -EKEYEXPIRED with the file and
- * the date in `error`. It warns through base_conf_tell about certificates that expire within
- * NET_DATES_WARN_DAYS, and about invalid certificates that `kind` does not require to be valid. A
- * NULL or unreadable file passes, because the code that loads it reports that error. A bundle of
- * more than PEM_OBJECTS_MAX objects also passes. */
+/* Checks the validity periods of the certificates in a PEM file. `kind` says which certificates
+ * must be valid now. Returns 0 if they are. Otherwise it returns -EKEYEXPIRED, and writes a message
+ * with the file name and the date to `error`.
+ *
+ * Any other invalid certificate causes only a warning, through base_conf_tell. So does a
+ * certificate that expires within NET_DATES_WARN_DAYS.
+ *
+ * The function also returns 0 if `file` is NULL or unreadable, because the code that loads the file
+ * reports that error. A file with more than PEM_OBJECTS_MAX objects passes unchecked. */
 __attribute__((warn_unused_result)) int net_dates_check(const char *file, enum net_dates_file kind,
                                                         char *error, size_t cap);
 /* Works like net_dates_check, but only logs the error. Use it in a program that must start

@@ -34,8 +34,8 @@ __attribute__((warn_unused_result)) int net_keyring_new(struct net_keyring **out
 /* Frees the ring, which may be NULL. TLS sessions that have taken its keys may outlive it. */
 void net_keyring_free(struct net_keyring *ring);
 
-/* Replaces the keys of `ring` with those of `from`. Both rings then share one set. Returns whether
- * the certificate chain has changed. */
+/* Replaces the certificate, private key and CAs of `ring` with those of `from`. Both rings then
+ * share one struct net_keys. Returns whether the certificate chain of `ring` has changed. */
 bool net_keyring_adopt(struct net_keyring *ring, struct net_keyring *from);
 /* Returns the Unix time at which the leaf certificate (the first in the ring's chain) expires. */
 int64_t net_keyring_ends_s(struct net_keyring *ring);

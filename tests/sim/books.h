@@ -3,10 +3,12 @@
  * and holdfast-sim. The audit does not reimplement the rules, and does not use the reference model
  * (shadow.h). It watches transfers, commands, results and records, and checks these invariants:
  *
- *  - A PaymentIntent is credited at most once, and only with the amount of its payment.
- *  - The automatic payments of a month never exceed the cap in force when they were made.
- *  - At most one automatic payment of an org is open.
- *  - No open payment is stuck: each is due within a month.
+ *  - A Stripe PaymentIntent is credited at most once, and only with the amount that the ledger has
+ *    recorded for the payment.
+ *  - An org's automatic payments (auto-topup) never exceed the monthly cap that applied when they
+ *    were made.
+ *  - An org has at most one unfinished automatic payment.
+ *  - No unfinished payment is stuck: its next attempt is scheduled within a month.
  *  - Monthly statements follow each other without gaps, and match the transfers of their month.
  */
 #ifndef HOLDFAST_TESTS_SIM_BOOKS_H
@@ -17,11 +19,11 @@
 void books_open(struct core_machine *m);
 /* Records one transfer. Call it from the state machine's observer. */
 void books_transfer(const struct core_transfer *t);
-/* Records a command and the state machine's result. Call it for each command of an applied
- * entry. */
+/* Records a command and the state machine's result. Call it for each command of a log entry that
+ * the state machine has applied. */
 void books_command(const struct proto_command *c, const struct proto_result *r);
-/* Checks the invariants of payments after an entry's commands were recorded. Returns a description
- * of a violation, or NULL. */
+/* Checks the invariants of payments. Call it after books_command has recorded all commands of a log
+ * entry. Returns a description of a violation, or NULL. */
 const char *books_wrong(void);
 /* Checks the monthly statements, which is slow. Returns a description of a violation, or NULL.
  * operator_hash is the hash of the operator's token. */

@@ -14,23 +14,27 @@ struct people_dice {
     uint64_t (*below)(uint64_t n);
     int64_t scale;    /* Random amounts of money are multiples of this. */
     unsigned longest; /* One command is repeated at most this many times in a row. */
-    /* `secrets` counts the secrets in use. Their numbers start at SECRET_FIRST_LOGIN + 1. */
+    /* `secrets` counts the secrets generated so far. Each secret is derived from a serial number
+     * (secrets.h), and the first serial number is SECRET_FIRST_LOGIN + 1. */
     uint32_t secrets;
-    /* The command `last` will be repeated `again` more times in `org`. Only such repeats can
-     * exhaust a quota. */
+    /* `again` says how many more times the command `last` will be repeated, and `org` says in which
+     * org. Without such repeats, the random commands would never exhaust a quota. */
     unsigned again, org;
     uint32_t leaver; /* This user was the last to send member_leave. */
     struct proto_command last;
 };
 
-/* Fills in a random command, except for its id. Returns false if the shadow's arrays are nearly
- * full; nothing may be sent then. */
+/* Fills *c with a random command about users, but does not set the command's id. Returns false if
+ * the shadow's arrays are nearly full. The caller must not send *c in that case. */
 bool people_draw(struct people_dice *d, struct proto_command *c);
-/* Works like people_draw, for commands about payments, auto-topup and plans. */
+/* Fills *c with a random command about payments, auto-topup or pricing plans. It otherwise works
+ * like people_draw. */
 bool billing_draw(struct people_dice *d, struct proto_command *c);
-/* Randomly changes *v into a budget for members, a budget for certain models, or both. */
+/* Randomly changes the budget *v, so that it applies to the org's members (one or each of them),
+ * only to certain models, or both. */
 void people_budget(struct people_dice *d, unsigned org, struct proto_budget_put *v);
-/* Returns one of the org's latest personal keys, or 0 if it has none. */
+/* Returns the id of a random personal API key of the org, and prefers recent keys. Returns 0 if it
+ * finds none. */
 uint32_t people_key(struct people_dice *d, unsigned org);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Declares the helpers that the generators of random commands share (people_draw*.c and
- * billing_draw.c).
+ * Declares the helpers that the simulators' generators of random ledger commands share
+ * (people_draw*.c and billing_draw.c). To *draw* a value means to pick it at random.
  */
 #ifndef HOLDFAST_TESTS_SIM_PEOPLE_PARTS_H
 #define HOLDFAST_TESTS_SIM_PEOPLE_PARTS_H
@@ -35,13 +35,14 @@ static inline bool rare(const struct draw *x, uint64_t one_in)
 /* Returns a number that identifies a secret (see secrets.h). The secret is usually new, but
  * occasionally it is already in use. */
 uint32_t draw_new_number(const struct draw *x);
-/* Returns a random user, who is usually still a member. */
+/* Returns the id of a random user of the org. Usually it picks a user who has not been removed. */
 uint32_t draw_any_user(const struct draw *x);
 uint32_t draw_any_team(const struct draw *x);
 unsigned draw_any_org(struct people_dice *d);
 void draw_repeat(const struct draw *x, uint64_t one_in, unsigned times);
-/* Picks a random credential of one of the `kinds`, sets it as the command's sender, and returns it.
- * If no such credential exists, it returns NULL and the operator stays the sender. */
+/* Picks a random credential of a kind that the bit mask `kinds` selects, puts the credential into
+ * the command, and returns it. If no such credential exists, the function returns NULL, and the
+ * command keeps the operator's credential. */
 const struct shadow_login *draw_send_by(const struct draw *x, unsigned kinds);
 void draw_send_by_admin(const struct draw *x);
 void draw_org_found(const struct draw *x);

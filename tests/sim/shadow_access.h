@@ -11,7 +11,7 @@
 /* The shadow has room for this many teams in an org, and as many users. */
 enum { SHADOW_HOLDERS = 100 };
 
-/* These restrictions apply to all keys of an org, a team or a member. */
+/* These restrictions apply to all API keys of an org, a team or a member. */
 struct shadow_bars {
     char models[40]; /* The allowed models are separated by commas. An empty list allows all. */
     bool blocked;
@@ -35,8 +35,9 @@ unsigned shadow_access_may(const struct shadow *s, const struct shadow_org *o,
                            const struct shadow_sender *by, const struct proto_command *c);
 /* Stores in the org the model lists and the `blocked` flags that a successful command has set. */
 void shadow_access_take(struct shadow_org *o, const struct proto_command *c);
-/* Returns the owner (enum proto_list_owner) of a list that forbids the model, or 0 if none does.
- * The key's own list is not checked. */
+/* Checks `model` against the lists of allowed models that apply to the API key `key`, except for
+ * the key's own list. Returns 0 if all of them allow the model. Otherwise it returns whose list
+ * forbids the model, such as the team's (enum proto_list_owner). */
 unsigned shadow_access_lacks(const struct shadow_org *o, uint32_t key,
                              const struct proto_candidate *model);
 

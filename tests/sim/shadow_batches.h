@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This part of the shadow (the ledger's reference model, see shadow.h) covers batches and notes,
  * which belong to feature levels 7 and 8 (proto/batches.h, proto/note.h).
+ *
+ * A *batch* is a set of requests that a provider processes asynchronously. One *hold* sets money
+ * aside for the whole batch. A *note* stores data from another gateway, such as a team's metadata.
  */
 #ifndef HOLDFAST_TESTS_SIM_SHADOW_BATCHES_H
 #define HOLDFAST_TESTS_SIM_SHADOW_BATCHES_H
@@ -10,9 +13,11 @@
 enum {
     SHADOW_BATCHES = 1000,
     SHADOW_NOTES = 1000,
-    SHADOW_UPLOADS = 16, /* Random commands choose among this many names of uploads. */
+    /* Random commands choose the name of an uploaded file among this many names. */
+    SHADOW_UPLOADS = 16,
     SHADOW_RATIONS = 256,
-    /* A batch's request with more input tokens than this is charged at the second price tier. */
+    /* If a request in a batch has more input tokens than this, it is charged at the second price
+     * tier. */
     SHADOW_TIER = 1000,
 };
 
@@ -22,16 +27,19 @@ struct shadow_sender;
 
 struct shadow_batch {
     struct shadow_hold *hold;
-    /* This is the expected query row, without its strings and the fields that are computed at query
-     * time. */
+    /* A query for this batch must return this row. The row's strings, and the fields that are
+     * computed at query time, are not filled in here. */
     struct proto_batch_row row;
     struct shadow_name provider, id;
     int64_t opened_us, due_us; /* Both times are on the ledger's clock. */
-    uint32_t object_n; /* batch_keep has stored the bytes shadow_object(object_at, object_n). */
+    /* The command batch_keep stores the provider's description of the batch. The shadow keeps no
+     * copy, because shadow_object(object_at, object_n) generates the same bytes again. */
+    uint32_t object_n;
     uint8_t object_at;
 };
 
-/* Holds one org's batch settings and their use. All times are on the ledger's clock. */
+/* Holds one org's batch settings, and how much of its storage and request quotas is used. All times
+ * are on the ledger's clock. */
 struct shadow_quota {
     bool shared_list;
     int64_t max_stored;
@@ -39,8 +47,8 @@ struct shadow_quota {
     struct {
         int64_t bytes, ends_us;
     } upload[SHADOW_UPLOADS];
-    /* These fields hold the time at which the request quota is full again: for each API key, for
-     * each member, and for the org. */
+    /* Each API key, each member and the org have a request quota that refills over time. These
+     * fields hold the time at which each quota will be completely refilled. */
     int64_t key_us[SHADOW_RATIONS], member_us[SHADOW_RATIONS], org_us;
 };
 
@@ -52,7 +60,8 @@ struct shadow_note {
 
 /* ---- shadow_batches.c ---- */
 unsigned shadow_batch_values(const struct proto_command *c);
-/* Executes batch_open or batch_note, the commands that a hold's token authorises. */
+/* Executes batch_open or batch_note. The sender of these commands authenticates with the secret
+ * token of the batch's hold. */
 void shadow_batch_by_token(struct shadow *s, const struct proto_command *c, struct proto_result *r);
 void shadow_batch_by_poller(struct shadow *s, unsigned org, const struct proto_command *c,
                             struct proto_result *r);

@@ -2,6 +2,10 @@
  * This part of the shadow (the ledger's reference model, see shadow.h) covers payments, auto-topup,
  * plans and Merkle heads, which belong to feature level 6. It keeps no index: Stripe's ids, the
  * open automatic payment and the default plan are found by linear search.
+ *
+ * *Auto-topup* charges an org's saved card when the balance is low. A *plan* is a named set of a
+ * fee and rate limits. A *head* is a periodic hash over the ledger's decisions (proto/head.h). The
+ * *ledger's clock* is the time that log entries carry. Unlike the wall clock, it never goes back.
  */
 #ifndef HOLDFAST_TESTS_SIM_SHADOW_BILLING_H
 #define HOLDFAST_TESTS_SIM_SHADOW_BILLING_H
@@ -35,14 +39,16 @@ struct shadow_payment {
     unsigned org, state, declines;
     uint32_t number, turn, member, plan;
     int64_t amount, taken_back, written_off, created_us, ended_us;
-    /* due_us is the time of the next attempt, and rest_us ends the pause after a decline. Both are
-     * on the ledger's clock, or are 0 if unset. */
+    /* due_us is the time of the next attempt to process the payment. After the card was declined,
+     * it is not charged again before rest_us. Both times are on the ledger's clock, or are 0 if
+     * unset. */
     int64_t due_us, rest_us;
     bool automatic, save_card, capped;
     bool trying, woken;
     bool given_up, failing;
     bool carries_plan; /* The payment has bought or extended the org's current plan. */
-    /* The payment may have changed since shadow_billing_differs last compared it. */
+    /* `unchecked` is true if the payment may have changed since shadow_billing_differs last
+     * compared it with the real state machine's record. */
     bool unchecked;
     struct shadow_name session, intent, charge, note, receipt;
 };
@@ -51,7 +57,9 @@ struct shadow_payment {
 struct shadow_billing {
     unsigned topup; /* The state of auto-topup is an enum proto_topup_state, or 0 for off. */
     int64_t threshold, amount, cap;
-    /* month_until_us and topup_ended_us are on the ledger's clock. */
+    /* topped_up is the sum of the automatic payments in the month that ends at month_until_us.
+     * topup_ended_us is when the last attempted automatic payment ended. Both times are on the
+     * ledger's clock. */
     int64_t topped_up, month_until_us, topup_ended_us;
     uint32_t topup_by, failed_payment, payments;
     int64_t started, started_day;
@@ -69,20 +77,22 @@ struct shadow_till {
     uint32_t payments, plans, crediteds;
     struct shadow_payment payment[SHADOW_PAYMENTS];
     struct shadow_plan plan[SHADOW_PLANS];
-    /* These e-mail addresses have already received a sign-up credit. */
+    /* These are the hashes of the e-mail addresses that have already received a sign-up credit. */
     struct proto_hash credited[SHADOW_CREDITED];
 };
 
 struct shadow_heads {
-    struct proto_head_row last; /* This is the latest head. Its number is 0 if there is none yet. */
+    /* `last` is the latest head. last.number is 0 if no head has been written yet. */
+    struct proto_head_row last;
     uint32_t posted, leaves;
     uint64_t first;
     int64_t due_us; /* The next head is due at this time on the ledger's clock, or never if 0. */
     struct proto_hash leaf[SHADOW_LEAVES];
 };
 
-/* The random commands must reach each of these situations. shadow_seen counts how often they do,
- * over all seeds that the process runs. */
+/* This list names the situations that the random commands must produce, for test coverage.
+ * shadow_seen counts how often each situation occurs, over all random seeds that the process
+ * runs. */
 #define SHADOW_CASES(X)                                                                            \
     X(notice_of_a_stop)                                                                            \
     X(scim_ends_keys)                                                                              \
@@ -147,7 +157,8 @@ struct shadow_alert;
 bool shadow_reference_used(const struct shadow *s, unsigned org, struct proto_str reference);
 void shadow_reference_use(struct shadow *s, unsigned org, struct proto_str reference);
 void shadow_deposit(struct shadow_org *o, int64_t amount);
-/* Takes a deposited amount back from the org, and returns the part that is written off. */
+/* Takes a deposited amount back from the org, as for a chargeback. Returns the part that cannot be
+ * recovered from the org, and is therefore written off. */
 int64_t shadow_take_back(struct shadow_org *o, int64_t amount);
 /* Executes deposit, grant, refund, chargeback, adjust or rebate. */
 void shadow_money(struct shadow *s, unsigned org, const struct proto_command *c,
@@ -192,21 +203,22 @@ void shadow_plans(struct shadow *s, unsigned org, const struct shadow_sender *by
                   const struct proto_command *c, struct proto_result *r);
 
 /* ---- shadow_forecast.c ---- */
-/* Returns when the org began to count spending for its current budget window of the kind `window`.
- * A change of the org's calendar does not move that time. */
+/* Returns the start of the org's current budget period of the kind `window`, such as daily or
+ * monthly. If the org changes its time zone or billing day, the running period keeps its start. */
 int64_t shadow_named_start(const struct shadow *s, unsigned org, unsigned window);
-/* Returns when the budget began to count spending for its current window. A change of the org's
- * calendar or of the budget's window does not move that time. */
+/* Returns the start of the current period of the budget b. The running period keeps its start if
+ * the org changes its time zone or billing day, or if the budget gets another kind of period. */
 int64_t shadow_budget_start(const struct shadow *s, unsigned org, const struct shadow_budget *b);
-/* Returns whether the budget is forecast to exceed its limit, and if so adds the forecast to *a.
- * The caller first fills in *a as for a threshold alert. */
+/* Returns whether the budget is forecast to exceed its limit, and if so adds the forecast to the
+ * alert *a. The caller must first fill in *a as if the budget's spending had crossed an alert
+ * threshold. */
 bool shadow_at_risk(const struct shadow *s, const struct shadow_budget *b, struct shadow_alert *a);
 
 /* ---- shadow_heads.c ---- */
 void shadow_head_ending(struct shadow *s, const struct shadow_hold *h);
-/* Updates the shadow's heads after a log entry, taking only the chain hash from the real state
- * machine. It then compares the heads of both, and returns a description of a difference, or
- * NULL. */
+/* Updates the shadow's heads after a log entry, and compares them with the real state machine's
+ * heads. The update copies only the log's running hash from the real state machine. Returns a
+ * description of a difference, or NULL. */
 const char *shadow_heads_differ(struct shadow *s, struct core_machine *m);
 
 /* ---- shadow_billing_check.c ---- */

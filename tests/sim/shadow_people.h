@@ -3,6 +3,10 @@
  * and sign-in, which belong to feature level 5. It keeps no indexes or counts: a person, an SSO
  * identity or an org's owners are found by linear search. Records that have ended are marked, not
  * deleted.
+ *
+ * A `person` is the keyed hash of an e-mail address, and serves as the address's id. A *service* is
+ * a program, such as the gateway, that has its own token for the ledger. sso_only is the org
+ * setting that requires sign-in by SSO. The *ledger's clock* is the time that log entries carry.
  */
 #ifndef HOLDFAST_TESTS_SIM_SHADOW_PEOPLE_H
 #define HOLDFAST_TESTS_SIM_SHADOW_PEOPLE_H
@@ -25,13 +29,13 @@ struct shadow_user {
      * user has no SSO identity. `password` is all zero if the user has no password. */
     struct proto_hash person, identity, password;
     bool no_rule;
-    /* These are the times of the last SSO sign-in and the last sign-in mail, on the ledger's
-     * clock. */
+    /* sso_us is when the user last signed in by SSO. mailed_us is when the last sign-in mail was
+     * sent to the user. Both times are on the ledger's clock. */
     int64_t sso_us, mailed_us;
     uint32_t sessions; /* The user has started this many sessions in total. */
-    /* `detached` is true if the user's SSO identity was removed. `lapsed` is true if the org turned
-     * sso_only off after that setting had already stopped the user's API keys. A sign-in clears
-     * both flags. */
+    /* `detached` is true if the user's SSO identity was removed. `lapsed` is true if the user's API
+     * keys stopped working because of sso_only, and the org has since turned sso_only off. Such
+     * keys still do not work. A sign-in clears both flags. */
     bool detached, lapsed;
     /* seen_us is the time of the last sign-in, and is recorded only from feature level 8 on.
      * told_us is the time at which the user's API keys will stop working, as announced in the last
@@ -60,18 +64,23 @@ struct shadow_people {
     char title[PROTO_NAME_MAX + 1];
     unsigned invite_days, key_days; /* For both settings, 0 selects the default. */
     bool sso_only, signed_up;
-    /* sso_only was turned on at this time. It is recorded only from feature level 8 on. */
+    /* sso_only_us is when sso_only was turned on. The time is recorded only from feature level 8
+     * on. */
     int64_t sso_only_us;
-    bool had_owner; /* The real state machine's records have shown an owner at some time. */
+    /* had_owner becomes true once the org has an owner in the real state machine. From then on, the
+     * checks fail if the org loses its last owner. */
+    bool had_owner;
     int64_t tries, tries_day, changes, changes_hour;
 };
 
 struct shadow_service {
-    struct proto_hash hash; /* The hash of the service's token is all zero once it is revoked. */
+    /* `hash` is the hash of the service's token, or all zero after the token was revoked. */
+    struct proto_hash hash;
     uint32_t rights;
 };
 
-/* Tracks wrong passwords and mails for all addresses whose ids begin with the same two bytes. */
+/* Tracks wrong passwords and sign-in mails, in order to limit their rate. All e-mail addresses
+ * whose hashes begin with the two bytes in `id` share one record. */
 struct shadow_attempt {
     uint8_t id[2];
     unsigned failures;
@@ -80,12 +89,12 @@ struct shadow_attempt {
 
 /* Holds the sign-in state that the whole cluster shares. */
 struct shadow_site {
-    /* `vault` is the hash from vault_proof(), which identifies the vault's key. It is all zero
-     * until a vault key is registered. */
+    /* `vault` identifies the vault key, with which the cluster's e-mail addresses are encrypted.
+     * The value comes from vault_proof(), and is all zero until a vault key is registered. */
     struct proto_hash vault;
     int64_t sign_ups, sign_ups_day;
-    /* The cluster reached feature level 8 at this time. It is recorded only if a vault key was
-     * registered by then. */
+    /* level_8_us is when the cluster reached feature level 8. The time is recorded only if a vault
+     * key was registered by then. */
     int64_t level_8_us;
     struct shadow_service service[SHADOW_SERVICES];
     struct shadow_attempt attempt[SHADOW_ATTEMPTS];
@@ -120,19 +129,21 @@ bool shadow_secret_taken(struct shadow *s, const struct proto_hash *secret);
  * command's org, or to SHADOW_ORGS if it has none. */
 unsigned shadow_admit(const struct shadow *s, const struct shadow_sender *by,
                       const struct proto_command *c, unsigned *org);
-/* Returns the role's rank, from 1 for a viewer to 4 for an owner, or 0 for a role that no user
- * has. */
+/* Returns the role's rank, from 1 for a viewer to 4 for an owner. Returns 0 for a role that is not
+ * meant for users, such as the role of an API key. */
 unsigned shadow_rank(unsigned role);
 bool shadow_manages(const struct shadow_sender *by, unsigned role);
 unsigned shadow_fresh(const struct shadow *s, const struct shadow_sender *by);
-/* Returns OK if the sender's session, link or token may be used once more, and otherwise the error
- * code. */
+/* Checks that the sender's session, link or token is not used up. An invitation must still be
+ * valid, a single-use link must be unused, and changes must stay within the hourly quota. Returns
+ * OK or the error code. */
 unsigned shadow_allowance(struct shadow *s, const struct shadow_sender *by,
                           const struct proto_command *c);
-/* Counts one use of the sender's session, link or token. */
+/* Records that the sender has used its credential for the command. It marks a single-use link as
+ * used, or counts one change against the hourly quota. */
 void shadow_allowance_use(struct shadow *s, const struct shadow_sender *by,
                           const struct proto_command *c);
-/* Returns the newest service that has this right, or NULL if none has. */
+/* Returns the newest service that has the permission `right`, or NULL if there is none. */
 const struct shadow_service *shadow_service_with(const struct shadow *s, uint32_t right);
 void shadow_service(struct shadow *s, const struct proto_command *c, struct proto_result *r);
 
@@ -164,11 +175,14 @@ void shadow_users(struct shadow *s, unsigned org, const struct shadow_sender *by
 bool shadow_people_malformed(const struct proto_command *c);
 
 /* ---- shadow_standing.c ---- */
+/* A *standing* says whether a user's credentials (personal API keys, or the tokens and invitations
+ * that the user has created) still work, and when they will stop working. */
 struct shadow_standing {
     /* `stop` says why the credentials no longer work (enum proto_key_stop). It is 0 if they
      * work. */
     unsigned stop;
-    /* The credentials will stop at this time on the ledger's clock. It is 0 if no stop is ahead. */
+    /* at_us is when the credentials will stop working, on the ledger's clock. at_us is 0 if no such
+     * deadline is pending. */
     int64_t at_us;
     bool soon;
 };
@@ -217,8 +231,9 @@ void shadow_session_add(struct shadow *s, unsigned org, uint32_t user, unsigned 
                         const struct proto_hash *secret, struct proto_result *r);
 void shadow_link_add(struct shadow *s, unsigned org, uint32_t user, unsigned method,
                      const struct proto_hash *secret, int64_t ttl_us);
-/* Returns the user's session with this serial number. Expired sessions are found, but revoked ones
- * are not. If `serial` is 0, any session other than `but` matches. */
+/* Returns the user's session with the serial number `serial`, or NULL. If `serial` is 0, any
+ * session of the user matches. The search includes expired sessions, but skips revoked sessions and
+ * the session `but`. */
 struct shadow_login *shadow_session_find(struct shadow *s, unsigned org, uint32_t user,
                                          uint32_t serial, const struct shadow_login *but);
 /* Ends all sign-in links and sessions of the user except `kept`, which may be NULL. */
@@ -230,8 +245,10 @@ bool shadow_counts_model(const struct shadow_budget *b, const struct proto_candi
 bool shadow_counts_member(const struct shadow_org *o, const struct shadow_budget *b, uint32_t user);
 /* Parses `name` as a decimal user id. Returns 0 if `name` is not a number. */
 uint32_t shadow_member_named(struct proto_str name);
-/* Copies a member's spending between the member's own budget `own` and the default budgets that it
- * replaces. The spending is copied to `own` if to_own is true, and from `own` otherwise. */
+/* Carries a member's spending over from one budget to another. `own` is the id of a budget for that
+ * member alone, which overrides the org's default budgets for members. If to_own is true, the
+ * spending is copied from the default budgets to `own`. Otherwise it is copied from `own` to the
+ * default budgets. */
 void shadow_carry(struct shadow *s, unsigned org, uint32_t own, bool to_own);
 void shadow_left(const struct shadow_line *line, unsigned n, struct proto_reserved *r);
 

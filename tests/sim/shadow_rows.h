@@ -11,9 +11,10 @@ enum { ROW_MAX = 2048 };
 
 static char why[2 * ROW_MAX];
 
-/* Defines a function NAME_is, which returns whether the answer's next row equals *wanted. If not,
- * it prints both rows to `why`. The statement `ignore` may first clear fields of the actual row
- * `v`. */
+/* Defines a function <name>_is, which returns whether the answer's next row equals *wanted. If the
+ * rows differ, the function prints both to the buffer `why`. The argument `ignore` is a statement
+ * that runs before the comparison. To exclude a field from the comparison, let the statement clear
+ * that field in `v`, the actual row. */
 #define ROW_IS(name, ignore)                                                                       \
     static bool name##_is(struct proto_answer *a, const struct proto_##name *wanted)               \
     {                                                                                              \

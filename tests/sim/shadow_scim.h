@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This part of the shadow (the ledger's reference model, see shadow.h) covers SCIM provisioning.
- * shadow_people.h includes it.
+ * Through SCIM, an org's identity provider creates, deactivates and deletes users. The identity
+ * provider authenticates with a *SCIM token*. An *entry* is the SCIM record of one user.
+ * shadow_people.h includes this header.
  */
 #ifndef HOLDFAST_TESTS_SIM_SHADOW_SCIM_H
 #define HOLDFAST_TESTS_SIM_SHADOW_SCIM_H
@@ -17,11 +19,14 @@ struct shadow_entry {
     /* found_by[i] is true if a lookup of id[i] finds this entry. It becomes false when another
      * entry is given the same id. */
     bool found_by[SHADOW_SCIM_IDS];
-    /* The next three fields are saved at deactivation, so that reactivation can restore them. */
+    /* When SCIM deactivates the user, the user's `role`, no_rule and `identity` (struct
+     * shadow_user) are saved here, so that reactivation can restore them. */
     unsigned role;
     bool no_rule;
     struct proto_hash identity;
-    int64_t told_us; /* SCIM last changed the entry at this time while it was active. */
+    /* told_us is when the identity provider last wrote the entry. The time matters only while the
+     * user is active. */
+    int64_t told_us;
     /* The org's last owner cannot be deactivated. refused_us is the time at which a deactivation of
      * this user was first refused for that reason. It is 0 if none was refused, or if the
      * deactivation was withdrawn. */
@@ -35,7 +40,8 @@ struct shadow_scim {
         int64_t end_us;
     } token[SHADOW_SCIM_TOKENS];
     unsigned tokens;
-    /* At this time the org got its first token, or its first token after a week without any. */
+    /* began_us is when the org began to use SCIM, by creating its first SCIM token. The time is set
+     * again if the org creates a token after at least a week without a valid one. */
     int64_t began_us;
 };
 
@@ -49,12 +55,14 @@ bool shadow_scim_token_add(struct shadow *s, struct shadow_org *o, int64_t expir
 void shadow_scim_token_end(struct shadow *s, struct shadow_org *o, uint32_t token);
 /* Revokes the SCIM tokens that were created by users whose API keys have stopped working. */
 void shadow_scim_follow_makers(struct shadow *s, unsigned org);
-/* Returns until when SCIM manages the user, or 0 if it does not. */
+/* Returns the time until which SCIM manages the user, which is normally when the org's last SCIM
+ * token expires. Returns 0 if SCIM does not manage the user. */
 int64_t shadow_scim_until(const struct shadow_people *p, uint32_t user);
 unsigned shadow_scim_state(const struct shadow *s, const struct shadow_org *o, uint32_t user);
 /* Returns the id of the user whom SCIM knows by this e-mail address, or 0. */
 uint32_t shadow_scim_user(const struct shadow_org *o, const struct proto_hash *person);
-/* Returns the id of the provisioned user who may join through this SSO sign-in, or 0. */
+/* A user whom SCIM has provisioned joins the org at the first sign-in by SSO. This function returns
+ * the id of the user who may join through the sign-in *v, or 0 if there is none. */
 uint32_t shadow_scim_awaits(const struct shadow *s, const struct shadow_org *o,
                             const struct proto_sso_use *v);
 /* Returns whether the user is the org's only owner, or its only owner who is not blocked.

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Wraps yyjson.h for the builds of tests/fuzz/run. The library's yyjson_obj_foreach does pointer
- * arithmetic on NULL if the object is missing. That is harmless, but UBSan reports it. This
- * replacement avoids it, so that UBSan can keep checking our own pointers.
+ * Wraps yyjson.h for the builds of tests/fuzz/run. The library's macro yyjson_obj_foreach does
+ * pointer arithmetic on NULL if the object is missing. That is harmless, but UBSan reports it. This
+ * header redefines the macro without that arithmetic, so that UBSan's pointer check can stay
+ * enabled for our own code.
  */
 #ifndef HOLDFAST_TESTS_FUZZ_INCLUDE_YYJSON_H
 #define HOLDFAST_TESTS_FUZZ_INCLUDE_YYJSON_H
