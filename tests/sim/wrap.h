@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * WRAP begins the definition of a function that replaces `name` through the linker's option --wrap.
- * CMakeLists.txt must list the name for that option.
+ * Lets a simulation test replace a function, through the linker's option --wrap. Write WRAP(return
+ * type, name, parameters), and then the body of the replacement. The body can call the original
+ * function as __real_NAME. CMakeLists.txt must pass the function's name to --wrap.
  */
 #ifndef HOLDFAST_TESTS_SIM_WRAP_H
 #define HOLDFAST_TESTS_SIM_WRAP_H

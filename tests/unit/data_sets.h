@@ -15,8 +15,8 @@
 
 #include <cmocka.h>
 
-/* Expands to two entries of a cmocka test table, one for each data set. The test gets the set's
- * name as its state. */
+/* Expands to two entries of a cmocka test table, one for each data set. The test's argument `state`
+ * points to the name of the data set: "sample" or "shared". */
 #define DATA_TESTS(test) DATA_TEST(test, "sample"), DATA_TEST(test, "shared")
 #define DATA_TEST(test, set) DATA_TEST_WITH(test, set, NULL)
 #define DATA_TEST_WITH(test, set, teardown)                                                        \
@@ -27,8 +27,9 @@ static inline bool data_is_sample(void **state)
     return strcmp(*state, "sample") == 0;
 }
 
-/* Returns the path of a file or folder in the test's set. It is valid until the next call. If the
- * file is missing, a test of the shared data is skipped, and a test of the sample fails. */
+/* Returns the path of a file or folder in the data set that the test runs on. The path is valid
+ * until the next call. If the file is missing, a test of the shared data is skipped, and a test of
+ * the sample fails. */
 static inline const char *data_path(void **state, const char *name)
 {
     static char path[512];

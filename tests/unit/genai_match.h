@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds a model as the genai-prices package does: by the match rules of its catalogue. Tests use
- * this to compare our prices with that package's. The product finds a row by its exact name.
+ * genai-prices is a third-party package with a catalogue of LLM prices. Each provider and model in
+ * that catalogue has a *match rule*, a pattern for the names that it accepts. These functions look
+ * a model up by those rules, as the package does, so that tests can compare Holdfast's prices with
+ * the package's. Holdfast itself looks a model up by its exact name.
  */
 #ifndef HOLDFAST_TESTS_UNIT_GENAI_MATCH_H
 #define HOLDFAST_TESTS_UNIT_GENAI_MATCH_H
@@ -12,7 +14,8 @@
 
 enum { GENAI_FALLBACK_DEPTH = 4 };
 
-/* Returns the provider that has this id, else the first whose rule matches the id, else NULL. */
+/* Returns the provider that has this id. If there is none, it returns the first provider whose
+ * match rule accepts the id, or NULL. */
 static inline yyjson_val *genai_provider(yyjson_val *root, struct proto_str id)
 {
     size_t i, n;
@@ -32,7 +35,9 @@ static inline yyjson_val *genai_provider(yyjson_val *root, struct proto_str id)
     return NULL;
 }
 
-/* Returns the matching model of the provider or of its fallback providers, or NULL. */
+/* Returns the provider's model whose match rule accepts `name`. If there is none, it searches the
+ * providers in the provider's list fallback_model_providers. Returns NULL if no model matches.
+ * `depth` counts the recursion; pass 0. */
 static inline yyjson_val *genai_model(yyjson_val *root, yyjson_val *provider, struct proto_str name,
                                       int depth)
 {
@@ -50,8 +55,8 @@ static inline yyjson_val *genai_model(yyjson_val *root, yyjson_val *provider, st
     return NULL;
 }
 
-/* Writes the model's prices to *out, whose name then points into p. Returns 0, -ENOENT if no rule
- * matches, or -EINVAL if the model has no usable price. */
+/* Writes the model's prices to *out. The model name in *out points into the catalogue `p`. Returns
+ * 0, -ENOENT if no rule matches, or -EINVAL if the model has no usable price. */
 static inline int genai_match(const struct prices *p, struct proto_str provider,
                               struct proto_str model, struct proto_price *out)
 {

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Generates requests whose conversation grows like an agent's (--turns N). Each connection has its
- * own conversation. It starts without the last N messages of the request body, and each turn adds
- * the next of them. After the last message, it starts over.
+ * With --turns N, the benchmark imitates an AI agent, whose conversation grows with each request.
+ * Each connection has its own conversation. A conversation starts as the benchmark's request body
+ * without its last N messages. Each request, or *turn*, adds the next of those messages. After the
+ * last message, the conversation starts over.
  *
- * Each message begins with a tag. A newly added message gets a random tag, so the last message of a
- * request has never been sent before. The other messages are tagged with the number of their
- * connection.
+ * The content of each message begins with a *tag* of 12 letters. At first, all tags encode the
+ * number of the connection. A message gets a random tag whenever a turn adds it, so the last
+ * message of a request has never been sent before.
  */
 #ifndef HOLDFAST_TOOLS_BENCH_CONVERSATION_H
 #define HOLDFAST_TOOLS_BENCH_CONVERSATION_H
@@ -17,20 +18,23 @@
 struct conversation_plan {
     struct base_buf text;
     struct conversation_message {
-        size_t tag, end; /* These are the offsets in `text` of the message's tag and of its end. */
+        /* `tag` is the offset in `text` of the message's tag. `end` is the offset at which the
+         * message ends. */
+        size_t tag, end;
     } *messages;
     size_t n, turns;
 };
 
-/* Builds the template from a JSON request body. Returns NULL, or an error message if the body is
- * unsuitable. Close the plan in either case. */
+/* Builds the template from a JSON request body. Returns NULL on success, or an error message if the
+ * body is unsuitable. Close the plan in either case. */
 const char *conversation_plan_init(struct conversation_plan *plan, const char *body, size_t body_n,
                                    unsigned turns);
 void conversation_plan_close(struct conversation_plan *plan);
 
 struct conversation {
     char *body; /* The caller provides this buffer, which is as long as the plan's text. */
-    size_t n;   /* The latest request had this many messages. */
+    /* `n` is the number of messages in the latest request. */
+    size_t n;
 };
 
 void conversation_init(struct conversation *c, const struct conversation_plan *plan, char *room,

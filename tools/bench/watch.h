@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Measures the CPU time that the processes named by --watch use during a benchmark, summed over
- * their threads.
+ * Measures how much CPU time other processes use during a benchmark. The option --watch selects the
+ * processes. The time of a process is the sum over its threads.
  */
 #ifndef HOLDFAST_TOOLS_BENCH_WATCH_H
 #define HOLDFAST_TOOLS_BENCH_WATCH_H

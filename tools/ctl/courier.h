@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Asks the ledger about the courier, the service of an edge that delivers alerts. This needs no
- * token.
+ * Lets holdfastctl report whether alerts are being delivered. The *courier* is the service that
+ * delivers them, and it runs in an edge (a gateway process). An *alert channel* is a destination
+ * for alerts, such as a webhook. The ledger reports the courier's state to any client, without an
+ * access token.
  */
 #ifndef HOLDFAST_TOOLS_CTL_COURIER_H
 #define HOLDFAST_TOOLS_CTL_COURIER_H
@@ -11,11 +13,13 @@
  * sets an error in `c`. */
 struct proto_courier_row ctl_courier_ask(struct ctl *c);
 /* Returns a message that says why alerts are not delivered and how to fix that. Returns NULL if the
- * courier serves all alert channels. Below feature level 4 it always returns NULL, so that `status
- * --strict` does not block an upgrade. */
+ * courier serves all alert channels. It also returns NULL while the cluster's feature level
+ * (proto/level.h) is below 4. Otherwise `holdfastctl status --strict` would fail on such an old
+ * cluster, and block its upgrade. */
 const char *ctl_courier_unwell(const struct ctl *c, const struct proto_courier_row *courier);
-/* Adds the fields `courier` and `channels_unserved` to the output. A fault that
- * ctl_courier_unwell() does not report is added as a notice. */
+/* Adds two fields to the command's output: `courier` is the courier's state, and
+ * `channels_unserved` counts the alert channels that get no alerts. If some channels get no alerts
+ * and the cluster's feature level is below 4, it also adds the cause as the field `notice`. */
 void ctl_courier_out(struct ctl *c, const struct proto_courier_row *courier);
 
 #endif

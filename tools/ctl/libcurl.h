@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Loads libcurl at run time, for the commands that use HTTP. If it were linked, loading its many
- * dependencies would slow down every command.
+ * Loads libcurl at run time, for the holdfastctl commands that use HTTP. If holdfastctl were linked
+ * with libcurl, every command would have to wait for libcurl's many dependencies to load.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LIBCURL_H
 #define HOLDFAST_TOOLS_CTL_LIBCURL_H
@@ -25,12 +25,14 @@ extern struct libcurl libcurl;
  * failure. */
 const char *libcurl_load(void);
 
-/* LIBCURL_LOOPBACK means plain HTTP to this machine. */
+/* Classifies a URL by how safe a connection to it is. LIBCURL_HTTPS is any HTTPS URL.
+ * LIBCURL_LOOPBACK is plain HTTP to this machine. All other URLs are LIBCURL_UNSAFE. */
 enum libcurl_way { LIBCURL_UNSAFE, LIBCURL_LOOPBACK, LIBCURL_HTTPS };
 /* Parses `text` into `url`, and returns how safe a connection to that URL would be. Returns
  * LIBCURL_UNSAFE if `text` is not a URL. */
 enum libcurl_way libcurl_set_url(CURLU *url, const char *text);
-/* Makes the handle trust the CAs in `file`. If the file is bad, the request fails later. */
+/* Makes the handle trust the CAs in `file`. An unreadable or invalid file is not reported here; the
+ * handle's request fails instead. */
 void libcurl_trust(CURL *easy, const char *file);
 
 #endif

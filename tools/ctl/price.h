@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This header declares the shared parts of the `holdfastctl price` commands. The ledger stores the
- * price catalogue in numbered versions, with one row for each model. One version is active.
+ * This header declares the shared parts of the `holdfastctl price` commands. The *catalogue* is the
+ * table of prices, with one *row* for each model. Each change creates a new, numbered *version* of
+ * the catalogue in the ledger. New calls are priced by the *active* version. The *built-in prices*
+ * are a catalogue that is compiled into holdfastctl.
+ *
  * Functions that return int return an enum ctl_exit.
  */
 #ifndef HOLDFAST_TOOLS_CTL_PRICE_H
@@ -16,17 +19,20 @@ enum {
     PRICE_LABEL_MAX = 64,
     PRICE_URL_SHOWN = 256,
     PRICE_DOWNLOAD_MS = 120000,
-    /* An edit of more rows than this counts as an import, not as prices set by hand. */
+    /* `price update` keeps prices that were set by hand. A change counts as made by hand only if it
+     * alters at most this many rows. */
     PRICE_HAND_ROWS_MAX = 200,
     PRICE_USE_DAYS = 30,
-    PRICE_OLD_DAYS = 60,      /* Built-in prices that are older than this cause a notice. */
+    /* The user gets a notice if the built-in prices are older than this many days. */
+    PRICE_OLD_DAYS = 60,
     PRICE_PATIENCE_MS = 3000, /* Optional queries to the ledger give up after this time. */
 };
 
-/* Each version has a source: a text that says where its prices came from. These prefixes of sources
- * are stored in the ledger, so they must not change. */
-#define PRICE_BUILT_IN "built-in prices of " /* The table's date follows this prefix. */
-#define PRICE_UPDATE "update from "          /* The catalogue's URL follows this prefix. */
+/* Each version has a source: a text that says where its prices came from. The next three macros are
+ * prefixes of such texts. Existing ledgers contain these prefixes, so they must not change. */
+/* The date of the built-in prices follows this prefix. */
+#define PRICE_BUILT_IN "built-in prices of "
+#define PRICE_UPDATE "update from " /* The catalogue's URL follows this prefix. */
 /* The restored version's number follows this prefix. */
 #define PRICE_ROLLBACK "rollback to "
 
@@ -48,10 +54,11 @@ int price_read_active(struct ctl *c, uint32_t *version, struct prices *out);
 /* Reads the rows of `version` into *out, which must be empty. The caller must close *out, even
  * after a failure. */
 int price_read_version(struct ctl *c, uint32_t version, struct prices *out);
-/* Sends the catalogue to the ledger as a new version. If `unique` is true, a random tag is appended
- * to the source, so that the rows of concurrent senders cannot mix. Otherwise the rows are read
- * back to detect such a mix. After a failure, price_conflict() tells whether a concurrent change
- * was the cause. */
+/* Sends the catalogue `p` to the ledger as a new version. This may take several commands, which the
+ * ledger groups by their text `source`. So if two operators send the same `source` at once, their
+ * rows could mix. If `unique` is true, a random tag is appended to `source` to prevent that.
+ * Otherwise the rows are read back to detect it. After a failure, price_conflict() tells whether a
+ * concurrent change was the cause. */
 int price_send(struct ctl *c, const struct prices *p, uint32_t version, const char *source,
                bool unique, struct ctl_reply *reply);
 bool price_conflict(const struct ctl *c);
@@ -64,8 +71,8 @@ struct price_use {
     void *names; /* This tsearch() tree holds the models' names, whose texts are in c->doc. */
     bool whole;  /* This is false if the usage of some orgs could not be read. */
 };
-/* Collects the models that any org has called in the last PRICE_USE_DAYS days, and the models that
- * are the downgrade target of a budget. */
+/* Collects the models that any org has called in the last PRICE_USE_DAYS days, and the models to
+ * which a budget redirects calls once its soft limit is reached (downgrade targets). */
 void price_use_read(struct ctl *c, struct price_use *use);
 bool price_in_use(const struct price_use *use, const char *model);
 void price_use_close(struct price_use *use);
@@ -103,8 +110,9 @@ int price_change(struct ctl *c, const struct args *a, struct price_change *chang
 /* ---- price_built_in.c ---- */
 /* Loads the built-in prices into `table`, and writes their name and date to change->source. */
 int price_built_in_open(struct ctl *c, struct prices *table, struct price_change *change);
-/* If the active version comes from built-in prices, this adds their date to c->out. `rows` has the
- * active version's rows in the JSON form of the admin API. */
+/* If the active version is based on built-in prices, this adds the date of those prices to the
+ * command's output. The caller passes the active version's rows in `rows`, in the JSON form of the
+ * admin API. */
 void price_built_in_tell(struct ctl *c, yyjson_mut_val *rows);
 /* Prints a notice if built-in prices of this date are older than PRICE_OLD_DAYS. */
 void price_built_in_age(struct ctl *c, const char *date);
@@ -113,7 +121,9 @@ void price_built_in_age(struct ctl *c, const char *date);
 struct price_version {
     uint32_t number, rows;
     int64_t time_us;
-    bool whole; /* If true, the version came from an import without --merge. */
+    /* If true, the version replaced the whole catalogue: it came from `price import` without
+     * --merge. */
+    bool whole;
     char source[PROTO_REASON_MAX + 1];
 };
 struct price_history {
@@ -124,15 +134,16 @@ struct price_history {
  * caller must close *h, even after a failure. */
 int price_history_read(struct ctl *c, struct price_history *h);
 void price_history_close(struct price_history *h);
-/* Returns the date of the built-in prices that the active version is based on. Returns NULL if it
- * is based on another catalogue. */
+/* Returns the date of the built-in prices that the active version is based on. Returns NULL if the
+ * active version is based on another catalogue. */
 const char *price_history_built_in(const struct price_history *h);
-/* Sets change->source to the user's text `source`. If that text looks like the source of an update,
- * a rollback or built-in prices, it gets `verb` as a prefix. The prefix lets `price update`
- * recognise the edit as manual, and keep the edited prices. */
+/* Sets change->source for a manual edit. `source` is the user's own description of the edit. `price
+ * update` keeps manually edited prices, and recognises them by their version's source. So if
+ * `source` could be mistaken for a generated text (PRICE_BUILT_IN, PRICE_UPDATE or PRICE_ROLLBACK),
+ * this function puts `verb` in front of it. */
 void price_name_by_hand(struct price_change *change, const char *verb, const char *source);
-/* Adds to *out the active rows whose prices were set by hand, with `price set` or with a small
- * `price import --merge`. */
+/* Adds to *out the active rows whose prices were set by hand, with `price set` or with a `price
+ * import --merge` that changed at most PRICE_HAND_ROWS_MAX rows. */
 int price_by_hand(struct ctl *c, const struct prices *active, struct prices *out);
 
 /* ---- price_download.c ---- */
@@ -150,9 +161,12 @@ struct price_counts price_count(const struct price_change *change);
 /* Adds the differences between the old and the new catalogue to c->out. Without --json, it prints
  * the list of changed models. */
 void price_tell(struct ctl *c, const struct price_change *change);
-/* Returns a label for a price point, such as "input, priority, above 200000". */
+/* Returns a label that says what one price of a model applies to. For example, "input, priority,
+ * above 200000" means input tokens, in the priority service tier, in calls with more than 200000
+ * input tokens. */
 const char *price_label(const struct proto_point *at, char label[PRICE_LABEL_MAX]);
-/* Formats a price in dollars: per item for units such as requests, and otherwise per million. */
+/* Formats a price in dollars. For units such as requests, the text is the price of one item. For
+ * units such as tokens, it is the price of a million. */
 const char *price_dollars(unsigned unit, int64_t price, char text[ADMIN_PRICE_TEXT_MAX]);
 
 /* ---- price_notes.c ---- */
@@ -165,11 +179,11 @@ void price_notice(struct ctl *c, const char *format, ...) __attribute__((format(
 void price_add_name(struct proto_text *list, const char *name, uint32_t nth, uint32_t most);
 /* Writes today's date in UTC, as YYYY-MM-DD. */
 void price_today(char date[PRICES_AT_MAX]);
-/* Returns the plural name of a unit that is priced per item, such as "requests". Returns NULL for a
- * unit that is priced per million. */
+/* Returns the plural name of a unit that is priced per item, such as "requests". Returns NULL for
+ * units such as tokens, which are priced per million. */
 const char *price_pieces(unsigned unit);
-/* Warns if calls to the changed `model` may take their price from a different catalogue row: one
- * named PROVIDER/MODEL, or one whose name differs only in case. */
+/* Warns if a new price for `model` may have no effect, because calls could use another row of the
+ * catalogue. That row is named PROVIDER/MODEL, or its name differs from `model` only in case. */
 void price_warn_of_names(struct ctl *c, const struct price_change *change, const char *model);
 
 extern const struct args_command cmd_price_update, cmd_price_set, cmd_price_rollback,

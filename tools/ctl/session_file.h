@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * `holdfastctl login` stores its session, a URL and a cookie, in a file that only its owner can
- * read. The file is $HOLDFAST_SESSION_FILE, or else holdfast-session in $XDG_STATE_HOME or
- * ~/.local/state. The cookie is sent only to that URL.
+ * `holdfastctl login` saves the user's session, so that later commands need no sign-in. A session
+ * consists of the gateway's URL and a cookie. Only the owner of the session file can read it. The
+ * file is $HOLDFAST_SESSION_FILE, or else holdfast-session in $XDG_STATE_HOME or ~/.local/state.
+ * The cookie is sent only to the stored URL.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SESSION_FILE_H
 #define HOLDFAST_TOOLS_CTL_SESSION_FILE_H
@@ -28,7 +29,8 @@ struct session_draft {
 /* Creates the draft, and returns 0 or a negative errno. Call it before signing in, so that an
  * unwritable folder does not waste a single-use sign-in link. */
 __attribute__((warn_unused_result)) int session_file_begin(struct session_draft *d);
-/* Stores the session, or deletes the draft if `cookie` is NULL. Returns 0 or a negative errno. */
+/* Writes the session to the draft, and replaces the session file with the draft. If `cookie` is
+ * NULL, it only deletes the draft. Returns 0 or a negative errno. */
 int session_file_finish(struct session_draft *d, const char *url, const char *cookie);
 
 #endif

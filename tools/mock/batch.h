@@ -1,18 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Mocks the batch APIs of OpenAI and Anthropic, and OpenAI's file API for batches. Each line of a
- * batch is answered like a call, at half the price. It appears in the mock's bill with the field
- * `batch`. So mock_status=400 in a line's metadata fails that line. A batch ends as soon as it is
- * created, unless a test says otherwise:
+ * Mocks the batch APIs of OpenAI and Anthropic, and OpenAI's file API for batches. A batch is a
+ * list of requests, and each request is called a *line*. The mock answers a line as it would answer
+ * the same request outside a batch. For example, mock_status=400 in a line's metadata makes that
+ * line fail (see mock.h). A line costs half the usual price, and its entry in the mock's bill has
+ * the field `batch`.
+ *
+ * By default, a batch completes as soon as it is created. A test can control batches with these
+ * requests:
  *
  *   POST /mock/batches/wait      from now on, batches run until they are ended or cancelled. A
- *                                cancelled one has done the first half of its lines, rounded down
+ *                                cancelled batch answers the first half of its lines, rounded down
  *   POST /mock/batches/end       ends all running batches, or with id=ID only that one. With
  *                                expire=N a batch expires after N lines. With fail=1 all its lines
  *                                are invalid
- *   GET  /mock/batches           [{"id", "status", "lines", "done"}], the oldest first
+ *   GET  /mock/batches           lists batches, oldest first: [{"id", "status", "lines", "done"}]
  *
- * Everything stays in memory until the mock ends. One lock protects it, so any worker thread may
- * serve these requests.
+ * All batches and files stay in memory until the mock exits. One lock protects them, so any worker
+ * thread may serve these requests.
  */
 #ifndef HOLDFAST_TOOLS_MOCK_BATCH_H
 #define HOLDFAST_TOOLS_MOCK_BATCH_H
@@ -26,11 +30,13 @@ enum { MOCK_ID_MAX = 48 };
 struct mock_file {
     struct mock_file *older;
     char id[MOCK_ID_MAX];
-    char name[256]; /* The file's name is safe to print inside a JSON string. */
+    /* The file's `name` can be printed inside a JSON string without further escaping. */
+    char name[256];
     const char *purpose;
     int64_t created;
     bool deleted;
-    struct base_buf bytes; /* The content never changes once a client can know the file's id. */
+    /* `bytes` is the file's content. It never changes after the file's id is visible to clients. */
+    struct base_buf bytes;
 };
 
 enum mock_batch_state { MOCK_RUNS, MOCK_COMPLETED, MOCK_EXPIRED, MOCK_CANCELLED, MOCK_FAILED };
@@ -56,7 +62,8 @@ struct mock_batch {
     bool deleted;
     int64_t created, ended;
     struct mock_file *input; /* The input file has one request on each line. */
-    /* Each result file is NULL until it has a line. An Anthropic batch uses only `output`. */
+    /* `output` holds the results, and `errors` holds the results of failed lines. Each is NULL
+     * until its first result is written. An Anthropic batch writes all results to `output`. */
     struct mock_file *output, *errors;
     char *metadata; /* The client's metadata is kept as JSON text, or is NULL. */
     uint32_t lines, succeeded, errored;
@@ -75,8 +82,9 @@ void mock_batch_writable(struct http_request *req);
  * mock_is_batch_path. */
 void mock_batch_gone(struct http_request *req);
 
-/* The functions below need the lock that mock_batch_serve holds. The _new functions return NULL if
- * memory runs out. The _find functions return NULL if the id is unknown. */
+/* Call the functions below only from within mock_batch_serve, which holds the lock on all batches
+ * and files. The _new functions return NULL if memory runs out. The _find functions return NULL if
+ * the id is unknown. */
 struct mock_file *mock_file_new(const char *purpose, const char *name);
 struct mock_file *mock_file_find(const char *id);
 void mock_file_send(struct http_request *req, struct mock_file *file);
@@ -85,7 +93,7 @@ struct mock_batch *mock_batch_new(enum mock_endpoint endpoint, struct mock_file 
 struct mock_batch *mock_batch_find(const char *id, bool anthropic);
 void mock_batch_control(struct mock_worker *worker, struct http_request *req, const char *rest);
 /* Starts a batch after the request that created it has been answered. The batch completes at once,
- * unless a test has asked batches to wait. */
+ * unless a test has sent POST /mock/batches/wait. */
 void mock_batch_begin(struct mock_worker *worker, struct mock_batch *b);
 /* Ends the batch in `state`. Only its first `done` lines are processed. */
 void mock_batch_end(struct mock_worker *worker, struct mock_batch *b, enum mock_batch_state state,

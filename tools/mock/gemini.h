@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Mocks Gemini's native API, on any path that ends with /models/MODEL:ACTION. The API key is in the
- * header x-goog-api-key, and a test's overrides (see mock.h) are in the field `labels`. Like
- * Google, the mock accepts names in snake_case, numbers in quotes, and a single item in place of a
- * list.
+ * header x-goog-api-key. A test can control the response with settings such as mock_status (see
+ * mock.h), which go into the request's field `labels`. Like Google, the mock accepts field names in
+ * snake_case, numbers in quotes, and a single item in place of a list.
  */
 #ifndef HOLDFAST_TOOLS_MOCK_GEMINI_H
 #define HOLDFAST_TOOLS_MOCK_GEMINI_H
@@ -11,8 +11,8 @@
 
 /* Returns the Gemini endpoint for this path, or MOCK_ENDPOINTS if the path is not Gemini's. */
 enum mock_endpoint mock_gemini_endpoint(const char *path);
-/* Parses a Gemini request into *ask. Like mock_ask_read, it returns 0, or an HTTP error status with
- * the reason in *message. */
+/* Parses a Gemini request into *ask. Like mock_ask_read, it returns 0 on success, or an HTTP error
+ * status with the reason in *message. */
 int mock_gemini_read(struct mock_ask *ask, const struct mock_options *options,
                      struct http_request *req, const char **message);
 

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * With --strict KIND, the mock imitates that kind of provider: it rejects the same requests, and
- * ignores the same fields. kinds.c describes each provider in tables, and strict.c checks requests
- * against them. Every kind is served on the mock's usual paths under /v1. A *bound* is a request's
- * limit on output tokens, such as max_tokens.
+ * With --strict KIND, the mock LLM provider imitates the real provider that KIND names. The mock
+ * rejects the requests that this provider rejects, and ignores the fields that it ignores. kinds.c
+ * has tables with each provider's rules, and strict.c checks requests against those tables. The
+ * mock keeps its usual paths under /v1, whichever provider it imitates. In the names below, BOUND
+ * means a request's limit on output tokens, such as max_tokens.
  *
- * A test's overrides (the mock_* fields of `metadata`) never cause a rejection. A `metadata` object
- * with only such fields counts as absent, but an empty object counts as present.
+ * Tests control the mock through fields named mock_* in a request's `metadata` (see mock.h). These
+ * fields never cause a rejection: if `metadata` has such fields and no others, the request is
+ * checked as if it had no `metadata`. An empty `metadata` object still counts as present.
  */
 #ifndef HOLDFAST_TOOLS_MOCK_STRICT_H
 #define HOLDFAST_TOOLS_MOCK_STRICT_H
@@ -14,8 +16,9 @@
 
 /* These are the reasons to reject a request, in the order in which they are checked. */
 enum mock_offence {
-    MOCK_NO_VERSION,         /* The header anthropic-version is missing. */
-    MOCK_UNKNOWN_BETA,       /* The header anthropic-beta has a value that is not in `betas`. */
+    MOCK_NO_VERSION, /* The header anthropic-version is missing. */
+    /* The header anthropic-beta has a value that is not in mock_rules.betas. */
+    MOCK_UNKNOWN_BETA,
     MOCK_UNKNOWN_MEMBER,     /* The request has a field that is not in mock_rules.members. */
     MOCK_METADATA,           /* The request has the field `metadata`. */
     MOCK_METADATA_UNSTORED,  /* The request has `metadata`, but `store` is not true. */
@@ -26,41 +29,48 @@ enum mock_offence {
     MOCK_BOTH_BOUNDS,
     MOCK_OLD_BOUND,   /* The request uses max_tokens with a reasoning model of OpenAI. */
     MOCK_SMALL_BOUND, /* The output limit is below 16 tokens. */
-    MOCK_LARGE_BOUND, /* The output limit is above the option --longest. */
-    MOCK_LONG_PROMPT, /* The prompt has more tokens than the option --window. */
+    /* The output limit is above the mock's maximum output length (--longest). */
+    MOCK_LARGE_BOUND,
+    /* The prompt has more tokens than the mock's context window (--window). */
+    MOCK_LONG_PROMPT,
     MOCK_FULL_WINDOW, /* The prompt and the output limit together exceed --window. */
     MOCK_OFFENCES
 };
 
-/* Describes an error response. In `body`, $m stands for the offending field, $b for the output
- * limit, $p for the prompt's tokens, $s for the sum $b + $p, $l for --longest, $w for --window and
- * $$ for a dollar sign. */
+/* Describes an error response. `body` is a template. In it, $m stands for the rejected field, $b
+ * for the request's output limit, $p for the number of prompt tokens, and $s for $b + $p. $l and $w
+ * stand for the values of the options --longest and --window. $$ is a dollar sign. */
 struct mock_refusal {
-    int status; /* The HTTP status is 0 if the provider accepts such a request. */
+    /* `status` is the HTTP status. 0 means that the provider does not treat this case as an
+     * error. */
+    int status;
     const char *body;
 };
 
-/* Holds the rules of one API at one provider. Each list is a string of words separated by
- * spaces. */
+/* Holds the rules of one API at one provider. Each of the three strings is a list of words
+ * separated by spaces. */
 struct mock_rules {
+    /* `members` lists the JSON fields that a request may have. */
     const char *members;
     const char *beta_members; /* These fields are accepted only with the header anthropic-beta. */
+    /* `betas` lists the accepted values of the header anthropic-beta. */
     const char *betas;
     struct mock_refusal refusals[MOCK_OFFENCES];
 };
 
 struct mock_kind {
     const char *name;
-    /* An API whose rules are NULL is answered with status 404. */
+    /* These are the provider's rules for each of the three APIs. If a pointer is NULL, requests to
+     * that API get status 404. */
     const struct mock_rules *chat, *responses, *messages;
-    /* The API key may also come in this header, besides Authorization and (for the messages API)
-     * x-api-key. */
+    /* `key_field` names an additional header in which the provider accepts the API key. The usual
+     * headers are Authorization and, for the messages API, x-api-key. */
     const char *key_field;
     struct mock_refusal bad_key, no_credit;
     bool only_max_tokens; /* The provider ignores max_completion_tokens. */
     bool usage_unasked;   /* Chat streams report their usage even if the client does not ask. */
-    /* In a chat, reasoning tokens count neither towards the output limit nor as completion
-     * tokens. */
+    /* If true, a chat completion's reasoning tokens count neither towards the output limit nor as
+     * completion tokens. */
     bool reasoning_beside;
 };
 

@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Checks whether the prices of a model in a downloaded catalogue are plausible. A price that is too
- * low lets calls spend more than their budget. A price that is far too high uses budgets up.
+ * `holdfastctl price update` downloads a catalogue of model prices. These functions check whether
+ * the downloaded prices are plausible. If a price is too low, the real cost of calls can exceed a
+ * budget. If a price is far too high, budgets run out too early.
+ *
+ * A *row* holds one model's prices, and its limits on input and output tokens. The *built-in*
+ * prices are those that ship with Holdfast. A *tier* is a set of prices for calls whose input
+ * exceeds a certain length.
  */
 #ifndef HOLDFAST_TOOLS_PRICES_DOUBT_H
 #define HOLDFAST_TOOLS_PRICES_DOUBT_H
@@ -8,11 +13,12 @@
 #include "tools/prices/prices.h"
 
 enum {
-    /* One update may divide a price or a token limit by at most this factor. */
+    /* A price or token limit is doubtful if one update lowers it by more than this factor. */
     PRICES_FALL_MAX = 2,
-    /* All updates together may divide a built-in price by at most this factor. */
+    /* A lowered price is doubtful if it is below the built-in price by more than this factor. This
+     * catches a price that falls a little in each of several updates. */
     PRICES_SLIDE_MAX = 4,
-    /* One update may multiply an input or output price by at most this factor. */
+    /* An input or output price is doubtful if one update raises it by more than this factor. */
     PRICES_RISE_MAX = 10,
 };
 
@@ -29,24 +35,29 @@ enum prices_doubt_kind {
 
 struct prices_doubt {
     enum prices_doubt_kind kind;
-    /* This is the doubtful price point, or the tier that is lost. at.price holds the new price or
-     * token limit. */
+    /* `at` says which of the model's prices is doubtful, and at.price is the new value. If a token
+     * limit has shrunk, at.price is the new limit instead. For PRICES_LOSES_TIER, at.above is the
+     * input length at which the missing tier began. */
     struct proto_point at;
-    int64_t was; /* The new value was compared with this earlier price or token limit. */
+    /* `was` is the earlier price or token limit with which at.price was compared. */
+    int64_t was;
 };
 
-/* If `row` has no price for web searches, this copies one from the newest model of the same family
- * in `active`. Without that price, calls that offer the search tool would be refused. Returns
- * -E2BIG if the row is full. */
+/* Gives `row` a price for web searches if it has none. Without that price, calls that offer the
+ * search tool would be refused. The price is copied from the newest model of the same family
+ * (proto/family.h) in `active`, the catalogue now in use. Returns -E2BIG if `row` has no room for
+ * another price. */
 __attribute__((warn_unused_result)) int prices_inherit_search(struct proto_price *row,
                                                               const struct prices *active);
-/* Copies the prices of searches, requests and other non-token units from `old` to `row`, if `row`
- * lacks them. Catalogues often omit them, and a unit without a price is free of charge. Returns
- * -E2BIG if the row is full. */
+/* Keeps a model's prices for units other than tokens, such as searches and requests. If the
+ * downloaded `row` lacks such a price, it is copied from `old`, the model's current row. Catalogues
+ * often omit these prices, and a unit without a price would be free of charge. Returns -E2BIG if
+ * `row` has no room for another price. */
 __attribute__((warn_unused_result)) int prices_keep_pieces(struct proto_price *row,
                                                            const struct proto_price *old);
-/* Returns the first reason to doubt `row`, or the kind PRICES_CREDIBLE. `old` has the model's
- * current prices, and `built_in` its built-in prices. Both may be NULL. */
+/* Returns the first reason to doubt `row`. If there is none, the result's `kind` is
+ * PRICES_CREDIBLE. `old` has the model's current prices, and `built_in` its built-in prices. Either
+ * may be NULL. */
 struct prices_doubt prices_doubt(const struct proto_price *row, const struct proto_price *old,
                                  const struct proto_price *built_in);
 

@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Edits a price catalogue in memory. Its rows stay sorted by name.
+ * Edits a price catalogue in memory. The catalogue has a *row* of prices for each model, and the
+ * rows stay sorted by name. A row named MODEL@OPTION, such as "m@fast", prices the calls that use
+ * that option of the model. A *service class* is a provider's service tier, such as batch or
+ * priority.
  *
- * When a price changes, the prices that depend on it change by the same factor. These are the
- * prices for long contexts, for other service classes, and in the rows named MODEL@OPTION.
+ * When a model's price changes, the variants of that price change by the same factor. The variants
+ * are the prices for long contexts, the prices for other service classes, and the prices in the
+ * model's MODEL@OPTION rows.
  */
 #ifndef HOLDFAST_TOOLS_PRICES_EDIT_H
 #define HOLDFAST_TOOLS_PRICES_EDIT_H
@@ -10,7 +14,7 @@
 #include "tools/prices/prices.h"
 
 /* An edit sets new prices for one model. The prices apply to calls that are in the service class
- * `class` and have more than `above` input units. */
+ * `class` and have more than `above` input units (usually tokens). */
 struct prices_edit {
     struct proto_str model;
     uint8_t class;
@@ -25,18 +29,21 @@ struct prices_edit {
 
 /* Inserts a copy of the row, or replaces the row that has the same name. */
 __attribute__((warn_unused_result)) int prices_put(struct prices *p, const struct proto_price *row);
-/* Applies the edit, and adds the model if it is new. A price that the edit does not set stays as it
- * is, unless it was derived from other prices: then it is derived again. */
+/* Applies the edit, and adds the model if it is new. Prices that the edit does not set stay as they
+ * are, with one exception: a price that was computed from the model's other prices is computed
+ * again. */
 __attribute__((warn_unused_result)) int prices_set(struct prices *p, const struct prices_edit *e);
-/* Copies the row `like` and its rows LIKE@OPTION from the catalogue `from` into p, under the name
- * `model`. `from` must not be p. Returns -ENAMETOOLONG if a name MODEL@OPTION is too long. */
+/* Gives `model` in the catalogue `p` the same prices as another model. `like` is the other model's
+ * row in the catalogue `from`, which must not be `p`. The other model's @OPTION rows are copied
+ * too. Returns -ENAMETOOLONG if a resulting name MODEL@OPTION is too long. */
 __attribute__((warn_unused_result)) int prices_copy(struct prices *p, struct proto_str model,
                                                     const struct prices *from,
                                                     const struct proto_price *like);
 /* Copies all rows of `more` into p. A model keeps its token limits if `more` gives none. */
 __attribute__((warn_unused_result)) int prices_merge(struct prices *p, const struct prices *more);
 
-/* Returns the row of the newest model in the same family (see proto/family.h), or NULL. */
+/* Returns the row of the newest model in the family of `model`, or NULL. A family is a set of
+ * models whose names differ only in version and date (proto/family.h). */
 const struct proto_price *prices_newest_like(const struct prices *p, const char *model);
 
 /* Returns the name without its option, so "m@fast" gives "m". A version, as in "m@20240229" or

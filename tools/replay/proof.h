@@ -1,8 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Prints, parses and checks the Merkle proof that one charge is in the ledger (F59), without any
- * I/O. The proof leads to a *head*, a hash that the ledger publishes (proto/head.h). docs/proofs.md
- * has the format.
- * edge/web/app/proof.js is a second implementation of reading and checking.
+ * A *proof* shows that the charge for one call is recorded in the ledger (F59). About every hour,
+ * the ledger publishes a *head*: a hash over a Merkle tree of all its decisions since the previous
+ * head (proto/head.h). A proof has the data that is needed to recompute a head from the charge.
+ *
+ * These functions print, parse and check proofs, without any I/O. docs/proofs.md has the format.
+ * edge/web/app/proof.js is a second implementation of parsing and checking.
+ *
+ * The diagram shows how each hash is computed from the one before. A proof starts from the command
+ * that ended the call, or from the call's hold (its reserved money) if that timed out. `to_entry`
+ * is a Merkle path within the command's log entry, and `to_head` is a Merkle path within the head's
+ * tree. `chain` is the *chain hash*, the running hash over all log entries so far.
  *
  *   command, result --to_entry--> root of the entry --> chain --> leaf --.
  *                                                                        +--to_head--> head --> ...
@@ -24,12 +31,14 @@ enum {
     PROOF_WHY = 320,
 };
 
-/* This struct is too large for the stack. */
+/* Holds one proof. This struct is too large for the stack. */
 struct proof {
-    /* If true, the ledger ended the hold by timeout, so the proof covers `ending` instead of a
-     * command. */
+    /* If true, no command ended the call: its hold timed out. The proof then starts from the field
+     * `ending`, and `command` and `result` are unused. */
     bool by_ledger;
-    /* ending.index and ending.time_us are set even if by_ledger is false. */
+    /* If `by_ledger` is true, `ending` describes the hold that timed out, and its charge. Otherwise
+     * only ending.index and ending.time_us are set: the index and time of the command's log
+     * entry. */
     struct proto_ending ending;
     uint32_t command_n, result_n;
     uint8_t command[PROOF_COMMAND_MAX], result[PROTO_RESULT_MAX];
@@ -39,15 +48,19 @@ struct proof {
     struct proto_hash before; /* This is the chain hash before the charge's log entry. */
     uint32_t heads;
     struct proto_head_row head[PROOF_HEADS_MAX];
-    struct proto_hash end; /* The file claims that the last head has this hash. */
+    /* `end` is the hash of the last head, as the proof file states it. proof_check() verifies
+     * it. */
+    struct proto_hash end;
 };
 
 enum proof_way { PROOF_SETTLED, PROOF_ESTIMATED, PROOF_RELEASED, PROOF_OPERATOR, PROOF_LEDGER };
 
 /* Describes the charge that a valid proof establishes. */
 struct proof_charge {
-    struct proto_ending what; /* what.cost excludes the part that was written off. */
-    int64_t charged;          /* This is the sum of the cost and the fee. */
+    /* `what` identifies the call, and has its cost and fee. what.cost excludes any amount that the
+     * ledger wrote off instead of charging it. */
+    struct proto_ending what;
+    int64_t charged; /* This is the sum of the cost and the fee. */
     enum proof_way way;
 };
 
@@ -56,8 +69,10 @@ void proof_print(struct proto_text *t, const struct proof *p);
 /* Parses a proof whose lines end with LF. On failure, it returns false with the line and the cause
  * in `why`. */
 bool proof_read(struct proof *p, struct proto_str text, char why[PROOF_WHY]);
-/* Recomputes all hashes, and fills in the derived fields of p->head. Returns true if the charge
- * leads to the hash p->end. The caller must still compare p->end with a head that it trusts. */
+/* Recomputes all hashes from the charge to the last head. It also fills in the fields of p->head
+ * that a proof file omits, such as each head's hash. If the last hash equals p->end, it describes
+ * the charge in *out and returns true. On failure, it returns false with the cause in `why`. The
+ * caller must still compare p->end with a head that it trusts. */
 bool proof_check(struct proof *p, struct proof_charge *out, char why[PROOF_WHY]);
 
 #endif

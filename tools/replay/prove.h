@@ -1,12 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Builds the proof of one charge. The log stores no results of commands, so the log is replayed,
- * either from its start or from a backup's state. The replay stops at the head (the published hash)
- * that the proof needs, and compares nothing with the node's state. Call replay_prove only in the
- * child process that scans the log.
+ * Builds a proof that one call's charge is recorded in the ledger (proof.h). The proof links the
+ * charge to a *head*, a hash that the ledger publishes.
  *
- * The proof always covers the step that finally decided the call's charge, no matter how the user
- * identifies the call. That step is the first settle, release or hold_end, or else the timeout of
- * the hold.
+ * A proof includes a command's result, but the ledger's log stores only the commands. So the log is
+ * replayed, either from its start or from the state in a backup. The replay stops at the last head
+ * that the proof needs. Unlike a normal replay, it does not verify the state that the ledger node
+ * has stored. Call replay_prove only in the child process that main.c forks, because reading a
+ * damaged log can crash the process.
+ *
+ * A call can appear in the log several times. The proof always covers the event that finally
+ * decided the call's charge, no matter how the user identifies the call. That event is the call's
+ * first `settle`, `release` or `hold_end` command. Without such a command, it is the timeout of the
+ * call's hold (its reserved money).
  */
 #ifndef HOLDFAST_TOOLS_REPLAY_PROVE_H
 #define HOLDFAST_TOOLS_REPLAY_PROVE_H

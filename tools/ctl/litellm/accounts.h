@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Imports a dump of LiteLLM's database into one organisation: budget templates, teams, API keys and
- * customers.
+ * Imports budget templates, teams, API keys and customers from LiteLLM, another LLM gateway, into
+ * one Holdfast organisation. The input is a dump of LiteLLM's database. The *plan* (plan.h) is the
+ * report that tells the user what the import does. A *restriction* is a setting that limits calls,
+ * such as a budget or a list of allowed models.
  *
  * - A key is created in the blocked state, and is unblocked once it has all its restrictions. So
  *   the key never works without them, even if the import is killed.
- * - A key is not imported if the key, its team or its user would lose a restriction (rules.h).
- * - In LiteLLM, a user's keys without a team share that user's budget. The import creates a team
- *   for those keys.
+ * - A key is not imported if Holdfast cannot enforce a restriction on the key, its team or its user
+ *   (rules.h). The option --without *waives* such a restriction, which accepts its loss.
+ * - In LiteLLM, the keys that belong to a user but to no team share that user's budget. The import
+ *   creates a team for those keys, and gives it that budget.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_ACCOUNTS_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_ACCOUNTS_H
@@ -14,12 +17,14 @@
 #include "tools/ctl/litellm/config.h"
 #include "tools/ctl/litellm/subject.h"
 
-/* Adds to the plan the restrictions on customers and tags that Holdfast cannot enforce. These
- * restrictions affect all API keys. Returns true if there are none, or if the user has waived all
- * of them with --without. */
+/* Checks the dump's customers and request tags for restrictions that Holdfast cannot enforce, such
+ * as a budget for a tag. Reports each such restriction as a row of the plan. Returns true if there
+ * are none, or if the user has waived all of them with --without. Otherwise the caller must import
+ * nothing, because a call with any API key could name that customer or tag. */
 bool accounts_check(struct plan *p, const struct dump *d);
-/* Plans the import of the dump. If --apply is given, it also carries the plan out. Returns an enum
- * ctl_exit. */
+/* Reports in the plan what the import does with the dump's rows. With --apply, it also makes those
+ * changes in the ledger. `b` is the receiving organisation. The credentials of the imported API
+ * keys are derived with `secret` (proto/foreign.h). Returns an enum ctl_exit. */
 int accounts_import(struct site *b, const struct dump *d, struct config *k,
                     const struct vault *secret);
 

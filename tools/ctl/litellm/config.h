@@ -1,10 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Turns LiteLLM's config.yaml into providers, routes, aliases and prices. These functions write
- * nothing to disk or to the ledger.
+ * Converts the config.yaml of LiteLLM, another LLM gateway, into Holdfast's settings. Providers,
+ * routes and aliases become sections of edge.conf, which configures the edge (Holdfast's gateway
+ * process). Prices become rows of the price catalogue, which has one row for each model. These
+ * functions write nothing to disk or to the ledger.
  *
  * Each function removes the settings that it understands from the parsed YAML tree. The settings
- * that remain have no counterpart in Holdfast, and the import's plan (plan.h) lists their names.
- * The plan never contains a value that may be a secret.
+ * that remain have no counterpart in Holdfast. Their names are listed in the *plan* (plan.h), the
+ * import's report to the user. The plan never contains a value that may be a secret.
+ *
+ * A *restriction* is a setting that limits calls. If Holdfast cannot enforce a restriction, the
+ * user can *waive* it with --without, which accepts its loss.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_CONFIG_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_CONFIG_H
@@ -28,23 +33,26 @@ struct config_deployment {
     const char *model;  /* The model is the part after that prefix: "gpt-4o". */
     /* `provider` is the body of the deployment's [provider] section for edge.conf. */
     const char *provider;
-    /* `base_model` names the model whose public price applies. `own_price` names the catalogue row
-     * with the entry's own prices. Each may be NULL. */
+    /* `base_model` is the entry's setting of that name: the deployment costs as much as that model.
+     * If the entry sets prices itself, `own_price` names the catalogue row that stores them. Each
+     * of the two may be NULL. */
     const char *base_model, *own_price;
     yyjson_mut_val *access_groups;
     int64_t order, weight, max_output;
     bool embeds;
 };
 
-/* A target becomes one [route] or [target] section of edge.conf. */
+/* A target is a model at a provider that serves the calls for the model name `group`. In edge.conf,
+ * the first target of a group becomes a [route] section, and each further target becomes a [target]
+ * section. */
 struct config_target {
     const char *group, *provider, *model;
-    /* This is the section's price_model. It is NULL if the edge finds the right price without
-     * it. */
+    /* `price_model` is written to the target's section, and tells the edge which catalogue row to
+     * charge by. It is NULL if the edge finds the right row by itself. */
     const char *price_model;
-    /* An API key's list of allowed models must contain this name to allow the target. */
+    /* `known_as` is the name that stands for this target in an API key's list of allowed models. */
     const char *known_as;
-    /* This catalogue row prices the target. It is NULL if there is no price. */
+    /* `priced_by` names the catalogue row with the target's prices, or is NULL if there is none. */
     const char *priced_by;
     const struct config_deployment *from;
     int64_t priority, weight;
@@ -69,7 +77,9 @@ struct config {
     /* This object maps each provider's name to the body of its section. */
     yyjson_mut_val *providers;
     yyjson_mut_val *aliases; /* This object maps each alias to its model_name. */
-    yyjson_mut_val *secrets; /* This object maps file names to the secrets that go into them. */
+    /* `secrets` holds the secrets found in config.yaml, such as providers' API keys. Each will be
+     * stored in its own file. The object maps the file's name to the secret. */
+    yyjson_mut_val *secrets;
 };
 
 /* ---- config.c ---- */
@@ -84,20 +94,21 @@ const char *config_variable(struct config *k, const char *name);
 const char *config_variable_in(const char *value);
 /* Tells whether a name can be written to edge.conf without escaping. */
 bool config_is_name(const char *name);
-/* Adds the settings that remain in `object` to the plan, as not imported. Returns false if they
- * include any restriction that the user has not waived. */
+/* Reports in the plan that the settings still left in `object` are not imported. Returns true if
+ * none of them is a restriction, or if the user has waived all those restrictions. */
 bool config_tell_rest(struct config *k, struct plan_subject about, yyjson_mut_val *object);
 /* Calls config_tell_rest for each section of global settings. Sets k->loosens if any of these calls
  * returns false. */
 void config_tell_settings(struct config *k);
 
 /* ---- provider.c ---- */
-/* Sets d->family, d->model and d->provider from litellm_params. Returns NULL on success, or the
- * reason why the deployment cannot be imported. */
+/* Sets d->family, d->model and d->provider from `params`, which is the object litellm_params of the
+ * deployment's entry in config.yaml. Returns NULL on success, or the reason why the deployment
+ * cannot be imported. */
 const char *config_read_provider(struct config *k, struct config_deployment *d,
                                  yyjson_mut_val *params);
-/* Returns the model name that the deployment's provider uses for a catalogue row. Returns NULL if
- * the row belongs to another provider. */
+/* Converts `row`, the name of a catalogue row, to the name that the deployment's provider uses for
+ * that model. Returns NULL if the row belongs to another provider. */
 const char *config_family_model(const struct config_deployment *d, const char *row);
 
 /* ---- deployment.c ---- */
@@ -106,8 +117,8 @@ void config_read_deployments(struct config *k);
 /* ---- routes.c ---- */
 /* Builds k->targets, k->providers and k->aliases from the deployments. */
 void config_make_routes(struct config *k);
-/* Returns the name of the catalogue row that an edge would use: PROVIDER/MODEL, or else MODEL.
- * Returns NULL if neither exists. */
+/* Returns the name of the catalogue row that an edge would use to price this model: PROVIDER/MODEL,
+ * or else MODEL. Returns NULL if neither exists. */
 const char *config_row_at(struct config *k, const char *provider, const char *model);
 /* Returns the text of the imported sections for edge.conf. */
 const char *config_print(struct config *k);

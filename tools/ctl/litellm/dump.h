@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Parses a dump of LiteLLM's database. A dump is either JSON from LiteLLM's list endpoints, or CSV
- * from its PostgreSQL tables. The fields or columns of a row tell which table it is from. These
- * functions access neither the ledger nor any file.
+ * Parses a dump of the database of LiteLLM, another LLM gateway, so that its API keys, teams and
+ * budgets can be imported. A dump is either JSON from LiteLLM's list endpoints, or CSV from its
+ * PostgreSQL tables. The fields or columns of a row tell which table it is from. These functions
+ * access neither the ledger nor any file.
  *
- * A value that cannot be parsed is an error for the whole dump, because the value may be a
- * restriction. Errors never quote a value: a dump may hold an API key in clear text.
+ * If any value cannot be parsed, the whole dump is rejected. Skipping the value could silently drop
+ * a restriction, such as a budget. Error messages never quote a value, because a dump may hold an
+ * API key in clear text.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_DUMP_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_DUMP_H
@@ -32,12 +34,15 @@ enum dump_table {
  * DUMP_NONE. Dollars are rounded up to whole nano-dollars. */
 struct dump_limits {
     int64_t max_nanos, soft_nanos, rpm, tpm, parallel;
-    const char *duration;     /* This is budget_duration. It is NULL if the budget never resets. */
+    /* `duration` is LiteLLM's budget_duration, such as "30d". It is NULL if the budget never
+     * resets. */
+    const char *duration;
     int64_t reset_us;         /* LiteLLM resets the spend at this time. 0 means unknown. */
     yyjson_mut_val *by_model; /* This object is model_max_budget: a budget for each model. */
 };
 
-/* In a row, a string is NULL if its column is missing or empty. */
+/* Holds one row of a LiteLLM table, such as one API key or one team. A string field is NULL if its
+ * column is missing or empty. */
 struct dump_row {
     enum dump_table table;
     size_t order; /* Rows are numbered in the order in which they were read. */
@@ -67,7 +72,8 @@ struct dump {
 /* Adds the rows in a file's text to the dump. On failure, it returns false and fills d->error. */
 bool dump_read(struct dump *d, const char *text);
 /* Sorts the rows by table and id. Of two rows with the same id, it keeps the later one. Returns
- * false if pages of a list are missing. */
+ * false if a table has fewer rows than d->total says, which means that a page of LiteLLM's response
+ * is missing. */
 bool dump_finish(struct dump *d);
 void dump_close(struct dump *d);
 /* Returns the row with this id, or NULL. `id` may be NULL. Call dump_finish first. */
@@ -86,7 +92,7 @@ static inline bool dump_is_own_budget(const char *id)
  * the text is not a number. */
 bool dump_dollars(const char *text, int64_t *nanos);
 
-/* This is the budget of one model in model_max_budget. */
+/* Holds one entry of LiteLLM's model_max_budget, which sets a separate budget for each model. */
 struct dump_model_budget {
     int64_t nanos; /* The amount is DUMP_NONE if the entry sets none. */
     const char *duration;

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads and updates edge.conf for an import from LiteLLM, and writes the files that go with it. The
- * imported sections lie between two marker lines, and the next import replaces only those sections.
- * Functions that return int return an enum ctl_exit.
+ * Writes the settings imported from LiteLLM into edge.conf, the gateway's configuration file, and
+ * writes the secret files that those settings refer to. The imported sections lie between two
+ * marker lines, and the next import replaces only those sections.
+ *
+ * The *plan* (plan.h) is the report that tells the user what the import does. Files are written
+ * only with --apply. Functions that return int return an enum ctl_exit.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_EDGE_FILE_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_EDGE_FILE_H
@@ -10,22 +13,26 @@
 
 struct edge_file {
     struct plan *plan;
-    const char *path, *dir, *name; /* `path` is NULL if the plan is made without an edge.conf. */
+    /* `path` is the path of edge.conf, and `dir` and `name` are its two parts. `path` is NULL if
+     * the user only previews the import and has no edge.conf. */
+    const char *path, *dir, *name;
     /* These are the parts of the file before, between and after the two marker lines. */
     const char *before, *block, *after;
     /* This array names the sections outside the markers, such as "route gpt-4o". */
     yyjson_mut_val *sections;
-    /* This is the path that [edge] foreign_keys names, or NULL if that is not set. */
+    /* `foreign_keys` is the setting of that name in the section [edge], or NULL if it is not set.
+     * It is the path of the file with the secret for imported API keys (proto/foreign.h). */
     const char *foreign_keys;
     bool needs_restart;
 };
 
 int edge_file_read(struct edge_file *f, struct plan *p, const char *path);
-/* Adds the imported sections and the files for their secrets to the plan. With --apply, it also
- * writes them. */
+/* With --apply, this writes the text `sections` between the marker lines, and writes each secret
+ * that those sections use to its own file. With or without --apply, it reports these changes in the
+ * plan. */
 int edge_file_put_config(struct edge_file *f, struct config *k, const char *sections);
-/* Reads the secret that protects imported API keys. If there is none, it generates one, which is
- * saved only with --apply. */
+/* Reads into *out the secret that is used to derive the credentials of imported API keys
+ * (proto/foreign.h). If no secret exists yet, it generates one, and saves it only with --apply. */
 int edge_file_secret(struct edge_file *f, struct vault *out);
 
 #endif

@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The plan of an import from LiteLLM has a row for each item that is created, changed or left out.
- * The same code runs with and without --apply, so the plan shows what --apply would do.
+ * The *plan* is the report that `holdfastctl import litellm` prints. It has a row for each item,
+ * such as an API key or a model, that the import creates, changes or leaves out. A row's *verdict*
+ * says what happens to the item. The import changes nothing unless --apply is given. The same code
+ * runs in both cases, so a run without --apply is a preview.
+ *
+ * A *restriction* is a LiteLLM setting that limits calls, such as a budget. If Holdfast cannot
+ * enforce a restriction, the user can *waive* it with --without NAME, which accepts its loss.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_PLAN_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_PLAN_H
@@ -13,7 +18,7 @@
     X(update)                                                                                      \
     X(same)   /* No change is needed. Such items are counted, but not listed. */                   \
     X(note)   /* The item is imported, but works differently in Holdfast. */                       \
-    X(skip)   /* The item has no counterpart, and restricts nothing. */                            \
+    X(skip)   /* The item is left out: Holdfast has no equivalent. No restriction is lost. */      \
     X(looser) /* A restriction is lost, and the user has waived it with --without. */              \
     X(refuse) /* The item is not imported, and the user must decide what to do. */
 
@@ -40,8 +45,8 @@ struct plan_subject {
 
 void plan_tell(struct plan *p, struct plan_subject about, enum plan_verdict verdict,
                const char *format, ...) __attribute__((format(printf, 4, 5)));
-/* Adds a row for a restriction that Holdfast cannot enforce. Returns true if the user has waived it
- * with --without NAME. */
+/* Reports in the plan that Holdfast cannot enforce the restriction `name`, for the reason `why`.
+ * Returns true if the user has waived that restriction with --without. */
 bool plan_gives_up(struct plan *p, struct plan_subject about, const char *name, const char *why);
 /* Writes the plan's rows, and the count of each verdict, into the command's output. */
 void plan_show(struct plan *p);

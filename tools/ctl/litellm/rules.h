@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds the restrictions that LiteLLM applies to a row of the dump (dump.h), and reports those that
- * Holdfast cannot enforce. The rules are those of LiteLLM 1.82.6 (proxy/auth/auth_checks.py). These
- * functions do not query the ledger.
+ * Keeps an import from LiteLLM, another LLM gateway, from silently dropping a *restriction*: a
+ * setting that limits calls, such as a budget. Each row of LiteLLM's database dump (dump.h)
+ * describes an item such as an API key or a team. These functions find the restrictions on that
+ * item, as LiteLLM 1.82.6 does (proxy/auth/auth_checks.py). Restrictions that Holdfast cannot
+ * enforce are listed in the *plan* (plan.h), the import's report to the user. These functions do
+ * not query the ledger.
  *
- * If a restriction depends on a table that is missing from the dump, it counts as unenforceable.
+ * If a restriction depends on a table that is missing from the dump, the restriction counts as
+ * unenforceable.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_RULES_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_RULES_H
@@ -17,11 +21,11 @@ struct plan_subject rules_subject(const struct dump *d, const struct dump_row *r
  * the budget that the row's budget_id refers to. */
 struct dump_limits rules_limits(const struct dump *d, const struct dump_row *row);
 bool rules_limit_anything(const struct dump_limits *l);
-/* Adds to the plan each restriction of the row that Holdfast cannot enforce. Returns true if there
- * are none, or if the user has waived all of them with --without. */
+/* Checks `row` for restrictions that Holdfast cannot enforce, and reports each one in the plan.
+ * Returns true if there are none, or if the user has waived all of them with --without. */
 bool rules_check(struct plan *p, const struct dump *d, const struct dump_row *row);
-/* Returns the JSON object that the ledger will keep as the row's note (proto/note.h), without
- * `spend`. */
+/* Builds the row's *note* (proto/note.h): a JSON object in which the ledger keeps LiteLLM's own
+ * fields, such as `metadata`. The note's field `spend` is not set here; subject.c adds it. */
 yyjson_mut_val *rules_note(struct plan *p, const struct dump *d, const struct dump_row *row);
 
 #endif

@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A *subject* is an API key, a team or a customer. These functions update a subject's budgets, rate
- * limits and note (proto/note.h) in the ledger to match the dump of LiteLLM's database. Each step
- * first checks what the ledger already has, so an interrupted import can be run again. An import
- * never removes a restriction, even one that is no longer in the dump.
+ * Imports one *subject* from LiteLLM, another LLM gateway. A subject is an API key, a team or a
+ * customer. These functions update the subject's budgets, rate limits and note in the ledger to
+ * match the dump of LiteLLM's database. The *note* (proto/note.h) stores LiteLLM's own id and
+ * fields for the subject. Each change is listed in the *plan* (plan.h), the import's report to the
+ * user.
+ *
+ * Each function first checks what the ledger already has, so an interrupted import can be run
+ * again. An import never removes a restriction such as a budget, even one that is no longer in the
+ * dump.
  *
  * Functions that return int return an enum ctl_exit. After CTL_REFUSED the import continues with
  * the next subject.
@@ -17,19 +22,20 @@
  * each subject, which are reserved for LiteLLM's max_budget and soft_budget. */
 enum { SUBJECT_MODEL_BUDGETS = 6 };
 
-/* A site is the organisation that receives the import. */
+/* A site describes the destination of the import: one organisation in the ledger. */
 struct site {
     struct plan *plan;
     struct proto_uuid org;
-    bool offline; /* No ledger is configured, so the plan assumes an empty one. */
-    /* `level` is the ledger's feature level. If `offline` is true, it is the highest known
-     * level. */
+    /* If true, no ledger is configured, and the import is previewed against an empty ledger. */
+    bool offline;
+    /* `level` is the ledger's feature level (proto/level.h), which decides what commands the ledger
+     * accepts. If `offline` is true, `level` is the highest level that this program knows. */
     unsigned level;
     int64_t now_us;
     yyjson_mut_val *aliases; /* This object maps each alias in config.yaml to its model_name. */
-    /* This object has one field for each per-model budget in the ledger. The field's name combines
-     * the budget's subject and the models that the budget covers. The field's value is the array
-     * [budget id, spending limit, window]. */
+    /* `model_budgets` is a lookup table of the ledger's existing budgets that apply only to certain
+     * models. A lookup key is a string made of a budget's subject and its model names. The value is
+     * the array [budget id, spending limit, reset period]. */
     yyjson_mut_val *model_budgets;
 };
 
@@ -57,8 +63,9 @@ int site_open(struct site *b);
 /* Looks the subject up in the ledger, and sets s->found and s->now. `name` is the subject's id in
  * LiteLLM, or the hash of an API key. If `name` is NULL, the lookup uses s->now.subject. */
 int subject_find(struct subject *s, const char *name);
-/* Records the text `change` for the plan, and sends the command if --apply is given. If `number` is
- * not NULL, it receives the id of the record that the command has created. */
+/* Sends `command` to the ledger if --apply is given. `change` describes the command to the user,
+ * and is added to s->changes even without --apply. If `number` is not NULL, it receives the id of
+ * the record that the command has created. */
 int subject_send(struct subject *s, struct proto_command *command, const char *change,
                  uint32_t *number);
 /* Imports the subject's budgets, its spend and its rate limits. */
@@ -66,8 +73,8 @@ int subject_restrict(struct subject *s);
 /* Writes the subject's note. Call it last, because the note marks the subject as completely
  * imported. */
 int subject_put_note(struct subject *s);
-/* Adds the subject's row to the plan. `rv` is the result of the earlier steps. Returns CTL_OK if
- * the import can continue. */
+/* Adds the subject's row to the plan. `rv` is the result of importing the subject: CTL_OK, or the
+ * error that one of the functions above has returned. Returns CTL_OK if the import can continue. */
 int subject_finish(struct subject *s, int rv);
 
 #endif

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Holds LiteLLM's YAML, JSON and CSV as trees of yyjson values. Numbers keep their text, so that
- * floating point never rounds money. All values live until their document is freed, which also
- * wipes them. The program aborts if memory runs out.
+ * The import from LiteLLM reads YAML, JSON and CSV. These helpers hold all three formats as trees
+ * of values of the JSON library yyjson. Numbers are stored as text, so that floating point never
+ * rounds money. Each value belongs to a yyjson document. Freeing the document erases and frees all
+ * its values. The program aborts if memory runs out.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_TREE_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_TREE_H
@@ -33,10 +34,12 @@ const char *tree_dollars(yyjson_mut_doc *doc, int64_t nanos);
 
 /* Returns the string in a field, or NULL if the field is missing, empty, or not a string. */
 const char *tree_text(yyjson_mut_val *object, const char *key);
-/* Sets a field to a copy of the value. The key must live as long as the document. */
+/* Sets the object's field named `key` to a copy of `value`. The string `key` must live as long as
+ * the document. */
 void tree_put(yyjson_mut_doc *doc, yyjson_mut_val *object, const char *key, yyjson_mut_val *value);
-/* Tells whether a value is set. It is not set if it is missing, null, "", false, [] or {}, or a
- * string that spells one of these. */
+/* Tells whether a setting has a meaningful value. Returns false for a NULL pointer, and for null,
+ * "", false, [] and {}. It also returns false for the same values written as strings, such as
+ * "false" or "[]". */
 bool tree_says(yyjson_mut_val *v);
 /* Tells whether an array contains the string. */
 bool tree_lists(yyjson_mut_val *array, const char *text);
@@ -57,7 +60,7 @@ yyjson_mut_val *tree_first_key(yyjson_mut_val *object);
 
 /* Parses the first JSON value of the text, and advances *text past it. Numbers and booleans become
  * strings unless `json` is true. Returns NULL if the value is malformed, is nested too deeply, or
- * has a NUL in a string; *text then begins at the error. */
+ * has a NUL in a string; *text then points to the position of the error. */
 yyjson_mut_val *tree_read_json(yyjson_mut_doc *doc, struct proto_str *text, bool json);
 
 /* Parses one YAML document as PyYAML does, with anchors and merge keys. If a mapping has duplicate

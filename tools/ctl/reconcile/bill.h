@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads a provider's usage and cost exports into a *bill*, whose rows all have the same format.
- * These functions do not use the ledger.
+ * `holdfastctl reconcile` compares what an LLM provider has billed with what the ledger has
+ * charged. These functions read the provider's side, and do not use the ledger. An *export* is a
+ * usage or cost report that was downloaded from the provider, as CSV or as pages of JSON. A *bill*
+ * holds the rows of all exports in one common format.
  *
  * Call bill_read for each file, then bill_finish, and then read the rows. Always call bill_close,
  * even after a failure.
@@ -36,21 +38,26 @@ enum bill_series {
     BILL_EMBEDDINGS,
     BILL_MESSAGES,
     BILL_COSTS,
-    BILL_IDLE, /* The page has only empty buckets, so it may belong to any series above. */
+    /* BILL_IDLE marks a JSON page whose buckets are all empty. Such a page could belong to any of
+     * the four series above. */
+    BILL_IDLE,
     BILL_USAGE_ROWS,
     BILL_COST_ROWS,
     BILL_CSV,
 };
 
-/* This tells whether a surcharge, such as for long context, applies according to the export. */
+/* Records what an export says about a surcharge, such as the one for long contexts. BILL_UNSAID
+ * means that the export does not say whether the surcharge applies. */
 enum bill_answer { BILL_UNSAID, BILL_NO, BILL_YES };
 
 struct bill_row {
     int64_t time_us;
     const char *file;
-    size_t span; /* This is the `place` of the row's bill_span, or 0 if the row has no span. */
-    /* `source` identifies the export that the row came from. For a row from a bucket, it is the
-     * bucket's enum bill_series. */
+    /* `span` identifies the time interval that the row covers: it equals the field `place` of a
+     * struct bill_span (see below). It is 0 if the row has no such interval. */
+    size_t span;
+    /* `source` identifies the export that the row came from. If the export consists of buckets (see
+     * enum bill_series), `source` is the export's value of that enum. */
     uint64_t source;
     bool has_tokens, has_cost;
     int64_t cost;
@@ -63,12 +70,13 @@ struct bill_row {
     enum bill_answer long_context, fast, regional;
 };
 
-/* A span is the time interval of one bucket or row in a JSON export. Spans reveal missing and
- * repeated pages. */
+/* A span is the time interval of one bucket or row in a JSON export. A gap between spans reveals a
+ * missing page, and a duplicate span reveals a page that was read twice. */
 struct bill_span {
     enum bill_series series;
     int64_t start_us, end_us;
-    /* These are hashes of a row's grouping fields and of its figures. A bucket's `group` is 0. */
+    /* `group` is a hash of the fields that the export is grouped by, such as the model; it is 0 for
+     * a bucket. `content` is a hash of the reported usage or cost. */
     uint64_t group, content;
     const char *file;
     size_t place; /* Spans are numbered from 1, in the order in which they were read. */
@@ -77,11 +85,13 @@ struct bill_span {
     bool more, last;
 };
 
+/* These are the meanings that a column of a CSV export can have. */
 enum bill_field {
     BILL_FIELD_day,
     BILL_FIELD_model,
     BILL_FIELD_tier,
-    BILL_FIELD_input, /* This field and all later ones are numbers. */
+    /* The columns from BILL_FIELD_input onwards contain numbers. */
+    BILL_FIELD_input,
     BILL_FIELD_uncached,
     BILL_FIELD_cached,
     BILL_FIELD_cache_write,
@@ -93,24 +103,25 @@ enum bill_field {
 };
 
 struct bill {
-    /* The caller may set the next four fields before it reads files. */
+    /* The caller may set `decimal`, `first`, `since_us` and `until_us` before it reads files. */
     /* This is the decimal separator in CSV, '.' or ','. With 0, it is detected for each file. */
     char decimal;
-    /* A date such as 01/02/2027 begins with the day ('d') or the month ('m'). With 0, such dates
-     * are refused. */
+    /* `first` says whether a date such as 01/02/2027 begins with the day ('d') or the month ('m').
+     * If `first` is 0, such dates are refused. */
     char first;
     /* The period to compare runs from since_us to until_us, which are both at midnight. If either
      * is 0, bill_finish derives it from the exports. */
     int64_t since_us, until_us;
-    /* bill_finish sets the next four fields. */
+    /* bill_finish sets `has_tokens`, `has_cost`, `loose_cost` and `rows`. */
     bool has_tokens, has_cost;
-    /* Some costs come from an export in which a missing page cannot be detected. */
+    /* If true, the costs may be incomplete: some come from a kind of export in which a missing page
+     * cannot be detected. */
     bool loose_cost;
     /* This array of struct bill_row has the rows of the period, without duplicates. */
     struct base_buf rows;
 
-    /* `spans` is an array of struct bill_span. `sheets` has a hash of each CSV file, so that none
-     * is counted twice. */
+    /* `spans` is an array of struct bill_span. `sheets` has a hash of each CSV file, so that no
+     * file is counted twice. */
     struct base_buf spans, sheets;
     struct bill_column {
         enum bill_field field;
@@ -151,11 +162,12 @@ bool bill_add(struct bill *b, struct base_buf *to, const void *item, size_t size
 uint64_t bill_hash(const char *text);
 /* Sets the row's model. Returns false if the name is empty, too long, or not printable UTF-8. */
 bool bill_set_model(struct bill_row *row, struct proto_str name);
-/* Returns the price class for a provider's service tier, or PROTO_CLASS_COUNT for an unknown
- * tier. */
+/* Converts a provider's name for a service tier, such as "priority", to a PROTO_CLASS_ value.
+ * Returns PROTO_CLASS_COUNT for an unknown tier. */
 unsigned bill_class(const char *tier);
 /* Subtracts the special kinds of tokens, such as cached and audio, from the row's input and output
- * totals. Returns false if a total becomes negative. */
+ * counts. Use it if the export includes those tokens in both places, so that no token is counted
+ * twice. Returns false if a count becomes negative. */
 bool bill_take_parts(struct bill_row *row);
 
 /* ---- bill_json.c: OpenAI's and Anthropic's pages ---- */

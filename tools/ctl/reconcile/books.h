@@ -1,19 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Compares a provider's bill with the ledger's calls, for each UTC day and model (F57). The *books*
- * hold the figures of one comparison. The steps run in this order:
+ * `holdfastctl reconcile` compares an LLM provider's bill with the calls in the ledger, for each
+ * UTC day and model (F57). If Holdfast has estimated calls too high, the command can refund the
+ * excess to the organisations (orgs). Such a refund is a *rebate*. The *books* hold the figures of
+ * one comparison. The steps run in this order:
  *
- *   books_open      books.c     takes the bill
+ *   books_open      books.c     adds the bill's figures
  *   books_read      calls.c     adds the calls of all orgs, and earlier rebates
  *   books_check     books.c     refuses an incomplete bill
  *   books_price     surplus.c   finds who was overcharged, and by how much
- *   books_explain   causes.c    names causes, and applies the tolerance
+ *   books_explain   causes.c    finds likely causes of differences, and marks large differences
  *   books_report    report.c    prints the result
  *
- * A call is *exact* if its provider has reported its tokens, else *uncertain*. A call belongs to
- * the day of the timestamp in its hold's id. A call *crosses* midnight if the provider may have
- * billed it on another day.
- * "Charged" is the cost that orgs have paid: without the fee, and without what was written off.
- * Functions that return int give an enum ctl_exit.
+ * A call is *exact* if the provider's response reported its token counts. Otherwise the call is
+ * *uncertain*. A call's *hold* is the money reserved before the call. The hold's id contains a
+ * timestamp, which decides the day that the call belongs to. A call *crosses midnight* if it ran
+ * over or close to midnight, so that the provider may have billed it on another day.
+ *
+ * *Billed* figures come from the provider. *Charged* amounts are what orgs have paid in the ledger,
+ * without Holdfast's fee and without amounts that were written off. A *provisional price* is a
+ * temporary price for a new model that is not in the price catalogue yet (proto/provisional.h).
+ *
+ * Functions that return int return an enum ctl_exit.
  */
 #ifndef HOLDFAST_TOOLS_CTL_RECONCILE_BOOKS_H
 #define HOLDFAST_TOOLS_CTL_RECONCILE_BOOKS_H
@@ -22,9 +29,10 @@
 #include "tools/ctl/reconcile/bill.h"
 
 enum {
-    /* All holds of a day have ended at most this many days after the start of that day. */
+    /* A day's rebates wait at least this many days from the start of that day. By then, the holds
+     * of all its calls have ended. */
     BOOKS_READY_DAYS = 9,
-    /* A call can be corrected or adjusted for this many days after it ends. */
+    /* A call's charge can be corrected or adjusted for this many days after it ends. */
     BOOKS_LATE_DAYS = 7,
 };
 
@@ -51,31 +59,40 @@ struct books_tokens {
 struct books_line {
     struct books_line *next;        /* A day's lines are sorted by `model`. */
     char model[PROTO_NAME_MAX + 1]; /* This is the normalized name from books_model(). */
-    char ours[PROTO_NAME_MAX + 1];  /* This is the model's name in one of the ledger's calls. */
+    /* `ours` is the model's name before normalization, taken from one of the ledger's calls. */
+    char ours[PROTO_NAME_MAX + 1];
     bool skipped; /* The user has excluded this model's tokens with --skip-model. */
     /* This is the bill's first row for this line, or NULL if it has none. */
     const struct bill_row *first;
     struct books_tokens billed, counted;
     /* These are the tokens of the exact calls that do not cross midnight. */
     struct books_tokens exact;
-    /* `crossing_calls` also counts calls that cross into this day from a neighbouring one. */
+    /* `crossing_calls` counts the calls that cross midnight. It includes calls of the previous or
+     * next day that the provider may have billed on this day. */
     int64_t calls, uncertain_calls, crossing_calls;
-    /* `answered_calls` counts the calls with status 200 that do not cross midnight. */
+    /* `billed_calls` is the number of calls according to the bill. `answered_calls` counts the
+     * ledger's calls that got HTTP status 200 and do not cross midnight. */
     int64_t billed_calls, answered_calls;
-    int64_t charged, rebated; /* `charged` is the amount before `rebated` is subtracted. */
+    /* `charged` is what orgs have paid for the line's calls, before any rebate. `rebated` is what
+     * earlier rebates have refunded. */
+    int64_t charged, rebated;
     /* `crossing` is the part of `charged` for calls that cross midnight. `uncertain` is the part of
-     * `charged` for uncertain calls. `by_hand` is the part of `uncertain` that an admin has set
-     * with `hold end`. */
+     * `charged` for uncertain calls that do not cross midnight. `by_hand` is the part of
+     * `uncertain` that an admin has set with `holdfastctl hold end`. */
     int64_t crossing, uncertain, by_hand;
     /* This is the catalogue price of the exact calls that do not cross midnight. */
     int64_t listed;
-    int64_t forgiven; /* This amount was written off, or refunded by adjustments. */
-    /* This is the price of the billed tokens that exact calls do not account for. It is negative if
-     * the model has no price. */
+    /* `forgiven` is the cost that orgs did not have to pay: it was written off, or an adjustment of
+     * a call's charge refunded it. */
+    int64_t forgiven;
+    /* `rest` estimates what the uncertain calls really cost. It is the price of the tokens that
+     * remain when `exact` is subtracted from `billed`. It is negative if the model has no price. */
     int64_t rest;
-    /* `surplus` was overcharged, and `due` is the part of it that is still to be refunded. */
+    /* `surplus` is the amount by which the uncertain calls were overcharged. `due` is the part of
+     * `surplus` that is still to be refunded. */
     int64_t surplus, due;
-    unsigned causes; /* This has a bit for each enum books_cause that may explain a difference. */
+    /* `causes` has a bit for each enum books_cause that may explain why ledger and bill differ. */
+    unsigned causes;
 };
 
 struct books_day {
@@ -84,13 +101,16 @@ struct books_day {
     const struct bill_row *first_cost;
     int64_t billed;
     unsigned causes;
-    bool above; /* The day differs from the bill by more than the tolerance. */
-    /* Some of the day's calls have a provisional price, and still wait for `price rebate`. */
+    /* If true, ledger and bill differ on this day by more than books.tolerance_ppm allows. */
+    bool above;
+    /* If true, some of the day's calls were charged at a provisional price, and `holdfastctl price
+     * rebate` has not corrected those charges yet. */
     bool provisional;
 };
 
-/* A share adds up the uncertain calls that one rebate refunds. The command's JSON document owns its
- * strings. */
+/* A share is the sum of the uncertain calls that have the same day, org, API key, customer,
+ * provider and model. Each share is refunded with one rebate. The strings belong to the JSON
+ * document `doc` of struct ctl. */
 struct books_share {
     struct books_day *day;
     struct books_line *line;
@@ -107,13 +127,14 @@ struct books {
     const struct args *a;
     const struct bill *bill;
     int64_t now_us, tolerance_ppm;
-    /* --total exceeds the cost export by this amount, which is less than a cent. */
+    /* The user can state the provider's total with --total. `unseen` is the amount by which that
+     * total exceeds the sum of the bill's costs. books_check fails if it is a cent or more. */
     int64_t unseen;
     struct books_day days[BILL_DAYS_MAX];
     size_t n_days;
     struct base_buf shares;
-    /* This run has sent `rebates` rebate commands. Together they have refunded `given` in costs and
-     * `given_fee` in fees. */
+    /* `rebates` counts the rebates that this run has sent to the ledger. `given` is the cost that
+     * they have refunded, and `given_fee` is the fee that they have refunded. */
     int64_t given, given_fee, rebates;
 };
 
@@ -139,8 +160,8 @@ static inline struct books_share *books_shares(const struct books *k, size_t *n)
     return (void *)k->shares.base;
 }
 
-/* Tells whether the day's rebates may be paid. A day with provisional prices must wait for `price
- * rebate`, or both commands could refund the same money. */
+/* Tells whether the day's rebates may be paid. A day with provisional prices must wait until `price
+ * rebate` has run. Otherwise `reconcile` and `price rebate` could both refund the same money. */
 static inline bool books_ready(const struct books *k, const struct books_day *day)
 {
     return k->now_us >= day->ready_us && !day->provisional;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Parses the numbers and times in a provider's exports, whether a program wrote them or a
- * spreadsheet saved them. Ambiguous text is refused. No floating point is used.
+ * Parses the numbers and times in an LLM provider's usage and cost reports. A report may have been
+ * saved from a spreadsheet, so local formats such as "1.234,5" are accepted. Ambiguous text is
+ * refused. No floating point is used.
  */
 #ifndef HOLDFAST_TOOLS_CTL_RECONCILE_CELL_H
 #define HOLDFAST_TOOLS_CTL_RECONCILE_CELL_H
@@ -8,12 +9,12 @@
 #include "proto/plain.h"
 
 /* Returns a number's decimal separator: '.' for "1,234.5", and ',' for "0,125". Returns 0 if the
- * text is ambiguous, as "12" and "1,234" are. If `whole` is true, the number is an integer, so
- * "1,234" gives '.'. */
+ * text is ambiguous, as "12" and "1,234" are. Set `whole` if the number is known to be an integer.
+ * The comma in "1,234" must then separate thousands, so the result is '.'. */
 char cell_mark(struct proto_str text, bool whole);
-/* Rewrites a number in JSON's syntax, without $, USD and thousands separators. `mark` is the
- * decimal separator, or 0 if that is unknown. Returns false if the text is empty, or if a separator
- * is misplaced or ambiguous. */
+/* Converts a number to JSON's syntax: "$1,234.5" becomes "1234.5". It removes "$", "USD" and
+ * thousands separators. `mark` is the decimal separator, or 0 if that is unknown. Returns false if
+ * the text is empty, or if a separator is misplaced or ambiguous. */
 bool cell_number(struct proto_str text, char mark, char out[PROTO_PLAIN_MAX]);
 
 /* Parses a count in JSON's number syntax. It must be an integer from 0 to BILL_TOKENS_MAX. */
@@ -26,8 +27,8 @@ bool cell_money(struct proto_str text, bool cents, int64_t *nanos);
 bool cell_is_total(const char *cell, const char *ends);
 
 /* Parses RFC 3339, seconds since 1970, or a date with an optional time of day in UTC. `first` says
- * whether a date such as 01/02/2027 begins with the day ('d') or the month ('m'). With 0, such a
- * date is refused. */
+ * whether a date such as 01/02/2027 begins with the day ('d') or the month ('m'). If `first` is 0,
+ * such a date is refused. */
 bool cell_time(struct proto_str text, char first, int64_t *us);
 
 #endif

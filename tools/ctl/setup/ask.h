@@ -9,8 +9,8 @@
 /* A buffer of this size holds the longest line that a terminal accepts. */
 enum { ASK_LINE_MAX = 4097 };
 
-/* Validates and stores an answer. If it returns an error, the error is printed and the question is
- * asked again. */
+/* A callback of this type validates and stores the user's answer. If the callback returns an error,
+ * the error is printed and the question is asked again. */
 typedef int ask_taker(struct ctl *c, const char *answer, void *ctx);
 
 struct ask {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Starts other programs. A child has no terminal and no input, and is killed when this process
- * ends, however that happens.
+ * Runs other programs as child processes of holdfastctl. A child has no terminal and no input. It
+ * is killed when holdfastctl ends, even if holdfastctl crashes.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_CHILD_H
 #define HOLDFAST_TOOLS_CTL_SETUP_CHILD_H
@@ -12,7 +12,9 @@
 enum { CHILD_CANNOT_RUN = 127, CHILD_TAIL_MAX = 700 };
 
 struct child_user {
-    bool other; /* If true, the child runs with uid and gid. Otherwise it runs as our own user. */
+    /* If true, the child runs under `uid` and `gid`. Otherwise it runs as the same user as
+     * holdfastctl. */
+    bool other;
     uid_t uid;
     gid_t gid;
 };
@@ -21,7 +23,9 @@ struct child {
     const char *const *argv; /* argv[0] is looked up in $PATH, unless it has a slash */
     struct child_user user;
     int out, err; /* These descriptors become the child's stdout and stderr. */
-    int lock;     /* The child inherits this descriptor of a lock file; 0 means none. */
+    /* `lock` is the descriptor of a lock file, or 0 for none. The child inherits the descriptor, so
+     * the lock stays held while the child lives. */
+    int lock;
     /* If true, the child inherits the environment variables with the providers' API keys. */
     bool keys;
 };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Manages the files and folders of an installation. Files are written atomically. Functions that
- * take `c` return CTL_OK, or CTL_USAGE with an error that names the file.
+ * Manages the files and folders of a Holdfast installation. Files are written atomically. Functions
+ * that take `c` return CTL_OK, or CTL_USAGE with an error that names the file.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_DISK_H
 #define HOLDFAST_TOOLS_CTL_SETUP_DISK_H
@@ -22,7 +22,7 @@ struct disk_path disk_path(const char *dir, const char *name);
 struct disk_path disk_format(const char *format, ...) __attribute__((format(printf, 1, 2)));
 bool disk_has(const char *dir, const char *name);
 
-/* Sets the error "cannot WHAT PATH: " with the text of errno. */
+/* Stores the error message "cannot WHAT PATH: REASON" in `c`. REASON is the text for errno. */
 int disk_fail(struct ctl *c, const char *what, const char *path);
 /* Makes the folder and its parents, where they are missing, with mode 0700. */
 int disk_folders(struct ctl *c, const char *path);

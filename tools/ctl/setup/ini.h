@@ -7,18 +7,21 @@
 #include "tools/ctl/setup/disk.h"
 
 struct ini_edit {
-    /* A NULL key removes the whole section. A NULL value removes the key. */
+    /* An edit sets `key = value` in [section]. If `value` is NULL, the edit removes that setting.
+     * If `key` is NULL, it removes the whole section. */
     const char *section, *key, *value;
 };
 
-/* Applies the edits to the text of DIR/NAME, and writes the result to DIR/AS. A missing key or
- * section is added. The list ends with an edit whose section is NULL. */
+/* Reads the file `name`, applies the edits, and writes the result to the file `as`. Both files are
+ * in the folder `dir`. A missing setting or section is added. The array `edits` ends with an entry
+ * whose `section` is NULL. */
 int ini_set(struct ctl *c, const char *dir, const char *name, const char *as,
             const struct ini_edit *edits);
 #define INI_SET(c, dir, name, ...)                                                                 \
     ini_set(c, dir, name, name, (const struct ini_edit[]){__VA_ARGS__, {0}})
-/* Finds the relative file paths in the configuration file TO/NAME, and copies those files from the
- * folder `from` to the folder `to`. It overwrites no file. */
+/* Copies the files that a configuration file refers to by relative paths, from the folder `from` to
+ * the folder `to`. The configuration file is called `name`, and must already be in `to`. No
+ * existing file is overwritten. */
 int ini_copy_named(struct ctl *c, const char *from, const char *to, const char *name);
 
 #endif

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A keeper supervises the node and the edge of an installation, in place of systemd. An
- * installation has at most one keeper. All functions run on one thread.
+ * The *keeper* is a process supervisor inside holdfastctl, for installations that do not use
+ * systemd. It starts and restarts two child processes: the *node* (holdfast-ledger) and the *edge*
+ * (holdfast-edge, the gateway). An installation has at most one keeper. All functions run on one
+ * thread.
  *
- * keeper_open() blocks SIGTERM, SIGINT, SIGHUP and SIGCHLD, and keeper_watch() and keeper_keep()
- * receive them. So these signals also work if the keeper is process 1 of a container.
+ * keeper_open() blocks SIGTERM, SIGINT, SIGHUP and SIGCHLD. The functions keeper_watch() and
+ * keeper_keep() then wait for these signals explicitly. This works even if the keeper is process 1
+ * of a container, where signals have no default action.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_KEEPER_H
 #define HOLDFAST_TOOLS_CTL_SETUP_KEEPER_H
@@ -16,7 +19,8 @@ enum keeper_part { KEEPER_NODE, KEEPER_EDGE, KEEPER_PARTS };
 struct keeper {
     const struct place *place;
     int lock; /* This is the descriptor of the lock file, or 0 if the keeper is not open. */
-    /* This file descriptor captures the children's output. With 0, they share our own output. */
+    /* `captured` is the descriptor of the file that collects the children's output. If it is 0, the
+     * children write to holdfastctl's own output. */
     int captured;
     bool json; /* If true, stdout is reserved for JSON, and the children write to stderr. */
     bool stop; /* This is true once a signal or keeper_close() has told the keeper to stop. */
@@ -34,14 +38,19 @@ bool keeper_is_taken(const struct place *p);
 /* Locks the installation, and fails if another keeper holds the lock. If `quiet` is true, the
  * children's output is captured and appears only in an error message. */
 int keeper_open(struct ctl *c, struct keeper *k, const struct place *p, bool quiet);
-/* Starts the node or the edge, unless the installation has no configuration file for it. */
+/* Starts the node or the edge, as `part` says. It does nothing if the installation has no
+ * configuration file for that program. */
 void keeper_start(struct keeper *k, enum keeper_part part);
-/* Waits briefly for a signal. Fails if a child has exited, or on SIGTERM or SIGINT. */
+/* Checks that the children are still running, after waiting briefly for a signal. Fails if a child
+ * has exited, or if SIGTERM or SIGINT has arrived. */
 int keeper_watch(struct ctl *c, struct keeper *k);
-/* Restarts children that exit, until SIGTERM or SIGINT arrives. Fails if a child has a permanent
- * error, unless the other child can still serve in a cluster of several nodes. */
+/* Restarts children that exit, until SIGTERM or SIGINT arrives. A child is not restarted if its
+ * exit status reports a permanent error, and the function then fails. There is one exception: in a
+ * cluster of several nodes the other child is useful alone, so the function keeps supervising
+ * it. */
 int keeper_keep(struct ctl *c, struct keeper *k);
-/* Drains the edge, then stops the node. The keeper need not be open. */
+/* Lets the edge finish its calls and exit, and then stops the node. It is safe to call this on a
+ * zeroed keeper that was never opened. */
 void keeper_close(struct keeper *k);
 
 #endif

@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A place is the location of an installation. It depends on who runs the setup, and on --dir:
+ * A *place* names the folders in which Holdfast is installed on this machine. The folders depend on
+ * who runs `holdfastctl setup`, and on its option --dir:
  *
- *                 configuration               data                 its programs run as
+ *                 configuration               data                 Holdfast runs as
  *   root          /etc/holdfast               /var/lib/holdfast    the user holdfast
- *   other users   $XDG_STATE_HOME/holdfast    data/ in it          that user
- *   --dir DIR     DIR                         data/ in it          the owner of data/
+ *   other users   $XDG_STATE_HOME/holdfast    data/                that user
+ *   --dir DIR     DIR                         data/                the owner of data/
+ *
+ * data/ is a subfolder of the configuration folder. The installation in /etc/holdfast is called the
+ * *system installation*.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_PLACE_H
 #define HOLDFAST_TOOLS_CTL_SETUP_PLACE_H
@@ -14,12 +18,12 @@
 #define PLACE_USER "holdfast"
 #define PLACE_SYSTEM_DATA "/var/lib/holdfast"
 #define PLACE_SYSTEM_STATE "/run/holdfast-edge"
-/* The file with a setup's answers (see setup.h) is named PLACE_PENDING while the setup runs, and
- * PLACE_DONE afterwards. */
+/* The setup saves the user's answers to its questions in a file (see setup.h). That file is named
+ * PLACE_PENDING while the setup runs, and PLACE_DONE afterwards. */
 #define PLACE_PENDING "setup.pending"
 #define PLACE_DONE "setup.done"
-/* A setup writes its files into the folder PLACE_DRAFT, and renames that to PLACE_WRITTEN when they
- * are complete. Then it moves the files to their final paths. */
+/* A setup writes its files into the folder PLACE_DRAFT. When all files are complete, it renames the
+ * folder to PLACE_WRITTEN. Then it moves the files to their final paths. */
 #define PLACE_DRAFT ".setup-draft"
 #define PLACE_WRITTEN ".setup-written"
 
@@ -30,7 +34,8 @@
 
 struct place {
     char dir[DISK_DIR_MAX]; /* This is the absolute path of the configuration folder. */
-    struct disk_path data;  /* This folder contains the node's data directory. */
+    /* `data` is the parent folder of the ledger node's data directory. */
+    struct disk_path data;
     char bin[DISK_DIR_MAX]; /* This folder contains the running holdfastctl. */
     bool system;
     bool usual; /* If true, holdfastctl finds the installation without --config. */
@@ -42,9 +47,10 @@ enum place_holds {
     PLACE_INSTALLED,
 };
 
-/* Locates the installation, and writes no file. It takes the first of these folders: `dir` unless
- * that is NULL, the folder of --config, the folder of $HOLDFAST_CTL_CONF if a setup has run there,
- * and the default folder. */
+/* Locates the installation and fills *p, without writing any file. The configuration folder is the
+ * first of these that applies: (1) `dir`, unless it is NULL; (2) the folder of the file given with
+ * --config; (3) the folder of the file $HOLDFAST_CTL_CONF, if a setup has run there; (4) the
+ * default folder from the table above. */
 int place_find(struct ctl *c, const char *dir, struct place *p);
 /* Sets *holds to the state of the installation. Fails if it finds leftover files or data that a new
  * installation would overwrite or hide. */
@@ -59,8 +65,8 @@ int place_lock(struct ctl *c, const struct place *p, int *fd);
 const char *place_sudo_hint(void);
 /* Returns the text quoted as one word for a shell. */
 struct disk_path place_quoted(const char *text);
-/* Returns the command line that a user must type to run `words` on this installation, such as "sudo
- * holdfastctl status". */
+/* Returns the command line that a user must type to run the holdfastctl subcommand `words` on this
+ * installation. For example, "status" may give "sudo holdfastctl status". */
 struct disk_path place_command(const struct place *p, const char *words);
 
 #endif

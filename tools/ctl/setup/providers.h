@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Collects the LLM providers of a new installation from flags, environment variables and questions,
- * and writes their sections of edge.conf.
+ * Finds out which LLM providers a new installation will use, from flags, environment variables and
+ * questions to the user. Writes a section for each provider into edge.conf, the configuration of
+ * the edge (the gateway process). A provider is OpenAI, Anthropic or a *local server*: a model
+ * server that the user runs, such as vLLM.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_PROVIDERS_H
 #define HOLDFAST_TOOLS_CTL_SETUP_PROVIDERS_H
@@ -15,19 +17,21 @@ enum {
 };
 
 struct provider_facts {
-    /* This names the provider's section in edge.conf, and its key file in keys/. */
+    /* This names the provider's section in edge.conf, and the file in keys/ that holds the
+     * provider's API key. */
     const char *name;
     const char *title;
     const char *url; /* This is the default base URL, or NULL if there is none. */
     const char *url_flag, *key_flag;
-    /* These environment variables give the URL and the API key. Both names may be NULL. */
+    /* These environment variables give the URL and the API key. Either name may be NULL. */
     const char *url_variable, *key_variable;
     const char *example_model;
 };
 extern const struct provider_facts provider_facts[PROVIDERS];
 
-/* This row of the price catalogue prices any model of a local server that was not known during the
- * setup. */
+/* This is the name of a fallback entry in the price catalogue. If a client calls a model on the
+ * local server, and the setup did not know that model, the call is charged at this entry's
+ * prices. */
 #define PROVIDER_LOCAL_ROW "local"
 
 struct providers {
@@ -37,7 +41,7 @@ struct providers {
         char url[PROVIDER_URL_MAX], key[PROVIDER_KEY_MAX];
     } one[PROVIDERS];
     /* The remaining fields describe the local server. */
-    /* This is the kind of server, such as "vllm". With NULL, the edge guesses it. */
+    /* This is the kind of server, such as "vllm". If `kind` is NULL, the edge guesses the kind. */
     const char *kind;
     /* This CA file verifies the server's certificate. NULL means the system's CAs. */
     const char *authorities;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * These functions check network addresses, and fetch a URL with HTTP GET.
+ * These are the network helpers of `holdfastctl setup`. They check addresses, and fetch a URL with
+ * HTTP GET. The *edge* is Holdfast's gateway process.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_REACH_H
 #define HOLDFAST_TOOLS_CTL_SETUP_REACH_H
@@ -8,8 +9,8 @@
 
 enum { REACH_HOST_MAX = 254, REACH_WHY_MAX = 256 };
 
-/* Returns whether the host is 127.0.0.1, ::1 or localhost. On any other host, the edge by default
- * requires TLS to serve the dashboard. */
+/* Returns whether the host is 127.0.0.1, ::1 or localhost. An edge that listens on any other
+ * address by default requires TLS to serve the dashboard. */
 bool reach_is_loopback(const char *host);
 /* Returns whether the host is the wildcard address 0.0.0.0 or ::. */
 bool reach_is_any(const char *host);
@@ -24,9 +25,10 @@ bool reach_host_of(const char *url, char host[REACH_HOST_MAX]);
 
 struct reach_get {
     const char *url;
-    const char *key; /* This key is sent as a bearer token, unless it is NULL. */
-    /* If true, the server's certificate is not verified. Use this only for requests without secrets
-     * to this machine's own edge. */
+    /* This API key is sent as a bearer token, unless it is NULL. */
+    const char *key;
+    /* If true, the server's certificate is not verified. Use this only if the request goes to the
+     * edge on this machine and contains no secret. */
     bool own;
     const char *authorities; /* This PEM file has the CAs to trust. NULL means the system's CAs. */
     /* If not NULL, this receives whether the server's certificate was rejected. */

@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This header declares the steps of `holdfastctl setup`. cmd_setup.c runs them in order.
+ * `holdfastctl setup` installs Holdfast on one machine: a ledger *node*, an *edge* (the gateway
+ * process), and a first organisation with a budget and an API key. This header declares the steps
+ * of the setup. cmd_setup.c runs them in order.
  *
- * A setup can be killed at any point, and a second run continues it. All its files appear together
- * (see place.h). One of them is the record: a JSON object with the user's answers. Each later step
- * checks what is already done, and does only the rest. After the last step the record is renamed.
- * From then on, no step changes the files or the ledger.
+ * A setup can be killed at any point, and a second run continues it. The setup first writes all
+ * configuration files to a draft folder, and moves them into place only when all are complete
+ * (place.h). One of these files is the *record*: a JSON object with the user's answers to the
+ * setup's questions. Each later step checks what is already done, and does only the rest. After the
+ * last step, the record is renamed from setup.pending to setup.done. Running the setup again then
+ * changes neither the files nor the ledger.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_SETUP_H
 #define HOLDFAST_TOOLS_CTL_SETUP_SETUP_H
@@ -14,7 +18,7 @@
 #include "tools/ctl/setup/providers.h"
 #include "tools/ctl/setup/reach.h"
 
-/* This file keeps the first API key until the user has seen it. */
+/* The setup creates an API key, and keeps it in this file until it has been shown to the user. */
 #define SETUP_KEY_FILE "setup.key"
 enum { SETUP_HOSTS_MAX = 16 };
 
@@ -33,11 +37,15 @@ struct setup {
     /* Clients reach this machine by these host names. The first appears in printed URLs. */
     char host[SETUP_HOSTS_MAX][REACH_HOST_MAX];
     unsigned n_hosts;
-    /* If true, we run in a container whose host publishes our ports on its loopback address. */
+    /* If true, Holdfast runs in a container, and the container's host forwards ports from its own
+     * loopback address to the container. */
     bool forwarded;
-    /* The record has the fields `org` (a UUID), `name`, `budget`, `owner`, `timer` and `flags` (the
-     * command line). A local server adds `models`, `input` and `output`. A machine that joins a
-     * cluster adds `node`. `has_data` is set once the node's data directory exists. */
+    /* `record` is the JSON object with the user's answers. Its fields `org` (a UUID), `name`,
+     * `budget` and `owner` describe the first organisation. `timer` says whether a systemd timer
+     * updates the prices. `flags` holds the command line. If the user runs a local model server,
+     * `models` lists its models, and `input` and `output` are its token prices. If this machine
+     * joins a cluster, `node` is its node id. `has_data` is set once the node's data directory
+     * exists. */
     yyjson_mut_val *record;
     /* This is the new API key to show to the user, or "" if there is none. */
     char key[PROTO_KEY_TEXT_LEN + 1];
@@ -76,16 +84,17 @@ setup_step setup_mark_done;
 int setup_read_record(struct ctl *c, const char *dir, yyjson_mut_val **record);
 int setup_write_record(struct ctl *c, const char *dir, yyjson_mut_val *record);
 
-/* ---- join.c: a machine that joins the cluster of another ---- */
+/* ---- join.c: adds this machine to an existing cluster ---- */
 setup_step setup_read_join, setup_add_node;
 /* Fails if --join is given, but this machine is already set up as a different node. */
 setup_step setup_check_join;
-/* Makes the data directory of a node that joins. */
+/* Makes the data directory for a node that joins an existing cluster. */
 setup_step setup_make_joining_data;
-/* Copies the files from the folder that --join names into the folder `draft`. */
+/* Copies the files that the existing cluster has prepared for this machine into the folder `draft`.
+ * The option --join names the source folder. */
 int setup_copy_join(struct setup *s, const char *draft);
 
-/* ---- contents.c: what the ledger gets ---- */
+/* ---- contents.c: fills the new ledger with prices, an organisation and an API key ---- */
 /* Runs another command of holdfastctl with the ctl.conf in `dir`. The arguments in `words` end with
  * NULL. If `out` is not NULL, it receives the command's JSON result. */
 int setup_call_at(struct setup *s, const char *dir, yyjson_mut_val **out, const char *const *words);
@@ -94,14 +103,15 @@ int setup_call_at(struct setup *s, const char *dir, yyjson_mut_val **out, const 
 setup_step setup_load_prices, setup_make_services, setup_make_org, setup_make_budget,
     setup_make_key, setup_invite_owner;
 
-/* ---- stands.c: what the configuration says ---- */
+/* ---- stands.c: reads the current settings from edge.conf ---- */
 struct setup_stands {
     struct disk_path url;     /* Clients call the API at this URL. It is "" if there is no edge. */
     struct disk_path own_url; /* This machine reaches its own edge at this URL. */
     bool own_ca;              /* If true, clients must trust the CA in certs/web-ca.crt. */
     /* If true, the edge listens on all addresses, but `url` names only loopback. */
     bool any_address;
-    /* If true, the container's host must publish the edge's ports on loopback only. */
+    /* If true, the edge runs in a container. The container's host must publish the edge's ports
+     * only on the host's loopback address. */
     bool forwarded;
     bool has[PROVIDERS];
     yyjson_mut_val *providers; /* This array has the name and base_url of each provider. */
@@ -111,8 +121,9 @@ int setup_read_stands(struct setup *s, struct setup_stands *out);
 /* ---- unapplied.c ---- */
 /* Returns the flags of this run as a JSON object, which is stored in the record. */
 yyjson_mut_val *setup_flags(struct setup *s);
-/* Lists in c->out the flags and API keys that were ignored because a repeated setup changes no
- * settings. Each entry has advice on how to make that change. */
+/* A setup that is run again changes no settings, so it may ignore some flags and provider API keys
+ * that the user gave. This function lists them in the command's output, each with advice on how to
+ * make the change in another way. */
 void setup_list_unapplied(struct setup *s);
 
 /* ---- report.c ---- */

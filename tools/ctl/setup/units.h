@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Installs and starts the systemd units of a system installation.
+ * Installs and starts Holdfast's systemd units: the ledger *node*, the *edge* (the gateway
+ * process), and a timer that updates prices. Only a *system installation* has units. That is an
+ * installation that root has set up in /etc/holdfast (place.h).
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_UNITS_H
 #define HOLDFAST_TOOLS_CTL_SETUP_UNITS_H
@@ -12,13 +14,16 @@
 #define UNITS_RUN_ALREADY                                                                          \
     "systemd runs Holdfast already: see 'systemctl status holdfast-ledger holdfast-edge'"
 
-/* Returns whether this is a system installation, we are root, and systemd is running. */
+/* Returns true if units can be installed: `p` is a system installation, holdfastctl runs as root,
+ * and systemd is running. */
 bool units_possible(const struct place *p);
 /* Returns whether systemd is running the node or the edge of this installation. */
 bool units_active(const struct place *p);
-/* Fails if a unit file is missing, or if the programs' path cannot be written into a unit. */
+/* Fails if one of the unit files that ship with Holdfast is missing. It also fails if the path of
+ * Holdfast's executables has a character that is special in unit files, such as % or a quote. */
 int units_check(struct ctl *c, const struct place *p);
-/* Installs units that start the programs from holdfastctl's own folder, and reloads systemd. */
+/* Installs the unit files, and reloads systemd. The units run the executables that are in the same
+ * folder as holdfastctl. */
 int units_place(struct ctl *c, const struct place *p);
 /* Starts the unit, now and at each boot. */
 int units_enable(struct ctl *c, const char *unit);
