@@ -1,60 +1,75 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Defines the commands, query rows and ledger rules for providers' batch jobs (F72). A *line* is
- * one request of a batch. In the ledger, a batch is one hold with an additional record. The record
- * outlives the edge that creates the batch, so the poller of any edge (edge/batch/poller) can
- * settle it. Amounts are nano-dollars.
+ * Defines the commands, query rows and ledger rules for batch jobs (F72). A *batch* is a set of
+ * requests that an LLM provider processes in the background. A *line* is one of these requests.
+ * Amounts are nano-dollars.
+ *
+ * An *edge* (a gateway process) reserves the money for the whole batch as one *hold*. The ledger
+ * stores a batch record with that hold. The *poller* (edge/batch/poller) is a service in an edge
+ * that waits for the provider to finish the batch, and then settles (charges) the hold. Any edge's
+ * poller can do this, even if the edge that created the batch has stopped.
+ *
+ * A batch goes through these states:
  *
  *    batch_open --> creating --batch_note, batch_find--> running
  *                      '--batch_find without an id--> lost
- *    all three --> settled, released or assumed: as soon as the hold ends, in any way
+ *    creating, running or lost --the hold ends in any way--> settled, released or assumed
  *
  * ---- The edge that creates a batch ----
- * The edge needs the configuration section [batches] (edge_config.batches.enabled) and
- * PROTO_LEVEL_BATCHES.
+ * The edge needs the configuration section [batches] (edge_config.batches.enabled), and the cluster
+ * needs the feature level PROTO_LEVEL_BATCHES.
  *
- *   1. Send reserve for all lines at the prices of PROTO_CLASS_batch. tokens and most_tokens are 0:
- *      providers do not count batches in their per-minute limits either. The batch counts as one
+ *   1. Send one `reserve` command for all lines, at the prices of PROTO_CLASS_batch. Set its
+ *      `tokens` and `most_tokens` to 0, so that the batch does not count against token rate limits.
+ *      Providers do not count batches in their per-minute limits either. The batch counts as one
  *      call.
- *   2. Send batch_open. From now on, a restart must not end the hold: remove the hold from the
- *      edge's journal.
- *   3. Create the batch, once. Never send that request again, nor to another provider. Send the
- *      request only if it will be answered or aborted within create_us of step 2.
- *      OpenAI: set metadata[PROTO_BATCH_METADATA] to the hold's UUID, in place of a client's value.
- *      Leave out output_expires_after. Anthropic has no metadata: there the poller needs the
- *      batch's fingerprint `marks` (see proto_batch_mark).
+ *   2. Send batch_open. Remove the hold from the edge's journal of open holds, because a restart of
+ *      the edge must no longer end the hold.
+ *   3. Ask the provider to create the batch. Never retry that request, at this or another provider.
+ *      Send it only if it will be answered or aborted within batch_open.create_us after step 2.
+ *      For OpenAI, set metadata[PROTO_BATCH_METADATA] to the hold's UUID, replacing any value from
+ *      the client, and leave out output_expires_after. Anthropic has no metadata, so the poller
+ *      recognises the batch by its fingerprint `marks` (see proto_batch_mark).
  *   4. If the provider answers with an id, repeat batch_note until the ledger answers. If the
  *      ledger's answer is HOLD_CLOSED, cancel the batch at the provider, and fail the call. If the
- *      provider has certainly created nothing (no connection, or a 4xx), send release. Otherwise (a
- *      timeout, a broken connection, a 5xx), do nothing. The poller finds out.
+ *      provider has certainly created nothing (no connection, or a 4xx), send `release`. Otherwise
+ *      (a timeout, a broken connection, a 5xx), do nothing: the poller will find out whether the
+ *      batch exists.
  *
  * A client may delete a batch or its result files only if proto_batch_ended(row.state).
  *
  * ---- Who may see a batch, from PROTO_LEVEL_OWN_BATCHES on ----
- * A batch is a key's *own* if that key, or a personal key of the same member, has made it. A batch
- * of a personal key is *closed* (hidden) to all keys that do not own it. A key that lists batches
- * sees only its own. If the org has set `shared_list`, the key sees every batch that is not closed
- * to it. Below PROTO_LEVEL_OWN_BATCHES, every key sees all batches of its org.
+ * In this header, "key" means an API key. A *personal* key belongs to one member of the org, and a
+ * *shared* key belongs to no member.
+ *
+ * A key *owns* the batches that it has created. A personal key also owns the batches of its
+ * member's other personal keys. A batch that a personal key has created is *closed* (hidden) to all
+ * keys that do not own the batch. A key that lists batches sees only those that it owns. If the org
+ * has set `shared_list`, the key sees every batch that is not closed to it. Below
+ * PROTO_LEVEL_OWN_BATCHES, every key sees all batches of its org.
  *
  * A user who creates or rotates somebody else's personal key is the *maker* of the key's new
- * secret. The maker has *left* if they are no longer an active admin or owner. Once the maker has
- * left, the secret cannot access batches of any personal key, including the key that the secret
- * belongs to.
+ * secret, and may still know that secret. The maker has *left* if they are no longer an active
+ * admin or owner. From then on, a request with that secret cannot access any batch that a personal
+ * key has created, not even the key's own batches.
  *
  * ---- The poller ----
- *   1. Ask the query `batches_due`, and lease a batch with batch_take. The lease only avoids
- *      duplicate work.
- *   2. Ask the provider about the batch. If its id is unknown, search for it. Then send batch_find
- *      or, if the provider has created no batch, batch_settle without a charge.
- *   3. If the row has `cancel` set, cancel the batch at the provider. If the batch has ended, read
- *      its results, then batch_settle.
+ *   1. Send the query `batches_due`, and lease one of its batches with batch_take. The lease only
+ *      keeps other pollers from doing the same work.
+ *   2. Ask the provider about the batch. If the ledger lacks the provider's id of the batch, search
+ *      the provider's batches, and report the result with batch_find. If the provider has created
+ *      no batch, send batch_settle without a charge instead.
+ *   3. If the batch's row has `cancel` set, cancel the batch at the provider. If the provider has
+ *      finished the batch, read its results, and send batch_settle.
  *
  * ---- Rules for all commands ----
- * head.org must be the hold's org. A command gets NOT_FOUND if the hold is not a batch (except
- * batch_open), and HOLD_CLOSED if the batch has ended. An ended batch is forgotten when more than
- * PROTO_BATCH_KEEP_US have passed since its batch_open.
+ * The org in the command's header (head.org) must be the hold's org. A command other than
+ * batch_open gets NOT_FOUND if its hold is not a batch. A command gets HOLD_CLOSED if the batch has
+ * ended. The ledger forgets an ended batch when more than PROTO_BATCH_KEEP_US have passed since its
+ * batch_open.
  *
- * A batch's hold is like any other, with two exceptions while it is open. The query `holds` leaves
- * it out, even if its key is revoked. hold_end may end it, even if its key is not revoked.
+ * While a batch's hold is open, it differs from other holds in two ways:
+ * - The query `holds` never lists the hold, even if its key is revoked.
+ * - The command hold_end may end the hold, even if its key is not revoked.
  */
 #ifndef HOLDFAST_PROTO_BATCHES_H
 #define HOLDFAST_PROTO_BATCHES_H
@@ -62,7 +77,7 @@
 #include "proto/fields.h"
 
 #define PROTO_BATCH_METADATA "holdfast_hold"
-/* The fields create_us and rest_us may be at most 4 hours. */
+/* batch_open.create_us and batch_take.rest_us may be at most 4 hours. */
 #define PROTO_BATCH_WAIT_MAX_US INT64_C(14400000000)
 /* The ledger keeps a batch for 45 days. Providers keep its results for 30 days. */
 #define PROTO_BATCH_KEEP_US INT64_C(3888000000000)
@@ -76,7 +91,8 @@ enum {
      * may cause per minute. */
     PROTO_BATCH_REQUESTS = 300,
     PROTO_BATCH_REQUESTS_MAX = 1000000,
-    /* All keys of an org together may use this multiple of max_requests. */
+    /* All API keys of an org together may cause PROTO_BATCH_ORG_TIMES * max_requests free-of-charge
+     * requests per minute. */
     PROTO_BATCH_ORG_TIMES = 3,
     PROTO_BATCH_STORE_MIN = 4096,   /* Every upload counts as at least this many bytes. */
     PROTO_BATCH_OBJECT_MAX = 20480, /* The `object` of batch_keep has at most this many bytes. */
@@ -85,17 +101,17 @@ enum {
     PROTO_BATCH_API_MAX = 31,
     PROTO_BATCH_GROUPS_BYTES = 32 * 1024,
     PROTO_BATCH_DUE_ROWS = 64,
-    /* A batch_row lists at most this many price tiers. A price row has the same maximum of price
-     * points (price.h). */
+    /* A batch_row lists at most this many price tiers (input sizes above which another price
+     * applies). A model in the price catalogue has at most equally many price points (price.h). */
     PROTO_MAX_tier = 64,
 };
 
 /* These are the states of a batch, as X(number, name). The numbers are stored, so never reuse one.
  *   lost      It is impossible to tell whether the provider has the batch. Its hold becomes
- *             unconfirmed.
+ *             *unconfirmed*: the hold is past its deadline, and its cost is unknown.
  *   settled   The hold was charged by batch_settle, settle or hold_end.
- *   released  The hold was given back by release.
- *   assumed   The hold stayed unconfirmed, and the ledger has charged or waived it. */
+ *   released  The command `release` has freed the held money.
+ *   assumed   The hold stayed unconfirmed for too long, so the ledger has charged or waived it. */
 #define PROTO_BATCH_STATES(X)                                                                      \
     X(1, creating) X(2, running) X(3, lost) X(4, settled) X(5, released) X(6, assumed)
 #define X(number, name) PROTO_BATCH_##name = (number),
@@ -109,24 +125,28 @@ static inline bool proto_batch_ended(unsigned state)
     return state >= PROTO_BATCH_settled;
 }
 
-/* Hashes the custom_id of one line, given as plain text without JSON quoting. The sum over all
- * lines, modulo 2^64, is the batch's fingerprint `marks`. */
+/* Hashes the custom_id of one line, given as plain text without JSON quoting. The sum of these
+ * hashes over all lines, modulo 2^64, is the batch's fingerprint `marks`. */
 uint64_t proto_batch_mark(struct proto_str custom_id);
 
-/* ---- commands that the hold's token authorises, like settle ---- */
-/* batch_open turns an open hold into a batch. It returns the batch's number in the org, from 1.
+/* ---- commands that are authorised by the hold's secret token, as `settle` is ---- */
+/* batch_open turns an open hold into a batch. It returns the batch's *number*: an id that counts
+ * up from 1 in each org.
  *   provider    is the provider's name in the edges' configuration.
  *   api         names the API of the lines, such as "chat".
  *   model       is only for display.
- *   file        is a note of the creating edge, such as the id of the input file.
- *   factor_ppm  scales the prices, as in settle.
+ *   file        is free text for the creating edge, which stores a hash of the request there.
+ *   factor_ppm  multiplies the prices, in millionths, as in the command `settle`.
  *   lines       is the number of requests in the batch.
  *   create_us   is how long the edge may take to create the batch at the provider.
- *   personal    says that the batch's ids are signed for the key's member, not for the whole org.
+ *   personal    says that the batch and file ids that clients get are valid only for the API key's
+ *               member, not for the whole org. Edges sign these ids (edge/batch/tail.h).
  *
- * The hold's deadline becomes 7 days after its reserve. The hold stops counting as a concurrent
- * call. The calls and tokens that the hold has counted against rate limits stay counted, and are
- * never corrected. The first poll is due after create_us. The ledger checks, in this order:
+ * The hold's deadline moves to 7 days after the money was reserved. The hold stops counting as a
+ * concurrent call. The calls and tokens that the hold has counted against rate limits stay counted,
+ * and are never corrected. The first poll is due after create_us.
+ *
+ * The ledger checks, in this order:
  *   MALFORMED          no hold; provider or api empty; lines 0; factor_ppm above PROTO_FACTOR_MAX;
  *                      create_us not from 1 to PROTO_BATCH_WAIT_MAX_US
  *   ORG_UNKNOWN, UNAUTHORISED_HOLD    the org or the token is wrong, as for settle
@@ -162,7 +182,7 @@ PROTO_DECLARE(batch_open)
     F(STR, id, PROTO_NAME_MAX)
 PROTO_DECLARE(batch_note)
 
-/* ---- commands of a service with the right `batches` ---- */
+/* ---- commands that need a service credential with the permission `batches` ---- */
 /* batch_take leases a batch to a poller, by postponing its next poll until rest_us from now. With
  * `keep`, the sender renews its own lease, so the batch need not be due. The ledger checks:
  *   MALFORMED          no hold; rest_us not from 1 to PROTO_BATCH_WAIT_MAX_US
@@ -176,11 +196,11 @@ PROTO_DECLARE(batch_take)
 /* batch_find reports the result of a poller's search for a batch whose id was unknown.
  *
  * With an id, it works like batch_note, but needs no token and does not reschedule the batch.
- * `guessed` says that the id was matched only by the fingerprint `marks`. Such an id decides who
- * pays, but is never shown to a key.
+ * `guessed` says that the id was matched only by the fingerprint `marks`. A guessed id is used to
+ * charge the hold, but is never shown to an API key.
  *
- * Without an id, the batch becomes `lost`, and is never polled again. If its hold is open, a
- * deadline in the future moves to now. In this case the ledger checks:
+ * Without an id, the batch becomes `lost`, and is never polled again. If its hold is open and has
+ * not expired yet, the hold expires now. For a command without an id, the ledger checks:
  *   MALFORMED          no hold
  *   NOT_FOUND, HOLD_CLOSED            see the rules for all commands
  *   BATCH_TAKEN        the batch is not `creating` */
@@ -189,23 +209,31 @@ PROTO_DECLARE(batch_take)
     F(STR, id, PROTO_NAME_MAX)                                                                     \
     F(BOOL, guessed, 0)
 PROTO_DECLARE(batch_find)
-/* batch_settle charges the batch's hold like settle, with the same result and the same fee.
+/* batch_settle charges the batch's hold. Its result and fee are those of the command `settle`.
  *   id        is the provider's id of the batch, or is empty if the provider has created none.
- *   groups    holds the usage, as a sequence of encoded batch_group messages (command.h).
+ *   groups    holds the usage, as a sequence of encoded batch_group messages (command.h). A *group*
+ *             totals the units (such as tokens) of lines that have the same prices.
  *   answered  counts the lines that the provider bills.
  *   unread    counts the billed lines that have no usage report.
  * `status` and `provider` are only for reports, as in settle.
  *
- * In the formula below, `priced` is the total cost of the groups. Each group costs what a settle of
- * its units and option would, with the class batch and the batch's factor, rounded once. But the
- * price points are chosen by the group's `input`, not by the sum of its units. `held` is the held
- * amount without its fee, as for a hold that times out. If the hold has no price row or is a direct
- * client's, priced is 0, and `answered` takes the place of `unread`.
+ * The ledger charges the reported usage, plus a share of the hold for each unread line:
  *     cost = min(priced + floor(held x min(unread, lines) / lines), max(priced, held))
+ * - `priced` is the total cost of the groups. Each group is priced like a `settle` with the group's
+ *   `units` and `option`, PROTO_CLASS_batch and the batch's factor_ppm, and is rounded once. But
+ *   the price tier depends on the group's `input` (the input size of one line), not on its total
+ *   units.
+ * - `held` is the held amount without its fee, as for a hold that times out.
+ * - The ledger cannot price the groups if the hold has no row in the price catalogue, or was
+ *   reserved without a model (by a direct client of the ledger). Then `priced` is 0, and the
+ *   formula uses `answered` in place of `unread`.
+ *
  * If `unread` in this formula is above 0, the result is flagged ESTIMATED. The charge has by_option
- * set if an option's price row was used for any group. The ledger checks, in this order:
+ * set if any group was priced by the catalogue's row for its `option`, such as "priority".
+ *
+ * The ledger checks, in this order:
  *   MALFORMED          no hold; unread above answered; groups cannot be decoded; a group has units,
- *                      an option or a factor that a settle must not have; id is empty, but groups
+ *                      an option or a factor that `settle` would refuse; id is empty, but groups
  *                      or answered is not
  *   NOT_FOUND, HOLD_CLOSED            see the rules for all commands
  *   BATCH_TAKEN        `id` differs from the stored id. So a batch whose id has just been stored
@@ -221,21 +249,27 @@ PROTO_DECLARE(batch_find)
     F(STR, provider, PROTO_NAME_MAX)
 PROTO_DECLARE(batch_settle)
 /* batch_keep caches the provider's description of a finished batch, so that nobody has to fetch it
- * again. `object` is opaque to the ledger (edge/batch/poller/kept.h). It replaces any earlier one,
- * and expires PROTO_BATCH_KEEP_US after batch_open. An empty object means that the provider has
- * deleted the batch. The batch is then permanently `gone`, and the upload whose `name` (see
- * batch_store) is the batch's number stops counting towards max_stored.
- *   NOT_FOUND          the org has no such batch, or it is forgotten */
+ * again. `object` is that description, and is opaque to the ledger (edge/batch/poller/kept.h). It
+ * replaces any earlier description, and expires PROTO_BATCH_KEEP_US after batch_open.
+ *
+ * An empty `object` means that the provider has deleted the batch. The batch's row then has `gone`
+ * set for good. If batch_store has counted an upload under the batch's number, that upload stops
+ * counting towards the org's storage quota max_stored. The ledger checks:
+ *   NOT_FOUND          the org has no such batch, or the ledger has forgotten it */
 #define PROTO_FIELDS_batch_keep(F)                                                                 \
     F(U32, batch, 0)                                                                               \
     F(BIN, object, PROTO_BATCH_OBJECT_MAX)
 PROTO_DECLARE(batch_keep)
-/* batch_store counts an upload towards the org's quota max_stored, before the provider gets it. The
- * upload counts as at least PROTO_BATCH_STORE_MIN bytes, until the end of the hour (on the ledger's
- * clock) in which ttl_us ends. The edge chooses `name` to identify the upload; for a batch without
- * a file, it is the batch's number. If `bytes` is 0, the named upload stops counting, and the
- * result is OK even if it is unknown. The ledger checks, in this order:
- *   MALFORMED          bytes negative; with bytes, ttl_us not from 1 to PROTO_BATCH_STORE_US
+/* batch_store counts an upload towards the org's storage quota max_stored. An edge sends the
+ * command before it passes the upload to the provider.
+ *   name    is an id that the edge chooses for the upload. For a batch without an input file, it is
+ *           the batch's number.
+ *   bytes   is the upload's size. At least PROTO_BATCH_STORE_MIN bytes are counted. If `bytes` is
+ *           0, the upload stops counting, and the result is OK even if `name` is unknown.
+ *   ttl_us  is how long the upload counts. The end of that time is rounded up to a full hour on the
+ *           ledger's clock.
+ * The ledger checks, in this order:
+ *   MALFORMED          bytes negative; bytes positive and ttl_us not from 1 to PROTO_BATCH_STORE_US
  *   OK, DUPLICATE      an upload of that name is already counted: nothing changes
  *   QUOTA_EXCEEDED     the upload does not fit. The result (short_of) has `needed`, `held` (what
  *                      counts now) and `available` (max_stored), all in bytes */
@@ -246,19 +280,21 @@ PROTO_DECLARE(batch_keep)
 PROTO_DECLARE(batch_store)
 
 /* ---- commands of an API key ---- */
-/* batch_use rate-limits the requests to a provider that cost no money. An edge sends the command
- * before it makes such requests. `batch` is the batch that the requests concern, or 0 for none or
- * several. `deletes` says that the requests delete the batch or its results.
+/* batch_use rate-limits free-of-charge requests to a provider. An edge sends the command before it
+ * makes such requests. `batch` is the number of the batch that the requests concern, or 0 for none
+ * or several. `deletes` says that the requests delete the batch or its results.
  *
- * A shared key, or all keys of one member together, have an allowance of max_requests, which
- * refills in one minute. The org's allowance is PROTO_BATCH_ORG_TIMES times as large. A command
- * that asks for more than a whole allowance passes only while the allowance is full, and all its
- * requests are counted. The ledger checks, in this order:
- *   MALFORMED          requests 0
- *   KEY_...            as for a reserve
- *   NOT_FOUND          the batch is closed to the key
- *   BATCH_TAKEN        `deletes`, and the batch has not ended
- *   LIMIT_REQUESTS     the result body `limited` has scope (key, then org), limit and wait_us */
+ * Each shared key has an allowance of max_requests requests, which refills in one minute. All
+ * personal keys of one member share one such allowance. The whole org also has an allowance, which
+ * is PROTO_BATCH_ORG_TIMES times as large. If `requests` exceeds the size of an allowance, the
+ * command passes only while that allowance is completely unused, and all its requests are counted.
+ * The ledger checks, in this order:
+ *   MALFORMED          `requests` is 0
+ *   KEY_...            the API key is refused, as for the command `reserve`
+ *   NOT_FOUND          the batch is closed (hidden) to the key
+ *   BATCH_TAKEN        `deletes` is set, and the batch has not ended
+ *   LIMIT_REQUESTS     the key's allowance (checked first) or the org's is used up. The result body
+ *                      `limited` says which in `scope`, and also has `limit` and `wait_us` */
 #define PROTO_FIELDS_batch_use(F)                                                                  \
     F(U32, batch, 0)                                                                               \
     F(U16, requests, 0)                                                                            \
@@ -278,23 +314,25 @@ PROTO_DECLARE(batch_use)
 PROTO_DECLARE(batch_set)
 
 /* ---- rows ----
- * The query `batches` lists the batches of head.org, newest first, and stops at the first expired
- * one. With `of` (a batch's number) or else `name` (the provider's id), it returns that batch or
- * NOT_FOUND.
+ * The query `batches` lists the batches of the org head.org, newest first, and stops at the first
+ * expired one. To ask for one batch, set the query's `of` to the batch's number, or its `name` to
+ * the provider's id. `of` takes precedence. The answer is that batch or NOT_FOUND.
  *
- * An API key gets only the batches that it may list, so a page may be empty and still have a
- * `next`. With `name`, a key finds any batch that is not closed to that key. A key never sees a
- * guessed id, and cannot search for one. From PROTO_LEVEL_OWN_BATCHES on, members and viewers see
- * `id`, `file` and `marks` only for their own batches.
+ * An API key gets only the batches that it may list. So a page may be empty although its cursor
+ * `next` says that more pages follow. With `name`, a key finds any batch that is not closed
+ * (hidden) to that key. A key never sees a guessed id (see batch_find), and cannot search for one.
+ * From PROTO_LEVEL_OWN_BATCHES on, users with the role member or viewer see `id`, `file` and
+ * `marks` only for their own batches.
  *
- * An edge of feature level 7 takes NOT_FOUND as permission to delete a batch's results. This is
- * unsafe if `of` names a batch that the key may not list, and the batch is closed to the key or has
- * not ended. In that case NOT_FOUND comes with `next` set to 1, which reshape.c turns into
- * FORBIDDEN for such an edge.
+ * Older edges (feature level 7) let a client delete a batch's results if this query returns
+ * NOT_FOUND. But the query also returns NOT_FOUND if `of` names an existing batch that the key may
+ * not list. If that batch is closed to the key or has not ended, its results must not be deleted.
+ * The ledger then marks the NOT_FOUND by setting `next` to 1. For an older edge, reshape.c turns
+ * the marked answer into FORBIDDEN.
  *
- * The query `batches_due` returns up to PROTO_BATCH_DUE_ROWS batches of all orgs, the most overdue
- * first. Ties are ordered by the numbers of org and batch. With `name`, it returns the batch with
- * that id, due or not, or NOT_FOUND. */
+ * The query `batches_due` returns up to PROTO_BATCH_DUE_ROWS batches of all orgs that are due for a
+ * poll, the most overdue first. Ties are ordered by the numeric ids of org and batch. If `name` is
+ * set to the provider's id of a batch, the query returns that batch, due or not, or NOT_FOUND. */
 #define PROTO_FIELDS_tier(F) F(U32, above, 0)
 PROTO_DECLARE(tier)
 /* This row describes one batch.
@@ -306,14 +344,16 @@ PROTO_DECLARE(tier)
  *   due_us        is the time of the next poll, or 0 if there is none.
  *   cancel        is set for an unfinished batch whose org is paused or deleted, or whose key is
  *                 revoked.
- *   member        is the member for whom the batch's ids are signed, or 0 for the whole org.
+ *   member        is the member who may use the signed ids that clients get for this batch. It is 0
+ *                 if the whole org may use them (see `personal` in batch_open).
  *   gone, object  come from batch_keep. Only an API key gets the object.
- * Only a service gets the following fields, and only for an unfinished batch:
- *   price         names the hold's price row, or is empty if there is none.
- *   tiers         lists the distinct nonzero thresholds (`above`) of that price row, in ascending
- *                 order.
+ * Only a service, such as the poller, gets the following fields, and only for an unfinished batch:
+ *   price         names the hold's row in the price catalogue, or is empty if there is none.
+ *   tiers         lists the input sizes (`above`) at which that row's prices change. The sizes are
+ *                 distinct, nonzero and in ascending order.
  *   twins         counts the other `creating` or `lost` batches of all orgs with the same provider
- *                 and marks. It is set only if `of` asks for a batch that has no id. */
+ *                 and fingerprint `marks`. It is set only if the query asks for this batch by
+ *                 number (`of`), and the provider's id of the batch is unknown. */
 #define PROTO_FIELDS_batch_row(F)                                                                  \
     F(UUID, org, 0)                                                                                \
     F(U32, batch, 0)                                                                               \

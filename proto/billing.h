@@ -1,22 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Defines the commands and query rows for payments, auto-topup and plans (F41, F42).
- * The ledger's rules are in ledger/core/payment.h, topup.h and plan.h. Amounts are nano-dollars.
+ * Defines the commands and query rows with which orgs buy credit through Stripe (F41, F42). A
+ * *payment* adds money to an org's balance. *Auto-topup* starts a payment with a saved card when
+ * the balance is low. A *plan* is a named set of a fee and rate limits, which an org can buy or be
+ * given. The ledger's rules are in ledger/core/payment.h, topup.h and plan.h. Amounts are
+ * nano-dollars.
  *
- * One payment is one record and one PaymentIntent. Stripe lets an intent succeed at most once. An
- * edge with the right `billing` processes a payment in attempts. One attempt, a *try*, has these
- * steps:
+ * Each payment has one record in the ledger, and one PaymentIntent (*intent*) at Stripe. Stripe
+ * lets an intent succeed at most once. A *session* is a Stripe Checkout session: the web page on
+ * which a user pays.
  *
- *   1. Ask the query `payments_due`, and send payment_try, which returns the try's number.
- *   2. Read the payment with the query `payments`. Act only on this row, because one that was read
- *      before the try may be stale.
+ * An edge (a gateway process) with the permission `billing` processes a payment in one or more
+ * attempts. In each attempt, called a *try*, the edge takes these steps:
+ *
+ *   1. Find a payment with the query `payments_due`. Send payment_try, which returns the try's
+ *      sequence number.
+ *   2. Read the payment's row with the query `payments`. Act only on this row, because a row that
+ *      was read before the try may be stale.
  *   3. Read the payment's state from Stripe, and act on it.
- *   4. Send payment_report with `noted` for each new Stripe id. Then read the row again, because
- *      the ledger keeps only the first session and the first intent.
+ *   4. For each new Stripe id, send payment_report with the outcome `noted`. Then read the row
+ *      again, because the ledger keeps only the first session and intent that were reported.
  *   5. Send payment_report with any other outcome, which ends the try.
  *
- * Report each Stripe id before anything depends on it. Report a session before a browser gets its
- * URL. Report an intent before confirming it, and before reading its refunds. Stripe's events can
- * find a payment only by a reported id.
+ * Report each Stripe id to the ledger before anything depends on it. Report a session before a
+ * browser gets its URL. Report an intent before confirming it, and before reading its refunds. The
+ * ledger can match Stripe's webhook events to a payment only by a reported id.
  */
 #ifndef HOLDFAST_PROTO_BILLING_H
 #define HOLDFAST_PROTO_BILLING_H
@@ -28,8 +35,8 @@
 #define PROTO_PAYMENT_MAX (99999999 * PROTO_CENT)
 
 enum {
-    /* A try may last this many seconds. After a try that has decided nothing, the next try waits
-     * equally long. */
+    /* An edge has this many seconds for one try at a payment. If the payment is still undecided
+     * after a try, the next try is due after the same number of seconds. */
     PROTO_TRY_S = 60,
     /* An org may start this many manual payments a day. This limits the testing of stolen cards. */
     PROTO_PAYMENTS_A_DAY = 10,
@@ -49,7 +56,8 @@ static inline bool proto_payable(int64_t amount)
 #define PROTO_PAYMENT_STATES(X) X(1, open) X(2, paid) X(3, failed) X(4, cancelled)
 /* These are the outcomes that an edge can report for a try.
  *   noted      The report only stores Stripe's ids, and the try goes on.
- *   waiting    Nothing is decided, or Stripe did not answer. The next try is in PROTO_TRY_S.
+ *   waiting    The payment is still undecided, or Stripe did not answer. The next try is due in
+ *              PROTO_TRY_S seconds.
  *   paid       The intent has succeeded.
  *   declined   An automatic payment was declined, but the card may work later.
  *   rejected   An automatic payment cannot succeed: the card needs authentication
@@ -58,14 +66,14 @@ static inline bool proto_payable(int64_t amount)
  *              or does not exist. */
 #define PROTO_FINDINGS(X)                                                                          \
     X(1, noted) X(2, waiting) X(3, paid) X(4, declined) X(5, rejected) X(6, cancelled)
-/* These are the states of auto-topup. The ledger stores only the first four. It reports the last
- * three when the stored state is `on` and a payment is unfinished.
+/* These are the states of auto-topup. The ledger stores only `off`, `on`, `failed` and `halted`.
+ * While a payment is unfinished, it reports `on` as `pending`, `retrying` or `capped`.
  *   failed    A payment has failed. Auto-topup resumes when an owner pays manually or sends
  *             topup_set.
  *   halted    Money was refunded or disputed. Auto-topup resumes when an owner sends topup_set.
  *   pending   A payment is in progress.
  *   retrying  The card was declined, and will be tried again.
- *   capped    The payment waits for the next billing month. */
+ *   capped    The payment would exceed the monthly cap, so it waits for the next billing month. */
 #define PROTO_TOPUP_STATES(X)                                                                      \
     X(1, off) X(2, on) X(3, failed) X(4, halted) X(5, pending) X(6, retrying) X(7, capped)
 
@@ -85,31 +93,36 @@ const char *proto_payment_state_name(unsigned number);
 const char *proto_topup_state_name(unsigned number);
 
 /* ---- payments ---- */
-/* payment_start begins a payment through Stripe Checkout, and returns its number. The sending edge
- * gets the lease for the first try. `cluster` is the UUID of the edge's cluster, as in
- * outbox_lease. save_card keeps the card for auto-topup. `plan` names a plan to buy, if any. */
+/* payment_start begins a payment through Stripe Checkout, and returns the payment's id. The first
+ * try starts at once, and belongs to the edge that sent the command.
+ *   cluster    is the UUID of the edge's cluster. A cluster that was restored from a backup has a
+ *              new UUID, and makes no payments until the operator sends outbox_resume.
+ *   save_card  keeps the card for auto-topup.
+ *   plan       names a plan to buy, or is empty. */
 #define PROTO_FIELDS_payment_start(F)                                                              \
     F(UUID, cluster, 0)                                                                            \
     F(I64, amount, 0)                                                                              \
     F(BOOL, save_card, 0)                                                                          \
     F(STR, plan, PROTO_NAME_MAX)
 PROTO_DECLARE(payment_start)
-/* payment_try leases a due payment to the sender for one try. As in payment_report, head.org must
- * be the payment's org. */
+/* payment_try starts a try at a payment that is due. No other edge can take the payment during that
+ * try. In this command and in payment_report, the org in the command's header (head.org) must be
+ * the payment's org. */
 #define PROTO_FIELDS_payment_try(F)                                                                \
     F(UUID, cluster, 0)                                                                            \
     F(U32, payment, 0)
 PROTO_DECLARE(payment_try)
-/* payment_report tells the ledger what try number `turn` has found (enum proto_finding). customer,
- * session and intent are Stripe's ids, or are empty. `note` is shown to the org's users; an example
- * is Stripe's message for a decline.
+/* payment_report tells the ledger the outcome of a try. `turn` is the try's sequence number, and
+ * `found` is the outcome (enum proto_finding). `customer`, `session` and `intent` are Stripe's ids,
+ * or are empty. `note` is a text for the org's users, such as Stripe's message for a declined card.
  *
- * With `paid`, amount and currency are those of the intent, in Stripe's spelling ("usd").
- * taken_back is the total of pending and successful refunds, and of funds withdrawn for disputes.
- * card_saved says that the card is now the customer's default.
+ * If the outcome is `paid`, then `amount` and `currency` are those of the intent. The currency is
+ * spelled as at Stripe ("usd"). `taken_back` is the total of pending and successful refunds, and of
+ * funds withdrawn for disputes. `card_saved` says that the card is now the Stripe customer's
+ * default.
  *
- * With `declined` and `rejected`, `charge` is the id of the failed charge, if any. payment_row
- * returns that id, so that a later try knows which decline was already counted. */
+ * If the outcome is `declined` or `rejected`, then `charge` is Stripe's id of the failed charge, if
+ * any. payment_row returns that id, so that a later try knows which decline was already counted. */
 #define PROTO_FIELDS_payment_report(F)                                                             \
     F(U32, payment, 0)                                                                             \
     F(U32, turn, 0)                                                                                \
@@ -125,15 +138,17 @@ PROTO_DECLARE(payment_try)
     F(STR, receipt_url, PROTO_RECEIPT_URL_MAX)                                                     \
     F(STR, note, PROTO_NAME_MAX)
 PROTO_DECLARE(payment_report)
-/* payment_wake makes the payment with the Stripe session or intent `id` due now, or returns
- * NOT_FOUND. The command names no org. `event` is the id of Stripe's webhook event, and a repeated
- * event gets REFERENCE_USED. `event` is empty if a browser has returned from Checkout. */
+/* payment_wake makes a payment's next try due at once. An edge sends it when a Stripe webhook event
+ * arrives, or when a browser returns from Checkout. The command names no org.
+ *   id     is the payment's Stripe session or intent. An unknown id gets NOT_FOUND.
+ *   event  is the id of the webhook event, or is empty for a returning browser. A repeated event
+ *          gets REFERENCE_USED. */
 #define PROTO_FIELDS_payment_wake(F)                                                               \
     F(STR, id, PROTO_NAME_MAX)                                                                     \
     F(STR, event, PROTO_NAME_MAX)
 PROTO_DECLARE(payment_wake)
-/* payment_abandon lets the operator cancel an open payment without Stripe, for example when the
- * Stripe account is out of reach. It returns NOT_FOUND if the payment is not open, and
+/* payment_abandon lets the operator cancel an open payment without contacting Stripe, for example
+ * when the Stripe account is out of reach. It returns NOT_FOUND if the payment is not open, and
  * PAYMENT_TAKEN while a try is running. A later Stripe event can still show that the payment
  * succeeded. */
 #define PROTO_FIELDS_payment_abandon(F)                                                            \
@@ -145,14 +160,16 @@ PROTO_DECLARE(payment_abandon)
  *   state            is an enum proto_payment_state.
  *   due_us           is when the next try is due or the running one expires, or 0 if no try is
  *                    needed.
- *   cancel           tells the edge not to confirm, but to cancel the intent or expire the session,
- *                    unless the payment has succeeded.
- *   resting          tells the edge not to confirm yet: an event has caused this try during the
- *                    pause after a decline.
+ *   cancel           tells the edge not to confirm the intent. Unless the payment has already
+ *                    succeeded, the edge must cancel the intent or expire the session.
+ *   resting          tells the edge not to confirm the intent yet. The card was declined, and a
+ *                    Stripe event has caused this try before the retry delay was over.
  *   plan             names the plan that the payment buys or has extended.
- *   member, address  identify who asked for the payment. Member 0 is the operator.
- *   written_off      is the part of taken_back that the org had already spent.
- *   session          is shown only to a service. */
+ *   member, address  are the id and the encrypted e-mail address of the user who asked for the
+ *                    payment. The id 0 stands for the operator.
+ *   written_off      is the part of the refunded or disputed money (taken_back) that the org had
+ *                    already spent.
+ *   session          is shown only to a service credential, such as an edge's. */
 #define PROTO_FIELDS_payment_row(F)                                                                \
     F(UUID, org, 0)                                                                                \
     F(STR, title, PROTO_NAME_MAX)                                                                  \
@@ -204,9 +221,10 @@ PROTO_DECLARE(topup_off)
 PROTO_DECLARE(topup_row)
 
 /* ---- plans ---- */
-/* These fields define a plan. fee_ppm and the three max_* limits mean the same as in org_create. A
- * payment of at least `prepayment` buys the plan for `days` days; if both fields are 0, the plan is
- * not for sale. While the plan is the default, an org that signs up gets sign_up_credit. */
+/* These fields define a plan. As in org_create, fee_ppm is the platform's fee in millionths of a
+ * call's cost, and the three max_* fields are the org's rate limits. A payment of at least
+ * `prepayment` buys the plan for `days` days; if both fields are 0, the plan is not for sale. An
+ * org that signs up gets the default plan (is_default), and that plan's sign_up_credit. */
 #define PROTO_PLAN_FIELDS(F)                                                                       \
     F(STR, name, PROTO_NAME_MAX)                                                                   \
     F(U32, fee_ppm, 0)                                                                             \
@@ -243,7 +261,7 @@ PROTO_DECLARE(plan_row)
  *   plan             is empty if the org has no plan.
  *   plan_until_us    is 0 if the plan does not expire.
  *   card             says that a card is saved.
- *   topup, retry_us  are `state` and retry_us of topup_row.
+ *   topup, retry_us  are auto-topup's state and the time of its next charge, as in topup_row.
  *   topped_up        is the total of automatic payments in the month that ends at month_until_us.
  *   note             explains the last decline or failure, while `topup` is retrying or failed.
  *   payments         counts the org's payments. */

@@ -1,34 +1,41 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This header declares the parts of an advice (advice.h), and the state that they share. It is
+ * After an admin operation has succeeded, the *advice* (advice.h) adds notices to its JSON answer.
+ * A *notice* is a hint for the user, for example that a new budget names a customer that no call
+ * has used. This header declares the parts of the advice, and the state that they share. It is
  * private to proto/admin.
  *
- * A part is a function that returns true when it is done. To query the ledger, it returns
- * advice_ask(). To send a command, it fills the task's command, sets `on_row` to NULL, and returns
- * false. In both cases it is called again afterwards, with the ledger's result code in `code`.
+ * A *part* is a function that makes one check, and returns true when it is done. To query the
+ * ledger, a part returns advice_ask(). To send a command, it fills in task->command, sets `on_row`
+ * to NULL, and returns false. In both cases the part is called again afterwards, with the ledger's
+ * result code in `code`.
+ *
+ * The *usage store* is the ledger's database of past calls. A *dimension* (PROTO_BY_*) is an
+ * attribute of a call, such as its customer or model. A *name* is a value of a dimension, such as
+ * the customer "acme".
  */
 #ifndef HOLDFAST_PROTO_ADMIN_ADVICE_STATE_H
 #define HOLDFAST_PROTO_ADMIN_ADVICE_STATE_H
 
 #include "proto/admin/advice.h"
 
-/* The usage store records calls under this name once it has too many different names
- * (ledger/usage/rollup.h). */
+/* When the usage store has no room for more distinct names, it records further calls under this
+ * placeholder (ledger/usage/rollup.h). */
 #define ADVICE_FOLDED "(too many names)"
 
 struct admin_advice;
 /* Takes one row of a query's answer. Returns whether it wants more rows. */
 typedef bool advice_on_row(struct admin_advice *a, const union admin_row *row);
 
-/* The role tells where a name is used: in a budget, a rate limit, a blocked customer, a key or a
- * report's filter. */
+/* Tells where a name appears: in a budget, a rate limit, the list of blocked customers, an API
+ * key's settings, or a report's filter. */
 enum advice_role { ADVICE_BUDGET, ADVICE_LIMIT, ADVICE_BLOCK, ADVICE_KEY, ADVICE_FILTER };
 
 struct advice_subject {
     yyjson_mut_val *object; /* Notices about the name are added to this JSON object. */
     struct proto_str name;
     uint8_t dimension, role;
-    /* If true, the name comes from the current request. Such a name also gets a notice if no call
-     * has used it yet. */
+    /* `is_new` is true if `name` comes from the current request. The user is then also told if no
+     * call has used that name yet. */
     bool is_new;
 };
 
@@ -41,8 +48,8 @@ struct admin_advice {
     struct admin_task *task;
     const struct admin_operation *op;
     struct proto_command command;
-    /* `number` is the id of the record that the command has created or changed. `level` is the
-     * cluster's feature level. */
+    /* `number` is the id of the record (such as a budget or an API key) that `command` has created
+     * or changed. `level` is the cluster's feature level. */
     uint32_t number, level;
     yyjson_mut_doc *doc;
     yyjson_mut_val *out;
@@ -53,11 +60,13 @@ struct admin_advice {
     unsigned part, stage;
     struct proto_query question;
     advice_on_row *on_row;
-    unsigned code;       /* This is the result code of the last query or command. */
-    unsigned usage_code; /* Once this holds an error code, the usage store is not queried again. */
-    unsigned patience;   /* A query is retried this many times if the usage store is busy. */
-    bool gap;            /* The usage store has no data for part of the last query's period. */
-    bool silent;         /* The ledger has failed to answer, so nothing more is sent. */
+    unsigned code; /* This is the result code of the last query or command. */
+    /* If the usage store has answered that it is off or busy, `usage_code` keeps that error code,
+     * and the store is not queried again. */
+    unsigned usage_code;
+    unsigned patience; /* A query is retried this many times if the usage store is busy. */
+    bool gap;          /* The usage store has no data for part of the last query's period. */
+    bool silent;       /* The ledger has failed to answer, so nothing more is sent. */
     bool count_spent;
 
     /* This is the budget that the command is about. Its id, budget.budget, is 0 until the row has
@@ -67,9 +76,11 @@ struct admin_advice {
     /* At least one of the alert channels that the operation is about is an e-mail channel. */
     bool about_mail;
 
-    /* `same_name` counts the records that have the new record's name. */
+    /* `same_name` counts the records (such as teams) that have the name which the command has just
+     * given to a record of that kind. */
     unsigned same_name;
-    /* `sibling` is the id of another budget that limits the same calls, or 0 if there is none. */
+    /* `sibling` is the id of an existing budget that limits the same calls as the new budget, or 0
+     * if there is none. */
     uint32_t sibling;
 
     /* The next fields belong to advice_budget.c and advice_member.c. */
@@ -80,8 +91,8 @@ struct admin_advice {
 
     /* The next fields belong to advice_names.c. */
     struct base_buf subjects; /* This array has a struct advice_subject for each name to check. */
-    /* The names in use are kept here for each PROTO_BY_* dimension. Index 0 has the models of the
-     * price catalogue. */
+    /* names[d] holds the names that calls have used in the dimension d. names[0] holds the models
+     * of the price catalogue. */
     struct admin_names *names[PROTO_BY_time];
     struct admin_names *reading;
     bool narrowed;
@@ -92,7 +103,9 @@ struct admin_advice {
     struct advice_spender *spenders; /* This array has room for ADMIN_COUNTED_MAX entries. */
     uint32_t n_spenders, n_sent, spelling;
     int64_t since_us; /* The budget's current window began at this time. */
-    int64_t left_out; /* This amount was spent by names that did not fit into `spenders`. */
+    /* `left_out` is the total spend of the names (such as customers) that did not fit into
+     * `spenders`. */
+    int64_t left_out;
     bool lacks_calls, lacks_credits;
 };
 
@@ -104,13 +117,15 @@ __attribute__((format(printf, 3, 4))) void advice_say(struct admin_advice *a, yy
                                                       const char *format, ...);
 /* Returns the reason for a query's error code in words, such as "the usage store is busy". */
 const char *advice_cause(unsigned code);
-/* Returns the PROTO_BY_* dimension that has the names of a budget scope, or 0 if the scope has no
- * names. */
+/* A budget's scope (PROTO_SCOPE_*) says what the budget limits, such as a customer. Returns the
+ * matching dimension, such as PROTO_BY_customer. Returns 0 for a scope that is not selected by
+ * name, such as the org or a team. */
 uint8_t advice_dimension(unsigned scope);
-/* Returns the field of the query that filters by this dimension, such as `customer`. */
+/* Returns the field of `q` that filters by `dimension`, such as &q->customer for
+ * PROTO_BY_customer. */
 struct proto_str *advice_filter(struct proto_usage_query *q, unsigned dimension);
-/* Returns the model's name without an option, as budgets and keys use it: "gpt-4o@priority" becomes
- * "gpt-4o". */
+/* Removes an option suffix from a model's name: "gpt-4o@priority" becomes "gpt-4o". Budgets and API
+ * keys name models without such a suffix. */
 struct proto_str advice_plain_model(struct proto_str model);
 
 static inline bool advice_is_star(struct proto_str name)
@@ -123,22 +138,26 @@ static inline bool advice_is_star(struct proto_str name)
 /* ---- the parts ---- */
 /* Warns if nothing delivers alerts or invitations. */
 bool advice_delivery(struct admin_advice *a);
-/* Reads the names that are in use into a->names. */
+/* Reads the names that calls have used, and the models of the price catalogue, into a->names. */
 bool advice_read_names(struct admin_advice *a);
-/* Compares a->subjects with the names that are in use, and adds the resulting notices. */
+/* Looks up each name of a->subjects in a->names. Adds notices about names that are unused, or that
+ * calls spell differently. */
 bool advice_tell_names(struct admin_advice *a);
-/* Reports what was spent before a budget was created. With --count-spent, it adds that amount to
- * the budget. */
+/* Reports how much was spent in a budget's current window before the budget was created. With
+ * --count-spent, the amount is also counted against the budget. */
 bool advice_spent(struct admin_advice *a);
-/* Warns if another record has the same name. */
+/* Warns if the command has given a record (such as a team) a duplicate name, or if a new budget
+ * limits the same calls as an existing one. */
 bool advice_same(struct admin_advice *a);
-/* For `budget list --at-risk`, adds a row for each name (such as a customer) that is at risk under
- * a budget with the subject `*`. */
+/* Completes the answer of `budget list --at-risk`. A budget for `*` limits each name (such as each
+ * customer) separately. This part adds a row for each name that has used up such a budget, or will
+ * do so at its present pace. */
 bool advice_risk(struct admin_advice *a);
 
 /* Warns of each model pattern of the budget that matches no model in the price catalogue. */
 bool advice_patterns(struct admin_advice *a);
-/* Warns if members' own budgets replace a default budget. */
+/* Warns if the default budget for the org's members does not apply to a member, because that member
+ * has a budget of their own. */
 bool advice_defaults(struct admin_advice *a);
 bool advice_same_models(const struct proto_budget_row *a, const struct proto_budget_row *b);
 
@@ -146,13 +165,14 @@ bool advice_same_models(const struct proto_budget_row *a, const struct proto_bud
  * changed. */
 bool advice_stopped(struct admin_advice *a);
 
-/* Warns if an org has an unlimited credit line and no budget that caps it. */
+/* Warns if an org has an unlimited credit line, and no budget caps the org's total spend. */
 bool advice_credit(struct admin_advice *a);
 bool advice_concerns_credit(const struct admin_operation *op);
 /* Explains why a search by id has found no call, or several. */
 bool advice_search(struct admin_advice *a);
 
-/* Collects the names in the command, the filters or the rows into `subjects`. */
+/* Fills a->subjects with the names to check. They come from the command, the query's filters, or
+ * the answer's rows. */
 bool advice_find_subjects(struct admin_advice *a);
 
 #endif

@@ -10,9 +10,13 @@
 /* This is the maximum length of the pasted text, in bytes. */
 enum { ADMIN_CALL_ID_MAX = 4096 };
 
-/* Makes `q` search for the id in the text. It looks for a UUIDv7, a ledger_index, a receipt, and a
- * number at the end of the text, in this order. Returns false if the text has none of them, or is
- * too long. */
+/* Finds a call's id in `text`, and sets the filter of `q` to that id. These forms are tried in
+ * order:
+ *   1. a UUIDv7;
+ *   2. the word "ledger_index", followed by a position in the ledger's log;
+ *   3. a call's receipt, such as "4711:2:HASH";
+ *   4. a number at the end of the text.
+ * Returns false if the text has none of these forms, or is too long. */
 bool admin_call_id_parse(struct proto_str text, struct proto_usage_query *q);
 
 #endif

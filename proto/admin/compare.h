@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The operation `usage compare` shows how spend has changed since the previous period, and which
- * teams, keys and models account for most of the change (F70). usage.c declares the operation. This
- * header is private to proto/admin.
+ * teams, API keys and models account for most of the change (F70). usage.c declares the operation.
+ * This header is private to proto/admin.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_COMPARE_H
 #define HOLDFAST_PROTO_ADMIN_COMPARE_H

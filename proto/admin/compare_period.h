@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Chooses the two periods that `usage compare` compares. Days, weeks and months follow the org's
+ * The operation `usage compare` compares an org's spend in one period with its spend in the
+ * previous period. These functions choose the two periods. Days, weeks and months follow the org's
  * time zone.
  *
  * A week or a month is compared with the previous week or month. N days are compared with the N
@@ -27,12 +28,14 @@ struct compare_periods {
     bool running;
 };
 
-/* Finds both periods for a name. "7d", "24h" and "15m" mean that many days, hours or minutes,
- * including the current one. The other names are "today", "yesterday", "week", "last-week", and the
- * billing months "month" and "last-month". Returns false for an unknown name. */
+/* Sets *out to the period that `name` describes, and to the period before it. "7d" means the last 7
+ * days, including the current one. "24h" and "15m" do the same with hours and minutes. The other
+ * names are "today", "yesterday", "week", "last-week", and the billing months "month" and
+ * "last-month". Returns false for an unknown name. */
 bool compare_periods_named(const struct compare_calendar *c, struct proto_str name,
                            struct compare_periods *out);
-/* Finds both periods for a span that begins in the past. An end of 0 means now. */
+/* Returns the period that `span` describes, and the period before it. `span` must begin in the
+ * past. If span.end_us is 0, the span ends now. */
 struct compare_periods compare_periods_of(const struct compare_calendar *c, struct proto_span span);
 
 #endif

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads CSV as programs write it and spreadsheets save it. It finds the separator, and splits the
- * text into rows of cells. The caller decides what the columns mean.
+ * Parses CSV files that programs or spreadsheets have written. The parser detects the separator,
+ * and splits the text into rows of cells. The caller decides what the columns mean.
  *
- * - The separator is a comma, a semicolon, a tab or "|". The reader tries each separator, and a
- *   callback of the caller rates the resulting rows.
- * - A first line such as "sep=;" names the separator. It is used unless the caller rates it 0.
- * - Cells have no white space at their ends. Empty rows and Markdown's code fences are dropped.
+ * - The separator is a comma, a semicolon, a tab or "|". The parser tries each one, and the
+ *   caller's callback `rate` gives a rating for how plausible the resulting rows are.
+ * - A first line such as "sep=;" names the separator. That separator is used unless its rating is
+ *   0.
+ * - White space around a cell is removed. Empty rows and Markdown's code fences are dropped.
  * - Line numbers are correct only if lines end with LF. admin_csv_file and the functions of typed.h
  *   return such text.
  */
@@ -32,18 +33,20 @@ struct admin_csv {
     /* The caller sets the next four fields, and zeroes the others. */
     size_t columns_max; /* A row keeps at most this many cells. */
     size_t rows_max;    /* Reading stops after this many rows. 0 means no limit. */
-    /* Each cell is cut to this many bytes, and its control characters become spaces, so that a
-     * message can quote it. With 0, cells stay as they are. */
+    /* Each cell is cut to `cell_max` bytes, and its control characters become spaces, so that an
+     * error message can quote the cell. If `cell_max` is 0, cells stay as they are. */
     size_t cell_max;
     bool sql_nulls; /* If true, the cells NULL and \N count as empty. */
 
-    /* The rows lie from `rows` up to `end`. Those before `top_end` may be the header row. */
+    /* `rows` is the array of parsed rows, and `end` points past its last row. Only a row before
+     * `top_end` can be the header row. */
     struct admin_csv_row *rows, *top_end, *end;
-    /* Reading stopped at the row on this line, because its quotes are wrong. 0 means no error. */
+    /* If parsing stopped at a row with malformed quotes, `broken_line` is that row's line number.
+     * Otherwise it is 0. */
     size_t broken_line;
     char separator;
 
-    /* The reader keeps the cells here. `text` has `size` bytes, of which `used` are in use. */
+    /* The parser keeps the cells here. `text` has `size` bytes, of which `used` are in use. */
     const char **cells;
     char *text;
     size_t size, used;

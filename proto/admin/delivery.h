@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Builds the warnings that alerts or invitations are not being delivered. The *courier* is the
- * service in an edge that delivers alerts and invitations.
+ * Builds the warnings that tell a user that alerts or invitations are not being delivered. The
+ * *courier* is the service that delivers them. It runs in an edge (a gateway process).
  */
 #ifndef HOLDFAST_PROTO_ADMIN_DELIVERY_H
 #define HOLDFAST_PROTO_ADMIN_DELIVERY_H
@@ -9,9 +9,9 @@
 
 enum { ADMIN_DELIVERY_TEXT = 320 };
 
-/* Returns a one-line warning for the courier's state (enum proto_courier), with the fault and what
- * to do. The text for the operator says which setting to change. The text for an org's user says
- * whom to ask. Returns NULL if the state is not a fault. */
+/* Returns a one-line warning that says what is wrong with the courier, or NULL if nothing is wrong.
+ * `courier` is its state (enum proto_courier). If `for_operator` is set, the warning tells the
+ * cluster's operator which setting to change. Otherwise it tells an org's user whom to ask. */
 const char *admin_delivery_text(unsigned courier, bool for_operator);
 /* Writes to `text` a one-line warning that invitations are not being mailed, and what to do.
  * `has_link` says that the user who made the request can see the invitations' links. Returns false,

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A document is an answer that is built from several queries, such as a monthly statement. It runs
- * as a part of a task (task.h).
+ * A *document* is a report that is built from several ledger queries. An example is the monthly
+ * statement. The task that runs the admin operation (task.h) builds the document.
  *
- * The first query reads the org's name and calendar. Then the operation's author, a table of
- * callbacks, chooses further queries and writes the JSON. The other formats are made from that
- * JSON.
+ * Each kind of document has an *author*: a table of callbacks (struct admin_author). The first
+ * query always reads the org's name, time zone and billing day. Then the author chooses further
+ * queries, and writes the document as JSON. Text, HTML and CSV are made from that JSON.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_DOCUMENT_H
 #define HOLDFAST_PROTO_ADMIN_DOCUMENT_H
@@ -23,7 +23,9 @@ struct admin_document {
     yyjson_mut_doc *doc;
     yyjson_mut_val *request, *out;
     struct proto_query asked; /* This query has the filters and the period of the request. */
-    const char *dashes;       /* Messages put this prefix before a field's name: "--" or "". */
+    /* Error messages put `dashes` before the name of a request's field. It is "--" on the command
+     * line, and "" otherwise. */
+    const char *dashes;
     /* The next fields describe the org. */
     const char *name, *title;
     uint8_t billing_day;
@@ -33,7 +35,8 @@ struct admin_document {
     unsigned rows;
     /* This part of the download's file name describes the content, as in "statement-2027-01". */
     char subject[ADMIN_DOCUMENT_NAME];
-    /* This part of the file name says whom the document is for. It is NULL for the org itself. */
+    /* `whose` names an invoice's recipient in the download's file name. It is NULL if the document
+     * is for the org itself. */
     const char *whose;
     struct base_buf list; /* The author collects rows in this buffer. */
     /* The author keeps its state in this block, which has admin_author.size bytes and starts
@@ -52,7 +55,8 @@ struct admin_author {
     yyjson_mut_val *(*table)(const struct admin_document *d, const struct admin_field **columns);
 };
 
-/* Makes the document of the task's operation. The task's `own` then points to the document. */
+/* This stage of a task (task.h) starts building the document that the operation asks for. It stores
+ * the struct admin_document in task->own. */
 admin_stage admin_document_begin;
 
 /* ---- for authors ---- */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Builds the file name of a download from org, subject and period, as in
- * "acme-usage-by-customer-2026-11.csv". Anybody with an API key can choose a customer's name. So
- * the only ASCII characters that are kept are letters, digits and . _ @, and long names are cut.
+ * Builds the file name of a downloaded report from its org, content and period, as in
+ * "acme-usage-by-customer-2026-11.csv". The file name may include a customer's name, which anybody
+ * with an API key can choose. Names are therefore sanitised: long names are cut, and the only ASCII
+ * characters that are kept are letters, digits, ".", "_" and "@".
  */
 #ifndef HOLDFAST_PROTO_ADMIN_FILE_NAME_H
 #define HOLDFAST_PROTO_ADMIN_FILE_NAME_H
@@ -19,7 +20,9 @@ struct admin_file_names {
 /* Writes the Content-Disposition header (RFC 6266) for an exported list. */
 void admin_file_disposition(const struct admin_export *e, const struct admin_file_names *names,
                             char value[ADMIN_DISPOSITION_MAX]);
-/* Writes the Content-Disposition header for a document as CSV. `whose` may be NULL. */
+/* Writes the Content-Disposition header for the CSV form of a document (document.h). `subject`
+ * describes the content, as in "invoice-2027-01". `whose` names an invoice's recipient, or is
+ * NULL. */
 void admin_file_of_document(const char *org, const char *subject, const char *whose,
                             char value[ADMIN_DISPOSITION_MAX]);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Converts a head, a published hash of the ledger's history (proto/head.h), to JSON. GET /heads,
- * holdfastctl and webhooks all use this format.
+ * A *head* is a hash of the ledger's history, which is published so that charges can be proved
+ * later (proto/head.h). These functions convert a head to JSON. GET /heads, holdfastctl and
+ * webhooks all use the same JSON format.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_HEAD_H
 #define HOLDFAST_PROTO_ADMIN_HEAD_H

@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The operation `member import` invites the people of a CSV file (sheet.h). It runs as a task
- * (task.h), and sends one command for each person.
+ * The operation `member import` invites the people listed in a CSV file (sheet.h) to an org. It
+ * runs as a task (task.h), and sends the ledger one command for each person.
  *
- * All its queries come before its first command. So if a query fails, nothing has been sent. A
- * refused row does not keep the other rows from being sent.
+ * The import finishes all its queries before it sends the first command. So if a query fails,
+ * nobody has been invited. If one person is refused, the others are still invited.
  *
- * The answer has these fields:
- *   rows     Each row has line, email, role, team, verdict and why, and `link` if the sender may see
- *            it. The verdict is invite, skip or refuse. Sending turns invite into invited, or into
- *            one of the other two.
+ * The JSON answer has these fields:
+ *   rows     This array has an object for each person, with the fields line, email, role, team,
+ *            verdict and why. `link` is the invitation's link, if the requesting user may see it.
+ *            Before the commands are sent, the verdict is "invite", "skip" or "refuse". The
+ *            ledger's result then changes each "invite" to "invited", "skip" or "refuse".
  *   columns  This object tells which columns of the file were read as email, role, team and status.
  *   counts   This object has the number of rows with each verdict.
- *   notice   This text is present if no edge mails invitations.
+ *   notice   This warning is present if no edge (gateway process) sends invitations by e-mail.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_IMPORT_H
 #define HOLDFAST_PROTO_ADMIN_IMPORT_H

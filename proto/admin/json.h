@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads and writes single fields of the JSON objects that are the requests and answers of admin
- * operations. Every copy that these functions make is freed together with the document `doc`.
+ * The requests and answers of admin operations are JSON objects. These functions read and write
+ * their fields. Strings that the functions copy belong to the JSON document `doc`, and are freed
+ * with it.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_JSON_H
 #define HOLDFAST_PROTO_ADMIN_JSON_H
@@ -9,17 +10,20 @@
 
 #include <yyjson.h>
 
-/* The total length of a notice, with all its lines, is less than this many bytes. */
+/* An answer's field `notice` has hints for the user, one on each line. Its whole text is shorter
+ * than this many bytes. */
 enum { ADMIN_NOTICES_MAX = 8192 };
 
-/* Declares `v` and loops over the elements of `array`. NULL, or a value that is not an array, has no
- * elements. yyjson links the last element of an array to the first. */
+/* Declares `v` and loops over the elements of `array`. The loop does nothing if `array` is NULL or
+ * is not an array. The macro reaches the first element through the last, because yyjson links the
+ * elements in a ring. */
 #define JSON_EACH(v, array)                                                                        \
     for (yyjson_mut_val *v##_last = yyjson_mut_arr_get_last(array),                                \
                         *(v) = v##_last ? v##_last->next : NULL;                                   \
          (v); (v) = (v) == v##_last ? NULL : (v)->next)
 
-/* Returns the string in `v`, or "" if `v` is not a string. A field's string is NUL-terminated. */
+/* Returns the string in `v`, or "" if `v` is not a string. If `v` is the value of an object's
+ * field, the string is NUL-terminated. */
 struct proto_str admin_text(yyjson_mut_val *v);
 /* Returns the string in the field `name` of the object, or "" if there is none. */
 struct proto_str admin_text_of(yyjson_mut_val *object, const char *name);
@@ -34,9 +38,11 @@ void admin_put(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, yyjson
 void admin_put_text(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, struct proto_str s);
 /* Writes a time in RFC 3339 format. The time 0 is written as null. */
 void admin_put_time(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, int64_t us);
-/* Writes an amount twice: as decimal dollars in `name`, and as an integer in `name`_nanos. */
+/* Writes an amount of money to two fields. If `name` is "spent", then `spent` gets decimal dollars,
+ * and `spent_nanos` gets nano-dollars as an integer. */
 void admin_put_money(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *name, int64_t nanos);
-/* Appends a line to the field `notice`. A line that would exceed ADMIN_NOTICES_MAX is left out. */
+/* Appends a line to the field `notice`. The line is dropped if the field would become too long for
+ * ADMIN_NOTICES_MAX. */
 void admin_add_notice(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *line);
 
 #endif

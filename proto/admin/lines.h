@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Checks and normalises a request's multi-line field (the kind ADMIN_LINES): a word list or a
- * prompt.
+ * Validates and normalises multi-line text in an admin request, such as a word list or a prompt.
+ * The request fields that hold such text have the kind ADMIN_LINES.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_LINES_H
 #define HOLDFAST_PROTO_ADMIN_LINES_H
@@ -8,8 +8,9 @@
 #include "proto/admin/admin.h"
 #include "proto/base/typed.h"
 
-/* Returns the text in the form that the ledger stores; the caller frees it. On an error it returns
- * NULL, and writes the reason to `why`. The reason never quotes the text. */
+/* Converts `s`, the text of the field `f`, to the form that the ledger stores. The caller frees the
+ * result. On an error the function returns NULL, and writes the reason to `why`. The reason never
+ * quotes the text. */
 char *admin_lines_convert(const struct admin_field *f, struct proto_str s,
                           char why[BASE_TYPED_WHY]);
 

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A name set holds either the names that calls have used (such as customer names), or the models of
- * the price catalogue. It finds the *spellings* of a name: the entries that differ from that name
- * only in case, accents, or surrounding spaces. A set is not thread-safe.
+ * Finds similar names, so that a user can be warned if a budget is for the customer "Acme" while
+ * calls say "acme".
+ *
+ * A *name set* holds either the names that calls have used (such as customer names), or the models
+ * of the price catalogue. The *spellings* of a name are the entries of the set that differ from
+ * that name only in case, accents, or surrounding spaces. A set is not thread-safe.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_NAMES_H
 #define HOLDFAST_PROTO_ADMIN_NAMES_H
@@ -13,8 +16,9 @@
  * dropped. */
 enum { ADMIN_NAMES_SHELVED = 8 };
 
-/* Identifies a set by where its names come from. An all-zero struct stands for the price
- * catalogue. */
+/* Identifies a set by its source: the calls of `org` since the time `since_us`. `dimension` (a
+ * PROTO_BY_*) says which attribute of these calls the set holds, such as the customer. An all-zero
+ * struct stands for the models of the price catalogue. */
 struct admin_names_of {
     struct proto_uuid org;
     int64_t dimension, since_us;
@@ -47,9 +51,9 @@ bool admin_names_next(const struct admin_names *set, struct proto_str name, uint
 /* Returns in words how two spellings differ, such as "case or accents". */
 const char *admin_names_difference(struct proto_str a, struct proto_str b);
 
-/* Returns a usage row's name in a dimension (a PROTO_BY_*), such as its customer or model. For
- * PROTO_BY_key, it returns the API key's label. For a dimension without names, it returns the
- * team's name. */
+/* Returns the field of a usage report's row that `dimension` selects, such as row->customer for
+ * PROTO_BY_customer. For PROTO_BY_key, it returns the API key's label. For PROTO_BY_team, and for
+ * any dimension that has no text field, it returns the team's name. */
 struct proto_str admin_name_in_sum(const struct proto_usage_row *row, unsigned dimension);
 
 /* A shelf is a cache for sets that were expensive to read. A zeroed shelf is empty. */

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Lays a document out for people, as plain text or as a printable HTML page. The page has no script
- * and loads nothing. All text is escaped here, so callers pass names unchanged.
+ * Formats a report, such as an invoice, as plain text or as a printable HTML page. The page has no
+ * script and loads no other resource. These functions escape all text, so callers pass it
+ * unescaped.
  *
- * Call paper_begin() first and paper_end() last. In between, start each sheet with paper_sheet(),
- * and fill it with facts, tables and notes.
+ * Call paper_begin() first and paper_end() last. In between, write the *sheets*: sections that each
+ * begin on a new printed page. Start a sheet with paper_sheet(), and fill it with *facts* (labelled
+ * values), tables and *notes* (paragraphs).
  */
 #ifndef HOLDFAST_PROTO_ADMIN_PAPER_H
 #define HOLDFAST_PROTO_ADMIN_PAPER_H
@@ -24,15 +26,18 @@ struct paper {
     bool failed; /* Memory has run out, so the output is incomplete. */
 };
 
-/* PAPER_DOLLARS shows an integer of nano-dollars as dollars. PAPER_CHANGE does the same, with a
- * plus sign before a positive amount. */
+/* Selects how the cells of a table's column are formatted. PAPER_DOLLARS shows an integer of
+ * nano-dollars as dollars. PAPER_CHANGE does the same, with a plus sign before a positive
+ * amount. */
 enum paper_cell { PAPER_NAME, PAPER_WORD, PAPER_COUNT, PAPER_DOLLARS, PAPER_CHANGE };
 
-/* A column shows the JSON field `member` of each row. An array of columns ends with {0}. */
+/* Describes a column of a table. Each row is a JSON object, and `member` names the field that the
+ * column shows. An array of columns ends with {0}. */
 struct paper_column {
     const char *title, *member;
     enum paper_cell cell;
-    const char *if_empty; /* This text is shown instead of an empty string, unless it is NULL. */
+    /* If `if_empty` is not NULL, it is shown in cells whose string is empty. */
+    const char *if_empty;
 };
 
 struct paper_fact {
@@ -55,7 +60,7 @@ void paper_table(struct paper *p, const struct paper_column *columns, yyjson_mut
 void paper_note(struct paper *p, const char *text);
 void paper_end(struct paper *p);
 
-/* Raises p->decimals until this amount is shown exactly. */
+/* Increases p->decimals until the amount `nanos` can be shown without rounding. */
 void paper_fit(struct paper *p, int64_t nanos);
 /* Returns how many columns of a terminal the string takes. A combining accent takes none, and a
  * Chinese character takes two. */

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Works out the period of a report (usage, calls or facts) in the time zone of its org, and
- * describes it for people and in JSON.
+ * Works out which period a report covers, in the time zone of the report's org, and describes the
+ * period as text and as JSON. The reports are `usage`, which has totals, and `calls` and `facts`,
+ * which list individual calls. They come from the *usage store*, the ledger's database of past
+ * calls.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_PERIOD_H
 #define HOLDFAST_PROTO_ADMIN_PERIOD_H
@@ -14,21 +16,24 @@ struct admin_period {
     char offsets[PROTO_OFFSETS_MAX];
     /* This is the length of `offsets`. It is 0 until admin_period_begin() has succeeded. */
     uint32_t offsets_n;
-    bool zoned; /* The org's time zone is not just an offset of whole hours. */
-    /* The request has a date without a time, which means midnight UTC and not the org's
-     * midnight. */
+    /* `zoned` is false if the org's time zone is a fixed number of whole hours from UTC, and true
+     * for any other zone. */
+    bool zoned;
+    /* `plain_date` is true if the request has a date without a time, and the org's day does not
+     * begin at midnight UTC. Such a date means midnight UTC, which the user may not expect. */
     bool plain_date;
     /* The request asks for this period. A start or end of 0 means unbounded. */
     struct proto_span asked;
-    /* This is the period that the sums actually cover. It may differ from `asked`, because the
-     * usage store rounds the bounds of old sums. */
+    /* `added` is the period that the report's totals actually cover. It may differ from `asked`:
+     * the usage store keeps old totals in coarser intervals, and rounds the period to those
+     * intervals. */
     struct proto_span added;
     /* The usage store sends the start of `added` in one row, and the end in another. `rows` counts
      * how many of these rows have been read. */
     unsigned rows;
     int64_t first_row_us;
-    /* If not 0, the report is for the current month, and gets a forecast from the spend since this
-     * time. */
+    /* If the report is for the current month, it gets a forecast that extrapolates the spend since
+     * `paced_since_us`. The value 0 means that the report gets no forecast. */
     int64_t paced_since_us;
 };
 
@@ -38,9 +43,10 @@ static inline bool admin_is_report(const struct admin_operation *op)
 }
 
 /* Parses a month such as "2026-11" or "2026-3" into its start and end in local time. Returns false
- * if `v` is no month. */
+ * if `v` is not a month. */
 bool admin_period_month(yyjson_mut_val *v, struct proto_span *month);
-/* Checks the fields month, since and until. It is the `complete` callback of reports. */
+/* Validates the request's fields `month`, `since` and `until`. The report operations use this
+ * function as their `complete` callback (admin.h). */
 bool admin_period_complete(struct admin_reader *r, void *query);
 /* Initialises `p` from the org's row. If the request names a month, sets the bounds of `report` to
  * that month. Returns false if the org's time zone is invalid. */
@@ -53,12 +59,12 @@ void admin_period_local(const struct admin_period *p, int64_t time_us, char text
 /* Appends the period as a part of a file name: "2026-11", "2026-11-01-to-2026-11-15" or
  * "until-2026-11-15". The first and the last day are included. */
 void admin_period_name(const struct admin_period *p, struct proto_text *t);
-/* Writes a notice if the period may differ from what the user meant. Returns false if there is
- * nothing to tell. */
+/* Writes a warning to `text` if the period may differ from what the user meant, for example because
+ * it was rounded. Returns false if no warning is needed. */
 bool admin_period_notice(const struct admin_period *p, char text[ADMIN_NOTICE_MAX]);
-/* Adds the field `period` to an answer. If `zoned` is set, each row with a time also gets
- * `local_time`. Sums of the current month get `forecast`, unless too little of the month has
- * passed. */
+/* Adds the field `period` to the JSON answer `to`. If p->zoned is set, each row that has a time
+ * also gets the field `local_time`. In a usage report for the current month, each row gets the
+ * field `forecast`, unless too little of the month has passed. */
 void admin_period_write(const struct admin_period *p, yyjson_mut_doc *doc, yyjson_mut_val *to,
                         const struct admin_operation *op);
 /* Reads the field `time` of a JSON row. Returns false if the row has none. */

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Handles people's e-mail addresses, names and sign-in links in requests. Addresses and names need
- * the vault, the key that encrypts them.
+ * Handles people's e-mail addresses, names and sign-in links in admin requests. The ledger stores
+ * addresses and names encrypted. The *vault key* (r->vault) is their encryption key.
  *
- * A function that returns bool returns false if it refuses the request. The parameter `member` is
- * the name of the request's JSON field, for the error message.
+ * The functions that return bool return false if they refuse the request. Their parameter `member`
+ * names the request's JSON field that the error message should mention.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_PERSON_H
 #define HOLDFAST_PROTO_ADMIN_PERSON_H
@@ -12,13 +12,15 @@
 
 /* Refuses the request if `r` has no vault key. */
 bool admin_needs_vault(struct admin_reader *r, const char *member);
-/* Computes the id of an e-mail address in hex, as the queries `members` and `invites` take it. If
- * r->find is NULL, the address is only validated. */
+/* Sets *hex to the id of the e-mail address `typed`, in hexadecimal. The queries `members` and
+ * `invites` search by this id instead of the address. If r->find is NULL (the request is only being
+ * checked), the address is validated, and no id is computed. */
 bool admin_address_id(struct admin_reader *r, const char *member, struct proto_str typed,
                       struct proto_str *hex);
 /* Replaces *name by its encrypted form, after trimming spaces. An empty name stays empty. */
 bool admin_seal_name(struct admin_reader *r, const char *member, struct proto_str *name);
-/* Sets r->link to the URL of the dashboard's page `page`, followed by the secret. */
+/* Builds a link to the dashboard in r->link. The link has the form "<dashboard
+ * URL>/#/<page>/<secret>". */
 bool admin_show_link(struct admin_reader *r, const char *member, const char *page,
                      const char *secret);
 /* Makes the random secret of a sign-in link or a session, and the hash that the ledger stores. */

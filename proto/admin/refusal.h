@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Explains in words why the ledger refused a command or a query.
+ * Builds the error message for a command or a query that the ledger has refused.
  *
- * Some error codes have several causes. The ledger cannot add details to a result, because results
- * are part of its hash chain. So admin_cause_query() names a query whose rows tell
- * the causes apart. The caller sends that query, and passes each row to admin_cause_row(). Without
- * the rows, the message lists all possible causes.
+ * Some error codes have several possible causes. The ledger cannot add the cause to a result,
+ * because results are part of its hash chain. So the caller finds the cause with an extra query:
+ *   1. Call admin_cause_query() to learn which query to send.
+ *   2. Send that query, and pass each row of its answer to admin_cause_row().
+ *   3. Call admin_refusal() or admin_query_refusal() to get the message.
+ * If the caller skips the extra query, the message lists all possible causes.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_REFUSAL_H
 #define HOLDFAST_PROTO_ADMIN_REFUSAL_H
@@ -18,7 +20,7 @@ struct admin_cause {
      * the query `whoami`. */
     uint8_t role, gives;
     uint32_t rights, member;
-    bool invitation; /* The caller's credential is an invitation link. */
+    bool invitation; /* The sender's credential is an invitation link. */
     bool blocked;    /* The member who owns the credential is blocked. */
     struct proto_uuid org;
     /* `stop` says why the credential has stopped working (enum proto_key_stop). It comes from the
@@ -27,16 +29,19 @@ struct admin_cause {
     /* This is the dashboard's URL, or NULL if it is unknown. */
     const char *web_url;
     /* The remaining fields describe the org's budgets. Deleted budgets are left out. */
-    uint32_t budgets;    /* This count leaves out the budgets of revoked keys. */
-    uint32_t of_revoked; /* This many budgets belong to revoked keys. */
-    uint32_t of_subject; /* This many budgets have the same subject as the command. */
+    uint32_t budgets;    /* `budgets` counts the budgets, except those of revoked API keys. */
+    uint32_t of_revoked; /* `of_revoked` counts the budgets of revoked API keys. */
+    /* `of_subject` counts the other budgets that limit the same thing (such as the same team) as
+     * the budget in the refused command. */
+    uint32_t of_subject;
     uint32_t n_models;
-    /* The budgets downgrade calls to these cheaper models. */
+    /* A budget can redirect (downgrade) calls to a cheaper model. `models` lists the cheaper models
+     * that the org's budgets name. */
     char models[CORE_DOWNGRADES_MAX][PROTO_NAME_MAX + 1];
 };
 
-/* Returns the PROTO_QUERY_* that tells the causes of `code` apart, or 0 if none is needed.
- * `command` is NULL if a query was refused. */
+/* Returns the query (PROTO_QUERY_*) that reveals the cause of the error `code`, or 0 if no query is
+ * needed. `command` is the refused command, or NULL if the refused request was a query. */
 uint8_t admin_cause_query(const struct proto_command *command, unsigned code);
 void admin_cause_row(struct admin_cause *cause, const struct proto_command *command, unsigned query,
                      const union admin_row *row);

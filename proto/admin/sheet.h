@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads a list of people from CSV, as spreadsheets and HR systems save it. The reader marks the
- * rows of people who have left the company. import.c validates the other rows.
+ * Reads the people to invite to an org from a *sheet*: a CSV file that a spreadsheet or an HR
+ * system has saved. The reader marks the rows of people who have left the company. import.c
+ * validates the other rows.
  *
  * - A first line such as "sep=;" sets the separator. Without that line, the reader tries comma,
  *   semicolon, tab and |, and uses the one that yields the most e-mail addresses.
  * - A header row names the columns (sheet_words.h). Rows above the header are skipped. Without a
- *   header, role and team are read from the two columns after the first address.
- * - If it is not clear which column has the people's own addresses, the file is refused.
- * - Blank rows, repeated header rows and other columns are skipped.
+ *   header, role and team are read from the two columns after the first e-mail address.
+ * - The file is refused if it is unclear which column has each person's own work address (and not,
+ *   for example, their manager's).
+ * - Blank rows and repeated header rows are skipped. So are all columns except email, role, team
+ *   and status.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_SHEET_H
 #define HOLDFAST_PROTO_ADMIN_SHEET_H
@@ -25,8 +28,9 @@ enum {
 };
 
 struct admin_sheet {
-    /* The caller may choose each column by its name, by its number from 1, or as "none". NULL lets
-     * the reader find the column. */
+    /* `chosen` lets the caller say which columns of the file hold email, role, team and status.
+     * Each entry is a column's name, a column's position (the first is "1"), or "none". If an entry
+     * is NULL, the reader detects that column. */
     const char *chosen[ADMIN_SHEET_COLUMNS];
     int64_t now_us;
     /* The reader sets this JSON object. It maps email, role, team and status to the names of the

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Interprets the words in exports of HR systems and directories: what a column's name means, and
- * whether a cell says that the person has left. Case, accents and punctuation are ignored. The
- * functions do no I/O.
+ * Helps to import people from the CSV export of an HR system or a user directory (sheet.h). The
+ * functions classify a column by its name, and tell whether a cell says that the person has left
+ * the company. They ignore case, accents and punctuation, and do no I/O.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_SHEET_WORDS_H
 #define HOLDFAST_PROTO_ADMIN_SHEET_WORDS_H
@@ -13,8 +13,10 @@ enum sheet_kind {
     SHEET_EMAIL,
     SHEET_ROLE,
     SHEET_TEAM,
-    SHEET_STATUS,  /* The column has words such as Active and Terminated. */
-    SHEET_STATE,   /* The column has a status, or the state of a postal address. */
+    SHEET_STATUS, /* The column has words such as Active and Terminated. */
+    /* The column's name is ambiguous, like "State": the column may hold the person's status, or a
+     * part of a postal address. */
+    SHEET_STATE,
     SHEET_ACTIVE,  /* The column says "no" if the person has left. */
     SHEET_TICKED,  /* The column says "no" or is empty if the person has left. */
     SHEET_GONE,    /* The column says "yes" if the person has left. */
@@ -23,8 +25,8 @@ enum sheet_kind {
     SHEET_UNKNOWN,
 };
 
-/* Ranks from this value up (see sheet_name.rank) mark email columns with a vague name, such as
- * "Login". Such a column may hold something other than addresses. */
+/* An email column with a vague name, such as "Login", gets at least this rank (sheet_name.rank).
+ * Such a column may hold something other than addresses. */
 enum { SHEET_RANK_VAGUE = 100 };
 
 struct sheet_name {

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Declares the code shared by the org's monthly statement (statement_org.c) and a reseller's
- * invoices (invoice.c) (F70). statement.c reads the request, queries the ledger, and checks that
- * the recorded usage matches the money charged. The header is private to proto/admin.
+ * Declares the code that two monthly documents share (F70). The *statement* (statement_org.c) shows
+ * an org what it has paid and spent. With *invoices* (invoice.c), an org that resells calls bills
+ * its own customers, teams or API keys.
+ *
+ * For both documents, statement.c reads the request and queries the ledger. It checks that the
+ * money charged matches the *usage store*, the ledger's database of past calls. This header is
+ * private to proto/admin.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_STATEMENT_H
 #define HOLDFAST_PROTO_ADMIN_STATEMENT_H
@@ -14,8 +18,8 @@ enum {
     INVOICE_TEXT_MAX = 400,    /* An address or a note has at most this many bytes. */
 };
 
-/* A line sums the calls of one team, key or customer to one model. The document's `list` is an
- * array of lines. */
+/* A *line* is a line item of a statement or an invoice. It totals the calls that one team, API key
+ * or customer has made to one model. admin_document.list holds the array of lines. */
 struct statement_line {
     uint32_t number;  /* This is the id of the team or API key, or 0 if there is none. */
     const char *name; /* This is the name of the team, key or customer. */
@@ -29,11 +33,12 @@ struct statement {
      * for the org's own statement. */
     unsigned subject;
     struct proto_month_row month;
-    /* The month's totals are read both before and after the usage. `earlier` is the first reading,
-     * and `month` is the latest. */
+    /* The month's totals are read both before and after the usage store is queried, because calls
+     * may be charged in between. `earlier` is the first reading, and `month` is the latest. */
     struct proto_month_row earlier;
     struct proto_span added; /* The lines cover this period. */
-    int64_t usage;           /* The whole org has spent this much, according to the usage store. */
+    /* `usage` is the whole org's spend in the month, according to the usage store. */
+    int64_t usage;
     bool folded; /* The usage store had too many customer names, and has merged some of them. */
 };
 
@@ -42,14 +47,15 @@ static inline struct statement_line *statement_lines(const struct admin_document
     *n = d->list.end / sizeof(struct statement_line);
     return (void *)d->list.base;
 }
-/* Returns whether this is the line "(too many names)", into which the usage store merges calls when
- * it has no room for more names. The model is compared, too, because a client could give a real
- * customer that name. */
+/* When the usage store has no room for more distinct names, it merges further calls under the name
+ * "(too many names)". Returns whether `line` holds these merged calls. Both the name and the model
+ * must have that text, because a client could call a real customer "(too many names)". */
 static inline bool statement_is_folded(const struct statement_line *line)
 {
     return strcmp(line->name, "(too many names)") == 0 && strcmp(line->model, line->name) == 0;
 }
-/* Returns what the month's calls have cost the org, with fees and less what was given back. */
+/* Returns the org's net cost for the month: charges for calls, plus fees, minus the amounts that
+ * were credited back. */
 static inline int64_t statement_spent(const struct proto_month_row *m)
 {
     return (int64_t)((uint64_t)m->spend + (uint64_t)m->fee - (uint64_t)m->given_back);
@@ -89,21 +95,21 @@ static inline void statement_print_days(const struct admin_document *d, struct p
     proto_text_put(t, ")");
 }
 
-/* Completes the org's statement in d->out from the sorted lines. */
+/* Completes the org's statement in d->out from the lines in d->list, which must be sorted. */
 void statement_org_write(struct admin_document *d);
 /* Lays out the org's statement for printing. It is a callback of struct admin_author. */
 void statement_org_lay_out(const struct admin_document *d, struct paper *p);
-/* Returns the org's statement as a table. It is a callback of struct admin_author. */
+/* Returns the org's statement as rows for CSV. It is a callback of struct admin_author. */
 yyjson_mut_val *statement_org_table(const struct admin_document *d,
                                     const struct admin_field **columns);
 
 /* Checks the request's fields that only invoices have. Returns false if it refuses the request. */
 bool invoice_check(struct admin_reader *r, bool is_invoice);
-/* Completes the invoices in d->out from the sorted lines. */
+/* Completes the invoices in d->out from the lines in d->list, which must be sorted. */
 void invoice_write(struct admin_document *d);
 /* Lays out the invoices for printing. It is a callback of struct admin_author. */
 void invoice_lay_out(const struct admin_document *d, struct paper *p);
-/* Returns the invoices as a table. It is a callback of struct admin_author. */
+/* Returns the invoices as rows for CSV. It is a callback of struct admin_author. */
 yyjson_mut_val *invoice_table(const struct admin_document *d, const struct admin_field **columns);
 
 #endif

@@ -1,13 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A task runs one admin operation, for holdfastctl and for an edge's admin API alike. It does no I/O.
- * Its caller fills in the first fields of the struct, and calls admin_task_next() in a loop.
+ * A *task* runs one admin operation, such as `budget put`. Both holdfastctl and the gateway's admin
+ * API use tasks. A task does no I/O itself. Its caller fills in the first fields of struct
+ * admin_task, and calls admin_task_next() in a loop. Each call returns a *step*: something that the
+ * caller must do, such as sending a query to the ledger.
  *
- *   look up names <-> read the request -+-> send the command -------------+-> notices (advice.h)
+ * A task goes through these phases:
+ *
+ *   look up names <-> read the request -+-> send the command --------------+-> notices (advice.h)
  *                                       +-> find the period -> read pages -+
  *                                       +-> a document (document.h), or an import (import.h)
  *
- * Each of these parts is a chain of stages. A stage is a function that ends by asking for a step,
- * such as a query, and names the stage that follows the step. If a stage asks for no step, the task
+ * A *lookup* finds the id for a name in the request, such as a team's name. *Notices* are hints for
+ * the user that are added to the answer.
+ *
+ * Each phase is a chain of functions, called *stages*. A stage ends by asking for a step, and names
+ * the stage to run after that step. If a stage asks for no step and names no next stage, the task
  * ends.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_TASK_H
@@ -23,13 +30,15 @@ enum {
     ADMIN_NO_ANSWER = PROTO_CODE_COUNT, /* This code means that the ledger did not answer. */
 };
 
-/* A step tells the caller what to do next. The caller may ignore READ, LISTING and ANSWERED. */
+/* A step tells the caller what to do next. The last three steps only report progress, so the caller
+ * may ignore them. The names in backquotes are fields of struct admin_task. */
 enum admin_task_step {
-    ADMIN_TASK_END,      /* The task has ended. It has failed if `error` is set. */
-    ADMIN_TASK_QUERY,    /* Send `query` with a credential, then call admin_task_answer(). */
-    ADMIN_TASK_COMMAND,  /* Send `command` with a credential, then call `on_result`. */
-    ADMIN_TASK_OUTPUT,   /* Write the bytes in `output` to the user. */
-    ADMIN_TASK_READ,     /* The request is now in `command` or `asked`, and is not yet sent. */
+    ADMIN_TASK_END,     /* The task has ended. It has failed if `error` is set. */
+    ADMIN_TASK_QUERY,   /* Send `query` with a credential, then call admin_task_answer(). */
+    ADMIN_TASK_COMMAND, /* Send `command` with a credential, then call `on_result`. */
+    ADMIN_TASK_OUTPUT,  /* Write the bytes in `output` to the user. */
+    /* The request has been parsed into `command` or `asked`, but has not been sent yet. */
+    ADMIN_TASK_READ,
     ADMIN_TASK_LISTING,  /* `asked` and `period` are final, and the first page comes next. */
     ADMIN_TASK_ANSWERED, /* The JSON answer is in `out`, and only its notices are still to come. */
 };
@@ -43,11 +52,12 @@ typedef void admin_on_result(struct admin_task *t, const struct proto_result *re
 
 struct admin_task {
     /* ---- The caller sets these fields, and zeroes all others. ---- */
-    admin_stage *then; /* This stage runs next. A whole operation begins with admin_task_read. */
+    /* `then` is the stage that runs next. To run a whole operation, set it to admin_task_read. */
+    admin_stage *then;
     const struct admin_noun *noun;
     const struct admin_operation *op;
-    /* The caller sets the reader's options and reader.doc, and puts the JSON request in
-     * reader.object. */
+    /* `reader` parses the request. The caller sets its options and reader.doc, and puts the JSON
+     * request in reader.object. */
     struct admin_reader reader;
     yyjson_mut_val *out; /* The task writes its JSON answer into this object. */
     struct proto_uuid org;
@@ -56,12 +66,20 @@ struct admin_task {
     void (*new_id)(struct proto_uuid *id); /* This function makes the ids of further commands. */
     enum admin_format format;              /* Every format but JSON is written to `output`. */
     uint64_t after;                        /* A list begins after this cursor. */
-    int64_t limit;      /* A list has at most this many rows; 0 means no limit. */
-    bool one_page;      /* A list in JSON ends after one page, and gets the cursor `next`. */
-    bool names_file;    /* The output is a download, so the task fills `names` for its file name. */
-    uint32_t own_key;   /* If an API key sent the request, this is that key's id. */
-    uint32_t key_owner; /* If not 0, key labels are looked up only among this member's keys. */
-    struct admin_shelf *shelf; /* The notices use this cache of names, unless it is NULL. */
+    int64_t limit; /* A list has at most this many rows; 0 means no limit. */
+    /* If `one_page` is set, a list in JSON ends after one page. The answer's field `next` then has
+     * the cursor of the following page. */
+    bool one_page;
+    /* Set `names_file` if the output is a download. The task then fills in `names`, from which the
+     * file name is built. */
+    bool names_file;
+    uint32_t own_key; /* If an API key sent the request, this is that key's id. */
+    /* If `key_owner` is not 0, it is a member's id. An API key's label in the request is then
+     * looked up only among that member's API keys. */
+    uint32_t key_owner;
+    /* `shelf` caches the names (such as customers) that calls have used, which the task needs for
+     * its notices. It may be NULL. */
+    struct admin_shelf *shelf;
 
     /* ---- The caller reads these fields. ---- */
     struct proto_query query;
@@ -84,12 +102,14 @@ struct admin_task {
     /* ---- Only the stages use these fields. ---- */
     enum admin_task_step step;
     admin_on_row *on_row;
-    uint32_t level;           /* This is the cluster's feature level. */
-    unsigned code;            /* This is the code of the last answer, or ADMIN_NO_ANSWER. */
-    bool by_page;             /* The next stage runs after one page, instead of after all pages. */
+    uint32_t level; /* This is the cluster's feature level. */
+    unsigned code;  /* This is the code of the last answer, or ADMIN_NO_ANSWER. */
+    /* If `by_page` is set, the next stage runs after one page of the query's answer. Otherwise it
+     * runs after the last page. */
+    bool by_page;
     struct proto_str encoded; /* These are the bytes of the row that `on_row` is given. */
-    /* If true, the names in the query's filter are not trimmed, because some stored calls match
-     * them with their surrounding spaces. */
+    /* Spaces around the names in a query's filter are normally removed. `keeps_spaces` prevents
+     * this. It is set if old calls were stored under a name with those spaces, such as " acme". */
     bool keeps_spaces;
     struct admin_lookup lookup;
     /* These are the ids that were found for the request's names, in order. */
@@ -108,33 +128,39 @@ struct admin_task {
 
 /* Runs stages until one asks for a step. `level` is the cluster's feature level. */
 enum admin_task_step admin_task_next(struct admin_task *t, uint32_t level);
-/* Gives the task one page, or NULL if the ledger did not answer. Returns false if a row cannot be
- * decoded. The caller treats such a failure like a refusal by the ledger: see `takes_failures`. */
+/* Gives the task one page of the ledger's answer to t->query. Pass NULL if the ledger did not
+ * answer. Returns false if a row cannot be decoded. The caller treats such a failure like a refusal
+ * by the ledger: see `takes_failures`. */
 bool admin_task_answer(struct admin_task *t, struct proto_answer *answer);
 /* Returns the format, columns and period with which the task exports its list. */
 struct admin_export admin_task_export(const struct admin_task *t);
-/* Frees the task's memory and wipes its secret. It may be called after any step. */
+/* Frees the task's memory, and wipes t->reader.secret, which may hold a new API key or token. The
+ * caller may close a task after any step. */
 void admin_task_close(struct admin_task *t);
 
 /* ---- stages that a task can begin with ---- */
 
 /* Runs the whole operation. */
 admin_stage admin_task_read;
-/* Finishes the lookup that was begun in `lookup`. Then runs the operation, if `op` is set. */
+/* Asks the ledger for the id of the name in t->lookup, which admin_lookup_begin() has prepared.
+ * Then runs the operation, if t->op is set. */
 admin_stage admin_task_look_up;
 /* Runs the query in `asked`: finds its period, lists its rows, and adds the notices. */
 admin_stage admin_task_list;
-/* Writes the rows of the query in `asked` to `out`, without a period or further notices. */
+/* Runs the query in `asked`, and writes its rows to `out`. Unlike admin_task_list, it adds neither
+ * the period nor the notices of advice.h. */
 admin_stage admin_task_rows;
 
 /* ---- for stages ---- */
 
-/* Asks for a step. `then` runs after it; if `then` is NULL, the task ends there. */
+/* Makes admin_task_next() return `step` to the caller. The stage `then` runs after that step. If
+ * `then` is NULL, the task ends after the step. */
 void admin_task_yield(struct admin_task *t, enum admin_task_step step, admin_stage *then);
 /* Asks for a query about the task's org, and passes the rows of all pages to `on_row`. */
 void admin_task_ask(struct admin_task *t, const struct proto_query *query, admin_on_row *on_row,
                     admin_stage *then);
-/* Asks for `command` to be sent. `on_result` takes the place of the next stage. */
+/* Asks the caller to send t->command. The task continues in `on_result`, which gets the ledger's
+ * result. */
 void admin_task_send(struct admin_task *t, admin_on_result *on_result);
 /* Ends the task with an error. `error` must be a static string; `why` is copied. Returns false. */
 bool admin_task_fail(struct admin_task *t, int status, const char *error, const char *why);

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Turns a word list as people type it into the form that the ledger stores and proto_words_next reads.
+ * A *word list* has the words and phrases that a guardrail (a content filter) looks for in calls.
+ * These functions convert a list that a user has typed into the form that the ledger stores.
+ * proto_words_next() reads the stored form.
  *
  * Commas, semicolons, tabs and line ends separate the words. A bullet or a number before a word is
  * dropped, and so are quotes around it. "C++", "-v", "1.5" and "O'Brien" stay as they are.
  *
- * Between quotes, commas and semicolons belong to the phrase. The stored form cannot hold a comma,
- * so quoted commas and semicolons are stored as their Unicode small forms, U+FE50 and U+FE54. The
- * guardrail's word detector treats the small forms as a plain comma and semicolon.
+ * A comma or semicolon inside a quoted phrase is a part of that phrase. The stored form cannot hold
+ * a comma, so quoted commas and semicolons are stored as their Unicode small forms, U+FE50 and
+ * U+FE54. The guardrail's word detector treats the small forms as a plain comma and semicolon.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_WORD_LIST_H
 #define HOLDFAST_PROTO_ADMIN_WORD_LIST_H
@@ -14,10 +16,10 @@
 #include "proto/base/typed.h"
 #include "proto/types.h"
 
-/* Converts a word list to the stored form. `text` must come from a function of typed.h. The caller
- * frees the result. A text that needs no change is copied; any other text is rewritten with one
- * word on each line. Returns NULL if a word is too long or memory runs out, and writes the reason
- * to `why`. */
+/* Converts a word list to the stored form. `text` must be UTF-8 with LF line ends, as the functions
+ * of typed.h return it. The caller frees the result. A text that needs no change is copied; any
+ * other text is rewritten with one word on each line. Returns NULL if a word is too long or memory
+ * runs out, and writes the reason to `why`. */
 char *admin_words_convert(const char *text, char why[BASE_TYPED_WHY]);
 /* Returns the number of words in a stored list. */
 uint32_t admin_words_count(struct proto_str list);

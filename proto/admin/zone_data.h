@@ -9,7 +9,8 @@
 
 const char *zone_data_folder(void);
 
-/* Writes the zone's UTC offsets (proto/zone.h) from `from_s` on, as many as fit. Returns their size
+/* Writes the UTC offsets of the zone `name` to `offsets`, in the format of proto/zone.h. The list
+ * starts at the Unix time `from_s`, and has as many later changes as fit. Returns the list's size
  * in bytes, or one of these errors:
  *   -ENOENT   No zone has this name.
  *   -ENOPKG   The time zone database is not installed.

@@ -18,10 +18,11 @@ bool base_is_loopback(const char *host);
  * address. */
 bool base_is_loopback_name(const char *host);
 
-/* Warns through base_conf_tell if listening on this host probably binds to loopback by accident.
- * `key` names the setting to fix, such as "[node] metrics". Set `needed` if other machines are
- * known to connect. If `needed` is false, only the machine's own name and names for 127.0.1.1 cause
- * a warning. */
+/* Prints a warning through base_conf_tell() if a listener on `host` would probably bind to a
+ * loopback address by accident. `key` names the configuration setting to fix, such as
+ * "[node] metrics". Set `needed` if other machines must reach the listener. If `needed` is false,
+ * the function warns only if `host` is the machine's own name, or a name that resolves to
+ * 127.0.1.1. */
 void base_warn_of_loopback(const char *key, const char *host, uint16_t port, bool needed);
 
 #endif

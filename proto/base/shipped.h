@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds the CA certificates and time zones that Holdfast's tar file ships for systems that lack
- * their own. They are in ../share/holdfast, relative to the executable. The system's files are
- * preferred, because they get updates. Any thread may call these functions.
+ * Holdfast's release archive includes CA certificates and time zone files, for systems that lack
+ * their own. These functions find the included files, which are in ../share/holdfast, relative to
+ * the executable. The system's files are preferred, because they get updates. Any thread may call
+ * these functions.
  */
 #ifndef HOLDFAST_PROTO_BASE_SHIPPED_H
 #define HOLDFAST_PROTO_BASE_SHIPPED_H

@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads all text that users supply: configuration, keys, PEM, catalogues, word lists and prompts.
- * The result is the same no matter how an editor, a shell or a spreadsheet has saved the text.
+ * Reads and normalises text that users supply: configuration, secret keys, PEM files, price
+ * catalogues, word lists and prompts. The result is the same no matter how an editor, a shell or a
+ * spreadsheet has saved the text.
  *
  * - A file may be UTF-8, or UTF-16 (big- or little-endian) with a byte order mark. The result is
  *   UTF-8.
- * - A byte order mark is dropped at the start of any line, because files get joined by cat.
- * - CRLF and CR become LF. Lines keep their numbers.
+ * - A byte order mark is dropped at the start of any line, because the input may be several
+ *   concatenated files.
+ * - CRLF and CR become LF. Line numbers do not change.
  *
- * The result is a C string without embedded NULs. Free it with base_typed_free or free. On failure
- * the result is NULL, and errno is EILSEQ, EFBIG, ENOMEM or the error from reading the file. `why`
- * then has the cause without the file's name, such as "line 2 is not UTF-8 (byte 0xFC): save the
- * file as UTF-8". `why` never quotes the input.
+ * The result is a C string without embedded NULs. Free it with base_typed_free() or free(). On
+ * failure the result is NULL, and errno is EILSEQ, EFBIG, ENOMEM or the error from reading the
+ * file. The parameter `why` then has the cause without the file's name, such as "line 2 is not
+ * UTF-8 (byte 0xFC): save the file as UTF-8". `why` never quotes the input.
  */
 #ifndef HOLDFAST_PROTO_BASE_TYPED_H
 #define HOLDFAST_PROTO_BASE_TYPED_H
@@ -20,18 +22,18 @@
 
 enum { BASE_TYPED_WHY = 160 };
 
-/* Reads a file whose converted text has at most `max` bytes. The text's length is stored in *n,
- * unless n is NULL. The call blocks. */
+/* Reads a file, and returns its normalised text. Fails if that text is longer than `max` bytes. The
+ * text's length is stored in *n, unless n is NULL. The call blocks. */
 char *base_typed_read(const char *path, size_t max, size_t *n, char why[BASE_TYPED_WHY]);
 /* Works like base_typed_read, but keeps bytes that are not valid UTF-8. Use it for formats whose
  * comments may be in any encoding. */
 char *base_typed_read_loose(const char *path, size_t max, size_t *n, char why[BASE_TYPED_WHY]);
-/* Converts text that comes from a command line or from JSON. UTF-16 is refused here, because a
+/* Normalises text that comes from a command line or from JSON. UTF-16 is refused here, because a
  * shell would have dropped its zero bytes. */
 char *base_typed_value(const char *bytes, size_t size, size_t *n, char why[BASE_TYPED_WHY]);
 
-/* Reads a key or a token from a file. Returns the file's first word without surrounding quotes. The
- * result may be empty. */
+/* Reads a secret key or a token from a file. Returns the file's first word without surrounding
+ * quotes. The result may be empty. */
 char *base_typed_key_file(const char *path, size_t max, char why[BASE_TYPED_WHY]);
 /* Extracts a secret key or a token from a string, such as an environment variable. Returns the
  * first non-blank line, without surrounding whitespace and quotes. A NULL value counts as empty. */
