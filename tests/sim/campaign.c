@@ -260,7 +260,7 @@ bool campaign_parse_seeds(const char *text, uint64_t *first, uint64_t *seeds)
 /* ---- mutants ---- */
 
 struct trial {
-    _Atomic uint64_t tried;
+    _Atomic uint64_t tried, seed;
     atomic_bool caught;
 };
 static struct trial *trials;
@@ -273,22 +273,32 @@ static void on_caught(int signal)
     _exit(0);
 }
 
-static void try_mutant(const struct campaign *c, unsigned seeds)
+static uint64_t seeds_before_hint(const struct campaign *c, const char *mutant)
 {
+    for (const struct campaign_hint *h = c->hints; h && h->mutant; h++)
+        if (strcmp(h->mutant, mutant) == 0 && h->seed >= c->first)
+            return h->seed - c->first;
+    return 0;
+}
+
+static void try_mutant(const struct campaign *c, const struct campaign_mutant *m)
+{
+    const uint64_t skipped = seeds_before_hint(c, m->name);
     static uint64_t figures[CAMPAIGN_FIGURES];
     struct trial *t = &trials[trying];
     int null = open("/dev/null", O_WRONLY | O_CLOEXEC);
     CHECK(null >= 0 && dup2(null, STDOUT_FILENO) >= 0 && dup2(null, STDERR_FILENO) >= 0);
     (void)signal(SIGABRT, on_caught);
     (void)signal(SIGSEGV, on_caught);
-    for (uint64_t i = 0; i < seeds && !t->caught; i++) {
+    for (uint64_t i = 0; i < m->seeds && !t->caught; i++) {
         t->tried++;
-        t->caught = c->run(c->first + i, figures);
+        t->seed = c->first + (skipped + i) % m->seeds;
+        t->caught = c->run(t->seed, figures);
     }
     _exit(0);
 }
 
-static pid_t begin_trial(const struct campaign *c, unsigned mutant, unsigned seeds,
+static pid_t begin_trial(const struct campaign *c, unsigned mutant, const struct campaign_mutant *m,
                          void (*choose)(unsigned))
 {
     (void)fflush(stdout);
@@ -297,7 +307,7 @@ static pid_t begin_trial(const struct campaign *c, unsigned mutant, unsigned see
     if (pid == 0) {
         trying = mutant;
         choose(mutant);
-        try_mutant(c, seeds);
+        try_mutant(c, m);
     }
     return pid;
 }
@@ -312,7 +322,7 @@ unsigned campaign_mutants(const struct campaign *c, const struct campaign_mutant
     while (next < n || alive > 0) {
         for (; next < n && alive < c->jobs; next++)
             if (mutants[next].seeds > 0) {
-                (void)begin_trial(c, next, mutants[next].seeds, choose);
+                (void)begin_trial(c, next, &mutants[next], choose);
                 alive++;
             }
         if (alive > 0 && waitpid(-1, NULL, 0) > 0)
@@ -322,9 +332,10 @@ unsigned campaign_mutants(const struct campaign *c, const struct campaign_mutant
         if (mutants[i].seeds == 0)
             continue;
         survived += !trials[i].caught;
-        (void)printf("%-24s %s after %" PRIu64 " of %u seeds\n", mutants[i].name,
+        (void)printf("%-24s %s after %" PRIu64 " of %u seeds, at seed %" PRIu64 "\n",
+                     mutants[i].name,
                      trials[i].caught ? "caught" : "SURVIVED", (uint64_t)trials[i].tried,
-                     mutants[i].seeds);
+                     mutants[i].seeds, (uint64_t)trials[i].seed);
     }
     (void)printf("%s: %u mutants survived\n", c->program, survived);
     return survived;

@@ -14,6 +14,7 @@ struct command_program {
     const char *const *figures; /* names; NULL ends */
     const struct campaign_mutant *mutants;
     unsigned n_mutants;
+    const struct campaign_hint *hints;
     void (*choose)(unsigned mutant); /* from now on it is switched on */
     bool *trace;
 };
