@@ -18,11 +18,11 @@ count from the root of the tree. tests/lint/new_files.sh lists the new files.
 
 clang-tidy is slow. Without a PATH, it checks only the files whose code or
 NOLINT comments have changed since the last release. It checks a header through
-one file that includes it.
+one file that includes it, and its static analyzer follows fewer paths.
 
 options:
-  --tidy-all   let clang-tidy check the unchanged files too; the environment
-               variable HOLDFAST_TIDY_ALL=1 does the same
+  --tidy-all   let clang-tidy check the unchanged files too, and all at full
+               depth; the variable HOLDFAST_TIDY_ALL=1 does the same
   --format     first let clang-format rewrite the C files
   --build DIR  the build that tells clang-tidy the compiler's flags; default:
                the latest one under build/
@@ -144,8 +144,12 @@ includer_of() {
     done < <(grep -lF -e "#include \"$1\"" -e "#include \"${1##*/}\"" "${@:2}" /dev/null)
 }
 
-tidy=("${c[@]}")
-[ "$tidy_all" = 1 ] || mapfile -t tidy < <(changed_since_release "${c[@]}")
+tidy=("${c[@]}") depth=()
+if [ "$tidy_all" != 1 ]; then
+    mapfile -t tidy < <(changed_since_release "${c[@]}")
+    # The default is 225,000 steps for a function, which takes up to seven times as long.
+    depth=(--extra-arg={-Xclang,-analyzer-config,-Xclang,max-nodes=10000})
+fi
 
 # --- the linters: each takes files, and prints its findings --------------------------------------
 
@@ -187,7 +191,7 @@ need_build() {
 tidy_each() { # tidy_each OPTION FILE...
     [ $# -gt 1 ] || return 0
     printf '%s\0' "${@:2}" | sort -zu | xargs -0 -n 1 -P "$(nproc)" clang-tidy-$clang -p "$build/tidy" \
-        --quiet "$1" --warnings-as-errors='*' --extra-arg=-w 2>&1 |
+        --quiet "$1" --warnings-as-errors='*' --extra-arg=-w "${depth[@]}" 2>&1 |
         sed '/^[0-9]* warnings\? generated\.$/d'
 }
 
