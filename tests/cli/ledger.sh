@@ -132,6 +132,7 @@ does '"action": "price_import"' audit --group
 does '"drift_nanos": 0' status
 
 does '"service": 1' service make --name mailer --out "$place/mailer"
+run 2 'mailer exists: --out needs a new file' service make --name other --out "$place/mailer"
 does '"revoked": true' service revoke --service mailer --reason drill
 refuses NOT_FOUND service revoke --service nobody
 

@@ -8,6 +8,7 @@
 #include "proto/base/random.h"
 #include "proto/key.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -29,6 +30,8 @@ int ctl_new_token(struct ctl *c, const char *path, ctl_token_text *make, struct 
     text[PROTO_OPERATOR_TEXT_LEN + 1] = '\0';
     int rv = certs_store_write(dir, name, text, 0600, false, &why);
     explicit_bzero(text, sizeof text);
+    if (rv == -EEXIST) /* These commands have no --force. */
+        return ctl_fail(c, CTL_USAGE, "files", "%s exists: --out needs a new file", path);
     return rv ? ctl_fail(c, CTL_USAGE, "files", "%s", why.text) : CTL_OK;
 }
 
