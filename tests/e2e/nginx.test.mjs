@@ -11,7 +11,7 @@ import test, { after } from 'node:test';
 import OpenAI from 'openai';
 import { makeAuthority } from './lib/authority.mjs';
 import { Cluster } from './lib/cluster.mjs';
-import { WITH_DASHBOARD, launchBrowser, titled, visit } from './lib/dashboard.mjs';
+import { BROWSER, WITH_DASHBOARD, launchBrowser, titled, visit } from './lib/dashboard.mjs';
 import { acts, startFronts } from './lib/fronts.mjs';
 import { nginxCommand, skipWithoutNginx } from './lib/nginx.mjs';
 import { freePorts, root, temporary, trust } from './lib/place.mjs';
@@ -195,7 +195,7 @@ test('nginx_in_front', { skip: skipWithoutNginx }, async (t) => {
         await scim.gets(204, 'DELETE', `/Users/${id}`);
     });
 
-    await t.test('the_dashboard_works', { skip: !existsSync('/usr/bin/chromium') && 'chromium is not installed' }, async () => {
+    await t.test('the_dashboard_works', { skip: !existsSync(BROWSER) && 'chromium is not installed' }, async () => {
         const browser = await launchBrowser();
         t.after(() => browser.close());
         const page = await (await browser.newContext({ ignoreHTTPSErrors: true })).newPage();

@@ -6,12 +6,11 @@ import { randomBytes } from 'node:crypto';
 import { appendFileSync, copyFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
-import { chromium } from 'playwright-core';
 import { Webhook } from 'standardwebhooks';
 import { checkProof } from '../../edge/web/app/proof.js';
 import { sha256 as pagesSha256 } from '../../edge/web/app/sha256.js';
 import { Cluster } from './lib/cluster.mjs';
-import { LOOKS, WITH_DASHBOARD, assertAccessible, titled } from './lib/dashboard.mjs';
+import { LOOKS, WITH_DASHBOARD, assertAccessible, launchBrowser, titled } from './lib/dashboard.mjs';
 import { program } from './lib/place.mjs';
 import { Port, sha256, uuidText } from './lib/port.mjs';
 import { Program, run } from './lib/process.mjs';
@@ -249,7 +248,7 @@ test('F59_strangers_read_the_heads_and_the_courier_posts_each', async (t) => {
 });
 
 test('F59_the_page_checks_a_proof_without_a_session_and_without_WebCrypto', async (t) => {
-    const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: ['--disable-gpu', '--host-resolver-rules=MAP holdfast.test 127.0.0.1'] });
+    const browser = await launchBrowser('--host-resolver-rules=MAP holdfast.test 127.0.0.1');
     t.after(() => browser.close());
     const page = await browser.newPage();
     const look = async (name) => {

@@ -7,8 +7,9 @@
 //   const openai = cluster.openai(1, apiKey);
 //   await cluster.killNode(await cluster.leader());
 import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { isAbsolute, join } from 'node:path';
-import OpenAI from 'openai';
+import { fileURLToPath } from 'node:url';
 import { environment, files, programs } from './programs.mjs';
 import { program, temporary, trust } from './place.mjs';
 import { Program, run } from './process.mjs';
@@ -190,8 +191,9 @@ export class Cluster {
         return this.made.edges[n - 1];
     }
 
-    /** The official client, pointed at an edge. */
+    /** The official client, pointed at an edge. It is loaded only here, because most tests do not need it. */
     openai(n, apiKey, options = {}) {
+        const { OpenAI } = createRequire(import.meta.url)(fileURLToPath(import.meta.resolve('openai')));
         return new OpenAI({ baseURL: `${this.edgeUrl(n)}/v1`, apiKey, ...options });
     }
 

@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import axe from 'axe-core';
-import { chromium } from 'playwright-core';
 import { program, root } from './place.mjs';
 import { run } from './process.mjs';
 import { files } from './programs.mjs';
@@ -28,8 +27,11 @@ export async function companyCalls(cluster, count) {
     return stdout.trim().split('\n').map(Number);
 }
 
-export const launchBrowser = () => chromium.launch({
-    executablePath: '/usr/bin/chromium', args: ['--disable-gpu', '--disable-lcd-text', '--font-render-hinting=none'],
+/** Chromium without its windows and services, which takes half the CPU. */
+export const BROWSER = '/usr/bin/chromium-headless-shell';
+
+export const launchBrowser = async (...args) => (await import('playwright-core')).chromium.launch({
+    executablePath: BROWSER, args: ['--disable-gpu', '--disable-lcd-text', '--font-render-hinting=none', ...args],
 });
 
 export const titled = (page, name) => page.getByRole('heading', { level: 1, name, exact: true }).waitFor();
