@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Defines the commands, query rows and ledger rules for batch jobs (F72). A *batch* is a set of
- * requests that an LLM provider processes in the background. A *line* is one of these requests.
+ * requests that an LLM provider processes in the background. A *line* is one of these requests. A
+ * batch has two identifiers: the ledger assigns its *number*, and the provider assigns its *id*.
  * Amounts are nano-dollars.
  *
  * An *edge* (a gateway process) reserves the money for the whole batch as one *hold*. The ledger
@@ -28,7 +29,7 @@
  *      Send it only if it will be answered or aborted within batch_open.create_us after step 2.
  *      For OpenAI, set metadata[PROTO_BATCH_METADATA] to the hold's UUID, replacing any value from
  *      the client, and leave out output_expires_after. Anthropic has no metadata, so the poller
- *      recognises the batch by its fingerprint `marks` (see proto_batch_mark).
+ *      recognises the batch by its fingerprint `marks`: a hash of the custom_id of all lines.
  *   4. If the provider answers with an id, repeat batch_note until the ledger answers. If the
  *      ledger's answer is HOLD_CLOSED, cancel the batch at the provider, and fail the call. If the
  *      provider has certainly created nothing (no connection, or a 4xx), send `release`. Otherwise
@@ -41,16 +42,18 @@
  * In this header, "key" means an API key. A *personal* key belongs to one member of the org, and a
  * *shared* key belongs to no member.
  *
- * A key *owns* the batches that it has created. A personal key also owns the batches of its
- * member's other personal keys. A batch that a personal key has created is *closed* (hidden) to all
- * keys that do not own the batch. A key that lists batches sees only those that it owns. If the org
- * has set `shared_list`, the key sees every batch that is not closed to it. Below
- * PROTO_LEVEL_OWN_BATCHES, every key sees all batches of its org.
+ * A key *owns* the batches that it has created. All personal keys of one member own each other's
+ * batches. A batch that a personal key has created is *closed* (hidden) to all keys that do not own
+ * the batch.
  *
- * A user who creates or rotates somebody else's personal key is the *maker* of the key's new
- * secret, and may still know that secret. The maker has *left* if they are no longer an active
- * admin or owner. From then on, a request with that secret cannot access any batch that a personal
- * key has created, not even the key's own batches.
+ * The org's setting `shared_list` decides which batches a key can list. If the setting is off, the
+ * key lists the batches that it owns. If the setting is on, the key also lists the batches of all
+ * shared keys. Below PROTO_LEVEL_OWN_BATCHES, every key sees all batches of its org.
+ *
+ * An admin who creates or rotates somebody else's personal key sees the key's new secret. That
+ * admin is the secret's *maker*. When the maker is no longer an active admin or owner of the org,
+ * the maker has *left*, but may still know the secret. So the secret then loses access to all
+ * batches that personal keys have created, including the batches of the key itself.
  *
  * ---- The poller ----
  *   1. Send the query `batches_due`, and lease one of its batches with batch_take. The lease only
@@ -87,8 +90,8 @@
 #define PROTO_BATCH_STORED INT64_C(10737418240)
 
 enum {
-    /* This is the default of max_requests: how many free-of-charge requests to providers an API key
-     * may cause per minute. */
+    /* Some requests to a provider are free of charge, such as deleting a batch. The org's setting
+     * max_requests limits how many of them an API key may cause per minute. This is its default. */
     PROTO_BATCH_REQUESTS = 300,
     PROTO_BATCH_REQUESTS_MAX = 1000000,
     /* All API keys of an org together may cause PROTO_BATCH_ORG_TIMES * max_requests free-of-charge
@@ -102,7 +105,8 @@ enum {
     PROTO_BATCH_GROUPS_BYTES = 32 * 1024,
     PROTO_BATCH_DUE_ROWS = 64,
     /* A batch_row lists at most this many price tiers (input sizes above which another price
-     * applies). A model in the price catalogue has at most equally many price points (price.h). */
+     * applies). The same maximum applies to the number of prices that one model has in the price
+     * catalogue (price.h). */
     PROTO_MAX_tier = 64,
 };
 
@@ -135,7 +139,7 @@ uint64_t proto_batch_mark(struct proto_str custom_id);
  *   provider    is the provider's name in the edges' configuration.
  *   api         names the API of the lines, such as "chat".
  *   model       is only for display.
- *   file        is free text for the creating edge, which stores a hash of the request there.
+ *   file        is opaque to the ledger. The edge stores a hash of the client's request in it.
  *   factor_ppm  multiplies the prices, in millionths, as in the command `settle`.
  *   lines       is the number of requests in the batch.
  *   create_us   is how long the edge may take to create the batch at the provider.
@@ -228,8 +232,9 @@ PROTO_DECLARE(batch_find)
  *   reserved without a model (by a direct client of the ledger). Then `priced` is 0, and the
  *   formula uses `answered` in place of `unread`.
  *
- * If `unread` in this formula is above 0, the result is flagged ESTIMATED. The charge has by_option
- * set if any group was priced by the catalogue's row for its `option`, such as "priority".
+ * If `unread` in this formula is above 0, the result is flagged ESTIMATED. The price catalogue may
+ * have separate prices for a group's `option`, such as "priority". If any group was charged at such
+ * prices, the result has by_option set.
  *
  * The ledger checks, in this order:
  *   MALFORMED          no hold; unread above answered; groups cannot be decoded; a group has units,
@@ -286,9 +291,11 @@ PROTO_DECLARE(batch_store)
  *
  * Each shared key has an allowance of max_requests requests, which refills in one minute. All
  * personal keys of one member share one such allowance. The whole org also has an allowance, which
- * is PROTO_BATCH_ORG_TIMES times as large. If `requests` exceeds the size of an allowance, the
- * command passes only while that allowance is completely unused, and all its requests are counted.
- * The ledger checks, in this order:
+ * is PROTO_BATCH_ORG_TIMES times as large.
+ *
+ * `requests` says how many requests the edge will make. If that is more than a full allowance, the
+ * command succeeds only while the allowance is completely unused. All the requests are still
+ * counted. The ledger checks, in this order:
  *   MALFORMED          `requests` is 0
  *   KEY_...            the API key is refused, as for the command `reserve`
  *   NOT_FOUND          the batch is closed (hidden) to the key
@@ -324,11 +331,10 @@ PROTO_DECLARE(batch_set)
  * From PROTO_LEVEL_OWN_BATCHES on, users with the role member or viewer see `id`, `file` and
  * `marks` only for their own batches.
  *
- * Older edges (feature level 7) let a client delete a batch's results if this query returns
- * NOT_FOUND. But the query also returns NOT_FOUND if `of` names an existing batch that the key may
- * not list. If that batch is closed to the key or has not ended, its results must not be deleted.
- * The ledger then marks the NOT_FOUND by setting `next` to 1. For an older edge, reshape.c turns
- * the marked answer into FORBIDDEN.
+ * If `of` names an existing batch that the key may not list, the answer is NOT_FOUND. But older
+ * edges (feature level 7) take NOT_FOUND as permission to delete the batch's results. That must not
+ * happen if the batch is closed to the key or has not ended. In these two cases the ledger sets the
+ * answer's `next` to 1, and reshape.c then sends an older edge FORBIDDEN instead.
  *
  * The query `batches_due` returns up to PROTO_BATCH_DUE_ROWS batches of all orgs that are due for a
  * poll, the most overdue first. Ties are ordered by the numeric ids of org and batch. If `name` is
@@ -344,9 +350,11 @@ PROTO_DECLARE(tier)
  *   due_us        is the time of the next poll, or 0 if there is none.
  *   cancel        is set for an unfinished batch whose org is paused or deleted, or whose key is
  *                 revoked.
- *   member        is the member who may use the signed ids that clients get for this batch. It is 0
- *                 if the whole org may use them (see `personal` in batch_open).
- *   gone, object  come from batch_keep. Only an API key gets the object.
+ *   member        is the only member of the org who may use the batch id and file ids that edges
+ *                 sign and give to clients. It is 0 if the whole org may use these ids.
+ *   gone          says that the provider has deleted the batch.
+ *   object        is the provider's description of the finished batch, as batch_keep has cached it.
+ *                 The field is filled only if an API key sends the query.
  * Only a service, such as the poller, gets the following fields, and only for an unfinished batch:
  *   price         names the hold's row in the price catalogue, or is empty if there is none.
  *   tiers         lists the input sizes (`above`) at which that row's prices change. The sizes are

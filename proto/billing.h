@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Defines the commands and query rows with which orgs buy credit through Stripe (F41, F42). A
  * *payment* adds money to an org's balance. *Auto-topup* starts a payment with a saved card when
- * the balance is low. A *plan* is a named set of a fee and rate limits, which an org can buy or be
- * given. The ledger's rules are in ledger/core/payment.h, topup.h and plan.h. Amounts are
- * nano-dollars.
+ * the balance is low. A *plan* is a pricing tier: it sets an org's fee and rate limits. An org buys
+ * a plan, or is given one. The ledger's rules are in ledger/core/payment.h, topup.h and plan.h.
+ * Amounts are nano-dollars.
  *
- * Each payment has one record in the ledger, and one PaymentIntent (*intent*) at Stripe. Stripe
- * lets an intent succeed at most once. A *session* is a Stripe Checkout session: the web page on
- * which a user pays.
+ * Each payment has one record in the ledger, and one PaymentIntent (*intent*) at Stripe. To
+ * *confirm* an intent is to ask Stripe to charge the card. Stripe lets an intent succeed at most
+ * once. A *session* is a Stripe Checkout session: the web page on which a user pays.
  *
  * An edge (a gateway process) with the permission `billing` processes a payment in one or more
  * attempts. In each attempt, called a *try*, the edge takes these steps:
@@ -17,9 +17,10 @@
  *   2. Read the payment's row with the query `payments`. Act only on this row, because a row that
  *      was read before the try may be stale.
  *   3. Read the payment's state from Stripe, and act on it.
- *   4. For each new Stripe id, send payment_report with the outcome `noted`. Then read the row
- *      again, because the ledger keeps only the first session and intent that were reported.
- *   5. Send payment_report with any other outcome, which ends the try.
+ *   4. For each new Stripe id, send payment_report with the outcome `noted`, which only stores
+ *      the id. Then read the row again, because the ledger keeps only the first session and intent
+ *      that were reported.
+ *   5. End the try: send payment_report with an outcome other than `noted`, such as `paid`.
  *
  * Report each Stripe id to the ledger before anything depends on it. Report a session before a
  * browser gets its URL. Report an intent before confirming it, and before reading its refunds. The
@@ -67,7 +68,7 @@ static inline bool proto_payable(int64_t amount)
 #define PROTO_FINDINGS(X)                                                                          \
     X(1, noted) X(2, waiting) X(3, paid) X(4, declined) X(5, rejected) X(6, cancelled)
 /* These are the states of auto-topup. The ledger stores only `off`, `on`, `failed` and `halted`.
- * While a payment is unfinished, it reports `on` as `pending`, `retrying` or `capped`.
+ * While a payment is unfinished, queries show `pending`, `retrying` or `capped` instead of `on`.
  *   failed    A payment has failed. Auto-topup resumes when an owner pays manually or sends
  *             topup_set.
  *   halted    Money was refunded or disputed. Auto-topup resumes when an owner sends topup_set.
@@ -93,8 +94,8 @@ const char *proto_payment_state_name(unsigned number);
 const char *proto_topup_state_name(unsigned number);
 
 /* ---- payments ---- */
-/* payment_start begins a payment through Stripe Checkout, and returns the payment's id. The first
- * try starts at once, and belongs to the edge that sent the command.
+/* payment_start begins a payment through Stripe Checkout, and returns the payment's id. The command
+ * also starts the first try, which the sending edge must carry out.
  *   cluster    is the UUID of the edge's cluster. A cluster that was restored from a backup has a
  *              new UUID, and makes no payments until the operator sends outbox_resume.
  *   save_card  keeps the card for auto-topup.
@@ -105,9 +106,9 @@ const char *proto_topup_state_name(unsigned number);
     F(BOOL, save_card, 0)                                                                          \
     F(STR, plan, PROTO_NAME_MAX)
 PROTO_DECLARE(payment_start)
-/* payment_try starts a try at a payment that is due. No other edge can take the payment during that
- * try. In this command and in payment_report, the org in the command's header (head.org) must be
- * the payment's org. */
+/* payment_try starts a try (an attempt to process a payment) once that try is due. No other edge
+ * can take the payment during that try. In this command and in payment_report, the org in the
+ * command's header (head.org) must be the payment's org. */
 #define PROTO_FIELDS_payment_try(F)                                                                \
     F(UUID, cluster, 0)                                                                            \
     F(U32, payment, 0)
@@ -117,7 +118,7 @@ PROTO_DECLARE(payment_try)
  * or are empty. `note` is a text for the org's users, such as Stripe's message for a declined card.
  *
  * If the outcome is `paid`, then `amount` and `currency` are those of the intent. The currency is
- * spelled as at Stripe ("usd"). `taken_back` is the total of pending and successful refunds, and of
+ * spelled as at Stripe ("usd"). `taken_back` is the sum of pending refunds, successful refunds, and
  * funds withdrawn for disputes. `card_saved` says that the card is now the Stripe customer's
  * default.
  *
@@ -221,10 +222,11 @@ PROTO_DECLARE(topup_off)
 PROTO_DECLARE(topup_row)
 
 /* ---- plans ---- */
-/* These fields define a plan. As in org_create, fee_ppm is the platform's fee in millionths of a
- * call's cost, and the three max_* fields are the org's rate limits. A payment of at least
- * `prepayment` buys the plan for `days` days; if both fields are 0, the plan is not for sale. An
- * org that signs up gets the default plan (is_default), and that plan's sign_up_credit. */
+/* These fields define a plan. As in the command org_create, fee_ppm is the platform's fee in
+ * millionths of a call's cost, and the three max_* fields are the org's rate limits. A payment of
+ * at least `prepayment` buys the plan for `days` days; if `prepayment` and `days` are both 0, the
+ * plan is not for sale. An org that signs up gets the default plan (is_default), and that plan's
+ * sign_up_credit. */
 #define PROTO_PLAN_FIELDS(F)                                                                       \
     F(STR, name, PROTO_NAME_MAX)                                                                   \
     F(U32, fee_ppm, 0)                                                                             \
@@ -261,7 +263,8 @@ PROTO_DECLARE(plan_row)
  *   plan             is empty if the org has no plan.
  *   plan_until_us    is 0 if the plan does not expire.
  *   card             says that a card is saved.
- *   topup, retry_us  are auto-topup's state and the time of its next charge, as in topup_row.
+ *   topup            is the state of auto-topup (enum proto_topup_state).
+ *   retry_us         is when auto-topup charges the card next, or 0 if no charge is planned.
  *   topped_up        is the total of automatic payments in the month that ends at month_until_us.
  *   note             explains the last decline or failure, while `topup` is retrying or failed.
  *   payments         counts the org's payments. */

@@ -7,7 +7,7 @@
  * A *part* is a function that makes one check, and returns true when it is done. To query the
  * ledger, a part returns advice_ask(). To send a command, it fills in task->command, sets `on_row`
  * to NULL, and returns false. In both cases the part is called again afterwards, with the ledger's
- * result code in `code`.
+ * result code in `code`. `task`, `on_row` and `code` are fields of struct admin_advice.
  *
  * The *usage store* is the ledger's database of past calls. A *dimension* (PROTO_BY_*) is an
  * attribute of a call, such as its customer or model. A *name* is a value of a dimension, such as
@@ -69,27 +69,30 @@ struct admin_advice {
     bool silent;       /* The ledger has failed to answer, so nothing more is sent. */
     bool count_spent;
 
-    /* This is the budget that the command is about. Its id, budget.budget, is 0 until the row has
-     * been read from the ledger. */
+    /* This is the budget that the command is about. The budget's id, budget.budget, is 0 until the
+     * budget has been read from the ledger. */
     struct proto_budget_row budget;
 
-    /* At least one of the alert channels that the operation is about is an e-mail channel. */
+    /* `about_mail` is true if the operation concerns an alert channel (a destination for alerts)
+     * that uses e-mail. */
     bool about_mail;
 
-    /* `same_name` counts the records (such as teams) that have the name which the command has just
-     * given to a record of that kind. */
+    /* `same_name` detects duplicate names. For example, if the command has named a team "sales",
+     * `same_name` counts the teams that are called "sales". */
     unsigned same_name;
     /* `sibling` is the id of an existing budget that limits the same calls as the new budget, or 0
      * if there is none. */
     uint32_t sibling;
 
-    /* The next fields belong to advice_budget.c and advice_member.c. */
+    /* ---- state of advice_budget.c and advice_member.c ---- */
     /* Bit i is set if the budget's model pattern i matches no model in the price catalogue. */
     uint32_t unmatched;
+    /* `replacing` counts the members' own budgets that replace the org's default budget for
+     * members. `stopped` counts a member's API keys or tokens that have stopped working. */
     unsigned replacing, stopped;
-    uint8_t stop;
+    uint8_t stop; /* `stop` says why the member's API keys have stopped (enum proto_key_stop). */
 
-    /* The next fields belong to advice_names.c. */
+    /* ---- state of advice_names.c ---- */
     struct base_buf subjects; /* This array has a struct advice_subject for each name to check. */
     /* names[d] holds the names that calls have used in the dimension d. names[0] holds the models
      * of the price catalogue. */
@@ -99,7 +102,7 @@ struct admin_advice {
 
     struct advice_risk *risk; /* advice_risk.c keeps its state here. */
 
-    /* The next fields belong to advice_spent.c. */
+    /* ---- state of advice_spent.c ---- */
     struct advice_spender *spenders; /* This array has room for ADMIN_COUNTED_MAX entries. */
     uint32_t n_spenders, n_sent, spelling;
     int64_t since_us; /* The budget's current window began at this time. */
@@ -136,15 +139,15 @@ static inline bool advice_is_star(struct proto_str name)
 #define ADVICE_STR(s) (int)(s).n, (s).n > 0 ? (s).p : ""
 
 /* ---- the parts ---- */
-/* Warns if nothing delivers alerts or invitations. */
+/* Warns if alerts or invitations are not being delivered. */
 bool advice_delivery(struct admin_advice *a);
 /* Reads the names that calls have used, and the models of the price catalogue, into a->names. */
 bool advice_read_names(struct admin_advice *a);
-/* Looks up each name of a->subjects in a->names. Adds notices about names that are unused, or that
- * calls spell differently. */
+/* Looks up each name of a->subjects in a->names. Adds a notice if no call has used the name, or if
+ * calls use another spelling, such as "acme" for "Acme". */
 bool advice_tell_names(struct admin_advice *a);
-/* Reports how much was spent in a budget's current window before the budget was created. With
- * --count-spent, the amount is also counted against the budget. */
+/* Reports how much was spent in a budget's current window (such as this month) before the budget
+ * was created. With --count-spent, the amount is also counted against the budget. */
 bool advice_spent(struct admin_advice *a);
 /* Warns if the command has given a record (such as a team) a duplicate name, or if a new budget
  * limits the same calls as an existing one. */

@@ -9,8 +9,8 @@
 #include "proto/admin/document.h"
 
 extern const struct admin_author admin_compare;
-/* These are the JSON fields of the comparison's total. Most of them also appear in each row that
- * describes the change for one team, API key or model. */
+/* This array lists the JSON fields that describe the change in total spend. The rows for individual
+ * teams, API keys and models have most of these fields, too. */
 extern const struct admin_field admin_compare_members[];
 bool admin_compare_complete(struct admin_reader *r, void *query);
 

@@ -5,15 +5,17 @@
  *
  * A week or a month is compared with the previous week or month. N days are compared with the N
  * days before them, at the same times of day. Any other period is compared with an equally long one
- * right before it. A period that is still running ends now, and is compared with the same part of
- * the previous period.
+ * right before it.
+ *
+ * If a period is not over yet, only its elapsed part is compared. For example, at noon on Tuesday
+ * both this week and the previous week are counted up to Tuesday noon.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_COMPARE_PERIOD_H
 #define HOLDFAST_PROTO_ADMIN_COMPARE_PERIOD_H
 
 #include "proto/zone.h"
 
-/* A period such as "7d" has at most this many days, hours or minutes. */
+/* This is the largest count allowed in the name of a period, such as the 7 in "7d". */
 enum { COMPARE_STEPS_MAX = 366 };
 
 struct compare_calendar {

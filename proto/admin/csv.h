@@ -4,8 +4,8 @@
  *
  * - The separator is a comma, a semicolon, a tab or "|". The parser tries each one, and the
  *   caller's callback `rate` gives a rating for how plausible the resulting rows are.
- * - A first line such as "sep=;" names the separator. That separator is used unless its rating is
- *   0.
+ * - A first line such as "sep=;" names the separator. That separator is used unless `rate`
+ *   returns 0 for it.
  * - White space around a cell is removed. Empty rows and Markdown's code fences are dropped.
  * - Line numbers are correct only if lines end with LF. admin_csv_file and the functions of typed.h
  *   return such text.
@@ -30,7 +30,7 @@ struct admin_csv_row {
 };
 
 struct admin_csv {
-    /* The caller sets the next four fields, and zeroes the others. */
+    /* The caller sets columns_max, rows_max, cell_max and sql_nulls, and zeroes the rest. */
     size_t columns_max; /* A row keeps at most this many cells. */
     size_t rows_max;    /* Reading stops after this many rows. 0 means no limit. */
     /* Each cell is cut to `cell_max` bytes, and its control characters become spaces, so that an

@@ -10,8 +10,9 @@
 enum { ADMIN_DELIVERY_TEXT = 320 };
 
 /* Returns a one-line warning that says what is wrong with the courier, or NULL if nothing is wrong.
- * `courier` is its state (enum proto_courier). If `for_operator` is set, the warning tells the
- * cluster's operator which setting to change. Otherwise it tells an org's user whom to ask. */
+ * `courier` is the courier's state (enum proto_courier). If `for_operator` is set, the warning
+ * tells the cluster's operator which setting to change. Otherwise it tells an org's user whom to
+ * ask. */
 const char *admin_delivery_text(unsigned courier, bool for_operator);
 /* Writes to `text` a one-line warning that invitations are not being mailed, and what to do.
  * `has_link` says that the user who made the request can see the invitations' links. Returns false,

@@ -26,10 +26,11 @@ struct admin_document {
     /* Error messages put `dashes` before the name of a request's field. It is "--" on the command
      * line, and "" otherwise. */
     const char *dashes;
-    /* The next fields describe the org. */
+    /* `name` is the org's name. `title` is its display name, or equals `name` if it has none. */
     const char *name, *title;
-    uint8_t billing_day;
-    int64_t created_us; /* The org was created at this time; 0 means unknown. */
+    uint8_t billing_day; /* The org's billing month begins on this day of the month. */
+    int64_t created_us;  /* The org was created at this time; 0 means unknown. */
+    /* `period` holds the org's time zone, and the period that the request asks for. */
     struct admin_period period;
 
     unsigned rows;
@@ -55,7 +56,7 @@ struct admin_author {
     yyjson_mut_val *(*table)(const struct admin_document *d, const struct admin_field **columns);
 };
 
-/* This stage of a task (task.h) starts building the document that the operation asks for. It stores
+/* A task calls this function to start building the document that its operation asks for. It stores
  * the struct admin_document in task->own. */
 admin_stage admin_document_begin;
 
@@ -64,8 +65,8 @@ admin_stage admin_document_begin;
 /* Fails the document's task with this code and message. Always returns false. */
 __attribute__((format(printf, 3, 4))) bool
 admin_document_fail(struct admin_document *d, enum proto_code code, const char *format, ...);
-/* Adds the field `period` to the object `to`. The field has the same form as in a usage report,
- * plus the period's first and last day. */
+/* Describes `span` in the field `period` of the JSON object `to`. The field has the same form as in
+ * a usage report, and also gives the first and the last day of `span`. */
 void admin_document_period(const struct admin_document *d, yyjson_mut_val *to,
                            struct proto_span span);
 /* Returns the string at a JSON pointer, or NULL if there is none. */

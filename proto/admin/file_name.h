@@ -11,8 +11,9 @@
 
 enum { ADMIN_DISPOSITION_MAX = 1024 };
 
-/* Holds the names of the org, team and API key that a query identifies by id. If the name of the
- * team or key is empty, the file name uses the numeric id instead. */
+/* A report's query selects an org, team or API key by id. This struct holds their names, for use in
+ * the file name. If the name of the team or key is empty, the file name uses the numeric id
+ * instead. */
 struct admin_file_names {
     struct proto_str org, team, key;
 };
@@ -20,9 +21,9 @@ struct admin_file_names {
 /* Writes the Content-Disposition header (RFC 6266) for an exported list. */
 void admin_file_disposition(const struct admin_export *e, const struct admin_file_names *names,
                             char value[ADMIN_DISPOSITION_MAX]);
-/* Writes the Content-Disposition header for the CSV form of a document (document.h). `subject`
- * describes the content, as in "invoice-2027-01". `whose` names an invoice's recipient, or is
- * NULL. */
+/* Writes the Content-Disposition header for the CSV form of a statement, an invoice or a similar
+ * document (document.h). `subject` describes the content, as in "invoice-2027-01". `whose` names an
+ * invoice's recipient, or is NULL. */
 void admin_file_of_document(const char *org, const char *subject, const char *whose,
                             char value[ADMIN_DISPOSITION_MAX]);
 

@@ -8,8 +8,8 @@
  * The JSON answer has these fields:
  *   rows     This array has an object for each person, with the fields line, email, role, team,
  *            verdict and why. `link` is the invitation's link, if the requesting user may see it.
- *            Before the commands are sent, the verdict is "invite", "skip" or "refuse". The
- *            ledger's result then changes each "invite" to "invited", "skip" or "refuse".
+ *            `verdict` first says what the import plans to do: "invite", "skip" or "refuse". When
+ *            the ledger has answered, each "invite" becomes "invited", "skip" or "refuse".
  *   columns  This object tells which columns of the file were read as email, role, team and status.
  *   counts   This object has the number of rows with each verdict.
  *   notice   This warning is present if no edge (gateway process) sends invitations by e-mail.

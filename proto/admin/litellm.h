@@ -4,9 +4,10 @@
  * `holdfastctl import litellm` both use them. They do no I/O.
  *
  * The parameter `row` describes the API key, team or customer that the settings are for, as the
- * ledger stores it now (proto/note.h). If the ledger has no such row yet, set only row->kind and
- * the id: row->subject for an API key or a team, and row->id for a customer. The resulting commands
- * point to the strings in the arguments, and do not copy them.
+ * ledger stores it now (proto/note.h). If the ledger has no such row yet, set only row->kind and an
+ * id. The id of an API key or a team goes in row->subject. The id of a customer goes in row->id.
+ *
+ * The resulting commands point to the strings in the arguments, and do not copy them.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_LITELLM_H
 #define HOLDFAST_PROTO_ADMIN_LITELLM_H
@@ -22,8 +23,8 @@
  * `nanos`, or stays unchanged if `nanos` is not positive. */
 struct admin_litellm_spend {
     int64_t nanos, since_us;
-    /* admin_litellm_budget() encodes the amount here, and its command points to these bytes. Keep
-     * them until the command is sent. */
+    /* admin_litellm_budget() encodes `nanos` here, and the command that it builds points to these
+     * bytes. Keep them until the command is sent. */
     uint8_t encoded[32];
 };
 
@@ -38,13 +39,13 @@ bool admin_litellm_matches(const char *entry, const char *name);
 /* Tells whether a JSON list of models has an entry that stands for all models. */
 bool admin_litellm_allows_all(yyjson_mut_val *list);
 
-/* Returns the values that identify the API key, team or customer of `row` in a budget or a rate
- * limit. */
+/* The *subject* of a budget or a rate limit says whom it applies to. Returns the subject for the
+ * API key, team or customer that `row` describes. */
 struct admin_subject admin_litellm_subject(const struct proto_note_row *row);
 /* Completes the command `put`, which creates or changes a budget for `row`. The caller must first
  * set the command's `budget`, `mode`, `limit` and `window`. Use the mode hard_block for LiteLLM's
- * max_budget, and alert_only for its soft_budget. An existing budget keeps all settings except its
- * limit and window. */
+ * max_budget, and alert_only for its soft_budget. An existing budget keeps all settings except
+ * `limit` (its amount) and `window` (how often it resets). */
 void admin_litellm_budget(const struct proto_note_row *row, struct admin_litellm_spend *spend,
                           struct proto_budget_put *put);
 /* Completes the command `put`, which sets the rate limits of `row`. The caller must first set the
@@ -52,8 +53,9 @@ void admin_litellm_budget(const struct proto_note_row *row, struct admin_litellm
  * `row` already has these rate limits. */
 bool admin_litellm_limit(const struct proto_note_row *row, unsigned level,
                          struct proto_limit_put *put);
-/* Returns the command that stores a *note* for `row`. A note keeps what LiteLLM knows about an API
- * key, team or customer: `id` is its id in LiteLLM, and `text` has further fields as JSON. */
+/* Returns the command that stores a *note* for `row`. A note is a ledger record with LiteLLM's data
+ * about an API key, team or customer. `id` is the id that LiteLLM uses, and `text` has further
+ * LiteLLM fields as JSON. */
 struct proto_note_put admin_litellm_note(const struct proto_note_row *row, struct proto_str id,
                                          struct proto_str text);
 

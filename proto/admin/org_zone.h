@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Reads an org's time zone from admin requests, and writes it into JSON answers. A zone that is a
- * fixed number of whole hours from UTC is sent to the ledger as `utc_offset`, which ledgers of
- * every feature level understand. Any other zone is sent as its name and a list of its UTC offsets
- * over time (proto/zone.h).
+ * fixed number of whole hours from UTC is sent to the ledger as `utc_offset`, which even the oldest
+ * ledger versions understand. Any other zone is sent as its name and a list of its UTC offsets over
+ * time (proto/zone.h).
  */
 #ifndef HOLDFAST_PROTO_ADMIN_ORG_ZONE_H
 #define HOLDFAST_PROTO_ADMIN_ORG_ZONE_H
@@ -12,8 +12,8 @@
 enum { ADMIN_ZONE_YEARS_BACK = 5, ADMIN_ZONE_TEXT = PROTO_ZONE_NAME_MAX + 1 };
 
 /* Reads the request's fields time_zone and utc_offset into `body`, the body of the ledger command.
- * The operations `org create` and `org set` use this function as their `complete` callback
- * (admin.h). */
+ * The operations `org create` and `org set` call this function after their fields have been parsed.
+ * Returns false if it refuses the request. */
 bool admin_zone_complete(struct admin_reader *r, void *body);
 
 /* Writes the zone's display name, such as "Europe/Amsterdam", "UTC+05:30" or "UTC". */

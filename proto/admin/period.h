@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Works out which period a report covers, in the time zone of the report's org, and describes the
- * period as text and as JSON. The reports are `usage`, which has totals, and `calls` and `facts`,
- * which list individual calls. They come from the *usage store*, the ledger's database of past
- * calls.
+ * period as text and as JSON. The report `usage` has totals. The reports `calls` and `facts` list
+ * individual calls. All three come from the *usage store*, the ledger's database of past calls.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_PERIOD_H
 #define HOLDFAST_PROTO_ADMIN_PERIOD_H
@@ -19,8 +18,9 @@ struct admin_period {
     /* `zoned` is false if the org's time zone is a fixed number of whole hours from UTC, and true
      * for any other zone. */
     bool zoned;
-    /* `plain_date` is true if the request has a date without a time, and the org's day does not
-     * begin at midnight UTC. Such a date means midnight UTC, which the user may not expect. */
+    /* A date without a time means midnight UTC, but the user may expect local midnight.
+     * `plain_date` is true if the request has such a date, and the org's day does not begin at
+     * midnight UTC. */
     bool plain_date;
     /* The request asks for this period. A start or end of 0 means unbounded. */
     struct proto_span asked;
@@ -42,11 +42,11 @@ static inline bool admin_is_report(const struct admin_operation *op)
     return op->query >= PROTO_QUERY_usage && op->query <= PROTO_QUERY_facts && !op->author;
 }
 
-/* Parses a month such as "2026-11" or "2026-3" into its start and end in local time. Returns false
- * if `v` is not a month. */
+/* Parses a month such as "2026-11" or "2026-3" into its start and end. Both are local times: the
+ * caller must still apply the time zone's UTC offset. Returns false if `v` is not a month. */
 bool admin_period_month(yyjson_mut_val *v, struct proto_span *month);
-/* Validates the request's fields `month`, `since` and `until`. The report operations use this
- * function as their `complete` callback (admin.h). */
+/* Validates the request's fields `month`, `since` and `until`. The report operations call this
+ * function after their fields have been parsed. Returns false if it refuses the request. */
 bool admin_period_complete(struct admin_reader *r, void *query);
 /* Initialises `p` from the org's row. If the request names a month, sets the bounds of `report` to
  * that month. Returns false if the org's time zone is invalid. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Handles people's e-mail addresses, names and sign-in links in admin requests. The ledger stores
- * addresses and names encrypted. The *vault key* (r->vault) is their encryption key.
+ * addresses and names encrypted. The *vault key* is their encryption key. The parameter `r` is the
+ * request's parser, and has the vault key in r->vault.
  *
  * The functions that return bool return false if they refuse the request. Their parameter `member`
  * names the request's JSON field that the error message should mention.
@@ -12,9 +13,10 @@
 
 /* Refuses the request if `r` has no vault key. */
 bool admin_needs_vault(struct admin_reader *r, const char *member);
-/* Sets *hex to the id of the e-mail address `typed`, in hexadecimal. The queries `members` and
- * `invites` search by this id instead of the address. If r->find is NULL (the request is only being
- * checked), the address is validated, and no id is computed. */
+/* Derives an id from the e-mail address `typed` and the vault key, and sets *hex to that id in
+ * hexadecimal. The queries `members` and `invites` search by this id instead of the address. If
+ * r->find is NULL (the request is only being checked), the address is validated, and no id is
+ * computed. */
 bool admin_address_id(struct admin_reader *r, const char *member, struct proto_str typed,
                       struct proto_str *hex);
 /* Replaces *name by its encrypted form, after trimming spaces. An empty name stays empty. */

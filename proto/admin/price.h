@@ -13,9 +13,11 @@ extern const struct admin_operation admin_price_operations[];
 
 void admin_price_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto_price *p);
 /* Writes the price `p` to `to`, as a row of the operation price/list. If a token limit of the model
- * is unknown, its field is left out, whereas admin_price_write() writes null. */
+ * is unknown, this function omits that limit's field. admin_price_write() writes null in that
+ * case. */
 void admin_price_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto_price *p);
-/* Formats a non-negative price as exact dollars per million units. Returns `text`. */
+/* Formats a non-negative price as exact dollars per million units (such as tokens). Returns
+ * `text`. */
 const char *admin_price_print(int64_t price, char text[ADMIN_PRICE_TEXT_MAX]);
 const char *admin_class_name(unsigned class);
 

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Builds the error message for a command or a query that the ledger has refused.
  *
- * Some error codes have several possible causes. The ledger cannot add the cause to a result,
- * because results are part of its hash chain. So the caller finds the cause with an extra query:
+ * Some error codes have several possible causes. The ledger cannot add the cause to a command's
+ * result, because that would change the hash of the ledger's history. So the caller finds the cause
+ * with an extra query:
  *   1. Call admin_cause_query() to learn which query to send.
  *   2. Send that query, and pass each row of its answer to admin_cause_row().
  *   3. Call admin_refusal() or admin_query_refusal() to get the message.
@@ -18,21 +19,25 @@
 struct admin_cause {
     /* The fields from `role` to `org` describe the sender of the refused request. They come from
      * the query `whoami`. */
+    /* `role` is the sender's role. `gives` is the highest role that the sender may assign to a
+     * user, or 0 for none. */
     uint8_t role, gives;
+    /* `rights` has the sender's permissions (enum proto_right). `member` is the sender's id as a
+     * member of the org, or 0 if the credential belongs to no member. */
     uint32_t rights, member;
     bool invitation; /* The sender's credential is an invitation link. */
     bool blocked;    /* The member who owns the credential is blocked. */
     struct proto_uuid org;
-    /* `stop` says why the credential has stopped working (enum proto_key_stop). It comes from the
-     * field `next` of the refused query's answer. */
+    /* `stop` says why the credential has stopped working (enum proto_key_stop). When the ledger
+     * refuses a query, it sends this reason in the answer's field `next`. */
     uint64_t stop;
     /* This is the dashboard's URL, or NULL if it is unknown. */
     const char *web_url;
     /* The remaining fields describe the org's budgets. Deleted budgets are left out. */
     uint32_t budgets;    /* `budgets` counts the budgets, except those of revoked API keys. */
     uint32_t of_revoked; /* `of_revoked` counts the budgets of revoked API keys. */
-    /* `of_subject` counts the other budgets that limit the same thing (such as the same team) as
-     * the budget in the refused command. */
+    /* If the refused command sets a budget, `of_subject` counts the other budgets for the same
+     * target, such as the same team. */
     uint32_t of_subject;
     uint32_t n_models;
     /* A budget can redirect (downgrade) calls to a cheaper model. `models` lists the cheaper models

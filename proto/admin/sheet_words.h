@@ -25,8 +25,9 @@ enum sheet_kind {
     SHEET_UNKNOWN,
 };
 
-/* An email column with a vague name, such as "Login", gets at least this rank (sheet_name.rank).
- * Such a column may hold something other than addresses. */
+/* If several columns could hold the e-mail address, the one with the lowest rank (sheet_name.rank)
+ * is used. A column with a vague name, such as "Login", may hold something else, so its rank is
+ * SHEET_RANK_VAGUE or higher. */
 enum { SHEET_RANK_VAGUE = 100 };
 
 struct sheet_name {

@@ -36,7 +36,7 @@ struct statement {
     /* The month's totals are read both before and after the usage store is queried, because calls
      * may be charged in between. `earlier` is the first reading, and `month` is the latest. */
     struct proto_month_row earlier;
-    struct proto_span added; /* The lines cover this period. */
+    struct proto_span added; /* The line items total the calls of this period. */
     /* `usage` is the whole org's spend in the month, according to the usage store. */
     int64_t usage;
     bool folded; /* The usage store had too many customer names, and has merged some of them. */
@@ -48,8 +48,9 @@ static inline struct statement_line *statement_lines(const struct admin_document
     return (void *)d->list.base;
 }
 /* When the usage store has no room for more distinct names, it merges further calls under the name
- * "(too many names)". Returns whether `line` holds these merged calls. Both the name and the model
- * must have that text, because a client could call a real customer "(too many names)". */
+ * "(too many names)". Returns whether `line` holds these merged calls. The function requires that
+ * text in both line->name and line->model, because a real customer could be named "(too many
+ * names)". */
 static inline bool statement_is_folded(const struct statement_line *line)
 {
     return strcmp(line->name, "(too many names)") == 0 && strcmp(line->model, line->name) == 0;

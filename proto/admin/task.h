@@ -30,8 +30,9 @@ enum {
     ADMIN_NO_ANSWER = PROTO_CODE_COUNT, /* This code means that the ledger did not answer. */
 };
 
-/* A step tells the caller what to do next. The last three steps only report progress, so the caller
- * may ignore them. The names in backquotes are fields of struct admin_task. */
+/* A step tells the caller what to do next. The steps READ, LISTING and ANSWERED only report
+ * progress, so the caller may ignore them. The names in backquotes are fields of struct
+ * admin_task. */
 enum admin_task_step {
     ADMIN_TASK_END,     /* The task has ended. It has failed if `error` is set. */
     ADMIN_TASK_QUERY,   /* Send `query` with a credential, then call admin_task_answer(). */
@@ -56,12 +57,12 @@ struct admin_task {
     admin_stage *then;
     const struct admin_noun *noun;
     const struct admin_operation *op;
-    /* `reader` parses the request. The caller sets its options and reader.doc, and puts the JSON
-     * request in reader.object. */
+    /* `reader` parses the request. The caller sets the reader's options and reader.doc, and puts
+     * the JSON request in reader.object. */
     struct admin_reader reader;
     yyjson_mut_val *out; /* The task writes its JSON answer into this object. */
     struct proto_uuid org;
-    /* The task builds its commands here. The caller sets the id of the first one. */
+    /* The task builds each ledger command in *command. The caller sets the first command's id. */
     struct proto_command *command;
     void (*new_id)(struct proto_uuid *id); /* This function makes the ids of further commands. */
     enum admin_format format;              /* Every format but JSON is written to `output`. */
@@ -85,8 +86,9 @@ struct admin_task {
     struct proto_query query;
     admin_on_result *on_result;
     struct base_buf output;
-    /* If takes_failures is set, the caller must pass the ledger's refusals and time-outs on to the
-     * task. Otherwise the caller reports them itself, and closes the task. */
+    /* `takes_failures` says who handles a refusal or a time-out of the ledger. If true, the caller
+     * must pass the failure to the task. If false, the caller reports the failure to the user, and
+     * closes the task. */
     bool takes_failures;
     uint64_t next;            /* This is the cursor of the next page, or 0 after the last page. */
     struct proto_query asked; /* This is the query that the request describes. */
@@ -108,8 +110,9 @@ struct admin_task {
      * runs after the last page. */
     bool by_page;
     struct proto_str encoded; /* These are the bytes of the row that `on_row` is given. */
-    /* Spaces around the names in a query's filter are normally removed. `keeps_spaces` prevents
-     * this. It is set if old calls were stored under a name with those spaces, such as " acme". */
+    /* Spaces around the names in a query's filter are normally removed. But old calls may be stored
+     * under a name with spaces, such as " acme". If the filter matches such calls, `keeps_spaces`
+     * is set, and the spaces stay. */
     bool keeps_spaces;
     struct admin_lookup lookup;
     /* These are the ids that were found for the request's names, in order. */
@@ -156,7 +159,8 @@ admin_stage admin_task_rows;
 /* Makes admin_task_next() return `step` to the caller. The stage `then` runs after that step. If
  * `then` is NULL, the task ends after the step. */
 void admin_task_yield(struct admin_task *t, enum admin_task_step step, admin_stage *then);
-/* Asks for a query about the task's org, and passes the rows of all pages to `on_row`. */
+/* Asks the task's caller to send `query` for the task's org. `on_row` gets every row of the answer.
+ * The stage `then` runs after the last page. */
 void admin_task_ask(struct admin_task *t, const struct proto_query *query, admin_on_row *on_row,
                     admin_stage *then);
 /* Asks the caller to send t->command. The task continues in `on_result`, which gets the ledger's

@@ -17,9 +17,9 @@
 #include "proto/types.h"
 
 /* Converts a word list to the stored form. `text` must be UTF-8 with LF line ends, as the functions
- * of typed.h return it. The caller frees the result. A text that needs no change is copied; any
- * other text is rewritten with one word on each line. Returns NULL if a word is too long or memory
- * runs out, and writes the reason to `why`. */
+ * of typed.h return it. The caller frees the result. If `text` is already in the stored form, the
+ * result is a copy. Otherwise the result has one word or phrase on each line. Returns NULL if a
+ * word is too long or memory runs out, and writes the reason to `why`. */
 char *admin_words_convert(const char *text, char why[BASE_TYPED_WHY]);
 /* Returns the number of words in a stored list. */
 uint32_t admin_words_count(struct proto_str list);

@@ -7,8 +7,8 @@
 
 #include "proto/args/args.h"
 
-/* This string names the git commit of the build. cmake/Commit.cmake defines it for the shipped
- * programs. In other programs it is NULL. */
+/* This string names the git commit of the build. cmake/Commit.cmake defines the string for the
+ * programs that are shipped in a release. In other programs args_commit is NULL. */
 extern const char args_commit[] __attribute__((weak));
 /* This is the date of the build's commit, such as "2026-11-22", or is empty if the date is unknown.
  * Like args_commit, it is NULL in programs that are not shipped. */

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Detects host names that resolve to a loopback address by accident. Debian's /etc/hosts gives a
- * machine's own name the address 127.0.1.1. A program that listens on that name is not reached from
- * other machines.
- * These functions ask the resolver, so they may block.
+ * machine's own name the address 127.0.1.1. A program that listens on that name cannot be reached
+ * from other machines. These functions ask the resolver, so they may block.
  */
 #ifndef HOLDFAST_PROTO_BASE_LOOPBACK_H
 #define HOLDFAST_PROTO_BASE_LOOPBACK_H
