@@ -11,25 +11,24 @@
 /* Behind /v1 a path is `front`. If `kinds` is not 0, an id of such a kind and `back` follow. */
 static const struct route {
     enum http_method method;
-    const char *front;
     unsigned kinds;
-    const char *back;
+    const char *front, *back;
     batch_step *step;
 } routes[] = {
-    {HTTP_METHOD_POST, "/files", 0, "", batch_upload},
-    {HTTP_METHOD_GET, "/files/", BATCH_FILES, "", batch_retrieve_file},
-    {HTTP_METHOD_GET, "/files/", BATCH_FILES, "/content", batch_download},
-    {HTTP_METHOD_DELETE, "/files/", BATCH_FILES, "", batch_delete},
-    {HTTP_METHOD_POST, "/batches", 0, "", batch_order},
-    {HTTP_METHOD_GET, "/batches", 0, "", batch_list},
-    {HTTP_METHOD_GET, "/batches/", BATCH_OPENAI, "", batch_retrieve},
-    {HTTP_METHOD_POST, "/batches/", BATCH_OPENAI, "/cancel", batch_cancel},
-    {HTTP_METHOD_POST, ANTHROPIC, 0, "", batch_upload},
-    {HTTP_METHOD_GET, ANTHROPIC, 0, "", batch_list},
-    {HTTP_METHOD_GET, ANTHROPIC "/", BATCH_ANTHROPIC, "", batch_retrieve},
-    {HTTP_METHOD_POST, ANTHROPIC "/", BATCH_ANTHROPIC, "/cancel", batch_cancel},
-    {HTTP_METHOD_GET, ANTHROPIC "/", BATCH_ANTHROPIC, "/results", batch_download},
-    {HTTP_METHOD_DELETE, ANTHROPIC "/", BATCH_ANTHROPIC, "", batch_delete},
+    {HTTP_METHOD_POST, 0, "/files", "", batch_upload},
+    {HTTP_METHOD_GET, BATCH_FILES, "/files/", "", batch_retrieve_file},
+    {HTTP_METHOD_GET, BATCH_FILES, "/files/", "/content", batch_download},
+    {HTTP_METHOD_DELETE, BATCH_FILES, "/files/", "", batch_delete},
+    {HTTP_METHOD_POST, 0, "/batches", "", batch_order},
+    {HTTP_METHOD_GET, 0, "/batches", "", batch_list},
+    {HTTP_METHOD_GET, BATCH_OPENAI, "/batches/", "", batch_retrieve},
+    {HTTP_METHOD_POST, BATCH_OPENAI, "/batches/", "/cancel", batch_cancel},
+    {HTTP_METHOD_POST, 0, ANTHROPIC, "", batch_upload},
+    {HTTP_METHOD_GET, 0, ANTHROPIC, "", batch_list},
+    {HTTP_METHOD_GET, BATCH_ANTHROPIC, ANTHROPIC "/", "", batch_retrieve},
+    {HTTP_METHOD_POST, BATCH_ANTHROPIC, ANTHROPIC "/", "/cancel", batch_cancel},
+    {HTTP_METHOD_GET, BATCH_ANTHROPIC, ANTHROPIC "/", "/results", batch_download},
+    {HTTP_METHOD_DELETE, BATCH_ANTHROPIC, ANTHROPIC "/", "", batch_delete},
 };
 
 /* Azure's clients have other beginnings. "": it has none of them. */

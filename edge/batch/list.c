@@ -5,8 +5,8 @@
  */
 #include "edge/batch/job.h"
 
-#include "edge/dialect/path.h"
 #include "edge/batch/poller/kept.h"
+#include "edge/dialect/path.h"
 #include "proto/http/request.h"
 
 #include <stdlib.h>

@@ -91,8 +91,6 @@ static uint8_t dimension_of(yyjson_mut_val *row)
 static void of_row(struct admin_advice *a, yyjson_mut_val *row)
 {
     const unsigned kind = a->op->query;
-    /* Those of a budget are patterns. */
-    yyjson_mut_val *models = kind == PROTO_QUERY_keys ? yyjson_mut_obj_get(row, "models") : NULL;
     if (admin_is_true(row, "deleted") || admin_is_true(row, "revoked"))
         return;
     if (kind == PROTO_QUERY_customers)
@@ -105,7 +103,9 @@ static void of_row(struct admin_advice *a, yyjson_mut_val *row)
         add(a, (struct advice_subject){row, admin_text_of(row, "selector"), dimension_of(row),
                                        kind == PROTO_QUERY_limits ? ADVICE_LIMIT : ADVICE_BUDGET,
                                        false});
-    JSON_EACH (model, models)
+    if (kind != PROTO_QUERY_keys) /* The models of a budget are patterns, not names. */
+        return;
+    JSON_EACH (model, yyjson_mut_obj_get(row, "models"))
         add(a, (struct advice_subject){row, admin_text(model), PROTO_BY_model, ADVICE_KEY, false});
 }
 

@@ -127,10 +127,10 @@ static void print_number(const struct paper *p, enum paper_cell cell, int64_t n,
 static const char *text_of(const struct paper *p, const struct paper_column *c, yyjson_mut_val *row,
                            char room[NUMBER_TEXT])
 {
-    yyjson_mut_val *v = yyjson_mut_obj_get(row, c->member);
-    struct proto_text t = proto_text_over(room, NUMBER_TEXT);
     if (!row)
         return c->title;
+    yyjson_mut_val *v = yyjson_mut_obj_get(row, c->member);
+    struct proto_text t = proto_text_over(room, NUMBER_TEXT);
     if (yyjson_mut_is_str(v))
         return yyjson_mut_get_len(v) == 0 && c->if_empty ? c->if_empty : yyjson_mut_get_str(v);
     if (yyjson_mut_is_int(v))

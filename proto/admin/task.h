@@ -104,12 +104,12 @@ struct admin_task {
     /* ---- Only the stages use these fields. ---- */
     enum admin_task_step step;
     admin_on_row *on_row;
-    uint32_t level; /* This is the cluster's feature level. */
-    unsigned code;  /* This is the code of the last answer, or ADMIN_NO_ANSWER. */
+    struct proto_str encoded; /* These are the bytes of the row that `on_row` is given. */
+    uint32_t level;           /* This is the cluster's feature level. */
+    unsigned code;            /* This is the code of the last answer, or ADMIN_NO_ANSWER. */
     /* If `by_page` is set, the next stage runs after one page of the query's answer. Otherwise it
      * runs after the last page. */
     bool by_page;
-    struct proto_str encoded; /* These are the bytes of the row that `on_row` is given. */
     /* Spaces around the names in a query's filter are normally removed. But old calls may be stored
      * under a name with spaces, such as " acme". If the filter matches such calls, `keeps_spaces`
      * is set, and the spaces stay. */

@@ -9,9 +9,9 @@
  */
 #include "edge/batch/answers.h"
 #include "edge/batch/intake.h"
-#include "edge/dialect/json.h"
 #include "edge/batch/poller/remote.h"
 #include "edge/batch/poller/results.h"
+#include "edge/dialect/json.h"
 #include "tests/fuzz/fuzz.h"
 #include "tests/unit/guard_rig.h"
 
