@@ -27,7 +27,7 @@ await importPrices(cluster, { flat: priced({ input_cost_per_request: dollars(PRI
 
 const tenant = await Tenant.create(cluster, 'acme', { deposit: '10000' });
 const key = await tenant.key('k');
-const load = new Load(cluster, [{ apiKey: key.api_key, clients: 4 }]);
+const load = new Load(cluster, [{ apiKey: key.api_key, clients: 4, restMs: 25 }]);
 after(() => load.stop());
 
 const members = async () => {

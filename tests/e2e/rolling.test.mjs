@@ -48,7 +48,7 @@ const balancer = { size: { edges: 2 }, edgeUrl: (n) => cluster.edgeUrl(n === dra
 async function underLoad(t, name, what) {
     const tenant = await Tenant.create(cluster, name, { deposit: '10000', args: ['--fee-ppm', '33333'] });
     const key = await tenant.key('k');
-    const load = new Load(balancer, [{ apiKey: key.api_key, clients: 4 }]);
+    const load = new Load(balancer, [{ apiKey: key.api_key, clients: 4, restMs: 25 }]);
     try {
         await load.servedMore(20);
         await what(load);

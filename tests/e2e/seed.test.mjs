@@ -20,7 +20,7 @@ const ledger = (command, n, ...args) => run(program('holdfast-ledger'),
 await importPrices(cluster, { flat: priced({ input_cost_per_request: dollars(PRICE) }) });
 const acme = await Tenant.create(cluster, 'acme', { deposit: '500' });
 const key = await acme.key('k');
-const load = new Load(cluster, [{ apiKey: key.api_key, clients: 4 }]);
+const load = new Load(cluster, [{ apiKey: key.api_key, clients: 4, restMs: 25 }]);
 after(() => load.stop());
 await load.servedMore(50);
 const lost = 1 + (await cluster.leader()) % 3; // a follower

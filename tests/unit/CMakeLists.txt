@@ -1,11 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
+# These programs, and those of ledger/core, link no function that starts a thread (see nm -u).
+# So the thread sanitizer leaves them out.
+set(one_thread admin args backup billed captured_edge certs chat_body checkpoint clock_guard
+    cluster_conf conf courier crowd data_dir dead_reader disk_space divergence drift edge_config
+    edge_errors estimate family forecast formats guard handover histogram http_memory http_parser
+    http_rules http_server intake journal load log long_texts members message money node node_config
+    outline prices profile progress pump redact refusal refusals scan sheet sse state_sweep stripe
+    targets typed usage usage_store usage_zones vote_store wire zone_data)
+
 # hf_unit_test(NOUN libs...): tests/unit/test_NOUN.c, run by ctest as unit.NOUN.
 function(hf_unit_test noun)
     add_executable(test_${noun} test_${noun}.c)
     target_link_libraries(test_${noun} PRIVATE ${ARGN} hf::cmocka)
     add_test(NAME unit.${noun} COMMAND test_${noun} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
     set_tests_properties(unit.${noun} PROPERTIES TIMEOUT 120)
-    if(NOT noun MATCHES "^core_") # ledger/core has one thread
+    if(NOT noun MATCHES "^core_" AND NOT noun IN_LIST one_thread)
         set_tests_properties(unit.${noun} PROPERTIES LABELS threaded)
         add_dependencies(threaded test_${noun})
     endif()

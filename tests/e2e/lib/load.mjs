@@ -11,23 +11,26 @@ const AFTER_REFUSAL_MS = 20; // a refused client does not spin
 
 export class Load {
     /**
-     * @param {{apiKey: string, clients: number, model?: string}[]} groups
-     * Clients alternate between the edges, and between whole answers and streams.
+     * @param {{apiKey: string, clients: number, model?: string, restMs?: number}[]} groups
+     * Clients alternate between the edges, and between whole answers and streams. With `restMs` they
+     * leave CPU to a long test that only needs steady traffic.
      */
     constructor(cluster, groups) {
         this.records = []; // {apiKey, started, ended, status, hold, cost, receipt, code, error}
         this.stopping = false;
         this.agent = new Agent({ keepAlive: true });
-        this.clients = groups.flatMap(({ apiKey, clients, model = 'flat' }) =>
-            Array.from({ length: clients }, (_, i) => this.#run(cluster, apiKey, model, i)));
+        this.clients = groups.flatMap(({ apiKey, clients, model = 'flat', restMs }) =>
+            Array.from({ length: clients }, (_, i) => this.#run(cluster, apiKey, model, restMs, i)));
     }
 
-    async #run(cluster, apiKey, model, number) {
+    async #run(cluster, apiKey, model, restMs, number) {
         for (let turn = number; !this.stopping; turn++) {
             const record = await this.#call(cluster.edgeUrl(1 + (turn % cluster.size.edges)), apiKey, model, turn);
             this.records.push(record);
             if (record.status !== 200) {
                 await pause(AFTER_REFUSAL_MS);
+            } else if (restMs) {
+                await pause(restMs);
             }
         }
     }
