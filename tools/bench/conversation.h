@@ -4,9 +4,10 @@
  * without its last N messages. Each request, or *turn*, adds the next of those messages. After the
  * last message, the conversation starts over.
  *
- * The content of each message begins with a *tag* of 12 letters. At first, all tags encode the
- * number of the connection. A message gets a random tag whenever a turn adds it, so the last
- * message of a request has never been sent before.
+ * The content of each message begins with a *tag* of 12 letters. The tags make the requests differ
+ * from each other. The messages that a conversation starts with are tagged with their connection's
+ * index. Each message that a turn adds gets a random tag, so the last message of a request has
+ * never been sent before.
  */
 #ifndef HOLDFAST_TOOLS_BENCH_CONVERSATION_H
 #define HOLDFAST_TOOLS_BENCH_CONVERSATION_H

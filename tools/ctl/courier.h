@@ -9,13 +9,13 @@
 
 #include "tools/ctl/ctl.h"
 
-/* Queries the ledger for the courier's state. Returns an all-zero row if the query fails. It never
- * sets an error in `c`. */
+/* Queries the ledger for the courier's state. If the query fails, all fields of the result are
+ * zero. The function never sets an error in `c`. */
 struct proto_courier_row ctl_courier_ask(struct ctl *c);
-/* Returns a message that says why alerts are not delivered and how to fix that. Returns NULL if the
- * courier serves all alert channels. It also returns NULL while the cluster's feature level
- * (proto/level.h) is below 4. Otherwise `holdfastctl status --strict` would fail on such an old
- * cluster, and block its upgrade. */
+/* Returns a message that says why some alert channels get no alerts, and how to fix that. Returns
+ * NULL if all channels get their alerts, or if the cluster's feature level is below 4. (The feature
+ * level is the version of the features that the cluster has enabled.) Those old clusters are exempt
+ * because a message makes `holdfastctl status --strict` fail, which would block their upgrade. */
 const char *ctl_courier_unwell(const struct ctl *c, const struct proto_courier_row *courier);
 /* Adds two fields to the command's output: `courier` is the courier's state, and
  * `channels_unserved` counts the alert channels that get no alerts. If some channels get no alerts

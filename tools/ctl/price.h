@@ -19,8 +19,9 @@ enum {
     PRICE_LABEL_MAX = 64,
     PRICE_URL_SHOWN = 256,
     PRICE_DOWNLOAD_MS = 120000,
-    /* `price update` keeps prices that were set by hand. A change counts as made by hand only if it
-     * alters at most this many rows. */
+    /* `price update` does not overwrite prices that the operator has set by hand. Prices from
+     * `price import --merge` count as set by hand only if the import changed at most this many
+     * rows. */
     PRICE_HAND_ROWS_MAX = 200,
     PRICE_USE_DAYS = 30,
     /* The user gets a notice if the built-in prices are older than this many days. */
@@ -54,11 +55,11 @@ int price_read_active(struct ctl *c, uint32_t *version, struct prices *out);
 /* Reads the rows of `version` into *out, which must be empty. The caller must close *out, even
  * after a failure. */
 int price_read_version(struct ctl *c, uint32_t version, struct prices *out);
-/* Sends the catalogue `p` to the ledger as a new version. This may take several commands, which the
- * ledger groups by their text `source`. So if two operators send the same `source` at once, their
- * rows could mix. If `unique` is true, a random tag is appended to `source` to prevent that.
- * Otherwise the rows are read back to detect it. After a failure, price_conflict() tells whether a
- * concurrent change was the cause. */
+/* Sends the catalogue `p` to the ledger as a new version. A large catalogue is sent in several
+ * parts, and the ledger joins the parts that have the same `source` text. So two concurrent uploads
+ * with the same `source` could get mixed. If `unique` is true, the function prevents mixing by
+ * appending a random tag to `source`. If `unique` is false, it detects mixing by reading the rows
+ * back. After a failure, price_conflict() tells whether a concurrent change was the cause. */
 int price_send(struct ctl *c, const struct prices *p, uint32_t version, const char *source,
                bool unique, struct ctl_reply *reply);
 bool price_conflict(const struct ctl *c);
@@ -137,10 +138,10 @@ void price_history_close(struct price_history *h);
 /* Returns the date of the built-in prices that the active version is based on. Returns NULL if the
  * active version is based on another catalogue. */
 const char *price_history_built_in(const struct price_history *h);
-/* Sets change->source for a manual edit. `source` is the user's own description of the edit. `price
- * update` keeps manually edited prices, and recognises them by their version's source. So if
- * `source` could be mistaken for a generated text (PRICE_BUILT_IN, PRICE_UPDATE or PRICE_ROLLBACK),
- * this function puts `verb` in front of it. */
+/* Copies `source`, the user's description of a manual price edit, to change->source. If the
+ * description looks like a source that holdfastctl generates (PRICE_BUILT_IN, PRICE_UPDATE or
+ * PRICE_ROLLBACK), the function puts the word `verb` in front. Without that word, `price update`
+ * would not recognise the edit as manual, and would overwrite its prices. */
 void price_name_by_hand(struct price_change *change, const char *verb, const char *source);
 /* Adds to *out the active rows whose prices were set by hand, with `price set` or with a `price
  * import --merge` that changed at most PRICE_HAND_ROWS_MAX rows. */

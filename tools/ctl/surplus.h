@@ -30,8 +30,8 @@ struct surplus_call {
     const char *name;
 };
 
-/* These are sums over several calls. `unpriced` counts the calls without a true price; the other
- * fields leave those calls out. */
+/* Holds the totals of several calls. `calls`, `paid` and `cost` cover only the calls whose true
+ * price is known. `unpriced` counts the remaining calls. */
 struct surplus_sum {
     int64_t calls, unpriced, paid, cost;
 };

@@ -2,8 +2,8 @@
  * Mocks the batch APIs of OpenAI and Anthropic, and OpenAI's file API for batches. A batch is a
  * list of requests, and each request is called a *line*. The mock answers a line as it would answer
  * the same request outside a batch. For example, mock_status=400 in a line's metadata makes that
- * line fail (see mock.h). A line costs half the usual price, and its entry in the mock's bill has
- * the field `batch`.
+ * line fail (see mock.h). A line costs half the usual price, and is marked with the field `batch`
+ * in the mock's record of what it has billed.
  *
  * By default, a batch completes as soon as it is created. A test can control batches with these
  * requests:

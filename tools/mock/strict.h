@@ -47,8 +47,8 @@ struct mock_refusal {
     const char *body;
 };
 
-/* Holds the rules of one API at one provider. Each of the three strings is a list of words
- * separated by spaces. */
+/* Describes which requests one API of a provider accepts. `members`, `beta_members` and `betas` are
+ * lists of words separated by spaces. */
 struct mock_rules {
     /* `members` lists the JSON fields that a request may have. */
     const char *members;

@@ -29,9 +29,9 @@ struct prices_edit {
 
 /* Inserts a copy of the row, or replaces the row that has the same name. */
 __attribute__((warn_unused_result)) int prices_put(struct prices *p, const struct proto_price *row);
-/* Applies the edit, and adds the model if it is new. Prices that the edit does not set stay as they
- * are, with one exception: a price that was computed from the model's other prices is computed
- * again. */
+/* Applies the edit, and adds the model if it is new. If the edit does not set a price that was
+ * derived from the model's other prices, that price is derived again. All remaining prices stay as
+ * they are. */
 __attribute__((warn_unused_result)) int prices_set(struct prices *p, const struct prices_edit *e);
 /* Gives `model` in the catalogue `p` the same prices as another model. `like` is the other model's
  * row in the catalogue `from`, which must not be `p`. The other model's @OPTION rows are copied

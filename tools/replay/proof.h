@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A *proof* shows that the charge for one call is recorded in the ledger (F59). About every hour,
- * the ledger publishes a *head*: a hash over a Merkle tree of all its decisions since the previous
- * head (proto/head.h). A proof has the data that is needed to recompute a head from the charge.
+ * the ledger publishes a *head*: a hash that covers, through a Merkle tree, everything that the
+ * ledger has recorded since the previous head (proto/head.h). A proof has the data that is needed
+ * to recompute a head from the charge.
  *
  * These functions print, parse and check proofs, without any I/O. docs/proofs.md has the format.
  * edge/web/app/proof.js is a second implementation of parsing and checking.
  *
- * The diagram shows how each hash is computed from the one before. A proof starts from the command
- * that ended the call, or from the call's hold (its reserved money) if that timed out. `to_entry`
- * is a Merkle path within the command's log entry, and `to_head` is a Merkle path within the head's
+ * The diagram shows how each hash is computed from the one before. In the upper branch, a command
+ * ended the call, and the proof starts from that command and its result. In the lower branch, the
+ * call's hold (its reserved money) timed out, and the proof starts from that hold. `to_entry` is a
+ * Merkle path within the command's log entry, and `to_head` is a Merkle path within the head's
  * tree. `chain` is the *chain hash*, the running hash over all log entries so far.
  *
  *   command, result --to_entry--> root of the entry --> chain --> leaf --.

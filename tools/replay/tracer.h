@@ -33,7 +33,7 @@ struct tracer {
     const struct proto_hash *saved;
     /* The tracer reports its findings in the fields from `state` to `mismatch`. */
     enum tracer_state state;
-    enum proto_event event; /* This is the call's latest event, or 0 if none was seen. */
+    enum proto_event event; /* This is what last happened to the call; 0 means nothing yet. */
     /* `index` is the log entry that decided the charge, or 0 while the charge is undecided. */
     uint64_t index;
     bool too_far; /* The proof would need more than PROOF_HEADS_MAX heads. */
@@ -48,8 +48,8 @@ struct tracer {
 };
 
 struct core_observer tracer_observer(struct tracer *t);
-/* If the log entry that was just applied has the command that decided the charge, this copies the
- * command and its result into the proof. Call it after applying each entry that contains commands.
+/* Call this after applying each log entry that contains commands. If one of those commands decided
+ * the watched call's charge, the function copies that command and its result into the proof.
  * `before` is the log's running hash (chain hash) before that entry. */
 void tracer_entry(struct tracer *t, struct core_machine *m, struct proto_str payload,
                   const struct core_outcome *out, const struct proto_hash *before);

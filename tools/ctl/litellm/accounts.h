@@ -23,8 +23,9 @@
  * nothing, because a call with any API key could name that customer or tag. */
 bool accounts_check(struct plan *p, const struct dump *d);
 /* Reports in the plan what the import does with the dump's rows. With --apply, it also makes those
- * changes in the ledger. `b` is the receiving organisation. The credentials of the imported API
- * keys are derived with `secret` (proto/foreign.h). Returns an enum ctl_exit. */
+ * changes in the ledger. `b` is the receiving organisation. `secret` is the HMAC secret that turns
+ * LiteLLM's hash of an API key into the credential that the ledger accepts for that key. Returns an
+ * enum ctl_exit. */
 int accounts_import(struct site *b, const struct dump *d, struct config *k,
                     const struct vault *secret);
 

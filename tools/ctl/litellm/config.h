@@ -25,7 +25,8 @@ enum {
     CONFIG_WEIGHT_MAX = 100,
 };
 
-/* A deployment is one entry of model_list in config.yaml. */
+/* A *deployment* is LiteLLM's term for one model at one provider. Each entry of model_list in
+ * config.yaml describes one deployment. */
 struct config_deployment {
     struct config_deployment *next;
     const char *group;  /* The group is the entry's model_name, which clients ask for. */
@@ -33,18 +34,18 @@ struct config_deployment {
     const char *model;  /* The model is the part after that prefix: "gpt-4o". */
     /* `provider` is the body of the deployment's [provider] section for edge.conf. */
     const char *provider;
-    /* `base_model` is the entry's setting of that name: the deployment costs as much as that model.
-     * If the entry sets prices itself, `own_price` names the catalogue row that stores them. Each
-     * of the two may be NULL. */
+    /* `base_model` names a model whose prices apply to this deployment. It is NULL if the
+     * deployment has no setting base_model. `own_price` names the catalogue row that stores the
+     * prices which config.yaml sets for this deployment. It is NULL if config.yaml sets none. */
     const char *base_model, *own_price;
     yyjson_mut_val *access_groups;
     int64_t order, weight, max_output;
     bool embeds;
 };
 
-/* A target is a model at a provider that serves the calls for the model name `group`. In edge.conf,
- * the first target of a group becomes a [route] section, and each further target becomes a [target]
- * section. */
+/* A *target* is a destination for calls: when a client asks for the model name `group`, the edge
+ * can send the call to `model` at `provider`. In edge.conf, the first target of a group becomes a
+ * [route] section, and each further target becomes a [target] section. */
 struct config_target {
     const char *group, *provider, *model;
     /* `price_model` is written to the target's section, and tells the edge which catalogue row to
@@ -97,8 +98,8 @@ bool config_is_name(const char *name);
 /* Reports in the plan that the settings still left in `object` are not imported. Returns true if
  * none of them is a restriction, or if the user has waived all those restrictions. */
 bool config_tell_rest(struct config *k, struct plan_subject about, yyjson_mut_val *object);
-/* Calls config_tell_rest for each section of global settings. Sets k->loosens if any of these calls
- * returns false. */
+/* Reports in the plan which global settings of config.yaml are not imported. Sets k->loosens if
+ * they include a restriction that the user has not waived. */
 void config_tell_settings(struct config *k);
 
 /* ---- provider.c ---- */
@@ -108,7 +109,8 @@ void config_tell_settings(struct config *k);
 const char *config_read_provider(struct config *k, struct config_deployment *d,
                                  yyjson_mut_val *params);
 /* Converts `row`, the name of a catalogue row, to the name that the deployment's provider uses for
- * that model. Returns NULL if the row belongs to another provider. */
+ * that model. For example, "azure/gpt-4o" gives "gpt-4o" for a deployment at Azure. Returns NULL if
+ * the row belongs to another provider. */
 const char *config_family_model(const struct config_deployment *d, const char *row);
 
 /* ---- deployment.c ---- */

@@ -20,8 +20,9 @@ struct edge_file {
     const char *before, *block, *after;
     /* This array names the sections outside the markers, such as "route gpt-4o". */
     yyjson_mut_val *sections;
-    /* `foreign_keys` is the setting of that name in the section [edge], or NULL if it is not set.
-     * It is the path of the file with the secret for imported API keys (proto/foreign.h). */
+    /* `foreign_keys` is the path of the file with the HMAC secret that the gateway needs to accept
+     * imported API keys. The path comes from the setting foreign_keys in the section [edge], and is
+     * NULL if that setting is missing. */
     const char *foreign_keys;
     bool needs_restart;
 };
@@ -31,8 +32,8 @@ int edge_file_read(struct edge_file *f, struct plan *p, const char *path);
  * that those sections use to its own file. With or without --apply, it reports these changes in the
  * plan. */
 int edge_file_put_config(struct edge_file *f, struct config *k, const char *sections);
-/* Reads into *out the secret that is used to derive the credentials of imported API keys
- * (proto/foreign.h). If no secret exists yet, it generates one, and saves it only with --apply. */
+/* Reads into *out the HMAC secret that turns LiteLLM's hash of an API key into a credential for the
+ * ledger. If no secret exists yet, the function generates one, and saves it only with --apply. */
 int edge_file_secret(struct edge_file *f, struct vault *out);
 
 #endif

@@ -27,9 +27,10 @@ bool models_are_all(yyjson_mut_val *list);
  * the list of the key's team or user, or NULL. The function also works if no config.yaml was
  * imported, so that k->targets is empty. */
 struct models models_resolve(struct config *k, yyjson_mut_val *own, yyjson_mut_val *other);
-/* Returns the models that a team's list allows. A wildcard such as "gpt-*" normally stays a
- * wildcard in the result. It is expanded to model names if it would also match a forbidden model's
- * name in the price catalogue. */
+/* Returns the models that a team's list allows. A wildcard such as "gpt-*" stays in the result if
+ * that is safe. It is unsafe if it matches the name under which the price catalogue lists a model
+ * that the team must not call. An unsafe wildcard is replaced by the names of the allowed
+ * models. */
 struct models models_resolve_team(struct config *k, yyjson_mut_val *list);
 
 #endif

@@ -18,8 +18,9 @@
 #include "tools/ctl/litellm/dump.h"
 #include "tools/ctl/litellm/plan.h"
 
-/* A subject can have at most this many per-model budgets. The ledger allows two more budgets for
- * each subject, which are reserved for LiteLLM's max_budget and soft_budget. */
+/* A subject can have at most this many per-model budgets. The ledger's maximum for one subject is
+ * higher by two, which leaves room for the subject's overall budgets (LiteLLM's max_budget and
+ * soft_budget). */
 enum { SUBJECT_MODEL_BUDGETS = 6 };
 
 /* A site describes the destination of the import: one organisation in the ledger. */
@@ -33,9 +34,9 @@ struct site {
     unsigned level;
     int64_t now_us;
     yyjson_mut_val *aliases; /* This object maps each alias in config.yaml to its model_name. */
-    /* `model_budgets` is a lookup table of the ledger's existing budgets that apply only to certain
-     * models. A lookup key is a string made of a budget's subject and its model names. The value is
-     * the array [budget id, spending limit, reset period]. */
+    /* `model_budgets` is a JSON object with a field for each per-model budget that the ledger
+     * already has. The field's name says whose budget it is, and which models the budget applies
+     * to. The field's value is the array [budget id, spending limit, reset period]. */
     yyjson_mut_val *model_budgets;
 };
 

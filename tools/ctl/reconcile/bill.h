@@ -30,9 +30,9 @@ enum {
     BILL_WHY_MAX = 900,
 };
 
-/* A series is a kind of export. The series listed before BILL_IDLE have an entry, called a bucket,
- * for every time interval, even one without usage. The series listed after BILL_IDLE have rows only
- * where there was usage. */
+/* A *series* is a kind of export. Exports of the first four series consist of *buckets*. A bucket
+ * reports one time interval, and is present even if that interval had no usage. Exports of the last
+ * three series have no buckets, and omit the intervals without usage. */
 enum bill_series {
     BILL_COMPLETIONS,
     BILL_EMBEDDINGS,
@@ -53,11 +53,12 @@ enum bill_answer { BILL_UNSAID, BILL_NO, BILL_YES };
 struct bill_row {
     int64_t time_us;
     const char *file;
-    /* `span` identifies the time interval that the row covers: it equals the field `place` of a
-     * struct bill_span (see below). It is 0 if the row has no such interval. */
+    /* `span` links the row to the time interval that it covers. That interval is the struct
+     * bill_span whose `place` equals `span`. If the row has no bill_span, `span` is 0. */
     size_t span;
-    /* `source` identifies the export that the row came from. If the export consists of buckets (see
-     * enum bill_series), `source` is the export's value of that enum. */
+    /* `source` tells rows of different exports apart. For the series BILL_COMPLETIONS to
+     * BILL_COSTS, `source` is simply the enum bill_series value. For other series, it also encodes
+     * the length of the row's time interval (JSON) or the file's hash (CSV). */
     uint64_t source;
     bool has_tokens, has_cost;
     int64_t cost;
@@ -166,8 +167,8 @@ bool bill_set_model(struct bill_row *row, struct proto_str name);
  * Returns PROTO_CLASS_COUNT for an unknown tier. */
 unsigned bill_class(const char *tier);
 /* Subtracts the special kinds of tokens, such as cached and audio, from the row's input and output
- * counts. Use it if the export includes those tokens in both places, so that no token is counted
- * twice. Returns false if a count becomes negative. */
+ * counts. Call it if the export's input and output counts include those special tokens, which would
+ * otherwise be counted twice. Returns false if a count becomes negative. */
 bool bill_take_parts(struct bill_row *row);
 
 /* ---- bill_json.c: OpenAI's and Anthropic's pages ---- */

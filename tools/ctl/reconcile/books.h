@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * `holdfastctl reconcile` compares an LLM provider's bill with the calls in the ledger, for each
- * UTC day and model (F57). If Holdfast has estimated calls too high, the command can refund the
- * excess to the organisations (orgs). Such a refund is a *rebate*. The *books* hold the figures of
- * one comparison. The steps run in this order:
+ * UTC day and model (F57). When a provider's response has no token counts, Holdfast charges an
+ * estimate. If the bill shows that the estimates were too high, the command can refund the excess
+ * to the organisations (orgs) that paid them. Such a refund is a *rebate*. The *books* hold the
+ * figures of one comparison. The steps run in this order:
  *
  *   books_open      books.c     adds the bill's figures
  *   books_read      calls.c     adds the calls of all orgs, and earlier rebates
@@ -29,8 +30,8 @@
 #include "tools/ctl/reconcile/bill.h"
 
 enum {
-    /* A day's rebates wait at least this many days from the start of that day. By then, the holds
-     * of all its calls have ended. */
+    /* The calls of a day can be refunded no earlier than this many days after that day began. By
+     * then, none of those calls still has money on hold. */
     BOOKS_READY_DAYS = 9,
     /* A call's charge can be corrected or adjusted for this many days after it ends. */
     BOOKS_LATE_DAYS = 7,
@@ -85,8 +86,9 @@ struct books_line {
     /* `forgiven` is the cost that orgs did not have to pay: it was written off, or an adjustment of
      * a call's charge refunded it. */
     int64_t forgiven;
-    /* `rest` estimates what the uncertain calls really cost. It is the price of the tokens that
-     * remain when `exact` is subtracted from `billed`. It is negative if the model has no price. */
+    /* `rest` estimates what the uncertain calls really cost. The estimate is the price of the
+     * tokens that the provider has billed beyond those of the exact calls (`billed` minus `exact`).
+     * `rest` is negative if the model has no price. */
     int64_t rest;
     /* `surplus` is the amount by which the uncertain calls were overcharged. `due` is the part of
      * `surplus` that is still to be refunded. */
@@ -108,9 +110,9 @@ struct books_day {
     bool provisional;
 };
 
-/* A share is the sum of the uncertain calls that have the same day, org, API key, customer,
- * provider and model. Each share is refunded with one rebate. The strings belong to the JSON
- * document `doc` of struct ctl. */
+/* A *share* is a group of calls that were charged by estimate (uncertain calls), and that have the
+ * same day, org, API key, customer, provider and model. Each share is refunded with one rebate. The
+ * strings belong to the JSON document `doc` of struct ctl. */
 struct books_share {
     struct books_day *day;
     struct books_line *line;

@@ -10,7 +10,8 @@
 
 /* Returns a number's decimal separator: '.' for "1,234.5", and ',' for "0,125". Returns 0 if the
  * text is ambiguous, as "12" and "1,234" are. Set `whole` if the number is known to be an integer.
- * The comma in "1,234" must then separate thousands, so the result is '.'. */
+ * With `whole`, the comma in "1,234" can only be a thousands separator, which implies that the
+ * decimal separator is '.'. */
 char cell_mark(struct proto_str text, bool whole);
 /* Converts a number to JSON's syntax: "$1,234.5" becomes "1234.5". It removes "$", "USD" and
  * thousands separators. `mark` is the decimal separator, or 0 if that is unknown. Returns false if

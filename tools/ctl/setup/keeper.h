@@ -44,10 +44,10 @@ void keeper_start(struct keeper *k, enum keeper_part part);
 /* Checks that the children are still running, after waiting briefly for a signal. Fails if a child
  * has exited, or if SIGTERM or SIGINT has arrived. */
 int keeper_watch(struct ctl *c, struct keeper *k);
-/* Restarts children that exit, until SIGTERM or SIGINT arrives. A child is not restarted if its
- * exit status reports a permanent error, and the function then fails. There is one exception: in a
- * cluster of several nodes the other child is useful alone, so the function keeps supervising
- * it. */
+/* Supervises the node and the edge until SIGTERM or SIGINT arrives. A child that exits is
+ * restarted, unless its exit status reports a permanent error. In a single-node installation, the
+ * function fails as soon as one child has a permanent error. In a cluster of several nodes, each
+ * child is useful alone, so the function fails only when no child is left to supervise. */
 int keeper_keep(struct ctl *c, struct keeper *k);
 /* Lets the edge finish its calls and exit, and then stops the node. It is safe to call this on a
  * zeroed keeper that was never opened. */

@@ -10,8 +10,9 @@
 #include "tools/ctl/setup/child.h"
 #include "tools/ctl/setup/place.h"
 
-/* Returns the user that runs the node and the edge. That is always the current user, unless
- * holdfastctl runs as root. */
+/* Returns the user that runs the node and the edge. If holdfastctl does not run as root, that is
+ * the current user. If it runs as root, that is the user "holdfast" for a system installation, and
+ * the owner of the data folder for any other installation. */
 struct child_user owner_of(const struct place *p);
 /* Checks that the executables of the node and the edge are in the same folder as holdfastctl, and
  * that the user from owner_of() can run them. */

@@ -29,9 +29,8 @@ struct provider_facts {
 };
 extern const struct provider_facts provider_facts[PROVIDERS];
 
-/* This is the name of a fallback entry in the price catalogue. If a client calls a model on the
- * local server, and the setup did not know that model, the call is charged at this entry's
- * prices. */
+/* This is the name of a fallback entry in the price catalogue. The entry prices calls to any model
+ * on the local server that was unknown when `holdfastctl setup` ran. */
 #define PROVIDER_LOCAL_ROW "local"
 
 struct providers {

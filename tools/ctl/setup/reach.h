@@ -9,8 +9,8 @@
 
 enum { REACH_HOST_MAX = 254, REACH_WHY_MAX = 256 };
 
-/* Returns whether the host is 127.0.0.1, ::1 or localhost. An edge that listens on any other
- * address by default requires TLS to serve the dashboard. */
+/* Returns whether the host is 127.0.0.1, ::1 or localhost. By default, an edge serves the dashboard
+ * without TLS only if it listens on one of these addresses. */
 bool reach_is_loopback(const char *host);
 /* Returns whether the host is the wildcard address 0.0.0.0 or ::. */
 bool reach_is_any(const char *host);

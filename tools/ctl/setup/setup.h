@@ -121,9 +121,9 @@ int setup_read_stands(struct setup *s, struct setup_stands *out);
 /* ---- unapplied.c ---- */
 /* Returns the flags of this run as a JSON object, which is stored in the record. */
 yyjson_mut_val *setup_flags(struct setup *s);
-/* A setup that is run again changes no settings, so it may ignore some flags and provider API keys
- * that the user gave. This function lists them in the command's output, each with advice on how to
- * make the change in another way. */
+/* Lists in the command's output the flags and provider API keys that this run has ignored, each
+ * with advice on how to apply it. They are ignored when the user runs the setup a second time,
+ * because a second run changes no settings. */
 void setup_list_unapplied(struct setup *s);
 
 /* ---- report.c ---- */
