@@ -10,11 +10,13 @@
  *    new ledger. It does so only before the time given with --new-until.
  *  - Otherwise, the command waits.
  *
- * Creating a new ledger is safe even though this node may have lost its data. If this node had ever
- * voted or stored an entry, the node that received the vote or sent the entry would report a Raft
- * term above 1. That is why a node that does not answer never counts as empty. While the command
- * waits, it answers other nodes with the code SEED_GONE on the peer port, so that they can count
- * this node as empty.
+ * The command must not mistake a node that has lost its data for a new one. If this node had ever
+ * voted or stored an entry, some other node would have taken part, and would report a Raft term
+ * above 1. Any silent node could be that other node. So all nodes must answer before a new ledger
+ * is created.
+ *
+ * While the command waits, it tells other nodes that this node is empty, by answering with the code
+ * SEED_GONE on the peer port.
  *
  * If all nodes lose their data, that looks like a first start. The deadline --new-until prevents a
  * new ledger in that case.

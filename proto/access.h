@@ -11,8 +11,9 @@
  * `*` is a wildcard pattern, matched as for budgets (proto_model_matches). Any other entry must
  * equal the whole name.
  *
- * A call's model has two names: its own, and the name of its row in the price catalogue (`model`
- * and `price` of a candidate in command.h). A list allows the call if it allows either name.
+ * A call has a model name, such as "gpt-4o". It is priced by a row of the price catalogue, whose
+ * name may differ, such as "azure/gpt-4o". A list allows the call if it allows either name. In
+ * command.h, these names are the fields `model` and `price`.
  */
 #ifndef HOLDFAST_PROTO_ACCESS_H
 #define HOLDFAST_PROTO_ACCESS_H
@@ -27,8 +28,8 @@ enum {
      * described at proto_lists_next. */
     PROTO_LISTS_MAX = 10400,
 };
-/* If no model is allowed by all lists of an API key, this placeholder is reported as the key's only
- * allowed model. An empty list cannot express that, because it allows all models. */
+/* If the lists that apply to an API key have no model in common, this placeholder is reported as
+ * the key's only allowed model. An empty list cannot express that, because it allows all models. */
 #define PROTO_NO_MODEL "(none)"
 
 /* A list's *owner* says what the list belongs to. The owners are given in the order in which their

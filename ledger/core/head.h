@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Writes the *heads* (proto/head.h), with which a customer can prove that the ledger made a charge.
- * A head holds the root of a Merkle tree over about one hour of the ledger's decisions. Heads exist
- * from the feature level PROTO_LEVEL_BILLING on. They are derived from the log, and affect neither
- * the results of commands nor the log's hash chain.
+ * Lets a customer prove that the ledger made a charge. The ledger collects its decisions in a
+ * Merkle tree. About once an hour, it stores the tree's root hash in a record called a *head*
+ * (proto/head.h). Heads exist from the feature level PROTO_LEVEL_BILLING on. They are derived from
+ * the log, and affect neither the results of commands nor the log's hash chain.
  *
- *  - Each log entry that contains commands adds a leaf to the current tree. So does each timed-out
- *    hold that the entry charges or waives. An entry without commands adds no leaf, because the
- *    chain hash of the next entry with commands covers it.
+ *  - Each log entry that contains commands adds a leaf to the current tree. A hold that times out
+ *    during the entry adds another leaf, whether or not it is charged.
+ *  - An entry without commands adds no leaf. The log's hash chain links it to the next entry that
+ *    does add one.
  *  - A head is due one hour after the tree's first leaf. That deadline is on the ledger's clock,
  *    which never goes back. So setting the time back with cluster_set_time does not delay the head.
  *  - The first entry with commands at or after the deadline writes the head, and is the last entry

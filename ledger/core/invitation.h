@@ -3,12 +3,12 @@
  * functions, and so does the *outbox*, the ledger's queue of mails and alerts to deliver. The
  * commands that manage invitations are in invite.c.
  *
- * An invitation is identified by its org and its `number`, and has these states:
- *
- *   invite_make --> pending --> accepted, revoked or replaced: stored, and final
- *                    |   ^ '--> expired: computed from the current time
- *                    v   |
- *                    void: the inviter is currently not allowed to grant the role
+ * An invitation's `number` is its id within the org. The command invite_make creates an invitation
+ * in the state `pending`. From there, the state can change as follows:
+ *  - It becomes `accepted`, `revoked` or `replaced`. These states are stored, and are final.
+ *  - It becomes `expired`. This state is not stored, but computed from the current time.
+ *  - It is `void` while the inviter is not allowed to grant the offered role. It is `pending` again
+ *    if the inviter regains that permission.
  */
 #ifndef HOLDFAST_LEDGER_CORE_INVITATION_H
 #define HOLDFAST_LEDGER_CORE_INVITATION_H

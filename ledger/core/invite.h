@@ -7,8 +7,8 @@
 
 #include "ledger/core/handler.h"
 
-/* Accepts invitation `number`, creates its user, and returns the user's number. The caller must
- * have checked core_invite_refusal. */
+/* Accepts the invitation with the id `number`, and adds the invited person to the org. Returns that
+ * person's user id. The caller must have checked that core_invite_refusal returns OK. */
 uint32_t core_invite_accept(struct core_machine *m, struct core_command *x, uint32_t number);
 /* Gives the pending invitation `number` the final state `state` (enum proto_invite_state). If its
  * mail is still queued, the mail is deleted. Does nothing if `number` is 0 or the invitation

@@ -3,9 +3,9 @@
  * Each queued message is an *item*. A *courier* is a service in a gateway process that delivers the
  * items, and reports each attempt to the ledger.
  *
- * This file defines the callbacks that differ for each kind of item. The queue itself, the
- * courier's lease on it and the retries are in outbox.c. To add a kind of item, add a value to
- * core_item_kind, a row to the table in job.c, and the item's fields to proto_item_row.
+ * This file defines the callbacks that differ for each kind of item. outbox.c implements the queue,
+ * the retries, and the lease that entitles a courier to deliver items. To add a kind of item, add a
+ * value to core_item_kind, a row to the table in job.c, and the item's fields to proto_item_row.
  */
 #ifndef HOLDFAST_LEDGER_CORE_JOB_H
 #define HOLDFAST_LEDGER_CORE_JOB_H

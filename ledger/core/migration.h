@@ -10,9 +10,10 @@
  *  - The entries from N + 2 on hold the snapshot's records. The last record is the cluster-wide
  *    record `group`. Once it is applied, the state machine counts as initialised.
  *
- * The appended entries use the same framing as a batch of commands. In their proto_batch_header,
- * `machine` is CORE_MIGRATION_MACHINE. That header also holds N, the chain hash after entry N, and
- * the ledger's clock after entry N. docs/log-format.md has the layout.
+ * Each appended entry begins with a proto_batch_header, as an ordinary entry does. The header's
+ * field `machine` is CORE_MIGRATION_MACHINE, which marks the entry as part of the snapshot. The
+ * header also holds N, and the values that the chain hash and the ledger's clock had after entry N.
+ * docs/log-format.md has the layout.
  */
 #ifndef HOLDFAST_LEDGER_CORE_MIGRATION_H
 #define HOLDFAST_LEDGER_CORE_MIGRATION_H
@@ -48,9 +49,10 @@ struct core_migration {
 _Static_assert(sizeof(struct core_migration) == 120, "migration record");
 
 const struct core_migration *core_machine_migration(const struct core_machine *m);
-/* Tells an empty state machine that the entries up to index `last` come from the old release. Call
- * it before these entries are applied. Returns false if the state machine is already initialised,
- * is past entry `last`, or already knows of a migration. */
+/* Tells an empty state machine that the entries up to index `last` come from the old release. `id`
+ * is the migration's id (core_migration.id). Call the function before these entries are applied.
+ * Returns false if the state machine is already initialised, is past entry `last`, or already knows
+ * of a migration. */
 bool core_machine_expect_migration(struct core_machine *m, uint64_t last, uint64_t id);
 
 /* Returns whether a log entry's payload holds a valid struct core_migration_head, as entry N + 1

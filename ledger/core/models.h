@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Encodes and decodes a list of model names, as the record of an API key or of a budget stores it.
- * Each model is stored as a length byte followed by its name.
+ * An API key or a budget can be restricted to a list of models. This file encodes and decodes that
+ * list for storage in the ledger. Each model is stored as a length byte followed by its name.
  */
 #ifndef HOLDFAST_LEDGER_CORE_MODELS_H
 #define HOLDFAST_LEDGER_CORE_MODELS_H

@@ -1,46 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Keeps each org's totals for each billing month, from which its statements are made (F70). A
- * *transfer* moves money between two accounts of the org (enum core_account). From the feature
- * level PROTO_LEVEL_BILLING on, each transfer counts for the month that contains its wall-clock
- * time. No command's result depends on this file.
+ * Keeps each org's totals (payments, spending, fees and so on) for each billing month. The org's
+ * monthly statements are made from these totals (F70). The totals exist from the feature level
+ * PROTO_LEVEL_BILLING on, and no command's result depends on them.
  *
- * The *open month* is the month to which transfers are currently added; an org has at most one.
- * Before a transfer outside that month, the ledger opens a new month: it adds a `month` record with
- * a snapshot of the account balances. So one record's closing balances are the next record's
- * opening balances, and a month without transfers has no record. If the operator sets the time back
- * (cluster_set_time), a month can get several records. The query `month` adds them up.
+ * A *transfer* moves money between two of the org's accounts (enum core_account). Each transfer
+ * counts for the billing month that contains its wall-clock time. The org's billing day and time
+ * zone determine when a billing month begins, as they do for monthly budgets.
  *
- * A month's *name* is the count of months since January 1970. An org's *calendar* is its billing
- * day and its time zone. A billing month covers the same period as the org's monthly budgets, with
- * two exceptions. The exceptions ensure that months never overlap or share a name:
- *  - When the calendar changes, the current month keeps its name and its start. It ends when the
- *    next month begins by the new calendar. If that time has passed, the month ends at the next
- *    midnight. An org that has no month record yet simply follows the new calendar.
- *  - A month begins no earlier than the end of the previous open month.
- *
- * The table shows which transfers (source -> destination account) each total in proto/month.h sums.
- * The account `funding` stands for money from outside, `promo` for promotional credit, and
- * `writeoff` for losses that the operator bears. A kind is an enum core_transfer_kind.
- *
- *   payments      funding -> available, unless the kind is chargeback or draw
- *   grants        funding -> promo
- *   refunds       any account -> funding, if the kind is refund
- *   chargebacks   any account -> funding, unless the kind is refund or repay
- *   reversed      funding -> writeoff; also funding -> available, if the kind is chargeback
- *   written_off   writeoff -> funding, minus funding -> writeoff. This is the part of the
- *                 chargebacks that the operator bears
- *   spend         any account -> usage, except from writeoff, because the org has not paid that
- *   fee           any account -> fees, except from writeoff
- *   given_back    usage or fees -> any other account (corrections, adjustments and rebates)
- *
- * A month is reported as `booked` if all its transfers were counted. That is the case if the
- * cluster had reached PROTO_LEVEL_BILLING when the month began, or when the org was created.
+ * A *month record* stores a month's totals and the account balances at its start. Those balances
+ * are also the closing balances of the previous record. The org's newest record is its *open
+ * month*, to which transfers are added. A month without transfers needs no record.
  */
 #ifndef HOLDFAST_LEDGER_CORE_MONTH_H
 #define HOLDFAST_LEDGER_CORE_MONTH_H
 
 #include "ledger/core/state.h"
 
+/* Adds a month record for the current time, and makes it the org's open month. The new month begins
+ * on the org's billing day, or when the previous open month ended if that was later.
+ *
+ * If the operator sets the time back (cluster_set_time), one month can get several records. The
+ * query `month` adds them up. */
 void core_month_open(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org);
 
 /* Opens a new month if the current time is outside the org's open month. Call it before changing
@@ -58,35 +38,70 @@ static inline bool core_month_counts(enum core_account from, enum core_account t
 {
     return from > CORE_HELD || to == CORE_FUNDING;
 }
-/* Adds a transfer to the totals of the open month. Do not call it for draws on the credit line or
- * for their repayments. */
+/* Adds a transfer to the totals of the open month. Do not call it when the org borrows from its
+ * credit line or repays that loan. Such transfers count for no total.
+ *
+ * The totals are defined in terms of these accounts:
+ *   available     holds the org's own money that it can spend.
+ *   promo         holds the org's promotional credit.
+ *   usage         receives the cost of calls.
+ *   fees          receives the operator's fees.
+ *   funding       stands for the outside world, from which money comes and to which it returns.
+ *   writeoff      pays for the losses that the operator bears.
+ *
+ * A statement (proto/month.h) shows these totals:
+ *   payments      is money paid in: transfers from `funding` to `available` whose kind is not
+ *                 chargeback.
+ *   grants        is promotional credit given: transfers from `funding` to `promo`.
+ *   refunds       is money paid back: transfers to `funding` whose kind is refund.
+ *   chargebacks   is money that the payer took back: all other transfers to `funding`.
+ *   reversed      is money from chargebacks that were undone: transfers from `funding` to
+ *                 `writeoff`, and transfers of the kind chargeback from `funding` to `available`.
+ *   written_off   is the operator's share of the chargebacks: transfers from `writeoff` to
+ *                 `funding`, minus those in the opposite direction.
+ *   spend         is what the org paid for calls: transfers to `usage`, except from `writeoff`.
+ *   fee           is what the org paid in fees: transfers to `fees`, except from `writeoff`.
+ *   given_back    is the sum of corrections, adjustments and rebates: transfers out of `usage` or
+ *                 `fees`. */
 void core_month_count(struct core_machine *m, const struct proto_uuid *org_id,
                       const struct core_org *org, enum core_account from, enum core_account to,
                       int64_t amount, enum core_transfer_kind kind);
 
-/* Opens the current month while the org still has its old billing day and time zone. Does nothing
- * if that month is already open, or if the org has no month record. Call it before changing the
- * org's settings. */
+/* Prepares for a change of the org's billing day or time zone. Call it before changing these
+ * settings. If the current time is outside the open month, the function opens a new month under the
+ * old settings. An org that has no month record needs no preparation, and simply follows the new
+ * settings. */
 void core_month_before_calendar(struct core_machine *m, const struct proto_uuid *org_id,
                                 struct core_org *org);
-/* Moves the end of the open month to fit a new billing day or time zone. Call it after changing the
- * org's settings. */
+/* Moves the end of the open month to fit a new billing day or time zone. Call it after changing
+ * these settings. The open month keeps its start, and ends when the following month begins under
+ * the new settings. If that time has passed, it ends at the next midnight. So months never overlap,
+ * and no month occurs twice.
+ *
+ * For example, the open month began on March 1, and the billing day changes from 1 to 15. The month
+ * is still billed as March, but now ends on April 15. */
 void core_month_after_calendar(struct core_machine *m, const struct proto_uuid *org_id,
                                struct core_org *org);
 
 /* Records when monthly totals began. Call it when the feature level first reaches or passes
- * PROTO_LEVEL_BILLING. The time is stored as start_us of month record 0, under the all-zero org
- * id. */
+ * PROTO_LEVEL_BILLING. The time is stored as start_us of month record 0, under the all-zero org id.
+ *
+ * The query `month` marks a month as `booked` if all its transfers were counted. That is the case
+ * if the totals were already being kept when the month began, or when the org was created. */
 void core_month_begin(struct core_machine *m);
 
-/* ---- for the query `month`. A month's `name` is the number of months since January 1970 ---- */
+/* ---- for the query `month` ---- */
+/* Returns one of the org's month records, or NULL if it does not exist. `number` is the record's
+ * sequence number; the org's first record has the number 1. */
 struct core_month *core_month_get(struct core_machine *m, const struct proto_uuid *org_id,
                                   uint32_t number);
-/* Returns the current month's name. It uses only the org's current calendar settings, and reads no
- * month record. */
+/* Returns the billing month that contains the current time, as a count of months since January
+ * 1970. The function uses only the org's present billing day and time zone, and reads no month
+ * record. */
 int32_t core_month_name_now(struct core_machine *m, const struct core_org *org);
-/* Returns the start and end of the month `name`. It uses only the org's current calendar settings,
- * and reads no month record. */
+/* Returns the start and end of a billing month. `name` gives the month as a count of months since
+ * January 1970. The function uses only the org's present billing day and time zone, and reads no
+ * month record. */
 struct proto_span core_month_window(struct core_machine *m, const struct core_org *org,
                                     int32_t name);
 

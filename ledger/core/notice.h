@@ -3,10 +3,10 @@
  * tokens will stop working unless they sign in (standing.h).
  *
  * Notices wait in the *outbox*, the ledger's queue of messages to deliver. A *courier* is a service
- * in a gateway process that delivers these messages. It regularly asks the ledger for a lease on
- * the outbox. If the courier can send notices, each granted lease also runs core_notice_search,
- * which checks some of the cluster's users for an approaching stop date. Successive searches cycle
- * through all users.
+ * in a gateway process that delivers these messages. The courier regularly asks the ledger for a
+ * lease, which entitles it to deliver them. Whenever the ledger grants a lease to a courier that
+ * can send notices, it also runs core_notice_search. Each search checks some users for credentials
+ * that will soon stop working. Successive searches cycle through all users of the cluster.
  *
  * So API calls do no work for notices, and a cluster that cannot send mail queues no notices. The
  * user's record stores the announced date, so each date is announced once.
@@ -26,6 +26,7 @@ enum {
 };
 
 struct core_notice {
+    /* This says when and why the user's credentials will stop working. */
     struct core_standing standing;
     /* `keys` is true if the user has personal keys that will stop working. `tokens` is true if the
      * user has admin tokens that will stop working. If both are false, no mail is needed. */

@@ -7,22 +7,27 @@
  * edge sends the ledger *reports* with an outcome, such as `paid` (see proto/billing.h).
  *
  * A payment begins in the state `open`. Reports change the state as follows:
- *  - The report `paid` leads from any state to `paid`, and the money is credited once. But if the
- *    amount or the currency is wrong, nothing is credited, and an open payment becomes `failed`.
- *  - The report `cancelled` leads from `open` to `cancelled`, or to `failed` if the card has not
- *    worked.
+ *  - The report `paid` with the right amount and currency changes any state to `paid`. The money is
+ *    credited only once.
+ *  - The report `paid` with a wrong amount or currency changes `open` to `failed`. Nothing is
+ *    credited.
+ *  - The report `cancelled` changes `open` to `failed` if the payment was cancelled because the
+ *    card did not work. Otherwise it changes `open` to `cancelled`.
  *
  * The command payment_try starts a try: it leases a due payment to one edge for PROTO_TRY_S
  * seconds. Only the latest try may send reports. Each report ends the try, except `noted`, which
- * only stores Stripe's ids. The next try is then due:
- *  - At once, if a Stripe event arrived or the payment was changed during the try. Also at once, if
- *    the report makes the ledger give the payment up, so that an edge must cancel it.
- *  - After a pause, if the card was declined. The first three declines cause pauses of 1, 6 and 24
- *    hours. After a fourth decline, or the report `rejected`, the ledger gives the payment up, and
- *    auto-topup enters the state `failed`. Each Stripe charge counts as at most one decline.
- *  - In PROTO_TRY_S seconds, after the report `waiting` or a decline that was not counted. If an
- *    earlier pause lasts longer, the try waits for the end of that pause.
- *  - Never, if the payment has ended. But a Stripe event makes a payment due again, in any state.
+ * only stores Stripe's ids. The ledger schedules the next try as follows:
+ *  - If a Stripe webhook event arrived or the payment was changed during the try, the next try is
+ *    due at once.
+ *  - After the card's first, second and third decline, the ledger pauses for 1, 6 and 24 hours.
+ *    Each Stripe charge counts as at most one decline.
+ *  - After a fourth decline or the report `rejected`, the ledger abandons the payment, and
+ *    auto-topup enters the state `failed`. The next try is due at once, to cancel the payment at
+ *    Stripe.
+ *  - After the report `waiting` or a decline that did not count, the next try is due in PROTO_TRY_S
+ *    seconds, or at the end of a running pause if that is later.
+ *  - A payment that has ended gets another try only if a webhook event arrives. Such an event makes
+ *    a payment due in any state.
  *
  * The money is credited as a deposit whose reference is the PaymentIntent's id. If a `deposit`
  * command has already used that reference, the payment becomes paid without a second credit. A

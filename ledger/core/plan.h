@@ -4,16 +4,18 @@
  * the org's settings, where the operator can still change them. A plan controls nothing else.
  *
  * A plan never changes; it can only be retired (withdrawn from the offer). Plans that are not
- * retired have unique names. The *default plan* is the newest plan that was created as a default.
- * If that plan is retired, there is no default plan. The default plan cannot be bought.
+ * retired have unique names. The operator can mark a plan as a default when creating it. The newest
+ * plan with that mark is the *default plan* until it is retired; an older plan does not take its
+ * place. The default plan cannot be bought.
  *
  * An org gets a plan in these ways:
  *  - A new org gets the default plan. Terms given in the command org_create override the plan's.
  *  - An org that a user creates by signing up also gets the default plan's sign-up credit. Each
  *    e-mail address gets that credit only once.
- *  - A payment that names a plan buys it for the plan's `days`, counted from now. If the org
- *    already has that plan, the end date moves by that many days. If the org has that plan without
- *    an end date, nothing changes.
+ *  - A payment that names a different plan than the org's current one buys that plan. The plan then
+ *    lasts for its duration (the field `days`), counted from now.
+ *  - A payment that names the org's current plan extends it by that duration, provided that it has
+ *    an end date.
  *  - A payment that names no plan extends the org's current plan, if that plan has an end date, is
  *    still for sale, and costs no more than the amount paid.
  *

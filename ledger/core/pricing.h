@@ -14,7 +14,9 @@
 
 #include <errno.h>
 
-/* Describes the usage to be priced. The fields mean the same as in the command `settle`. */
+/* Describes the usage to be priced. `units` has n elements, each with the count for one kind of
+ * unit. factor_ppm multiplies each price, in millionths; 0 leaves the prices unchanged. `class` is
+ * an enum proto_class. These fields and `option` mean the same as in the command `settle`. */
 struct core_priced {
     const struct proto_usage *units;
     uint32_t n, factor_ppm;

@@ -22,16 +22,20 @@ struct core_batch {
     uint64_t marks;
     uint32_t key, lines, factor_ppm;
     uint8_t state, guessed;
-    /* Clients get signed ids for a batch. If `personal` is set, these ids are signed for the user
-     * who owns the API key, not for the whole org.
-     * If `gone` is set, the provider has deleted the batch.
+    /* `personal` says who may use the batch and file ids that the gateway signs and gives to
+     * clients. If it is set, the ids are valid only for the user who owns the batch's API key.
+     * Otherwise they are valid for the whole org.
+     *
+     * `gone` is set if the provider has deleted the batch.
+     *
      * Both flags are used from the feature level PROTO_LEVEL_OWN_BATCHES on. */
     uint8_t personal, gone;
     struct core_text provider, api, model, file, id;
 };
 
-/* This index record holds an org and the number of one of its batches. It is kept small, because a
- * restart reads all of these records. The first letter of the lookup key gives the purpose:
+/* This index record points to a batch: `batch` is the batch's sequence number within `org`. The
+ * record is kept small, because a restart reads all of these records. The first letter of the
+ * lookup key gives the purpose:
  *  - 'h', followed by an org and a hold, finds the batch of that hold and its next polling time.
  *  - 'i', followed by the id that a provider gave to a batch, finds that batch.
  *  - 'n', followed by an org, finds the highest batch number that the org has used. */
@@ -53,19 +57,19 @@ struct core_batch_quota {
     uint8_t pad[3];
 };
 
-/* This record tracks the use of one of two quotas: uploaded bytes, or requests per minute. It
- * expires at keep_until_us on the ledger's clock. It is looked up by the org, a letter and an
- * integer.
+/* This record tracks the use of a batch quota: either uploaded bytes or requests per minute. It
+ * expires at keep_until_us on the ledger's clock. Its lookup key consists of the org, a letter that
+ * says what is counted, and an integer N.
  *
- * With these letters, `bytes` counts uploaded bytes:
- *   'u'   of one upload. The integer is the upload's id (`name` in the command batch_store).
- *   'h'   of all uploads that expire in one hour. The integer is that hour, counted from 1970.
- *   'd'   of all uploads that expire on one day. The integer is that day, counted from 1970.
+ * In the records for the upload quota, `bytes` is a size:
+ *   'u'   has the size of the upload with the id N (`name` in the command batch_store).
+ *   'h'   has the total size of the uploads that expire during hour N, counted from 1970.
+ *   'd'   has the total size of the uploads that expire during day N, counted from 1970.
  *
- * With these letters, `bytes` is 0, and the record limits the request rate:
- *   'k'   of one API key. The integer is the API key's number.
- *   'm'   of one member of the org. The integer is the member's user number.
- *   'o'   of the whole org. The integer is 0.
+ * In the records for the request rate, `bytes` is 0:
+ *   'k'   limits the requests of the API key with the id N.
+ *   'm'   limits the requests of the user with the id N.
+ *   'o'   limits the requests of the whole org. N is 0.
  *
  * If R requests per minute are allowed, each request adds 1/R minute to keep_until_us, starting no
  * earlier than now. A request is refused if it would move keep_until_us more than a minute into the

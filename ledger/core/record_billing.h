@@ -50,7 +50,9 @@ struct core_fee {
 };
 
 struct core_billing {
-    int64_t threshold, amount, cap; /* The command topup_set gives these auto-topup settings. */
+    /* These are the auto-topup settings from the command topup_set. When the balance falls below
+     * `threshold`, the org pays `amount`. It pays at most `cap` in one billing month. */
+    int64_t threshold, amount, cap;
     /* `topped_up` is the sum of the automatic payments in one billing month. That month ends at
      * month_until_us, on the ledger's clock. */
     int64_t topped_up, month_until_us;
@@ -67,7 +69,7 @@ struct core_billing {
     uint32_t started_today, started_day;
     uint32_t plan;        /* This is the number of the org's plan, or 0 if it has none. */
     uint32_t plan_serial; /* This number is incremented whenever the org takes a plan. */
-    /* This is the number of the payment whose failure stopped auto-topup. */
+    /* This is the id of the payment whose failure stopped auto-topup. */
     uint32_t failed_payment;
     uint8_t topup; /* The state of auto-topup is an enum proto_topup_state; 0 also means off. */
     uint8_t card, plan_bought;
@@ -82,9 +84,9 @@ struct core_payment {
     int64_t rest_until_us;
     struct core_actor by;
     uint32_t turn; /* This is the sequence number of the latest attempt to process the payment. */
-    /* `plan` is the number of the plan that the payment buys. plan_serial is copied from
-     * core_billing when the payment succeeds. A refund ends the org's plan only if the two serials
-     * still match. */
+    /* `plan` is the id of the plan that the payment buys. plan_serial is the value that
+     * core_billing.plan_serial had when the payment succeeded. If the two values differ, the org
+     * has taken a plan since then, and a refund of this payment does not end that plan. */
     uint32_t plan, plan_serial;
     uint16_t receipt_n;
     uint8_t state; /* The state is an enum proto_payment_state. */

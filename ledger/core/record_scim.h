@@ -10,8 +10,8 @@
 
 struct core_scim {
     /* These two arrays describe the org's latest SCIM tokens, with which the identity provider
-     * authenticates. token[i] is a token's number, and until_us[i] is its expiry on the ledger's
-     * clock. until_us[i] is 0 if slot i was never used. */
+     * authenticates. token[i] is a token's id, and until_us[i] is its expiry on the ledger's clock.
+     * until_us[i] is 0 if slot i was never used. */
     int64_t until_us[CORE_SCIM_TOKENS_MAX];
     uint32_t token[CORE_SCIM_TOKENS_MAX];
     uint32_t entries;
@@ -30,10 +30,12 @@ struct core_scim_entry {
     /* This flag is set if the person was removed from the org in Holdfast itself, after the
      * identity provider last set `active`. */
     uint8_t removed;
-    /* The fields `role`, `no_rule` and `identity` are copied from struct core_user when SCIM
-     * deactivates the person, and are copied back at reactivation. `role` is 0 if the person was
-     * not a member of the org. `no_rule` says that no SSO rule gave the person a role at the last
-     * sign-in. */
+    /* When SCIM deactivates the person, `role`, `no_rule` and `identity` save the values from the
+     * person's struct core_user. Reactivation restores them.
+     *  - `role` is the person's role, or 0 if the person was not a member of the org.
+     *  - `no_rule` says that none of the org's rules for assigning roles matched at the person's
+     *    last SSO sign-in.
+     *  - `identity` identifies the person in SSO sign-ins. */
     uint8_t role, no_rule;
     uint8_t pad[2];
     struct proto_hash identity;

@@ -21,8 +21,8 @@ enum {
     CORE_REFUSAL_ORGS = 4096,
 };
 
-/* Counts one refused request for the org of its sender `who`. other_org says that the request named
- * another org. */
+/* Counts one refused request. `who` is the request's sender, and the count goes to the sender's own
+ * org. other_org says that the request tried to access a different org. */
 void core_refusals_note(struct core_machine *m, const struct core_authority *who, bool other_org);
 static inline bool core_is_other_org(const struct core_authority *who,
                                      const struct proto_uuid *named)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * SCIM is the protocol by which an org's identity provider creates (provisions) and deactivates
- * users. This file declares the SCIM checks and updates that other commands need, such as sign-in
- * by SSO. `x` is the command that is being applied.
+ * users. The identity provider authenticates with a *SCIM token*. This file declares the SCIM
+ * checks and updates that other commands need, such as sign-in by SSO. `x` is the command that is
+ * being applied.
  */
 #ifndef HOLDFAST_LEDGER_CORE_SCIM_H
 #define HOLDFAST_LEDGER_CORE_SCIM_H
@@ -24,9 +25,9 @@ bool core_scim_bars_sign_in(struct core_machine *m, const struct core_command *x
 /* Looks for a person whom SCIM has provisioned, and who may join the org with this sign-in's e-mail
  * address. Returns that person's user number, or 0 if there is no such person. */
 uint32_t core_scim_awaits(struct core_machine *m, const struct core_command *x);
-/* Registers the user that core_scim_awaits finds under the e-mail address that SSO has verified.
- * The person then keeps the provisioned user number, even if their address has changed since SCIM
- * created the user. Call it just before the person joins the org. */
+/* Links the e-mail address of this SSO sign-in to the user that SCIM has provisioned for the person
+ * (see core_scim_awaits). The person then joins as that user, even if their address has changed
+ * since SCIM created the user. Call it just before the person joins the org. */
 void core_scim_arrive(struct core_machine *m, const struct core_command *x);
 
 #endif

@@ -25,9 +25,9 @@ void core_scim_token_end(struct core_machine *m, const struct proto_uuid *org, u
 /* Returns the user's SCIM entry, or NULL if the user has none. */
 struct core_scim_entry *core_scim_entry(struct core_machine *m, const struct proto_uuid *org,
                                         uint32_t user);
-/* Looks up a user by `id`, the hash of a SCIM userName, externalId or e-mail address, and returns
- * the user's number. Only the user who was given that value most recently can be found. Returns 0
- * if that user no longer has the value, or if no user ever had it. */
+/* Looks up a user by `id`, the hash of a SCIM userName, externalId or e-mail address. The index
+ * remembers only the last user to whom SCIM assigned that value. Returns that user's number if the
+ * user still has the value, and 0 otherwise. */
 uint32_t core_scim_find(struct core_machine *m, const struct proto_uuid *org,
                         const struct proto_hash *id);
 void core_scim_set_ids(struct core_machine *m, const struct proto_uuid *org, uint32_t user,
@@ -55,9 +55,9 @@ bool core_scim_bars_address(struct core_machine *m, const struct proto_uuid *org
  * working without regular sign-ins (standing.h). The result is 0 if SCIM does not manage the user,
  * and INT64_MAX if no end is known. `people` holds the settings of the user's org.
  *
- * If the org was without a SCIM token for PROTO_NOTICE_DAYS or longer, a new token alone does not
- * make the user managed again, so API keys that have stopped working stay stopped. The user must
- * first sign in, or SCIM must report the user as active again. */
+ * If the org has no SCIM token for PROTO_NOTICE_DAYS or longer, a new token is not enough to resume
+ * the management. The user must also sign in, or SCIM must report the user as active again. This
+ * keeps a new token from reviving API keys that have stopped working. */
 static inline int64_t core_scim_manages_until(const struct core_people *people,
                                               const struct core_user *u)
 {

@@ -3,11 +3,11 @@
  * The record says which vault key is in use, and how many orgs have signed up today.
  *
  * The *vault key* is a secret that the gateways and the operator have, but the ledger does not. It
- * encrypts e-mail addresses, and derives an id from each address. With two vault keys, one person
- * would have two ids and could join two orgs. So each command with an address carries a *proof*: a
- * hash that identifies the vault key. The ledger registers the first proof, and refuses any other.
- * The first proof must come from the operator or from a service, such as a gateway. Otherwise one
- * org could register a wrong key and lock out all other orgs.
+ * encrypts e-mail addresses, and derives an id from each address. If two different vault keys were
+ * in use, one person would have two ids and could join two orgs. So each command with an address
+ * carries a *proof*: a hash that identifies the vault key. The ledger registers the first proof,
+ * and refuses any other. The first proof must come from the operator or from a service, such as a
+ * gateway. Otherwise one org could register a wrong key and lock out all other orgs.
  */
 #ifndef HOLDFAST_LEDGER_CORE_SITE_H
 #define HOLDFAST_LEDGER_CORE_SITE_H
@@ -17,9 +17,10 @@
 /* Returns the cluster-wide record, or NULL if no vault key is registered yet. In that case there
  * are no users. */
 struct core_site *core_site_get(struct core_machine *m);
-/* Returns true if `vault`, the proof in command x, is the registered one. If no proof is registered
- * yet, returns true if x comes from the operator or a service. In all other cases, answers x with
- * an error and returns false. No record is changed. */
+/* Checks that the sender of command x has used the right vault key. `vault` is the proof that x
+ * carries. Returns true if that proof is the registered one, or if none is registered yet and x
+ * comes from the operator or a service. Otherwise answers x with an error, and returns false. No
+ * record is changed. */
 bool core_site_accepts(struct core_machine *m, struct core_command *x,
                        const struct proto_hash *vault);
 /* Registers the proof `vault`, unless a proof is registered already. Call it after

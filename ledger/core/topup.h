@@ -3,15 +3,15 @@
  * the payment, and an *edge* (a gateway process) carries it out at Stripe (payment.h). The command
  * topup_set gives the threshold for the balance, the amount to pay, and a monthly cap. Auto-topup
  * has these states:
+ *   off      Auto-topup is disabled. The command topup_off or deleting the org sets this state.
+ *   on       Auto-topup is active. The command topup_set sets this state, whatever it was before.
+ *   failed   A payment has failed in the state `on`. A successful manual payment restores `on`.
+ *   halted   A payment was refunded or disputed in the state `on` or `failed`.
  *
- *   off --topup_set--> on --a payment fails--> failed --a manual payment succeeds--> on
- *                      on, failed --a payment is refunded or disputed--> halted
- *   topup_set leads to `on` from each state. topup_off and deleting the org lead to `off`.
+ * Auto-topup needs a saved card. While an org has a credit line, auto-topup must be `off`.
  *
- * Auto-topup needs a saved card. While an org has a credit line, its state must be `off`.
- *
- * After each command, the ledger compares the balance (the sum of the accounts available, promo and
- * held) with the threshold:
+ * After each command, the ledger compares the balance with the threshold. The balance is the sum of
+ * the org's available money, its promotional credit and the money in its holds.
  *  - If the balance is lower, the state is `on`, and no automatic payment is in progress, the
  *    ledger creates one. The new payment waits until PROTO_TRY_S seconds after the end of the last
  *    automatic payment that an edge attempted. If the new payment would take this billing month's
@@ -47,9 +47,10 @@ static inline void core_topup_look(struct core_machine *m, const struct proto_uu
 enum proto_topup_state core_topup_state(const struct core_billing *b);
 void core_topup_set_state(struct core_machine *m, const struct proto_uuid *org_id,
                           struct core_org *org, enum proto_topup_state state);
-/* Updates auto-topup after payment y has succeeded. An automatic payment counts towards the monthly
- * cap. A manual payment may have saved a new card. So it changes the state `failed` to `on`, and an
- * automatic payment that is waiting after a decline is retried at once. */
+/* Updates auto-topup after payment y has succeeded. If y was automatic, its amount counts towards
+ * the monthly cap. If y was manual, it may have saved a new card. The function then changes the
+ * state `failed` to `on`, and schedules an immediate retry of any automatic payment that is waiting
+ * after a decline. */
 void core_topup_paid(struct core_machine *m, const struct core_paying *y);
 
 #endif

@@ -6,7 +6,8 @@
  *
  *   person     maps an address id to an org and a user number
  *   identity   maps an SSO identity to an org and a user number
- *   address    maps an org and an address id to the user and the latest invitation of that address
+ *   address    maps an org and an address id to the user who has that address, and to the latest
+ *              invitation that was sent to it
  *
  * A user's record also stores the address id, which leads to the record in `address`.
  *
@@ -43,8 +44,8 @@ static inline struct core_user *core_user_live(struct core_machine *m, const str
     struct core_user *u = core_user_get(m, org, number);
     return u && u->role != 0 ? u : NULL;
 }
-/* Returns the index record for `id`, even if it is no longer valid. `table` is CORE_TABLE_person or
- * CORE_TABLE_identity. */
+/* Returns the index record for `id`, even if the record is no longer valid. `table` is
+ * CORE_TABLE_person if `id` is an address id, or CORE_TABLE_identity if `id` is an SSO identity. */
 const struct core_user_ref *core_user_ref_get(struct core_machine *m, enum core_table table,
                                               const struct proto_hash *id);
 /* Finds a current member by address id or SSO identity, and sets *ref to the org and the user

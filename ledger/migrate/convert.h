@@ -30,9 +30,9 @@ typedef int convert_visit(void *ctx, struct proto_str item);
 /* Converts all records, and passes each to `visit` (which may be NULL). Fills in *head, including
  * the count and the digest of the records. Returns -EUCLEAN if an old record is damaged.
  *
- * The conversion needs about 100 bytes of memory for each API key that was used. It needs the same
- * for each name (of a customer, for example) that has its own counter in a wildcard (`*`)
- * budget. */
+ * The conversion needs about 100 bytes of memory for each API key that was used. A wildcard (`*`)
+ * budget counts spending separately for each customer, agent or similar name. Each such name also
+ * needs about 100 bytes. */
 __attribute__((warn_unused_result)) int convert(const struct convert_input *in,
                                                 convert_visit *visit, void *ctx,
                                                 struct core_migration_head *head,

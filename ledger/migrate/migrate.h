@@ -36,12 +36,14 @@ struct migrate_config {
     bool dry_run; /* A dry run stops after step 2, and changes nothing. */
     /* If true, step 1 starts from the node's checkpoint instead of entry 1. */
     bool without_history;
-    /* After its command `rebuild`, the later release de8a761 may have started an empty ledger at
-     * the end of the old log. If this flag is true, the migration discards that ledger's
+    /* A log can hold a second ledger after the original one. This happens if the command `rebuild`
+     * of a later release (git commit de8a761) was run on the old log, and the node then started
+     * with an empty ledger. If this flag is true, the migration discards the second ledger's
      * entries. */
     bool drop_new_entries;
     const struct copy_watch *watch;
-    /* The migration writes to this stream the models whose price it may change (see prices.h). */
+    /* The current release looks up prices differently, so some models may get another price. The
+     * migration writes the names of these models to this stream (prices.h). */
     FILE *prices;
 };
 
@@ -51,11 +53,11 @@ struct migrate_facts {
     enum migrate_result result;
     /* `migration` is valid unless the result is MIGRATE_NOT_NEEDED. */
     struct core_migration migration;
-    /* old_chain and `at` are set for MIGRATE_DONE. They are also set for MIGRATE_DONE_BEFORE if the
-     * node has not served since the migration. Otherwise they are zero. */
+    /* old_chain and `at` are set if the result is MIGRATE_DONE. With MIGRATE_DONE_BEFORE, they are
+     * set only if the node has not been in service since the migration. Otherwise they are zero. */
     struct proto_hash old_chain; /* This is the chain hash after the last old entry. */
     struct core_position at;     /* This is the log position of the new state. */
-    /* The remaining fields are set only for MIGRATE_DONE. */
+    /* `dropped`, `records` and open_holds are set only if the result is MIGRATE_DONE. */
     /* This counts the log entries that were discarded because of drop_new_entries. */
     uint64_t dropped;
     uint64_t records[256]; /* records[t] is the count of converted records in table t. */

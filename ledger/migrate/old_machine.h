@@ -46,11 +46,13 @@ struct old_machine {
     struct state_store *store;
     struct state_reader view; /* The child's records can be read here after old_machine_finish. */
     struct core_position at;  /* This is the position of the last applied entry. */
-    /* A chain hash is a running hash over all log entries so far. Raft leaders have written theirs
-     * into the log, and the child compares them with its own. A match confirms all earlier entries,
-     * so it cancels earlier mismatches. `confirmed` and `disputed` hold the outcome. */
-    uint64_t confirmed; /* A leader's hash has matched the child's at this index. */
-    uint64_t disputed;  /* This is the first entry with a mismatch since the last match, or 0. */
+    /* Raft leaders have written their running hash of the log into the log itself. The child
+     * compares each such hash with its own. `confirmed` is the index of the last entry at which the
+     * hashes matched. A match also confirms all earlier entries. */
+    uint64_t confirmed;
+    /* This is the index of the first entry since the last match at which a leader's hash differed
+     * from the child's. It is 0 if there is no such entry. */
+    uint64_t disputed;
 };
 
 __attribute__((warn_unused_result)) int old_machine_open(struct old_machine *m,

@@ -15,16 +15,18 @@ struct proof {
     const struct migrate_config *config;
     struct whole_log log;
     const char *scratch;
-    /* This is the node's state in the old format. It is NULL if the command `rebuild` has deleted
-     * that state. */
+    /* This store holds the node's records (orgs, budgets and so on) in the old format. It is NULL
+     * if the command `rebuild` has deleted them. */
     struct state_store *state;
-    struct state_meta meta; /* This is the log position of the node's state. */
+    /* This says up to which log entry `state` is up to date. */
+    struct state_meta meta;
     /* This is the index of the last log entry to migrate. prove() lowers it if entries are
      * discarded because of config->drop_new_entries. */
     uint64_t last;
 
     /* prove() sets `machine` and `conf`. The caller must close `machine`, even after a failure. */
-    struct old_machine machine; /* The old state machine has finished at entry `last`. */
+    /* This is the old release's state machine, after it has applied all entries up to `last`. */
+    struct old_machine machine;
     /* This lists the cluster's nodes as of entry `last`. */
     struct log_conf conf;
 

@@ -44,8 +44,8 @@ enum old_event_type {
     OLD_TRANSFER,
     /* An org was created or renamed. The event's text is the org's name. */
     OLD_ORG,
-    /* The text has the JSON fields "command" and "result" for one command. This event is sent only
-     * if old_entry.texts is set. */
+    /* The child has executed one command. The event's text describes it in the JSON fields
+     * "command" and "result". This event is sent only if old_entry.texts is set. */
     OLD_RESULT,
     OLD_APPLIED,
     OLD_FAILED, /* The child has failed. The text gives the cause. */
@@ -61,7 +61,8 @@ struct old_event {
     /* For OLD_TRANSFER, `org` identifies the org, and `ref` identifies the hold or command that
      * moved the money. Both are UUIDs. OLD_ORG sets only `org`. */
     uint8_t org[16], ref[16];
-    /* For OLD_TRANSFER, these are the two accounts and the kind of transfer. */
+    /* For OLD_TRANSFER, the money moves from the account `from` to the account `to`. `kind` is the
+     * kind of transfer, such as a deposit. */
     uint8_t from, to, kind;
     /* For OLD_APPLIED, this says that the leader had a different chain hash at entry `checked`. */
     uint8_t disagrees;

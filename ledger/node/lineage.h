@@ -16,10 +16,11 @@
 #include "ledger/raft/notice.h"
 
 void lineage_tell(const struct core_machine *m, struct notice *out);
-/* Checks `in`, the information about its sender that a message from `peer` carries. Returns false,
- * and logs the reason, if the peer's migration differs from this node's. The caller must then drop
- * the message. If this node is just joining the cluster, the function also tells the state machine
- * where the old release's log entries end. */
+/* Checks that the node `peer` was migrated from the same log as this node. `in` comes with the
+ * peer's message, and identifies the peer's migration. If the migrations differ, the function logs
+ * the reason and returns false. The caller must then drop the message. If this node is just joining
+ * the cluster, the function also tells the state machine where the old release's log entries
+ * end. */
 bool lineage_accepts(struct core_machine *m, uint64_t peer, const struct notice *in);
 
 #endif

@@ -11,12 +11,14 @@
  * that had the receiver's id. A joining node learns which nodes are in the cluster only from the
  * leader's rows.
  *
- * Recovery (pump_gone_back.c) has three phases. SOUND is normal operation.
- *
- *   SOUND -> ASKS         A row shows a term or an entry that the node's disk no longer has.
- *   ASKS -> CATCHES_UP    Enough other nodes have answered.
- *   CATCHES_UP -> SOUND   The node has applied the entries that a leader of a later term had.
- *   CATCHES_UP -> ASKS    The node restarts. A file on disk shows that the recovery is unfinished.
+ * Recovery (pump_gone_back.c): A node is in one of three phases.
+ *  - SOUND is normal operation. The node enters ASKS if a row shows a term or an entry that its
+ *    disk no longer has.
+ *  - In ASKS, the node finds out which terms it may have forgotten. It enters CATCHES_UP when
+ *    enough other nodes have answered.
+ *  - In CATCHES_UP, the node receives the log from a leader of a later term. It returns to SOUND
+ *    when it has applied that leader's entries. If the node restarts before that, a marker file on
+ *    its disk makes it begin again in ASKS.
  *
  * In ASKS, the node takes no part in Raft, and asks the others for their terms. It needs an answer
  * from at least one node of every majority that it may have been part of. The highest reported term
@@ -30,12 +32,13 @@
  *
  * A node that has just started cannot know yet whether it has gone back. So it follows two rules
  * until it hears from a leader. The rules can delay an election, but cannot prevent it:
- *  - During GONE_BACK_WAIT, the node votes only if all other nodes have answered it.
- *  - During GONE_BACK_CARE, it votes only for the node with the newest log among those that still
- *    answer.
+ *  - For the first GONE_BACK_WAIT election timeouts, the node votes only if all other nodes have
+ *    told it their state.
+ *  - For the first GONE_BACK_CARE election timeouts, it votes only for the node with the newest log
+ *    among those that still answer.
  *
- * To get these answers, a node sends a Raft pre-vote request that claims an empty log. Such a
- * request cannot win a vote, and every release of Holdfast answers it.
+ * To ask another node for its state, a node sends a Raft pre-vote request that claims an empty log.
+ * Such a request cannot win a vote, and every release of Holdfast answers it.
  */
 #ifndef HOLDFAST_LEDGER_RAFT_GONE_BACK_H
 #define HOLDFAST_LEDGER_RAFT_GONE_BACK_H

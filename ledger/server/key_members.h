@@ -21,8 +21,8 @@ struct key_members {
     } of[KEY_MEMBERS_ORGS];
 };
 
-/* Copies the org's table of key owners to *out. The caller frees out->of_key. Returns false if
- * memory runs out. */
+/* Copies the org's map from API keys to their owners into *out. `known` is the cache. The caller
+ * frees out->of_key. Returns false if memory runs out. */
 bool key_members_copy(struct key_members *known, struct core_machine *m,
                       const struct proto_uuid *org, struct usage_members *out);
 void key_members_close(struct key_members *known);

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The usage store (the database behind usage reports) sums calls by the org's local day. This file
- * encodes in one number when such a day begins and how long it is. The store saves the number with
- * each call and each sum. A call gets the number that applied when the call ended.
+ * encodes the start and the length of such a day in one integer, the *day code* (`number` in the
+ * functions below). The store saves a day code with each call and each sum. A call gets the code of
+ * the day on which it ended.
  *
- * A number from -12 to 14 is a UTC offset. It stands for 24-hour days that begin that many hours
- * before midnight UTC. Version 1 of the store's format has only these numbers.
+ * A code from -12 to 14 is a UTC offset in hours. For example, 2 stands for 24-hour days that begin
+ * at 22:00 UTC. Version 1 of the store's format has only these codes.
  *
- * A higher number is (start << USAGE_DAYS_BITS) + length, both in minutes:
+ * A higher code is (start << USAGE_DAYS_BITS) + length, both in minutes:
  *  - For a 24-hour day, `start` counts from midnight UTC. So all such days with the same UTC offset
- *    share one number.
- *  - A day on which daylight saving time changes is longer or shorter, and gets its own number. Its
+ *    share one code.
+ *  - A day on which daylight saving time changes is longer or shorter, and gets its own code. Its
  *    `start` counts from January 1, 1970.
  */
 #ifndef HOLDFAST_LEDGER_USAGE_DAYS_H
@@ -28,8 +29,8 @@ struct usage_days {
     int64_t start_us, length_us;
 };
 
-/* Returns whether the number is a whole-hour UTC offset. Only such numbers can be read by a program
- * that knows only version 1 of the store's format. */
+/* Returns whether the day code `number` is a whole-hour UTC offset. Only such codes can be read by
+ * a program that knows only version 1 of the store's format. */
 static inline bool usage_days_are_plain(int64_t number)
 {
     return number <= USAGE_DAYS_HOURS_MAX;

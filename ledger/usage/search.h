@@ -32,9 +32,9 @@ static inline void usage_search_note(struct usage_db *db, const struct usage_fac
 /* Deletes the rows of the table `late` whose facts the store no longer keeps. */
 void usage_search_tidy(struct usage_db *db);
 
-/* Calls on_fact for each fact that matches the query, oldest first, until on_fact returns false. If
- * the search stops because it has scanned `most` facts, it returns the id after which the next page
- * begins. Otherwise it returns 0. */
+/* Calls on_fact for each fact that matches the query, oldest first, until on_fact returns false.
+ * `most` limits how many facts are scanned. If the search stops at that limit, it returns the id of
+ * the fact after which the next search should resume. Otherwise it returns 0. */
 uint64_t usage_search(struct usage_blocks *b, const struct proto_query *q, uint32_t most,
                       bool (*on_fact)(void *ctx, const struct usage_fact *f), void *ctx);
 

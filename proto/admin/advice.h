@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The *advice* adds warnings and hints to the answer of a successful admin operation. For example,
- * it warns if a new budget is for a customer whose name no recent call has used. The advice also
- * carries out `budget put --count-spent`, which counts earlier spending towards a new budget. It is
- * the last stage of the task that runs the operation (task.h), and never makes the operation fail.
+ * The *advice* is a processing stage that adds warnings and hints to the answer of a successful
+ * admin operation. For example, it warns if a new budget is for a customer whose name no recent
+ * call has used. The advice also carries out `budget put --count-spent`, which counts earlier
+ * spending towards a new budget. It is the last stage of the task that runs the operation (task.h),
+ * and never makes the operation fail.
  *
  * A *scope* is an attribute by which a budget selects calls, such as customer, agent or model. A
  * *name* is a value of that attribute, such as the customer "acme". A *wildcard budget* has the
@@ -35,7 +36,7 @@ enum {
      * likewise for each other scope. If there are more, it reads those with the highest
      * spending. */
     ADMIN_USED_MAX = 100000,
-    ADMIN_SIMILAR_MAX = 3, /* A notice lists at most this many similar spellings. */
+    ADMIN_SIMILAR_MAX = 3, /* The advice suggests at most this many spellings for a name. */
     /* For a wildcard budget, --count-spent adds the earlier spending of at most this many names
      * (customers, for example). */
     ADMIN_COUNTED_MAX = 1000,
@@ -50,14 +51,15 @@ enum {
     ADMIN_RISK_NAMES = 20,
 };
 
-/* Returns whether an advice may add fields to the operation's answer. */
+/* Returns whether the advice may add fields to the operation's answer. */
 bool admin_advises(const struct admin_operation *op);
 /* Returns whether the operation is about alert channels (the destinations of alerts). The answer to
  * such an operation may have the field `courier`. */
 bool admin_is_about_channels(const struct admin_operation *op);
-/* Schedules the advice for task t. The task first returns the step ADMIN_TASK_ANSWERED to its
- * caller, and runs the advice when the caller resumes it. `result` is the result of the task's
- * command, or NULL if the operation is a query. */
+/* Schedules the advice for task t, whose operation has succeeded. The advice does not run at once:
+ * the task first returns ADMIN_TASK_ANSWERED to its caller, and runs the advice when the caller
+ * resumes the task. `result` is the result of the task's command, or NULL if the operation is a
+ * query. */
 void admin_advice_begin(struct admin_task *t, const struct proto_result *result);
 
 /* Removes leading and trailing spaces from the names that a query filters by. Returns true if it
