@@ -36,7 +36,8 @@ struct edge_reload {
     struct edge_certificates certificates;
     struct edge_worker *const *workers;
     unsigned n_workers;
-    /* This is the newest generation. Once the thread runs, the mutex guards the pointer. */
+    /* This is the newest generation. After the reload thread has started, `mutex` guards this
+     * pointer. */
     struct edge_generation *generation;
     /* The renewer is the thread that renews the providers' credentials. The pointer is NULL until a
      * credential needs renewal. */

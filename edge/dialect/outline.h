@@ -4,9 +4,9 @@
  *
  * The dialect (the code for one LLM API) parses a shortened copy instead, called the outline. In
  * the outline, a short stub replaces each long string, and records where that string is in the
- * response. [0] replaces each embedding vector and each list of logprobs. Only valid JSON is
- * replaced, so the outline is valid if and only if the response is valid. The outline gives the
- * same usage and text counts as the full response.
+ * response. The array `[0]` replaces each embedding vector and each list of logprobs. Only valid
+ * JSON is replaced, so the outline is valid if and only if the response is valid. The outline gives
+ * the same token usage and the same amount of text as the full response.
  *
  * This code may run on any thread.
  */

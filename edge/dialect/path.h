@@ -19,8 +19,8 @@ enum { EDGE_PATH_BYTES = 512 };
 const char *edge_path_plain(const char *path, char out[EDGE_PATH_BYTES]);
 /* Returns whether the path belongs to Gemini's API, even if the edge does not serve it. */
 bool edge_path_is_gemini(const char *path);
-/* Sets call->model and call->named_by_path if the path names a model. Returns false and sets
- * `error` if that name is invalid. */
+/* If the path names a model, this function stores the name in call->model and sets
+ * call->named_by_path. Returns false and sets `error` if the model's name is invalid. */
 bool edge_path_read_model(const char *path, struct edge_call *call, struct edge_error *error);
 /* Returns the value of a query parameter, still percent-encoded. The result's `p` is NULL if the
  * parameter is absent. */

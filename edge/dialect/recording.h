@@ -4,8 +4,8 @@
  * The longer of the two durations is used. This code does no I/O.
  *
  * The supported formats are uncompressed WAV, MP3, FLAC, Opus or Vorbis in Ogg, Opus in WebM, and
- * AAC or Opus in MP4. The duration is unknown for a file with a video track, or with a feature of
- * its format that recording programs do not use.
+ * AAC or Opus in MP4. The duration counts as unknown if the file has a video track. It also counts
+ * as unknown if the file uses an unusual format feature that audio recorders do not write.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_RECORDING_H
 #define HOLDFAST_EDGE_DIALECT_RECORDING_H
@@ -23,8 +23,8 @@ struct edge_recording {
     /* This is the file extension of the detected format, or NULL if the duration is unknown. */
     const char *extension;
     const char *type; /* This is the media type, or NULL if the duration is unknown. */
-    /* The duration is rounded up, and is at least 1. An unknown duration is estimated as one second
-     * per EDGE_AUDIO_SECOND bytes. */
+    /* This is the duration, rounded up to at least 1 second. If the duration is unknown, it is
+     * estimated from the file's size: one second for every EDGE_AUDIO_SECOND bytes. */
     int64_t seconds;
     /* This upper bound of the duration assumes that all unrecognized bytes are audio, too. */
     int64_t most_seconds;

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Declares one function edge_FORMAT_us for each audio format, and helpers for those functions. Each
- * edge_FORMAT_us takes a whole file, and returns the file's duration in microseconds, or
- * EDGE_NO_LENGTH if the duration is unknown. The function may also set *most_us to an upper bound
- * on the duration. That bound assumes that all unrecognized bytes are audio, too.
+ * Measures the duration of audio files, because providers may bill audio by the second.
+ *
+ * Each audio format has one function, such as edge_wav_us. The function takes a whole file. It
+ * returns the duration in microseconds, or EDGE_NO_LENGTH if the duration is unknown. It may also
+ * set *most_us to an upper bound on the duration. That bound assumes that all unrecognized bytes
+ * are audio, too.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_RECORDING_FORMATS_H
 #define HOLDFAST_EDGE_DIALECT_RECORDING_FORMATS_H
@@ -75,9 +77,9 @@ static inline int64_t edge_skipped_us(size_t bytes)
 int64_t edge_wav_us(struct edge_bytes file, int64_t *most_us);
 int64_t edge_mp3_us(struct edge_bytes file, int64_t *most_us);
 int64_t edge_flac_us(struct edge_bytes file, int64_t *most_us);
-/* Checks whether a file uses at least EDGE_AUDIO_SECOND bytes (audio.h) for each second of audio.
- * The size of such a file gives an upper bound on its duration. `head` is the start of the file.
- * Returns the count of bytes read from `head` if the check passes, and otherwise 0. */
+/* Checks whether a file's size can be used to bound its duration. That requires a bit rate of at
+ * least EDGE_AUDIO_SECOND bytes per second. `head` holds the first bytes of the file. If the check
+ * passes, the function returns how many bytes of `head` it has read. Otherwise it returns 0. */
 size_t edge_dense_head(struct edge_bytes head);
 /* The next three functions are in recording_containers.c. */
 int64_t edge_ogg_us(struct edge_bytes file, int64_t *most_us);

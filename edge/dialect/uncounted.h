@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds unknown counters in a provider's usage report. A counter is known if the edge charges for
- * it, or knows that it is free. The provider may bill unknown counters, so the operator is told
- * their names. This code may run on any thread.
+ * A provider's response reports its usage in counters, such as input_tokens. The edge charges for
+ * some counters, and knows that some others are free. This code finds the remaining, unknown
+ * counters. The provider may bill for them, so the edge reports their names to the operator. This
+ * code may run on any thread.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_UNCOUNTED_H
 #define HOLDFAST_EDGE_DIALECT_UNCOUNTED_H

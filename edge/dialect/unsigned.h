@@ -7,9 +7,9 @@
  * signature when the reasoning comes back. Translated reasoning has no such signature. So the edge
  * removes it from every request that is forwarded without translation.
  *
- * The second kind is a message from one agent of OpenAI's Codex to another. If a Chat Completions
- * model wrote the message, it is plain text but is labelled as encrypted. The edge relabels it as
- * plain text.
+ * The second kind comes from OpenAI's coding tool Codex, whose agents send messages to each other.
+ * If a Chat Completions model wrote such a message, the message is labelled as encrypted although
+ * it is plain text. The edge corrects the label.
  *
  * This code does no I/O.
  */

@@ -11,8 +11,8 @@
  * is empty, the edit starts from the client's original body. `version` is the client's
  * anthropic-version header, or NULL.
  *
- * Returns false and sets `error` if the request must be refused. One reason is a model name that is
- * unsafe in the provider's URL path; that check is not limited to Vertex. */
+ * Returns false and sets `error` if the request must be refused. For every provider, not only
+ * Vertex, the function refuses a model name that would be unsafe in the provider's URL path. */
 bool edge_vertex_edit(const struct edge_call *call, const struct edge_route *route,
                       const char *version, struct base_buf *body, struct edge_error *error);
 

@@ -30,8 +30,8 @@
 
 struct edge_generation {
     _Atomic unsigned references;
-    /* Use this pointer only for the settings that a reload replaces: `targets`, `guard`, `batches`,
-     * and the billing secrets. */
+    /* This is the configuration that the generation was loaded from. Read only the reloadable
+     * settings from it: `targets`, `guard`, `batches`, and the billing secrets. */
     struct edge_config *config;
     struct edge_memo *memo; /* This caches what the guardrails' detectors have found in texts. */
     bool first;
@@ -61,8 +61,8 @@ struct edge_view {
     struct edge_view *older; /* This links the worker's views, from the newest to the oldest. */
 };
 
-/* Makes a view, or returns NULL if memory runs out. Any thread may call it, because `ledger`,
- * `fetcher` and `policies` are only stored. */
+/* Makes a view of `g`, or returns NULL if memory runs out. Any thread may call this function: it
+ * stores the pointers `ledger`, `fetcher` and `policies`, but does not use them. */
 struct edge_view *edge_view_new(struct edge_generation *g, struct ledger_client *ledger,
                                 struct fetcher *fetcher, struct edge_policies *policies);
 /* Returns whether no call and no ledger query uses the view. */

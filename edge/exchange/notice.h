@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * These functions report how a call was served: to the client in response headers, and to the
  * operator in metrics and logs. They report the model, the count of attempts, the fields that were
- * dropped in a translation to another API, and the skips.
+ * dropped in a translation to another API, and the alternatives that were skipped.
  *
- * A call may have alternatives: a cheaper model that a budget names, or a failover target (a model
- * at a provider that is tried after a failure). A skip records why the call could not use one such
- * alternative. This header is private to edge/exchange.
+ * A call may have two kinds of alternative. A budget may switch the call to a cheaper model. After
+ * a failure, the edge may try a failover target, which is another model or provider. A "skip"
+ * records why the call could not use one alternative. This header is private to edge/exchange.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_NOTICE_H
 #define HOLDFAST_EDGE_EXCHANGE_NOTICE_H
@@ -51,8 +51,8 @@ struct exchange_notices {
 void exchange_notices(const struct edge_exchange *x, const char *guardrail,
                       struct exchange_notices *notices);
 
-/* Records why a cheaper model or a failover target cannot take the call. The client is told only if
- * a cheaper model or a failover was needed. */
+/* Records why a cheaper model or a failover target cannot take the call. The client sees the reason
+ * only if the call turns out to need that kind of alternative. */
 void exchange_skip(struct edge_exchange *x, enum edge_skipped what, enum edge_skip_reason reason,
                    const char *model);
 /* Removes the recorded skips of cheaper models. Call it before those models are evaluated again. */

@@ -16,8 +16,9 @@
 
 /* ---- others_hold.c ---- */
 
-/* Returns the most that the call's separately priced parts can cost, or 0 if it has none. `price`
- * is that of the main model, or NULL. Sets x->request.call.unbounded if a price is missing. */
+/* Returns the most that the call's separately priced parts can cost, or 0 if the call has no such
+ * parts. `price` is the main model's price, or NULL. If a needed price is missing, the function
+ * sets x->request.call.unbounded, which means that the cost has no known upper bound. */
 int64_t exchange_others_bound(struct edge_exchange *x, const struct edge_price *price);
 /* Asks the ledger whether the API key may use the other models that the call names, and then calls
  * `then`. On refusal, `then` gets false and x->error is set. x->state does not change while the
@@ -36,9 +37,9 @@ const struct edge_price *exchange_other_price(const struct edge_exchange *x, con
 /* Returns true if at least one model in `parts` is too new for the catalogue, and so has a
  * provisional price. */
 bool exchange_has_new_other(const struct edge_exchange *x, const struct edge_parts *parts);
-/* Returns the price of one part of the call, from the row named MODEL@PART. MODEL is the main
- * model, and PART is `part`. The result is multiplied by the price factor of `price`. Returns NULL
- * if there is no such row. */
+/* Returns the price of one part of the call, such as "maps" or "video". The price comes from the
+ * row MODEL@PART, where MODEL is the main model and PART is `part`. It is multiplied by the same
+ * price factor as `price`, the main model's price. Returns NULL if there is no such row. */
 const struct edge_price *exchange_part_price(const struct edge_exchange *x,
                                              const struct edge_price *price, const char *part);
 bool exchange_runs_fast(const struct edge_call *call, const struct edge_other *other);

@@ -14,7 +14,7 @@
  * reads the state. */
 enum { EDGE_TOPUP_ORGS = 256, EDGE_TOPUP_MS = 1000 };
 
-/* The cache starts as all zeros. */
+/* This is one worker's cache of auto-topup states. A zeroed struct is an empty cache. */
 struct edge_topups {
     struct edge_topup {
         struct proto_uuid org;

@@ -30,7 +30,7 @@ struct fetch_lane {
     uv_timer_t timer; /* This timer implements libcurl's timeouts. */
     LIST_HEAD(, fetch_call) calls;
     unsigned n_calls;
-    /* This is the time of the latest fetch_lane_leave on this lane. */
+    /* This is the time at which a call last left this lane (fetch_lane_leave). */
     uint64_t left_ms;
 };
 

@@ -3,8 +3,9 @@
  * a mail, even in its multi interface. So each mail has a thread of its own, and delays nothing
  * else.
  *
- * Call all functions on the loop's thread. on_end is called once, from the loop, unless the mail is
- * freed first. The caller must limit how many mails run at once.
+ * Call all functions on the event loop's thread. The callback on_end (see fetch_mail_start) is
+ * called once, from the event loop, unless the mail is freed first. The caller must limit how many
+ * mails are sent at once.
  */
 #ifndef HOLDFAST_EDGE_FETCH_MAIL_H
 #define HOLDFAST_EDGE_FETCH_MAIL_H

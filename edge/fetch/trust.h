@@ -2,9 +2,10 @@
  * This file caches the trusted CAs of outbound TLS connections, so that each event loop parses them
  * once.
  *
- * Parsing the system's bundle takes about 70 ms. libcurl would do that for each new connection,
- * because its own cache holds only one file and is off while a CA directory is set. So libcurl is
- * given no file, and each connection gets its certificate store from here.
+ * Parsing the system's CA bundle takes about 70 ms. libcurl would parse it for each new connection:
+ * libcurl's own cache holds only one file, and is disabled while a CA directory is set. So the edge
+ * does not let libcurl load CA files. Each connection gets its certificate store from the edge's
+ * cache instead.
  */
 #ifndef HOLDFAST_EDGE_FETCH_TRUST_H
 #define HOLDFAST_EDGE_FETCH_TRUST_H

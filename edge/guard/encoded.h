@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Lets guardrails read text files that a request carries as base64, bare or in a data URL. A file
- * is text if its media type says so. A file without a known media type is text if its first bytes
- * look like text and it is not a PDF. This code does no I/O.
+ * Guardrails scan requests for content such as secrets. This code lets them read text files that a
+ * request carries as plain base64 or in a data URL. A file counts as text if its media type says
+ * so. A file without a known media type counts as text if its first bytes look like text and it is
+ * not a PDF. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_GUARD_ENCODED_H
 #define HOLDFAST_EDGE_GUARD_ENCODED_H
@@ -24,8 +25,9 @@ enum { EDGE_DIGITS_MAX = 20 };
 /* Expands an integer in exponent notation into plain digits, so that guardrails can scan them:
  * 4.2E3 becomes 4200. Returns the count of digits, or 0 if `number` is not such an integer. */
 size_t edge_encoded_digits(struct proto_str number, char digits[EDGE_DIGITS_MAX]);
-/* Decodes each entry of `texts` that is base64 or a number with an exponent. The decoded bytes
- * share the allocation of texts->e. Returns false if memory ran out. */
+/* Decodes the entries of `texts` that are base64, and expands those that are numbers in exponent
+ * notation. The function reallocates the array texts->e, and stores the decoded bytes after the
+ * last entry. Returns false if memory ran out. */
 bool edge_encoded_decode(struct edge_texts *texts);
 /* Adds an edit that replaces the content of a base64 text file in the request body `json`. `string`
  * is the position of the JSON string that holds the file. `escaped` is the file's new text, with

@@ -13,12 +13,16 @@
  *   SipHash(SipHash(secret, policy, API key), place, kinds, length, UMAC-128(secret, text))
  *
  * If two texts had the same name, the second would pass the guardrails without a scan. Finding such
- * a collision is not feasible. UMAC is a universal hash: for someone who does not know its secret,
- * any two texts collide with a chance of about 2^-120 (RFC 4418, section 6). Both secrets are
- * random, and stay in the process. UMAC's nonce is fixed, so its outputs (tags) must stay secret,
- * too. The tags are used only as input to SipHash, a pseudorandom function. So neither a text's
- * slot in the hash table nor the duration of a call reveals anything about the tags. Of the hashes
- * of Nettle and libsodium, UMAC is the fastest on long texts, and it needs no special instructions.
+ * a collision is not feasible. The two secrets in the formula are random, and never leave the
+ * process. For someone who does not know UMAC's secret, any two texts collide with a chance of
+ * about 2^-120, because UMAC is a universal hash (RFC 4418, section 6).
+ *
+ * The memo uses UMAC with a fixed nonce, so UMAC's outputs must stay secret, too. They are used
+ * only as input to SipHash, a pseudorandom function. So neither a text's slot in the hash table nor
+ * the duration of a call reveals anything about them.
+ *
+ * UMAC was chosen because it is the fastest hash for long texts in the libraries Nettle and
+ * libsodium, and needs no special CPU instructions.
  *
  * Each reload of the configuration needs a new memo, because the configuration defines the
  * operator's own search patterns. Those patterns can change while the policy's id stays the same.
@@ -54,7 +58,8 @@ struct edge_memo_visit {
      * still be scanned. Each finding also reduces the allowance by a fixed amount, even if the
      * finding comes from the cache. */
     size_t allowance;
-    bool spent; /* A text has needed more work than the allowance had left. */
+    /* This is set once the remaining allowance was too small for a text. */
+    bool spent;
     /* `scanned` counts the bytes that were scanned. `remembered` counts the bytes whose findings
      * came from the cache. */
     size_t scanned, remembered;
@@ -71,9 +76,10 @@ struct edge_memo_visit {
 void edge_memo_begin(struct edge_memo_visit *v, struct edge_memo *m,
                      const struct proto_hash *policy, const struct proto_hash *cred,
                      size_t allowance);
-/* Works like edge_scan, but uses cached findings if there are any. The findings are valid until the
- * next use of `v` or of the scanner. `query` must be the query that the guardrail policy defines
- * for `place`; only query->kinds may differ. Returns -EAGAIN if v->allowance is used up. */
+/* Scans `text` like edge_scan, but uses cached findings if there are any. The findings are valid
+ * until the next use of `v` or of the scanner. `query` says what to search for. Except for
+ * query->kinds, it must equal the query that the guardrail policy defines for `place`. Returns
+ * -EAGAIN if v->allowance is used up. */
 __attribute__((warn_unused_result)) int
 edge_memo_scan(struct edge_memo_visit *v, struct edge_scanner *scanner, enum proto_place place,
                const struct edge_scan_query *query, struct proto_str text,

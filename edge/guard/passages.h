@@ -28,8 +28,8 @@ __attribute__((warn_unused_result)) int edge_ranges_add(struct edge_ranges *to,
                                                         const struct edge_range *range);
 
 struct edge_passage {
-    /* `is` holds the text, and describes its first occurrence in the request or response. is.member
-     * and is.next are not set. */
+    /* The field `is` holds the text, and describes where the text first occurs in the request or
+     * response. The fields `is.member` and `is.next` are not set. */
     struct edge_text is;
     /* This mask says where the text occurs, such as in a user message or a tool result. It has one
      * bit for each value of enum proto_place. */

@@ -3,10 +3,12 @@
  * Presidio's analyzer (POST /analyze), and reads the reply. It does no I/O.
  *
  * An LLM call has many texts, called passages (passages.h). The analyzer takes only one text, so
- * the passages are joined by empty lines. The analyzer replies with ranges of code points, which
- * may overlap. This code converts them to byte ranges within the passages. It splits a range at the
- * end of a passage. It also splits a range around JSON syntax and around placeholders of earlier
- * redactions, such as <EMAIL_1>, so that redaction leaves both intact.
+ * the passages are joined by empty lines. The analyzer reports each match as a range of code
+ * points, and the ranges may overlap. This code converts them to byte ranges within the passages.
+ *
+ * A range that crosses the end of a passage is split there. A range is also split to exclude JSON
+ * syntax and the placeholders of earlier redactions, such as <EMAIL_1>. So redaction damages
+ * neither the JSON nor the placeholders.
  *
  * An LLM call is refused if its joined text has more than EDGE_PRESIDIO_CHARACTERS_MAX characters.
  * The analyzer's library, spaCy, has the same limit.

@@ -16,7 +16,8 @@
 #include "edge/cost/cover.h"
 #include "edge/mirror/prices.h"
 
-/* A bound has the token counts, the price row and the amount of one call on one target. */
+/* This struct holds the upper bounds on a call's tokens, the name of the call's price row, and the
+ * amount of money to hold. */
 struct edge_bound {
     /* The edge sends this output limit to the provider. It limits the tokens of each answer; a
      * request may ask for several answers (choices). */
@@ -35,7 +36,8 @@ struct edge_bound {
      * the request refers to by an id. */
     int64_t stored_tokens;
     /* If this is set, the edge may encode the conversation's token count in the ids of the
-     * response. The edge can then bound a later request that refers to such an id. */
+     * response. When a later request continues the conversation by such an id, the edge can then
+     * compute how much money to hold for the earlier turns. */
     bool tells_context;
     bool truncates; /* The provider may leave out input that is too long. */
     /* `dearest` names the most expensive kinds of input token and output token that the call can
@@ -52,10 +54,11 @@ struct edge_bound {
     /* If the catalogue lacks the call's row, the call may get a provisional price, derived from a
      * similar row. `lacking` is then the name of the missing row. Otherwise it is "". */
     char lacking[PROTO_NAME_MAX + 1];
-    /* If plain_bytes is not 0, price_model has the form MODEL@OPTION, and plain_bytes is the length
-     * of MODEL. The ledger's `reserve` command then names only MODEL, and the `settle` command
-     * names the option. So a call that asked for one speed can be charged for the speed that the
-     * provider really used. */
+    /* plain_bytes lets the ledger charge for the speed that the provider really used, which may
+     * differ from the speed that the call asked for. If plain_bytes is not 0, price_model has the
+     * form MODEL@OPTION, and plain_bytes is the length of MODEL. The `reserve` command, which holds
+     * the money, then names only MODEL. The `settle` command, which charges the call, names the
+     * option. */
     uint8_t plain_bytes;
     /* If a part of the call has no price, this buffer holds a message that says so. The call's
      * field `unbounded` then points to this buffer. */

@@ -32,8 +32,9 @@ struct edge_reserve {
     struct edge_journal_part *journal;
     struct edge_settlements *settlements;
     struct edge_metrics *metrics;
-    struct proto_uuid id;    /* The reserve command and its hold have this id. */
-    struct proto_hash token; /* Later commands about the hold must show this secret. */
+    struct proto_uuid id; /* The reserve command and its hold have this id. */
+    /* Later commands about the hold must include this secret. */
+    struct proto_hash token;
     /* This is the hold's entry in the journal. It is NULL once a settlement has taken over the
      * hold. */
     struct edge_note *note;
@@ -81,9 +82,9 @@ bool edge_reserve_answered(struct edge_reserve *h, const struct ledger_answer *a
  * `known_as` is its name in the price catalogue. */
 void edge_reserve_explain(const struct edge_reserve *h, const struct ledger_answer *a,
                           const char *model, const char *known_as, struct edge_error *error);
-/* Returns whether the caller should read the API key's guardrail rules again and send another
- * reserve. The result is true if the refusal shows that rules_version is outdated, but only for two
- * seconds after the first such refusal. */
+/* Returns whether the caller should reload the API key's guardrail rules and send another `reserve`
+ * command. The result is true if the ledger has refused the command because rules_version is
+ * outdated. Retries are allowed only for two seconds after the first such refusal. */
 bool edge_reserve_may_repeat(struct edge_reserve *h, const struct proto_result *refusal,
                              uint32_t rules_version, uint64_t now_ms);
 
@@ -91,9 +92,10 @@ bool edge_reserve_may_repeat(struct edge_reserve *h, const struct proto_result *
  * passes `r` to edge_settlement_start. */
 struct edge_settlement *edge_reserve_end(struct edge_reserve *h, struct edge_settlement_request *r,
                                          edge_settlement_done *done, void *arg);
-/* Releases the hold in the background. Pass a zeroed `org` if the ledger has not answered the
- * `reserve` command. `report` may tell how a provider has refused the request. This function fills
- * in report.hold and report.token. */
+/* Releases the hold in the background. `org` is the org whose money is held; pass all zeros if the
+ * ledger has not answered the `reserve` command. `report` is the body of the `release` command, in
+ * which the caller may describe a provider's refusal. This function fills in report.hold and
+ * report.token. */
 void edge_reserve_release(struct edge_reserve *h, struct proto_uuid org,
                           struct proto_release report);
 /* Removes h->note from the journal, and wipes h->token. This function does not end the hold. */

@@ -15,8 +15,9 @@
  * the HTTP response, which frees the job. The callback for the ledger's answer must also end with
  * one of these actions. The edge checks no permissions: the ledger checks each query and command.
  *
- * The ledger has no transactions. If it refuses a command, a key or team that the job has made is
- * deleted again. Other changes stay, and the error says so.
+ * A job may send several commands, and the ledger cannot apply them as one transaction. If the
+ * ledger refuses a command, the job deletes any key or team that it has created. The job's other
+ * changes stay in effect, and the error message tells the client so.
  */
 #ifndef HOLDFAST_EDGE_LITELLM_JOB_H
 #define HOLDFAST_EDGE_LITELLM_JOB_H
@@ -58,7 +59,8 @@ struct litellm_job {
     /* This is the numeric id of the API key that sent the request, or 0 for an admin token. */
     uint32_t own_key;
 
-    /* `it` is the subject that the job is working on: the one that was read last, or a new one. */
+    /* The field `it` holds the job's current subject. That is either the subject that the job last
+     * read from the ledger, or a subject that the job is creating. */
     struct litellm_subject it;
     struct base_buf bytes; /* This buffer holds the strings of it.row. */
     bool exists;

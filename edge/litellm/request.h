@@ -2,9 +2,10 @@
  * The edge serves the management API of LiteLLM, another LLM gateway. This code parses the JSON
  * body and the URL parameters of a request to that API. It does no I/O.
  *
- * Each route lists the fields that it supports. A request with any other field is refused, so that
- * no setting is silently ignored. The exception is a field that would have no effect: its value is
- * null, false, empty or LiteLLM's default, or LiteLLM uses the field only in responses.
+ * Each route lists the fields that it supports. An unsupported field is accepted only if it would
+ * have no effect: its value is null, false, empty or LiteLLM's default, or LiteLLM uses the field
+ * only in responses. Any other unsupported field makes the request fail, so that no setting is
+ * silently ignored.
  */
 #ifndef HOLDFAST_EDGE_LITELLM_REQUEST_H
 #define HOLDFAST_EDGE_LITELLM_REQUEST_H
@@ -71,8 +72,9 @@ struct litellm_value {
     yyjson_mut_val *json;
     /* This is the text of a string or number. It is empty for other values. */
     struct proto_str text;
-    /* The parsed value depends on the field's type: it is nano-dollars, a count, an enum
-     * proto_window, or a duration in microseconds. It is 1 for true and for "desc". */
+    /* This is the parsed value. Depending on the field's type, it is nano-dollars, a count, a
+     * budget period (enum proto_window), or a duration in microseconds. The boolean true and the
+     * sort order "desc" are stored as 1. */
     int64_t number;
 };
 

@@ -45,8 +45,9 @@ bool litellm_note_has(const struct proto_note_row *row, const char *name, struct
 /* Returns the value of LiteLLM's field `token`, a hash that identifies an API key. The result
  * points to key->id or into `room`. */
 struct proto_str litellm_token(const struct proto_note_row *key, char room[PROTO_HASH_TEXT]);
-/* Returns the value of LiteLLM's field `team_id` for a team. `noted` is the id in the team's note,
- * and may be empty. The result is `noted`, or points into `room`. */
+/* Returns the value of LiteLLM's field `team_id` for the team whose numeric id is `team`. `noted`
+ * is the id in the team's note, and may be empty. The result is `noted`, or points into the buffer
+ * `room`. */
 struct proto_str litellm_team_id(uint32_t team, struct proto_str noted, char room[PROTO_HASH_TEXT]);
 /* Parses a `team_id` that begins with LITELLM_TEAM_PREFIX, and returns the team's numeric id in the
  * ledger. Returns 0 for any other `team_id`. */

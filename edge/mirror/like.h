@@ -3,8 +3,9 @@
  * that has a price. A family is a set of model names that differ only in version and date
  * (proto/family.h).
  *
- * The edge may derive a provisional price for the missing model from the result. If the edge
- * refuses the call instead, it uses the result for a hint in the error message.
+ * The edge may charge for the missing model at a provisional price, derived from the price of the
+ * model that was found. If the edge refuses the call instead, it uses the model that was found for
+ * a hint in the error message.
  */
 #ifndef HOLDFAST_EDGE_MIRROR_LIKE_H
 #define HOLDFAST_EDGE_MIRROR_LIKE_H
@@ -16,9 +17,8 @@ struct edge_like {
     /* This is the price of the family's newest model, or NULL if there is none. The pointer is
      * valid until the current callback of the event loop returns. */
     const struct edge_price *row;
-    /* This is set if a provisional price may be derived from `row`. That requires that the model
-     * `name` is newer than the model of `row`, and that the model of `row` is not free of
-     * charge. */
+    /* This is set if a provisional price may be derived from `row`. For that, the model that `row`
+     * prices must be older than the missing model, and must not be free of charge. */
     bool provisional;
 };
 

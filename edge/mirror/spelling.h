@@ -11,8 +11,8 @@
  * model or an alias, or if a route's provider has a capital letter in its name. */
 bool edge_spelling_matters(const struct edge_targets *targets);
 /* Warns of each configured name that differs only in case from a name in the catalogue. Also warns
- * of each setting `price_model` whose value is not in the catalogue. The warnings go to
- * base_conf_tell. */
+ * of each setting `price_model` whose value is not in the catalogue. Like other configuration
+ * warnings, these go to stderr or to the log (base_conf_tell). */
 void edge_spelling_warn(const struct edge_prices *prices, const struct edge_targets *targets);
 
 #endif

@@ -4,11 +4,13 @@
  * functions map the claims to an email address, a name, a role and a team.
  *
  * The operator configures rules, each of which assigns a role or a team. A rule has a list of tests
- * of the form CLAIM:VALUE, such as groups:admins. The rule matches if at least one test does. CLAIM
- * and VALUE may each be in double quotes. An unquoted CLAIM ends at the first colon that does not
- * begin "://", and an unquoted VALUE ends at a comma. CLAIM is a claim's whole name, or a path
- * through objects, such as realm_access.roles. The claim must equal VALUE, or be an array that
- * contains VALUE. The VALUE * matches any value.
+ * of the form CLAIM:VALUE, such as groups:admins. A test passes if the claim equals VALUE, or is an
+ * array that contains VALUE. The VALUE * matches any value. A rule matches if at least one of its
+ * tests passes.
+ *
+ * CLAIM is a claim's whole name, or a path through nested objects, such as realm_access.roles.
+ * CLAIM and VALUE may each be in double quotes. An unquoted CLAIM ends at the first colon that is
+ * not part of "://". An unquoted VALUE ends at a comma.
  */
 #ifndef HOLDFAST_EDGE_OIDC_SSO_RULES_H
 #define HOLDFAST_EDGE_OIDC_SSO_RULES_H
@@ -30,8 +32,8 @@ struct sso_rules {
     char *domains; /* The accepted email domains are separated by commas or spaces. */
     /* Google's hosted-domain claim `hd` must be one of these domains. NULL disables the check. */
     char *hosted;
-    /* If this is set, a domain in the claim `hd` is also accepted if a rule that assigns a role has
-     * the test hd:DOMAIN. */
+    /* If this is set, the rules that assign a role extend the list `hosted`. For example, such a
+     * rule with the test hd:example.com makes example.com an accepted value of the claim `hd`. */
     bool hosted_by_rules;
     /* An email address is accepted even if the provider marks it as unverified. */
     bool trust_unverified;
@@ -53,7 +55,8 @@ struct sso_person {
     const char *no_address; /* If `address` is empty, this static string tells why. */
     /* The address was rejected only because the provider has not verified it. */
     bool unverified;
-    /* The claim `hd` is not an accepted domain, so the sign-in must be refused. */
+    /* This is set if Google's hosted-domain claim `hd` does not name an accepted domain. The
+     * sign-in must then be refused. */
     bool foreign;
     char name[PROTO_NAME_MAX + 1];
     /* `role_rules` is set if any configured rule assigns a role, and `team_rules` if any assigns a
@@ -74,13 +77,14 @@ bool sso_domains_valid(const char *domains);
 bool sso_domains_have(const char *domains, const char *domain);
 /* Returns true if a rule, or the check of the email address, needs a claim that is missing. */
 bool sso_claims_lack(const struct sso_rules *rules, const struct sso_claims *claims);
-/* Returns true if the ID token alone determines the role, the team and the `hd` check, so that
- * UserInfo could not change them. */
+/* Returns true if UserInfo could not change the user's role, the user's team, or the check of
+ * Google's hosted-domain claim `hd`. The ID token alone then decides all three. */
 bool sso_claims_decide(const struct sso_rules *rules, const struct sso_claims *claims);
 /* Returns true if UserInfo is needed to decide whether the email address is accepted. */
 bool sso_address_is_open(const struct sso_rules *rules, const struct sso_claims *claims);
-/* Returns true if a rule that assigns a role compares Google's hosted-domain claim "hd" with the
- * value in the argument `hd`. If the argument is NULL, a comparison with any value counts. */
+/* Searches the rules that assign a role for the test hd:DOMAIN, which checks Google's hosted-domain
+ * claim. The argument `hd` gives DOMAIN; NULL stands for any domain. Returns true if a rule has
+ * that test. */
 bool sso_rules_name_hd(const struct sso_rules *rules, yyjson_val *hd);
 void sso_person_read(const struct sso_rules *rules, const struct sso_claims *claims,
                      struct sso_person *out);

@@ -31,8 +31,8 @@ void people_link_ask_sign_up(struct admin_call *c);
 void people_links_init(struct people *p);
 /* Returns true if there are no pending emails, or if all of them are waiting for a retry. */
 bool people_links_are_idle(const void *people);
-/* Drops the pending emails. Those in the state ASKING are dropped when the ledger client is
- * freed. */
+/* Drops the pending emails that are in the state WAITING or SENDING. Emails in the state ASKING are
+ * dropped later, when the ledger client is freed. */
 void people_links_close(struct people *p);
 
 #endif

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This folder adds the sign-in routes to the admin port (docs/sign-in.md). The edge authenticates
- * the user, and then tells the ledger who has signed in. For that command, the edge needs a service
- * token with the permission `people`. Everything runs on the admin port's thread.
+ * This folder lets users sign in to the dashboard (docs/sign-in.md). It adds the sign-in routes to
+ * the admin port, and runs on that port's thread. The edge authenticates the user, and then sends
+ * the ledger a command that says who has signed in. The edge authorizes the command with its own
+ * credential, a service token, which needs the permission `people`.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_PEOPLE_H
 #define HOLDFAST_EDGE_PEOPLE_PEOPLE_H

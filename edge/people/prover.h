@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The prover hashes passwords with Argon2id; the hash is called a proof. One hash takes 64 MiB and
- * over 0.1 s, so each hash is a job that runs on a low-priority thread of its own and not in
- * libuv's thread pool.
+ * The prover hashes passwords with Argon2id. A password's hash is called a proof, and the
+ * computation of one hash is called a job. A job needs 64 MiB and over 0.1 s. So each job runs on
+ * its own low-priority thread, not in libuv's thread pool.
  *
  * All functions and callbacks are on the loop's thread. The callback `done` runs exactly once for
  * each added job, and never before people_prover_add has returned.

@@ -35,8 +35,9 @@ struct people {
     struct people_throttle asks;
 };
 
-/* Records the code with which the ledger has refused a command. Returns true if the cause is the
- * edge's own setup, such as its service token, and not the user's request. */
+/* Examines the code with which the ledger has refused a command. If the cause is the edge's own
+ * setup, such as a wrong service token, the function records the problem and returns true. If the
+ * cause is the user's request, it returns false. */
 bool people_service_note(struct people *p, unsigned code);
 
 /* Checks that this edge can currently sign people in. If not, it answers the request with an error
@@ -53,9 +54,9 @@ bool people_call_address(struct admin_call *c, char out[PROTO_ADDRESS_MAX + 1]);
 /* Checks that the email address may sign up. If `address` is NULL, it checks only that sign-up is
  * enabled. If the check fails, it answers the request with an error and returns false. */
 bool people_call_may_sign_up(struct admin_call *c, const char *address);
-/* Counts an attempt by `sender` against the rate limit `t`, and stores the time in c->began_ms.
- * Above the limit, it answers the request with an error and returns false. The error message is
- * "too many " followed by `what`. */
+/* Counts an attempt by `sender` (an IP address or a user's id) in the rate limiter `t`, and stores
+ * the time in c->began_ms. If the sender is over the limit, the function answers the request with
+ * an error and returns false. The error message is "too many " followed by `what`. */
 bool people_call_counts(struct admin_call *c, struct people_throttle *t, struct proto_str sender,
                         const char *what);
 /* Sets the response's Retry-After header. */

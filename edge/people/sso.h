@@ -6,8 +6,8 @@
  *   GET /sso/callback/NAME  redirects the returning browser to the dashboard's page.
  *   POST sso/finish         exchanges the authorization code for claims, and creates a session.
  *
- * The third request is needed because the browser sends no SameSite=Strict cookie when it follows
- * the provider's redirect.
+ * The second request cannot finish the sign-in, because it lacks the cookie with the sign-in's
+ * state. A browser sends no SameSite=Strict cookie when it follows the provider's redirect.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_SSO_H
 #define HOLDFAST_EDGE_PEOPLE_SSO_H

@@ -18,13 +18,14 @@ enum { SSO_FLOW_S = 600, SSO_FLOW_TEXT = 208 };
  *   SSO_ACCEPT   The user accepts an invitation with an SSO identity. */
 enum sso_purpose { SSO_SIGN_IN, SSO_ATTACH, SSO_ACCEPT };
 
-/* All fields are bytes, so the struct has the same layout on every edge. */
+/* All fields consist of single bytes, so the struct's layout does not depend on the machine that
+ * decrypts the cookie. */
 struct sso_flow {
     uint8_t random[32];
     uint8_t expires_s[8];
-    /* This hash identifies the account to which the SSO identity will be linked. For SSO_ATTACH, it
-     * is the hash of the user's session token. For SSO_ACCEPT, it is the hash of the invitation.
-     * SSO_SIGN_IN does not use it. */
+    /* This hash identifies the user account to which the SSO identity will be linked. For
+     * SSO_ATTACH, it is the hash of the user's session token. For SSO_ACCEPT, it is the hash of the
+     * invitation. SSO_SIGN_IN does not use it. */
     struct proto_hash attach;
     uint8_t purpose;
     char name[SSO_NAME_MAX + 1]; /* This is the NAME of the section [sso NAME]. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * In this last step of an SSO sign-in, the edge tells the ledger whom the identity provider has
- * authenticated.
+ * Implements the last step of single sign-on (SSO). The edge tells the ledger which user the
+ * identity provider has authenticated.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_SSO_USE_H
 #define HOLDFAST_EDGE_PEOPLE_SSO_USE_H

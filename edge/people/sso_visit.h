@@ -53,8 +53,8 @@ struct sso_visit {
     /* This is set if the edge needs the response of the provider's UserInfo endpoint before it can
      * accept the user's email address. */
     bool address_open;
-    /* If this callback is set and the next request to the provider fails, the failure is only
-     * logged and the sign-in continues with this callback. */
+    /* Set this callback to make the next request to the provider optional. If that request fails,
+     * the edge logs the failure, and calls `otherwise` to continue the sign-in. */
     sso_step *otherwise;
     /* The remaining fields are private to sso_visit.c. */
     struct sso_known *known;
@@ -74,8 +74,8 @@ void sso_visit_discover(struct sso_visit *v, sso_step *then);
  * true, v->body is posted. */
 void sso_visit_fetch(struct sso_visit *v, const char *what, const char *url, const char *field,
                      bool post, sso_step *then);
-/* Logs a fault of the provider or of its configuration. Then it calls v->otherwise if that callback
- * is set. If not, it answers the client with the error. */
+/* Logs an error of the identity provider or of its configuration. If v->otherwise is set, the
+ * function then calls that callback. If v->otherwise is NULL, it sends the error to the client. */
 __attribute__((format(printf, 4, 5))) void
 sso_visit_fail(struct sso_visit *v, int status, const char *code, const char *format, ...);
 /* Ends each client request on this port that is waiting for an identity provider. The clients get

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A ticket is the token in a sign-up link. It holds the email address and the new org's UUID,
- * encrypted and in base64url, so the edge stores nothing. A ticket works only once, because only
- * one org can have that UUID. This file does no I/O.
+ * A ticket is the token in a sign-up link. It holds the user's email address, and the UUID of the
+ * org that the sign-up will create. Both are encrypted and encoded in base64url, so the edge stores
+ * nothing. A ticket works only once, because a second org with the same UUID cannot be created.
+ * This file does no I/O.
  */
 #ifndef HOLDFAST_EDGE_PEOPLE_TICKET_H
 #define HOLDFAST_EDGE_PEOPLE_TICKET_H

@@ -39,14 +39,14 @@ struct probe_call {
     const struct edge_route *route;
     void (*on_end)(void *arg);
     void *arg;
-    /* The next fields hold the result once on_end is called. */
+    /* The fields from `request` to `answer` hold the result once on_end is called. */
     struct edge_call request;
     const struct edge_dialect *upstream;
     /* For a chat request, this says which JSON field carried the output limit: max_tokens or
      * max_completion_tokens. */
     enum edge_bound_member member;
-    /* For a client's call of this model, the edge would hold money for this many reasoning tokens
-     * beyond the output limit. */
+    /* Some models use reasoning tokens beyond the output limit. If a client called this model, the
+     * edge would hold money for this many extra tokens. */
     int64_t allowance;
     /* If the provider rejects a parameter, the edge may change the request and retry. Each entry
      * describes the change for one retry. */

@@ -23,8 +23,8 @@ const struct edge_dialect *probe_next_api(const struct edge_route *route,
  * after each name (see edge_listed_read). */
 const char *probe_choose_model(const struct probe_context *ctx, const struct edge_route *route,
                                struct base_buf *names);
-/* Returns true if routes other than `route` serve all the models in `names`, the provider's list of
- * models. Returns false for an empty list. */
+/* Returns true if each model in `names` belongs to some other route, which leaves no model to test
+ * on `route`. `names` is the provider's list of models. Returns false for an empty list. */
 bool probe_all_elsewhere(const struct probe_context *ctx, const struct edge_route *route,
                          struct base_buf *names);
 

@@ -26,14 +26,16 @@ struct probe_trial {
     const struct edge_dialect *api;
     const struct edge_dialect *asked; /* This API was tried first. */
     bool listed;                      /* The provider has sent its list of models. */
-    /* Other routes serve all the models that the provider lists. */
+    /* Each model that the provider lists belongs to another route, so this route has no model to
+     * test. */
     bool all_elsewhere;
     /* These are the trial's calls. `list` asks for the list of models. `whole` is the non-streaming
      * call, and `other` repeats it in another API. `stream` is the streaming call. If a call was
      * not made, its field `route` is NULL. */
     struct probe_call list, whole, other, stream;
-    /* This is the non-streaming call whose result counts: `other` if `other` succeeded, or else
-     * `whole`. The pointer is NULL if neither call was made. */
+    /* This points to the non-streaming call that the probe judges. It points to the field `other`
+     * if that call succeeded, and otherwise to the field `whole`. It is NULL if neither call was
+     * made. */
     struct probe_call *first;
     void (*on_end)(void *arg, struct probe_trial *t);
     void *arg;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds the values under `data` and `stringData` of a Kubernetes Secret, in YAML and JSON. The
- * fields may be in any order. The manifest may be truncated, or embedded in prose, a diff or a JSON
- * string.
+ * Finds secrets in Kubernetes manifests that occur in a scanned text, such as a prompt. It reports
+ * the values under `data` and `stringData` of a Kubernetes Secret, in YAML and JSON. The fields may
+ * be in any order. The manifest may be truncated, or embedded in prose, a diff or a JSON string.
  */
 #ifndef HOLDFAST_EDGE_SCAN_MANIFEST_H
 #define HOLDFAST_EDGE_SCAN_MANIFEST_H

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Defines the attributes that Holdfast keeps for a SCIM user, which is an org member as an identity
- * provider sees them. The functions convert the attributes between SCIM's JSON and the encrypted
- * form that the ledger stores.
+ * With SCIM, an identity provider creates and updates the members of an org. SCIM calls a member a
+ * user. This file defines the user attributes that Holdfast keeps. Its functions convert the
+ * attributes between SCIM's JSON and the encrypted form that the ledger stores.
  */
 #ifndef HOLDFAST_EDGE_SCIM_USER_H
 #define HOLDFAST_EDGE_SCIM_USER_H

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Handles CORS (Fetch standard) on the API's port, so that web pages can call the gateway.
  *
- * An API key is the only credential here, and a browser never adds one by itself. So a page of an
- * allowed origin may send any request, and read every response. Cookies are never allowed. A
- * request from an origin that is not allowed is still served, because it is the browser that
- * enforces CORS, and clients other than browsers also send the Origin header. These functions run
- * on the worker's loop thread.
+ * A page from an allowed origin may send any request, and read every response. That is safe because
+ * this port accepts only API keys as credentials, and a browser never adds an API key by itself.
+ * Cookies are never allowed.
+ *
+ * The edge also serves requests from origins that are not allowed. Enforcing CORS is the browser's
+ * job, and some clients that are not browsers send the Origin header, too.
+ *
+ * These functions run on the worker's loop thread.
  */
 #ifndef HOLDFAST_EDGE_SERVE_CORS_H
 #define HOLDFAST_EDGE_SERVE_CORS_H

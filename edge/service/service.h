@@ -39,8 +39,8 @@ struct edge_trouble {
 
 struct edge_service {
     /* ---- The service's definition sets these fields. ---- */
-    /* This selects the service's token. The service runs only if the configuration has the section
-     * that names the token's file. */
+    /* This selects the service's token. Each token is configured in its own section, such as
+     * [people]. The service runs only if the configuration has that section. */
     enum edge_token_id token_id;
     bool on_web; /* The service runs on the worker that has the admin port. */
     /* The service needs the ledger cluster to have at least this feature level (the version of the

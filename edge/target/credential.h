@@ -18,9 +18,9 @@
 #include <pthread.h>
 
 enum {
-    /* The edge searches responses for a part of the provider's API key, to detect a leak
-     * (edge_key_part). The part has at least this many bytes. So a shorter API key, such as the
-     * placeholder "EMPTY", is not treated as a secret. */
+    /* The edge searches responses for a substring of the provider's API key, to detect a leak
+     * (edge_key_part). These are the minimum and maximum lengths of the substring. An API key below
+     * the minimum length, such as the placeholder "EMPTY", is not treated as a secret. */
     EDGE_KEY_PART_MIN = 16,
     EDGE_KEY_PART_MAX = 32,
     /* A credential remembers this many of its latest tokens. The edge searches the provider's
@@ -48,8 +48,8 @@ struct edge_credential {
     struct fetch_server token_server;
     /* Any thread may use the two atomic fields. */
     _Atomic unsigned references;
-    /* This is the start time of the last call that the provider answered with status 401. It is
-     * written through fetch_server.refused_ms. */
+    /* This is the start time of the last call that the provider answered with status 401. The HTTP
+     * client writes it through the pointer refused_ms in struct fetch_server. */
     _Atomic uint64_t refused_ms;
     /* Only credential.c uses the remaining fields. */
     pthread_rwlock_t lock;

@@ -22,9 +22,9 @@ struct edge_extras {
     char *betas;
 };
 
-/* Reads the settings into *e, which must be zeroed. The argument `betas` is used if the section has
- * no setting of that name; it may be NULL. Returns 0, -ENOMEM, or -EINVAL with "FILE:LINE: cause"
- * in `error`. Call edge_extras_close afterwards, even on failure. */
+/* Reads the settings into *e, which must be zeroed. The argument `betas` is the default value of
+ * the setting `betas`, and may be NULL. Returns 0, -ENOMEM, or -EINVAL with "FILE:LINE: cause" in
+ * `error`. Call edge_extras_close afterwards, even on failure. */
 __attribute__((warn_unused_result)) int edge_extras_read(struct edge_extras *e,
                                                          struct base_conf *conf,
                                                          const char *section, const char *betas,

@@ -21,7 +21,9 @@ enum edge_bound_member {
     EDGE_BOUND_MAX_COMPLETION_TOKENS,
 };
 
-/* Says how the path of a request to the provider is built. path.h shows the forms. */
+/* Says how the URL path of a request to the provider is built. PLAIN uses the API's standard path.
+ * DEPLOYMENTS uses Azure's /deployments/MODEL/..., and VERTEX uses
+ * /publishers/PUBLISHER/models/MODEL:ACTION. */
 enum edge_layout { EDGE_LAYOUT_PLAIN, EDGE_LAYOUT_DEPLOYMENTS, EDGE_LAYOUT_VERTEX };
 
 struct edge_provider_kind {
@@ -46,8 +48,8 @@ struct edge_provider_kind {
     bool refuses_metadata;
     /* The first count of input tokens in a stream is an estimate; a later count may be lower. */
     bool guesses_input;
-    /* The edge may send the provider calls in Gemini's native API by default, that is, if the
-     * setting `dialects` does not list the provider's APIs. */
+    /* If this is set, the edge may call the provider in Gemini's native API. This is only a
+     * default: the setting `dialects`, which lists the provider's APIs, overrides it. */
     bool may_speak_gemini;
     /* For calls in Gemini's native API, the edge removes a trailing /openai from base_url, and
      * sends the API key in the header x-goog-api-key. */
@@ -60,7 +62,9 @@ struct edge_provider_kind {
     bool cache_marks; /* The provider's chat API accepts Anthropic's cache_control. */
     /* If a request has tools, each assistant message must have the field reasoning_content. */
     bool wants_reasoning;
-    bool wants_signatures;  /* Gemini models refuse a tool call without a thought signature. */
+    /* The provider's Gemini models refuse a conversation in which a tool call has no thought
+     * signature (Gemini's opaque record of the reasoning behind the call). */
+    bool wants_signatures;
     unsigned least_seconds; /* The provider bills at least this many seconds per transcription. */
 };
 

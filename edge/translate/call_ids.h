@@ -9,8 +9,10 @@
  * "hf_N", it is replaced too, so that no two calls get the same id.
  *
  * No id depends on a later message, so the provider's prompt cache still matches in the next turn.
- * The money to hold is computed from the size of the client's original request
- * (edge/dialect/prefix.h). The new ids are short, so that amount is still enough.
+ *
+ * The new ids are short on purpose. The edge computes the money to hold from the size of the
+ * client's original request (edge/dialect/prefix.h), and that money must also cover the rewritten
+ * request.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_CALL_IDS_H
 #define HOLDFAST_EDGE_TRANSLATE_CALL_IDS_H

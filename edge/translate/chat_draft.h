@@ -27,13 +27,14 @@ struct chat_draft {
     struct draft d;
     const struct edge_call *call;
     struct base_buf *tools;
-    /* These flags describe what the provider's chat API accepts. They come from the fields of the
-     * same names in struct edge_provider_kind (edge/target/kind.h). */
+    /* `exact_chat` is set if the provider follows OpenAI's definition of the chat API exactly.
+     * `wants_signatures` is set if the model needs Gemini's thought signature on tool calls. Both
+     * are derived from struct edge_provider_kind (edge/target/kind.h). */
     bool exact_chat, wants_signatures;
     bool wants_reasoning; /* The provider refuses an assistant's message without reasoning. */
     /* A client can declare tools as "deferred": the model sees them only after a tool search has
-     * found them. This flag is set if the translation has dropped a search that the provider was to
-     * run. The model is then offered the deferred tools from the start. */
+     * found them. If the client has asked the provider to run that search, the translation drops
+     * the search and sets this flag. The model then sees the deferred tools from the start. */
     bool offers_deferred;
     /* A "cache mark" is a JSON field, such as cache_control, that asks the provider to cache the
      * prompt up to that point. `mark` is the field's name, or NULL if the provider gets no
@@ -42,7 +43,8 @@ struct chat_draft {
     enum chat_role role; /* This is the role of the current message. */
     bool begun;          /* At least one user, assistant or tool message has begun. */
     bool open;           /* The current message has not been written to the output yet. */
-    /* These buffers collect the current message. A user message is collected in `user` instead. */
+    /* These buffers collect the current system, assistant or tool message. The field `user`
+     * collects a user message. */
     struct base_buf text, reasoning, calls;
     /* If cache marks are used, a message's content is a list of parts. This buffer holds the
      * current message's finished parts, which come before `text`. */

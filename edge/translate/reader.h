@@ -69,7 +69,8 @@ struct edge_chat_reader {
     struct base_buf stop_sequence;
     struct item *items;
     size_t n_items, at; /* `at` is the index of the current item; all earlier ones are closed. */
-    size_t room;        /* The items may grow by this many more bytes in total. */
+    /* This many more bytes may be added to the items, counted over all items together. */
+    size_t room;
     bool begun, open, ended, failed;
     enum stop stop;
     /* The remaining fields are used only for a stream. */

@@ -38,7 +38,8 @@ bool edge_to_chat_count(const struct edge_call *call, struct proto_str body, str
 /* This describes the call whose response is translated. Everything that it points to must outlive
  * the translator (struct edge_chat_reader) that uses it. */
 struct edge_chat_source {
-    /* The call's parsed body is not needed, so edge_call_close may have freed it. */
+    /* This is the client's call. The translator does not read the call's parsed body, so it is safe
+     * to free that body with edge_call_close. */
     const struct edge_call *call;
     struct base_buf *tools;
     const struct edge_usage *usage; /* This is the usage that the provider has reported so far. */

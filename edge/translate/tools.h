@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Keeps the tools of a request that is translated to the Chat Completions ("chat") API. The only
- * tools in the chat API are functions, with names of at most 64 bytes and no namespaces. So the
- * list of tools gives each tool a valid function name, and maps that name back to the tool when the
- * model calls the function. A tool gets the same name in each turn. The list is an array of struct
- * tool in a base_buf. Only this folder uses this header.
+ * Keeps the list of tools for a request that is translated to the Chat Completions ("chat") API. In
+ * the chat API, every tool is a function. A function has no namespace, and its name has at most 64
+ * bytes. So this code gives each of the client's tools a valid function name, which is the same in
+ * each turn. When the model calls a function, this code finds the original tool.
+ *
+ * The list is an array of struct tool in a base_buf. Only this folder uses this header.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_TOOLS_H
 #define HOLDFAST_EDGE_TRANSLATE_TOOLS_H

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Checks whether this version of the program can use stored data. The checks never write data. They
- * return:
+ * Checks whether this version of the ledger can use the data on disk. There are two data formats:
+ * the old release b675346 wrote the first, and later releases write the second. The checks never
+ * write data. They return:
  *
  *   -ENOEXEC  The data has the first format, of the release b675346. 'holdfast-ledger migrate'
  *             converts it.
@@ -11,11 +12,11 @@
  *
  * With either error, *why holds the message for the operator.
  *
- * The first and second formats store the same version numbers, so the checks tell them apart by
- * content. In a state store, they look at the size of the `group` record, which describes the
- * cluster. In a log, they look for a command whose field count differs between the two formats; the
- * earliest such command decides. A log without such a command has created no org, and so holds no
- * money.
+ * Both formats store the same version numbers, so the checks tell them apart by content. In a state
+ * store (the database of the ledger's current state), the size of the cluster's `group` record
+ * shows the format. In a Raft log, some commands have a different count of fields in each format,
+ * and the earliest such command shows the format. A log without such a command has created no org,
+ * and so holds no money.
  */
 #ifndef HOLDFAST_LEDGER_COPY_FORMAT_H
 #define HOLDFAST_LEDGER_COPY_FORMAT_H

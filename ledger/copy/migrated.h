@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This program cannot execute log entries of the old release b675346. So 'holdfast-ledger migrate'
- * appends entries with a snapshot of the state to such a log. The appended entries are called the
- * migration (ledger/core/migration.h). This file finds them, for code that replays a log from the
- * start.
+ * This program cannot execute log entries that the old release b675346 wrote. To make such a log
+ * usable, 'holdfast-ledger migrate' appends entries that contain a snapshot of the ledger's state.
+ * The appended entries are called the migration (ledger/core/migration.h). Code that replays a log
+ * from the start uses this file to find the migration.
  */
 #ifndef HOLDFAST_LEDGER_COPY_MIGRATED_H
 #define HOLDFAST_LEDGER_COPY_MIGRATED_H

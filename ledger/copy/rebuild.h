@@ -2,10 +2,11 @@
  * Rebuilds the state of a stopped node from its log (F50), for example because the state has
  * diverged from that of the other nodes.
  *
- * The whole log is first replayed into DIR/state.new. The replay computes the "chain hash", a
- * running hash that is updated with each applied entry. If the results match the chain hashes that
- * were recorded earlier, one rename replaces the old state. The file that marks the node as
- * diverged is then deleted. If the process fails or is killed before the rename, nothing changes.
+ * The whole log is first replayed into state.new in the node's data directory. The replay computes
+ * the "chain hash", a running hash that is updated with each applied entry. If the computed hashes
+ * match those that were recorded earlier, one rename replaces the old state. The file that marks
+ * the node as diverged is then deleted. If the process fails or is killed before the rename,
+ * nothing changes.
  *
  * The last entries of a log may be uncommitted. So the new state is saved at the same log index as
  * the old state, or is left empty if that index is unknown. The node applies the remaining entries

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Creates the usage store (the database for reports) of a node that is restored from a backup. The
- * backup's own store is copied if it is complete. Otherwise the store is rebuilt from the log, if
- * the log and the optional archive reach back to entry 1. Failing that, the node gets the backup's
- * incomplete store, or none.
+ * Creates the usage store (the database for reports) of a node that is restored from a backup. If
+ * the backup has a complete usage store, that store is copied. Otherwise the store is rebuilt from
+ * the Raft log and the optional archive of older entries. A rebuild needs all entries from entry 1
+ * on. If a rebuild is not possible, the node gets the backup's incomplete store, if there is one.
  *
  * A node keeps its usage store in DATA/usage, where DATA is its data directory. But the restored
  * store stays in DATA/usage.restored until the node starts. The reason is that older scripts run
@@ -28,12 +28,12 @@ struct restore_usage {
     const struct copy_watch *watch;
 };
 
-/* Creates the usage store. In r->manifest, it sets usage_index to the last log entry that the store
- * includes, and usage_gaps to the store's count of gaps.
+/* Creates the usage store, and describes it in r->manifest. usage_index is the last log entry that
+ * the store includes. usage_gaps counts the ranges of log entries that are missing from the store.
  *
- * If the backup should have a usage store but the store is missing, r->manifest->no_usage receives
- * an explanation. That field also receives the cause if the new store cannot be created and
- * r->archive is NULL; the restore then continues without a store.
+ * The function writes an explanation to r->manifest->no_usage in two cases. In the first, the
+ * backup should have a usage store, but the store is missing. In the second, r->archive is NULL and
+ * the new store cannot be created; the restore then continues without a store.
  *
  * Returns -EUCLEAN if the backup's store is damaged or the archive belongs to another log. Returns
  * -ERANGE if the archive lacks entries. */

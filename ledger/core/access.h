@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A "model list" (proto/access.h) says which models may be called with the API keys of an org, a
  * team or a member. This file stores and checks those lists. It also decides who may change a
- * member's model list or rate limit. These rules apply once the cluster has the feature level
- * PROTO_LEVEL_ACCESS.
+ * member's model list or rate limit. These rules apply once the cluster's feature level (the
+ * version of the ledger's rules) has reached PROTO_LEVEL_ACCESS.
  *
  * A member's model list, rate limit and blocked status are kept when the member is removed from the
  * org, and apply again if the same person rejoins. They are deleted only when an admin erases that

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Lets the commands that remove a member revoke that member's API keys.
+ * Revokes API keys. The commands that remove a member from an org use this file to revoke that
+ * member's keys.
  */
 #ifndef HOLDFAST_LEDGER_CORE_APIKEY_H
 #define HOLDFAST_LEDGER_CORE_APIKEY_H

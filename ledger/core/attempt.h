@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Throttles password attempts and sign-up mails for each e-mail address, whether or not the address
- * has an account.
+ * belongs to a registered user.
  *
  * The argument `person` identifies an address. It is a hash of the address, keyed with the vault
  * key (the secret with which the gateway protects personal data). Addresses whose hashes begin with

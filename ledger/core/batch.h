@@ -38,8 +38,8 @@ enum core_batch_tie { CORE_BATCH_OWN, CORE_BATCH_OPEN, CORE_BATCH_CLOSED };
 enum core_batch_tie core_batch_tie(struct core_machine *m, const struct core_batching *y,
                                    const struct core_authority *who);
 /* Finds the unfinished batch whose money is reserved by `hold`, and stores the batch in *y. If
- * there is none, the function answers command x with an error and returns false. It is meant for
- * commands on an existing batch, and so not for batch_open. */
+ * there is none, the function answers command x with an error and returns false. Do not use it for
+ * the command batch_open, which creates the batch. */
 bool core_batch_live(struct core_machine *m, struct core_command *x, const struct proto_uuid *hold,
                      struct core_batching *y);
 
@@ -52,8 +52,9 @@ void core_batch_set_id(struct core_machine *m, const struct core_batching *y, st
  * follows: 0 for a batch that has ended, and INT64_MAX for a "lost" batch. A batch is lost if the
  * gateway cannot tell whether the provider has received it. */
 int64_t core_batch_due_us(struct core_machine *m, const struct core_batching *y);
-/* Sets the time of the batch's next poll, on the ledger's clock. To stop the polls, pass 0 for a
- * batch that has ended, or INT64_MAX for a batch in the state `lost`. */
+/* Sets the time of the batch's next poll, on the ledger's clock. Two values stop the polls. Pass 0
+ * if the batch has ended. Pass INT64_MAX if the batch is "lost": the gateway cannot tell whether
+ * the provider has received it. */
 void core_batch_schedule(struct core_machine *m, const struct core_batching *y, int64_t due_us);
 /* Marks a batch as ended after its hold was charged or released. `command` is the command that
  * ended the hold, or NULL if the hold timed out. */

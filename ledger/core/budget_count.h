@@ -13,19 +13,22 @@
 
 /* Validates the `counted` amounts of command x for budget b. Returns OK or an error code. */
 enum proto_code core_budget_count_check(const struct core_command *x, const struct core_budget *b);
-/* Raises the counters of b to the `counted` amounts of command x, and writes the total increase to
- * the audit trail. `b` must point to the budget's stored record, not to a copy. */
+/* Raises the spending counters of budget b to the amounts in the field `counted` of command x.
+ * Writes the total increase to the audit trail. `b` must point to the budget's stored record, not
+ * to a copy. */
 void core_budget_count(struct core_machine *m, struct core_command *x, struct core_budget *b);
 /* Carries a member's spending over when a different budget begins to apply to that member, so that
  * the member cannot spend a month's allowance twice.
  *
- * `own` is the member's own budget, which replaces the org's default budgets for members
- * (budget_member.h). If to_own is true, `own` takes effect, and its counter is raised to what the
- * member has spent under a replaced default. If to_own is false, the defaults apply again, and the
- * member's counters in them are raised to what was spent under `own`.
+ * An org can have default budgets, which apply to each member. `own` is a budget for one member,
+ * and replaces defaults for that member (budget_member.h).
  *
- * Only defaults with the same window as `own` (such as a month) take part. The function does
- * nothing unless `own` is the budget of a single member. */
+ * Pass true as to_own when `own` takes effect. The spending in `own` is then raised to what the
+ * member has spent under a replaced default. Pass false when the defaults apply again. The member's
+ * spending in the defaults is then raised to what was spent under `own`.
+ *
+ * Spending is carried over only between budgets with the same window, such as a month. The function
+ * does nothing unless `own` is the budget of a single member. */
 void core_budget_carry(struct core_machine *m, struct core_command *x, struct core_budget *own,
                        bool to_own);
 

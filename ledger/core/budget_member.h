@@ -6,18 +6,18 @@
  * A budget that names one member is that member's "own" budget. A budget that names `*` is a
  * "default": it applies to all members, with a separate spending counter for each.
  *
- * A member's own budget replaces the defaults that apply to the same models, even if their windows
- * (such as day and month) differ. However, an alert-only budget replaces only alert-only defaults,
- * and a budget that refuses calls replaces only defaults that refuse calls.
+ * A member's own budget replaces a default if two conditions hold. First, both budgets apply to the
+ * same models. Second, both refuse calls at their limit, or both only send alerts. Their windows
+ * (such as day and month) may differ.
  */
 #ifndef HOLDFAST_LEDGER_CORE_BUDGET_MEMBER_H
 #define HOLDFAST_LEDGER_CORE_BUDGET_MEMBER_H
 
 #include "ledger/core/state.h"
 
-/* A default budget has one counter for each member. The counter's id consists of CORE_MEMBER_MARK
- * bytes of 0xfe, followed by the member's numeric id. In other budgets, a counter's id is the hash
- * of a name, such as a customer's. */
+/* A default budget has one spending counter for each member. The counter's id, called its
+ * "instance", starts with the byte 0xfe repeated CORE_MEMBER_MARK times. The member's numeric id
+ * follows. In other budgets, a counter's id is the hash of a name, such as a customer's. */
 enum { CORE_MEMBER_MARK = 12 };
 
 static inline struct core_short_hash core_member_instance(uint32_t user)

@@ -40,7 +40,9 @@ int core_org_minutes(struct core_machine *m, const struct core_org *org);
  * (core_touch). */
 void core_calendar_start(struct core_machine *m, struct core_org *org,
                          const struct proto_org_create *s);
-/* Works like core_calendar_start for an existing org, whose budgets keep their current counters. */
+/* Changes an existing org's billing day, UTC offset and time zone. The change does not reset the
+ * spending in the org's budgets. In all other respects, the function works like
+ * core_calendar_start. */
 void core_calendar_set(struct core_machine *m, struct core_org *org,
                        const struct proto_org_create *s);
 

@@ -3,8 +3,8 @@
  * "courier" is the part of a gateway process that reads the outbox and sends the messages. Only one
  * courier does so at a time: the one that holds a lease (a lock that expires) from the ledger.
  *
- * The courier's state, such as `ok` or `gone`, is derived from that lease. So monitoring adds
- * nothing to the Raft log. No command's result depends on this file.
+ * The ledger derives the courier's state, such as `ok` or `gone`, from that lease. So monitoring
+ * adds nothing to the Raft log. No command's result depends on this file.
  */
 #ifndef HOLDFAST_LEDGER_CORE_COURIER_H
 #define HOLDFAST_LEDGER_CORE_COURIER_H
@@ -14,9 +14,9 @@
 
 /* Returns the courier's state at the time clock_us on the ledger's clock. */
 enum proto_courier core_courier_state(struct core_machine *m, int64_t clock_us);
-/* Returns the courier's state at clock_us, and how many alert channels of all orgs get no alerts
- * because of that state. A channel is a destination for alerts. For example, if the courier cannot
- * send mail, the result counts the e-mail channels. */
+/* Returns the courier's state at clock_us, and the count of alert channels that the courier cannot
+ * serve in that state. A channel is a destination for alerts, and the count covers all orgs. For
+ * example, if the courier cannot send mail, all e-mail channels are counted. */
 struct core_courier core_courier_at(struct core_machine *m, int64_t clock_us);
 /* Updates the count of alert channels. `by` is 1 when a channel of this kind is added, and -1 when
  * one is removed. */

@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A credit line lets an org spend more money than it has paid in. The org's account `available`,
- * which pays for calls, still never goes below zero. Instead the org borrows ("draws") the missing
- * amount from its account `funding`, which stands for money from outside. org->drawn is the amount
- * that the org owes. An "overrun" is the part of a call's cost that exceeds its hold.
+ * A credit line lets an org spend more money than it has paid in. Two of the org's ledger accounts
+ * are involved. `available` pays for calls, and never goes below zero. `funding` stands for money
+ * from outside the ledger. org->drawn is the amount that the org has borrowed and still owes.
  *
- *   funding --draw--> available    just before a hold or an overrun needs it; `drawn` rises
- *   funding <-repay-- available    as soon as money arrives there; `drawn` falls
+ * The org borrows ("draws") when it lacks the money for a hold, or for a cost that exceeds its
+ * hold. The ledger then moves the missing amount from `funding` to `available`, and `drawn` rises.
+ * The org repays as soon as new money arrives in `available`. The ledger then moves money back to
+ * `funding`, and `drawn` falls. So `available` is 0 while the org owes anything, and borrowed money
+ * can never be paid out as a refund.
  *
- * So `available` is 0 while anything is drawn, and borrowed money can never be refunded.
- * Promotional credit pays for calls before the credit line does, but never repays drawn money.
- * Calls never raise `drawn` above the credit line. `drawn` can exceed the line only after a
- * chargeback, or after the line is lowered.
+ * An org spends its promotional credit before it borrows. Promotional credit never repays borrowed
+ * money. `drawn` can exceed the credit line only after a chargeback, or after the line is lowered.
+ * Calls never raise `drawn` above the line.
  *
  * This header computes the amounts, and account.h makes the transfers. Until the cluster has the
  * feature level PROTO_LEVEL_CREDIT, no org has a credit line, so nothing can be drawn.

@@ -7,10 +7,10 @@
 
 #include "ledger/core/handler.h"
 
-/* Returns whether this amount can be booked, taken back or restored without overflowing an
- * account. */
+/* Returns whether the functions below can move this amount without an integer overflow in one of
+ * the org's ledger accounts. */
 bool core_deposit_has_room(const struct core_org *org, int64_t amount);
-/* Credits the amount to the org's account `available`. */
+/* Adds the amount to the org's ledger account `available`, which pays for calls. */
 void core_deposit_book(struct core_machine *m, struct core_command *x, int64_t amount,
                        enum core_transfer_kind kind);
 /* Takes a deposited amount back from the org, as the command `chargeback` does. Returns the part of

@@ -6,8 +6,8 @@
  * later extended or ended. So each change of the rate stores the old rate, with the log position of
  * the change.
  *
- * Until the cluster has the feature level PROTO_LEVEL_BILLING, no history is stored, so a new rate
- * also applies to running calls.
+ * The history is stored only once the cluster's feature level (the version of the ledger's rules)
+ * has reached PROTO_LEVEL_BILLING. At a lower level, a new rate also applies to running calls.
  */
 #ifndef HOLDFAST_LEDGER_CORE_FEE_H
 #define HOLDFAST_LEDGER_CORE_FEE_H

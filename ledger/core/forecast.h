@@ -5,11 +5,12 @@
  *
  * A "counter" holds a budget's spending in one window. A wildcard budget (`*`) has many counters,
  * for example one for each customer. Each counter has its own forecast. The forecast ignores money
- * that is only held. It is compared with the same spending limit as the budget's alert thresholds
- * (threshold.h).
+ * that is held but not yet charged. The ledger compares the forecast with the same spending limit
+ * that it uses for the budget's alert thresholds, such as "80% spent" (threshold.h).
  *
- * A forecast needs the time at which the counter began to count. That is the start of the window,
- * or the budget's since_us if since_us is later and not in the future. since_us is set as follows:
+ * A forecast needs the time at which the counter began to count. If the budget's field since_us
+ * lies between the start of the window and now, that time is since_us. Otherwise it is the start of
+ * the window. since_us is set as follows:
  *
  * - It becomes the current time when the budget is created, or is changed to apply to something
  *   else, such as another team. It stays 0 if that happened before PROTO_LEVEL_BILLING.
@@ -26,9 +27,10 @@
  * thresholds, except when it refuses a call. Once a watched counter has any spending, the check
  * runs each time a hold is created or ended. Counters that are not watched cause no extra work.
  *
- * If the check gives the result at_risk, the ledger writes a `forecast` alert, and never watches
- * that counter again. That is so even if the budget's limit is raised later, or if the alert was
- * dropped because the org had too many alerts that day.
+ * If the forecast says that the budget is at risk of being exceeded (at_risk), the ledger writes a
+ * `forecast` alert. A counter causes at most one such alert. It causes no second one even if the
+ * budget's limit is raised later, or if the first was dropped because the org had too many alerts
+ * that day.
  */
 #ifndef HOLDFAST_LEDGER_CORE_FORECAST_H
 #define HOLDFAST_LEDGER_CORE_FORECAST_H
