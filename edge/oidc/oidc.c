@@ -53,8 +53,8 @@ bool oidc_is_google(const struct oidc_client *client)
 /* Google documents both spellings. */
 bool oidc_is_issuer(const struct oidc_client *client, yyjson_val *value)
 {
-    return yyjson_equals_str(value, client->issuer) ||
-           (yyjson_equals_str(value, "accounts.google.com") && oidc_is_google(client));
+    return (oidc_is_google(client) && yyjson_equals_str(value, "accounts.google.com")) ||
+           yyjson_equals_str(value, client->issuer);
 }
 
 static bool read_endpoint(const struct oidc_client *client, yyjson_val *value,
