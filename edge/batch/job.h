@@ -204,7 +204,9 @@ bool batch_find_target(struct batch_job *j, const char *asked, struct batch_term
 /* The edge adds fields to the metadata that the provider stores with a batch. Their names have this
  * prefix, and they are hidden from clients. */
 #define BATCH_OUR_KEYS "holdfast_"
-/* This metadata field stores the signed suffix of the input file's id (tail.h). */
+/* A client sees a file's id as the provider's id plus a suffix that the edge has signed. This
+ * metadata field stores that suffix for a batch's input file, so that any edge can show the client
+ * the complete id later. */
 #define BATCH_FILE_KEY BATCH_OUR_KEYS "file"
 
 /* Prepares `json`, the provider's description of j->id, for the client. Returns a copy in `doc` in

@@ -169,7 +169,8 @@ void shadow_take_all(struct shadow *s, unsigned org, uint32_t user);
  * otherwise the error code. */
 unsigned shadow_people_may(const struct shadow *s, unsigned org, const struct shadow_sender *by,
                            const struct proto_command *c);
-/* Executes a command about members, accounts or the org's settings. */
+/* Executes a command that changes an org's members, a member's own profile, or the org's settings
+ * for its members. */
 void shadow_users(struct shadow *s, unsigned org, const struct shadow_sender *by,
                   const struct proto_command *c, struct proto_result *r);
 bool shadow_people_malformed(const struct proto_command *c);
