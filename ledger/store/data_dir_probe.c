@@ -53,7 +53,10 @@ static int probe_state(const char *dir, struct store_why *why)
         rv = state_reader_meta(&r, &meta);
         if (rv == 0)
             rv = state_reader_scan(&r, NULL, 0, NULL, 0, stop_at_first, NULL);
-        if (rv < 0)
+        if (rv == -EUCLEAN)
+            (void)store_why_set(
+                why, rv, "state %s is damaged; restore it from a copy or re-seed this node", dir);
+        else if (rv < 0)
             (void)store_why_set(why, rv, "state %s: %s", dir, strerror(-rv));
         state_reader_close(&r);
     }

@@ -7,6 +7,7 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <lmdb.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -242,6 +243,29 @@ static void F43_damaged_pages_are_refused_not_faulted_on(void **state)
     }
 }
 
+static void F43_a_state_that_opens_but_cannot_be_read_is_called_damaged(void **state)
+{
+    (void)state;
+    struct data_dir d;
+    MDB_env *env;
+    MDB_txn *txn;
+    MDB_dbi meta;
+    MDB_val key = {2, (char[]){"at"}}, cut = {1, (char[]){"x"}};
+    create();
+    assert_int_equal(mdb_env_create(&env), 0);
+    assert_int_equal(mdb_env_set_maxdbs(env, 1), 0);
+    assert_int_equal(mdb_env_set_mapsize(env, 1 << 28), 0);
+    assert_int_equal(mdb_env_open(env, store_tmp_path("node/state"), 0, 0600), 0);
+    assert_int_equal(mdb_txn_begin(env, NULL, 0, &txn), 0);
+    assert_int_equal(mdb_dbi_open(txn, "meta", 0, &meta), 0);
+    assert_int_equal(mdb_put(txn, meta, &key, &cut, 0), 0);
+    assert_int_equal(mdb_txn_commit(txn), 0);
+    mdb_env_close(env);
+    assert_int_equal(data_dir_open(&d, dir(), &self, &config, &why), -EUCLEAN);
+    if (!strstr(why.text, "is damaged; restore it"))
+        fail_msg("%s", why.text);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -256,6 +280,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(F43_foreign_missing_and_mixed_parts_are_refused,
                                         store_tmp_setup, store_tmp_teardown),
         cmocka_unit_test_setup_teardown(F43_damaged_pages_are_refused_not_faulted_on,
+                                        store_tmp_setup, store_tmp_teardown),
+        cmocka_unit_test_setup_teardown(F43_a_state_that_opens_but_cannot_be_read_is_called_damaged,
                                         store_tmp_setup, store_tmp_teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
