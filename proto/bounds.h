@@ -16,11 +16,13 @@
 /* A command that would exceed a bound gets QUOTA_EXCEEDED, unless the bound's comment says
  * otherwise. */
 enum {
-    /* An org may have this many open holds, not counting expired ones. */
+    /* An org may have this many open holds (neither charged nor released yet). Expired holds do not
+     * count. */
     CORE_OPEN_HOLDS_MAX = 100000,
-    /* Once an org has this many open holds, the remaining slots up to CORE_OPEN_HOLDS_MAX are
-     * rationed, so that one API key cannot starve the others. A key then gets another slot only if
-     * the free slots outnumber the rationed slots that the key already has. */
+    /* This threshold keeps one API key from taking all of an org's CORE_OPEN_HOLDS_MAX slots for
+     * holds. A hold is *rationed* if the org already has at least this many open holds when the
+     * hold is created. An API key gets a rationed hold only if the org has more free slots than the
+     * key has rationed holds. */
     CORE_OPEN_HOLDS_SCARCE = 50000,
     /* A release that arrives before its reserve is remembered, so that the late reserve is refused.
      * The ledger remembers at most this many such releases per org in ten minutes. */
@@ -28,16 +30,16 @@ enum {
     /* An org may have this many API keys, not counting revoked ones. */
     CORE_KEYS_MAX = 100000,
     CORE_TEAMS_MAX = 10000, /* An org may have this many teams. */
-    /* An org may have this many budgets. From PROTO_LEVEL_REVOKED_KEYS on, the budgets of revoked
-     * API keys do not count (see core_budget_scope_counts). */
+    /* An org may have this many budgets. From the feature level PROTO_LEVEL_REVOKED_KEYS on, the
+     * budgets of revoked API keys do not count (see core_budget_scope_counts). */
     CORE_BUDGETS_MAX = 10000,
-    /* This many budgets may have the same target (scope and selector), such as the same
-     * customer. */
+    /* One target, such as a particular team or customer, may have this many budgets. */
     CORE_BUDGETS_PER_SUBJECT = 8,
     CORE_HOLD_COUNTERS = 16,  /* This many budgets may apply to one hold. */
     CORE_LIMITS_MAX = 100000, /* An org may have this many rate limits on calls and tokens. */
     /* This many rate limits may apply to one hold: the limit that the operator has set for the org,
-     * one limit for each scope that can have one, and one for each budget that throttles calls. */
+     * one limit for each scope that supports rate limits, and one limit for each budget that
+     * throttles calls. */
     CORE_HOLD_RATES = 6 + 16,
     /* A budget can downgrade calls to a cheaper model. All budgets of an org together may name this
      * many different models for that purpose. */
@@ -49,15 +51,15 @@ enum {
     CORE_TOKENS_MAX = 1000, /* An org may have this many admin tokens, not counting revoked ones. */
     CORE_SESSIONS_MAX = 200, /* One admin token may start this many sessions a day (UTC). */
     /* The admins of an org may make this many changes an hour. Further changes get
-     * LIMIT_REQUESTS, but pausing and revoking still work. */
+     * LIMIT_REQUESTS, except for changes that pause or revoke access. */
     CORE_CHANGES_MAX = 10000,
     /* An operator's session must open an org (command org_open) before it can read the org's data.
      * A session may have this many orgs open. Opening another org closes the one that was opened
      * first. */
     CORE_OPENED_MAX = 16,
     CORE_BLOCKED_MAX = 100000, /* An org may block this many customers. */
-    /* An org may have this many notes on customers, and as many notes on budget templates. A note
-     * stores data from another gateway, such as LiteLLM (note.h). */
+    /* A *note* stores data from another gateway, such as LiteLLM (note.h). An org may have this
+     * many notes on customers, and the same number of notes on budget templates. */
     CORE_NOTES_MAX = 100000,
     CORE_GUARDRAILS_MAX = 64, /* An org may have this many guardrails. */
     /* An org may have this many bindings. A binding assigns a guardrail or a prompt to the org, a
@@ -88,8 +90,8 @@ enum {
     /* Sign-in by password is blocked for a while after this many wrong passwords. */
     CORE_PASSWORD_TRIES = 5,
     CORE_SCIM_TOKENS_MAX = 4, /* An org may have this many valid SCIM tokens. */
-    /* SCIM may make this many changes in an org in one hour. Deactivating a member is always
-     * allowed. */
+    /* An org's identity provider may make this many changes an hour through SCIM. Deactivating a
+     * member is always allowed. */
     CORE_SCIM_CHANGES_MAX = 10000,
 };
 

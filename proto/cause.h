@@ -3,9 +3,11 @@
  * that moment. The cause is only for reports. The state machine does not store the cause, and bases
  * no decision on it.
  *
- * A refusal reaches the reports in one of two ways. Either the ledger's log has the refused
- * `reserve` command, which tried to hold money for the call. Or the call was refused without a log
- * entry, and an edge (a gateway process) reports it later in a `tally` command.
+ * A refusal reaches the reports in one of two ways:
+ *  - The ledger's log contains the refused `reserve` command, which tried to hold money for the
+ *    call.
+ *  - The call was refused without a log entry. An edge (a gateway process) later reports the
+ *    refusal to the ledger in a `tally` command.
  */
 #ifndef HOLDFAST_PROTO_CAUSE_H
 #define HOLDFAST_PROTO_CAUSE_H
@@ -18,18 +20,32 @@
 enum proto_cause_kind { PROTO_CAUSES(X) };
 #undef X
 
-/* This message holds the cause of one refusal. If `kind` is 0, the error code is all that is known.
- * Otherwise the meaning of the fields depends on the kind:
+/* This message holds the cause of one refusal. The field `kind` says what refused the call:
+ *   0          Only the error code is known.
+ *   budget     A budget had too little money left.
+ *   limit      A rate limit was reached. The amounts count calls or tokens instead of money.
+ *   credit     The org had too little money.
+ *   guardrail  A guardrail (a check of the call's content) blocked the call.
  *
- *   budget     A budget refused the call. The fields mean the same as in the result `refused`
- *              (result.h).
- *   limit      A rate limit refused the call. The fields mean the same as in the result `limited`.
- *              The fields `limit`, `left` and `needed` count calls or tokens.
- *   credit     The org had too little money. `left` is the balance without held money, and `limit`
- *              is the unused part of the credit line. `held`, `unconfirmed` and `needed` mean the
- *              same as in the result `short_of`.
- *   guardrail  A guardrail blocked the call. `label` is the guardrail's name, and `detector` is 1 +
- *              enum proto_detector.
+ * These fields identify the budget, rate limit or guardrail:
+ *   scope     is the kind of thing that the budget or rate limit applies to, such as a team.
+ *   subject   is the id of the team, API key or user whose budget or rate limit refused, or 0.
+ *   instance  is the name of the limited thing, such as a customer.
+ *   budget    is the budget's id. A rate limit sets it only if the limit comes from a budget.
+ *   label     is the name of the budget or guardrail.
+ *   window    is the budget's period, such as a day.
+ *   shared    says that the budget tracks too many names, so new names share one counter.
+ *   narrowed  says that the budget applies only to some models.
+ *   detector  is the guardrail's detector, as 1 + enum proto_detector.
+ *
+ * These fields describe the moment of the refusal:
+ *   limit        is the size of the budget or rate limit, or the org's unused credit line.
+ *   spent        is the spending in the budget's current period.
+ *   held         is the money set aside for other calls.
+ *   unconfirmed  is the part of `held` for calls that are past their deadline.
+ *   left         is the rest of the budget or rate limit, or the org's balance without held money.
+ *   needed       is the amount that the call needed.
+ *   reset_us     is when the budget resets, or 0 if it never does.
  *
  * The field `tally` is the id of the `tally` command that reported the refused call. The field is
  * all zero if the call's own `reserve` command is in the log. The ledger sets the field in the rows
@@ -56,8 +72,8 @@ enum { PROTO_MAX_cause = 1 };
     F(UUID, tally, 0)
 PROTO_DECLARE(cause)
 
-/* Each refused call that a `tally` command reports has its own id, which begins with this many
- * bytes of the command's id. */
+/* A `tally` command can report several refused calls, and each call gets its own id. A call's id
+ * begins with this many bytes of the command's id. */
 enum { PROTO_TALLY_ID_BYTES = 12 };
 
 struct proto_result;

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Forecasts how much of a budget will be spent by the end of its *window*, the period after which
  * the budget resets (F70). Queries, the dashboard and alerts all use the formulas below. The inputs
- * are the fields of struct proto_spending.
+ * come from struct proto_spending: `spent` is the spending between the times `since` and `now`,
+ * `limit` is the budget's amount, and `end` is the window's end.
  *
  *   counted  = now - since
- *   wait     = a tenth of the window's length (an hour, a day, 7 days or 30 days)
+ *   wait     = length / 10, where the window's length is an hour, a day, 7 days or 30 days
  *   pace     = spent / max(counted, wait)
  *   forecast = spent + pace * (end - now)
  *   runs out = now + (limit - spent) / pace
@@ -12,12 +13,12 @@
  * A budget with the window `absolute` never resets. For such a budget, the formulas use a length of
  * 30 days, and `end` is 30 days from now.
  *
- * Each result is computed with one division, which rounds down. Then a forecast of $1 or more is
- * rounded down to whole cents, but not below `spent`, and the time `runs out` is rounded up to a
- * whole minute.
+ * `forecast` and `runs out` are each computed with one division, which rounds down. A forecast of
+ * $1 or more is then rounded down to whole cents, but not below `spent`. The time `runs out` is
+ * rounded up to a whole minute.
  *
- * A short period gives an unreliable pace. So there is no forecast while counted < wait, unless at
- * least half of the limit is spent.
+ * The pace is unreliable shortly after `since`. So there is no forecast while counted < wait,
+ * unless at least half of the limit is spent.
  */
 #ifndef HOLDFAST_PROTO_FORECAST_H
 #define HOLDFAST_PROTO_FORECAST_H

@@ -32,9 +32,10 @@ struct foreign_key {
 bool foreign_is_key(struct proto_str text);
 /* Returns whether `public_part` is the public id of a foreign key. */
 bool foreign_is_public(struct proto_str public_part);
-/* Derives *out from LiteLLM's hash of a key. Get that hash from the key's text with proto_key_hash,
- * or from LiteLLM's `token` with proto_hex_parse. Returns false, without writing *out, for a
- * well-known example key such as sk-1234. */
+/* Derives a foreign key's credential and public id, and writes them to *out. `secret` is the HMAC
+ * secret, and `token` is the SHA-256 of the API key. To get `token`, hash the API key with
+ * proto_key_hash, or parse LiteLLM's hex value with proto_hex_parse. Returns false, without writing
+ * *out, for a well-known example key such as sk-1234. */
 __attribute__((warn_unused_result)) bool
 foreign_key_of(const struct vault *secret, const struct proto_hash *token, struct foreign_key *out);
 

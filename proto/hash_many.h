@@ -17,8 +17,8 @@ enum { PROTO_HASH_LANES = 16, PROTO_HASH_PARTS = 3 };
 /* Describes one message to hash, which is the concatenation of its parts. Parts may be empty. */
 struct proto_hash_job {
     struct proto_str part[PROTO_HASH_PARTS];
-    /* The hash is written here. It may overlap this job's message or an earlier job's, but not a
-     * later job's. */
+    /* The hash is written to *out. That memory may overlap this job's message or an earlier job's,
+     * but not a later job's. */
     struct proto_hash *out;
 };
 

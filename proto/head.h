@@ -14,9 +14,9 @@
  *   head   = SHA-256(04 | cluster | be32 number | be64 first | be64 last | be64 time | root |
  *                    hash of the head before)
  *
- * A timed-out hold gets its own leaf, because `chain` mixes that hold with the holds of other orgs.
- * The times in the formulas are wall-clock times. In contrast, `chain` uses only the ledger's own
- * clock, which never goes back.
+ * A timed-out hold gets its own leaf, so that its proof needs no data of other orgs. (`chain` mixes
+ * that hold with the holds of other orgs.) `time` in the formulas is wall-clock time. In contrast,
+ * `chain` uses only the ledger's own clock, which never goes back.
  */
 #ifndef HOLDFAST_PROTO_HEAD_H
 #define HOLDFAST_PROTO_HEAD_H
@@ -40,9 +40,9 @@ PROTO_DECLARE(head_row)
  * heads first. PROTO_HEADS_UNPOSTED lists only the heads that have not been published yet. */
 enum { PROTO_HEADS_LATEST = 1, PROTO_HEADS_UNPOSTED = 2 };
 
-/* The command head_close makes the ledger write a head at the end of the command's log entry,
- * without waiting until the next hourly head is due. The command names no org. Its result is OK,
- * without a body. */
+/* The command head_close makes the ledger write a head as soon as it has applied the log entry with
+ * this command, without waiting until the next hourly head is due. The command names no org. Its
+ * result is OK, without a body. */
 #define PROTO_FIELDS_head_close(F) F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(head_close)
 

@@ -8,13 +8,14 @@
 
 #include "proto/fields.h"
 
-/* A billing month is named after the calendar month in which it begins, as YYYYMM. */
+/* A billing month is identified by the number YYYYMM of the calendar month in which it begins. For
+ * example, 202603 begins in March 2026. */
 enum { PROTO_MONTH_FIRST = 197001, PROTO_MONTH_LAST = 999912 };
 
 /* This row describes the billing month that lasts from since_us to until_us.
  *   now_us   is the ledger's current time.
- *   booked   is false if the month began before the ledger kept monthly totals, which it does from
- *            the feature level PROTO_LEVEL_BILLING on. All amounts are then 0.
+ *   booked   says whether the ledger has totals for the whole month. If not, all amounts are 0. The
+ *            ledger keeps totals from the feature level (protocol version) PROTO_LEVEL_BILLING on.
  *   opening  is the org's balance (available money + promo + held - drawn) at the month's start.
  *   closing  is the balance at the month's end.
  *   promo    is the promotional credit at the month's end.
@@ -23,7 +24,13 @@ enum { PROTO_MONTH_FIRST = 197001, PROTO_MONTH_LAST = 999912 };
  * For the current month, "at the month's end" means now. The other amounts are the month's totals:
  *
  *   closing = opening + payments + grants - refunds - chargebacks + reversed + written_off
- *             - spend - fee + given_back */
+ *             - spend - fee + given_back
+ *
+ *   grants       is the promotional credit that the org has received.
+ *   refunds      is the money that was paid back out of the org's balance.
+ *   reversed     is the sum of the chargebacks that were undone.
+ *   written_off  is the part of the chargebacks that the gateway's operator bears.
+ *   given_back   is the spending and the fees that were credited back to the org's balance. */
 #define PROTO_FIELDS_month_row(F)                                                                  \
     F(U32, month, 0)                                                                               \
     F(I64, since_us, 0)                                                                            \

@@ -16,13 +16,15 @@
  *   budget    budget_id      max_budget, soft_budget, budget_duration, rpm_limit, tpm_limit,
  *                            max_parallel_requests
  *
- *  - `token` is the SHA-256 of the API key, in lower-case hex. For Holdfast's own keys (`sk-hf-`),
- *    that hash is the secret credential, so their notes have an empty id.
+ *  - `token` is the SHA-256 of the API key, in lower-case hex. The note of an API key that Holdfast
+ *    has issued (`sk-hf-`) has an empty id, because the hash of such a key is its secret
+ *    credential.
  *  - A customer's user_id is the name by which calls identify the customer.
  *  - `spend` is what was spent before the import.
  *  - `team_alias` takes precedence over the team's name in the ledger.
  *  - `budget_duration` is LiteLLM's own text, such as "30d".
- *  - If a key or customer names a template in `budget_id`, it gets a copy of the template's values.
+ *  - If a key or customer names a template in `budget_id`, the template's values are copied to that
+ *    key or customer.
  *
  * Other LiteLLM fields of a key, team or customer are stored in the ledger's own records:
  *
@@ -34,9 +36,9 @@
  *   soft_budget  becomes a budget with the mode alert_only.
  *   rpm_limit, tpm_limit and max_parallel_requests become the subject's rate limit.
  *
- * If a key needs settings that key_create cannot set, the key is created `blocked`. It then gets
- * its budgets, its rate limit and its note, and key_set unblocks it. So the key never works without
- * those settings.
+ * The command key_create lacks some settings, such as a rate limit. An API key that needs them is
+ * created blocked. It then gets its budgets, its rate limit and its note, and key_set unblocks it.
+ * So the key never works without those settings.
  */
 #ifndef HOLDFAST_PROTO_NOTE_H
 #define HOLDFAST_PROTO_NOTE_H
@@ -70,7 +72,7 @@ const char *proto_note_kind_name(unsigned kind);
  *   QUOTA_EXCEEDED  The note is for a new customer (or template), and the org already has
  *                   CORE_NOTES_MAX notes of that kind.
  * The result has a code, but no body. A note is deleted when its key is revoked or its team is
- * deleted. An id can be reused as soon as no note has it any more. */
+ * deleted. The `id` of a deleted or replaced note can be reused as soon as no note has that id. */
 #define PROTO_FIELDS_note_put(F)                                                                   \
     F(U8, kind, 0)                                                                                 \
     F(U32, subject, 0)                                                                             \
@@ -83,8 +85,8 @@ PROTO_DECLARE(note_put)
  * forms:
  *  - If the field `name` is empty, the query lists the subjects of that kind. Keys and teams are
  *    listed even without a note, unless they are revoked or deleted. Customers and templates are
- *    listed only if they have a note. Their notes are numbered from 1 without gaps: when a note is
- *    deleted, the last note takes over the free number.
+ *    listed only if they have a note. The numeric id of a customer or template is its note's
+ *    position, counted from 1. When a note is deleted, the last note moves to the free position.
  *  - If PROTO_NOTES_ONE is added to `of`, the query returns only the subject whose numeric id is in
  *    the field `after`.
  *  - If `name` is set, the query returns the subject whose note has `name` as its id. If there is
@@ -94,12 +96,14 @@ PROTO_DECLARE(note_put)
  * kind is not `key`. For a deleted org, the answer is ORG_DELETED. */
 enum { PROTO_NOTES_ONE = 0x100 };
 
-/* This row describes a subject with its note. The fields from `cred` to `spent` are set only for a
- * key, and mean the same as in key_row.
+/* This row describes a subject with its note. The fields from `cred` to `spent` are set only for an
+ * API key, as in key_row (query.h).
  *   text         is empty if the subject has no note.
  *   name         is the key's label or the team's name.
  *   blocked      says that the key, team or customer is blocked.
  *   cred         is the hash of the key's credential, as the log stores it.
+ *   public       is the key's public id.
+ *   spent        is the total that the key's calls were charged.
  *   team_id      is the id that the key's team has in the other gateway, taken from the team's
  *                note.
  *   keys         counts a team's API keys.
@@ -109,7 +113,8 @@ enum { PROTO_NOTES_ONE = 0x100 };
  *   soft         is the id of the subject's first alert_only budget that applies to all models, or
  *                0.
  *   team_models  is a team's list of allowed models (access.h).
- * rpm, tpm and parallel are the subject's rate limit. */
+ * rpm, tpm and parallel are the subject's limits on requests per minute, tokens per minute and
+ * concurrent calls. */
 #define PROTO_FIELDS_note_row(F)                                                                   \
     F(U8, kind, 0)                                                                                 \
     F(U32, subject, 0)                                                                             \

@@ -15,8 +15,7 @@
  *   name     is the person's sealed name, or is empty.
  *   vault    comes from vault_proof, and shows that the sender has the right vault key
  *            (ledger/core/site.h).
- *   secret   is the credential of the session or link that the command creates, as in the command
- *            session_start.
+ *   secret   is the credential of the new session or link, if the command creates one.
  */
 #ifndef HOLDFAST_PROTO_PEOPLE_H
 #define HOLDFAST_PROTO_PEOPLE_H
@@ -38,7 +37,7 @@ enum {
     PROTO_KEY_DAYS = 30,
     PROTO_KEY_DAYS_MAX = 3650,
     /* Users are warned this many days before their personal API keys stop working. If key_days is
-     * at most PROTO_NOTICE_DAYS, the warning period is half of key_days instead. */
+     * at most PROTO_NOTICE_DAYS, users are warned key_days / 2 days ahead instead. */
     PROTO_NOTICE_DAYS = 7,
     PROTO_MAILED_LINK_S = 1200,
 };
@@ -60,7 +59,7 @@ enum {
 /* These are the reasons why a personal key or an admin token has stopped working
  * (ledger/core/standing.h). people.c has the message for each.
  *   viewer        The user has the role viewer.
- *   team          The user has moved to another team than the key's.
+ *   team          The user is no longer in the team that the key belongs to.
  *   no_rule       At the user's last sign-in by SSO, none of the rules that assign roles matched.
  *   idle          The user has not signed in by SSO for key_days days. key_days is an org setting.
  *   sso_only      The org requires SSO, but the user has no SSO identity, and the grace period of
@@ -149,8 +148,8 @@ PROTO_DECLARE(invite_accept)
  * (fields.h), and must not be 0.
  *   detach_sso  removes the user's SSO identity.
  *   sign_out    ends all sessions of the user.
- *   models      is the user's list of allowed models (access.h). Only owners may change their own
- *               list. Other users who try get FORBIDDEN.
+ *   models      is the user's list of allowed models (access.h). Users who try to change their own
+ *               list get FORBIDDEN, unless they have the role owner.
  *   blocked     reduces the user's rights to those of a viewer. Calls with the user's personal keys
  *               then get KEY_BLOCKED. Changing `blocked` needs the same rights as changing the
  *               role. Users who try to block or unblock themselves get FORBIDDEN. */
@@ -166,9 +165,9 @@ PROTO_DECLARE(invite_accept)
     F(STR, models, PROTO_LIST_MAX)                                                                 \
     F(BOOL, blocked, 0)
 PROTO_DECLARE(member_set)
-/* member_remove removes a user, revokes the user's personal keys and deletes the user's own
- * budgets. `erase` also deletes the address and the name, and works on a user who was removed
- * earlier. */
+/* member_remove removes a user, revokes the user's personal keys and deletes the budgets that apply
+ * to that user alone. If `erase` is set, the command also deletes the user's e-mail address and
+ * name. A user who was removed earlier can still be erased in this way. */
 #define PROTO_FIELDS_member_remove(F)                                                              \
     F(U32, member, 0)                                                                              \
     F(BOOL, erase, 0)                                                                              \
@@ -190,7 +189,7 @@ PROTO_DECLARE(member_leave)
     F(U32, ttl_s, 0)
 PROTO_DECLARE(member_link)
 
-/* ---- the sender's own account ---- */
+/* ---- the sender's own name, password and sessions ---- */
 #define PROTO_FIELDS_account_set(F)                                                                \
     F(SECRET, vault, 0)                                                                            \
     F(BIN, name, PROTO_SEALED_NAME_MAX)
@@ -242,7 +241,8 @@ enum proto_letter {
     PROTO_LETTER_USE_SSO = 3,
 };
 /* link_ask requests a sign-in mail for an address. The service must not send a mail if the result
- * is NOT_FOUND (there is no account) or LIMIT_REQUESTS (a mail was just sent to the address). */
+ * is NOT_FOUND (no user has the address) or LIMIT_REQUESTS (a mail was just sent to the
+ * address). */
 #define PROTO_FIELDS_link_ask(F)                                                                   \
     F(SECRET, vault, 0)                                                                            \
     F(HASH, person, 0)                                                                             \
@@ -250,8 +250,9 @@ enum proto_letter {
     F(BOOL, sign_up, 0)
 PROTO_DECLARE(link_ask)
 /* password_use signs a user in by password. It returns SIGN_IN_FAILED for a wrong password or an
- * unknown account. SIGN_IN_BLOCKED comes with the result body `limited`, whose wait_us says how
- * long to wait. SSO_REQUIRED is returned only if the password was right. */
+ * unknown e-mail address. After too many wrong passwords it returns SIGN_IN_BLOCKED, and
+ * limited.wait_us in the result says how long to wait. SSO_REQUIRED is returned only if the
+ * password was right. */
 #define PROTO_FIELDS_password_use(F)                                                               \
     F(SECRET, vault, 0)                                                                            \
     F(HASH, person, 0)                                                                             \
@@ -281,9 +282,9 @@ PROTO_DECLARE(password_use)
     F(SECRET, attach, 0)                                                                           \
     F(SECRET, secret, 0)
 PROTO_DECLARE(sso_use)
-/* org_found signs up a new org. It creates the org with the id head.org, the org's owner, and a
- * session for the owner. most_a_day is the maximum number of sign-ups in the whole cluster on one
- * day (UTC). */
+/* org_found signs up a new org. It creates three things: the org (whose id is head.org), a user who
+ * owns the org, and a session for that user. most_a_day is the maximum number of sign-ups in the
+ * whole cluster on one day (UTC). */
 #define PROTO_FIELDS_org_found(F)                                                                  \
     PROTO_PERSON(F)                                                                                \
     F(BIN, name, PROTO_SEALED_NAME_MAX)                                                            \
@@ -313,9 +314,9 @@ PROTO_DECLARE(vault_replace)
  *                 or is 0.
  *   signed_in_us  is the time of the last sign-in.
  *   spent         is the total spending of all personal keys that the user has ever had.
- *   stops_us      is when the personal keys will stop working unless the user signs in again, as in
- *                 key_row.
- *   scim          is an enum proto_scim_state, or 0. */
+ *   stops_us      is when the personal keys will stop working unless the user signs in again. It is
+ *                 0 if the keys have no such deadline, or have already stopped working.
+ *   scim          is the user's state in SCIM provisioning (enum proto_scim_state), or 0. */
 #define PROTO_FIELDS_member_row(F)                                                                 \
     F(U32, member, 0)                                                                              \
     F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \
@@ -340,7 +341,7 @@ PROTO_DECLARE(member_row)
 /* This row describes one invitation.
  *   state          is an enum proto_invite_state.
  *   ended          is true if `state` is not `pending`.
- *   mail           is an enum proto_mail_state.
+ *   mail           is the delivery state of the invitation's mail (enum proto_mail_state).
  *   note           says why the last attempt to send the mail failed.
  *   maker          is the inviter's user id, or 0 if the inviter was not a user.
  *   maker_address  is the inviter's sealed e-mail address. */
@@ -360,10 +361,10 @@ PROTO_DECLARE(member_row)
     F(I64, expires_us, 0)
 PROTO_DECLARE(invite_row)
 
-/* This row holds an org's settings and counts of users. `title` is the org's name if no title is
- * set. without_sso counts the members who have no SSO identity. invites_left is how many more
- * invitations the org may attempt today. `models` is the list of allowed models that the org has
- * set, and operator_models is the list that the operator has set. */
+/* This row holds an org's settings and counts of users. `title` is the org's display name, which
+ * defaults to the org's name. without_sso counts the members who have no SSO identity. invites_left
+ * is how many more invitations the org may attempt today. `models` is the list of allowed models
+ * that the org has set, and operator_models is the list that the operator has set. */
 #define PROTO_FIELDS_people_row(F)                                                                 \
     F(STR, title, PROTO_NAME_MAX)                                                                  \
     F(U8, invite_days, 0)                                                                          \
@@ -378,8 +379,8 @@ PROTO_DECLARE(invite_row)
     F(STR, operator_models, PROTO_LIST_MAX)
 PROTO_DECLARE(people_row)
 
-/* This row describes one session of a user. `method` is an enum proto_sign_in. `current` marks the
- * session that has sent the query. */
+/* This row describes one session of a user. `method` says how the user signed in (enum
+ * proto_sign_in). `current` marks the session that has sent the query. */
 #define PROTO_FIELDS_session_row(F)                                                                \
     F(U32, session, 0)                                                                             \
     F(U8, method, 0)                                                                               \

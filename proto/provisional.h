@@ -7,9 +7,9 @@
  *
  *   reserve  holds money before the call. Its field `like` names the catalogue row of the priced
  *            model. The ledger accepts `like` only if the org has enabled provisional_prices.
- *   settle   charges the call. Its field factor_ppm includes PROTO_PROVISIONAL_FACTOR. The usage
- *            store (the ledger's database for reports) keeps the call's billed units, such as
- *            tokens, so that the call can be priced again.
+ *   settle   charges the call. Its price multiplier factor_ppm includes PROTO_PROVISIONAL_FACTOR.
+ *            The usage store (the ledger's database for reports) keeps the call's billed units,
+ *            such as tokens, so that the call can be priced again.
  *   rebate   refunds the surplus of a group of calls, once the catalogue has the true price. The
  *            usage store then drops these calls from its list of provisionally priced calls.
  */
@@ -35,17 +35,18 @@ enum {
  *   id         identifies the call's record in the usage store.
  *   time_us    is when the call began.
  *   share      identifies a group of calls that one rebate can refund together. The calls of a
- *              group have the same day, key, customer, provider, model, `price` and `estimated`.
- *   price      is the name that was missing from the price catalogue.
+ *              group have the same day, API key, customer, provider, model, `price` and
+ *              `estimated`.
+ *   price      is the model name that was missing from the price catalogue.
  *   like       names the price row that was used instead.
  *   paid, fee  are what the org has paid for the call, less adjustments.
  * The fields from `class` to other_output are copied from the call's `settle` command, but
  * factor_ppm excludes PROTO_PROVISIONAL_FACTOR.
  *
  * If the query asks for a summary (PROTO_PROVISIONAL_MODELS), each row instead sums all successful
- * calls that have the same `price` and `provider`. Such a row sets only `price`, `provider`,
- * `calls`, `paid`, and the `like`, `model` and time_us of the first call. The rows with the most
- * calls come first. */
+ * calls that have the same `price` and `provider`. Such a row sets `price`, `provider`, `calls` and
+ * `paid`. It takes `like`, `model` and time_us from the first of the calls, and leaves the other
+ * fields unset. The rows with the most calls come first. */
 #define PROTO_FIELDS_provisional_row(F)                                                            \
     F(U64, id, 0)                                                                                  \
     F(I64, time_us, 0)                                                                             \

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Computes a provider's surcharge for running a call in a chosen geographic region. It is needed
- * where the price catalogue has no separate prices for that region.
+ * Computes a provider's surcharge for running a call in a chosen geographic region. The computation
+ * is needed where the price catalogue has no separate prices for that region.
  */
 #ifndef HOLDFAST_PROTO_REGION_H
 #define HOLDFAST_PROTO_REGION_H

@@ -25,7 +25,7 @@ enum {
 
 /* These are the SCIM states of a person, as X(number, name).
  *   managed      The person is a member whom the identity provider can deactivate.
- *   provisioned  The person becomes a member at the first sign-in by SSO.
+ *   provisioned  The person is not a member yet, but joins the org at the first sign-in by SSO.
  *   deactivated  The person is not a member, and cannot become one. */
 #define PROTO_SCIM_STATES(X) X(1, managed) X(2, provisioned) X(3, deactivated)
 #define X(number, name) PROTO_SCIM_##name = (number),
@@ -39,8 +39,9 @@ enum proto_scim_turn { PROTO_SCIM_KEEP, PROTO_SCIM_ACTIVATE, PROTO_SCIM_DEACTIVA
 /* scim_put creates or changes a user's SCIM entry, and returns the user's member number.
  *   member   is the member number of the user to change, or 0 to create an entry. `person` and
  *            `address` (people.h) are set only to create an entry, and identify its user.
- *   alias    is the address id of userName, which may also be an e-mail address. If no member has
- *            the address id `person`, the member with the address id `alias` gets the new entry.
+ *   alias    is a second way to find an existing member, because userName may also be an e-mail
+ *            address. `alias` is the address id of userName. If no member matches `person`, the
+ *            member who matches `alias` gets the new entry.
  *   turn     says whether to activate or deactivate the person (enum proto_scim_turn).
  *   name     is the member's new name, or is empty to keep the old name.
  *   profile  holds the new attributes, or is empty to keep the old ones.

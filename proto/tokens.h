@@ -15,12 +15,12 @@
 enum { PROTO_GUESS_PARTS = 4 };
 
 /* Holds the token estimates for one call, from the `reserve` command that holds money for the call.
- * `likely` is the expected count, and `most` is the upper bound. The other fields are set only from
- * the feature level PROTO_LEVEL_TOKENS on. */
+ * `likely` is the expected count, and `most` is the upper bound. `least`, `cached` and `cacheable`
+ * are set only from the feature level (protocol version) PROTO_LEVEL_TOKENS on. */
 struct proto_tokens {
     uint32_t likely, most;
-    /* The call is certain to use this many of the `likely` tokens. The value 0 means that it is
-     * certain to use all of them. */
+    /* `least` is the part of `likely` that the call is certain to use. As a special case, 0 means
+     * that all of `likely` is certain. */
     uint32_t least;
     uint32_t cached; /* The provider will probably read this part of `likely` from its cache. */
     bool cacheable;  /* The provider may read the whole input from its cache. */
@@ -30,9 +30,9 @@ struct proto_tokens {
  * means no limit. A result above the limit means that the call can never be accepted.
  *  - If `strict` is true, the call counts t->most. Cached tokens are not deducted, because any
  *    cache read can miss.
- *  - Otherwise the call counts t->likely. skip_cache_reads deducts t->cached if the input is
- *    cacheable. If the estimate exceeds `tpm`, the call counts only its certain tokens plus a
- *    fraction of `tpm`, so that a mere guess cannot block the call forever. */
+ *  - Otherwise the call counts t->likely. If skip_cache_reads and t->cacheable are both true,
+ *    t->cached is deducted. If the estimate exceeds `tpm`, the call counts only its certain tokens
+ *    plus a fraction of `tpm`, so that a mere guess cannot block the call forever. */
 static inline uint32_t proto_tokens_counted(const struct proto_tokens *t, uint32_t tpm, bool strict,
                                             bool skip_cache_reads)
 {

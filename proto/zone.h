@@ -2,9 +2,10 @@
  * Represents a time zone as a list of UTC offsets. Commands carry such a list, so that the ledger
  * reads no zone file.
  *
- * An entry has 8 bytes, big-endian: 6 for the Unix time from which it applies, and 2 for the signed
- * offset in minutes east of UTC. The entries are sorted by time. The first entry also applies
- * before its time, and the last one applies forever. So a fixed offset is one entry.
+ * Each entry of the list has two big-endian numbers. The first 6 bytes are the Unix time from which
+ * the entry applies. The last 2 bytes are the signed offset in minutes east of UTC. The entries are
+ * sorted by time. The first entry also applies before its time, and the last one applies forever.
+ * So a fixed offset is one entry.
  *
  * A *local time* is a date and time as the zone's clocks show it. It is encoded as microseconds
  * since 1970-01-01 00:00, as if it were a time in UTC.
@@ -46,9 +47,10 @@ int proto_zone_minutes(struct proto_str offsets, int64_t time_us);
  * local time. For a repeated time, the function returns the first occurrence. For a skipped time,
  * it returns the moment of the clock change. */
 int64_t proto_zone_instant(struct proto_str offsets, int64_t local_us);
-/* Returns the budget window (window.h) that contains time_us in the zone `offsets`. A day begins
- * when the local date first reaches that day, and ends when the local date first reaches a later
- * day. Hourly windows ignore the zone, and begin at the full hours of UTC. */
+/* Returns the budget period that contains time_us in the time zone `offsets`. `window` is the kind
+ * of period, such as daily (window.h). A day lasts from the first moment with its local date until
+ * the first moment with a later date, even if the clocks are then set back. Hourly windows ignore
+ * the zone, and begin at the full hours of UTC. */
 struct proto_span proto_zone_window(struct proto_str offsets, unsigned window, unsigned billing_day,
                                     int64_t time_us);
 

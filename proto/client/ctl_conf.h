@@ -2,10 +2,10 @@
  * Reads ctl.conf, the configuration file of the command-line tools. `holdfastctl init` and
  * `holdfastctl setup` write that file. All tools use this reader, so they accept the same settings.
  *
- *   [ledger]                      see cluster_conf.h
+ *   [ledger]                      how to connect to the ledger (cluster_conf.h)
  *   [operator]
  *   token_file = operator.token
- *   vault = vault.key             the key that encrypts the addresses of alerts
+ *   vault = vault.key             the encryption key for the addresses that alerts are sent to
  *   org = NAME|UUID               the default org for commands
  *   [web]
  *   url = https://HOST:PORT       the dashboard's address

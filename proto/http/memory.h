@@ -3,10 +3,10 @@
  * client records the amount in a *claim*. The budget only counts bytes and grants or denies
  * requests. It allocates nothing for its users, and has no callbacks.
  *
- * Two thirds of the budget are the *shared* part. The most that one API key or org may hold in that
- * part is its *share*. An API key's share is twice the number of bytes that remain free in the
- * shared part, and an org's share is four times that number. So the shares shrink as memory fills
- * up, and the last free bytes go to clients that hold little.
+ * Two thirds of the budget are the *shared* part. Each API key and each org may hold only a limited
+ * amount of that part, called its *share*. If F bytes of the shared part remain free, an API key's
+ * share is 2 * F, and an org's share is 4 * F. So the shares shrink as memory fills up, and the
+ * last free bytes go to clients that hold little.
  *
  * The last third is the *reserve*. When a share is full, the calls that use it could all wait
  * forever for each other to free memory. To prevent that deadlock, a claim may borrow from the
@@ -74,7 +74,7 @@ struct http_claim {
 void http_memory_init(struct http_memory *m, size_t limit);
 size_t http_memory_used(const struct http_memory *m);
 /* Returns whether less than an eighth of the shared part is free. A single org that stays within
- * its share cannot use that much. */
+ * its share cannot fill the shared part that far. */
 bool http_memory_is_full(const struct http_memory *m);
 /* Counts `bytes` against the budget, for short work that cannot wait for memory. A negative `bytes`
  * gives the memory back. Returns false, and counts nothing, if less than a twelfth of the budget
@@ -90,20 +90,21 @@ void http_claim_assign(struct http_claim *c, const struct proto_uuid *org, uint6
 void http_claim_assign_to(struct http_claim *c, struct http_owner *org, struct http_owner *key);
 void http_claim_close(struct http_claim *c);
 
-/* Returns whether the claim could have the size `bytes` within the shares of its key and org,
+/* Returns whether the claim could have the size `bytes` within the shares of its API key and org,
  * without borrowing from the reserve. */
 bool http_claim_fits(const struct http_claim *c, size_t bytes);
 /* Sets the claim's size to `bytes`, even if that exceeds the shares of its API key and org. Use
- * this function for memory that is already allocated. A claim that still depends on a loan from the
- * reserve keeps as much of the loan as it needs to grow to `most` bytes. */
+ * this function for memory that is already allocated. If the claim has borrowed from the reserve
+ * and now fits into the shares, it returns the whole loan. Otherwise it keeps as much of the loan
+ * as it needs to grow to `most` bytes. */
 void http_claim_set(struct http_claim *c, size_t bytes, size_t most);
 /* Tries to set the claim's size to `bytes`, and returns whether that was allowed. If the size
  * exceeds the share of the API key or the org, the claim tries to borrow enough from the reserve to
  * grow to `most` bytes. Pass 0 as `most` to forbid borrowing. */
 bool http_claim_take(struct http_claim *c, size_t bytes, size_t most);
-/* Transfers borrowed reserve bytes from the claim `from` to the claim `to`. In exchange, `to` gives
- * up as many bytes of the shared part. Call this function after the object with the claim `from`
- * has passed memory to the object with the claim `to`. Both claims must belong to the same org. */
+/* Moves borrowed reserve bytes between two claims of the same org. Call this function after one
+ * object has passed memory to another. `from` is the giver's claim, and `to` is the receiver's. For
+ * each borrowed byte that `to` receives, it gives up one byte of the shared part. */
 void http_claim_hand_over(struct http_claim *from, struct http_claim *to);
 
 static inline size_t http_claim_bytes(const struct http_claim *c)

@@ -27,8 +27,8 @@ enum net_dates_file {
  * must be valid now. Returns 0 if they are. Otherwise it returns -EKEYEXPIRED, and writes a message
  * with the file name and the date to `error`.
  *
- * Any other invalid certificate causes only a warning, through base_conf_tell. So does a
- * certificate that expires within NET_DATES_WARN_DAYS.
+ * The function warns (through base_conf_tell) about an invalid certificate that `kind` does not
+ * require to be valid. It also warns if a certificate expires within NET_DATES_WARN_DAYS days.
  *
  * The function also returns 0 if `file` is NULL or unreadable, because the code that loads the file
  * reports that error. A file with more than PEM_OBJECTS_MAX objects passes unchecked. */

@@ -2,10 +2,11 @@
  * A keyring holds a certificate, its private key and the trusted CAs. They can be replaced while
  * connections are open.
  *
- * Certificate, key and CAs form a *set of keys* (struct net_keys). A ring has one current set. Each
- * TLS session takes a reference to the set when its handshake begins, and releases the reference
- * when the session ends. So a replaced set lives until its last session has ended. Any thread may
- * use a ring. The ring's lock is taken once for each handshake, never for a message.
+ * The certificate, the private key and the CAs together form a *set of keys* (struct net_keys). A
+ * ring has one current set. Each TLS session takes a reference to the set when its handshake
+ * begins, and releases the reference when the session ends. So a replaced set lives until its last
+ * session has ended. Any thread may use a ring. The ring's lock is taken once for each handshake,
+ * never for a message.
  */
 #ifndef HOLDFAST_PROTO_NET_KEYRING_H
 #define HOLDFAST_PROTO_NET_KEYRING_H

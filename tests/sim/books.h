@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Audits the payments and monthly statements of one state machine, for the simulators core-shadow
- * and holdfast-sim. The audit does not reimplement the rules, and does not use the reference model
- * (shadow.h). It watches transfers, commands, results and records, and checks these invariants:
+ * Audits the payments and monthly statements of one ledger state machine, for the simulators
+ * core-shadow and holdfast-sim. The audit does not reimplement the rules, and does not use the
+ * reference model (shadow.h). It watches transfers, commands, results and records, and checks these
+ * invariants:
  *
  *  - A Stripe PaymentIntent is credited at most once, and only with the amount that the ledger has
  *    recorded for the payment.
@@ -17,7 +18,8 @@
 #include "ledger/core/core.h"
 
 void books_open(struct core_machine *m);
-/* Records one transfer. Call it from the state machine's observer. */
+/* Records one money transfer. Call it from the observer, the callback through which the state
+ * machine reports transfers. */
 void books_transfer(const struct core_transfer *t);
 /* Records a command and the state machine's result. Call it for each command of a log entry that
  * the state machine has applied. */

@@ -30,8 +30,8 @@ bool people_draw(struct people_dice *d, struct proto_command *c);
 /* Fills *c with a random command about payments, auto-topup or pricing plans. It otherwise works
  * like people_draw. */
 bool billing_draw(struct people_dice *d, struct proto_command *c);
-/* Randomly changes the budget *v, so that it applies to the org's members (one or each of them),
- * only to certain models, or both. */
+/* Randomly changes the budget *v, in one or both of these ways: the budget applies to a single
+ * member or to each member of the org; the budget applies only to certain models. */
 void people_budget(struct people_dice *d, unsigned org, struct proto_budget_put *v);
 /* Returns the id of a random personal API key of the org, and prefers recent keys. Returns 0 if it
  * finds none. */

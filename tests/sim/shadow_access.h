@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This part of the shadow (the ledger's reference model, see shadow.h) covers two restrictions on
- * orgs, teams and members: lists of allowed models, and blocking. Both exist from feature level 8
- * on.
+ * orgs, teams and members: lists of allowed models, and blocking. The API keys of a blocked team or
+ * member cannot make calls. Both restrictions exist from feature level (protocol version) 8 on.
  */
 #ifndef HOLDFAST_TESTS_SIM_SHADOW_ACCESS_H
 #define HOLDFAST_TESTS_SIM_SHADOW_ACCESS_H
@@ -25,7 +25,7 @@ struct shadow;
 struct shadow_org;
 struct shadow_sender;
 
-/* Returns whether the command uses a restriction of struct shadow_bars, and so needs feature level
+/* Returns whether the command uses lists of allowed models or blocking, and so needs feature level
  * 8. */
 bool shadow_access_is_new(const struct proto_command *c);
 bool shadow_access_malformed(const struct proto_command *c);

@@ -13,7 +13,7 @@
 enum {
     SHADOW_BATCHES = 1000,
     SHADOW_NOTES = 1000,
-    /* Random commands choose the name of an uploaded file among this many names. */
+    /* The simulator uses this many different names for uploaded files. */
     SHADOW_UPLOADS = 16,
     SHADOW_RATIONS = 256,
     /* If a request in a batch has more input tokens than this, it is charged at the second price
@@ -27,8 +27,8 @@ struct shadow_sender;
 
 struct shadow_batch {
     struct shadow_hold *hold;
-    /* A query for this batch must return this row. The row's strings, and the fields that are
-     * computed at query time, are not filled in here. */
+    /* `row` is the answer that the real ledger must give to a query for this batch. The row's
+     * strings, and the fields that are computed at query time, are not filled in here. */
     struct proto_batch_row row;
     struct shadow_name provider, id;
     int64_t opened_us, due_us; /* Both times are on the ledger's clock. */
@@ -39,7 +39,7 @@ struct shadow_batch {
 };
 
 /* Holds one org's batch settings, and how much of its storage and request quotas is used. All times
- * are on the ledger's clock. */
+ * are on the ledger's clock, which is the time that log entries carry. */
 struct shadow_quota {
     bool shared_list;
     int64_t max_stored;

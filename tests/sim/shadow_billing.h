@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This part of the shadow (the ledger's reference model, see shadow.h) covers payments, auto-topup,
- * plans and Merkle heads, which belong to feature level 6. It keeps no index: Stripe's ids, the
- * open automatic payment and the default plan are found by linear search.
+ * plans and Merkle heads, which belong to feature level (protocol version) 6. The shadow keeps no
+ * index: Stripe's ids, the open automatic payment and the default plan are found by linear search.
  *
- * *Auto-topup* charges an org's saved card when the balance is low. A *plan* is a named set of a
- * fee and rate limits. A *head* is a periodic hash over the ledger's decisions (proto/head.h). The
- * *ledger's clock* is the time that log entries carry. Unlike the wall clock, it never goes back.
+ * *Auto-topup* charges an org's saved card when the balance is low. A *plan* is a pricing tier,
+ * which sets an org's fee and rate limits. A *head* is a periodic hash over the ledger's decisions
+ * (proto/head.h). The *ledger's clock* is the time that log entries carry. Unlike the wall clock,
+ * it never goes back.
  */
 #ifndef HOLDFAST_TESTS_SIM_SHADOW_BILLING_H
 #define HOLDFAST_TESTS_SIM_SHADOW_BILLING_H
@@ -39,9 +40,8 @@ struct shadow_payment {
     unsigned org, state, declines;
     uint32_t number, turn, member, plan;
     int64_t amount, taken_back, written_off, created_us, ended_us;
-    /* due_us is the time of the next attempt to process the payment. After the card was declined,
-     * it is not charged again before rest_us. Both times are on the ledger's clock, or are 0 if
-     * unset. */
+    /* due_us is the time of the next attempt to process the payment. A declined card is not charged
+     * again before rest_us. Both times are on the ledger's clock, or are 0 if unset. */
     int64_t due_us, rest_us;
     bool automatic, save_card, capped;
     bool trying, woken;
@@ -178,7 +178,7 @@ void shadow_billing(struct shadow *s, unsigned org, const struct shadow_sender *
                     const struct proto_command *c, struct proto_result *r);
 
 /* ---- shadow_topup.c ---- */
-/* Returns the org's open automatic payment, or NULL if there is none. */
+/* Returns the org's unfinished automatic payment, or NULL if there is none. */
 struct shadow_payment *shadow_topup_open(struct shadow *s, unsigned org);
 /* Sets the state of the org's auto-topup. The state 0 turns it off. */
 void shadow_topup_turn(struct shadow *s, unsigned org, unsigned state);
@@ -210,8 +210,8 @@ int64_t shadow_named_start(const struct shadow *s, unsigned org, unsigned window
  * the org changes its time zone or billing day, or if the budget gets another kind of period. */
 int64_t shadow_budget_start(const struct shadow *s, unsigned org, const struct shadow_budget *b);
 /* Returns whether the budget is forecast to exceed its limit, and if so adds the forecast to the
- * alert *a. The caller must first fill in *a as if the budget's spending had crossed an alert
- * threshold. */
+ * alert *a. The caller must first fill in *a with the same fields as for an ordinary alert on the
+ * budget's spending. */
 bool shadow_at_risk(const struct shadow *s, const struct shadow_budget *b, struct shadow_alert *a);
 
 /* ---- shadow_heads.c ---- */

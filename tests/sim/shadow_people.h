@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This part of the shadow (the ledger's reference model, see shadow.h) covers users, invitations
- * and sign-in, which belong to feature level 5. It keeps no indexes or counts: a person, an SSO
- * identity or an org's owners are found by linear search. Records that have ended are marked, not
- * deleted.
+ * and sign-in, which belong to feature level (protocol version) 5. The shadow keeps no indexes or
+ * counts: a person, an SSO identity or an org's owners are found by linear search. The shadow never
+ * deletes a record. For example, it only marks a user as removed.
  *
  * A `person` is the keyed hash of an e-mail address, and serves as the address's id. A *service* is
  * a program, such as the gateway, that has its own token for the ledger. sso_only is the org
@@ -33,9 +33,9 @@ struct shadow_user {
      * sent to the user. Both times are on the ledger's clock. */
     int64_t sso_us, mailed_us;
     uint32_t sessions; /* The user has started this many sessions in total. */
-    /* `detached` is true if the user's SSO identity was removed. `lapsed` is true if the user's API
-     * keys stopped working because of sso_only, and the org has since turned sso_only off. Such
-     * keys still do not work. A sign-in clears both flags. */
+    /* `detached` is true if the user's SSO identity was removed. `lapsed` keeps the user's API keys
+     * disabled after the org turns sso_only off, if that setting had disabled them. A sign-in
+     * clears both flags. */
     bool detached, lapsed;
     /* seen_us is the time of the last sign-in, and is recorded only from feature level 8 on.
      * told_us is the time at which the user's API keys will stop working, as announced in the last
@@ -148,8 +148,8 @@ const struct shadow_service *shadow_service_with(const struct shadow *s, uint32_
 void shadow_service(struct shadow *s, const struct proto_command *c, struct proto_result *r);
 
 /* ---- shadow_users.c ---- */
-/* Finds a user by the id of an e-mail address, in any org that is not deleted. Returns the user's
- * id and sets *org, or returns 0 if there is no such user. */
+/* Finds the user whose e-mail address has the keyed hash `id`, in any org that is not deleted.
+ * Returns the user's id and sets *org, or returns 0 if there is no such user. */
 uint32_t shadow_find_person(const struct shadow *s, const struct proto_hash *id, unsigned *org);
 /* Finds a user by SSO identity, in any org that is not deleted. Returns the user's id and sets
  * *org, or returns 0 if there is no such user. */
@@ -161,16 +161,17 @@ unsigned shadow_role(const struct shadow_org *o, uint32_t user);
 unsigned shadow_owners(const struct shadow_org *o);
 uint32_t shadow_join(struct shadow_org *o, const struct proto_hash *person, unsigned role,
                      uint32_t team);
-/* Takes away the user's role and credentials, as a deactivation does. */
+/* Takes away the user's role and credentials, when the user is deactivated. */
 void shadow_end_access(struct shadow *s, unsigned org, uint32_t user);
-/* Takes away the user's role, credentials, own budgets and team membership, as a removal does. */
+/* Takes away the user's role, credentials, individual budgets and team membership, when the user is
+ * removed from the org. */
 void shadow_take_all(struct shadow *s, unsigned org, uint32_t user);
 /* Returns OK if the sender may change the member, invitation or setting that the command names, and
  * otherwise the error code. */
 unsigned shadow_people_may(const struct shadow *s, unsigned org, const struct shadow_sender *by,
                            const struct proto_command *c);
-/* Executes a command that changes an org's members, a member's own profile, or the org's settings
- * for its members. */
+/* Executes a command that manages a member, changes the org's settings, or changes the sender's own
+ * name, password or sessions. */
 void shadow_users(struct shadow *s, unsigned org, const struct shadow_sender *by,
                   const struct proto_command *c, struct proto_result *r);
 bool shadow_people_malformed(const struct proto_command *c);
@@ -197,8 +198,8 @@ struct shadow_standing shadow_maker_standing(const struct shadow *s, const struc
 unsigned shadow_key_stop(const struct shadow *s, const struct shadow_org *o, uint32_t key);
 void shadow_user_seen(const struct shadow *s, struct shadow_user *u);
 void shadow_switch_sso_only(const struct shadow *s, struct shadow_people *p, bool on);
-/* If the result *r refuses an API key or token that has stopped working, this function adds to *r
- * why the credential has stopped. */
+/* Adds the reason for a refusal (enum proto_key_stop) to the result *r. Does nothing unless the
+ * command was refused because its API key or token has stopped working. */
 void shadow_tell_stop(struct shadow *s, const struct proto_command *c, struct proto_result *r);
 void shadow_notices(struct shadow *s);
 bool shadow_notice_is_needed(const struct shadow *s, const struct shadow_item *item);
@@ -222,8 +223,9 @@ bool shadow_needs_sso(const struct shadow_org *o, uint32_t user);
 struct shadow_attempt *shadow_attempt(struct shadow *s, const struct proto_hash *person);
 void shadow_identity_used(struct shadow_site *site, const struct proto_hash *identity, unsigned org,
                           uint32_t user);
-/* Executes vault_replace, or a command that a service sends for someone who is not signed in
- * yet. */
+/* Executes a command that a service sends for someone who is not signed in yet, such as a sign-in
+ * by password. Also executes vault_replace, which registers a new encryption key for the
+ * cluster. */
 void shadow_sign_in(struct shadow *s, unsigned org, const struct shadow_sender *by,
                     const struct proto_command *c, struct proto_result *r);
 

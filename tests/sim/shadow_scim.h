@@ -19,8 +19,9 @@ struct shadow_entry {
     /* found_by[i] is true if a lookup of id[i] finds this entry. It becomes false when another
      * entry is given the same id. */
     bool found_by[SHADOW_SCIM_IDS];
-    /* When SCIM deactivates the user, the user's `role`, no_rule and `identity` (struct
-     * shadow_user) are saved here, so that reactivation can restore them. */
+    /* The next three fields are copied from struct shadow_user when SCIM deactivates the user, so
+     * that reactivation can restore them. no_rule says that no SSO rule gave the user a role, and
+     * `identity` is the user's SSO identity. */
     unsigned role;
     bool no_rule;
     struct proto_hash identity;
@@ -28,8 +29,8 @@ struct shadow_entry {
      * user is active. */
     int64_t told_us;
     /* The org's last owner cannot be deactivated. refused_us is the time at which a deactivation of
-     * this user was first refused for that reason. It is 0 if none was refused, or if the
-     * deactivation was withdrawn. */
+     * this user was first refused for that reason. It is 0 if none was refused, or if the identity
+     * provider has since withdrawn its request. */
     int64_t refused_us;
 };
 
@@ -53,7 +54,8 @@ struct shadow_sender;
 /* Registers a new SCIM token. Returns false if the org already has too many. */
 bool shadow_scim_token_add(struct shadow *s, struct shadow_org *o, int64_t expires_us);
 void shadow_scim_token_end(struct shadow *s, struct shadow_org *o, uint32_t token);
-/* Revokes the SCIM tokens that were created by users whose API keys have stopped working. */
+/* Revokes each SCIM token of the org whose creator has lost access, as shadow_maker_standing
+ * reports it. */
 void shadow_scim_follow_makers(struct shadow *s, unsigned org);
 /* Returns the time until which SCIM manages the user, which is normally when the org's last SCIM
  * token expires. Returns 0 if SCIM does not manage the user. */
@@ -61,8 +63,9 @@ int64_t shadow_scim_until(const struct shadow_people *p, uint32_t user);
 unsigned shadow_scim_state(const struct shadow *s, const struct shadow_org *o, uint32_t user);
 /* Returns the id of the user whom SCIM knows by this e-mail address, or 0. */
 uint32_t shadow_scim_user(const struct shadow_org *o, const struct proto_hash *person);
-/* A user whom SCIM has provisioned joins the org at the first sign-in by SSO. This function returns
- * the id of the user who may join through the sign-in *v, or 0 if there is none. */
+/* Returns the id of the user who may join the org through the SSO sign-in *v, or 0 if there is
+ * none. Such a user was created through SCIM, and becomes a member only at the first sign-in by
+ * SSO. */
 uint32_t shadow_scim_awaits(const struct shadow *s, const struct shadow_org *o,
                             const struct proto_sso_use *v);
 /* Returns whether the user is the org's only owner, or its only owner who is not blocked.
