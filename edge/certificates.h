@@ -26,9 +26,9 @@ enum edge_certificates_use {
 
 /* Loads the certificates into *c, and the providers' CAs into *config. *c must be zeroed, and must
  * be closed even after a failure. For a reload, pass the configuration that is in use as `running`;
- * otherwise pass NULL. A bad CA file does not make a reload fail if `running` already has the same
- * bad file. The fault is then only logged. Returns 0, or a negative errno with the file and the
- * cause in `error`. */
+ * otherwise pass NULL. If `running` already has a bad CA file, a reload with the same file logs the
+ * fault but does not fail. Returns 0, or a negative errno with the file and the cause in
+ * `error`. */
 __attribute__((warn_unused_result)) int edge_certificates_load(struct edge_certificates *c,
                                                                struct edge_config *config,
                                                                enum edge_certificates_use use,

@@ -27,9 +27,9 @@ enum edge_novelty {
 };
 
 /* Counts one call under the label values `first` and `second`. Returns true if the caller should
- * also log this pair of values. For a pair with its own counter, that happens only the first time.
- * For a pair that is counted as "other", it happens about once a minute, for up to 64 pairs of each
- * kind. */
+ * also log this pair of values. A pair with its own counter is logged only the first time. A pair
+ * that is counted as "other" is logged about once a minute; each kind logs at most 64 such pairs a
+ * minute. */
 bool edge_novelty_count(enum edge_novelty kind, const char *first, const char *second);
 /* Writes the metrics of all kinds. */
 void edge_novelties_print(struct metrics_text *t);

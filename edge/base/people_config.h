@@ -17,9 +17,9 @@ struct edge_people_config {
     int64_t sign_ups_a_day;
 };
 
-/* Reads the section into *c, except for the setting show_links, which is stored in *web. Pass true
- * as has_mail if the edge can send email, that is, if the section [courier] names an SMTP server.
- * Close *c even after a failure. */
+/* Reads the section into *c. One setting, show_links, is stored in *web instead; it lets a user who
+ * invites someone see the invitation's link. Pass true as has_mail if the edge can send email, that
+ * is, if the section [courier] names an SMTP server. Close *c even after a failure. */
 __attribute__((warn_unused_result)) int
 edge_people_config_read(struct edge_people_config *c, struct base_conf *conf,
                         struct edge_web_config *web, bool has_mail, char error[BASE_CONF_ERROR]);

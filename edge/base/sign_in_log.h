@@ -15,7 +15,8 @@
 #include "proto/metrics/prometheus.h"
 
 enum {
-    /* One client may cause at most this many log lines a minute about one account or credential. */
+    /* One client may cause at most this many log lines a minute about one user account or
+     * credential. */
     EDGE_ACCOUNT_LINES_MAX = 10,
     /* One IP address, or one IPv6 /64, may cause at most this many log lines a minute. */
     EDGE_SENDER_LINES_MAX = 30,
@@ -29,9 +30,9 @@ struct edge_sign_in {
     const char *way;
     uint8_t ip[16], ip_n;
     char account[ADDRESS_LOG_ID_TEXT];
-    /* `credential` identifies the refused credential without revealing it. For a token, it is the
-     * token's public part. For any other credential, it is the id that the audit trail shows as
-     * `actor`. */
+    /* `credential` identifies the refused credential without revealing it. For a token,
+     * `credential` is the part of the token that is not secret. Otherwise it is the id that the
+     * audit trail shows in its field `actor`. */
     char credential[17];
     const char *sso, *subject, *why;
 };

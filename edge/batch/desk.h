@@ -31,8 +31,9 @@ void batch_desk_client_gone(struct batch_desk *d, const struct http_request *req
 void batch_desk_writable(struct batch_desk *d, const struct http_request *req);
 
 /* Stops all requests to providers, and prevents new ones. Call it after the clients are gone. Some
- * jobs may still wait for the ledger, or for the checker, whose threads run the guardrails. Those
- * jobs end when the ledger client and the checker are closed. */
+ * jobs may still wait for the ledger, or for the checker, which is the thread pool that runs the
+ * guardrails (content filters). Those jobs end when the ledger client and the checker are
+ * closed. */
 void batch_desk_close(struct batch_desk *d);
 
 #endif

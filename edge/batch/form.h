@@ -13,13 +13,13 @@
 
 enum {
     BATCH_FORM_BYTES = 8192, /* A form may have this many bytes besides the file's content. */
-    /* This is the buffer size for a file name and its NUL. Of a longer name, only the end is
-     * kept. */
+    /* This is the buffer size for a file name and its NUL. If a name is too long, its beginning is
+     * cut off. */
     BATCH_FILE_NAME = 256,
     /* This is the shortest file lifetime (the form field expires_after) that OpenAI accepts. */
     BATCH_FILE_LIFE_MIN_S = 3600,
-    /* This is the longest file lifetime that a client may ask for. It also applies if the form has
-     * no expires_after, because Azure would otherwise keep the file for ever. */
+    /* This is the longest file lifetime that a client may ask for. It is also the default if the
+     * form has no expires_after, because Azure would otherwise keep the file for ever. */
     BATCH_FILE_LIFE_S = 2592000,
 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * An intake checks the requests of a batch while a client uploads them, and builds the HTTP body
- * for the provider. Each request is called a line, and lines.h checks and edits it. The upload and
- * the provider's body have the same format:
+ * A batch is a set of LLM requests that a provider answers later. An intake checks those requests
+ * while a client uploads them, and builds the HTTP body for the provider. Each request is called a
+ * line, and lines.h checks and edits it. The upload and the provider's body have the same format:
  *
  *   OpenAI      a multipart form with a JSONL file, which has one request per line
  *   Anthropic   {"requests":[...]}, with one object per request

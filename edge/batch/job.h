@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A job serves one HTTP request about a batch or one of its files, such as an upload or a
  * cancellation. A batch is a set of LLM requests that a provider answers later. The provider's JSON
- * object for a batch or a file is called its description. This header is private to edge/batch.
+ * object for a batch or a file is called its description. Guardrails are the content filters of an
+ * API key. This header is private to edge/batch.
  *
  * A job waits for one thing at a time: the ledger, the provider, a thread that checks content, or
  * its client. The job ends exactly once, through batch_job_fail, batch_job_reply or batch_job_free.
@@ -54,19 +55,19 @@ struct batch_job {
     /* `who` is what the ledger knows about the client's API key. */
     struct proto_identity who;
     struct base_buf identity; /* The strings of `who` point into this buffer. */
-    /* has_quota is true if the ledger enforces batch quotas, which needs the protocol level
-     * PROTO_LEVEL_OWN_BATCHES. */
+    /* has_quota is true if the ledger enforces the rate limit and storage quota for batches. It
+     * does so from the protocol version PROTO_LEVEL_OWN_BATCHES on. */
     bool has_quota;
     /* `member` is the id of the person who owns the API key. It is 0 if the key is shared, or if
      * has_quota is false. */
     uint32_t member;
-    /* batch_job_read_rules sets the next three fields. The rules are the API key's guardrails and
-     * system prompt, and rules_mark is their hash. */
+    /* The rules are the API key's guardrails and system prompt. batch_job_read_rules loads them,
+     * and sets rules_version, rules_mark and `policy`. */
     uint32_t rules_version;
-    uint64_t rules_mark;
+    uint64_t rules_mark; /* rules_mark is a hash of the rules. */
     /* `policy` has the API key's guardrails, or is NULL if there are none. The job releases it. */
     struct edge_policy *policy;
-    /* These fields belong to the request to the provider. */
+    /* The fields from `spool` to `answer` describe the job's HTTP request to the provider. */
     struct batch_spool spool; /* The body of an upload waits in this temporary file. */
     /* This is the Content-Type header line of a file upload; "" means JSON. */
     char content_type[64 + BATCH_BOUNDARY_BYTES];
@@ -97,8 +98,8 @@ struct batch_job {
 /* ---- the start ---- */
 
 /* Starts a job. Calls `then` if the ledger accepts the client's API key. `named` is the file id or
- * batch id in the request's path. It must be valid, and its kind must be in the mask `kinds`; it is
- * then decoded into j->id. If the path has no id, pass 0 as `kinds`. */
+ * batch id in the request's path. That id must be valid, and its kind must be in the mask `kinds`;
+ * it is then decoded into j->id. If the path has no id, pass 0 as `kinds`. */
 void batch_job_start(struct batch_desk *d, struct http_request *req, const struct batch_api *api,
                      struct proto_str named, unsigned kinds, batch_step *then);
 /* Loads the API key's guardrails and system prompt from the ledger, and calls `then`. */
@@ -159,7 +160,7 @@ void batch_call_refuse(struct batch_job *j);
 /* Asks the ledger for permission to send use.requests requests to the provider. Calls `then` if the
  * API key's rate limit allows them, and otherwise ends the job with an error. */
 void batch_use(struct batch_job *j, struct proto_batch_use use, batch_step *then);
-/* Calls batch_use for one request about j->id. */
+/* Works like batch_use, for a single request to the provider about the file or batch j->id. */
 static inline void batch_use_id(struct batch_job *j, batch_step *then)
 {
     batch_use(j, (struct proto_batch_use){.batch = j->id.batch, .requests = 1}, then);
@@ -168,17 +169,18 @@ static inline void batch_use_id(struct batch_job *j, batch_step *then)
  * been charged. */
 void batch_refuse_unsettled(struct edge_error *error);
 /* Counts the upload in j->stored against the organisation's storage quota. `name` is the id under
- * which the ledger records the upload. `then` is always called, and finds j->error.status 0 if the
- * ledger has accepted the upload. */
+ * which the ledger records the upload. `then` is always called. At that point, j->error.status is 0
+ * if the ledger has accepted the upload. */
 void batch_store(struct batch_job *j, uint64_t name, batch_step *then);
 /* Releases the storage quota that batch_store has taken for the upload with the id `name`. Call it
  * when the provider has not stored the upload, or has deleted it. `then` is always called, unless
  * it is NULL. */
 void batch_give_back(struct batch_job *j, uint64_t name, batch_step *then);
-/* Removes the description of the batch j->id from the ledger. Call it when the provider no longer
+/* Deletes the ledger's cached description of the batch j->id. Call it when the provider no longer
  * has the batch. `then` is always called, unless it is NULL. */
 void batch_forget(struct batch_job *j, batch_step *then);
-/* If j->answer describes a batch that has ended, stores that description in the ledger. */
+/* If j->answer describes a batch that has ended, caches that description in the ledger, so that no
+ * edge needs to ask the provider again. */
 void batch_keep(struct batch_job *j);
 
 /* ---- the end ---- */
@@ -204,14 +206,15 @@ bool batch_find_target(struct batch_job *j, const char *asked, struct batch_term
 /* The edge adds fields to the metadata that the provider stores with a batch. Their names have this
  * prefix, and they are hidden from clients. */
 #define BATCH_OUR_KEYS "holdfast_"
-/* A client sees a file's id as the provider's id plus a suffix that the edge has signed. This
- * metadata field stores that suffix for a batch's input file, so that any edge can show the client
- * the complete id later. */
+/* The file id that a client sees is the provider's id plus a signed suffix, which proves who may
+ * use the file. This metadata field stores the suffix of the batch's input file, so that the edge
+ * can show the client the full id again. */
 #define BATCH_FILE_KEY BATCH_OUR_KEYS "file"
 
-/* Prepares `json`, the provider's description of j->id, for the client. Returns a copy in `doc` in
- * which signed ids (tail.h) replace the provider's ids. If j->id.own is empty, it is set to the id
- * in the description. Returns NULL if the description cannot be read or shown. */
+/* Prepares `json`, the provider's description of j->id, for the client. Returns a copy, allocated
+ * in `doc`, in which each file id and batch id has the signed suffix that proves who may use it. If
+ * j->id.own (the provider's id) is empty, this function fills it from the description. Returns NULL
+ * if the description cannot be read or shown. */
 yyjson_mut_val *batch_shown(struct batch_job *j, struct base_buf *json, yyjson_mut_doc *doc);
 /* Sends the client the description in j->answer, and ends the job. If the request to the provider
  * has failed, the client gets an error instead. */

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Processes the requests of a batch, which are called lines. Each line is parsed, checked by the
- * guardrails, and edited in the same way as a call outside a batch. The highest possible costs of
- * all lines are added up, and that sum is later held in the ledger.
+ * A batch is a set of LLM requests that a provider answers later. This file processes those
+ * requests, which are called lines. Each line is parsed, checked by the guardrails (content
+ * filters), and edited in the same way as a call outside a batch. The highest possible costs of all
+ * lines are added up, and that sum is later held in the ledger.
  *
- * A batch has one hold. So all lines of a batch must have the same endpoint, model and customer.
- * This code does no I/O. Only one thread at a time may use a struct batch_lines and its `policy`.
+ * The ledger reserves the money for a whole batch in one hold. So all lines of a batch must have
+ * the same endpoint, model and customer. This code does no I/O. Only one thread at a time may use a
+ * struct batch_lines and its `policy`.
  */
 #ifndef HOLDFAST_EDGE_BATCH_LINES_H
 #define HOLDFAST_EDGE_BATCH_LINES_H
@@ -29,20 +31,21 @@ struct batch_target {
     int64_t learnt_output;
     uint32_t max_input, max_output;
     uint32_t n_points;
-    /* `points` has those of the model's prices that can apply to a batch. */
+    /* `points` lists the model's prices. Prices that cannot apply to a batch are left out. */
     struct proto_point points[PROTO_MAX_point];
 };
 
-/* The caller sets the first five fields. The others start as zero. */
+/* The caller sets `config`, `policy`, `salt`, `api` and `customer`. The other fields start as
+ * zero. */
 struct batch_lines {
     const struct edge_config *config;
     /* `policy` has the API key's guardrails and system prompt. It is NULL if there are none. */
     struct edge_policy *policy;
     struct proto_hash salt;
     const struct batch_api *api;
-    /* `customer` is the end customer that the client has named in an HTTP header, or "" if it has
-     * named none. `customer` is NULL unless the edge accepts LiteLLM's API keys (the setting
-     * `foreign_keys`). */
+    /* If the edge accepts API keys from the LiteLLM gateway (the setting `foreign_keys`),
+     * `customer` is the end customer that the client has named in an HTTP header, or "" for none.
+     * Without that setting, `customer` is NULL. */
     const char *customer;
     /* `asked` is the model or alias that the batch's first line asks for. */
     char asked[PROTO_NAME_MAX + 1];

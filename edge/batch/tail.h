@@ -7,11 +7,12 @@
  *
  *   "_hf"  base64url( a tag of the provider's name | a MAC | the facts, encrypted )
  *
- * The MAC covers the organisation, the provider's id and the facts. It is also the nonce of the
- * cipher (as in SIV), so the same facts always give the same id. The MAC key and the cipher key are
- * derived from a secret that is configured for the provider on all edges. If a personal API key
- * created the object, the MAC key and the cipher key also depend on the person who owns that API
- * key, so nobody else can use the id. Any thread may call this code.
+ * The tag tells which provider has issued the id. The MAC covers the organisation, the id that the
+ * provider has issued, and the facts. The MAC is also the nonce of the cipher (as in SIV), so the
+ * same facts always give the same id. The MAC key and the cipher key are derived from a secret that
+ * is configured for the provider on all edges. If a personal API key created the object, the MAC
+ * key and the cipher key also depend on the person who owns that API key, so nobody else can use
+ * the id. Any thread may call this code.
  */
 #ifndef HOLDFAST_EDGE_BATCH_TAIL_H
 #define HOLDFAST_EDGE_BATCH_TAIL_H
@@ -52,8 +53,8 @@ struct batch_id {
     char own[BATCH_ID_MAX + 1];
     enum batch_kind kind;
     struct batch_terms terms; /* Only an input file has terms. */
-    /* `upload` identifies an input file in the ledger's storage quota. It is 0 if the file is not
-     * counted there. */
+    /* `upload` is the id under which the ledger counts an input file against the storage quota. It
+     * is 0 if the ledger does not count the file. */
     uint64_t upload;
     /* If the id names a batch or a file of results, `batch` is the ledger's id of the batch. */
     uint32_t batch;

@@ -34,7 +34,7 @@ struct stripe_request {
 
 /* A request that does not succeed ends in one of these ways:
  *   declined     The card was declined (status 402).
- *   key_refused  The secret key is wrong, lacks a permission, or is a test key for a live object.
+ *   key_refused  Stripe's API key is wrong, lacks a permission, or is a test key for live data.
  *   refused      Stripe has rejected the request (400 or 404), and would do so again.
  *   limited      Stripe has applied a rate limit, or another request has locked the object.
  *   failed       The response was a server error or unreadable. Stripe may have acted.

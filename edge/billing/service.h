@@ -15,8 +15,9 @@ struct billing {
     struct edge_service *service;
     struct edge_billing_secrets secrets;
     struct stripe stripe;
-    /* These token buckets limit each org's requests to Stripe. The index is the last byte of the
-     * org's id, and the value is the time at which the bucket is full again. */
+    /* ration_ms limits the rate of each organisation's requests to Stripe. Each entry is a token
+     * bucket, stored as the time at which the bucket will be full again. The last byte of an
+     * organisation's id selects its bucket. */
     uint64_t ration_ms[UINT8_MAX + 1];
 };
 

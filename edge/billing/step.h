@@ -14,9 +14,10 @@
  *                                                                       └─► cancel_intent
  *   once paid        [save_card] ─► [list_refunds ─► list_disputes] ─► REPORT
  *
- * An intent is confirmed, or a session shown to a browser, only after the ledger has stored its id.
- * An uncertain outcome is reported as `waiting`, so a wrong API key or an outage never cancels a
- * payment.
+ * The edge confirms an intent, which charges the card, only after the ledger has stored the
+ * intent's id. Likewise, a browser gets a session's URL only after the ledger has stored the
+ * session's id. An uncertain outcome is reported as `waiting`, so a wrong API key or an outage
+ * never cancels a payment.
  */
 #ifndef HOLDFAST_EDGE_BILLING_STEP_H
 #define HOLDFAST_EDGE_BILLING_STEP_H
@@ -50,13 +51,13 @@ enum billing_step {
 
 /* This is the state of one attempt at a payment. It must start zeroed. */
 struct billing_work {
-    /* The caller sets the next three fields. */
+    /* The caller sets `cluster`, `row` and web_url. */
     struct proto_uuid cluster;
     struct proto_payment_row row;
     /* This is the dashboard's URL, or NULL if no browser is waiting for a Checkout page. */
     const char *web_url;
 
-    /* The next fields collect what will be reported to the ledger. */
+    /* The fields from `found` to card_saved collect what will be reported to the ledger. */
     enum proto_finding found;
     /* The step BILLING_NOTE stores these new Stripe ids in the ledger. */
     char customer[STRIPE_ID_TEXT], session[STRIPE_ID_TEXT], intent[STRIPE_ID_TEXT];

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A try is one attempt at a payment. It performs the steps of step.h one at a time, each as a
- * request to the ledger or to Stripe. A try frees itself when it ends, also at shutdown. The
- * callback `done` of billing_try_checkout is called exactly once. If no request can be sent, it is
- * called before billing_try_checkout returns.
+ * A try is one attempt at a payment. The state machine in step.h chooses each step, and the try
+ * performs that step by sending a request to the ledger or to Stripe. A try frees itself when it
+ * ends, also at shutdown. The callback `done` of billing_try_checkout is called exactly once. If no
+ * request can be sent, `done` is called before billing_try_checkout returns.
  */
 #ifndef HOLDFAST_EDGE_BILLING_TRY_H
 #define HOLDFAST_EDGE_BILLING_TRY_H
@@ -21,7 +21,7 @@ typedef void billing_try_done(void *arg, uint32_t payment, const char *link);
 void billing_try_take(void *billing, struct proto_str due_row);
 /* Starts the first try of a payment that the command payment_start has just created. asked_ms is
  * the value of base_mono_ms() before that command was sent. The try's time limit counts from
- * then. */
+ * asked_ms. */
 void billing_try_checkout(struct billing *b, const struct proto_uuid *org, uint32_t payment,
                           uint64_t asked_ms, billing_try_done *done, void *arg);
 

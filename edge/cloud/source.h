@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A source describes how the edge obtains a provider's credential, when that is not a fixed API
- * key.
+ * Some cloud providers need a temporary token or a signature instead of a fixed API key. A source
+ * describes how the edge (the gateway process) obtains such a credential. Some sources use a
+ * workload identity token: a token with which the hosting platform, such as Kubernetes, proves the
+ * edge's identity.
  */
 #ifndef HOLDFAST_EDGE_CLOUD_SOURCE_H
 #define HOLDFAST_EDGE_CLOUD_SOURCE_H

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Habits are what a worker thread has learnt about one model at one provider: which request fields
- * the model refuses, and whether its answers exceed the requested limit on output tokens. If they
- * do, the edge holds money for extra tokens on later calls.
+ * the model refuses, and whether its answers exceed the requested limit on output tokens. If the
+ * answers exceed that limit, the edge holds money for extra tokens on later calls.
  *
- * All organisations share the habits. To protect them from each other, the calls of one API key can
- * add at most EDGE_ALLOWANCE_TOKENS extra tokens per answer to the holds of other API keys. All
- * times come from the event loop's clock.
+ * All organisations share the habits. One client must not be able to inflate everyone's holds
+ * without bound. So the calls of one API key can add at most EDGE_ALLOWANCE_TOKENS extra tokens per
+ * answer to the holds of other API keys. All times come from the event loop's clock.
  */
 #ifndef HOLDFAST_EDGE_COST_HABITS_H
 #define HOLDFAST_EDGE_COST_HABITS_H
@@ -13,8 +13,8 @@
 #include "edge/dialect/dialect.h"
 
 enum {
-    /* Two habits are forgotten after this time: that the model exceeds its output limit, and that
-     * it refuses the request field stream_options. */
+    /* After this many milliseconds, the worker forgets that a model has exceeded its output limit.
+     * A refusal of the request field stream_options is remembered for the same time. */
     EDGE_HABITS_MS = 3600000,
     /* This is the capacity of `callers`, which lists the API keys that recently got an answer
      * longer than its output limit. */

@@ -36,8 +36,8 @@ bool gather_belongs(const struct proto_item_row *first, const struct proto_item_
  * same budget. */
 bool gather_holds_back(const struct gather *g, const struct proto_item_row *r, uint64_t now_ms);
 /* Adds `r` to `parcel`, the message that is being built, if `r` is an old alert for that message's
- * channel. Returns false when the message can take no more alerts. Use this function as the
- * callback on_row of reading.h. */
+ * channel. Returns false when the message can take no more alerts. This function is meant as the
+ * callback on_row of struct reading, which iterates over the ledger's undelivered alerts. */
 bool gather_backlog(void *parcel, const struct proto_item_row *r);
 /* Records that a message is being sent, so that gather_holds_back delays further alerts about the
  * same budget. `first` is the first alert in the message. */

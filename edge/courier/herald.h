@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * About once an hour, the ledger writes a head: a hash over everything that it has decided since
- * the previous head (F59, proto/head.h). The herald posts each head to the webhook that the setting
+ * the previous head (feature F59, proto/head.h). A copy of the heads outside the ledger can reveal
+ * later changes to the ledger's history. The herald posts each head to the webhook that the setting
  * `heads_url` names. It posts the heads in order, and retries each until it is delivered.
  *
  * The herald runs on the thread of the courier, which delivers alerts and emails. Only one edge's
@@ -17,10 +18,10 @@ struct herald {
     /* `parcel` is the state of the HTTP POST. It must be the first field, because its callback
      * casts the parcel pointer to a herald pointer. */
     struct parcel parcel;
-    /* The courier sets the next two fields. */
+    /* The courier sets `sender` and `ledger`. */
     struct parcel_sender *sender;
     struct ledger_client *ledger;
-    /* The courier may read the next two fields. */
+    /* The courier may read `posted` and `busy`. */
     uint32_t posted; /* This is the sequence number of the last delivered head, or 0. */
     bool busy;       /* A ledger query or a delivery is in progress. */
     /* The remaining fields are private to herald.c. */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The courier is the thread that delivers alerts and emails. These functions read its secrets from
  * files: the SMTP password, a secret for signing webhooks, and the vault key, which decrypts the
- * addresses that the ledger stores. The courier reads the files again before it uses the secrets,
- * so a changed secret takes effect without a signal or a restart.
+ * recipients' addresses that the ledger stores. The courier reads the files again before it uses
+ * the secrets, so a changed secret takes effect without a signal or a restart.
  */
 #ifndef HOLDFAST_EDGE_COURIER_SECRETS_H
 #define HOLDFAST_EDGE_COURIER_SECRETS_H
@@ -15,8 +15,8 @@ enum { COURIER_SECRET_FILE_MAX = 4096 };
 struct courier_secrets {
     struct vault vault;
     char smtp_password[COURIER_SECRET_FILE_MAX + 1];
-    /* This secret signs the webhook requests that publish the ledger's hashes to the configured
-     * `heads_url` (herald.h). */
+    /* The courier regularly posts a hash of the ledger's history, called a head, to the webhook
+     * that the setting `heads_url` names. This secret signs those requests. */
     char heads[VAULT_SECRET_TEXT];
 };
 

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Checks whether an API key may use a model. The API key, the person who owns it, its team, its
  * organisation and the operator can each have an allow-list of models. Normally the ledger checks
- * these lists when it holds money for a call. The edge uses this file where there is no such hold.
- * Both follow the same rules (proto/access.h). This code does no I/O.
+ * these lists when it holds money for a call. The edge uses this file when it must check a model
+ * itself, for example to list the models for a client. The edge and the ledger follow the same
+ * rules (proto/access.h). This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_ALLOWED_H
 #define HOLDFAST_EDGE_DIALECT_ALLOWED_H

@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Retries a request that a provider has refused because of the gateway. The edge adds or relies on
- * some request fields: the limit on output tokens, the option that asks for a usage report, and the
- * end customer's name. Some providers refuse these fields, but a call that works without a gateway
- * must also work through it. So the edge changes (amends) the refused request and sends it again.
- * The refused attempt costs nothing. This code does no I/O.
+ * Decides how to retry a request when a provider refuses a field that the gateway needs. The edge
+ * adds or relies on some request fields: the limit on output tokens, the option that asks for a
+ * usage report, and the end customer's name. Some providers refuse these fields, but a call that
+ * works without a gateway must also work through it. So the edge changes (amends) the refused
+ * request and sends it again. The refused attempt costs nothing. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_AMEND_H
 #define HOLDFAST_EDGE_DIALECT_AMEND_H
 
 #include "edge/dialect/dialect.h"
 
-enum { EDGE_AMENDS_MAX = 4 }; /* A call is amended and sent again at most this often. */
+enum { EDGE_AMENDS_MAX = 4 }; /* A call is amended and sent again at most this many times. */
 
 /* A hint is an optional request field that the edge can leave out when it translates a request to
  * the Chat Completions API. Coding agents always send these fields, but many providers refuse them.

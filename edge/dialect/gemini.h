@@ -4,8 +4,8 @@
  * translated to another API.
  *
  * Google parses requests by the JSON mapping of Protocol Buffers. So a field has two spellings,
- * such as maxOutputTokens and max_output_tokens. A number may be quoted, and a list of one item may
- * be that item alone. Read requests only with functions that accept all these variants, such as
+ * such as maxOutputTokens and max_output_tokens. A number may be quoted, and the list [x] may be
+ * written as just x. Read requests only with functions that accept all these variants, such as
  * edge_gemini_get. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_GEMINI_H
@@ -14,8 +14,8 @@
 #include "edge/dialect/body.h"
 
 enum {
-    /* A request may ask for at most this many candidates (alternative answers), because each
-     * candidate needs one bit in edge_meter.ended. */
+    /* A request may ask for at most this many candidates (alternative answers), because a 64-bit
+     * mask (edge_meter.ended) records which candidates are complete. */
     EDGE_GEMINI_CANDIDATES_MAX = 64,
     /* edge_gemini_object refuses an object with more fields than this. */
     EDGE_GEMINI_MEMBERS_MAX = 64,
@@ -27,8 +27,8 @@ EDGE_DIALECT_DECLARE(gemini)
  * EDGE_DIALECTS does not include them. */
 extern const struct edge_dialect *const edge_gemini_dialects[];
 
-/* The next functions are in gemini_json.c. Pass field names to them in camelCase. A function that
- * takes `error` sets it when it returns false. */
+/* The functions from edge_gemini_get to edge_gemini_number are in gemini_json.c. Pass field names
+ * to them in camelCase. A function that takes `error` sets it when it returns false. */
 
 /* Returns the value of the field `name`, or NULL if there is none. The object may spell the name in
  * camelCase or in snake_case. */

@@ -5,7 +5,7 @@
  * decoded strings are put into yyjson's document.
  *
  * One block of memory holds the lifted strings, the place (position) of each in the original text,
- * and the remaining JSON. That block becomes the str_pool of yyjson's document.
+ * and the remaining JSON. yyjson's document owns that block as its string storage (str_pool).
  * yyjson_doc_get_read_size returns only the size of the remaining JSON. For example:
  *
  *   the text    {"role":"user","content":"line 1\nline 2 ..."}

@@ -15,11 +15,12 @@
 /* This is the default model of the image_generation tool. */
 #define EDGE_IMAGE_TOOL_MODEL "gpt-image-1"
 
-/* Reads the request's `fallbacks` into call->parts. Returns false and sets `error` if the request
- * is refused. */
-bool edge_fallbacks_read(struct edge_call *call, struct edge_error *error);
-/* Reads an image_generation tool into call->parts. The provider may run the tool `calls` times.
+/* Records in call->parts the fallback models that the request lists in its field `fallbacks`.
  * Returns false and sets `error` if the request is refused. */
+bool edge_fallbacks_read(struct edge_call *call, struct edge_error *error);
+/* Parses `tool`, an image_generation tool in the request, and records it in call->parts. The
+ * provider may run the tool `calls` times. Returns false and sets `error` if the request is
+ * refused. */
 bool edge_image_tool_read(struct edge_call *call, yyjson_val *tool, int64_t calls,
                           struct edge_error *error);
 /* Reads a tool that Anthropic runs on its own servers. Anthropic may run it any number of times, so

@@ -44,8 +44,8 @@ struct batch_api {
     /* These are names of JSON fields. In a result line, the model's answer is at
      * line[result][answer]. */
     const char *result, *answer;
-    /* These are the names of the query parameters for paginating the list of batches. `before` may
-     * be NULL. */
+    /* `after` and `before` name the query parameters that select the next and the previous page of
+     * the list of batches. `before` may be NULL. */
     const char *after, *before;
     /* list_object is the value of the field `object` in a list response, or NULL if the response
      * has no such field. */

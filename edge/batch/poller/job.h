@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The poller asks providers about running batches, and charges for (settles) those that have ended.
- * A job is one poll of one batch. This header is private to edge/batch/poller.
+ * A batch is a set of LLM requests that a provider answers later. The poller asks providers about
+ * running batches, and charges for (settles) those that have ended. A job is one poll of one batch.
+ * This header is private to edge/batch/poller.
  *
  * A job first leases the batch in the ledger, so that other edges do not poll it too. The next step
  * depends on whether the ledger knows the id that the provider gave the batch:
@@ -69,15 +70,16 @@ struct poller_job {
     uint64_t keep_at_ms; /* The job renews its lease on the batch at this time. */
     struct poller_remote remote;
     struct poller_results results;
-    /* search.c uses the next fields to find a batch whose id is not known. */
-    int64_t begun_us;
+    /* search.c uses the fields from begun_us to `matches` to find the batch when the ledger lacks
+     * the id that the provider gave it. */
+    int64_t begun_us; /* begun_us is the wall-clock time at which the job started. */
     /* `candidates` is an array of struct poller_remote. It has the entries of the provider's list
      * that could be the job's batch. */
     struct base_buf candidates;
     /* `at` is the byte offset in `candidates` of the entry that is being examined. */
     size_t at;
     unsigned pages, matches;
-    /* The next fields describe the request that the job waits for. */
+    /* The fields from `server` to `told` describe the request that the job waits for. */
     struct fetch_server server;
     struct fetch_call *fetch;
     poller_read *read;

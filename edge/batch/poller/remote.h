@@ -19,7 +19,7 @@ struct poller_remote {
     /* `lines` counts all requests, and `billed` the answered ones. Each is negative if unknown. */
     int64_t lines, billed;
     bool ended, cancelling;
-    bool failed; /* The provider has rejected the whole batch before running any line. */
+    bool failed; /* The provider has rejected the whole batch before running any request. */
 };
 
 /* Returns whether the text is an id that needs no escaping in a URL path. */

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Adds up the usage in a batch's results while they are downloaded. Each line has the result of one
- * request, and its usage is read in the same way as for a call outside a batch. Prices can depend
- * on the input's length (the price tier) and on the region. So there is one sum, called a group,
- * for each pair of tier and region. This code does no I/O, and may run on any thread. A line has
- * one of these forms:
+ * Adds up the usage in a batch's results while they are downloaded, so that the batch can be
+ * charged. Each line has the result of one request, and its usage is read in the same way as for a
+ * call outside a batch. Prices can depend on the input's length (the price tier) and on the region.
+ * So there is one sum, called a group, for each pair of tier and region. This code does no I/O, and
+ * may run on any thread. A line has one of these forms:
  *
  *   OpenAI     {"custom_id", "response": {"status_code", "body": ANSWER}}
  *   Anthropic  {"custom_id", "result": {"type": "succeeded", "message": ANSWER}}
@@ -14,8 +14,8 @@
 #include "edge/batch/poller/api.h"
 #include "edge/batch/poller/skim.h"
 
-/* A batch has at most this many groups. A line that would need a further group is counted in
- * poller_results.unread. */
+/* A batch has at most this many groups. A line that would need a further group is left out of the
+ * sums, and is counted in poller_results.unread. */
 enum { POLLER_GROUPS_MAX = 96 };
 
 struct poller_group {
@@ -32,8 +32,8 @@ struct poller_results {
     uint64_t metered; /* This counts the answers whose usage is in the groups. */
     uint64_t unread;  /* This counts the answers whose usage could not be added. */
     uint64_t broken;  /* This counts the lines that cannot be parsed as a result. */
-    /* `marks` is a fingerprint of the batch: the sum of the hashes (proto_batch_mark) of all lines'
-     * custom_id values. It is computed only for Anthropic. */
+    /* `marks` is a fingerprint of the batch: the sum of the hashes (proto_batch_mark) of the ids
+     * that the client gave its requests (custom_id). It is computed only for Anthropic. */
     uint64_t marks;
     struct edge_uncounted uncounted;
     uint32_t n_groups;
