@@ -2,7 +2,7 @@
  * Defines the upper bounds on what the ledger's state machine stores. The state machine enforces
  * the bounds, and tools quote them in error messages. All nodes must agree on the bounds, so a
  * change needs a new feature level (a version of the ledger's rules). Each bound has a row in
- * docs/limits.md.
+ * docs/reference/limits.md.
  *
  * A *hold* is money that is set aside for one call. The command `reserve` creates a hold, and
  * `release` cancels it. The *scope* of a budget or rate limit is the kind of thing that it applies

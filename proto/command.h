@@ -6,7 +6,7 @@
  * The log holds a command as its caller sent it, except that every SECRET is replaced by its hash
  * (fields.h): nobody can use what the log holds as a credential.
  *
- * Old logs are read for ever: never reuse a kind's number, and only append fields (docs/levels.md).
+ * Old logs are read for ever: never reuse a kind's number, and only append fields (docs/develop/levels.md).
  */
 #ifndef HOLDFAST_PROTO_COMMAND_H
 #define HOLDFAST_PROTO_COMMAND_H

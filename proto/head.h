@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Lets an org prove that a charge is part of the ledger's history (F59). About every hour, the
  * ledger writes a *head*: one hash over everything that it has decided since the previous head. A
- * short Merkle path proves that a head includes a given charge. docs/proofs.md has the formats.
+ * short Merkle path proves that a head includes a given charge. docs/guides/proofs.md has the formats.
  *
  * A head contains the root of a Merkle tree (RFC 9162, section 2.1) with two kinds of leaves. An
  * *entry* leaf stands for one log entry. An *ending* leaf stands for one hold (the money set aside

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Feature levels: how programs of different versions work in one cluster. docs/levels.md tells how
+ * Feature levels: how programs of different versions work in one cluster. docs/develop/levels.md tells how
  * to add one.
  *
  * A program knows all levels up to proto_level_known(). The log says which level is in force: 1

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Defines the commands and query rows for users, invitations and sign-in (F33 to F37).
- * docs/people.md explains the rules.
+ * docs/guides/people.md explains the rules.
  *
  * A *member* is a user who belongs to an org. A *personal key* is an API key that belongs to one
  * user. The *operator* runs the cluster, and an *edge* is a gateway process. head.cred and head.org

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A direct client of the ledger: it holds $0.25 and settles $0.10. docs/direct-clients.md explains
+ * A direct client of the ledger: it holds $0.25 and settles $0.10. docs/guides/direct-clients.md explains
  * the messages, and the four rules that a real client must also follow.
  */
 #include <msgpack.h>

@@ -2,7 +2,7 @@
  * This file reads the configuration section [batches]. A batch is a set of requests that a provider
  * answers later. An edge (a gateway process) with that section accepts batches from clients. It
  * also polls the providers and charges for finished batches, whichever edge has created them.
- * docs/configuration.md describes the settings.
+ * docs/reference/configuration.md describes the settings.
  *
  * poll_ms is the interval between two polls of the same batch.
  *

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This file reads the configuration section [billing]. An edge (a gateway process) with that
  * section lets organisations buy credit through Stripe. It serves the payment routes on its admin
- * port. docs/configuration.md describes the settings.
+ * port. docs/reference/configuration.md describes the settings.
  */
 #ifndef HOLDFAST_EDGE_BASE_BILLING_CONFIG_H
 #define HOLDFAST_EDGE_BASE_BILLING_CONFIG_H

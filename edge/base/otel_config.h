@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This file reads the section [otel]. An edge with that section sends spans to an OpenTelemetry
- * collector (edge/trace). docs/configuration.md describes the settings.
+ * collector (edge/trace). docs/reference/configuration.md describes the settings.
  */
 #ifndef HOLDFAST_EDGE_BASE_OTEL_CONFIG_H
 #define HOLDFAST_EDGE_BASE_OTEL_CONFIG_H

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This file reads the section [people]. An edge with that section lets users sign in to the
  * dashboard. Sign-in uses two things from the section [web]: the port, and the vault key, which
- * encrypts private data in the ledger. docs/configuration.md describes the settings.
+ * encrypts private data in the ledger. docs/reference/configuration.md describes the settings.
  */
 #ifndef HOLDFAST_EDGE_BASE_PEOPLE_CONFIG_H
 #define HOLDFAST_EDGE_BASE_PEOPLE_CONFIG_H

@@ -2,7 +2,7 @@
  * A call can be redirected in two ways: to another provider or model after a failure (failover), or
  * to a cheaper model that a budget names as a substitute. This file lists the reasons why the edge
  * may skip such an alternative. The names of the reasons appear in the response header
- * x-holdfast-skipped and in the metric holdfast_edge_skipped_total. docs/api.md explains each
+ * x-holdfast-skipped and in the metric holdfast_edge_skipped_total. docs/reference/api.md explains each
  * reason.
  */
 #ifndef HOLDFAST_EDGE_BASE_SKIP_H

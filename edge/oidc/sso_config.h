@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads the single sign-on settings from the edge's configuration file (docs/sso.md). Each section
+ * Reads the single sign-on settings from the edge's configuration file (docs/guides/sign-in.md). Each section
  * [sso NAME] configures one OpenID Connect identity provider for one org. This code makes no
  * network request, so an edge can start while an identity provider is down.
  */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This folder lets users sign in to the dashboard (docs/sign-in.md). It adds the sign-in routes to
+ * This folder lets users sign in to the dashboard (docs/guides/sign-in.md). It adds the sign-in routes to
  * the admin port, and runs on that port's thread. The edge authenticates the user, and then sends
  * the ledger a command that says who has signed in. The edge authorizes the command with its own
  * credential, a service token, which needs the permission `people`.

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This file signs users in through a company's OIDC provider (docs/sso.md), on the admin port's
+ * This file signs users in through a company's OIDC provider (docs/guides/sign-in.md), on the admin port's
  * thread. A sign-in takes three requests:
  *
  *   POST sso/start          returns the provider's URL, and stores the sign-in's state in a cookie.

@@ -6,7 +6,7 @@
  *
  * If the translation would change a request's meaning, the request is refused, and the error names
  * the field that cannot be translated. Unknown fields are dropped and reported (losses.h).
- * docs/translation.md lists what is refused and what is dropped. This code does no I/O.
+ * docs/providers/translation.md lists what is refused and what is dropped. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_TO_CHAT_H
 #define HOLDFAST_EDGE_TRANSLATE_TO_CHAT_H

@@ -3,7 +3,7 @@
  * last, and an answer first. So the rest of the edge sees chat completions. Only the cost is read
  * from the provider's own bytes.
  *
- * What the provider would refuse for its form alone is mended; docs/api.md lists it. What the edge
+ * What the provider would refuse for its form alone is mended; docs/reference/api.md lists it. What the edge
  * does not know is dropped and named (losses.h). Any other request that would change its meaning is
  * refused, and the error names the member. Pure.
  */

@@ -13,7 +13,7 @@
  * Each appended entry begins with a proto_batch_header, as an ordinary entry does. The header's
  * field `machine` is CORE_MIGRATION_MACHINE, which marks the entry as part of the snapshot. The
  * header also holds N, and the values that the chain hash and the ledger's clock had after entry N.
- * docs/log-format.md has the layout.
+ * docs/develop/log-format.md has the layout.
  */
 #ifndef HOLDFAST_LEDGER_CORE_MIGRATION_H
 #define HOLDFAST_LEDGER_CORE_MIGRATION_H

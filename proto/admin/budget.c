@@ -133,7 +133,7 @@ static const struct admin_operation operations[] = {
      .query = PROTO_QUERY_budgets, .fields = list, .keeps = keeps, .row = row, .rows = "budgets",
      .notes = "'budget show' has also the soft limit, the cheaper model and when alerts come. "
               "--at-risk also lists single names under budgets with the subject *, but not in CSV "
-              "and NDJSON. See docs/finance.md."},
+              "and NDJSON. See docs/guides/reports.md."},
     {"show", "Shows what is left of a budget, also for one name under a budget with subject *.",
      .query = PROTO_QUERY_budget, .fields = show, .complete = complete_show, .row = row,
      .example = "--budget 4 --name customer-17"},

@@ -143,7 +143,7 @@ static bool is_complete(struct admin_document *d, const struct statement *s)
     if (s->month.booked && !usage_agrees(s))
         return admin_document_fail(d, PROTO_USAGE_INCOMPLETE,
                                    "the month's usage does not add up to what the ledger has "
-                                   "charged (see docs/statements.md): %spartial gives the rest",
+                                   "charged (see docs/guides/statements.md): %spartial gives the rest",
                                    d->dashes);
     return true;
 }
@@ -338,7 +338,7 @@ static const struct admin_operation statement[] = {
      .row = members,
      .author = &author,
      .notes = "With --customer, --team, --key or --each it makes invoices. They show neither your "
-              "cost nor the markup, and nothing is stored. See docs/statements.md.",
+              "cost nor the markup, and nothing is stored. See docs/guides/statements.md.",
      .example = "--month last --customer globex --markup 20% --number 2026-117 --html"},
     {.verb = "all",
      .summary = "Adds up a month of all organisations: payments, cost, fees and write-offs.",

@@ -74,7 +74,7 @@ static void add_org(struct admin_document *d, struct overview *o, const struct p
     if (final && m->booked && u->spent != statement_spent(m) && !d->asked.usage.partial)
         admin_document_fail(d, PROTO_USAGE_INCOMPLETE,
                             "the usage of '%s' does not add up to its charges (see "
-                            "docs/statements.md): %spartial gives the rest",
+                            "docs/guides/statements.md): %spartial gives the rest",
                             org->name.p, d->dashes);
     if ((org->deleted || org->created_us >= m->until_us) && !memcmp(amounts, none, sizeof none))
         return;

@@ -80,7 +80,7 @@ static const struct admin_operation usage[] = {
      .row = usage_row,
      .rows = "usage",
      .notes = "A call counts at the time when it ends. --since and --until are widened to whole "
-              "minutes, hours or days. The answer names its period: see docs/usage.md.",
+              "minutes, hours or days. The answer names its period: see docs/guides/reports.md.",
      .example = "--by customer --since 7d --csv"},
     {.verb = "compare",
      .summary = "Compares a period with the one before, and shows who explains the change.",

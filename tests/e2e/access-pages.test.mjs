@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// docs/access.md in a real browser: an admin sets lists, limits and blocks, and a member sees what they allow.
+// docs/guides/people.md in a real browser: an admin sets lists, limits and blocks, and a member sees what they allow.
 // With HOLDFAST_PICTURES=FOLDER, each view that is checked by axe is saved there as a picture.
 import assert from 'node:assert/strict';
 import { join as joinPath } from 'node:path';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// docs/access.md: a member's list of models, rate limit and block bind every key, and the member cannot shed them.
+// docs/guides/people.md: a member's list of models, rate limit and block bind every key, and the member cannot shed them.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';

@@ -286,7 +286,7 @@ test('F47_the_docs_are_true', async () => {
     assert.deepEqual(await new Validator().validate(structuredClone(document)), { valid: true });
 
     const { admin } = await found('acme');
-    const blocks = [...readFileSync(join(root, 'docs/admin-api.md'), 'utf8').matchAll(/^```sh\n(.*?)^```$/gms)];
+    const blocks = [...readFileSync(join(root, 'docs/reference/admin-api.md'), 'utf8').matchAll(/^```sh\n(.*?)^```$/gms)];
     await run('bash', ['-ec', blocks.map((block) => block[1]).join('').replaceAll('http://127.0.0.1:7480', nobody.url)], {
         cwd: cluster.dir,
         env: { PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}`, HOLDFAST_ORG: '', HOLDFAST_CTL_CONF: '' },

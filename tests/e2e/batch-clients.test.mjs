@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// docs/batches.md: both official SDKs make batches at two edges. A relay before the mock keeps what the provider
+// docs/guides/batches.md: both official SDKs make batches at two edges. A relay before the mock keeps what the provider
 // gets, and can fail a request. HOLDFAST_BATCH_MB=200 makes the large batches as large as providers allow.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';

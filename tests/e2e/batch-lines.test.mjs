@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// docs/batches.md: a batch's line gets the same edits, the same hold and the same errors as a single call.
+// docs/guides/batches.md: a batch's line gets the same edits, the same hold and the same errors as a single call.
 import assert from 'node:assert/strict';
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';

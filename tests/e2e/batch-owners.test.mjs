@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// docs/batches.md: whose a batch is, and what a key may take of the provider's account without paying.
+// docs/guides/batches.md: whose a batch is, and what a key may take of the provider's account without paying.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { join as pathOf } from 'node:path';

@@ -211,7 +211,7 @@ test('a_name_that_needs_its_provider_gets_a_row_as_an_example', async () => {
 });
 
 test('a_model_of_your_own_is_priced_as_the_manual_says', async () => {
-    const manual = readFileSync(new URL('../../docs/price-catalogues.md', import.meta.url), 'utf8');
+    const manual = readFileSync(new URL('../../docs/providers/prices.md', import.meta.url), 'utf8');
     const [map, providers] = [...manual.matchAll(/```json\n(.*?)```/gs)].map(([, lines]) => lines);
     for (const own of [`{${map}}`, `[${providers}]`]) {
         const { rows } = await imported(written('own.json', JSON.parse(own)));

@@ -30,7 +30,7 @@ test('F43_a_cluster_survives_its_leader', async (t) => {
     assert.deepEqual(await cluster.endEdge(1), { code: 0, signal: null });
 });
 
-// The leader sends its whole log to a node whose log is empty. An operator seeds such a node instead (docs/cluster.md).
+// The leader sends its whole log to a node whose log is empty. An operator seeds such a node instead (docs/operate/three-machines.md).
 test('F43_a_node_that_lost_its_directory_is_sent_everything_again', async (t) => {
     const cluster = await Cluster.start(t, { nodes: 3, edges: 0 });
     for (let i = 0; i < 30; i++) {

@@ -152,7 +152,7 @@ async function composeFile(t) {
     await backUp(service('node-2'), backup);
     await compose.down();
 
-    // The restore of docs/containers.md.
+    // The restore of docs/operate/containers.md.
     const once = (name, command, from) => engine.once(['holdfast-container', ...command], compose.mountsOf(name), { from, env: project.services[name].environment });
     await once('files', ['new-uuid', 'cluster']);
     await once('files', ['volumes']);

@@ -29,7 +29,7 @@ function commandLines(name) {
 // What differs from a reader's machine: where the provider is, free ports, the key that was printed.
 // Everything else of the cluster by hand is run as it stands there, by one shell.
 function byHand(mockUrl) {
-    const page = blocks('docs/install.md', 'sh', '## A cluster by hand');
+    const page = blocks('docs/start/install.md', 'sh', '## A cluster by hand');
     const changed = (block, from, to) => {
         assert.ok(block.includes(from), `install.md says ${from} no more:\n${block}`);
         return block.replaceAll(from, to);
@@ -135,7 +135,7 @@ test('F32_what_ends_a_captured_edge_and_a_stolen_token', async (t) => {
     const org = await Tenant.create(cluster, 'acme', { deposit: '1' });
     const key = await org.key('k');
     const call = async (edge) => (await post(cluster.edgeUrl(edge), key.api_key, chat('flat'))).status;
-    const [edge, operator, ...more] = blocks('docs/secrets.md', 'sh');
+    const [edge, operator, ...more] = blocks('docs/operate/security.md', 'sh');
     assert.ok(edge && operator && more.length === 0, 'two sh blocks in secrets.md');
     const type = (block) => run('bash', ['-ec', block], { cwd: cluster.dir, env: {
         PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}`, HOLDFAST_ORG: '', HOLDFAST_CTL_CONF: '',
@@ -164,7 +164,7 @@ test('F16_F18_an_example_for_each_mode_and_template', async (t) => {
     const org = await Tenant.create(cluster, 'acme', { deposit: '1000' });
     await org.ctl('team', 'create', '--name', 'research');
     const key = await org.key('ci', '--team', 'research');
-    const examples = blocks('docs/budgets.md', 'sh');
+    const examples = blocks('docs/guides/budgets.md', 'sh');
     await run('bash', ['-ec', examples.join('')], { cwd: cluster.dir, env: {
         PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}`, HOLDFAST_ORG: '', HOLDFAST_CTL_CONF: '',
     } });
@@ -237,7 +237,7 @@ test('F47_every_flag_in_the_documents_exists', async () => {
 });
 
 test('F47_examples_of_init', async (t) => {
-    const lines = commandLines('docs/holdfastctl.md').filter((line) => line.startsWith('holdfastctl init'));
+    const lines = commandLines('docs/reference/commands.md').filter((line) => line.startsWith('holdfastctl init'));
     assert.ok(lines.length >= 3);
     for (const [n, line] of lines.entries()) {
         const folder = join(temporary(t), String(n));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// F70: the five questions of docs/finance.md, on 55 days of calls. From the overview, each is answered
+// F70: the five questions of docs/guides/reports.md, on 55 days of calls. From the overview, each is answered
 // within two clicks. The page's commands answer them, too. HOLDFAST_PICTURES=DIR saves what was seen.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -54,7 +54,7 @@ async function look(picture) {
 
 /** Runs the nth command under a heading of the manual, and returns its JSON. edit(command): changes it first. */
 async function command(heading, nth = 0, edit = (line) => line) {
-    const section = readFileSync(join(root, 'docs/finance.md'), 'utf8').split('\n## ').find((one) => one.startsWith(heading));
+    const section = readFileSync(join(root, 'docs/guides/reports.md'), 'utf8').split('\n## ').find((one) => one.startsWith(heading));
     const line = section.match(/^holdfastctl [^#\n]*/gm)[nth];
     return (await type(cluster, `${edit(line)} --json`)).json;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// F67: the commands of docs/grow.md make three machines of one. The machines are folders, and their
+// F67: the commands of docs/operate/three-machines.md make three machines of one. The machines are folders, and their
 // addresses are 127.0.0.N.
 import assert from 'node:assert/strict';
 import { appendFileSync, existsSync, readFileSync, readdirSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
 import { chat, post } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
-const lines = [...readFileSync(join(root, 'docs/grow.md'), 'utf8').matchAll(/^ *```sh\n([\s\S]*?)^ *```$/gm)]
+const lines = [...readFileSync(join(root, 'docs/operate/three-machines.md'), 'utf8').matchAll(/^ *```sh\n([\s\S]*?)^ *```$/gm)]
     .flatMap((match) => match[1].trim().split(/\n */));
 const HOSTS = '127.0.0.1,127.0.0.2,127.0.0.3';
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// docs/guardrails.md as it is written, with the official clients and two edges. The provider repeats what it
+// docs/guides/guardrails.md as it is written, with the official clients and two edges. The provider repeats what it
 // gets, three characters an event, as text and as the argument of a tool. It says "kestrel" for "bird".
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
@@ -55,7 +55,7 @@ const provider = createServer(async (request, response) => {
 }).listen(0, '127.0.0.1');
 await once(provider, 'listening');
 
-const page = readFileSync(join(root, 'docs/guardrails.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/guides/guardrails.md'), 'utf8');
 const blocks = (language) => [...page.matchAll(/^```(\w+)\n(.*?)^```$/gms)].filter((one) => one[1] === language).map((one) => one[2]).join('');
 const cluster = Cluster.make({ after }, { nodes: 1, edges: 2, providerUrl: `http://127.0.0.1:${provider.address().port}/v1` });
 after(() => provider.close());

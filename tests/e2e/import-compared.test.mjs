@@ -91,7 +91,7 @@ const CASES = [
         [{ model: `anthropic/${model}`, ...AZURE, reasoning_effort: effort }, { body: { max_tokens: 9000 } }]),
 ];
 
-/** Where LiteLLM uses a provider's own API for a chat, the edge uses another path of that host. docs/litellm.md lists them. */
+/** Where LiteLLM uses a provider's own API for a chat, the edge uses another path of that host. docs/guides/from-litellm.md lists them. */
 const OTHER_APIS = [[/\/api\/(chat|generate)$/, '/v1/chat/completions'],
     [/\/model\/[^/]+\/converse$/, /\/(model\/[^/]+\/invoke|anthropic\/v1\/messages|openai\/v1\/chat\/completions)$/],
     [/\/model\/[^/]+opus-4-8\/invoke$/, '/anthropic/v1/messages'],

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Each number in docs/limits.md is a link to its constant: [20](../proto/bounds.h "CORE_CHANNELS_MAX").
+// Each number in docs/reference/limits.md is a link to its constant: [20](../proto/bounds.h "CORE_CHANNELS_MAX").
 // After a constant has changed, or for a new row, HOLDFAST_WRITE_DOCS=1 writes the numbers again.
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import test from 'node:test';
 import { runInNewContext } from 'node:vm';
 import { root } from './lib/place.mjs';
 
-const PAGE = join(root, 'docs/limits.md');
+const PAGE = join(root, 'docs/reference/limits.md');
 const LINK = /\[[^\]]*\]\(\.\.\/(\S+\.[ch]) "(\w+)(?:, (\w+))?"\)/g;
 const code = (file) => readFileSync(join(root, file), 'utf8').replaceAll(/\/\*[\s\S]*?\*\//g, '');
 

@@ -37,7 +37,7 @@ const members = async () => {
 const restart = async (n) => {
     assert.deepEqual(await cluster.endNode(n), { code: 0, signal: null });
     await cluster.startNode(n);
-    await cluster.ctl('status', '--strict', '--wait', '25'); // as docs/cluster.md says, before the next one
+    await cluster.ctl('status', '--strict', '--wait', '25'); // as docs/operate/three-machines.md says, before the next one
     await until(`node ${n} to follow`, async () => {
         const { nodes } = await cluster.ctl('status');
         const leader = nodes.find((node) => node.role === 'leader');

@@ -145,7 +145,7 @@ test('F48_promtool_finds_nothing_to_say', { skip }, async () => {
 });
 
 test('F48_every_figure_is_explained_and_every_explained_one_is_there', async () => {
-    const section = readFileSync(join(root, 'docs/monitoring.md'), 'utf8').split('\n## Metrics\n')[1];
+    const section = readFileSync(join(root, 'docs/operate/monitoring.md'), 'utf8').split('\n## Metrics\n')[1];
     const explained = new Set([...section.matchAll(/^\| `((?:holdfast|process)_[a-z_]+)/gm)].map(([, name]) => name));
     const served = new Set();
     for (const program of [edge(), ...nodes()]) {

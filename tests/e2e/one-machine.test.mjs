@@ -141,7 +141,7 @@ test('F67_all_addresses_and_the_default_ports', { skip: notAlone }, async (t) =>
 });
 
 test('F49_getting_started_as_written', { skip: notAlone }, async (t) => {
-    const page = readFileSync(join(root, 'docs/getting-started.md'), 'utf8');
+    const page = readFileSync(join(root, 'docs/start/first-call.md'), 'utf8');
     const [setup, call, lower, raise, look, replay, quiet, local, open, ...more] = [...page.matchAll(/^```sh\n([^]*?)^```$/gm)].map((match) => match[1]);
     assert.deepEqual(more, [], 'every block is run');
     const m = new Machine(t, 'http://127.0.0.1:11434');

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The line that each refused sign-in leaves in the edge's log (docs/sign-in.md).
+// The line that each refused sign-in leaves in the edge's log (docs/guides/sign-in.md).
 // The test is a trusted proxy, so each browser has an IP address of its own.
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Signing in by mailed link and by password, and signing up (docs/sign-in.md), with a real SMTP server.
+// Signing in by mailed link and by password, and signing up (docs/guides/sign-in.md), with a real SMTP server.
 // The test is a trusted proxy, so each browser can have an IP address of its own.
 import assert from 'node:assert/strict';
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';

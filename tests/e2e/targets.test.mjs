@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// F29: several providers for a model. The edges run with the examples of docs/providers.md, and some more.
+// F29: several providers for a model. The edges run with the examples of docs/providers/routes.md, and some more.
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ const urlOf = await startFronts({ after }, cluster.providerUrl, (name, body) => 
     return faults[`${name} ${body.model}`] ?? faults[name];
 });
 
-const examples = [...readFileSync(join(root, 'docs/providers.md'), 'utf8').matchAll(/```ini\n(.*?)```/gs)]
+const examples = [...readFileSync(join(root, 'docs/providers/routes.md'), 'utf8').matchAll(/```ini\n(.*?)```/gs)]
     .map(([, ini]) => ini.replace(/\[provider (.*)\]\nbase_url = .*/g, (_, name) => `[provider ${name}]\nbase_url = ${urlOf(name)}`));
 const PROVIDERS = { a: '', b: '', c: '', d: '', claude: 'dialects = messages', twice: 'retry_unknown = true\nfirst_byte_timeout_ms = 1000' };
 const unused = Array.from({ length: 30 }, (_, i) => `m${i}`); // models whose breakers have seen nothing

@@ -36,7 +36,7 @@ const refusal = async (...args) => (await acme.tryCtl(...args)).json.error?.code
 const status = async (n) => (await cluster.ctl('status')).nodes[n - 1];
 const has = (row, wanted) => assert.deepEqual(Object.fromEntries(Object.keys(wanted).map((name) => [name, row[name]])), wanted);
 
-const page = readFileSync(join(root, 'docs/usage.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/guides/reports.md'), 'utf8');
 const documented = (words) => [...page.matchAll(/^```\w+\n([^]*?)^```$/gm)].find((block) => block[1].includes(words))[1];
 const shell = async (script, env) => (await run('bash', ['-e', '-c', script], { cwd: cluster.dir, deadlineMs: 120_000,
     env: { PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}`, HOLDFAST_CTL_CONF: '', ...env } })).stdout;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * An operator adds and removes nodes, one at a time, as docs/cluster.md says, while all other
+ * An operator adds and removes nodes, one at a time, as docs/operate/three-machines.md says, while all other
  * faults happen. A caller of its own sends the commands cluster_add and cluster_remove (callers.c).
  * This file decides which one, and does the rest, by what a leader shows. Like holdfastctl, the
  * operator acts on a change only when it is committed.

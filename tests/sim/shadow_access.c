@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The shadow's lists of models and blocks for orgs, teams and members, as docs/access.md states them.
+ * The shadow's lists of models and blocks for orgs, teams and members, as docs/guides/people.md states them.
  * No model in these streams has a slash.
  */
 #include "shadow.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Admin tokens, links and sessions, as docs/admin-api.md and ledger/core/login.h state them.
+ * Admin tokens, links and sessions, as docs/reference/admin-api.md and ledger/core/login.h state them.
  */
 #include "shadow.h"
 

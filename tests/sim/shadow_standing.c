@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * When the shadow stops a user's keys and tokens, and whom it tells before, as docs/people.md states
+ * When the shadow stops a user's keys and tokens, and whom it tells before, as docs/guides/people.md states
  * it. When sso_only ends, the shadow marks each user whom it has stopped.
  */
 #include "shadow.h"

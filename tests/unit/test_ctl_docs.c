@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * F47: docs/holdfastctl.md lists every command with the words of its help. After a change of the
+ * F47: docs/reference/commands.md lists every command with the words of its help. After a change of the
  * tables, `test_ctl_docs --write` makes the list anew.
  */
 #include "tools/ctl/ctl.h"
@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-static const char page[] = "docs/holdfastctl.md";
+static const char page[] = "docs/reference/commands.md";
 static const char head[] = "\n| command | what it does |\n|---|---|\n";
 
 /* A text in a cell of a Markdown table. */

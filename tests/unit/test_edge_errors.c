@@ -239,7 +239,7 @@ static void F52_the_docs_have_every_refusal(void **state)
 {
     static char docs[65536];
     (void)state;
-    FILE *f = fopen("docs/errors.md", "r");
+    FILE *f = fopen("docs/reference/errors.md", "r");
     assert_non_null(f);
     docs[fread(docs, 1, sizeof docs - 1, f)] = '\0';
     fclose(f);
@@ -249,7 +249,7 @@ static void F52_the_docs_have_every_refusal(void **state)
         snprintf(row, sizeof row, "\n| `%s` | %d | `%s` | %s |", w->code, w->status, w->anthropic,
                  w->retry_after_s > 0 ? "yes" : "no");
         if (strstr(docs, row) == NULL)
-            fail_msg("docs/errors.md has no row that begins with %s", row + 1);
+            fail_msg("docs/reference/errors.md has no row that begins with %s", row + 1);
     }
 }
 

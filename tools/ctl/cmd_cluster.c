@@ -326,7 +326,7 @@ static const struct args_command cluster_add = {
     .options = add_options,
     .notes =
         "The node must be running, and every edge and tool must have the new cluster.conf; see "
-        "docs/cluster.md. If the node is joining already, this only waits for its vote.",
+        "docs/operate/three-machines.md. If the node is joining already, this only waits for its vote.",
     .example = "holdfastctl cluster add --node 4 --timeout 600"};
 
 static const struct args_option remove_options[] = {

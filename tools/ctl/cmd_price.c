@@ -376,7 +376,7 @@ static const struct args_command price_import = {
     .options = import_options,
     .operand = "[FILE]",
     .notes =
-        "FILE is the LiteLLM price map, the genai-prices catalogue, or a table as docs/prices.md "
+        "FILE is the LiteLLM price map, the genai-prices catalogue, or a table as docs/providers/prices.md "
         "describes it. Without --merge it "
         "replaces the whole catalogue: a model that FILE lacks has no price afterwards. Prices are "
         "rounded up to nano-dollars per 10^9 units. Prices that the catalogue lacks are derived. "

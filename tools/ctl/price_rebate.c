@@ -232,5 +232,5 @@ const struct args_command cmd_price_rebate = {
     .options = options,
     .notes = "It takes the active prices as the true ones, so check them first. Each call is "
              "counted once, however often you run the command. A shortfall is shown, but not "
-             "charged. See docs/prices.md.",
+             "charged. See docs/providers/prices.md.",
     .example = "holdfastctl price rebate --dry-run"};

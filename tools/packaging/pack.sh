@@ -112,7 +112,7 @@ pack_deb() { # pack_deb DESTDIR OUT
     ln -s ../../common-licenses/Apache-2.0 "$doc/LICENSE"
     install -m 0644 "$from/copyright" "$doc/"
     printf 'holdfast (%s) %s; urgency=medium\n\n  * %s\n\n -- %s  %s\n' "$full" "$(suite_of "$debian")" \
-        "Holdfast $version $commit. See docs/CHANGELOG.md." "$maintainer" \
+        "Holdfast $version $commit. See docs/reference/changelog.md." "$maintainer" \
         "$(date -u -R -d "@$SOURCE_DATE_EPOCH")" | gzip -9n >"$doc/changelog.Debian.gz"
     gzip -9n "$dir"/usr/share/man/man1/*
     mv "$dir"/usr/share/zsh/{site-functions,vendor-completions}

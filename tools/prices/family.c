@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What providers document about prices that a catalogue may lack. docs/prices.md has the same
+ * What providers document about prices that a catalogue may lack. docs/providers/prices.md has the same
  * table, with the sources.
  */
 #include "tools/prices/import.h"

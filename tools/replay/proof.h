@@ -4,7 +4,7 @@
  * ledger has recorded since the previous head (proto/head.h). A proof has the data that is needed
  * to recompute a head from the charge.
  *
- * These functions print, parse and check proofs, without any I/O. docs/proofs.md has the format.
+ * These functions print, parse and check proofs, without any I/O. docs/guides/proofs.md has the format.
  * edge/web/app/proof.js is a second implementation of parsing and checking.
  *
  * The diagram shows how each hash is computed from the one before. In the upper branch, a command

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks the proof of one charge (F59), as docs/proofs.md describes it. It shares no code with
+// Checks the proof of one charge (F59), as docs/guides/proofs.md describes it. It shares no code with
 // holdfast-replay, and needs neither a page nor the network. Bytes are arrays of numbers.
 import { sha256 } from './sha256.js';
 

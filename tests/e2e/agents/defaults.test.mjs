@@ -87,7 +87,7 @@ function play({ steps, aside }, request) {
 }
 
 class Site {
-    /** Runs setup, and adds Google and the spare provider as docs/providers.md says. overloaded: the makers answer 503. options: of setup. */
+    /** Runs setup, and adds Google and the spare provider as docs/providers/routes.md says. overloaded: the makers answer 503. options: of setup. */
     static async start(t, agent, { overloaded = false, options = [] } = {}) {
         const maker = await startProvider(t, (request) => (overloaded ? null : play(agent, request)));
         const spare = await startProvider(t, (request) => play(agent, request));

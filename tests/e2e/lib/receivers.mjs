@@ -10,8 +10,8 @@ import { root } from './place.mjs';
 import { run } from './process.mjs';
 import { until } from './wait.mjs';
 
-// What docs/alerts.md tells people to type is what the tests use.
-const page = readFileSync(join(root, 'docs/alerts.md'), 'utf8');
+// What docs/guides/alerts.md tells people to type is what the tests use.
+const page = readFileSync(join(root, 'docs/guides/alerts.md'), 'utf8');
 const blocks = (language) => [...page.matchAll(/^```(\w*)\n([^]*?)^```$/gm)]
     .filter((match) => match[1] === language).map((match) => match[2]);
 const [setThresholds, setLine, makeService, addReceivers, before, after] = blocks('sh');

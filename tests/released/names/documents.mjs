@@ -44,7 +44,7 @@ export function gatherDocuments(names, source) {
             addApi(names, api, JSON.parse(readFileSync(join(source, file), 'utf8')));
         }
     }
-    const monitoring = join(source, 'docs/monitoring.md'); // metrics.test.mjs compares it with the programs
+    const monitoring = join(source, 'docs/operate/monitoring.md'); // metrics.test.mjs compares it with the programs
     for (const [, metric] of existsSync(monitoring) ? readFileSync(monitoring, 'utf8').matchAll(/^\| `(holdfast_\w+)/gm) : []) {
         names.add('described metrics', metric);
     }

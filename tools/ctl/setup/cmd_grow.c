@@ -303,5 +303,5 @@ const struct args_command cmd_grow = {
     .options = options,
     .notes = "Each new machine gets a node and an edge, with this machine's ports, providers and "
              "operator token. This machine's node moves to the first address when it is restarted. "
-             "See docs/grow.md.",
+             "See docs/operate/three-machines.md.",
     .example = "holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --open-edge"};

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Three ledger nodes and two edges. Providers and routes are in conf/edge.conf.
-# docs/containers.md tells how to start, upgrade and back them up.
+# docs/operate/containers.md tells how to start, upgrade and back them up.
 name: holdfast
 
 x-common: &common

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # The chart needs three Secrets: RELEASE-nodes, RELEASE-edges and RELEASE-operator.
-# `holdfast-container secrets RELEASE --new` prints them. See docs/containers.md.
+# `holdfast-container secrets RELEASE --new` prints them. See docs/operate/containers.md.
 
 image:
   repository: holdfast # where you have pushed it
@@ -52,7 +52,7 @@ edge:
 
     [route *]
     provider = openai
-  # A cloud binds its role to this account; see `identity` in docs/credentials.md.
+  # A cloud binds its role to this account; see `identity` in docs/operate/security.md.
   serviceAccount:
     create: false
     name: "" # default: RELEASE-edge with `create`, else the namespace's default account
