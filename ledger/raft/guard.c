@@ -167,3 +167,9 @@ bool guard_late_vote(const struct raft *raft, const struct raft_message *message
 {
     return message->type == RAFT_REQUEST_VOTE_RESULT && raft->state == RAFT_FOLLOWER;
 }
+
+raft_time guard_contact_since(const struct raft *raft, raft_time now)
+{
+    const raft_time span = raft->heartbeat_timeout * 3 / 2, start = raft->election_timer_start;
+    return raft->state == RAFT_LEADER && now > span && now - span < start ? now - span : start;
+}

@@ -143,4 +143,13 @@ void guard_lent_back(struct raft_configuration *conf, const struct guard_lent *l
  * Guard: a follower ignores votes. Returns whether to ignore the message. */
 bool guard_late_vote(const struct raft *raft, const struct raft_message *message);
 
+/* 11. Followers that had nothing to answer.
+ * Engine: at each timeout a leader takes a follower for unreachable if it has said nothing since the
+ *   timeout before, which may have been for another follower's heartbeat.
+ * Harm: the next entry waits for that follower's next heartbeat. With one node down and little load,
+ *   a call waits up to heartbeat_ms.
+ * Guard: the time in which a follower must have answered covers its last heartbeat. Returns the
+ *   start of that time, which the engine is lent for one timeout. */
+raft_time guard_contact_since(const struct raft *raft, raft_time now);
+
 #endif

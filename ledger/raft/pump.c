@@ -67,7 +67,13 @@ int pump_tick(struct pump *p, struct pump_now now)
         return pump_leave(p, rv);
     p->ticked_ms = p->now.mono_ms;
     struct raft_event event = {.type = RAFT_TIMEOUT};
-    return pump_leave(p, pump_step(p, &event, NULL));
+    const raft_time own = p->raft.election_timer_start;
+    const raft_time lent = guard_contact_since(&p->raft, p->now.mono_ms);
+    p->raft.election_timer_start = lent;
+    rv = pump_step(p, &event, NULL);
+    if (p->raft.election_timer_start == lent)
+        p->raft.election_timer_start = own;
+    return pump_leave(p, rv);
 }
 
 /* ---- proposals ---- */
