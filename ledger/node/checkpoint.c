@@ -20,11 +20,22 @@ void checkpoint_close(struct checkpoint *c)
     state_changes_close(&c->changes);
 }
 
+void checkpoint_applied(struct checkpoint *c, uint64_t mono_ms, uint64_t index)
+{
+    if (index > c->applied_index)
+        c->applied_ms = mono_ms;
+    c->applied_index = index;
+}
+
 uint64_t checkpoint_due_ms(const struct checkpoint *c)
 {
+    const uint64_t lull = c->applied_ms + c->config.every_ms / 2;
+    const uint64_t latest = c->last_ms + c->config.longest_ms;
     uint64_t at = c->last_ms + c->config.every_ms;
     if (c->writing)
         return UINT64_MAX;
+    if (c->index > 0 && at < lull && at < latest) /* replay and seeding need a first one soon */
+        at = lull < latest ? lull : latest;
     return at > c->rest_until_ms ? at : c->rest_until_ms;
 }
 
@@ -45,7 +56,7 @@ bool checkpoint_due(const struct checkpoint *c, uint64_t mono_ms)
         return changed >= early * CHECKPOINT_CROWD;
     if (changed >= CHECKPOINT_WORTH && piece_of(c, mono_ms) > piece_of(c, c->last_ms))
         return true;
-    return mono_ms >= c->last_ms + c->config.every_ms || changed >= early;
+    return mono_ms >= checkpoint_due_ms(c) || changed >= early;
 }
 
 static int add_change(void *ctx, const void *key, size_t klen, const void *value, size_t vlen)

@@ -7,7 +7,9 @@
  *   idle --due--> writing --checkpoint_done--> idle
  *
  * When one is due:
- * - every_ms after the last one, or earlier with changed_records.
+ * - With changed_records, which bound the work that a restart must redo.
+ * - Else every_ms after the last one, but only in a lull: no entry came for half that time. While
+ *   entries keep coming, it waits up to longest_ms, because it would write the same pages again.
  * - Under load in CHECKPOINT_PIECES smaller ones instead, because the log's next sync has to wait
  *   for all that a checkpoint writes. Each node has another phase, so that nodes on one machine, or
  *   a leader and its followers, do not write at the same moment.
@@ -37,7 +39,7 @@ enum {
 };
 
 struct checkpoint_config {
-    unsigned every_ms;
+    unsigned every_ms, longest_ms;
     uint64_t changed_records; /* so many start a checkpoint early */
     uint64_t phase;           /* any number that differs between nodes */
 };
@@ -51,6 +53,7 @@ struct checkpoint {
     uint64_t writing_index;
     uint64_t last_ms;
     uint64_t rest_until_ms;
+    uint64_t applied_index, applied_ms; /* the last entry, and when it was applied */
     bool writing;
 };
 
@@ -62,6 +65,8 @@ void checkpoint_init(struct checkpoint *c, const struct checkpoint_config *confi
                      struct core_machine *machine, const struct node_io *io, uint64_t index);
 void checkpoint_close(struct checkpoint *c);
 
+/* Notes the last applied entry. Call it in each turn of the loop. */
+void checkpoint_applied(struct checkpoint *c, uint64_t mono_ms, uint64_t index);
 /* When the next one is due by time; the loop need not wake up earlier for it. */
 uint64_t checkpoint_due_ms(const struct checkpoint *c);
 bool checkpoint_due(const struct checkpoint *c, uint64_t mono_ms);

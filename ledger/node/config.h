@@ -10,9 +10,11 @@
  *   [tls]     peer_ca, peer_cert, client_ca, client_cert   PEM; a cert file holds its key too
  *             revoked = FILE             keys whose certificates are refused (proto/net/revoked.h)
  *   [raft]    election_timeout_ms = 500  heartbeat_ms = 100
+ *             gather_ms = 4              under steady load, commands wait so long to share an entry
  *   [limits]  in_flight = 128            requests of edges and tools taken at once
  *             cache_records = 8000000    records kept in memory, 240 bytes each on average
- *             checkpoint_ms = 1000       time between checkpoints
+ *             checkpoint_ms              time between checkpoints; without it a second, and up to
+ *                                        30 seconds while entries keep coming
  *             checkpoint_records = 65536 so many changed records start a checkpoint earlier
  *             clock_bound_ms = 500       a leader whose clock is further from the median hands over
  *             segment_mb = 1024          size of a log segment
@@ -43,10 +45,10 @@ struct node_config {
     char client_listen[PROTO_NAME_MAX + 1];
     char metrics_host[PROTO_NAME_MAX + 1]; /* "": no metrics are served */
     uint16_t metrics_port;
-    unsigned election_timeout_ms, heartbeat_ms;
+    unsigned election_timeout_ms, heartbeat_ms, gather_ms;
     unsigned in_flight;
     uint64_t cache_records;
-    unsigned checkpoint_ms;
+    unsigned checkpoint_ms, checkpoint_longest_ms;
     uint64_t checkpoint_records;
     unsigned clock_bound_ms;
     uint64_t segment_bytes, state_map_bytes;

@@ -258,6 +258,7 @@ int node_open(struct node *n, const struct node_config *config, const struct nod
                        .clock = {.bound_us = (int64_t)config->clock_bound_ms * 1000},
                        .exit = NODE_EXIT_OK};
     const struct checkpoint_config checkpoint = {.every_ms = config->checkpoint_ms,
+                                                 .longest_ms = config->checkpoint_longest_ms,
                                                  .changed_records = config->checkpoint_records,
                                                  .phase = config->id};
     if (open_memory(n) != 0 || open_machine(n, start->state) != 0)
@@ -454,6 +455,7 @@ void node_timers(struct node *n, struct pump_now now)
         hand_over(n);
     if (!n->failed)
         change_members(n);
+    checkpoint_applied(&n->checkpoint, now.mono_ms, n->view.applied);
     if (!n->failed && divergence_sound(&n->divergence) &&
         checkpoint_due(&n->checkpoint, now.mono_ms)) {
         compare_drift(n);

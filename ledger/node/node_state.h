@@ -41,6 +41,8 @@ struct node {
     struct crowds crowds;
     uint8_t *answer;               /* PROTO_ANSWER_MAX bytes */
     char reason[PROTO_REASON_MAX]; /* why a command was not proposed */
+    uint64_t gather_until_ms;      /* the next entry with few commands waits until then */
+    bool lone;                     /* the last entry had at most one command */
     uint64_t genesis_term;         /* in this term we proposed the genesis */
 
     /* The state on disk, and what is counted beside it. */

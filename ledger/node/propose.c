@@ -48,6 +48,24 @@ static bool entry_is_due(const struct node *n)
     return expiry_is_due(n) || leadership_is_new(n);
 }
 
+static bool commands_gather(const struct node *n)
+{
+    const unsigned waiting = intake_waiting(&n->intake);
+    const bool one_client = n->lone && waiting == 1 && n->intake.flights == 0;
+    return waiting > 0 && waiting < PROPOSE_ENOUGH && !one_client &&
+           n->view.now.mono_ms < n->gather_until_ms;
+}
+
+/* Each entry takes gather_ms of time. Up to PROPOSE_BURST entries can take time that has passed. */
+static void pace(struct node *n)
+{
+    const uint64_t now = n->view.now.mono_ms, step = n->config->gather_ms;
+    const uint64_t oldest = now > step * PROPOSE_BURST ? now - step * PROPOSE_BURST : 0;
+    const uint64_t from = n->gather_until_ms < now ? n->gather_until_ms : now;
+    n->gather_until_ms = (from > oldest ? from : oldest) + step;
+    n->lone = n->intake.filling.n <= 1;
+}
+
 static int propose_batch(struct node *n)
 {
     const struct proto_batch_header h = header_of(n);
@@ -61,6 +79,7 @@ static int propose_batch(struct node *n)
         intake_put_back(&n->intake);
         return rv;
     }
+    pace(n);
     members_submitted(&n->members, index, term);
     intake_submitted(&n->intake, index, term);
     return 0;
@@ -117,7 +136,7 @@ int node_propose_entries(struct node *n)
     if (!core_machine_initialised(n->machine))
         rv = propose_genesis(n);
     else
-        while (rv == 0 && !n->failed && intake_may_submit(&n->intake) &&
+        while (rv == 0 && !n->failed && intake_may_submit(&n->intake) && !commands_gather(n) &&
                (intake_waiting(&n->intake) > 0 || entry_is_due(n)))
             rv = propose_batch(n);
     return rv == PUMP_NOT_LEADER || rv == -EBUSY ? 0 : rv; /* these two: not now */
@@ -126,6 +145,8 @@ int node_propose_entries(struct node *n)
 uint64_t node_propose_due_ms(const struct node *n)
 {
     const struct pump_now *now = &n->view.now;
+    if (commands_gather(n))
+        return n->gather_until_ms;
     if (n->view.role != PUMP_LEADER || n->intake.flights > 0)
         return UINT64_MAX;
     int64_t at = next_work_us(n);

@@ -2,19 +2,27 @@
  * What a leader turns into log entries: the genesis of a new ledger; batches of the commands that
  * wait; and empty batches, which begin a leadership and let due holds expire. Every entry carries this node's clock, so node.c calls this only while the clock guard
  * allows it.
+ *
+ * A commit writes five to seven pages on every node, however small its entry is. So under steady
+ * load a leader makes one entry in gather_ms, unless PROPOSE_ENOUGH commands wait. Nothing waits in
+ * a short burst, or if a single client sends one command after the other.
  */
 #ifndef HOLDFAST_LEDGER_NODE_PROPOSE_H
 #define HOLDFAST_LEDGER_NODE_PROPOSE_H
 
 #include <stdint.h>
 
-enum { PROPOSE_RETRY_MS = 20 /* holds are due, and nothing may be proposed just now */ };
+enum {
+    PROPOSE_RETRY_MS = 20, /* holds are due, and nothing may be proposed just now */
+    PROPOSE_ENOUGH = 16,   /* commands, which fill about a page */
+    PROPOSE_BURST = 16,    /* entries */
+};
 
 struct node;
 
 /* Everything that may become an entry now. 0, or a final code of consensus. */
 __attribute__((warn_unused_result)) int node_propose_entries(struct node *n);
-/* When holds are due, by the leader's monotonic clock; UINT64_MAX: nothing has to be proposed. */
+/* When holds or gathered commands are due, by the leader's monotonic clock; UINT64_MAX: never. */
 uint64_t node_propose_due_ms(const struct node *n);
 
 #endif

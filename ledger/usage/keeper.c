@@ -36,7 +36,7 @@ struct usage_keeper {
     enum usage_fault fault; /* it and its cause are guarded by the thread's mutex */
     struct store_why cause;
     /* of the loop */
-    uint64_t collected, applied, drain_ms;
+    uint64_t collected, applied, applied_ms, drain_ms;
     struct usage_notes notes;
     /* of the thread */
     struct usage_store *store;
@@ -162,6 +162,8 @@ void usage_keeper_applied(struct usage_keeper *k, struct usage_mark at)
 {
     if (at.index > k->applied && usage_spool_hand(&k->spool, &k->notes, at) >= USAGE_BATCH_BYTES)
         wake(k, true);
+    if (at.index > k->applied)
+        k->applied_ms = base_mono_ms();
     k->applied = at.index;
 }
 
@@ -230,7 +232,8 @@ void usage_keeper_collect(struct usage_keeper *k, uint64_t now_ms)
         if (now_ms >= j->until_ms)
             complete(k, j, &(struct usage_page){.code = PROTO_USAGE_BUSY});
     }
-    if (now_ms - k->drain_ms >= USAGE_DRAIN_MS) {
+    const bool lull = now_ms >= k->applied_ms + USAGE_LULL_MS;
+    if (now_ms - k->drain_ms >= (lull ? USAGE_DRAIN_MS : USAGE_STEADY_MS)) {
         k->drain_ms = now_ms;
         wake(k, true);
     }

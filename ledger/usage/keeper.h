@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The thread that owns the usage store. It drains the spool every USAGE_DRAIN_MS, and before a query
- * that needs it. So an answer has every call that had ended when the query came.
+ * The thread that owns the usage store. It drains the spool every USAGE_DRAIN_MS, or every
+ * USAGE_STEADY_MS while entries keep coming, and before a query that needs it. So an answer has every
+ * call that had ended when the query came.
  *
  * All functions are for the loop thread, but usage_keeper_save. None of them waits for the store.
  *
@@ -16,6 +17,8 @@
 
 enum {
     USAGE_DRAIN_MS = 5000,
+    USAGE_STEADY_MS = 30000,
+    USAGE_LULL_MS = 500, /* without an entry */
     USAGE_WAIT_MS = 1500,
     USAGE_QUERIES_MAX = 32, /* that wait; half of them may be of one org */
 };

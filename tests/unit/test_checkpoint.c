@@ -138,12 +138,43 @@ static void F43_a_long_checkpoint_is_followed_by_a_rest(void **state)
     core_machine_free(g.m);
 }
 
+/* When the next one is due, if an entry comes every 100 ms until until_ms. */
+static uint64_t due_under_load(struct checkpoint *c, uint64_t until_ms)
+{
+    uint64_t ms = c->last_ms + 100;
+    for (; !checkpoint_due(c, ms); ms += 100)
+        checkpoint_applied(c, ms, c->applied_index + (ms <= until_ms));
+    assert_int_equal(checkpoint_due_ms(c), ms);
+    return ms;
+}
+
+static void F43_steady_load_delays_each_checkpoint_but_the_first(void **state)
+{
+    (void)state;
+    const struct checkpoint_config config = {
+        .every_ms = 1000, .longest_ms = 30000, .changed_records = 1000};
+    struct checkpoint c;
+    struct rig g;
+    rig_begin(&g);
+    rig_open(&g);
+    rig_ready(&g);
+    checkpoint_init(&c, &config, g.m, &io, 0);
+    assert_int_equal(due_under_load(&c, UINT64_MAX), 1000);
+    make_one(&c, &g, 1000, 1010);
+    assert_int_equal(due_under_load(&c, UINT64_MAX), 31000);
+    make_one(&c, &g, 31000, 31010);
+    assert_int_equal(due_under_load(&c, 35000), 35500);
+    checkpoint_close(&c);
+    core_machine_free(g.m);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(F43_a_checkpoint_is_due_by_time_or_number),
         cmocka_unit_test(F43_much_is_written_in_pieces_and_each_node_has_its_phase),
         cmocka_unit_test(F43_a_long_checkpoint_is_followed_by_a_rest),
+        cmocka_unit_test(F43_steady_load_delays_each_checkpoint_but_the_first),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -8,6 +8,7 @@
 #undef log_entry
 #include "ledger/node/consensus.h"
 #include "ledger/node/node.h"
+#include "ledger/node/propose.h"
 #include "ledger/node/trim.h"
 #include "ledger/raft/message.h"
 #include "proto/envelope.h"
@@ -78,7 +79,7 @@ static void send_message(void *ctx, uint64_t peer, const void *head, size_t head
     assert_int_equal(message_decode(bytes, head_len + body_len, &s->m, entries, &why), 0);
 }
 
-/* Only requests for the status are sent in this test. */
+/* Of the answers, only the status is read. */
 static void reply(void *ctx, struct request *r, struct net_frame *f)
 {
     struct proto_reply_head head;
@@ -87,7 +88,10 @@ static void reply(void *ctx, struct request *r, struct net_frame *f)
     (void)ctx;
     assert_non_null(f);
     struct proto_reader in = proto_reader_over(f->bytes, f->len);
-    assert_true(proto_reply_open(&in, &head, &items) && proto_node_status_get(&in, &s));
+    assert_true(proto_reply_open(&in, &head, &items));
+    s.facts.n = 0;
+    if (r->kind == PROTO_REQUEST_STATUS)
+        assert_true(proto_node_status_get(&in, &s));
     one.changing = false;
     one.members = 0;
     for (uint32_t i = 0; i < s.facts.n; i++) {
@@ -202,6 +206,7 @@ static void open_state(uint64_t last_peer, bool grows)
                                       .cluster = {.uuid = uuid_of(0xcc)},
                                       .election_timeout_ms = 500,
                                       .heartbeat_ms = 100,
+                                      .gather_ms = 4,
                                       .cache_records = 100000,
                                       .checkpoint_ms = 1000,
                                       .checkpoint_records = 1000,
@@ -583,11 +588,65 @@ static void F43_an_accepted_change_of_members_outlives_its_leader(void **state)
     close_node();
 }
 
+static void ask_deposit(void)
+{
+    uint8_t bytes[512], encoded[256];
+    struct request_refusal refusal;
+    struct proto_writer w = proto_writer_over(bytes, sizeof bytes);
+    struct proto_writer item = proto_writer_over(encoded, sizeof encoded);
+    const struct proto_request_head head = {.version = PROTO_ENVELOPE_VERSION,
+                                            .cluster = one.config.cluster.uuid,
+                                            .kind = PROTO_REQUEST_COMMANDS};
+    struct proto_command c = command(&one.rig, PROTO_CMD_deposit);
+    c.body.deposit.amount = USD(1);
+    assert_true(proto_command_put(&item, &c));
+    proto_request_begin(&w, &head, 1);
+    proto_put_bin(&w, encoded, item.n);
+    struct request *r =
+        request_open(net_frame_of(bytes, w.n), &one.config.cluster.uuid, 0, &refusal);
+    assert_non_null(r);
+    node_on_request(&one.node, one.now, r);
+}
+
+/* Sends so many commands in each millisecond, and rests. Returns the entries that they took. */
+static uint64_t entries_for(unsigned commands, unsigned ms)
+{
+    const uint64_t before = pump_last_index(one.node.pump);
+    for (unsigned at = 0; at < ms + 100; at++) {
+        for (unsigned i = 0; i < commands && at < ms; i++)
+            ask_deposit();
+        turn();
+        answer(NULL);
+        turn();
+        if (intake_waiting(&one.node.intake) > 0)
+            assert_in_range(node_wait_ms(&one.node), 1, one.config.gather_ms);
+        pass(1);
+    }
+    assert_int_equal(intake_waiting(&one.node.intake) + one.node.intake.flights, 0);
+    return pump_last_index(one.node.pump) - before;
+}
+
+static void F43_only_steady_load_of_several_clients_waits_to_share_entries(void **state)
+{
+    (void)state;
+    open_node(PEER);
+    lead();
+    (void)turns_in(1000, NULL);
+    assert_int_equal(entries_for(2, PROPOSE_BURST), PROPOSE_BURST);
+    assert_in_range(entries_for(2, 400), 100, 100 + PROPOSE_BURST + 1);
+    assert_int_equal(entries_for(1, 400), 400);
+    assert_int_equal(entries_for(PROPOSE_ENOUGH, 100), 100);
+    one.config.gather_ms = 0;
+    assert_int_equal(entries_for(2, 400), 400);
+    close_node();
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(F43_a_new_leader_hears_the_others_before_it_refuses),
         cmocka_unit_test(F43_a_node_that_is_not_elected_goes_on_learning_where_the_others_are),
+        cmocka_unit_test(F43_only_steady_load_of_several_clients_waits_to_share_entries),
         cmocka_unit_test(F50_a_node_in_dispute_waits),
         cmocka_unit_test(F50_a_leader_in_dispute_waits_with_holds_that_are_due),
         cmocka_unit_test(F43_a_node_is_gone_once_that_is_committed),

@@ -231,8 +231,8 @@ const struct args_command cmd_status = {
         "clock_offset_ms is the node's clock less the clock of this machine. "
         "clock_offset_us, in JSON, is its ledger_time less the leader's.\n\n"
         "usage_lag counts the entries that the node's usage store has yet to take; it takes them "
-        "every 5 seconds. usage_gaps counts the times whose usage it lacks. Neither changes the "
-        "state. A node that keeps no usage shows neither.\n\n"
+        "every 5 to 30 seconds. usage_gaps counts the times whose usage it lacks. Neither changes "
+        "the state. A node that keeps no usage shows neither.\n\n"
         "courier says whether alerts are delivered: ok, changing, none, gone, revoked, no_mail or "
         "paused. It is a fault only if channels_unserved is above 0.\n\n"
         "This needs no operator token. Without a leader that has a majority the exit status is 3.",
