@@ -29,3 +29,7 @@ target_link_libraries(bench-probe PRIVATE holdfast_load holdfast_net hf::lmdb Th
 # A usage store with millions of calls, and how long its queries take.
 add_executable(usage-bench usage_bench.c ${CMAKE_SOURCE_DIR}/ledger/report/live.c)
 target_link_libraries(usage-bench PRIVATE holdfast_usage)
+# Counts what the nodes write, for tests/bench/run.
+add_library(bench-writes SHARED writes.c)
+target_link_libraries(bench-writes PRIVATE ${CMAKE_DL_LIBS})
+set_target_properties(bench-writes PROPERTIES PREFIX "" LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures a cluster of ledger nodes with holdfast-bench's cycles of reserve and settle.
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '../../e2e/lib/cluster.mjs';
-import { run } from '../../e2e/lib/process.mjs';
+import { Program, run } from '../../e2e/lib/process.mjs';
 import { nodesAgree } from '../../e2e/lib/tenant.mjs';
 import { memory, OTHERS_MAX, watch } from './machine.mjs';
+import { installed, OLD } from './peers.mjs';
 
 export const NO_PROVIDER = 'http://127.0.0.1:9/v1'; // nothing is forwarded
+export const HOLDFAST = 'holdfast';
 const SETUP_MS = 3_600_000;
+const STOP_MS = 120_000; // for the last checkpoint
 
 /** The columns of tables about cycles. */
 export const CYCLES = [
@@ -17,15 +21,38 @@ export const CYCLES = [
     { key: 'nodes_us', head: 'CPU of three nodes a cycle, µs', digits: 1, single: true },
 ];
 
+export const NODES = [1, 2, 3];
+
+/** The releases that are compared, as {id, name, bin}: this one, and the earlier one if it was chosen as a peer. */
+export const releases = (ctx) => [{ id: HOLDFAST, name: 'Holdfast' },
+    ...ctx.peers.includes(OLD) ? [{ id: OLD, name: OLD, bin: installed(OLD, 'bin') }] : []];
+
 export class Ledger {
     constructor(ctx, cluster) {
         this.ctx = ctx;
         this.cluster = cluster;
     }
 
-    /** Starts three nodes and no edge. options: as for a Cluster. */
-    static async start(ctx, options = {}) {
-        return new Ledger(ctx, await Cluster.start(ctx.t, { nodes: 3, edges: 0, providerUrl: NO_PROVIDER, ...options }));
+    /** Starts three nodes and no edge. options: as for a Cluster, and configure(text), which returns a node's configuration. */
+    static async start(ctx, { configure = (text) => text, ...options } = {}) {
+        const cluster = Cluster.make(ctx.t, { nodes: 3, edges: 0, providerUrl: NO_PROVIDER, ...options });
+        await cluster.init();
+        for (const file of NODES.map((n) => join(cluster.dir, `node-${n}.conf`))) {
+            writeFileSync(file, configure(readFileSync(file, 'utf8')));
+        }
+        await cluster.startAll();
+        return new Ledger(ctx, cluster);
+    }
+
+    /** Ends the nodes as SIGTERM does, so that each writes its last checkpoint. */
+    async stop() {
+        const nodes = [...this.cluster.nodes.values()];
+        this.cluster.nodes.clear();
+        const exits = await Promise.all(nodes.map((node) => node.end({ deadlineMs: STOP_MS })));
+        const failed = nodes.find((_, i) => exits[i].code !== 0);
+        if (failed) {
+            throw new Error(failed.story());
+        }
     }
 
     args(mode, more) {
@@ -37,7 +64,7 @@ export class Ledger {
         this.ctx.say(`making ${name}: ${orgs} orgs, ${orgs * keysPerOrg} keys`);
         const started = performance.now();
         await run(this.cluster.program('holdfast-bench'), this.args('prepare',
-            ['--population', name, '--orgs', String(orgs), '--keys-per-org', String(keysPerOrg)]), { deadlineMs: SETUP_MS });
+            ['--population', name, '--orgs', String(orgs), '--keys-per-org', String(keysPerOrg)]), { deadlineMs: SETUP_MS, env: this.cluster.env });
         const seconds = (performance.now() - started) / 1000;
         return { name, orgs, keysPerOrg, seconds };
     }
@@ -46,17 +73,24 @@ export class Ledger {
         return Object.fromEntries([...this.cluster.nodes].map(([n, node]) => [`node-${n}`, node.pid]));
     }
 
+    #loadArgs(population, { clients = 32, inFlight = 16, rate, seconds, warmup }) {
+        return ['ledger', '--config', join(this.cluster.dir, 'ctl.conf'), '--reuse', '--population', population.name,
+            '--orgs', population.orgs, '--keys-per-org', population.keysPerOrg, '--clients', clients, '--in-flight', inFlight,
+            '--seconds', seconds.toFixed(3), '--warmup', warmup, '--json', ...rate ? ['--rate', rate] : []].map(String);
+    }
+
+    /** Starts cycles that go on for an hour, or until the returned program is ended. */
+    startLoad(population, load) {
+        const args = this.#loadArgs(population, { ...load, seconds: 3600, warmup: 0 });
+        return new Program(this.cluster.program('holdfast-bench'), args, { env: this.cluster.env });
+    }
+
     /** Measures one run. Returns figures by the keys of CYCLES; `bench` has those of holdfast-bench. */
-    async cycles(population, { clients = 32, inFlight = 16, rate, seconds, warmup } = {}) {
+    async cycles(population, { seconds = this.ctx.seconds, warmup = this.ctx.warmup, ...load } = {}) {
         const { ctx, cluster } = this;
-        const s = seconds ?? ctx.seconds;
-        const w = warmup ?? ctx.warmup;
         const meanwhile = watch(this.pids());
-        const { json } = await run(cluster.program('holdfast-bench'), ['ledger', '--config', join(cluster.dir, 'ctl.conf'),
-            '--reuse', '--population', population.name, '--orgs', String(population.orgs),
-            '--keys-per-org', String(population.keysPerOrg), '--clients', String(clients),
-            '--in-flight', String(inFlight), '--seconds', s.toFixed(3), '--warmup', String(w), '--json',
-            ...(rate ? ['--rate', String(rate)] : [])], { deadlineMs: Math.ceil(s + w + 60) * 1000 });
+        const { json } = await run(cluster.program('holdfast-bench'), this.#loadArgs(population, { ...load, seconds, warmup }),
+            { deadlineMs: Math.ceil(seconds + warmup + 60) * 1000, env: cluster.env });
         const { cpu, others } = meanwhile.end(json.cpu_seconds);
         const us = (value) => value * 1e6 / json.begun;
         const { cycle, reserve, settle } = json.latency_us;
@@ -64,6 +98,7 @@ export class Ledger {
             per_second: json.per_second,
             p50: cycle.p50 / 1000, p99: cycle.p99 / 1000,
             reserve_p50: reserve.p50 / 1000, reserve_p99: reserve.p99 / 1000,
+            longest: reserve.max / 1000,
             settle_p50: settle.p50 / 1000, settle_p99: settle.p99 / 1000,
             nodes_us: us(Object.values(cpu).reduce((a, b) => a + b, 0)),
             load_us: us(json.cpu_seconds),
@@ -71,7 +106,8 @@ export class Ledger {
             memory: Object.fromEntries(Object.entries(this.pids()).map(([name, pid]) => [name, memory(pid)])),
             cpu, bench: json,
         };
-        ctx.say(`${Math.round(json.per_second)} cycles/s, p50 ${figures.p50.toFixed(2)} ms, p99 ${figures.p99.toFixed(2)} ms`
+        ctx.say(`${cluster.bin ? `${OLD}: ` : ''}${Math.round(json.per_second)} cycles/s; `
+            + `reserve p50 ${figures.reserve_p50.toFixed(2)} ms, p99 ${figures.reserve_p99.toFixed(2)} ms`
             + `${others > OTHERS_MAX ? `; others took ${others.toFixed(0)} % of the CPU` : ''}`);
         return figures;
     }

@@ -1,31 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the scenarios one after the other, prints their tables and stores their figures as JSON.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../e2e/lib/place.mjs';
 import { chart } from './chart.mjs';
 import { machine, versions } from './machine.mjs';
 import { options, RUNS } from './options.mjs';
 import { heading, markdown, of, plain, verdictTable } from './table.mjs';
-import agent from '../scenarios/agent.mjs';
-import burst from '../scenarios/burst.mjs';
-import cycles from '../scenarios/cycles.mjs';
-import failover from '../scenarios/failover.mjs';
-import firstByte from '../scenarios/first-byte.mjs';
-import keys from '../scenarios/keys.mjs';
-import lone from '../scenarios/lone.mjs';
-import memory from '../scenarios/memory.mjs';
-import neighbours from '../scenarios/neighbours.mjs';
-import offered from '../scenarios/offered.mjs';
-import scale from '../scenarios/scale.mjs';
-import slow from '../scenarios/slow.mjs';
-import small from '../scenarios/small.mjs';
-import soak from '../scenarios/soak.mjs';
-import streams from '../scenarios/streams.mjs';
 
-const withBars = [small, agent, streams, firstByte, neighbours, memory, scale, cycles]; // their verdicts also form one table
-const scenarios = [...withBars, lone, offered, slow, keys, burst, failover, soak];
-const given = options(scenarios.map((one) => one.name));
+const files = readdirSync(new URL('../scenarios', import.meta.url)).filter((file) => file.endsWith('.mjs')).sort();
+const scenarios = await Promise.all(files.map(async (file) => (await import(`../scenarios/${file}`)).default));
+const withBars = scenarios;
+const given = options(scenarios);
 const folder = join(root, 'build/bench', given.quick ? 'quick' : ''); // quick figures never replace real ones
 const say = (text) => console.error(`[${String(Math.round(performance.now() / 1000)).padStart(4)} s] ${text}`);
 

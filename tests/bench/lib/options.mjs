@@ -31,7 +31,10 @@ options:
                      <!-- bench NAME --> and <!-- end -->. Unless --only leaves
                      out a scenario with bars, also write the blocks 'machine'
                      and 'bars', and the chart: FILE with the ending .svg
-  --keys N           keys: the most keys, up to 5000000 (default: 100000)
+  --long             also run 'keys' and 'old', which take minutes each and
+                     need 20 GB of disk
+  --keys N           keys: how many are made, up to 5000000 (default: 1000000)
+  --memory MIB       old: the memory that a node may use (default: 256)
   --streams N        streams: how many are open at once (default: 500)
   --soak MINUTES     also run the soak, for that long
   --no-build         use the programs of build/release/bin, or of HOLDFAST_BIN
@@ -50,11 +53,13 @@ exit status:
 example:
   tests/bench/run --only small,agent --with nginx --runs 3`;
 
-export function options(names) {
+/** scenarios: {name, long}. A long one runs only with --long or --only. */
+export function options(scenarios) {
+    const names = scenarios.map((one) => one.name);
     const types = {
         only: 'string', list: 'boolean', runs: 'string', seconds: 'string', warmup: 'string', quick: 'boolean',
         into: 'string', markdown: 'boolean', report: 'boolean', peers: 'boolean', with: 'string', keys: 'string',
-        streams: 'string', soak: 'string', 'no-build': 'boolean', keep: 'boolean', help: 'boolean',
+        long: 'boolean', memory: 'string', streams: 'string', soak: 'string', 'no-build': 'boolean', keep: 'boolean', help: 'boolean',
     };
     let values;
     try {
@@ -71,7 +76,7 @@ export function options(names) {
     }
     const number = (name, otherwise, least, most = Infinity) => {
         const value = values[name] === undefined ? otherwise : Number(values[name]);
-        const whole = ['runs', 'streams', 'keys'].includes(name);
+        const whole = ['runs', 'streams', 'keys', 'memory'].includes(name);
         if (!(whole ? Number.isInteger(value) : Number.isFinite(value)) || value < least || value > most) {
             const range = `from ${least} ${most < Infinity ? `to ${most}` : 'on'}`;
             usageError(`--${name}: expected a ${whole ? 'whole ' : ''}number ${range}, not '${values[name]}'`);
@@ -80,7 +85,8 @@ export function options(names) {
     };
     const quick = values.quick ?? false;
     const runs = values.runs === undefined && !quick ? undefined : number('runs', 1, 1);
-    const chosen = values.only?.split(',') ?? names.filter((name) => name !== 'soak' || values.soak || values.report || quick);
+    const isChosen = ({ name, long }) => values.report || quick || (name === 'soak' ? values.soak : !long || values.long);
+    const chosen = values.only?.split(',') ?? scenarios.filter(isChosen).map((one) => one.name);
     const unknown = chosen.find((name) => !names.includes(name));
     if (unknown !== undefined) {
         usageError(`unknown scenario: ${unknown}`);
@@ -99,7 +105,8 @@ export function options(names) {
         seconds: number('seconds', quick ? 0.5 : 1.5, 0.1),
         warmup: number('warmup', quick ? 0.2 : 0.3, 0.1),
         streams: number('streams', quick ? 50 : 500, 20),
-        keys: number('keys', 100_000, 100_000, 5_000_000),
+        keys: number('keys', 1_000_000, 100_000, 5_000_000),
+        memoryMib: number('memory', 256, 128),
         soakMinutes: number('soak', quick ? 0.05 : 60, 0.01),
         into: values.into, list: values.list, markdown: values.markdown, report: values.report, keep: values.keep,
         commandFor: (name) => commandFor(values, types, name),
@@ -108,7 +115,7 @@ export function options(names) {
 
 /** The command line that repeats the measurement of one scenario. */
 function commandFor(values, types, name) {
-    const aside = ['only', 'markdown', 'into', 'no-build', 'keep', 'report', ...(name === 'soak' ? [] : ['soak'])];
+    const aside = ['only', 'long', 'markdown', 'into', 'no-build', 'keep', 'report', ...(name === 'soak' ? [] : ['soak'])];
     const words = Object.entries(values).filter(([option]) => !aside.includes(option))
         .map(([option, value]) => (types[option] === 'boolean' ? `--${option}` : `--${option} ${value}`));
     return ['tests/bench/run', '--only', name, ...words].join(' ');

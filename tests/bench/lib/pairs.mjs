@@ -28,6 +28,12 @@ export const series = (result, id, key) => result.rows.find((row) => row.id === 
 
 export const ratios = (result, id, otherId, key) => series(result, otherId, key).map((other, i) => series(result, id, key)[i] / other);
 
+/** As ratios, for cycles at the ledger. A round has no figure if a command failed, or if the row `id` did not reach its rate. */
+export function soundRatios(result, id, otherId, key, rate = 0) {
+    const sound = (row, i, least) => series(result, row, 'failed')[i] === 0 && series(result, row, 'per_second')[i] > least;
+    return ratios(result, id, otherId, key).map((ratio, i) => (sound(id, i, REACHED * rate) && sound(otherId, i, 0) ? ratio : NaN));
+}
+
 /** The median of the values, and their range. */
 export function spread(values, unit = '') {
     const found = summary(values);
@@ -47,11 +53,9 @@ export function meets(values, { least = -Infinity, most = Infinity }) {
     return middle >= least && middle <= most;
 }
 
-/** Adds a verdict on the median of the values. Adds none if there are none: that peer was not chosen. */
+/** Adds a verdict on the median of the values. Without values, such as when that peer was not chosen, `met` is null. */
 export function judge(result, goal, values, bar) {
-    if (values.length > 0) {
-        result.verdicts.push({ goal, measured: spread(values, bar.unit), met: meets(values, bar) });
-    }
+    result.verdicts.push(values.length > 0 ? { goal, measured: spread(values, bar.unit), met: meets(values, bar) } : { goal, met: null });
 }
 
 /** The median of a row's column, for a verdict. It is NaN unless every run has that figure, and did at least `perSecond`. */
@@ -60,15 +64,19 @@ export function measured(row, key, perSecond) {
     return row.runs.every(counts) ? median(row.runs.map((run) => run[key])) : NaN;
 }
 
-/** Adds a verdict on one figure. Without a figure the bar is not met. */
+/** Adds a verdict on one figure. If it is NaN, the bar is not met. null: this run does not measure it. */
 export function judgeFigure(result, goal, value, { unit = '', digits = 0, ...bar }) {
+    if (value === null) {
+        judge(result, goal, [], bar);
+        return;
+    }
     const text = Number.isFinite(value) ? figure(value, digits) + unit : 'nothing: a run failed, was too short, or missed its rate';
     result.verdicts.push({ goal, measured: text, met: meets([value], bar) });
 }
 
-/** The bar against Portkey and LiteLLM. what: the unit that is counted. */
-export function judgeGateways(result, id, what) {
-    for (const { id: peer, name } of result.rows.filter((row) => ['portkey', 'litellm'].includes(row.id))) {
+/** The bar against those of these gateways that were measured. what: the unit that is counted. */
+export function judgeGateways(result, id, what, gateways = ['portkey', 'litellm']) {
+    for (const { id: peer, name } of result.rows.filter((row) => gateways.includes(row.id))) {
         judge(result, `${what} for each CPU second: at least 10 times those of ${name}`,
             ratios(result, id, peer, 'per_cpu_second'), { least: 10 });
     }

@@ -7,7 +7,7 @@ import { nginxCommand } from '../../e2e/lib/nginx.mjs';
 import { freePorts, root, temporary } from '../../e2e/lib/place.mjs';
 import { Program, run } from '../../e2e/lib/process.mjs';
 
-export const OLD = 'de8a761';
+export const OLD = 'dafd1f6';
 export const PEERS = [OLD, 'nginx', 'portkey', 'litellm'];
 const START_MS = 180_000;
 

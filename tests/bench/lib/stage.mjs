@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { freePorts, program } from '../../e2e/lib/place.mjs';
 import { Program } from '../../e2e/lib/process.mjs';
-import { NO_PROVIDER } from './ledger.mjs';
+import { HOLDFAST, NO_PROVIDER } from './ledger.mjs';
 import { installed, OLD, PEERS, startPeer } from './peers.mjs';
 import { MODEL, Web } from './web.mjs';
 
 export const DIRECT = 'direct';
-export const HOLDFAST = 'holdfast';
+export { HOLDFAST };
 
 /** asIf: the body that the mock reads in place of the real ones, which saves it the parsing. */
 async function startProvider(ctx, tls, asIf) {

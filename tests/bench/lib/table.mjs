@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Prints the figures of several runs as tables. The result of a scenario is
-//   {name, title, about, columns: [{key, head, digits, single}], rows: [{name, runs: [{key: number}]}],
+//   {name, title, about, columns: [{key, head, digits, single, most}], rows: [{name, runs: [{key: number}]}],
 //    notes: [], verdicts: [{goal, measured, met}]}
-// single: the table shows the median without its range.
+// single: the table shows the median without its range. most: it shows only the highest figure.
 
 export function summary(values) {
     const sorted = values.filter((value) => Number.isFinite(value)).sort((a, b) => a - b);
@@ -24,13 +24,13 @@ export function figure(value, digits = 0) {
     return whole.replace(/\B(?=(\d{3})+$)/g, ',') + (part ? `.${part}` : '');
 }
 
-function cell(row, { key, digits = 0, single }) {
+function cell(row, { key, digits = 0, single, most }) {
     const found = of(row, key);
     if (!found) {
         return '–';
     }
-    const middle = figure(found.median, digits);
-    return single || found.runs < 2 ? middle : `${middle} (${figure(found.min, digits)} to ${figure(found.max, digits)})`;
+    const middle = figure(most ? found.max : found.median, digits);
+    return single || most || found.runs < 2 ? middle : `${middle} (${figure(found.min, digits)} to ${figure(found.max, digits)})`;
 }
 
 function cells(result) {
@@ -38,12 +38,11 @@ function cells(result) {
         ...result.rows.map((row) => [row.name, ...result.columns.map((column) => cell(row, column))])];
 }
 
+const verdictLine = ({ goal, measured, met }) => (met === null ? `not measured: ${goal}` : `${met ? 'met' : 'NOT met'}: ${goal}; measured ${measured}`);
+
 function tail(result, mark) {
     const lines = result.notes.map((note) => `${mark}${note[0].toUpperCase()}${note.slice(1)}.`);
-    for (const { goal, measured, met } of result.verdicts) {
-        lines.push(`${mark}${met ? 'met' : 'NOT met'}: ${goal}; measured ${measured}`);
-    }
-    return lines;
+    return [...lines, ...result.verdicts.map((verdict) => mark + verdictLine(verdict))];
 }
 
 export function plain(result) {
@@ -70,8 +69,7 @@ export function heading({ machine, versions }) {
 
 /** The verdicts of these results as one table. */
 export function verdictTable(results, asMarkdown) {
-    const lines = results.flatMap(({ name, verdicts }) => verdicts.map(({ goal, measured, met }) => (asMarkdown
-        ? `| ${goal} | ${measured} | ${met ? 'met' : '**missed**'} | \`${name}\` |`
-        : `${met ? 'met    ' : 'NOT met'}  ${goal}; measured ${measured}`)));
+    const lines = results.flatMap(({ name, verdicts }) => verdicts.map((verdict) => (asMarkdown
+        ? `| ${verdictLine(verdict)} | \`${name}\` |` : verdictLine(verdict))));
     return [...asMarkdown ? ['| bar | measured | | scenario |', '|---|---|---|---|'] : ['== the bars'], ...lines].join('\n');
 }

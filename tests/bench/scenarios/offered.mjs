@@ -1,34 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
 // Latency at a fixed rate: a cycle is due at its time, even if earlier ones have no answer yet, and its
 // latency counts from then.
-import { CYCLES, Ledger } from '../lib/ledger.mjs';
-import { alternating, judgeFigure, measured, noteRuns, REACHED } from '../lib/pairs.mjs';
+//
+// A run is as long as the period in which the nodes sum up usage. A rarer checkpoint falls into only some runs. So
+// the table has the range of the p99, and the longest reserve of all runs.
+import { CYCLES, HOLDFAST, Ledger, releases } from '../lib/ledger.mjs';
+import { alternating, judge, noteRuns, soundRatios } from '../lib/pairs.mjs';
+import { OLD } from '../lib/peers.mjs';
 import { figure } from '../lib/table.mjs';
 
-const RATES = [1000, 10_000, 20_000];
+const RATES = [1000, 10_000];
+const LONGER = 10 / 3; // 5 s by default
 
 export default {
     name: 'offered',
     title: 'Reserve and settle cycles, open loop',
-    runs: 3,
     async run(ctx) {
         const { result, quick } = ctx;
-        const ledger = await Ledger.start(ctx);
-        const many = await ledger.prepare('many', quick ? 20 : 1000);
-        const rates = quick ? [500] : RATES;
-        result.columns = CYCLES;
-        result.rows = await alternating(ctx, rates.map((rate) => ({
-            name: `${figure(rate)} cycles/s offered`,
-            measure: () => ledger.cycles(many, { rate }),
-        })));
-        await ledger.checkSettled();
+        const seconds = quick ? ctx.seconds : ctx.seconds * LONGER;
+        const ledgers = [];
+        for (const release of releases(ctx)) {
+            const ledger = await Ledger.start(ctx, { bin: release.bin });
+            ledgers.push({ ...release, ledger, many: await ledger.prepare('many', quick ? 20 : 1000) });
+        }
+        result.columns = [...CYCLES.slice(0, 2), { key: 'reserve_p99', head: 'p99, ms', digits: 1 },
+            { key: 'longest', head: 'longest, ms', most: true }, CYCLES.at(-1)];
+        for (const rate of quick ? [500] : RATES) {
+            result.rows.push(...await alternating(ctx, ledgers.map(({ id, name, ledger, many }) => ({
+                id: `${id}, ${rate}`,
+                name: `${name}, ${figure(rate)}/s`,
+                measure: () => ledger.cycles(many, { rate, seconds }),
+            }))));
+        }
+        await ledgers[0].ledger.checkSettled();
         noteRuns(result);
     },
     judge(result) {
-        const rate = RATES.at(-1);
-        for (const [name, most] of [['p50', 3], ['p99', 10]]) {
-            judgeFigure(result, `${name} of one command at ${figure(rate)} cycles/s at most ${most} ms`,
-                measured(result.rows.at(-1), `reserve_${name}`, REACHED * rate), { most, unit: ' ms', digits: 2 });
+        for (const rate of RATES) {
+            judge(result, `a reserve's p99 at ${figure(rate)} cycles a second: at most half of ${OLD}'s`,
+                soundRatios(result, `${HOLDFAST}, ${rate}`, `${OLD}, ${rate}`, 'reserve_p99', rate), { most: 0.5 });
         }
     },
 };

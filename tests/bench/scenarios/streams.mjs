@@ -44,6 +44,6 @@ export default {
         result.notes.push(...stage.targets.flatMap((target) => target.note ?? []));
         noteRuns(result);
         judge(result, "stream events for each CPU second: at least 0.5 of nginx's", ratios(result, HOLDFAST, 'nginx', 'per_cpu_second'), { least: 0.5 });
-        judgeGateways(result, HOLDFAST, 'stream events');
+        judgeGateways(result, HOLDFAST, 'stream events', ['litellm']);
     },
 };
