@@ -3,7 +3,7 @@
 // what it writes is what the tables are made of. Its figures are not looked at.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
@@ -11,6 +11,7 @@ import test from 'node:test';
 import { warmUp } from '../bench/lib/calls.mjs';
 import { chart } from '../bench/lib/chart.mjs';
 import { family } from '../bench/lib/machine.mjs';
+import { writePages } from '../bench/lib/pages.mjs';
 import { alternating, judge, ratios } from '../bench/lib/pairs.mjs';
 import { makeAuthority } from './lib/authority.mjs';
 import { program, root, temporary } from './lib/place.mjs';
@@ -20,13 +21,27 @@ import { until } from './lib/wait.mjs';
 const bench = join(root, 'tests/bench/run');
 const env = { HOLDFAST_BIN: join(program('holdfast-bench'), '..') };
 
-test('every_scenario_of_the_benchmark_runs', async () => {
+/** A copy of the manual's two pages with figures. read() returns their texts. */
+function copyOfPages(t) {
+    const docs = temporary(t);
+    const pages = ['reference/performance.md', 'develop/benchmarks.md'];
+    pages.forEach((page) => cpSync(join(root, 'docs', page), join(docs, page)));
+    return { docs, read: () => pages.map((page) => readFileSync(join(docs, page), 'utf8')) };
+}
+
+test('every_scenario_of_the_benchmark_runs', async (t) => {
     const names = (await run(bench, ['--list'], { env })).stdout.trim().split('\n').map((line) => line.split(' ')[0]);
     assert.ok(names.length >= 9);
-    const { stdout } = await run(bench, ['--quick', '--markdown'], { env, deadlineMs: 240_000 });
+    const halves = [0, 1].map((half) => names.filter((_, i) => i % 2 === half).join());
+    await Promise.all(halves.map((half) => run(bench, ['--quick', '--only', half], { env, deadlineMs: 240_000 })));
+    const { docs, read } = copyOfPages(t);
+    await run(bench, ['--quick', '--report', '--into', docs], { env });
+    const [buyers, tables] = read();
+    assert.match(buyers, /^\| 20 \| [\d.,]+ KB \|/m);
+    assert.match(buyers, /^A round trip of 40 ms to the leader adds -?\d+ ms/m);
     for (const name of names) {
-        const result = JSON.parse(readFileSync(join(root, 'build/bench/quick', `${name}.json`), 'utf8'));
-        assert.ok(stdout.includes(`### ${result.title}`), name);
+        const result = JSON.parse(readFileSync(join(root, 'build/bench/quick', `${name}-0.json`), 'utf8'));
+        assert.ok(tables.includes(`### ${result.title}`), name);
         assert.ok(result.machine.cores > 0 && result.versions.node && result.settings.quick);
         assert.ok(result.rows.length > 0, name);
         for (const row of result.rows) {
@@ -48,7 +63,7 @@ test('a_verdict_is_the_median_of_the_ratios_of_alternating_pairs', async () => {
     }
     judge(result, 'goal', [1, 2, 9, NaN], { most: 2 });
     const text = '2.00 (1.00 to 9.00); 1 of 4 rounds failed'; // that round counts against the bar
-    assert.deepEqual(result.verdicts.map(({ measured, met }) => [measured, met]), [[text, true], [text, false], [text, false]]);
+    assert.deepEqual(result.verdicts.map(({ measured, met }) => [measured, met]), [[text, true], [text, false], [undefined, null], [text, false]]);
     const svg = chart(['small', 'agent', 'streams'].map((name) => ({ name, rows })));
     const [ours, theirs] = [...svg.matchAll(/width="(\d+)" height="16"/g)].map(([, width]) => Number(width));
     assert.equal(Math.round(ours / theirs), 4);
@@ -60,16 +75,71 @@ test('no_bar_is_met_without_its_measurement', async () => {
         (await import(`../bench/scenarios/${scenario}.mjs`)).default.judge(result);
         return result.verdicts;
     }
-    const good = { per_second: 50_000, p50: 1, reserve_p50: 1, reserve_p99: 1, gap: 1, growth: 0, served: 1000, cpu: 1 };
+    const good = { per_second: 50_000, p50: 1, reserve_p50: 1, reserve_p99: 1, gap: 1, ready: 1, growth: 0, served: 1000, cpu: 1 };
     const idle = { ...good, per_second: 0, served: 0, cpu: Infinity }; // nothing was served, so nothing was slow
     const names = ['reserve', 'settle', 'bare LMDB', 'loopback round trip, mutual'];
-    for (const scenario of ['burst', 'failover', 'keys', 'lone', 'offered', 'slow', 'soak']) {
+    for (const scenario of ['burst', 'failover', 'lone', 'restart', 'slow', 'soak']) {
         for (const [runs, met] of [[[good], true], [[idle], false], [[good, {}, {}], false]]) {
             assert.deepEqual(new Set((await verdicts(scenario, names, runs)).map((one) => one.met)), new Set([met]), scenario);
         }
     }
-    assert.deepEqual(await verdicts('keys', ['1,000 keys', '100,000 keys'], [good]),
-        [{ goal: 'the rows up to 100,000 keys within 25 % of each other', measured: '0 %', met: true }]);
+});
+
+test('no_comparison_is_met_without_both_of_its_rows', async () => {
+    const good = { per_second: 50_000, failed: 0, kb: 1, reserve_p99: 1, keys: 1e6, made: 1, own: 1 };
+    const worse = { ...good, per_second: 20_000, kb: 4, reserve_p99: 4 };
+    async function met(scenario, [ours, theirs], [run, other], settings = { limited: true }) {
+        const rows = [...ours.map((id) => ({ id, runs: [run] })), ...other ? theirs.map((id) => ({ id, runs: [other] })) : []];
+        const result = { rows, settings, verdicts: [] };
+        (await import(`../bench/scenarios/${scenario}.mjs`)).default.judge(result);
+        return result.verdicts.map((verdict) => verdict.met);
+    }
+    const atRates = (...rates) => ['holdfast', 'dafd1f6'].map((id) => rates.map((rate) => `${id}, ${rate}`));
+    const pairs = { writes: atRates(20, 1000), offered: atRates(1000, 10_000), cycles: [['holdfast'], ['dafd1f6']], old: [['old'], ['new']] };
+    for (const [scenario, ids] of Object.entries(pairs)) {
+        for (const [runs, expected] of [[[good, worse], true], [[worse, good], false], [[good], null], [[{ ...good, failed: 1 }, worse], false],
+            [[{ ...good, per_second: 10 }, worse], false], [[good, { ...worse, per_second: 0 }], false]]) {
+            assert.deepEqual(new Set(await met(scenario, ids, runs)), new Set([expected]), scenario);
+        }
+    }
+    assert.deepEqual(await met('writes', pairs.writes, [{ ...good, kb: 0 }, worse]), [false, false], 'nothing was counted');
+    assert.deepEqual(await met('old', pairs.old, [good, worse], { limited: false }), [null]);
+    assert.deepEqual(await met('keys', [['many'], ['few']], [good, worse]), [true, true, true]);
+    assert.deepEqual(await met('keys', [['many'], ['few']], [{ ...good, keys: 200_000 }, worse]), [null, null, null]);
+});
+
+test('the_pages_have_only_figures_of_the_newest_programs', (t) => {
+    const { docs, read } = copyOfPages(t);
+    const result = (name, when, programs, perSecond) => ({
+        name, title: name, when, command: name, versions: { programs }, machine: {}, settings: {}, notes: [],
+        columns: [{ key: 'per_second', head: 'rate' }],
+        rows: ['holdfast', 'nginx'].map((id) => ({ id, name: id, runs: [{ per_second: perSecond, per_cpu_second: perSecond }] })),
+        verdicts: [{ goal: `fast ${name}`, measured: String(perSecond), met: perSecond > 8000 }],
+    });
+    const names = ['small', 'cycles'];
+    const runs = [result('small', '1', 'before', 7700)];
+    writePages(docs, runs, names);
+    assert.match(read()[0], /Small calls:\*\* 7,700 a second/);
+    assert.ok(existsSync(join(docs, 'reference/performance.svg')));
+
+    runs.push(result('cycles', '2', 'now', 6600), result('cycles', '3', 'now', 8800));
+    assert.deepEqual(writePages(docs, runs, names), ['small']);
+    const [buyers, tables] = read();
+    assert.match(buyers, /holds and charges 8,800 calls/);
+    assert.match(tables, /\| fast cycles \| 8800; earlier, missed: 6600 \| met \|/);
+    assert.doesNotMatch(buyers + tables, /7,?700|NaN|fast small|performance\.svg\)/);
+    assert.ok(!existsSync(join(docs, 'reference/performance.svg')));
+});
+
+test('writes_are_counted_in_whole_pages_of_regular_files', async (t) => {
+    const [counts, file] = ['counts', 'file'].map((name) => join(temporary(t), name));
+    writeFileSync(counts, Buffer.alloc(24));
+    const dd = (...args) => run('dd', ['if=/dev/zero', 'status=none', ...args],
+        { env: { LD_PRELOAD: program('bench-writes.so'), HOLDFAST_WRITES: counts } });
+    await dd(`of=${file}`, 'bs=1000', 'count=9', 'conv=fdatasync'); // three pages in one piece
+    await dd(`of=${file}`, 'bs=100', 'count=2', 'oflag=dsync'); // one page twice
+    await dd('of=/dev/null', 'count=5');
+    assert.deepEqual([0, 8, 16].map((at) => Number(readFileSync(counts).readBigUInt64LE(at))), [5 * 4096, 3, 3]);
 });
 
 test('the_load_grows_its_conversations_and_counts_only_whole_answers', async (t) => {

@@ -27,16 +27,17 @@ function barsOf(result) {
     return rows.map((row) => ({ ...row, value: of(row, 'per_cpu_second').median }));
 }
 
-/** results: of scenarios. null: one of the three is not among them, or has no peer. */
+/** results: of scenarios. A scenario without a peer has no panel. null: there is no panel. */
 export function chart(results) {
+    const panels = PANELS.map(([name, ...texts]) => [barsOf(results.find((result) => result.name === name)), ...texts])
+        .filter(([bars]) => bars.length > 1);
+    if (panels.length === 0) {
+        return null;
+    }
     const title = 'What a gateway serves with one second of CPU time';
     const parts = [text(MARGIN, 38, title, ' font-size="19" font-weight="bold"'), text(MARGIN, 60, 'Longer is better.', ` fill="${FAINT}"`)];
     let y = 60;
-    for (const [name, head, unit] of PANELS) {
-        const bars = barsOf(results.find((result) => result.name === name));
-        if (bars.length < 2) {
-            return null;
-        }
+    for (const [bars, head, unit] of panels) {
         y += LINE + 14;
         parts.push(text(MARGIN, y, head, ' font-size="15" font-weight="bold"'),
             text(WIDTH - MARGIN, y, `${unit} for each CPU second`, ` fill="${FAINT}" text-anchor="end"`));

@@ -101,6 +101,7 @@ export class Ledger {
             longest: reserve.max / 1000,
             settle_p50: settle.p50 / 1000, settle_p99: settle.p99 / 1000,
             nodes_us: us(Object.values(cpu).reduce((a, b) => a + b, 0)),
+            cores: us(Math.max(...Object.values(cpu))) * json.per_second / 1e6, // of the busiest node
             load_us: us(json.cpu_seconds),
             others, failed: failures(json.counts),
             memory: Object.fromEntries(Object.entries(this.pids()).map(([name, pid]) => [name, memory(pid)])),

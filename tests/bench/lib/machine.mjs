@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The machine on which figures are measured, its versions, and what processes use.
 import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg, release, tmpdir, totalmem } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
-import { root } from '../../e2e/lib/place.mjs';
+import { program, root } from '../../e2e/lib/place.mjs';
 
 const TICKS = 100; // a second, of /proc/stat on Linux
 export const OTHERS_MAX = 5; // per cent of the CPU
@@ -29,8 +30,12 @@ export function machine() {
     };
 }
 
+/** programs: a hash of the ledger and the edge. It stays the same when only the documentation has changed. */
 export function versions() {
+    const hash = createHash('sha256');
+    ['holdfast-ledger', 'holdfast-edge'].forEach((name) => hash.update(readFileSync(program(name))));
     return {
+        programs: hash.digest('hex'),
         holdfast: said('git', 'describe', '--always', '--dirty'),
         compiler: said('cc', '--version')?.split('\n')[0] ?? null,
         node: process.version,

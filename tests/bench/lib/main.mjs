@@ -3,14 +3,13 @@
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../e2e/lib/place.mjs';
-import { chart } from './chart.mjs';
 import { machine, versions } from './machine.mjs';
 import { options, RUNS } from './options.mjs';
-import { heading, markdown, of, plain, verdictTable } from './table.mjs';
+import { writePages } from './pages.mjs';
+import { heading, markdown, of, plain, verdictLine } from './table.mjs';
 
 const files = readdirSync(new URL('../scenarios', import.meta.url)).filter((file) => file.endsWith('.mjs')).sort();
 const scenarios = await Promise.all(files.map(async (file) => (await import(`../scenarios/${file}`)).default));
-const withBars = scenarios;
 const given = options(scenarios);
 const folder = join(root, 'build/bench', given.quick ? 'quick' : ''); // quick figures never replace real ones
 const say = (text) => console.error(`[${String(Math.round(performance.now() / 1000)).padStart(4)} s] ${text}`);
@@ -60,66 +59,33 @@ async function measure(scenario) {
         result.notes.push('a quick run: the figures mean nothing');
         result.verdicts = [];
     }
-    writeFileSync(join(folder, `${scenario.name}.json`), `${JSON.stringify(result, null, 1)}\n`);
+    const stamp = quick ? 0 : result.when.replace(/\D/g, ''); // every real run is kept
+    writeFileSync(join(folder, `${scenario.name}-${stamp}.json`), `${JSON.stringify(result, null, 1)}\n`);
     return result;
 }
 
-function stored(name) {
-    try {
-        return JSON.parse(readFileSync(join(folder, `${name}.json`), 'utf8'));
-    } catch {
-        say(`${name}: no figures in build/bench`);
-        return null;
-    }
-}
-
-function putInto(file, name, content) {
-    const text = readFileSync(file, 'utf8');
-    const begin = `<!-- bench ${name} -->`;
-    const from = text.indexOf(begin);
-    const to = text.indexOf('<!-- end -->', from);
-    if (from < 0 || to < 0) {
-        say(`${file}: no ${begin} with an <!-- end -->`);
-        return;
-    }
-    writeFileSync(file, `${text.slice(0, from + begin.length)}\n${content}\n${text.slice(to)}`);
+/** Every stored run, oldest first. */
+function stored() {
+    const files = readdirSync(folder).filter((file) => /-\d+\.json$/.test(file));
+    return files.map((file) => JSON.parse(readFileSync(join(folder, file), 'utf8'))).sort((a, b) => a.when.localeCompare(b.when));
 }
 
 /** A table names its machine and build only if they are not those of the first. */
 function print(result, first) {
     const own = heading(result) === heading(first) ? '' : `\n\n${heading(result)}.`;
     if (result === first) {
-        console.log(`${heading(result)}; median (min to max)\n`);
+        console.log(`${heading(result)}; median (min–max)\n`);
     }
     console.log(`${given.markdown ? markdown(result) : plain(result)}${own}\n`);
-    if (given.into) {
-        putInto(given.into, result.name, markdown(result) + own);
-    }
-}
-
-function printSummary(results) {
-    const judged = results.filter((result) => result.verdicts.length > 0 && withBars.some(({ name }) => name === result.name));
-    if (judged.length > 1) {
-        console.log(verdictTable(judged, given.markdown));
-    }
-    if (!given.into || !withBars.every(({ name }) => given.chosen.includes(name))) {
-        return;
-    }
-    const [{ when, settings }] = results;
-    putInto(given.into, 'machine', `${heading(results[0])}; ${settings.tls}; ${when.slice(0, 10)}.`);
-    putInto(given.into, 'bars', verdictTable(judged, true));
-    const svg = chart(results);
-    if (svg) {
-        writeFileSync(given.into.replace(/(\.md)?$/, '.svg'), svg);
-    }
 }
 
 mkdirSync(folder, { recursive: true });
 let failed = 0;
 const results = [];
+const earlier = given.report ? stored() : [];
 for (const scenario of scenarios.filter((one) => given.chosen.includes(one.name))) {
     try {
-        const result = given.report ? stored(scenario.name) : await measure(scenario);
+        const result = given.report ? earlier.findLast(({ name }) => name === scenario.name) : await measure(scenario);
         if (result) {
             results.push(result);
             print(result, results[0]);
@@ -129,7 +95,11 @@ for (const scenario of scenarios.filter((one) => given.chosen.includes(one.name)
         say(`${scenario.name} FAILED: ${error.stack}`);
     }
 }
-if (results.length > 0) {
-    printSummary(results);
+if (results.filter((result) => result.verdicts.length > 0).length > 1) {
+    console.log(['## Targets', '', ...results.flatMap((result) => result.verdicts).map((verdict) => `- ${verdictLine(verdict)}`)].join('\n'));
+}
+if (given.into) {
+    const missing = writePages(given.into, stored(), scenarios.map((one) => one.name));
+    say(`the pages are written${missing.length > 0 ? `; no run of the newest programs on this machine for: ${missing.join(', ')}` : ''}`);
 }
 process.exit(failed ? 1 : 0);

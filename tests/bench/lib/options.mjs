@@ -4,6 +4,7 @@ import { parseArgs } from 'node:util';
 import { isInstalled, PEERS } from './peers.mjs';
 
 export const RUNS = 10;
+const OWN_OPTIONS = { soak: 'soak', keys: 'keys', memory: 'old' }; // options that only one scenario reads
 
 const HELP = `usage: tests/bench/run [options]
 
@@ -15,8 +16,8 @@ options:
   --only NAME[,...]  only these scenarios
   --list             list the scenarios
   --peers            also measure ${PEERS.join(', ')}, and judge
-                     the bars. tests/bench/peers installs them. All then runs
-                     in a network namespace that has only loopback
+                     the targets. tests/bench/peers installs them. All then
+                     runs in a network namespace that has only loopback
   --with NAME[,...]  the same, with only these peers
   --runs N           measured runs of each row; the tables show the median, and
                      the lowest and highest run (default: ${RUNS}, or fewer)
@@ -26,11 +27,10 @@ options:
   --quick            every scenario as small as possible, one run of half a
                      second: tests this program, measures nothing
   --markdown         tables as Markdown, each with the command that makes it
-  --report           measure nothing; print the tables of build/bench/*.json
-  --into FILE        write each table into a Markdown file, too, between its
-                     <!-- bench NAME --> and <!-- end -->. Unless --only leaves
-                     out a scenario with bars, also write the blocks 'machine'
-                     and 'bars', and the chart: FILE with the ending .svg
+  --report           measure nothing; print the last run of each scenario
+  --into DOCS        write all figures of DOCS/reference/performance.md and
+                     DOCS/develop/benchmarks.md, and the chart. Only runs of the
+                     same programs and machine as the newest run are used
   --long             also run 'keys' and 'old', which take minutes each and
                      need 20 GB of disk
   --keys N           keys: how many are made, up to 5000000 (default: 1000000)
@@ -41,9 +41,9 @@ options:
   --keep             keep the clusters' folders (in TMPDIR)
   -h, --help         show this text
 
-The figures of every run are in build/bench/SCENARIO.json. The load generator,
-the nodes, the edge and the mock share the machine, so nothing else should run.
-A run is marked if other processes took more than 5 % of the CPU.
+The figures of every run are in build/bench/SCENARIO-TIME.json. The load
+generator, the nodes, the edge and the mock share the machine, so nothing else
+should run. A run is marked if other processes took more than 5 % of the CPU.
 
 exit status:
   0  measured
@@ -115,7 +115,8 @@ export function options(scenarios) {
 
 /** The command line that repeats the measurement of one scenario. */
 function commandFor(values, types, name) {
-    const aside = ['only', 'long', 'markdown', 'into', 'no-build', 'keep', 'report', ...(name === 'soak' ? [] : ['soak'])];
+    const aside = ['only', 'long', 'markdown', 'into', 'no-build', 'keep', 'report',
+        ...Object.keys(OWN_OPTIONS).filter((option) => OWN_OPTIONS[option] !== name)];
     const words = Object.entries(values).filter(([option]) => !aside.includes(option))
         .map(([option, value]) => (types[option] === 'boolean' ? `--${option}` : `--${option} ${value}`));
     return ['tests/bench/run', '--only', name, ...words].join(' ');

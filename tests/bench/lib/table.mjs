@@ -2,6 +2,7 @@
 // Prints the figures of several runs as tables. The result of a scenario is
 //   {name, title, about, columns: [{key, head, digits, single, most}], rows: [{name, runs: [{key: number}]}],
 //    notes: [], verdicts: [{goal, measured, met}]}
+// met is null for a target that was not measured.
 // single: the table shows the median without its range. most: it shows only the highest figure.
 
 export function summary(values) {
@@ -30,7 +31,7 @@ function cell(row, { key, digits = 0, single, most }) {
         return '–';
     }
     const middle = figure(most ? found.max : found.median, digits);
-    return single || most || found.runs < 2 ? middle : `${middle} (${figure(found.min, digits)} to ${figure(found.max, digits)})`;
+    return single || most || found.runs < 2 ? middle : `${middle} (${figure(found.min, digits)}–${figure(found.max, digits)})`;
 }
 
 function cells(result) {
@@ -38,7 +39,7 @@ function cells(result) {
         ...result.rows.map((row) => [row.name, ...result.columns.map((column) => cell(row, column))])];
 }
 
-const verdictLine = ({ goal, measured, met }) => (met === null ? `not measured: ${goal}` : `${met ? 'met' : 'NOT met'}: ${goal}; measured ${measured}`);
+export const verdictLine = ({ goal, measured, met }) => (met === null ? `not measured: ${goal}` : `${met ? 'met' : 'NOT met'}: ${goal}; measured ${measured}`);
 
 function tail(result, mark) {
     const lines = result.notes.map((note) => `${mark}${note[0].toUpperCase()}${note.slice(1)}.`);
@@ -65,11 +66,4 @@ export function markdown(result) {
 export function heading({ machine, versions }) {
     return `${machine.cpu}, ${machine.cores} cores, ${machine.memory_gib} GiB, Linux ${machine.kernel}; `
         + `Holdfast ${versions.holdfast}, ${versions.compiler}`;
-}
-
-/** The verdicts of these results as one table. */
-export function verdictTable(results, asMarkdown) {
-    const lines = results.flatMap(({ name, verdicts }) => verdicts.map((verdict) => (asMarkdown
-        ? `| ${verdictLine(verdict)} | \`${name}\` |` : verdictLine(verdict))));
-    return [...asMarkdown ? ['| bar | measured | | scenario |', '|---|---|---|---|'] : ['== the bars'], ...lines].join('\n');
 }

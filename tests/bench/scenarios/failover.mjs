@@ -47,7 +47,7 @@ export default {
         const { result, quick } = ctx;
         const ledger = await Ledger.start(ctx);
         const many = await ledger.prepare('many', quick ? 20 : 1000);
-        const row = { name: `${ctx.runs} kill${ctx.runs > 1 ? 's' : ''}`, runs: [] };
+        const row = { id: 'kills', name: `${ctx.runs} kill${ctx.runs > 1 ? 's' : ''}`, runs: [] };
         for (let i = 0; i < ctx.runs; i++) {
             row.runs.push(await kill(ctx, ledger, many, i));
         }

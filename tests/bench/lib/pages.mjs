@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes every figure of the manual's two pages, and the chart. A block lies between <!-- bench NAME --> and
+// <!-- end -->. All blocks are written each time, so no figure of an earlier build stays.
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { chart } from './chart.mjs';
+import { buyersFigures } from './figures.mjs';
+import { heading, markdown } from './table.mjs';
+
+const CHART = "![Work for each second of the gateway's CPU](performance.svg)";
+
+const origin = ({ machine: { cpu, cores, memory_gib, kernel }, versions }) => JSON.stringify([cpu, cores, memory_gib, kernel, versions.programs]);
+
+/** The results that are of the same programs and the same machine as the newest, oldest first. */
+function ofOneBuild(results) {
+    const sorted = results.toSorted((a, b) => a.when.localeCompare(b.when));
+    return sorted.filter((result) => origin(result) === origin(sorted.at(-1)));
+}
+
+function fill(file, blocks) {
+    const left = new Set(Object.keys(blocks));
+    const text = readFileSync(file, 'utf8').replace(/(<!-- bench (\S+) -->\n)[^]*?(<!-- end -->)/g, (_, begin, name, end) => {
+        if (!left.delete(name)) {
+            throw new Error(`${file}: the block '${name}' is unknown, or is there twice`);
+        }
+        return `${begin}${blocks[name] ? `\n${blocks[name]}\n\n` : ''}${end}`;
+    });
+    if (left.size > 0) {
+        throw new Error(`${file} lacks the blocks ${[...left].join(', ')}`);
+    }
+    writeFileSync(file, text);
+}
+
+/** A row for each verdict of the last runs. It also has the figures of earlier runs. */
+function targets(last, all) {
+    const rows = last.flatMap((result) => result.verdicts.map(({ goal, measured, met }) => {
+        const earlier = all.filter((one) => one.name === result.name && one !== result)
+            .flatMap((one) => one.verdicts.filter((verdict) => verdict.goal === goal && verdict.met !== null));
+        const figures = [...met === null ? [] : [measured], ...earlier.map((one) => `earlier, ${one.met ? 'met' : 'missed'}: ${one.measured}`)];
+        return `| ${goal} | ${figures.join('; ')} | ${met === null ? 'not measured' : met ? 'met' : '**missed**'} |`;
+    }));
+    return rows.length > 0 ? ['| target | measured | |', '|---|---|---|', ...rows].join('\n') : '';
+}
+
+/**
+ * Writes the pages below the folder `docs`. runs: all stored results. names: of all scenarios.
+ * Returns the names of the scenarios that the pages have no figures of.
+ */
+export function writePages(docs, runs, names) {
+    const all = ofOneBuild(runs);
+    const last = names.flatMap((name) => all.findLast((result) => result.name === name) ?? []);
+    const missing = names.filter((name) => !last.some((result) => result.name === name));
+    const newest = all.at(-1);
+    const svg = chart(last);
+    const tls = last.find((result) => result.settings.tls)?.settings.tls;
+    fill(join(docs, 'reference/performance.md'), {
+        machine: newest ? `The machine has ${newest.machine.cores} cores (${newest.machine.cpu}) and ${newest.machine.memory_gib} GiB of memory.` : '',
+        chart: svg ? CHART : '',
+        ...buyersFigures(last),
+    });
+    fill(join(docs, 'develop/benchmarks.md'), {
+        machine: newest ? `${[heading(newest), tls, newest.when.slice(0, 10)].filter(Boolean).join('; ')}.` : '',
+        targets: [targets(last, all), missing.length > 0 && `Not run, so their targets are not measured: ${missing.map((name) => `\`${name}\``).join(', ')}.`]
+            .filter(Boolean).join('\n\n'),
+        tables: last.map((result) => markdown({ ...result, verdicts: [] })).join('\n\n'),
+    });
+    const file = join(docs, 'reference/performance.svg');
+    if (svg) {
+        writeFileSync(file, svg);
+    } else {
+        rmSync(file, { force: true });
+    }
+    return missing;
+}
