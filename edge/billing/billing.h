@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The code in edge/billing lets organisations buy credit through Stripe (feature F41,
- * docs/guides/selling-access.md). The ledger records each payment, and marks it as due when an edge must act on
+ * docs/guides/payments.md). The ledger records each payment, and marks it as due when an edge must act on
  * it. This code processes the due payments. It also serves Stripe's webhook and the routes under
  * /admin/v1/payment/. It reports to the ledger with a service token that has the permission
  * `billing`. Everything runs on the admin port's thread.

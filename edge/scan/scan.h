@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The detectors of the guardrails: a text goes in, findings come out. See docs/guides/guardrails.md.
+ * The detectors of the guardrails: a text goes in, findings come out. See docs/guides/detectors.md.
  * The library knows no API, policy, ledger or socket. A text is any bytes, usually UTF-8. It is
  * folded (invisible characters, look-alikes) and decoded (escapes, base64, hex) before the detectors
  * read it. Time and memory are linear in its size.

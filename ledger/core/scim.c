@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The commands of a SCIM token. docs/guides/sign-in.md has the rules for users.
+ * The commands of a SCIM token. docs/guides/scim.md has the rules for users.
  *
  *   new entry --> provisioned --sign-in by SSO, or an invitation--> member
  *   provisioned or member <--turn--> deactivated

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// docs/guides/batches.md, "Settling": the test plays the edge that creates a batch, and stops where such an edge may die.
+// Settling batches (docs/guides/batches.md): the test plays the edge that creates a batch, and stops where such an edge may die.
 // A real edge settles. HOLDFAST_BATCH_MB=300 makes the large results so large.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// holdfast-edge scan: the examples of docs/guides/guardrails.md, and its errors.
+// holdfast-edge scan: the examples of docs/guides/detectors.md, and its errors.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -15,7 +15,7 @@ async function shell(line) {
 }
 
 test('F25_the_examples_of_scan_print_what_the_page_says', async () => {
-    const page = readFileSync(join(root, 'docs/guides/guardrails.md'), 'utf8');
+    const page = readFileSync(join(root, 'docs/guides/detectors.md'), 'utf8');
     const examples = [...page.matchAll(/```sh\n([^`]*)```\n```text\n([^`]*)```/g)];
     assert.equal(examples.length, 2);
     for (const [, line, output] of examples) {

@@ -74,7 +74,7 @@ await evil.ctl('guardrail', 'bind', '--name', 'all', '--scope', 'org');
 await evil.ctl('team', 'create', '--name', 'all');
 const eve = (await evil.key('eve', '--team', 'all')).api_key;
 const typed = await run('bash', ['-ec', blocks('sh')], { env: {
-    ...cluster.env, HOLDFAST_CTL_CONF: cluster.dir, PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}` } });
+    ...cluster.env, HOLDFAST_CTL_CONF: cluster.dir, HOLDFAST_ORG: 'acme', PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}` } });
 
 const ask = (content) => ({ model: 'tiny', max_tokens: 9999, messages: [{ role: 'user', content }] });
 /** Each returns what its client has read: text, the tool's argument, and the end. */

@@ -17,7 +17,7 @@ import { Tenant, importPrices, post, priced } from './lib/tenant.mjs';
 const CARD = '4111111111111111';
 const WORDS = [CARD, 'kestrel', ['ghp', 'Zq8vR2mT7xKc4LbN9wYd3HfJ6sPa1GeU5oXi'].join('_')];
 
-// These places are exempt on purpose. docs/guides/guardrails.md lists the same.
+// These places are exempt on purpose. docs/guides/guardrails.md sums them up.
 const EXEMPT = [
     // The provider signs the model's thinking.
     { path: /\[(thinking|redacted_thinking|reasoning)\]/ },

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { Webhook } from 'standardwebhooks';
 import { Cluster } from './lib/cluster.mjs';
-import { addCourier, environment, setLine, setThresholds, startReceivers, type } from './lib/receivers.mjs';
+import { addCourier, environment, setThresholds, startReceivers, type } from './lib/receivers.mjs';
 import { Tenant, chat, dollars, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -53,7 +53,8 @@ test('F19_a_budget_tells_when_50_80_and_100_percent_are_spent', async () => {
     assert.deepEqual(listed.map(({ percent, name, label }) => [percent, name, label]),
         THRESHOLDS.toReversed().map((percent) => [percent, 'globex', 'trial']));
     await until('an alert at 100 %, at once', () => alerts().some(({ percent }) => percent === 100));
-    assert.match((await type(cluster, setThresholds + setLine)).stdout, /^.* budget .* globex +100 /m); // as documented
+    await org.ctl('budget', 'put', '--scope', 'org', '--limit', '100', '--label', 'monthly'); // as setup makes it
+    assert.match((await type(cluster, setThresholds)).stdout, /^.* budget .* globex +100 /m); // as documented
 });
 
 test('F19_a_low_balance_is_told_by_webhook', async () => {

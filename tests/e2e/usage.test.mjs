@@ -36,8 +36,10 @@ const refusal = async (...args) => (await acme.tryCtl(...args)).json.error?.code
 const status = async (n) => (await cluster.ctl('status')).nodes[n - 1];
 const has = (row, wanted) => assert.deepEqual(Object.fromEntries(Object.keys(wanted).map((name) => [name, row[name]])), wanted);
 
-const page = readFileSync(join(root, 'docs/guides/reports.md'), 'utf8');
+const page = ['export', 'reports'].map((name) => readFileSync(join(root, `docs/guides/${name}.md`), 'utf8')).join('');
 const documented = (words) => [...page.matchAll(/^```\w+\n([^]*?)^```$/gm)].find((block) => block[1].includes(words))[1];
+const rebuildNode1 = documented('holdfast-replay').replaceAll(/ \/\S*\/node\b/g, ' data/node-1');
+assert.doesNotMatch(rebuildNode1, / \//, 'it removes nothing outside the folder of the cluster');
 const shell = async (script, env) => (await run('bash', ['-e', '-c', script], { cwd: cluster.dir, deadlineMs: 120_000,
     env: { PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}`, HOLDFAST_CTL_CONF: '', ...env } })).stdout;
 
@@ -113,7 +115,7 @@ test('F36_an_org_sees_its_own_usage_and_a_key_none', async () => {
 
 test('F40_the_documented_reports_run_and_no_name_is_a_formula', async () => {
     await call({ user: FORMULA });
-    const printed = await shell(documented('--since 7d --csv'));
+    const printed = await shell(documented('--since 7d --csv'), { HOLDFAST_ORG: 'acme' });
     assert.match(printed, /^customer,spent,cost,fee,/m);
     assert.ok(printed.includes('\n"\'=HYPERLINK(""x""),;\'@y",0.0000'), printed);
     const { admin_token: token } = await acme.ctl('token', 'create', '--label', 'finance', '--role', 'viewer');
@@ -221,7 +223,7 @@ test('F40_usage_can_be_off_and_is_rebuilt_as_documented', async () => {
     assert.equal((await call()).status, 200);
     assert.equal(await refusal('usage'), 'USAGE_OFF');
     has(await status(1), { usage_lag: undefined, usage_gaps: undefined });
-    await restart('usage = on', () => shell(documented('holdfast-replay')));
+    await restart('usage = on', () => shell(rebuildNode1));
     assert.deepEqual(await equalsBooks(1), await equalsBooks(2));
 });
 
@@ -233,7 +235,7 @@ test('F40_F43_a_seeded_node_tells_what_it_lacks_until_it_is_rebuilt', async () =
     assert.deepEqual((await acme.ctl('gaps')).gaps.map((gap) => gap.since), [null]);
     assert.equal(await refusal('facts'), 'USAGE_INCOMPLETE');
     await restart('usage = on', () => shell(`holdfast-ledger backup --config node-2.conf --to backup
-        ${documented('holdfast-replay').trim()} --archive backup/log`));
+        ${rebuildNode1.trim()} --archive backup/log`));
     const rebuilt = await usage('--by', 'customer');
     await lead(2);
     assert.deepEqual(rebuilt, await usage('--by', 'customer'));

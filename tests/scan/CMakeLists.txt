@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# The detectors' accuracy and speed, and the trainer of the injection model: see docs/guides/guardrails.md.
+# The detectors' accuracy and speed, and the trainer of the injection model: see README.md.
 add_library(hf_scan_samples STATIC samples.c secrets.c)
 target_link_libraries(hf_scan_samples PUBLIC holdfast_scan hf::yyjson)
 

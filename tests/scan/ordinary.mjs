@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
 // How often the default rules flag ordinary text: a seeded sample of the headers and docs of this Debian system.
-// It runs `holdfast-edge scan`, so HOLDFAST_BIN can name the programs of any release. See docs/guides/guardrails.md.
+// It runs `holdfast-edge scan`, so HOLDFAST_BIN can name the programs of any release. See README.md in this folder.
 import { spawnSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

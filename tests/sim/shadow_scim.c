@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The shadow's SCIM, as docs/guides/sign-in.md states it. These streams never use up the changes of an hour.
+ * The shadow's SCIM, as docs/guides/scim.md states it. These streams never use up the changes of an hour.
  */
 #include "shadow.h"
 

@@ -10,23 +10,23 @@ import { root } from './place.mjs';
 import { run } from './process.mjs';
 import { until } from './wait.mjs';
 
-// What docs/guides/alerts.md tells people to type is what the tests use.
-const page = readFileSync(join(root, 'docs/guides/alerts.md'), 'utf8');
+// What docs/guides/alerts.md and webhooks.md tell people to type is what the tests use.
+const page = ['alerts', 'webhooks'].map((name) => readFileSync(join(root, `docs/guides/${name}.md`), 'utf8')).join('');
 const blocks = (language) => [...page.matchAll(/^```(\w*)\n([^]*?)^```$/gm)]
     .filter((match) => match[1] === language).map((match) => match[2]);
-const [setThresholds, setLine, makeService, addReceivers, before, after] = blocks('sh');
+const [addReceivers, before, after, setThresholds, makeService] = blocks('sh');
 const [section] = blocks('ini');
 const [receiver] = blocks('js');
-export { addReceivers, receiver, setLine, setThresholds };
+export { addReceivers, receiver, setThresholds };
 export const firstAlert = { before, after };
 
 const login = { user: 'holdfast', password: 'relay-password-7Qx2' };
 /** For edges with a courier. */
 export const environment = { SMTP_PASSWORD: login.password };
 
-/** Runs command lines of the documents in the cluster's folder. */
+/** Runs command lines of the documents in the cluster's folder. Without --org they are about acme. */
 export const type = (cluster, commands) => run('bash', ['-ec', commands], { cwd: cluster.dir, env: {
-    ...cluster.env, PATH: `${dirname(cluster.program('holdfastctl'))}:${process.env.PATH}`, HOLDFAST_ORG: '', HOLDFAST_CTL_CONF: '',
+    ...cluster.env, PATH: `${dirname(cluster.program('holdfastctl'))}:${process.env.PATH}`, HOLDFAST_ORG: 'acme', HOLDFAST_CTL_CONF: '',
 } });
 
 const certificate = (cluster) => ({

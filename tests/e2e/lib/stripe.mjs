@@ -47,7 +47,7 @@ const ACTIONS = {
     'billingPortal.sessions.create': (account, params) => account.createPortal(params),
 };
 
-/** The restricted key that docs/guides/selling-access.md asks for. The permission to write includes the one to read. */
+/** The restricted key that docs/guides/payments.md asks for. The permission to write includes the one to read. */
 export const DOCUMENTED_KEY = {
     customers: 'write', checkout: 'write', paymentIntents: 'write', billingPortal: 'write', charges: 'read', refunds: 'read', disputes: 'read',
 };
