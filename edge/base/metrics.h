@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What an edge counts for its operator. Each worker has its own struct edge_metrics and is the only
  * one to write it; the metrics port's thread reads all of them. So every figure is an atomic, and
- * there is no lock. A scrape shows the sum over the workers. docs/operate/monitoring.md explains each
+ * there is no lock. A scrape shows the sum over the workers. docs/reference/metrics.md explains each
  * figure.
  *
  * Bound: EDGE_METRICS_ERRORS_MAX different errors; any more count as "other".

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A node's metrics for Prometheus. The loop publishes a copy of its figures every
  * SERVER_METRICS_EVERY_MS, under a short lock. The thread of the metrics port prints the last copy
- * and asks the file system itself. docs/operate/monitoring.md explains each metric.
+ * and asks the file system itself. docs/reference/metrics.md explains each metric.
  */
 #ifndef HOLDFAST_LEDGER_SERVER_METRICS_H
 #define HOLDFAST_LEDGER_SERVER_METRICS_H

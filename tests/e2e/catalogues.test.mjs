@@ -211,9 +211,9 @@ test('a_name_that_needs_its_provider_gets_a_row_as_an_example', async () => {
 });
 
 test('a_model_of_your_own_is_priced_as_the_manual_says', async () => {
-    const manual = readFileSync(new URL('../../docs/providers/prices.md', import.meta.url), 'utf8');
+    const manual = readFileSync(new URL('../../docs/providers/catalogues.md', import.meta.url), 'utf8');
     const [map, providers] = [...manual.matchAll(/```json\n(.*?)```/gs)].map(([, lines]) => lines);
-    for (const own of [`{${map}}`, `[${providers}]`]) {
+    for (const own of [map, providers]) {
         const { rows } = await imported(written('own.json', JSON.parse(own)));
         const costs = ['my-model', 'my-free-model'].map((name) => ourCost(rows.get(name), { input: 1e6, output: 1e6 }).toFixed(9));
         assert.deepEqual(costs, ['0.800000000', '0.000000000']);

@@ -237,7 +237,7 @@ test('F66_every_example_of_the_clouds_pages_passes_the_probe_and_serves_a_chat',
     const contents = { google_credentials: JSON.stringify(google), aws_credentials: `[default]\naws_access_key_id = AKID\naws_secret_access_key = ${SECRET}\n` };
     mkdirSync(file('keys'), { recursive: true });
     for (const page of ['bedrock', 'vertex', 'azure']) {
-        const blocks = [...readFileSync(new URL(`../../docs/${page}.md`, import.meta.url), 'utf8').matchAll(/^( *)```ini\n([^`]*)/gm)]
+        const blocks = [...readFileSync(new URL(`../../docs/providers/${page}.md`, import.meta.url), 'utf8').matchAll(/^( *)```ini\n([^`]*)/gm)]
             .map(([, indent, block]) => block.replace(new RegExp(`^${indent}`, 'gm'), ''));
         assert.ok(blocks.length >= 2, page);
         // The sources of `identity` have addresses of their own, and so their own tests.

@@ -177,7 +177,7 @@ test('the_built_in_prices_are_those_of_the_litellm_map', { skip: shared.skipWith
 });
 
 test('a_table_of_our_own_format_is_imported_and_a_fault_names_its_line', async () => {
-    await price('import', written(readFileSync(join(root, 'docs/providers/prices.md'), 'utf8').match(/```text\n(.*?)```/s)[1].replaceAll('\n', '\r\n')));
+    await price('import', written(readFileSync(join(root, 'docs/providers/catalogues.md'), 'utf8').match(/```text\n(.*?)```/s)[1].replaceAll('\n', '\r\n')));
     assert.deepEqual(await pricesOf('my-model-2026-05-01@fast'),
         { input: 0.6, output: 1.8, cache_read: 0.15, 'input 128000': 1.2, 'output 128000': 2.7, 'cache_read 128000': 0.3, web_search: 10000 });
     assert.equal((await pricesOf('my-model'))['output priority 128000'], 1.8);

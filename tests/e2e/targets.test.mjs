@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// F29: several providers for a model. The edges run with the examples of docs/providers/routes.md, and some more.
+// F29: several providers for a model. The edges run with the examples of docs/providers/failover.md and routes.md, and some more.
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
@@ -10,8 +10,7 @@ import { root } from './lib/place.mjs';
 import { Tenant, chat, closingComment, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
-const env = { OPENAI_API_KEY: 'one', OPENAI_API_KEY_2: 'two', AZURE_API_KEY: 'three' };
-const cluster = Cluster.make({ after }, { nodes: 1, edges: 2, env });
+const cluster = Cluster.make({ after }, { nodes: 1, edges: 2 });
 await cluster.init();
 const calls = new Map(); // by customer: {faults, path}
 const urlOf = await startFronts({ after }, cluster.providerUrl, (name, body) => {
@@ -20,8 +19,16 @@ const urlOf = await startFronts({ after }, cluster.providerUrl, (name, body) => 
     return faults[`${name} ${body.model}`] ?? faults[name];
 });
 
-const examples = [...readFileSync(join(root, 'docs/providers/routes.md'), 'utf8').matchAll(/```ini\n(.*?)```/gs)]
-    .map(([, ini]) => ini.replace(/\[provider (.*)\]\nbase_url = .*/g, (_, name) => `[provider ${name}]\nbase_url = ${urlOf(name)}`));
+const blocksOf = (page) => [...readFileSync(join(root, `docs/providers/${page}.md`), 'utf8').matchAll(/```ini\n(.*?)```/gs)].map(([, ini]) => ini);
+const OF_SETUP = '[provider openai]\nbase_url = https://api.openai.com/v1\napi_key_file = keys/openai';
+const examples = [OF_SETUP, ...blocksOf('failover'), ...blocksOf('routes')].join('\n')
+    .replace(/\[provider (.*)\]\n *base_url = .*/g, (_, name) => `[provider ${name}]\nbase_url = ${urlOf(name)}`)
+    .replace('[provider azure]', '$&\ndialects = chat responses')
+    .replace('[route gpt-5]', '$&\nweight = 3');
+mkdirSync(join(cluster.dir, 'keys'));
+for (const [, name] of examples.matchAll(/api_key_file = (.*)/g)) {
+    writeFileSync(join(cluster.dir, name), `secret-of-${name}`, { mode: 0o600 });
+}
 const PROVIDERS = { a: '', b: '', c: '', d: '', claude: 'dialects = messages', twice: 'retry_unknown = true\nfirst_byte_timeout_ms = 1000' };
 const unused = Array.from({ length: 30 }, (_, i) => `m${i}`); // models whose breakers have seen nothing
 const MODELS = {
@@ -30,7 +37,7 @@ const MODELS = {
     translated: ['a', 'claude', 'b'],
 };
 const sections = [
-    ...examples,
+    examples,
     '[provider nobody]\nbase_url = http://127.0.0.1:1',
     ...Object.entries(PROVIDERS).map(([name, keys]) => `[provider ${name}]\nbase_url = ${urlOf(name)}\n${keys}`),
     ...Object.entries(MODELS).flatMap(([model, names]) => names.map((name, i) =>

@@ -20,7 +20,7 @@ import { until } from './lib/wait.mjs';
 const require = createRequire(import.meta.url);
 const { ExportTraceServiceRequest } = require('@opentelemetry/otlp-transformer/build/src/generated/root.js').opentelemetry.proto.collector.trace.v1;
 const CONVENTIONS = new Set(Object.values(require('@opentelemetry/semantic-conventions/incubating')));
-const page = readFileSync(join(root, 'docs/operate/monitoring.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/operate/tracing.md'), 'utf8');
 
 const hex = (bytes) => Buffer.from(bytes ?? []).toString('hex');
 const plain = (attributes) => Object.fromEntries(attributes.map(({ key, value }) => [key, Object.values(value)[0]]));

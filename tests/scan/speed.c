@@ -121,7 +121,7 @@ int main(void)
            "injection", "all three", "words");
     if (samples_rows("injection_benign", append_row))
         print_row("prompts", words);
-    append_output("cat docs/*.md");
+    append_output("cat docs/*/*.md");
     print_row("documents", words);
     append_output("cat ledger/*/*.c");
     print_row("code", words);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What providers document about prices that a catalogue may lack. docs/providers/prices.md has the same
- * table, with the sources.
+ * What providers document about prices that a catalogue may lack. docs/providers/catalogues.md
+ * has the same table.
  */
 #include "tools/prices/import.h"
 

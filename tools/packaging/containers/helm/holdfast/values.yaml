@@ -52,7 +52,7 @@ edge:
 
     [route *]
     provider = openai
-  # A cloud binds its role to this account; see `identity` in docs/operate/security.md.
+  # A cloud binds its role to this account; see docs/providers/identity.md.
   serviceAccount:
     create: false
     name: "" # default: RELEASE-edge with `create`, else the namespace's default account
