@@ -1,54 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// F48: what edges and ledger nodes tell Prometheus is well-formed, true, documented, and fits the
-// alert rules that come along.
+// F48: what edges and ledger nodes tell Prometheus is well-formed, true, and fits the alert rules that
+// come along. reference.test.mjs compares it with the manual.
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { get } from 'node:http';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
-import { Cluster } from './lib/cluster.mjs';
+import { portOf, scrape, startMetered } from './lib/metered.mjs';
 import { freePorts, root } from './lib/place.mjs';
-import { Tenant, chat, edgesReady, importPrices, nanos, post, priced } from './lib/tenant.mjs';
+import { Tenant, chat, edgesReady, nanos, post } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 const promtool = [join(root, 'build/tools/promtool/usr/bin/promtool'), '/usr/bin/promtool'].find(existsSync);
 const skip = !promtool && 'no promtool: run tools/setup --tests';
 
-/** The value of a key in an INI section, put in behind the section's head. */
-function configure(file, section, line) {
-    writeFileSync(file, readFileSync(file, 'utf8').replace(`[${section}]\n`, `[${section}]\n${line}\n`));
-}
-
-const cluster = Cluster.make({ after }, { nodes: 3, edges: 1, initArgs: ['--web-port', '0'] });
-await cluster.init();
-for (const n of [1, 2, 3]) {
-    configure(join(cluster.dir, `node-${n}.conf`), 'node', 'metrics = 127.0.0.1:0');
-}
-configure(join(cluster.dir, 'edge-1.conf'), 'edge', 'metrics = 127.0.0.1:0');
-appendFileSync(join(cluster.dir, 'edge-1.conf'),
-    '\n[provider nobody]\nbase_url = http://127.0.0.1:1/v1\n[route nobody]\nprovider = nobody\nprice_model = flat\n');
-// For the figures of [billing]. The ledger does not know this token, so the edge asks Stripe nothing.
-writeFileSync(join(cluster.dir, 'stripe.key'), 'sk_test_none');
-writeFileSync(join(cluster.dir, 'stripe.whsec'), 'whsec_none');
-appendFileSync(join(cluster.dir, 'edge-1.conf'), '[otel]\nendpoint = http://127.0.0.1:1\n[billing]\ntoken_file = stripe.key\nsecret_key_file = stripe.key\n'
-    + 'webhook_secret_file = stripe.whsec\napi_url = http://127.0.0.1:1\n');
-appendFileSync(join(cluster.dir, 'edge-1.conf'), '[batches]\ntoken_file = stripe.key\n');
-await cluster.startAll();
-await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.001' }) });
-
-const listening = /"event":"metrics_listening".*"port":(\d+)/;
-const portOf = async (program) => Number((await program.waitLine(listening))[1]);
-
-function scrape(port, path = '/metrics') {
-    return new Promise((resolve, reject) => {
-        get({ host: '127.0.0.1', port, path, agent: false }, (answer) => {
-            let text = '';
-            answer.setEncoding('utf8').on('data', (piece) => { text += piece; });
-            answer.on('end', () => resolve({ status: answer.statusCode, type: answer.headers['content-type'], text }));
-        }).on('error', reject);
-    });
-}
+const cluster = await startMetered({ after });
 
 /** name{labels} -> number */
 async function figures(program) {
@@ -142,19 +108,6 @@ test('F48_promtool_finds_nothing_to_say', { skip }, async () => {
         assert.equal(said.stdout + said.stderr, '');
     }
     assert.equal((await scrape(await portOf(edge()), '/')).status, 404);
-});
-
-test('F48_every_figure_is_explained_and_every_explained_one_is_there', async () => {
-    const section = readFileSync(join(root, 'docs/operate/monitoring.md'), 'utf8').split('\n## Metrics\n')[1];
-    const explained = new Set([...section.matchAll(/^\| `((?:holdfast|process)_[a-z_]+)/gm)].map(([, name]) => name));
-    const served = new Set();
-    for (const program of [edge(), ...nodes()]) {
-        const { text } = await scrape(await portOf(program));
-        for (const [, name] of text.matchAll(/^# TYPE (\S+)/gm)) {
-            served.add(name);
-        }
-    }
-    assert.deepEqual([...served].sort(), [...explained].sort());
 });
 
 const scrapeAll = async () =>

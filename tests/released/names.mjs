@@ -25,7 +25,7 @@ function quotedWords(source) {
  */
 function candidatesOf(source) {
     const words = quotedWords(source);
-    const parts = globSync(join(source, 'docs/reference/configuration.md')).flatMap((path) => readFileSync(path, 'utf8').split(/^#{2,3} /m));
+    const parts = globSync(join(source, 'docs/{,reference/}configuration.md')).flatMap((path) => readFileSync(path, 'utf8').split(/^#{2,3} /m));
     const earlier = globSync(join(import.meta.dirname, '*/names.txt')).map((path) => Names.parse(readFileSync(path, 'utf8')));
     return (place) => {
         const [, file, section] = place.replace(/ target$/, ' route').split(' ');

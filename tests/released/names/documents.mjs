@@ -44,8 +44,9 @@ export function gatherDocuments(names, source) {
             addApi(names, api, JSON.parse(readFileSync(join(source, file), 'utf8')));
         }
     }
-    const monitoring = join(source, 'docs/operate/monitoring.md'); // metrics.test.mjs compares it with the programs
-    for (const [, metric] of existsSync(monitoring) ? readFileSync(monitoring, 'utf8').matchAll(/^\| `(holdfast_\w+)/gm) : []) {
+    // reference.test.mjs compares this page with the programs. Releases up to 0.10.0 have the second one.
+    const metrics = ['docs/reference/metrics.md', 'docs/monitoring.md'].map((name) => join(source, name)).find(existsSync);
+    for (const [, metric] of metrics ? readFileSync(metrics, 'utf8').matchAll(/^\| `(holdfast_\w+)/gm) : []) {
         names.add('described metrics', metric);
     }
     for (const [, code] of readFileSync(join(source, 'proto/codes.h'), 'utf8').matchAll(/^ +X\(\d+, (\w+), \d+,/gm)) {

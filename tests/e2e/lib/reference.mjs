@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+// The generator of docs/reference. Each function takes a page's text, and returns it as the code says it should be.
+// reference.test.mjs compares or writes the result. A page has three kinds of generated parts:
+// - a table between <!--generated:NAME--> and <!--end-->;
+// - a number before <!--FILE:CONSTANT--> or <!--FILE:CONSTANT:UNIT-->;
+// - the second column of the rows of errors and of numeric configuration keys. The code has no descriptions of these,
+//   so their rows are written by hand, and a missing row is an error.
+import assert from 'node:assert/strict';
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { code, constant, evaluate, spoken } from './constants.mjs';
+import { program, root } from './place.mjs';
+import { run } from './process.mjs';
+
+const all = (text, pattern) => [...text.matchAll(pattern)].map(([, first]) => first);
+const quoted = (names) => names.map((name) => `\`${name}\``).join(', ');
+const document = (name) => JSON.parse(readFileSync(join(root, 'docs', name), 'utf8'));
+const operationsOf = ({ paths }) => Object.entries(paths).flatMap(([path, methods]) => Object.entries(methods)
+    .filter(([, one]) => one.responses).map(([method, one]) => ({ ...one, path, method: method.toUpperCase() })));
+
+/** Replaces the generated table of that name. */
+function withTable(page, name, head, rows) {
+    const place = new RegExp(`(?<=<!--generated:${name}-->\n)[^]*?(?=<!--end-->)`);
+    assert.ok(place.test(page) && rows.length > 0, `the table '${name}' has no place or no rows`);
+    const line = (cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |\n`;
+    return page.replace(place, () => `\n${line(head)}|${'---|'.repeat(head.length)}\n${rows.map(line).join('')}\n`);
+}
+
+/** Replaces the second cell of each row for which cellOf(the names in its first cell) has a text. */
+const withSecondCells = (text, cellOf) => text.replaceAll(/^\| (`[^|]*) \|[^|]*\|/gm, (row, first) => {
+    const cell = cellOf(all(first, /`([^`]+)`/g));
+    return cell ? `| ${first} | ${cell} |` : row;
+});
+
+// --- limits ---
+
+const NUMBER = /[\d,]+(?: \w+)?<!--(\S+\.[ch]):(\w+)(?::(\w+))?-->/g;
+
+export function limits(page) {
+    const listed = [...page.matchAll(NUMBER)].map((match) => match[2]);
+    const missing = code('proto/bounds.h').match(/\w+(?= =)/g).filter((name) => !listed.includes(name));
+    assert.deepEqual(missing, ['CORE_HOLD_RATES'], 'each limit of the ledger has a row'); // others bound this one
+    return page.replaceAll(NUMBER, (old, file, name, unit) => spoken(constant(file, name), unit) + old.slice(old.indexOf('<')));
+}
+
+// --- commands ---
+
+const PROGRAMS = ['holdfast-ledger', 'holdfast-edge', 'holdfast-replay', 'holdfast-hold', 'holdfast-bench', 'holdfast-mock'];
+
+/** The summary of a program, and [usage, summary] of each command that runs. Its man page has them all. */
+async function manOf(name) {
+    const man = (await run(program(name), ['--help=man'])).stdout
+        .replaceAll(/\\f[BIR]|\\&/g, '').replaceAll('\\(aq', "'").replaceAll(/\\([- ])/g, '$1');
+    const commands = [...man.matchAll(/^\.SS .*\n(.*?)(?: \[options\])?\n\.PP\n(.*)/gm)].map(([, usage, summary]) => [usage, summary]);
+    return { summary: /^\.SH NAME\n\S+ - (.*)/m.exec(man)[1], commands };
+}
+
+export async function commands(page) {
+    const row = ([usage, summary]) => [quoted([usage.replace('holdfastctl ', '').replace(/ --org \S+/, '')]), summary];
+    const others = await Promise.all(PROGRAMS.map(async (name) => {
+        const man = await manOf(name);
+        return [[name, man.summary], ...man.commands];
+    }));
+    const head = ['command', 'what it does'];
+    return withTable(withTable(page, 'holdfastctl', head, (await manOf('holdfastctl')).commands.map(row)),
+        'programs', head, others.flat().map(row));
+}
+
+// --- configuration ---
+
+/** The section of each file's struct base_conf_number. In config.c, the call of base_conf_ints names it. */
+const SECTIONS = {
+    'edge/base/batches_config.c': 'batches', 'edge/base/people_config.c': 'people', 'edge/courier/config.c': 'courier',
+    'edge/target/connection.c': 'provider', 'edge/target/targets.c': 'route',
+};
+/** These defaults depend on other settings, so the page describes them. */
+const DERIVED = ['node node id', 'edge route max_output', 'edge route reasoning_allowance'];
+
+/** Maps "PROGRAM SECTION KEY" to "DEFAULT (LEAST–MOST)". */
+function numericKeys() {
+    const found = new Map();
+    const add = (file, place, ...numbers) => {
+        if (!DERIVED.includes(place)) {
+            const [preset, least, most] = numbers.map((one) => evaluate(file, one));
+            found.set(place, `${preset} (${least}–${most})`);
+        }
+    };
+    for (const file of ['edge/base/config.c', ...Object.keys(SECTIONS)]) {
+        const text = code(file);
+        for (const { 1: key, 2: numbers, index } of text.matchAll(/\{"(\w+)", &[^,]+, ([^}]+)\}/g)) {
+            const section = SECTIONS[file] ?? /base_conf_ints\(conf, "(\w+)"/.exec(text.slice(index))[1];
+            add(file, `edge ${section} ${key}`, ...numbers.split(', '));
+        }
+    }
+    const node = 'ledger/node/config.c';
+    for (const [, section, key, least, most, preset] of code(node).matchAll(/read_\w+\(f, "(\w+)", "(\w+)", ([^,]+), ([^,]+), ([^,]+),/g)) {
+        add(node, `node ${section} ${key}`, preset, least, most);
+    }
+    return found;
+}
+
+/** Each key that the code reads by a literal name is on the page, and each key of the page's tables is in the code. */
+function checkKeys(page) {
+    const source = globSync(['{edge,ledger/node}/**/*.c', 'proto/client/*.c'], { cwd: root }).map(code)
+        .filter((text) => text.includes('base_conf')).join('\n');
+    const named = all(page, /`(\w+)[` ]/g);
+    const read = all(source, /base_conf_(?:get|need|int|text|bool|path_of|address)\([^,]+,\s+(?!"cluster")[^,]+,\s+"(\w+)"/g);
+    assert.ok(read.length > 50);
+    assert.deepEqual(read.filter((key) => !named.includes(key)), [], 'these keys need a row');
+    const stems = all(page, /^\| (`[^|]*) \|/gm).flatMap((cell) => all(cell, /`([a-z]\w+)`/g)).map((key) => key.replace(/_\d$/, ''));
+    const known = (key) => source.includes(`"${key}"`) || source.includes(`"${key.replace(/_(env|file)$/, '')}"`);
+    assert.deepEqual(stems.filter((key) => !known(key)), ['admin', 'member', 'viewer'], 'only the names of roles are no literals');
+}
+
+export function configuration(page) {
+    checkKeys(page);
+    const numbers = numericKeys(), written = new Set();
+    let reader;
+    const made = page.split(/^(?=#{2,3} )/m).map((part) => {
+        reader = /^## An? (node|edge)/.exec(part)?.[1] ?? reader;
+        return withSecondCells(part, ([key]) => {
+            const place = `${reader} ${/^### `\[(\w+)/.exec(part)?.[1]} ${key}`;
+            written.add(place);
+            return numbers.get(place);
+        });
+    });
+    assert.deepEqual([...numbers.keys()].filter((place) => !written.has(place)), [], 'these keys need a row of their own');
+    return made.join('');
+}
+
+// --- errors and the two APIs ---
+
+/** Calls visit for each object in a part of an OpenAPI document, also behind references. */
+function walk(api, part, visit) {
+    if (typeof part === 'object' && part !== null) {
+        const one = part.$ref?.split('/').slice(1).reduce((at, name) => at[name], api) ?? part;
+        visit(one);
+        Object.values(one).forEach((below) => walk(api, below, visit));
+    }
+}
+
+export function errors(page) {
+    const api = document('openapi.json'), statuses = new Map();
+    for (const [status, response] of operationsOf(api).flatMap(({ responses }) => Object.entries(responses))) {
+        walk(api, response, ({ code: schema }) => (schema?.enum ?? [schema?.const]).filter(Boolean)
+            .forEach((name) => statuses.set(name, [...statuses.get(name) ?? [], status])));
+    }
+    assert.deepEqual([...statuses.keys()].filter((name) => !page.includes(`\`${name}\``)), [], 'these errors need a row');
+    // tests/unit/test_edge_errors.c checks the refusals, whose status a budget can change.
+    const made = page.split(/^(?=## )/m).map((part) => (part.startsWith('## Refusals') ? part
+        : withSecondCells(part, (names) => [...new Set(names.flatMap((name) => statuses.get(name) ?? []))].sort().join(', '))));
+    const codes = Map.groupBy([...code('proto/codes.h').matchAll(/^ +X\([1-9]\d*, (\w+), (\d+),/gm)], ([, , status]) => status);
+    return withTable(made.join(''), 'codes', ['HTTP', 'codes'],
+        [...codes.keys()].sort().map((status) => [status, quoted(codes.get(status).map(([, name]) => name))]));
+}
+
+/** A row for each different text, with all names that have it. */
+const merged = (pairs) => [...Map.groupBy(pairs, ([, text]) => text)].map(([text, same]) => [quoted(same.map(([name]) => name)), text]);
+
+export function api(page) {
+    const described = document('openapi.json'), operations = operationsOf(described), headers = new Map();
+    walk(described, operations.map(({ responses }) => responses), (one) => Object.entries(one.headers ?? {})
+        .filter(([name]) => name.startsWith('x-')).forEach(([name, header]) => {
+            const { description } = described.components.headers[header.$ref?.split('/').at(-1)] ?? header;
+            headers.set(name, description);
+        }));
+    const paths = operations.filter(({ method }) => method !== 'OPTIONS').map(({ method, path, summary }) => [`${method} ${path}`, summary]);
+    return withTable(withTable(page, 'paths', ['path', 'what it is'], merged(paths)), 'headers', ['header', 'meaning'], merged([...headers]));
+}
+
+export function adminApi(page) {
+    const operations = operationsOf(document('admin-openapi.json'));
+    const roles = (list) => list.join(', ') || 'none';
+    const rights = Map.groupBy(operations.filter((one) => one['x-roles']), (one) => `${roles(one['x-roles'])};${roles(one['x-user-roles'])}`);
+    const paths = (some) => quoted(some.map(({ path }) => path.replace('/admin/v1/', '')));
+    return withTable(page, 'operations', ['credentials', 'people', 'paths below `/admin/v1`'], [
+        ...[...rights].map(([who, some]) => [...who.split(';'), paths(some)]),
+        ['see the OpenAPI file', 'see there', paths(operations.filter((one) => !one['x-roles']))],
+    ]);
+}
+
+// --- metrics ---
+
+/** The labels of metrics that have no sample until something rare happens. */
+const RARE_LABELS = {
+    holdfast_edge_token_remaining_seconds: 'provider', holdfast_edge_token_renewals_total: 'provider,result',
+    holdfast_edge_sign_in_refused_total: 'way,cause', holdfast_edge_stripe_webhook_timestamp_seconds: '', holdfast_edge_topups_stuck: '',
+};
+
+/** served: what an edge and the nodes answer to GET /metrics. */
+export function metrics(page, served) {
+    const rows = new Map([...served.matchAll(/^# HELP (\w+) (.*)\n# TYPE \w+ (\w+)/gm)].map(([, name, help, type]) => {
+        const samples = served.match(new RegExp(`^${name}(_count)?[{ ].*`, 'gm'));
+        const labels = RARE_LABELS[name] ?? (samples && [...new Set(all(samples.join('\n'), /[{,](\w+)="/g))].join());
+        assert.ok(labels !== null, `${name} has no sample: add it to RARE_LABELS`);
+        return [name, [quoted([labels ? `${name}{${labels}}` : name]), type === 'histogram' ? `Histogram. ${help}` : help]];
+    }));
+    const parts = Map.groupBy([...rows.keys()].sort(), (name) => /^holdfast_(edge|ledger)_/.exec(name)?.[1] ?? 'both');
+    return [...parts].reduce((text, [part, names]) => withTable(text, part, ['metric', 'meaning'], names.map((name) => rows.get(name))), page);
+}
