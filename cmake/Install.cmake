@@ -19,7 +19,9 @@ endforeach()
 install(TARGETS ${shipped} RUNTIME DESTINATION bin)
 install(PROGRAMS build/old/b675346/bin/holdfast-machine DESTINATION lib/holdfast/b675346/bin OPTIONAL)
 install(FILES LICENSE README.md DESTINATION share/doc/holdfast)
-install(DIRECTORY docs DESTINATION share/doc/holdfast)
+install(DIRECTORY docs DESTINATION share/doc/holdfast REGEX "/docs/site$" EXCLUDE)
+install(CODE "set(docs [[${CMAKE_SOURCE_DIR}/docs]])
+              include([[${CMAKE_CURRENT_LIST_DIR}/InstallSite.cmake]])")
 install(DIRECTORY ${packaging}/ DESTINATION share/holdfast
         PATTERN debian EXCLUDE PATTERN containers EXCLUDE
         REGEX "/packaging/[^/]*\\.(service|timer|sh)$" EXCLUDE)

@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Hooks of mkdocs that keep the site small, and make its search work from file://.
+"""Hooks of mkdocs. They show tables as GitHub does, keep the site small, and let file:// search.
 
 A page from file:// may neither fetch the search index nor start a worker from a file. So
 search/offline.js has both as data, and only such a page loads it.
 """
 
 import json
+import re
 import shutil
 from pathlib import Path
 
@@ -20,7 +21,12 @@ Worker = class extends Worker {
 LOADER = """<script>if (location.protocol === "file:") document.write('<script src="%s"><\\/script>')</script>"""
 
 
-def on_post_page(output, page, config):
+def on_page_content(html, **_):
+    """GitHub needs a backslash before a | in a table's code. mkdocs would show it."""
+    return re.sub(r"<td>.*", lambda cell: cell[0].replace("\\|", "|"), html)
+
+
+def on_post_page(output, page, **_):
     loader = LOADER % get_relative_url("search/offline.js", page.url)
     return output.replace("</head>", loader + "</head>", 1)
 

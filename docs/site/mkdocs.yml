@@ -13,8 +13,9 @@ extra: {generator: false}
 theme:
   name: material
   font: false # web fonts would come from another host
+  features: [content.code.copy, navigation.footer] # version 8 always has these
   icon: {logo: material/anchor}
-  palette: {primary: blue grey, accent: indigo}
+  palette: {primary: teal, accent: teal}
 
 markdown_extensions:
   - toc: {permalink: true, toc_depth: 3}
@@ -32,28 +33,39 @@ nav:
       - start/by-hand.md
   - Guides:
       - guides/budgets.md
+      - guides/developers.md
       - guides/rate-limits.md
       - guides/alerts.md
+      - guides/webhooks.md
       - guides/people.md
       - guides/sign-in.md
+      - guides/scim.md
       - guides/reports.md
+      - guides/export.md
       - guides/statements.md
       - guides/reconcile.md
       - guides/proofs.md
       - guides/selling-access.md
+      - guides/payments.md
       - guides/guardrails.md
+      - guides/detectors.md
       - guides/batches.md
       - guides/direct-clients.md
       - guides/from-litellm.md
   - Providers:
       - providers/routes.md
+      - providers/failover.md
+      - providers/probe.md
       - providers/prices.md
+      - providers/catalogues.md
       - providers/azure.md
       - providers/bedrock.md
       - providers/vertex.md
+      - providers/identity.md
       - providers/gemini.md
       - providers/own-server.md
       - providers/translation.md
+      - providers/media.md
   - Clients:
       - clients/README.md
       - clients/sdks.md
@@ -73,9 +85,13 @@ nav:
       - operate/tls.md
       - operate/reload.md
       - operate/monitoring.md
+      - operate/tracing.md
       - operate/backup.md
       - operate/upgrade.md
+      - operate/upgrade-early.md
+      - operate/migrate.md
       - operate/security.md
+      - operate/stolen-secrets.md
       - operate/troubleshooting.md
       - SECURITY.md
   - Reference:

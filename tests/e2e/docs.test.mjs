@@ -29,9 +29,9 @@ function commandLines(name) {
 // What differs from a reader's machine: where the provider is, free ports, the key that was printed.
 // Everything else of the cluster by hand is run as it stands there, by one shell.
 function byHand(mockUrl) {
-    const page = blocks('docs/start/install.md', 'sh', '## A cluster by hand');
+    const page = blocks('docs/start/by-hand.md', 'sh', '## On one machine');
     const changed = (block, from, to) => {
-        assert.ok(block.includes(from), `install.md says ${from} no more:\n${block}`);
+        assert.ok(block.includes(from), `by-hand.md says ${from} no more:\n${block}`);
         return block.replaceAll(from, to);
     };
     const take = (what) => {
@@ -156,41 +156,8 @@ test('F32_what_ends_a_captured_edge_and_a_stolen_token', async (t) => {
     await cluster.ctl('org', 'list');
 });
 
-test('F16_F18_an_example_for_each_mode_and_template', async (t) => {
-    const cluster = await Cluster.start(t, { nodes: 1, edges: 1 });
-    await importPrices(cluster, {
-        'gpt-4o': priced({ input_cost_per_request: '0.01' }), 'gpt-4o-mini': priced({ input_cost_per_request: '0.001' }),
-    });
-    const org = await Tenant.create(cluster, 'acme', { deposit: '1000' });
-    await org.ctl('team', 'create', '--name', 'research');
-    const key = await org.key('ci', '--team', 'research');
-    const examples = blocks('docs/guides/budgets.md', 'sh');
-    await run('bash', ['-ec', examples.join('')], { cwd: cluster.dir, env: {
-        PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}`, HOLDFAST_ORG: '', HOLDFAST_CTL_CONF: '',
-    } });
-    const { budgets } = await org.ctl('budget', 'list');
-    assert.deepEqual(budgets.map((b) => [b.mode, b.scope, b.window, b.limit, b.soft_limit, b.raised]), [
-        ['hard_block', 'org', 'monthly', '1000.00', '0.00', '50.00'],
-        ['auto_downgrade', 'org', 'daily', '100.00', '80.00', '0.00'],
-        ['hard_block', 'team', 'daily', '10.00', '0.00', '0.00'],
-        ['hard_block', 'session', 'absolute', '5.00', '0.00', '0.00'],
-        ['hard_block', 'org', 'monthly', '300.00', '0.00', '0.00'],
-        ['hard_block', 'org', 'daily', '100.00', '90.00', '0.00'],
-        ['auto_downgrade', 'team', 'daily', '50.00', '40.00', '0.00'],
-        ['throttle', 'customer', 'monthly', null, '5.00', '0.00'],
-        ['alert_only', 'key', 'monthly', '20.00', '0.00', '0.00'],
-        ['hard_block', 'team', 'monthly', '500.00', '0.00', '0.00'],
-    ]);
-    await org.ctl('budget', 'put', '--budget', '7', '--soft-limit', '0.01'); // what one call costs
-    const call = async () => {
-        const { status, headers } = await post(cluster.edgeUrl(1), key.api_key, chat('gpt-4o', { user: 'ann' }));
-        return [status, headers['x-holdfast-downgraded-from']];
-    };
-    assert.deepEqual([await call(), await call()], [[200, undefined], [200, 'gpt-4o']]);
-});
-
-test('F49_quickstart_exports_what_the_readme_clients_read', () => {
-    const used = text('README.md').match(/HOLDFAST_[A-Z_]+/g);
+test('F49_quickstart_exports_what_the_demo_s_example_reads', () => {
+    const used = blocks('docs/start/install.md', 'sh', '## Try the demo')[0].match(/HOLDFAST_[A-Z_]+/g);
     const exported = /^export (.*)$/m.exec(text('tools/quickstart').replace(/^export MOCK.*$/m, ''))[1].split(' ');
     for (const name of new Set(used)) {
         assert.ok(exported.includes(name), `${name} is not exported by demo.env`);

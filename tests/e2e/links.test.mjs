@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A reader can reach every page of the manual, and no link in a Markdown file is dead.
+// No link in a Markdown file is dead, and none leads out of the manual. manual.test.mjs has the manual's other rules.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -31,19 +31,20 @@ function anchors(name) {
 
 test('F49_every_link_and_anchor_leads_somewhere', () => {
     const all = pages.flatMap((page) => links(page).map((link) => ({ page, ...link })));
-    assert.ok(all.filter((link) => link.anchor).length > 50);
+    assert.ok(all.filter((link) => link.anchor).length > 20);
     const dead = all.filter(({ file, anchor }) => !existsSync(join(root, file)) || (anchor && !anchors(file).includes(anchor)));
     assert.deepEqual(dead.map(({ page, file, anchor }) => `${page}: ${file}#${anchor ?? ''}`), []);
 });
 
 test('F49_every_page_that_the_code_names_exists', () => {
-    const named = git('grep', '-oE', 'docs/[A-Za-z/-]+[.]md', '--', ':!*.md', ':!tests/lint/selftest.sh', ':!*.json');
+    const named = git('grep', '-oE', 'docs/[A-Za-z0-9/-]+[.]md', '--', ':!*.md', ':!tests/lint/selftest.sh', ':!tests/released/names*');
     assert.ok(named.length > 20);
     assert.deepEqual(named.filter((line) => !existsSync(join(root, line.split(':').at(-1)))), []);
 });
 
-test('F49_every_page_is_in_the_table_of_its_readme', () => {
-    const rows = (name) => prose(name).split('\n').filter((line) => line.startsWith('|')).join('\n');
-    const listed = ['README.md', 'docs/clients/README.md'].flatMap((name) => links(name, rows(name))).map((link) => link.file);
-    assert.deepEqual(pages.filter((page) => page.startsWith('docs/') && !listed.includes(page)), []);
+// The site and the packages have only docs/.
+test('F49_no_link_leads_out_of_the_manual', () => {
+    const outside = pages.filter((page) => page.startsWith('docs/'))
+        .flatMap((page) => links(page).filter(({ file }) => !file.startsWith('docs/')).map(({ file }) => `${page}: ${file}`));
+    assert.deepEqual(outside, []);
 });

@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import test from 'node:test';
 import { program, root, temporary } from '../e2e/lib/place.mjs';
 import { run } from '../e2e/lib/process.mjs';
+import { noMkdocs } from '../e2e/lib/site.mjs';
 import { Machine } from './lib/machine.mjs';
 import { Holdfast } from './lib/use.mjs';
 
@@ -34,6 +35,14 @@ async function complete(prefix, name, lines) {
     return stdout.split('\n').slice(0, -1).map((line) => line.split(' ').filter(Boolean));
 }
 
+/** The site is there with its search and the theme's licences, and does not depend on this machine's packages. */
+function hasSite(prefix) {
+    const site = join(prefix, 'share/doc/holdfast/html');
+    assert.match(text(site, 'search/search_index.json'), /start\/first-call\.html/);
+    assert.match(text(site, 'assets/copyright.txt'), /mkdocs-material/);
+    assert.deepEqual(readdirSync(site, { recursive: true, withFileTypes: true }).filter((entry) => entry.isSymbolicLink()), []);
+}
+
 test('F65_cmake_installs_to_any_prefix', async (t) => {
     const staged = temporary(t), prefix = join(staged, 'opt/my tools');
     await run('cmake', ['--install', build, '--prefix', '/opt/my tools', '--component', 'Unspecified'], { env: { DESTDIR: staged }, ...SLOW });
@@ -45,6 +54,8 @@ test('F65_cmake_installs_to_any_prefix', async (t) => {
             assert.ok(existsSync(join(prefix, file)), file);
         }
     });
+
+    await t.test('the manual as a site', { skip: noMkdocs }, () => hasSite(prefix));
 
     await t.test('the units name the programs where they will be', () => {
         for (const [unit, name] of [['ledger', 'holdfast-ledger'], ['edge', 'holdfast-edge'], ['prices', 'holdfastctl']]) {
@@ -120,6 +131,8 @@ test('F65_one_command_makes_the_packages', async (t) => {
     renameSync(join(dir, tar.replace('.tar.gz', '')), moved);
     mkdirSync(links);
     SHIPPED.forEach((name) => symlinkSync(join(moved, 'bin', name), join(links, name)));
+
+    await t.test('both have the manual as a site', { skip: noMkdocs }, () => [join(dir, 'deb/usr'), moved].forEach(hasSite));
 
     await t.test('the tar file has every library but the C library, and their licences', async () => {
         for (const path of [...SHIPPED.map((name) => join(moved, 'bin', name)), join(moved, 'lib/holdfast/b675346/bin/holdfast-machine')]) {

@@ -16,7 +16,7 @@ function definition(file, name, depth = 0) {
     if (found) {
         return { file, expression: found[1] ?? found[2] };
     }
-    const included = depth < 2 ? [...text.matchAll(/^#include "(.+)"/gm)] : [];
+    const included = depth < 3 ? [...text.matchAll(/^#include "(.+)"/gm)] : [];
     return included.map((match) => definition(match[1], name, depth + 1)).find(Boolean);
 }
 

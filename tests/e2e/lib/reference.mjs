@@ -34,7 +34,7 @@ const withSecondCells = (text, cellOf) => text.replaceAll(/^\| (`[^|]*) \|[^|]*\
 
 // --- limits ---
 
-const NUMBER = /[\d,]+(?: \w+)?<!--(\S+\.[ch]):(\w+)(?::(\w+))?-->/g;
+const NUMBER = /\d(?:[\d,]*\d)?(?: \w+)?<!--([\w/]+\.[ch]):(\w+)(?::(\w+))?-->/g;
 
 export function limits(page) {
     const listed = [...page.matchAll(NUMBER)].map((match) => match[2]);
@@ -141,6 +141,7 @@ function walk(api, part, visit) {
 
 export function errors(page) {
     const api = document('openapi.json'), statuses = new Map();
+    api.components.schemas.HttpRefusal = {}; // many statuses share this schema, so it does not tell that of a code
     for (const [status, response] of operationsOf(api).flatMap(({ responses }) => Object.entries(responses))) {
         walk(api, response, ({ code: schema }) => (schema?.enum ?? [schema?.const]).filter(Boolean)
             .forEach((name) => statuses.set(name, [...statuses.get(name) ?? [], status])));
@@ -148,7 +149,8 @@ export function errors(page) {
     assert.deepEqual([...statuses.keys()].filter((name) => !page.includes(`\`${name}\``)), [], 'these errors need a row');
     // tests/unit/test_edge_errors.c checks the refusals, whose status a budget can change.
     const made = page.split(/^(?=## )/m).map((part) => (part.startsWith('## Refusals') ? part
-        : withSecondCells(part, (names) => [...new Set(names.flatMap((name) => statuses.get(name) ?? []))].sort().join(', '))));
+        : withSecondCells(part, (names) => names.every((name) => statuses.has(name))
+            && [...new Set(names.flatMap((name) => statuses.get(name)))].sort().join(', '))));
     const codes = Map.groupBy([...code('proto/codes.h').matchAll(/^ +X\([1-9]\d*, (\w+), (\d+),/gm)], ([, , status]) => status);
     return withTable(made.join(''), 'codes', ['HTTP', 'codes'],
         [...codes.keys()].sort().map((status) => [status, quoted(codes.get(status).map(([, name]) => name))]));

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+// The manual stays short, and makes a site whose search works without a server or another host.
+import assert from 'node:assert/strict';
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { BROWSER, launchBrowser } from './lib/dashboard.mjs';
+import { root, temporary } from './lib/place.mjs';
+import { run } from './lib/process.mjs';
+import { noMkdocs } from './lib/site.mjs';
+
+const WORDS_MAX = { all: 60_000, guide: 900, readme: 550 };
+const CONFIG = 'docs/site/mkdocs.yml';
+
+const pages = globSync('docs/**/*.md', { cwd: root }).sort();
+const text = (name) => readFileSync(join(root, name), 'utf8');
+const words = (name) => text(name).match(/\S+/g).length; // as `wc -w` counts
+
+test('F49_the_manual_is_short', () => {
+    const all = ['README.md', ...pages].reduce((sum, name) => sum + words(name), 0);
+    const long = [
+        ['the manual', all, WORDS_MAX.all], ['README.md', words('README.md'), WORDS_MAX.readme],
+        ...pages.filter((name) => /^docs\/(start|guides|clients)\//.test(name)).map((name) => [name, words(name), WORDS_MAX.guide]),
+    ].filter(([, count, most]) => count > most);
+    assert.deepEqual(long.map(([name, count, most]) => `${name} has ${count} words, and may have ${most}`), []);
+});
+
+test('F49_only_pages_on_upgrades_and_for_developers_name_commits', async () => {
+    const commits = new Set((await run('git', ['-C', root, 'rev-list', 'HEAD'])).stdout.match(/^\w{7}/gm));
+    const named = ['README.md', ...pages].filter((name) => !/^docs\/(develop\/|operate\/(upgrade|migrate))/.test(name))
+        .flatMap((name) => (text(name).match(/\b(?=\d*[a-f])[0-9a-f]{7,40}\b/g) ?? [])
+            .filter((word) => commits.has(word.slice(0, 7))).map((word) => `${name}: ${word}`));
+    assert.deepEqual(named, []);
+});
+
+test('F49_the_navigation_has_every_page', () => {
+    const listed = text(CONFIG).split('\nnav:')[1].match(/\S+\.md$/gm).map((name) => `docs/${name}`);
+    assert.deepEqual(pages.filter((name) => !listed.includes(name)), [], `add these to ${CONFIG}`);
+    assert.deepEqual(listed.filter((name) => !pages.includes(name)), [], `remove these from ${CONFIG}`);
+});
+
+test('F49_the_site_builds_strictly', { skip: noMkdocs }, async (t) => {
+    const site = join(temporary(t), 'site');
+    await run('/usr/bin/mkdocs', ['build', '--strict', '-f', join(root, CONFIG), '-d', site],
+        { env: { PYTHONDONTWRITEBYTECODE: '1' }, deadlineMs: 120e3 });
+
+    // GitHub reads a table or list that follows a paragraph without an empty line. mkdocs shows it as text.
+    const unread = globSync('**/*.html', { cwd: site }).filter((name) => /<p>(?:(?!<\/p>)[^])*\n(\|---|- |1\. )/
+        .test(readFileSync(join(site, name), 'utf8').replaceAll(/<pre>[^]*?<\/pre>/g, '')));
+    assert.deepEqual(unread, [], 'a table or list needs an empty line before it');
+
+    await t.test('its search works from file://', { skip: !existsSync(BROWSER) && 'no Chromium' }, async (t) => {
+        const browser = await launchBrowser();
+        t.after(() => browser.close());
+        const page = await browser.newPage({ viewport: { width: 1280, height: 800 } }), foreign = [];
+        page.on('request', (request) => /^(file|blob|data):/.test(request.url()) || foreign.push(request.url()));
+        await page.goto(pathToFileURL(join(site, 'start/install.html')).href);
+        const box = page.getByRole('textbox', { name: 'Search' });
+        await box.click();
+        await page.getByText('Type to start searching').waitFor({ state: 'attached' });
+        await box.pressSequentially('glossary');
+        await page.locator('.md-search-result a[href*="start/glossary.html"]').first().click();
+        await page.getByRole('cell', { name: 'courier', exact: true }).waitFor();
+        assert.deepEqual(foreign, []);
+    });
+});
