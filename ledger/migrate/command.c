@@ -157,7 +157,7 @@ static const struct args_exit exits[] = {
 
 const struct args_command migrate_command = {
     .name = "migrate",
-    .summary = "Brings a data directory of the release b675346 to today's format.",
+    .summary = "Brings a data directory of the first release to today's format.",
     .run = run,
     .options = options,
     .exits = exits,

@@ -182,7 +182,9 @@ test('F47_every_flag_in_the_documents_exists', async () => {
         const line = [command, ...words].join(' ');
         if (!help.has(line)) {
             const path = command === 'holdfast-container' ? join(root, 'tools/packaging/containers', command) : program(command);
-            help.set(line, (await run(path, [...words, '--help'])).stdout);
+            const { stdout } = await run(path, [...words, '--help']);
+            // The overview of holdfastctl has no options.
+            help.set(line, stdout.includes(`'${line} help all'`) ? (await run(path, ['help', 'all'])).stdout : stdout);
         }
         return help.get(line);
     };

@@ -188,7 +188,7 @@ static const struct args_option options[] = {
     {"models", "A,B", .help = "what /v1/models lists; any model is served",
      .preset = "mock-small,mock-large"},
     {"cost-header", "NAME",
-     .help = "report the cost of each call, in dollars, in this header field"},
+     .help = "report the cost of each call, in dollars, in this header"},
     {"cost-nanos", "N", .help = "the cost of every call in nano-dollars (default: by token)",
      ARGS_NUMBER(0, INT32_MAX)},
     {"price-in-nanos", "N", .help = "nano-dollars for a prompt token", ARGS_NUMBER(0, INT32_MAX),

@@ -37,7 +37,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "The disk of node {{ $labels.instance }} finishes no write: mend it, or stop that node"
+          summary: "The disk of node {{ $labels.instance }} finishes no write: fix it, or stop that node"
       - alert: HoldfastGoneBack
         # It often catches up between two scrapes. So this also fires in the first hour of such a start.
         expr: max by (job, instance) (holdfast_ledger_fault{name="gone_back"}) == 1 or on(job, instance) (holdfast_ledger_gone_back_total > 0 and on(job, instance) time() - process_start_time_seconds < 3600)
@@ -102,7 +102,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Clocks of ledger nodes differ ({{ $labels.instance }}): mend the time source"
+          summary: "Clocks of ledger nodes differ ({{ $labels.instance }}): fix the time source"
       - alert: HoldfastDiskFillsUp
         expr: holdfast_ledger_room_short == 1 or holdfast_ledger_disk_free_bytes < 0.1 * holdfast_ledger_disk_bytes or predict_linear(holdfast_ledger_disk_free_bytes[6h], 3 * 86400) < 0
         for: 10m

@@ -50,7 +50,7 @@ function clientFields(url, key, models) {
         choiceField('client', 'Lines to paste for', Object.keys(LINES).map((name) => [name, name])),
         Object.entries(LINES).map(([name, lines]) => onlyIf((/** @type {{ client: string }} */ { client }) => client === name,
             snippet(`the lines for ${name}`, lines.replace(/\$(EDGE|KEY|MODEL)/g, (_, variable) => values[variable])))),
-        url.startsWith('https:') && h('p.note', 'If a client does not trust the certificate, ask your operator for its authority’s file. Name that file in ',
+        url.startsWith('https:') && h('p.note', 'If a client does not trust the certificate, ask your operator for its CA file. Name that file in ',
             h('code', 'SSL_CERT_FILE'), ' and ', h('code', 'NODE_EXTRA_CA_CERTS'), '.'),
     ];
 }
