@@ -2,6 +2,7 @@
  * Reads a request's parameters, body and command id.
  */
 #include "edge/admin/call.h"
+#include "proto/each.h"
 
 #include <strings.h>
 
@@ -26,20 +27,15 @@ const char *admin_input_take(struct admin_call *c, const char *name)
 /* No field is more than a list of values. Deeper JSON would be copied by recursion. */
 static bool is_flat(yyjson_val *object)
 {
-    size_t i, n, k, items;
-    yyjson_val *name, *v, *item;
     bool flat = true;
     if (!yyjson_is_obj(object))
         return false;
-    yyjson_obj_foreach(object, i, n, name, v)
-    {
+    JSON_EACH_FIELD (name, v, object) {
         flat = flat && !yyjson_is_obj(v);
         if (!yyjson_is_arr(v))
             continue;
-        yyjson_arr_foreach(v, k, items, item)
-        {
+        JSON_EACH_ITEM (item, v)
             flat = flat && !yyjson_is_ctn(item);
-        }
     }
     return flat;
 }

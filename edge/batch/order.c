@@ -4,7 +4,7 @@
  */
 #include "edge/batch/job.h"
 
-#include "edge/dialect/each.h"
+#include "proto/each.h"
 #include "proto/http/request.h"
 
 enum {
@@ -18,7 +18,7 @@ static bool check_metadata(yyjson_val *metadata, struct edge_error *error)
     static const char *const ours[] = {BATCH_OUR_KEYS, NULL};
     bool ok = !edge_json_given(metadata) ||
               (yyjson_is_obj(metadata) && yyjson_obj_size(metadata) <= METADATA_MAX);
-    EDGE_JSON_EACH_FIELD (name, value, metadata) {
+    JSON_EACH_FIELD (name, value, metadata) {
         ok = ok && yyjson_is_str(value) && !edge_json_begins(name, ours) &&
              batch_characters(edge_json_str(name)) <= METADATA_NAME_MAX &&
              batch_characters(edge_json_str(value)) <= METADATA_VALUE_MAX;
@@ -37,7 +37,7 @@ static bool check_members(yyjson_val *root, struct edge_error *error)
     if (!yyjson_is_obj(root) || edge_member_duplicate(root).p != NULL)
         return edge_error_of_request(error, NULL, "invalid_json",
                                      "The body must be a JSON object with each member once.");
-    EDGE_JSON_EACH_FIELD (name, value, root) {
+    JSON_EACH_FIELD (name, value, root) {
         if (edge_json_given(value) && !edge_json_among(name, known))
             return edge_error_of_request(error, NULL, "not_served", "'%.64s' is not served%s.",
                                          yyjson_get_str(name),

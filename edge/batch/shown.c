@@ -43,9 +43,7 @@ static bool show_openai(const struct batch_job *j, yyjson_mut_doc *doc, yyjson_m
     yyjson_mut_val *metadata = yyjson_mut_obj_get(batch, "metadata");
     (void)snprintf(input, sizeof input, "%s%s", admin_text_of(batch, "input_file_id").p,
                    admin_text_of(metadata, BATCH_FILE_KEY).p);
-    yyjson_mut_val *errors = yyjson_mut_ptr_get(batch, "/errors/data"), *error;
-    for (yyjson_mut_arr_iter i = yyjson_mut_arr_iter_with(errors);
-         (error = yyjson_mut_arr_iter_next(&i)) != NULL;) {
+    JSON_EACH (error, yyjson_mut_ptr_get(batch, "/errors/data")) {
         const struct proto_str copy = admin_text_of(error, "message"); /* `doc` owns it. */
         edge_provider_hide_account(j->id.provider, (char *)copy.p, copy.n);
     }

@@ -4,6 +4,7 @@
 #include "edge/billing/service.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
+#include "proto/each.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -62,9 +63,8 @@ static void on_page(void *arg, const struct stripe_answer *a)
     c->next = c->at;
     bool ok = a->end == STRIPE_ok && stripe_turn_page(a->object, c->next.after);
     c->next.list += c->next.after[0] == '\0';
-    yyjson_arr_iter all = yyjson_arr_iter_with(yyjson_obj_get(a->object, "data"));
-    for (yyjson_val *object; ok && (object = yyjson_arr_iter_next(&all)) != NULL;)
-        ok = wake(b, object);
+    JSON_EACH_ITEM (object, yyjson_obj_get(a->object, "data"))
+        ok = ok && wake(b, object);
     end_request(c, ok);
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/billing/step.h"
 
+#include "proto/each.h"
 #include "proto/str.h"
 
 #include <stdio.h>
@@ -173,10 +174,9 @@ static int64_t refunded_cents(yyjson_val *refund)
  * `amount`. An inquiry has no transaction. */
 static int64_t disputed_cents(yyjson_val *dispute)
 {
-    yyjson_arr_iter all = yyjson_arr_iter_with(yyjson_obj_get(dispute, "balance_transactions"));
     int64_t withdrawn = 0, withdrawals = 0;
     bool dollars = true;
-    for (yyjson_val *t; (t = yyjson_arr_iter_next(&all)) != NULL;) {
+    JSON_EACH_ITEM (t, yyjson_obj_get(dispute, "balance_transactions")) {
         const int64_t n = cents(t, "amount");
         withdrawn -= n;
         withdrawals += (n < 0) - (n > 0);
@@ -188,10 +188,9 @@ static int64_t disputed_cents(yyjson_val *dispute)
 /* A total of some pages would give back money that is gone. So it is all pages, or no report. */
 static enum billing_step on_page(struct billing_work *w, enum billing_step step, yyjson_val *page)
 {
-    yyjson_arr_iter all = yyjson_arr_iter_with(yyjson_obj_get(page, "data"));
     if (!stripe_turn_page(page, w->after))
         return undecided(w);
-    for (yyjson_val *item; (item = yyjson_arr_iter_next(&all)) != NULL;) {
+    JSON_EACH_ITEM (item, yyjson_obj_get(page, "data")) {
         const int64_t n =
             step == BILLING_list_refunds ? refunded_cents(item) : disputed_cents(item);
         w->back_cents += n > 0 ? n : 0;

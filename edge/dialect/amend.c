@@ -5,8 +5,8 @@
 #include "edge/dialect/amend.h"
 
 #include "edge/dialect/body.h"
-#include "edge/dialect/each.h"
 #include "edge/dialect/find.h"
+#include "proto/each.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -57,10 +57,10 @@ static void put_words(struct proto_text *t, yyjson_val *value, unsigned depth)
         proto_text_raw(t, yyjson_get_str(value), strnlen(yyjson_get_str(value), WORDS_BYTES / 4));
         proto_text_put(t, "\n");
     } else if (yyjson_is_arr(value) && depth < WORDS_DEPTH) {
-        EDGE_JSON_EACH (item, value)
+        JSON_EACH_ITEM (item, value)
             put_words(t, item, depth + 1);
     } else if (depth < WORDS_DEPTH) {
-        EDGE_JSON_EACH_FIELD (name, item, value) {
+        JSON_EACH_FIELD (name, item, value) {
             if (!edge_json_among(name, quotes))
                 put_words(t, item, depth + 1);
         }

@@ -5,6 +5,7 @@
 #include "edge/dialect/anthropic.h"
 
 #include "edge/dialect/others.h"
+#include "proto/each.h"
 
 const char *const edge_anthropic_request_fields[] = {
     "accept", "anthropic-version", "anthropic-beta", "x-claude-code-session-id", NULL};
@@ -134,14 +135,13 @@ bool edge_anthropic_event(const struct edge_call *call, struct edge_meter *meter
 void edge_anthropic_answer(const struct edge_call *call, struct edge_meter *meter, const char *body,
                            size_t n)
 {
-    size_t i, max;
-    yyjson_val *block;
     yyjson_doc *doc = parse(meter, body, n);
     yyjson_val *root = yyjson_doc_get_root(doc);
     meter_model(call, meter, root);
     meter_usage(call, meter, yyjson_obj_get(root, "usage"));
     yyjson_val *content = yyjson_obj_get(root, "content");
-    yyjson_arr_foreach(content, i, max, block) meter_new_block(meter, block);
+    JSON_EACH_ITEM (block, content)
+        meter_new_block(meter, block);
     meter_refusal(meter, root, yyjson_obj_get(root, "usage"));
     meter->failed = meter->failed || yyjson_equals_str(yyjson_obj_get(root, "type"), "error");
     yyjson_doc_free(doc);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/body.h"
 
+#include "proto/each.h"
+
 #include <stdio.h>
 
 bool edge_body_number(const struct edge_call *call, const char *name, int64_t min, int64_t max,
@@ -61,8 +63,6 @@ static bool decides_cost(const struct edge_call *call, struct proto_str name)
 bool edge_body_object(const struct edge_call *call, yyjson_val *object, const char *param,
                       size_t max, struct edge_error *error)
 {
-    size_t i, n;
-    yyjson_val *name, *value;
     if (!yyjson_is_obj(object))
         return true;
     if (yyjson_obj_size(object) > max)
@@ -70,8 +70,7 @@ bool edge_body_object(const struct edge_call *call, yyjson_val *object, const ch
                                      "An object has too many members: the limit is %zu.", max);
     const char *how = "appears twice";
     struct proto_str wrong = edge_member_duplicate(object);
-    yyjson_obj_foreach(object, i, n, name, value)
-    {
+    JSON_EACH_FIELD (name, value, object) {
         struct proto_str key = edge_json_str(name);
         if (wrong.p == NULL && !is_plain(key) && decides_cost(call, key)) {
             wrong = key;
@@ -88,34 +87,29 @@ bool edge_body_object(const struct edge_call *call, yyjson_val *object, const ch
 bool edge_body_each(struct edge_call *call, yyjson_val *list, edge_body_reader *read,
                     struct edge_error *error)
 {
-    size_t i, n;
-    yyjson_val *item;
     if (!yyjson_is_arr(list))
         return !edge_json_given(list) || read(call, list, error);
-    yyjson_arr_foreach(list, i, n, item)
-    {
+    JSON_EACH_ITEM (item, list)
         if (!read(call, item, error))
             return false;
-    }
     return true;
 }
 
 bool edge_body_messages(struct edge_call *call, edge_body_reader *read, struct edge_error *error)
 {
-    size_t i, max;
-    yyjson_val *message, *messages = yyjson_obj_get(call->root, "messages");
-    if (yyjson_arr_size(messages) == 0)
+    yyjson_val *messages = yyjson_obj_get(call->root, "messages");
+    const size_t n = yyjson_arr_size(messages);
+    if (n == 0)
         return edge_error_of_request(error, "messages", "missing_required_parameter",
                                      "'messages' must be an array that is not empty.");
-    yyjson_arr_foreach(messages, i, max, message)
-    {
+    JSON_EACH_ITEM (message, messages) {
         if (!yyjson_is_obj(message))
             return edge_error_of_request(error, "messages", "invalid_type",
                                          "Each of 'messages' must be an object.");
         if (!read(call, message, error))
             return false;
     }
-    call->parts.tokens += (int64_t)max * EDGE_MESSAGE_OVERHEAD_TOKENS;
+    call->parts.tokens += (int64_t)n * EDGE_MESSAGE_OVERHEAD_TOKENS;
     return true;
 }
 

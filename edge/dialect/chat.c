@@ -4,6 +4,7 @@
 #include "edge/dialect/audio.h"
 #include "edge/dialect/data.h"
 #include "edge/dialect/openai.h"
+#include "proto/each.h"
 
 /* Providers count at most 32 tokens a second. One for 16 characters of base64 is more than twice
  * that, if a second takes EDGE_AUDIO_SECOND bytes. */
@@ -72,11 +73,8 @@ static bool read_message(struct edge_call *call, yyjson_val *message, struct edg
 
 static bool read_tools(struct edge_call *call, struct edge_error *error)
 {
-    size_t i, max;
-    yyjson_val *tool;
     yyjson_val *tools = yyjson_obj_get(call->root, "tools");
-    yyjson_arr_foreach(tools, i, max, tool)
-    {
+    JSON_EACH_ITEM (tool, tools) {
         yyjson_val *type = yyjson_obj_get(tool, "type");
         if (!edge_body_object(call, tool, "tools", EDGE_PART_MEMBERS_MAX, error))
             return false;
@@ -90,11 +88,8 @@ static bool read_tools(struct edge_call *call, struct edge_error *error)
 
 static void read_output(struct edge_call *call)
 {
-    size_t i, max;
-    yyjson_val *mode;
     yyjson_val *modalities = yyjson_obj_get(call->root, "modalities");
-    yyjson_arr_foreach(modalities, i, max, mode)
-    {
+    JSON_EACH_ITEM (mode, modalities) {
         if (yyjson_equals_str(mode, "audio"))
             call->parts.audio_out = true;
         else if (!yyjson_equals_str(mode, "text"))

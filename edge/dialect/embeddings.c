@@ -2,11 +2,10 @@
  * POST /v1/embeddings: it has no output, and is never a stream.
  */
 #include "edge/dialect/openai.h"
+#include "proto/each.h"
 
 static bool read_embeddings(struct edge_call *call, struct edge_error *error)
 {
-    size_t i, max;
-    yyjson_val *item;
     yyjson_val *input = yyjson_obj_get(call->root, "input");
     if (!edge_openai_read(call, error))
         return false;
@@ -14,10 +13,8 @@ static bool read_embeddings(struct edge_call *call, struct edge_error *error)
         return edge_error_of_request(error, "input", "missing_required_parameter",
                                      "'input' must be a string or an array that is not empty.");
     int64_t others = 0;
-    yyjson_arr_foreach(input, i, max, item)
-    {
+    JSON_EACH_ITEM (item, input)
         others += yyjson_is_obj(item);
-    }
     if (others > 0)
         edge_parts_window(&call->parts, "an input that is not text");
     if (others > call->parts.windows)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/form.h"
 
-#include "edge/dialect/each.h"
 #include "edge/dialect/multipart.h"
 #include "proto/base/random.h"
+#include "proto/each.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -153,7 +153,7 @@ int edge_form_add_member(const struct edge_form *form, const char *name, yyjson_
     int rc = 0;
     if (!yyjson_is_arr(value))
         return edge_form_add_field(form, name, edge_json_str(value), out);
-    EDGE_JSON_EACH (item, value) {
+    JSON_EACH_ITEM (item, value) {
         if (rc == 0)
             rc = edge_form_add_field(form, name, edge_json_str(item), out);
     }

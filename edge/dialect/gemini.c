@@ -3,8 +3,8 @@
  */
 #include "edge/dialect/gemini.h"
 
-#include "edge/dialect/each.h"
 #include "edge/target/gemini.h"
+#include "proto/each.h"
 
 #include <stdio.h>
 
@@ -28,7 +28,7 @@ static bool read_modality(struct edge_call *call, yyjson_val *modality, struct e
 static bool read_format(struct edge_call *call, yyjson_val *format, struct edge_error *error)
 {
     static const char *const none[] = {NULL};
-    EDGE_JSON_EACH_FIELD (key, value, format) {
+    JSON_EACH_FIELD (key, value, format) {
         if (edge_json_given(value))
             (void)read_modality(call, key, error);
     }
@@ -40,9 +40,9 @@ static bool has_stored_voice(yyjson_val *value)
 {
     static const char *const ids[] = {"voice_", "voices/", NULL};
     bool found = edge_json_begins(value, ids);
-    EDGE_JSON_EACH (item, value)
+    JSON_EACH_ITEM (item, value)
         found = found || has_stored_voice(item);
-    EDGE_JSON_EACH_FIELD (key, item, value)
+    JSON_EACH_FIELD (key, item, value)
         found = found || has_stored_voice(item);
     return found;
 }
@@ -209,7 +209,7 @@ static void edit_models(const struct edge_call *call, const struct edge_route *r
         return;
     struct edge_span item = {.end = found->value[edge_gemini_member_of(call->root, name)].at};
     edit_model(call, route, inner, item.end, edits);
-    EDGE_JSON_EACH (request, inner) {
+    JSON_EACH_ITEM (request, inner) {
         item = edge_item_next(call->body, call->body_len, item.end);
         edit_model(call, route, request, item.at, edits);
     }

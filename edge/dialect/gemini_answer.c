@@ -3,8 +3,7 @@
  * No event marks a stream's end: it has come when each candidate has its finishReason.
  */
 #include "edge/dialect/gemini.h"
-
-#include "edge/dialect/each.h"
+#include "proto/each.h"
 
 #include <sys/param.h>
 
@@ -21,7 +20,7 @@ static int64_t count_of(yyjson_val *object, const char *name)
 static int64_t count_of_modality(yyjson_val *report, const char *name, const char *modality)
 {
     int64_t sum = 0;
-    EDGE_JSON_EACH (item, edge_gemini_get(report, name)) {
+    JSON_EACH_ITEM (item, edge_gemini_get(report, name)) {
         if (yyjson_equals_str(yyjson_obj_get(item, "modality"), modality))
             sum += count_of(item, "tokenCount");
     }
@@ -95,7 +94,7 @@ static int64_t count_queries(yyjson_val *queries)
     struct proto_str seen[COMPARED_MAX];
     size_t kept = 0;
     int64_t count = 0;
-    EDGE_JSON_EACH (item, queries) {
+    JSON_EACH_ITEM (item, queries) {
         const struct proto_str query = edge_json_str(item);
         size_t at = 0;
         while (at < kept && !proto_str_eq(seen[at], query))
@@ -111,7 +110,7 @@ static int64_t count_queries(yyjson_val *queries)
 
 static bool has_chunk(yyjson_val *grounding, const char *kind)
 {
-    EDGE_JSON_EACH (chunk, edge_gemini_get(grounding, "groundingChunks")) {
+    JSON_EACH_ITEM (chunk, edge_gemini_get(grounding, "groundingChunks")) {
         if (edge_json_given(yyjson_obj_get(chunk, kind)))
             return true;
     }
@@ -148,7 +147,7 @@ static void add_queries(const struct edge_call *call, yyjson_val *answer, yyjson
 
 static void meter_parts(struct edge_meter *meter, yyjson_val *parts)
 {
-    EDGE_JSON_EACH (part, parts) {
+    JSON_EACH_ITEM (part, parts) {
         edge_meter_strings(meter, yyjson_obj_get(part, "text"));
         edge_meter_strings(meter, edge_gemini_get(part, "functionCall"));
         edge_meter_strings(meter, edge_gemini_get(part, "executableCode"));
@@ -160,7 +159,7 @@ static void meter_candidates(const struct edge_call *call, struct edge_meter *me
                              yyjson_val *answer)
 {
     struct queries queries = {0};
-    EDGE_JSON_EACH (candidate, yyjson_obj_get(answer, "candidates")) {
+    JSON_EACH_ITEM (candidate, yyjson_obj_get(answer, "candidates")) {
         const int64_t index = count_of(candidate, "index");
         meter_parts(meter, yyjson_obj_get(yyjson_obj_get(candidate, "content"), "parts"));
         yyjson_val *grounding = edge_gemini_get(candidate, "groundingMetadata");

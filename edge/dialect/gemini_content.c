@@ -2,9 +2,9 @@
  * The turns and tools of a request to Gemini's API: what they add to the bound of its input.
  */
 #include "edge/dialect/audio.h"
-#include "edge/dialect/each.h"
 #include "edge/dialect/gemini.h"
 #include "edge/dialect/image.h"
+#include "proto/each.h"
 
 #include <strings.h>
 
@@ -96,7 +96,7 @@ static bool read_part(struct edge_call *call, yyjson_val *part, struct edge_erro
                                         NULL};
     if (!edge_gemini_object(part, "parts", read, error))
         return false;
-    EDGE_JSON_EACH_FIELD (key, value, part) {
+    JSON_EACH_FIELD (key, value, part) {
         if (edge_json_given(value) && !edge_gemini_is_among(key, texts) &&
             !edge_gemini_is_among(key, read))
             edge_parts_window(&call->parts, "a content part that is not text");
@@ -131,7 +131,7 @@ bool edge_gemini_read_tool(struct edge_call *call, yyjson_val *tool, struct edge
     static const char *const maps[] = {"googleMaps", NULL};
     if (!edge_gemini_object(tool, "tools", stored, error))
         return false;
-    EDGE_JSON_EACH_FIELD (key, value, tool) {
+    JSON_EACH_FIELD (key, value, tool) {
         if (!edge_json_given(value))
             continue;
         if (edge_gemini_is_among(key, stored))

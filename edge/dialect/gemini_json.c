@@ -2,8 +2,7 @@
  * The spellings that Google's reader of JSON accepts (gemini.h).
  */
 #include "edge/dialect/gemini.h"
-
-#include "edge/dialect/each.h"
+#include "proto/each.h"
 
 #include <ctype.h>
 
@@ -28,7 +27,7 @@ int edge_gemini_member_of(yyjson_val *object, const char *name)
 
 yyjson_val *edge_gemini_get(yyjson_val *object, const char *name)
 {
-    EDGE_JSON_EACH_FIELD (key, value, object) {
+    JSON_EACH_FIELD (key, value, object) {
         if (spells(key, name))
             return value;
     }

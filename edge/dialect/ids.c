@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/ids.h"
 
+#include "proto/each.h"
+
 #include <ctype.h>
 
 const char *edge_id_tail(struct proto_str id)
@@ -121,15 +123,11 @@ static void strip(void *edits, const char *text, struct edge_span id)
 /* As walk_value, but in the document. That is far less work than a walk over the text. */
 static bool has_tail(yyjson_val *value, const struct place *inside)
 {
-    size_t i, max;
-    yyjson_val *item;
     if (inside == NULL)
         return edge_id_tail(edge_json_str(value)) != NULL;
-    yyjson_arr_foreach(value, i, max, item)
-    {
+    JSON_EACH_ITEM (item, value)
         if (has_tail(item, inside))
             return true;
-    }
     for (const struct place *p = inside; yyjson_is_obj(value) && p->name != NULL; p++)
         if (has_tail(yyjson_obj_get(value, p->name), p->inside))
             return true;

@@ -5,6 +5,7 @@
 #include "edge/dialect/lift.h"
 #include "edge/dialect/unescape.h"
 #include "proto/base/check.h"
+#include "proto/each.h"
 #include "proto/money.h"
 
 #include <ctype.h>
@@ -110,22 +111,16 @@ bool edge_json_number_up(yyjson_val *value, int64_t *out)
 
 bool edge_json_nests(yyjson_val *value, unsigned depth)
 {
-    size_t i, max;
-    yyjson_val *name, *item;
     if (!yyjson_is_ctn(value))
         return false;
     if (depth == 0)
         return true;
-    yyjson_arr_foreach(value, i, max, item)
-    {
+    JSON_EACH_ITEM (item, value)
         if (edge_json_nests(item, depth - 1))
             return true;
-    }
-    yyjson_obj_foreach(value, i, max, name, item)
-    {
+    JSON_EACH_FIELD (name, item, value)
         if (edge_json_nests(item, depth - 1))
             return true;
-    }
     return false;
 }
 

@@ -4,6 +4,7 @@
 #include "edge/dialect/anthropic.h"
 #include "edge/dialect/others.h"
 #include "edge/dialect/unsigned.h"
+#include "proto/each.h"
 
 #include <stdio.h>
 
@@ -136,17 +137,13 @@ static bool read_part(struct edge_call *call, yyjson_val *part, unsigned depth,
 static bool read_content(struct edge_call *call, yyjson_val *content, unsigned depth,
                          struct edge_error *error)
 {
-    size_t i, max;
-    yyjson_val *part;
     if (depth == EDGE_CONTENT_DEPTH_MAX)
         return edge_error_of_request(error, "messages", "invalid_type",
                                      "The content is nested too deep: the limit is %d levels.",
                                      EDGE_CONTENT_DEPTH_MAX);
-    yyjson_arr_foreach(content, i, max, part)
-    {
+    JSON_EACH_ITEM (part, content)
         if (!read_part(call, part, depth + 1, error))
             return false;
-    }
     return true;
 }
 
@@ -179,11 +176,8 @@ static void read_hosted(struct edge_call *call, yyjson_val *tool)
 
 static bool read_tools(struct edge_call *call, struct edge_error *error)
 {
-    size_t i, max;
-    yyjson_val *tool;
     yyjson_val *tools = yyjson_obj_get(call->root, "tools");
-    yyjson_arr_foreach(tools, i, max, tool)
-    {
+    JSON_EACH_ITEM (tool, tools) {
         yyjson_val *type = yyjson_obj_get(tool, "type");
         if (!edge_body_object(call, tool, "tools", EDGE_PART_MEMBERS_MAX, error))
             return false;
@@ -220,15 +214,12 @@ static bool read_customer(struct edge_call *call, struct edge_error *error)
 static bool read_compaction(struct edge_call *call, struct edge_error *error)
 {
     static const char *const clears[] = {"clear_", NULL};
-    size_t i, max;
-    yyjson_val *edit;
     yyjson_val *management = yyjson_obj_get(call->root, "context_management");
     yyjson_val *edits = yyjson_obj_get(management, "edits");
     int64_t calls = edge_json_given(yyjson_obj_get(call->root, "compaction"));
     if (!edge_body_object(call, management, "context_management", EDGE_PART_MEMBERS_MAX, error))
         return false;
-    yyjson_arr_foreach(edits, i, max, edit)
-    {
+    JSON_EACH_ITEM (edit, edits) {
         if (!edge_body_object(call, edit, "context_management", EDGE_PART_MEMBERS_MAX, error))
             return false;
         calls += !edge_json_begins(yyjson_obj_get(edit, "type"), clears);
@@ -265,12 +256,9 @@ static bool read_count(struct edge_call *call, struct edge_error *error)
 static void edit_tools(const struct edge_call *call, struct edge_span tools,
                        struct edge_edits *edits)
 {
-    size_t i, max;
-    yyjson_val *tool;
     yyjson_val *list = yyjson_obj_get(call->root, "tools");
     struct edge_span item = {.end = tools.at};
-    yyjson_arr_foreach(list, i, max, tool)
-    {
+    JSON_EACH_ITEM (tool, list) {
         yyjson_val *type = yyjson_obj_get(tool, "type");
         struct edge_members inner;
         char text[32];

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Counts the text that a model has generated. Estimates rest on it, so other bytes must not count.
  */
-#include "edge/dialect/each.h"
 #include "edge/dialect/json.h"
 #include "edge/dialect/letters.h"
 #include "edge/dialect/outline.h"
 #include "edge/dialect/usage.h"
+#include "proto/each.h"
 
 enum { TEXT_DEPTH_MAX = 8 };
 
@@ -68,11 +68,11 @@ static void add_strings(struct edge_meter *meter, yyjson_val *value, unsigned de
     if (depth == TEXT_DEPTH_MAX)
         return;
     if (yyjson_is_arr(value)) {
-        EDGE_JSON_EACH (item, value)
+        JSON_EACH_ITEM (item, value)
             add_strings(meter, item, depth + 1);
     } else if (yyjson_is_obj(value) &&
                !yyjson_equals_str(yyjson_obj_get(value, "type"), "reasoning.encrypted")) {
-        EDGE_JSON_EACH_FIELD (key, item, value) {
+        JSON_EACH_FIELD (key, item, value) {
             if (yyjson_equals_str(key, "content") ||
                 (!edge_json_among(key, labels) && !repeats_reasoning(value, key)))
                 add_strings(meter, item, depth + 1);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/openai.h"
 
+#include "proto/each.h"
+
 #include <stdio.h>
 
 const char *const edge_openai_request_fields[] = {"accept", "openai-beta", "session_id",
@@ -187,10 +189,7 @@ static void meter_error(struct edge_meter *meter, yyjson_val *root)
 static void meter_choices(struct edge_meter *meter, yyjson_val *choices, const char *own)
 {
     const char *const names[] = {own, "text", "delta", "message"};
-    size_t i, max;
-    yyjson_val *choice;
-    yyjson_arr_foreach(choices, i, max, choice)
-    {
+    JSON_EACH_ITEM (choice, choices) {
         yyjson_val *text = NULL;
         for (size_t k = 0; k < sizeof names / sizeof *names && !edge_json_given(text); k++)
             text = yyjson_obj_get(choice, names[k]);

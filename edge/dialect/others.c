@@ -3,8 +3,8 @@
  */
 #include "edge/dialect/others.h"
 
-#include "edge/dialect/each.h"
 #include "edge/dialect/openai.h"
+#include "proto/each.h"
 
 #include <sys/param.h>
 
@@ -31,7 +31,7 @@ bool edge_fallbacks_read(struct edge_call *call, struct edge_error *error)
     }
     if (!yyjson_is_arr(list) || yyjson_arr_size(list) > EDGE_OTHERS_MAX)
         return read_unknown_fallbacks(parts);
-    EDGE_JSON_EACH (entry, list) {
+    JSON_EACH_ITEM (entry, list) {
         struct edge_other *other = &parts->others[parts->n_others++];
         yyjson_val *model = yyjson_obj_get(entry, "model");
         yyjson_val *max_tokens = yyjson_obj_get(entry, "max_tokens");

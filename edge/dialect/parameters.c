@@ -3,7 +3,7 @@
  * a chat. A request of another API gets those that the API has, under its own names.
  */
 #include "edge/dialect/dialect.h"
-#include "edge/dialect/each.h"
+#include "proto/each.h"
 #include "proto/money.h"
 
 #include <stdlib.h>
@@ -87,11 +87,11 @@ bool edge_call_add_parameters(const struct edge_call *call, const struct edge_ro
 {
     yyjson_mut_doc *doc = yyjson_doc_mut_copy(call->doc, NULL);
     yyjson_mut_val *root = yyjson_mut_doc_get_root(doc);
-    EDGE_JSON_EACH_FIELD (key, value, call->root) {
+    JSON_EACH_FIELD (key, value, call->root) {
         if (edge_list_has(route->drop_parameters, yyjson_get_str(key)))
             yyjson_mut_obj_remove_key(root, yyjson_get_str(key));
     }
-    EDGE_JSON_EACH_FIELD (key, value, yyjson_doc_get_root(route->parameters)) {
+    JSON_EACH_FIELD (key, value, yyjson_doc_get_root(route->parameters)) {
         const char *name = yyjson_get_str(key);
         const struct place *p = place_of(call->dialect, name);
         const bool forced = edge_list_has(route->drop_parameters, name);

@@ -4,6 +4,7 @@
 #include "edge/dialect/body.h"
 #include "edge/dialect/data.h"
 #include "edge/dialect/find.h"
+#include "proto/each.h"
 
 enum { VALUE_TOKENS = 2 }; /* quotes and commas, should the provider show them to the model */
 
@@ -152,16 +153,12 @@ static void add_text(struct edge_prefix *p, char type, const char *text, size_t 
 static bool is_cache_mark(yyjson_val *name, yyjson_val *value)
 {
     enum { WORD_MAX = 16 }; /* "ephemeral", "1h" */
-    size_t i, max;
-    yyjson_val *key, *word;
     if (!yyjson_equals_str(name, "cache_control") || !yyjson_is_obj(value))
         return false;
-    yyjson_obj_foreach(value, i, max, key, word)
-    {
+    JSON_EACH_FIELD (key, word, value)
         if ((!yyjson_equals_str(key, "type") && !yyjson_equals_str(key, "ttl")) ||
             !yyjson_is_str(word) || yyjson_get_len(word) > WORD_MAX)
             return false;
-    }
     return true;
 }
 
@@ -170,12 +167,9 @@ static bool is_cache_mark(yyjson_val *name, yyjson_val *value)
  * EDGE_JSON_DEPTH_MAX deep at most. */
 static void add_value(struct edge_prefix *p, yyjson_val *value, bool marks)
 {
-    size_t i, max;
-    yyjson_val *name, *item;
     if (yyjson_is_obj(value)) {
         add_word(p, '{');
-        yyjson_obj_foreach(value, i, max, name, item)
-        {
+        JSON_EACH_FIELD (name, item, value) {
             if (marks && is_cache_mark(name, item))
                 continue;
             add_text(p, 'k', yyjson_get_str(name), yyjson_get_len(name));
@@ -184,7 +178,8 @@ static void add_value(struct edge_prefix *p, yyjson_val *value, bool marks)
         add_word(p, '}');
     } else if (yyjson_is_arr(value)) {
         add_word(p, '[');
-        yyjson_arr_foreach(value, i, max, item) add_value(p, item, marks);
+        JSON_EACH_ITEM (item, value)
+            add_value(p, item, marks);
         add_word(p, ']');
     } else if (yyjson_is_str(value)) {
         add_text(p, 's', yyjson_get_str(value), yyjson_get_len(value));
@@ -212,11 +207,8 @@ static bool is_data(yyjson_val *text)
 static bool has_only(yyjson_val *object, const char *const *data, const char *const *about,
                      bool (*test)(yyjson_val *value))
 {
-    size_t i, max;
-    yyjson_val *name, *item;
     bool found = false;
-    yyjson_obj_foreach(object, i, max, name, item)
-    {
+    JSON_EACH_FIELD (name, item, object) {
         if (edge_json_among(name, about))
             continue;
         if (!edge_json_among(name, data) || !test(item))
@@ -278,15 +270,11 @@ static bool read_part(struct edge_prefix *p, yyjson_val *part)
 /* The body is nested EDGE_JSON_DEPTH_MAX deep at most. */
 static bool read_content(struct edge_prefix *p, yyjson_val *content)
 {
-    size_t i, max;
-    yyjson_val *part;
     bool steady = true;
     if (yyjson_is_obj(content) || yyjson_is_str(content))
         return read_part(p, content);
-    yyjson_arr_foreach(content, i, max, part)
-    {
+    JSON_EACH_ITEM (part, content)
         steady = read_part(p, part) && steady;
-    }
     return steady;
 }
 
@@ -295,14 +283,10 @@ static bool read_gemini_parts(struct edge_prefix *p, yyjson_val *parts)
 {
     static const char *const whole[] = {"text", "functionCall", "functionResponse", NULL};
     static const char *const thinking[] = {"thought", "thoughtSignature", NULL};
-    size_t i, n, k, members;
-    yyjson_val *part, *name, *value;
     bool steady = true;
     p->outside |= parts != NULL && !yyjson_is_arr(parts);
-    yyjson_arr_foreach(parts, i, n, part)
-    {
-        yyjson_obj_foreach(part, k, members, name, value)
-        {
+    JSON_EACH_ITEM (part, parts) {
+        JSON_EACH_FIELD (name, value, part) {
             if (edge_json_among(name, thinking))
                 steady = false;
             else if (yyjson_equals_str(name, "inlineData"))
@@ -335,14 +319,10 @@ static bool read_type(struct edge_prefix *p, yyjson_val *item)
 
 static bool read_message(struct edge_prefix *p, yyjson_val *message)
 {
-    size_t i, max;
-    yyjson_val *name, *value;
     p->opaque = false;
     bool steady = read_type(p, message);
-    yyjson_obj_foreach(message, i, max, name, value)
-    {
+    JSON_EACH_FIELD (name, value, message)
         steady = steady && edge_json_among(name, steady_members);
-    }
     steady = read_gemini_parts(p, yyjson_obj_get(message, "parts")) && steady;
     steady = read_content(p, yyjson_obj_get(message, "content")) && steady;
     return read_content(p, yyjson_obj_get(message, "output")) && steady;
@@ -369,24 +349,18 @@ bool edge_prefix_next(struct edge_prefix *p)
 static bool clears_thinking_only(yyjson_val *management)
 {
     static const char *const thinking[] = {"clear_thinking_", NULL};
-    size_t i, max;
-    yyjson_val *edit;
     yyjson_val *edits = yyjson_obj_get(management, "edits");
     if (!yyjson_is_arr(edits) || yyjson_obj_size(management) != 1)
         return false;
-    yyjson_arr_foreach(edits, i, max, edit)
-    {
+    JSON_EACH_ITEM (edit, edits)
         if (!edge_json_begins(yyjson_obj_get(edit, "type"), thinking))
             return false;
-    }
     return true;
 }
 
 bool edge_prefix_first(struct edge_prefix *p, const struct edge_call *call,
                        const struct proto_hash *key)
 {
-    size_t i, max;
-    yyjson_val *name, *value;
     uint64_t point;
     const char *turns = call->dialect->turns;
     yyjson_val *messages = turns != NULL ? yyjson_obj_get(call->root, turns) : NULL;
@@ -398,8 +372,7 @@ bool edge_prefix_first(struct edge_prefix *p, const struct edge_call *call,
     memcpy(&point, key->b + sizeof p->tag, sizeof point);
     p->tag >>= 4;
     set_point(p, point >> 4);
-    yyjson_obj_foreach(call->root, i, max, name, value)
-    {
+    JSON_EACH_FIELD (name, value, call->root) {
         if (value == messages || edge_json_among(name, free_members))
             continue;
         if (!edge_json_among(name, fixed_members) &&

@@ -7,6 +7,7 @@
  */
 #include "edge/dialect/compat.h"
 #include "edge/dialect/openai.h"
+#include "proto/each.h"
 
 #include <sys/param.h>
 
@@ -61,16 +62,14 @@ static bool read_documents(struct edge_call *call, yyjson_val *query, yyjson_val
                            struct edge_error *error)
 {
     struct edge_members places;
-    size_t i, n;
-    yyjson_val *document;
+    const size_t n = yyjson_arr_size(documents);
     int64_t chunks = 0;
     if (!edge_members_find(call->body, call->body_len, 0, &places))
         return edge_error_of_request(error, NULL, "invalid_json", "The body has too many members.");
     const int64_t asked = tokens_of(call, query, places.value[edge_member_of(call->root, "query")]);
     const struct edge_span all = places.value[edge_member_of(call->root, "documents")];
     struct edge_span item = {all.at, all.at};
-    yyjson_arr_foreach(documents, i, n, document)
-    {
+    JSON_EACH_ITEM (document, documents) {
         item = edge_item_next(call->body, call->body_len, item.end);
         chunks += chunks_of(asked, tokens_of(call, document, item));
         if (!is_text(document))

@@ -5,6 +5,7 @@
 #include "edge/dialect/openai.h"
 #include "edge/dialect/others.h"
 #include "edge/dialect/unsigned.h"
+#include "proto/each.h"
 
 #include <sys/param.h>
 
@@ -213,15 +214,12 @@ static bool read_tools(struct edge_call *call, yyjson_val *tools, bool in_item,
     static const char *const searches[] = {"web_search", NULL};
     static const char *const hosted[] = {"web_search", "tool_search", NULL};
     struct edge_parts *parts = &call->parts;
-    size_t i, max;
-    yyjson_val *tool;
     int64_t calls;
     if (!edge_json_given(tools))
         return true;
     if (!read_tool_calls(call, &calls, error))
         return false;
-    yyjson_arr_foreach(tools, i, max, tool)
-    {
+    JSON_EACH_ITEM (tool, tools) {
         yyjson_val *type = yyjson_obj_get(tool, "type");
         if (!check_own(call, tool, error) ||
             !check_own(call, yyjson_obj_get(tool, "environment"), error) ||
@@ -366,8 +364,6 @@ static void meter_item(struct edge_meter *meter, yyjson_val *item, bool done)
 static void meter_response(struct edge_meter *meter, yyjson_val *response)
 {
     static const char *const written[] = {"content", "arguments", "input", "summary"};
-    size_t i, max;
-    yyjson_val *item;
     struct edge_usage *u = &meter->usage;
     int64_t searches = 0, images = 0;
     const bool unseen = meter->text_bytes == 0; /* no event has brought the text */
@@ -377,8 +373,7 @@ static void meter_response(struct edge_meter *meter, yyjson_val *response)
     edge_usage_read(u, yyjson_obj_get(response, "usage"));
     edge_uncounted_find(&u->uncounted, EDGE_REPORT_TOOLS, tools);
     edge_image_tool_meter(u, yyjson_obj_get(tools, "image_gen"));
-    yyjson_arr_foreach(output, i, max, item)
-    {
+    JSON_EACH_ITEM (item, output) {
         searches += is_search(item);
         images += is_image(item) && !has_failed(item);
         edge_meter_caller(meter, item);

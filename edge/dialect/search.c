@@ -5,8 +5,7 @@
  * charged at the model's price of a search, as an estimate.
  */
 #include "edge/dialect/openai.h"
-
-#include "edge/dialect/each.h"
+#include "proto/each.h"
 
 #include <sys/param.h>
 
@@ -20,7 +19,7 @@ static int64_t queries_of(yyjson_val *commands)
 {
     static const char *const reads[] = {"open", "click", "find", "screenshot", NULL};
     int64_t queries = 0;
-    EDGE_JSON_EACH_FIELD (name, items, commands) {
+    JSON_EACH_FIELD (name, items, commands) {
         if (!edge_json_among(name, reads))
             queries += (int64_t)yyjson_arr_size(items);
     }
@@ -36,7 +35,7 @@ static bool read_message(struct edge_call *call, yyjson_val *item, struct edge_e
     if (!edge_json_among(yyjson_obj_get(item, "type"), types))
         return edge_error_of_request(error, "input", "not_served",
                                      "The 'input' of a search may have only messages.");
-    EDGE_JSON_EACH (part, yyjson_obj_get(item, "content")) {
+    JSON_EACH_ITEM (part, yyjson_obj_get(item, "content")) {
         if (!edge_body_object(call, part, "input", EDGE_JSON_MEMBERS_MAX, error) ||
             !edge_body_own(part, "file_id", error))
             return false;

@@ -7,9 +7,9 @@
  */
 #include "edge/dialect/transcription.h"
 
-#include "edge/dialect/each.h"
 #include "edge/dialect/form.h"
 #include "edge/dialect/openai.h"
+#include "proto/each.h"
 #include "proto/money.h"
 
 #include <ctype.h>
@@ -56,7 +56,7 @@ static const struct edge_cost_member members[] = {
 
 static void read_samples(struct edge_parts *parts, yyjson_val *samples)
 {
-    EDGE_JSON_EACH (sample, samples) {
+    JSON_EACH_ITEM (sample, samples) {
         parts->tokens += (int64_t)SAMPLE_SECONDS * HEARD_TOKENS - (int64_t)edge_json_str(sample).n;
     }
 }
@@ -76,7 +76,7 @@ static bool may_mean(const char *field, const char *name)
 /* A field that decides the cost has one spelling. Samples of speakers cost no more than their bytes. */
 static bool check_names(struct edge_call *call, struct edge_error *error)
 {
-    EDGE_JSON_EACH_FIELD (key, value, call->root) {
+    JSON_EACH_FIELD (key, value, call->root) {
         const char *field = yyjson_get_str(key);
         for (const struct edge_cost_member *m = members; m->name != NULL; m++) {
             if (m->kind == EDGE_COST_FREE || strcmp(field, m->name) == 0 ||
@@ -155,7 +155,7 @@ static int write_form(const struct edge_call *call, const char *model, struct ba
     int rc = edge_form_add_field(call->form, "model", proto_str_of(model), out);
     const bool text = yyjson_equals_str(yyjson_obj_get(call->root, "response_format"), "text");
     const char *format = asks_verbose(call) ? "verbose_json" : text ? "json" : NULL;
-    EDGE_JSON_EACH_FIELD (name, value, call->root) {
+    JSON_EACH_FIELD (name, value, call->root) {
         if (rc == 0 && !edge_json_among(name, left_out) &&
             (format == NULL || !yyjson_equals_str(name, "response_format")))
             rc = edge_form_add_member(call->form, yyjson_get_str(name), value, out);

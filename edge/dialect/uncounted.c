@@ -4,9 +4,9 @@
 #include "edge/dialect/uncounted.h"
 
 #include "edge/base/novelty.h"
-#include "edge/dialect/each.h"
 #include "edge/dialect/json.h"
 #include "proto/base/log.h"
+#include "proto/each.h"
 
 #include <stdio.h>
 
@@ -219,11 +219,11 @@ static void walk(struct edge_uncounted *u, const struct known *fields, const str
                  yyjson_val *container)
 {
     struct step next = {s, "", s->depth + 1, s->any_spelling};
-    EDGE_JSON_EACH_FIELD (key, item, container) {
+    JSON_EACH_FIELD (key, item, container) {
         next.name = yyjson_get_str(key);
         visit(u, fields, &next, item);
     }
-    EDGE_JSON_EACH (item, container) {
+    JSON_EACH_ITEM (item, container) {
         next.name = name_of_item(item);
         visit(u, fields, &next, item);
     }

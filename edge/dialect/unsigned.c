@@ -2,8 +2,8 @@
 #include "edge/dialect/unsigned.h"
 
 #include "edge/dialect/dialect.h"
-#include "edge/dialect/each.h"
 #include "edge/dialect/ids.h"
+#include "proto/each.h"
 
 static bool is_unsealed(yyjson_val *part)
 {
@@ -15,7 +15,7 @@ static bool is_unsealed(yyjson_val *part)
 
 static bool has_unsealed(yyjson_val *item)
 {
-    EDGE_JSON_EACH (part, yyjson_obj_get(item, "content")) {
+    JSON_EACH_ITEM (part, yyjson_obj_get(item, "content")) {
         if (is_unsealed(part))
             return true;
     }
@@ -60,7 +60,7 @@ static void unseal(const struct edge_call *call, yyjson_val *item, size_t at,
     if (!edge_members_find(call->body, call->body_len, at, &inner))
         return;
     struct edge_span place = {.end = inner.value[edge_member_of(item, "content")].at};
-    EDGE_JSON_EACH (part, yyjson_obj_get(item, "content")) {
+    JSON_EACH_ITEM (part, yyjson_obj_get(item, "content")) {
         place = edge_item_next(call->body, call->body_len, place.end);
         if (!is_unsealed(part) || !edge_members_find(call->body, call->body_len, place.at, &inner))
             continue;
@@ -101,7 +101,7 @@ static void remove_from_messages(const struct edge_call *call, yyjson_val *messa
 {
     struct edge_members inner;
     struct edge_span item = {.end = at};
-    EDGE_JSON_EACH (message, messages) {
+    JSON_EACH_ITEM (message, messages) {
         yyjson_val *content = yyjson_obj_get(message, "content");
         item = edge_item_next(call->body, call->body_len, item.end);
         if (yyjson_is_arr(content) &&

@@ -2,6 +2,7 @@
 #include "edge/dialect/usage.h"
 
 #include "edge/dialect/json.h"
+#include "proto/each.h"
 #include "proto/money.h"
 
 #include <ctype.h>
@@ -220,15 +221,13 @@ static struct edge_usage_beside read_iterations(struct edge_usage *u, yyjson_val
     static const char *const besides[] = {"compaction", "advisor_message", NULL};
     struct edge_fallback *f = &u->fallback;
     struct edge_usage_beside last = {0};
-    size_t i, max;
-    yyjson_val *item, *before = NULL;
+    yyjson_val *before = NULL;
     u->beside = u->advice = last;
-    yyjson_arr_foreach(iterations, i, max, item) f->listed |=
-        edge_json_is(item, "fallback_message");
+    JSON_EACH_ITEM (item, iterations)
+        f->listed |= edge_json_is(item, "fallback_message");
     f->ran |= f->listed;
     f->n_declined = f->listed ? 0 : f->n_declined;
-    yyjson_arr_foreach(iterations, i, max, item)
-    {
+    JSON_EACH_ITEM (item, iterations) {
         struct edge_usage one = {0};
         yyjson_val *model = yyjson_obj_get(item, "model");
         read_tokens(&one, item);

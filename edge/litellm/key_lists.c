@@ -3,6 +3,7 @@
  */
 #include "edge/litellm/job.h"
 
+#include "proto/admin/json.h"
 #include "proto/money.h"
 
 static void answer_info(struct litellm_job *j)
@@ -58,8 +59,7 @@ static void answer_page(struct litellm_job *j)
 {
     yyjson_mut_doc *doc = j->call->doc;
     yyjson_mut_val *out = j->call->out, *tokens = yyjson_mut_arr(doc);
-    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(j->list);
-    for (yyjson_mut_val *key; (key = yyjson_mut_arr_iter_next(&all)) != NULL;)
+    JSON_EACH (key, j->list)
         yyjson_mut_arr_add_str(doc, tokens, yyjson_mut_get_str(yyjson_mut_obj_get(key, "token")));
     yyjson_mut_obj_add_uint(doc, out, "total_count", j->rows);
     yyjson_mut_obj_add_uint(doc, out, "current_page", j->page);
@@ -85,9 +85,8 @@ static yyjson_mut_val *user_info(struct litellm_job *j, const char *user)
 {
     yyjson_mut_doc *doc = j->call->doc;
     yyjson_mut_val *info = yyjson_mut_obj(doc);
-    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(j->list);
     int64_t sum = 0;
-    for (yyjson_mut_val *key; (key = yyjson_mut_arr_iter_next(&all)) != NULL;) {
+    JSON_EACH (key, j->list) {
         const int64_t spend = litellm_number_in(key, LITELLM_spend);
         if (spend > 0 && !proto_add(sum, spend, &sum))
             sum = INT64_MAX;

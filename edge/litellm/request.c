@@ -151,9 +151,8 @@ static bool read_text(struct litellm_request *r, const struct litellm_value *v, 
 static bool read_texts(struct litellm_request *r, const struct litellm_value *v, size_t most)
 {
     bool valid = yyjson_mut_is_arr(v->json) && yyjson_mut_arr_size(v->json) <= LITELLM_LIST_MAX;
-    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(v->json);
-    for (yyjson_mut_val *one; valid && (one = yyjson_mut_arr_iter_next(&all)) != NULL;)
-        valid = is_text(one, most);
+    JSON_EACH (one, v->json)
+        valid = valid && is_text(one, most);
     return valid || refuse(r, ": expected a list of at most %d texts, each of 1 to %zu bytes",
                            LITELLM_LIST_MAX, most);
 }
@@ -188,8 +187,7 @@ static bool read_models(struct litellm_request *r, struct litellm_value *v)
     if (yyjson_mut_arr_size(v->json) > litellm_models_max(r))
         return refuse(r, ": a %s can name at most %u models", r->of_team ? "team" : "key",
                       litellm_models_max(r));
-    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(v->json);
-    for (yyjson_mut_val *one; (one = yyjson_mut_arr_iter_next(&all)) != NULL;) {
+    JSON_EACH (one, v->json) {
         const struct proto_str model = admin_text(one);
         if (!r->of_team && memchr(model.p, '*', model.n) != NULL)
             return refuse(r, ": a pattern has no counterpart in Holdfast: name each model");

@@ -3,6 +3,7 @@
 
 #include "edge/fetch/encode.h"
 #include "edge/target/connection.h"
+#include "proto/each.h"
 #include "proto/hash.h"
 
 #include <sodium.h>
@@ -26,13 +27,9 @@ bool oidc_url_valid(const char *url, bool plain)
 
 static bool lists(yyjson_val *array, const char *text)
 {
-    size_t i, n;
-    yyjson_val *item;
-    yyjson_arr_foreach(array, i, n, item)
-    {
+    JSON_EACH_ITEM (item, array)
         if (yyjson_equals_str(item, text))
             return true;
-    }
     return false;
 }
 

@@ -4,6 +4,7 @@
 #include "edge/oidc/oidc.h"
 #include "proto/address.h"
 #include "proto/base/typed.h"
+#include "proto/each.h"
 #include "proto/plain.h"
 #include "proto/role.h"
 #include "proto/str.h"
@@ -97,13 +98,9 @@ static bool equals(yyjson_val *value, struct proto_str wanted)
 
 static bool has_value(yyjson_val *value, struct proto_str wanted)
 {
-    size_t i, n;
-    yyjson_val *item;
-    yyjson_arr_foreach(value, i, n, item)
-    {
+    JSON_EACH_ITEM (item, value)
         if (equals(item, wanted))
             return true;
-    }
     return equals(value, wanted);
 }
 

@@ -4,6 +4,7 @@
  */
 #include "edge/scim/change.h"
 
+#include "proto/each.h"
 #include "proto/plain.h"
 
 #include <stdarg.h>
@@ -35,10 +36,9 @@ static bool is_word(yyjson_val *v, const char *word)
 /* RFC 7643 2.1: names are case-insensitive. */
 static yyjson_val *field(yyjson_val *object, const char *name)
 {
-    yyjson_obj_iter it = yyjson_obj_iter_with(object);
-    for (yyjson_val *key; (key = yyjson_obj_iter_next(&it)) != NULL;)
+    JSON_EACH_FIELD (key, value, object)
         if (is_word(key, name))
-            return yyjson_obj_iter_get_val(key);
+            return value;
     return NULL;
 }
 
@@ -89,12 +89,11 @@ static void set_name(struct scim_change *ch, yyjson_val *v)
 /* Holdfast keeps one email: that of the type work, else the primary one, else the first. */
 static void set_emails(struct scim_change *ch, yyjson_val *v, bool adds)
 {
-    yyjson_arr_iter it = yyjson_arr_iter_with(v);
     yyjson_val *best = yyjson_is_obj(v) ? v : NULL;
     int best_rank = best ? 0 : -1;
     if (!is_none(v) && !yyjson_is_ctn(v))
         scim_change_refuse(ch, "invalidValue", "emails must be a list of objects");
-    for (yyjson_val *e; (e = yyjson_arr_iter_next(&it)) != NULL;) {
+    JSON_EACH_ITEM (e, v) {
         const int rank = 2 * is_word(field(e, "type"), "work") + is_true(field(e, "primary"));
         best = rank > best_rank ? e : best;
         best_rank = rank > best_rank ? rank : best_rank;
@@ -119,11 +118,9 @@ static void set(struct scim_change *ch, yyjson_val *path, yyjson_val *v, bool ad
 static void set_each(struct scim_change *ch, yyjson_val *object, bool adds)
 {
     yyjson_val *const objects[] = {object, field(object, SCIM_USER_SCHEMA)};
-    for (unsigned i = 0; i < 2; i++) {
-        yyjson_obj_iter it = yyjson_obj_iter_with(objects[i]);
-        for (yyjson_val *key; (key = yyjson_obj_iter_next(&it)) != NULL;)
-            set(ch, key, yyjson_obj_iter_get_val(key), adds);
-    }
+    for (unsigned i = 0; i < 2; i++)
+        JSON_EACH_FIELD (key, value, objects[i])
+            set(ch, key, value, adds);
 }
 
 static void need_user_name(struct scim_change *ch)
@@ -164,10 +161,9 @@ static void operate(struct scim_change *ch, yyjson_val *operation)
 void scim_change_patch(struct scim_change *ch, yyjson_val *body)
 {
     yyjson_val *operations = field(body, "Operations");
-    yyjson_arr_iter it = yyjson_arr_iter_with(operations);
     if (yyjson_arr_size(operations) == 0)
         scim_change_refuse(ch, "invalidSyntax", "Operations must list at least one operation");
-    for (yyjson_val *operation; (operation = yyjson_arr_iter_next(&it)) != NULL;)
+    JSON_EACH_ITEM (operation, operations)
         operate(ch, operation);
     need_user_name(ch);
 }

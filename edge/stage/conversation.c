@@ -6,6 +6,7 @@
 
 #include "proto/base/bytes.h"
 #include "proto/base/random.h"
+#include "proto/each.h"
 #include "proto/hash.h"
 
 /* False: the text is empty. */
@@ -19,28 +20,21 @@ static bool add(struct proto_sha256 *h, struct proto_str text)
 /* Only its texts count: clients move `cache_control`, and turn a string into a list of parts. */
 static bool add_content(struct proto_sha256 *h, yyjson_val *content)
 {
-    size_t i, max;
-    yyjson_val *part;
     bool any = add(h, edge_json_str(content));
-    yyjson_arr_foreach(content, i, max, part)
-    {
+    JSON_EACH_ITEM (part, content)
         any |= add(h, edge_json_str(yyjson_obj_get(part, "text")));
-    }
     return any;
 }
 
 /* The user's first text. A system prompt is the same for many conversations. */
 static bool add_opening(struct proto_sha256 *h, const struct edge_call *call)
 {
-    size_t i, max;
-    yyjson_val *turn, *turns = yyjson_obj_get(call->root, call->dialect->turns);
-    yyjson_arr_foreach(turns, i, max, turn)
-    {
+    yyjson_val *turns = yyjson_obj_get(call->root, call->dialect->turns);
+    JSON_EACH_ITEM (turn, turns)
         if (yyjson_equals_str(yyjson_obj_get(turn, "role"), "user") &&
             (add_content(h, yyjson_obj_get(turn, "content")) ||
              add_content(h, yyjson_obj_get(turn, "parts"))))
             return true;
-    }
     return add(h, edge_json_str(turns));
 }
 

@@ -6,6 +6,7 @@
  * without a provider goes to the model's maker (`model_match`) if a rule of the maker matches it,
  * whoever spells the name. Else it goes to any provider, if all that list it have the same price.
  */
+#include "proto/each.h"
 #include "tools/prices/import.h"
 
 #include <stdio.h>
@@ -40,13 +41,9 @@ static const char *const unspelled[] = {
 
 yyjson_val *prices_genai_model(yyjson_val *provider, struct proto_str name)
 {
-    size_t i, n;
-    yyjson_val *model;
-    yyjson_arr_foreach(yyjson_obj_get(provider, "models"), i, n, model)
-    {
+    JSON_EACH_ITEM (model, yyjson_obj_get(provider, "models"))
         if (prices_rule_match(yyjson_obj_get(model, "match"), name))
             return model;
-    }
     return NULL;
 }
 
@@ -60,13 +57,9 @@ struct naming {
 /* The first provider that claims the name as its own. */
 static yyjson_val *maker_of(yyjson_val *root, struct proto_str name)
 {
-    size_t i, n;
-    yyjson_val *provider;
-    yyjson_arr_foreach(root, i, n, provider)
-    {
+    JSON_EACH_ITEM (provider, root)
         if (prices_rule_match(yyjson_obj_get(provider, "model_match"), name))
             return provider;
-    }
     return NULL;
 }
 

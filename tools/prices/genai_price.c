@@ -4,6 +4,7 @@
  * list of alternatives with constraints: from a date on, or between two times of day. The last
  * alternative that applies counts. The catalogue's prices/units.yml defines the keys.
  */
+#include "proto/each.h"
 #include "tools/prices/import.h"
 
 static const char bad_number[] = "a price that is negative, too large or no number";
@@ -57,15 +58,11 @@ static bool value_read(yyjson_val *v, uint8_t unit, int shift, struct proto_pric
     if (prices_number(yyjson_is_obj(v) ? yyjson_obj_get(v, "base") : v, shift, &value) ||
         prices_point(&one, PROTO_CLASS_standard, unit, 0, value))
         return false;
-    size_t i, n;
-    yyjson_val *tier;
-    yyjson_arr_foreach(yyjson_obj_get(v, "tiers"), i, n, tier)
-    {
+    JSON_EACH_ITEM (tier, yyjson_obj_get(v, "tiers"))
         if (prices_number(yyjson_obj_get(tier, "start"), 0, &start) || start > UINT32_MAX ||
             prices_number(yyjson_obj_get(tier, "price"), shift, &value) ||
             prices_point(&one, PROTO_CLASS_standard, unit, (uint32_t)start, value))
             return false;
-    }
     if (prices_has_unit(price, unit))
         return prices_raise(price, &one) == 0;
     for (uint32_t k = 0; k < one.points.n; k++)
@@ -80,14 +77,10 @@ static bool side_read(yyjson_val *prices, uint8_t unit, const char *keys, struct
 {
     if (prices_has_unit(price, unit))
         return true;
-    size_t i, n;
-    yyjson_val *key, *v;
-    yyjson_obj_foreach(prices, i, n, key, v)
-    {
+    JSON_EACH_FIELD (key, v, prices)
         if (unit_of(prices_str(key)) == UNITS && prices_among(prices_str(key), keys) &&
             !value_read(v, unit, PRICES_SHIFT_MEGA, price))
             return false;
-    }
     return true;
 }
 
@@ -95,10 +88,7 @@ static bool side_read(yyjson_val *prices, uint8_t unit, const char *keys, struct
 static const char *prices_read(yyjson_val *prices, bool free_of_charge, struct proto_price *price)
 {
     price->points.n = 0;
-    size_t i, n;
-    yyjson_val *key, *v;
-    yyjson_obj_foreach(prices, i, n, key, v)
-    {
+    JSON_EACH_FIELD (key, v, prices) {
         const size_t k = unit_of(prices_str(key));
         if (k < UNITS && !yyjson_is_null(v) && !value_read(v, units[k].unit, units[k].shift, price))
             return bad_number;
@@ -148,13 +138,9 @@ static enum held constraint_held(const char *at, yyjson_val *constraint)
     if (date && strncmp(at, date, 10) < 0)
         return NOT_HELD;
     enum held held = date && !from && !to ? HELD : hours_held(at, from, to);
-    size_t i, n;
-    yyjson_val *key, *v;
-    yyjson_obj_foreach(constraint, i, n, key, v)
-    {
+    JSON_EACH_FIELD (key, v, constraint)
         if (!prices_among(prices_str(key), constraint_members))
             held = MAY_HOLD;
-    }
     return held;
 }
 
@@ -209,11 +195,9 @@ static int64_t video_of(yyjson_val *prices)
 
 int64_t prices_genai_video(yyjson_val *model)
 {
-    size_t i, n;
-    yyjson_val *each, *prices = yyjson_obj_get(model, "prices");
+    yyjson_val *prices = yyjson_obj_get(model, "prices");
     int64_t most = video_of(prices);
-    yyjson_arr_foreach(prices, i, n, each)
-    {
+    JSON_EACH_ITEM (each, prices) {
         const int64_t value = video_of(yyjson_obj_get(each, "prices"));
         most = value > most ? value : most;
     }
@@ -222,10 +206,7 @@ int64_t prices_genai_video(yyjson_val *model)
 
 static void keys_note(struct prices *p, yyjson_val *prices)
 {
-    size_t i, n, k, m;
-    yyjson_val *key, *v, *tier;
-    yyjson_obj_foreach(prices, i, n, key, v)
-    {
+    JSON_EACH_FIELD (key, v, prices) {
         const struct proto_str name = prices_str(key);
         if (unit_of(name) == UNITS && !prices_among(name, "input_video_mtok")) {
             prices_note(p, prices_among(name, unmetered) ? PRICES_UNMETERED : PRICES_NOT_KNOWN,
@@ -233,20 +214,15 @@ static void keys_note(struct prices *p, yyjson_val *prices)
             continue;
         }
         prices_note_unknown(p, v, "base tiers");
-        yyjson_arr_foreach(yyjson_obj_get(v, "tiers"), k, m, tier)
-        {
+        JSON_EACH_ITEM (tier, yyjson_obj_get(v, "tiers"))
             prices_note_unknown(p, tier, "start price");
-        }
     }
 }
 
 void prices_genai_notes(struct prices *p, yyjson_val *prices)
 {
-    size_t i, n;
-    yyjson_val *each;
     keys_note(p, prices);
-    yyjson_arr_foreach(prices, i, n, each)
-    {
+    JSON_EACH_ITEM (each, prices) {
         prices_note_unknown(p, each, "constraint prices");
         prices_note_unknown(p, yyjson_obj_get(each, "constraint"), constraint_members);
         keys_note(p, yyjson_obj_get(each, "prices"));

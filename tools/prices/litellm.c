@@ -3,6 +3,7 @@
  * unit. litellm_keys.c reads most keys. Here are the others (lists of tiers, searches, images that
  * are priced by the pixel), and the check that the prices found are enough for a call.
  */
+#include "proto/each.h"
 #include "tools/prices/import.h"
 
 #include <errno.h>
@@ -84,11 +85,8 @@ static bool always_searches(struct proto_str name)
 static int search_price(struct proto_str name, yyjson_val *sizes, struct proto_price *price)
 {
     unsigned unit = always_searches(name) ? PROTO_UNIT_request : PROTO_UNIT_web_search;
-    size_t i, n;
-    yyjson_val *key, *v;
     int rv = 0;
-    yyjson_obj_foreach(sizes, i, n, key, v)
-    {
+    JSON_EACH_FIELD (key, v, sizes) {
         int64_t value;
         if (rv == 0 && prices_number(v, PRICES_SHIFT_UNIT, &value) == 0)
             rv = prices_point(price, PROTO_CLASS_standard, unit, 0, value);
@@ -102,31 +100,24 @@ static int borrowed_search_price(yyjson_val *root, struct proto_str name, struct
                                  struct proto_price *price)
 {
     static const char date[] = "-2025-03-11";
-    yyjson_val *key, *entry = NULL;
+    yyjson_val *entry = NULL;
     if (prices_among(name, "*-20[0-9][0-9]-[0-9][0-9]-[0-9][0-9]"))
         entry = yyjson_obj_getn(root, name.p, name.n - (sizeof date - 1));
     if (yyjson_obj_get(entry, search_key))
         return search_price(name, yyjson_obj_get(entry, search_key), price);
-    size_t i, n;
     int rv = 0;
-    yyjson_obj_foreach(root, i, n, key, entry)
-    {
-        if (rv == 0 && provider.n > 0 && proto_str_eq(provider_of(entry), provider))
-            rv = search_price(name, yyjson_obj_get(entry, search_key), price);
-    }
+    JSON_EACH_FIELD (key, other, root)
+        if (rv == 0 && provider.n > 0 && proto_str_eq(provider_of(other), provider))
+            rv = search_price(name, yyjson_obj_get(other, search_key), price);
     return rv;
 }
 
 /* [{"range": [from, to], "input_cost_per_token": …}, …]: prices that depend on the input's size. */
 static int tiered_prices(struct prices *p, yyjson_val *tiers, struct proto_price *price)
 {
-    size_t i, n, k, m;
-    yyjson_val *tier, *key, *v;
-    yyjson_arr_foreach(tiers, i, n, tier)
-    {
+    JSON_EACH_ITEM (tier, tiers) {
         uint32_t above = prices_tokens(yyjson_arr_get_first(yyjson_obj_get(tier, "range")));
-        yyjson_obj_foreach(tier, k, m, key, v)
-        {
+        JSON_EACH_FIELD (key, v, tier) {
             struct prices_key what;
             int64_t value;
             const bool known = prices_litellm_key(prices_str(key), &what);
@@ -208,10 +199,7 @@ static int entry_import(struct prices *p, struct proto_str name, yyjson_val *ent
     struct prices_row row = {.from = from, .rank = 1};
     const struct proto_str mode = prices_str(yyjson_obj_get(entry, "mode"));
     bool notes = false;
-    size_t i, n;
-    yyjson_val *key, *v;
-    yyjson_obj_foreach(entry, i, n, key, v)
-    {
+    JSON_EACH_FIELD (key, v, entry) {
         int rv = key_price(p, name, mode, prices_str(key), v, &row.price);
         if (rv == -E2BIG)
             return prices_skip(p, name, PRICES_NO_ROOM);
@@ -247,15 +235,11 @@ static int entry_import(struct prices *p, struct proto_str name, yyjson_val *ent
 
 bool prices_is_litellm(yyjson_val *entry)
 {
-    size_t i, n;
-    yyjson_val *key, *v;
     struct prices_key what;
-    yyjson_obj_foreach(entry, i, n, key, v)
-    {
+    JSON_EACH_FIELD (key, v, entry)
         if (prices_among(prices_str(key), "litellm_provider tiered_pricing") ||
             prices_litellm_key(prices_str(key), &what))
             return true;
-    }
     return false;
 }
 
@@ -269,10 +253,7 @@ enum { ENTRIES_PER_WRONG_ONE = 50 };
 /* The key whose price for one token can only be one for a million; NULL: there is none. */
 static yyjson_val *per_million_key(yyjson_val *prices)
 {
-    size_t i, n;
-    yyjson_val *key, *v;
-    yyjson_obj_foreach(prices, i, n, key, v)
-    {
+    JSON_EACH_FIELD (key, v, prices) {
         struct prices_key what;
         int64_t nanos;
         if ((prices_litellm_key(prices_str(key), &what) ||
@@ -285,12 +266,9 @@ static yyjson_val *per_million_key(yyjson_val *prices)
 
 static yyjson_val *wrong_unit(yyjson_val *entry)
 {
-    size_t i, n;
-    yyjson_val *tier, *key = per_million_key(entry);
-    yyjson_arr_foreach(yyjson_obj_get(entry, "tiered_pricing"), i, n, tier)
-    {
+    yyjson_val *key = per_million_key(entry);
+    JSON_EACH_ITEM (tier, yyjson_obj_get(entry, "tiered_pricing"))
         key = key ? key : per_million_key(tier);
-    }
     return key;
 }
 

@@ -2,6 +2,7 @@
  * The rows MODEL@OPTION of the LiteLLM price map: prices that an option or a service tier chooses. A key
  * of the map that has such a name itself outranks them.
  */
+#include "proto/each.h"
 #include "tools/prices/import.h"
 
 #include <stdio.h>
@@ -118,14 +119,11 @@ enum { STAND_IN = PROTO_CLASS_flex };
 static bool read_tier(yyjson_val *entry, struct proto_str tier, const struct proto_price *given,
                       struct proto_price *out)
 {
-    size_t i, n;
-    yyjson_val *key, *v;
     bool found = false;
     *out = *given;
     while (out->points.n > 0 && out->points.e[out->points.n - 1].class != PROTO_CLASS_standard)
         out->points.n--;
-    yyjson_obj_foreach(entry, i, n, key, v)
-    {
+    JSON_EACH_FIELD (key, v, entry) {
         struct prices_key what;
         int64_t value;
         if (!proto_str_eq(prices_litellm_tier_key(prices_str(key), &what), tier) ||

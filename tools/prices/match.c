@@ -3,6 +3,7 @@
  * use ((?:…), \d, \w, \., anchors, classes) are translated to POSIX extended ones. Any other form
  * matches nothing.
  */
+#include "proto/each.h"
 #include "tools/prices/import.h"
 
 #include <regex.h>
@@ -89,13 +90,10 @@ static bool leaf_match(const char *op, struct proto_str want, struct proto_str t
 /* A rule is an object with an operator and its argument. false: it has none. */
 static bool operator_of(yyjson_val *rule, const char **op, yyjson_val **arg)
 {
-    size_t i, n;
-    yyjson_val *key, *v;
-    yyjson_obj_foreach(rule, i, n, key, v)
-    {
+    JSON_EACH_FIELD (key, v, rule) {
         *op = yyjson_get_str(key);
         *arg = v;
-        if (n == 1 || prices_among(prices_str(key), OPERATORS))
+        if (yyjson_obj_size(rule) == 1 || prices_among(prices_str(key), OPERATORS))
             return true;
     }
     return false;
@@ -104,15 +102,16 @@ static bool operator_of(yyjson_val *rule, const char **op, yyjson_val **arg)
 static bool match(yyjson_val *rule, struct proto_str text, int depth)
 {
     const char *op;
-    yyjson_val *arg, *each;
-    size_t i, n;
+    yyjson_val *arg;
     if (depth == RULE_DEPTH || !operator_of(rule, &op, &arg))
         return false;
     if (strcmp(op, "or") == 0 || strcmp(op, "and") == 0) {
         bool all = op[0] == 'a';
         if (!yyjson_is_arr(arg) || yyjson_arr_size(arg) == 0)
             return false;
-        yyjson_arr_foreach(arg, i, n, each) if (match(each, text, depth + 1) != all) return !all;
+        JSON_EACH_ITEM (each, arg)
+            if (match(each, text, depth + 1) != all)
+                return !all;
         return all;
     }
     return yyjson_is_str(arg) && leaf_match(op, prices_str(arg), text);
@@ -126,15 +125,16 @@ bool prices_rule_match(yyjson_val *rule, struct proto_str text)
 static int names(yyjson_val *rule, prices_name_fn *fn, void *ctx, int depth)
 {
     const char *op;
-    yyjson_val *arg, *each;
-    size_t i, n;
+    yyjson_val *arg;
     if (depth == RULE_DEPTH || !operator_of(rule, &op, &arg))
         return 0;
     if (yyjson_is_str(arg) && prices_among(proto_str_of(op), TEXT_OPERATORS))
         return fn(ctx, prices_str(arg), strcmp(op, "equals") == 0);
     int rv = 0;
     if (strcmp(op, "or") == 0)
-        yyjson_arr_foreach(arg, i, n, each) if (rv == 0) rv = names(each, fn, ctx, depth + 1);
+        JSON_EACH_ITEM (each, arg)
+            if (rv == 0)
+                rv = names(each, fn, ctx, depth + 1);
     return rv;
 }
 
@@ -146,11 +146,11 @@ int prices_rule_names(yyjson_val *rule, prices_name_fn *fn, void *ctx)
 static void notes(struct prices *p, yyjson_val *rule, int depth)
 {
     const char *op;
-    yyjson_val *arg, *each;
-    size_t i, n;
+    yyjson_val *arg;
     prices_note_unknown(p, rule, OPERATORS);
     if (depth < RULE_DEPTH && operator_of(rule, &op, &arg))
-        yyjson_arr_foreach(arg, i, n, each) notes(p, each, depth + 1);
+        JSON_EACH_ITEM (each, arg)
+            notes(p, each, depth + 1);
 }
 
 void prices_rule_notes(struct prices *p, yyjson_val *rule)

@@ -2,6 +2,7 @@
  * Opens a catalogue: reads the file, detects the format, runs the importer.
  */
 #include "proto/base/typed.h"
+#include "proto/each.h"
 #include "tools/prices/import.h"
 
 #include <errno.h>
@@ -34,14 +35,9 @@ static enum prices_format format_of(yyjson_val *root)
         yyjson_val *first = yyjson_arr_get_first(root);
         return yyjson_is_arr(yyjson_obj_get(first, "models")) ? PRICES_GENAI : PRICES_UNKNOWN;
     }
-    size_t i, n;
-    yyjson_val *key, *entry;
-    if (yyjson_is_obj(root))
-        yyjson_obj_foreach(root, i, n, key, entry)
-        {
-            if (prices_is_litellm(entry))
-                return PRICES_LITELLM;
-        }
+    JSON_EACH_FIELD (key, entry, root)
+        if (prices_is_litellm(entry))
+            return PRICES_LITELLM;
     return PRICES_UNKNOWN;
 }
 

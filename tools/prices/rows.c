@@ -3,6 +3,7 @@
  */
 #include "tools/prices/import.h"
 
+#include "proto/each.h"
 #include "proto/money.h"
 
 #include <errno.h>
@@ -80,13 +81,9 @@ void prices_note(struct prices *p, enum prices_note_kind kind, struct proto_str 
 
 void prices_note_unknown(struct prices *p, yyjson_val *object, const char *known)
 {
-    size_t i, n;
-    yyjson_val *key, *v;
-    yyjson_obj_foreach(object, i, n, key, v)
-    {
+    JSON_EACH_FIELD (key, v, object)
         if (!prices_among(prices_str(key), known))
             prices_note(p, PRICES_NOT_KNOWN, prices_str(key));
-    }
 }
 
 bool prices_among(struct proto_str name, const char *patterns)

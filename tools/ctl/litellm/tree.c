@@ -2,6 +2,7 @@
 #include "tools/ctl/litellm/tree.h"
 
 #include "proto/base/check.h"
+#include "proto/each.h"
 #include "proto/money.h"
 
 #include <malloc.h>
@@ -142,14 +143,12 @@ static yyjson_mut_val *copy_json(yyjson_mut_doc *doc, yyjson_val *v, bool json, 
 static yyjson_mut_val *copy_container(yyjson_mut_doc *doc, yyjson_val *v, bool json, unsigned depth)
 {
     yyjson_mut_val *out = yyjson_is_arr(v) ? yyjson_mut_arr(doc) : yyjson_mut_obj(doc);
-    yyjson_arr_iter elements = yyjson_arr_iter_with(v);
-    yyjson_obj_iter keys = yyjson_obj_iter_with(v);
-    for (yyjson_val *e; (e = yyjson_arr_iter_next(&elements));)
+    JSON_EACH_ITEM (e, v)
         if (!yyjson_mut_arr_append(out, copy_json(doc, e, json, depth + 1)))
             return NULL;
-    for (yyjson_val *key; (key = yyjson_obj_iter_next(&keys));)
+    JSON_EACH_FIELD (key, e, v)
         if (!yyjson_mut_obj_add(out, copy_json(doc, key, json, depth),
-                                copy_json(doc, yyjson_obj_iter_get_val(key), json, depth + 1)))
+                                copy_json(doc, e, json, depth + 1)))
             return NULL;
     return out;
 }

@@ -8,6 +8,7 @@
  */
 
 #include "proto/base/typed.h"
+#include "proto/each.h"
 #include "proto/wire.h"
 #include "tools/ctl/reconcile/bill.h"
 #include "tools/ctl/reconcile/cell.h"
@@ -204,8 +205,7 @@ static bool read_item(struct reader *r, yyjson_val *item)
         if (!add_row(r, get(item, "group"), figures))
             return false;
     }
-    yyjson_arr_iter all = yyjson_arr_iter_with(results);
-    for (yyjson_val *result; (result = yyjson_arr_iter_next(&all)) != NULL;) {
+    JSON_EACH_ITEM (result, results) {
         s->content += hash_of(result); /* in any order */
         if (!add_row(r, result, result))
             return false;
