@@ -3,9 +3,9 @@
 
 #include "edge/base/sender.h"
 #include "proto/admin/person.h"
+#include "proto/base/format.h"
 #include "proto/http/response.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -143,10 +143,7 @@ bool admin_call_fail_as(struct admin_call *c, int status, const char *code, cons
 bool admin_call_fail(struct admin_call *c, int status, const char *code, const char *format, ...)
 {
     char message[ADMIN_WHY_MAX];
-    va_list list;
-    va_start(list, format);
-    (void)vsnprintf(message, sizeof message, format, list);
-    va_end(list);
+    BASE_FORMAT(message, sizeof message, format);
     return admin_call_fail_as(c, status, code, message, NULL);
 }
 

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/batch/intake.h"
 
+#include "proto/base/format.h"
 #include "proto/base/random.h"
-
-#include <stdarg.h>
-#include <stdio.h>
 
 enum { FLUSH_BYTES = 256 << 10 };
 
@@ -55,10 +53,7 @@ __attribute__((format(printf, 3, 4))) static bool
 put(struct batch_intake *in, struct edge_error *error, const char *format, ...)
 {
     char text[2 * BATCH_FILE_NAME];
-    va_list ap;
-    va_start(ap, format);
-    (void)vsnprintf(text, sizeof text, format, ap);
-    va_end(ap);
+    BASE_FORMAT(text, sizeof text, format);
     return in->write(in->arg, text, strlen(text), error);
 }
 

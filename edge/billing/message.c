@@ -3,8 +3,8 @@
 
 #include "edge/oidc/oidc.h"
 #include "proto/base/check.h"
+#include "proto/base/format.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 
 #define WORD "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
@@ -52,10 +52,7 @@ void stripe_add(struct stripe_request *r, const char *name, struct proto_str val
 void stripe_addf(struct stripe_request *r, const char *name, const char *format, ...)
 {
     char value[VALUE_MAX];
-    va_list list;
-    va_start(list, format);
-    (void)vsnprintf(value, sizeof value, format, list);
-    va_end(list);
+    BASE_FORMAT(value, sizeof value, format);
     stripe_add(r, name, proto_str_of(value));
 }
 

@@ -2,9 +2,9 @@
 #include "edge/cloud/answer.h"
 
 #include "edge/cloud/keys.h"
+#include "proto/base/format.h"
 #include "proto/plain.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <sys/param.h>
 
@@ -12,11 +12,8 @@ enum { USUAL_LIFE_S = 3600 }; /* expires_in may be missing (RFC 6749, section 5.
 
 void cloud_fail(struct cloud_fault *f, enum cloud_cause cause, const char *format, ...)
 {
-    va_list args;
     f->cause = cause;
-    va_start(args, format);
-    (void)vsnprintf(f->text, sizeof f->text, format, args);
-    va_end(args);
+    BASE_FORMAT(f->text, sizeof f->text, format);
 }
 
 /* Returns the response's error code if it is a known one of OAuth, Google or AWS, or else NULL. */

@@ -2,12 +2,12 @@
 #include "edge/courier/letter.h"
 
 #include "proto/alert.h"
+#include "proto/base/format.h"
 #include "proto/billing.h"
 #include "proto/budget.h"
 #include "proto/money.h"
 
 #include <ctype.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <time.h>
 #include <utf8proc.h>
@@ -45,12 +45,9 @@ static char *dollars(int64_t nanos, char out[MONEY_TEXT])
 
 void letter_fact(struct letter_note *n, const char *name, const char *format, ...)
 {
-    va_list list;
     struct letter_fact *f = &n->fact[n->n++];
     f->name = name;
-    va_start(list, format);
-    vsnprintf(f->value, sizeof f->value, format, list);
-    va_end(list);
+    BASE_FORMAT(f->value, sizeof f->value, format);
 }
 
 struct letter_note *letter_begin(struct letter *l)
@@ -106,12 +103,9 @@ void letter_without_links(struct proto_str name, char out[LETTER_NAME])
 __attribute__((format(printf, 2, 3))) static void say(struct letter_note *n, const char *format,
                                                       ...)
 {
-    va_list list;
     const size_t at = strlen(n->text);
     const int blank = at > 0 ? snprintf(n->text + at, sizeof n->text - at, " ") : 0;
-    va_start(list, format);
-    vsnprintf(n->text + at + blank, sizeof n->text - at - (size_t)blank, format, list);
-    va_end(list);
+    BASE_FORMAT(n->text + at + blank, sizeof n->text - at - (size_t)blank, format);
 }
 
 /* ---- budgets ---- */

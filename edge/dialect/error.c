@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/error.h"
 
+#include "proto/base/format.h"
+
 #include <stdarg.h>
 #include <stdio.h>
 
@@ -44,10 +46,7 @@ void edge_error_set(struct edge_error *e, int status, const char *type, const ch
 void edge_error_add(struct edge_error *e, const char *format, ...)
 {
     const size_t n = strlen(e->message);
-    va_list ap;
-    va_start(ap, format);
-    vsnprintf(e->message + n, sizeof e->message - n, format, ap);
-    va_end(ap);
+    BASE_FORMAT(e->message + n, sizeof e->message - n, format);
     clean(e->message + n);
 }
 

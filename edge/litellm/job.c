@@ -4,9 +4,9 @@
 #include "edge/litellm/job.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/format.h"
 
 #include <sodium.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -45,10 +45,7 @@ void litellm_fail(struct litellm_job *j, int status, enum litellm_field field, c
 {
     char *why = j->request.why;
     const int n = snprintf(why, sizeof j->request.why, "%s", litellm_field_name(field));
-    va_list list;
-    va_start(list, format);
-    (void)vsnprintf(why + n, sizeof j->request.why - (size_t)n, format, list);
-    va_end(list);
+    BASE_FORMAT(why + n, sizeof j->request.why - (size_t)n, format);
     admin_call_fail_as(j->call, status, "", why, litellm_field_name(field));
 }
 

@@ -2,9 +2,9 @@
 #include "edge/mirror/spelling.h"
 
 #include "edge/target/path.h"
+#include "proto/base/format.h"
 
 #include <fnmatch.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -12,10 +12,7 @@
 __attribute__((format(printf, 1, 2))) static void warn(const char *format, ...)
 {
     char text[4 * BASE_CONF_ERROR];
-    va_list ap;
-    va_start(ap, format);
-    (void)vsnprintf(text, sizeof text, format, ap);
-    va_end(ap);
+    BASE_FORMAT(text, sizeof text, format);
     base_conf_tell(text);
 }
 

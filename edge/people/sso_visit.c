@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/people/sso_visit.h"
 
+#include "proto/base/format.h"
 #include "proto/base/log.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -91,10 +91,7 @@ static void fail(struct sso_visit *v, int status, const char *code, const char *
 void sso_visit_fail(struct sso_visit *v, int status, const char *code, const char *format, ...)
 {
     char cause[ADMIN_WHY_MAX];
-    va_list list;
-    va_start(list, format);
-    (void)vsnprintf(cause, sizeof cause, format, list);
-    va_end(list);
+    BASE_FORMAT(cause, sizeof cause, format);
     fail(v, status, code, cause, "");
 }
 

@@ -6,9 +6,9 @@
 #include "edge/probe/fix.h"
 #include "edge/probe/print.h"
 #include "edge/probe/quote.h"
+#include "proto/base/format.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <sys/param.h>
 
@@ -31,10 +31,7 @@ say(struct findings *f, const char *finding, enum probe_verdict verdict, const c
 {
     static const char *const verdicts[] = {"ok", "unproven", "FAILED"};
     char label[32], text[TEXT_BYTES];
-    va_list args;
-    va_start(args, format);
-    (void)vsnprintf(text, sizeof text, format, args);
-    va_end(args);
+    BASE_FORMAT(text, sizeof text, format);
     (void)snprintf(label, sizeof label, "  %-8s  %-14s  ", verdicts[verdict], finding);
     probe_print(label, "%s", text);
     f->worst = MAX(f->worst, verdict);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/probe/print.h"
 
+#include "proto/base/format.h"
 #include "proto/wire.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -61,10 +61,7 @@ void probe_print(const char *label, const char *format, ...)
 {
     char text[TEXT_BYTES];
     const size_t indent = strlen(label), room = columns() - indent;
-    va_list args;
-    va_start(args, format);
-    (void)vsnprintf(text, sizeof text, format, args);
-    va_end(args);
+    BASE_FORMAT(text, sizeof text, format);
     clean(text);
     const char *rest = text;
     do {

@@ -4,22 +4,18 @@
  */
 #include "edge/scim/change.h"
 
+#include "proto/base/format.h"
 #include "proto/each.h"
 #include "proto/plain.h"
 
-#include <stdarg.h>
-#include <stdio.h>
 #include <strings.h>
 
 void scim_change_refuse(struct scim_change *ch, const char *type, const char *format, ...)
 {
-    va_list list;
     if (ch->type)
         return;
     ch->type = type;
-    va_start(list, format);
-    (void)vsnprintf(ch->why, sizeof ch->why, format, list);
-    va_end(list);
+    BASE_FORMAT(ch->why, sizeof ch->why, format);
 }
 
 static struct proto_str text_of(yyjson_val *v)

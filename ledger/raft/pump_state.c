@@ -2,9 +2,8 @@
 #include "ledger/raft/pump_state.h"
 
 #include "proto/base/check.h"
+#include "proto/base/format.h"
 
-#include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
 
 enum { READ_MAX = PUMP_MESSAGE_MAX /* bytes that one read of the log asks for */ };
@@ -12,10 +11,7 @@ enum { READ_MAX = PUMP_MESSAGE_MAX /* bytes that one read of the log asks for */
 int pump_fail(struct pump *p, const char *format, ...)
 {
     if (!p->failed) {
-        va_list ap;
-        va_start(ap, format);
-        (void)vsnprintf(p->error, sizeof p->error, format, ap);
-        va_end(ap);
+        BASE_FORMAT(p->error, sizeof p->error, format);
         p->failed = true;
     }
     return -EIO;

@@ -4,11 +4,10 @@
 #include "proto/base/typed.h"
 
 #include "proto/base/file.h"
+#include "proto/base/format.h"
 
 #include <errno.h>
-#include <stdarg.h>
 #include <stdint.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <utf8proc.h>
@@ -18,10 +17,7 @@ static const char MARK[] = "\xef\xbb\xbf";
 __attribute__((format(printf, 3, 4))) static char *refuse(int code, char why[BASE_TYPED_WHY],
                                                           const char *format, ...)
 {
-    va_list ap;
-    va_start(ap, format);
-    (void)vsnprintf(why, BASE_TYPED_WHY, format, ap);
-    va_end(ap);
+    BASE_FORMAT(why, BASE_TYPED_WHY, format);
     errno = code;
     return NULL;
 }

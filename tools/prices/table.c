@@ -12,11 +12,11 @@
  */
 #include "tools/prices/import.h"
 
+#include "proto/base/format.h"
 #include "proto/base/typed.h"
 #include "proto/money.h"
 
 #include <errno.h>
-#include <stdarg.h>
 #include <stdio.h>
 
 enum { OPTIONS_MAX = 16, FACTOR_DIGITS = 6, WORD_SHOWN = 64 };
@@ -78,10 +78,7 @@ static struct proto_str take_word(struct proto_str *line)
 __attribute__((format(printf, 2, 3))) static int fault(struct table *t, const char *format, ...)
 {
     const int n = snprintf(t->error, PRICES_ERROR_MAX, "line %u: ", t->line);
-    va_list ap;
-    va_start(ap, format);
-    (void)vsnprintf(t->error + n, PRICES_ERROR_MAX - (size_t)n, format, ap);
-    va_end(ap);
+    BASE_FORMAT(t->error + n, PRICES_ERROR_MAX - (size_t)n, format);
     return -EINVAL;
 }
 

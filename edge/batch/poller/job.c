@@ -4,10 +4,10 @@
 #include "edge/dialect/json.h"
 #include "edge/target/request.h"
 #include "proto/base/clock.h"
+#include "proto/base/format.h"
 #include "proto/base/log.h"
 
 #include <errno.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -82,10 +82,7 @@ void poller_job_end(struct poller_job *j, enum poller_end end)
 void poller_job_fail(struct poller_job *j, const char *why, ...)
 {
     char text[WHY_BYTES];
-    va_list ap;
-    va_start(ap, why);
-    (void)vsnprintf(text, sizeof text, why, ap);
-    va_end(ap);
+    BASE_FORMAT(text, sizeof text, why);
     poller_job_log(j, true, "batch_poll_failed", text);
     poller_job_end(j, POLLER_failed);
 }

@@ -3,7 +3,8 @@
  */
 #include "tools/ctl/litellm/dump.h"
 
-#include <stdio.h>
+#include "proto/base/format.h"
+
 #include <stdlib.h>
 
 static const char *const names[DUMP_TABLES] = {
@@ -16,10 +17,7 @@ const char *dump_table_name(enum dump_table table)
 
 bool dump_fail(struct dump *d, const char *format, ...)
 {
-    va_list ap;
-    va_start(ap, format);
-    (void)vsnprintf(d->error, sizeof d->error, format, ap);
-    va_end(ap);
+    BASE_FORMAT(d->error, sizeof d->error, format);
     return false;
 }
 

@@ -4,14 +4,13 @@
  */
 #include "tools/ctl/reconcile/bill.h"
 
+#include "proto/base/format.h"
 #include "proto/hash.h"
 #include "proto/plain.h"
 #include "proto/price.h"
 #include "proto/text.h"
 #include "proto/wire.h"
 
-#include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 static const char *const series_names[] = {
@@ -23,10 +22,7 @@ static const char *const series_names[] = {
 
 bool bill_fail(struct bill *b, const char *format, ...)
 {
-    va_list ap;
-    va_start(ap, format);
-    (void)vsnprintf(b->why, sizeof b->why, format, ap);
-    va_end(ap);
+    BASE_FORMAT(b->why, sizeof b->why, format);
     return false;
 }
 
