@@ -11,6 +11,9 @@
 #include "proto/money.h"
 #include "proto/text.h"
 
+#include <stdarg.h>
+#include <stdio.h>
+
 struct proto_printed {
     char text[40];
 };
@@ -37,6 +40,20 @@ static inline struct proto_printed proto_uuid_string(const struct proto_uuid *u)
     struct proto_printed p;
     proto_uuid_print(u, p.text);
     return p;
+}
+
+/* Appends to `t` as printf would. As with proto_text_put, a text that does not fit is left out, and
+ * sets `full`. */
+__attribute__((format(printf, 2, 3))) static inline void proto_text_printf(struct proto_text *t,
+                                                                           const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    const int n = t->full ? -1 : vsnprintf(t->base + t->n, t->cap - t->n, format, arguments);
+    va_end(arguments);
+    t->full = n < 0 || (size_t)n >= t->cap - t->n;
+    t->n += t->full ? 0 : (size_t)n;
+    t->base[t->n] = '\0';
 }
 
 #endif

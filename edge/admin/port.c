@@ -6,6 +6,7 @@
 #include "proto/admin/head.h"
 #include "proto/admin/import.h"
 #include "proto/http/server.h"
+#include "proto/printed.h"
 
 #include <stdio.h>
 
@@ -125,9 +126,9 @@ static size_t refusal_body(void *context, const struct http_request *req, int st
     (void)context;
     if (req != NULL && edge_admin_is_scim(req)) {
         *content_type = EDGE_ADMIN_SCIM_TYPE;
-        proto_text_put(&t, "{\"schemas\":[\"" EDGE_ADMIN_SCIM_ERROR "\"],\"status\":\"");
-        proto_text_int(&t, status);
-        proto_text_put(&t, "\",\"detail\":");
+        proto_text_printf(
+            &t,
+            "{\"schemas\":[\"" EDGE_ADMIN_SCIM_ERROR "\"],\"status\":\"%d\",\"detail\":", status);
         proto_text_json(&t, proto_str_of(reason));
         proto_text_put(&t, "}\n");
         return t.n;

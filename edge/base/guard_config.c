@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/base/guard_config.h"
 
+#include "proto/printed.h"
+
 #include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
@@ -40,13 +42,12 @@ static int read_presidio(struct edge_moderator *m, struct base_conf *conf, const
     proto_text_put(&t, ",\"language\":");
     proto_text_json(&t, proto_str_of(language != NULL ? language : "en"));
     if (threshold != NULL) {
-        char *end, member[64];
+        char *end;
         const double score = strtod(threshold, &end);
         if (end == threshold || *end != '\0' || !(score >= 0 && score <= 1))
             return base_conf_fail(conf, section, "score_threshold", error,
                                   "expected a number from 0 to 1, as 0.5");
-        (void)snprintf(member, sizeof member, ",\"score_threshold\":%g", score);
-        proto_text_put(&t, member);
+        proto_text_printf(&t, ",\"score_threshold\":%g", score);
     }
     if (entities != NULL && (entities[strspn(entities, BETWEEN)] == '\0' ||
                              entities[strspn(entities, WORD BETWEEN)] != '\0'))

@@ -4,6 +4,7 @@
 #include "edge/oidc/oidc.h"
 #include "proto/base/check.h"
 #include "proto/base/format.h"
+#include "proto/printed.h"
 
 #include <stdio.h>
 
@@ -15,14 +16,11 @@ enum { VALUE_MAX = 512 }; /* of stripe_addf; enough for the dashboard's URL and 
 
 static void put_escaped(struct proto_text *t, struct proto_str s)
 {
-    for (uint32_t i = 0; i < s.n; i++) {
-        char escaped[4];
-        (void)snprintf(escaped, sizeof escaped, "%%%02X", (unsigned char)s.p[i]);
+    for (uint32_t i = 0; i < s.n; i++)
         if (s.p[i] != '\0' && strchr(WORD "-", s.p[i]) != NULL)
             proto_text_raw(t, s.p + i, 1);
         else
-            proto_text_put(t, escaped);
-    }
+            proto_text_printf(t, "%%%02X", (unsigned char)s.p[i]);
 }
 
 void stripe_request_begin(struct stripe_request *r, bool post, const char *collection,
@@ -31,9 +29,7 @@ void stripe_request_begin(struct stripe_request *r, bool post, const char *colle
     struct proto_text t = proto_text_over(r->path, sizeof r->path);
     r->post = post;
     r->key[0] = r->form[0] = '\0';
-    proto_text_put(&t, "/v1/");
-    proto_text_put(&t, collection);
-    proto_text_put(&t, id.n > 0 ? "/" : "");
+    proto_text_printf(&t, "/v1/%s%s", collection, id.n > 0 ? "/" : "");
     put_escaped(&t, id);
     proto_text_put(&t, action[0] != '\0' ? "/" : "");
     proto_text_put(&t, action);

@@ -5,7 +5,9 @@
 
 #include "edge/cloud/pass.h"
 #include "edge/fetch/encode.h"
+#include "proto/printed.h"
 
+#include <inttypes.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
 
@@ -57,10 +59,7 @@ bool cloud_google_assertion(const struct cloud_source *s, int64_t now_s, struct 
     proto_text_json(&claims, proto_str_of(s->client));
     proto_text_put(&claims,
                    ",\"scope\":\"" CLOUD_GOOGLE_SCOPE "\",\"aud\":\"" TOKEN_URL "\",\"exp\":");
-    proto_text_int(&claims, now_s + LIFE_S);
-    proto_text_put(&claims, ",\"iat\":");
-    proto_text_int(&claims, now_s);
-    proto_text_put(&claims, "}");
+    proto_text_printf(&claims, "%" PRId64 ",\"iat\":%" PRId64 "}", now_s + LIFE_S, now_s);
     fetch_put_base64url(t, head, sizeof head - 1);
     proto_text_put(t, ".");
     fetch_put_base64url(t, json, claims.n);

@@ -4,14 +4,14 @@
 #include "edge/dialect/error.h"
 
 #include "proto/budget.h"
+#include "proto/printed.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 static void put_name(struct proto_text *t, const char *name)
 {
-    proto_text_put(t, ",\"");
-    proto_text_put(t, name);
-    proto_text_put(t, "\":");
+    proto_text_printf(t, ",\"%s\":", name);
 }
 
 void edge_error_put_text(struct proto_text *t, const char *name, const char *value)
@@ -25,25 +25,17 @@ void edge_error_put_text(struct proto_text *t, const char *name, const char *val
 
 static void put_money(struct proto_text *t, const char *name, int64_t nanos)
 {
-    put_name(t, name);
-    proto_text_put(t, "\"");
-    proto_text_money(t, nanos);
-    proto_text_put(t, "\",\"");
-    proto_text_put(t, name);
-    proto_text_put(t, "_nanos\":");
-    proto_text_int(t, nanos);
+    proto_text_printf(t, ",\"%s\":\"%s\",\"%s_nanos\":%" PRId64, name, proto_dollars(nanos).text,
+                      name, nanos);
 }
 
 static void put_time(struct proto_text *t, const char *name, int64_t us)
 {
     put_name(t, name);
-    if (us == 0) {
+    if (us == 0)
         proto_text_put(t, "null");
-        return;
-    }
-    proto_text_put(t, "\"");
-    proto_text_time(t, us);
-    proto_text_put(t, "\"");
+    else
+        proto_text_printf(t, "\"%s\"", proto_timestamp(us).text);
 }
 
 static void put_budget(struct proto_text *t, const struct edge_error *e)
@@ -88,12 +80,7 @@ static void put_limit(struct proto_text *t, const struct edge_error *e)
     const struct proto_limited *l = &e->limit;
     edge_error_put_text(t, "scope", proto_scope_name(l->scope));
     edge_error_put_text(t, "instance", e->instance);
-    put_name(t, "limit");
-    proto_text_uint(t, l->limit);
-    put_name(t, "left");
-    proto_text_uint(t, l->left);
-    put_name(t, "needed");
-    proto_text_uint(t, l->needed);
+    proto_text_printf(t, ",\"limit\":%u,\"left\":%u,\"needed\":%u", l->limit, l->left, l->needed);
 }
 
 static void put_topup(struct proto_text *t, const struct edge_error *e)
@@ -112,15 +99,9 @@ static void put_topup(struct proto_text *t, const struct edge_error *e)
 /* The call that was made before with the same Idempotency-Key. */
 static void put_repeat(struct proto_text *t, const struct proto_repeated *r)
 {
-    put_name(t, "hold");
-    proto_text_put(t, "\"");
-    proto_text_uuid(t, &r->hold);
-    proto_text_put(t, r->settled ? "\",\"settled\":true,\"receipt\":\""
-                                 : "\",\"settled\":false,\"receipt\":\"");
-    proto_text_uint(t, r->index);
-    proto_text_put(t, ":");
-    proto_text_uint(t, r->ordinal);
-    proto_text_put(t, "\"");
+    proto_text_printf(t, ",\"hold\":\"%s\",\"settled\":%s,\"receipt\":\"%" PRIu64 ":%u\"",
+                      proto_uuid_string(&r->hold).text, r->settled ? "true" : "false", r->index,
+                      r->ordinal);
     put_money(t, "cost", r->cost);
 }
 
@@ -138,8 +119,6 @@ void edge_error_put_fields(struct proto_text *t, const struct edge_error *e)
         put_topup(t, e);
     if (e->has_repeat)
         put_repeat(t, &e->repeat);
-    if (e->ledger_index != 0) {
-        put_name(t, "ledger_index");
-        proto_text_uint(t, e->ledger_index);
-    }
+    if (e->ledger_index != 0)
+        proto_text_printf(t, ",\"ledger_index\":%" PRIu64, e->ledger_index);
 }

@@ -2,7 +2,9 @@
 #include "edge/dialect/openai.h"
 
 #include "proto/each.h"
+#include "proto/printed.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 const char *const edge_openai_request_fields[] = {"accept", "openai-beta", "session_id",
@@ -257,12 +259,8 @@ size_t edge_openai_cut(const struct edge_call *call, const char *object, const c
     proto_text_json(&t, proto_str_of(cut->id));
     proto_text_put(&t, ",\"object\":");
     proto_text_json(&t, proto_str_of(object));
-    proto_text_put(&t, ",\"created\":");
-    proto_text_int(&t, cut->created_s);
-    proto_text_put(&t, ",\"model\":");
+    proto_text_printf(&t, ",\"created\":%" PRId64 ",\"model\":", cut->created_s);
     proto_text_json(&t, proto_str_of(call->model));
-    proto_text_put(&t, ",\"choices\":[");
-    proto_text_put(&t, choice);
-    proto_text_put(&t, "]}\n\ndata: [DONE]\n\n");
+    proto_text_printf(&t, ",\"choices\":[%s]}\n\ndata: [DONE]\n\n", choice);
     return t.full ? 0 : t.n;
 }

@@ -5,6 +5,7 @@
 #include "edge/dialect/error.h"
 
 #include "proto/budget.h"
+#include "proto/printed.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -29,9 +30,7 @@ static void keep(char out[PROTO_NAME_MAX + 1], struct proto_str *s)
 
 static void put_dollars(struct proto_text *t, const char *before, int64_t nanos)
 {
-    proto_text_put(t, before);
-    proto_text_put(t, "$");
-    proto_text_money(t, nanos);
+    proto_text_printf(t, "%s$%s", before, proto_dollars(nanos).text);
 }
 
 /* To a millionth of a dollar, down. */
@@ -50,13 +49,8 @@ static void put_needed(struct proto_text *t, const char *before, int64_t nanos)
 /* "2025-12-01 00:00 UTC" */
 static void put_minute(struct proto_text *t, int64_t us)
 {
-    char text[64];
-    struct proto_text whole = proto_text_over(text, sizeof text);
-    proto_text_time(&whole, us);
-    proto_text_raw(t, text, 10);
-    proto_text_put(t, " ");
-    proto_text_raw(t, text + 11, 5);
-    proto_text_put(t, " UTC");
+    const struct proto_printed time = proto_timestamp(us);
+    proto_text_printf(t, "%.10s %.5s UTC", time.text, time.text + 11);
 }
 
 /* ---- remedies that depend on the call ---- */
@@ -113,10 +107,7 @@ static void put_scope(struct proto_text *t, unsigned scope)
     const char *name = scope == PROTO_SCOPE_org      ? "organisation"
                        : scope == PROTO_SCOPE_member ? "your personal"
                                                      : proto_scope_name(scope);
-    bool small = name[0] >= 'a' && name[0] <= 'z';
-    char first[2] = {(char)(small ? name[0] - 'a' + 'A' : name[0]), '\0'};
-    proto_text_put(t, first);
-    proto_text_put(t, name + 1);
+    proto_text_printf(t, "%c%s", toupper((unsigned char)name[0]), name + 1);
 }
 
 /* "Team 'research' monthly budget of $15.00" */
@@ -129,20 +120,13 @@ static void name_budget(struct proto_text *t, const struct edge_error *e)
     if (r->scope == PROTO_SCOPE_org && r->window != PROTO_WINDOW_absolute &&
         strcmp(name, proto_window_name(r->window)) == 0)
         name = "";
-    if (*name != '\0') {
-        proto_text_put(t, " '");
-        proto_text_put(t, name);
-        proto_text_put(t, "'");
-    } else if (r->subject != 0 && r->scope != PROTO_SCOPE_member) {
-        proto_text_put(t, " ");
-        proto_text_uint(t, r->subject);
-    }
-    proto_text_put(t, " ");
-    if (r->window != PROTO_WINDOW_absolute) {
-        proto_text_put(t, proto_window_name(r->window));
-        proto_text_put(t, " ");
-    }
-    put_dollars(t, "budget of ", r->limit);
+    if (*name != '\0')
+        proto_text_printf(t, " '%s'", name);
+    else if (r->subject != 0 && r->scope != PROTO_SCOPE_member)
+        proto_text_printf(t, " %u", r->subject);
+    if (r->window != PROTO_WINDOW_absolute)
+        proto_text_printf(t, " %s", proto_window_name(r->window));
+    put_dollars(t, " budget of ", r->limit);
     proto_text_put(t, r->shared ? " (shared by new names)" : "");
     proto_text_put(t, r->narrowed ? " for certain models" : "");
 }
@@ -241,9 +225,7 @@ static void wait_for_payment(struct edge_error *e, struct proto_text *t, int64_t
         e->retry_after_s = wait_s < RETRY_AFTER_MAX_S ? (unsigned)wait_s : RETRY_AFTER_MAX_S;
     e->retry = true;
     e->no_retry = false;
-    proto_text_put(t, " An automatic top-up is under way. Try again in ");
-    proto_text_uint(t, e->retry_after_s);
-    proto_text_put(t, " s.");
+    proto_text_printf(t, " An automatic top-up is under way. Try again in %u s.", e->retry_after_s);
 }
 
 /* Whoever has a key may read this, so it tells nothing of the card, the amounts or a dispute. */
@@ -314,20 +296,15 @@ static void name_limit(struct proto_text *t, const struct edge_error *e)
 {
     const struct proto_limited *l = &e->limit;
     put_scope(t, l->scope);
-    if (l->scope == PROTO_SCOPE_member) {
+    if (l->scope == PROTO_SCOPE_member)
         proto_text_put(t, " use");
-    } else if (l->instance.n > 0) {
-        proto_text_put(t, " '");
-        proto_text_put(t, e->instance);
-        proto_text_put(t, "'");
-    } else if (l->subject != 0) {
-        proto_text_put(t, " ");
-        proto_text_uint(t, l->subject);
-    } else if (l->scope != PROTO_SCOPE_org) {
+    else if (l->instance.n > 0)
+        proto_text_printf(t, " '%s'", e->instance);
+    else if (l->subject != 0)
+        proto_text_printf(t, " %u", l->subject);
+    else if (l->scope != PROTO_SCOPE_org)
         proto_text_put(t, " (new names together)");
-    }
-    proto_text_put(t, " is limited to ");
-    proto_text_uint(t, l->limit);
+    proto_text_printf(t, " is limited to %u", l->limit);
 }
 
 static void refuse_limit(struct edge_error *e, unsigned code, const struct proto_limited *l)
@@ -341,21 +318,14 @@ static void refuse_limit(struct edge_error *e, unsigned code, const struct proto
     proto_text_put(&t, tokens ? " token" : " call");
     proto_text_put(&t, l->limit == 1 ? "" : "s");
     proto_text_put(&t, code == PROTO_LIMIT_PARALLEL ? " at once" : " a minute");
-    if (l->budget != 0) {
-        proto_text_put(&t, " above the soft limit of budget ");
-        proto_text_uint(&t, l->budget);
-    }
+    if (l->budget != 0)
+        proto_text_printf(&t, " above the soft limit of budget %u", l->budget);
     proto_text_put(&t, tokens && l->skip_cache_reads ? ", not counting cache reads." : ".");
-    if (tokens && l->needed == UINT32_MAX) {
+    if (tokens && l->needed == UINT32_MAX)
         proto_text_put(&t, " The tokens of this call have no upper bound.");
-    } else if (tokens) {
-        proto_text_put(&t, " ");
-        proto_text_uint(&t, l->left);
-        proto_text_put(&t, l->left == 1 ? " is left, and this call needs about "
-                                        : " are left, and this call needs about ");
-        proto_text_uint(&t, l->needed);
-        proto_text_put(&t, ".");
-    }
+    else if (tokens)
+        proto_text_printf(&t, " %u %s left, and this call needs about %u.", l->left,
+                          l->left == 1 ? "is" : "are", l->needed);
     if (code == PROTO_REQUEST_EXCEEDS_LIMIT) {
         proto_text_put(&t, " " SEND_LESS ", or ask an administrator to ");
         proto_text_put(&t, l->needed == UINT32_MAX ? "change the limit." : "raise the limit.");
@@ -364,9 +334,7 @@ static void refuse_limit(struct edge_error *e, unsigned code, const struct proto
     int64_t wait_s = l->wait_us / 1000000 + (l->wait_us % 1000000 != 0);
     if (wait_s > 1)
         e->retry_after_s = wait_s < RETRY_AFTER_MAX_S ? (unsigned)wait_s : RETRY_AFTER_MAX_S;
-    proto_text_put(&t, " Try again in ");
-    proto_text_uint(&t, e->retry_after_s);
-    proto_text_put(&t, " s.");
+    proto_text_printf(&t, " Try again in %u s.", e->retry_after_s);
 }
 
 /* ---- all of them ---- */

@@ -6,7 +6,9 @@
 #include "edge/dialect/others.h"
 #include "edge/dialect/unsigned.h"
 #include "proto/each.h"
+#include "proto/printed.h"
 
+#include <inttypes.h>
 #include <sys/param.h>
 
 /* Every member of the official SDK's request type is here; a test compares the two. */
@@ -441,9 +443,7 @@ static const char *code_of(const struct edge_error *error)
 
 static void put_reason(struct proto_text *t, const struct edge_error *error)
 {
-    proto_text_put(t, "\"code\":\"");
-    proto_text_put(t, code_of(error));
-    proto_text_put(t, "\",\"message\":");
+    proto_text_printf(t, "\"code\":\"%s\",\"message\":", code_of(error));
     proto_text_json(t, proto_str_of(error->message));
 }
 
@@ -470,10 +470,9 @@ static size_t cut_responses(const struct edge_call *call, const struct edge_cut 
     put_error_event(&t, cut->error);
     proto_text_put(&t, "event: response.failed\ndata: {\"type\":\"response.failed\","
                        "\"sequence_number\":0,\"response\":{\"id\":\"resp_");
-    proto_text_put(&t, cut->id);
-    proto_text_put(&t, "\",\"object\":\"response\",\"created_at\":");
-    proto_text_int(&t, cut->created_s);
-    proto_text_put(&t, ",\"model\":");
+    proto_text_printf(&t,
+                      "%s\",\"object\":\"response\",\"created_at\":%" PRId64 ",\"model\":", cut->id,
+                      cut->created_s);
     proto_text_json(&t, proto_str_of(call->model));
     proto_text_put(&t, ",\"status\":\"failed\",\"output\":[],\"usage\":null,"
                        "\"incomplete_details\":null,\"error\":{");

@@ -7,6 +7,7 @@
 #include "edge/target/request.h"
 #include "edge/translate/betas.h"
 #include "edge/translate/translate.h"
+#include "proto/printed.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -242,9 +243,7 @@ static size_t write_body(struct probe_call *c, const struct edge_dialect *dialec
     const bool newer = dialect->has_newer_bound && stream;
     proto_text_put(&t, prompts[dialect->schema]);
     proto_text_json(&t, proto_str_of(newer ? "max_completion_tokens" : dialect->bound_field));
-    proto_text_put(&t, ":");
-    proto_text_int(&t, PROBE_BOUND);
-    proto_text_put(&t, stream ? ",\"stream\":true}" : "}");
+    proto_text_printf(&t, ":%d%s}", PROBE_BOUND, stream ? ",\"stream\":true" : "");
     return t.n;
 }
 

@@ -2,6 +2,7 @@
 #include "edge/serve/model_facts.h"
 
 #include "edge/dialect/dialect.h"
+#include "proto/printed.h"
 
 #include <stdio.h>
 
@@ -30,10 +31,7 @@ static void put_price(struct proto_text *t, const char *name, int64_t price)
     while (text[n - 1] == '0')
         n--;
     text[text[n - 1] == '.' ? n - 1 : n] = '\0';
-    proto_text_put(t, ",\"");
-    proto_text_put(t, name);
-    proto_text_put(t, "\":");
-    proto_text_put(t, text);
+    proto_text_printf(t, ",\"%s\":%s", name, text);
 }
 
 /* Limits, and the prices that usual calls have; each begins with a comma. */

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/target/kind.h"
 
+#include "proto/printed.h"
+
 #include <fnmatch.h>
 #include <stdio.h>
 #include <string.h>
@@ -92,12 +94,9 @@ const struct edge_provider_kind *edge_kind_of_url(const char *url)
 
 void edge_kind_put_names(struct proto_text *t)
 {
-    for (size_t i = 0; i < KINDS; i++) {
-        if (edge_kind_named(kinds[i].name) != &kinds[i])
-            continue;
-        proto_text_put(t, i > 0 ? ", " : "");
-        proto_text_put(t, kinds[i].name);
-    }
+    for (size_t i = 0; i < KINDS; i++)
+        if (edge_kind_named(kinds[i].name) == &kinds[i])
+            proto_text_printf(t, "%s%s", i > 0 ? ", " : "", kinds[i].name);
 }
 
 /* Relays pass these errors on, so each counts for every kind. */

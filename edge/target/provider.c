@@ -5,6 +5,7 @@
 #include "edge/target/path.h"
 #include "edge/target/source.h"
 #include "proto/base/random.h"
+#include "proto/printed.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -243,14 +244,9 @@ bool edge_provider_speaks(const struct edge_provider *p, const char *upstream_pa
 
 void edge_provider_name_dialects(struct proto_text *t, uint32_t dialects)
 {
-    const char *comma = "";
-    for (unsigned i = 0; i < DIALECTS; i++) {
-        if ((dialects >> i & 1) == 0)
-            continue;
-        proto_text_put(t, comma);
-        proto_text_put(t, dialect_names[i]);
-        comma = ", ";
-    }
+    for (unsigned i = 0; i < DIALECTS; i++)
+        if (dialects >> i & 1)
+            proto_text_printf(t, "%s%s", dialects & ((1u << i) - 1) ? ", " : "", dialect_names[i]);
 }
 
 static int read_dialects(struct base_conf *conf, const char *section, struct edge_provider *p,
