@@ -6,6 +6,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/format.h"
 #include "proto/base/log.h"
+#include "proto/printed.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -50,15 +51,14 @@ struct poller_job *poller_job_new(struct poller *p, struct proto_str row)
 
 void poller_job_log(const struct poller_job *j, bool warns, const char *event, const char *text)
 {
-    char org[PROTO_UUID_TEXT], hold[PROTO_UUID_TEXT];
-    proto_uuid_print(&j->row.org, org);
-    proto_uuid_print(&j->row.hold, hold);
+    const struct proto_printed org = proto_uuid_string(&j->row.org);
+    const struct proto_printed hold = proto_uuid_string(&j->row.hold);
     if (warns)
-        base_log_seldom(BASE_LOG_WARN, event, text, BASE_S("org", org),
-                        BASE_I("batch", j->row.batch), BASE_S("hold", hold), NULL);
+        base_log_seldom(BASE_LOG_WARN, event, text, BASE_S("org", org.text),
+                        BASE_I("batch", j->row.batch), BASE_S("hold", hold.text), NULL);
     else
-        base_log(BASE_LOG_INFO, event, BASE_S("org", org), BASE_I("batch", j->row.batch),
-                 BASE_S("hold", hold), BASE_S("detail", text), NULL);
+        base_log(BASE_LOG_INFO, event, BASE_S("org", org.text), BASE_I("batch", j->row.batch),
+                 BASE_S("hold", hold.text), BASE_S("detail", text), NULL);
 }
 
 void poller_job_end(struct poller_job *j, enum poller_end end)
