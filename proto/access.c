@@ -6,9 +6,7 @@
 #include "proto/budget.h"
 #include "proto/fields.h"
 
-#define X(number, name) [number] = #name,
 PROTO_DEFINE_NAME(proto_list_owner_name, PROTO_LIST_OWNERS)
-#undef X
 
 static struct proto_str take_until(struct proto_str *text, char sign)
 {

@@ -3,9 +3,7 @@
 
 #include "proto/fields.h"
 
-#define X(number, name) [number] = #name,
 PROTO_DEFINE_NAME(proto_alert_name, PROTO_ALERTS)
 PROTO_DEFINE_NAME(proto_channel_name, PROTO_CHANNELS)
 PROTO_DEFINE_NAME(proto_courier_name, PROTO_COURIERS)
 PROTO_DEFINE_NAME(proto_channel_state_name, PROTO_CHANNEL_STATES)
-#undef X

@@ -9,9 +9,7 @@ PROTO_DEFINE(tier)
 PROTO_DEFINE(batch_row)
 PROTO_DEFINE(batch_quota_row)
 
-#define X(number, name) [number] = #name,
 PROTO_DEFINE_NAME(proto_batch_state_name, PROTO_BATCH_STATES)
-#undef X
 
 uint64_t proto_batch_mark(struct proto_str custom_id)
 {

@@ -8,6 +8,5 @@ PROTO_DEFINE(plan_row)
 PROTO_DEFINE(billing_row)
 PROTO_DEFINE(stripe_row)
 
-#define X(number, name) [number] = #name,
 PROTO_DEFINE_NAME(proto_payment_state_name, PROTO_PAYMENT_STATES)
 PROTO_DEFINE_NAME(proto_topup_state_name, PROTO_TOPUP_STATES)

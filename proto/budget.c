@@ -3,11 +3,9 @@
 
 #include "proto/fields.h"
 
-#define X(number, name) [number] = #name,
 PROTO_DEFINE_NAME(proto_scope_name, PROTO_SCOPES)
 PROTO_DEFINE_NAME(proto_window_name, PROTO_WINDOWS)
 PROTO_DEFINE_NAME(proto_mode_name, PROTO_MODES)
-#undef X
 
 unsigned proto_scope_parse(struct proto_str s)
 {

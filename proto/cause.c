@@ -66,6 +66,4 @@ struct proto_cause proto_cause_of(const struct proto_result *r)
     }
 }
 
-#define X(number, name) [number] = #name,
 PROTO_DEFINE_NAME(proto_cause_name, PROTO_CAUSES)
-#undef X

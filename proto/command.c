@@ -154,30 +154,14 @@ void proto_command_print(struct proto_text *t, const struct proto_command *c)
     proto_text_put(t, "}");
 }
 
-const char *proto_command_name(unsigned kind)
-{
-    switch (kind) {
-#define X(number, name, ...)                                                                       \
-    case number:                                                                                   \
-        return #name;
-        PROTO_COMMANDS(X)
-#undef X
-    default:
-        return "?";
-    }
-}
+PROTO_DEFINE_NAME(proto_command_name, PROTO_COMMANDS)
 
 bool proto_command_hot(unsigned kind)
 {
-    switch (kind) {
-#define X(number, name, hot, ...)                                                                  \
-    case number:                                                                                   \
-        return hot;
-        PROTO_COMMANDS(X)
+#define X(number, name, hot, ...) [number] = (hot),
+    static const bool is_hot[PROTO_CMD_MAX] = {PROTO_COMMANDS(X)};
 #undef X
-    default:
-        return false;
-    }
+    return kind < PROTO_CMD_MAX && is_hot[kind];
 }
 
 bool proto_command_grows(unsigned kind)

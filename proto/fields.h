@@ -319,13 +319,14 @@ bool proto_is_given(uint32_t given, uint32_t nth); /* command.c */
         PROTO_FIELDS_##m(PROTO_SEAL)                                                               \
     }
 
-/* Defines a function that gives the names of a list, and "?" for other numbers. The caller defines
- * X(number, name) as [number] = #name, */
+/* Defines a function that gives the names of a list of X(number, name, ...), and "?" for other
+ * numbers. */
+#define PROTO_NAME_AT(number, name, ...) [number] = #name,
 #define PROTO_DEFINE_NAME(function, list)                                                          \
     const char *function(unsigned number)                                                          \
     {                                                                                              \
-        static const char *const names[] = {"?", list(X)};                                         \
-        return names[number < sizeof names / sizeof *names ? number : 0];                          \
+        static const char *const names[] = {list(PROTO_NAME_AT)};                                  \
+        return number < sizeof names / sizeof *names && names[number] ? names[number] : "?";       \
     }
 
 #endif

@@ -56,6 +56,4 @@ struct proto_forecast proto_forecast_of(const struct proto_spending *s)
     return f;
 }
 
-#define X(number, name) [number] = #name,
 PROTO_DEFINE_NAME(proto_outlook_name, PROTO_OUTLOOKS)
-#undef X

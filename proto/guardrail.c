@@ -1,24 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/guardrail.h"
 
+#include "proto/fields.h"
 #include "proto/wire.h"
 
-#define NAME_OF(function, list)                                                                    \
-    const char *function(unsigned n)                                                               \
-    {                                                                                              \
-        static const char *const names[] = {list(X)};                                              \
-        return n < sizeof names / sizeof *names && names[n] ? names[n] : "?";                      \
-    }
-
+const char *proto_detector_name(unsigned detector)
+{
 #define X(name) #name,
-NAME_OF(proto_detector_name, PROTO_DETECTORS)
+    static const char *const names[] = {PROTO_DETECTORS(X)};
 #undef X
-#define X(number, name) [number] = #name,
-NAME_OF(proto_action_name, PROTO_ACTIONS)
-NAME_OF(proto_restore_name, PROTO_RESTORES)
-NAME_OF(proto_place_name, PROTO_PLACES)
-NAME_OF(proto_pii_name, PROTO_PIIS)
-#undef X
+    return detector < PROTO_DETECTOR_COUNT ? names[detector] : "?";
+}
+
+PROTO_DEFINE_NAME(proto_action_name, PROTO_ACTIONS)
+PROTO_DEFINE_NAME(proto_restore_name, PROTO_RESTORES)
+PROTO_DEFINE_NAME(proto_place_name, PROTO_PLACES)
+PROTO_DEFINE_NAME(proto_pii_name, PROTO_PIIS)
 
 static bool is_blank(char c)
 {

@@ -5,6 +5,4 @@
 
 PROTO_DEFINE(note_row)
 
-#define X(number, name) [number] = #name,
 PROTO_DEFINE_NAME(proto_note_kind_name, PROTO_NOTE_KINDS)
-#undef X

@@ -29,21 +29,8 @@ static const uint32_t to_send[PROTO_CMD_MAX] = {PROTO_COMMANDS(X)};
 static const uint32_t to_read[PROTO_QUERY_LAST + 1] = {PROTO_QUERIES(X)};
 #undef X
 
-const char *proto_role_name(unsigned role)
-{
-#define X(number, name) [number] = #name,
-    static const char *const names[] = {PROTO_ROLES(X)};
-#undef X
-    return role <= PROTO_ROLE_LAST ? names[role] : "?";
-}
-
-const char *proto_right_name(unsigned bit)
-{
-#define X(number, name) [number] = #name,
-    static const char *const names[] = {PROTO_RIGHTS(X)};
-#undef X
-    return bit < sizeof names / sizeof *names ? names[bit] : "?";
-}
+PROTO_DEFINE_NAME(proto_role_name, PROTO_ROLES)
+PROTO_DEFINE_NAME(proto_right_name, PROTO_RIGHTS)
 
 unsigned proto_role_rank(unsigned role)
 {

@@ -5,5 +5,4 @@
 
 PROTO_DEFINE(scim_row)
 
-#define X(number, name) [number] = #name,
 PROTO_DEFINE_NAME(proto_scim_state_name, PROTO_SCIM_STATES)
