@@ -5,23 +5,15 @@
 
 #include "proto/budget.h"
 #include "proto/fields.h"
+#include "proto/str.h"
 
 PROTO_DEFINE_NAME(proto_list_owner_name, PROTO_LIST_OWNERS)
-
-static struct proto_str take_until(struct proto_str *text, char sign)
-{
-    const char *end = memchr(text->p, sign, text->n);
-    const struct proto_str part = {text->p, end ? (uint32_t)(end - text->p) : text->n};
-    const uint32_t taken = part.n + (end != NULL);
-    *text = (struct proto_str){text->p + taken, text->n - taken};
-    return part;
-}
 
 bool proto_list_next(struct proto_str *list, struct proto_str *entry)
 {
     if (list->n == 0)
         return false;
-    *entry = take_until(list, ',');
+    *entry = proto_str_take(list, ',');
     return true;
 }
 
@@ -61,7 +53,7 @@ unsigned proto_lists_next(struct proto_str *lists, struct proto_str *list)
         return 0;
     const unsigned owner = (uint8_t)lists->p[0];
     *lists = (struct proto_str){lists->p + 1, lists->n - 1};
-    *list = take_until(lists, '\n');
+    *list = proto_str_take(lists, '\n');
     return owner;
 }
 

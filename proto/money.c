@@ -2,6 +2,7 @@
 #include "proto/money.h"
 
 #include "proto/plain.h"
+#include "proto/str.h"
 
 #include <errno.h>
 
@@ -56,11 +57,6 @@ int proto_money_parse(struct proto_str typed, int64_t *nanos)
     return 0;
 }
 
-static bool has(struct proto_str text, const char *part)
-{
-    return text.p != NULL && memmem(text.p, text.n, part, strlen(part)) != NULL;
-}
-
 const char *proto_money_expected(struct proto_str text)
 {
     int64_t nanos = 0;
@@ -69,9 +65,10 @@ const char *proto_money_expected(struct proto_str text)
         return "an amount below 9,223,372,036 dollars";
     if (nanos < 0)
         return "dollars, 0 or more";
-    if (has(text, "\u20ac") || has(text, "\u00a3") || has(text, "EUR"))
+    if (proto_str_contains(text, "\u20ac") || proto_str_contains(text, "\u00a3") ||
+        proto_str_contains(text, "EUR"))
         return "US dollars, as 12 or 12.50 (no other currency is converted)";
-    if (has(text, ","))
+    if (proto_str_contains(text, ","))
         return "dollars without a comma, which can mean thousands or decimals (write 1000 or 1.50)";
     return "dollars, as 12 or 12.50, with at most nine decimals";
 }

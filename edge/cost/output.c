@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/cost/output.h"
 
+#include <sys/param.h>
+
 enum { PACE_MAX = 1000000000 }; /* so that no product overflows */
 
 void edge_output_begin(struct edge_output *o, const struct edge_profile *profile, uint64_t now_ms)
@@ -26,19 +28,14 @@ static void begin_window(struct edge_output *o, uint64_t now_ms)
     o->window_words = o->words;
 }
 
-static int64_t larger(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
-}
-
 /* Tokens of the text since then. */
 static int64_t tokens_since(const struct edge_output *o, int64_t text_bytes, int64_t plain_bytes,
                             int64_t words)
 {
     text_bytes = o->text_bytes - text_bytes;
     plain_bytes = o->plain_bytes - plain_bytes;
-    return larger(edge_profile_tokens_more(o->profile, text_bytes, plain_bytes),
-                  edge_output_least(text_bytes, plain_bytes, o->words - words));
+    return MAX(edge_profile_tokens_more(o->profile, text_bytes, plain_bytes),
+               edge_output_least(text_bytes, plain_bytes, o->words - words));
 }
 
 static void measure(struct edge_output *o, uint64_t now_ms)
@@ -98,8 +95,8 @@ static int64_t unseen(const struct edge_output *o, uint64_t now_ms)
 
 static int64_t text_tokens(const struct edge_output *o)
 {
-    return larger(edge_profile_tokens(o->profile, o->text_bytes, o->plain_bytes),
-                  edge_output_least(o->text_bytes, o->plain_bytes, o->words));
+    return MAX(edge_profile_tokens(o->profile, o->text_bytes, o->plain_bytes),
+               edge_output_least(o->text_bytes, o->plain_bytes, o->words));
 }
 
 int64_t edge_output_tokens(const struct edge_output *o, uint64_t now_ms)
@@ -112,7 +109,7 @@ int64_t edge_output_likely(const struct edge_output *o, uint64_t now_ms)
     enum { TOKEN_BYTES = 4, SIGN_BYTES = 2 }; /* of plain text, and of other text */
     const int64_t text =
         o->plain_bytes / TOKEN_BYTES + (o->text_bytes - o->plain_bytes) / SIGN_BYTES;
-    return larger(text, o->words) + unseen(o, now_ms);
+    return MAX(text, o->words) + unseen(o, now_ms);
 }
 
 int64_t edge_output_pace(const struct edge_output *o, uint64_t now_ms)
@@ -136,8 +133,8 @@ int64_t edge_output_at_most(const struct edge_output *o, uint64_t now_ms)
     enum { SHORT_BYTES = 1024 };
     int64_t text = text_tokens(o);
     if (!edge_profile_knows_text(o->profile))
-        text = larger(larger(text + (o->odd_bytes + 1) / 2, o->texts),
-                      o->text_bytes < SHORT_BYTES ? o->text_bytes : SHORT_BYTES);
+        text = MAX(MAX(text + (o->odd_bytes + 1) / 2, o->texts),
+                   o->text_bytes < SHORT_BYTES ? o->text_bytes : SHORT_BYTES);
     return text + unseen(o, now_ms) + OUTPUT_NOTICE_S * edge_output_pace(o, now_ms);
 }
 

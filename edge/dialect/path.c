@@ -2,15 +2,9 @@
 #include "edge/dialect/path.h"
 
 #include "edge/dialect/gemini.h"
+#include "proto/base/str.h"
 
 #include <stdio.h>
-
-/* What follows the beginning; NULL: the text has another one. */
-static const char *behind(const char *text, const char *beginning)
-{
-    const size_t n = strlen(beginning);
-    return strncmp(text, beginning, n) == 0 ? text + n : NULL;
-}
 
 static struct proto_str between(const char *from, const char *end)
 {
@@ -22,27 +16,27 @@ static struct proto_str between(const char *from, const char *end)
 
 static struct proto_str azure_model(const char *path)
 {
-    const char *model = behind(path, "/openai/deployments/");
+    const char *model = base_after(path, "/openai/deployments/");
     return between(model, model != NULL ? strchr(model, '/') : NULL);
 }
 
 static struct proto_str gemini_model(const char *path)
 {
-    const char *model = behind(path, "/v1beta/models/");
-    model = model != NULL ? model : behind(path, "/v1/models/");
+    const char *model = base_after(path, "/v1beta/models/");
+    model = model != NULL ? model : base_after(path, "/v1/models/");
     return between(model, model != NULL ? strrchr(model, ':') : NULL);
 }
 
 const char *edge_path_plain(const char *path, char out[EDGE_PATH_BYTES])
 {
-    const char *rest = behind(path, "/openai/");
+    const char *rest = base_after(path, "/openai/");
     if (rest == NULL)
         return path;
     const struct proto_str model = azure_model(path);
     if (model.p != NULL)
         rest = model.p + model.n + 1;
-    else if (behind(rest, "v1/") != NULL)
-        rest = behind(rest, "v1/");
+    else if (base_after(rest, "v1/") != NULL)
+        rest = base_after(rest, "v1/");
     if (strchr(rest, ':') != NULL) /* it must not become one of Gemini's */
         return path;
     return snprintf(out, EDGE_PATH_BYTES, "/v1/%s", rest) < EDGE_PATH_BYTES ? out : path;
@@ -71,8 +65,8 @@ const struct edge_dialect *edge_dialect_find(const char *path)
 
 bool edge_path_is_gemini(const char *path)
 {
-    return behind(path, "/v1beta/") != NULL || behind(path, "/v1alpha/") != NULL ||
-           behind(path, "/upload/v1beta/") != NULL || find_gemini(path) != NULL;
+    return base_after(path, "/v1beta/") != NULL || base_after(path, "/v1alpha/") != NULL ||
+           base_after(path, "/upload/v1beta/") != NULL || find_gemini(path) != NULL;
 }
 
 bool edge_path_read_model(const char *path, struct edge_call *call, struct edge_error *error)
@@ -95,7 +89,7 @@ bool edge_path_read_model(const char *path, struct edge_call *call, struct edge_
 struct proto_str edge_query_value(const char *query, const char *name)
 {
     for (const char *end; *query != '\0'; query = end + (*end == '&')) {
-        const char *rest = behind(query, name);
+        const char *rest = base_after(query, name);
         end = query + strcspn(query, "&");
         if (rest != NULL && *rest == '=')
             return between(rest + 1, end);

@@ -3,17 +3,12 @@
  */
 #include "edge/litellm/job.h"
 #include "edge/litellm/litellm.h"
-
-/* What follows `prefix`; NULL: the text does not begin with it. */
-static const char *behind(const char *text, const char *prefix)
-{
-    return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;
-}
+#include "proto/base/str.h"
 
 /* The key in /key/KEY/regenerate; else empty. */
 static struct proto_str key_in(const char *path)
 {
-    const char *key = behind(path, "/key/"), *end = key != NULL ? strrchr(key, '/') : NULL;
+    const char *key = base_after(path, "/key/"), *end = key != NULL ? strrchr(key, '/') : NULL;
     return end != NULL && strcmp(end, "/regenerate") == 0
                ? (struct proto_str){key, (uint32_t)(end - key)}
                : proto_str_of("");
@@ -21,7 +16,7 @@ static struct proto_str key_in(const char *path)
 
 static bool has_path(const struct litellm_route *route, const char *path)
 {
-    const char *old = behind(path, "/end_user/"), *verb = behind(route->path, "/customer/");
+    const char *old = base_after(path, "/end_user/"), *verb = base_after(route->path, "/customer/");
     return old != NULL && verb != NULL ? strcmp(old, verb) == 0 : strcmp(route->path, path) == 0;
 }
 
@@ -31,7 +26,7 @@ static const struct litellm_route *find(const struct http_request *req)
         litellm_key_routes, litellm_key_list_routes, litellm_team_routes, litellm_customer_routes,
         litellm_budget_routes};
     const char *path = http_request_path(req);
-    if (behind(path, "/v1/") != NULL || http_request_method(req) == HTTP_METHOD_OPTIONS)
+    if (base_after(path, "/v1/") != NULL || http_request_method(req) == HTTP_METHOD_OPTIONS)
         return NULL; /* a call, or a browser's preflight */
     path = key_in(path).n > 0 ? LITELLM_REGENERATE : path;
     for (size_t i = 0; i < sizeof tables / sizeof tables[0]; i++)

@@ -4,6 +4,7 @@
  * are priced by the pixel), and the check that the prices found are enough for a call.
  */
 #include "proto/each.h"
+#include "proto/str.h"
 #include "tools/prices/import.h"
 
 #include <errno.h>
@@ -19,16 +20,6 @@ static const char other_members[] =
 static const char no_search_price[] =
     "each call searches the web, but the map gives no price for that";
 static const char search_key[] = "search_context_cost_per_query";
-
-static bool is(struct proto_str s, const char *text)
-{
-    return proto_str_eq(s, proto_str_of(text));
-}
-
-static bool contains(struct proto_str s, const char *text)
-{
-    return memmem(s.p, s.n, text, strlen(text)) != NULL;
-}
 
 static struct proto_str provider_of(yyjson_val *entry)
 {
@@ -78,7 +69,7 @@ static bool always_searches(struct proto_str name)
         if (memcmp(name.p + i, "search", 6) == 0 &&
             (i == 0 || name.p[i - 1] < 'a' || name.p[i - 1] > 'z'))
             return true;
-    return contains(name, "sonar");
+    return proto_str_contains(name, "sonar");
 }
 
 /* {"search_context_size_low": …}: a call does not say its size, so the highest price counts. */
@@ -139,9 +130,9 @@ static int key_price(struct prices *p, struct proto_str name, struct proto_str m
 {
     struct prices_key what;
     int64_t value;
-    if (is(key, "tiered_pricing"))
+    if (proto_str_is(key, "tiered_pricing"))
         return tiered_prices(p, v, price);
-    if (is(key, search_key))
+    if (proto_str_is(key, search_key))
         return search_price(name, v, price);
     if (prices_litellm_key(key, &what)) {
         if (yyjson_is_null(v))
@@ -150,7 +141,7 @@ static int key_price(struct prices *p, struct proto_str name, struct proto_str m
             return -ERANGE;
         return prices_point(price, what.class, what.unit, what.above, value);
     }
-    if (!contains(key, "cost") || prices_number(v, PRICES_SHIFT_UNIT, &value)) {
+    if (!proto_str_contains(key, "cost") || prices_number(v, PRICES_SHIFT_UNIT, &value)) {
         if (!prices_among(key, other_members))
             prices_note(p, PRICES_NOT_KNOWN, key);
         return 0;
@@ -158,9 +149,10 @@ static int key_price(struct prices *p, struct proto_str name, struct proto_str m
     if (value == 0 || prices_litellm_tier_key(key, &what).n > 0 ||
         prices_among(key, "google_maps_grounding_cost_per_query input_cost_per_video_token"))
         return 0;
-    if (contains(key, "_per_pixel") && pixels_of(name) > 0)
+    if (proto_str_contains(key, "_per_pixel") && pixels_of(name) > 0)
         return pixel_price(name, v, price);
-    if (is(key, "input_cost_per_image") && (is(mode, "image_generation") || is(mode, "image_edit")))
+    if (proto_str_is(key, "input_cost_per_image") &&
+        (proto_str_is(mode, "image_generation") || proto_str_is(mode, "image_edit")))
         return prices_point(price, PROTO_CLASS_standard, PROTO_UNIT_image, 0, value);
     prices_note(p, PRICES_UNMETERED, key);
     return 0;
@@ -178,8 +170,10 @@ static const char *unusable(const struct proto_price *price, struct proto_str na
     bool request = prices_has_unit(price, PROTO_UNIT_request);
     if (price->points.n == 0)
         return notes ? PRICES_NOT_METERED : "the map gives no price";
-    bool chat = is(mode, "chat") || is(mode, "completion") || is(mode, "responses");
-    bool tokens = mode.n == 0 || chat || is(mode, "embedding") || is(mode, "realtime");
+    bool chat = proto_str_is(mode, "chat") || proto_str_is(mode, "completion") ||
+                proto_str_is(mode, "responses");
+    bool tokens =
+        mode.n == 0 || chat || proto_str_is(mode, "embedding") || proto_str_is(mode, "realtime");
     if (chat && !request && always_searches(name))
         return no_search_price;
     if (!tokens || request)
@@ -205,7 +199,7 @@ static int entry_import(struct prices *p, struct proto_str name, yyjson_val *ent
             return prices_skip(p, name, PRICES_NO_ROOM);
         if (rv)
             return prices_skip(p, name, "a price that is negative, too large or no number");
-        notes = notes || contains(prices_str(key), "cost");
+        notes = notes || proto_str_contains(prices_str(key), "cost");
     }
     const char *why = unusable(&row.price, name, mode, notes);
     bool borrowed = false;
@@ -297,7 +291,7 @@ int prices_import_litellm(struct prices *p, yyjson_val *root, char error[PRICES_
         struct proto_str name = prices_str(key);
         yyjson_val *wrong_key = wrong_unit(entry);
         p->entries++;
-        if (is(name, "sample_spec")) {
+        if (proto_str_is(name, "sample_spec")) {
             rv = prices_skip(p, name, "the map's description of its own format");
         } else if (!yyjson_is_obj(entry)) {
             rv = prices_skip(p, name, "the entry is not an object");

@@ -15,6 +15,7 @@
 #include "proto/base/format.h"
 #include "proto/base/typed.h"
 #include "proto/money.h"
+#include "proto/str.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -44,21 +45,6 @@ struct table {
 };
 
 /* ---- words ---- */
-
-static bool is(struct proto_str s, const char *text)
-{
-    return proto_str_eq(s, proto_str_of(text));
-}
-
-/* Takes the first line from *text. */
-static struct proto_str take_line(struct proto_str *text)
-{
-    const char *end = memchr(text->p, '\n', text->n);
-    const struct proto_str line = {text->p, end ? (uint32_t)(end - text->p) : text->n};
-    const uint32_t taken = line.n + (end != NULL);
-    *text = (struct proto_str){text->p + taken, text->n - taken};
-    return line;
-}
 
 /* Takes the first word from *line. Empty: there is none. */
 static struct proto_str take_word(struct proto_str *line)
@@ -120,10 +106,10 @@ static int take_factor(struct table *t, int64_t *ppm)
 static int take_price(struct table *t, struct proto_str name, unsigned class, uint32_t above)
 {
     struct proto_price *row = &t->model.row.price;
-    if (is(name, "max_input") || is(name, "max_output"))
-        return take_tokens(t, is(name, "max_input") ? &row->max_input : &row->max_output);
+    if (proto_str_is(name, "max_input") || proto_str_is(name, "max_output"))
+        return take_tokens(t, proto_str_is(name, "max_input") ? &row->max_input : &row->max_output);
     unsigned unit = 0;
-    while (unit < PROTO_UNIT_COUNT && !is(name, proto_unit_name(unit)))
+    while (unit < PROTO_UNIT_COUNT && !proto_str_is(name, proto_unit_name(unit)))
         unit++;
     if (unit == PROTO_UNIT_COUNT)
         return unexpected(t, "a unit, such as input, output or cache_read", name);
@@ -143,13 +129,13 @@ static int read_prices(struct table *t, struct proto_str word)
     unsigned class = PROTO_CLASS_COUNT - 1;
     uint32_t above = 0;
     int rv = 0;
-    while (class > PROTO_CLASS_standard && !is(word, class_names[class]))
+    while (class > PROTO_CLASS_standard && !proto_str_is(word, class_names[class]))
         class --;
-    if (is(word, class_names[class]))
+    if (proto_str_is(word, class_names[class]))
         word = take_word(&t->rest);
-    if (class != PROTO_CLASS_standard && is(word, "times"))
+    if (class != PROTO_CLASS_standard && proto_str_is(word, "times"))
         return take_factor(t, &t->model.class_ppm[class]);
-    if (is(word, "above")) {
+    if (proto_str_is(word, "above")) {
         rv = take_tokens(t, &above);
         word = take_word(&t->rest);
     }
@@ -168,7 +154,7 @@ static int read_option(struct table *t, struct proto_str name)
     const struct proto_str word = take_word(&t->rest);
     if (!prices_among(name, "@[a-z]*"))
         return unexpected(t, "an option, such as @fast", name);
-    if (!is(word, "times"))
+    if (!proto_str_is(word, "times"))
         return unexpected(t, "'times' and a factor", word);
     if (m->n_options == OPTIONS_MAX)
         return fault(t, "a model has at most %d options", OPTIONS_MAX);
@@ -282,14 +268,14 @@ static int read_line(struct table *t)
     const struct proto_str word = take_word(&t->rest);
     if (word.n == 0)
         return 0;
-    if (is(word, "model")) {
+    if (proto_str_is(word, "model")) {
         const int rv = end_model(t);
         t->model =
             (struct model){.names = t->rest, .line = t->line, .row = {.from = t->line, .rank = 1}};
         return rv;
     }
     if (!t->model.names.p)
-        return is(word, "date") ? read_date(t) : unexpected(t, "'model NAME'", word);
+        return proto_str_is(word, "date") ? read_date(t) : unexpected(t, "'model NAME'", word);
     return word.p[0] == '@' ? read_option(t, word) : read_prices(t, word);
 }
 
@@ -297,10 +283,10 @@ bool prices_is_table(struct proto_str text)
 {
     struct proto_str word = {0};
     while (word.n == 0 && text.n > 0) {
-        struct proto_str line = take_line(&text);
+        struct proto_str line = proto_str_take(&text, '\n');
         word = take_word(&line);
     }
-    return is(word, "date") || is(word, "model");
+    return proto_str_is(word, "date") || proto_str_is(word, "model");
 }
 
 int prices_import_table(struct prices *p, struct proto_str text, char error[PRICES_ERROR_MAX])
@@ -309,7 +295,7 @@ int prices_import_table(struct prices *p, struct proto_str text, char error[PRIC
     int rv = 0;
     while (rv == 0 && text.n > 0) {
         t.line++;
-        t.rest = take_line(&text);
+        t.rest = proto_str_take(&text, '\n');
         rv = read_line(&t);
     }
     return rv ? rv : end_model(&t);
