@@ -38,7 +38,7 @@ static void close_all(struct edge_recovery *r)
     r->closing = true;
     edge_settlements_stop(r->settlements);
     ledger_client_free(r->ledger);
-    edge_settlements_close(r->settlements, NULL, NULL);
+    edge_settlements_close(r->settlements);
     uv_close((uv_handle_t *)&r->tick, NULL);
     while ((file = r->file) != NULL) {
         r->file = file->next;

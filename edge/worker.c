@@ -201,13 +201,13 @@ static void close_all(struct edge_worker *w)
     ledger_client_free(w->ctx.ledger);
     w->ctx.ledger = NULL;
     w->abandoned = edge_settlements_count(w->ctx.settlements);
-    edge_settlements_close(w->ctx.settlements, NULL, NULL);
+    edge_settlements_close(w->ctx.settlements);
     edge_exchange_cut_all(&w->ctx);
     CHECK(TAILQ_EMPTY(&w->ctx.exchanges) && LIST_EMPTY(&w->desk.jobs));
     free_all_views(w);
     trace_exporter_free(w->ctx.exporter);
     fetch_close(w->ctx.fetcher, NULL, NULL);
-    edge_prices_close(w->ctx.prices, NULL, NULL);
+    edge_prices_close(w->ctx.prices);
     uv_close((uv_handle_t *)&w->stop, NULL);
     uv_close((uv_handle_t *)&w->tick, NULL);
 }

@@ -30,8 +30,6 @@ struct edge_prices {
     TAILQ_HEAD(, edge_prices_waiter) waiters;
     void (*on_loaded)(void *arg);
     void *loaded_arg;
-    void (*on_closed)(void *arg);
-    void *closed_arg;
 };
 
 static void ask(struct edge_prices *p, enum step step);
@@ -186,17 +184,13 @@ void edge_prices_watch(struct edge_prices *p, void (*call)(void *arg), void *arg
 static void on_handle_closed(uv_handle_t *handle)
 {
     struct edge_prices *p = handle->data;
-    if (p->on_closed != NULL)
-        p->on_closed(p->closed_arg);
     price_table_free(p->active);
     price_table_free(p->incoming);
     free(p);
 }
 
-void edge_prices_close(struct edge_prices *p, void (*on_closed)(void *arg), void *arg)
+void edge_prices_close(struct edge_prices *p)
 {
-    p->on_closed = on_closed;
-    p->closed_arg = arg;
     uv_close((uv_handle_t *)&p->timer, on_handle_closed);
 }
 

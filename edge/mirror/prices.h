@@ -48,7 +48,7 @@ __attribute__((warn_unused_result)) int edge_prices_new(struct edge_prices **out
 /* Calls `call` whenever another version of the catalogue has been loaded. */
 void edge_prices_watch(struct edge_prices *prices, void (*call)(void *arg), void *arg);
 /* Only after ledger_client_free, so that no answer can come any more. Waiters are not called. */
-void edge_prices_close(struct edge_prices *prices, void (*on_closed)(void *arg), void *arg);
+void edge_prices_close(struct edge_prices *prices);
 
 /* NULL: no price of that name. Valid until the current callback of the loop returns. */
 const struct edge_price *edge_prices_find(const struct edge_prices *prices, const char *model);

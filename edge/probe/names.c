@@ -66,7 +66,7 @@ void probe_names_warn(const struct edge_config *config)
         if (ledger != NULL)
             ledger_client_free(ledger);
         if (prices != NULL)
-            edge_prices_close(prices, NULL, NULL);
+            edge_prices_close(prices);
         uv_run(&loop, UV_RUN_DEFAULT);
         uv_loop_close(&loop);
     }

@@ -152,7 +152,7 @@ static void close_services(struct probe *p)
     if (p->ctx.fetcher != NULL)
         fetch_close(p->ctx.fetcher, NULL, NULL);
     if (p->ctx.prices != NULL)
-        edge_prices_close(p->ctx.prices, NULL, NULL);
+        edge_prices_close(p->ctx.prices);
     uv_run(&p->loop, UV_RUN_DEFAULT);
     uv_loop_close(&p->loop);
     free(p->trials);

@@ -30,8 +30,6 @@ struct edge_settlements {
     TAILQ_HEAD(, edge_settlement) all;
     unsigned count;
     bool stopped;
-    void (*on_closed)(void *arg);
-    void *closed_arg;
 };
 
 static void try_now(struct edge_settlement *x);
@@ -173,13 +171,10 @@ int edge_settlements_new(struct edge_settlements **out, uv_loop_t *loop, struct 
 
 static void on_handle_closed(uv_handle_t *handle)
 {
-    struct edge_settlements *s = handle->data;
-    if (s->on_closed != NULL)
-        s->on_closed(s->closed_arg);
-    free(s);
+    free(handle->data);
 }
 
-void edge_settlements_close(struct edge_settlements *s, void (*on_closed)(void *arg), void *arg)
+void edge_settlements_close(struct edge_settlements *s)
 {
     struct edge_settlement *x;
     while ((x = TAILQ_FIRST(&s->all)) != NULL) {
@@ -187,8 +182,6 @@ void edge_settlements_close(struct edge_settlements *s, void (*on_closed)(void *
         log_hold(x, "settlement_abandoned", "the edge ends before the ledger has decided");
         finish(x, &settled);
     }
-    s->on_closed = on_closed;
-    s->closed_arg = arg;
     uv_close((uv_handle_t *)&s->timer, on_handle_closed);
 }
 

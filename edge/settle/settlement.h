@@ -55,7 +55,7 @@ struct edge_settlement_request {
 __attribute__((warn_unused_result)) int
 edge_settlements_new(struct edge_settlements **out, uv_loop_t *loop, struct ledger_client *link);
 /* Logs the settlements that are left, and ends them. Call ledger_client_free before. */
-void edge_settlements_close(struct edge_settlements *s, void (*on_closed)(void *arg), void *arg);
+void edge_settlements_close(struct edge_settlements *s);
 unsigned edge_settlements_count(const struct edge_settlements *s);
 bool edge_settlements_full(const struct edge_settlements *s);
 /* Starts no further try. Call it before ledger_client_free. */

@@ -266,11 +266,6 @@ int vote_store_mark_migrated(struct vote_store *s, struct store_why *why)
     return rv ? env_fail(why, rv, "write the identity to", s->dir) : 0;
 }
 
-const struct node_identity *vote_store_identity(const struct vote_store *s)
-{
-    return &s->identity;
-}
-
 const struct node_vote *vote_store_vote(const struct vote_store *s)
 {
     return &s->vote;

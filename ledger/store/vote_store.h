@@ -47,7 +47,6 @@ __attribute__((warn_unused_result)) int vote_store_peek(const char *dir, struct 
 __attribute__((warn_unused_result)) int vote_store_mark_migrated(struct vote_store *s,
                                                                  struct store_why *why);
 
-const struct node_identity *vote_store_identity(const struct vote_store *s);
 const struct node_vote *vote_store_vote(const struct vote_store *s);
 __attribute__((warn_unused_result)) int vote_store_save(struct vote_store *s, uint64_t term,
                                                         uint64_t voted_for, struct store_why *why);

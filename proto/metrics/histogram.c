@@ -36,14 +36,6 @@ void metrics_histogram_merge(struct metrics_histogram *into, const struct metric
     raise(&into->sum_us, load(&from->sum_us));
 }
 
-uint64_t metrics_histogram_count(const struct metrics_histogram *h)
-{
-    uint64_t n = 0;
-    for (unsigned i = 0; i <= METRICS_BUCKETS; i++)
-        n += load(&h->bucket[i]);
-    return n;
-}
-
 void metrics_histogram_put(struct metrics_text *t, const char *name,
                            const struct metrics_label *labels, const struct metrics_histogram *h)
 {

@@ -19,7 +19,6 @@ struct metrics_histogram {
 void metrics_histogram_add(struct metrics_histogram *h, uint64_t us);
 /* Adds the figures of `from`, to show those of several threads as one. */
 void metrics_histogram_merge(struct metrics_histogram *into, const struct metrics_histogram *from);
-uint64_t metrics_histogram_count(const struct metrics_histogram *h);
 /* The samples NAME_bucket, NAME_sum, NAME_count; in seconds. labels: at most 3. */
 void metrics_histogram_put(struct metrics_text *t, const char *name,
                            const struct metrics_label *labels, const struct metrics_histogram *h);
