@@ -145,10 +145,7 @@ void proto_text_date(struct proto_text *t, int64_t us)
     char room[48];
     struct proto_text time = proto_text_over(room, sizeof room);
     proto_text_time(&time, us);
-    size_t n = 0;
-    while (n < time.n && room[n] != 'T')
-        n++;
-    proto_text_raw(t, room, n);
+    proto_text_raw(t, room, sizeof "2027-01-31" - 1);
 }
 
 void proto_text_ip(struct proto_text *t, struct proto_str ip)

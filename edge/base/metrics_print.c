@@ -38,10 +38,13 @@ struct page {
     })
 
 /* Writes a sample with one label. */
+/* A list of labels, each given as {name, value}. */
+#define LABELS(...) ((const struct metrics_label[]){__VA_ARGS__, {NULL, NULL}})
+
 static void put_by(const struct page *p, const char *name, const char *label, const char *value,
                    int64_t n)
 {
-    metrics_sample(p->t, name, (struct metrics_label[]){{label, value}, {NULL, NULL}}, n);
+    metrics_sample(p->t, name, LABELS({label, value}), n);
 }
 
 static void put_dollars(const struct page *p, const char *name, const char *help, int64_t nanos)
@@ -83,22 +86,18 @@ static bool sum_error(const struct page *p, const struct edge_error_count *e, in
 static void put_errors(const struct page *p)
 {
     static const char name[] = "holdfast_edge_errors_total";
-    static const struct metrics_label other[] = {
-        {"type", "other"}, {"code", "other"}, {NULL, NULL}};
     metrics_family(p->t, name, METRICS_COUNTER,
                    "Errors answered to clients, by the type and code in the answer.");
     for (unsigned w = 0; w < p->n; w++) {
         unsigned n = atomic_load_explicit(&p->w[w]->n_errors, memory_order_acquire);
         for (unsigned i = 0; i < n; i++) {
             const struct edge_error_count *e = &p->w[w]->errors[i];
-            const struct metrics_label labels[] = {
-                {"type", e->type}, {"code", e->code}, {NULL, NULL}};
             int64_t sum = 0;
             if (sum_error(p, e, &sum))
-                metrics_sample(p->t, name, labels, sum);
+                metrics_sample(p->t, name, LABELS({"type", e->type}, {"code", e->code}), sum);
         }
     }
-    metrics_sample(p->t, name, other, SUM(p, other_errors));
+    metrics_sample(p->t, name, LABELS({"type", "other"}, {"code", "other"}), SUM(p, other_errors));
 }
 
 static void put_ceilings(const struct page *p)
@@ -116,27 +115,24 @@ static void put_skipped(const struct page *p)
 {
     static const char name[] = "holdfast_edge_skipped_total";
     metrics_family(p->t, name, METRICS_COUNTER, "Cheaper models and failovers that were skipped.");
-    for (unsigned what = 0; what < EDGE_SKIPPED_KINDS; what++) {
-        for (unsigned why = 0; why < EDGE_SKIP_REASON_COUNT; why++) {
-            const struct metrics_label labels[] = {{"what", edge_skipped_name(what)},
-                                                   {"reason", edge_skip_reason_name(why)},
-                                                   {NULL, NULL}};
-            metrics_sample(p->t, name, labels, SUM(p, skipped[what][why]));
-        }
-    }
+    for (unsigned what = 0; what < EDGE_SKIPPED_KINDS; what++)
+        for (unsigned why = 0; why < EDGE_SKIP_REASON_COUNT; why++)
+            metrics_sample(
+                p->t, name,
+                LABELS({"what", edge_skipped_name(what)}, {"reason", edge_skip_reason_name(why)}),
+                SUM(p, skipped[what][why]));
 }
 
 static void put_findings(const struct page *p)
 {
     static const char name[] = "holdfast_edge_guardrail_calls_total";
     metrics_family(p->t, name, METRICS_COUNTER, "Calls in which a guardrail has found something.");
-    for (unsigned d = 0; d < PROTO_DETECTOR_COUNT; d++) {
-        for (unsigned a = PROTO_ACTION_flag; a <= PROTO_ACTION_block; a++) {
-            const struct metrics_label labels[] = {
-                {"rule", proto_detector_name(d)}, {"action", proto_action_name(a)}, {NULL, NULL}};
-            metrics_sample(p->t, name, labels, SUM(p, findings[d][a]));
-        }
-    }
+    for (unsigned d = 0; d < PROTO_DETECTOR_COUNT; d++)
+        for (unsigned a = PROTO_ACTION_flag; a <= PROTO_ACTION_block; a++)
+            metrics_sample(
+                p->t, name,
+                LABELS({"rule", proto_detector_name(d)}, {"action", proto_action_name(a)}),
+                SUM(p, findings[d][a]));
 }
 
 static void put_checked(const struct page *p)
@@ -199,11 +195,10 @@ static void put_above_bound(const struct page *p)
     const struct edge_route *routes = p->targets->routes;
     metrics_family(p->t, name, METRICS_COUNTER,
                    "Answers that were longer than their call allowed.");
-    for (unsigned r = 0; r < p->targets->n_routes; r++) {
-        const struct metrics_label labels[] = {
-            {"route", routes[r].model}, {"provider", routes[r].provider->name}, {NULL, NULL}};
-        metrics_sample(p->t, name, labels, SUM_OF(p, routes[r].metrics, above_bound));
-    }
+    for (unsigned r = 0; r < p->targets->n_routes; r++)
+        metrics_sample(p->t, name,
+                       LABELS({"route", routes[r].model}, {"provider", routes[r].provider->name}),
+                       SUM_OF(p, routes[r].metrics, above_bound));
 }
 
 static void put_targets(const struct page *p)
@@ -218,19 +213,16 @@ static void put_targets(const struct page *p)
     const struct edge_route *routes = p->targets->routes;
     metrics_family(p->t, calls, METRICS_COUNTER, "Calls to a model at a provider.");
     for (unsigned r = 0; r < p->targets->n_routes; r++)
-        for (unsigned e = 0; e < EDGE_TARGET_EVENTS; e++) {
-            const struct metrics_label labels[] = {{"route", routes[r].model},
-                                                   {"provider", routes[r].provider->name},
-                                                   {"event", events[e]},
-                                                   {NULL, NULL}};
-            metrics_sample(p->t, calls, labels, SUM_OF(p, routes[r].metrics, events[e]));
-        }
+        for (unsigned e = 0; e < EDGE_TARGET_EVENTS; e++)
+            metrics_sample(p->t, calls,
+                           LABELS({"route", routes[r].model},
+                                  {"provider", routes[r].provider->name}, {"event", events[e]}),
+                           SUM_OF(p, routes[r].metrics, events[e]));
     metrics_family(p->t, up, METRICS_GAUGE, "0 while the target's circuit breaker is open.");
-    for (unsigned r = 0; r < p->targets->n_routes; r++) {
-        const struct metrics_label labels[] = {
-            {"route", routes[r].model}, {"provider", routes[r].provider->name}, {NULL, NULL}};
-        metrics_sample(p->t, up, labels, !edge_breaker_is_open(routes[r].breaker));
-    }
+    for (unsigned r = 0; r < p->targets->n_routes; r++)
+        metrics_sample(p->t, up,
+                       LABELS({"route", routes[r].model}, {"provider", routes[r].provider->name}),
+                       !edge_breaker_is_open(routes[r].breaker));
 }
 
 /* offset: of a histogram in struct edge_metrics. Shows those of all workers as one. */
@@ -268,12 +260,10 @@ static void put_providers(const struct page *p)
     };
     metrics_family(p->t, name, METRICS_COUNTER, "Calls to providers, by how they ended.");
     for (unsigned i = 0; i < p->targets->n_providers; i++)
-        for (unsigned e = 0; e < EDGE_CALL_ENDS; e++) {
-            const struct metrics_label labels[] = {
-                {"provider", p->targets->providers[i].name}, {"end", ends[e]}, {NULL, NULL}};
-            metrics_sample(p->t, name, labels,
+        for (unsigned e = 0; e < EDGE_CALL_ENDS; e++)
+            metrics_sample(p->t, name,
+                           LABELS({"provider", p->targets->providers[i].name}, {"end", ends[e]}),
                            SUM_OF(p, p->targets->providers[i].metrics, ends[e]));
-        }
     put_provider_histogram(p, "holdfast_edge_provider_first_byte_seconds",
                            "From sending a call to the head of the provider's answer.",
                            offsetof(struct edge_provider_metrics, first_byte));
@@ -303,12 +293,11 @@ static void put_tokens(const struct page *p)
                    s.ends_ms > now_ms ? (int64_t)(s.ends_ms - now_ms) / 1000 : 0);
     metrics_family(p->t, tries, METRICS_COUNTER, "Tries to get a new token for a provider.");
     for (unsigned i = 0; i < p->targets->n_providers; i++)
-        for (unsigned failed = 0; failed < 2 && token_of(p, i, &s); failed++) {
-            const struct metrics_label labels[] = {{"provider", p->targets->providers[i].name},
-                                                   {"result", failed ? "failed" : "ok"},
-                                                   {NULL, NULL}};
-            metrics_sample(p->t, tries, labels, (int64_t)(failed ? s.failures : s.renewals));
-        }
+        for (unsigned failed = 0; failed < 2 && token_of(p, i, &s); failed++)
+            metrics_sample(p->t, tries,
+                           LABELS({"provider", p->targets->providers[i].name},
+                                  {"result", failed ? "failed" : "ok"}),
+                           (int64_t)(failed ? s.failures : s.renewals));
 }
 
 static void put_gauges(const struct page *p)

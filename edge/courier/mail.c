@@ -4,6 +4,7 @@
  */
 #include "edge/courier/format.h"
 
+#include <limits.h>
 #include <nettle/base64.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -50,23 +51,13 @@ char *format_mail_text(const struct letter *l)
 
 static void put_escaped(FILE *f, const char *text)
 {
-    for (const char *p = text; *p != '\0'; p++)
-        switch (*p) {
-        case '&':
-            fputs("&amp;", f);
-            break;
-        case '<':
-            fputs("&lt;", f);
-            break;
-        case '>':
-            fputs("&gt;", f);
-            break;
-        case '"':
-            fputs("&quot;", f);
-            break;
-        default:
+    static const char *const entities[UCHAR_MAX + 1] = {
+        ['&'] = "&amp;", ['<'] = "&lt;", ['>'] = "&gt;", ['"'] = "&quot;"};
+    for (const unsigned char *p = (const unsigned char *)text; *p != '\0'; p++)
+        if (entities[*p] != NULL)
+            fputs(entities[*p], f);
+        else
             fputc(*p, f);
-        }
 }
 
 static void put_element(FILE *f, const char *open, const char *text, const char *close)

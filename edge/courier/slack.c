@@ -80,7 +80,6 @@ char *format_slack(const struct letter *l)
     if (d == NULL)
         return NULL;
     yyjson_mut_val *root = yyjson_mut_obj(d);
-    yyjson_mut_doc_set_root(d, root);
     yyjson_mut_obj_add_val(d, root, "text", escaped(d, l->title, TEXT_MAX)); /* of notifications */
     yyjson_mut_val *blocks = yyjson_mut_obj_add_arr(d, root, "blocks");
     add_text(d, blocks, "header", l->title);
@@ -99,7 +98,7 @@ char *format_slack(const struct letter *l)
     if (l->sender[0] != '\0')
         yyjson_mut_arr_append(yyjson_mut_obj_add_arr(d, block(d, blocks, "context"), "elements"),
                               plain(d, l->sender, TEXT_MAX));
-    char *text = yyjson_mut_write(d, 0, NULL);
+    char *text = yyjson_mut_val_write(root, 0, NULL);
     yyjson_mut_doc_free(d);
     return text;
 }

@@ -75,13 +75,12 @@ char *format_teams(const struct letter *l)
     if (d == NULL)
         return NULL;
     yyjson_mut_val *root = yyjson_mut_obj(d);
-    yyjson_mut_doc_set_root(d, root);
     yyjson_mut_obj_add_str(d, root, "type", "message");
     yyjson_mut_val *one = yyjson_mut_arr_add_obj(d, yyjson_mut_obj_add_arr(d, root, "attachments"));
     yyjson_mut_obj_add_str(d, one, "contentType", "application/vnd.microsoft.card.adaptive");
     yyjson_mut_obj_add_null(d, one, "contentUrl");
     yyjson_mut_obj_add_val(d, one, "content", card(d, l));
-    char *text = yyjson_mut_write(d, 0, NULL);
+    char *text = yyjson_mut_val_write(root, 0, NULL);
     yyjson_mut_doc_free(d);
     return text;
 }

@@ -89,12 +89,11 @@ char *format_webhook(const struct proto_item_row *rows, unsigned n,
     if (d == NULL)
         return NULL;
     yyjson_mut_val *root = yyjson_mut_obj(d);
-    yyjson_mut_doc_set_root(d, root);
     yyjson_mut_obj_add_strcpy(d, root, "id", message_id);
     yyjson_mut_val *list = yyjson_mut_obj_add_arr(d, root, "alerts");
     for (unsigned i = 0; i < n; i++)
         add_alert(d, list, &rows[i], proto_uuid_string(cluster).text);
-    char *text = yyjson_mut_write(d, 0, NULL);
+    char *text = yyjson_mut_val_write(root, 0, NULL);
     yyjson_mut_doc_free(d);
     return text;
 }
