@@ -2,6 +2,7 @@
 #include "proto/base/conf.h"
 
 #include "proto/base/log.h"
+#include "proto/base/str.h"
 #include "proto/base/typed.h"
 
 #include <errno.h>
@@ -407,29 +408,6 @@ void base_conf_warn_in_log(void)
     warns_in_log = true;
 }
 
-/* How many letters to change, add or remove to turn a into b; 3: three or more. */
-static unsigned distance(const char *a, const char *b)
-{
-    enum { KEY_MAX = 40 };
-    unsigned row[KEY_MAX + 1];
-    size_t n = strlen(b);
-    if (n > KEY_MAX || strlen(a) > KEY_MAX)
-        return 3;
-    for (unsigned k = 0; k <= n; k++)
-        row[k] = k;
-    for (unsigned i = 1; a[i - 1]; i++) {
-        unsigned before = row[0];
-        row[0] = i;
-        for (unsigned k = 1; k <= n; k++) {
-            unsigned change = before + (a[i - 1] != b[k - 1]);
-            before = row[k];
-            row[k] = row[k] < row[k - 1] ? row[k] + 1 : row[k - 1] + 1;
-            row[k] = change < row[k] ? change : row[k];
-        }
-    }
-    return row[n] < 3 ? row[n] : 3;
-}
-
 /* Also names an unknown key of the section that may be a misspelling of this one. */
 static int required(struct base_conf *c, const char *section, const char *key,
                     char error[BASE_CONF_ERROR])
@@ -441,7 +419,7 @@ static int required(struct base_conf *c, const char *section, const char *key,
                                   "is required (line %d is in [%s]: letter case counts)", e->line,
                                   e->section);
         if (!e->known && strcmp(e->section, section) == 0 &&
-            (distance(e->key, key) < 3 || strcasecmp(e->key, key) == 0))
+            (base_distance(e->key, key) < 3 || strcasecmp(e->key, key) == 0))
             return base_conf_fail(c, section, key, error,
                                   "is required (line %d has an unknown key '%s')", e->line, e->key);
     }

@@ -5,7 +5,9 @@
 #define HOLDFAST_PROTO_BASE_STR_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <string.h>
+#include <sys/param.h>
 
 static inline bool base_starts_with(const char *text, const char *prefix)
 {
@@ -22,6 +24,29 @@ static inline bool base_ends_with(const char *text, const char *suffix)
 {
     const size_t n = strlen(text), m = strlen(suffix);
     return n >= m && strcmp(text + n - m, suffix) == 0;
+}
+
+enum { BASE_DISTANCE_MAX = 40 };
+
+/* Returns how many bytes must be added, removed or replaced to turn `a` into `b`. Returns SIZE_MAX
+ * if one of them is longer than BASE_DISTANCE_MAX. */
+static inline size_t base_distance(const char *a, const char *b)
+{
+    size_t row[BASE_DISTANCE_MAX + 1], n = strlen(b);
+    if (n > BASE_DISTANCE_MAX || strlen(a) > BASE_DISTANCE_MAX)
+        return SIZE_MAX;
+    for (size_t k = 0; k <= n; k++)
+        row[k] = k;
+    for (size_t i = 0; a[i]; i++) {
+        size_t diagonal = row[0];
+        row[0] = i + 1;
+        for (size_t k = 0; k < n; k++) {
+            const size_t above = row[k + 1];
+            row[k + 1] = MIN(MIN(above, row[k]) + 1, diagonal + (a[i] != b[k]));
+            diagonal = above;
+        }
+    }
+    return row[n];
 }
 
 #endif
