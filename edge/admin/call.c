@@ -5,6 +5,7 @@
 #include "proto/admin/person.h"
 #include "proto/base/format.h"
 #include "proto/http/response.h"
+#include "proto/printed.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -304,13 +305,12 @@ void admin_call_ask(struct admin_call *c, admin_step *then)
 static void on_result(void *arg, const struct ledger_answer *a)
 {
     struct admin_call *c = arg;
-    char id[PROTO_UUID_TEXT];
-    proto_uuid_print(&c->command.head.id, id);
     if (a->outcome == LEDGER_ANSWERED && a->result != NULL)
         c->then(c, a);
     else if (a->outcome == LEDGER_UNKNOWN && !c->task.takes_failures)
         admin_call_fail(c, 504, "outcome_unknown",
-                        "the ledger did not answer in time; command %s may have been done", id);
+                        "the ledger did not answer in time; command %s may have been done",
+                        proto_uuid_string(&c->command.head.id).text);
     else
         unavailable(c);
 }

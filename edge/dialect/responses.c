@@ -330,16 +330,6 @@ static void edit_responses(const struct edge_call *call, const struct edge_route
 
 /* ---- answers ---- */
 
-static bool is_search(yyjson_val *item)
-{
-    return yyjson_equals_str(yyjson_obj_get(item, "type"), "web_search_call");
-}
-
-static bool is_image(yyjson_val *item)
-{
-    return yyjson_equals_str(yyjson_obj_get(item, "type"), "image_generation_call");
-}
-
 static bool has_failed(yyjson_val *item)
 {
     return yyjson_equals_str(yyjson_obj_get(item, "status"), "failed");
@@ -349,8 +339,8 @@ static bool has_failed(yyjson_val *item)
 static void meter_item(struct edge_meter *meter, yyjson_val *item, bool done)
 {
     struct edge_usage *u = &meter->usage;
-    u->searches += done && is_search(item);
-    if (!is_image(item))
+    u->searches += done && edge_json_is(item, "web_search_call");
+    if (!edge_json_is(item, "image_generation_call"))
         return;
     meter->pieces += done;
     u->images = done ? MAX(u->images, meter->pieces) : u->images + 1;
@@ -376,8 +366,8 @@ static void meter_response(struct edge_meter *meter, yyjson_val *response)
     edge_uncounted_find(&u->uncounted, EDGE_REPORT_TOOLS, tools);
     edge_image_tool_meter(u, yyjson_obj_get(tools, "image_gen"));
     JSON_EACH_ITEM (item, output) {
-        searches += is_search(item);
-        images += is_image(item) && !has_failed(item);
+        searches += edge_json_is(item, "web_search_call");
+        images += edge_json_is(item, "image_generation_call") && !has_failed(item);
         edge_meter_caller(meter, item);
         for (size_t k = 0; unseen && k < sizeof written / sizeof *written; k++)
             edge_meter_strings(meter, yyjson_obj_get(item, written[k]));

@@ -5,13 +5,7 @@
 
 void edge_sse_init(struct edge_sse *s, edge_sse_judge *judge, void *arg)
 {
-    memset(s, 0, sizeof *s);
-    s->judge = judge;
-    s->arg = arg;
-    s->event_max = EDGE_SSE_EVENT_MAX;
-    base_buf_init(&s->held, 0);
-    base_buf_init(&s->joined, 0);
-    base_buf_init(&s->edited, 0);
+    *s = (struct edge_sse){.judge = judge, .arg = arg, .event_max = EDGE_SSE_EVENT_MAX};
 }
 
 void edge_sse_close(struct edge_sse *s)

@@ -4,6 +4,7 @@
 #include "edge/courier/smtp.h"
 #include "edge/people/letters.h"
 #include "edge/people/ticket.h"
+#include "proto/admin/person.h"
 #include "proto/base/log.h"
 
 #include <errno.h>
@@ -160,7 +161,6 @@ static bool ask_ledger(struct admin_call *c, const char *address, bool sign_up)
     struct people *p = c->port->people;
     struct proto_link_ask *v = &c->command.body.link_ask;
     struct people_mail *m = p->n_mails < PEOPLE_MAILS_MAX ? calloc(1, sizeof *m) : NULL;
-    uint8_t random[32];
     if (m == NULL)
         return false;
     m->people = p;
@@ -169,14 +169,11 @@ static bool ask_ledger(struct admin_call *c, const char *address, bool sign_up)
     ledger_new_id(&m->to.org);
     memcpy(m->to.address, address, strlen(address) + 1);
     proto_uuid_print(&c->command.head.id, m->id);
-    base_random(random, sizeof random);
-    proto_web_make(random, m->secret);
-    explicit_bzero(random, sizeof random);
+    admin_make_web_secret(m->secret, &v->secret);
 
     c->command.head.kind = PROTO_CMD_link_ask;
     vault_proof(admin_call_vault(c), &v->vault);
     vault_address_id(admin_call_vault(c), proto_str_of(address), &v->person);
-    proto_key_hash(proto_str_of(m->secret), &v->secret);
     v->sign_up = sign_up && edge_people_may_sign_up(&c->port->config->people, address);
     m->domain_closed = sign_up && !v->sign_up;
     m->attempt = c->attempt;
