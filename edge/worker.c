@@ -26,7 +26,6 @@
 #include "edge/serve/paths.h"
 #include "edge/trace/exporter.h"
 #include "proto/base/check.h"
-#include "proto/base/log.h"
 #include "proto/http/request.h"
 #include "proto/http/server.h"
 

@@ -3,7 +3,6 @@
 
 #include "edge/service/section.h"
 #include "proto/base/typed.h"
-#include "proto/wire.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -4,7 +4,6 @@
 #include "proto/str.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <sys/param.h>
 
 static bool refuse(struct edge_error *error, const char *why)

@@ -7,7 +7,6 @@
 #include <limits.h>
 #include <nettle/base64.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #define EOL "\r\n"
 

@@ -3,7 +3,6 @@
 
 #include "proto/alert.h"
 #include "proto/budget.h"
-#include "proto/money.h"
 #include "proto/printed.h"
 #include "proto/vault.h"
 

@@ -7,8 +7,6 @@
 #include "edge/dialect/compat.h"
 #include "edge/dialect/unsigned.h"
 
-#include <errno.h>
-
 static bool parse(struct edge_call *call, const struct edge_parsed *like, struct edge_error *error)
 {
     const char *why = "";

@@ -6,8 +6,6 @@
 #include "edge/dialect/image.h"
 #include "proto/each.h"
 
-#include <strings.h>
-
 /* ---- data and files ---- */
 
 static bool read_inline(struct edge_call *call, yyjson_val *blob, struct edge_error *error)

@@ -5,7 +5,6 @@
 #include "proto/printed.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 
 const char *const edge_openai_request_fields[] = {"accept", "openai-beta", "session_id",
                                                   "session-id", NULL};

@@ -7,7 +7,6 @@
 #include "proto/hash.h"
 
 #include <sodium.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 /* ---- texts ---- */

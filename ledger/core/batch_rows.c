@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The queries about batches.
  */
-#include "ledger/core/account.h"
 #include "ledger/core/batch.h"
 #include "ledger/core/catalogue.h"
 #include "ledger/core/hold.h"

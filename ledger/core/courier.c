@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/courier.h"
 
-#include "ledger/core/account.h"
 #include "ledger/core/page.h"
 
 #define SECOND_US INT64_C(1000000)

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/expire.h"
 
-#include "ledger/core/account.h"
 #include "ledger/core/budget_check.h"
 #include "ledger/core/charge.h"
 #include "ledger/core/fee.h"

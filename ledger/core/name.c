@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/name.h"
 
-#include "ledger/core/account.h"
 #include "ledger/core/calendar.h"
 
 static void key_of(struct core_key *k, const struct proto_uuid *org_id,

@@ -3,7 +3,6 @@
  */
 #include "ledger/core/notice.h"
 
-#include "ledger/core/account.h"
 #include "ledger/core/site.h"
 #include "ledger/core/user.h"
 

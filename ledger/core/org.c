@@ -4,7 +4,6 @@
 #include "ledger/core/org.h"
 
 #include "ledger/core/access.h"
-#include "ledger/core/account.h"
 #include "ledger/core/audit.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/fee.h"

@@ -2,7 +2,6 @@
  * The queries `orgs` and `calendar`: the settings and the balances of an org.
  */
 #include "ledger/core/access.h"
-#include "ledger/core/account.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/credit.h"
 #include "ledger/core/overrun.h"

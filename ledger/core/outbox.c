@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/outbox.h"
 
-#include "ledger/core/account.h"
 #include "ledger/core/handler.h"
 #include "ledger/core/head.h"
 #include "ledger/core/job.h"

@@ -4,7 +4,6 @@
  * A report is a hot command, because most say only `waiting`. Those that decide something write their
  * audit record here, in the name of whoever asked for the payment.
  */
-#include "ledger/core/payment.h"
 
 #include "ledger/core/alert.h"
 #include "ledger/core/audit.h"

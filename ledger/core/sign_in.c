@@ -2,7 +2,6 @@
  * Signing in by a mailed link or by password. A service sends these commands for strangers, so a
  * refusal leaves no record of its command.
  */
-#include "ledger/core/account.h"
 #include "ledger/core/attempt.h"
 #include "ledger/core/session.h"
 #include "ledger/core/site.h"

@@ -19,7 +19,6 @@
  */
 #include "ledger/core/invitation.h"
 #include "ledger/core/invite.h"
-#include "ledger/core/login.h"
 #include "ledger/core/scim.h"
 #include "ledger/core/session.h"
 #include "ledger/core/site.h"

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/threshold.h"
 
-#include "ledger/core/account.h"
 #include "ledger/core/alert.h"
 #include "ledger/core/budget_member.h"
 #include "ledger/core/calendar.h"

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/user.h"
 
-#include "ledger/core/account.h"
-
 /* ---- the org ---- */
 static void people_key(struct core_key *k, const struct proto_uuid *org)
 {

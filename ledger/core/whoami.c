@@ -2,7 +2,6 @@
  * The query `whoami`: whose credential it is.
  */
 #include "ledger/core/access.h"
-#include "ledger/core/account.h"
 #include "ledger/core/invitation.h"
 #include "ledger/core/login.h"
 #include "ledger/core/page.h"

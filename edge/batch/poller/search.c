@@ -14,7 +14,6 @@
  */
 #include "edge/batch/poller/job.h"
 
-#include "edge/dialect/json.h"
 #include "proto/row.h"
 
 #include <stdio.h>

@@ -6,8 +6,6 @@
 
 #include "proto/hash.h"
 
-#include <stdlib.h>
-
 #define CAPITALS "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 #define WORD CAPITALS "abcdefghijklmnopqrstuvwxyz0123456789-._"
 #define PRINT(p, ...) tree_print((p)->k->doc, __VA_ARGS__)
