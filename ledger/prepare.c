@@ -7,7 +7,6 @@
 #include "ledger/store/data_dir.h"
 #include "ledger/store/files.h"
 #include "proto/base/clock.h"
-#include "proto/net/revoked.h"
 #include "proto/net/service.h"
 #include "proto/net/thread.h"
 

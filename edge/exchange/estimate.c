@@ -2,8 +2,7 @@
  * What the call can cost at most, and the body that keeps to it.
  */
 #include "edge/exchange/others.h"
-
-#include "edge/dialect/each.h"
+#include "proto/each.h"
 
 #include <sys/param.h>
 
@@ -95,7 +94,7 @@ bool exchange_with_parameters(struct edge_exchange *x, bool (*work)(struct edge_
     } else {
         base_buf_close(&body);
     }
-    EDGE_JSON_EACH_FIELD (name, value, call->root) {
+    JSON_EACH_FIELD (name, value, call->root) {
         if (!edge_list_has(route->drop_parameters, yyjson_get_str(name)))
             continue;
         edge_losses_add(&x->losses, "", edge_json_str(name));

@@ -7,7 +7,6 @@
  */
 #include "edge/exchange/exchange_state.h"
 
-#include "proto/http/request.h"
 #include "proto/http/response.h"
 
 #include <stdio.h>

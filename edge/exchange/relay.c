@@ -8,7 +8,6 @@
 #include "edge/dialect/outline.h"
 #include "edge/dialect/transcription.h"
 #include "proto/base/log.h"
-#include "proto/http/request.h"
 #include "proto/http/response.h"
 #include "proto/http/server.h"
 

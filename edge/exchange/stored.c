@@ -22,6 +22,7 @@
 #include "edge/dialect/body.h"
 #include "edge/dialect/ids.h"
 #include "proto/base/bytes.h"
+#include "proto/each.h"
 #include "proto/hash.h"
 #include "proto/http/request.h"
 
@@ -144,21 +145,18 @@ static bool add_context(const struct edge_exchange *x, struct proto_str id, int6
 
 int64_t exchange_stored_tokens(struct edge_exchange *x)
 {
-    size_t i, n;
     int64_t tokens = 0;
     struct edge_call *call = &x->request.call;
-    yyjson_val *item, *input = yyjson_obj_get(call->root, "input");
+    yyjson_val *input = yyjson_obj_get(call->root, "input");
     if (call->dialect->free)
         return 0;
     if (call->previous[0] != '\0' && !add_context(x, proto_str_of(call->previous), &tokens) &&
         call->parts.windows == 0)
         edge_parts_window(&call->parts, PREVIOUS);
-    yyjson_arr_foreach(input, i, n, item)
-    {
+    JSON_EACH_ITEM (item, input)
         if (call->parts.windows == 0 && edge_item_is_kept(item) &&
             !add_context(x, edge_json_str(yyjson_obj_get(item, "id")), &tokens))
             edge_parts_window(&call->parts, ITEM);
-    }
     if (call->parts.windows > 0)
         return 0;
     return x->estimate.window > 0 ? MIN(tokens, x->estimate.window) : tokens;
@@ -277,12 +275,10 @@ static bool owns(struct edge_exchange *x, struct proto_str id)
 
 static bool owns_items(struct edge_exchange *x)
 {
-    size_t i, n;
     struct edge_call *call = &x->request.call;
     bool ok = edge_call_reopen(call, &x->error);
-    yyjson_val *item, *input = yyjson_obj_get(call->root, "input");
-    yyjson_arr_foreach(input, i, n, item)
-    {
+    yyjson_val *input = yyjson_obj_get(call->root, "input");
+    JSON_EACH_ITEM (item, input) {
         const struct proto_str id = edge_json_str(yyjson_obj_get(item, "id"));
         if (ok && edge_item_is_kept(item) && !owns(x, id))
             ok = miss_item(x, id.p);

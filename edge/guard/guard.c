@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/guard/guard.h"
 
+#include "proto/base/format.h"
+
 #include <errno.h>
-#include <stdarg.h>
 #include <stdio.h>
 
 void edge_guard_init(struct edge_guard *g, struct edge_policy *policy, struct edge_scanner *scanner,
@@ -68,13 +69,10 @@ bool edge_guard_note(struct edge_guard *g, struct edge_verdict v, const char *wh
 bool edge_guard_fail(struct edge_guard *g, int status, const char *format, ...)
 {
     char why[EDGE_ERROR_MESSAGE];
-    va_list ap;
     const char *type = status >= 500 ? "guardrail_unavailable" : "guardrail_blocked";
     if (!edge_guard_ok(g))
         return false;
-    va_start(ap, format);
-    (void)vsnprintf(why, sizeof why, format, ap);
-    va_end(ap);
+    BASE_FORMAT(why, sizeof why, format);
     edge_error_set(&g->error, status, type, type, "A guardrail cannot check this call: %s.", why);
     g->error.ceiling = EDGE_CEILING_guardrail;
     g->error.no_retry = status != 503;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/guard/moderator.h"
 
+#include "proto/each.h"
+
 #include <strings.h>
 
 enum { INPUTS_MAX = 32 }; /* of one question; further texts are joined with the last one */
@@ -104,22 +106,18 @@ static const char unsafe[] = "unsafe content";
 
 static const char *category_of(yyjson_val *result)
 {
-    size_t i, n;
-    yyjson_val *name, *value, *categories = yyjson_obj_get(result, "categories");
-    yyjson_obj_foreach(categories, i, n, name, value)
-    {
+    yyjson_val *categories = yyjson_obj_get(result, "categories");
+    JSON_EACH_FIELD (name, value, categories)
         if (yyjson_is_true(value) && *yyjson_get_str(name) != '\0')
             return yyjson_get_str(name);
-    }
     return unsafe;
 }
 
 static const char *read_results(yyjson_val *root, size_t texts)
 {
-    size_t i, n, safe = 0;
-    yyjson_val *result, *results = yyjson_obj_get(root, "results");
-    yyjson_arr_foreach(results, i, n, result)
-    {
+    size_t safe = 0;
+    yyjson_val *results = yyjson_obj_get(root, "results");
+    JSON_EACH_ITEM (result, results) {
         if (yyjson_is_true(yyjson_obj_get(result, "flagged")))
             return category_of(result);
         safe += yyjson_is_false(yyjson_obj_get(result, "flagged"));

@@ -8,6 +8,7 @@
 #include "edge/dialect/unsigned.h"
 #include "edge/guard/encoded.h"
 #include "proto/base/check.h"
+#include "proto/each.h"
 
 #include <stdlib.h>
 
@@ -353,10 +354,7 @@ static void skip(struct walk *w, yyjson_val *value, const struct edge_text *t)
 static void walk_object(struct walk *w, yyjson_val *object, struct edge_text *t, size_t *parts)
 {
     const bool named = (t->traits & DATA) == 0;
-    size_t i, n;
-    yyjson_val *name, *value;
-    yyjson_obj_foreach(object, i, n, name, value)
-    {
+    JSON_EACH_FIELD (name, value, object) {
         const bool plain = named && ((t->traits & ANSWER) != 0 || is_id(name));
         w->strings += plain;
         if (plain && !yyjson_is_str(value) && !yyjson_is_ctn(value) &&

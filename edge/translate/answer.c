@@ -6,6 +6,7 @@
 #include "edge/dialect/sse.h"
 #include "edge/translate/translate.h"
 #include "edge/translate/writer.h"
+#include "proto/each.h"
 
 #include <stdlib.h>
 
@@ -92,12 +93,11 @@ static void pick_call(struct edge_writer *w, yyjson_val *block)
 static bool put_picked(struct edge_writer *w, const char *pattern, yyjson_val *content,
                        void (*pick)(struct edge_writer *w, yyjson_val *block))
 {
-    size_t i, max;
-    yyjson_val *block;
     struct base_buf picked;
     struct edge_writer picker = {.out = &picked};
     base_buf_init(&picked, 0);
-    yyjson_arr_foreach(content, i, max, block) pick(&picker, block);
+    JSON_EACH_ITEM (block, content)
+        pick(&picker, block);
     const bool any = base_buf_len(&picked) > 0;
     w->failed = w->failed || picker.failed;
     if (any)

@@ -4,6 +4,7 @@
 #include "edge/dialect/find.h"
 #include "edge/fetch/encode.h"
 #include "proto/base/str.h"
+#include "proto/each.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -127,8 +128,6 @@ void edge_betas_choose(struct edge_betas *b, const struct edge_call *call,
                        const struct edge_route *route, const char *header,
                        const struct edge_losses *losses)
 {
-    size_t i, max;
-    yyjson_val *key, *value;
     struct edge_cloud_terms *t = &b->terms;
     struct choice c = {b, call, &route->provider->extras, losses,
                        .passed = proto_text_over(t->betas, sizeof t->betas)};
@@ -138,14 +137,14 @@ void edge_betas_choose(struct edge_betas *b, const struct edge_call *call,
     yyjson_val *own = yyjson_obj_get(root, "anthropic_beta");
     b->fixed = fixed != NULL;
     choose_from(&c, b->fixed ? fixed : header);
-    yyjson_arr_foreach(own, i, max, value) choose_from(&c, b->fixed ? NULL : yyjson_get_str(value));
+    JSON_EACH_ITEM (value, own)
+        choose_from(&c, b->fixed ? NULL : yyjson_get_str(value));
     b->window = edge_betas_window(t->betas);
     if (own != NULL)
         t->removed[t->n_removed++] = "anthropic_beta";
     if (!b->any_out)
         return;
-    yyjson_obj_foreach(root, i, max, key, value)
-    {
+    JSON_EACH_FIELD (key, value, root) {
         const struct proto_str field = edge_json_str(key);
         if (t->n_removed == EDGE_BETA_FIELDS || strlen(field.p) != field.n ||
             !loses_field(&c, field))

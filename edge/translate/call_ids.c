@@ -3,7 +3,7 @@
  */
 #include "edge/translate/call_ids.h"
 
-#include "edge/dialect/each.h"
+#include "proto/each.h"
 
 #include <stdlib.h>
 
@@ -40,14 +40,14 @@ static void add_use(struct use *uses, uint32_t *n, yyjson_val *id, uint32_t turn
 static uint32_t find_uses(yyjson_val *messages, struct use *uses)
 {
     uint32_t n = 0, turn = 0;
-    EDGE_JSON_EACH (message, messages) {
+    JSON_EACH_ITEM (message, messages) {
         yyjson_val *role = yyjson_obj_get(message, "role");
         yyjson_val *list = NULL;
         if (yyjson_equals_str(role, "assistant"))
             list = yyjson_obj_get(message, "tool_calls");
         else
             turn++;
-        EDGE_JSON_EACH (call, list) {
+        JSON_EACH_ITEM (call, list) {
             add_use(uses, &n, yyjson_obj_get(call, "id"), turn, true);
         }
         if (yyjson_equals_str(role, "tool"))

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/translate/draft.h"
 
+#include "proto/base/format.h"
+#include "proto/each.h"
 #include "proto/text.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 
 static void refuse(struct draft *d, const char *place, const char *name, const char *reason)
@@ -31,10 +32,7 @@ void draft_refuse_because(struct draft *d, const char *place, const char *name, 
                           ...)
 {
     char why[128], reason[sizeof why + 3];
-    va_list args;
-    va_start(args, format);
-    (void)vsnprintf(why, sizeof why, format, args);
-    va_end(args);
+    BASE_FORMAT(why, sizeof why, format);
     (void)snprintf(reason, sizeof reason, " (%s)", why);
     refuse(d, place, name, reason);
 }
@@ -107,15 +105,11 @@ void draft_drop_tool(struct draft *d, yyjson_val *tool)
 
 void draft_allow(struct draft *d, yyjson_val *object, const char *place, const char *const *names)
 {
-    size_t i, max;
-    yyjson_val *name, *value;
     if (object == NULL)
         return;
-    yyjson_obj_foreach(object, i, max, name, value)
-    {
+    JSON_EACH_FIELD (name, value, object)
         if (!is_empty(value) && !edge_json_among(name, names))
             draft_drop(d, place, edge_json_str(name));
-    }
 }
 
 void draft_tolerate(struct draft *d, yyjson_val *object, const char *place,

@@ -2,8 +2,7 @@
  * A request of Anthropic's messages as a chat.
  */
 #include "edge/translate/chat_draft.h"
-
-#include "edge/dialect/each.h"
+#include "proto/each.h"
 
 #include <stdio.h>
 
@@ -175,7 +174,7 @@ static void put_content(struct chat_draft *c, yyjson_val *content, bool nested)
     if (edge_json_given(content) && !yyjson_is_str(content) && !yyjson_is_arr(content))
         draft_refuse(&c->d, "", "content");
     chat_text(c, edge_json_str(content));
-    EDGE_JSON_EACH (block, content)
+    JSON_EACH_ITEM (block, content)
         put_block(c, block, nested);
 }
 
@@ -186,7 +185,7 @@ static void put_user(struct chat_draft *c, yyjson_val *content)
         chat_begin(c, CHAT_USER);
         put_content(c, content, false);
     }
-    EDGE_JSON_EACH (block, content) {
+    JSON_EACH_ITEM (block, content) {
         if (edge_json_is(block, "tool_result")) {
             put_result(c, block);
             continue;
@@ -304,7 +303,7 @@ static void put_format(struct chat_draft *c, yyjson_val *config)
 static void check_edits(struct chat_draft *c, yyjson_val *management)
 {
     draft_tolerate(&c->d, management, "context_management.", DRAFT_NAMES("edits"));
-    EDGE_JSON_EACH (edit, yyjson_obj_get(management, "edits")) {
+    JSON_EACH_ITEM (edit, yyjson_obj_get(management, "edits")) {
         if (!edge_json_begins(yyjson_obj_get(edit, "type"), DRAFT_NAMES("clear_thinking_")))
             draft_refuse_type(&c->d, "context_management.edits.", edit);
     }

@@ -2,8 +2,7 @@
  * A request of OpenAI's responses as a chat.
  */
 #include "edge/translate/chat_draft.h"
-
-#include "edge/dialect/each.h"
+#include "proto/each.h"
 
 /* Of any item: they tell the model nothing. */
 #define LABELS "type", "id", "status", DRAFT_CODEX_LABEL
@@ -46,14 +45,14 @@ static void add_tool_or_space(struct chat_draft *c, yyjson_val *tool, bool loade
     }
     yyjson_val *members = draft_array(&c->d, tool, "tools");
     draft_allow(&c->d, tool, "", DRAFT_NAMES("type", "name", "description", "tools"));
-    EDGE_JSON_EACH (member, members)
+    JSON_EACH_ITEM (member, members)
         add_tool(c, member, tool, loaded);
 }
 
 static void add_tools_of(struct chat_draft *c, yyjson_val *item, bool loaded)
 {
     yyjson_val *tools = draft_array(&c->d, item, "tools");
-    EDGE_JSON_EACH (tool, tools)
+    JSON_EACH_ITEM (tool, tools)
         add_tool_or_space(c, tool, loaded);
 }
 
@@ -112,7 +111,7 @@ static void put_content(struct chat_draft *c, yyjson_val *item, const char *name
     yyjson_val *content = yyjson_obj_get(item, name);
     if (!yyjson_is_arr(content))
         chat_text_of(c, item, "", name);
-    EDGE_JSON_EACH (part, content)
+    JSON_EACH_ITEM (part, content)
         put_part(c, part, place);
 }
 
@@ -203,13 +202,13 @@ static void put_reasoning(struct chat_draft *c, yyjson_val *item)
     yyjson_val *summary = draft_array(&c->d, item, "summary");
     yyjson_val *content = draft_array(&c->d, item, "content");
     draft_allow(&c->d, item, "", DRAFT_NAMES(LABELS, "summary", "content", "encrypted_content"));
-    EDGE_JSON_EACH (part, content) {
+    JSON_EACH_ITEM (part, content) {
         /* The hold leaves out the bytes of other parts, so they must count as a loss. */
         if (!edge_json_is(part, "reasoning_text") && !edge_json_is(part, "text"))
             draft_drop_type(&c->d, "content.", part);
     }
     chat_begin(c, CHAT_ASSISTANT);
-    EDGE_JSON_EACH (part, summary) {
+    JSON_EACH_ITEM (part, summary) {
         chat_reasoning(c, edge_json_text(part, "text"), yyjson_obj_get(item, "encrypted_content"));
     }
 }
@@ -277,7 +276,7 @@ static void check_extras(struct chat_draft *c, yyjson_val *root)
     int64_t n;
     yyjson_val *include = draft_array(&c->d, root, "include");
     yyjson_val *logprobs = yyjson_obj_get(root, "top_logprobs");
-    EDGE_JSON_EACH (what, include) {
+    JSON_EACH_ITEM (what, include) {
         if (yyjson_equals_str(what, "message.output_text.logprobs"))
             draft_refuse(&c->d, "", "include");
     }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/translate/reader.h"
 
-#include "edge/dialect/each.h"
 #include "edge/translate/draft.h"
+#include "proto/each.h"
 #include "proto/text.h"
 
 #include <stdio.h>
@@ -220,7 +220,7 @@ static void read_call(struct edge_chat_reader *r, yyjson_val *piece, bool whole)
 static void read_content(struct edge_chat_reader *r, enum item_kind kind, yyjson_val *content)
 {
     read_text(r, kind, edge_json_str(content));
-    EDGE_JSON_EACH (part, content) {
+    JSON_EACH_ITEM (part, content) {
         read_text(r, kind, edge_json_text(part, "text"));
         if (kind == ITEM_TEXT)
             read_content(r, ITEM_REASONING, yyjson_obj_get(part, "thinking"));
@@ -260,7 +260,7 @@ static void read_chunk(struct edge_chat_reader *r, yyjson_val *root, bool whole)
     read_text(r, ITEM_REASONING, reasoning.n > 0 ? reasoning : edge_json_text(said, "reasoning"));
     read_content(r, ITEM_TEXT, yyjson_obj_get(said, "content"));
     read_text(r, ITEM_REFUSAL, edge_json_text(said, "refusal"));
-    EDGE_JSON_EACH (call, yyjson_obj_get(said, "tool_calls"))
+    JSON_EACH_ITEM (call, yyjson_obj_get(said, "tool_calls"))
         read_call(r, call, whole);
     read_finish(r, choice);
     pass_items(r, false);

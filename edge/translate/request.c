@@ -3,6 +3,7 @@
  */
 #include "edge/translate/draft.h"
 #include "edge/translate/translate.h"
+#include "proto/each.h"
 #include "proto/hash.h"
 #include "proto/money.h"
 #include "proto/text.h"
@@ -56,10 +57,7 @@ static bool is_neutral(yyjson_val *name, yyjson_val *value)
 
 static void put_same(struct draft *d, yyjson_val *root)
 {
-    size_t i, max;
-    yyjson_val *name, *value;
-    yyjson_obj_foreach(root, i, max, name, value)
-    {
+    JSON_EACH_FIELD (name, value, root) {
         if (edge_json_among(name, same))
             edge_write_member(&d->w, yyjson_get_str(name), value);
         else if (!edge_json_given(value) || edge_json_among(name, known) || is_neutral(name, value))
@@ -76,8 +74,6 @@ static void put_same(struct draft *d, yyjson_val *root)
 /* The provider wants to read that the arguments are an object, also where the schema is silent. */
 static void put_schema(struct draft *d, yyjson_val *schema)
 {
-    size_t i, max;
-    yyjson_val *name, *value;
     if (edge_json_given(yyjson_obj_get(schema, "type"))) {
         edge_write(&d->w, ",'input_schema':%v", schema);
         return;
@@ -85,21 +81,16 @@ static void put_schema(struct draft *d, yyjson_val *schema)
     if (!yyjson_is_obj(schema) && yyjson_get_len(schema) > 0)
         draft_refuse(d, "function.", "parameters");
     edge_write(&d->w, ",'input_schema':{'type':'object'");
-    yyjson_obj_foreach(schema, i, max, name, value)
-    {
+    JSON_EACH_FIELD (name, value, schema)
         if (!yyjson_equals_str(name, "type"))
             edge_write(&d->w, ",%v:%v", name, value);
-    }
     edge_write(&d->w, "}");
 }
 
 /* Returns whether the tools have a function of that name. A name of NULL stands for any. */
 static bool has_function(yyjson_val *tools, yyjson_val *name)
 {
-    size_t i, max;
-    yyjson_val *tool;
-    yyjson_arr_foreach(tools, i, max, tool)
-    {
+    JSON_EACH_ITEM (tool, tools) {
         yyjson_val *its = yyjson_obj_get(yyjson_obj_get(tool, "function"), "name");
         if (edge_json_is(tool, "function") && (name == NULL || yyjson_equals(its, name)))
             return true;
@@ -241,14 +232,13 @@ static void put_sequence(struct draft *d, yyjson_val *sequence)
 
 static void put_stop(struct draft *d, yyjson_val *stop)
 {
-    size_t i, max;
-    yyjson_val *sequence;
     if (!edge_json_given(stop))
         return;
     edge_write(&d->w, ",'stop_sequences':[");
     if (!yyjson_is_arr(stop))
         put_sequence(d, stop);
-    yyjson_arr_foreach(stop, i, max, sequence) put_sequence(d, sequence);
+    JSON_EACH_ITEM (sequence, stop)
+        put_sequence(d, sequence);
     edge_write(&d->w, "]");
 }
 

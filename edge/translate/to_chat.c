@@ -2,8 +2,8 @@
  * What all requests have in common that become chats, and the estimate of their tokens.
  */
 #include "edge/dialect/body.h"
-#include "edge/dialect/each.h"
 #include "edge/translate/chat_draft.h"
+#include "proto/each.h"
 
 static bool is_of_messages(const struct edge_call *call)
 {
@@ -25,7 +25,7 @@ static void put_metadata(struct chat_draft *c, const struct edge_route *route)
     if (metadata == NULL || route->provider->kind->refuses_metadata ||
         edge_hint_is_refused(c->call, EDGE_HINT_METADATA))
         return;
-    EDGE_JSON_EACH_FIELD (name, value, metadata) {
+    JSON_EACH_FIELD (name, value, metadata) {
         if (edge_json_among(name, DRAFT_NAMES("customer_id", "user_id")))
             continue;
         edge_write(&c->d.w, any ? ",%v:%v" : ",'metadata':{%v:%v", name, value);

@@ -7,6 +7,7 @@
 #include "edge/dialect/data.h"
 #include "edge/translate/call_ids.h"
 #include "edge/translate/draft.h"
+#include "proto/each.h"
 
 #include <stdlib.h>
 
@@ -170,12 +171,11 @@ static void put_part(struct turns *t, yyjson_val *part)
 
 static void put_content(struct turns *t, yyjson_val *message)
 {
-    size_t i, max;
-    yyjson_val *part;
     yyjson_val *content = yyjson_obj_get(message, "content");
     if (!yyjson_is_arr(content))
         put_text(t, content, NULL);
-    yyjson_arr_foreach(content, i, max, part) put_part(t, part);
+    JSON_EACH_ITEM (part, content)
+        put_part(t, part);
 }
 
 /* ---- what the model has said before ---- */
@@ -255,8 +255,6 @@ static void put_call(struct turns *t, yyjson_val *call)
  * the provider takes none without its own signature. */
 static void put_assistant(struct turns *t, yyjson_val *message)
 {
-    size_t i, max;
-    yyjson_val *item;
     yyjson_val *thinking = draft_array(t->d, message, "thinking_blocks");
     yyjson_val *calls = draft_array(t->d, message, "tool_calls");
     draft_allow(t->d, message, "",
@@ -264,10 +262,12 @@ static void put_assistant(struct turns *t, yyjson_val *message)
                             "thinking_blocks", "reasoning_content", "reasoning",
                             "reasoning_details", "parsed", "annotations", FOREIGN_NOTES));
     t->role = ASSISTANT;
-    yyjson_arr_foreach(thinking, i, max, item) put_thinking(t, item);
+    JSON_EACH_ITEM (item, thinking)
+        put_thinking(t, item);
     put_content(t, message);
     put_text(t, yyjson_obj_get(message, "refusal"), NULL);
-    yyjson_arr_foreach(calls, i, max, item) put_call(t, item);
+    JSON_EACH_ITEM (item, calls)
+        put_call(t, item);
 }
 
 /* ---- messages ---- */

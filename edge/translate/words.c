@@ -8,9 +8,9 @@
  * guardrails' own walk takes it for a text that they can redact. So no id, signature, ciphertext or
  * attachment is told, and nothing reaches a model unchecked.
  */
-#include "edge/dialect/each.h"
 #include "edge/guard/texts.h"
 #include "edge/translate/draft.h"
+#include "proto/each.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -85,13 +85,13 @@ static void put_lines(struct draft *d, struct edge_writer *w, struct proto_str l
                       yyjson_val *value)
 {
     if (yyjson_is_obj(value)) {
-        EDGE_JSON_EACH_FIELD (name, item, value) {
+        JSON_EACH_FIELD (name, item, value) {
             if (!edge_json_among(name, DRAFT_NAMES("type", "cache_control", DRAFT_CODEX_LABEL)))
                 put_lines(d, w, label_of(d, name, "field"), item);
         }
     } else if (yyjson_is_arr(value)) {
         /* A list of numbers is data. */
-        EDGE_JSON_EACH (item, value) {
+        JSON_EACH_ITEM (item, value) {
             if (!yyjson_is_raw(item))
                 put_lines(d, w, label, item);
         }

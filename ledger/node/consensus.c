@@ -3,7 +3,6 @@
  */
 #include "ledger/node/consensus.h"
 
-#include "ledger/node/answer.h"
 #include "ledger/node/lineage.h"
 #include "ledger/node/node_state.h"
 #include "proto/base/log.h"

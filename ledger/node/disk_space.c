@@ -2,7 +2,6 @@
 #include "ledger/node/disk_space.h"
 
 #include "proto/base/log.h"
-#include "proto/command.h"
 
 uint64_t disk_space_bound(const struct node_config *config, uint64_t total_bytes)
 {

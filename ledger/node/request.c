@@ -2,7 +2,6 @@
 #include "ledger/node/request.h"
 
 #include "proto/base/check.h"
-#include "proto/batch.h"
 #include "proto/query.h"
 
 #include <errno.h>

@@ -6,7 +6,6 @@
 
 #include "ledger/store/diverged.h"
 #include "proto/base/check.h"
-#include "proto/client/client.h"
 
 #include <errno.h>
 #include <inttypes.h>

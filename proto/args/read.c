@@ -6,11 +6,11 @@
 #include "proto/args/forms.h"
 #include "proto/args/near.h"
 #include "proto/base/check.h"
+#include "proto/base/format.h"
 #include "proto/base/typed.h"
 #include "proto/text.h"
 #include "proto/wire.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 
 enum { SHOWN_MAX = 64 }; /* bytes of a value that an error repeats */
@@ -35,10 +35,7 @@ void args_error(const struct args *a, const char *code, const char *message)
 int args_refuse(const struct args *a, const char *format, ...)
 {
     char message[512];
-    va_list list;
-    va_start(list, format);
-    (void)vsnprintf(message, sizeof message, format, list);
-    va_end(list);
+    BASE_FORMAT(message, sizeof message, format);
     args_error(a, "usage", message);
     (void)fprintf(stderr, "Try '%s --help'.\n", a->path);
     return ARGS_WRONG;

@@ -7,7 +7,6 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 enum {
     SLOT_BITS = 8, /* a tag is NET_TAG_ASKS, a count of the slot's requests, the slot's number */

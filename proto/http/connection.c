@@ -34,10 +34,8 @@
 #include "proto/base/check.h"
 #include "proto/http/response_head.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/param.h>
 
 enum {

@@ -4,7 +4,6 @@
 #include "proto/base/typed.h"
 #include "tools/bench/http.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
