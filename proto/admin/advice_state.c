@@ -1,18 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/advice_state.h"
 
+#include "proto/base/format.h"
 #include "proto/budget.h"
-
-#include <stdarg.h>
-#include <stdio.h>
 
 void advice_say(struct admin_advice *a, yyjson_mut_val *to, const char *format, ...)
 {
     char line[ADMIN_NOTICES_MAX];
-    va_list list;
-    va_start(list, format);
-    (void)vsnprintf(line, sizeof line, format, list);
-    va_end(list);
+    BASE_FORMAT(line, sizeof line, format);
     admin_add_notice(a->doc, to, line);
 }
 

@@ -1,16 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/document.h"
 
-#include <stdarg.h>
-#include <stdio.h>
+#include "proto/base/format.h"
+
 #include <stdlib.h>
 
 bool admin_document_fail(struct admin_document *d, enum proto_code code, const char *format, ...)
 {
-    va_list list;
-    va_start(list, format);
-    (void)vsnprintf(d->task->why, sizeof d->task->why, format, list);
-    va_end(list);
+    BASE_FORMAT(d->task->why, sizeof d->task->why, format);
     d->task->status = (int)proto_code_http(code);
     d->task->error = proto_code_name(code);
     return false;

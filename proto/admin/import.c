@@ -10,9 +10,9 @@
 #include "proto/admin/refusal.h"
 #include "proto/admin/task.h"
 #include "proto/base/clock.h"
+#include "proto/base/format.h"
 #include "proto/plain.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <utf8proc.h>
@@ -99,10 +99,7 @@ __attribute__((format(printf, 3, 4))) static bool judge(struct admin_import *im,
                                                         const char *verdict, const char *why, ...)
 {
     char text[ADMIN_WHY_MAX];
-    va_list list;
-    va_start(list, why);
-    (void)vsnprintf(text, sizeof text, why, list);
-    va_end(list);
+    BASE_FORMAT(text, sizeof text, why);
     set(im, "verdict", proto_str_of(verdict));
     set(im, "why", proto_str_of(text));
     return false;

@@ -5,6 +5,7 @@
 #include "proto/args/args.h"
 #include "proto/base/clock.h"
 #include "proto/forecast.h"
+#include "proto/printed.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -148,9 +149,7 @@ static void put_span(const struct admin_period *p, struct proto_text *t, struct 
     } else {
         proto_text_put(t, " until now");
     }
-    proto_text_put(t, " (");
-    proto_text_put(t, p->zone);
-    proto_text_put(t, ")");
+    proto_text_printf(t, " (%s)", p->zone);
 }
 
 static bool is_midnight(const struct admin_period *p, int64_t time_us)

@@ -8,12 +8,12 @@
 #include "proto/admin/person.h"
 #include "proto/args/args.h"
 #include "proto/base/clock.h"
+#include "proto/base/format.h"
 #include "proto/budget.h"
 #include "proto/money.h"
 #include "proto/vault.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 
 #define SAME_LAYOUT(m)                                                                             \
@@ -31,10 +31,7 @@ SAME_LAYOUT(prompt_put);
 __attribute__((format(printf, 2, 3))) static bool expect(struct admin_reader *r, const char *format,
                                                          ...)
 {
-    va_list list;
-    va_start(list, format);
-    (void)vsnprintf(r->expected, sizeof r->expected, format, list);
-    va_end(list);
+    BASE_FORMAT(r->expected, sizeof r->expected, format);
     return false;
 }
 

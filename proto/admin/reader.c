@@ -2,16 +2,11 @@
  * What every part that reads a request needs: refusing it, and its texts.
  */
 #include "proto/admin/nouns.h"
-
-#include <stdarg.h>
-#include <stdio.h>
+#include "proto/base/format.h"
 
 bool admin_refuse(struct admin_reader *r, const char *member, const char *why, ...)
 {
-    va_list list;
-    va_start(list, why);
-    (void)vsnprintf(r->why, sizeof r->why, why, list);
-    va_end(list);
+    BASE_FORMAT(r->why, sizeof r->why, why);
     r->member = member;
     return false;
 }

@@ -5,6 +5,7 @@
 #include "proto/base/clock.h"
 #include "proto/budget.h"
 #include "proto/money.h"
+#include "proto/printed.h"
 
 /* ---- texts ---- */
 
@@ -486,10 +487,8 @@ static bool conflict(struct refusal *r, const struct proto_command *c,
     proto_text_put(&r->text, put && other->limit > c->body.budget_put.limit
                                  ? "the limit is below that of a budget under it"
                                  : proto_code_text(PROTO_LIMIT_EXCEEDS_PARENT));
-    proto_text_put(&r->text, ": budget ");
-    proto_text_uint(&r->text, other->budget);
-    proto_text_put(&r->text, " allows ");
-    proto_text_money(&r->text, other->limit);
+    proto_text_printf(&r->text, ": budget %u allows %s", other->budget,
+                      proto_dollars(other->limit).text);
     return !put || say_text(r, "; @override sets it anyway");
 }
 

@@ -2,6 +2,7 @@
 #include "proto/admin/word_list.h"
 
 #include "proto/guardrail.h"
+#include "proto/str.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -251,11 +252,6 @@ uint32_t admin_words_count(struct proto_str list)
     return n;
 }
 
-static bool has(struct proto_str word, const char *part)
-{
-    return memmem(word.p, word.n, part, strlen(part)) != NULL;
-}
-
 static bool ends_with(struct proto_str word, const char *end)
 {
     const size_t n = strlen(end);
@@ -265,17 +261,19 @@ static bool ends_with(struct proto_str word, const char *end)
 /* A sign that its author did not mean as a part of the word. NULL: it has none. */
 static const char *note_of_word(struct proto_str word)
 {
-    if (has(word, ";") || has(word, "\t") || has(word, "\r"))
+    if (proto_str_contains(word, ";") || proto_str_contains(word, "\t") ||
+        proto_str_contains(word, "\r"))
         return "a word of this list has a semicolon, a tab or a line end in it: enter the list "
                "again to split it there";
     if (word.n > 2 && word.p[0] == '#' && word.p[1] == ' ')
         return "a line that begins with # counts as a phrase: a word list has no comments";
-    if (has(word, " # ") || has(word, " // "))
+    if (proto_str_contains(word, " # ") || proto_str_contains(word, " // "))
         return "a # or // and the text behind it are part of the phrase: a word list has no "
                "comments";
-    if (has(word, "|") || has(word, " / "))
+    if (proto_str_contains(word, "|") || proto_str_contains(word, " / "))
         return "| and / do not part words: put commas or line ends between them";
-    if (has(word, "*") || has(word, "\\b") || has(word, "\\d") ||
+    if (proto_str_contains(word, "*") || proto_str_contains(word, "\\b") ||
+        proto_str_contains(word, "\\d") ||
         (word.p[0] == '/' && (ends_with(word, "/") || ends_with(word, "/i"))))
         return "a word list has no wildcards and no patterns: *, \\ and / are looked for as they "
                "are written";
@@ -303,7 +301,7 @@ const char *admin_words_note(struct proto_str list)
     struct proto_str last = {0};
     if (list.p == NULL)
         return NULL;
-    if (has(list, SMALL_COMMA) || has(list, SMALL_SEMICOLON))
+    if (proto_str_contains(list, SMALL_COMMA) || proto_str_contains(list, SMALL_SEMICOLON))
         return "a quoted phrase with a comma or semicolon counts as one word: it is found only as "
                "a whole";
     for (struct proto_str word; (word = proto_words_next(&list)).n > 0; all++) {

@@ -1,14 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/base/format.h"
 #include "tools/certs/certs.h"
-
-#include <stdarg.h>
-#include <stdio.h>
 
 int certs_fail(struct certs_error *error, int code, const char *format, ...)
 {
-    va_list args;
-    va_start(args, format);
-    vsnprintf(error->text, sizeof error->text, format, args);
-    va_end(args);
+    BASE_FORMAT(error->text, sizeof error->text, format);
     return code;
 }

@@ -5,6 +5,7 @@
 #include "tools/ctl/ctl.h"
 
 #include "proto/base/typed.h"
+#include "proto/str.h"
 
 enum { TOKEN_LEAST = 32, TOKEN_FILE_MAX = 512 };
 
@@ -29,12 +30,11 @@ static int make(void *ctx, const struct args *a)
     struct ctl_reply reply;
     s->name = ctl_str(a, "name");
     const struct proto_str rights = ctl_str(a, "rights");
-    s->rights = proto_str_eq(rights, proto_str_of("mail"))      ? PROTO_SERVICE_MAIL
-                : proto_str_eq(rights, proto_str_of("people"))  ? PROTO_SERVICE_PEOPLE
-                : proto_str_eq(rights, proto_str_of("batches")) ? PROTO_SERVICE_BATCHES
-                : proto_str_eq(rights, proto_str_of("billing"))
-                    ? PROTO_SERVICE_BILLING
-                    : PROTO_SERVICE_MAIL | PROTO_SERVICE_PEOPLE;
+    s->rights = proto_str_is(rights, "mail")      ? PROTO_SERVICE_MAIL
+                : proto_str_is(rights, "people")  ? PROTO_SERVICE_PEOPLE
+                : proto_str_is(rights, "batches") ? PROTO_SERVICE_BATCHES
+                : proto_str_is(rights, "billing") ? PROTO_SERVICE_BILLING
+                                                  : PROTO_SERVICE_MAIL | PROTO_SERVICE_PEOPLE;
     const char *out = args_text(a, "out"), *from = args_text(a, "from");
     if (!out == !from)
         return ctl_fail(c, CTL_USAGE, "usage",

@@ -4,6 +4,7 @@
 #include "tools/ctl/nodes.h"
 
 #include "proto/base/clock.h"
+#include "proto/printed.h"
 #include "tools/ctl/courier.h"
 
 #include <errno.h>
@@ -100,31 +101,18 @@ static bool judge(struct ctl *c, const struct ctl_node *nodes, const struct ctl_
     const struct cluster_conf *cluster = &c->conf.ledger.cluster;
     char clocks[CTL_CLOCKS_TEXT];
     struct proto_text t = proto_text_over(text, UNWELL_MAX);
-    bool well = true;
     for (unsigned i = 0; i < cluster->n_nodes; i++) {
         ctl_node_health(nodes, cluster->n_nodes, i, cluster->nodes[i].id, leader, &health[i]);
-        if (is_well(&health[i]))
-            continue;
-        proto_text_put(&t, well ? "node " : "; node ");
-        proto_text_uint(&t, cluster->nodes[i].id);
-        proto_text_put(&t, " is ");
-        proto_text_put(&t, health[i].word);
-        proto_text_put(&t, ": ");
-        proto_text_put(&t, health[i].text);
-        well = false;
+        if (!is_well(&health[i]))
+            proto_text_printf(&t, "%snode %u is %s: %s", t.n > 0 ? "; " : "", cluster->nodes[i].id,
+                              health[i].word, health[i].text);
     }
     proto_text_put(&t, ctl_nodes_start_hint(c, nodes));
-    if (!ctl_clocks_well(nodes, cluster->n_nodes, clocks)) {
-        proto_text_put(&t, well ? "" : "; ");
-        proto_text_put(&t, clocks);
-        well = false;
-    }
-    if (undelivered) {
-        proto_text_put(&t, well ? "" : "; ");
-        proto_text_put(&t, undelivered);
-        well = false;
-    }
-    return well;
+    if (!ctl_clocks_well(nodes, cluster->n_nodes, clocks))
+        proto_text_printf(&t, "%s%s", t.n > 0 ? "; " : "", clocks);
+    if (undelivered)
+        proto_text_printf(&t, "%s%s", t.n > 0 ? "; " : "", undelivered);
+    return t.n == 0;
 }
 
 static const char *const columns[] = {

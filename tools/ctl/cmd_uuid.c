@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * holdfastctl uuid: a new UUIDv7, for --id and --uuid.
  */
+#include "proto/printed.h"
 #include "tools/ctl/ctl.h"
 
 #include <stdio.h>
@@ -9,14 +10,12 @@ static int uuid(void *ctx, const struct args *a)
 {
     struct ctl *c = ctx;
     struct proto_uuid u;
-    char text[PROTO_UUID_TEXT];
     (void)a;
     ledger_new_id(&u);
     if (c->json) {
         out_uuid(c, c->out, "uuid", &u);
     } else { /* nothing else, so that --id $(holdfastctl uuid) works */
-        proto_uuid_print(&u, text);
-        (void)puts(text);
+        (void)puts(proto_uuid_string(&u).text);
     }
     return CTL_OK;
 }

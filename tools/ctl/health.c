@@ -2,6 +2,7 @@
  * Judges the state of a node from its own report and from what the leader reports about it. A
  * cluster with a leader and a majority may still have a node that is not well.
  */
+#include "proto/base/format.h"
 #include "tools/ctl/nodes.h"
 
 #include <inttypes.h>
@@ -15,9 +16,12 @@ struct view {
     struct ctl_health *out;
 };
 
-static void say(const struct view *v, const char *word)
+/* Sets the node's state to `word`, with a text that explains it. */
+__attribute__((format(printf, 3, 4))) static void say(struct ctl_health *out, const char *word,
+                                                      const char *format, ...)
 {
-    v->out->word = word;
+    out->word = word;
+    BASE_FORMAT(out->text, sizeof out->text, format);
 }
 
 /* ---- what the leader reports about it ---- */
@@ -52,18 +56,16 @@ static bool is_cut_off(const struct view *v)
 static void judge_absent(const struct view *v)
 {
     if (v->leader && v->leader->n_members > 0 && !ctl_member_of(v->leader, v->id)) {
-        say(v, "outside");
+        v->out->word = "outside";
         return;
     }
     for (unsigned i = 0; i < v->n; i++)
         if (v->nodes[i].reachable && v->nodes[i].seeding == v->id) {
-            say(v, "seeding");
-            snprintf(v->out->text, sizeof v->out->text,
-                     "it is being seeded, by node %u among others", (unsigned)v->nodes[i].s.id);
+            say(v->out, "seeding", "it is being seeded, by node %u among others",
+                (unsigned)v->nodes[i].s.id);
             return;
         }
-    say(v, "unreachable");
-    snprintf(v->out->text, sizeof v->out->text, "%s", v->node->detail);
+    say(v->out, "unreachable", "%s", v->node->detail);
     add_silence(v);
 }
 
@@ -72,26 +74,20 @@ static void judge_follower(const struct view *v, bool voter)
     const struct ctl_other seen = seen_by_leader(v);
     uint64_t commit = v->leader->s.commit_index, applied = v->node->s.applied_index;
     uint64_t lag = commit > applied ? commit - applied : 0;
-    char *text = v->out->text;
     if (is_cut_off(v)) {
-        say(v, "cut_off");
-        snprintf(text, sizeof v->out->text, "it does not follow leader %u",
-                 (unsigned)v->leader->s.id);
+        say(v->out, "cut_off", "it does not follow leader %u", (unsigned)v->leader->s.id);
         add_silence(v);
     } else if (seen.needs_seed) {
-        say(v, "needs_seed");
-        snprintf(text, sizeof v->out->text,
-                 "%" PRIu64 " entries behind, further than the log reaches: seed it", lag);
+        say(v->out, "needs_seed",
+            "%" PRIu64 " entries behind, further than the log reaches: seed it", lag);
     } else if (lag > 0 &&
                seen.stuck_ms >= CTL_STUCK_MS) { /* less: the leader may not have its answer yet */
-        say(v, "stuck");
-        snprintf(text, sizeof v->out->text,
-                 "%" PRIu64 " entries behind, and it has stored nothing for %" PRId64 " s", lag,
-                 seen.stuck_ms / 1000);
+        say(v->out, "stuck",
+            "%" PRIu64 " entries behind, and it has stored nothing for %" PRId64 " s", lag,
+            seen.stuck_ms / 1000);
     } else if (lag > CTL_BEHIND || !voter) {
-        say(v, voter ? "behind" : "joining");
-        snprintf(text, sizeof v->out->text, "%" PRIu64 " entries behind%s", lag,
-                 voter ? "" : ", and without a vote yet");
+        say(v->out, voter ? "behind" : "joining", "%" PRIu64 " entries behind%s", lag,
+            voter ? "" : ", and without a vote yet");
     }
 }
 
@@ -103,24 +99,20 @@ static void judge_faults(const struct ctl_node *node, const struct ctl_node *lea
     if (strcmp(out->word, "ok") != 0 && !node->fault_is_cause)
         return;
     if (node->disk_short && !node->fault_is_cause) {
-        out->word = "disk_short";
-        (void)snprintf(out->text, sizeof out->text,
-                       "only %" PRId64 " MB are free%s: make room on the disk of its data "
-                       "directory, or archive and trim its log",
-                       node->disk_free >> 20,
-                       leader && leader->refusing ? ", and every new call is refused" : "");
+        say(out, "disk_short",
+            "only %" PRId64 " MB are free%s: make room on the disk of its data "
+            "directory, or archive and trim its log",
+            node->disk_free >> 20,
+            leader && leader->refusing ? ", and every new call is refused" : "");
     } else if (node->s.drift != 0) {
-        out->word = "drifting";
-        (void)snprintf(out->text, sizeof out->text,
-                       "its balances and transactions differ: run holdfast-replay on every node");
+        say(out, "drifting",
+            "its balances and transactions differ: run holdfast-replay on every node");
     } else if (node->fault[0]) {
-        out->word = node->fault;
-        (void)snprintf(out->text, sizeof out->text, "%s", node->fault_text);
+        say(out, node->fault, "%s", node->fault_text);
     } else if (node->refusing) {
-        out->word = "refusing";
-        (void)snprintf(out->text, sizeof out->text,
-                       "every new call is refused, because no majority is known to have room on "
-                       "its disks: make room, and start the nodes that are down");
+        say(out, "refusing",
+            "every new call is refused, because no majority is known to have room on "
+            "its disks: make room, and start the nodes that are down");
     }
 }
 
@@ -133,14 +125,11 @@ static void judge_present(const struct view *v)
         size_t n = strlen(v->node->role); /* the note may begin with the role */
         if (strncmp(note, v->node->role, n) == 0 && strncmp(note + n, ": ", 2) == 0)
             note += n + 2;
-        say(v, v->node->role);
-        snprintf(v->out->text, sizeof v->out->text, "%.*s", CTL_HEALTH_TEXT - 1, note);
+        say(v->out, v->node->role, "%.*s", CTL_HEALTH_TEXT - 1, note);
     } else if (!v->leader) {
-        say(v, "leaderless");
-        snprintf(v->out->text, sizeof v->out->text, "no leader has a majority");
+        say(v->out, "leaderless", "no leader has a majority");
     } else if (!member && v->leader->n_members > 0) {
-        say(v, "outside");
-        snprintf(v->out->text, sizeof v->out->text, "it is not in the cluster");
+        say(v->out, "outside", "it is not in the cluster");
     } else if (v->node != v->leader) {
         judge_follower(v, !member || member->voter);
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The configuration files of a new cluster. All paths in them are relative to their folder.
  */
+#include "proto/printed.h"
 #include "tools/ctl/init.h"
 
 void init_address(char *out, size_t cap, const char *host, uint16_t port)
@@ -12,9 +13,7 @@ void init_address(char *out, size_t cap, const char *host, uint16_t port)
 static void put_hex(FILE *f, const char *key, const struct proto_hash *h)
 {
     char text[PROTO_HASH_TEXT];
-    struct proto_text t = proto_text_over(text, sizeof text);
-    proto_text_hex(&t, h->b, sizeof h->b);
-    fprintf(f, "%s = %s\n", key, text);
+    fprintf(f, "%s = %s\n", key, proto_hash_print(h, text));
 }
 
 static void put_address(FILE *f, const char *key, const char *host, uint16_t port)
@@ -37,14 +36,12 @@ void init_text_member(FILE *f, const struct init_plan *p, unsigned i)
 
 void init_text_cluster(FILE *f, const struct init_plan *p)
 {
-    char uuid[PROTO_UUID_TEXT];
-    proto_uuid_print(&p->cluster, uuid);
     fprintf(f,
             "; The cluster: the same file for every node, edge and tool. Holds no secret.\n"
             "[cluster]\n"
             "uuid = %s\n"
             "group = 0\n",
-            uuid);
+            proto_uuid_string(&p->cluster).text);
     put_hex(f, "seed", &p->seed);
     fprintf(f, "; SHA-256 of SHA-256 of the operator token\n");
     put_hex(f, "operator_hash", &p->operator_hash);

@@ -2,14 +2,10 @@
 #include "tools/ctl/nodes.h"
 
 #include "proto/base/clock.h"
+#include "proto/str.h"
 
 #include <errno.h>
 #include <stdio.h>
-
-static bool is_fact(const struct proto_fact *f, const char *name)
-{
-    return proto_str_eq(f->name, proto_str_of(name));
-}
 
 /* "peer_2_stuck_ms" and the like. */
 static void read_other(struct ctl_node *n, const struct proto_fact *f)
@@ -51,37 +47,37 @@ static bool read_fault(struct ctl_node *n, const struct proto_fact *f)
 static void read_fact(struct ctl_node *n, const struct proto_fact *f)
 {
     size_t used = strlen(n->note);
-    if (is_fact(f, "client"))
+    if (proto_str_is(f->name, "client"))
         return; /* the ledger client has read it */
     if (read_fault(n, f))
         return;
-    if (is_fact(f, "level"))
+    if (proto_str_is(f->name, "level"))
         n->level = f->number;
-    else if (is_fact(f, "level_known"))
+    else if (proto_str_is(f->name, "level_known"))
         n->level_known = f->number;
-    else if (is_fact(f, "disk_free_bytes"))
+    else if (proto_str_is(f->name, "disk_free_bytes"))
         n->disk_free = f->number;
-    else if (is_fact(f, "disk_total_bytes"))
+    else if (proto_str_is(f->name, "disk_total_bytes"))
         n->disk_total = f->number;
-    else if (is_fact(f, "disk_short"))
+    else if (proto_str_is(f->name, "disk_short"))
         n->disk_short = f->number != 0;
-    else if (is_fact(f, "refusing"))
+    else if (proto_str_is(f->name, "refusing"))
         n->refusing = f->number != 0;
-    else if (is_fact(f, "seeding"))
+    else if (proto_str_is(f->name, "seeding"))
         n->seeding = f->number;
-    else if (is_fact(f, "clock"))
+    else if (proto_str_is(f->name, "clock"))
         n->clock_us = f->number;
-    else if (is_fact(f, "changing"))
+    else if (proto_str_is(f->name, "changing"))
         n->changing = f->number != 0;
-    else if (is_fact(f, "usage_lag"))
+    else if (proto_str_is(f->name, "usage_lag"))
         n->usage_lag = f->number;
-    else if (is_fact(f, "usage_gaps"))
+    else if (proto_str_is(f->name, "usage_gaps"))
         n->usage_gaps = f->number;
     else
         read_other(n, f);
-    if (is_fact(f, "member") && n->n_members < LEDGER_NODES_MAX) {
+    if (proto_str_is(f->name, "member") && n->n_members < LEDGER_NODES_MAX) {
         n->member[n->n_members].id = (uint32_t)f->number;
-        n->member[n->n_members++].voter = proto_str_eq(f->text, proto_str_of("voter"));
+        n->member[n->n_members++].voter = proto_str_is(f->text, "voter");
     } else if (f->text.n > 0) {
         (void)snprintf(n->note + used, sizeof n->note - used, "%s%.*s: %.*s", used ? "; " : "",
                        (int)f->name.n, f->name.p, (int)f->text.n, f->text.p);

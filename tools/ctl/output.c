@@ -1,18 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Fills the answer of a command, a JSON object, or its error.
  */
+#include "proto/base/format.h"
+#include "proto/printed.h"
 #include "tools/ctl/ctl.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 
 int ctl_fail(struct ctl *c, int status, const char *code, const char *format, ...)
 {
-    va_list ap;
     snprintf(c->code, sizeof c->code, "%s", code);
-    va_start(ap, format);
-    vsnprintf(c->error, sizeof c->error, format, ap);
-    va_end(ap);
+    BASE_FORMAT(c->error, sizeof c->error, format);
     return status;
 }
 
@@ -48,9 +46,7 @@ void out_null(struct ctl *c, yyjson_mut_val *obj, const char *key)
 
 void out_uuid(struct ctl *c, yyjson_mut_val *obj, const char *key, const struct proto_uuid *u)
 {
-    char text[PROTO_UUID_TEXT];
-    proto_uuid_print(u, text);
-    out_text(c, obj, key, text);
+    out_text(c, obj, key, proto_uuid_string(u).text);
 }
 
 void out_hash(struct ctl *c, yyjson_mut_val *obj, const char *key, const struct proto_hash *h)

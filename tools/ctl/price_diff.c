@@ -5,6 +5,7 @@
 #include "tools/ctl/price.h"
 
 #include "proto/admin/price.h"
+#include "proto/printed.h"
 
 #include <stdio.h>
 
@@ -156,14 +157,10 @@ const char *price_label(const struct proto_point *at, char label[PRICE_LABEL_MAX
 {
     struct proto_text t = proto_text_over(label, PRICE_LABEL_MAX);
     proto_text_put(&t, proto_unit_name(at->unit));
-    if (at->class != PROTO_CLASS_standard) {
-        proto_text_put(&t, ", ");
-        proto_text_put(&t, admin_class_name(at->class));
-    }
-    if (at->above > 0) {
-        proto_text_put(&t, ", above ");
-        proto_text_uint(&t, at->above);
-    }
+    if (at->class != PROTO_CLASS_standard)
+        proto_text_printf(&t, ", %s", admin_class_name(at->class));
+    if (at->above > 0)
+        proto_text_printf(&t, ", above %u", at->above);
     return label;
 }
 

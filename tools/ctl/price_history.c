@@ -2,6 +2,7 @@
  * Where prices came from. A row does not say it. But the ledger keeps the rows of every version,
  * and its audit trail has the source of each one.
  */
+#include "proto/base/str.h"
 #include "tools/ctl/price.h"
 
 #include <errno.h>
@@ -55,23 +56,17 @@ void price_history_close(struct price_history *h)
     *h = (struct price_history){0};
 }
 
-/* What follows that beginning of the source; NULL: it begins otherwise. */
-static const char *after(const struct price_version *v, const char *beginning)
-{
-    const size_t n = strlen(beginning);
-    return strncmp(v->source, beginning, n) == 0 ? v->source + n : NULL;
-}
-
 /* --source is free text, and "update from the sales team" is no `price update`. */
 static bool is_update(const struct price_version *v)
 {
-    return after(v, PRICE_UPDATE "https://") || after(v, PRICE_UPDATE "http://");
+    return base_after(v->source, PRICE_UPDATE "https://") ||
+           base_after(v->source, PRICE_UPDATE "http://");
 }
 
 /* 0: it is no rollback. */
 static uint64_t restored_by(const struct price_version *v)
 {
-    const char *number = after(v, PRICE_ROLLBACK);
+    const char *number = base_after(v->source, PRICE_ROLLBACK);
     return number && number[strspn(number, "0123456789")] == '\0' ? strtoul(number, NULL, 10) : 0;
 }
 
@@ -81,8 +76,8 @@ const char *price_history_built_in(const struct price_history *h)
     for (const struct price_version *v = h->versions; h->n > 0 && v < h->versions + h->n; v++) {
         if (v->number > restored)
             continue;
-        if (after(v, PRICE_BUILT_IN) || is_update(v) || v->whole)
-            return after(v, PRICE_BUILT_IN);
+        if (base_after(v->source, PRICE_BUILT_IN) || is_update(v) || v->whole)
+            return base_after(v->source, PRICE_BUILT_IN);
         if (restored_by(v) > 0)
             restored = restored_by(v);
     }
@@ -93,7 +88,8 @@ const char *price_history_built_in(const struct price_history *h)
 
 static bool is_by_hand(const struct price_version *v)
 {
-    return !v->whole && !after(v, PRICE_BUILT_IN) && !is_update(v) && restored_by(v) == 0;
+    return !v->whole && !base_after(v->source, PRICE_BUILT_IN) && !is_update(v) &&
+           restored_by(v) == 0;
 }
 
 void price_name_by_hand(struct price_change *change, const char *verb, const char *source)

@@ -2,19 +2,16 @@
  * Warnings and notices of the commands that change prices. None changes the exit status.
  */
 #include "proto/base/clock.h"
+#include "proto/base/format.h"
 #include "tools/ctl/price.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <strings.h>
 
 enum { NAMES_SHOWN = 5 };
 
-__attribute__((format(printf, 4, 0))) static void
-note(struct ctl *c, const char *word, const char *key, const char *format, va_list ap)
+static void note(struct ctl *c, const char *word, const char *key, const char *text)
 {
-    char text[PRICE_NOTE_MAX];
-    (void)vsnprintf(text, sizeof text, format, ap);
     (void)fflush(stdout); /* both may go to one pipe */
     (void)fprintf(stderr, "%s: %s\n", word, text);
     if (c->json) {
@@ -25,18 +22,16 @@ note(struct ctl *c, const char *word, const char *key, const char *format, va_li
 
 void price_warn(struct ctl *c, const char *format, ...)
 {
-    va_list ap;
-    va_start(ap, format);
-    note(c, "warning", "warnings", format, ap);
-    va_end(ap);
+    char text[PRICE_NOTE_MAX];
+    BASE_FORMAT(text, sizeof text, format);
+    note(c, "warning", "warnings", text);
 }
 
 void price_notice(struct ctl *c, const char *format, ...)
 {
-    va_list ap;
-    va_start(ap, format);
-    note(c, "notice", "notices", format, ap);
-    va_end(ap);
+    char text[PRICE_NOTE_MAX];
+    BASE_FORMAT(text, sizeof text, format);
+    note(c, "notice", "notices", text);
 }
 
 /* A name is added whole or not at all: half a character would not be JSON. */

@@ -6,6 +6,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/family.h"
+#include "proto/printed.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -104,21 +105,19 @@ static bool read_all(struct ctl *c, struct telling *t, struct prices *active)
 
 static void tell_difference(struct ctl *c, const struct model *m, const struct surplus_sum *sum)
 {
-    char paid[PROTO_MONEY_TEXT_MAX], cost[PROTO_MONEY_TEXT_MAX], rest[PROTO_MONEY_TEXT_MAX];
-    proto_money_print(sum->paid, paid);
-    proto_money_print(sum->cost, cost);
-    proto_money_print(llabs(sum->paid - sum->cost), rest);
+    const struct proto_printed paid = proto_dollars(sum->paid), cost = proto_dollars(sum->cost);
+    const struct proto_printed rest = proto_dollars(llabs(sum->paid - sum->cost));
     if (sum->calls > 0 && sum->paid >= sum->cost)
         price_notice(c,
                      "%s: its provisional price has charged $%s for %lld calls that cost $%s. "
                      "'holdfastctl price rebate' gives $%s back",
-                     m->name, paid, (long long)sum->calls, cost, rest);
+                     m->name, paid.text, (long long)sum->calls, cost.text, rest.text);
     else if (sum->calls > 0)
         price_warn(c,
                    "%s: its provisional price has charged $%s for %lld calls that cost $%s. The "
                    "shortfall of $%s is not charged. 'holdfastctl price rebate' shows it for each "
                    "organisation, and closes these calls",
-                   m->name, paid, (long long)sum->calls, cost, rest);
+                   m->name, paid.text, (long long)sum->calls, cost.text, rest.text);
 }
 
 /* The priced model that ends the provisional price of this one; NULL: there is none. */

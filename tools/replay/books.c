@@ -5,16 +5,11 @@
 
 #include <stdlib.h>
 
-void replay_books_init(struct replay_books *b)
-{
-    *b = (struct replay_books){0};
-}
-
 void replay_books_close(struct replay_books *b)
 {
     free(b->book);
     free(b->slot);
-    replay_books_init(b);
+    *b = (struct replay_books){0};
 }
 
 static uint32_t slot_of(const struct proto_uuid *org, uint32_t slots)
@@ -55,7 +50,7 @@ static bool grow(struct replay_books *b)
     return true;
 }
 
-static struct replay_book *find(const struct replay_books *b, const struct proto_uuid *org)
+struct replay_book *replay_books_find(const struct replay_books *b, const struct proto_uuid *org)
 {
     if (b->slots == 0)
         return NULL;
@@ -65,15 +60,9 @@ static struct replay_book *find(const struct replay_books *b, const struct proto
     return NULL;
 }
 
-const struct replay_book *replay_books_find(const struct replay_books *b,
-                                            const struct proto_uuid *org)
-{
-    return find(b, org);
-}
-
 static struct replay_book *find_or_make(struct replay_books *b, const struct proto_uuid *org)
 {
-    struct replay_book *k = find(b, org);
+    struct replay_book *k = replay_books_find(b, org);
     if (k)
         return k;
     if (!grow(b)) {

@@ -34,12 +34,11 @@ struct replay_books {
     uint64_t error_index;
 };
 
-void replay_books_init(struct replay_books *b);
 void replay_books_close(struct replay_books *b);
 void replay_books_transfer(struct replay_books *b, const struct core_transfer *t);
 void replay_books_name(struct replay_books *b, const struct proto_uuid *org, struct proto_str name);
-const struct replay_book *replay_books_find(const struct replay_books *b,
-                                            const struct proto_uuid *org); /* NULL: none */
+struct replay_book *replay_books_find(const struct replay_books *b,
+                                      const struct proto_uuid *org); /* NULL: none */
 /* Copies the current tallies of all orgs to `moment`, and the machine's balances with them. */
 void replay_books_keep(struct replay_books *b, struct core_machine *m, enum replay_moment moment);
 

@@ -161,10 +161,8 @@ static bool find_all_foreign(struct comparison *c)
     while (c->slots < c->ours * 2)
         c->slots *= 2;
     c->key = calloc(c->slots, sizeof *c->key);
-    if (!c->key) {
-        (void)replay_fail(&c->r->verdict, REPLAY_UNUSABLE, 0, "no memory to compare records");
-        return false;
-    }
+    if (!c->key)
+        return REPLAY_FAIL(&c->r->verdict, REPLAY_UNUSABLE, 0, "no memory to compare records");
     bool ok = core_machine_visit(c->r->machine.core, note_key, c) == 0 && scan(c, find_foreign);
     free(c->key);
     return ok;
@@ -198,13 +196,12 @@ static bool compare_position(struct replay *r, const struct state_meta *m)
     if (!what)
         return true;
     char theirs[PROTO_HASH_TEXT], ours[PROTO_HASH_TEXT];
-    (void)replay_fail(&r->verdict, REPLAY_MISMATCH, r->facts.confirmed + 1,
-                      "%s at entry %" PRIu64 ": the state (term %" PRIu64 ", clock %" PRId64
-                      ", chain %s) is not what the log gives (%" PRIu64 ", %" PRId64 ", %s)",
-                      what, p->index, m->applied_term, m->clock_us,
-                      proto_hash_print(&m->chain, theirs), p->term, p->clock_us,
-                      proto_hash_print(&p->chain, ours));
-    return false;
+    return REPLAY_FAIL(&r->verdict, REPLAY_MISMATCH, r->facts.confirmed + 1,
+                       "%s at entry %" PRIu64 ": the state (term %" PRIu64 ", clock %" PRId64
+                       ", chain %s) is not what the log gives (%" PRIu64 ", %" PRId64 ", %s)",
+                       what, p->index, m->applied_term, m->clock_us,
+                       proto_hash_print(&m->chain, theirs), p->term, p->clock_us,
+                       proto_hash_print(&p->chain, ours));
 }
 
 /* ---- the books ---- */
@@ -217,24 +214,19 @@ static bool compare_book(struct replay *r, const struct replay_book *k, struct c
     char org[PROTO_UUID_TEXT];
     proto_uuid_print(&k->org, org);
     int rv = core_machine_balances(m, &k->org, &b);
-    if (rv) {
-        (void)replay_fail(&r->verdict, REPLAY_MISMATCH, 0, "org %s is not in %s: %s", org, where,
-                          strerror(-rv));
-        return false;
-    }
+    if (rv)
+        return REPLAY_FAIL(&r->verdict, REPLAY_MISMATCH, 0, "org %s is not in %s: %s", org, where,
+                           strerror(-rv));
     for (int a = 0; a < CORE_ACCOUNTS; a++)
-        if (b.account[a] != y->account[a]) {
-            (void)replay_fail(&r->verdict, REPLAY_MISMATCH, 0,
-                              "org %s, account %s at entry %" PRIu64 ": its transactions sum to "
-                              "%" PRId64 " nano-dollars, %s has %" PRId64,
-                              org, core_account_name((enum core_account)a), r->machine.at.index,
-                              y->account[a], where, b.account[a]);
-            return false;
-        }
+        if (b.account[a] != y->account[a])
+            return REPLAY_FAIL(&r->verdict, REPLAY_MISMATCH, 0,
+                               "org %s, account %s at entry %" PRIu64 ": its transactions sum to "
+                               "%" PRId64 " nano-dollars, %s has %" PRId64,
+                               org, core_account_name((enum core_account)a), r->machine.at.index,
+                               y->account[a], where, b.account[a]);
     if (y->sum == replay_tally_balance(y) && replay_tally_zero(y) == 0)
         return true;
-    (void)replay_fail(&r->verdict, REPLAY_MISMATCH, 0, "org %s: its books do not add up", org);
-    return false;
+    return REPLAY_FAIL(&r->verdict, REPLAY_MISMATCH, 0, "org %s: its books do not add up", org);
 }
 
 bool replay_compare_books(struct replay *r, struct core_machine *m, const char *where)
@@ -251,11 +243,9 @@ static bool compare_disk(struct replay *r, struct state_reader *view)
     const struct core_config config = {.backing = disk_machine_backing(view)};
     struct core_machine *disk = NULL;
     int rv = core_machine_new(&disk, &config, &r->machine.at);
-    if (rv) {
-        (void)replay_fail(&r->verdict, rv == -ENOMEM ? REPLAY_UNUSABLE : REPLAY_MISMATCH, 0,
-                          "no machine can start from the state: %s", strerror(-rv));
-        return false;
-    }
+    if (rv)
+        return REPLAY_FAIL(&r->verdict, rv == -ENOMEM ? REPLAY_UNUSABLE : REPLAY_MISMATCH, 0,
+                           "no machine can start from the state: %s", strerror(-rv));
     bool ok = replay_compare_books(r, disk, "the state");
     core_machine_free(disk);
     return ok;

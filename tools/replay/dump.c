@@ -2,6 +2,7 @@
 #include "tools/replay/dump.h"
 
 #include "proto/money.h"
+#include "proto/printed.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -23,13 +24,6 @@ static const char *kind_name(uint8_t kind)
     }
 }
 
-static void put_time(struct proto_text *t, int64_t us)
-{
-    proto_text_put(t, ",\"time\":\"");
-    proto_text_time(t, us);
-    proto_text_put(t, "\"");
-}
-
 static void put_confirmed(struct proto_text *t, bool confirmed)
 {
     proto_text_put(t, confirmed ? ",\"confirmed\":true}\n" : ",\"confirmed\":false}\n");
@@ -39,23 +33,12 @@ void dump_entry(const struct log_entry *e, const struct core_position *after, ui
                 uint32_t expired, bool confirmed)
 {
     struct proto_text t = proto_text_over(line, sizeof line);
-    proto_text_put(&t, "{\"entry\":");
-    proto_text_uint(&t, e->index);
-    proto_text_put(&t, ",\"term\":");
-    proto_text_uint(&t, e->term);
-    proto_text_put(&t, ",\"kind\":\"");
-    proto_text_put(&t, kind_name(e->kind));
-    proto_text_put(&t, "\"");
-    put_time(&t, after->clock_us);
-    proto_text_put(&t, ",\"bytes\":");
-    proto_text_uint(&t, e->len);
-    proto_text_put(&t, ",\"commands\":");
-    proto_text_uint(&t, n);
-    proto_text_put(&t, ",\"expired\":");
-    proto_text_uint(&t, expired);
-    proto_text_put(&t, ",\"chain\":\"");
-    proto_text_hex(&t, after->chain.b, sizeof after->chain.b);
-    proto_text_put(&t, "\"");
+    char chain[PROTO_HASH_TEXT];
+    proto_text_printf(&t,
+                      "{\"entry\":%" PRIu64 ",\"term\":%" PRIu64 ",\"kind\":\"%s\",\"time\":\"%s\","
+                      "\"bytes\":%u,\"commands\":%u,\"expired\":%u,\"chain\":\"%s\"",
+                      e->index, e->term, kind_name(e->kind), proto_timestamp(after->clock_us).text,
+                      e->len, n, expired, proto_hash_print(&after->chain, chain));
     put_confirmed(&t, confirmed);
     (void)fwrite(line, 1, t.n, stdout);
 }
@@ -77,12 +60,8 @@ void dump_result(uint64_t index, uint32_t ordinal, int64_t time_us,
                  bool confirmed)
 {
     struct proto_text t = proto_text_over(line, sizeof line);
-    proto_text_put(&t, "{\"index\":");
-    proto_text_uint(&t, index);
-    proto_text_put(&t, ",\"ordinal\":");
-    proto_text_uint(&t, ordinal);
-    put_time(&t, time_us);
-    proto_text_put(&t, ",");
+    proto_text_printf(&t, "{\"index\":%" PRIu64 ",\"ordinal\":%u,\"time\":\"%s\",", index, ordinal,
+                      proto_timestamp(time_us).text);
     put_pair(&t, command, result);
     put_confirmed(&t, confirmed);
     (void)fwrite(line, 1, t.n, stdout);
@@ -105,31 +84,26 @@ void dump_transfer_head(bool with_org)
                  "amount");
 }
 
-static void print_json(const struct core_transfer *t, const char *org, const char *ref,
-                       const char *time, bool confirmed)
+static void print_json(const struct core_transfer *t, bool confirmed)
 {
     (void)printf("{\"transaction\":\"%" PRIu64 ":%" PRIu32 "\",\"time\":\"%s\",\"org\":\"%s\","
                  "\"kind\":\"%s\",\"from\":\"%s\",\"to\":\"%s\",\"amount_nanos\":%" PRId64
                  ",\"ref\":\"%s\",\"confirmed\":%s}\n",
-                 t->index, t->ordinal, time, org, core_transfer_kind_name(t->kind),
-                 core_account_name(t->from), core_account_name(t->to), t->amount, ref,
-                 confirmed ? "true" : "false");
+                 t->index, t->ordinal, proto_timestamp(t->time_us).text,
+                 proto_uuid_string(&t->org).text, core_transfer_kind_name(t->kind),
+                 core_account_name(t->from), core_account_name(t->to), t->amount,
+                 proto_uuid_string(&t->ref).text, confirmed ? "true" : "false");
 }
 
 void dump_transfer(const struct core_transfer *t, bool json, bool with_org, bool confirmed)
 {
-    char org[PROTO_UUID_TEXT], ref[PROTO_UUID_TEXT], time[40], amount[PROTO_MONEY_TEXT_MAX];
-    struct proto_text w = proto_text_over(time, sizeof time);
-    proto_text_time(&w, t->time_us);
-    proto_uuid_print(&t->org, org);
-    proto_uuid_print(&t->ref, ref);
     if (json) {
-        print_json(t, org, ref, time, confirmed);
+        print_json(t, confirmed);
         return;
     }
-    (void)proto_money_print(t->amount, amount);
-    (void)printf("%-10" PRIu64 " %s %s%s%-10s %-9s %-9s %16s  %s%s\n", t->index, time,
-                 with_org ? org : "", with_org ? " " : "", core_transfer_kind_name(t->kind),
-                 core_account_name(t->from), core_account_name(t->to), amount, ref,
-                 confirmed ? "" : "  tail");
+    (void)printf("%-10" PRIu64 " %s %s%s%-10s %-9s %-9s %16s  %s%s\n", t->index,
+                 proto_timestamp(t->time_us).text, with_org ? proto_uuid_string(&t->org).text : "",
+                 with_org ? " " : "", core_transfer_kind_name(t->kind), core_account_name(t->from),
+                 core_account_name(t->to), proto_dollars(t->amount).text,
+                 proto_uuid_string(&t->ref).text, confirmed ? "" : "  tail");
 }

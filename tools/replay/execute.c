@@ -80,10 +80,9 @@ static bool chain_is(struct replay *r, const struct core_position *at, const cha
     char theirs[PROTO_HASH_TEXT], ours[PROTO_HASH_TEXT];
     if (memcmp(&at->chain, want, sizeof *want) == 0)
         return true;
-    (void)replay_fail(&r->verdict, REPLAY_MISMATCH, r->facts.confirmed + 1,
-                      "chain at entry %" PRIu64 ": %s says %s, the log gives %s", at->index, whose,
-                      proto_hash_print(want, theirs), proto_hash_print(&at->chain, ours));
-    return false;
+    return REPLAY_FAIL(&r->verdict, REPLAY_MISMATCH, r->facts.confirmed + 1,
+                       "chain at entry %" PRIu64 ": %s says %s, the log gives %s", at->index, whose,
+                       proto_hash_print(want, theirs), proto_hash_print(&at->chain, ours));
 }
 
 /* An entry may name the chain that its leader had at an earlier entry. */
@@ -91,12 +90,10 @@ static bool check_leader(struct replay *r, const struct proto_batch_header *h)
 {
     const struct core_position *at = &r->machine.at;
     struct proto_hash chain;
-    if (h->check_index >= at->index || (h->check_index == 0) != proto_hash_none(&h->check_chain)) {
-        (void)replay_fail(&r->verdict, REPLAY_MISMATCH, at->index,
-                          "entry %" PRIu64 ": the chain in its header is not of an earlier entry",
-                          at->index);
-        return false;
-    }
+    if (h->check_index >= at->index || (h->check_index == 0) != proto_hash_none(&h->check_chain))
+        return REPLAY_FAIL(&r->verdict, REPLAY_MISMATCH, at->index,
+                           "entry %" PRIu64 ": the chain in its header is not of an earlier entry",
+                           at->index);
     if (h->check_index > r->facts.confirmed &&
         core_machine_chain_at(r->machine.core, h->check_index, &chain) &&
         memcmp(&chain, &h->check_chain, sizeof chain) == 0) {
@@ -207,8 +204,7 @@ bool replay_open_machine(struct replay *r, struct core_observer observer)
     r->changed_records = records / 4;
     if (disk_machine_open(&r->machine, &config, &why) == 0)
         return true;
-    (void)replay_fail(&r->verdict, REPLAY_UNUSABLE, 0, "%s", why.text);
-    return false;
+    return REPLAY_FAIL(&r->verdict, REPLAY_UNUSABLE, 0, "%s", why.text);
 }
 
 bool replay_spill(struct replay *r)

@@ -65,7 +65,7 @@ static bool pass(struct replay *r, const struct log_entry *e)
     struct store_why why;
     r->trace->index = e->index;
     return disk_machine_apply(&r->machine, e, &none, &why) == 0 ||
-           !replay_fail(&r->verdict, REPLAY_MISMATCH, e->index, "%s", why.text);
+           REPLAY_FAIL(&r->verdict, REPLAY_MISMATCH, e->index, "%s", why.text);
 }
 
 static bool on_applied(struct replay *r, const struct log_entry *entry, const struct old_event *e)

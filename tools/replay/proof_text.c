@@ -2,8 +2,11 @@
  * A proof as text. Its lines are so short that no mail program wraps them. Each value has one
  * spelling, and all go into a hash: only empty lines and blanks around lines can change unnoticed.
  */
+#include "proto/printed.h"
+#include "proto/str.h"
 #include "tools/replay/proof.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 enum { FORMAT = 1, LINE_BYTES = 32 };
@@ -13,10 +16,7 @@ enum { FORMAT = 1, LINE_BYTES = 32 };
 
 static void put_number(struct proto_text *t, const char *name, uint64_t v)
 {
-    proto_text_put(t, name);
-    proto_text_put(t, " ");
-    proto_text_uint(t, v);
-    proto_text_put(t, "\n");
+    proto_text_printf(t, "%s %" PRIu64 "\n", name, v);
 }
 
 static void put_bytes(struct proto_text *t, const char *name, const uint8_t *p, size_t n)
@@ -87,10 +87,7 @@ static void next_line(struct reader *r)
 {
     struct proto_str line = {"", 0};
     while (line.n == 0 && r->rest.n > 0) {
-        const char *end = memchr(r->rest.p, '\n', r->rest.n);
-        line = (struct proto_str){r->rest.p, end ? (uint32_t)(end - r->rest.p) : r->rest.n};
-        r->rest.p += line.n + (end != NULL);
-        r->rest.n -= line.n + (end != NULL);
+        line = proto_str_take(&r->rest, '\n');
         r->number++;
         while (line.n > 0 && is_blank(line.p[line.n - 1]))
             line.n--;

@@ -21,7 +21,7 @@ struct prover {
     bool continues; /* a leader has named a chain that the machine has, too */
 };
 
-#define FAIL(p, exit, ...) (replay_fail(&(p)->r.verdict, exit, 0, __VA_ARGS__), false)
+#define FAIL(p, exit, ...) REPLAY_FAIL(&(p)->r.verdict, exit, 0, __VA_ARGS__)
 
 /* ---- the beginning ---- */
 

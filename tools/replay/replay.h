@@ -50,7 +50,6 @@ struct replay_facts {
     bool tail_replaced;      /* the node replaced entries of the tail while they were read */
     bool marked;             /* the node is marked as diverged ... */
     char mark[DIVERGED_MAX]; /* ... with these words */
-    int64_t machine_drift;
     double seconds;
     char receipt[4096]; /* the command and its result as JSON */
 };

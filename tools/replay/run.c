@@ -40,10 +40,8 @@ static bool execute_page(struct replay *r)
     const struct log_page *page = &r->source.page;
     for (unsigned i = 0; i < page->n; i++) {
         const struct log_entry *e = &page->entries[i];
-        if (r->tail && term_runs_append(&r->tail_terms, e->index, e->term) != 0) {
-            (void)replay_fail(&r->verdict, REPLAY_UNUSABLE, 0, "no memory");
-            return false;
-        }
+        if (r->tail && term_runs_append(&r->tail_terms, e->index, e->term) != 0)
+            return REPLAY_FAIL(&r->verdict, REPLAY_UNUSABLE, 0, "no memory");
         if (!replay_execute(r, e) ||
             !replay_usage_write(&r->usage, r->machine.core, false, &r->verdict))
             return false;
@@ -101,9 +99,8 @@ static bool reach_state(struct replay *r, struct state_reader *view, struct stat
         if (!ok || near || !execute_to(r, to))
             return false;
     }
-    (void)replay_fail(&r->verdict, REPLAY_UNUSABLE, 0,
-                      "the node writes faster than its log can be replayed here");
-    return false;
+    return REPLAY_FAIL(&r->verdict, REPLAY_UNUSABLE, 0,
+                       "the node writes faster than its log can be replayed here");
 }
 
 static struct core_position position(const struct replay *r)
@@ -168,10 +165,10 @@ static bool execute_tail(struct replay *r)
         return true;
     if (!replay_compare_books(r, r->machine.core, "the machine"))
         return false;
-    r->facts.machine_drift = core_machine_drift(r->machine.core);
-    if (r->facts.machine_drift != 0)
+    const int64_t drift = core_machine_drift(r->machine.core);
+    if (drift != 0)
         (void)replay_fail(&r->verdict, REPLAY_MISMATCH, 0, "the machine's own drift is %" PRId64,
-                          r->facts.machine_drift);
+                          drift);
     judge_reach(r);
     return !r->verdict.set;
 }
@@ -202,12 +199,11 @@ static bool begin(struct replay *r)
     if (first <= 1)
         return replay_open_machine(r, replay_observer(r)) &&
                (!r->o->usage || replay_usage_open(&r->usage, r->o->usage, &r->verdict));
-    (void)replay_fail(&r->verdict, REPLAY_UNUSABLE, 0,
-                      "the %s begins at entry %" PRIu64
-                      ": earlier entries were trimmed, or the node was seeded; --archive DIR says "
-                      "where they are",
-                      r->o->archive ? "archive" : "log", first);
-    return false;
+    return REPLAY_FAIL(&r->verdict, REPLAY_UNUSABLE, 0,
+                       "the %s begins at entry %" PRIu64
+                       ": earlier entries were trimmed, or the node was seeded; --archive DIR says "
+                       "where they are",
+                       r->o->archive ? "archive" : "log", first);
 }
 
 int replay_run(struct replay *r, const struct replay_options *o, struct replay_trace *trace)
@@ -216,7 +212,6 @@ int replay_run(struct replay *r, const struct replay_options *o, struct replay_t
     r->progress = o->progress || (isatty(STDERR_FILENO) && !o->log);
     r->progress_ns = r->started_ns;
     r->facts.marked = diverged_read(o->dir, r->facts.mark);
-    replay_books_init(&r->books);
     term_runs_init(&r->tail_terms);
     if (o->transactions && !o->json)
         dump_transfer_head(!o->has_org);

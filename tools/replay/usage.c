@@ -5,8 +5,7 @@
 
 static bool fail(struct replay_verdict *v, const char *cause)
 {
-    (void)replay_fail(v, REPLAY_UNUSABLE, 0, "--usage: %s", cause);
-    return false;
+    return REPLAY_FAIL(v, REPLAY_UNUSABLE, 0, "--usage: %s", cause);
 }
 
 bool replay_usage_open(struct replay_usage *u, const char *dir, struct replay_verdict *v)

@@ -1,19 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/replay/verdict.h"
 
+#include "proto/base/format.h"
+
 #include <errno.h>
-#include <stdarg.h>
-#include <stdio.h>
 
 int replay_fail(struct replay_verdict *v, enum replay_exit exit, uint64_t index, const char *format,
                 ...)
 {
     if (v->set)
         return (int)v->exit;
-    va_list args;
-    va_start(args, format);
-    (void)vsnprintf(v->text, sizeof v->text, format, args);
-    va_end(args);
+    BASE_FORMAT(v->text, sizeof v->text, format);
     v->set = true;
     v->exit = exit;
     v->index = index;

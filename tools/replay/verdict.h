@@ -32,7 +32,9 @@ struct replay_verdict {
 __attribute__((format(printf, 4, 5))) int replay_fail(struct replay_verdict *v,
                                                       enum replay_exit exit, uint64_t index,
                                                       const char *format, ...);
-/* The same for a function of ledger/store that returned rv. -EUCLEAN, damage, is a mismatch.
+/* The same as an expression that is false, for functions that return whether they succeeded. */
+#define REPLAY_FAIL(...) (replay_fail(__VA_ARGS__), false)
+/* replay_fail for a function of ledger/store that returned rv. -EUCLEAN, damage, is a mismatch.
  * -ENOEXEC and -ENOTSUP (ledger/copy/format.h) set the age. */
 int replay_fail_store(struct replay_verdict *v, int rv, const struct store_why *why);
 
