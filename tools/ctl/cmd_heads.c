@@ -6,8 +6,6 @@
 
 #include "proto/admin/head.h"
 
-#include <errno.h>
-
 static int check_level(struct ctl *c)
 {
     const int rv = ctl_learn_level(c);
@@ -16,24 +14,22 @@ static int check_level(struct ctl *c)
     return ctl_fail(c, CTL_REFUSED, proto_code_name(PROTO_LEVEL_TOO_LOW), ADMIN_HEADS_TOO_EARLY);
 }
 
-static int add_head(struct ctl *c, const union admin_row *row, void *list)
-{
-    return yyjson_mut_arr_append(list, admin_head_json(c->doc, &row->heads)) ? 0 : -EBADMSG;
-}
-
 /* ---- heads ---- */
 
 static int ask_ledger(struct ctl *c, uint64_t after, yyjson_mut_val **page)
 {
-    struct proto_query q = {.head = {.kind = PROTO_QUERY_heads, .after = after}};
-    int rv = ctl_open(c, false);
-    if (rv == CTL_OK && ledger_client_level(c->client) < PROTO_LEVEL_BILLING)
-        rv = check_level(c);
+    struct ctl_cursor at = {
+        .c = c, .query.head = {.kind = PROTO_QUERY_heads, .after = after}, .one_page = true};
+    at.status = ctl_open(c, false);
+    if (at.status == CTL_OK && ledger_client_level(c->client) < PROTO_LEVEL_BILLING)
+        at.status = check_level(c);
     *page = yyjson_mut_obj(c->doc);
-    if (rv == CTL_OK)
-        rv = ctl_ask_page(c, &q, false, add_head, yyjson_mut_obj_add_arr(c->doc, *page, "heads"));
-    out_uint(c, *page, "next", q.head.after);
-    return rv;
+    yyjson_mut_val *heads = yyjson_mut_obj_add_arr(c->doc, *page, "heads");
+    while (ctl_next(&at))
+        if (!yyjson_mut_arr_append(heads, admin_head_json(c->doc, &at.row.heads)))
+            ctl_reject(&at);
+    out_uint(c, *page, "next", at.query.head.after);
+    return ctl_done(&at);
 }
 
 /* ctx: the number of the last head so far. */

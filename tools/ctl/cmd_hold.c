@@ -3,42 +3,26 @@
  */
 #include "tools/ctl/ctl.h"
 
-#include <errno.h>
-#include <stdio.h>
-
-struct page {
-    uint32_t n;
-    struct proto_uuid hold[PROTO_ANSWER_ROWS];
-};
-
-static int note_row(struct ctl *c, const union admin_row *row, void *ctx)
-{
-    struct page *page = ctx;
-    (void)c;
-    if (page->n == PROTO_ANSWER_ROWS)
-        return -EBADMSG;
-    page->hold[page->n++] = row->holds.hold;
-    return 0;
-}
-
-/* Gives back what the holds of this page hold. */
+/* Gives back what the key's next holds hold. The ledger lists one page of them. */
 static int release_page(struct ctl *c, const struct args *a, const struct proto_uuid *org,
-                        const struct page *page, int64_t *released)
+                        uint32_t key, uint32_t *ended, int64_t *released)
 {
     struct proto_command cmd = {.head = {.kind = PROTO_CMD_hold_end, .org = *org}};
     struct ctl_reply reply;
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_holds, org);
+    at.query.head.after = key;
     cmd.body.hold_end.reason = ctl_str(a, "reason");
-    for (uint32_t i = 0; i < page->n; i++) {
-        cmd.body.hold_end.hold = page->hold[i];
+    for (; ctl_next(&at); ++*ended) {
+        cmd.body.hold_end.hold = at.row.holds.hold;
         int rv = ctl_command(c, &cmd, &reply);
         if (rv == CTL_REFUSED && reply.result.code == PROTO_HOLD_CLOSED)
             c->error[0] = '\0'; /* its edge was faster */
         else if (rv != CTL_OK)
-            return rv;
+            at.status = rv;
         else
             *released += reply.result.body.settled.released;
     }
-    return CTL_OK;
+    return ctl_done(&at);
 }
 
 /* A key in use makes holds all the time, and its unconfirmed calls may cost money. */
@@ -59,7 +43,6 @@ static int release(void *ctx, const struct args *a)
 {
     struct ctl *c = ctx;
     struct proto_uuid org;
-    struct page page;
     uint32_t key = 0, ended = 0;
     int64_t released = 0;
     int rv = ctl_org(c, a, &org);
@@ -67,14 +50,10 @@ static int release(void *ctx, const struct args *a)
         rv = ctl_named(c, &org, ADMIN_KEY, args_text(a, "key"), &key);
     if (rv == CTL_OK)
         rv = must_be_revoked(c, &org, key);
-    do {
-        page.n = 0;
-        if (rv == CTL_OK)
-            rv = ctl_query(c, PROTO_QUERY_holds, &org, key, false, note_row, &page);
-        if (rv == CTL_OK)
-            rv = release_page(c, a, &org, &page, &released);
-        ended += page.n;
-    } while (rv == CTL_OK && page.n > 0);
+    for (uint32_t before = UINT32_MAX; rv == CTL_OK && ended != before;) {
+        before = ended;
+        rv = release_page(c, a, &org, key, &ended, &released);
+    }
     if (rv != CTL_OK)
         return rv;
     out_uint(c, c->out, "holds", ended);

@@ -273,10 +273,12 @@ static void units_people(yyjson_mut_val *points)
     }
 }
 
-static int price_row(struct ctl *c, const union admin_row *row, void *list)
+static int read_rows(struct ctl *c, yyjson_mut_val *list)
 {
-    admin_price_write(c->doc, out_row(c, list), &row->prices);
-    return 0;
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_prices, NULL);
+    while (ctl_next(&at))
+        admin_price_write(c->doc, out_row(c, list), &at.row.prices);
+    return ctl_done(&at);
 }
 
 /* Fills c->out with the version and all rows, from the ledger or from an admin API. */
@@ -296,7 +298,7 @@ static int read_all(struct ctl *c, const struct args *a)
     out_text(c, c->out, "unit", "dollars per million tokens");
     yyjson_mut_val *rows = out_list(c, "prices");
     rv = c->url ? ctl_remote(c, a, "/admin/v1/price/list", list, yyjson_mut_obj(c->doc), NULL)
-                : ctl_query(c, PROTO_QUERY_prices, NULL, 0, false, price_row, rows);
+                : read_rows(c, rows);
     if (rv != CTL_OK)
         yyjson_mut_obj_remove_key(c->out, "prices");
     return rv;

@@ -39,7 +39,7 @@ int ctl_new_token(struct ctl *c, const char *path, ctl_token_text *make, struct 
 static int check_new(struct ctl *c, const struct proto_hash *secret)
 {
     c->cred = *secret;
-    int rv = ctl_query(c, PROTO_QUERY_whoami, NULL, 0, false, NULL, NULL);
+    int rv = ctl_probe(c, PROTO_QUERY_whoami);
     if (rv == CTL_OK)
         c->error[0] = '\0';
     return rv;

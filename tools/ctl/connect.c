@@ -124,21 +124,16 @@ void ctl_close(struct ctl *c)
 /* ---- asking ---- */
 /* The request that is waited for. */
 struct waiting {
-    struct ctl *c;
     bool done, bad_row;
     enum ledger_outcome outcome;
     char detail[LEDGER_DETAIL_MAX];
     /* of a command */
     struct ctl_reply *reply;
     /* of a query */
-    unsigned kind;
     uint16_t code;
     uint64_t next;
-    ctl_row *fn;
-    void *ctx;
-    bool keeps_texts; /* The texts of the rows are copied into c->doc. */
-    bool enough;
-    struct admin_task *task; /* gets the page, in the place of fn */
+    struct admin_task *task;   /* gets the page, unless it is NULL */
+    struct ctl_cursor *cursor; /* the same */
 };
 
 /* Copies the result: its views end with the callback. */
@@ -150,26 +145,17 @@ static bool keep_result(struct ctl_reply *r, const struct proto_result *from)
            proto_result_get(r->bytes, w.n, &r->result, &error);
 }
 
-static int take_row(const struct waiting *w, struct proto_str bytes)
+static bool keep_page(struct ctl_cursor *at, const struct proto_answer *a)
 {
-    union admin_row row;
-    if (w->keeps_texts)
-        bytes = admin_copy(w->c->doc, bytes);
-    return admin_row_get(w->kind, bytes, &row) ? w->fn(w->c, &row, w->ctx) : -EBADMSG;
-}
-
-static void take_rows(struct waiting *w, struct proto_answer *a)
-{
-    struct proto_str row;
-    w->code = a->code;
-    w->next = a->next;
-    if (w->task)
-        w->bad_row = !admin_task_answer(w->task, a);
-    for (uint32_t i = 0; w->fn && a->code == PROTO_OK && i < a->n && !w->enough; i++) {
-        int rv = proto_answer_row(a, &row) ? take_row(w, row) : -EBADMSG;
-        w->bad_row = rv < 0;
-        w->enough = rv != 0;
-    }
+    const size_t n = (size_t)(a->r.end - a->r.p);
+    base_buf_clear(&at->bytes);
+    at->page = *a;
+    if (a->n == 0)
+        return true;
+    if (base_buf_add(&at->bytes, a->r.p, n) != 0)
+        return false;
+    at->page.r = proto_reader_over(at->bytes.base, n);
+    return true;
 }
 
 static void on_answer(void *arg, const struct ledger_answer *a)
@@ -186,7 +172,10 @@ static void on_answer(void *arg, const struct ledger_answer *a)
         w->reply->chain = a->chain;
         w->bad_row = !a->result || !keep_result(w->reply, a->result);
     } else if (a->answer) {
-        take_rows(w, a->answer);
+        w->code = a->answer->code;
+        w->next = a->answer->next;
+        w->bad_row = w->task ? !admin_task_answer(w->task, a->answer)
+                             : w->cursor && !keep_page(w->cursor, a->answer);
     }
 }
 
@@ -216,6 +205,12 @@ static void await(struct ctl *c, struct waiting *w, unsigned timeout_ms)
     }
 }
 
+static int unreadable(struct ctl *c)
+{
+    return ctl_fail(c, CTL_UNAVAILABLE, "protocol",
+                    "the node's answer cannot be read: is it of another version?");
+}
+
 /* Waits for the answer. Every other outcome becomes an error. */
 static int finish(struct ctl *c, int submitted, struct waiting *w, bool command)
 {
@@ -230,10 +225,7 @@ static int finish(struct ctl *c, int submitted, struct waiting *w, bool command)
         hint = no_leader(c, leaderless);
     switch (w->outcome) {
     case LEDGER_ANSWERED:
-        if (w->bad_row)
-            return ctl_fail(c, CTL_UNAVAILABLE, "protocol",
-                            "the node's answer cannot be read: is it of another version?");
-        return CTL_OK;
+        return w->bad_row ? unreadable(c) : CTL_OK;
     case LEDGER_REFUSED:
         return ctl_fail(c, CTL_USAGE, "node_refused", "the node refused the request%s%s", sep,
                         w->detail);
@@ -251,28 +243,17 @@ static int finish(struct ctl *c, int submitted, struct waiting *w, bool command)
                     leaderless, sep, w->detail, hint);
 }
 
-struct inquiry {
-    const struct proto_command *command;
-    uint8_t query;
-    struct admin_cause cause;
-};
-
-static int cause_row(struct ctl *c, const union admin_row *row, void *ctx)
-{
-    struct inquiry *i = ctx;
-    (void)c;
-    admin_cause_row(&i->cause, i->command, i->query, row);
-    return 0;
-}
-
 /* Asks for what tells the causes of a code apart. command: NULL if a query was refused. */
 static struct admin_cause find_cause(struct ctl *c, const struct proto_command *command,
                                      unsigned code)
 {
-    struct inquiry i = {.command = command, .query = admin_cause_query(command, code)};
-    if (i.query != 0)
-        (void)ctl_query(c, i.query, command ? &command->head.org : NULL, 0, false, cause_row, &i);
-    return i.cause;
+    struct admin_cause cause = {0};
+    const uint8_t query = admin_cause_query(command, code);
+    struct ctl_cursor at = ctl_cursor(c, query, command ? &command->head.org : NULL);
+    while (query != 0 && ctl_next(&at))
+        admin_cause_row(&cause, command, query, &at.row);
+    (void)ctl_done(&at);
+    return cause;
 }
 
 static int refusal(struct ctl *c, const struct proto_query *q, unsigned code, uint64_t stop)
@@ -314,7 +295,7 @@ int ctl_command(struct ctl *c, struct proto_command *command, struct ctl_reply *
         ledger_new_id(&command->head.id);
     else
         command->head.id = c->command_id;
-    struct waiting w = {.c = c, .reply = reply, .outcome = LEDGER_UNKNOWN};
+    struct waiting w = {.reply = reply, .outcome = LEDGER_UNKNOWN};
     *reply = (struct ctl_reply){0};
     rv = finish(c, submit(c, command, &w), &w, true);
     if (rv) {
@@ -328,19 +309,10 @@ int ctl_command(struct ctl *c, struct proto_command *command, struct ctl_reply *
     return refused(c, command, &reply->result);
 }
 
-int ctl_query(struct ctl *c, unsigned kind, const struct proto_uuid *org, uint32_t after,
-              bool stale, ctl_row *fn, void *ctx)
-{
-    struct proto_query_head head = {.kind = (uint8_t)kind, .after = after};
-    if (org)
-        head.org = *org;
-    return ctl_ask(c, &(struct proto_query){.head = head}, stale, fn, ctx);
-}
-
 /* A node of an earlier level would call the request malformed. Any answer tells the level. */
 int ctl_learn_level(struct ctl *c)
 {
-    return ctl_query(c, PROTO_QUERY_totals, NULL, 0, false, NULL, NULL);
+    return ctl_probe(c, PROTO_QUERY_totals);
 }
 
 static int refuse_if_early(struct ctl *c, const char *why)
@@ -365,18 +337,17 @@ static int check_query_level(struct ctl *c, const struct proto_query *q)
 }
 
 /* w: says who gets the rows. */
-static int ask_page(struct ctl *c, struct proto_query *q, bool stale, struct waiting w)
+static int ask_page(struct ctl *c, struct proto_query *q, struct waiting w)
 {
     const uint64_t until_ms = base_mono_ms() + c->timeout_ms;
     const int early = check_query_level(c, q);
     if (early)
         return early;
     q->head.cred = c->cred;
-    w.kind = q->head.kind;
     for (;;) {
         w.done = false;
         w.outcome = LEDGER_UNAVAILABLE;
-        int rv = finish(c, ledger_client_query(c->client, q, stale, c->timeout_ms, on_answer, &w),
+        int rv = finish(c, ledger_client_query(c->client, q, false, c->timeout_ms, on_answer, &w),
                         &w, false);
         if (rv)
             return rv;
@@ -386,56 +357,61 @@ static int ask_page(struct ctl *c, struct proto_query *q, bool stale, struct wai
         }
         if (w.code != PROTO_OK)
             return refusal(c, q, w.code, w.next);
-        if (!w.enough && w.next != 0 && w.next == q->head.after)
+        if (w.next != 0 && w.next == q->head.after)
             return ctl_fail(c, CTL_UNAVAILABLE, "protocol", "the node repeats a page");
-        q->head.after = w.enough ? 0 : w.next;
+        q->head.after = w.next;
         return CTL_OK;
     }
 }
 
-int ctl_ask_page(struct ctl *c, struct proto_query *q, bool stale, ctl_row *fn, void *ctx)
+int ctl_probe(struct ctl *c, uint8_t kind)
 {
-    return ask_page(c, q, stale, (struct waiting){.c = c, .fn = fn, .ctx = ctx});
+    return ask_page(c, &(struct proto_query){.head.kind = kind}, (struct waiting){0});
 }
 
-static int ask_all(struct proto_query q, bool stale, struct waiting w)
+/* ---- rows ---- */
+
+struct ctl_cursor ctl_cursor(struct ctl *c, uint8_t kind, const struct proto_uuid *org)
 {
-    int rv;
-    do
-        rv = ask_page(w.c, &q, stale, w);
-    while (rv == CTL_OK && q.head.after != 0);
-    return rv;
+    return (struct ctl_cursor){
+        .c = c, .query.head = {.kind = kind, .org = org ? *org : (struct proto_uuid){{0}}}};
 }
 
-int ctl_ask(struct ctl *c, const struct proto_query *query, bool stale, ctl_row *fn, void *ctx)
+bool ctl_next(struct ctl_cursor *at)
 {
-    return ask_all(*query, stale, (struct waiting){.c = c, .fn = fn, .ctx = ctx});
+    while (at->status == CTL_OK && at->page.n == 0) {
+        if (at->begun && (at->one_page || at->query.head.after == 0))
+            return false;
+        at->begun = true;
+        at->status = ask_page(at->c, &at->query, (struct waiting){.cursor = at});
+    }
+    if (at->status != CTL_OK)
+        return false;
+    at->page.n--;
+    if (!proto_answer_row(&at->page, &at->encoded) ||
+        !admin_row_get(at->query.head.kind, at->encoded, &at->row))
+        ctl_reject(at);
+    return at->status == CTL_OK;
 }
 
-static int keep_first(struct ctl *c, const union admin_row *row, void *first)
+void ctl_reject(struct ctl_cursor *at)
 {
-    (void)c;
-    *(union admin_row *)first = *row;
-    return 1;
+    at->status = unreadable(at->c);
+}
+
+int ctl_done(struct ctl_cursor *at)
+{
+    base_buf_close(&at->bytes);
+    return at->status;
 }
 
 int ctl_first_row(struct ctl *c, struct proto_query_head query, union admin_row *row)
 {
-    const struct waiting w = {.c = c, .fn = keep_first, .ctx = row, .keeps_texts = true};
+    struct ctl_cursor at = {.c = c, .query.head = query};
     memset(row, 0, sizeof *row);
-    return ask_all((struct proto_query){.head = query}, false, w);
-}
-
-static int keep_org(struct ctl *c, const union admin_row *row, void *orgs)
-{
-    struct proto_org_row org = row->orgs;
-    org.name.p = ctl_copy(c, org.name);
-    return org.name.p != NULL ? base_buf_add(orgs, &org, sizeof org) : -ENOMEM;
-}
-
-int ctl_all_orgs(struct ctl *c, struct base_buf *orgs)
-{
-    return ctl_query(c, PROTO_QUERY_orgs, NULL, 0, false, keep_org, orgs);
+    if (ctl_next(&at) && !admin_row_get(query.kind, admin_copy(c->doc, at.encoded), row))
+        ctl_reject(&at);
+    return ctl_done(&at);
 }
 
 /* ---- tasks ---- */
@@ -460,7 +436,7 @@ static int ask_for_task(struct ctl *c, struct admin_task *t)
     struct waiting w = {.task = t, .outcome = LEDGER_UNAVAILABLE};
     struct proto_query q = t->query;
     if (!t->takes_failures)
-        return ask_page(c, &q, false, w);
+        return ask_page(c, &q, w);
     q.head.cred = c->cred;
     if (c->client && ledger_client_query(c->client, &q, false, ms, on_answer, &w) == 0)
         await(c, &w, ms);

@@ -36,11 +36,6 @@ struct ctl_reply {
     uint8_t bytes[PROTO_RESULT_MAX];
 };
 
-struct ctl;
-/* Gets a decoded row of a query, which is valid only during the call. Returns 0 to continue, > 0 to
- * stop, and < 0 to fail the query. */
-typedef int ctl_row(struct ctl *c, const union admin_row *row, void *ctx);
-
 struct ctl {
     /* of the command line */
     const struct args *args; /* set for the operations of the table */
@@ -101,17 +96,39 @@ int ctl_command(struct ctl *c, struct proto_command *command, struct ctl_reply *
 int ctl_learn_level(struct ctl *c);
 /* Refuses a command that the cluster's feature level does not have. */
 int ctl_check_level(struct ctl *c, const struct proto_command *command);
-/* Every page, row by row. org and fn may be NULL. stale: any node may answer. */
-int ctl_query(struct ctl *c, unsigned kind, const struct proto_uuid *org, uint32_t after,
-              bool stale, ctl_row *fn, void *ctx);
-/* The same for a query about one record. */
-int ctl_ask(struct ctl *c, const struct proto_query *query, bool stale, ctl_row *fn, void *ctx);
-/* One page. Moves query->head.after to the next one; 0: there is none. */
-int ctl_ask_page(struct ctl *c, struct proto_query *query, bool stale, ctl_row *fn, void *ctx);
+/* Sends a query only to see whether the ledger answers it. */
+int ctl_probe(struct ctl *c, uint8_t kind);
+
+/* Reads the rows of a query, and asks for each page when it is needed:
+ *
+ *     struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_keys, &org);
+ *     while (ctl_next(&at))
+ *         use(&at.row.keys);
+ *     return ctl_done(&at);
+ *
+ * The loop may end early, and may send other requests. */
+struct ctl_cursor {
+    struct ctl *c;
+    struct proto_query query; /* head.after is the start of the next page; 0 after the last one */
+    bool one_page;            /* The rows end with the first page. */
+    union admin_row row;      /* Its texts are valid until ctl_next() or ctl_done(). */
+    int status;               /* Any status but CTL_OK ends the rows. */
+    /* The other fields are private to connect.c. */
+    bool begun;
+    struct proto_answer page;
+    struct base_buf bytes;
+    struct proto_str encoded;
+};
+/* org may be NULL. The caller may complete `query` before the first row. */
+struct ctl_cursor ctl_cursor(struct ctl *c, uint8_t kind, const struct proto_uuid *org);
+bool ctl_next(struct ctl_cursor *at);
+/* Fails the query, because its present row cannot be used. */
+void ctl_reject(struct ctl_cursor *at);
+/* Frees the cursor's memory, and returns its status. */
+int ctl_done(struct ctl_cursor *at);
+
 /* The first row of a query; its texts are in c->doc. All zero: there is none. */
 int ctl_first_row(struct ctl *c, struct proto_query_head query, union admin_row *row);
-/* Appends a struct proto_org_row for each org. Of its texts only the name stays valid (ctl_copy). */
-int ctl_all_orgs(struct ctl *c, struct base_buf *orgs);
 /* A task about this org that writes to c->out. Its first stage is not set. */
 struct admin_task ctl_task(struct ctl *c, const struct admin_operation *op, struct proto_uuid org);
 /* Gets the steps of a task that are not for the ledger. reply: of its command, once that is done. */

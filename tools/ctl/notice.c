@@ -84,18 +84,15 @@ void ctl_notice(struct ctl *c, const struct proto_command *cmd, const struct pro
         out_text(c, c->out, "next", "if nothing arrives: holdfastctl outbox list");
 }
 
-static int find_running(struct ctl *c, const union admin_row *row, void *runs)
-{
-    (void)c;
-    *(bool *)runs = !proto_batch_ended(row->batches.state);
-    return *(bool *)runs;
-}
-
 static bool has_running_batch(struct ctl *c, const struct proto_uuid *org)
 {
     bool runs = false;
-    if (c->client && ledger_client_level(c->client) >= PROTO_LEVEL_BATCHES)
-        (void)ctl_query(c, PROTO_QUERY_batches, org, 0, false, find_running, &runs);
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_batches, org);
+    if (!c->client || ledger_client_level(c->client) < PROTO_LEVEL_BATCHES)
+        return false;
+    while (!runs && ctl_next(&at))
+        runs = !proto_batch_ended(at.row.batches.state);
+    (void)ctl_done(&at);
     return runs;
 }
 

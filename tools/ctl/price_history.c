@@ -18,21 +18,19 @@ static uint32_t number_in(struct proto_str state, const char *name)
     return at ? (uint32_t)strtoul(at + strlen(name), NULL, 10) : 0;
 }
 
-/* The first row has the highest number, and so tells how many there are. */
-static int audit_row(struct ctl *c, const union admin_row *row, void *ctx)
+/* The first entry has the highest number, and so tells how many there are. Returns false if the
+ * entry cannot be used. */
+static bool take_entry(struct price_history *h, const struct proto_audit_row *entry)
 {
-    struct price_history *h = ctx;
-    const struct proto_audit_row *entry = &row->audit;
-    (void)c;
     const uint32_t number = number_in(entry->after, "active=");
     if (entry->kind != PROTO_CMD_price_import || number == number_in(entry->before, "active="))
-        return 0;
+        return true;
     if (number == 0 || (h->n > 0 && number >= h->versions[h->n - 1].number))
-        return -EBADMSG;
+        return false;
     if (h->n == 0)
         h->versions = calloc(number, sizeof *h->versions);
     if (!h->versions)
-        return -ENOMEM;
+        return false;
     const struct proto_str source = price_without_tag(entry->reason);
     struct price_version *v = &h->versions[h->n++];
     *v = (struct price_version){.number = number,
@@ -40,14 +38,18 @@ static int audit_row(struct ctl *c, const union admin_row *row, void *ctx)
                                 .time_us = entry->time_us,
                                 .whole = source.n == entry->reason.n};
     (void)snprintf(v->source, sizeof v->source, "%.*s", (int)source.n, source.p);
-    return number == 1;
+    return true;
 }
 
+/* It reads the audit trail backwards, down to version 1. */
 int price_history_read(struct ctl *c, struct price_history *h)
 {
-    const struct proto_query latest_first = {.head = {.kind = PROTO_QUERY_audit, .of = 1}};
-    const int rv = ctl_open(c, true);
-    return rv ? rv : ctl_ask(c, &latest_first, false, audit_row, h);
+    struct ctl_cursor at = {.c = c, .query.head = {.kind = PROTO_QUERY_audit, .of = 1}};
+    at.status = ctl_open(c, true);
+    while ((h->n == 0 || h->versions[h->n - 1].number > 1) && ctl_next(&at))
+        if (!take_entry(h, &at.row.audit))
+            ctl_reject(&at);
+    return ctl_done(&at);
 }
 
 void price_history_close(struct price_history *h)

@@ -34,23 +34,25 @@ static int conflict(struct ctl *c)
 
 /* ---- reading ---- */
 
-static int totals_row(struct ctl *c, const union admin_row *row, void *ctx)
-{
-    (void)c;
-    *(uint32_t *)ctx = row->totals.price_version;
-    return 1;
-}
-
 int price_active(struct ctl *c, uint32_t *version)
 {
-    int rv = ctl_open(c, false);
-    return rv ? rv : ctl_query(c, PROTO_QUERY_totals, NULL, 0, false, totals_row, version);
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_totals, NULL);
+    at.status = ctl_open(c, false);
+    if (ctl_next(&at))
+        *version = at.row.totals.price_version;
+    return ctl_done(&at);
 }
 
-static int keep_row(struct ctl *c, const union admin_row *row, void *ctx)
+/* Adds the rows from *after on to `out`: those of one page, or all. Moves *after behind them. */
+static int read_rows(struct ctl *c, uint64_t *after, bool one_page, struct prices *out)
 {
-    (void)c;
-    return !proto_price_valid(&row->prices) ? prices_put(ctx, &row->prices) : -EBADMSG;
+    struct ctl_cursor at = {
+        .c = c, .query.head = {.kind = PROTO_QUERY_prices, .after = *after}, .one_page = one_page};
+    while (ctl_next(&at))
+        if (proto_price_valid(&at.row.prices) || prices_put(out, &at.row.prices) != 0)
+            ctl_reject(&at);
+    *after = at.query.head.after;
+    return ctl_done(&at);
 }
 
 /* Each page is of the version that is active at that moment, so the version is read twice. */
@@ -59,7 +61,7 @@ int price_read_active(struct ctl *c, uint32_t *version, struct prices *out)
     uint32_t afterwards = 0;
     int rv = price_active(c, version);
     if (rv == CTL_OK)
-        rv = ctl_query(c, PROTO_QUERY_prices, NULL, 0, false, keep_row, out);
+        rv = read_rows(c, &(uint64_t){0}, false, out);
     if (rv == CTL_OK)
         rv = price_active(c, &afterwards);
     return rv == CTL_OK && afterwards != *version ? conflict(c) : rv;
@@ -69,11 +71,11 @@ int price_read_active(struct ctl *c, uint32_t *version, struct prices *out)
  * behind the last, and answers with an empty page. No version has an empty page. */
 int price_read_version(struct ctl *c, uint32_t version, struct prices *out)
 {
-    struct proto_query q = {.head.kind = PROTO_QUERY_prices};
+    uint64_t after = 0;
     do {
         const uint32_t before = out->n_rows;
-        q.head.after |= (uint64_t)version << 32;
-        int rv = ctl_ask_page(c, &q, false, keep_row, out);
+        after |= (uint64_t)version << 32;
+        int rv = read_rows(c, &after, true, out);
         if (rv != CTL_OK)
             return rv;
         if (out->n_rows == before)
@@ -81,7 +83,7 @@ int price_read_version(struct ctl *c, uint32_t version, struct prices *out)
                             "the leading node is too old to read an earlier version of the prices: "
                             "install this release on all nodes, then run 'holdfastctl cluster "
                             "upgrade'");
-    } while (q.head.after != 0);
+    } while (after != 0);
     return CTL_OK;
 }
 

@@ -24,7 +24,6 @@ struct telling {
     const struct prices *catalogue;
     struct model models[PROTO_PROVISIONAL_LISTED];
     unsigned n;
-    bool org_has_priced; /* the org that is being read has calls with a true price */
 };
 
 static struct model *find_model(struct telling *t, struct proto_str name)
@@ -35,16 +34,14 @@ static struct model *find_model(struct telling *t, struct proto_str name)
     return NULL;
 }
 
-static int on_model(struct ctl *c, const union admin_row *any, void *telling)
+/* Returns whether the row's calls have a true price. */
+static bool take_model(struct telling *t, struct proto_provisional_row row)
 {
-    struct telling *t = telling;
-    struct proto_provisional_row row = any->provisional;
-    (void)c;
     const struct proto_str name = prices_without_option(row.price);
     const struct proto_str like = prices_without_option(row.like);
     struct model *m = find_model(t, name);
     if (m == NULL && t->n == PROTO_PROVISIONAL_LISTED)
-        return 0;
+        return false;
     if (m == NULL) {
         m = &t->models[t->n++];
         (void)snprintf(m->name, sizeof m->name, "%.*s", (int)name.n, name.p);
@@ -57,8 +54,7 @@ static int on_model(struct ctl *c, const union admin_row *any, void *telling)
     row.model = prices_without_option(row.model);
     const bool priced = surplus_true_row(t->catalogue, &row) != NULL;
     m->lacks_row |= !priced;
-    t->org_has_priced |= priced;
-    return 0;
+    return priced;
 }
 
 static int read_differences(struct ctl *c, struct telling *t, const struct proto_uuid *org,
@@ -91,12 +87,14 @@ static bool read_all(struct ctl *c, struct telling *t, struct prices *active)
         rv = price_read_active(c, &version, active);
     for (size_t at = 0; at < orgs.end && rv == CTL_OK; at += sizeof(struct proto_org_row)) {
         const struct proto_org_row *org = (const void *)(orgs.base + at);
-        const struct proto_query q = {.head = {.kind = PROTO_QUERY_provisional,
-                                               .org = org->org,
-                                               .of = PROTO_PROVISIONAL_MODELS}};
-        t->org_has_priced = false;
-        rv = base_mono_ms() < until_ms ? ctl_ask(c, &q, false, on_model, t) : CTL_UNAVAILABLE;
-        if (rv == CTL_OK && t->org_has_priced)
+        struct ctl_cursor models = ctl_cursor(c, PROTO_QUERY_provisional, &org->org);
+        bool has_priced = false;
+        models.query.head.of = PROTO_PROVISIONAL_MODELS;
+        models.status = base_mono_ms() < until_ms ? CTL_OK : CTL_UNAVAILABLE;
+        while (ctl_next(&models))
+            has_priced |= take_model(t, models.row.provisional);
+        rv = ctl_done(&models);
+        if (rv == CTL_OK && has_priced)
             rv = read_differences(c, t, &org->org, until_ms);
     }
     base_buf_close(&orgs);

@@ -174,20 +174,15 @@ static int give_to_all(struct giving *g, const struct prices *catalogue, struct 
                                    refused);
 }
 
-static int on_gap(struct ctl *c, const union admin_row *row, void *until_us)
-{
-    (void)c;
-    *(int64_t *)until_us = MAX(*(int64_t *)until_us, row->gaps.until_us);
-    return 0;
-}
-
 /* A node forgets its provisional calls at a gap. Other nodes still have them. */
 static int tell_of_gaps(struct ctl *c, const struct proto_org_row *any)
 {
     char date[sizeof "2027-01-31"];
     struct proto_text t = proto_text_over(date, sizeof date);
     int64_t until_us = 0;
-    const int rv = ctl_query(c, PROTO_QUERY_gaps, &any->org, 0, false, on_gap, &until_us);
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_gaps, &any->org);
+    while (ctl_next(&at))
+        until_us = MAX(until_us, at.row.gaps.until_us);
     proto_text_date(&t, until_us);
     if (until_us != 0)
         price_notice(
@@ -196,7 +191,7 @@ static int tell_of_gaps(struct ctl *c, const struct proto_org_row *any)
             "before that. If there were any, let another node lead ('holdfastctl cluster "
             "transfer'), and run this command again",
             date);
-    return rv;
+    return ctl_done(&at);
 }
 
 static int rebate(void *ctx, const struct args *a)

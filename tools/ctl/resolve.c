@@ -14,43 +14,33 @@ static int look_up(struct ctl *c, struct admin_task *t, enum admin_kind kind, co
     return admin_lookup_begin(&t->lookup, kind, proto_str_of(text)) ? CTL_OK : ctl_run(c, t, NULL);
 }
 
-struct orgs {
-    const struct proto_uuid *preset;
-    char name[PROTO_NAME_MAX + 1]; /* of that one */
-    bool others;
-};
-
-static int note_org(struct ctl *c, const union admin_row *row, void *ctx)
-{
-    struct orgs *orgs = ctx;
-    const struct proto_org_row *org = &row->orgs;
-    (void)c;
-    if (proto_uuid_eq(&org->org, orgs->preset))
-        (void)snprintf(orgs->name, sizeof orgs->name, "%.*s", (int)org->name.n, org->name.p);
-    else if (!org->deleted)
-        orgs->others = true;
-    return orgs->others && orgs->name[0];
-}
-
 /* Setup writes the org of ctl.conf, so its user may not know of it. Among several orgs, a missing
  * --org is more likely a slip than a choice. */
 static int check_preset(struct ctl *c, const struct proto_uuid *org, bool changes)
 {
-    struct orgs orgs = {.preset = org};
-    const int rv = ctl_query(c, PROTO_QUERY_orgs, NULL, 0, false, note_org, &orgs);
+    char name[PROTO_NAME_MAX + 1] = "";
+    bool others = false;
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_orgs, NULL);
+    const struct proto_org_row *row = &at.row.orgs;
+    while (!(others && name[0]) && ctl_next(&at))
+        if (proto_uuid_eq(&row->org, org))
+            (void)snprintf(name, sizeof name, "%.*s", (int)row->name.n, row->name.p);
+        else if (!row->deleted)
+            others = true;
+    const int rv = ctl_done(&at);
     if (rv == CTL_REFUSED) { /* the credential is of one org, and reaches no other */
         c->error[0] = '\0';
         return CTL_OK;
     }
-    if (rv != CTL_OK || !orgs.others || !orgs.name[0])
+    if (rv != CTL_OK || !others || !name[0])
         return rv;
     if (changes)
         return ctl_fail(c, CTL_USAGE, "usage",
                         "--org NAME|UUID is missing: there are other organisations than '%s' "
                         "('org list' shows all). Or set HOLDFAST_ORG",
-                        orgs.name);
+                        name);
     (void)fprintf(stderr, "notice: this is the organisation '%s' alone; --org names another\n",
-                  orgs.name);
+                  name);
     return CTL_OK;
 }
 

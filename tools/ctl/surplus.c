@@ -8,7 +8,6 @@
 #include "proto/level.h"
 #include "proto/region.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -17,7 +16,14 @@ int surplus_orgs(struct ctl *c, struct base_buf *orgs)
     const int rv = ctl_learn_level(c);
     if (rv != CTL_OK || ledger_client_level(c->client) < PROTO_LEVEL_PROVISIONAL)
         return rv;
-    return ctl_all_orgs(c, orgs);
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_orgs, NULL);
+    while (ctl_next(&at)) {
+        struct proto_org_row *org = &at.row.orgs;
+        org->name.p = ctl_copy(c, org->name);
+        if (org->name.p == NULL || base_buf_add(orgs, org, sizeof *org) != 0)
+            ctl_reject(&at);
+    }
+    return ctl_done(&at);
 }
 
 /* ---- the true cost ---- */
@@ -84,17 +90,10 @@ static int64_t true_cost(const struct prices *catalogue, const struct proto_prov
 
 /* ---- the calls of one org ---- */
 
-struct reading {
-    const struct prices *catalogue;
-    struct base_buf *calls;
-    struct surplus_call last; /* the next call of the same share takes its texts */
-};
-
-static int on_call(struct ctl *c, const union admin_row *any, void *reading)
+/* *call holds the call before, whose texts it keeps if the share is the same. False: no memory. */
+static bool read_call(struct ctl *c, const struct prices *catalogue,
+                      const struct proto_provisional_row *row, struct surplus_call *call)
 {
-    struct reading *r = reading;
-    struct surplus_call *call = &r->last;
-    const struct proto_provisional_row *row = &any->provisional;
     if (call->name == NULL || call->share != row->share)
         *call = (struct surplus_call){.share = row->share,
                                       .key = row->key,
@@ -103,15 +102,13 @@ static int on_call(struct ctl *c, const union admin_row *any, void *reading)
                                       .provider = ctl_copy(c, row->provider),
                                       .model = ctl_copy(c, row->model),
                                       .name = ctl_copy(c, prices_without_option(row->price))};
-    if (!call->customer || !call->provider || !call->model || !call->name)
-        return -ENOMEM;
     call->hold = row->hold;
     call->id = row->id;
     call->time_us = row->time_us;
     call->paid = row->paid;
     call->fee = row->fee;
-    call->cost = true_cost(r->catalogue, row);
-    return base_buf_add(r->calls, call, sizeof *call);
+    call->cost = true_cost(catalogue, row);
+    return call->customer && call->provider && call->model && call->name;
 }
 
 static int call_order(const void *left, const void *right)
@@ -125,18 +122,17 @@ static int call_order(const void *left, const void *right)
 int surplus_read(struct ctl *c, const struct proto_uuid *org, const struct prices *catalogue,
                  uint64_t until_ms, struct base_buf *calls)
 {
-    struct proto_query q = {.head = {.kind = PROTO_QUERY_provisional, .org = *org}};
-    struct reading r = {.catalogue = catalogue, .calls = calls};
-    do {
-        const int rv = until_ms != 0 && base_mono_ms() >= until_ms
-                           ? CTL_UNAVAILABLE
-                           : ctl_ask_page(c, &q, false, on_call, &r);
-        if (rv != CTL_OK)
-            return rv;
-    } while (q.head.after != 0);
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_provisional, org);
+    struct surplus_call call = {0};
+    while (ctl_next(&at))
+        if (until_ms != 0 && base_mono_ms() >= until_ms)
+            at.status = CTL_UNAVAILABLE;
+        else if (!read_call(c, catalogue, &at.row.provisional, &call) ||
+                 base_buf_add(calls, &call, sizeof call) != 0)
+            ctl_reject(&at);
     if (calls->end > 0)
-        qsort(calls->base, calls->end / sizeof r.last, sizeof r.last, call_order);
-    return CTL_OK;
+        qsort(calls->base, calls->end / sizeof call, sizeof call, call_order);
+    return ctl_done(&at);
 }
 
 /* ---- sums ---- */

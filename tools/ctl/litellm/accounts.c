@@ -422,21 +422,18 @@ static int import_key(struct import *im, const struct dump_row *row)
 
 /* ---- what the ledger has already ---- */
 
-static int see_key(struct ctl *c, const union admin_row *row, void *arg)
+static int read_keys(struct import *im)
 {
-    struct import *im = arg;
-    const struct proto_key_row *v = &row->keys;
-    (void)c;
-    if (v->revoked && foreign_is_public(v->public))
-        (void)yyjson_mut_arr_add_strncpy(im->plan->doc, im->revoked, v->public.p, v->public.n);
-    return 0;
+    struct ctl_cursor at = ctl_cursor(im->plan->c, PROTO_QUERY_keys, &im->site->org);
+    const struct proto_key_row *v = &at.row.keys;
+    while (ctl_next(&at))
+        if (v->revoked && foreign_is_public(v->public))
+            (void)yyjson_mut_arr_add_strncpy(im->plan->doc, im->revoked, v->public.p, v->public.n);
+    return ctl_done(&at);
 }
 
-static int see_note(struct ctl *c, const union admin_row *row, void *arg)
+static void see_note(struct import *im, struct proto_note_row v)
 {
-    struct import *im = arg;
-    struct proto_note_row v = row->notes;
-    (void)c;
     const char *name = tree_print(im->plan->doc, "%.*s", (int)v.name.n, v.name.p);
     if (v.kind == PROTO_NOTE_team && v.id.n == 0)
         (void)yyjson_mut_obj_add_uint(im->plan->doc, im->unnoted, name, v.subject);
@@ -452,20 +449,26 @@ static int see_note(struct ctl *c, const union admin_row *row, void *arg)
             im->plan, (struct plan_subject){"key", name}, PLAN_note,
             "the dump no longer has it, but it works here: 'holdfastctl key revoke --key %.*s'",
             (int)v.public.n, v.public.p);
-    return 0;
+}
+
+static int read_notes(struct import *im, uint32_t kind)
+{
+    struct ctl_cursor at = ctl_cursor(im->plan->c, PROTO_QUERY_notes, &im->site->org);
+    at.query.head.of = kind;
+    while (ctl_next(&at))
+        see_note(im, at.row.notes);
+    return ctl_done(&at);
 }
 
 static int look_around(struct import *im)
 {
     struct ctl *c = im->plan->c;
-    struct proto_query q = {.head = {PROTO_QUERY_notes, im->site->org, .of = PROTO_NOTE_team}};
     struct proto_org_row org;
-    int rv = ctl_ask(c, &q, false, see_note, im);
-    q.head.of = PROTO_NOTE_key;
+    int rv = read_notes(im, PROTO_NOTE_team);
     if (rv == CTL_OK && im->dump->has[DUMP_KEY])
-        rv = ctl_ask(c, &q, false, see_note, im);
+        rv = read_notes(im, PROTO_NOTE_key);
     if (rv == CTL_OK)
-        rv = ctl_query(c, PROTO_QUERY_keys, &im->site->org, 0, false, see_key, im);
+        rv = read_keys(im);
     if (rv == CTL_OK)
         rv = ctl_org_row(c, &im->site->org, &org);
     if (rv == CTL_OK && org.billing_day != 1)

@@ -32,11 +32,8 @@ static const char *model_budget_key(struct site *b, struct admin_subject whom,
     return key;
 }
 
-static int see_budget(struct ctl *c, const union admin_row *row, void *arg)
+static void see_budget(struct site *b, const struct proto_budget_row *v)
 {
-    struct site *b = arg;
-    const struct proto_budget_row *v = &row->budgets;
-    (void)c;
     const bool of_each =
         v->scope == PROTO_SCOPE_customer && proto_str_eq(v->selector, proto_str_of("*"));
     if (!v->deleted && (of_each || v->scope == PROTO_SCOPE_org) &&
@@ -54,15 +51,15 @@ static int see_budget(struct ctl *c, const union admin_row *row, void *arg)
                              v->models.e, v->models.n),
             yyjson_mut_arr_with_sint64(b->plan->doc, (int64_t[]){v->budget, v->limit, v->window},
                                        3));
-    return 0;
 }
 
 int site_open(struct site *b)
 {
     b->model_budgets = yyjson_mut_obj(b->plan->doc);
-    return b->offline
-               ? CTL_OK
-               : ctl_query(b->plan->c, PROTO_QUERY_budgets, &b->org, 0, false, see_budget, b);
+    struct ctl_cursor at = ctl_cursor(b->plan->c, PROTO_QUERY_budgets, &b->org);
+    while (!b->offline && ctl_next(&at))
+        see_budget(b, &at.row.budgets);
+    return ctl_done(&at);
 }
 
 int subject_find(struct subject *s, const char *name)

@@ -9,7 +9,6 @@
 #include "tools/ctl/price.h"
 #include "tools/ctl/reconcile/books.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -292,19 +291,13 @@ static bool take(struct reading *r, const struct proto_call_row *f)
     return count(r->k, &call, model);
 }
 
-static int on_fact(struct ctl *c, const union admin_row *row, void *reading)
+static int read_facts(struct reading *r, const struct proto_query *q)
 {
-    (void)c;
-    return row->facts.event == PROTO_EVENT_REFUSED || take(reading, &row->facts) ? 0 : -ENOMEM;
-}
-
-static int on_provisional(struct ctl *c, const union admin_row *row, void *books)
-{
-    (void)c;
-    struct books_day *day = books_day(books, row->provisional.time_us);
-    if (day && is_ours(books, row->provisional.provider))
-        day->provisional = true;
-    return 0;
+    struct ctl_cursor at = {.c = r->k->c, .query = *q};
+    while (ctl_next(&at))
+        if (at.row.facts.event != PROTO_EVENT_REFUSED && !take(r, &at.row.facts))
+            ctl_reject(&at);
+    return ctl_done(&at);
 }
 
 /* Open calls are read before the facts, so a surplus that is given back meanwhile is seen. */
@@ -312,7 +305,13 @@ static int read_provisional(struct books *k, const struct proto_uuid *org)
 {
     if (ledger_client_level(k->c->client) < PROTO_LEVEL_PROVISIONAL)
         return CTL_OK;
-    return ctl_query(k->c, PROTO_QUERY_provisional, org, 0, false, on_provisional, k);
+    struct ctl_cursor at = ctl_cursor(k->c, PROTO_QUERY_provisional, org);
+    while (ctl_next(&at)) {
+        struct books_day *day = books_day(k, at.row.provisional.time_us);
+        if (day && is_ours(k, at.row.provisional.provider))
+            day->provisional = true;
+    }
+    return ctl_done(&at);
 }
 
 /* Once the org's holds of these days have ended, only some events can be about them. */
@@ -327,10 +326,10 @@ static int read_org(struct reading *r, const struct proto_org_row *org)
     struct proto_query q = {.head = {.kind = PROTO_QUERY_facts, .org = org->org},
                             .usage = {.since_us = k->days[0].start_us, .until_us = ended_us}};
     int rv = read_provisional(r->k, &org->org);
-    rv = rv ? rv : ctl_ask(k->c, &q, false, on_fact, r);
+    rv = rv ? rv : read_facts(r, &q);
     for (size_t i = 0; i < sizeof later && rv == CTL_OK; i++) {
         q.usage = (struct proto_usage_query){.since_us = ended_us, .event = later[i]};
-        rv = ctl_ask(k->c, &q, false, on_fact, r);
+        rv = read_facts(r, &q);
     }
     return rv;
 }
@@ -380,15 +379,14 @@ static int count_kept(struct reading *r)
 int books_read(struct books *k)
 {
     struct reading r = {.k = k, .others = yyjson_mut_obj(k->c->doc)};
-    struct base_buf orgs = {0};
-    int rv = ctl_all_orgs(k->c, &orgs);
-    for (size_t at = 0; at < orgs.end && rv == CTL_OK; at += sizeof(struct proto_org_row))
-        rv = read_org(&r, (const void *)(orgs.base + at));
+    struct ctl_cursor at = ctl_cursor(k->c, PROTO_QUERY_orgs, NULL);
+    while (ctl_next(&at))
+        at.status = read_org(&r, &at.row.orgs);
+    int rv = ctl_done(&at);
     if (rv == CTL_OK)
         rv = r.found ? count_kept(&r) : refuse_provider(&r);
     for (struct served *s; (s = r.served) != NULL; free(s))
         r.served = s->next;
-    base_buf_close(&orgs);
     base_buf_close(&r.kept);
     return rv;
 }
