@@ -1,20 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Makes keys and certificates with mbedTLS, 2.28 (Debian 12) and 3.6 (Debian 13). Everything that
- * is allocated for a certificate is in a struct work, so that one function frees it. Each
- * certificate seeds the random generator anew; there are a dozen of them.
+ * is allocated for a certificate is in a struct work, so that one function frees it.
  */
 #include "tools/certs/certs.h"
 #include "tools/certs/san.h"
 #include "tools/certs/write.h"
 
+#include "proto/base/random.h"
+
 #include <errno.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
 
-#include <mbedtls/ctr_drbg.h>
 #include <mbedtls/ecp.h>
-#include <mbedtls/entropy.h>
 #include <mbedtls/error.h>
 #include <mbedtls/oid.h>
 #include <mbedtls/pk.h>
@@ -27,8 +27,6 @@
 #define CLOCK_SKEW_S 86400 /* valid from a day ago, because machines' clocks differ */
 
 struct work {
-    mbedtls_entropy_context entropy;
-    mbedtls_ctr_drbg_context random;
     mbedtls_pk_context key;        /* of the new certificate */
     mbedtls_pk_context issuer_key; /* of its CA; unused for a CA */
     mbedtls_x509_crt issuer;
@@ -61,19 +59,12 @@ int certs_name_check(const char *name, struct certs_error *error)
     return 0;
 }
 
-static int work_init(struct work *work, struct certs_error *error)
+static void work_init(struct work *work)
 {
-    static const unsigned char label[] = "holdfast certs";
-    int rc;
-    mbedtls_entropy_init(&work->entropy);
-    mbedtls_ctr_drbg_init(&work->random);
     mbedtls_pk_init(&work->key);
     mbedtls_pk_init(&work->issuer_key);
     mbedtls_x509_crt_init(&work->issuer);
     mbedtls_x509write_crt_init(&work->cert);
-    rc = mbedtls_ctr_drbg_seed(&work->random, mbedtls_entropy_func, &work->entropy, label,
-                               sizeof label);
-    return rc == 0 ? 0 : fail_tls(error, "no randomness", rc);
 }
 
 static void work_close(struct work *work)
@@ -82,8 +73,6 @@ static void work_close(struct work *work)
     mbedtls_x509_crt_free(&work->issuer);
     mbedtls_pk_free(&work->issuer_key);
     mbedtls_pk_free(&work->key);
-    mbedtls_ctr_drbg_free(&work->random);
-    mbedtls_entropy_free(&work->entropy);
 }
 
 static int make_key(struct work *work)
@@ -91,23 +80,21 @@ static int make_key(struct work *work)
     int rc = mbedtls_pk_setup(&work->key, mbedtls_pk_info_from_type(MBEDTLS_PK_ECKEY));
     if (rc != 0)
         return rc;
-    return mbedtls_ecp_gen_key(MBEDTLS_ECP_DP_SECP256R1, mbedtls_pk_ec(work->key),
-                               mbedtls_ctr_drbg_random, &work->random);
+    return mbedtls_ecp_gen_key(MBEDTLS_ECP_DP_SECP256R1, mbedtls_pk_ec(work->key), certs_random,
+                               NULL);
 }
 
 static int set_serial(struct work *work)
 {
     unsigned char serial[SERIAL_LEN];
-    int rc = mbedtls_ctr_drbg_random(&work->random, serial, sizeof serial);
-    if (rc != 0)
-        return rc;
+    base_random(serial, sizeof serial);
     serial[0] = (unsigned char)((serial[0] & 0x7f) | 0x40); /* positive, and always of one length */
 #if MBEDTLS_VERSION_NUMBER >= 0x03040000
     return mbedtls_x509write_crt_set_serial_raw(&work->cert, serial, sizeof serial);
 #else
     mbedtls_mpi number;
     mbedtls_mpi_init(&number);
-    rc = mbedtls_mpi_read_binary(&number, serial, sizeof serial);
+    int rc = mbedtls_mpi_read_binary(&number, serial, sizeof serial);
     if (rc == 0)
         rc = mbedtls_x509write_crt_set_serial(&work->cert, &number);
     mbedtls_mpi_free(&number);
@@ -115,101 +102,76 @@ static int set_serial(struct work *work)
 #endif
 }
 
+static bool print_time(time_t time, char text[16])
+{
+    struct tm tm;
+    return gmtime_r(&time, &tm) != NULL && strftime(text, 16, "%Y%m%d%H%M%S", &tm) == 14;
+}
+
 static int set_validity(struct work *work, int days)
 {
-    char from_text[16];
-    char to_text[16];
-    struct tm from_tm;
-    struct tm to_tm;
-    time_t now = time(NULL);
-    time_t from = now - CLOCK_SKEW_S;
-    time_t to = now + (time_t)days * 86400;
-    if (gmtime_r(&from, &from_tm) == NULL || gmtime_r(&to, &to_tm) == NULL)
+    char from[16], to[16];
+    const time_t now = time(NULL);
+    if (!print_time(now - CLOCK_SKEW_S, from) || !print_time(now + (time_t)days * 86400, to))
         return MBEDTLS_ERR_X509_INVALID_DATE;
-    if (strftime(from_text, sizeof from_text, "%Y%m%d%H%M%S", &from_tm) != 14 ||
-        strftime(to_text, sizeof to_text, "%Y%m%d%H%M%S", &to_tm) != 14)
-        return MBEDTLS_ERR_X509_INVALID_DATE;
-    return mbedtls_x509write_crt_set_validity(&work->cert, from_text, to_text);
+    return mbedtls_x509write_crt_set_validity(&work->cert, from, to);
 }
 
-/* extKeyUsage (RFC 5280, 4.2.1.12): id-kp-serverAuth is 1.3.6.1.5.5.7.3.1, id-kp-clientAuth ...2 */
+/* extKeyUsage (RFC 5280, 4.2.1.12) is a SEQUENCE of OIDs. These two have eight bytes, none 0. */
 static int set_extended_usage(struct work *work, unsigned usage)
 {
-    static const unsigned char server[] = {0x06, 0x08, 0x2b, 0x06, 0x01,
-                                           0x05, 0x05, 0x07, 0x03, 0x01};
-    static const unsigned char client[] = {0x06, 0x08, 0x2b, 0x06, 0x01,
-                                           0x05, 0x05, 0x07, 0x03, 0x02};
-    unsigned char value[2 + sizeof server + sizeof client] = {0x30, 0};
-    size_t len = 2;
-    if (usage & CERTS_SERVER) {
-        memcpy(value + len, server, sizeof server);
-        len += sizeof server;
-    }
-    if (usage & CERTS_CLIENT) {
-        memcpy(value + len, client, sizeof client);
-        len += sizeof client;
-    }
-    value[1] = (unsigned char)(len - 2);
+    char value[32];
+    const int len = snprintf(value, sizeof value, "\x30?%s%s",
+                             usage & CERTS_SERVER ? "\x06\x08" MBEDTLS_OID_SERVER_AUTH : "",
+                             usage & CERTS_CLIENT ? "\x06\x08" MBEDTLS_OID_CLIENT_AUTH : "");
+    value[1] = (char)(len - 2);
     return mbedtls_x509write_crt_set_extension(&work->cert, MBEDTLS_OID_EXTENDED_KEY_USAGE,
                                                MBEDTLS_OID_SIZE(MBEDTLS_OID_EXTENDED_KEY_USAGE), 0,
-                                               value, len);
+                                               (const unsigned char *)value, (size_t)len);
 }
 
-/* Sets what a CA and a certificate have in common, and the issuer's key, but not its name. */
-static int describe(struct work *work, const char *common_name, int days,
-                    mbedtls_pk_context *issuer_key)
+/* Makes the key, and sets all fields that a CA has. issuer: the name of the certificate's CA; NULL:
+ * the certificate is a CA, and signs itself. */
+static int describe(struct work *work, const char *common_name, int days, const char *issuer)
 {
+    mbedtls_x509write_cert *cert = &work->cert;
+    const bool is_ca = issuer == NULL;
     char subject[SUBJECT_MAX];
     int rc;
     snprintf(subject, sizeof subject, "CN=%s,O=Holdfast", common_name);
-    mbedtls_x509write_crt_set_version(&work->cert, MBEDTLS_X509_CRT_VERSION_3);
-    mbedtls_x509write_crt_set_md_alg(&work->cert, MBEDTLS_MD_SHA256);
-    mbedtls_x509write_crt_set_subject_key(&work->cert, &work->key);
-    mbedtls_x509write_crt_set_issuer_key(&work->cert, issuer_key);
-    if ((rc = mbedtls_x509write_crt_set_subject_name(&work->cert, subject)) != 0)
+    mbedtls_x509write_crt_set_version(cert, MBEDTLS_X509_CRT_VERSION_3);
+    mbedtls_x509write_crt_set_md_alg(cert, MBEDTLS_MD_SHA256);
+    mbedtls_x509write_crt_set_subject_key(cert, &work->key);
+    mbedtls_x509write_crt_set_issuer_key(cert, is_ca ? &work->key : &work->issuer_key);
+    if ((rc = make_key(work)) != 0)
+        return rc;
+    if ((rc = mbedtls_x509write_crt_set_subject_name(cert, subject)) != 0)
+        return rc;
+    if ((rc = mbedtls_x509write_crt_set_issuer_name(cert, is_ca ? subject : issuer)) != 0)
         return rc;
     if ((rc = set_serial(work)) != 0)
         return rc;
     if ((rc = set_validity(work, days)) != 0)
         return rc;
-    if ((rc = mbedtls_x509write_crt_set_subject_key_identifier(&work->cert)) != 0)
+    if ((rc = mbedtls_x509write_crt_set_subject_key_identifier(cert)) != 0)
         return rc;
-    return mbedtls_x509write_crt_set_authority_key_identifier(&work->cert);
-}
-
-static int describe_ca(struct work *work, const char *common_name)
-{
-    char issuer[SUBJECT_MAX];
-    int rc = make_key(work);
-    if (rc != 0)
+    if ((rc = mbedtls_x509write_crt_set_authority_key_identifier(cert)) != 0)
         return rc;
-    if ((rc = describe(work, common_name, CERTS_CA_DAYS, &work->key)) != 0)
+    if ((rc = mbedtls_x509write_crt_set_basic_constraints(cert, is_ca, is_ca ? 0 : -1)) != 0)
         return rc;
-    snprintf(issuer, sizeof issuer, "CN=%s,O=Holdfast", common_name);
-    if ((rc = mbedtls_x509write_crt_set_issuer_name(&work->cert, issuer)) != 0)
-        return rc;
-    if ((rc = mbedtls_x509write_crt_set_basic_constraints(&work->cert, 1, 0)) != 0)
-        return rc;
-    return mbedtls_x509write_crt_set_key_usage(&work->cert, MBEDTLS_X509_KU_KEY_CERT_SIGN |
-                                                                MBEDTLS_X509_KU_CRL_SIGN);
+    return mbedtls_x509write_crt_set_key_usage(cert, is_ca ? MBEDTLS_X509_KU_KEY_CERT_SIGN |
+                                                                 MBEDTLS_X509_KU_CRL_SIGN
+                                                           : MBEDTLS_X509_KU_DIGITAL_SIGNATURE);
 }
 
 static int describe_leaf(struct work *work, const struct certs_request *request,
                          const struct certs_san *san)
 {
     char issuer[1024];
-    int rc = make_key(work);
-    if (rc != 0)
+    int rc = mbedtls_x509_dn_gets(issuer, sizeof issuer, &work->issuer.subject);
+    if (rc < 0)
         return rc;
-    if ((rc = describe(work, request->common_name, request->days, &work->issuer_key)) != 0)
-        return rc;
-    if ((rc = mbedtls_x509_dn_gets(issuer, sizeof issuer, &work->issuer.subject)) < 0)
-        return rc;
-    if ((rc = mbedtls_x509write_crt_set_issuer_name(&work->cert, issuer)) != 0)
-        return rc;
-    if ((rc = mbedtls_x509write_crt_set_basic_constraints(&work->cert, 0, -1)) != 0)
-        return rc;
-    if ((rc = mbedtls_x509write_crt_set_key_usage(&work->cert, MBEDTLS_X509_KU_DIGITAL_SIGNATURE)))
+    if ((rc = describe(work, request->common_name, request->days, issuer)) != 0)
         return rc;
     if ((rc = set_extended_usage(work, request->usage)) != 0)
         return rc;
@@ -221,8 +183,7 @@ static int describe_leaf(struct work *work, const struct certs_request *request,
 /* Signs the certificate and writes both texts. After a failure both are empty. */
 static int write_pair(struct work *work, mbedtls_pk_context *issuer_key, struct certs_pair *pair)
 {
-    int rc =
-        certs_write(&work->cert, issuer_key, &work->random, pair->cert_pem, sizeof pair->cert_pem);
+    int rc = certs_write(&work->cert, issuer_key, pair->cert_pem, sizeof pair->cert_pem);
     if (rc == 0)
         rc = mbedtls_pk_write_key_pem(&work->key, (unsigned char *)pair->key_pem,
                                       sizeof pair->key_pem);
@@ -240,10 +201,9 @@ static int load_issuer(struct work *work, const struct certs_pair *ca, struct ce
         return fail_tls(error, "the CA's certificate cannot be read", rc);
 #if MBEDTLS_VERSION_NUMBER >= 0x03000000
     rc = mbedtls_pk_parse_key(&work->issuer_key, key, strlen(ca->key_pem) + 1, NULL, 0,
-                              mbedtls_ctr_drbg_random, &work->random);
+                              certs_random, NULL);
     if (rc == 0)
-        rc = mbedtls_pk_check_pair(&work->issuer.pk, &work->issuer_key, mbedtls_ctr_drbg_random,
-                                   &work->random);
+        rc = mbedtls_pk_check_pair(&work->issuer.pk, &work->issuer_key, certs_random, NULL);
 #else
     rc = mbedtls_pk_parse_key(&work->issuer_key, key, strlen(ca->key_pem) + 1, NULL, 0);
     if (rc == 0)
@@ -274,16 +234,12 @@ int certs_ca_make(const char *common_name, struct certs_pair *ca, struct certs_e
     int rc = certs_name_check(common_name, error);
     if (rc != 0)
         return rc;
-    rc = work_init(&work, error);
-    if (rc == 0) {
-        int tls = describe_ca(&work, common_name);
-        if (tls == 0)
-            tls = write_pair(&work, &work.key, ca);
-        if (tls != 0)
-            rc = fail_tls(error, "cannot make a CA", tls);
-    }
+    work_init(&work);
+    rc = describe(&work, common_name, CERTS_CA_DAYS, NULL);
+    if (rc == 0)
+        rc = write_pair(&work, &work.key, ca);
     work_close(&work);
-    return rc;
+    return rc == 0 ? 0 : fail_tls(error, "cannot make a CA", rc);
 }
 
 int certs_issue(const struct certs_pair *ca, const struct certs_request *request,
@@ -300,9 +256,8 @@ int certs_issue(const struct certs_pair *ca, const struct certs_request *request
     rc = certs_san_encode(request->hosts, request->n_hosts, &san, error);
     if (rc != 0)
         return rc;
-    rc = work_init(&work, error);
-    if (rc == 0)
-        rc = load_issuer(&work, ca, error);
+    work_init(&work);
+    rc = load_issuer(&work, ca, error);
     if (rc == 0)
         rc = check_outlives(&work, request->days, error);
     if (rc == 0) {

@@ -78,23 +78,13 @@ static mode_t keep_readers(int fd, const char *replaced, mode_t mode)
 /* Writes and syncs the temporary file that will be `final`; 0 or a positive errno. */
 static int write_whole(const char *path, const char *final, const char *text, mode_t mode)
 {
-    size_t len = strlen(text);
-    size_t done = 0;
-    int code = 0;
     int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode);
     if (fd < 0)
         return errno;
-    while (code == 0 && done < len) {
-        ssize_t n = write(fd, text + done, len - done);
-        if (n >= 0)
-            done += (size_t)n;
-        else if (errno != EINTR)
-            code = errno;
-    }
-    if (code == 0 && fchmod(fd, keep_readers(fd, final, mode)) != 0) /* open() applied the umask */
-        code = errno;
-    if (code == 0 && fsync(fd) != 0)
-        code = errno;
+    const bool written = dprintf(fd, "%s", text) >= 0 &&
+                         fchmod(fd, keep_readers(fd, final, mode)) == 0 && /* without the umask */
+                         fsync(fd) == 0;
+    int code = written ? 0 : errno;
     if (close(fd) != 0 && code == 0)
         code = errno;
     return code;
@@ -119,11 +109,7 @@ int certs_store_write(const char *dir, const char *name, const char *text, mode_
             (void)unlink(temporary);
         return fail_file(error, "cannot write", temporary, code);
     }
-    if (force) {
-        code = rename(temporary, path) == 0 ? 0 : errno;
-    } else {
-        code = link(temporary, path) == 0 ? 0 : errno;
-    }
+    code = (force ? rename : link)(temporary, path) == 0 ? 0 : errno;
     if (!force || code != 0)
         (void)unlink(temporary);
     if (code == EEXIST)

@@ -5,6 +5,8 @@
  */
 #include "tools/certs/write.h"
 
+#include "proto/base/random.h"
+
 #include <string.h>
 
 #include <mbedtls/asn1write.h>
@@ -12,14 +14,19 @@
 #include <mbedtls/sha256.h>
 #include <mbedtls/version.h>
 
+int certs_random(void *context, unsigned char *to, size_t n)
+{
+    (void)context;
+    base_random(to, n);
+    return 0;
+}
+
 #if MBEDTLS_VERSION_NUMBER >= 0x03000000
 
-int certs_write(mbedtls_x509write_cert *cert, mbedtls_pk_context *issuer_key,
-                mbedtls_ctr_drbg_context *random, char *pem, size_t cap)
+int certs_write(mbedtls_x509write_cert *cert, mbedtls_pk_context *issuer_key, char *pem, size_t cap)
 {
     (void)issuer_key; /* cert knows it */
-    return mbedtls_x509write_crt_pem(cert, (unsigned char *)pem, cap, mbedtls_ctr_drbg_random,
-                                     random);
+    return mbedtls_x509write_crt_pem(cert, (unsigned char *)pem, cap, certs_random, NULL);
 }
 
 #else
@@ -66,29 +73,28 @@ static int put_signed_part(unsigned char **at, unsigned char *start, unsigned ch
     return put_sequence(at, start, end);
 }
 
-static int sign(mbedtls_pk_context *key, mbedtls_ctr_drbg_context *random,
-                const unsigned char *text, size_t n, unsigned char *signature, size_t *len)
+static int sign(mbedtls_pk_context *key, const unsigned char *text, size_t n,
+                unsigned char *signature, size_t *len)
 {
     unsigned char hash[HASH_BYTES];
     int rc = mbedtls_sha256_ret(text, n, hash, 0);
     return rc != 0 ? rc
                    : mbedtls_pk_sign(key, MBEDTLS_MD_SHA256, hash, sizeof hash, signature, len,
-                                     mbedtls_ctr_drbg_random, random);
+                                     certs_random, NULL);
 }
 
-int certs_write(mbedtls_x509write_cert *cert, mbedtls_pk_context *issuer_key,
-                mbedtls_ctr_drbg_context *random, char *pem, size_t cap)
+int certs_write(mbedtls_x509write_cert *cert, mbedtls_pk_context *issuer_key, char *pem, size_t cap)
 {
     unsigned char der[DER_MAX], part[DER_MAX], whole[DER_MAX];
     unsigned char signature[MBEDTLS_PK_SIGNATURE_MAX_SIZE];
     unsigned char *at = part + sizeof part, *const end = whole + sizeof whole;
     size_t len, written;
-    int rc = mbedtls_x509write_crt_der(cert, der, sizeof der, mbedtls_ctr_drbg_random, random);
+    int rc = mbedtls_x509write_crt_der(cert, der, sizeof der, certs_random, NULL);
     if (rc < 0 || (rc = put_signed_part(&at, part, der + sizeof der - rc, (size_t)rc)) < 0)
         return rc;
     const unsigned char *text = at;
     size_t n = (size_t)(part + sizeof part - at);
-    if ((rc = sign(issuer_key, random, text, n, signature, &len)) != 0)
+    if ((rc = sign(issuer_key, text, n, signature, &len)) != 0)
         return rc;
     at = end;
     if ((rc = mbedtls_asn1_write_bitstring(&at, whole, signature, len * 8)) < 0 ||
