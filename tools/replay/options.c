@@ -43,33 +43,12 @@ static bool read_receipt(const char *s, struct replay_options *o)
     return read_hash(s, &o->receipt_chain);
 }
 
-static bool head_type(const struct args_option *option, const char *text, int64_t *number,
-                      char expected[ARGS_EXPECTED_MAX])
-{
-    struct replay_options unused;
-    (void)option;
-    (void)number;
-    (void)snprintf(expected, ARGS_EXPECTED_MAX, "an index from 1 on, ':' and 64 hex digits");
-    return read_head(text, &unused);
-}
-
-static bool receipt_type(const struct args_option *option, const char *text, int64_t *number,
-                         char expected[ARGS_EXPECTED_MAX])
-{
-    struct replay_options unused;
-    (void)option;
-    (void)number;
-    (void)snprintf(expected, ARGS_EXPECTED_MAX,
-                   "an index from 1 on, ':', an ordinal, ':' and 64 hex digits");
-    return read_receipt(text, &unused);
-}
-
 /* ---- proofs ---- */
 
-static bool read_call(const char *s, struct replay_receipt *r)
+static bool read_call(const char *s, struct replay_options *o)
 {
+    struct replay_receipt *r = &o->prove;
     uint64_t number, ordinal;
-    *r = (struct replay_receipt){0};
     if (proto_uuid_parse(proto_str_of(s), &r->hold))
         return !proto_uuid_none(&r->hold);
     r->hold = (struct proto_uuid){{0}};
@@ -88,23 +67,9 @@ static bool read_call(const char *s, struct replay_receipt *r)
     return !r->has_chain || read_hash(s, &r->chain);
 }
 
-static bool call_type(const struct args_option *option, const char *text, int64_t *number,
-                      char expected[ARGS_EXPECTED_MAX])
+static bool read_saved_head(const char *s, struct replay_options *o)
 {
-    struct replay_receipt unused;
-    (void)option, (void)number;
-    (void)snprintf(expected, ARGS_EXPECTED_MAX,
-                   "INDEX:ORDINAL:CHAIN, INDEX:ORDINAL, a hold's UUID, or the id of a call");
-    return read_call(text, &unused);
-}
-
-static bool hash_type(const struct args_option *option, const char *text, int64_t *number,
-                      char expected[ARGS_EXPECTED_MAX])
-{
-    struct proto_hash unused;
-    (void)option, (void)number;
-    (void)snprintf(expected, ARGS_EXPECTED_MAX, "the hash of a head: 64 hex digits");
-    return proto_hex_parse(proto_str_of(text), unused.b, sizeof unused.b);
+    return proto_hex_parse(proto_str_of(s), o->saved_head.b, sizeof o->saved_head.b);
 }
 
 /* Whether a list such as " a b " has the word. */
@@ -140,6 +105,24 @@ int replay_options_check(const struct args *a)
 
 /* ---- the table ---- */
 
+/* How an option's text is read, and what it should be. */
+static const struct form {
+    bool (*read)(const char *s, struct replay_options *o);
+    const char *expected;
+} head_form = {read_head, "an index from 1 on, ':' and 64 hex digits"},
+  receipt_form = {read_receipt, "an index from 1 on, ':', an ordinal, ':' and 64 hex digits"},
+  call_form = {read_call, "INDEX:ORDINAL:CHAIN, INDEX:ORDINAL, a hold's UUID, or the id of a call"},
+  hash_form = {read_saved_head, "the hash of a head: 64 hex digits"};
+
+static bool form_type(const struct args_option *option, const char *text, int64_t *number,
+                      char expected[ARGS_EXPECTED_MAX])
+{
+    const struct form *form = option->of;
+    (void)number;
+    (void)snprintf(expected, ARGS_EXPECTED_MAX, "%s", form->expected);
+    return form->read(text, &(struct replay_options){0});
+}
+
 const struct args_option replay_options_table[] = {
     {"data", "DIR", .help = "a node's data directory, live or copied; for --prove also a backup"},
     {"archive", "DIR", .help = "the archive of the log's first segments; of any node"},
@@ -157,18 +140,19 @@ const struct args_option replay_options_table[] = {
      .help =
          "the chain at INDEX, as it was kept elsewhere; without it a log that was rewritten as a "
          "whole looks like the original",
-     .type = head_type},
+     .type = form_type, .of = &head_form},
     {"verify-receipt", "INDEX:ORDINAL:CHAIN",
-     .help = "check that the receipt of a call is in this log", .type = receipt_type},
+     .help = "check that the receipt of a call is in this log", .type = form_type,
+     .of = &receipt_form},
     {"prove", "RECEIPT",
      .help = "write the proof of one charge; takes a receipt, a hold, or the id of a call",
-     .type = call_type, .plain = true},
+     .type = form_type, .of = &call_form, .plain = true},
     {"from-backup", "DIR",
      .help = "for --prove: begin at this backup, which is older than the call"},
     {"out", "FILE", .help = "for --prove: where the proof goes (default: standard output)"},
     {"check-proof", "FILE", .help = "check a proof against --head; needs no log and no network"},
-    {"head", "HASH", .help = "the saved head at which the proof ends", .type = hash_type,
-     .plain = true},
+    {"head", "HASH", .help = "the saved head at which the proof ends", .type = form_type,
+     .of = &hash_form, .plain = true},
     {"memory", "MIB", .help = "memory for records; more go to a file in $TMPDIR",
      ARGS_NUMBER(1, 1048576), .preset = "1024"},
     {"progress", .help = "show progress on stderr (on a terminal: always)"},
@@ -196,9 +180,8 @@ void replay_options_read(struct replay_options *o, const struct args *a)
     o->has_head = head && read_head(head, o);
     o->has_receipt = receipt && read_receipt(receipt, o);
     const char *call = args_text(a, "prove"), *saved = args_text(a, "head");
-    o->has_prove = call && read_call(call, &o->prove);
-    o->has_saved_head =
-        saved && proto_hex_parse(proto_str_of(saved), o->saved_head.b, sizeof o->saved_head.b);
+    o->has_prove = call && read_call(call, o);
+    o->has_saved_head = saved && read_saved_head(saved, o);
     o->from_backup = args_text(a, "from-backup");
     o->out = args_text(a, "out");
     o->check_proof = args_text(a, "check-proof");

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/replay/rates.h"
 
+#include "proto/base/buf.h"
 #include "proto/budget.h"
 
 #include <search.h>
@@ -24,8 +25,7 @@ struct tally {
     uint32_t rpm;
     uint32_t max_rpm, max_tpm, max_parallel; /* the operator's, for an org */
     uint32_t life; /* how often the limit was made; of `each`: the life that it has counted in */
-    int64_t *call; /* times of the calls of the last minute, from `first` on */
-    uint32_t first, n, cap;
+    struct base_buf calls; /* the int64_t times of the calls of the last minute */
 };
 
 static int compare(const void *a, const void *b)
@@ -52,7 +52,7 @@ static struct tally *get(struct replay_rates *r, const struct whose *of, bool ma
 static void free_tally(void *tally)
 {
     struct tally *e = tally;
-    free(e->call);
+    base_buf_close(&e->calls);
     free(e);
 }
 
@@ -84,7 +84,7 @@ static void put_limit(struct replay_rates *r, const struct proto_command *c)
         return;
     if (!e->live && v->scope != PROTO_SCOPE_org) { /* an org's count outlives its limit */
         e->life++;
-        e->n = 0;
+        base_buf_clear(&e->calls);
     }
     struct proto_limit_put now = {.rpm = e->live ? e->rpm : 0};
     proto_limit_put_merge(&now, v);
@@ -120,44 +120,24 @@ static void set_org(struct replay_rates *r, const struct proto_command *c)
 
 /* ---- the calls ---- */
 
-static bool add(struct tally *e, int64_t now_us)
-{
-    while (e->n > 0 && e->call[e->first] < now_us - MINUTE_US) {
-        e->first++;
-        e->n--;
-    }
-    if (e->first + e->n == e->cap) {
-        memmove(e->call, e->call + e->first, e->n * sizeof *e->call);
-        e->first = 0;
-        if (e->n > e->cap / 2) {
-            int64_t *more = realloc(e->call, 2 * (size_t)e->cap * sizeof *more);
-            if (!more)
-                return false;
-            e->call = more;
-            e->cap *= 2;
-        }
-    }
-    e->call[e->first + e->n++] = now_us;
-    return true;
-}
-
 static void count(struct replay_rates *r, struct tally *e, uint32_t rpm, uint64_t index)
 {
-    enum { FIRST = 16 };
-    if (!e->call) {
-        e->call = malloc(FIRST * sizeof *e->call);
-        e->cap = FIRST;
-    }
-    if (!e->call || !add(e, r->clock_us)) {
+    const size_t size = sizeof r->clock_us;
+    struct base_buf *calls = &e->calls;
+    while (base_buf_len(calls) > 0 && *(int64_t *)base_buf_at(calls) < r->clock_us - MINUTE_US)
+        base_buf_take(calls, size);
+    const uint32_t n = (uint32_t)(base_buf_len(calls) / size) + 1;
+    /* With twice the room, the buffer seldom moves its bytes. */
+    if (base_buf_grow(calls, 2 * size * n) != 0 || base_buf_add(calls, &r->clock_us, size) != 0) {
         r->no_memory = true;
         return;
     }
     r->calls++;
-    if (rpm == 0 || r->passed || (uint64_t)e->n * r->most_of < (uint64_t)r->most * rpm)
+    if (rpm == 0 || r->passed || (uint64_t)n * r->most_of < (uint64_t)r->most * rpm)
         return;
-    r->most = e->n;
+    r->most = n;
     r->most_of = rpm;
-    r->passed = e->n > rpm;
+    r->passed = n > rpm;
     r->index = index;
 }
 
@@ -196,7 +176,7 @@ static void count_customer(struct replay_rates *r, const struct proto_uuid *org,
     if (!e)
         return;
     if (e->life != limit->life)
-        e->n = 0;
+        base_buf_clear(&e->calls);
     e->life = limit->life;
     count(r, e, limit->rpm, index);
 }

@@ -2,6 +2,7 @@
 #include "tools/replay/source.h"
 
 #include "ledger/copy/format.h"
+#include "ledger/store/files.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -9,7 +10,6 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 /* LMDB files have a mark at byte 16. A file without it was never part of a ledger, which is not the
@@ -66,26 +66,18 @@ static int check_log(const char *dir, struct replay_verdict *v)
     return rv;
 }
 
-/* A running node must not trim its log while it is read. */
-static int hold_log(struct replay_source *s, const char *dir, struct replay_verdict *v)
+/* A copy may lack the vote. */
+static int read_vote(struct replay_source *s, const char *dir, struct replay_verdict *v)
 {
     char path[PATH_MAX];
     struct store_why why = {{0}};
-    (void)snprintf(path, sizeof path, "%s/log", dir);
-    int rv = s->live ? log_store_hold(path, &s->hold, &why) : 0;
-    return rv ? replay_fail_store(v, rv, &why) : 0;
-}
-
-static int open_parts(struct replay_source *s, const char *dir, bool live, struct replay_verdict *v)
-{
-    char path[PATH_MAX];
-    struct store_why why = {{0}};
-    (void)snprintf(path, sizeof path, "%s/log", dir);
-    int rv = log_store_open(&s->log, path, live ? LOG_STORE_LIVE : LOG_STORE_COPY, NULL, &why);
+    if (access(files_path(dir, "vote", path), F_OK) != 0)
+        return 0;
+    int rv = check_file(dir, "vote", v);
     if (rv)
-        return replay_fail_store(v, rv, &why);
-    (void)snprintf(path, sizeof path, "%s/state", dir);
-    rv = state_store_open(&s->state, path, live ? STATE_STORE_LIVE : STATE_STORE_COPY, NULL, &why);
+        return rv;
+    rv = vote_store_peek(path, &s->identity, &s->vote, &why);
+    s->has_identity = rv == 0;
     return rv ? replay_fail_store(v, rv, &why) : 0;
 }
 
@@ -111,12 +103,26 @@ static int check_archive(struct replay_source *s, const char *dir, struct replay
     return 0;
 }
 
-static int open_archive(struct replay_source *s, const struct replay_options *o,
-                        struct replay_verdict *v)
+static int open_parts(struct replay_source *s, const struct replay_options *o,
+                      struct replay_verdict *v)
 {
+    char path[PATH_MAX];
     struct store_why why = {{0}};
-    int rv = archive_open(&s->archive, o->archive, ARCHIVE_READ, &why);
-    return rv ? replay_fail_store(v, rv, &why) : check_archive(s, o->archive, v);
+    /* Next to a running node, LMDB readers must write into its reader table. */
+    s->live = !o->copy && access(o->dir, W_OK) == 0;
+    (void)files_path(o->dir, "log", path);
+    /* A running node must not trim its log while it is read. */
+    int rv = s->live ? log_store_hold(path, &s->hold, &why) : 0;
+    if (rv == 0)
+        rv = log_store_open(&s->log, path, s->live ? LOG_STORE_LIVE : LOG_STORE_COPY, NULL, &why);
+    if (rv == 0)
+        rv = state_store_open(&s->state, files_path(o->dir, "state", path),
+                              s->live ? STATE_STORE_LIVE : STATE_STORE_COPY, NULL, &why);
+    if (rv == 0 && o->archive)
+        rv = archive_open(&s->archive, o->archive, ARCHIVE_READ, &why);
+    if (rv)
+        return replay_fail_store(v, rv, &why);
+    return o->archive ? check_archive(s, o->archive, v) : 0;
 }
 
 /* Entries before this one come from the archive. */
@@ -140,19 +146,15 @@ uint64_t source_last(const struct replay_source *s)
 }
 
 /* Data of another age would look like a changed log. */
-static int check_archive_format(const struct replay_options *o, struct replay_verdict *v)
+static int check_formats(const struct replay_options *o, struct replay_verdict *v)
 {
     struct store_why why = {{0}};
-    int rv = format_check_copy(o->archive, &why);
-    if (rv == 0 || (rv == -ENOEXEC && format_is_migrated(o->dir, o->copy)))
-        return 0;
-    return replay_fail_store(v, rv, &why);
-}
-
-static int check_format(const char *dir, bool copy, struct replay_verdict *v)
-{
-    struct store_why why = {{0}};
-    int rv = copy ? format_check_copy(dir, &why) : format_check(dir, &why);
+    int rv = o->copy ? format_check_copy(o->dir, &why) : format_check(o->dir, &why);
+    if (rv == 0 && o->archive) {
+        rv = format_check_copy(o->archive, &why);
+        if (rv == -ENOEXEC && format_is_migrated(o->dir, o->copy))
+            return 0;
+    }
     return rv ? replay_fail_store(v, rv, &why) : 0;
 }
 
@@ -172,50 +174,29 @@ static int open_backup(struct replay_source *s, const struct replay_options *o,
     if (o->archive)
         return replay_fail(v, REPLAY_UNUSABLE, 0,
                            "%s is a backup: --archive needs a node's directory", o->dir);
-    (void)snprintf(path, sizeof path, "%s/log", o->dir);
-    int rv = archive_open(&s->archive, path, ARCHIVE_READ, &why);
-    (void)snprintf(path, sizeof path, "%s/state", o->dir);
+    int rv = archive_open(&s->archive, files_path(o->dir, "log", path), ARCHIVE_READ, &why);
     if (rv == 0)
-        rv = state_store_open(&s->state, path, STATE_STORE_COPY, NULL, &why);
+        rv = state_store_open(&s->state, files_path(o->dir, "state", path), STATE_STORE_COPY, NULL,
+                              &why);
     return rv ? replay_fail_store(v, rv, &why) : 0;
 }
 
 int source_open(struct replay_source *s, const struct replay_options *o, struct replay_verdict *v)
 {
-    struct stat st;
     *s = (struct replay_source){.hold = -1};
     log_page_init(&s->page);
-    if (stat(o->dir, &st) != 0)
+    if (access(o->dir, F_OK) != 0)
         return replay_fail(v, REPLAY_UNUSABLE, 0, "open %s: %s", o->dir, strerror(errno));
     if (o->has_prove && is_backup(o->dir))
         return open_backup(s, o, v);
-    int rv = check_format(o->dir, o->copy, v);
-    if (rv == 0 && o->archive)
-        rv = check_archive_format(o, v);
+    int rv = check_formats(o, v);
     if (rv == 0)
         rv = check_log(o->dir, v);
     if (rv == 0)
         rv = check_file(o->dir, "state", v);
-    char path[PATH_MAX];
-    (void)snprintf(path, sizeof path, "%s/vote", o->dir);
-    if (rv == 0 && stat(path, &st) == 0) {
-        struct store_why why = {{0}};
-        rv = check_file(o->dir, "vote", v);
-        int got = rv ? rv : vote_store_peek(path, &s->identity, &s->vote, &why);
-        if (rv == 0 && got)
-            rv = replay_fail_store(v, got, &why);
-        s->has_identity = rv == 0;
-    }
-    if (rv == 0) {
-        /* Next to a running node, LMDB readers must write into its reader table. */
-        s->live = !o->copy && access(o->dir, W_OK) == 0;
-        rv = hold_log(s, o->dir, v);
-        if (rv == 0)
-            rv = open_parts(s, o->dir, s->live, v);
-    }
-    if (rv == 0 && o->archive)
-        rv = open_archive(s, o, v);
-    return rv;
+    if (rv == 0)
+        rv = read_vote(s, o->dir, v);
+    return rv ? rv : open_parts(s, o, v);
 }
 
 void source_close(struct replay_source *s)
