@@ -38,7 +38,7 @@ enum {
  * SUBJECT stands for the members scope, subject and selector of a message (struct admin_subject). */
 #define ADMIN_KINDS(X)                                                                             \
     X(NUMBER, "NUMBER")       /* 12 */                                                             \
-    X(SIGNED, "NUMBER")       /* -12 */                                                            \
+    X(SIGNED, "NUMBER")       /* -12; in requests only with ADMIN_ASIDE */                         \
     X(TEXT, "TEXT")           /* "text" */                                                         \
     X(LINES, "TEXT")          /* a text that may have tabs and line ends */                        \
     X(SWITCH, "yes|no")       /* true */                                                           \
@@ -102,7 +102,7 @@ struct admin_field {
     const char *words;  /* what is accepted, as "org|team". NULL: all; not for NAMED */
     const char *preset; /* the value where the request has none, as an option's text */
     int64_t min, max;   /* of a NUMBER, or bytes of a TEXT; max 0: as much as the member takes.
-                           A SIGNED needs both. The max of a MONEY is called "unlimited" */
+                           The max of a MONEY is called "unlimited" */
     uint32_t unit;      /* a NUMBER's member holds so many times the value; 0: the value itself */
     uint32_t plus;      /* so many amounts behind the member are added to a MONEY in answers */
     unsigned column;    /* of a row of usage: it is there if the query asks for this PROTO_BY() */

@@ -57,11 +57,12 @@ bool admin_show_link(struct admin_reader *r, const char *member, const char *pag
     return kept;
 }
 
-void admin_make_web_secret(char secret[PROTO_OPERATOR_TEXT_LEN + 1], struct proto_hash *hash)
+void admin_make_token(admin_token_text *make, char secret[PROTO_OPERATOR_TEXT_LEN + 1],
+                      struct proto_hash *hash)
 {
     uint8_t random[32];
     base_random(random, sizeof random);
-    proto_web_make(random, secret);
+    make(random, secret);
     explicit_bzero(random, sizeof random);
     proto_key_hash(proto_str_of(secret), hash);
 }

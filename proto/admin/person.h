@@ -25,7 +25,11 @@ bool admin_seal_name(struct admin_reader *r, const char *member, struct proto_st
  * URL>/#/<page>/<secret>". */
 bool admin_show_link(struct admin_reader *r, const char *member, const char *page,
                      const char *secret);
-/* Makes the random secret of a sign-in link or a session, and the hash that the ledger stores. */
-void admin_make_web_secret(char secret[PROTO_OPERATOR_TEXT_LEN + 1], struct proto_hash *hash);
+typedef void admin_token_text(const uint8_t random[32], char out[PROTO_OPERATOR_TEXT_LEN + 1]);
+/* Makes a random secret, and the hash that the ledger stores. `make` gives it its form. */
+void admin_make_token(admin_token_text *make, char secret[PROTO_OPERATOR_TEXT_LEN + 1],
+                      struct proto_hash *hash);
+/* The same for a sign-in link or a session. */
+#define admin_make_web_secret(secret, hash) admin_make_token(proto_web_make, secret, hash)
 
 #endif

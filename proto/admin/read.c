@@ -45,13 +45,8 @@ static bool is_one_of(const char *words, struct proto_str s)
 /* "a|b|c" as "a, b or c" */
 static bool expect_word(struct admin_reader *r, const char *words)
 {
-    struct proto_text t = proto_text_over(r->expected, sizeof r->expected);
-    for (const char *word = words; *word;) {
-        size_t n = strcspn(word, "|");
-        proto_text_put(&t, word == words ? "" : word[n] ? ", " : " or ");
-        proto_text_raw(&t, word, n);
-        word += n + (word[n] == '|');
-    }
+    _Static_assert((int)ADMIN_EXPECTED_MAX == ARGS_EXPECTED_MAX, "the size of `expected`");
+    (void)args_type_word(&(struct args_option){.value = words}, "", NULL, r->expected);
     return false;
 }
 
@@ -106,15 +101,6 @@ static bool read_set(struct admin_reader *r, const struct admin_field *f, yyjson
         *to |= 1u << number;
     }
     return *to != 0 || expect(r, "a list with some of %s", f->words);
-}
-
-static bool read_signed(struct admin_reader *r, const struct admin_field *f, yyjson_mut_val *v,
-                        int64_t *to)
-{
-    *to = yyjson_mut_get_sint(v);
-    const bool fits = yyjson_mut_is_sint(v) || yyjson_mut_get_uint(v) <= INT64_MAX;
-    return (yyjson_mut_is_int(v) && fits && *to >= f->min && *to <= f->max) ||
-           expect(r, "a number from %" PRId64 " to %" PRId64, f->min, f->max);
 }
 
 static bool read_text(struct admin_reader *r, const struct admin_field *f, yyjson_mut_val *v,
@@ -369,8 +355,6 @@ bool admin_read_value(struct admin_reader *r, const struct admin_field *f, yyjso
     switch (f->kind) {
     case ADMIN_NUMBER:
         return read_number(r, f, v, to);
-    case ADMIN_SIGNED:
-        return read_signed(r, f, v, to);
     case ADMIN_SET:
         return read_set(r, f, v, to);
     case ADMIN_TEXT:
@@ -405,6 +389,7 @@ bool admin_read_value(struct admin_reader *r, const struct admin_field *f, yyjso
         return read_span(r, f, s, to);
     case ADMIN_NUMBERS:
         return read_percentages(r, v, to);
+    case ADMIN_SIGNED:
     case ADMIN_LISTS:
     case ADMIN_SEALED:
     case ADMIN_HEX:

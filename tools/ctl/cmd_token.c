@@ -5,27 +5,21 @@
 #include "tools/certs/store.h"
 #include "tools/ctl/ctl.h"
 
-#include "proto/base/random.h"
-#include "proto/key.h"
-
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
-int ctl_new_token(struct ctl *c, const char *path, ctl_token_text *make, struct proto_hash *secret)
+int ctl_new_token(struct ctl *c, const char *path, admin_token_text *make,
+                  struct proto_hash *secret)
 {
     struct certs_error why;
     char dir[CERTS_PATH_MAX], text[PROTO_OPERATOR_TEXT_LEN + 2];
-    uint8_t random[32];
     const char *slash = strrchr(path, '/');
     const char *name = slash ? slash + 1 : path;
     int n = slash ? (int)(slash - path) + 1 : 0;
     if (snprintf(dir, sizeof dir, "%.*s.", n, path) >= (int)sizeof dir)
         return ctl_fail(c, CTL_USAGE, "usage", "--out: the path is too long");
-    base_random(random, sizeof random);
-    make(random, text);
-    explicit_bzero(random, sizeof random);
-    proto_key_hash(proto_str_of(text), secret);
+    admin_make_token(make, text, secret);
     text[PROTO_OPERATOR_TEXT_LEN] = '\n';
     text[PROTO_OPERATOR_TEXT_LEN + 1] = '\0';
     int rv = certs_store_write(dir, name, text, 0600, false, &why);

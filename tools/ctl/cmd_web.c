@@ -3,8 +3,6 @@
  */
 #include "tools/ctl/ctl.h"
 
-#include "proto/admin/person.h"
-
 #include <stdio.h>
 #include <stdlib.h>
 

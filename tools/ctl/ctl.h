@@ -12,6 +12,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_CTL_H
 #define HOLDFAST_TOOLS_CTL_CTL_H
 
+#include "proto/admin/person.h"
 #include "proto/admin/task.h"
 #include "proto/args/args.h"
 #include "proto/client/ctl_conf.h"
@@ -183,9 +184,9 @@ int ctl_print(struct ctl *c, int status);
 void ctl_print_table(yyjson_mut_val *rows, const char *const *columns);
 
 /* ---- cmd_token.c ---- */
-typedef void ctl_token_text(const uint8_t random_secret[32], char out[PROTO_OPERATOR_TEXT_LEN + 1]);
 /* Makes a token, writes it to a new file, and gives its hash for the ledger. */
-int ctl_new_token(struct ctl *c, const char *path, ctl_token_text *make, struct proto_hash *secret);
+int ctl_new_token(struct ctl *c, const char *path, admin_token_text *make,
+                  struct proto_hash *secret);
 
 /* ---- cmd_login.c ---- */
 /* Fails unless 'login' has stored a session for c->url. Without a URL it takes that session's. */

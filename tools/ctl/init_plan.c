@@ -225,12 +225,8 @@ int init_plan_read(struct ctl *c, const struct args *a, struct init_plan *p,
 
 void init_identity(struct init_plan *p, char token[PROTO_OPERATOR_TEXT_LEN + 1])
 {
-    uint8_t random[32];
     ledger_new_id(&p->cluster);
     base_random(p->seed.b, sizeof p->seed.b);
-    base_random(random, sizeof random);
-    proto_operator_make(random, token);
-    explicit_bzero(random, sizeof random);
-    proto_key_hash(proto_str_of(token), &p->operator_hash);
+    admin_make_token(proto_operator_make, token, &p->operator_hash);
     proto_sha256_of(p->operator_hash.b, sizeof p->operator_hash.b, &p->operator_hash);
 }
