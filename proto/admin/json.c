@@ -6,6 +6,12 @@
 
 #include <stdio.h>
 
+yyjson_mut_val *admin_first_key(yyjson_mut_val *object)
+{
+    yyjson_mut_obj_iter it = yyjson_mut_obj_iter_with(object);
+    return yyjson_mut_obj_iter_next(&it);
+}
+
 struct proto_str admin_text(yyjson_mut_val *v)
 {
     if (!yyjson_mut_is_str(v))

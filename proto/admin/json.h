@@ -22,6 +22,13 @@ enum { ADMIN_NOTICES_MAX = 8192 };
                         *(v) = v##_last ? v##_last->next : NULL;                                   \
          (v); (v) = (v) == v##_last ? NULL : (v)->next)
 
+/* Declares `key` and loops over the keys of `object`. JSON_VALUE gives the value of such a key. */
+#define JSON_KEYS(key, object)                                                                     \
+    for (yyjson_mut_val *key##_first = admin_first_key(object), *(key) = key##_first; (key);       \
+         (key) = (key)->next->next == key##_first ? NULL : (key)->next->next)
+#define JSON_VALUE(key) yyjson_mut_obj_iter_get_val(key)
+yyjson_mut_val *admin_first_key(yyjson_mut_val *object);
+
 /* Returns the string in `v`, or "" if `v` is not a string. If `v` is the value of an object's
  * field, the string is NUL-terminated. */
 struct proto_str admin_text(yyjson_mut_val *v);

@@ -242,14 +242,11 @@ static bool read_list(struct admin_reader *r, yyjson_mut_val *v, struct proto_st
 {
     char text[PROTO_LIST_MAX + 1];
     struct proto_text t = proto_text_over(text, sizeof text);
-    size_t i, max;
-    yyjson_mut_val *name;
     bool ok = yyjson_mut_is_arr(v);
-    yyjson_mut_arr_foreach(v, i, max, name)
-    {
+    JSON_EACH (name, v) {
         const struct proto_str s = proto_plain_trim(admin_text(name));
         ok = ok && s.n > 0 && proto_utf8_clean(s) && !memchr(s.p, ',', s.n);
-        proto_text_put(&t, i > 0 ? "," : "");
+        proto_text_put(&t, t.n > 0 ? "," : "");
         proto_text_raw(&t, s.p, s.n);
     }
     if (!ok)
@@ -411,14 +408,11 @@ static bool is_known(const struct admin_operation *op, struct proto_str name)
 
 static bool check_names(struct admin_reader *r, const struct admin_operation *op)
 {
-    size_t i, max;
-    yyjson_mut_val *key, *v;
-    yyjson_mut_obj_foreach(r->object, i, max, key, v)
-    {
+    JSON_KEYS (key, r->object) {
         const struct proto_str name = admin_text(key);
         if (!is_known(op, name))
             return admin_refuse(r, name.n <= PROTO_NAME_MAX ? name.p : "?", ": no such field");
-        if (admin_member(r, name.p) != v)
+        if (admin_member(r, name.p) != JSON_VALUE(key))
             return admin_refuse(r, name.p, " is given twice");
     }
     return true;

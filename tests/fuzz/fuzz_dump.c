@@ -18,9 +18,9 @@ static size_t count_nodes(yyjson_mut_val *v, unsigned depth)
     FUZZ_HOLDS(yyjson_mut_is_ctn(v) || yyjson_mut_is_str(v) || yyjson_mut_is_null(v));
     JSON_EACH (each, v)
         n += count_nodes(each, depth + 1);
-    TREE_KEYS (key, v) {
-        FUZZ_HOLDS(yyjson_mut_obj_get(v, yyjson_mut_get_str(key)) == TREE_VALUE(key));
-        n += count_nodes(TREE_VALUE(key), depth + 1);
+    JSON_KEYS (key, v) {
+        FUZZ_HOLDS(yyjson_mut_obj_get(v, yyjson_mut_get_str(key)) == JSON_VALUE(key));
+        n += count_nodes(JSON_VALUE(key), depth + 1);
     }
     return n;
 }
@@ -54,9 +54,9 @@ static void check_row(const struct dump *d, const struct dump_row *row)
     FUZZ_HOLDS(yyjson_mut_is_obj(row->metadata) && yyjson_mut_is_arr(row->models));
     JSON_EACH (model, row->models)
         FUZZ_HOLDS(yyjson_mut_is_str(model));
-    TREE_KEYS (model, l->by_model) {
+    JSON_KEYS (model, l->by_model) {
         struct dump_model_budget budget;
-        FUZZ_HOLDS(!dump_model_budget(TREE_VALUE(model), &budget) || budget.nanos >= DUMP_NONE);
+        FUZZ_HOLDS(!dump_model_budget(JSON_VALUE(model), &budget) || budget.nanos >= DUMP_NONE);
     }
 }
 

@@ -56,14 +56,12 @@ static void tell_people(struct ctl *c, bool sent)
     static const char *columns[] = {"line", "email", "role", "team", "verdict", "why", NULL, NULL};
     char text[ADMIN_WHY_MAX];
     struct proto_text read = proto_text_over(text, sizeof text);
-    yyjson_mut_val *used = yyjson_mut_obj_remove_key(c->out, "columns"), *name, *head;
-    size_t i, n;
-    yyjson_mut_obj_foreach(used, i, n, name, head)
-    {
-        proto_text_put(&read, i > 0 ? "; " : "");
+    yyjson_mut_val *used = yyjson_mut_obj_remove_key(c->out, "columns");
+    JSON_KEYS (name, used) {
+        proto_text_put(&read, read.n > 0 ? "; " : "");
         proto_text_put(&read, yyjson_mut_get_str(name));
         proto_text_put(&read, " = ");
-        proto_text_put(&read, yyjson_mut_get_str(head));
+        proto_text_put(&read, yyjson_mut_get_str(JSON_VALUE(name)));
     }
     if (read.n > 0)
         out_text(c, c->out, "columns", text);

@@ -119,15 +119,11 @@ static void skips_people(const struct prices *p, bool all)
 /* What was skipped or not read, and why, for people. */
 static void report_people(const struct ctl *c, const struct prices *p, bool all)
 {
-    yyjson_mut_obj_iter it;
-    yyjson_mut_val *key;
     if (c->json)
         return;
-    yyjson_mut_obj_iter_init(yyjson_mut_obj_get(c->out, "reasons"), &it);
-    while ((key = yyjson_mut_obj_iter_next(&it)))
+    JSON_KEYS (key, yyjson_mut_obj_get(c->out, "reasons"))
         fprintf(stderr, "skipped %llu: %s\n",
-                (unsigned long long)yyjson_mut_get_uint(yyjson_mut_obj_iter_get_val(key)),
-                yyjson_mut_get_str(key));
+                (unsigned long long)yyjson_mut_get_uint(JSON_VALUE(key)), yyjson_mut_get_str(key));
     skips_people(p, all);
     notes_people(p, PRICES_UNMETERED, "prices of units that are not metered:");
     notes_people(p, PRICES_NOT_KNOWN, "unknown members, which are not read:");

@@ -5,7 +5,6 @@
 #include "proto/base/str.h"
 #include "tools/ctl/price.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -30,14 +30,12 @@ static void cell_text(yyjson_mut_val *v, char cell[CELL_MAX])
     } else if (yyjson_mut_is_sint(v)) {
         snprintf(cell, CELL_MAX, "%lld", (long long)yyjson_mut_get_sint(v));
     } else if (yyjson_mut_is_arr(v)) {
-        size_t i, max, n = 0;
-        yyjson_mut_val *each;
-        yyjson_mut_arr_foreach(v, i, max, each)
-        {
+        size_t n = 0;
+        JSON_EACH (each, v) {
             char one[CELL_MAX];
             cell_text(each, one);
             if (n < CELL_MAX)
-                n += (size_t)snprintf(cell + n, CELL_MAX - n, "%s%s", i ? "," : "", one);
+                n += (size_t)snprintf(cell + n, CELL_MAX - n, "%s%s", n ? "," : "", one);
         }
     } else {
         snprintf(cell, CELL_MAX, "-");
@@ -99,8 +97,6 @@ static bool is_line(const struct ctl *c, const char *key, yyjson_mut_val *v)
 static void print_line(const char *key, yyjson_mut_val *v, int width)
 {
     char cell[CELL_MAX];
-    size_t i, max;
-    yyjson_mut_val *each;
     const char *text = yyjson_mut_get_str(v);       /* not cut off, as in a cell */
     const bool notice = strcmp(key, "notice") == 0; /* each of its lines has the key */
     /* A script gets the lines of any other text as they are. */
@@ -114,27 +110,23 @@ static void print_line(const char *key, yyjson_mut_val *v, int width)
         cell_text(v, cell);
         (void)printf("%-*s  %s\n", width, key, text && *text ? text : cell);
     }
-    yyjson_mut_arr_foreach(v, i, max, each)
-    {
+    JSON_EACH (each, v) {
         cell_text(each, cell);
-        (void)printf("%-*s  %s\n", width, i ? "" : key, cell);
+        (void)printf("%-*s  %s\n", width, key, cell);
+        key = "";
     }
 }
 
 static void print_people(const struct ctl *c)
 {
-    yyjson_mut_obj_iter it;
-    yyjson_mut_val *key;
     int width = 0;
-    yyjson_mut_obj_iter_init(c->out, &it);
-    while ((key = yyjson_mut_obj_iter_next(&it)))
-        if (is_line(c, yyjson_mut_get_str(key), yyjson_mut_obj_iter_get_val(key)) &&
+    JSON_KEYS (key, c->out)
+        if (is_line(c, yyjson_mut_get_str(key), JSON_VALUE(key)) &&
             paper_width(yyjson_mut_get_str(key)) > width)
             width = paper_width(yyjson_mut_get_str(key));
-    yyjson_mut_obj_iter_init(c->out, &it);
-    while ((key = yyjson_mut_obj_iter_next(&it)))
-        if (is_line(c, yyjson_mut_get_str(key), yyjson_mut_obj_iter_get_val(key)))
-            print_line(yyjson_mut_get_str(key), yyjson_mut_obj_iter_get_val(key), width);
+    JSON_KEYS (key, c->out)
+        if (is_line(c, yyjson_mut_get_str(key), JSON_VALUE(key)))
+            print_line(yyjson_mut_get_str(key), JSON_VALUE(key), width);
     if (c->table) {
         if (width > 0)
             (void)putchar('\n');

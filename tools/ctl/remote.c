@@ -141,14 +141,10 @@ static int perform(struct remote *r, yyjson_mut_val *parameters, const char *los
                    yyjson_mut_val **answer)
 {
     struct ctl *c = r->c;
-    size_t i, n;
-    yyjson_mut_val *name, *v;
     long status = 0;
     libcurl.url_set(r->url, CURLUPART_QUERY, NULL, 0);
-    yyjson_mut_obj_foreach(parameters, i, n, name, v)
-    {
-        add_parameter(r->url, yyjson_mut_get_str(name), v);
-    }
+    JSON_KEYS (name, parameters)
+        add_parameter(r->url, yyjson_mut_get_str(name), JSON_VALUE(name));
     base_buf_clear(&r->text);
     const CURLcode rc = libcurl.easy_perform(r->curl);
     if (rc != CURLE_OK)
@@ -157,7 +153,7 @@ static int perform(struct remote *r, yyjson_mut_val *parameters, const char *los
     if (status == 200 && r->exports)
         return CTL_OK;
     yyjson_doc *doc = yyjson_read(base_buf_at(&r->text), base_buf_len(&r->text), 0);
-    v = yyjson_val_mut_copy(c->doc, yyjson_doc_get_root(doc));
+    yyjson_mut_val *v = yyjson_val_mut_copy(c->doc, yyjson_doc_get_root(doc));
     yyjson_doc_free(doc);
     if (status == 200 && yyjson_mut_is_obj(v)) {
         *answer = v;
@@ -208,11 +204,10 @@ static int list(struct remote *r, const char *name, yyjson_mut_val *parameters, 
     while ((rv = perform(r, parameters, "unavailable", &page)) == CTL_OK) {
         const uint64_t next = yyjson_mut_get_uint(yyjson_mut_obj_remove_key(page, "next"));
         /* The first page's other fields win: the period of a later one has a later "7d". */
-        yyjson_mut_obj_iter fields = yyjson_mut_obj_iter_with(page);
-        for (yyjson_mut_val *key; (key = yyjson_mut_obj_iter_next(&fields)) != NULL;)
+        JSON_KEYS (key, page)
             if (!yyjson_mut_obj_get(r->c->out, admin_text(key).p))
                 admin_put(r->c->doc, r->c->out, admin_text(key).p,
-                          yyjson_mut_val_mut_copy(r->c->doc, yyjson_mut_obj_iter_get_val(key)));
+                          yyjson_mut_val_mut_copy(r->c->doc, JSON_VALUE(key)));
         while ((row = yyjson_mut_arr_remove_first(yyjson_mut_obj_get(page, name))) != NULL)
             if (yyjson_mut_arr_append(rows, row) && --left == 0)
                 return CTL_OK;

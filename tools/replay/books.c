@@ -3,61 +3,24 @@
 
 #include "proto/money.h"
 
+#include <search.h>
 #include <stdlib.h>
 
 void replay_books_close(struct replay_books *b)
 {
-    free(b->book);
-    free(b->slot);
+    tdestroy(b->tree, free);
     *b = (struct replay_books){0};
 }
 
-static uint32_t slot_of(const struct proto_uuid *org, uint32_t slots)
+static int by_org(const void *a, const void *b)
 {
-    uint64_t a, c;
-    memcpy(&a, org->b, 8);
-    memcpy(&c, org->b + 8, 8);
-    a = (a ^ c) * UINT64_C(0x9e3779b97f4a7c15);
-    return (uint32_t)(a >> 32) & (slots - 1);
-}
-
-static void put_slot(struct replay_books *b, uint32_t number)
-{
-    uint32_t i = slot_of(&b->book[number].org, b->slots);
-    while (b->slot[i] != 0)
-        i = (i + 1) & (b->slots - 1);
-    b->slot[i] = number + 1;
-}
-
-static bool grow(struct replay_books *b)
-{
-    if (b->n < b->cap)
-        return true;
-    uint32_t cap = b->cap ? b->cap * 2 : 256;
-    struct replay_book *book = realloc(b->book, cap * sizeof *book);
-    if (!book)
-        return false;
-    b->book = book;
-    uint32_t *slot = calloc(cap * 2u, sizeof *slot);
-    if (!slot)
-        return false;
-    free(b->slot);
-    b->slot = slot;
-    b->slots = cap * 2;
-    b->cap = cap;
-    for (uint32_t i = 0; i < b->n; i++)
-        put_slot(b, i);
-    return true;
+    return memcmp(a, b, sizeof(struct proto_uuid));
 }
 
 struct replay_book *replay_books_find(const struct replay_books *b, const struct proto_uuid *org)
 {
-    if (b->slots == 0)
-        return NULL;
-    for (uint32_t i = slot_of(org, b->slots); b->slot[i] != 0; i = (i + 1) & (b->slots - 1))
-        if (proto_uuid_eq(&b->book[b->slot[i] - 1].org, org))
-            return &b->book[b->slot[i] - 1];
-    return NULL;
+    struct replay_book **found = tfind(org, &b->tree, by_org);
+    return found ? *found : NULL;
 }
 
 static struct replay_book *find_or_make(struct replay_books *b, const struct proto_uuid *org)
@@ -65,13 +28,16 @@ static struct replay_book *find_or_make(struct replay_books *b, const struct pro
     struct replay_book *k = replay_books_find(b, org);
     if (k)
         return k;
-    if (!grow(b)) {
+    k = calloc(1, sizeof *k);
+    if (k)
+        k->org = *org;
+    if (!k || !tsearch(k, &b->tree, by_org)) {
+        free(k);
         b->error = "no memory for the books";
         return NULL;
     }
-    k = &b->book[b->n];
-    *k = (struct replay_book){.org = *org};
-    put_slot(b, b->n++);
+    *(b->last ? &b->last->next : &b->first) = k;
+    b->last = k;
     return k;
 }
 
@@ -118,8 +84,7 @@ void replay_books_name(struct replay_books *b, const struct proto_uuid *org, str
 
 void replay_books_keep(struct replay_books *b, struct core_machine *m, enum replay_moment moment)
 {
-    for (uint32_t i = 0; i < b->n; i++) {
-        struct replay_book *k = &b->book[i];
+    for (struct replay_book *k = b->first; k; k = k->next) {
         k->tally[moment] = k->tally[REPLAY_NOW];
         if (core_machine_balances(m, &k->org, &k->ledger[moment]) != 0)
             b->error = "an organisation has transactions, but no accounts";

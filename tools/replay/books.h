@@ -18,7 +18,8 @@ struct replay_tally {
 enum replay_moment { REPLAY_NOW, REPLAY_APPLIED, REPLAY_AT, REPLAY_MOMENTS };
 
 struct replay_book {
-    struct proto_uuid org;
+    struct proto_uuid org; /* the first member: the tree compares it */
+    struct replay_book *next;
     char name[PROTO_NAME_MAX + 1];
     struct replay_tally tally[REPLAY_MOMENTS];
     struct core_balances ledger[REPLAY_MOMENTS]; /* what the machine says */
@@ -26,10 +27,8 @@ struct replay_book {
 
 /* Memory: one book for each org. */
 struct replay_books {
-    struct replay_book *book; /* in the order in which they appear in the log */
-    uint32_t n, cap;
-    uint32_t *slot; /* a hash table by open addressing: number of the book + 1; 0: free */
-    uint32_t slots;
+    struct replay_book *first, *last; /* in the order in which they appear in the log */
+    void *tree;                       /* of the same books, by their org (search.h) */
     const char *error; /* NULL, or why the transfers cannot be right (static text) */
     uint64_t error_index;
 };

@@ -19,11 +19,10 @@ struct comparison {
     uint64_t theirs;             /* records of the state */
     uint8_t last[STATE_KEY_MAX]; /* key that was counted last */
     size_t last_n;
-    /* A set of the machine's keys, if all its records are in memory: the first 16 bytes of the
-     * SHA-256 of each, by open addressing; all zero: free. Only made when the state has more
-     * records than were matched. */
-    struct proto_uuid *key;
-    size_t slots;
+    /* The sorted SHA-256 hashes of the machine's keys, if all its records are in memory. Only made
+     * when the state has more records than were matched. */
+    struct proto_hash *key;
+    size_t keys;
 };
 
 static int fail_record(struct comparison *c, const char *what, const void *key, size_t klen,
@@ -103,42 +102,30 @@ static int count(void *ctx, const void *key, size_t klen, const void *value, siz
     return 0;
 }
 
-/* The slot of a key, or the free one where it belongs. */
-static size_t slot_of(const struct comparison *c, const void *key, size_t klen,
-                      struct proto_uuid *print)
+static int hash_order(const void *a, const void *b)
 {
-    struct proto_hash h;
-    proto_sha256_of(key, klen, &h);
-    memcpy(print->b, h.b, sizeof print->b);
-    uint64_t at;
-    memcpy(&at, h.b + 16, sizeof at);
-    size_t i = (size_t)at & (c->slots - 1);
-    while (!proto_uuid_none(&c->key[i]) && !proto_uuid_eq(&c->key[i], print))
-        i = (i + 1) & (c->slots - 1);
-    return i;
+    return memcmp(a, b, sizeof(struct proto_hash));
 }
 
 static int note_key(void *ctx, const void *key, size_t klen, const void *value, size_t vlen)
 {
     struct comparison *c = ctx;
-    struct proto_uuid print;
     (void)vlen;
-    if (value) {
-        size_t i = slot_of(c, key, klen, &print);
-        c->key[i] = print;
-    }
+    if (value)
+        proto_sha256_of(key, klen, &c->key[c->keys++]);
     return 0;
 }
 
 static int find_foreign(void *ctx, const void *key, size_t klen, const void *value, size_t vlen)
 {
     struct comparison *c = ctx;
-    struct proto_uuid print;
+    struct proto_hash hash;
     const void *ours;
     size_t n;
+    proto_sha256_of(key, klen, &hash);
     /* The machine never deletes dead records, so it has every record of an honest state. */
     bool known = c->r->scratch ? state_reader_get(&c->r->machine.view, key, klen, &ours, &n) == 0
-                               : !proto_uuid_none(&c->key[slot_of(c, key, klen, &print)]);
+                               : bsearch(&hash, c->key, c->keys, sizeof hash, hash_order) != NULL;
     return known ? 0
                  : fail_record(c, "the state has a record that the log does not give", key, klen,
                                value, vlen);
@@ -157,13 +144,12 @@ static bool find_all_foreign(struct comparison *c)
 {
     if (c->r->scratch)
         return scan(c, find_foreign);
-    c->slots = 1024;
-    while (c->slots < c->ours * 2)
-        c->slots *= 2;
-    c->key = calloc(c->slots, sizeof *c->key);
+    c->key = calloc(c->ours + 1, sizeof *c->key);
     if (!c->key)
         return REPLAY_FAIL(&c->r->verdict, REPLAY_UNUSABLE, 0, "no memory to compare records");
-    bool ok = core_machine_visit(c->r->machine.core, note_key, c) == 0 && scan(c, find_foreign);
+    bool ok = core_machine_visit(c->r->machine.core, note_key, c) == 0;
+    qsort(c->key, c->keys, sizeof *c->key, hash_order);
+    ok = ok && scan(c, find_foreign);
     free(c->key);
     return ok;
 }
@@ -231,8 +217,8 @@ static bool compare_book(struct replay *r, const struct replay_book *k, struct c
 
 bool replay_compare_books(struct replay *r, struct core_machine *m, const char *where)
 {
-    for (uint32_t i = 0; i < r->books.n; i++)
-        if (!compare_book(r, &r->books.book[i], m, where))
+    for (const struct replay_book *k = r->books.first; k; k = k->next)
+        if (!compare_book(r, k, m, where))
             return false;
     return true;
 }

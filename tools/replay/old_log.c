@@ -22,7 +22,7 @@ static void keep_books_at(struct replay *r, int64_t time_us)
 {
     if (!r->o->has_at || r->facts.at_kept || time_us <= r->o->at_us)
         return;
-    for (struct replay_book *k = r->books.book; k && k < r->books.book + r->books.n; k++) {
+    for (struct replay_book *k = r->books.first; k; k = k->next) {
         k->tally[REPLAY_AT] = k->tally[REPLAY_NOW];
         memcpy(k->ledger[REPLAY_AT].account, k->tally[REPLAY_NOW].account,
                sizeof k->ledger->account);

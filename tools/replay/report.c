@@ -20,16 +20,14 @@ static int64_t balance_of(const struct core_balances *b)
 }
 
 struct row {
-    const struct replay_book *book;
     const struct replay_tally *tally;
     const struct core_balances *ledger;
     int64_t balance, drift, zero;
 };
 
-static struct row row_of(const struct replay *r, uint32_t i, enum replay_moment moment)
+static struct row row_of(const struct replay_book *k, enum replay_moment moment)
 {
-    const struct replay_book *k = &r->books.book[i];
-    struct row w = {.book = k, .tally = &k->tally[moment], .ledger = &k->ledger[moment]};
+    struct row w = {.tally = &k->tally[moment], .ledger = &k->ledger[moment]};
     w.balance = balance_of(w.ledger);
     w.drift = w.balance - w.tally->sum;
     for (int a = 0; a < CORE_ACCOUNTS; a++)
@@ -37,9 +35,9 @@ static struct row row_of(const struct replay *r, uint32_t i, enum replay_moment 
     return w;
 }
 
-static bool shown(const struct replay *r, uint32_t i)
+static bool shown(const struct replay *r, const struct replay_book *k)
 {
-    return !r->o->has_org || proto_uuid_eq(&r->o->org, &r->books.book[i].org);
+    return !r->o->has_org || proto_uuid_eq(&r->o->org, &k->org);
 }
 
 static const char *failure_word(const struct replay_verdict *v)
@@ -69,13 +67,13 @@ static void print_table(const struct replay *r)
         (void)printf("balances as of %s\n", proto_timestamp(r->o->at_us).text);
     (void)printf("%-36s  %-20s %12s %18s %18s %8s %16s  %s\n", "org", "name", "transactions", "sum",
                  "balance", "drift", "held", "status");
-    for (uint32_t i = 0; i < r->books.n; i++) {
-        if (!shown(r, i))
+    for (const struct replay_book *k = r->books.first; k; k = k->next) {
+        if (!shown(r, k))
             continue;
-        struct row w = row_of(r, i, moment);
+        struct row w = row_of(k, moment);
         const struct proto_printed drift = proto_dollars(w.drift);
         (void)printf("%s  %-20s %12" PRIu64 " %18s %18s %8s %16s  %s\n",
-                     proto_uuid_string(&w.book->org).text, w.book->name, w.tally->transactions,
+                     proto_uuid_string(&k->org).text, k->name, w.tally->transactions,
                      proto_dollars(w.tally->sum).text, proto_dollars(w.balance).text,
                      w.drift == 0 ? "0" : drift.text,
                      proto_dollars(w.ledger->account[CORE_HELD]).text,
@@ -86,10 +84,10 @@ static void print_table(const struct replay *r)
 
 static void print_accounts(const struct replay *r)
 {
-    for (uint32_t i = 0; i < r->books.n; i++) {
-        if (!shown(r, i))
+    for (const struct replay_book *k = r->books.first; k; k = k->next) {
+        if (!shown(r, k))
             continue;
-        struct row w = row_of(r, i, moment_of(r));
+        struct row w = row_of(k, moment_of(r));
         for (int a = 0; a < CORE_ACCOUNTS; a++)
             (void)printf("  %-10s %18s\n", core_account_name((enum core_account)a),
                          proto_dollars(w.ledger->account[a]).text);
@@ -246,11 +244,11 @@ static void put_leaders(const struct replay *r)
         put_string("diverged", r->facts.mark);
 }
 
-static void put_org(const struct replay *r, uint32_t i, bool first)
+static void put_org(const struct replay *r, const struct replay_book *k, bool first)
 {
-    struct row w = row_of(r, i, moment_of(r)), end = row_of(r, i, REPLAY_NOW);
-    (void)printf("%s{\"org\":\"%s\"", first ? "" : ",", proto_uuid_string(&w.book->org).text);
-    put_string("name", w.book->name);
+    struct row w = row_of(k, moment_of(r)), end = row_of(k, REPLAY_NOW);
+    (void)printf("%s{\"org\":\"%s\"", first ? "" : ",", proto_uuid_string(&k->org).text);
+    put_string("name", k->name);
     (void)printf(",\"transactions\":%" PRIu64 ",\"sum_nanos\":%" PRId64
                  ",\"balance_nanos\":%" PRId64 ",\"drift_nanos\":%" PRId64
                  ",\"held_nanos\":%" PRId64 ",\"sum_of_accounts_nanos\":%" PRId64,
@@ -267,12 +265,12 @@ static int64_t put_orgs(const struct replay *r)
     bool first = true;
     int64_t drift = 0;
     (void)printf(",\"orgs\":[");
-    for (uint32_t i = 0; i < r->books.n; i++) {
-        struct row w = row_of(r, i, moment_of(r));
+    for (const struct replay_book *k = r->books.first; k; k = k->next) {
+        struct row w = row_of(k, moment_of(r));
         drift += w.drift < 0 ? -w.drift : w.drift;
-        if (!shown(r, i))
+        if (!shown(r, k))
             continue;
-        put_org(r, i, first);
+        put_org(r, k, first);
         first = false;
     }
     (void)putchar(']');

@@ -28,12 +28,12 @@ static int load_file(struct config *k, const char *path, yyjson_mut_val **root)
 /* As in LiteLLM: a list is extended, and any other value is replaced. */
 static void include(struct config *k, yyjson_mut_val *more)
 {
-    TREE_KEYS (key, more) {
+    JSON_KEYS (key, more) {
         yyjson_mut_val *own = yyjson_mut_obj_get(k->root, yyjson_mut_get_str(key));
-        if (!yyjson_mut_is_arr(own) || !yyjson_mut_is_arr(TREE_VALUE(key)))
-            tree_put(k->doc, k->root, yyjson_mut_get_str(key), TREE_VALUE(key));
+        if (!yyjson_mut_is_arr(own) || !yyjson_mut_is_arr(JSON_VALUE(key)))
+            tree_put(k->doc, k->root, yyjson_mut_get_str(key), JSON_VALUE(key));
         else
-            JSON_EACH (each, TREE_VALUE(key))
+            JSON_EACH (each, JSON_VALUE(key))
                 (void)yyjson_mut_arr_append(own, yyjson_mut_val_mut_copy(k->doc, each));
     }
 }
@@ -151,10 +151,10 @@ bool config_tell_rest(struct config *k, struct plan_subject about, yyjson_mut_va
 {
     yyjson_mut_val *others = yyjson_mut_arr(k->doc);
     bool good = true;
-    TREE_KEYS (key, object) {
+    JSON_KEYS (key, object) {
         const char *name = yyjson_mut_get_str(key);
         size_t i = 0;
-        if (!tree_says(TREE_VALUE(key)))
+        if (!tree_says(JSON_VALUE(key)))
             continue;
         while (i < sizeof known / sizeof *known && !tree_among(name, known[i].keys))
             i++;

@@ -46,7 +46,7 @@ static const char *take_prices(struct entry *e, yyjson_mut_val *from, struct pri
 {
     yyjson_mut_val *keys = yyjson_mut_arr(e->k->doc);
     struct prices_key what;
-    TREE_KEYS (key, from)
+    JSON_KEYS (key, from)
         tree_add(e->k->doc, keys, yyjson_mut_get_str(key));
     JSON_EACH (key, keys) {
         const char *name = yyjson_mut_get_str(key);
@@ -141,9 +141,9 @@ static const char *add_credential(struct entry *e)
         if (!name ||
             !yyjson_mut_equals_str(yyjson_mut_obj_get(credential, "credential_name"), name))
             continue;
-        TREE_KEYS (key, yyjson_mut_obj_get(credential, "credential_values"))
+        JSON_KEYS (key, yyjson_mut_obj_get(credential, "credential_values"))
             if (!tree_text(e->params, yyjson_mut_get_str(key)))
-                tree_put(e->k->doc, e->params, yyjson_mut_get_str(key), TREE_VALUE(key));
+                tree_put(e->k->doc, e->params, yyjson_mut_get_str(key), JSON_VALUE(key));
         return NULL;
     }
     return name ? "its litellm_credential_name is not in credential_list" : NULL;

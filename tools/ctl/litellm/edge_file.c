@@ -146,9 +146,9 @@ int edge_file_put_config(struct edge_file *f, struct config *k, const char *sect
                                               : PLAN_add,
               "providers: %zu, targets: %u, aliases: %zu", yyjson_mut_obj_size(k->providers),
               k->n_targets, yyjson_mut_obj_size(k->aliases));
-    TREE_KEYS (name, k->secrets) /* that of a refused model is in no section */
+    JSON_KEYS (name, k->secrets) /* that of a refused model is in no section */
         if (rv == CTL_OK && strstr(sections, tree_print(p->doc, " %s\n", yyjson_mut_get_str(name))))
-            rv = put_secret(f, yyjson_mut_get_str(name), yyjson_mut_get_str(TREE_VALUE(name)));
+            rv = put_secret(f, yyjson_mut_get_str(name), yyjson_mut_get_str(JSON_VALUE(name)));
     if (rv == CTL_OK && p->apply && strcmp(f->block, sections) != 0)
         rv = disk_write(p->c, f->dir, f->name, text, 0644);
     const char *header = k->customer_header;

@@ -30,8 +30,8 @@ static void restore_types(yyjson_mut_doc *doc, yyjson_mut_val *v)
     const char *text = yyjson_mut_get_str(v);
     JSON_EACH (each, v)
         restore_types(doc, each);
-    TREE_KEYS (key, v)
-        restore_types(doc, TREE_VALUE(key));
+    JSON_KEYS (key, v)
+        restore_types(doc, JSON_VALUE(key));
     if (!text || v->tag & TREE_QUOTED || strlen(text) > PROTO_NAME_MAX)
         return;
     const bool yes = tree_among(text, "true True TRUE yes Yes YES on On ON");
@@ -87,14 +87,14 @@ static const char *take_drops(struct config *k, const struct config_deployment *
 static void move_fields(yyjson_mut_doc *doc, yyjson_mut_val *from, yyjson_mut_val *to,
                         const char *names, const char *drops)
 {
-    TREE_KEYS (key, yyjson_mut_val_mut_copy(doc, from)) {
+    JSON_KEYS (key, yyjson_mut_val_mut_copy(doc, from)) {
         const char *name = yyjson_mut_get_str(key);
         if ((names ? !tree_among(name, names) : tree_among(name, RESERVED " " UNBOUNDED)) ||
-            strstr(print_json(doc, TREE_VALUE(key)), "os.environ/"))
+            strstr(print_json(doc, JSON_VALUE(key)), "os.environ/"))
             continue;
-        restore_types(doc, TREE_VALUE(key));
+        restore_types(doc, JSON_VALUE(key));
         if (!yyjson_mut_is_null(config_take(from, name)) && !tree_among(name, drops))
-            tree_put(doc, to, name, TREE_VALUE(key));
+            tree_put(doc, to, name, JSON_VALUE(key));
     }
 }
 

@@ -51,8 +51,8 @@ static bool serves(const struct config *k, const char *group, const char *provid
 static const char *provider_for(struct config *k, const char *group,
                                 const struct config_deployment *d)
 {
-    TREE_KEYS (name, k->providers)
-        if (yyjson_mut_equals_str(TREE_VALUE(name), d->provider) &&
+    JSON_KEYS (name, k->providers)
+        if (yyjson_mut_equals_str(JSON_VALUE(name), d->provider) &&
             !serves(k, group, yyjson_mut_get_str(name)))
             return yyjson_mut_get_str(name);
     if (yyjson_mut_obj_size(k->providers) + count_taken(k, "provider *") >= CONFIG_PROVIDERS_MAX)
@@ -287,15 +287,15 @@ static void read_fallbacks(struct config *k)
         plan_tell(k->plan, (struct plan_subject){"setting", "fallbacks"}, PLAN_skip,
                   "expected a list such as [{gpt-4o: [claude]}]");
     JSON_EACH (entry, list)
-        TREE_KEYS (key, entry) {
+        JSON_KEYS (key, entry) {
             const char *group = yyjson_mut_get_str(key);
             if (same(group, "*"))
-                for_all = TREE_VALUE(key);
+                for_all = JSON_VALUE(key);
             else if (!route_of(k, group))
                 plan_tell(k->plan, (struct plan_subject){"fallback", group}, PLAN_skip,
                           "this is not an imported model");
             else if (!tree_lists(served, group))
-                add_fallbacks(k, group, TREE_VALUE(key));
+                add_fallbacks(k, group, JSON_VALUE(key));
             tree_add(k->doc, served, group);
         }
     for (unsigned i = 0, n = k->n_targets; i < n; i++) {
@@ -310,10 +310,10 @@ static void read_fallbacks(struct config *k)
 static void read_aliases(struct config *k, yyjson_mut_val *map)
 {
     const size_t others = count_taken(k, "alias *");
-    TREE_KEYS (key, map) {
-        const char *name = yyjson_mut_get_str(key), *group = yyjson_mut_get_str(TREE_VALUE(key));
+    JSON_KEYS (key, map) {
+        const char *name = yyjson_mut_get_str(key), *group = yyjson_mut_get_str(JSON_VALUE(key));
         const struct plan_subject about = {"alias", name};
-        group = group ? group : tree_text(TREE_VALUE(key), "model");
+        group = group ? group : tree_text(JSON_VALUE(key), "model");
         const bool in_use = route_of(k, name) || is_taken(k, "route", name) ||
                             is_taken(k, "alias", name) || yyjson_mut_obj_get(k->aliases, name);
         if (!group || !route_of(k, group) || strpbrk(group, " *"))
@@ -372,9 +372,9 @@ const char *config_print(struct config *k)
 {
     struct disk_text text;
     FILE *f = disk_text_open(&text);
-    TREE_KEYS (name, k->providers)
+    JSON_KEYS (name, k->providers)
         disk_print(f, "\n[provider %s]\n%s", yyjson_mut_get_str(name),
-                   yyjson_mut_get_str(TREE_VALUE(name)));
+                   yyjson_mut_get_str(JSON_VALUE(name)));
     for (const struct config_target *t = k->targets; t < k->targets + k->n_targets; t++) {
         if (route_of(k, t->group) != t)
             continue;
@@ -382,9 +382,9 @@ const char *config_print(struct config *k)
             if (same(o->group, t->group))
                 print_target(f, o, o == t);
     }
-    TREE_KEYS (name, k->aliases)
+    JSON_KEYS (name, k->aliases)
         disk_print(f, "\n[alias %s]\nmodels = %s\n", yyjson_mut_get_str(name),
-                   yyjson_mut_get_str(TREE_VALUE(name)));
+                   yyjson_mut_get_str(JSON_VALUE(name)));
     char *printed = disk_text_close(&text);
     const char *kept = tree_print(k->doc, "%s", printed);
     free(printed);

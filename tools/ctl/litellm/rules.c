@@ -124,8 +124,8 @@ static void check_model_budgets(struct check *k)
     const struct dump_limits limits = rules_limits(k->d, k->row);
     struct dump_model_budget budget;
     bool kept = yyjson_mut_obj_size(limits.by_model) <= SUBJECT_MODEL_BUDGETS, rates = false;
-    TREE_KEYS (model, limits.by_model) {
-        kept &= dump_model_budget(TREE_VALUE(model), &budget);
+    JSON_KEYS (model, limits.by_model) {
+        kept &= dump_model_budget(JSON_VALUE(model), &budget);
         rates |= budget.limits_rate;
     }
     if (!kept)

@@ -125,8 +125,8 @@ int subject_put_note(struct subject *s)
     yyjson_mut_doc *doc = doc_of(s);
     yyjson_mut_val *old = stored_note(s), *note = stored_note(s);
     (void)yyjson_mut_obj_remove_key(note, "raising");
-    TREE_KEYS (key, s->note)
-        tree_put(doc, note, yyjson_mut_get_str(key), TREE_VALUE(key));
+    JSON_KEYS (key, s->note)
+        tree_put(doc, note, yyjson_mut_get_str(key), JSON_VALUE(key));
     size_t n;
     char *text = yyjson_mut_val_write(note, 0, &n);
     const char *kept = tree_print(doc, "%s", text ? text : "{}");
@@ -355,9 +355,9 @@ int subject_restrict(struct subject *s)
 {
     unsigned n = 0;
     int rv = put_budgets(s);
-    TREE_KEYS (model, s->limits.by_model)
+    JSON_KEYS (model, s->limits.by_model)
         if (rv == CTL_OK && n++ < SUBJECT_MODEL_BUDGETS)
-            rv = put_model_budget(s, yyjson_mut_get_str(model), TREE_VALUE(model));
+            rv = put_model_budget(s, yyjson_mut_get_str(model), JSON_VALUE(model));
     return rv == CTL_OK ? put_limit(s) : rv;
 }
 

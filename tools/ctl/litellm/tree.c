@@ -130,12 +130,6 @@ bool tree_among(const char *word, const char *words)
     return admin_litellm_among(proto_str_of(word), words);
 }
 
-yyjson_mut_val *tree_first_key(yyjson_mut_val *object)
-{
-    yyjson_mut_obj_iter it = yyjson_mut_obj_iter_with(object);
-    return yyjson_mut_obj_iter_next(&it);
-}
-
 /* ---- JSON ---- */
 
 static yyjson_mut_val *copy_json(yyjson_mut_doc *doc, yyjson_val *v, bool json, unsigned depth);

@@ -55,14 +55,6 @@ const char *tree_join(yyjson_mut_doc *doc, yyjson_mut_val *array, const char *be
 /* Tells whether `word` is one of `words`, which are separated by spaces. */
 bool tree_among(const char *word, const char *words);
 
-/* TREE_KEYS loops over the keys of a JSON object. */
-#define TREE_KEYS(key, object)                                                                     \
-    for (yyjson_mut_val *key##_first = tree_first_key(object), *(key) = key##_first; (key);        \
-         (key) = (key)->next->next == key##_first ? NULL : (key)->next->next)
-/* TREE_VALUE gives the value that belongs to a key from TREE_KEYS. */
-#define TREE_VALUE(key) yyjson_mut_obj_iter_get_val(key)
-yyjson_mut_val *tree_first_key(yyjson_mut_val *object);
-
 /* Parses the first JSON value of the text, and advances *text past it. Numbers and booleans become
  * strings unless `json` is true. Returns NULL if the value is malformed, is nested too deeply, or
  * has a NUL in a string; *text then points to the position of the error. */

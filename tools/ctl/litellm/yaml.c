@@ -59,8 +59,8 @@ static yyjson_mut_val *repeat(struct reader *r, yyjson_mut_val *v, unsigned dept
     JSON_EACH (e, v)
         if (!yyjson_mut_arr_append(out, repeat(r, e, depth + 1)))
             return NULL;
-    TREE_KEYS (key, v)
-        if (!yyjson_mut_obj_add(out, repeat(r, key, depth), repeat(r, TREE_VALUE(key), depth + 1)))
+    JSON_KEYS (key, v)
+        if (!yyjson_mut_obj_add(out, repeat(r, key, depth), repeat(r, JSON_VALUE(key), depth + 1)))
             return NULL;
     return out;
 }
@@ -106,10 +106,10 @@ static bool merge(struct reader *r, yyjson_mut_val *into, yyjson_mut_val *from, 
             return false;
     if (!yyjson_mut_is_ctn(from))
         return refuse(r, "<< needs a mapping, or a list of mappings");
-    TREE_KEYS (key, from)
+    JSON_KEYS (key, from)
         if (!yyjson_mut_obj_get(into, yyjson_mut_get_str(key)) &&
             !put(r, into, yyjson_mut_str(r->doc, yyjson_mut_get_str(key)),
-                 repeat(r, TREE_VALUE(key), depth + 1)))
+                 repeat(r, JSON_VALUE(key), depth + 1)))
             return false;
     return true;
 }

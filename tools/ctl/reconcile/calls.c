@@ -89,10 +89,9 @@ static int refuse_provider(const struct reading *r)
 {
     char room[CTL_ERROR_MAX / 2];
     struct proto_text names = proto_text_over(room, sizeof room);
-    yyjson_mut_obj_iter all = yyjson_mut_obj_iter_with(r->others);
     uint32_t nth = 0;
-    for (yyjson_mut_val *name; (name = yyjson_mut_obj_iter_next(&all)) != NULL; nth++)
-        price_add_name(&names, yyjson_mut_get_str(name), nth, PROVIDERS_SHOWN);
+    JSON_KEYS (name, r->others)
+        price_add_name(&names, yyjson_mut_get_str(name), nth++, PROVIDERS_SHOWN);
     return ctl_fail(r->k->c, CTL_USAGE, "provider",
                     "no call of these days went to --provider %s, which must be the name of a "
                     "section [provider NAME] of the edges%s%s",

@@ -115,12 +115,11 @@ static int print_csv(const struct books *k)
                                    .op = &(const struct admin_operation){.row = csv_columns},
                                    .query = &(const struct proto_query){.head.kind = 0}};
     struct base_buf text = {0};
-    yyjson_mut_val *rows = yyjson_mut_arr(k->c->doc), *row;
+    yyjson_mut_val *rows = yyjson_mut_arr(k->c->doc);
     add_rows(k, rows, rows, true);
     bool ok = admin_export_head(&e, &text);
-    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(rows);
-    while (ok && (row = yyjson_mut_arr_iter_next(&all)) != NULL)
-        ok = admin_export_object(&e, row, &text);
+    JSON_EACH (row, rows)
+        ok = ok && admin_export_object(&e, row, &text);
     if (ok)
         (void)fwrite(text.base, 1, text.end, stdout); /* ctl_print sees a failure */
     base_buf_close(&text);
