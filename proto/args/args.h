@@ -102,6 +102,7 @@ struct args_program {
     struct args_command command;            /* its name is the program's */
     const struct args_elsewhere *elsewhere; /* NULL: none */
     const char *version;
+    const char *overview; /* if set, --help shows this text, and only "help all" the whole help */
     const struct args_option *common; /* options of every command; NULL: none */
     const struct args_exit *exits;
     bool strict;      /* a second value for a command's own option is refused */
@@ -121,7 +122,7 @@ struct args {
     char path[ARGS_PATH_MAX];           /* "holdfast-ledger backup" */
     const char *operand;                /* NULL: not given */
     bool json;                          /* --json stands on the command line */
-    bool help, version;
+    bool help, help_all, version;
     struct args_value value[ARGS_OPTIONS_MAX]; /* the common options', then the command's */
     struct {
         const struct args_option *option;

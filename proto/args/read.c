@@ -297,7 +297,8 @@ static int read_command(struct args *a, char **argv, int *at)
 {
     for (*at = 1; a->command->commands && argv[*at] && argv[*at][0] != '-'; ++*at) {
         const struct args_command *const *c = a->command->commands;
-        if (strcmp(argv[*at], "help") == 0) {
+        if (strcmp(argv[*at], "help") == 0 || (a->help && strcmp(argv[*at], "all") == 0)) {
+            a->help_all = strcmp(argv[*at], "all") == 0;
             a->help = true;
             continue;
         }
@@ -357,7 +358,9 @@ int args_read(struct args *a, const struct args_program *program, int argc, char
         return rv;
     if (!a->help && !a->version)
         return complete(a);
-    if (a->help)
+    if (a->help && !a->help_all && program->overview && a->command == &program->command)
+        (void)fputs(program->overview, stdout);
+    else if (a->help)
         args_help(a);
     else
         put_version(program);

@@ -32,7 +32,7 @@ wrong() {
 describes() {
     local program=$1 path below command
     path=$(basename "$program")${2+ ${*:2}}
-    try 0 "$@" --help
+    if [ "$path" = holdfastctl ]; then try 0 "$@" help all; else try 0 "$@" --help; fi
     [[ $out == "usage: $path "* ]] || fail "$path --help begins with: ${out%%$'\n'*}"
     [ -z "$err" ] || fail "$path --help wrote to stderr: $err"
     for part in 'options' '  --version  ' 'exit status:' $'\n  0  ' 'example:' "  ${path%% *} "; do
@@ -43,6 +43,20 @@ describes() {
     for command in $below; do
         describes "$@" "$command"
     done
+}
+
+# fits_one_screen PROGRAM: its --help is short, begins with ten commands, and names each command once.
+fits_one_screen() {
+    local all usual others
+    try 0 "$1" help all
+    all=$(sed -n '/^commands:/,/COMMAND/s/^  \([a-z][a-z]*\) .*/\1/p' <<<"$out" | sort)
+    try 0 "$1" --help
+    [ "$(wc -l <<<"$out")" -lt 24 ] || fail "--help and the prompt need more than 24 lines"
+    [ "$(wc -L <<<"$out")" -le 80 ] || fail "--help is wider than 80 columns"
+    usual=$(sed -n 's/^  \([a-z][a-z]*\) .*/\1/p' <<<"$out")
+    others=$(sed -n 's/^  [A-Z][a-z]*: *//p' <<<"$out" | sed 's/, /\n/g')
+    [ "$(wc -l <<<"$usual")" = 10 ] || fail "--help does not begin with ten commands: $usual"
+    [ "$(sort <<<"$usual"$'\n'"$others")" = "$all" ] || fail "--help and 'help all' name different commands"
 }
 
 version=
@@ -111,6 +125,7 @@ for program in "$@"; do
         wrong 'go together' "$program" --tls-key x
         ;;
     holdfastctl)
+        fits_one_screen "$program"
         wrong 'a command is missing: create, list, show, set, pause, resume or delete' "$program" org
         wrong 'unknown command: deopsit (did you mean deposit?)' "$program" deopsit
         wrong 'options stand after the command: --config' "$program" --config x org list

@@ -80,7 +80,7 @@ const OTHERS = [
 
 /** Maps each command that can be run, as "key list", to its help. */
 async function allCommands(words = [], found = new Map()) {
-    const { stdout } = await run(program('holdfastctl'), [...words, '--help']);
+    const { stdout } = await run(program('holdfastctl'), words.length > 0 ? [...words, '--help'] : ['help', 'all']);
     const below = [.../^commands:\n((?: .*\n)+)/m.exec(stdout)?.[1].matchAll(/^ {2}([a-z-]+) {2}/gm) ?? []];
     if (below.length === 0 || stdout.startsWith(`usage: holdfastctl ${words.join(' ')} [options]`)) {
         found.set(words.join(' '), stdout);

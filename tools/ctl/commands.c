@@ -54,11 +54,36 @@ static const struct args_elsewhere elsewhere[] = {
     {"--dir", "here --config names the folder of a setup"},
     {0}};
 
+/* The overview names every command, and fits a terminal of 24 lines and 80 columns. */
+static const char overview[] =
+    "usage: holdfastctl COMMAND [options]\n\n"
+    "usual commands:\n"
+    "  setup      Sets Holdfast up on this machine.\n"
+    "  status     Shows whether the ledger's nodes are healthy.\n"
+    "  web        Prints a link that opens the dashboard, signed in.\n"
+    "  key        Manages the keys that API clients present.\n"
+    "  budget     Manages spending limits.\n"
+    "  team       Manages the teams of an organisation.\n"
+    "  member     Manages the people of an organisation.\n"
+    "  usage      Adds up spend by team, member, key, model and more.\n"
+    "  calls      Lists single calls, the latest first.\n"
+    "  price      Manages the price catalogue.\n\n"
+    "more commands, by topic:\n"
+    "  Rules:     org, settings, limit, guardrail, prompt, customer\n"
+    "  Reports:   statement, reconcile, live, facts, gaps, heads, hold, batch\n"
+    "  Alerts:    alert, channel, outbox, audit, refusals\n"
+    "  Access:    invite, login, logout, whoami, account, token, service\n"
+    "  Credit:    deposit, grant, refund, chargeback, adjust, rebate\n"
+    "  Selling:   billing, payment, topup, plan\n"
+    "  Machines:  run, grow, init, cluster, certs, vault, import, uuid\n"
+    "See 'holdfastctl COMMAND --help', or 'holdfastctl help all' for the full list.\n";
+
 const struct args_program *ctl_program(void)
 {
     static const struct args_command *commands[ADMIN_NOUNS_MAX + sizeof by_hand / sizeof *by_hand];
     static const struct args_program program = {
         .version = HOLDFAST_VERSION,
+        .overview = overview,
         .common = common,
         .elsewhere = elsewhere,
         .exits = exits,
