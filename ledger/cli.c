@@ -277,6 +277,9 @@ static void seeded(const struct job *j, const char *dir, const struct seed_facts
     char head[HEAD_TEXT];
     print_head(f->index, &f->chain, head);
     clear_progress(j);
+    if (f->gap.text[0])
+        (void)fprintf(stderr, "%s: warning: reports will have a gap: %s\n", j->args->path,
+                      f->gap.text);
     if (j->args->json) {
         put_directory(dir);
         (void)printf(",\"source\":%" PRIu64 ",\"leader\":%" PRIu64 ",\"copied\":%" PRIu64
@@ -305,6 +308,7 @@ int cli_seed(void *config, const struct args *args)
                                .segment_bytes = node->segment_bytes,
                                .incarnation = (uint64_t)time(NULL),
                                .patience = UINT_MAX, /* on_waiting() ends it, by the clock */
+                               .usage = node->usage,
                                .watch = &watch,
                                .on_waiting = on_waiting};
     job.timeout_ms = (uint64_t)args_number(args, "timeout");

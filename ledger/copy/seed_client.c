@@ -12,7 +12,7 @@
 
 enum {
     HELLO_TIMEOUT_MS = 3000,
-    STATE_TIMEOUT_MS = 600000, /* of open and digest: the node copies or reads a whole state */
+    STATE_TIMEOUT_MS = 600000, /* of open, digest and usage: the node reads a whole store */
     PART_TIMEOUT_MS = 120000,  /* of the others, which may wait behind one of those */
     PAUSE_MS = 200,
 };
@@ -56,7 +56,8 @@ static unsigned timeout_of(uint8_t kind)
 {
     if (kind == SEED_HELLO)
         return HELLO_TIMEOUT_MS;
-    return kind == SEED_OPEN || kind == SEED_DIGEST ? STATE_TIMEOUT_MS : PART_TIMEOUT_MS;
+    const bool whole = kind == SEED_OPEN || kind == SEED_DIGEST || kind == SEED_USAGE;
+    return whole ? STATE_TIMEOUT_MS : PART_TIMEOUT_MS;
 }
 
 /* Sends the question to node number i and waits for the reply. */

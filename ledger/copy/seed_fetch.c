@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/copy/seed_fetch.h"
 
+#include "ledger/copy/restore_usage.h"
 #include "ledger/copy/state_copy.h"
 #include "ledger/store/files.h"
 #include "proto/text.h"
@@ -15,6 +16,7 @@
 enum {
     SYNC_BYTES = 64 << 20, /* after so many the file is synced, so that the last sync is short */
     TRIES = 5,             /* with a new copy each time, when the last one is gone or damaged */
+    USAGE_ROUNDS = 40,     /* with their pauses, they last longer than USAGE_DRAIN_MS */
 };
 
 /* ---- DIR/seed/progress ---- */
@@ -126,17 +128,17 @@ static int fetch_chunks(struct seed_run *r, int fd, uint64_t at, struct store_wh
         }
         if (rv)
             return rv;
-        if (!seed_run_report(r, "state", at, r->size))
+        if (!seed_run_report(r, r->copy == SEED_USAGE_COPY ? "usage" : "state", at, r->size))
             return store_why_set(why, -ECANCELED, "interrupted: run it again to continue");
     }
     return 0;
 }
 
-static int fetch_rest(struct seed_run *r, struct store_why *why)
+static int fetch_rest(struct seed_run *r, const char *part, struct store_why *why)
 {
     char path[PATH_MAX];
     struct stat st;
-    seed_run_path(r, "seed/data.mdb", path);
+    seed_run_path(r, part, path);
     int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     if (fd < 0)
         return store_why_set(why, -errno, "create %s: %s", path, strerror(errno));
@@ -178,23 +180,67 @@ static int install(struct seed_run *r, struct store_why *why)
 
 /* ---- the whole ---- */
 
+static int close_copy(struct seed_run *r)
+{
+    struct proto_seed_ask ask = {.kind = SEED_CLOSE, .copy = r->copy};
+    struct proto_seed_answer a;
+    struct store_why ignored; /* without this question, the source deletes the copy later */
+    return seed_run_ask(r, r->facts.source, &ask, &a, &ignored) == -ECANCELED ? -ECANCELED : 0;
+}
+
 int seed_fetch(struct seed_run *r, struct store_why *why)
 {
     int rv = -ESTALE;
     for (unsigned tries = 0; rv == -ESTALE && tries < TRIES; tries++) {
         rv = r->copy == 0 ? begin_copy(r, why) : 0;
         if (rv == 0)
-            rv = fetch_rest(r, why);
+            rv = fetch_rest(r, "seed/data.mdb", why);
         if (rv == 0)
             rv = install(r, why);
         if (rv == -ESTALE)
             r->copy = 0; /* gone or damaged: begin another one */
     }
+    return rv ? rv : close_copy(r);
+}
+
+/* ---- the usage store ---- */
+
+static int fetch_usage_from(const struct seed_run *r, uint64_t node, uint32_t gaps_max,
+                            struct store_why *why)
+{
+    struct seed_run usage = {.config = r->config, .facts.source = node, .copy = SEED_USAGE_COPY};
+    struct proto_seed_ask ask = {.kind = SEED_USAGE, .at = r->facts.index, .max = gaps_max};
+    struct proto_seed_answer a;
+    char dir[PATH_MAX], file[PATH_MAX];
+    files_remove(files_path(r->config->data, RESTORED_USAGE, dir)); /* of an interrupted run */
+    int rv = seed_run_ask(&usage, node, &ask, &a, why);
     if (rv)
         return rv;
-    struct proto_seed_ask ask = {.kind = SEED_CLOSE, .copy = r->copy};
-    struct proto_seed_answer a;
-    struct store_why ignored; /* without this question, the source deletes the copy later */
-    rv = seed_run_ask(r, r->facts.source, &ask, &a, &ignored);
-    return rv == -ECANCELED ? rv : 0;
+    usage.size = a.size;
+    rv = files_make_dir(dir, why);
+    if (rv == 0)
+        rv = fetch_rest(&usage, RESTORED_USAGE "/usage.sqlite", why);
+    if (rv == 0)
+        rv = state_copy_check(files_path(dir, "usage.sqlite", file), a.size, &a.sum, why);
+    if (rv == 0)
+        rv = files_sync_dir(dir, why);
+    if (rv)
+        files_remove(dir);
+    return close_copy(&usage) ? -ECANCELED : rv;
+}
+
+int seed_fetch_usage(const struct seed_run *r, uint32_t gaps_max, struct store_why *why)
+{
+    for (unsigned round = 1;; round++) {
+        bool is_behind = false;
+        for (unsigned i = 0; i < r->n_there; i++) {
+            const int rv = fetch_usage_from(r, r->there[i], gaps_max, why);
+            if (rv == 0 || rv == -ECANCELED)
+                return rv;
+            is_behind |= rv == -ESTALE;
+        }
+        if (!is_behind || round == USAGE_ROUNDS)
+            return -ENODATA;
+        r->config->link.pause(r->config->link.ctx);
+    }
 }

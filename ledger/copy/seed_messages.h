@@ -7,6 +7,7 @@
  *   close     the copy is no longer needed
  *   entries   committed entries of your log, from index `at`, as entry_sequence_put writes them
  *   digest    the position of your state and one hash over its records (seed_digest.h)
+ *   usage     as open, for a usage store that reaches entry `at` and has at most `max` gaps
  *
  * Only holders of a certificate of the peers' CA get this far. Still, every field of a message is
  * checked before it is used.
@@ -32,7 +33,9 @@ enum seed_kind {
     SEED_CLOSE,
     SEED_ENTRIES,
     SEED_DIGEST,
+    SEED_USAGE, /* nodes before 0.11.0 refuse it */
 };
+#define SEED_USAGE_COPY UINT64_MAX /* names the copy of the usage store, in chunk and close */
 
 enum seed_code {
     SEED_OK = 0,

@@ -74,8 +74,6 @@ static bool ask_cluster(struct seed_run *r, struct store_why *why)
 
 static int find_cluster(struct seed_run *r, struct store_why *why)
 {
-    if (r->config->n_others == 0)
-        return store_why_set(why, -EINVAL, "the cluster has no other node");
     for (unsigned i = 0; i < r->patience; i++) {
         if (ask_cluster(r, why))
             return 0;
@@ -116,6 +114,8 @@ static int begin(struct seed_run *r, int *lock, struct store_why *why)
 {
     char path[PATH_MAX];
     struct stat st;
+    if (r->config->n_others == 0)
+        return store_why_set(why, -EINVAL, "the cluster has no other node");
     if (strlen(r->config->data) > PATH_MAX - 128)
         return store_why_set(why, -ENAMETOOLONG, "path too long: %s", r->config->data);
     seed_run_path(r, "seed", path);
@@ -154,6 +154,17 @@ static int finish(struct seed_run *r, int lock, struct store_why *why)
 
 /* ---- the whole ---- */
 
+/* A store with gaps is better than none. Money does not depend on reports, so none will do, too. */
+static int copy_usage(struct seed_run *r, struct store_why *why)
+{
+    int rv = seed_fetch_usage(r, 0, why);
+    if (rv == -ENODATA) {
+        r->facts.gap = *why;
+        rv = seed_fetch_usage(r, UINT32_MAX, why);
+    }
+    return rv == -ENODATA ? 0 : rv;
+}
+
 /* -EAGAIN: a node did not answer; another call continues from here. */
 static int try_once(struct seed_run *r, struct store_why *why)
 {
@@ -178,11 +189,13 @@ int seed_node(const struct seed_config *config, struct seed_facts *out, struct s
     rv = -EAGAIN;
     for (unsigned i = 0; rv == -EAGAIN && i < TRIES; i++)
         rv = try_once(&r, why);
+    if (rv == 0 && config->usage)
+        rv = copy_usage(&r, why);
     *out = r.facts;
     if (rv == 0)
         return finish(&r, lock, why);
     if (rv == -EUCLEAN || rv == -ESTALE) { /* what was fetched is wrong, or cannot be continued */
-        static const char *const parts[] = {"seed", "state", "log", "LOCK"};
+        static const char *const parts[] = {"seed", "state", "log", "usage.restored", "LOCK"};
         for (unsigned i = 0; i < sizeof parts / sizeof *parts; i++)
             remove_part(&r, parts[i]);
     }

@@ -7,6 +7,7 @@
  *   ──> copy the state of one node            seed_fetch.h, resumable
  *   ──> apply the entries after it            seed_verify.h
  *   ──> compare the result with other nodes
+ *   ──> copy a usage store that reaches as far
  *   ──> make the vote: only now it is a node's directory
  *
  * Why it is safe (F43):
@@ -51,6 +52,7 @@ struct seed_config {
     uint64_t incarnation;   /* higher than any this node has had: seconds since 1970 */
     uint32_t chunk_bytes;   /* of the state, in one answer; 0: SEED_CHUNK_MAX */
     unsigned patience;      /* how often something is asked again before it fails; 0: 300 */
+    bool usage;             /* the node keeps usage */
     struct seed_link link;
     const struct copy_watch *watch; /* NULL: nobody watches */
     /* Something is missing and will be asked for again. why: what. Returns false to give up. ctx:
@@ -66,6 +68,7 @@ struct seed_facts {
     unsigned witnesses; /* nodes whose state was equal, without the source */
     uint64_t bytes;     /* of the copy */
     bool resumed;
+    struct store_why gap; /* why reports will have a gap; "": they will have none */
 };
 
 /* How many of the other nodes must have the ledger and answer. */

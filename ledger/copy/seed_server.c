@@ -6,13 +6,16 @@
 #include "ledger/store/entry_codec.h"
 #include "ledger/store/files.h"
 #include "ledger/store/thread.h"
+#include "ledger/usage/snapshot.h"
 #include "proto/base/clock.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
@@ -29,14 +32,14 @@ struct question {
 
 struct seed_server {
     struct seed_server_config config;
-    char dir[PATH_MAX - 64], file[PATH_MAX];
+    char dir[PATH_MAX - 64], file[PATH_MAX], usage_dir[PATH_MAX - 32];
     struct thread thread;
     struct question
         waiting[SEED_WAITING_MAX]; /* this and n_waiting: guarded by the thread's mutex */
     unsigned n_waiting;
     /* Used by the seed thread only. */
-    struct state_copy copy; /* fd -1: there is none */
-    uint64_t copy_used_ms;  /* when a question last needed it */
+    struct state_copy copy, usage; /* of the state, and of the usage store; fd -1: there is none */
+    uint64_t copy_used_ms;         /* when a question last needed a copy */
     struct log_page page;
     uint8_t bytes[SEED_BYTES_MAX], frame[SEED_FRAME_MAX];
     struct store_why why;
@@ -60,40 +63,57 @@ static void put_position(struct proto_seed_answer *a, const struct state_meta *m
 
 /* ---- the copy ---- */
 
-static void drop_copy(struct seed_server *s)
+static void drop_copy(struct seed_server *s, struct state_copy *copy)
 {
-    if (s->copy.fd >= 0)
-        (void)close(s->copy.fd);
-    s->copy = (struct state_copy){.fd = -1};
-    (void)unlink(s->file);
+    if (copy->fd >= 0)
+        (void)close(copy->fd);
+    *copy = (struct state_copy){.fd = -1};
+    files_remove(copy == &s->usage ? s->usage_dir : s->file);
 }
 
-static int check_disk_space(struct seed_server *s)
+static int check_disk_space(struct seed_server *s, const char *what, uint64_t needed)
 {
     struct statvfs v;
     if (statvfs(s->dir, &v) != 0)
         return store_why_set(&s->why, -errno, "%s: %s", s->dir, strerror(errno));
     uint64_t total = (uint64_t)v.f_blocks * v.f_frsize, free = (uint64_t)v.f_bavail * v.f_frsize;
     uint64_t keep = s->config.keep_free ? s->config.keep_free(s->config.ctx, total) : 0;
-    uint64_t needed = state_store_copy_bytes(s->config.state);
     if (free >= keep && free - keep >= needed)
         return 0;
     return store_why_set(&s->why, -ENOSPC,
-                         "its disk has no room for a copy of its state: %" PRIu64
+                         "its disk has no room for a copy of its %s: %" PRIu64
                          " MB are needed, %" PRIu64 " MB are free, and %" PRIu64
                          " MB of these must stay free",
-                         (needed >> 20) + 1, free >> 20, keep >> 20);
+                         what, (needed >> 20) + 1, free >> 20, keep >> 20);
 }
 
 static int make_copy(struct seed_server *s)
 {
-    drop_copy(s);
-    int rv = check_disk_space(s);
+    drop_copy(s, &s->copy);
+    int rv = check_disk_space(s, "state", state_store_copy_bytes(s->config.state));
     if (rv == 0)
         rv = state_copy_make(&s->copy, s->config.state, s->dir, &s->why);
     if (rv)
-        drop_copy(s);
+        drop_copy(s, &s->copy);
     return rv;
+}
+
+static int make_usage_copy(struct seed_server *s, struct usage_snapshot *made)
+{
+    char from[PATH_MAX], file[PATH_MAX];
+    struct stat st;
+    drop_copy(s, &s->usage);
+    if (stat(files_path(s->config.data, "usage/usage.sqlite", file), &st) != 0)
+        return store_why_set(&s->why, -ENOENT, "it has no usage store");
+    int rv = check_disk_space(s, "usage store", (uint64_t)st.st_size);
+    if (rv == 0)
+        rv = usage_snapshot_make(files_path(s->config.data, "usage", from), s->usage_dir, made,
+                                 &s->why);
+    if (rv)
+        return rv;
+    s->usage.meta.applied_index = SEED_USAGE_COPY;
+    s->usage.fd = open(files_path(s->usage_dir, "usage.sqlite", file), O_RDONLY | O_CLOEXEC);
+    return state_copy_sum(file, &s->usage.bytes, &s->usage.sum, &s->why);
 }
 
 /* ---- the answers ---- */
@@ -109,7 +129,7 @@ static void answer_open(struct seed_server *s, struct proto_seed_answer *a)
     if (!copy_is_in_use(s) && make_copy(s) != 0) {
         refuse(a, SEED_FAILED, s->why.text);
     } else if (s->copy.meta.applied_index == 0) {
-        drop_copy(s);
+        drop_copy(s, &s->copy);
         refuse(a, SEED_FAILED, "nothing has been written to this ledger yet");
     } else {
         s->copy_used_ms = base_mono_ms();
@@ -119,20 +139,36 @@ static void answer_open(struct seed_server *s, struct proto_seed_answer *a)
     }
 }
 
+static void answer_usage(struct seed_server *s, const struct proto_seed_ask *ask,
+                         struct proto_seed_answer *a)
+{
+    struct usage_snapshot made = {0};
+    if (make_usage_copy(s, &made) != 0)
+        refuse(a, SEED_FAILED, s->why.text);
+    else if (made.gaps > ask->max)
+        refuse(a, SEED_FAILED, "its usage has a gap");
+    else if (made.index < ask->at)
+        refuse(a, SEED_GONE, "its usage store is behind");
+    if (a->code != SEED_OK)
+        drop_copy(s, &s->usage);
+    a->size = s->usage.bytes;
+    a->sum = s->usage.sum;
+}
+
 static uint32_t bytes_wanted(const struct proto_seed_ask *ask)
 {
     return ask->max < SEED_CHUNK_MAX ? ask->max : SEED_CHUNK_MAX;
 }
 
-static void answer_chunk(struct seed_server *s, const struct proto_seed_ask *ask,
-                         struct proto_seed_answer *a)
+static void answer_chunk(struct seed_server *s, const struct state_copy *copy,
+                         const struct proto_seed_ask *ask, struct proto_seed_answer *a)
 {
-    if (s->copy.fd < 0 || s->copy.meta.applied_index != ask->copy || ask->at > s->copy.bytes) {
+    if (copy->fd < 0 || copy->meta.applied_index != ask->copy || ask->at > copy->bytes) {
         refuse(a, SEED_GONE, "that copy is not here any more");
         return;
     }
     s->copy_used_ms = base_mono_ms();
-    ssize_t n = pread(s->copy.fd, s->bytes, bytes_wanted(ask), (off_t)ask->at);
+    ssize_t n = pread(copy->fd, s->bytes, bytes_wanted(ask), (off_t)ask->at);
     if (n < 0) {
         refuse(a, SEED_FAILED, strerror(errno));
         return;
@@ -197,6 +233,7 @@ void seed_server_answer(struct seed_server *s, const struct proto_seed_ask *ask,
                "the question is from another cluster, group or version, or from this node itself");
         return;
     }
+    struct state_copy *named = ask->copy == SEED_USAGE_COPY ? &s->usage : &s->copy;
     switch (ask->kind) {
     case SEED_HELLO:
         break;
@@ -204,17 +241,20 @@ void seed_server_answer(struct seed_server *s, const struct proto_seed_ask *ask,
         answer_open(s, a);
         break;
     case SEED_CHUNK:
-        answer_chunk(s, ask, a);
+        answer_chunk(s, named, ask, a);
         break;
     case SEED_CLOSE:
-        if (s->copy.meta.applied_index == ask->copy)
-            drop_copy(s);
+        if (named->meta.applied_index == ask->copy)
+            drop_copy(s, named);
         break;
     case SEED_ENTRIES:
         answer_entries(s, ask, standing, a);
         break;
     case SEED_DIGEST:
         answer_digest(s, a);
+        break;
+    case SEED_USAGE:
+        answer_usage(s, ask, a);
         break;
     default:
         refuse(a, SEED_REFUSED, "unknown question");
@@ -271,11 +311,13 @@ int seed_server_start(struct seed_server **out, const struct seed_server_config 
     if (!s)
         return -ENOMEM;
     s->config = *config;
-    s->copy.fd = -1;
+    s->copy.fd = s->usage.fd = -1;
     log_page_init(&s->page);
     (void)snprintf(s->dir, sizeof s->dir, "%.4000s/seed-out", config->data);
     (void)snprintf(s->file, sizeof s->file, "%s/data.mdb", s->dir);
-    (void)unlink(s->file);
+    (void)snprintf(s->usage_dir, sizeof s->usage_dir, "%s/usage", s->dir);
+    drop_copy(s, &s->copy); /* a crash may have left them */
+    drop_copy(s, &s->usage);
     int rv = files_make_dir(s->dir, &why);
     if (rv == -EEXIST)
         rv = 0;
@@ -318,7 +360,8 @@ void seed_server_stop(struct seed_server *s)
     if (!s)
         return;
     thread_stop(&s->thread);
-    drop_copy(s);
+    drop_copy(s, &s->copy);
+    drop_copy(s, &s->usage);
     log_page_close(&s->page);
     free(s);
 }

@@ -76,8 +76,11 @@ test('F45_F43_a_trimmed_node_starts_again_and_catches_up', async () => {
     assert.equal(status, 0, stderr);
 });
 
+const wereSeeded = new Set();
+
 test('F43_a_node_that_lost_its_disk_is_seeded_where_no_log_reaches_back', async () => {
     const lost = 1 + (await cluster.leader()) % 3;
+    wereSeeded.add(lost);
     await cluster.killNode(lost);
     rmSync(cluster.dataDir(lost), { recursive: true });
     const answer = await ledger('seed', cluster, lost);
@@ -95,6 +98,7 @@ test('F43_a_node_that_lost_its_disk_is_seeded_where_no_log_reaches_back', async 
 
 test('F43_a_node_joins_by_seeding_where_no_log_reaches_back', async () => {
     const gone = 1 + (await cluster.leader()) % 3;
+    wereSeeded.add(gone);
     await cluster.killNode(gone);
     await cluster.ctl('cluster', 'remove', '--node', String(gone), '--timeout', '60');
     rmSync(cluster.dataDir(gone), { recursive: true });
@@ -137,8 +141,11 @@ test('F45_a_backup_of_a_trimmed_node_and_its_archive_are_the_whole_history', asy
 });
 
 test('F45_F40_reports_are_whole_after_a_restore_of_a_trimmed_node_and_with_an_archive_of_a_seeded_one', async (t) => {
-    const { nodes } = await cluster.ctl('status');
-    const [sound, seeded] = [0, 1].map((gaps) => nodes.find((node) => Math.sign(node.usage_gaps) === gaps).id);
+    const [sound, seeded] = [false, true].map((was) => numbers.find((n) => wereSeeded.has(n) === was));
+    await cluster.endNode(seeded);
+    rmSync(join(cluster.dataDir(seeded), 'usage'), { recursive: true }); // that leaves a gap
+    await cluster.startNode(seeded);
+    await bench(1);
     const restored = async (from, ...args) => {
         const renewed = Cluster.make(t, { nodes: 1, edges: 0, providerUrl: cluster.providerUrl });
         await renewed.init();

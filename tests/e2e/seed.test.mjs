@@ -87,6 +87,44 @@ test('F43_a_dead_leader_is_seeded_by_a_cluster_that_has_nothing_to_do', async ()
     await nodesAgree(cluster);
 });
 
+async function lead(n) {
+    await nodesAgree(cluster);
+    await cluster.ctl('cluster', 'transfer', '--to', String(n));
+}
+
+async function reportsEveryCall(n) {
+    await lead(n);
+    const { usage: [total] } = await acme.ctl('usage');
+    assert.deepEqual([total.calls, total.cost_nanos], [load.served.length, load.served.length * PRICE]);
+}
+
+test('F43_F40_a_node_that_was_seeded_while_calls_were_served_reports_each_call_once', () => reportsEveryCall(lost));
+
+test('F43_F40_seeding_prefers_usage_without_gaps_and_never_hides_one', async () => {
+    const loseUsage = async (n) => {
+        await cluster.endNode(n);
+        rmSync(join(cluster.dataDir(n), 'usage'), { recursive: true });
+        await cluster.startNode(n);
+        await nodesAgree(cluster);
+    };
+    const seed = async (n) => {
+        await cluster.endNode(n);
+        rmSync(cluster.dataDir(n), { recursive: true });
+        const { status, stderr } = await ledger('seed', n);
+        assert.equal(status, 0, stderr);
+        assert.deepEqual([1, 2].flatMap((source) => readdirSync(join(cluster.dataDir(source), 'seed-out'))), []);
+        await cluster.startNode(n);
+        return stderr;
+    };
+    await loseUsage(1);
+    assert.doesNotMatch(await seed(3), /gap/);
+    await reportsEveryCall(3);
+    await loseUsage(2);
+    assert.match(await seed(3), /warning: reports will have a gap: node \d: its usage has a gap/);
+    await lead(3);
+    assert.equal((await acme.tryCtl('usage')).json.error.code, 'USAGE_INCOMPLETE');
+});
+
 test('F43_a_node_alone_is_not_seeded_and_leaves_nothing_that_would_start', async () => {
     await Promise.all([1, 2, 3].map((n) => cluster.endNode(n)));
     rmSync(cluster.dataDir(lost), { recursive: true });
