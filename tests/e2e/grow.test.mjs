@@ -1,40 +1,82 @@
 // SPDX-License-Identifier: Apache-2.0
-// F67: the commands of docs/operate/three-machines.md make three machines of one. The machines are folders, and their
-// addresses are 127.0.0.N.
+// F67: the commands of docs/operate/three-machines.md make three machines of one, and replace a lost one. Those of
+// docs/operate/backup.md restore one. The machines are folders, and their addresses are 127.0.0.N.
 import assert from 'node:assert/strict';
-import { appendFileSync, existsSync, readFileSync, readdirSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { program, root, trust } from './lib/place.mjs';
+import { linesUnder } from './lib/manual.mjs';
+import { program, trust } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
 import { chat, post } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
-const lines = [...readFileSync(join(root, 'docs/operate/three-machines.md'), 'utf8').matchAll(/^ *```sh\n([\s\S]*?)^ *```$/gm)]
-    .flatMap((match) => match[1].trim().split(/\n */));
+const PAGE = 'operate/three-machines.md', BACKUP = 'operate/backup.md';
 const HOSTS = '127.0.0.1,127.0.0.2,127.0.0.3';
+const SUDO = `sudo() {
+    if [ "$1" = -u ]; then shift 2; fi
+    case $2 in grow | setup) "$@" --dir "$HOLDFAST_CTL_CONF" ;; *) "$@" ;; esac
+}`;
 
-/** Runs a line of the page. `holdfastctl run` stands in for systemd. */
-async function type(machines, line) {
-    const [first] = machines, port = new URL(first.stands.url).port;
-    const shell = (m, text) => m.shell(`sudo() { case $2 in grow | setup) "$@" --dir "$HOLDFAST_CTL_CONF" ;; *) "$@" ;; esac; }\n${text}`,
-        { HOLDFAST_CTL_CONF: m.dir, KEY: first.key });
+/** Runs a line of a page on machine `at`. `holdfastctl run` stands in for systemd, and its home for /etc, /root and /backup. */
+async function type(machines, line, at = machines[0]) {
     const copy = /^scp -r (\S+) 10\.0\.0\.(\d):$/.exec(line), remote = /^ssh -t 10\.0\.0\.(\d) '(.*)'$/.exec(line);
     if (copy) {
-        return first.shell(`cp -r ${copy[1]} ${machines[copy[2] - 1].home}`);
+        return at.shell(`cp -r ${copy[1]} ${machines[copy[2] - 1].home}`);
     }
     if (remote) {
-        const m = machines[remote[1] - 1], said = await shell(m, remote[2]);
-        await m.start('run').waitLine(/prices_loaded/);
-        return said;
+        return type(machines, remote[2], machines[remote[1] - 1]);
     }
     if (line === 'sudo systemctl restart holdfast-ledger.service holdfast-edge.service') {
-        await first.started.at(-1).end();
-        await first.start('run').waitLine(/prices_loaded/);
+        await at.started.at(-1).end();
+        await at.start('run').waitLine(/prices_loaded/);
         return '';
     }
-    return shell(first, line.replaceAll('10.0.0.', '127.0.0.').replace(':7406', `:${port}`).replace('/etc/holdfast', first.dir));
+    const here = line.replaceAll('10.0.0.', '127.0.0.').replace(':7406', () => `:${new URL(at.stands.url).port}`)
+        .replaceAll(/ \/(etc|root)\b/g, ` ${at.home}`).replace(' /backup', ` ${at.home}/backup`).replace('-o holdfast ', '');
+    const said = await at.shell(`${SUDO}\n${here}`, { HOLDFAST_CTL_CONF: at.dir, KEY: at.key ?? '', TAR_OPTIONS: '--exclude=data' });
+    if (line.startsWith('sudo holdfastctl setup')) {
+        await at.start('run').waitLine(/prices_loaded/);
+    }
+    return said;
+}
+
+async function follow(page, heading, machines, at) {
+    let said = '';
+    for (const line of linesUnder(page, heading)) {
+        said += await type(machines, line, at);
+    }
+    return said;
+}
+
+/** A backup stands at the node's last checkpoint, so this repeats it until it has all that is committed. */
+async function backUp(machine) {
+    const goal = Math.max(...(await machine.ctl('status')).nodes.map((node) => node.commit_index));
+    await until('a backup with every entry', async () => {
+        await machine.shell('rm -rf backup');
+        return Number(/at entry (\d+)/.exec(await follow(BACKUP, 'Back up', [machine]))[1]) >= goal;
+    }, { everyMs: 300 });
+}
+
+/** Ends a machine. Returns a new one, which has only these files of the old one's home. */
+async function lose(t, old, ...saved) {
+    await old.started.at(-1).end();
+    const fresh = Object.assign(new Machine(t, '', {}), { stands: old.stands, key: old.key, env: old.env });
+    saved.forEach((name) => cpSync(join(old.home, name), join(fresh.home, name), { recursive: true }));
+    return fresh;
+}
+
+/** The usage and this month's statement, once that many calls are charged. */
+async function reports(machine, calls, ask = (...words) => machine.ctl(...words)) {
+    const { usage: rows } = await until(`${calls} calls in the usage`, async () => {
+        const usage = await ask('usage', '--by', 'key');
+        return usage.usage[0]?.calls === calls && usage;
+    });
+    const statement = await ask('statement', '--month', new Date().toISOString().slice(0, 7));
+    assert.ok(rows[0].cost_nanos > 0);
+    assert.equal(statement.not_itemised_nanos, 0);
+    return { rows, lines: statement.lines };
 }
 
 async function threeMachines(t) {
@@ -47,10 +89,7 @@ test('F67_the_recipe_grows_one_machine_into_three', async (t) => {
     const machines = await threeMachines(t), [first, second] = machines;
     await first.run();
     assert.equal((await first.call()).status, 200);
-    let said = '';
-    for (const line of lines) {
-        said += await type(machines, line);
-    }
+    const said = await follow(PAGE, 'Grow from one to three', machines);
     assert.match(said, /Node +2 has joined[^]*Node +3 has joined[^]*all_well +yes[^]*gpt-4o-mini/);
     assert.deepEqual((await second.ctl('cluster', 'status')).members.map((member) => member.role).sort(), ['leader', 'voter', 'voter']);
     assert.deepEqual(readdirSync(second.file('certs')).filter((name) => /-ca\.key|-[13]\b/.test(name)), []);
@@ -65,6 +104,78 @@ test('F67_the_recipe_grows_one_machine_into_three', async (t) => {
     await until('all four calls in the usage', async () => /"calls":4\b/.test(JSON.stringify(await second.ctl('usage'))));
     first.start('run');
     await second.ctl('status', '--strict', '--wait', '60');
+
+    const before = await reports(second, 4);
+    /** The seeded node 1 leads, and has all reports: for holdfastctl, and through the admin API. */
+    async function leadsWithAllReports() {
+        await second.ctl('status', '--strict', '--wait', '60');
+        await second.ctl('cluster', 'transfer', '--to', '1');
+        assert.deepEqual(await reports(second, 4), before);
+        const { admin_token: token } = await second.ctl('token', 'create', '--role', 'admin', '--label', `reports-${machines[0].home.slice(-6)}`);
+        const url = /^url = (.*)/m.exec(readFileSync(second.file('ctl.conf'), 'utf8'))[1];
+        const env = { ...second.env, HOLDFAST_TOKEN: token, SSL_CERT_FILE: second.file('certs/web-ca.crt') };
+        assert.deepEqual(await reports(second, 4, async (...words) => (await run(program('holdfastctl'), [...words, '--url', url, '--json'], { env })).json), before);
+        assert.deepEqual((await second.ctl('status')).nodes.map((node) => [node.role === 'leader', node.usage_gaps]), [[true, 0], [false, 0], [false, 0]]);
+    }
+
+    await t.test('F43_the_first_machine_comes_back_with_the_copy_of_its_configuration', async () => {
+        await backUp(first);
+        machines[0] = await lose(t, first, 'holdfast-config.tar.gz', 'backup');
+        await follow(PAGE, 'Replace a lost machine', machines);
+        await leadsWithAllReports();
+    });
+
+    await t.test('F43_the_first_machine_comes_back_with_only_the_keys_of_the_CAs', async () => {
+        machines[0] = await lose(t, machines[0]);
+        await assert.rejects(type(machines, `sudo holdfastctl grow --hosts ${HOSTS}`, second), /lacks the keys of the authorities. Copy/);
+        const own = readdirSync(second.file('certs'));
+        await second.shell(`mkdir ca-keys && cp ${first.dir}/certs/*-ca.key ca-keys`);
+        await follow(PAGE, 'Without a copy of its configuration', machines, second);
+        assert.deepEqual(readdirSync(second.file('certs')), own);
+        assert.deepEqual(readdirSync(machines[0].file('certs')).filter((name) => /-ca\.key|-[23]\b/.test(name)), []);
+        await leadsWithAllReports();
+        assert.equal(await call(1), 200);
+    });
+
+    await t.test('F45_all_three_are_restored_with_one_new_uuid', async () => {
+        const restore = ['--restore', join(first.home, 'backup/2026-11-22')], { uuid } = await second.ctl('uuid');
+        await Promise.all(machines.map((m) => m.started.at(-1).end()));
+        await Promise.all(machines.map((m) => m.shell('mv holdfast/data/node old')));
+        assert.match((await second.trySetup(restore)).stderr, /several nodes. If only this one is lost, use --seed/);
+        await Promise.all(machines.map((m) => m.start('setup', '--run', '--uuid', uuid, ...restore).waitLine(/runs until/)));
+        await second.ctl('status', '--wait', '60');
+        assert.deepEqual(await reports(second, 4), before);
+    });
+});
+
+test('F45_a_lost_machine_is_restored_by_the_manual', async (t) => {
+    const old = new Machine(t, await startMock(t));
+    await old.setup(...FREE_PORTS);
+    await old.run();
+    assert.equal((await old.call()).status, 200);
+    const before = await reports(old, 1), conf = readFileSync(old.file('cluster.conf'), 'utf8');
+    await backUp(old);
+    const restore = ['--restore', 'backup/2026-11-22'], refuses = async (m, args, cause) => {
+        const { status, stderr } = await m.trySetup(args);
+        assert.equal(status, 2, stderr);
+        assert.match(stderr, cause);
+    };
+    await refuses(old, restore, /first stop the node and the edge/);
+    const fresh = await lose(t, old, 'holdfast-config.tar.gz', 'backup');
+    await refuses(old, restore, /has data. Nothing was changed/);
+    await refuses(fresh, restore, /first copy the lost machine's configuration/);
+    await refuses(fresh, [...restore, '--seed'], /excludes --seed/);
+    await type([fresh], linesUnder(BACKUP, 'Restore')[0]);
+    await refuses(fresh, [], /has no data.*--restore or --seed/);
+    await refuses(fresh, ['--seed'], /the cluster has no other node/);
+    await refuses(fresh, ['--restore', 'backup'], /MANIFEST|no backup/);
+    assert.equal(readFileSync(fresh.file('cluster.conf'), 'utf8'), conf);
+
+    await follow(BACKUP, 'Restore', [fresh]);
+    assert.notEqual(readFileSync(fresh.file('cluster.conf'), 'utf8'), conf);
+    assert.deepEqual(await reports(fresh, 1), before);
+    await fresh.serves();
+    assert.equal((await fresh.call()).status, 200);
 });
 
 test('F67_growing_refuses_what_is_unsafe_and_seeds_where_the_log_is_trimmed', async (t) => {

@@ -1,37 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // The units and the scripts of the .deb, with the systemd of each release as process 1.
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import test from 'node:test';
 import { root } from '../../e2e/lib/place.mjs';
 import { Program, run } from '../../e2e/lib/process.mjs';
 import { until } from '../../e2e/lib/wait.mjs';
-import { Root } from '../lib/machine.mjs';
 import { Holdfast, OLD_PROVIDER_KEY } from '../lib/use.mjs';
 import { packageOf } from './packages.mjs';
-
-const UNITS = 'holdfast-ledger holdfast-edge';
-const INSTALL = 'apt-get -qy install --no-install-recommends';
-const PATIENT = { deadlineMs: 120e3, everyMs: 200 };
-
-/** A bare Debian with systemd. The .deb is in /srv, and what it needs is in apt's cache. */
-async function withSystemd(t, release) {
-    const system = await Root.make(t, release, 'systemd');
-    cpSync(packageOf(release), join(system.dir, 'srv/holdfast.deb'));
-    await system.online(`apt-get -q update && ${INSTALL} systemd && ${INSTALL} --download-only /srv/holdfast.deb
-        ln -s /dev/null /etc/systemd/system/console-getty.service`);
-    return system;
-}
-
-async function boot(system) {
-    const machine = await system.boot('/lib/systemd/systemd');
-    await until('systemd to have started', async () => /running|degraded/.test(await machine.sh('systemctl is-system-running', { check: false })), PATIENT);
-    return machine;
-}
+import { INSTALL, PATIENT, UNITS, boot, states, withSystemd } from './systemd.mjs';
 
 const show = (machine, unit, property) => machine.sh(`systemctl show --value -p ${property} ${unit}`);
-const states = async (machine, verb, units = UNITS) => (await machine.sh(`systemctl ${verb} ${units}`, { check: false })).split('\n');
 
 /** Serves a catalogue with one model on the loopback of that machine. */
 async function catalogue(t, machine) {

@@ -2,4 +2,4 @@
 # The commands setup, run and grow.
 target_sources(holdfast_ctl PRIVATE
     answers.c ask.c child.c cmd_grow.c cmd_run.c cmd_setup.c contents.c disk.c files.c ini.c join.c
-    keeper.c owner.c place.c providers.c reach.c record.c report.c stands.c unapplied.c units.c)
+    keeper.c owner.c place.c providers.c reach.c record.c recover.c report.c stands.c unapplied.c units.c)

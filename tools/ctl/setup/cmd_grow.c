@@ -19,8 +19,10 @@ struct grow {
     struct ctl *c;
     const struct args *a;
     struct place place;
-    struct init_plan plan; /* hosts and ports */
-    bool on_loopback;      /* edge 1 */
+    struct init_plan plan;  /* hosts and ports */
+    yyjson_mut_val *record; /* of this machine's setup */
+    unsigned own;           /* this machine's node */
+    bool on_loopback;       /* this machine's edge */
     char hosts[INIT_LIST_TEXT], names[INIT_LIST_TEXT];
     const char *name[INIT_LIST_MAX]; /* of --web-hosts */
     int n_names;
@@ -51,9 +53,9 @@ static int read_hosts(struct grow *g)
                 return refuse(g->c, "--hosts: %s stands there twice", items[i]);
         g->plan.node_host[g->plan.nodes++] = items[i];
     }
-    const char *why = reach_cannot_listen(items[0], 0);
-    return why ? refuse(g->c, "--hosts: the first must be this machine. %s: %s", items[0], why)
-               : CTL_OK;
+    const char *own = g->own <= g->plan.nodes ? items[g->own - 1] : NULL;
+    const char *why = own ? reach_cannot_listen(own, 0) : "it is missing";
+    return why ? refuse(g->c, "--hosts: number %u must be this machine: %s", g->own, why) : CTL_OK;
 }
 
 /* Every machine gets the ports of this one. */
@@ -111,7 +113,7 @@ static int issue(struct grow *g, enum certs_kind kind, const char *prefix, unsig
     if (certs_layout_issue(&options, kind, disk_format("%s%u", prefix, n).text, &files, &why) != 0)
         return ctl_fail(g->c, CTL_USAGE, "files", "%s", why.text);
     int rv = CTL_OK;
-    for (size_t i = 0; n == 1 && rv == CTL_OK && i < files.n; i++)
+    for (size_t i = 0; n == g->own && rv == CTL_OK && i < files.n; i++)
         rv = owner_give_file(g->c, &g->place, disk_path(dir.text, files.name[i]).text);
     return rv;
 }
@@ -174,10 +176,8 @@ static int give_identity(struct grow *g, const char *dir, unsigned n)
 
 static int write_record(struct grow *g, const char *dir, unsigned n)
 {
-    yyjson_mut_val *record;
-    int rv = setup_read_record(g->c, g->place.dir, &record);
-    if (rv != CTL_OK)
-        return rv;
+    yyjson_mut_val *record = yyjson_mut_val_mut_copy(g->c->doc, g->record);
+    (void)yyjson_mut_obj_remove_key(record, "node");
     (void)yyjson_mut_obj_remove_key(record, "timer");
     (void)yyjson_mut_obj_remove_key(record, "has_data");
     out_text(g->c, record, "node", disk_format("%u", n).text);
@@ -222,14 +222,16 @@ static int write_machines(struct grow *g)
     const char *out = args_text(g->a, "out");
     yyjson_mut_val *folders = out_list(c, "folders");
     int rv = disk_check_writable(c, out);
-    for (unsigned n = 2; rv == CTL_OK && n <= g->plan.nodes; n++)
-        if (disk_has(out, disk_format("machine-%u", n).text))
+    for (unsigned n = 1; rv == CTL_OK && n <= g->plan.nodes; n++)
+        if (n != g->own && disk_has(out, disk_format("machine-%u", n).text))
             rv = ctl_fail(c, CTL_USAGE, "exists", "%s/machine-%u exists: remove it first", out, n);
     if (rv == CTL_OK && !disk_has(out, ".")) {
         rv = disk_folders(c, out);
         (void)give_to_caller(out, NULL, 0, NULL);
     }
-    for (unsigned n = 2; rv == CTL_OK && n <= g->plan.nodes; n++) {
+    for (unsigned n = 1; rv == CTL_OK && n <= g->plan.nodes; n++) {
+        if (n == g->own)
+            continue;
         const struct disk_path dir = disk_path(out, disk_format("machine-%u", n).text);
         rv = write_machine(g, dir.text, n);
         if (rv != CTL_OK)
@@ -243,10 +245,11 @@ static void report(struct grow *g, bool opens)
 {
     struct ctl *c = g->c;
     yyjson_mut_val *edges = out_list(c, "edges"), *next = out_list(c, "next");
-    for (unsigned i = opens ? 0 : 1; i < g->plan.nodes; i++)
-        yyjson_mut_arr_add_strcpy(
-            c->doc, edges,
-            reach_address("https://", g->plan.node_host[i], g->plan.edge_port[0]).text);
+    for (unsigned i = 0; i < g->plan.nodes; i++)
+        if (opens || i + 1 != g->own)
+            yyjson_mut_arr_add_strcpy(
+                c->doc, edges,
+                reach_address("https://", g->plan.node_host[i], g->plan.edge_port[0]).text);
     yyjson_mut_arr_add_str(c->doc, next,
                            units_active(&g->place)
                                ? "1. Here: sudo systemctl restart holdfast-ledger holdfast-edge"
@@ -267,9 +270,12 @@ static int run(void *ctx, const struct args *a)
         rv = place_need_installed(c, &g.place);
     if (rv == CTL_OK && !disk_has(g.place.dir, "certs/peer-ca.key"))
         rv = ctl_fail(c, CTL_USAGE, "files",
-                      "%s/certs lacks the keys of the authorities: run this "
-                      "on the first machine, with these keys",
+                      "%s/certs lacks the keys of the authorities. Copy the three *-ca.key there "
+                      "for this command, from the first machine or from your safe copy",
                       g.place.dir);
+    if (rv == CTL_OK)
+        rv = setup_read_record(c, g.place.dir, &g.record);
+    g.own = MAX(1, (unsigned)strtoul(setup_text(g.record, "node"), NULL, 10));
     if (rv == CTL_OK)
         rv = place_lock(c, &g.place, &lock);
     if (rv == CTL_OK)
@@ -280,7 +286,7 @@ static int run(void *ctx, const struct args *a)
         rv = write_machines(&g);
     const bool opens = args_given(a, "open-edge") && (g.on_loopback || args_given(a, "force"));
     if (rv == CTL_OK && opens)
-        rv = open_edge(&g, g.place.dir, 1);
+        rv = open_edge(&g, g.place.dir, g.own);
     if (rv == CTL_OK)
         rv = write_members(&g, g.place.dir);
     if (rv == CTL_OK)
@@ -289,7 +295,8 @@ static int run(void *ctx, const struct args *a)
 }
 
 static const struct args_option options[] = {
-    {"hosts", "A,B,C", .help = "the address of each machine, this one's first", .required = true},
+    {"hosts", "A,B,C", .help = "each machine's address, in the order of the nodes",
+     .required = true},
     {"out", "DIR", .help = "where the folders machine-2, machine-3 ... are written", .preset = "."},
     {"open-edge", .help = "move this machine's edge from loopback to its address, with TLS"},
     {"web-hosts", "A,B", .help = "more names for the edges' certificates, as of a load balancer"},

@@ -7,7 +7,6 @@
 #include "tools/ctl/setup/setup.h"
 #include "tools/ctl/setup/units.h"
 
-#include <stdlib.h>
 #include <unistd.h>
 
 enum {
@@ -62,25 +61,6 @@ static int read_wishes(struct setup *s)
 static int read_record(struct setup *s)
 {
     return setup_read_record(s->c, s->place.dir, &s->record);
-}
-
-/* An empty ledger must not take the place of one that was lost. */
-static int check_data(struct setup *s)
-{
-    struct base_conf *conf = NULL;
-    char why[BASE_CONF_ERROR], *data = NULL;
-    int rv = CTL_OK;
-    if (base_conf_load(&conf, disk_path(s->place.dir, "node.conf").text, why) != 0 ||
-        base_conf_path_of(conf, "node", "data", true, &data, why) != 0)
-        rv = ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
-    else if (!disk_has(data, "vote"))
-        rv = ctl_fail(s->c, CTL_USAGE, "exists",
-                      "%s is set up, but %s has no data. Nothing was changed. Bring the data back. "
-                      "To begin anew, move %s away",
-                      s->place.dir, data, s->place.dir);
-    free(data);
-    base_conf_free(conf);
-    return rv;
 }
 
 /* ---- the programs ---- */
@@ -205,7 +185,8 @@ static int await_again(struct setup *s)
 static int start_timer(struct setup *s)
 {
     const bool chosen = yyjson_mut_get_bool(yyjson_mut_obj_get(s->record, "timer"));
-    const bool wanted = args_given(s->a, "price-timer") || (chosen && s->found != PLACE_INSTALLED);
+    const bool is_new = s->found != PLACE_INSTALLED || setup_recovers(s);
+    const bool wanted = args_given(s->a, "price-timer") || (chosen && is_new);
     return wanted && s->systemd ? units_enable(s->c, UNITS_TIMER) : CTL_OK;
 }
 
@@ -236,13 +217,14 @@ static const struct {
     enum when when;
 } steps[] = {
     {look, ALWAYS},
+    {setup_check_recovery, ALWAYS},
     {check_machine, ALWAYS},
     {read_wishes, NEW},
     {setup_write_files, NEW},
     {setup_place_files, OPEN},
     {read_record, ALWAYS},
     {setup_check_join, ALWAYS},
-    {check_data, HAD_DATA},
+    {setup_check_data, HAD_DATA},
     {open_keeper, ALWAYS},
     {setup_make_data, LACKS_DATA},
     {start_node, ALWAYS},
@@ -331,6 +313,9 @@ static const struct args_option options[] = {
      .preset = "7400"},
     {"price-timer", .help = "let systemd run 'price update' regularly"},
     {"join", "DIR", .help = "join a cluster, with this machine's folder from 'holdfastctl grow'"},
+    {"restore", "DIR", .help = "make the data from this backup, for a configuration that is there"},
+    {"uuid", "UUID", .help = "with --restore on several machines: the same new one", ARGS_UUID},
+    {"seed", .help = "copy the data from the other nodes, for a machine that has lost its own"},
     {0}};
 const struct args_command cmd_setup = {
     .name = "setup",

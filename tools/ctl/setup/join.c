@@ -88,12 +88,10 @@ static int check_cluster(struct setup *s, const char *dir, yyjson_mut_val **stat
                         "'holdfastctl grow', and does its firewall let this one in? (%s)",
                         cause);
     }
-    if (!member(*status, own_id(s)))
+    if (!member(*status, own_id(s)) || args_given(s->a, "seed"))
         return CTL_OK;
     return ctl_fail(s->c, CTL_REFUSED, "exists",
-                    "node %u is a member already. If its machine was lost, remove it first: "
-                    "holdfastctl cluster remove --node %u",
-                    own_id(s), own_id(s));
+                    "node %u is a member already. If its machine was lost, add --seed", own_id(s));
 }
 
 int setup_read_join(struct setup *s)
@@ -199,7 +197,7 @@ static int seed(struct setup *s, yyjson_mut_val *status)
     (void)sigemptyset(&none);
     (void)sigprocmask(SIG_SETMASK, &none, &blocked); /* it can take long, so Ctrl-C must end it */
     if (rv == CTL_OK)
-        rv = owner_run(s->c, &s->place, "holdfast-ledger", "seed", SEED_NODE, NULL);
+        rv = setup_run_ledger(s, "seed", SEED_NODE, NULL);
     (void)sigprocmask(SIG_SETMASK, &blocked, NULL);
     (void)unlink(disk_path(s->place.dir, SEED_NODE).text);
     (void)unlink(disk_path(s->place.dir, SEED_CLUSTER).text);
@@ -212,7 +210,8 @@ int setup_make_joining_data(struct setup *s)
     const int rv = check_cluster(s, s->place.dir, &status);
     if (rv != CTL_OK)
         return rv;
-    if (logs_are_trimmed(s))
+    /* The log begins with a cluster of node 1 alone, so that node must not start on a part of it. */
+    if (args_given(s->a, "seed") || own_id(s) == 1 || logs_are_trimmed(s))
         return seed(s, status);
     return owner_run(s->c, &s->place, "holdfast-ledger", "init", "node.conf", "--join");
 }

@@ -193,7 +193,7 @@ static void say_block(const char *title, yyjson_mut_val *lines, const char *othe
 
 static void say_facts(const struct setup *s, yyjson_mut_val *out)
 {
-    if (s->found == PLACE_INSTALLED)
+    if (s->found == PLACE_INSTALLED && !setup_recovers(s))
         say("Holdfast is set up already in %s. That stays as it is.\n\n", s->place.dir);
     else
         say("Holdfast is set up in %s.\n\n", s->place.dir);

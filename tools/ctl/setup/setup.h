@@ -65,6 +65,11 @@ static inline bool setup_joins(const struct setup *s)
     return setup_text(s->record, "node")[0] != '\0';
 }
 
+static inline bool setup_recovers(const struct setup *s)
+{
+    return args_given(s->a, "restore") || args_given(s->a, "seed");
+}
+
 static inline bool setup_web_has_tls(const struct setup *s)
 {
     return !reach_is_loopback(s->listen) && !s->forwarded;
@@ -83,6 +88,12 @@ setup_step setup_mark_done;
 /* Reads the setup's record from `dir` into c->doc. A missing file gives an empty object. */
 int setup_read_record(struct ctl *c, const char *dir, yyjson_mut_val **record);
 int setup_write_record(struct ctl *c, const char *dir, yyjson_mut_val *record);
+
+/* ---- recover.c: finds the node's data, or brings them back ---- */
+setup_step setup_check_recovery, setup_check_data;
+/* Runs `holdfast-ledger VERB --config CONF`, with `--from` unless that is NULL, and shows its
+ * progress and warnings on stderr. */
+int setup_run_ledger(struct setup *s, const char *verb, const char *conf, const char *from);
 
 /* ---- join.c: adds this machine to an existing cluster ---- */
 setup_step setup_read_join, setup_add_node;

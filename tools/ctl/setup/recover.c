@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * setup --restore and --seed: the configuration is there, perhaps copied to a new machine, and the
+ * node's data are lost. holdfast-ledger brings the data back, and the later steps start the programs.
+ */
+#include "tools/ctl/setup/ini.h"
+#include "tools/ctl/setup/owner.h"
+#include "tools/ctl/setup/setup.h"
+#include "tools/ctl/setup/units.h"
+
+#include <stdlib.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+int setup_check_recovery(struct setup *s)
+{
+    const bool restores = args_given(s->a, "restore"), joins = args_given(s->a, "join");
+    if (restores ? joins || args_given(s->a, "seed") : args_given(s->a, "uuid"))
+        return ctl_fail(s->c, CTL_USAGE, "usage",
+                        "--uuid needs --restore, which excludes --seed and --join");
+    if (!setup_recovers(s) || (joins && s->found != PLACE_INSTALLED))
+        return CTL_OK;
+    if (s->found != PLACE_INSTALLED)
+        return ctl_fail(s->c, CTL_USAGE, "not_set_up",
+                        "first copy the lost machine's configuration to %s", s->place.dir);
+    if (units_active(&s->place) || keeper_is_taken(&s->place))
+        return ctl_fail(s->c, CTL_USAGE, "busy",
+                        "first stop the node and the edge of this machine");
+    return CTL_OK;
+}
+
+/* A restore keeps the caller's rights, because the backup may belong to any user. */
+int setup_run_ledger(struct setup *s, const char *verb, const char *conf, const char *from)
+{
+    const struct disk_path path = disk_path(s->place.bin, "holdfast-ledger");
+    const struct disk_path file = disk_path(s->place.dir, conf);
+    const char *argv[] = {path.text, verb, "--config", file.text, from ? "--from" : NULL,
+                          from,      NULL};
+    const struct child_user user = from ? (struct child_user){0} : owner_of(&s->place);
+    const pid_t pid =
+        child_start(&(struct child){argv, user, .out = STDERR_FILENO, .err = STDERR_FILENO});
+    int waited = 0;
+    if (pid > 0 && waitpid(pid, &waited, 0) == pid && child_status(waited) == 0)
+        return CTL_OK;
+    return ctl_fail(s->c, CTL_USAGE, "failed", "'holdfast-ledger %s' has failed", verb);
+}
+
+/* A restored cluster has a new uuid, so that no node of the old one can join it. */
+static int restore(struct setup *s, const char *data)
+{
+    struct cluster_conf cluster;
+    struct proto_uuid fresh;
+    char why[BASE_CONF_ERROR], old[PROTO_UUID_TEXT], made[PROTO_UUID_TEXT];
+    const char *dir = s->place.dir, *given = args_text(s->a, "uuid");
+    if (cluster_conf_load(&cluster, disk_path(dir, "cluster.conf").text, why) != 0)
+        return ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
+    if (cluster.n_nodes > 1 && !given)
+        return ctl_fail(s->c, CTL_USAGE, "usage",
+                        "the cluster has several nodes. If only this one is lost, use --seed. Else "
+                        "give each the same --uuid, from 'holdfastctl uuid'");
+    ledger_new_id(&fresh);
+    proto_uuid_print(&fresh, made);
+    proto_uuid_print(&cluster.uuid, old);
+    int rv = INI_SET(s->c, dir, "cluster.conf", {"cluster", "uuid", given ? given : made});
+    if (rv == CTL_OK)
+        rv = setup_run_ledger(s, "restore", "node.conf", args_text(s->a, "restore"));
+    if (rv != CTL_OK)
+        (void)INI_SET(s->c, dir, "cluster.conf", {"cluster", "uuid", old});
+    const struct child_user user = owner_of(&s->place);
+    const struct disk_path owner = disk_format("%u:%u", user.uid, user.gid);
+    if (rv == CTL_OK && user.other)
+        rv = child_need(s->c, (const char *[]){"chown", "-RH", owner.text, data, NULL},
+                        (struct child_user){0});
+    return rv;
+}
+
+/* The files of a copied configuration have the owners of another machine, or of whoever copied. */
+static int recover(struct setup *s, const char *data)
+{
+    int rv = owner_make_folders(s->c, &s->place);
+    if (rv == CTL_OK && s->place.system)
+        rv = owner_give_files(s->c, &s->place, s->place.dir);
+    if (rv != CTL_OK)
+        return rv;
+    return args_given(s->a, "seed") ? setup_run_ledger(s, "seed", "node.conf", NULL)
+                                    : restore(s, data);
+}
+
+/* An empty ledger must not take the place of one that was lost. */
+int setup_check_data(struct setup *s)
+{
+    struct base_conf *conf = NULL;
+    char why[BASE_CONF_ERROR], *data = NULL;
+    int rv = CTL_OK;
+    if (base_conf_load(&conf, disk_path(s->place.dir, "node.conf").text, why) != 0 ||
+        base_conf_path_of(conf, "node", "data", true, &data, why) != 0)
+        rv = ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
+    else if (setup_recovers(s) && s->found == PLACE_INSTALLED)
+        rv = disk_has(data, "vote")
+                 ? ctl_fail(
+                       s->c, CTL_USAGE, "exists",
+                       "%s has data. Nothing was changed. To replace them, move that folder away",
+                       data)
+                 : recover(s, data);
+    else if (!disk_has(data, "vote"))
+        rv = ctl_fail(s->c, CTL_USAGE, "exists",
+                      "%s is set up, but %s has no data. Nothing was changed. Bring the data back, "
+                      "with --restore or --seed. To begin anew, move %s away",
+                      s->place.dir, data, s->place.dir);
+    free(data);
+    base_conf_free(conf);
+    return rv;
+}
