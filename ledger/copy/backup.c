@@ -45,8 +45,7 @@ static int copy_state(struct taking *k, struct store_why *why)
 {
     char dir[PATH_MAX];
     struct state_copy copy;
-    (void)snprintf(dir, sizeof dir, "%s/state", k->partial);
-    int rv = files_make_dir(dir, why);
+    int rv = files_make_dir(files_path(k->partial, "state", dir), why);
     if (rv == 0)
         rv = state_copy_make(&copy, k->state, dir, why);
     if (rv)
@@ -163,16 +162,14 @@ static int fill(struct taking *k, struct store_why *why)
     int rv = copy_state(k, why);
     if (rv == 0)
         rv = copy_usage(k, why);
-    (void)snprintf(path, sizeof path, "%s/log", k->partial);
     if (rv == 0)
-        rv = archive_open(&k->files, path, ARCHIVE_WRITE, why);
+        rv = archive_open(&k->files, files_path(k->partial, "log", path), ARCHIVE_WRITE, why);
     if (rv == 0)
         rv = copy_log(k, why);
     archive_close(k->files);
     if (rv)
         return rv;
-    (void)snprintf(path, sizeof path, "%s/log/LOCK", k->partial);
-    (void)unlink(path);           /* only writers need it */
+    (void)unlink(files_path(k->partial, "log/LOCK", path)); /* only writers need it */
     rv = refuse_diverged(k, why); /* the node may have been marked meanwhile */
     if (rv == 0)
         rv = backup_manifest_write(k->partial, &k->m, why);
@@ -183,21 +180,19 @@ static int open_node(struct taking *k, const struct node_identity *want, struct 
 {
     char path[PATH_MAX];
     struct node_vote vote;
-    (void)snprintf(path, sizeof path, "%s/vote", k->data);
     int rv = refuse_diverged(k, why);
     if (rv == 0)
-        rv = vote_store_peek(path, &k->m.taken_from, &vote, why);
+        rv = vote_store_peek(files_path(k->data, "vote", path), &k->m.taken_from, &vote, why);
     if (rv)
         return rv;
     if (want && (!proto_uuid_eq(&want->cluster, &k->m.taken_from.cluster) ||
                  want->group != k->m.taken_from.group || want->node != k->m.taken_from.node))
         return store_why_set(why, -EXDEV, "%s belongs to another cluster or node", k->data);
-    (void)snprintf(path, sizeof path, "%s/state", k->data);
-    rv = state_store_open(&k->state, path, STATE_STORE_LIVE, NULL, why);
+    rv = state_store_open(&k->state, files_path(k->data, "state", path), STATE_STORE_LIVE, NULL,
+                          why);
     if (rv)
         return rv;
-    (void)snprintf(path, sizeof path, "%s/log", k->data);
-    return log_store_open(&k->log, path, LOG_STORE_LIVE, NULL, why);
+    return log_store_open(&k->log, files_path(k->data, "log", path), LOG_STORE_LIVE, NULL, why);
 }
 
 static int take(struct taking *k, const char *to, struct store_why *why)
@@ -226,8 +221,7 @@ static int take(struct taking *k, const char *to, struct store_why *why)
         return rv;
     }
     char parent[PATH_MAX];
-    (void)snprintf(parent, sizeof parent, "%s/..", to);
-    return files_sync_dir(parent, why);
+    return files_sync_dir(files_path(to, "..", parent), why);
 }
 
 int backup_take(const char *data, const char *to, const struct node_identity *want,
@@ -242,12 +236,12 @@ int backup_take(const char *data, const char *to, const struct node_identity *wa
         return store_why_set(why, -ENAMETOOLONG, "path too long: %s", to);
     (void)snprintf(k.partial, sizeof k.partial, "%.*s.partial", (int)n, to);
     char log[PATH_MAX];
-    (void)snprintf(log, sizeof log, "%s/log", data);
     struct store_why format = {0};
     const int age = format_check(data, &format);
     if (age == -ENOTSUP)
         return store_why_set(why, age, "%s", format.text);
-    int rv = log_store_hold(log, &hold, why); /* the node must not trim its log meanwhile */
+    /* The node must not trim its log meanwhile. */
+    int rv = log_store_hold(files_path(data, "log", log), &hold, why);
     if (rv == 0)
         rv = open_node(&k, want, why);
     if (rv == 0)

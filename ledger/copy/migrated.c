@@ -26,46 +26,52 @@ int whole_log_read(const struct whole_log *w, uint64_t first, uint64_t last, str
     return got < 0 ? got : 0;
 }
 
-/* True: later entries have nothing to add. A leader logs only commands that it can decode, and
- * org_create of b675346 has fewer fields than any later one. */
-static bool look_at(const struct log_entry *e, struct migrated *out)
+int whole_log_each(const struct whole_log *w, uint64_t first, uint64_t last, whole_log_visit *visit,
+                   void *ctx, struct store_why *why)
 {
+    struct log_page page;
+    int rv = 0;
+    log_page_init(&page);
+    for (uint64_t at = first; rv == 0 && at <= last; at += page.n) {
+        rv = whole_log_read(w, at, last, &page, why);
+        for (unsigned i = 0; rv == 0 && i < page.n; i++)
+            rv = visit(ctx, &page.entries[i], why);
+    }
+    log_page_close(&page);
+    return rv < 0 ? rv : 0;
+}
+
+/* 1: later entries have nothing to add. A leader logs only commands that it can decode, and
+ * org_create of b675346 has fewer fields than any later one. */
+static int look_at(void *ctx, const struct log_entry *e, struct store_why *why)
+{
+    struct migrated *out = ctx;
     struct proto_batch b;
     struct proto_str bytes;
     struct proto_command command;
+    (void)why;
     if (e->kind != ENTRY_COMMAND || !proto_batch_open(&b, e->data, e->len))
-        return false;
+        return 0;
     if (b.header.machine == CORE_MIGRATION_MACHINE) {
         if (!core_migration_read(e->data, e->len, &out->migration))
             out->migration = (struct core_migration){0};
-        return true;
+        return 1;
     }
     while (!out->began_old && b.left > 0 && proto_batch_next(&b, &bytes)) {
         if (proto_command_kind(bytes.p, bytes.n) != PROTO_CMD_org_create)
             continue;
         if (proto_command_get(bytes.p, bytes.n, &command, NULL))
-            return true;
+            return 1;
         out->began_old = true;
     }
-    return false;
+    return 0;
 }
 
 int migrated_find(const struct whole_log *w, struct migrated *out, struct store_why *why)
 {
-    struct log_page page;
-    const uint64_t last = log_store_last(w->log);
-    bool found = false;
-    int rv = 0;
+    const uint64_t first = whole_log_first(w);
     *out = (struct migrated){0};
-    log_page_init(&page);
-    for (uint64_t at = whole_log_first(w); at <= last && at > 0 && !found && rv == 0;
-         at += page.n) {
-        rv = whole_log_read(w, at, last, &page, why);
-        for (unsigned i = 0; rv == 0 && i < page.n && !found; i++)
-            found = look_at(&page.entries[i], out);
-    }
-    log_page_close(&page);
-    return rv;
+    return first > 0 ? whole_log_each(w, first, log_store_last(w->log), look_at, out, why) : 0;
 }
 
 bool migrated_ends_log(struct log_store *log, struct core_position *old)

@@ -23,6 +23,11 @@ uint64_t whole_log_first(const struct whole_log *w);
 __attribute__((warn_unused_result)) int whole_log_read(const struct whole_log *w, uint64_t first,
                                                        uint64_t last, struct log_page *page,
                                                        struct store_why *why);
+/* Visits each of these entries. A visit returns 0 to go on, 1 to stop, or a negative error. */
+typedef int whole_log_visit(void *ctx, const struct log_entry *e, struct store_why *why);
+__attribute__((warn_unused_result)) int whole_log_each(const struct whole_log *w, uint64_t first,
+                                                       uint64_t last, whole_log_visit *visit,
+                                                       void *ctx, struct store_why *why);
 
 struct migrated {
     bool began_old;                  /* The log's first org was created by the release b675346. */

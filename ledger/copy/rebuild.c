@@ -22,8 +22,6 @@
 #include <unistd.h>
 
 enum {
-    PAGE_ENTRIES = 4096,
-    PAGE_BYTES = 4 << 20,
     CHANGED_MAX = 65536,    /* records that bring a checkpoint */
     CACHE_RECORDS = 1 << 20 /* unchanged ones that stay in memory */
 };
@@ -146,8 +144,9 @@ static int compare_heads(struct rebuilding *k, struct store_why *why)
 
 /* ---- executing the log ---- */
 
-static int execute(struct rebuilding *k, const struct log_entry *e, struct store_why *why)
+static int execute(void *ctx, const struct log_entry *e, struct store_why *why)
 {
+    struct rebuilding *k = ctx;
     struct core_outcome out;
     compare_leader(k, e);
     int rv = disk_machine_apply(&k->machine, e, &out, why);
@@ -161,18 +160,8 @@ static int execute(struct rebuilding *k, const struct log_entry *e, struct store
 
 static int execute_log(struct rebuilding *k, struct log_store *log, struct store_why *why)
 {
-    struct log_page page;
-    int rv = 0;
-    log_page_init(&page);
-    while (rv == 0 && k->machine.at.index < log_store_last(log)) {
-        const uint64_t next = k->machine.at.index + 1;
-        const int got = log_store_read(log, next, PAGE_ENTRIES, PAGE_BYTES, &page, why);
-        if (got <= 0)
-            rv = got < 0 ? got : store_why_set(why, -EUCLEAN, "entry %" PRIu64 " is missing", next);
-        for (int i = 0; i < got && rv == 0; i++)
-            rv = execute(k, &page.entries[i], why);
-    }
-    log_page_close(&page);
+    int rv =
+        whole_log_each(&(struct whole_log){.log = log}, 1, log_store_last(log), execute, k, why);
     if (rv == 0 && k->doubt > k->confirmed)
         rv = store_why_set(why, -EUCLEAN,
                            "%s names a chain at entry %" PRIu64 " that the rules of this program "

@@ -14,20 +14,17 @@
 #include "proto/text.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <unistd.h>
 
-enum { PAGE_ENTRIES = 4096, PAGE_BYTES = 4 << 20, COPY_BYTES = 1 << 20 };
+enum { PAGE_ENTRIES = 4096, PAGE_BYTES = 4 << 20 };
 
 struct restoring {
     const char *from;
     const struct restore_config *config;
     const struct copy_watch *watch;
     struct backup_manifest m;
+    uint64_t copied; /* bytes of the state */
     struct log_store *log;
     struct state_store *state;
     struct disk_machine machine;
@@ -40,60 +37,23 @@ static int interrupted(struct store_why *why)
 
 /* ---- the state ---- */
 
-static int write_all(int fd, const uint8_t *p, size_t n, struct store_why *why)
+static bool on_copied(void *ctx, size_t n)
 {
-    while (n > 0) {
-        ssize_t put = write(fd, p, n);
-        if (put < 0 && errno != EINTR)
-            return store_why_set(why, -errno, "write the state: %s", strerror(errno));
-        p += put > 0 ? put : 0;
-        n -= put > 0 ? (size_t)put : 0;
-    }
-    return 0;
-}
-
-static int copy_bytes(struct restoring *k, int in, int out, const char *path, struct store_why *why)
-{
-    uint8_t *b = malloc(COPY_BYTES);
-    int rv = b ? 0 : store_why_set(why, -ENOMEM, "no memory to copy %s", path);
-    for (uint64_t done = 0; rv == 0;) {
-        ssize_t n = read(in, b, COPY_BYTES);
-        if (n == 0)
-            break;
-        if (n < 0 && errno != EINTR)
-            rv = store_why_set(why, -errno, "read %s: %s", path, strerror(errno));
-        if (n < 0)
-            continue;
-        rv = write_all(out, b, (size_t)n, why);
-        done += (uint64_t)n;
-        if (rv == 0 && !copy_watch_report(k->watch, "state", done, k->m.state_bytes))
-            rv = interrupted(why);
-    }
-    free(b);
-    if (rv == 0 && fsync(out) != 0)
-        rv = store_why_set(why, -errno, "sync the state: %s", strerror(errno));
-    return rv;
+    struct restoring *k = ctx;
+    k->copied += n;
+    return copy_watch_report(k->watch, "state", k->copied, k->m.state_bytes);
 }
 
 static int copy_state(struct restoring *k, struct store_why *why)
 {
-    char from[PATH_MAX], dir[PATH_MAX], to[PATH_MAX];
-    (void)snprintf(from, sizeof from, "%s/state/data.mdb", k->from);
-    (void)snprintf(dir, sizeof dir, "%s/state", k->config->data);
-    (void)snprintf(to, sizeof to, "%s/state/data.mdb", k->config->data);
-    int rv = files_make_dir(dir, why);
+    char from[PATH_MAX], to[PATH_MAX];
+    int rv = files_make_dir(files_path(k->config->data, "state", to), why);
     if (rv)
         return rv;
-    int in = open(from, O_RDONLY | O_CLOEXEC);
-    if (in < 0)
-        return store_why_set(why, errno == ENOENT ? -EUCLEAN : -errno, "open %s: %s", from,
-                             strerror(errno));
-    int out = open(to, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    rv = out < 0 ? store_why_set(why, -errno, "create %s: %s", to, strerror(errno))
-                 : copy_bytes(k, in, out, from, why);
-    (void)close(in);
-    if (out >= 0)
-        (void)close(out);
+    rv = files_copy_while(files_path(k->from, "state/data.mdb", from),
+                          files_path(k->config->data, "state/data.mdb", to), on_copied, k, why);
+    if (rv == -ENOENT) /* the backup is incomplete */
+        return -EUCLEAN;
     if (rv == 0)
         rv = state_copy_check(to, k->m.state_bytes, &k->m.state_sum, why);
     if (rv == -EUCLEAN)
@@ -104,8 +64,8 @@ static int copy_state(struct restoring *k, struct store_why *why)
 static int open_machine(struct restoring *k, struct store_why *why)
 {
     char dir[PATH_MAX];
-    (void)snprintf(dir, sizeof dir, "%s/state", k->config->data);
-    int rv = state_store_open(&k->state, dir, STATE_STORE_WRITE, NULL, why);
+    int rv = state_store_open(&k->state, files_path(k->config->data, "state", dir),
+                              STATE_STORE_WRITE, NULL, why);
     if (rv)
         return rv;
     const struct disk_machine_config config = {
@@ -197,14 +157,13 @@ static int copy_log(struct restoring *k, struct store_why *why)
     char path[PATH_MAX];
     struct archive *a;
     const struct log_store_config config = {.segment_bytes = k->config->segment_bytes};
-    (void)snprintf(path, sizeof path, "%s/log", k->from);
-    int rv = archive_open(&a, path, ARCHIVE_READ, why);
+    int rv = archive_open(&a, files_path(k->from, "log", path), ARCHIVE_READ, why);
     if (rv)
         return rv;
     rv = check_archive(k, a, why);
-    (void)snprintf(path, sizeof path, "%s/log", k->config->data);
     if (rv == 0)
-        rv = log_store_open(&k->log, path, LOG_STORE_WRITE, &config, why);
+        rv = log_store_open(&k->log, files_path(k->config->data, "log", path), LOG_STORE_WRITE,
+                            &config, why);
     if (rv == 0)
         rv = copy_entries(k, a, why);
     archive_close(a);

@@ -43,8 +43,9 @@ static void on_call(void *ctx, const struct core_call *call)
     usage_note(ctx, call);
 }
 
-static int execute(struct making *k, const struct log_entry *e, struct store_why *why)
+static int execute(void *ctx, const struct log_entry *e, struct store_why *why)
 {
+    struct making *k = ctx;
     struct core_outcome outcome;
     int rv = disk_machine_apply(&k->machine, e, &outcome, why);
     if (rv)
@@ -56,28 +57,21 @@ static int execute(struct making *k, const struct log_entry *e, struct store_why
         rv = disk_machine_checkpoint(&k->machine, why);
     if (rv == 0 && (k->notes.facts.end >= USAGE_BATCH_BYTES || e->index == k->r->manifest->index))
         rv = take(k, (struct usage_mark){e->index, time_us}, why);
+    if (rv == 0 && !copy_watch_report(k->r->watch, "usage", e->index, k->r->manifest->index))
+        rv = store_why_set(why, -ECANCELED, "interrupted");
     return rv;
 }
 
 static int execute_log(struct making *k, struct store_why *why)
 {
     const struct backup_manifest *m = k->r->manifest;
-    struct log_page page;
     struct migrated found;
     int rv = migrated_find(&k->log, &found, why);
     if (rv)
         return rv;
     (void)core_machine_expect_migration(k->machine.core, found.migration.last, found.migration.id);
     k->untold.index = found.migration.last;
-    log_page_init(&page);
-    while (rv == 0 && k->machine.at.index < m->index) {
-        rv = whole_log_read(&k->log, k->machine.at.index + 1, m->index, &page, why);
-        for (unsigned i = 0; rv == 0 && i < page.n; i++)
-            rv = execute(k, &page.entries[i], why);
-        if (rv == 0 && !copy_watch_report(k->r->watch, "usage", k->machine.at.index, m->index))
-            rv = store_why_set(why, -ECANCELED, "interrupted");
-    }
-    log_page_close(&page);
+    rv = whole_log_each(&k->log, 1, m->index, execute, k, why);
     if (rv == 0 && k->r->archive && memcmp(&k->machine.at.chain, &m->chain, sizeof m->chain) != 0)
         return store_why_set(
             why, -EUCLEAN, "%s and the backup's log do not give the backup's chain", k->r->archive);

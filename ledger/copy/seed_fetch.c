@@ -16,6 +16,7 @@
 enum {
     SYNC_BYTES = 64 << 20, /* after so many the file is synced, so that the last sync is short */
     TRIES = 5,             /* with a new copy each time, when the last one is gone or damaged */
+    PROGRESS_MAX = 256,    /* bytes of DIR/seed/progress */
     USAGE_ROUNDS = 40,     /* with their pauses, they last longer than USAGE_DRAIN_MS */
 };
 
@@ -25,8 +26,7 @@ int seed_fetch_resume(struct seed_run *r, struct store_why *why)
 {
     char path[PATH_MAX], sum[80] = "";
     int installed = 0;
-    seed_run_path(r, "seed/progress", path);
-    FILE *f = fopen(path, "re");
+    FILE *f = fopen(files_path(r->config->data, "seed/progress", path), "re");
     if (!f)
         return errno == ENOENT ? 0
                                : store_why_set(why, -errno, "open %s: %s", path, strerror(errno));
@@ -42,22 +42,11 @@ int seed_fetch_resume(struct seed_run *r, struct store_why *why)
 
 static int save_progress(const struct seed_run *r, struct store_why *why)
 {
-    char path[PATH_MAX], fresh[PATH_MAX], dir[PATH_MAX], sum[PROTO_HASH_TEXT];
-    seed_run_path(r, "seed", dir);
-    seed_run_path(r, "seed/progress", path);
-    seed_run_path(r, "seed/progress.new", fresh);
-    FILE *f = fopen(fresh, "we");
-    if (!f)
-        return store_why_set(why, -errno, "create %s: %s", fresh, strerror(errno));
-    bool ok =
-        fprintf(f, "source %" PRIu64 " copy %" PRIu64 " size %" PRIu64 " sum %s installed %d\n",
-                r->facts.source, r->copy, r->size, proto_hash_print(&r->sum, sum),
-                r->installed) > 0 &&
-        fflush(f) == 0 && fsync(fileno(f)) == 0;
-    ok = fclose(f) == 0 && ok;
-    if (!ok || rename(fresh, path) != 0)
-        return store_why_set(why, -EIO, "write %s: %s", path, strerror(errno));
-    return files_sync_dir(dir, why);
+    char dir[PATH_MAX], sum[PROTO_HASH_TEXT], text[PROGRESS_MAX];
+    (void)snprintf(text, sizeof text,
+                   "source %" PRIu64 " copy %" PRIu64 " size %" PRIu64 " sum %s installed %d\n",
+                   r->facts.source, r->copy, r->size, proto_hash_print(&r->sum, sum), r->installed);
+    return files_write_text(files_path(r->config->data, "seed", dir), "progress", text, why);
 }
 
 /* ---- DIR/seed/data.mdb ---- */
@@ -68,8 +57,7 @@ static int begin_copy(struct seed_run *r, struct store_why *why)
     struct proto_seed_ask ask = {.kind = SEED_OPEN};
     struct proto_seed_answer a;
     char path[PATH_MAX];
-    seed_run_path(r, "seed/data.mdb", path);
-    if (unlink(path) != 0 && errno != ENOENT)
+    if (unlink(files_path(r->config->data, "seed/data.mdb", path)) != 0 && errno != ENOENT)
         return store_why_set(why, -errno, "delete %s: %s", path, strerror(errno));
     int rv = seed_run_ask(r, r->facts.source, &ask, &a, why);
     if (rv)
@@ -85,13 +73,10 @@ static int begin_copy(struct seed_run *r, struct store_why *why)
 
 static int write_chunk(int fd, const struct proto_str *b, uint64_t at, struct store_why *why)
 {
-    for (uint32_t done = 0; done < b->n;) {
-        ssize_t n = pwrite(fd, b->p + done, b->n - done, (off_t)(at + done));
-        if (n < 0 && errno != EINTR)
-            return store_why_set(why, -errno, "write the copy: %s", strerror(errno));
-        done += n > 0 ? (uint32_t)n : 0;
-    }
-    return 0;
+    errno = ENOSPC; /* the cause of a short write */
+    return pwrite(fd, b->p, b->n, (off_t)at) == (ssize_t)b->n
+               ? 0
+               : store_why_set(why, -errno, "write the copy: %s", strerror(errno));
 }
 
 static int sync_copy(int fd, struct store_why *why)
@@ -138,8 +123,7 @@ static int fetch_rest(struct seed_run *r, const char *part, struct store_why *wh
 {
     char path[PATH_MAX];
     struct stat st;
-    seed_run_path(r, part, path);
-    int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    int fd = open(files_path(r->config->data, part, path), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     if (fd < 0)
         return store_why_set(why, -errno, "create %s: %s", path, strerror(errno));
     int rv = fstat(fd, &st) != 0 ? store_why_set(why, -errno, "stat %s", path) : 0;
@@ -157,20 +141,18 @@ static int fetch_rest(struct seed_run *r, const char *part, struct store_why *wh
 static int install(struct seed_run *r, struct store_why *why)
 {
     char from[PATH_MAX], dir[PATH_MAX], to[PATH_MAX];
-    seed_run_path(r, "seed/data.mdb", from);
-    seed_run_path(r, "state", dir);
-    seed_run_path(r, "state/data.mdb", to);
-    int rv = state_copy_check(from, r->size, &r->sum, why);
+    int rv =
+        state_copy_check(files_path(r->config->data, "seed/data.mdb", from), r->size, &r->sum, why);
     if (rv == -EUCLEAN) {
         (void)unlink(from);
         return store_why_set(why, -ESTALE, "the copy was damaged on its way");
     }
     if (rv)
         return rv;
-    rv = files_make_dir(dir, why);
+    rv = files_make_dir(files_path(r->config->data, "state", dir), why);
     if (rv == -EEXIST)
         rv = 0;
-    if (rv == 0 && rename(from, to) != 0)
+    if (rv == 0 && rename(from, files_path(r->config->data, "state/data.mdb", to)) != 0)
         rv = store_why_set(why, -errno, "rename %s: %s", from, strerror(errno));
     if (rv == 0)
         rv = files_sync_dir(dir, why);

@@ -106,8 +106,7 @@ static void choose_source(struct seed_run *r)
 static void remove_part(const struct seed_run *r, const char *part)
 {
     char path[PATH_MAX];
-    seed_run_path(r, part, path);
-    files_remove(path);
+    files_remove(files_path(r->config->data, part, path));
 }
 
 static int begin(struct seed_run *r, int *lock, struct store_why *why)
@@ -118,8 +117,7 @@ static int begin(struct seed_run *r, int *lock, struct store_why *why)
         return store_why_set(why, -EINVAL, "the cluster has no other node");
     if (strlen(r->config->data) > PATH_MAX - 128)
         return store_why_set(why, -ENAMETOOLONG, "path too long: %s", r->config->data);
-    seed_run_path(r, "seed", path);
-    if (stat(path, &st) == 0) {
+    if (stat(files_path(r->config->data, "seed", path), &st) == 0) {
         int rv = data_dir_resume(r->config->data, lock, why);
         if (rv)
             return rv;

@@ -3,12 +3,6 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdio.h>
-
-void seed_run_path(const struct seed_run *r, const char *part, char out[PATH_MAX])
-{
-    (void)snprintf(out, PATH_MAX, "%s/%s", r->config->data, part);
-}
 
 bool seed_run_report(const struct seed_run *r, const char *what, uint64_t done, uint64_t total)
 {

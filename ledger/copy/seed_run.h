@@ -10,8 +10,6 @@
 
 #include "ledger/copy/seed_node.h"
 
-#include <limits.h>
-
 struct seed_run {
     const struct seed_config *config;
     unsigned patience; /* how often something is asked again before the run fails */
@@ -32,8 +30,6 @@ struct seed_run {
     uint64_t applied_term;
 };
 
-/* DIR/part */
-void seed_run_path(const struct seed_run *r, const char *part, char out[PATH_MAX]);
 /* false: interrupted. */
 bool seed_run_report(const struct seed_run *r, const char *what, uint64_t done, uint64_t total);
 /* Sets who asks, and sends the question. -EAGAIN: no answer, or the node refuses. -ESTALE: the copy

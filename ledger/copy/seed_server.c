@@ -109,11 +109,9 @@ static int make_usage_copy(struct seed_server *s, struct usage_snapshot *made)
     if (rv == 0)
         rv = usage_snapshot_make(files_path(s->config.data, "usage", from), s->usage_dir, made,
                                  &s->why);
-    if (rv)
-        return rv;
     s->usage.meta.applied_index = SEED_USAGE_COPY;
     s->usage.fd = open(files_path(s->usage_dir, "usage.sqlite", file), O_RDONLY | O_CLOEXEC);
-    return state_copy_sum(file, &s->usage.bytes, &s->usage.sum, &s->why);
+    return rv ? rv : state_copy_sum(file, &s->usage.bytes, &s->usage.sum, &s->why);
 }
 
 /* ---- the answers ---- */

@@ -4,6 +4,7 @@
 #include "ledger/copy/disk_machine.h"
 #include "ledger/copy/seed_digest.h"
 #include "ledger/store/entry_codec.h"
+#include "ledger/store/files.h"
 #include "ledger/store/log_store.h"
 
 #include <errno.h>
@@ -175,11 +176,11 @@ static int open_parts(struct verification *v, struct store_why *why)
     v->entries = malloc(SEED_ENTRIES_MAX * sizeof *v->entries);
     if (!v->entries)
         return store_why_set(why, -ENOMEM, "no memory for the entries");
-    seed_run_path(v->run, "state", path);
-    int rv = state_store_open(&v->state, path, STATE_STORE_WRITE, NULL, why);
-    seed_run_path(v->run, "log", path);
+    int rv = state_store_open(&v->state, files_path(v->run->config->data, "state", path),
+                              STATE_STORE_WRITE, NULL, why);
     if (rv == 0)
-        rv = log_store_open(&v->log, path, LOG_STORE_WRITE, &log, why);
+        rv = log_store_open(&v->log, files_path(v->run->config->data, "log", path), LOG_STORE_WRITE,
+                            &log, why);
     const struct disk_machine_config machine = {.store = v->state};
     if (rv == 0)
         rv = blame(disk_machine_open(&v->machine, &machine, why));

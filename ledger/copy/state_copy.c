@@ -10,39 +10,27 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <unistd.h>
 
-enum { READ_BYTES = 1 << 20, CHANGED_MAX = 65536 };
+enum { READ_BYTES = 1 << 16, CHANGED_MAX = 65536 };
 
-static int sum_file(int fd, const char *path, uint64_t *bytes, struct proto_hash *sum,
-                    struct store_why *why)
+int state_copy_sum(const char *path, uint64_t *bytes, struct proto_hash *sum, struct store_why *why)
 {
     struct proto_sha256 h;
+    uint8_t b[READ_BYTES];
     ssize_t n;
-    uint8_t *b = malloc(READ_BYTES);
-    if (!b)
-        return store_why_set(why, -ENOMEM, "no memory to read %s", path);
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0)
+        return store_why_set(why, -errno, "open %s: %s", path, strerror(errno));
     proto_sha256_init(&h);
     *bytes = 0;
-    while ((n = pread(fd, b, READ_BYTES, (off_t)*bytes)) > 0 || (n < 0 && errno == EINTR))
+    while ((n = read(fd, b, sizeof b)) > 0 || (n < 0 && errno == EINTR))
         if (n > 0) {
             proto_sha256_add(&h, b, (size_t)n);
             *bytes += (uint64_t)n;
         }
     int rv = n < 0 ? store_why_set(why, -errno, "read %s: %s", path, strerror(errno)) : 0;
     proto_sha256_out(&h, sum);
-    free(b);
-    return rv;
-}
-
-int state_copy_sum(const char *path, uint64_t *bytes, struct proto_hash *sum, struct store_why *why)
-{
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0)
-        return store_why_set(why, -errno, "open %s: %s", path, strerror(errno));
-    int rv = sum_file(fd, path, bytes, sum, why);
     (void)close(fd);
     return rv;
 }
@@ -97,13 +85,13 @@ int state_copy_make(struct state_copy *out, struct state_store *from, const char
                     struct store_why *why)
 {
     char path[PATH_MAX];
-    (void)snprintf(path, sizeof path, "%s/data.mdb", dir);
+    (void)files_path(dir, "data.mdb", path);
     *out = (struct state_copy){.fd = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
     if (out->fd < 0)
         return store_why_set(why, -errno, "create %s: %s", path, strerror(errno));
     int rv = state_store_copy(from, out->fd, why);
     if (rv == 0)
-        rv = sum_file(out->fd, path, &out->bytes, &out->sum, why);
+        rv = state_copy_sum(path, &out->bytes, &out->sum, why);
     if (rv == 0)
         rv = read_position(out, dir, why);
     if (rv) {
@@ -113,22 +101,13 @@ int state_copy_make(struct state_copy *out, struct state_store *from, const char
     return rv;
 }
 
-static int apply_entries(struct disk_machine *m, struct log_store *log, uint64_t last,
-                         struct store_why *why)
+static int apply(void *machine, const struct log_entry *e, struct store_why *why)
 {
-    struct log_page page;
     struct core_outcome outcome;
-    int rv = 0;
-    log_page_init(&page);
-    while (rv == 0 && m->at.index < last) {
-        rv = whole_log_read(&(struct whole_log){.log = log}, m->at.index + 1, last, &page, why);
-        for (unsigned i = 0; rv == 0 && i < page.n; i++)
-            rv = disk_machine_apply(m, &page.entries[i], &outcome, why);
-        if (rv == 0 && (m->at.index == last || disk_machine_changed(m) >= CHANGED_MAX))
-            rv = disk_machine_checkpoint(m, why);
-    }
-    log_page_close(&page);
-    return rv;
+    const int rv = disk_machine_apply(machine, e, &outcome, why);
+    return rv || disk_machine_changed(machine) < CHANGED_MAX
+               ? rv
+               : disk_machine_checkpoint(machine, why);
 }
 
 int state_copy_advance(struct state_copy *c, const char *dir, struct log_store *log, uint64_t last,
@@ -143,7 +122,10 @@ int state_copy_advance(struct state_copy *c, const char *dir, struct log_store *
         return rv;
     rv = disk_machine_open(&machine, &config, why);
     if (rv == 0)
-        rv = apply_entries(&machine, log, last, why);
+        rv = whole_log_each(&(struct whole_log){.log = log}, machine.at.index + 1, last, apply,
+                            &machine, why);
+    if (rv == 0)
+        rv = disk_machine_checkpoint(&machine, why);
     disk_machine_close(&machine);
     state_store_close(config.store);
     (void)unlink(files_path(dir, "lock.mdb", path));

@@ -56,6 +56,12 @@ void files_remove(const char *path)
 
 int files_copy(const char *from, const char *to, struct store_why *why)
 {
+    return files_copy_while(from, to, NULL, NULL, why);
+}
+
+int files_copy_while(const char *from, const char *to, bool (*goes_on)(void *ctx, size_t n),
+                     void *ctx, struct store_why *why)
+{
     char bytes[1 << 16];
     const int in = open(from, O_RDONLY | O_CLOEXEC);
     if (in < 0)
@@ -68,6 +74,8 @@ int files_copy(const char *from, const char *to, struct store_why *why)
             rv = fail(why, "read", from);
         else if (write(out, bytes, (size_t)n) != n)
             rv = fail(why, "write", to);
+        else if (goes_on && !goes_on(ctx, (size_t)n))
+            rv = store_why_set(why, -ECANCELED, "interrupted");
     }
     if (rv == 0 && fsync(out) != 0)
         rv = fail(why, "sync", to);

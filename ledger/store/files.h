@@ -8,6 +8,7 @@
 #include "ledger/store/why.h"
 
 #include <limits.h>
+#include <stdbool.h>
 #include <stddef.h>
 
 /* DIR/NAME; returns out. */
@@ -19,6 +20,10 @@ __attribute__((warn_unused_result)) int files_sync_dir(const char *dir, struct s
 /* Copies a file to a new one of mode 0600, and syncs that. -ENOENT: `from` is not there. */
 __attribute__((warn_unused_result)) int files_copy(const char *from, const char *to,
                                                    struct store_why *why);
+/* The same. After each n bytes it calls goes_on, whose false ends the copy with -ECANCELED. */
+__attribute__((warn_unused_result)) int files_copy_while(const char *from, const char *to,
+                                                         bool (*goes_on)(void *ctx, size_t n),
+                                                         void *ctx, struct store_why *why);
 /* Deletes a file, or a directory with all that is in it. What cannot be deleted stays. */
 void files_remove(const char *path);
 
