@@ -162,7 +162,7 @@ test('F45_a_lost_machine_is_restored_by_the_manual', async (t) => {
     };
     await refuses(old, restore, /first stop the node and the edge/);
     const fresh = await lose(t, old, 'holdfast-config.tar.gz', 'backup');
-    await refuses(old, restore, /has data. Nothing was changed/);
+    await refuses(old, restore, /has data: first move that folder away/);
     await refuses(fresh, restore, /first copy the lost machine's configuration/);
     await refuses(fresh, [...restore, '--seed'], /excludes --seed/);
     await type([fresh], linesUnder(BACKUP, 'Restore')[0]);

@@ -295,8 +295,7 @@ static int run(void *ctx, const struct args *a)
 }
 
 static const struct args_option options[] = {
-    {"hosts", "A,B,C", .help = "each machine's address, in the order of the nodes",
-     .required = true},
+    {"hosts", "A,B,C", .help = "each machine's address, in the order of nodes", .required = true},
     {"out", "DIR", .help = "where the folders machine-2, machine-3 ... are written", .preset = "."},
     {"open-edge", .help = "move this machine's edge from loopback to its address, with TLS"},
     {"web-hosts", "A,B", .help = "more names for the edges' certificates, as of a load balancer"},

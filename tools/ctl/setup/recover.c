@@ -76,6 +76,9 @@ static int restore(struct setup *s, const char *data)
 /* The files of a copied configuration have the owners of another machine, or of whoever copied. */
 static int recover(struct setup *s, const char *data)
 {
+    if (disk_has(data, "vote"))
+        return ctl_fail(s->c, CTL_USAGE, "exists", "%s has data: first move that folder away",
+                        data);
     int rv = owner_make_folders(s->c, &s->place);
     if (rv == CTL_OK && s->place.system)
         rv = owner_give_files(s->c, &s->place, s->place.dir);
@@ -95,12 +98,7 @@ int setup_check_data(struct setup *s)
         base_conf_path_of(conf, "node", "data", true, &data, why) != 0)
         rv = ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
     else if (setup_recovers(s) && s->found == PLACE_INSTALLED)
-        rv = disk_has(data, "vote")
-                 ? ctl_fail(
-                       s->c, CTL_USAGE, "exists",
-                       "%s has data. Nothing was changed. To replace them, move that folder away",
-                       data)
-                 : recover(s, data);
+        rv = recover(s, data);
     else if (!disk_has(data, "vote"))
         rv = ctl_fail(s->c, CTL_USAGE, "exists",
                       "%s is set up, but %s has no data. Nothing was changed. Bring the data back, "
