@@ -401,6 +401,20 @@ test('F67_a_system_joins_and_its_programs_cannot_change_their_environment', { sk
     assert.equal(stdout, 'providers.env root 600\noperator.token root 600\nkeys/openai holdfast 600\n');
 });
 
+test('F45_a_restore_gives_copied_files_the_owners_and_modes_of_a_setup', { skip: !hasOwnSystem && 'needs root and a mount namespace' }, async (t) => {
+    const m = new Machine(t, await startMock(t));
+    const { stdout } = await run('unshare', ['--mount', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-ec', `${OWN_SYSTEM}
+        owners() { find /etc/holdfast -printf '%p %u:%g %m\\n' | sort; }
+        holdfastctl setup ${FREE_PORTS.join(' ')} >/dev/null && owners >/run/before
+        holdfast-ledger backup --config /etc/holdfast/node.conf --to /run/backup >/dev/null
+        rm -r /var/lib/holdfast && userdel holdfast && chown -R 1000:1000 /etc/holdfast /run/backup && chmod -R a+rwX /etc/holdfast
+        holdfastctl setup --restore /run/backup >/dev/null
+        owners | diff /run/before - && grep -c 'ca.key root:holdfast 600' /run/before
+        stat -c '%U %a' /var/lib/holdfast && find /var/lib/holdfast/node ! -user holdfast`],
+    { env: { ...m.env, BIN: dirname(program('holdfastctl')) }, deadlineMs: 90_000 });
+    assert.equal(stdout, '3\nholdfast 700\n');
+});
+
 // tests/install has the real systemd. This one notes what it is asked, and runs a unit's command.
 const SYSTEMCTL = `#!/bin/bash
 echo "$*" >>/run/asked

@@ -228,9 +228,9 @@ test('F40_usage_can_be_off_and_is_rebuilt_as_documented', async () => {
 });
 
 test('F40_F43_a_seeded_node_tells_what_it_lacks_until_it_is_rebuilt', async () => {
-    await restart('usage = on', async () => {
+    await restart('usage = on', async () => { // with usage = off, seed copies no usage store
         rmSync(cluster.dataDir(1), { recursive: true });
-        await shell('holdfast-ledger seed --config node-1.conf');
+        await shell('sed "s/^usage = on/usage = off/" node-1.conf >off.conf && holdfast-ledger seed --config off.conf');
     });
     assert.deepEqual((await acme.ctl('gaps')).gaps.map((gap) => gap.since), [null]);
     assert.equal(await refusal('facts'), 'USAGE_INCOMPLETE');

@@ -39,7 +39,9 @@ function addFlags(names, words, help) {
 }
 
 async function addCommand(names, cluster, words, inherited) {
-    const { status, stdout } = await run(cluster.program(words[0]), [...words.slice(1), '--help'], { check: false });
+    const first = await run(cluster.program(words[0]), [...words.slice(1), '--help'], { check: false });
+    const isOverview = first.stdout.includes(`'${words[0]} help all'`);
+    const { status, stdout } = isOverview ? await run(cluster.program(words[0]), ['help', 'all']) : first;
     if (status !== 0) {
         return;
     }
