@@ -182,7 +182,8 @@ groups:
         annotations:
           summary: "An edge reports far more cost than was held: a wrong price, or an edge that lies. The ledger's log names the organisation and the hold"
       - alert: HoldfastProviderFails
-        expr: sum by (instance, provider) (rate(holdfast_edge_provider_calls_total{end!="answered",end!="stopped"}[5m])) > 0.1 * sum by (instance, provider) (rate(holdfast_edge_provider_calls_total[5m]))
+        # "failed" includes 401, 403, 429 and 5xx. The window is longer than "for", so a burst counts.
+        expr: (sum by (instance, provider) (increase(holdfast_edge_target_calls_total{event="failed"}[10m])) >= 3) > 0.1 * sum by (instance, provider) (increase(holdfast_edge_target_calls_total{event="tried"}[10m]))
         for: 5m
         labels: {severity: warning}
         annotations:

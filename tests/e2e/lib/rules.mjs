@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { root, temporary } from './place.mjs';
 import { until } from './wait.mjs';
 
-const promtool = [join(root, 'build/tools/promtool/usr/bin/promtool'), '/usr/bin/promtool'].find(existsSync);
+export const promtool = [join(root, 'build/tools/promtool/usr/bin/promtool'), '/usr/bin/promtool'].find(existsSync);
+export const rulesFile = join(root, 'tools/packaging/holdfast-alerts.yml');
 
 /** Before node n starts: it will serve metrics on a free port. */
 export function serveMetrics(cluster, n) {
@@ -28,7 +29,7 @@ export async function firing(node, expected) {
     await until(`the alerts ${JSON.stringify(expected)}`, async () => {
         const text = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
         writeFileSync(file, JSON.stringify({
-            rule_files: [join(root, 'tools/packaging/holdfast-alerts.yml')],
+            rule_files: [rulesFile],
             tests: [{
                 interval: '1m',
                 input_series: [...text.matchAll(/^(holdfast\S+) (\S+)$/gm)]
