@@ -5,6 +5,7 @@
 #include "edge/dialect/anthropic.h"
 
 #include "edge/dialect/others.h"
+#include "edge/dialect/summary.h"
 #include "proto/each.h"
 
 const char *const edge_anthropic_request_fields[] = {
@@ -105,6 +106,7 @@ static yyjson_doc *parse(struct edge_meter *meter, const char *text, size_t n)
     yyjson_doc *doc = edge_json_parse(text, n);
     if (doc == NULL)
         edge_meter_broken(meter, text, n);
+    edge_summary_read(meter->summary, yyjson_doc_get_root(doc));
     return doc;
 }
 

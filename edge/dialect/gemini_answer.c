@@ -3,6 +3,7 @@
  * No event marks a stream's end: it has come when each candidate has its finishReason.
  */
 #include "edge/dialect/gemini.h"
+#include "edge/dialect/summary.h"
 #include "proto/each.h"
 
 #include <sys/param.h>
@@ -190,6 +191,7 @@ static void meter_json(const struct edge_call *call, struct edge_meter *meter, c
     yyjson_val *report = edge_gemini_get(root, "usageMetadata");
     if (doc == NULL)
         edge_meter_broken(meter, text, n);
+    edge_summary_read(meter->summary, root);
     meter_candidates(call, meter, root);
     meter->done |= edge_gemini_get(edge_gemini_get(root, "promptFeedback"), "blockReason") != NULL;
     const bool last = whole || meter->done;

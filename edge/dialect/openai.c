@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/openai.h"
 
+#include "edge/dialect/summary.h"
 #include "proto/each.h"
 #include "proto/printed.h"
 
@@ -220,6 +221,7 @@ static yyjson_doc *meter_json(struct edge_meter *meter, const char *text, size_t
     meter_usage(meter, root);
     meter_choices(meter, yyjson_obj_get(root, "choices"), own);
     meter_error(meter, root);
+    edge_summary_read(meter->summary, root);
     return doc;
 }
 

@@ -4,6 +4,7 @@
 #include "edge/dialect/ids.h"
 #include "edge/dialect/openai.h"
 #include "edge/dialect/others.h"
+#include "edge/dialect/summary.h"
 #include "edge/dialect/unsigned.h"
 #include "proto/each.h"
 #include "proto/printed.h"
@@ -388,6 +389,7 @@ static yyjson_doc *parse(const struct edge_call *call, struct edge_meter *meter,
     yyjson_doc *doc = edge_json_parse(text, n);
     if (doc == NULL)
         edge_meter_broken(meter, text, n);
+    edge_summary_read(meter->summary, yyjson_doc_get_root(doc));
     meter->stored = call->stores && yyjson_is_obj(yyjson_doc_get_root(doc));
     return doc;
 }

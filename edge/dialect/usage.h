@@ -103,6 +103,7 @@ struct edge_meter {
     bool by_program;     /* the model's program has called a tool, so the model may not have run */
     bool stored;         /* the last event, or the answer, is a JSON object of a stored response */
     struct edge_outline *outline; /* set while a long answer is read: outline.h */
+    struct edge_summary *summary; /* This is NULL unless the call is traced: summary.h */
 };
 
 /* Merges a usage object into *usage. False: it is not one, or reports neither tokens nor a cost. */

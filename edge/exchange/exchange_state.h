@@ -637,6 +637,7 @@ struct proto_uuid exchange_report_refusal(struct edge_exchange *x);
 
 /* spans.c */
 void exchange_trace_begin(struct edge_exchange *x);
+void exchange_trace_sending(struct edge_exchange *x); /* Call this when a try begins. */
 /* A try has ended with this settle or release. Its span waits for exchange_trace_try. */
 void exchange_trace_ending(struct edge_exchange *x, const struct proto_command *c, uint64_t now_us);
 void exchange_trace_try(struct edge_exchange *x); /* the ledger has decided, or is late */

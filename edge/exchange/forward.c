@@ -79,6 +79,7 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
         r.body_hash = edge_provider_signs(route->provider) ? &x->body_hash : NULL;
     }
     exchange_try_begins(x);
+    exchange_trace_sending(x);
     x->asked_us = x->reply.sent_us = exchange_now_us();
     edge_output_begin(&x->reply.output, exchange_profile(x), uv_now(x->ctx->loop));
     x->reply.output.others = call->choices - 1;

@@ -5,6 +5,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/dialect/summary.h"
 #include "edge/trace/exporter.h"
 #include "proto/base/clock.h"
 #include "proto/base/random.h"
@@ -25,6 +26,8 @@ struct exchange_trace {
         bool settles;
         uint8_t source; /* enum proto_cost_source */
         struct proto_units units;
+        int64_t held_nanos; /* The exchange sets its own figure to 0 when the ledger decides. */
+        struct edge_summary summary;
     } try;
 };
 
@@ -141,16 +144,34 @@ static void put_request(struct otlp_message *m, const struct edge_exchange *x, c
     put_server(m, provider->server.base_url);
 }
 
+/* The conventions ask for "error" in place of a finish reason that a failure has kept away. */
+static void put_response(struct otlp_message *m, const struct edge_exchange *x, bool failed)
+{
+    const struct edge_summary *s = &x->trace->try.summary;
+    const int64_t missed = failed && x->request.call.bounds_output ? x->request.call.choices : 0;
+    const char *reasons[EDGE_SUMMARY_CHOICES];
+    size_t n = 0;
+    if (edge_provider_key_in(x->request.route->provider, (const char *)s, sizeof *s))
+        return;
+    otlp_text(m, "gen_ai.response.id", s->id);
+    otlp_text(m, "gen_ai.response.model", s->model);
+    for (; n < EDGE_SUMMARY_CHOICES && (s->reasons[n][0] != '\0' || (int64_t)n < missed); n++)
+        reasons[n] = s->reasons[n][0] != '\0' ? s->reasons[n] : "error";
+    if (n > 0)
+        otlp_texts(m, "gen_ai.response.finish_reasons", reasons, n);
+}
+
 static void put_usage(struct otlp_message *m, const struct proto_units *u)
 {
+    const int64_t written = u->n[PROTO_UNIT_cache_write] + u->n[PROTO_UNIT_cache_write_1h];
     const struct {
         const char *key;
         int64_t n;
     } parts[] = {
         {"gen_ai.usage.cache_read.input_tokens",
          u->n[PROTO_UNIT_cache_read] + u->n[PROTO_UNIT_audio_cache_read]},
-        {"gen_ai.usage.cache_creation.input_tokens",
-         u->n[PROTO_UNIT_cache_write] + u->n[PROTO_UNIT_cache_write_1h]},
+        {"gen_ai.usage.cache_write.input_tokens", written},
+        {"gen_ai.usage.cache_creation.input_tokens", written}, /* This is the former name. */
         {"gen_ai.usage.reasoning.output_tokens", u->n[PROTO_UNIT_reasoning]},
     };
     otlp_int(m, "gen_ai.usage.input_tokens", edge_units_input(u));
@@ -167,7 +188,7 @@ static void put_settlement(struct otlp_message *m, const struct edge_exchange *x
                                           [PROTO_COST_ESTIMATE] = "estimate"};
     const struct exchange_trace *t = x->trace;
     put_id(m, "holdfast.hold", &x->reserve.id);
-    otlp_int(m, "holdfast.held_nanos", x->hold.held_nanos);
+    otlp_int(m, "holdfast.held_nanos", t->try.held_nanos);
     otlp_text(m, "holdfast.settlement",
               !x->hold.decided           ? "pending"
               : x->hold.code != PROTO_OK ? proto_code_name(x->hold.code)
@@ -183,6 +204,14 @@ static void put_settlement(struct otlp_message *m, const struct edge_exchange *x
     put_cost(m, "holdfast.cost_nanos", "holdfast.cost_usd", x->hold.charged_nanos);
 }
 
+void exchange_trace_sending(struct edge_exchange *x)
+{
+    if (x->trace == NULL)
+        return;
+    x->trace->try.summary = (struct edge_summary){0};
+    x->reply.meter.summary = &x->trace->try.summary;
+}
+
 void exchange_trace_ending(struct edge_exchange *x, const struct proto_command *c, uint64_t now_us)
 {
     const struct proto_settle *s = &c->body.settle;
@@ -191,6 +220,7 @@ void exchange_trace_ending(struct edge_exchange *x, const struct proto_command *
         return;
     t->try.sent_us = x->reply.sent_us;
     t->try.ended_us = now_us;
+    t->try.held_nanos = x->hold.held_nanos;
     t->try.settles = c->head.kind == PROTO_CMD_settle;
     t->try.status = t->try.settles ? s->status : c->body.release.status;
     t->try.source = t->try.settles ? s->source : 0;
@@ -220,6 +250,7 @@ void exchange_trace_try(struct edge_exchange *x)
                                             t->utc_us + (int64_t)t->try.ended_us, failed});
     otlp_text(&m, "gen_ai.operation.name", operation);
     put_request(&m, x, model);
+    put_response(&m, x, failed);
     put_callers(&m, x);
     otlp_int(&m, "holdfast.try", x->plan.tries);
     if (x->reply.status != 0)

@@ -33,6 +33,8 @@ enum {
     VALUE_BOOL = 2,
     VALUE_INT = 3,
     VALUE_DOUBLE = 4,
+    VALUE_ARRAY = 5,
+    ARRAY_VALUES = 1,
 };
 enum { STATUS_ERROR = 2, VARINT_MAX = 10 };
 
@@ -120,6 +122,18 @@ static void number_attribute(struct otlp_message *m, const char *key, unsigned f
 void otlp_text(struct otlp_message *m, const char *key, const char *value)
 {
     text_attribute(m, SPAN_ATTRIBUTES, key, value);
+}
+
+void otlp_texts(struct otlp_message *m, const char *key, const char *const *values, size_t n)
+{
+    const size_t at = m->n;
+    for (size_t i = 0; i < n; i++) {
+        const size_t item = m->n;
+        put_string(m, VALUE_STRING, values[i]);
+        wrap(m, item, ARRAY_VALUES, 0);
+    }
+    wrap(m, at, VALUE_ARRAY, 0);
+    end_attribute(m, at, SPAN_ATTRIBUTES, key);
 }
 
 void otlp_int(struct otlp_message *m, const char *key, int64_t value)

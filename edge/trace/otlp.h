@@ -36,6 +36,8 @@ void otlp_span_begin(struct otlp_message *m, const struct otlp_span *span);
 /* Adds a string attribute. A value that is NULL, empty or invalid UTF-8 is omitted; invalid
  * UTF-8 would make the collector reject all spans. */
 void otlp_text(struct otlp_message *m, const char *key, const char *value);
+/* Adds an array of n strings. Each must be valid UTF-8, and must not be empty. */
+void otlp_texts(struct otlp_message *m, const char *key, const char *const *values, size_t n);
 void otlp_int(struct otlp_message *m, const char *key, int64_t value);
 void otlp_bool(struct otlp_message *m, const char *key, bool value);
 void otlp_double(struct otlp_message *m, const char *key, double value);

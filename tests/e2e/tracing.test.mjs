@@ -20,10 +20,12 @@ import { until } from './lib/wait.mjs';
 const require = createRequire(import.meta.url);
 const { ExportTraceServiceRequest } = require('@opentelemetry/otlp-transformer/build/src/generated/root.js').opentelemetry.proto.collector.trace.v1;
 const CONVENTIONS = new Set(Object.values(require('@opentelemetry/semantic-conventions/incubating')));
+CONVENTIONS.add('gen_ai.usage.cache_write.input_tokens'); // The npm package is older than this name.
 const page = readFileSync(join(root, 'docs/operate/tracing.md'), 'utf8');
 
 const hex = (bytes) => Buffer.from(bytes ?? []).toString('hex');
-const plain = (attributes) => Object.fromEntries(attributes.map(({ key, value }) => [key, Object.values(value)[0]]));
+const unwrap = (value) => value.arrayValue?.values.map(unwrap) ?? Object.values(value)[0];
+const plain = (attributes) => Object.fromEntries(attributes.map(({ key, value }) => [key, unwrap(value)]));
 const collector = { spans: [], requests: [], answer: () => 200 };
 const server = createServer(async (request, response) => {
     const bytes = await buffer(request);
@@ -42,16 +44,25 @@ after(() => server.close().closeAllConnections());
 
 const cluster = Cluster.make({ after }, { nodes: 1, edges: 1 });
 await cluster.init();
-const urlOf = await startFronts({ after }, cluster.providerUrl, (name) => (name === 'down' ? acts.status(503) : undefined));
+let scripted; // This function writes the response of the provider `odd`.
+const urlOf = await startFronts({ after }, cluster.providerUrl, (name) => ({ down: acts.status(503), odd: ({ res }) => scripted(res) })[name]);
 const file = join(cluster.dir, 'edge-1.conf');
 const own = readFileSync(file, 'utf8').replace(/^workers = .*\n/m, '').replace('[edge]\n', '[edge]\nworkers = 1\nmetrics = 127.0.0.1:0\n');
 const example = page.match(/```ini\n(.*?)```/s)[1].replace('4318', server.address().port);
 writeFileSync(join(cluster.dir, 'otel.header'), '\ufeffAuthorization: Basic c2VjcmV0\r\n');
+const ODD_KEY = 'sk-odd-0123456789abcdefghij';
+writeFileSync(join(cluster.dir, 'odd.key'), ODD_KEY);
 writeFileSync(file, `${own}
 [provider down]\nbase_url = ${urlOf('down')}
 [provider up]\nbase_url = ${urlOf('up')}\nkind = mistral
 [target two down]\npriority = 1\nprice_model = m
 [target two up]\npriority = 2\nupstream_model = m
+[provider odd]\nbase_url = ${urlOf('odd')}\napi_key_file = odd.key
+[route odd]\nprovider = odd\nprice_model = m
+[provider claude]\nbase_url = ${urlOf('claude')}\nkind = anthropic
+[route claude]\nprovider = claude\nprice_model = m
+[provider google]\nbase_url = ${cluster.providerUrl.replace(/\/v1$/, '')}/v1beta/openai\nkind = gemini
+[route gemini]\nprovider = google\nprice_model = m
 ${example}credential_file = otel.header\nheader = X-Scope-OrgID: 7\ntimeout_ms = 60000\n`);
 await cluster.startAll();
 await importPrices(cluster, { m: priced({ input_cost_per_token: '1e-6', output_cost_per_token: '2e-6' }) });
@@ -87,6 +98,8 @@ test('F73_a_call_and_its_tries_continue_the_clients_trace_with_cost_and_decision
         'holdfast.customer': 'Zoë', 'gen_ai.agent.name': 'bot', 'http.response.status_code': 200, 'gen_ai.usage.input_tokens': undefined,
     });
     has(first, { 'error.type': '503', 'holdfast.settlement': 'released', 'holdfast.cost_nanos': 0, 'gen_ai.provider.name': 'down', 'holdfast.try': 1 });
+    assert.ok(first.is['holdfast.held_nanos'] > 0 && second.is['holdfast.held_nanos'] >= cost, 'a try shows its hold');
+    has(first, { 'gen_ai.response.id': undefined, 'gen_ai.response.finish_reasons': ['error'] });
     has(second, {
         'gen_ai.operation.name': 'chat', 'gen_ai.provider.name': 'mistral_ai', 'gen_ai.request.model': 'm', 'gen_ai.request.max_tokens': 16,
         'gen_ai.usage.input_tokens': usage.prompt_tokens, 'gen_ai.usage.output_tokens': usage.completion_tokens,
@@ -97,6 +110,54 @@ test('F73_a_call_and_its_tries_continue_the_clients_trace_with_cost_and_decision
     assert.deepEqual([url, headers['content-type'], headers.authorization, headers['x-scope-orgid'], resource['service.name']],
         ['/v1/traces', 'application/x-protobuf', 'Basic c2VjcmV0', '7', 'holdfast-edge']);
     assert.doesNotMatch(bytes.toString('latin1'), new RegExp(`private|says 503|${key.api_key.slice(-12)}`));
+});
+
+const summaryOf = ({ is }) => ['id', 'model', 'finish_reasons'].map((name) => is[`gen_ai.response.${name}`]);
+
+test('F73_a_try_has_the_id_model_and_finish_reasons_of_the_provider_in_each_api', async () => {
+    const contents = [{ role: 'user', parts: [{ text: 'hi' }] }];
+    for (const stream of [false, true]) {
+        const [metadata, generationConfig] = [{ mock_tokens: '3' }, { maxOutputTokens: 16 }];
+        const calls = [
+            ['/v1/chat/completions', chat('m', { stream, metadata, n: 2 }), /^(stop),\1$/],
+            ['/v1/messages', chat('claude', { stream, metadata }), /^end_turn$/],
+            ['/v1/chat/completions', chat('claude', { stream }), /^(end_turn|max_tokens)$/], // translated
+            ['/v1/responses', { model: 'm', input: 'hi', max_output_tokens: 16, store: false, stream, metadata }, /^completed$/],
+            [`/v1beta/models/gemini:${stream ? 'streamGenerateContent?alt=sse' : 'generateContent'}`, { contents, generationConfig }, /^(STOP|MAX_TOKENS)$/],
+        ];
+        await Promise.all(calls.map(async ([path, body, reasons]) => {
+            const answer = await traced(body, { path });
+            const text = answer.body.toString();
+            assert.equal(answer.status, 200, text);
+            const [id, model, got] = summaryOf((await answer.spans())[1]);
+            assert.match(text, new RegExp(`"(id|responseId)": ?"${id}"`));
+            assert.match(text, new RegExp(`"(model|modelVersion)": ?"${model}"`));
+            assert.match(String(got), reasons, path);
+        }));
+    }
+});
+
+test('F73_odd_values_of_a_response_stay_out_of_its_span', async () => {
+    const usage = { prompt_tokens: 9, completion_tokens: 1, prompt_tokens_details: { cache_write_tokens: 4 } };
+    const choice = (index, finish_reason) => ({ index, finish_reason, message: { content: 'a private answer' } });
+    const tryOf = async (response, rest) => {
+        scripted = (res) => res.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify({ usage, ...response }), 'latin1');
+        return (await (await traced(chat('odd', rest))).spans())[1];
+    };
+    const [id, model, reason] = ['i'.repeat(128), 'm'.repeat(128), 'r'.repeat(40)];
+    const longest = await tryOf({ id, model, choices: Array.from({ length: 9 }, (_, i) => choice(8 - i, i === 8 ? 'length' : reason)) }, { n: 9 });
+    assert.deepEqual(summaryOf(longest), [id, model, ['length', ...Array(7).fill(reason)]]);
+    has(longest, { 'gen_ai.usage.cache_write.input_tokens': 4, 'gen_ai.usage.cache_creation.input_tokens': 4 });
+    for (const response of [
+        { id: `${id}i`, model: `${model}m`, choices: [choice(0, `${reason}r`)] },
+        { id: 'a\xff', model: 7, choices: [choice(0, 'a private reason'), choice(1e9, 'stop')] },
+        { id: `of-${ODD_KEY}`, choices: [choice(0, 'stop')] },
+    ]) {
+        assert.deepEqual(summaryOf(await tryOf(response)), [undefined, undefined, undefined]);
+    }
+    assert.ok(collector.requests.every(({ bytes }) => !bytes.includes('private')));
+    const cut = await traced(chat('m', { stream: true, metadata: { mock_cut_after: '2' } }));
+    assert.deepEqual(summaryOf((await cut.spans())[1]).slice(1), ['m', ['error']]);
 });
 
 test('F73_streams_refusals_and_odd_parents', async () => {
