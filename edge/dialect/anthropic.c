@@ -5,7 +5,6 @@
 #include "edge/dialect/anthropic.h"
 
 #include "edge/dialect/others.h"
-#include "edge/dialect/summary.h"
 #include "proto/each.h"
 
 const char *const edge_anthropic_request_fields[] = {
@@ -100,20 +99,10 @@ static void meter_totals(const struct edge_call *call, struct edge_meter *meter,
         meter->opens = false;
 }
 
-/* NULL: it is not JSON. */
-static yyjson_doc *parse(struct edge_meter *meter, const char *text, size_t n)
-{
-    yyjson_doc *doc = edge_json_parse(text, n);
-    if (doc == NULL)
-        edge_meter_broken(meter, text, n);
-    edge_summary_read(meter->summary, yyjson_doc_get_root(doc));
-    return doc;
-}
-
 bool edge_anthropic_event(const struct edge_call *call, struct edge_meter *meter, const char *data,
                           size_t n)
 {
-    yyjson_doc *doc = parse(meter, data, n);
+    yyjson_doc *doc = edge_meter_parse(meter, edge_json_parse, data, n);
     yyjson_val *root = yyjson_doc_get_root(doc);
     yyjson_val *type = yyjson_obj_get(root, "type");
     if (yyjson_equals_str(type, "message_start")) {
@@ -137,7 +126,7 @@ bool edge_anthropic_event(const struct edge_call *call, struct edge_meter *meter
 void edge_anthropic_answer(const struct edge_call *call, struct edge_meter *meter, const char *body,
                            size_t n)
 {
-    yyjson_doc *doc = parse(meter, body, n);
+    yyjson_doc *doc = edge_meter_parse(meter, edge_json_parse, body, n);
     yyjson_val *root = yyjson_doc_get_root(doc);
     meter_model(call, meter, root);
     meter_usage(call, meter, yyjson_obj_get(root, "usage"));

@@ -3,7 +3,6 @@
  * No event marks a stream's end: it has come when each candidate has its finishReason.
  */
 #include "edge/dialect/gemini.h"
-#include "edge/dialect/summary.h"
 #include "proto/each.h"
 
 #include <sys/param.h>
@@ -186,12 +185,9 @@ static bool has_media(const struct edge_call *call)
 static void meter_json(const struct edge_call *call, struct edge_meter *meter, const char *text,
                        size_t n, bool whole)
 {
-    yyjson_doc *doc = edge_json_read_answer(text, n);
+    yyjson_doc *doc = edge_meter_parse(meter, edge_json_read_answer, text, n);
     yyjson_val *root = yyjson_doc_get_root(doc);
     yyjson_val *report = edge_gemini_get(root, "usageMetadata");
-    if (doc == NULL)
-        edge_meter_broken(meter, text, n);
-    edge_summary_read(meter->summary, root);
     meter_candidates(call, meter, root);
     meter->done |= edge_gemini_get(edge_gemini_get(root, "promptFeedback"), "blockReason") != NULL;
     const bool last = whole || meter->done;

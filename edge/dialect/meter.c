@@ -92,6 +92,17 @@ void edge_meter_caller(struct edge_meter *meter, yyjson_val *item)
         meter->by_program = true;
 }
 
+yyjson_doc *edge_meter_parse(struct edge_meter *meter, yyjson_doc *(*parse)(const char *, size_t),
+                             const char *text, size_t n)
+{
+    yyjson_doc *doc = parse(text, n);
+    if (doc == NULL)
+        edge_meter_broken(meter, text, n);
+    else if (meter->summary != NULL)
+        edge_summary_read(meter->summary, yyjson_doc_get_root(doc));
+    return doc;
+}
+
 /* ---- JSON that cannot be parsed ---- */
 
 static bool names_text(const char *name, size_t n)

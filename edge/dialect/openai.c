@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/openai.h"
 
-#include "edge/dialect/summary.h"
 #include "proto/each.h"
 #include "proto/printed.h"
 
@@ -212,16 +211,13 @@ static void meter_hour_cache(const struct edge_call *call, struct edge_usage *u)
 /* Meters a chunk or an answer. NULL: it is not JSON. */
 static yyjson_doc *meter_json(struct edge_meter *meter, const char *text, size_t n, const char *own)
 {
-    yyjson_doc *doc = edge_json_read_answer(text, n);
+    yyjson_doc *doc = edge_meter_parse(meter, edge_json_read_answer, text, n);
     yyjson_val *root = yyjson_doc_get_root(doc);
-    if (doc == NULL) {
-        edge_meter_broken(meter, text, n);
+    if (doc == NULL)
         return NULL;
-    }
     meter_usage(meter, root);
     meter_choices(meter, yyjson_obj_get(root, "choices"), own);
     meter_error(meter, root);
-    edge_summary_read(meter->summary, root);
     return doc;
 }
 

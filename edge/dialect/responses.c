@@ -4,7 +4,6 @@
 #include "edge/dialect/ids.h"
 #include "edge/dialect/openai.h"
 #include "edge/dialect/others.h"
-#include "edge/dialect/summary.h"
 #include "edge/dialect/unsigned.h"
 #include "proto/each.h"
 #include "proto/printed.h"
@@ -386,10 +385,7 @@ static void meter_response(struct edge_meter *meter, yyjson_val *response)
 static yyjson_doc *parse(const struct edge_call *call, struct edge_meter *meter, const char *text,
                          size_t n)
 {
-    yyjson_doc *doc = edge_json_parse(text, n);
-    if (doc == NULL)
-        edge_meter_broken(meter, text, n);
-    edge_summary_read(meter->summary, yyjson_doc_get_root(doc));
+    yyjson_doc *doc = edge_meter_parse(meter, edge_json_parse, text, n);
     meter->stored = call->stores && yyjson_is_obj(yyjson_doc_get_root(doc));
     return doc;
 }

@@ -1,7 +1,8 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-#include "edge/dialect/summary.h"
-
+/* SPDX-License-Identifier: Apache-2.0
+ * Collects a response's id, model and finish reasons for a trace. Too long values are left out.
+ */
 #include "edge/dialect/json.h"
+#include "edge/dialect/usage.h"
 #include "proto/each.h"
 
 /* Only a single word is kept, so that a provider's message or output cannot get into a trace. */
@@ -28,8 +29,6 @@ void edge_summary_read(struct edge_summary *s, yyjson_val *root)
 {
     static const char *const ends[] = {"completed", "incomplete", "failed", "cancelled", NULL};
     static const char *const wrappers[] = {"response", "message", "delta"};
-    if (s == NULL)
-        return;
     /* The events of the Responses and Messages APIs have these values one level down. */
     for (size_t i = 0; i < sizeof wrappers / sizeof *wrappers; i++)
         if (yyjson_is_obj(yyjson_obj_get(root, wrappers[i])))

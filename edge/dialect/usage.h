@@ -86,6 +86,14 @@ struct edge_usage {
     struct edge_uncounted uncounted;
 };
 
+enum { EDGE_SUMMARY_CHOICES = 8, EDGE_SUMMARY_REASON_MAX = 40 };
+
+/* What a response says about itself. A string is empty if the provider sent no usable value. */
+struct edge_summary {
+    char id[PROTO_NAME_MAX + 1], model[PROTO_NAME_MAX + 1];
+    char reasons[EDGE_SUMMARY_CHOICES][EDGE_SUMMARY_REASON_MAX + 1]; /* by the choice's index */
+};
+
 /* What a stream or an answer has shown so far. */
 struct edge_meter {
     struct edge_usage usage;
@@ -103,7 +111,7 @@ struct edge_meter {
     bool by_program;     /* the model's program has called a tool, so the model may not have run */
     bool stored;         /* the last event, or the answer, is a JSON object of a stored response */
     struct edge_outline *outline; /* set while a long answer is read: outline.h */
-    struct edge_summary *summary; /* This is NULL unless the call is traced: summary.h */
+    struct edge_summary *summary; /* This is NULL unless the call is traced. */
 };
 
 /* Merges a usage object into *usage. False: it is not one, or reports neither tokens nor a cost. */
@@ -124,7 +132,13 @@ void edge_usage_list(const struct proto_units *units, struct proto_settle *settl
 int64_t edge_units_input(const struct proto_units *units); /* tokens of all kinds */
 int64_t edge_units_output(const struct proto_units *units);
 
+/* summary.c: merges a response, or one event of a stream, into *s. */
+void edge_summary_read(struct edge_summary *s, yyjson_val *root);
+
 /* meter.c */
+/* Parses a response or an event with `parse`. If that fails, counts its text and returns NULL. */
+yyjson_doc *edge_meter_parse(struct edge_meter *meter, yyjson_doc *(*parse)(const char *, size_t),
+                             const char *text, size_t n);
 /* Counts generated text. */
 void edge_meter_text(struct edge_meter *meter, const char *text, size_t n);
 /* Counts the strings inside a value, without labels, signatures and repeated reasoning. */

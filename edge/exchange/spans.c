@@ -5,7 +5,6 @@
  */
 #include "edge/exchange/exchange_state.h"
 
-#include "edge/dialect/summary.h"
 #include "edge/trace/exporter.h"
 #include "proto/base/clock.h"
 #include "proto/base/random.h"
