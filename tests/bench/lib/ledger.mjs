@@ -2,15 +2,17 @@
 // Measures a cluster of ledger nodes with holdfast-bench's cycles of reserve and settle.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { Cluster } from '../../e2e/lib/cluster.mjs';
 import { Program, run } from '../../e2e/lib/process.mjs';
 import { nodesAgree } from '../../e2e/lib/tenant.mjs';
-import { memory, OTHERS_MAX, watch } from './machine.mjs';
+import { memory, OTHERS_MAX, quiet, watch } from './machine.mjs';
 import { installed, OLD } from './peers.mjs';
 
 export const NO_PROVIDER = 'http://127.0.0.1:9/v1'; // nothing is forwarded
 export const HOLDFAST = 'holdfast';
 const SETUP_MS = 3_600_000;
+const [USAGE_DRAIN_MS, DRAIN_MOST_MS] = [5000, 60_000];
 const STOP_MS = 120_000; // for the last checkpoint
 
 /** The columns of tables about cycles. */
@@ -79,18 +81,33 @@ export class Ledger {
             '--seconds', seconds.toFixed(3), '--warmup', warmup, '--json', ...rate ? ['--rate', rate] : []].map(String);
     }
 
+    /** A node that has ended is an error. After SIGKILL, the likely cause is a limit of its memory. */
+    #checkRunning() {
+        const ended = [...this.cluster.nodes.values()].find((node) => node.exit);
+        if (ended) {
+            throw new Error(ended.story());
+        }
+    }
+
     /** Starts cycles that go on for an hour, or until the returned program is ended. */
     startLoad(population, load) {
         const args = this.#loadArgs(population, { ...load, seconds: 3600, warmup: 0 });
         return new Program(this.cluster.program('holdfast-bench'), args, { env: this.cluster.env });
     }
 
-    /** Measures one run. Returns figures by the keys of CYCLES; `bench` has those of holdfast-bench. */
-    async cycles(population, { seconds = this.ctx.seconds, warmup = this.ctx.warmup, ...load } = {}) {
+    /**
+     * Measures one run. Returns figures by the keys of CYCLES; `bench` has those of holdfast-bench.
+     * drain: also waits until the nodes have summed up the run's usage, so that this work disturbs no later run.
+     */
+    async cycles(population, { seconds = this.ctx.seconds, warmup = this.ctx.warmup, drain, ...load } = {}) {
         const { ctx, cluster } = this;
         const meanwhile = watch(this.pids());
         const { json } = await run(cluster.program('holdfast-bench'), this.#loadArgs(population, { ...load, seconds, warmup }),
-            { deadlineMs: Math.ceil(seconds + warmup + 60) * 1000, env: cluster.env });
+            { deadlineMs: Math.ceil(seconds + warmup + 60) * 1000, env: cluster.env }).finally(() => this.#checkRunning());
+        if (drain) {
+            await pause(USAGE_DRAIN_MS);
+            await quiet(DRAIN_MOST_MS);
+        }
         const { cpu, others } = meanwhile.end(json.cpu_seconds);
         const us = (value) => value * 1e6 / json.begun;
         const { cycle, reserve, settle } = json.latency_us;

@@ -57,10 +57,10 @@ export function cpuSeconds(pid) {
     return sum;
 }
 
-/** Waits until the programs that we have started are done with the last run, but at most QUIET_MOST_MS. */
-export async function quiet() {
+/** Waits until the programs that we have started are done with the last run, but at most mostMs. */
+export async function quiet(mostMs = QUIET_MOST_MS) {
     const used = () => family(process.pid).slice(1).reduce((sum, pid) => sum + cpuSeconds(pid), 0) * 1000;
-    for (let waited = 0; waited < QUIET_MOST_MS; waited += QUIET_MS) {
+    for (let waited = 0; waited < mostMs; waited += QUIET_MS) {
         const before = used();
         await pause(QUIET_MS);
         if (used() - before < QUIET_MS * QUIET_SHARE) {

@@ -30,7 +30,7 @@ async function caseOf(ctx, id, orgs, keysPerOrg) {
     const population = await ledger.prepare(id, orgs, keysPerOrg);
     const keys = orgs * keysPerOrg;
     ctx.say(`${figure(keys)} keys were made in ${figure(population.seconds)} s; a node has ${figure(own())} MiB`);
-    const load = ctx.quick ? { clients: 64 } : { clients: 1024, seconds: ctx.seconds * LONGER };
+    const load = ctx.quick ? { clients: 64 } : { clients: 1024, seconds: ctx.seconds * LONGER, drain: true };
     const measure = async () => {
         const run = await ledger.cycles(population, load);
         return { ...run, keys, made: population.seconds, own: own(), resident: Math.max(...Object.values(run.memory).map((one) => one.resident)) };

@@ -12,6 +12,7 @@ import { Shim } from '../../chaos/lib/shim.mjs';
 import { temporary } from '../../e2e/lib/place.mjs';
 import { limitMemory } from '../lib/cgroup.mjs';
 import { CYCLES, Ledger, NODES } from '../lib/ledger.mjs';
+import { quiet } from '../lib/machine.mjs';
 import { alternating, judge, noteRuns, soundRatios } from '../lib/pairs.mjs';
 import { figure } from '../lib/table.mjs';
 
@@ -20,6 +21,7 @@ const TIMES_MEMORY = 4;
 const CACHED_A_MIB = 1000; // cache_records for each MiB of the limit, which makes the cache a quarter of it
 const LONGER = 8; // 12 s by default
 const [HOUR_MS, WEEK_MS] = [3_600_000, 604_800_000]; // the latter is CORE_LATE_WINDOW_US
+const QUIET_MOST_MS = 60_000; // after the filling
 const CLOCK_CHECK_MS = 1200; // a node that compares clocks during the step takes so long to compare them again
 
 const stateMib = ({ cluster }) => Math.min(...NODES.map((n) => statSync(join(cluster.dataDir(n), 'state/data.mdb')).size)) / MIB;
@@ -57,7 +59,7 @@ export default {
         const load = quick ? { clients: 64 } : { clients: 1024, seconds: ctx.seconds * LONGER };
         const measure = async (ledger) => {
             const before = stateMib(ledger);
-            return { ...await ledger.cycles(many, load), state: before, grown: stateMib(ledger) - before };
+            return { ...await ledger.cycles(many, { ...load, drain: !quick }), state: before, grown: stateMib(ledger) - before };
         };
         const wanted = limited ? TIMES_MEMORY * ctx.memoryMib : 0;
         for (let slice = 0; slice < ctx.runs || stateMib(old) < wanted; slice++) {
@@ -65,9 +67,10 @@ export default {
                 throw new Error(`${slice} runs have not filled the state: give more --seconds, or less --memory`);
             }
             await setClock((slice + 1) * HOUR_MS);
-            await measure(old);
+            await old.cycles(many, load);
             ctx.say(`the state has ${figure(stateMib(old))} of ${figure(wanted)} MiB`);
         }
+        await quiet(QUIET_MOST_MS);
         result.rows = await alternating(ctx, [
             { id: 'new', name: 'new', measure: () => measure(young) },
             { id: 'old', name: 'old', measure: (round) => setClock(WEEK_MS + (round + 1) * HOUR_MS).then(() => measure(old)) },
