@@ -86,11 +86,11 @@ test('no_bar_is_met_without_its_measurement', async () => {
 });
 
 test('no_comparison_is_met_without_both_of_its_rows', async () => {
-    const good = { per_second: 50_000, failed: 0, kb: 1, reserve_p99: 1, keys: 1e6, made: 1, own: 1 };
+    const good = { per_second: 50_000, failed: 0, kb: 1, reserve_p99: 1, keys: 1e6, made: 1, own: 1, grown: 0 };
     const worse = { ...good, per_second: 20_000, kb: 4, reserve_p99: 4 };
     async function met(scenario, [ours, theirs], [run, other], settings = { limited: true }) {
         const rows = [...ours.map((id) => ({ id, runs: [run] })), ...other ? theirs.map((id) => ({ id, runs: [other] })) : []];
-        const result = { rows, settings, verdicts: [] };
+        const result = { rows, settings, notes: [], verdicts: [] };
         (await import(`../bench/scenarios/${scenario}.mjs`)).default.judge(result);
         return result.verdicts.map((verdict) => verdict.met);
     }
@@ -104,6 +104,7 @@ test('no_comparison_is_met_without_both_of_its_rows', async () => {
     }
     assert.deepEqual(await met('writes', pairs.writes, [{ ...good, kb: 0 }, worse]), [false, false], 'nothing was counted');
     assert.deepEqual(await met('old', pairs.old, [good, worse], { limited: false }), [null]);
+    assert.deepEqual(await met('old', pairs.old, [{ ...good, grown: 9 }, { ...worse, grown: 10 }]), [null]);
     assert.deepEqual(await met('keys', [['many'], ['few']], [good, worse]), [true, true, true]);
     assert.deepEqual(await met('keys', [['many'], ['few']], [{ ...good, keys: 200_000 }, worse]), [null, null, null]);
 });

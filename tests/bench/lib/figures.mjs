@@ -52,7 +52,7 @@ function headlines({ result, at, most, ratio }) {
         `**A hold** takes ${reserve('reserve_p50')} ms at 1,000 calls a second. The p99 is ${reserve('reserve_p99')} ms.`,
         `**With ${figure(at('keys', 'many', 'keys'))} keys,** the ledger has ${about(100 * ratio('keys', 'many', 'few', 'per_second'))} % `
             + 'of its speed with 1,000.',
-        `**An old ledger** whose state is four times its memory has ${about(result('old').settings.limited ? 100 * ratio('old', 'old', 'new', 'per_second') : NaN)} % `
+        `**An old ledger** whose state is four times its memory has ${about(result('old').settings.aged ? 100 * ratio('old', 'old', 'new', 'per_second') : NaN)} % `
             + "of a new one's speed.",
         `**If the leader dies,** calls go on after ${about(at('failover', 'kills', 'gap') / 1000)} s.`,
         `**A crashed node** was ready again within ${about(most('restart', ['light', 'full'], 'ready') / 1000)} s.`,

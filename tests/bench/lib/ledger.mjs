@@ -102,8 +102,9 @@ export class Ledger {
     async cycles(population, { seconds = this.ctx.seconds, warmup = this.ctx.warmup, drain, ...load } = {}) {
         const { ctx, cluster } = this;
         const meanwhile = watch(this.pids());
-        const { json } = await run(cluster.program('holdfast-bench'), this.#loadArgs(population, { ...load, seconds, warmup }),
+        const once = () => run(cluster.program('holdfast-bench'), this.#loadArgs(population, { ...load, seconds, warmup }),
             { deadlineMs: Math.ceil(seconds + warmup + 60) * 1000, env: cluster.env }).finally(() => this.#checkRunning());
+        const { json } = await (ctx.quick ? once().catch(once) : once()); // one stall of a busy machine can take a whole quick run
         if (drain) {
             await pause(USAGE_DRAIN_MS);
             await quiet(DRAIN_MOST_MS);

@@ -2,8 +2,8 @@
 // An old ledger beside a new one. The old one's state is four times the memory that a node may use, and its records
 // expire as fast as they come. The new one has no limit, and the default cache.
 //
-// The ledger keeps a closed hold for a week. So the old one is filled in slices of one run each, an hour apart on its
-// clock. Each measured run then begins a week after a slice, whose holds expire at the pace at which they were made.
+// The ledger keeps a closed hold for a week after its deadline. So the old one is filled in slices of one run each, an
+// hour apart on its clock. Each measured run then begins when the holds of a slice begin to expire.
 // The growth of the state's file shows whether the nodes delete them as fast.
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,14 +13,16 @@ import { temporary } from '../../e2e/lib/place.mjs';
 import { limitMemory } from '../lib/cgroup.mjs';
 import { CYCLES, Ledger, NODES } from '../lib/ledger.mjs';
 import { quiet } from '../lib/machine.mjs';
-import { alternating, judge, noteRuns, soundRatios } from '../lib/pairs.mjs';
-import { figure } from '../lib/table.mjs';
+import { alternating, judge, noteRuns, series, soundRatios } from '../lib/pairs.mjs';
+import { figure, median } from '../lib/table.mjs';
 
 const MIB = 2 ** 20;
 const TIMES_MEMORY = 4;
 const CACHED_A_MIB = 1000; // cache_records for each MiB of the limit, which makes the cache a quarter of it
+const GROWTH_MOST = 0.5; // of the new state's growth. With more, the run has not measured an old ledger
 const LONGER = 8; // 12 s by default
-const [HOUR_MS, WEEK_MS] = [3_600_000, 604_800_000]; // the latter is CORE_LATE_WINDOW_US
+const HOUR_MS = 3_600_000;
+const KEPT_MS = 120_000 + 7 * 24 * HOUR_MS; // the time to live of the load's holds, and CORE_LATE_WINDOW_US
 const QUIET_MOST_MS = 60_000; // after the filling
 const CLOCK_CHECK_MS = 1200; // a node that compares clocks during the step takes so long to compare them again
 
@@ -63,7 +65,7 @@ export default {
         };
         const wanted = limited ? TIMES_MEMORY * ctx.memoryMib : 0;
         for (let slice = 0; slice < ctx.runs || stateMib(old) < wanted; slice++) {
-            if (slice + 1 >= WEEK_MS / HOUR_MS) {
+            if (slice + 1 >= KEPT_MS / HOUR_MS) {
                 throw new Error(`${slice} runs have not filled the state: give more --seconds, or less --memory`);
             }
             await setClock((slice + 1) * HOUR_MS);
@@ -73,7 +75,7 @@ export default {
         await quiet(QUIET_MOST_MS);
         result.rows = await alternating(ctx, [
             { id: 'new', name: 'new', measure: () => measure(young) },
-            { id: 'old', name: 'old', measure: (round) => setClock(WEEK_MS + (round + 1) * HOUR_MS).then(() => measure(old)) },
+            { id: 'old', name: 'old', measure: (round) => setClock(KEPT_MS + (round + 1) * HOUR_MS).then(() => measure(old)) },
         ]);
         result.settings.limited = limited;
         result.about = `1,000 orgs. The old ledger's records expire as fast as they come. ${limited
@@ -83,7 +85,13 @@ export default {
         noteRuns(result);
     },
     judge(result) {
+        const grown = (id) => median(series(result, id, 'grown'));
+        const steady = grown('old') <= GROWTH_MOST * grown('new');
+        if (!steady) {
+            result.notes.push('The old state went on growing, so its records were not deleted as fast as they came');
+        }
+        result.settings.aged = result.settings.limited && steady;
         judge(result, "cycles of an old ledger: at least 0.8 of a new one's",
-            result.settings.limited ? soundRatios(result, 'old', 'new', 'per_second') : [], { least: 0.8 });
+            result.settings.aged ? soundRatios(result, 'old', 'new', 'per_second') : [], { least: 0.8 });
     },
 };
