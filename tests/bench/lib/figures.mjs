@@ -2,7 +2,7 @@
 // The sentences and tables of docs/reference/performance.md that have figures. A figure that was not measured is NaN,
 // and a line with a NaN is left out.
 import { HOLDFAST } from './ledger.mjs';
-import { ratios, series } from './pairs.mjs';
+import { ratios, REACHED, series } from './pairs.mjs';
 import { figure, median } from './table.mjs';
 
 const USED = 0.5; // of a core in the sizing; the rest is for peaks
@@ -21,22 +21,24 @@ function table(head, rows) {
     return lines.length > 0 ? [`| ${head.join(' | ')} |`, `|${'---|'.repeat(head.length)}`, ...lines].join('\n') : '';
 }
 
-/** Reads figures by scenario, id of the row, and key. */
+/** Reads figures by scenario, id of the row, and key. atRate has a figure only if Holdfast has reached that rate. */
 function readerOf(results) {
     const result = (name) => results.find((one) => one.name === name) ?? { rows: [], settings: {} };
+    const at = (name, id, key) => median(series(result(name), id, key));
     return {
         result,
-        at: (name, id, key) => median(series(result(name), id, key)),
+        at,
+        atRate: (name, rate, key) => (at(name, `${HOLDFAST}, ${rate}`, 'per_second') >= REACHED * rate ? at(name, `${HOLDFAST}, ${rate}`, key) : NaN),
         most: (name, ids, key) => Math.max(...ids.flatMap((id) => series(result(name), id, key))),
         ratio: (name, id, otherId, key) => median(ratios(result(name), id, otherId, key)),
     };
 }
 
-function headlines({ result, at, most, ratio }) {
+function headlines({ result, at, atRate, most, ratio }) {
     const turns = (id) => about(at('agent', id, 'per_cpu_second'));
     const later = (key) => about(at('first-byte', HOLDFAST, key) - at('first-byte', 'direct', key));
     const beside = (peer) => ['small', 'agent', 'streams'].map((name) => about(ratio(name, HOLDFAST, peer, 'per_cpu_second')));
-    const reserve = (key) => about(at('offered', `${HOLDFAST}, 1000`, key));
+    const reserve = (key) => about(atRate('offered', 1000, key));
     return list([
         `**Small calls:** ${about(at('small', HOLDFAST, 'per_second'))} a second. The money for each is held and then charged, both on disk.`,
         `**Coding agents:** one second of an edge's CPU serves ${turns(HOLDFAST)} turns of 200 KB. It serves ${turns(`${HOLDFAST}, redacted`)} `
@@ -59,9 +61,9 @@ function headlines({ result, at, most, ratio }) {
     ]);
 }
 
-function sizing({ at, most }) {
+function sizing({ at, atRate, most }) {
     const served = (name, id) => about(USED * at(name, id, 'per_cpu_second'));
-    const cores = (rate) => [`${figure(rate)} calls a second`, `${about(at('offered', `${HOLDFAST}, ${rate}`, 'cores') / USED)} cores of each ledger node`];
+    const cores = (rate) => [`${figure(rate)} calls a second`, `${about(atRate('offered', rate, 'cores') / USED)} cores of each ledger node`];
     return table(['for', 'plan'], [
         [`${served('small', HOLDFAST)} small calls a second`, 'one core of an edge'],
         [`${served('agent', HOLDFAST)} agent turns a second, or ${served('agent', `${HOLDFAST}, redacted`)} with redaction`, 'one core of an edge'],
@@ -73,11 +75,14 @@ function sizing({ at, most }) {
     ]);
 }
 
-const disk = ({ at }) => table(['calls a second', 'written for each call', 'a day', 'a year', 'writes a second (IOPS)', 'flushes a second'],
+const disk = ({ atRate }) => table(['calls a second', 'written for each call', 'a day', 'a year', 'writes a second (IOPS)', 'flushes a second'],
     [20, 1000].map((rate) => {
-        const [kb, gb, requests, flushes] = ['kb', 'gb_a_day', 'requests', 'flushes'].map((key) => at('writes', `${HOLDFAST}, ${rate}`, key));
+        const [kb, gb, requests, flushes] = ['kb', 'gb_a_day', 'requests', 'flushes'].map((key) => atRate('writes', rate, key));
         return [figure(rate), `${about(kb)} KB`, `${about(gb)} GB`, `${about(gb * 365 / 1000)} TB`, about(requests), about(flushes)];
     }));
+
+const overhead = ({ result }) => measuredOnly(["With the file system's own writes, the disk got "
+    + `${about(result('writes').settings.disk_share ?? NaN)} times these bytes.`]).join('');
 
 const ceiling = ({ at }) => measuredOnly([`The test machine reaches ${about(at('cycles', HOLDFAST, 'per_second'))} calls a second `
     + `over 1,000 organisations, and ${about(at('cycles', 'hot', 'per_second'))} for a single one.`]).join('');
@@ -91,5 +96,5 @@ function far({ at }) {
 /** The blocks of the page, by their names. */
 export function buyersFigures(results) {
     const reader = readerOf(results);
-    return Object.fromEntries([headlines, sizing, disk, ceiling, far].map((block) => [block.name, block(reader)]));
+    return Object.fromEntries([headlines, sizing, disk, overhead, ceiling, far].map((block) => [block.name, block(reader)]));
 }

@@ -38,7 +38,7 @@ export function soundRatios(result, id, otherId, key, rate = 0) {
 export function spread(values, unit = '') {
     const found = summary(values);
     if (!found) {
-        return 'nothing: the calls failed';
+        return 'nothing: calls failed, or missed their rate';
     }
     const { median, min, max, runs } = found;
     const show = (value) => figure(value, Math.abs(median) < 10 ? 2 : 1);

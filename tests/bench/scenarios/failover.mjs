@@ -60,6 +60,6 @@ export default {
     },
     judge(result) {
         // A gap is measured only when it ends. A ledger that never comes back does a quarter of the cycles.
-        judgeFigure(result, 'median at most 700 ms', measured(result.rows[0], 'gap', RATE / 2), { most: 700, unit: ' ms' });
+        judgeFigure(result, "calls are accepted within 700 ms of the leader's death", measured(result.rows[0], 'gap', RATE / 2), { most: 700, unit: ' ms' });
     },
 };

@@ -14,7 +14,7 @@ import { HOLDFAST, Ledger, NODES, releases } from '../lib/ledger.mjs';
 import { quiet } from '../lib/machine.mjs';
 import { judge, noteRuns, soundRatios, spread } from '../lib/pairs.mjs';
 import { OLD } from '../lib/peers.mjs';
-import { figure } from '../lib/table.mjs';
+import { figure, median } from '../lib/table.mjs';
 
 const [SLOW, FAST] = [20, 1000]; // calls a second
 const LONGER = 8; // 12 s by default for a fast run, and twice that for a slow one
@@ -94,6 +94,7 @@ export default {
         ];
         result.rows = rows.map(({ id, name, runs }) => ({ id, name, runs }));
         if (shares.every(Number.isFinite)) {
+            result.settings.disk_share = median(shares);
             result.notes.push(`The disk's own counter shows ${spread(shares)} times these bytes`);
         }
         noteRuns(result);
