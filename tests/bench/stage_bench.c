@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * stage-bench: CPU time of one reserve + settle pair in each stage of a node's own work. Under
  * callgrind: its instructions. Frames, TLS, system calls and wake-ups are not part of it; a profile
- * of a running cluster shows them (docs/reference/performance.md).
+ * of a running cluster shows them.
  *
  *   stage-bench DIR [--orgs N] [--keys N] [--entries N] [--only STAGE]
  *
