@@ -52,6 +52,7 @@ export default {
             { key: 'resident', head: 'resident MiB', most: true }];
         result.rows = await alternating(ctx, cases);
         await cases[1].ledger.checkSettled();
+        await cases[1].ledger.stop(); // its last checkpoint takes longer than the usual end allows
         noteRuns(result);
     },
     judge(result) {

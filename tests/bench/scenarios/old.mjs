@@ -82,6 +82,7 @@ export default {
             ? `Each of its nodes may use ${figure(ctx.memoryMib)} MiB, page cache included.` : 'Its memory has NO limit: no memory cgroup was made.'}`;
         result.columns = [...CYCLES, { key: 'state', head: 'state, MiB', single: true }, { key: 'grown', head: 'growth in a run', single: true }];
         await old.checkSettled();
+        await old.stop();
         noteRuns(result);
     },
     judge(result) {
