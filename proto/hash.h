@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * SHA-256 (FIPS 180-4), by Nettle. Unlike BearSSL it uses the processor's SHA instructions: a
- * quarter of the time per command (docs/reference/performance.md). Only this file knows the library.
+ * quarter of the time per command. Only this file knows the library.
  */
 #ifndef HOLDFAST_PROTO_HASH_H
 #define HOLDFAST_PROTO_HASH_H

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Lengthens the newest segment's file with zeros, before LMDB needs the space. A commit into blocks
  * that the file already has writes data only. A commit that lengthens the file also waits for the
- * inode and the file system's journal (figures: docs/reference/performance.md).
+ * inode and the file system's journal.
  *
  * Called on the writer thread between transactions, when nobody else writes to the file. Zeros are
  * written behind the end of the file only, never over data of LMDB. Nothing depends on them:
