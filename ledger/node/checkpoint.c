@@ -99,6 +99,8 @@ int checkpoint_done(struct checkpoint *c, uint64_t mono_ms, uint64_t index)
             mono_ms + (rest < CHECKPOINT_REST_MAX_MS ? rest : CHECKPOINT_REST_MAX_MS);
     c->writing = false;
     c->index = index;
+    if (c->changes.cap > CHECKPOINT_KEPT_BYTES)
+        state_changes_close(&c->changes);
     core_machine_written(c->machine);
     return c->io->refresh(c->io->ctx);
 }

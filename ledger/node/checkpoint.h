@@ -36,6 +36,7 @@ enum {
     CHECKPOINT_REST = 3,
     CHECKPOINT_REST_MAX_MS = 6000,
     CHECKPOINT_CROWD = 8,
+    CHECKPOINT_KEPT_BYTES = 32 << 20, /* a larger copy is freed when it is written */
 };
 
 struct checkpoint_config {

@@ -12,7 +12,7 @@
  *   [raft]    election_timeout_ms = 500  heartbeat_ms = 100
  *             gather_ms = 4              under steady load, commands wait so long to share an entry
  *   [limits]  in_flight = 128            requests of edges and tools taken at once
- *             cache_records = 8000000    records kept in memory, 240 bytes each on average
+ *             cache_records = 2500000    records kept in memory, 240 to 400 bytes each
  *             checkpoint_ms              time between checkpoints; without it a second, and up to
  *                                        30 seconds while entries keep coming
  *             checkpoint_records = 65536 so many changed records start a checkpoint earlier
