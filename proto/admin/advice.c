@@ -133,7 +133,8 @@ bool admin_advises(const struct admin_operation *op)
         PROTO_CMD_key_set,          PROTO_CMD_budget_put,   PROTO_CMD_budget_raise,
         PROTO_CMD_limit_put,        PROTO_CMD_channel_put,  PROTO_CMD_customer_block,
         PROTO_CMD_customer_unblock, PROTO_CMD_token_create, PROTO_CMD_channel_test,
-        PROTO_CMD_channel_confirm,  PROTO_CMD_invite_make,  PROTO_CMD_member_set};
+        PROTO_CMD_channel_confirm,  PROTO_CMD_invite_make,  PROTO_CMD_member_set,
+        PROTO_CMD_team_set,         PROTO_CMD_people_set};
     static const uint8_t queries[] = {
         PROTO_QUERY_budgets,  PROTO_QUERY_budget, PROTO_QUERY_limits, PROTO_QUERY_customers,
         PROTO_QUERY_keys,     PROTO_QUERY_usage,  PROTO_QUERY_calls,  PROTO_QUERY_facts,

@@ -147,6 +147,9 @@ test('a key that moves meets the list and the block of its new team', async () =
     for (const [list, why] of [[family.slice(0, 129).join(), /at most 128 models/], ['', /no name is empty/]]) {
         assert.match((await org.tryCtl('team', 'set', '--team', 'narrow', '--models', list)).stderr, why);
     }
+    for (const change of [['team', 'set', '--team', 'narrow'], ['settings', 'set']]) {
+        assert.match((await org.ctl(...change, '--models', 'Small')).notice ?? '', /has the model 'small'/, change[0]);
+    }
 });
 
 /** A client of LiteLLM's routes. */
