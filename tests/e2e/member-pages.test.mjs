@@ -156,6 +156,50 @@ test('F69_one_member_gets_another_budget_and_a_raise', async () => {
     assert.deepEqual((await mia.ok(`budget/list?member=${mia.member}`)).budgets.map(({ raised }) => raised), ['0.00', '7.00']);
 });
 
+test('F69_a_refused_member_comes_first_until_a_raise_in_the_table_of_members', async () => {
+    await be(admin, 'budgets');
+    await act('New budget', { 'Applies to': 'Each member', 'Limit ($)': '0.000001', 'Only these models': 'gpt-4o', Name: 'tiny' });
+    await answers(key, 402);
+    await row('tiny').getByText('1 refused').waitFor();
+    const members = page.locator('.card', { has: page.getByRole('heading', { name: 'Members' }) }).locator('tbody tr');
+    assert.match(await members.first().innerText(), /^mia@example.com\s+tiny.*Refused since today\s+Today/s);
+    assert.match(await members.last().innerText(), /None in 31 days/);
+    await look('budgets-of-members');
+    await visit(page, 'Overview');
+    assert.equal(await page.locator('main h2').first().textContent(), 'Members who are refused');
+    assert.equal(await page.locator('.at-risk').getByText(mia.email).count(), 0);
+    await look('overview-refused');
+    await visit(page, 'Budgets');
+    await act(`Raise for ${mia.email} tiny · Only gpt-4o`, { 'Extra amount': '3' });
+    await page.getByText('1 refused').waitFor({ state: 'detached' });
+    await answers(key, 200);
+    await act('Delete tiny');
+    await visit(page, 'Teams');
+    assert.match(await row(HOSTILE).innerText(), /mia@example.com.*Today/s);
+    await look('teams');
+});
+
+test('F14_the_form_has_the_command_that_raises_the_parent', async () => {
+    await be(admin, 'budgets');
+    await fill('New budget', { 'Applies to': 'Each member', 'Limit ($)': '70000', Name: 'large' });
+    await submit();
+    const [, command] = (await dialog.getByText('holdfastctl').textContent()).match(/holdfastctl (budget put .* --limit 70000\.00)/);
+    await look('raise-parent');
+    await cluster.ctl(...command.split(' '));
+    await finish();
+    await act('Delete large');
+});
+
+test('F46_only_the_operator_sets_the_time_zone', async () => {
+    await be(owner, 'settings');
+    await shows('The operator sets it');
+    await be(signedIn(url, await stranger(url).start((await cluster.ctl('web')).link)), 'settings?org=acme');
+    await act('Change time zone', { 'Time zone': 'Etc/UTC' });
+    assert.equal((await acme.show()).time_zone, 'Etc/UTC');
+    await shows('Etc/UTC');
+    await look('settings');
+});
+
 test('F33_a_change_of_team_names_the_keys_that_stop_and_their_user_is_told_why', async () => {
     await be(admin, 'members');
     await fill(`Edit ${mia.email}`, { Team: 'No team' });
@@ -244,7 +288,7 @@ test('F33_no_page_offers_or_asks_what_its_role_is_refused', async () => {
         assert.deepEqual(['My keys', 'Members', 'Access', 'Audit log'].filter((title) => !titles.includes(title)), absent);
         for (const title of only ?? titles) {
             await visit(page, title);
-            const actions = await page.locator('main :is(button, a[download])').evaluateAll((all) => all.map((one) => one.ariaLabel ?? one.textContent));
+            const actions = await page.locator('main :is(button:not(.sort), a[download])').evaluateAll((all) => all.map((one) => one.ariaLabel ?? one.textContent));
             assert.deepEqual(actions.filter((action) => !offered.test(action)), [], title);
             assert.equal(await page.locator('.notices .banner, main img').count(), 0, title);
         }
@@ -272,6 +316,16 @@ test('F33_the_roster_is_searched_and_paged', async () => {
     const names = () => page.locator('.card:last-child tbody th a').allTextContents();
     await be(viewer, 'members?find=EXAMPLE.org');
     const first = await names();
+    const byName = page.getByRole('columnheader', { name: 'Member' });
+    await byName.getByRole('button').focus();
+    const number = (email) => Number(email.match(/\d+/)[0]);
+    const ascending = first.toSorted((a, b) => number(a) - number(b));
+    for (const [order, expected] of [['ascending', ascending], ['descending', ascending.toReversed()], [null, first]]) {
+        await page.keyboard.press('Enter');
+        await until(`the order ${order}`, async () => await byName.getAttribute('aria-sort') === order);
+        assert.deepEqual(await names(), expected);
+        assert.equal(await page.getByText('Only the rows on this page are sorted').count(), order ? 1 : 0);
+    }
     await page.getByRole('link', { name: 'Next' }).click();
     await until('the second page', async () => (await names()).length === 5);
     assert.equal(new Set([...first, ...await names()]).size, 55);
@@ -288,9 +342,18 @@ test('F37_removing_lists_the_keys_and_the_audit_log_names_people', async () => {
     assert.match(await row('Member changed').last().innerText(), /mia@example.com.*research → none.*adam@example.com\s+Admin\s+127.0.0.1/s);
     assert.equal(await page.locator('.figure', { hasText: 'Beyond their role' }).locator('.value').textContent(), '1');
     assert.doesNotMatch(await row('Invitation accepted').first().innerText(), /actor/);
+    await page.getByLabel('Find an entry').fill('nothing of this kind');
+    await shows('No entry matches');
+    await page.getByLabel('Find an entry').fill('MEMBER changed');
+    await row('Member changed').first().waitFor();
+    assert.deepEqual(new Set(await page.locator('tbody th .name').allTextContents()), new Set(['Member changed']));
     await be(admin, 'audit?rows=10'); // axe-core takes long for many rows
     await look('audit');
 
+    await acme.budget('member', '*', '0.000001');
+    await answers(key, 402);
+    await visit(page, 'Overview');
+    await shows('Members who are refused');
     await visit(page, 'Members');
     await fill(`Remove ${mia.email}`);
     assert.equal(await dialog.locator('.consequence li').count(), 2);
@@ -300,6 +363,8 @@ test('F37_removing_lists_the_keys_and_the_audit_log_names_people', async () => {
     await answers(key, 401);
     await page.getByLabel('Show').selectOption('all');
     await row(`Member #${mia.member}`).getByText('Removed').waitFor();
+    await visit(page, 'Overview');
+    assert.equal(await page.getByText('Members who are refused').count(), 0);
 });
 
 test('F69_api_url_is_the_address_of_a_load_balancer_and_safe_in_a_shell', async () => {

@@ -27,11 +27,11 @@ export const MEASURES = {
 };
 
 export const COLUMNS = {
-    spent: ['Spent', (row) => money(row.spent_nanos), 'number'],
-    calls: ['Calls', (row) => count(row.calls), 'number'],
-    tokens: ['Tokens', (row) => roughly(tokens(row)), 'number'],
-    refused: ['Refused', (row) => (row.refused ? count(row.refused) : muted('0')), 'number'],
-    errors: ['Failed', (row) => (row.errors ? count(row.errors) : muted('0')), 'number'],
+    spent: ['Spent', (row) => money(row.spent_nanos), 'number', MEASURES.spent.of],
+    calls: ['Calls', (row) => count(row.calls), 'number', MEASURES.calls.of],
+    tokens: ['Tokens', (row) => roughly(tokens(row)), 'number', tokens],
+    refused: ['Refused', (row) => (row.refused ? count(row.refused) : muted('0')), 'number', MEASURES.refused.of],
+    errors: ['Failed', (row) => (row.errors ? count(row.errors) : muted('0')), 'number', MEASURES.errors.of],
 };
 
 /** Gives what there is, also if records are missing. Show gapBanner with it. */

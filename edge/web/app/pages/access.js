@@ -53,11 +53,11 @@ export const accessPage = async ({ me, can }) => [
     heading('Access', 'Admin tokens: for scripts that use the admin API, and for people without an account.',
         can('own') && button('New SCIM token', () => createForScim()), !me.label && addButton('New token', () => create(me))),
     card({}, table([
-        ['For whom', (token) => named(token.label)],
+        ['For whom', (token) => named(token.label), '', (token) => token.label],
         ['Rights', (token) => (token.role === 'scim' ? 'Provision users (SCIM)' : ROLES[token.role])],
         ['Status', status],
-        ['Created', (token) => [date(token.created), Boolean(token.made_by) && h('div.note', `By ${token.made_by}`)]],
-        ['Expires', (token) => (token.expires ? date(token.expires) : 'Never')],
+        ['Created', (token) => [date(token.created), Boolean(token.made_by) && h('div.note', `By ${token.made_by}`)], '', (token) => Date.parse(token.created)],
+        ['Expires', (token) => (token.expires ? date(token.expires) : 'Never'), 'when', (token) => Date.parse(token.expires) || Infinity],
         ['Actions', (token) => rowActions(token.label, { Revoke: () => revoke(token) }), 'buttons'],
     ], (await list('token')).filter((token) => !token.revoked), {
         ifEmpty: empty('No admin tokens', me.member ? 'Create one for a script or an auditor.'

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Who changed what. The ledger writes a record's state as words and name=value pairs.
-import { get, numbered } from '../api.js';
+import { get, getPages, numbered } from '../api.js';
 import { capital, clock, count, date, exactDollars, keyName, second, zone } from '../format.js';
 import { csvButton } from '../report.js';
 import { h } from '../ui/dom.js';
-import { card, empty, figure, heading, muted, named, pager, table } from '../ui/parts.js';
+import { card, empty, figure, heading, isFound, muted, named, pager, searchBox, table } from '../ui/parts.js';
 import { budgetName } from './budgets.js';
 
 const NOUNS = { org: 'organisation', channel: 'alert recipient', limit: 'rate limit', token: 'admin token', link: 'sign-in link' };
@@ -30,6 +30,8 @@ const METHODS = {
     mail: 'a mailed link', operator: 'the operator’s link', password: 'a password', sso: 'single sign-on', invitation: 'an invitation',
     sign_up: 'a sign-up link',
 };
+const SEARCHED_MAX = 2048; // entries that one page of a search reads
+const FOUND_ENOUGH = 50;
 const SSO_REFUSED = 'no rule matches'; // this state is a sentence
 
 /** "key_rotate" is "Key rotated". */
@@ -89,10 +91,20 @@ const refusalsCard = (refusals) => refusals && card({ title: 'Refused in the las
     figure('Beyond their role', count(refusals.rights), 'Requests that the sender’s role does not allow'),
     figure('For another organisation', count(refusals.other_orgs), 'Requests from here that named another one')));
 
+const isRefusal = (entry) => entry.after.startsWith(SSO_REFUSED);
+const titleOf = (entry) => (isRefusal(entry) ? 'Sign-in refused' : actionName(entry.action));
+const matches = (entry) => isFound(titleOf(entry), entry.action, entry.about, entry.who, entry.email, entry.ip, entry.reason, entry.before, entry.after);
+
+/** The API has no filter, so a search reads on until it has enough. Another letter ends it. */
+async function entries({ find, after }) {
+    const { hash } = location;
+    const { rows, next } = await getPages('audit', { latest: 'yes', after },
+        (read) => !find || read.length >= SEARCHED_MAX || read.filter(matches).length >= FOUND_ENOUGH || location.hash !== hash);
+    return { audit: rows.filter(matches), next };
+}
+
 export async function auditPage({ query, can }) {
-    const [{ audit, next }, refusals] = await Promise.all([get('audit', { latest: 'yes', after: query.after }),
-        get('refusals').catch(() => null)]); // the trail does not depend on these counts
-    const isRefusal = (entry) => entry.after.startsWith(SSO_REFUSED);
+    const [{ audit, next }, refusals] = await Promise.all([entries(query), get('refusals').catch(() => null)]); // the trail does not depend on these counts
     const states = audit.flatMap((entry) => [pairs(entry.before), pairs(entry.after)]);
     const [teams, keys, budgets] = await Promise.all(['team', 'key', 'budget']
         .map((noun) => numbered(noun, states.map((state) => Number(state.get(noun))))));
@@ -103,14 +115,18 @@ export async function auditPage({ query, can }) {
         budget: new Map(budgets.map((budget) => [String(budget.budget), budgetName(budget)])),
     };
     return [
-        heading('Audit log', 'Every change to money, people and settings. Entries cannot be edited or deleted.', can('export') && csvButton('audit')),
+        heading('Audit log', 'Every change to money, people and settings. Entries cannot be edited or deleted.', searchBox('Find an entry'), can('export') && csvButton('audit')),
         refusalsCard(refusals),
         card({}, table([
-            ['Action', (entry) => named(isRefusal(entry) ? 'Sign-in refused' : actionName(entry.action), entry.about), 'who'],
+            ['Action', (entry) => named(titleOf(entry), entry.about), 'who', titleOf],
             ['Details', (entry) => [isRefusal(entry) ? capital(entry.after) : change(entry, names),
                 entry.reason && h('div.note', `Reason: ${entry.reason}`)], 'wide'],
-            ['By', sender, 'who'],
-            [`Time (${zone()})`, (entry) => second(entry.time), 'when'],
-        ], audit, { ifEmpty: empty('No older entries') }), pager(next)),
+            ['By', sender, 'who', (entry) => entry.who || entry.email || entry.role],
+            [`Time (${zone()})`, (entry) => second(entry.time), 'when', (entry) => entry.number],
+        ], audit, {
+            ifEmpty: query.find
+                ? empty('No entry matches', next ? 'There may be older ones.' : 'The search covers actions, people, IP addresses, reasons and recorded values.')
+                : empty('No older entries'),
+        }), pager(next)),
     ];
 }

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Budgets, and the meter that other pages show of them.
+import { activityOf, refusedMembers, refusedText } from '../activity.js';
 import { get, list, post } from '../api.js';
 import { forecastNote, namesAtRisk, onDay } from '../forecast.js';
 import { SCOPES, dollars, minute, money, percent, whose, zone } from '../format.js';
+import { addressOf } from '../people.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, checkField, choiceField, moneyField, numberField, onlyIf, reasonField, sideBySide, textField } from '../ui/form.js';
 import { withModels } from '../ui/model-list.js';
 import { doneWithNotice, isNearMiss, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
 import { addButton, badge, bar, card, empty, heading, muted, named, rowActions, table } from '../ui/parts.js';
 import { subjectFields, withSubject } from '../ui/subject.js';
+import { memberSpendingCard } from './member-spending.js';
 
 export const WINDOWS = { monthly: 'Every month', weekly: 'Every week', daily: 'Every day', hourly: 'Every hour', absolute: 'Never' };
 const THIS = { monthly: 'this month', weekly: 'this week', daily: 'today', hourly: 'this hour', absolute: 'in total' };
@@ -183,6 +186,9 @@ export const raiseBudget = (budget) => ask({
     done: doneWithNotice('Budget raised.'),
 });
 
+/** counter: a member's. The title names the member, also if the budget has a name. */
+export const raiseFor = (counter) => raiseBudget({ ...counter, name: addressOf(counter), label: counter.label && `${counter.label}: ${addressOf(counter)}` });
+
 export const removeBudget = (budget) => askWhy('budget/delete', { budget: budget.budget }, {
     title: `Delete “${budgetName(budget)}”?`,
     about: 'Only the other budgets and the balance or credit line will limit these calls.',
@@ -196,7 +202,10 @@ const modeNote = (budget) => ({
 })[budget.mode];
 
 /** A budget refuses a call that does not fit, so it may never be full. Its alert tells of that. */
-function status(budget, alerts) {
+function status(budget, alerts, [refused]) {
+    if (refused) {
+        return badge(refusedText(refused.refusedSince), 'bad');
+    }
     const { text, tone } = stateOf(budget);
     const hasRefused = alerts.some((alert) => alert.refused && alert.budget === budget.budget
         && alert.resets === budget.reset && alert.limit_nanos === limitOf(budget));
@@ -207,28 +216,40 @@ function status(budget, alerts) {
 const nameAtRisk = (counter) => h('div.note.warning', `${counter.name}: `,
     counter.runs_out ? ['on pace for ', money(counter.forecast_nanos), `, runs out ${onDay(counter.runs_out)}`] : 'used up');
 
-function statusOfEach(budget, counters) {
-    return counters.length > 0 ? badge(`${counters.length} at risk`, 'warn') : isIdle(budget) && badge(idleText(budget));
+function statusOfEach(budget, counters, refused) {
+    const atRisk = counters.length > 0 && badge(`${counters.length} at risk`, 'warn');
+    return refused.length > 0 ? [badge(`${refused.length} refused`, 'bad'), ' ', atRisk] : atRisk || (isIdle(budget) && badge(idleText(budget)));
 }
 
-export async function budgetsPage({ mayChange }) {
+/** The members' activity, the counters that refuse them, and those of names and members that are at risk but not refused. */
+export async function countersOf(org, budgets) {
+    const [names, activity] = await Promise.all([namesAtRisk(budgets), budgets.some(({ scope }) => scope === 'member') ? activityOf(org, 'member') : null]);
+    const refused = await refusedMembers(org, activity);
+    const isRefused = (counter) => refused.some(({ budget, member }) => budget === counter.budget && member === counter.member);
+    return { activity, refused, isRefused, names: names.filter((counter) => !isRefused(counter)) };
+}
+
+export async function budgetsPage({ org, mayChange }) {
     const [budgets, { alerts }] = await Promise.all([list('budget'), get('alert/list')]);
-    const names = await namesAtRisk(budgets);
+    const { names, activity, refused } = await countersOf(org, budgets);
     const namesOf = ({ budget }) => names.filter((counter) => counter.budget === budget);
+    const refusedBy = ({ budget }) => refused.filter((counter) => counter.budget === budget);
     return [
         heading('Budgets', 'Every call is checked against its budgets before it runs.', mayChange && addButton('New budget', () => addBudget())),
         card({}, table([
-            ['Budget', (budget) => named(budget.label || whose(budget), [budget.label && whose(budget), modelsNote(budget)])],
-            ['Spent and forecast', (budget) => [amounts(budget), warning(budget), namesOf(budget).slice(0, NAMES_SHOWN).map(nameAtRisk)], 'meter'],
-            ['Status', (budget) => (isForEach(budget) ? statusOfEach(budget, namesOf(budget)) : status(budget, alerts))],
+            ['Budget', (budget) => named(budget.label || whose(budget), [budget.label && whose(budget), modelsNote(budget)]), '', budgetName],
+            ['Spent and forecast', (budget) => [amounts(refusedBy(budget).length > 0 ? { ...budget, outlook: 'used_up' } : budget), warning(budget),
+                !isForMembers(budget) && namesOf(budget).slice(0, NAMES_SHOWN).map(nameAtRisk)], 'meter', (budget) => budget.spent_nanos],
+            ['Status', (budget) => (isForEach(budget) ? statusOfEach(budget, namesOf(budget), refusedBy(budget)) : status(budget, alerts, refusedBy(budget)))],
             ['When it runs out', (budget) => [MODES[budget.mode], h('div.note', modeNote(budget))]],
-            [`Starts again (${zone()})`, (budget) => (budget.reset ? minute(budget.reset) : WINDOWS[budget.window]), 'when'],
+            [`Starts again (${zone()})`, (budget) => (budget.reset ? minute(budget.reset) : WINDOWS[budget.window]), 'when', (budget) => Date.parse(budget.reset) || Infinity],
             ['Actions', (budget) => mayChange && rowActions(budgetName(budget), {
                 'Fix name': isNearMiss(budget) && isIdle(budget) && (() => respell(budget, budget.names[0].similar[0])),
                 Raise: () => raiseBudget(budget), Edit: () => editBudget(budget), Delete: () => removeBudget(budget),
             }), 'buttons'],
-        ], budgets, {
+        ], budgets.toSorted((a, b) => refusedBy(b).length - refusedBy(a).length), {
             ifEmpty: empty('No budgets yet', 'Only the balance or credit line limits spending. Begin with a monthly budget for the whole organisation.'),
         })),
+        budgets.some(isForMembers) && await memberSpendingCard(refused, activity, mayChange && raiseFor),
     ];
 }

@@ -8,6 +8,7 @@ import { h } from '../ui/dom.js';
 import { askWhy } from '../ui/form.js';
 import { datalist, doneWithNotice, filterBanner, isNearMiss, nameWarning } from '../ui/names.js';
 import { badge, card, empty, heading, isFound, named, rowActions, searchBox, table } from '../ui/parts.js';
+import { sortedPart } from '../ui/sort.js';
 import { addBudget, budgetOf, editBudget, fullest, meter } from './budgets.js';
 
 const TOP = 200;
@@ -60,7 +61,7 @@ export async function customersPage({ org, query, can, mayChange }) {
         gaps,
         isNearMiss(found) && filterBanner(found, () => 'find'),
         card({}, table([
-            ['Customer', (row) => [named([nameLink(row, 'customer'), ' ', isBlocked(row) && badge('Blocked', 'bad')]), nameWarning(blockOf(row))]],
+            ['Customer', (row) => [named([nameLink(row, 'customer'), ' ', isBlocked(row) && badge('Blocked', 'bad')]), nameWarning(blockOf(row))], '', (row) => row.customer],
             COLUMNS.spent, COLUMNS.calls, COLUMNS.tokens, COLUMNS.refused,
             ...period.isPast ? [] : [['Budget', (row) => isNamed(row) && meter(tightest(row)), 'meter']],
             ['Actions', (row) => mayChange && isNamed(row) && rowActions(row.customer, {
@@ -68,10 +69,10 @@ export async function customersPage({ org, query, can, mayChange }) {
                 'Set budget': () => (own(row) ? editBudget(own(row)) : addBudget({ scope: 'customer', subject: row.customer, name: row.customer })),
                 [isBlocked(row) ? 'Unblock' : 'Block']: () => (isBlocked(row) ? unblock : block)(row.customer),
             }), 'buttons'],
-        ], rows.some(isNamed) ? rows : [], {
+        ], rows.some(isNamed) ? (sort) => [...sort(rows.filter(isNamed)), ...rows.filter((row) => !isNamed(row))] : [], {
             ifEmpty: query.find
                 ? empty('No customer matches', `Beyond the ${TOP} largest, a customer is found by the exact name.`)
                 : empty('No customers in this period', ['Your application names the customer of a call in ', h('code', 'metadata.customer_id'), '.']),
-        })),
+        }), query.sort && rows.some((row) => row.other) && h('div.card-foot', sortedPart())),
     ];
 }

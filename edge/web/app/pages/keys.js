@@ -138,10 +138,10 @@ export async function keysPage(view) {
     return [
         heading('API keys', 'Applications call models with these keys.', searchBox('Find a key'), can('manage') && addButton('New key', () => create(me))),
         card({}, table([
-            ['Key', (key) => [title(key), key.member > 0 && h('div.note.personal', 'Personal key of ', memberLink(key)), nameWarning(told.get(key.key))]],
-            ['Team', (key) => [key.team_name || muted('No team'), h('div.note', key.env)]],
+            ['Key', (key) => [title(key), key.member > 0 && h('div.note.personal', 'Personal key of ', memberLink(key)), nameWarning(told.get(key.key))], '', keyName],
+            ['Team', (key) => [key.team_name || muted('No team'), h('div.note', key.env)], '', (key) => key.team_name],
             ['Status', (key) => status(key, me)],
-            ['Spent in all', (key) => money(key.spent_nanos), 'number'],
+            ['Spent in all', (key) => money(key.spent_nanos), 'number', (key) => key.spent_nanos],
             ['Own budget', (key) => meter(budgetOf(budgets, 'key', key.key)), 'meter'],
             ['Actions', (key) => actions(key, view), 'buttons'],
         ], rows, {

@@ -24,16 +24,18 @@ async function roster({ find, show, after }) {
     return { rows: rows.slice(0, ROWS), next: rows.length > ROWS && rows[ROWS - 1].member };
 }
 
-/** @param {Me} me @returns {[string, (member: Member) => unknown, string?][]} */
+/** @param {Me} me @returns {import('../ui/sort.js').Column<Member>[]} */
 const columns = (me) => [
     ['Member', (member) => named([memberLink(member, member.name || undefined), member.member === me.member && [' ', badge('You')]],
-        Boolean(member.name) && member.email)],
+        Boolean(member.name) && member.email), '', (member) => member.name || addressOf(member)],
     ['Role', (member) => [ROLES[member.role ?? ''] ?? badge(withoutRole(member)), member.blocked && [' ', badge('Blocked', 'warn')],
-        member.scim && h('div.note', SCIM_NOTES[member.scim])]],
-    ['Team', (member) => member.team_name || muted('No team')],
-    ['Keys', (member) => [count(member.keys), member.keys > 0 && Object.hasOwn(STOPS, member.keys_stopped ?? '') && h('div.note.warning', 'Stopped')], 'number'],
-    ['Spent in all', (member) => money(member.spent_nanos), 'number'],
-    ['Last sign-in', (member) => [member.signed_in ? date(member.signed_in) : muted('Never'), member.sso && h('div.note', 'Single sign-on')], 'when'],
+        member.scim && h('div.note', SCIM_NOTES[member.scim])], '', (member) => member.role ?? ''],
+    ['Team', (member) => member.team_name || muted('No team'), '', (member) => member.team_name],
+    ['Keys', (member) => [count(member.keys), member.keys > 0 && Object.hasOwn(STOPS, member.keys_stopped ?? '') && h('div.note.warning', 'Stopped')], 'number',
+        (member) => member.keys],
+    ['Spent in all', (member) => money(member.spent_nanos), 'number', (member) => member.spent_nanos],
+    ['Last sign-in', (member) => [member.signed_in ? date(member.signed_in) : muted('Never'), member.sso && h('div.note', 'Single sign-on')], 'when',
+        (member) => Date.parse(member.signed_in ?? '') || 0],
     ['Actions', (member) => !member.removed && manages(me, member.role) && rowActions(addressOf(member), {
         Edit: !withoutRole(member) && (() => editMember(me, member)), Remove: member.member !== me.member && (() => removeMember(member)),
     }), 'buttons'],

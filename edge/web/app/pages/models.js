@@ -121,10 +121,11 @@ export async function modelsPage({ query, me }) {
             searchBox('Find a model')),
         chosen && details(chosen),
         card({ title: version ? `Version ${version}` : 'No prices yet', about: version > 0 && `Models with a price: ${count(prices.length)}`, action: null }, table([
-            ['Model', nameCell],
+            ['Model', nameCell, '', (/** @type {Model} */ row) => row.model],
             priceColumn('input'), priceColumn('cache_read'), priceColumn('output'),
             [`Spent in ${USE_DAYS} days`, (/** @type {Model} */ { model, use }) =>
-                (use ? h('a', { href: link('usage', { model, period: `${USE_DAYS}d` }) }, money(use.spent_nanos)) : muted('–')), 'number'],
+                (use ? h('a', { href: link('usage', { model, period: `${USE_DAYS}d` }) }, money(use.spent_nanos)) : muted('–')), 'number',
+            (/** @type {Model} */ { use }) => use?.spent_nanos ?? 0],
         ], rows.filter((row) => isFound(row.model)), {
             ifEmpty: empty('No model found', ['The operator adds one with ', h('code', 'holdfastctl price set MODEL --input 0.15 --output 0.60'), '.']),
         })),

@@ -23,10 +23,10 @@ export async function orgsPage() {
         heading('Organisations', 'Choose one to see its spend and change its settings.', searchBox('Find an organisation')),
         card({}, table([
             ['Organisation', (org) => named(h('a', { href: link(route().page, { org: org.org }) }, titleOf(org)),
-                [titleOf(org) !== org.name && h('div', org.name), org.org])],
+                [titleOf(org) !== org.name && h('div', org.name), org.org]), '', titleOf],
             ['Status', status],
-            ['Calls', (org) => count(org.settled), 'number'],
-            ['Spent in all', (org) => money(org.usage_nanos + org.fees_nanos), 'number'],
+            ['Calls', (org) => count(org.settled), 'number', (org) => org.settled],
+            ['Spent in all', (org) => money(org.usage_nanos + org.fees_nanos), 'number', (org) => org.usage_nanos + org.fees_nanos],
             ['Left to spend', leftToSpend, 'number'],
         ], orgs, { ifEmpty: empty('No organisation found', [h('code', 'holdfastctl org create'), ' makes one.']) })),
     ];

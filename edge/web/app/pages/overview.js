@@ -2,7 +2,7 @@
 // The first page: the money, the budgets at risk, what happens right now, and the switch that stops all calls.
 import { ApiError, get, list } from '../api.js';
 import { balanceFigure, creditBanner } from '../credit.js';
-import { isAtRisk, namesAtRisk, onDay } from '../forecast.js';
+import { isAtRisk, onDay } from '../forecast.js';
 import { count, day, minute, money, plural, sum, whose, zone } from '../format.js';
 import { periodOf } from '../period.js';
 import { MEASURES, gapBanner, nameLink, totalOf, usage, usageChart } from '../report.js';
@@ -12,8 +12,10 @@ import { h } from '../ui/dom.js';
 import { askWhy, typeToConfirm } from '../ui/form.js';
 import { icon } from '../ui/icons.js';
 import { badge, banner, bar, button, card, empty, figure, heading, table } from '../ui/parts.js';
+import { sortedPart } from '../ui/sort.js';
 import { topupBanner } from './auto-topup.js';
-import { budgetName, fullest, limitOf, meter } from './budgets.js';
+import { budgetName, countersOf, fullest, limitOf, meter, raiseFor } from './budgets.js';
+import { countersTable } from './member-spending.js';
 import { welcomeCard } from './welcome.js';
 
 const TOP = 6;
@@ -103,6 +105,10 @@ function riskCard(budgets, risks) {
         h('ul.list.at-risk', shown.map(budgetItem)));
 }
 
+const refusedCard = (refused, activity, mayChange) => refused.length > 0 && card(
+    { title: 'Members who are refused', about: refused.length > RISKS_SHOWN && [`${RISKS_SHOWN} of ${count(refused.length)}. `, sortedPart()], action: allBudgets() },
+    countersTable(refused.slice(0, RISKS_SHOWN), activity, mayChange && raiseFor));
+
 /** The lowest monthly budget that counts all calls. One that was made in this month may lack the earlier ones. */
 const budgetOfMonth = (budgets, spent) => budgets
     .filter((one) => one.scope === 'org' && one.window === 'monthly' && one.models.length === 0 && one.limit !== null && one.outlook)
@@ -151,13 +157,15 @@ async function reports(period) {
 }
 
 /** What counts the present. A past period has none of it. */
-async function outlook() {
+async function outlook(org, mayChange) {
     const [budgets, month] = await Promise.all([list('budget'), get('usage', { month: 'this', partial: true }).catch(asProblem)]);
-    const risks = [...budgets.filter(isAtRisk), ...await namesAtRisk(budgets)];
-    const others = fullest(budgets).filter((budget) => !isAtRisk(budget));
+    const { names, activity, refused, isRefused } = await countersOf(org, budgets);
+    const risks = [...budgets.filter((budget) => isAtRisk(budget) && !isRefused(budget)), ...names];
+    const others = fullest(budgets).filter((budget) => !isAtRisk(budget) && !isRefused(budget));
     return {
         forecast: forecastFigure(month, budgets),
-        risks: riskCard(budgets, risks),
+        refused: refusedCard(refused, activity, mayChange),
+        risks: (risks.length > 0 || refused.length === 0) && riskCard(budgets, risks),
         others: (others.length > 0 || risks.length === 0) && budgetsCard(others, risks.length > 0 ? 'Other budgets' : 'Fullest budgets'),
     };
 }
@@ -165,8 +173,8 @@ async function outlook() {
 export async function overviewPage({ org, me, can, mayChange }) {
     const period = periodOf(org);
     const byCard = await stripeOffer().then(Boolean, () => false);
-    const [{ total, models, customers, chart, problem }, live, { forecast, risks, others }, billing, batches] = await Promise.all([
-        reports(period).catch(asProblem), get('live').catch(asProblem), period.isPast ? {} : outlook(), byCard && get('billing/show').catch(asProblem),
+    const [{ total, models, customers, chart, problem }, live, { forecast, refused, risks, others }, billing, batches] = await Promise.all([
+        reports(period).catch(asProblem), get('live').catch(asProblem), period.isPast ? {} : outlook(org, mayChange), byCard && get('billing/show').catch(asProblem),
         !period.isPast && org.open_holds > 0 && batchesCard()]);
     return [
         heading('Overview', `What ${org.title} spends on AI models.`, period.picker,
@@ -174,6 +182,7 @@ export async function overviewPage({ org, me, can, mayChange }) {
         problem,
         billing && topupBanner(billing, can('own') && !org.deleted),
         (me.role === 'owner' && welcomeCard(org, byCard)) || creditBanner(org, byCard) || (!problem && firstStep(org, can)),
+        refused,
         h('dl.figures',
             total && figure('Spent', money(total.spent_nanos), period.isPast ? period.span : period.title),
             forecast,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What an organisation's own admins choose, what Holdfast stores, and deleting the organisation.
 import { get, post } from '../api.js';
-import { count, plural } from '../format.js';
+import { count, plural, zone } from '../format.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, numberField, textField, toast, typeToConfirm } from '../ui/form.js';
@@ -36,6 +36,15 @@ const modelsSetting = ({ models, operator_models }) => setting('Models', onlyTex
         title: 'Models of the organisation', fields: modelsField(models), submit: 'Save', needs, done: doneWithNotice('Saved.'),
         send: (/** @type {{ models?: string }} */ values) => post('settings/set', withModels({ models: values.models ?? '' })),
     })));
+
+/** The ledger lets only the operator set the zone. @param {Org} org @param {Me} me */
+const zoneSetting = (org, me) => setting('Time zone', zone(), ['The days and months of budgets and reports begin in it.',
+    me.role !== 'operator' && [' The operator sets it with ', h('code', 'holdfastctl org set --time-zone'), '.']],
+me.role === 'operator' && button('Change time zone', () => ask({
+    title: 'Time zone', about: 'Budgets go on with what is spent.', submit: 'Save', needs, done: 'Saved.',
+    fields: textField('time_zone', 'Time zone', { value: org.time_zone, required: true, hint: 'A name such as Europe/Amsterdam, or an offset such as +05:30.' }),
+    send: (/** @type {object} */ values) => post('org/set', values),
+})));
 
 /** @param {Settings} settings */
 const requireSso = ({ without_sso }) => ask({
@@ -121,6 +130,7 @@ export async function settingsPage({ org, me, can }) {
         card({ title: 'Organisation' },
             setting('Title', org.title, ['Pages and mails show it. Commands and scripts use the name ', h('code', org.name), '.'],
                 change('Change the title', () => textField('title', 'Title', { value: org.title, required: true }))),
+            zoneSetting(org, me),
             modelsSetting(settings),
             setting('Invitations', `Work for ${plural(settings.invite_days, 'day')}`, 'A change applies to new invitations.',
                 change('Change how long invitations work', () => numberField('invite_days', 'Days', { value: settings.invite_days, max: 30, required: true })))),

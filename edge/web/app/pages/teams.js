@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Spend as a tree: the organisation, its teams, their keys. Each line is the sum of those below it.
+import { activityOf, lastDay, lastDayText } from '../activity.js';
 import { getAll, list, post } from '../api.js';
-import { percent } from '../format.js';
+import { money, percent } from '../format.js';
+import { memberLink } from '../people.js';
 import { periodOf } from '../period.js';
 import { COLUMNS, csvButton, gapBanner, nameLink, totalOf, usage } from '../report.js';
+import { h } from '../ui/dom.js';
 import { ask, checkField, reasonField, textField } from '../ui/form.js';
 import { modelsField, onlyText, withModels } from '../ui/model-list.js';
 import { doneWithNotice, secondName } from '../ui/names.js';
-import { addButton, badge, card, heading, muted, named, rowActions, table } from '../ui/parts.js';
+import { addButton, badge, card, heading, named, rowActions, table } from '../ui/parts.js';
 import { addBudget, budgetOf, editBudget, meter } from './budgets.js';
 
 function create() {
@@ -40,7 +43,10 @@ const editAccess = ({ name, subject, models, blocked }) => ask({
     done: doneWithNotice('Team saved.'),
 });
 
-const keyLine = (row) => ({ ...row, scope: 'key', subject: row.key_number, name: row.key, title: nameLink(row, 'key') });
+const keyLine = (row) => ({
+    ...row, scope: 'key', subject: row.key_number, name: row.key,
+    title: [nameLink(row, 'key'), row.record && h('div.note', row.record.member > 0 ? memberLink(row.record) : 'Shared key', row.record.revoked && ', revoked')],
+});
 
 const teamLine = (team, rows) => ({
     ...totalOf(rows),
@@ -53,6 +59,7 @@ const teamLine = (team, rows) => ({
     blocked: team.blocked,
     isFixed: team.deleted || team.team === 0,
     mayDelete: team.keys === 0,
+    last: rows.reduce((last, row) => Math.max(last, row.last), 0),
     below: rows.map(keyLine),
 });
 
@@ -62,25 +69,27 @@ function tree(org, teams, rows) {
         .filter((line) => !line.isFixed || line.below.length > 0)
         .sort((a, b) => b.spent_nanos - a.spent_nanos);
     const top = { ...totalOf(rows), scope: 'org', name: org.title, title: named(org.title, 'Whole organisation') };
-    return [top, ...lines.flatMap((line) => [line, ...line.below])];
+    return (sort) => [top, ...sort(lines).flatMap((line) => [line, ...sort(line.below)])];
 }
 
 export async function teamsPage({ org, can, mayChange }) {
     const period = periodOf(org);
-    const [teams, rows, budgets, gaps] =
-        await Promise.all([getAll('team/list'), usage(period, { by: 'key' }), list('budget'), gapBanner(period)]);
-    const lines = tree(org, teams, rows);
+    const [teams, keys, rows, activity, budgets, gaps] = await Promise.all([
+        getAll('team/list'), getAll('key/list'), usage(period, { by: 'key' }), activityOf(org, 'key'), list('budget'), gapBanner(period)]);
+    const records = new Map(keys.map((key) => [key.key, key]));
+    const lines = tree(org, teams, rows.map((row) => ({ ...row, record: records.get(row.key_number), last: lastDay(activity, row.key_number) })));
+    const spent = totalOf(rows).spent_nanos;
     const budget = (line) => budgetOf(budgets, line.scope, line.subject);
     return [
         heading('Teams', `What each team spent, and with which keys${period.isPast ? `: ${period.span}` : ''}.`,
             period.picker, can('export') && csvButton('usage', period, { by: 'key' }), mayChange && addButton('New team', create)),
         gaps,
         card({}, table([
-            ['Team and key', (line) => line.title],
-            COLUMNS.spent,
-            ['Share', (line) => muted(percent(line.spent_nanos / lines[0].spent_nanos || 0)), 'number'],
+            ['Team and key', (line) => line.title, 'subject', (line) => line.name],
+            ['Spent', (line) => [money(line.spent_nanos), h('div.note', percent(line.spent_nanos / spent || 0))], 'number', (line) => line.spent_nanos],
             COLUMNS.calls,
             COLUMNS.refused,
+            ['Last use', (line) => line.scope === 'key' && lastDayText(activity, line.last), '', (line) => line.last],
             ...period.isPast ? [] : [['Own budget', (line) => meter(budget(line)), 'meter']],
             ['Actions', (line) => mayChange && !line.isFixed && rowActions(line.name, {
                 Delete: line.mayDelete && (() => remove(line)),

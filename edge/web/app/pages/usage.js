@@ -2,10 +2,11 @@
 // Any measure by any dimension, over time. A click on a name narrows the page down to it.
 import { duration, percent, zone } from '../format.js';
 import { periodOf } from '../period.js';
-import { COLUMNS, DIMENSIONS, MEASURES, csvButton, filterChips, filtersOf, gapBanner, nameLink, totalOf, usage, usageChart } from '../report.js';
+import { COLUMNS, DIMENSIONS, MEASURES, csvButton, filterChips, filtersOf, gapBanner, nameLink, nameOf, totalOf, usage, usageChart } from '../report.js';
 import { link, linkHere } from '../route.js';
 import { h } from '../ui/dom.js';
 import { card, heading, muted, named, picker, table } from '../ui/parts.js';
+import { sortedPart } from '../ui/sort.js';
 import { changesPage } from './changes.js';
 
 const TOP = 200;
@@ -22,6 +23,7 @@ export async function usagePage({ org, query, can }) {
     const [rows, chart, chips, gaps] = await Promise.all([
         usage(period, { ...filters, by, top: TOP }), usageChart(period, chartBy, measure, filters), filterChips(filters), gapBanner(period)]);
     const total = totalOf(rows);
+    const others = rows.filter((row) => row.other);
     const time = (ms) => ms > 0 && duration(ms);
     return [
         heading('Usage', 'Spend, calls and speed. Click a name to see only its calls.', period.picker,
@@ -34,12 +36,13 @@ export async function usagePage({ org, query, can }) {
             chips, chips.length > 0 && h('a.plain', { href: link('calls', filters) }, 'List these calls')),
         card({ title: `${measure.title} by ${DIMENSIONS[chartBy].toLowerCase()}`, action: h('span.note', `By the ${period.step}, ${zone()}`) }, chart),
         rows.length > 0 && card({}, table([
-            [DIMENSIONS[by], (row) => named(row === total ? 'Total' : nameLink(row, by, filters))],
+            [DIMENSIONS[by], (row) => named(row === total ? 'Total' : nameLink(row, by, filters)), '', (row) => nameOf(row, by)],
             COLUMNS.spent,
             ['Share', (row) => muted(percent(row.spent_nanos / total.spent_nanos || 0)), 'number'],
             COLUMNS.calls, COLUMNS.tokens, COLUMNS.refused, COLUMNS.errors,
-            ['Average time', (row) => time(row.mean_ms), 'number'],
-            ['95% within', (row) => time(row.p95_ms), 'number'],
-        ], [...rows, total], { rowStyle: (row) => row === total && 'total' })),
+            ['Average time', (row) => time(row.mean_ms), 'number', (row) => row.mean_ms],
+            ['95% within', (row) => time(row.p95_ms), 'number', (row) => row.p95_ms],
+        ], (sort) => [...sort(rows.filter((row) => !row.other)), ...others, total], { rowStyle: (row) => row === total && 'total' }),
+        others.length > 0 && query.sort && h('div.card-foot', sortedPart())),
     ];
 }

@@ -4,6 +4,7 @@ import { count } from '../format.js';
 import { choose, linkHere, route } from '../route.js';
 import { h } from './dom.js';
 import { icon } from './icons.js';
+import { header, sortedPart, sorter } from './sort.js';
 
 const ROWS_AT_ONCE = 256; // as many as a page of the API has
 const ROWS_AT_FIRST = 100; // of a longer list: drawing takes more time than reading
@@ -61,10 +62,12 @@ export const searchBox = (label) => h('input', {
 export const isFound = (...texts) => texts.join('\n').toLowerCase().includes(route().query.find?.toLowerCase() ?? '');
 
 /**
- * columns: [title, row => content, style]; the style 'number' aligns right, 'buttons' also hides the
- * title. The first column names the row. On a phone each row is a block.
+ * columns: [title, row => content, style, row => value to sort by]; the style 'number' aligns right, 'buttons'
+ * also hides the title. The first column names the row. On a phone each row is a block.
+ * list: the rows. If some keep their place, as a total does, it is a function from sort(rows) to all rows.
  */
-export function table(columns, rows, { ifEmpty, rowStyle } = {}) {
+export function table(columns, list, { ifEmpty, rowStyle } = {}) {
+    const rows = Array.isArray(list) ? sorter(columns)(list) : list(sorter(columns));
     if (rows.length === 0) {
         return ifEmpty;
     }
@@ -74,7 +77,7 @@ export function table(columns, rows, { ifEmpty, rowStyle } = {}) {
         : h('td', { 'data-title': title, class: style }, content(row)));
     return [
         h('table',
-            h('thead', h('tr', columns.map(([title, , style]) => h('th', { scope: 'col', class: style }, h('span', title))))),
+            h('thead', h('tr', columns.map(header))),
             h('tbody', rows.slice(0, shown).map((row) =>
                 h('tr', { class: rowStyle?.(row) }, columns.map((column, i) => cell(row, column, i)))))),
         rows.length > shown && h('div.card-foot', muted(`${count(shown)} of ${count(rows.length)}`),
@@ -86,5 +89,5 @@ export function table(columns, rows, { ifEmpty, rowStyle } = {}) {
 export function pager(next, back = 'Back to the newest', on = 'Older') {
     const { after } = route().query;
     const turn = (text, to) => h('a', { href: linkHere({ after: to }), onclick: () => scrollTo(0, 0) }, text);
-    return Boolean(next || after) && h('div.card-foot', h('span', after && turn(back)), next && turn(on, next));
+    return Boolean(next || after) && h('div.card-foot', h('span', after && turn(back)), sortedPart(), next && turn(on, next));
 }

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+// On which days members and keys have called, and which members a budget refuses. The ledger keeps
+// neither, so both come from the usage store. If that does not answer, they are unknown.
+import { ApiError, get, getAll, getPages } from './api.js';
+import { date, day } from './format.js';
+import { muted } from './ui/parts.js';
+import { instantOf, localOf } from './zone.js';
+
+/** @import { Org, Row } from '../answers.ts' */
+/**
+ * @typedef {Row<'usage'> & { time: string }} Day
+ * @typedef {Map<number, Day[]> | null} Activity the days with calls, the latest first, by the number of the member or key
+ * @typedef {Row<'budget/list'> & { member: number, email: string, refusedSince?: number }} Counter a member's, under one budget
+ */
+
+const ACTIVITY_DAYS = 31;
+const DAY_MS = 86400e3;
+const REQUESTS_AT_ONCE = 6; // the edge refuses a person who has too many under way
+
+/** @type {Map<string, { version: string, answer: Promise<unknown> }>} */
+const remembered = new Map();
+
+/**
+ * Pages reload every few seconds. This asks again only if `version` has changed, or the question has failed.
+ * @type {<T>(name: string, version: unknown[], ask: () => Promise<T>) => Promise<T>}
+ */
+function remember(name, version, ask) {
+    if (remembered.get(name)?.version !== String(version)) {
+        const answer = ask();
+        answer.catch(() => remembered.delete(name));
+        remembered.set(name, { version: String(version), answer });
+    }
+    return /** @type {ReturnType<typeof ask>} */ (remembered.get(name)?.answer);
+}
+
+/** @param {unknown} error */
+const asUnknown = (error) => (error instanceof ApiError && ![0, 401].includes(error.status) ? null : Promise.reject(error));
+
+/** @type {<T, R>(items: T[], ask: (item: T) => Promise<R>) => Promise<R[]>} */
+export async function askEach(items, ask) {
+    const answers = [];
+    for (let i = 0; i < items.length; i += REQUESTS_AT_ONCE) {
+        answers.push(...await Promise.all(items.slice(i, i + REQUESTS_AT_ONCE).map(ask)));
+    }
+    return answers;
+}
+
+/** @param {Org} org @param {'member' | 'key'} by @returns {Promise<Activity>} */
+export async function activityOf(org, by) {
+    const today = Math.floor(localOf(Date.now()) / DAY_MS);
+    const [first, yesterday] = [ACTIVITY_DAYS, 1].map((ago) => new Date(instantOf((today - ago) * DAY_MS)).toISOString());
+    const days = (/** @type {object} */ range) => getAll('usage', { ...range, by, step: 'day', partial: true });
+    const parts = await Promise.all([remember(by, [org.org, yesterday], () => days({ since: first, until: yesterday })),
+        days({ since: yesterday })]).catch(asUnknown);
+    /** @type {Map<number, Day[]>} */
+    const activity = new Map();
+    for (const row of /** @type {Day[]} */ (parts?.flat() ?? []).sort((a, b) => Date.parse(b.time) - Date.parse(a.time))) {
+        const number = by === 'key' ? row.key_number : row.member;
+        if (number && (row.calls > 0 || row.errors > 0 || row.refused > 0)) {
+            activity.set(number, [...activity.get(number) ?? [], row]);
+        }
+    }
+    return parts && activity;
+}
+
+/** The start of the last day with a call, also a refused one; 0 if there is none. @param {Activity} activity @param {number} number */
+export const lastDay = (activity, number) => Date.parse(activity?.get(number)?.[0].time ?? '') || 0;
+
+/** @param {number} time */
+const isToday = (time) => date(time) === date(Date.now());
+
+/** @param {Activity} activity @param {number} time from lastDay */
+export function lastDayText(activity, time) {
+    if (time === 0) {
+        return muted(activity ? `None in ${ACTIVITY_DAYS} days` : 'Unknown');
+    }
+    return isToday(time) ? 'Today' : day(time);
+}
+
+/** @param {number} since */
+export const refusedText = (since) => `Refused since ${isToday(since) ? 'today' : day(since)}`;
+
+/**
+ * A budget refuses a member if it has refused them in this window, and that call would still not fit.
+ * That counts from the first day with a refusal since the last day on which a call was served.
+ * @param {Org} org @param {number} member @param {Day[]} days @returns {Promise<Counter[]>}
+ */
+async function refusing(org, member, days) {
+    const [{ time, refused }] = days;
+    const until = new Date(instantOf(localOf(Date.parse(time)) + DAY_MS)).toISOString();
+    const { rows } = await remember(`refusals of ${member}`, [org.org, time, refused],
+        () => getPages('calls', { member: `#${member}`, event: 'refused', since: time, until, partial: true }, ({ length }) => length > 0));
+    const refusal = rows.find((call) => call.refusal?.kind === 'budget' && call.refusal.scope === 'member')?.refusal;
+    const isMember = refusal && (await get('member/show', { member })).role; // people who have left keep their counters
+    const counter = isMember && (await get('budget/list', { member })).budgets.find(({ budget }) => budget === refusal.budget);
+    if (!refusal || !counter || counter.mode === 'alert_only' || counter.limit === null || (counter.reset ?? null) !== (refusal.reset ?? null)
+        || (refusal.needed_nanos ?? 0) <= counter.left_nanos + counter.held_nanos) {
+        return [];
+    }
+    const served = days.findIndex((one) => one.calls > 0);
+    const first = days.slice(0, served < 0 ? undefined : served + 1).findLast((one) => one.refused > 0) ?? days[0];
+    return [{ ...counter, member, email: counter.email ?? '', refusedSince: Math.max(Date.parse(first.time), Date.parse(counter.window_start ?? '') || 0) }];
+}
+
+/** The counters that refuse their members, the longest first. @param {Org} org @param {Activity} activity */
+export async function refusedMembers(org, activity) {
+    const candidates = [...activity ?? []].filter(([, [latest]]) => latest.refused > 0);
+    const found = await askEach(candidates, ([member, days]) => refusing(org, member, days).catch(asUnknown));
+    return found.flatMap((counters) => counters ?? []).sort((a, b) => Number(a.refusedSince) - Number(b.refusedSince));
+}
