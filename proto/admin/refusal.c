@@ -484,12 +484,20 @@ static bool conflict(struct refusal *r, const struct proto_command *c,
                      const struct proto_parent *other)
 {
     const bool put = c->head.kind == PROTO_CMD_budget_put;
-    proto_text_put(&r->text, put && other->limit > c->body.budget_put.limit
-                                 ? "the limit is below that of a budget under it"
-                                 : proto_code_text(PROTO_LIMIT_EXCEEDS_PARENT));
+    const bool below = put && other->limit > c->body.budget_put.limit;
+    proto_text_put(&r->text, below ? "the limit is below that of a budget under it"
+                                   : proto_code_text(PROTO_LIMIT_EXCEEDS_PARENT));
     proto_text_printf(&r->text, ": budget %u allows %s", other->budget,
                       proto_dollars(other->limit).text);
-    return !put || say_text(r, "; @override sets it anyway");
+    if (put)
+        say_text(r, "; @override sets it anyway");
+    if (put && !below)
+        proto_text_printf(&r->text,
+                          ", but that budget still applies; 'holdfastctl budget put --org %s "
+                          "--budget %u --limit %s' raises it just enough",
+                          proto_uuid_string(&c->head.org).text, other->budget,
+                          proto_dollars(c->body.budget_put.limit).text);
+    return true;
 }
 
 /* ---- values ---- */

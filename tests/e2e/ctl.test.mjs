@@ -89,7 +89,7 @@ test('F14_F37_a_limit_above_its_parents_is_refused_or_overridden_and_the_parent_
     const parent = await org.budget('team', 'research', '0.002');
     const error = await refused('LIMIT_EXCEEDS_PARENT',
         org.tryCtl('budget', 'put', '--scope', 'key', '--subject', '1', '--window', 'absolute', '--limit', '0.005'));
-    assert.match(error.message, new RegExp(`budget ${parent} allows 0\\.002`));
+    assert.match(error.message, new RegExp(`budget ${parent} allows 0\\.002; --override sets it anyway, .*'holdfastctl budget put --org ${org.org} --budget ${parent} --limit 0\\.005'`));
     const child = await org.ctl('budget', 'put', '--scope', 'key', '--subject', '1', '--window', 'absolute',
         '--limit', '0.005', '--override');
     assert.equal(child.override, true);
