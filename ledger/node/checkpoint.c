@@ -12,6 +12,7 @@ void checkpoint_init(struct checkpoint *c, const struct checkpoint_config *confi
                      struct core_machine *machine, const struct node_io *io, uint64_t index)
 {
     *c = (struct checkpoint){.config = *config, .machine = machine, .io = io, .index = index};
+    c->awaited = index == 0; /* replay and backup need a first one */
     state_changes_init(&c->changes);
 }
 
@@ -34,7 +35,7 @@ uint64_t checkpoint_due_ms(const struct checkpoint *c)
     uint64_t at = c->last_ms + c->config.every_ms;
     if (c->writing)
         return UINT64_MAX;
-    if (c->index > 0 && at < lull && at < latest) /* replay and seeding need a first one soon */
+    if (!c->awaited && at < lull && at < latest)
         at = lull < latest ? lull : latest;
     return at > c->rest_until_ms ? at : c->rest_until_ms;
 }
@@ -85,6 +86,7 @@ int checkpoint_start(struct checkpoint *c, uint64_t mono_ms, const struct log_co
     if (rv != 0)
         return rv;
     c->writing = true;
+    c->awaited = false;
     c->writing_index = at.index;
     return 0;
 }

@@ -56,6 +56,7 @@ struct checkpoint {
     uint64_t rest_until_ms;
     uint64_t applied_index, applied_ms; /* the last entry, and when it was applied */
     bool writing;
+    bool awaited; /* the next one does not wait for a lull; the node may set this */
 };
 
 /* Which records may be deleted, for the host that writes checkpoints. */

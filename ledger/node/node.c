@@ -158,6 +158,8 @@ static void on_result(void *ctx, uint64_t index, uint32_t ordinal, int64_t time_
     (void)time_us;
     counters_result(&n->counters, command, result);
     log_capped(command, result);
+    if (command && result->code == PROTO_OK && !proto_command_hot(command->head.kind))
+        n->checkpoint.awaited = true; /* the next backup must have a deposit or a revocation */
     if (result->code != PROTO_OK && command &&
         crowds_note(&n->crowds, request_lane(&command->head), v->now.mono_ms))
         base_log_seldom(BASE_LOG_WARN, "many commands are refused: more go into no log entry",
@@ -342,6 +344,7 @@ void node_on_seeding(struct node *n, struct pump_now now, uint64_t node, bool di
     n->view.now = now;
     n->seeding.node = node;
     n->seeding.ms = now.mono_ms;
+    n->checkpoint.awaited = true; /* it also saves the usage that the other node copies */
     /* It waits for a new checkpoint, so there is no rest after the last one. */
     if (digest && now.mono_ms >= n->checkpoint.last_ms + n->config->checkpoint_ms)
         node_start_checkpoint(n);

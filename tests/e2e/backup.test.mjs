@@ -40,6 +40,7 @@ after(() => renewed.stop());
 
 test('F45_a_backup_is_taken_while_calls_are_served', async () => {
     const { applied_index: seen } = (await cluster.ctl('status')).nodes[1];
+    await acme.key('late'); // under steady load, only a change like this one brings the next checkpoint soon
     const before = load.served.length;
     let tries = 0;
     taken = await until('a backup from behind what was seen', async () => {

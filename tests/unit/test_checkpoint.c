@@ -148,7 +148,7 @@ static uint64_t due_under_load(struct checkpoint *c, uint64_t until_ms)
     return ms;
 }
 
-static void F43_steady_load_delays_each_checkpoint_but_the_first(void **state)
+static void F43_steady_load_delays_each_checkpoint_that_nobody_awaits(void **state)
 {
     (void)state;
     const struct checkpoint_config config = {
@@ -164,6 +164,9 @@ static void F43_steady_load_delays_each_checkpoint_but_the_first(void **state)
     assert_int_equal(due_under_load(&c, UINT64_MAX), 31000);
     make_one(&c, &g, 31000, 31010);
     assert_int_equal(due_under_load(&c, 35000), 35500);
+    make_one(&c, &g, 35500, 35510);
+    c.awaited = true;
+    assert_int_equal(due_under_load(&c, UINT64_MAX), 36500);
     checkpoint_close(&c);
     core_machine_free(g.m);
 }
@@ -174,7 +177,7 @@ int main(void)
         cmocka_unit_test(F43_a_checkpoint_is_due_by_time_or_number),
         cmocka_unit_test(F43_much_is_written_in_pieces_and_each_node_has_its_phase),
         cmocka_unit_test(F43_a_long_checkpoint_is_followed_by_a_rest),
-        cmocka_unit_test(F43_steady_load_delays_each_checkpoint_but_the_first),
+        cmocka_unit_test(F43_steady_load_delays_each_checkpoint_that_nobody_awaits),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
