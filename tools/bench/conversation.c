@@ -26,20 +26,20 @@ static bool add_message(struct conversation_plan *plan, yyjson_mut_val *message,
     yyjson_mut_val *content = yyjson_mut_obj_get(message, "content");
     const size_t from = base_buf_len(&plan->text);
     char *tagged = NULL;
-    if (!yyjson_mut_is_str(content) ||
-        asprintf(&tagged, TAG " %s", yyjson_mut_get_str(content)) < 0)
+    if (yyjson_mut_is_str(content) && asprintf(&tagged, TAG " %s", yyjson_mut_get_str(content)) < 0)
         return false;
-    const bool ok =
-        yyjson_mut_set_str(content, tagged) && add_json(&plan->text, message, 0, last ? END : ",");
+    const bool ok = (!tagged || yyjson_mut_set_str(content, tagged)) &&
+                    add_json(&plan->text, message, 0, last ? END : ",");
     free(tagged);
     if (!ok)
         return false;
     const char *text = plan->text.base;
     const size_t to = base_buf_len(&plan->text);
     const char *tag = memmem(text + from, to - from, TAG, TAG_BYTES);
-    plan->messages[plan->n++] =
-        (struct conversation_message){(size_t)(tag - text), to - (last ? END_BYTES : 1)};
-    return true;
+    if (tag)
+        plan->messages[plan->n++] =
+            (struct conversation_message){(size_t)(tag - text), to - (last ? END_BYTES : 1)};
+    return tag || !last;
 }
 
 /* The messages come last, so that a turn can end after any of them. */
@@ -58,7 +58,7 @@ static bool add_body(struct conversation_plan *plan, yyjson_mut_val *root)
         if (!add_message(plan, message, i + 1 == n))
             return false;
     }
-    return true;
+    return plan->n >= plan->turns;
 }
 
 const char *conversation_plan_init(struct conversation_plan *plan, const char *body, size_t body_n,
@@ -71,7 +71,7 @@ const char *conversation_plan_init(struct conversation_plan *plan, const char *b
     const bool ok = add_body(plan, yyjson_mut_doc_get_root(doc));
     yyjson_mut_doc_free(doc);
     yyjson_doc_free(read);
-    return ok ? NULL : "the body needs so many messages, and each content must be a string";
+    return ok ? NULL : "the body needs so many messages with a string content or with " TAG;
 }
 
 void conversation_plan_close(struct conversation_plan *plan)

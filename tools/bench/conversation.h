@@ -8,6 +8,9 @@
  * from each other. The messages that a conversation starts with are tagged with their connection's
  * index. Each message that a turn adds gets a random tag, so the last message of a request has
  * never been sent before.
+ *
+ * If a content is not a string, the tag replaces twelve '@' in the message. A message without them,
+ * such as a tool call, counts as a part of the next message.
  */
 #ifndef HOLDFAST_TOOLS_BENCH_CONVERSATION_H
 #define HOLDFAST_TOOLS_BENCH_CONVERSATION_H

@@ -2,6 +2,8 @@
 // Measures one run of holdfast-bench's calls or streams against a target, which is
 //   {id, name, url, ca, key, headers, note, pids(): {gateway, provider, node-N}}
 // The load itself reads the CPU clocks of these processes, at the begin and the end of the measured time.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { program } from '../../e2e/lib/place.mjs';
 import { Program } from '../../e2e/lib/process.mjs';
 import { memory, OTHERS_MAX, watch } from './machine.mjs';
@@ -16,6 +18,18 @@ const FAILED_MAX = 0.01; // of a run's calls. With more, the run has no figures
 /** An answer counts only if it has the last of the mock's 16 words, and its end. */
 export const WHOLE = ['--expect', ' before"', '--expect', '"stop"'];
 export const WHOLE_STREAM = [...WHOLE, '--expect', 'data: [DONE]'];
+export const WHOLE_MESSAGE_STREAM = ['--expect', ' before"', '--expect', '"end_turn"', '--expect', 'event: message_stop'];
+
+/** Restarts the edge of a Holdfast with one line of its configuration replaced. */
+export async function reconfigure({ web }, line, replacement) {
+    const file = join(web.cluster.dir, 'edge-1.conf');
+    const text = readFileSync(file, 'utf8');
+    if (!text.includes(`\n${line}\n`)) {
+        throw new Error(`${file} has no line '${line}'`);
+    }
+    writeFileSync(file, text.replace(`\n${line}\n`, `\n${replacement}\n`));
+    await web.freshEdge();
+}
 
 /** Starts holdfast-bench. mode: http or streams. */
 export function startLoad(target, mode, args) {

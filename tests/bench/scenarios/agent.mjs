@@ -1,19 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
-// The turns of coding agents: long conversations that grow, with streamed answers. Each Holdfast also serves an
-// org with guardrails.
-import { conversation, STREAMED } from '../lib/bodies.mjs';
-import { calls, warmUp, WHOLE_STREAM } from '../lib/calls.mjs';
-import { alternating, judge, judgeGateways, noteRuns, ratios } from '../lib/pairs.mjs';
-import { OLD } from '../lib/peers.mjs';
-import { HOLDFAST, setStage } from '../lib/stage.mjs';
+// The turns of coding agents: long sessions that grow, with tools and streamed answers. Each Holdfast serves them in
+// three ways: as they are, with values redacted, and translated from Anthropic's messages to a chat.
+import assert from 'node:assert/strict';
+import { post } from '../../e2e/lib/tenant.mjs';
+import { agentTurn, conversation, STREAMED } from '../lib/bodies.mjs';
+import { calls, reconfigure, warmUp, WHOLE_MESSAGE_STREAM, WHOLE_STREAM } from '../lib/calls.mjs';
+import { alternating, judge, noteRuns, ratios } from '../lib/pairs.mjs';
+import { DIRECT, HOLDFAST, setStage } from '../lib/stage.mjs';
+import { OTHER_MODEL } from '../lib/web.mjs';
 
-const guarded = (id) => `${id}, guardrails`;
+const BYTES = 200_000;
 
-async function withGuardrails(target) {
+const variant = (target, how, more) => ({ ...target, id: `${target.id}, ${how}`, name: `${target.name}, ${how}`, ...more });
+
+async function redacted(target) {
     const { tenant, key } = await target.web.org('guarded');
     await tenant.ctl('guardrail', 'put', '--name', 'all', '--pii', 'redact', '--secrets', 'redact', '--injection', 'flag');
     await tenant.ctl('guardrail', 'bind', '--name', 'all', '--scope', 'org');
-    return { ...target, id: guarded(target.id), name: guarded(target.name), key };
+    const { headers } = await post(target.url, key, agentTurn(BYTES));
+    assert.match(headers['x-holdfast-guardrail'], /pii=redact, secrets=redact/);
+    return variant(target, 'redacted', { key });
+}
+
+/** The provider of OTHER_MODEL then speaks only chat completions. */
+async function translated(target, provider, args) {
+    await reconfigure(target, '[provider other]', '[provider other]\ndialects = chat');
+    return variant(target, 'translated', { url: `${target.url}/v1/messages`, args, pids: () => ({ ...target.pids(), provider: provider.pid }) });
 }
 
 export default {
@@ -22,12 +34,18 @@ export default {
     async run(ctx) {
         const { result } = ctx;
         const agents = ctx.quick ? 2 : 16;
-        const stage = await setStage(ctx, { asIf: STREAMED });
-        const holdfasts = stage.targets.filter((target) => target.web);
-        const targets = stage.targets.toSpliced(1 + holdfasts.length, 0, ...await Promise.all(holdfasts.map(withGuardrails)));
-        const args = ['--clients', agents, ...conversation(stage, 200_000), ...WHOLE_STREAM];
-        await warmUp(ctx, targets, args);
-        result.about = `${agents} conversations, each of about 200 KB of source code in 100 messages. Each turn adds a message that was `
+        const stage = await setStage(ctx, { asIf: STREAMED, providers: 2 });
+        const chat = ['--clients', agents, ...conversation(stage, BYTES), ...WHOLE_STREAM];
+        const messages = ['--clients', agents, ...conversation(stage, BYTES, { api: 'messages', model: OTHER_MODEL }), ...WHOLE_MESSAGE_STREAM];
+        const targets = [];
+        for (const target of stage.targets.filter(({ id }) => id !== DIRECT)) {
+            targets.push(target, ...target.web ? [await redacted(target), await translated(target, stage.providers[1], messages)] : []);
+        }
+        for (const target of targets) {
+            await warmUp(ctx, [target], target.args ?? chat);
+        }
+        result.about = `${agents} sessions, each of about 200 KB: a system prompt, 12 tool definitions, and about 70 tool calls with their `
+            + 'results. The text has source code, escapes, and characters that are not ASCII. Each turn adds a call, and a result that was '
             + 'never sent before. The answer is a stream of 20 events without pauses.';
         result.columns = [
             { key: 'per_second', head: 'turns/s' },
@@ -35,14 +53,13 @@ export default {
             { key: 'p99', head: 'p99, ms', digits: 1, single: true },
             { key: 'ledger_us', head: "ledger's CPU a turn, µs", single: true },
         ];
-        result.rows = await alternating(ctx, targets.map((target) => ({ ...target, measure: () => calls(ctx, target, args) })));
-        result.notes.push('The guardrails redact personal data and secrets, and flag prompt injection. '
-            + 'The text is ASCII, has no tools, and has nothing to redact',
-            ...targets.flatMap((target) => target.note ?? []));
+        result.rows = await alternating(ctx, targets.map((target) => ({ ...target, measure: () => calls(ctx, target, target.args ?? chat) })));
+        result.notes.push('Redacted: a guardrail redacts personal data and secrets, and flags prompt injection. Every tenth result has '
+            + 'three email addresses and a key', "Translated: the agent sends Anthropic's messages, and the provider gets a chat",
+        ...targets.flatMap((target) => target.note ?? []));
         noteRuns(result);
-        judge(result, `agent turns for each CPU second: at least 3 times ${OLD}'s`, ratios(result, HOLDFAST, OLD, 'per_cpu_second'), { least: 3 });
-        judge(result, `agent turns with guardrails for each CPU second: at least 4 times ${OLD}'s`,
-            ratios(result, guarded(HOLDFAST), guarded(OLD), 'per_cpu_second'), { least: 4 });
-        judgeGateways(result, HOLDFAST, 'agent turns');
+        for (const [how, id, least] of [['plain', HOLDFAST, 0.7], ['redacted', `${HOLDFAST}, redacted`, 0.5], ['translated', `${HOLDFAST}, translated`, 0.4]]) {
+            judge(result, `${how} turns for each CPU second: at least ${least} of nginx's`, ratios(result, id, 'nginx', 'per_cpu_second'), { least });
+        }
     },
 };

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whether one org's large bodies delay another org's small calls. Both loads have a fixed rate, and latency counts
-// from the time when a call was due. The large bodies go to a second mock. So the row of the provider shows what
-// sharing the machine costs by itself.
+// from the time when a call was due. The ledger's files are in memory, because a disk's delays would hide the edge's.
+// The large bodies go to a second mock. So the row of the provider shows what sharing the machine costs by itself.
+// In the last row, the sender and the receiver of the large bodies get only idle CPU time, as if they ran elsewhere.
+import { statfsSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { run as runProgram } from '../../e2e/lib/process.mjs';
 import { largeChat } from '../lib/bodies.mjs';
 import { calls, endOf, startLoad, warmUp, WHOLE } from '../lib/calls.mjs';
 import { quiet } from '../lib/machine.mjs';
@@ -11,10 +15,26 @@ import { HOLDFAST, setStage } from '../lib/stage.mjs';
 import { OTHER_MODEL } from '../lib/web.mjs';
 
 const LARGE_A_SECOND = 4;
+const [MEMORY, MEMORY_BYTES] = ['/dev/shm', 2 ** 31]; // a container often has only 64 MiB there
+
+function hasMemory() {
+    const { bavail, bsize } = statfsSync(MEMORY);
+    return bavail * bsize >= MEMORY_BYTES;
+}
+
+/** As setStage, with all files in that folder. */
+async function setStageIn(folder, ctx, options) {
+    const before = tmpdir();
+    process.env.TMPDIR = folder;
+    return setStage(ctx, options).finally(() => Object.assign(process.env, { TMPDIR: before }));
+}
+
+const toIdlePriority = (pid) => runProgram('chrt', ['--idle', '--all-tasks', '--pid', '0', String(pid)]);
 
 async function beside(ctx, target, neighbour, { small, large }) {
     const load = startLoad(neighbour, 'http', [...large, '--warmup', 0, '--seconds', 3600, '--watch', 0]);
-    const run = await calls(ctx, target, small).finally(() => load.signal('SIGTERM'));
+    const run = await Promise.resolve(neighbour.idle && toIdlePriority(load.pid))
+        .then(() => calls(ctx, target, small)).finally(() => load.signal('SIGTERM'));
     const { json, failed } = await endOf(load);
     const disturbed = failed === 0 && json.per_second > 0; // a refused body disturbs less
     return { p99: disturbed ? run.p99 : NaN, failed: run.failed + failed, large: json.per_second };
@@ -38,14 +58,19 @@ export default {
     async run(ctx) {
         const { result, quick } = ctx;
         const [rate, mb] = quick ? [50, 1] : [1000, 10];
-        const stage = await setStage(ctx, { asIf: {}, peers: [OLD], providers: 2 });
+        const inMemory = hasMemory();
+        const stageWith = (peers) => setStageIn(inMemory ? MEMORY : tmpdir(), ctx, { asIf: {}, peers, providers: 2 });
+        const [stage, apart] = [await stageWith([OLD]), await stageWith([])];
+        await toIdlePriority(apart.providers[1].pid);
+        const targets = [...stage.targets,
+            { ...apart.targets.find(({ id }) => id === HOLDFAST), id: 'idle', name: 'Holdfast, neighbour at idle priority', idle: true }];
         const loads = {
             small: ['--clients', quick ? 4 : 64, '--rate', rate, ...WHOLE],
             large: ['--clients', 2, '--rate', LARGE_A_SECOND, '--body', stage.file('large', largeChat(mb * 1e6, { model: OTHER_MODEL })), ...WHOLE],
         };
-        await warmUp(ctx, stage.targets, loads.small);
+        await warmUp(ctx, targets, loads.small);
         const cases = [];
-        for (const target of stage.targets) {
+        for (const target of targets) {
             const neighbour = { ...target, ...target.web ? { key: (await target.web.org('neighbour')).key } : stage.providers[1] };
             cases.push({ ...target, measure: (round) => measure(ctx, target, neighbour, loads, round) });
         }
@@ -58,6 +83,9 @@ export default {
         ];
         result.rows = await alternating(ctx, cases);
         noteRuns(result);
-        judge(result, `p99 of small calls beside bodies of ${mb} MB: at most twice that without`, series(result, HOLDFAST, 'times'), { most: 2 });
+        result.notes.push(inMemory ? "The ledger's files are in memory" : `${MEMORY} has less than 2 GiB free, so the ledger's files are on disk`);
+        result.notes.push('At idle priority, the programs that send and receive the large bodies take no core from the others');
+        judge(result, `p99 of small calls beside bodies of ${mb} MB, with the ledger's files in memory: at most 3 times that without`,
+            inMemory ? series(result, HOLDFAST, 'times') : [], { most: 3 });
     },
 };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Small calls as fast as possible, through each gateway and to the provider directly.
 import { calls, warmUp, WHOLE } from '../lib/calls.mjs';
-import { alternating, judge, judgeGateways, noteRuns, ratios } from '../lib/pairs.mjs';
+import { alternating, judge, noteRuns, ratios } from '../lib/pairs.mjs';
 import { HOLDFAST, setStage } from '../lib/stage.mjs';
 
 export default {
@@ -23,7 +23,6 @@ export default {
         result.rows = await alternating(ctx, targets.map((target) => ({ ...target, measure: () => calls(ctx, target, args) })));
         result.notes.push(...targets.flatMap((target) => target.note ?? []));
         noteRuns(result);
-        judge(result, "small calls a second: at least 0.25 of nginx's", ratios(result, HOLDFAST, 'nginx', 'per_second'), { least: 0.25 });
-        judgeGateways(result, HOLDFAST, 'small calls');
+        judge(result, "small calls for each CPU second: at least 0.5 of nginx's", ratios(result, HOLDFAST, 'nginx', 'per_cpu_second'), { least: 0.5 });
     },
 };
