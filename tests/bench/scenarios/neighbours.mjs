@@ -9,7 +9,7 @@ import { run as runProgram } from '../../e2e/lib/process.mjs';
 import { largeChat } from '../lib/bodies.mjs';
 import { calls, endOf, startLoad, warmUp, WHOLE } from '../lib/calls.mjs';
 import { quiet } from '../lib/machine.mjs';
-import { alternating, judge, noteRuns, series } from '../lib/pairs.mjs';
+import { alternating, judge, noteRuns, REACHED, series } from '../lib/pairs.mjs';
 import { OLD } from '../lib/peers.mjs';
 import { HOLDFAST, setStage } from '../lib/stage.mjs';
 import { OTHER_MODEL } from '../lib/web.mjs';
@@ -36,7 +36,7 @@ async function beside(ctx, target, neighbour, { small, large }) {
     const run = await Promise.resolve(neighbour.idle && toIdlePriority(load.pid))
         .then(() => calls(ctx, target, small)).finally(() => load.signal('SIGTERM'));
     const { json, failed } = await endOf(load);
-    const disturbed = failed === 0 && json.per_second > 0; // a refused body disturbs less
+    const disturbed = failed === 0 && json.per_second >= LARGE_A_SECOND - 1; // refused or late bodies disturb less
     return { p99: disturbed ? run.p99 : NaN, failed: run.failed + failed, large: json.per_second };
 }
 
@@ -48,7 +48,8 @@ async function measure(ctx, target, neighbour, loads, round) {
         runs[at] = await (at ? beside(ctx, target, neighbour, loads) : calls(ctx, target, loads.small));
     }
     const [alone, disturbed] = runs;
-    return { alone: alone.p99, beside: disturbed.p99, times: disturbed.p99 / alone.p99, large: disturbed.large,
+    const times = alone.per_second >= REACHED * loads.rate ? disturbed.p99 / alone.p99 : NaN; // a backlog would hide the delay
+    return { alone: alone.p99, beside: disturbed.p99, times, large: disturbed.large,
         failed: alone.failed + disturbed.failed, others: alone.others };
 }
 
@@ -65,6 +66,7 @@ export default {
         const targets = [...stage.targets,
             { ...apart.targets.find(({ id }) => id === HOLDFAST), id: 'idle', name: 'Holdfast, neighbour at idle priority', idle: true }];
         const loads = {
+            rate,
             small: ['--clients', quick ? 4 : 64, '--rate', rate, ...WHOLE],
             large: ['--clients', 2, '--rate', LARGE_A_SECOND, '--body', stage.file('large', largeChat(mb * 1e6, { model: OTHER_MODEL })), ...WHOLE],
         };
