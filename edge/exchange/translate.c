@@ -52,6 +52,8 @@ static bool write_translation(struct edge_exchange *x)
 {
     const struct edge_request *r = &x->request;
     x->request.call.guarded = x->guard != NULL;
+    if (base_buf_reserve(&x->forwarded, r->call.body_len) < 0) /* so it seldom has to move */
+        return edge_error_no_memory(&x->error);
     const bool ok = exchange_becomes_chat(x)
                         ? edge_to_chat_request(&r->call, r->route, x->bound.max_output, &x->tools,
                                                &x->forwarded, &x->losses, &x->error)

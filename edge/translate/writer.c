@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/translate/writer.h"
 
+#include "edge/dialect/unescape.h"
+
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,9 +27,10 @@ static void put_value(struct edge_writer *w, const yyjson_val *value)
 
 static void put_string(struct edge_writer *w, struct proto_str s)
 {
-    yyjson_val value = {0};
-    yyjson_set_strn(&value, s.n > 0 ? s.p : "", s.n);
-    put_value(w, &value);
+    put(w, "\"", 1);
+    if (!w->failed && s.n > 0)
+        w->failed = !edge_is_utf8(s.p, s.n) || edge_json_escape(w->out, s) < 0;
+    put(w, "\"", 1);
 }
 
 static void put_argument(struct edge_writer *w, char kind, va_list *args)
@@ -54,19 +57,21 @@ static bool is_first(const struct base_buf *out)
 
 void edge_write(struct edge_writer *w, const char *pattern, ...)
 {
+    char plain[64];
+    size_t n = 0;
     va_list args;
     va_start(args, pattern);
-    for (const char *p = pattern + (*pattern == ',' && is_first(w->out));; p++) {
-        const size_t n = strcspn(p, "'%");
-        put(w, p, n);
-        p += n;
-        if (*p == '\0')
-            break;
-        if (*p == '\'')
-            put(w, "\"", 1);
-        else
+    for (const char *p = pattern + (*pattern == ',' && is_first(w->out)); *p != '\0'; p++) {
+        if (*p == '%' || n == sizeof plain) {
+            put(w, plain, n);
+            n = 0;
+        }
+        if (*p == '%')
             put_argument(w, *++p, &args);
+        else
+            plain[n++] = (char)(*p == '\'' ? '"' : *p);
     }
+    put(w, plain, n);
     va_end(args);
 }
 

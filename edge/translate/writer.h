@@ -8,7 +8,7 @@
 
 struct edge_writer {
     struct base_buf *out;
-    bool failed; /* no memory, or `out` is full; nothing is written after that */
+    bool failed; /* no memory, `out` is full, or bad UTF-8; nothing is written after that */
 };
 
 /* Appends the pattern, with " for each '. A comma at its start is left out if nothing stands before
