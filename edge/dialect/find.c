@@ -47,7 +47,8 @@ bool edge_text_has(const char *text, size_t n, const char *word)
     CHECK(length > 0 && length <= EDGE_BLOCK_AHEAD);
     const struct ends ends = {(edge_bytes){0} + (unsigned char)word[0],
                               (edge_bytes){0} + (unsigned char)word[length - 1], length - 1};
-    for (size_t i = 0; i + length <= n; i += EDGE_BLOCK) {
+    const char *first = n > 0 ? memchr(text, word[0], n) : NULL;
+    for (size_t i = first != NULL ? (size_t)(first - text) : n; i + length <= n; i += EDGE_BLOCK) {
         i = edge_block_skip(text, n, i, has_ends, &ends);
         uint64_t bits = edge_block_bits(text + i, n - i, has_ends, &ends);
         for (; bits != 0; bits &= bits - 1)

@@ -3,6 +3,7 @@
 
 #include "edge/dialect/block.h"
 #include "edge/dialect/unescape.h"
+#include "proto/base/pages.h"
 
 #include <stdlib.h>
 
@@ -32,16 +33,18 @@ static const char *next_string(const char **p, struct place *place)
     return string;
 }
 
-/* `at` is outside of all strings. Passes over those that have no escape and end in their block.
+/* `at` is outside of all strings. Passes over those that have no escape and fit into a block.
  * Returns the place behind the opening quote of the next other one; n: there is none. */
 static size_t find_string(const char *text, size_t n, size_t at)
 {
-    for (; at + EDGE_BLOCK <= n; at += EDGE_BLOCK) {
+    while (at + EDGE_BLOCK <= n) {
         const uint64_t escapes = edge_block_whole(text + at, edge_block_is, "\\");
         const uint64_t quotes =
             edge_block_whole(text + at, edge_block_is, "\"") & (escapes - 1) & ~escapes;
-        if (__builtin_parityll(quotes))
-            return at + EDGE_BLOCK - (size_t)__builtin_clzll(quotes);
+        if (quotes == 1)
+            return at + 1;
+        /* If a string is open at the block's end, the next block begins with that string. */
+        at += EDGE_BLOCK - (__builtin_parityll(quotes) ? 1 + (size_t)__builtin_clzll(quotes) : 0);
     }
     return n;
 }
@@ -140,6 +143,8 @@ yyjson_doc *edge_lift_read(const char *text, size_t n, const yyjson_alc *memory,
     yyjson_doc *doc = NULL;
     if (l == NULL)
         return NULL;
+    if (n >= 2 * (size_t)BASE_PAGE_LARGE) /* the loop frees the block, and small pages take long */
+        base_pages_large(l, n);
     l->end = l->first;
     if (lift(l, text, n, like) && l->end > l->first)
         doc = yyjson_read_opts(l->end, write_rest(l, text, n),

@@ -143,6 +143,13 @@ static inline edge_lanes is_wrong(const char *p, const void *arg)
 
 bool edge_is_utf8(const char *text, size_t n)
 {
+    size_t ascii = edge_block_skip(text, n, 0, is_high, NULL);
+    while (ascii < n && (unsigned char)text[ascii] < 0x80)
+        ascii++;
+    if (ascii == n) /* the tests of a text's two ends take longer than this */
+        return true;
+    text += ascii;
+    n -= ascii;
     char first[BEFORE + EDGE_LANES] = {0};
     memcpy(first + BEFORE, text, n < BEFORE ? n : BEFORE);
     if ((edge_lanes_bits(is_wrong(first, NULL)) & ((1U << BEFORE) - 1)) != 0)

@@ -4,6 +4,7 @@
  */
 #include "edge/guard/memo.h"
 
+#include "proto/base/pages.h"
 #include "proto/base/random.h"
 
 #include <errno.h>
@@ -19,6 +20,7 @@ enum {
     SHARD_TEXTS = EDGE_MEMO_TEXTS / SHARDS,
     SHARD_FINDINGS = EDGE_MEMO_FINDINGS / SHARDS,
     FINDING_BYTES = 16, /* to redact a finding takes about as long as to scan so many */
+    SHORT_BYTES = 80,   /* up to here, SipHash alone is faster than UMAC and SipHash */
 };
 _Static_assert((int)EDGE_MEMO_TEXT_FINDINGS <= SHARD_FINDINGS, "an empty shard takes any text");
 
@@ -55,6 +57,7 @@ struct edge_memo *edge_memo_new(void)
         mmap(NULL, sizeof *m, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     if (m == MAP_FAILED)
         return NULL;
+    base_pages_large(m->entries, sizeof m->entries);
     base_random(m->key, sizeof m->key);
     base_random(key, sizeof key);
     umac128_set_key(&m->umac, key);
@@ -114,13 +117,19 @@ static struct name name_of(struct edge_memo_visit *v, enum proto_place place, ui
     static const uint8_t nonce[1];
     struct {
         uint32_t place, kinds, n;
-        uint8_t tag[UMAC128_DIGEST_SIZE];
+        uint8_t bytes[SHORT_BYTES]; /* a short text itself, or the UMAC of a longer one */
     } all = {.place = place, .kinds = kinds, .n = text.n};
+    const size_t n = text.n <= SHORT_BYTES ? text.n : UMAC128_DIGEST_SIZE;
     struct name name;
-    umac128_set_nonce(&v->umac, sizeof nonce, nonce);
-    umac128_update(&v->umac, text.n, (const uint8_t *)text.p);
-    umac128_digest(&v->umac, sizeof all.tag, all.tag);
-    crypto_shorthash_siphashx24((uint8_t *)&name, (const uint8_t *)&all, sizeof all, v->key);
+    if (text.n > SHORT_BYTES) {
+        umac128_set_nonce(&v->umac, sizeof nonce, nonce);
+        umac128_update(&v->umac, text.n, (const uint8_t *)text.p);
+        umac128_digest(&v->umac, n, all.bytes);
+    } else if (n > 0) {
+        memcpy(all.bytes, text.p, n);
+    }
+    crypto_shorthash_siphashx24((uint8_t *)&name, (const uint8_t *)&all,
+                                sizeof all - sizeof all.bytes + n, v->key);
     return name;
 }
 

@@ -12,6 +12,8 @@
  *
  *   SipHash(SipHash(secret, policy, API key), place, kinds, length, UMAC-128(secret, text))
  *
+ * A short text stands in the formula itself, in place of its UMAC.
+ *
  * If two texts had the same name, the second would pass the guardrails without a scan. Finding such
  * a collision is not feasible. The two secrets in the formula are random, and never leave the
  * process. For someone who does not know UMAC's secret, any two texts collide with a chance of

@@ -219,6 +219,24 @@ static void F25_a_text_is_known_only_with_its_key_its_place_and_every_byte(void 
     }
 }
 
+/* Short texts are named in another way than long ones. */
+static void F25_each_length_and_each_byte_of_a_short_text_count(void **state)
+{
+    char text[130] = "";
+    for (size_t n = 1; n < sizeof text; n++) {
+        text[n - 1] = '-';
+        assert_false(is_known(*state, 1, PROTO_PLACE_user, text, 0));
+        assert_false(is_known(*state, 2, PROTO_PLACE_user, text, 0));
+        assert_false(is_known(*state, 1, PROTO_PLACE_system, text, 0));
+        assert_true(is_known(*state, 1, PROTO_PLACE_user, text, 0));
+        for (size_t i = 0; i < n; i++) {
+            text[i] = ',';
+            assert_false(is_known(*state, 1, PROTO_PLACE_user, text, 0));
+            text[i] = '-';
+        }
+    }
+}
+
 /* A text of its own with so many addresses. */
 static const char *listing(unsigned number, size_t addresses)
 {
@@ -262,6 +280,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(F25_remembered_texts_give_the_same_request_and_verdict),
         TEST(F25_a_text_is_known_only_with_its_key_its_place_and_every_byte),
+        TEST(F25_each_length_and_each_byte_of_a_short_text_count),
         TEST(F25_the_memo_keeps_to_its_bounds),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
