@@ -17,7 +17,7 @@ async function withWorkers(ctx, workers) {
     }
     await warmUp(ctx, holdfasts, args);
     return holdfasts.map((target) => ({ id: idOf(target.id, workers), name: `${target.name}, ${workers === 1 ? 'one worker' : 'two workers'}`,
-        measure: () => calls(ctx, target, args) }));
+        measure: () => calls(ctx, target, args, { seconds: ctx.seconds * 2 / 3 }) }));
 }
 
 export default {
