@@ -161,36 +161,54 @@ bool edge_json_begins(yyjson_val *value, const char *const *beginnings)
     return false;
 }
 
-/* n: there is none. */
-static size_t next_to_escape(const char *text, size_t n, size_t i)
+static inline char *put_escape(char *to, unsigned char c)
 {
-    for (; i < n; i += EDGE_BLOCK) {
-        const uint64_t bits = edge_block_bits(text + i, n - i, edge_needs_escape, NULL);
-        if (bits != 0) /* the zero behind the text counts, too */
-            return i + edge_block_first(bits);
+    static const char letters[] = {['"'] = '"',  ['\\'] = '\\', ['\b'] = 'b', ['\f'] = 'f',
+                                   ['\n'] = 'n', ['\r'] = 'r',  ['\t'] = 't'};
+    to[0] = '\\';
+    to[1] = letters[c];
+    if (letters[c] != 0)
+        return to + 2;
+    memcpy(to + 1, (const char[]){'u', '0', '0', c < 16 ? '0' : '1', "0123456789abcdef"[c % 16]}, 5);
+    return to + 6;
+}
+
+/* Escapes the first n bytes of a block, and returns the end of the result. Plain bytes are copied a
+ * whole block at a time, so two blocks must be readable, and seven must be writable. */
+static char *escape_block(char *to, const char *block, size_t n)
+{
+    size_t plain = 0;
+    for (uint64_t bits = edge_block_whole(block, edge_needs_escape, NULL); bits; bits &= bits - 1) {
+        const size_t at = edge_block_first(bits);
+        memcpy(to, block + plain, EDGE_BLOCK);
+        to = put_escape(to + (at - plain), (unsigned char)block[at]);
+        plain = at + 1;
     }
-    return n;
+    memcpy(to, block + plain, EDGE_BLOCK);
+    return to + (n - plain);
 }
 
 int edge_json_escape(struct base_buf *out, struct proto_str s)
 {
-    static const char letters[] = {
-        ['"'] = '"', ['\\'] = '\\', ['\n'] = 'n', ['\r'] = 'r', ['\t'] = 't'};
-    size_t plain = 0;
-    for (size_t i; (i = next_to_escape(s.p, s.n, plain)) < s.n;) {
-        const unsigned char c = (unsigned char)s.p[i];
-        const char escape[] = {'\\',
-                               letters[c] ? letters[c] : 'u',
-                               '0',
-                               '0',
-                               c < 16 ? '0' : '1',
-                               "0123456789abcdef"[c % 16]};
-        int rc = base_buf_add(out, s.p + plain, i - plain);
-        if (rc < 0 || (rc = base_buf_add(out, escape, letters[c] ? 2 : sizeof escape)) < 0)
-            return rc;
-        plain = i + 1;
+    enum { PIECE = 2048 };
+    char padded[2 * EDGE_BLOCK], piece[PIECE + 7 * EDGE_BLOCK];
+    int rc = 0;
+    for (size_t i = 0; rc == 0 && i < s.n;) {
+        const bool has_room = out->limit == 0 && out->cap - out->end >= sizeof piece;
+        char *const start = has_room ? out->base + out->end : piece, *to = start;
+        for (; i < s.n && to < start + PIECE; i += EDGE_BLOCK) {
+            const size_t left = s.n - i;
+            const char *block = s.p + i;
+            if (left < sizeof padded)
+                block = memcpy(memset(padded, ' ', sizeof padded), block, left);
+            to = escape_block(to, block, left < EDGE_BLOCK ? left : EDGE_BLOCK);
+        }
+        if (has_room)
+            out->end += (size_t)(to - start);
+        else
+            rc = base_buf_add(out, piece, (size_t)(to - start));
     }
-    return plain < s.n ? base_buf_add(out, s.p + plain, s.n - plain) : 0;
+    return rc;
 }
 
 /* ---- places ---- */

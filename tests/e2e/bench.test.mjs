@@ -173,6 +173,15 @@ test('the_load_grows_its_conversations_and_counts_only_whole_answers', async (t)
 
     assert.match((await load('--ca', ca, '--turns', '6')).stderr, /--turns: the body needs so many messages/);
     assert.match((await load('--ca', (await makeAuthority(t)).ca)).stderr, /certificate is not of this CA/);
+
+    const step = (id) => [{ content: [{ call: id }] }, { content: [{ result: id, text: '@'.repeat(12) }] }];
+    writeFileSync(body, JSON.stringify({ messages: [1, 2, 3].flatMap(step), model: 'm' }));
+    chats.clear();
+    await load('--ca', ca, '--turns', '2');
+    const steps = [...chats.values()].flat();
+    assert.deepEqual(new Set(steps.map((messages) => messages.length)), new Set([4, 6]), 'a call comes with its result');
+    assert.equal(new Set(steps.map((messages) => messages.at(-1)[0].text)).size, steps.length);
+    assert.match((await load('--ca', ca, '--turns', '4')).stderr, /--turns: the body needs so many messages/);
 });
 
 test('a_gateway_may_answer_its_first_calls_after_the_warm_up', async (t) => {

@@ -8,6 +8,7 @@
 #include "edge/dialect/lift.h"
 #include "edge/dialect/prefix.h"
 #include "edge/dialect/unescape.h"
+#include "edge/translate/writer.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -337,9 +338,10 @@ static void strings_end_at_their_quote(void **state)
 
 static char *plain_escape(char *out, unsigned char c)
 {
-    const char *letter = c == '\n' ? "n" : c == '\r' ? "r" : c == '\t' ? "t" : NULL;
-    if (letter != NULL || c == '"' || c == '\\')
-        return out + sprintf(out, "\\%c", letter != NULL ? *letter : c);
+    static const char bytes[] = "\b\f\n\r\t\"\\";
+    const char *found = memchr(bytes, c, sizeof bytes - 1);
+    if (found != NULL)
+        return out + sprintf(out, "\\%c", "bfnrt\"\\"[found - bytes]);
     return out + sprintf(out, c < ' ' ? "\\u%04x" : "%c", c);
 }
 
@@ -347,18 +349,44 @@ static void all_that_needs_it_is_escaped(void **state)
 {
     (void)state;
     for (unsigned i = 0; i < ROUNDS / 10; i++) {
-        char expected[6 * 300 + 1], *end = expected;
+        char expected[6 * 3000 + 1], *end = expected;
         struct base_buf out;
         const size_t rare = 1 + below(50);
-        length = below(300);
+        const size_t bytes = i % 3 == 0 ? ' ' : 256; /* control characters grow the most */
+        length = below(i % 16 == 0 ? 3000 : 300);
         for (size_t k = 0; k < length; k++) {
-            text[k] = (char)(below(rare) == 0 ? below(256) : 'x');
+            text[k] = (char)(below(rare) == 0 ? below(bytes) : 'x');
             end = plain_escape(end, (unsigned char)text[k]);
         }
         base_buf_init(&out, 0);
         assert_int_equal(edge_json_escape(&out, (struct proto_str){fenced(), (uint32_t)length}), 0);
         assert_true(proto_str_eq(edge_buf_str(&out),
                                  (struct proto_str){expected, (uint32_t)(end - expected)}));
+        base_buf_close(&out);
+    }
+}
+
+/* Only the case of hex digits may differ. */
+static void strings_are_written_as_by_yyjson(void **state)
+{
+    static const char *const pieces[] = {"word ", "\"",   "\\",   "\n",   "\b\f",
+                                         "\x1b",  "\x7f", "ü€😀", "\xe2", "\xed\xa0\x80"};
+    (void)state;
+    for (unsigned i = 0; i < ROUNDS / 10; i++) {
+        struct base_buf out = {0};
+        struct edge_writer w = {.out = &out};
+        yyjson_val value = {0};
+        length = 0;
+        for (size_t k = below(60); k > 0; k--)
+            put(pieces[below(below(20) == 0 ? 10 : 8)]);
+        const struct proto_str string = {fenced(), (uint32_t)length};
+        edge_write(&w, "%s", string);
+        yyjson_set_strn(&value, string.p, string.n);
+        size_t n = 0;
+        char *expected = yyjson_val_write(&value, 0, &n);
+        assert_int_equal(w.failed, expected == NULL);
+        assert_true(w.failed || (out.end == n && strncasecmp(out.base, expected, n) == 0));
+        free(expected);
         base_buf_close(&out);
     }
 }
@@ -502,6 +530,7 @@ int main(void)
         cmocka_unit_test(utf8_is_that_of_utf8proc),
         cmocka_unit_test(strings_end_at_their_quote),
         cmocka_unit_test(all_that_needs_it_is_escaped),
+        cmocka_unit_test(strings_are_written_as_by_yyjson),
         cmocka_unit_test(base64_is_that_of_strspn),
         cmocka_unit_test(words_are_found_as_by_memmem),
         cmocka_unit_test(no_character_grows_more_than_is_counted),
