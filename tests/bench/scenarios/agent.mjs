@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { post } from '../../e2e/lib/tenant.mjs';
 import { agentTurn, conversation, STREAMED } from '../lib/bodies.mjs';
 import { calls, reconfigure, warmUp, WHOLE_MESSAGE_STREAM, WHOLE_STREAM } from '../lib/calls.mjs';
-import { alternating, judge, noteRuns, ratios } from '../lib/pairs.mjs';
+import { alternating, judge, judgeGateways, noteRuns, ratios } from '../lib/pairs.mjs';
 import { DIRECT, HOLDFAST, setStage } from '../lib/stage.mjs';
 import { OTHER_MODEL } from '../lib/web.mjs';
 
@@ -61,5 +61,6 @@ export default {
         for (const [how, id, least] of [['plain', HOLDFAST, 0.7], ['redacted', `${HOLDFAST}, redacted`, 0.5], ['translated', `${HOLDFAST}, translated`, 0.4]]) {
             judge(result, `${how} turns for each CPU second: at least ${least} of nginx's`, ratios(result, id, 'nginx', 'per_cpu_second'), { least });
         }
+        judgeGateways(result, HOLDFAST, 'agent turns');
     },
 };
