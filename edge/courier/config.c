@@ -72,7 +72,7 @@ static int read_from(struct base_conf *conf, struct courier_config *c, char *err
     const char *address = open != NULL ? open + 1 : from;
     const size_t n = strcspn(address, "> ");
     for (const char *p = from; *p != '\0'; p++)
-        if (*p < ' ' || *p == 0x7f)
+        if (*p < ' ' || *p > '~')
             return base_conf_fail(conf, section, "from", error, "expected ASCII characters only");
     if (memchr(address, '@', n) == NULL || (open != NULL && strcmp(address + n, ">") != 0) ||
         (open == NULL && address[n] != '\0'))
