@@ -25,7 +25,7 @@ Object.assign(process.env, { HELM_CONFIG_HOME: place, HELM_CACHE_HOME: place, HE
 const works = async (script) => (await run('sh', ['-c', script], { check: false })).status === 0;
 const lacks = async (name) => !await works(`command -v ${name}`) && `${name} is not installed: tools/setup --tests`;
 const [noHelm, noCompose] = [await lacks('helm'), await lacks('docker-compose')];
-const noImage = await lacks('skopeo') || await lacks('umoci') ||
+const noImage = await lacks('buildah') || await lacks('skopeo') || await lacks('umoci') ||
     (!await works('unshare --mount --pid --fork --mount-proc --net ip link add bridge0 type bridge') && 'namespaces with other users need root');
 const image = noImage ? null : await unpackImage(process.env.HOLDFAST_IMAGE_DIR ?? await buildImage(place), place);
 const versionOf = (text) => /^holdfastctl (\S+)(?: \(commit (\w+))?/.exec(text).slice(1);

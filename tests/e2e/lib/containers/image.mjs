@@ -7,7 +7,7 @@ import { run } from '../process.mjs';
 
 const SLOW = { deadlineMs: 900_000 };
 // What the image's scripts and these tests call. Debian's essential packages have all but curl.
-const COMMANDS = `awk base64 basenc bash cat cksum cp curl date env flock grep head ls mkdir mv rm sed seq setpriv sh
+const COMMANDS = `awk base64 basenc bash cat chmod cksum cp curl date env flock grep head install ls mkdir mv rm sed seq setpriv sh
     sha256sum sleep sync tar test touch tr true`.split(/\s+/);
 
 const fileOf = (dir, ending) => join(dir, readdirSync(dir).find((name) => name.endsWith(ending)));
@@ -43,7 +43,8 @@ export async function buildImage(place) {
 /** rootfs is from the OCI archive. name and config are from the docker archive. */
 export async function unpackImage(out, place) {
     const docker = fileOf(out, '.docker.tar');
-    const [{ RepoTags: [name] }] = (await run('tar', ['-xOf', docker, 'manifest.json'])).json;
+    const [{ RepoTags: [tag] }] = (await run('tar', ['-xOf', docker, 'manifest.json'])).json;
+    const name = tag.replace(/^[^/]+\/library\//, ''); // Docker takes both for the same name.
     const layout = join(place, 'layout');
     mkdirSync(layout);
     await run('tar', ['-xf', fileOf(out, '.oci.tar'), '-C', layout]);
