@@ -16,6 +16,10 @@ if ! command -v valgrind >/dev/null || ! command -v callgrind_annotate >/dev/nul
     echo "skipped: valgrind is not installed"
     exit $skip
 fi
+if [ "$(uname -m)" != x86_64 ]; then
+    echo "skipped: instructions.txt has the counts of amd64"
+    exit $skip
+fi
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 

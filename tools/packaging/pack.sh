@@ -1,17 +1,24 @@
 # SPDX-License-Identifier: Apache-2.0
-# shellcheck shell=bash disable=SC2154 # tools/package sets root and work
+# shellcheck shell=bash disable=SC2154 # tools/package sets root, work and debian
 # Turns the files of `cmake --install` into a .deb and a tar file. Part of tools/package.
 
 glibc='^(ld-linux.*|lib(c|m|dl|rt|pthread|resolv|util)\.so\.[0-9]+)$'
 not_in_debian_12='^lib(raft|llhttp|yyjson)\.so'
 
+strip=strip ldd=(ldd)
+
+# CMake, cmake/InstallTexts.cmake and dpkg-shlibdeps read the exported variables.
+use_cross_tools() {
+    export CMAKE_TOOLCHAIN_FILE=$root/cmake/Arm64.cmake HOLDFAST_EMULATOR=qemu-aarch64 DEB_HOST_ARCH=arm64
+    strip=aarch64-linux-gnu-strip ldd=(qemu-aarch64 -E LD_TRACE_LOADED_OBJECTS=1)
+}
+
 # pack_begin BUILD: what both packages have in common.
 pack_begin() {
     local said
-    said=$("$1/bin/holdfastctl" --version)
+    said=$(${HOLDFAST_EMULATOR:+"$HOLDFAST_EMULATOR"} "$1/bin/holdfastctl" --version)
     read -r _ version commit <<<"$said"
-    debian=$(sed -n 's/^VERSION_ID="\?\([0-9]*\).*/\1/p' /etc/os-release)
-    arch=$(dpkg --print-architecture)
+    arch=${HOLDFAST_CROSS:-$(dpkg --print-architecture)}
     mapfile -t linked_in <"$1/linked-in.txt"
     : "${SOURCE_DATE_EPOCH:=$(git -C "$root" log -1 --format=%ct 2>/dev/null || date +%s)}"
     export SOURCE_DATE_EPOCH
@@ -24,7 +31,7 @@ programs_of() { printf '%s\n' "$1"/bin/* "$1"/lib/holdfast/*/bin/*; }
 # libraries_of PREFIX: prints "NAME PATH" for each library that the programs load.
 libraries_of() {
     local found
-    found=$(programs_of "$1" | xargs -d '\n' ldd | awk '$2 == "=>" { print $1, $3 }' | sort -u)
+    found=$(programs_of "$1" | xargs -d '\n' -n 1 "${ldd[@]}" | awk '$2 == "=>" { print $1, $3 }' | sort -u)
     [[ $found != *' not'* ]] || die "libraries are missing: $(awk '$2 == "not" { print $1 }' <<<"$found")"
     [[ $found != *san.so* ]] || die 'a build with a sanitizer cannot be packed'
     echo "$found"
@@ -40,7 +47,7 @@ carry() {
         install -m 0644 "$path" "$1/lib/holdfast/$name"
     done
     while IFS= read -r program; do
-        strip --remove-section=.comment --remove-section=.note "$program"
+        "$strip" --remove-section=.comment --remove-section=.note "$program"
         readelf -d "$program" | sed -n 's/.*(NEEDED).*\[\(.*\)\]/\1/p' |
             grep -qxFf <(ls "$1/lib/holdfast") || continue
         patchelf --force-rpath --set-rpath \
