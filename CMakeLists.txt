@@ -23,6 +23,9 @@ set(HOLDFAST_SANITIZE "" CACHE STRING "address,undefined or thread")
 add_compile_definitions(_GNU_SOURCE)
 add_compile_options(-Wall -Wextra -Wshadow -Wconversion -Wstrict-prototypes -Wmissing-prototypes
                     -fno-strict-aliasing -fstack-protector-strong)
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64") # nodes of all processors must decide alike
+    add_compile_options(-fsigned-char)
+endif()
 if(HOLDFAST_WERROR)
     add_compile_options(-Werror)
 endif()

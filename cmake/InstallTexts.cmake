@@ -15,7 +15,7 @@ macro(install_text path variable)
 endmacro()
 
 macro(install_help form path)
-    execute_process(COMMAND "${built}/${program}" --help=${form} OUTPUT_VARIABLE text
+    execute_process(COMMAND $ENV{HOLDFAST_EMULATOR} "${built}/${program}" --help=${form} OUTPUT_VARIABLE text
                     COMMAND_ERROR_IS_FATAL ANY)
     install_text(${path} text)
 endmacro()
