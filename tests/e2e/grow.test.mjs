@@ -34,7 +34,8 @@ async function type(machines, line, at = machines[0]) {
         return '';
     }
     const here = line.replaceAll('10.0.0.', '127.0.0.').replace(':7406', () => `:${new URL(at.stands.url).port}`)
-        .replaceAll(/ \/(etc|root)\b/g, ` ${at.home}`).replace(' /backup', ` ${at.home}/backup`).replace('-o holdfast ', '');
+        .replaceAll(/ \/(etc|root)\b/g, ` ${at.home}`).replace(' /backup', ` ${at.home}/backup`).replace('-o holdfast ', '')
+        .replace('chown -R holdfast', `chown -R ${process.getuid()}`);
     const said = await at.shell(`${SUDO}\n${here}`, { HOLDFAST_CTL_CONF: at.dir, KEY: at.key ?? '', TAR_OPTIONS: '--exclude=data' });
     if (line.startsWith('sudo holdfastctl setup')) {
         await at.start('run').waitLine(/prices_loaded/);

@@ -408,11 +408,49 @@ test('F45_a_restore_gives_copied_files_the_owners_and_modes_of_a_setup', { skip:
         holdfastctl setup ${FREE_PORTS.join(' ')} >/dev/null && owners >/run/before
         holdfast-ledger backup --config /etc/holdfast/node.conf --to /run/backup >/dev/null
         rm -r /var/lib/holdfast && userdel holdfast && chown -R 1000:1000 /etc/holdfast /run/backup && chmod -R a+rwX /etc/holdfast
+        chmod -R a+rX /run/backup
         holdfastctl setup --restore /run/backup >/dev/null
         owners | diff /run/before - && grep -c 'ca.key root:holdfast 600' /run/before
         stat -c '%U %a' /var/lib/holdfast && find /var/lib/holdfast/node ! -user holdfast`],
     { env: { ...m.env, BIN: dirname(program('holdfastctl')) }, deadlineMs: 90_000 });
     assert.equal(stdout, '3\nholdfast 700\n');
+});
+
+/** Runs the script as root, on a system that has lost its node's data. The service's user owns /run/backup. */
+async function afterALoss(t, script) {
+    const m = new Machine(t, await startMock(t));
+    const { stdout } = await run('unshare', ['--mount', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-ec', `${OWN_SYSTEM}
+        holdfastctl setup ${FREE_PORTS.join(' ')} >/dev/null
+        holdfast-ledger backup --config /etc/holdfast/node.conf --to /run/backup >/dev/null
+        chown -R holdfast /run/backup && rm -r /var/lib/holdfast/node
+        ${script}`], { env: { ...m.env, BIN: dirname(program('holdfastctl')) }, deadlineMs: 90_000 });
+    return stdout;
+}
+
+test('F45_a_restore_has_only_the_rights_of_the_service', { skip: !hasOwnSystem && 'needs root and a mount namespace' }, async (t) => {
+    assert.equal(await afterALoss(t, `mkdir /run/other && ln -s /run/other /var/lib/holdfast/node
+        holdfastctl setup --restore /run/backup >/dev/null || echo refused
+        find /run/other -printf '%p %u\\n'`), 'refused\n/run/other root\n');
+});
+
+test('F45_an_unreadable_backup_is_refused_with_the_commands_that_mend_it', { skip: !hasOwnSystem && 'needs root and a mount namespace' }, async (t) => {
+    const said = await afterALoss(t, `state() { find /etc/holdfast /var/lib/holdfast -type f -printf '%p %i %u %m\\n' | sort; }
+        restore() { holdfastctl setup --restore "$1" 2>&1 >/dev/null; }
+        mkdir -m 700 /run/closed && cd /run/closed && chmod 666 /etc/holdfast/edge.conf && state >/run/before
+        chown 1000 /run/backup/log/* && chmod 600 /run/backup/log/* && restore /run/backup || echo refused
+        chown -R holdfast /run/backup && mv /run/backup 'my backup' && restore 'my backup' || echo refused
+        state | diff /run/before - && mv 'my backup' /run && restore '/run/my backup' >/dev/null && echo restored`);
+    assert.match(said, /cannot read.*sudo chown -R holdfast \/run\/backup\n[^]*refused\n[^]*sudo mv '\/run\/closed\/my backup' \/srv.*\nrefused\nrestored\n$/);
+});
+
+test('F45_the_keys_of_other_machines_stay_with_root', { skip: !hasOwnSystem && 'needs root and a mount namespace' }, async (t) => {
+    const said = await afterALoss(t, `cd /run/home && holdfastctl grow --hosts 127.0.0.1,127.0.0.2,127.0.0.3 >/dev/null
+        owners() { find /etc/holdfast/certs -printf '%f %u %m\\n' | sort; }
+        owners >/run/before && chown -R holdfast /etc/holdfast
+        holdfastctl setup --restore /run/backup --uuid 11111111-2222-4333-8444-555555555555 >/dev/null
+        owners | diff /run/before - || true
+        owners | grep -E '^(node-[12].pem|edge-2-web.key)'`);
+    assert.equal(said, 'edge-2-web.key root 600\nnode-1.pem holdfast 600\nnode-2.pem root 600\n');
 });
 
 // tests/install has the real systemd. This one notes what it is asked, and runs a unit's command.

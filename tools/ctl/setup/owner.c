@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/setup/owner.h"
 
+#include "proto/base/typed.h"
+
 #include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
@@ -116,6 +118,19 @@ int owner_give_certificate(struct ctl *c, const char *dir, const char *name)
     return rv == CTL_OK ? owner_give_file(c, &p, disk_path(dir, name).text) : rv;
 }
 
+/* `grow` leaves the keys of other machines in certs/. No configuration here names them. */
+static bool is_foreign_key(const char *dir, const char *name, const char *path)
+{
+    char why[BASE_TYPED_WHY];
+    if (fnmatch("*/certs/@(node|edge)-[1-9]*.@(pem|key)", path, FNM_EXTMATCH) != 0)
+        return false;
+    char *conf = base_typed_read_loose(disk_format("%s/../%.4s.conf", dir, name).text,
+                                       DISK_FILE_MAX, NULL, why);
+    const bool own = conf && strstr(conf, disk_format("certs/%.6s", name).text);
+    base_typed_free(conf);
+    return !own;
+}
+
 int owner_give_files(struct ctl *c, const struct place *p, const char *dir)
 {
     DIR *d = opendir(dir);
@@ -125,10 +140,11 @@ int owner_give_files(struct ctl *c, const struct place *p, const char *dir)
         const struct disk_path path = disk_path(dir, e->d_name);
         if (e->d_name[0] == '.')
             continue;
-        if (lstat(path.text, &st) == 0 && S_ISDIR(st.st_mode))
+        const mode_t kind = lstat(path.text, &st) == 0 ? st.st_mode : 0;
+        const bool keep = p->system && S_ISREG(kind) && is_foreign_key(dir, e->d_name, path.text);
+        rv = keep ? give(c, path.text, 0, 0, 0600) : owner_give_file(c, p, path.text);
+        if (rv == CTL_OK && S_ISDIR(kind)) /* the folder's former owner can no longer plant links */
             rv = owner_give_files(c, p, path.text);
-        if (rv == CTL_OK)
-            rv = owner_give_file(c, p, path.text);
     }
     if (d)
         (void)closedir(d);

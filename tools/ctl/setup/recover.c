@@ -28,16 +28,14 @@ int setup_check_recovery(struct setup *s)
     return CTL_OK;
 }
 
-/* A restore keeps the caller's rights, because the backup may belong to any user. */
 int setup_run_ledger(struct setup *s, const char *verb, const char *conf, const char *from)
 {
     const struct disk_path path = disk_path(s->place.bin, "holdfast-ledger");
     const struct disk_path file = disk_path(s->place.dir, conf);
     const char *argv[] = {path.text, verb, "--config", file.text, from ? "--from" : NULL,
                           from,      NULL};
-    const struct child_user user = from ? (struct child_user){0} : owner_of(&s->place);
-    const pid_t pid =
-        child_start(&(struct child){argv, user, .out = STDERR_FILENO, .err = STDERR_FILENO});
+    const pid_t pid = child_start(
+        &(struct child){argv, owner_of(&s->place), .out = STDERR_FILENO, .err = STDERR_FILENO});
     int waited = 0;
     if (pid > 0 && waitpid(pid, &waited, 0) == pid && child_status(waited) == 0)
         return CTL_OK;
@@ -45,7 +43,7 @@ int setup_run_ledger(struct setup *s, const char *verb, const char *conf, const 
 }
 
 /* A restored cluster has a new uuid, so that no node of the old one can join it. */
-static int restore(struct setup *s, const char *data)
+static int restore(struct setup *s)
 {
     struct cluster_conf cluster;
     struct proto_uuid fresh;
@@ -65,12 +63,22 @@ static int restore(struct setup *s, const char *data)
         rv = setup_run_ledger(s, "restore", "node.conf", args_text(s->a, "restore"));
     if (rv != CTL_OK)
         (void)INI_SET(s->c, dir, "cluster.conf", {"cluster", "uuid", old});
-    const struct child_user user = owner_of(&s->place);
-    const struct disk_path owner = disk_format("%u:%u", user.uid, user.gid);
-    if (rv == CTL_OK && user.other)
-        rv = child_need(s->c, (const char *[]){"chown", "-RH", owner.text, data, NULL},
-                        (struct child_user){0});
     return rv;
+}
+
+/* The restore runs as the service's user, who controls the folder that it writes to. */
+static int check_backup(struct setup *s)
+{
+    char from[PATH_MAX], said[CHILD_TAIL_MAX];
+    const char *argv[] = {"sh", "-c", "cd /; ! find \"$0\" ! -readable 2>&1 | grep .", from, NULL};
+    const struct child_user user = owner_of(&s->place);
+    if (!user.other || !realpath(args_text(s->a, "restore"), from) || !child_run(argv, user, said))
+        return CTL_OK;
+    const struct disk_path path = place_quoted(from), uid = disk_format("%u", user.uid);
+    return ctl_fail(s->c, CTL_USAGE, "files",
+                    "the service's user cannot read the backup. Run: sudo chown -R %s %s\n"
+                    "If it is below a private folder such as /root, also move it: sudo mv %s /srv",
+                    s->place.system ? PLACE_USER : uid.text, path.text, path.text);
 }
 
 /* The files of a copied configuration have the owners of another machine, or of whoever copied. */
@@ -80,12 +88,13 @@ static int recover(struct setup *s, const char *data)
         return ctl_fail(s->c, CTL_USAGE, "exists", "%s has data: first move that folder away",
                         data);
     int rv = owner_make_folders(s->c, &s->place);
+    if (rv == CTL_OK && args_given(s->a, "restore"))
+        rv = check_backup(s);
     if (rv == CTL_OK && s->place.system)
         rv = owner_give_files(s->c, &s->place, s->place.dir);
     if (rv != CTL_OK)
         return rv;
-    return args_given(s->a, "seed") ? setup_run_ledger(s, "seed", "node.conf", NULL)
-                                    : restore(s, data);
+    return args_given(s->a, "seed") ? setup_run_ledger(s, "seed", "node.conf", NULL) : restore(s);
 }
 
 /* An empty ledger must not take the place of one that was lost. */
