@@ -26,6 +26,8 @@ void checkpoint_applied(struct checkpoint *c, uint64_t mono_ms, uint64_t index)
     if (index > c->applied_index)
         c->applied_ms = mono_ms;
     c->applied_index = index;
+    if (core_machine_changed(c->machine) < CHECKPOINT_WORTH)
+        c->few_ms = mono_ms;
 }
 
 uint64_t checkpoint_due_ms(const struct checkpoint *c)
@@ -55,7 +57,9 @@ bool checkpoint_due(const struct checkpoint *c, uint64_t mono_ms)
         return false;
     if (mono_ms < c->rest_until_ms)
         return changed >= early * CHECKPOINT_CROWD;
-    if (changed >= CHECKPOINT_WORTH && piece_of(c, mono_ms) > piece_of(c, c->last_ms))
+    /* All nodes have enough changes at the same moment. Each then waits for its own next piece. */
+    const uint64_t worth_ms = c->few_ms > c->last_ms ? c->few_ms : c->last_ms;
+    if (changed >= CHECKPOINT_WORTH && piece_of(c, mono_ms) > piece_of(c, worth_ms))
         return true;
     return mono_ms >= checkpoint_due_ms(c) || changed >= early;
 }

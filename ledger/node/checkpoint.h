@@ -54,6 +54,7 @@ struct checkpoint {
     uint64_t writing_index;
     uint64_t last_ms;
     uint64_t rest_until_ms;
+    uint64_t few_ms;                    /* until then fewer than CHECKPOINT_WORTH had changed */
     uint64_t applied_index, applied_ms; /* the last entry, and when it was applied */
     bool writing;
     bool awaited; /* the next one does not wait for a lull; the node may set this */

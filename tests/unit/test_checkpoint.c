@@ -104,6 +104,9 @@ static void F43_much_is_written_in_pieces_and_each_node_has_its_phase(void **sta
         assert_true(due[node] <= 10000 + 1000 / CHECKPOINT_PIECES + 1);
         c.last_ms = due[node];
         assert_int_equal(first_due_ms(&c, due[node]), due[node] + 1000 / CHECKPOINT_PIECES + 1);
+        c.last_ms = 9500; /* the changes became enough more than a piece after the last one */
+        c.few_ms = 10000;
+        assert_int_equal(first_due_ms(&c, 10001), due[node]);
         for (uint64_t other = 1; other < node; other++) /* at least a sixth of a piece apart */
             assert_true((due[node] > due[other] ? due[node] - due[other] : due[other] - due[node]) >
                         40);
