@@ -95,10 +95,11 @@ static int read_limits(struct base_conf *f, struct node_config *c, char error[BA
         (rv = read_unsigned(f, "raft", "heartbeat_ms", 10, 10000, 100, &c->heartbeat_ms, error)) !=
             0 ||
         (rv = read_unsigned(f, "limits", "in_flight", 8, 4096, 128, &c->in_flight, error)) != 0 ||
-        (rv = read_unsigned(f, "limits", "checkpoint_ms", 10, 3600000, 1000, &c->checkpoint_ms,
-                            error)) != 0 ||
+        /* If checkpoint_ms is set, it is both the shortest and the longest time. */
         (rv = read_unsigned(f, "limits", "checkpoint_ms", 10, 3600000, 30000,
                             &c->checkpoint_longest_ms, error)) != 0 ||
+        (rv = read_unsigned(f, "limits", "checkpoint_ms", 10, 3600000, 1000, &c->checkpoint_ms,
+                            error)) != 0 ||
         (rv = read_unsigned(f, "raft", "gather_ms", 0, 100, 4, &c->gather_ms, error)) != 0 ||
         (rv = read_unsigned(f, "limits", "clock_bound_ms", 10, 3600000, 500, &c->clock_bound_ms,
                             error)) != 0 ||

@@ -141,10 +141,11 @@ static bool is_complete(struct admin_document *d, const struct statement *s)
                                    "lost their customer: %spartial gives the rest",
                                    d->dashes);
     if (s->month.booked && !usage_agrees(s))
-        return admin_document_fail(d, PROTO_USAGE_INCOMPLETE,
-                                   "the month's usage does not add up to what the ledger has "
-                                   "charged (see docs/guides/statements.md): %spartial gives the rest",
-                                   d->dashes);
+        return admin_document_fail(
+            d, PROTO_USAGE_INCOMPLETE,
+            "the month's usage does not add up to what the ledger has "
+            "charged (see docs/guides/statements.md): %spartial gives the rest",
+            d->dashes);
     return true;
 }
 

@@ -37,7 +37,8 @@ test('F49_every_link_and_anchor_leads_somewhere', () => {
 });
 
 test('F49_every_page_that_the_code_names_exists', () => {
-    const named = git('grep', '-oE', 'docs/[A-Za-z0-9/-]+[.]md', '--', ':!*.md', ':!tests/lint/selftest.sh', ':!tests/released/names*');
+    const ofOtherTrees = [':!tests/lint/selftest.sh', ':!tests/released/names*', ':!tests/bench/lib/bodies.mjs'];
+    const named = git('grep', '-oE', 'docs/[A-Za-z0-9/-]+[.]md', '--', ':!*.md', ...ofOtherTrees);
     assert.ok(named.length > 20);
     assert.deepEqual(named.filter((line) => !existsSync(join(root, line.split(':').at(-1)))), []);
 });

@@ -81,7 +81,7 @@ const struct args_option bench_ledger_options[] = {
 
 #define OPTION_URL "url", "URL", .help = "the edge, as http://127.0.0.1:8080", .required = true
 #define OPTION_KEY "key-file", "FILE", .help = "the API key (default: $HOLDFAST_API_KEY)"
-#define OPTION_CA "ca", "FILE", .help = "the authority of the edge's certificate, for https"
+#define OPTION_CA "ca", "FILE", .help = "the CA of the edge's certificate, for https"
 #define OPTION_HEADER                                                                              \
     "header", "'NAME: TEXT'", .help = "a header field for every call; may be repeated",            \
                               .type = header_type, .repeat = BENCH_FIELDS_MAX

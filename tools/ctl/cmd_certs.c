@@ -157,7 +157,7 @@ static int show(void *ctx, const struct args *a)
                  .preset = "825"
 
 #define KEYS_NOTE                                                                                  \
-    "A .pem file holds a certificate and its key. Keep the .key files of the authorities off the " \
+    "A .pem file holds a certificate and its key. Keep the .key files of the CAs off the " \
     "machines that serve: whoever has one can join the cluster."
 
 static const struct args_option init_options[] = {
@@ -170,7 +170,7 @@ static const struct args_option init_options[] = {
     {0}};
 static const struct args_command certs_init = {
     .name = "init",
-    .summary = "Makes three authorities and all certificates of a new cluster.",
+    .summary = "Makes three CAs and all certificates of a new cluster.",
     .run = init,
     .options = init_options,
     .notes =
@@ -181,7 +181,7 @@ static const struct args_command certs_init = {
     .example = "holdfastctl certs init --out certs --nodes 3 --host api.example.com"};
 
 static const struct args_option issue_options[] = {
-    {OUT, .help = "the folder with the authorities and their keys"},
+    {OUT, .help = "the folder with the CAs and their keys"},
     {"kind", "node|edge|ctl|web", .help = "who presents it; web: an edge, to API clients",
      ARGS_WORD, .required = true},
     {"name", "NAME", .help = "whose it is, as edge-3 or alice", .required = true},
@@ -205,7 +205,7 @@ static const struct args_command certs_show_command = {
     .example = "holdfastctl certs show certs"};
 
 static const struct args_option revoke_options[] = {
-    {OUT, .help = "the folder with the authorities, where the list is"}, {0}};
+    {OUT, .help = "the folder with the CAs, where the list is"}, {0}};
 static const struct args_command certs_revoke_command = {
     .name = "revoke",
     .summary = "Adds a certificate to the list of those that nodes and edges refuse.",

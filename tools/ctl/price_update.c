@@ -295,8 +295,7 @@ static int update(void *ctx, const struct args *a)
 
 static const struct args_option options[] = {
     {"from", "URL", .help = "the catalogue (default:\t$HOLDFAST_PRICES_URL, else LiteLLM's map)"},
-    {"ca-file", "FILE",
-     .help = "the authorities to trust (default:\t$SSL_CERT_FILE, else the system's)"},
+    {"ca-file", "FILE", .help = "the CAs to trust (default:\t$SSL_CERT_FILE, else the system's)"},
     {"yes", .help = "make the changes without a question"},
     {PRICE_DRY_RUN},
     {"accept", "MODEL", .repeat = ACCEPTED_MAX,

@@ -220,5 +220,6 @@ const struct args_command cmd_reconcile = {
         "A FILE is CSV, as from OpenAI's or Anthropic's console, or has pages of their JSON. The "
         "fields of --map are day, model, service_tier, workspace, currency, requests, "
         "input_tokens, uncached_tokens, cached_tokens, cache_write_tokens, cache_write_1h_tokens, "
-        "output_tokens, cost and cents. Without --apply nothing changes. See docs/guides/reconcile.md.",
+        "output_tokens, cost and cents. Without --apply nothing changes. See "
+        "docs/guides/reconcile.md.",
     .example = "holdfastctl reconcile --provider openai usage.json costs.json --apply"};
