@@ -100,6 +100,7 @@ nav:
       - reference/api.md
       - reference/admin-api.md
       - reference/errors.md
+      - reference/states.md
       - reference/metrics.md
       - reference/limits.md
       - reference/charging.md
