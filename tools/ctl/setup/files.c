@@ -201,8 +201,11 @@ static int make_data(struct setup *s)
     if (disk_has(s->place.data.text, "node/vote"))
         return CTL_OK;
     int rv = owner_make_folders(s->c, &s->place);
-    if (rv == CTL_OK)
-        rv = disk_remove(s->c, s->place.data.text, "node");
+    const struct disk_path node = disk_path(s->place.data.text, "node");
+    /* The service's user could swap a folder for a link meanwhile. rm is safe from that. */
+    if (rv == CTL_OK && disk_has(s->place.data.text, "node"))
+        rv = child_need(s->c, (const char *[]){"rm", "-rf", "--", node.text, NULL},
+                        (struct child_user){0});
     if (rv != CTL_OK)
         return rv;
     if (setup_joins(s))
