@@ -86,7 +86,7 @@ add_test(NAME sim.node COMMAND holdfast-sim --seeds ${sim_seeds})
 set_tests_properties(sim.node PROPERTIES TIMEOUT 600)
 # A wrong state shows only with the last entry of the run. About a third of the seeds that end in 74
 # do that (diverge_late): take another one if a change moves this one.
-add_test(NAME sim.late_divergence COMMAND holdfast-sim --seed 474)
+add_test(NAME sim.late_divergence COMMAND holdfast-sim --seed 274)
 set_tests_properties(sim.late_divergence PROPERTIES PASS_REGULAR_EXPRESSION
                      "\"failed\":0,.*\"states_parted_late\":1,\"nodes_diverged\":1,")
 # Every mutant must be caught within the number of seeds that --list-mutations states.
